@@ -124,7 +124,7 @@ test("a linked scenario gives way to results that the simulator contradicts", as
   const link = `#scenario=${gzipSync(SCENARIO).toString("base64url")}`;
   const shown = await decided(later("runs.html", withOtherRuns) + link, "differs");
   await assertIsOff(shown, /other numbers/);
-  assert.match(await shown.locator(".answer").first().innerText(), /^hub: /);
+  assert.match(await shown.locator(".results").innerText(), /^hub: supports/m);
 });
 
 test("each of several results has its own decision", async () => {

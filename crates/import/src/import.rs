@@ -20,6 +20,7 @@ use crate::timeline;
 
 /// The largest holdout fraction. The rest of the data is needed to fit the scenario.
 pub const HOLDOUT_MAX: f64 = 0.9;
+pub(crate) const HOLDOUT_DEFAULT: f64 = 1.0 / 3.0;
 
 /// The number of groups in which [`Import::sensitivity`] moves the thresholds.
 const SENSITIVITY_GROUP_COUNT: usize = 7;
@@ -42,7 +43,7 @@ impl Default for Import {
     fn default() -> Self {
         Import {
             options: ReadOptions::default(),
-            holdout: 1.0 / 3.0,
+            holdout: HOLDOUT_DEFAULT,
             is_anonymous: false,
             given: Given::default(),
             known_server: KnownServer::default(),
@@ -68,7 +69,7 @@ impl Import {
     }
 
     /// Reads the job-log column `column`, such as `started`, from the header `name`. For traces, the column `request` names the
-    /// spans that are requests.
+    /// spans that are requests. A table of measurements has columns such as `users` and `p95`.
     ///
     /// # Errors
     /// If `column` is unknown. The message lists the known columns.
@@ -77,8 +78,15 @@ impl Import {
             self.options.request = Some(name.to_owned());
             return Ok(self);
         }
+        if self.options.table.add(column, name) {
+            return Ok(self);
+        }
         let known = formats::job_column(column).ok_or_else(|| {
-            format!("unknown column `{column}`; expected one of {}", formats::job_column_names().join(", "))
+            format!(
+                "unknown column `{column}`; expected one of {}, or `request`. You can also {}",
+                formats::job_column_names().join(", "),
+                formats::scaling_table::COLUMN_HELP
+            )
         })?;
         self.options.columns.push((known, name.to_owned()));
         Ok(self)
@@ -204,7 +212,7 @@ impl Import {
             Some(other) => trial.against(other)?,
             None => trial.against_end(self.holdout)?,
         };
-        let BacktestRun { mut system, scenario, .. } = trial;
+        let (mut system, scenario) = trial.concluded(backtest.as_ref(), &record);
         if holdout.is_some() && backtest.is_none() {
             let need = if workload.tests.is_empty() {
                 "at least ten completed requests or jobs"

@@ -125,8 +125,10 @@ fn refit(
     let scenario = |given: Given| {
         let mut workload = workload.clone();
         let mut record = Record { known_server, ..Record::default() };
-        BacktestRun::fit(&mut workload, &given, &mut record, Vec::new(), table_name)
-            .map(|trial| trial.scenario)
+        let trial = BacktestRun::fit(&mut workload, &given, &mut record, Vec::new(), table_name)?;
+        let has_found = trial.system.limits.list.iter().any(crate::limits::Limit::is_measured);
+        let backtest = if has_found { trial.against_end(crate::import::HOLDOUT_DEFAULT)? } else { None };
+        Ok::<_, ImportError>(trial.concluded(backtest.as_ref(), &record).1)
     };
     let after = scenario(later.or(&given))?;
     let before = scenario(given)?;

@@ -21,7 +21,7 @@ use crate::evidence::Evidence;
 use crate::load::{LoadAxis, Unit};
 use crate::performance::{Interval, Performance};
 use crate::sections::or_missing;
-use crate::table_verdict::{NOT_MEASURED, UNSATURATED, judge, with_range};
+use crate::table_verdict::{NOT_MEASURED, SUCCEEDS, UNSATURATED, failures, judge, with_range};
 use crate::unknowns::{Unknown, of_input};
 use crate::verdict::{Cited, Wording};
 use crate::{CapacityPlan, PlanRequest, PlanVerdict, Section, Threshold, requirement_rows};
@@ -99,7 +99,11 @@ pub(crate) fn plan(study: &Study, request: &PlanRequest) -> Result<Option<Capaci
         )
     })?;
     let is_stated = study.sources().changes().any(|(_, change)| change.starts_with("agents"));
-    let today = if is_stated { scenario.agent_counts[0].into() } else { table.last_size() };
+    let today = if is_stated {
+        scenario.agent_counts[0].into()
+    } else {
+        table.fails_from.unwrap_or(table.last_size())
+    };
     let axis = LoadAxis { unit: Unit::Users, today, agent_count: today as u32, key: None };
     let target = axis.load(request.target)?;
     let thresholds_at = |size: f64| thresholds(study, table, size);
@@ -164,8 +168,7 @@ pub(crate) fn plan(study: &Study, request: &PlanRequest) -> Result<Option<Capaci
 
 /// The verdict on each requirement with `size` users. The rows do not decide it for a changed system.
 fn thresholds(study: &Study, table: &ScalingTable, size: f64) -> Vec<Threshold> {
-    let of_limit = |limit| {
-        let own = judge(table, limit, size);
+    let unless_changed = |own: Threshold| {
         if own.holds == PlanVerdict::Unknown
             || is_unchanged(study, if own.holds == PlanVerdict::No { &QUOTA_KEYS } else { &[] })
         {
@@ -177,7 +180,9 @@ fn thresholds(study: &Study, table: &ScalingTable, size: f64) -> Vec<Threshold> 
             ..own
         }
     };
-    study.base().scenario.ceiling.limits.iter().map(of_limit).collect()
+    let limits = &study.base().scenario.ceiling.limits;
+    let of_limits = limits.iter().map(|limit| judge(table, limit, size));
+    failures(table, limits, size).into_iter().chain(of_limits).map(unless_changed).collect()
 }
 
 /// The verdict on all requirements, and the first that has it.
@@ -189,7 +194,7 @@ fn overall(thresholds: &[Threshold]) -> (PlanVerdict, Option<&Threshold>) {
 
 /// The last row that holds before the first that fails, and that one.
 fn bounds(table: &ScalingTable, verdict_at: impl Fn(f64) -> PlanVerdict) -> [Option<f64>; 2] {
-    let sizes = || table.sizes().iter().copied();
+    let sizes = || table.sizes().iter().copied().chain(table.fails_from);
     let holds_at = sizes()
         .take_while(|size| verdict_at(*size) != PlanVerdict::No)
         .filter(|size| verdict_at(*size) == PlanVerdict::Yes)
@@ -218,6 +223,7 @@ fn gap(study: &Study, table: &ScalingTable, deciding: Option<&Threshold>, target
     let column = table.columns().keys().next_back().copied().unwrap_or(table.basis());
     let is_row = table.sizes().contains(&target);
     match deciding.holds {
+        _ if deciding.limit == SUCCEEDS && (is_row || table.unclear_from.is_some()) => None,
         PlanVerdict::Unknown if !is_row && deciding.observed != NOT_MEASURED => {
             Some(Gap::NoRow { user_count: target.floor() })
         }
@@ -246,6 +252,7 @@ fn view(table: &ScalingTable, axis: &LoadAxis, target: f64) -> TableView {
     };
     let row = |(name, size): (&str, f64)| {
         let source = match table.neighbors(size) {
+            _ if table.fails_from == Some(size) => "failed",
             Some([below, above]) if below == above => "measured",
             Some(_) => "between rows",
             None if size < last || !table.has_trend() => "not measured",

@@ -14,6 +14,8 @@ use crate::{PlanVerdict, Threshold};
 
 /// A table has no utilization, so this stands for the default requirement.
 pub(crate) const UNSATURATED: &str = "more load adds throughput";
+/// The requirement that every system has.
+pub(crate) const SUCCEEDS: &str = "work succeeds";
 /// The reason if no column decides a requirement.
 pub(crate) const NOT_MEASURED: &str = "the measurements do not show it";
 /// A system is not saturated while a task takes at most this many times its shortest time.
@@ -45,6 +47,27 @@ pub(crate) fn judge(table: &ScalingTable, limit: &Limit, size: f64) -> Threshold
     });
     let (holds, observed) = judged.unwrap_or((PlanVerdict::Unknown, NOT_MEASURED.to_owned()));
     Threshold::new(limit_label(&limit.text), holds, observed)
+}
+
+/// The verdict on the failures with `size` agents, unless a row with at least as many has passed.
+pub(crate) fn failures(table: &ScalingTable, limits: &[Limit], size: f64) -> Option<Threshold> {
+    let first = table.fails_from.into_iter().chain(table.unclear_from).reduce(f64::min)?;
+    let passed = table.sizes().iter().copied().rfind(|own| *own < first);
+    // The table does not keep the fraction that another tolerance would need.
+    let is_tolerated =
+        limits.iter().any(|limit| limit.figure().is_some_and(MetricKey::is_loss) && limit.level > 0.01);
+    let failed = |from: f64| format!("more than 1 % of the requests failed with {}", users(from));
+    let (holds, observed) = match table.fails_from {
+        Some(from) if size >= from && !is_tolerated => (PlanVerdict::No, failed(from)),
+        Some(from) if from == first => (
+            PlanVerdict::Unknown,
+            failed(from) + &passed.map(|size| format!(", but not with {}", users(size))).unwrap_or_default(),
+        ),
+        _ => {
+            (PlanVerdict::Unknown, format!("it is not clear how many requests failed with {}", users(first)))
+        }
+    };
+    passed.is_none_or(|passed| size > passed).then(|| Threshold::new(SUCCEEDS, holds, observed))
 }
 
 pub(crate) fn formatted(column: TableColumn, value: f64) -> String {

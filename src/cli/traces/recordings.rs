@@ -25,7 +25,8 @@ pub(in crate::cli) struct ReadingOptions {
     format: Option<String>,
     /// Read COLUMN from the job log's column NAME, such as started=began_at. COLUMN is one of queued, started, ended,
     /// wait, duration, worker, kind, parent or outcome. For queries, it is embedding, text or label; `label=` ignores the
-    /// labels. For traces, `request=SPAN` makes each span of that name a request. Can be repeated.
+    /// labels. For traces, `request=SPAN` makes each span of that name a request. For a table of measurements, it is
+    /// users, throughput, mean, p50, p95, p99, makespan or failures, and `only=HEADER=VALUE` selects rows. Can be repeated.
     #[arg(long, value_name = "COLUMN=NAME", value_parser = column)]
     column: Vec<(String, String)>,
     /// Time zone for timestamps that have none, such as Europe/Berlin. [default: UTC]

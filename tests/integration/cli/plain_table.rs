@@ -80,15 +80,52 @@ fn a_table_that_cannot_be_used_names_the_cause() {
         ("rate,avg ms\n1000,135\n2000,138\n4000,19000\n", "offered rate"),
         ("agents,throughput\n1,5\n2,9\n", "three agent counts"),
         ("clients,tps\n1,100\n4,300\n16,500\n1,900\n", "differ by more than half"),
-        ("clients,tps,errors\n1,100,0\n4,300,0\n16,500,9\n", "requests failed"),
-        ("clients,tps,success rate\n1,100,100%\n4,300,100%\n16,500,20%\n", "requests failed"),
-        ("clients,tps,errors,timeouts\n1,100,0,0\n4,300,0,0\n16,500,0,9\n", "count 16"),
-        ("clients,tps,status\n1,100,ok\n4,300,ok\n16,500,FAILED\n", "`FAILED`"),
+        ("build,users,rps\nold,1,10\nnew,1,11\nold,4,30\nnew,4,33\n", "--column \"only=build=old\""),
+        ("users,rps,mean (s)\n1,60,1\n4,200,1.2\n16,400,2.4\n", "Probably `rps` is per minute"),
+        ("users,tasks/fortnight\n1,60\n4,200\n16,400\n", "--column"),
         ("clients,p95 (s)\n1,1\n4,2\n16,5+\n", "no clear number"),
     ];
     for (table, cause) in cases {
         let error = with_table(table).ceiling(&["plan", "table.csv"]).failure();
         assert!(error.starts_with("exit code: 65") && error.contains(cause), "{error}");
+    }
+}
+
+#[test]
+fn a_row_with_failures_marks_the_ceiling_and_unclear_failures_prevent_a_yes() {
+    let cases = [
+        ("errors %", ["0", "0.2", "12"], "no"),
+        ("success", ["100%", "100%", "55%"], "no"),
+        ("status", ["ok", "ok", "FAILED"], "no"),
+        ("errorRate", ["0", "0", "0.45"], "unknown"),
+        ("passed", ["9/9", "9/9", "5/9"], "no"),
+        ("notes", ["", "", "total crash"], "unknown"),
+        ("timeouts (>30s) %", ["0", "0", "45"], "unknown"),
+        ("errors %", ["0", "<0.1", "n/a"], "unknown"),
+        ("timeouts", ["0", "0", "9"], "unknown"),
+    ];
+    for (header, [first, second, third], verdict) in cases {
+        let table = format!("users,p95 (s),{header}\n1,1,{first}\n4,1,{second}\n16,1,{third}\n");
+        let verdicts =
+            ["4", "8", "16"].map(|users| plan(&table, users, "p95 latency < 3 s")["verdict"].clone());
+        assert_eq!(verdicts, ["yes", "unknown", verdict], "{header}");
+    }
+}
+
+#[test]
+fn the_answer_says_how_the_chosen_columns_and_rows_were_read() {
+    let sandbox = with_table(
+        "build,herd (k),tasks/hr,avg think time\nold,1,9,5\nnew,1,3600,5\nnew,2,6000,5\nnew,4,7200,5\n",
+    );
+    let output =
+        sandbox.ceiling(&["plan", "table.csv", "--column", "users=herd (k)", "--column", "only=build=new"]);
+    let text = output.stdout.split_whitespace().collect::<Vec<_>>().join(" ");
+    for part in [
+        "`herd (k)` as users in thousands, `tasks/hr` as throughput per h",
+        "`avg think time`",
+        "4,000 users 2.00 /s",
+    ] {
+        assert!(text.contains(part), "{part}: {text}{}", output.stderr);
     }
 }
 

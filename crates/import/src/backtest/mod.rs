@@ -31,7 +31,7 @@ pub(crate) struct BacktestRun<'a> {
     workload: &'a Workload,
     deck: Deck,
     pub(crate) system: System,
-    pub(crate) scenario: ImportedScenario,
+    scenario: ImportedScenario,
     table_name: &'a str,
 }
 
@@ -54,10 +54,24 @@ impl<'a> BacktestRun<'a> {
         let mut trial = BacktestRun { workload, deck, system, scenario, table_name };
         if let Some(caveat) = trial.reproduction()?.or(trial.reproduction_of_tests()?) {
             trial.system.withdraw_tests();
-            trial.system.caveats.insert(0, caveat);
-            trial.scenario = ImportedScenario::of(&trial.system, &record.source(), table_name);
+            trial.system.caveats.insert(0, caveat.unexplained());
         }
         Ok(trial)
+    }
+
+    /// The system and its scenario, with what the checks and the `backtest` have shown.
+    pub(crate) fn concluded(
+        self,
+        backtest: Option<&Backtest>,
+        record: &Record,
+    ) -> (System, ImportedScenario) {
+        let mut system = self.system;
+        system.doubt_limits_by_caveats();
+        if let Some(backtest) = backtest {
+            system.doubt_limits_by_backtest(backtest);
+        }
+        let scenario = ImportedScenario::of(&system, &record.source(), self.table_name);
+        (system, scenario)
     }
 
     /// Tests the scenario on the last `fraction` of the recording with the highest load. It replays only the other requests.

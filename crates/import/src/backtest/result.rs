@@ -77,10 +77,13 @@ impl Backtest {
     /// Returns `true` if the forecast is too uncertain to be a useful test: a main interval is very wide, or a rate or
     /// time is off by more than 25 %. This happens if the recording is short or the system is close to saturation.
     pub fn is_vague(&self) -> bool {
-        let main = self.comparisons.iter().filter(|one| matches!(one.what, "throughput" | "latency, mean"));
         let mut timed = self.comparisons.iter().filter(|one| matches!(one.unit, "1/s" | "s"));
+        self.is_wide() || timed.any(|one| one.error().is_finite() && one.error().abs() > ERROR_RATIO_MAX)
+    }
+
+    pub(crate) fn is_wide(&self) -> bool {
+        let main = self.comparisons.iter().filter(|one| matches!(one.what, "throughput" | "latency, mean"));
         main.map(|one| one.half_width / one.forecast).fold(0.0, f64::max) > HALF_WIDTH_RATIO_MAX
-            || timed.any(|one| one.error().is_finite() && one.error().abs() > ERROR_RATIO_MAX)
     }
 
     /// Returns the larger of the absolute relative errors of throughput and mean latency, or the largest of the others if

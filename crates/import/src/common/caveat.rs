@@ -17,6 +17,8 @@ pub(crate) struct ImportCaveat {
     pub(crate) underestimates: bool,
     /// Whether requests failed without a cause in the scenario.
     pub(crate) has_failures: bool,
+    /// Whether the recording has waits that the scenario lacks, or lacks some that it has.
+    pub(crate) is_unexplained: bool,
     /// The check that every forecast fails for this reason.
     pub(crate) fails: Option<EvidenceCheck>,
     /// The rate up to which that check passes nevertheless.
@@ -30,6 +32,10 @@ impl ImportCaveat {
 
     pub(crate) fn overestimating(self) -> ImportCaveat {
         ImportCaveat { overestimates: true, ..self }
+    }
+
+    pub(crate) fn unexplained(self) -> ImportCaveat {
+        ImportCaveat { is_unexplained: true, ..self }
     }
 
     pub(crate) fn failing(self, check: EvidenceCheck) -> ImportCaveat {

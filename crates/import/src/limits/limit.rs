@@ -86,6 +86,8 @@ pub(crate) enum Evidence {
     Given,
     /// It is a lower bound, for which no work was seen to wait.
     Assumed,
+    /// It was found, but the scenario does not explain the recording.
+    Suspected,
 }
 
 /// The model that a caller turns to after its attempts. Its durations vary by `cv` around `token_fit`.
@@ -192,7 +194,7 @@ impl Limit {
 
     /// Whether work was seen to wait for it, or to be rejected by it.
     pub(crate) fn is_measured(&self) -> bool {
-        !matches!(self.evidence, Evidence::Given | Evidence::Assumed)
+        !matches!(self.evidence, Evidence::Given | Evidence::Assumed | Evidence::Suspected)
     }
 
     /// Whether it is no mere assumption, and the recording does not contradict it.
@@ -261,6 +263,7 @@ impl Limit {
         match self.evidence {
             Evidence::Given => "given",
             Evidence::Assumed => "*assumed*: a lower bound, for which no work was seen to wait",
+            Evidence::Suspected => "*suspected*: the scenario does not explain the recording",
             Evidence::Backlog => "this many ran while others waited in their queue",
             Evidence::Throughput => "inferred from the throughput at the highest load",
             Evidence::Rejections if is_quota => "this much was accepted per minute between rejections",
@@ -282,6 +285,7 @@ impl Limit {
             (Evidence::Given, Some(conflict)) => format!("Limit given: {size}, although {conflict}."),
             (Evidence::Given, None) => format!("Limit given: {size}."),
             (Evidence::Assumed, _) => format!("Limit assumed: {size}; no work was seen to wait for it."),
+            (Evidence::Suspected, _) => format!("Limit suspected: {size}; capacity unknown."),
             _ => format!("Limit found: {size} ({}).", self.source()),
         }
     }

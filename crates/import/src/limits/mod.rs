@@ -13,6 +13,7 @@ mod limit;
 mod load_tests;
 pub(crate) mod thresholds;
 mod token_fit;
+mod uncertainty;
 
 use self::finder::Finder;
 pub(crate) use self::given::Given;

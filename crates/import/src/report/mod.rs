@@ -36,6 +36,15 @@ pub fn told(imported: &Imported) -> String {
     let Imported { record, system, scenario, backtest } = imported;
     let rate_unit = rate_unit(imported);
     let table_lines = system.plain_table().map(|table| {
+        if table.has_failures() {
+            let failed = |size| {
+                format!(
+                    "More than 1 % of the requests failed with {}.\n",
+                    ceiling_numbers::counted(size, "agent")
+                )
+            };
+            return table.fails_from.map(failed).unwrap_or_default();
+        }
         format!("{}\n{}\n", scaling_table::ceiling(&table, "agent"), scaling_table::shape(&table, "agent"))
     });
     let mut text = table_lines.unwrap_or_else(|| system.headline());

@@ -1,10 +1,12 @@
 //! Decides whether a request waits for work that outlasts its parent span, as a task does that is sent to a queue.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
+
+use ceiling_numbers::counted;
 
 use super::workflow::{parent_of, traces};
 use crate::common::elected;
-use crate::read::record::{Detail, Name, Record, Span, SpanKind, extent};
+use crate::read::record::{Detail, LeftOut, Name, Record, Span, SpanKind, extent};
 
 /// A span that ends later than another by more than this, and by its duration ÷ `LATE_DIVISOR`, outlasts it.
 const LATE_NS: i64 = 50_000_000;
@@ -36,6 +38,7 @@ impl Awaited {
         let mut enclosed = Vec::new();
         let mut beside_calls = Vec::new();
         let mut triggers = Vec::new();
+        let has_calls = spans.iter().any(|span| matches!(span.kind, SpanKind::Model | SpanKind::Tool));
         for trace in traces(spans).filter(|trace| trace.len() <= SPAN_COUNT_MAX).take(TRACE_COUNT_MAX) {
             let ancestors = |span: &Span| {
                 std::iter::successors(parent_of(trace, span), |span| parent_of(trace, span)).take(trace.len())
@@ -58,7 +61,12 @@ impl Awaited {
                 beside_calls.push((span.name, own_calls.iter().any(runs_beside)));
             }
             let (_, end_ns) = extent(trace);
+            // The work of an overloaded queue may not have begun when the recording ends.
+            let has_work = has_late || trace.iter().any(|span| is_own_call(&span));
             for root in trace.iter().filter(|span| span.parent == 0) {
+                if !has_work && (has_calls || Detail::find(root, details).is_accepted) {
+                    continue;
+                }
                 let ratio = (root.end_ns - root.start_ns) as f64 / (end_ns - root.start_ns) as f64;
                 let only_starts = own_calls.is_empty() && ratio < TRIGGER_RATIO_MAX
                     || Detail::find(root, details).is_accepted;
@@ -71,6 +79,36 @@ impl Awaited {
             record.warn("root spans end long before the work that they start, so a request lasts until that work ends");
         }
         awaited
+    }
+
+    /// Removes the last requests of each file, if their work had not begun when it ended. They would seem to take no time.
+    pub(super) fn remove_unbegun(&self, spans: &mut Vec<Span>, record: &mut Record) {
+        let mut begun_ns = BTreeMap::new();
+        let mut idle = Vec::new();
+        for trace in traces(spans).filter(|_| !self.triggers.is_empty()) {
+            let Some(root) = trace.iter().find(|span| span.parent == 0 && self.is_trigger(span)) else {
+                continue;
+            };
+            if trace.iter().any(|span| outlasts(span, root.end_ns)) {
+                let last_ns = begun_ns.entry(root.file).or_insert(root.start_ns);
+                *last_ns = root.start_ns.max(*last_ns);
+            } else if !root.has_failed
+                && !trace.iter().any(|span| matches!(span.kind, SpanKind::Model | SpanKind::Tool))
+            {
+                idle.push(root);
+            }
+        }
+        let unbegun = idle.into_iter().filter(|root| begun_ns.get(&root.file) < Some(&root.start_ns));
+        let unbegun: BTreeSet<u64> = unbegun.map(|root| root.trace).collect();
+        if !unbegun.is_empty() {
+            record.warn(format!(
+                "the work of {} had not begun when their recording ended",
+                counted(unbegun.len(), "request")
+            ));
+            record.unbegun_count = unbegun.len();
+            let count = spans.extract_if(.., |span| unbegun.contains(&span.trace)).count();
+            record.skip_all(LeftOut::Aside, count);
+        }
     }
 
     /// Whether a request waits for all its spans.

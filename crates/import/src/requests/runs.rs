@@ -14,6 +14,10 @@ const IDLE_DIVISOR: i64 = 8;
 
 /// Puts the jobs of each run into one trace. Returns `false` if the jobs stay independent.
 pub(crate) fn join(record: &mut Record) -> bool {
+    if are_nested(record) {
+        let what = "jobs run inside their parents, as spans do, so the log may count the same work twice";
+        record.leave_open(what, "import them as traces, or keep only the jobs without a parent");
+    }
     let run_of = run_of_jobs(&std::mem::take(&mut record.job_links));
     if run_of.is_empty() {
         return false;
@@ -46,6 +50,22 @@ pub(crate) fn join(record: &mut Record) -> bool {
     }
     record.spans.iter_mut().for_each(|span| span.trace = run(span));
     true
+}
+
+/// Whether most jobs with a parent run within the time of that job.
+fn are_nested(record: &Record) -> bool {
+    let linked = || record.spans.iter().filter_map(|span| Some((record.job_links.get(&span.id)?, span)));
+    let children = || linked().filter(|(link, _)| link.parent != 0 && link.parent != link.key);
+    let parents: BTreeSet<u64> = children().map(|(link, _)| link.parent).collect();
+    let jobs: BTreeMap<u64, &Span> = linked()
+        .filter(|(link, _)| parents.contains(&link.key))
+        .map(|(link, span)| (link.key, span))
+        .collect();
+    let is_inside = |(link, span): &(&JobLink, &Span)| {
+        jobs.get(&link.parent)
+            .is_some_and(|parent| parent.start_ns <= span.start_ns && span.end_ns <= parent.end_ns)
+    };
+    2 * children().filter(is_inside).count() > children().count()
 }
 
 /// The time from the arrival of a job to its end, and its supposed run.

@@ -23,7 +23,7 @@ pub(crate) struct TreeBuilder<'a> {
     details: &'a [Detail],
     /// The names of the spans that are usually very short.
     minor: BTreeSet<Name>,
-    awaited: Awaited,
+    pub(super) awaited: Awaited,
     /// The number of spans that were a second report of a model call.
     pub(super) duplicate_count: Cell<usize>,
     /// The number of those whose tokens differ from the first report.

@@ -113,6 +113,7 @@ impl Workload {
         requests.session_starts_ns = std::mem::take(&mut record.session_starts_ns);
         let jobs = (self.kind == WorkKind::Jobs).then(|| Jobs::new(&spans, &details, record));
         let builder = TreeBuilder::new(if jobs.is_some() { &[] } else { &spans }, &details, record);
+        builder.awaited.remove_unbegun(&mut spans, record);
         let names = std::mem::take(&mut record.names);
         let clients = record.probe_clients.clone();
         let workflows = workflow::by_recording(&spans, record, |trace| {

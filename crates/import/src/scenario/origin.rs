@@ -17,6 +17,12 @@ impl Writer<'_> {
             let key = quoted(&limit.key(&system.replay.names));
             self.line(format!("{table}.{key} = {}", limit.supply.amount()));
         }
+        for limit in system.limits.list.iter().filter(|_| system.kind != WorkKind::Requests) {
+            let ratio = limit.error_ratio(system.scenario_rate_hz().filter(|_| origin.weight > 1.0));
+            if ratio > 0.0 {
+                self.line(format!("uncertainty.{} = {ratio:.3}", quoted(&limit.key(&system.replay.names))));
+            }
+        }
         if !origin.frameworks.is_empty() {
             self.line(format!("frameworks = {:?}", origin.frameworks));
         }

@@ -17,7 +17,7 @@ const JOBS_PER_AGENT: f64 = 10.0;
 impl Writer<'_> {
     pub(super) fn of_table(&mut self, table: &ScalingTable) {
         self.string("question", "How many agents does the measured system support?");
-        let has_hub = self.system.why_no_scenario().is_none();
+        let has_hub = self.system.why_no_scenario().is_none() && !table.has_failures();
         if has_hub {
             self.assumed_hub(table);
         } else {

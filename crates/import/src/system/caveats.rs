@@ -47,7 +47,8 @@ pub(super) fn of(
         warnings = vec![
             overload(deck),
             failures(list, structure),
-            sign.or_else(|| lag(requests, list)).map(ImportCaveat::overestimating),
+            sign.or_else(|| lag(requests, list)).map(|sign| sign.overestimating().unexplained()),
+            super::hedging::caveat(requests, list),
             deck.fall.clone(),
             shortness(workload.real(), structure),
             heavy_tail(requests, deck, list),

@@ -7,7 +7,7 @@ use ceiling_study::judge::REQUESTS_FAILED;
 use super::reached::failure_ratio;
 use super::{Deck, Structure};
 use crate::common::{ImportCaveat, Occupancy, Sample, duration, most_within};
-use crate::limits::thresholds;
+use crate::limits::{Limits, Subject, thresholds};
 use crate::read::record::Record;
 use crate::requests::load::{Arrivals, Load};
 use crate::requests::{Recording, Requests, WorkKind, Workload};
@@ -35,6 +35,16 @@ pub(super) fn of_input(record: &Record) -> impl Iterator<Item = ImportCaveat> {
         underestimates: true,
         ..ImportCaveat::warning(what, remedy).failing(EvidenceCheck::Complete)
     })
+}
+
+/// Fails if more work was waiting at the end of a recording than ever ran at once, and no workers are known.
+pub(super) fn backlog(record: &Record, limits: &Limits, structure: &Structure) -> Option<ImportCaveat> {
+    let has_workers = limits.list.iter().any(|limit| matches!(limit.subject, Subject::Workers { .. }));
+    let what = "work piled up in a queue after its requests were answered, and no limit explains that";
+    let caveat = ImportCaveat::warning(what, "state how many jobs run at once with `--workers`");
+    let is_long = record.unbegun_count
+        > thresholds::REJECTION_COUNT_MIN.count().max(structure.peak_call_count as usize);
+    (is_long && !has_workers).then(|| caveat.overestimating().unexplained())
 }
 
 /// A caveat for each check that fails.

@@ -44,6 +44,11 @@ impl System {
         let (limits, load) = limits::find(&mut workload, &Given::default(), &mut own)?;
         let (mut system, _) = System::new(&workload, load, limits, &mut own);
         let what = "one assumed hub stands for whatever limits the measured system, so its percentiles and any change to it forecast nothing";
+        let what = if table.has_failures() {
+            "the scenario only holds the table, so its runs forecast nothing"
+        } else {
+            what
+        };
         let remedy = "use `ceiling plan`, which answers from the table";
         let caveat = ImportCaveat::warning(what, remedy).overestimating().failing(EvidenceCheck::Reached);
         system.caveats = vec![caveat];
@@ -79,7 +84,7 @@ impl System {
     /// Why no scenario can stand for a plain table, as a clause. Its rows still answer a plan.
     #[doc(hidden)]
     pub fn why_no_scenario(&self) -> Option<&'static str> {
-        let table = self.plain_table()?;
+        let table = self.plain_table().filter(|table| !table.has_failures())?;
         let mut rows = table.sizes().iter().zip(table.rates());
         if !table.bends() {
             Some("the table hardly bends, so a scenario would have an invented limit")
@@ -124,7 +129,7 @@ pub(super) fn of_tests(workload: &Workload, limits: &Limits) -> Option<MeasuredT
     is_plain.then(|| MeasuredTableFile {
         agents: by_users.keys().copied().filter_map(NonZeroU32::new).collect(),
         columns: TableColumn::ALL.into_iter().filter_map(column).collect(),
-        jobs: None,
         is_reproduced: true,
+        ..MeasuredTableFile::default()
     })
 }

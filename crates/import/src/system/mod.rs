@@ -4,11 +4,13 @@ mod caveats;
 mod checks;
 mod deck;
 mod description;
+mod hedging;
 mod measured_table;
 mod probes;
 mod reached;
 mod strain;
 mod structure;
+mod suspicion;
 pub(crate) mod table;
 mod windows;
 
@@ -125,6 +127,7 @@ impl System {
         let probe_finding = probes::finding(workload, &limits, misfit.as_ref());
         let mut caveats = Vec::from_iter(misfit);
         caveats.extend(checks::of_input(record));
+        caveats.extend(checks::backlog(record, &limits, &structure));
         caveats.extend(caveats::of(workload, &deck, &limits, &structure));
         caveats.extend(checks::failed(workload, &load, &deck, &structure));
         let failed = format!("{} of {}{REQUESTS_FAILED}", structure.failed_count, structure.request_count);
@@ -142,7 +145,7 @@ impl System {
             warnings: losses.chain(record.warnings.iter().cloned()).collect(),
             timeline: Vec::new(),
             probe_finding,
-            table: measured_table::of_tests(workload, &limits),
+            table: measured_table::of_tests(workload, &limits).filter(|_| record.open_questions.is_empty()),
             is_plain_table: false,
         };
         let replay = Replay {

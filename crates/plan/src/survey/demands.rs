@@ -7,6 +7,7 @@ use super::{FAILURE_RATIO_MAX, REFERENCE_RATIO_MAX, Survey};
 use crate::headroom::Demand;
 use crate::outlook;
 use crate::point::Point;
+use crate::setting::Setting;
 
 impl Survey<'_> {
     pub(super) fn measure_demands(&mut self) {
@@ -62,8 +63,23 @@ impl Survey<'_> {
         }
         self.demands = demands;
         self.correct_demands();
+        self.add_uncertainty_of_limits();
         self.pace.capacity_hz =
             self.capacity().map_or(f64::INFINITY, |load| load.value * self.pace.hz_per_load);
+    }
+
+    /// Widens the interval of each saturation by the error that the import states for its limit.
+    fn add_uncertainty_of_limits(&mut self) {
+        let errors = &self.runner.scenario().origin.written.uncertainty;
+        for demand in self.demands.iter_mut().filter(|_| !errors.is_empty()) {
+            let key = Setting::of(self.runner, &demand.resource).map(|setting| setting.key.replace('"', ""));
+            let error = errors.iter().find(|(own, _)| Some(own.replace('"', "")) == key);
+            if let Some((load, (_, ratio))) = demand.saturation.as_mut().zip(error) {
+                let factor = 1.0 + libm::hypot(load.upper / load.value - 1.0, ratio.get());
+                load.lower = load.lower.min(load.value / factor);
+                load.upper = factor * load.value;
+            }
+        }
     }
 
     /// Replaces the projected saturations by those that runs beyond the ceiling have shown.

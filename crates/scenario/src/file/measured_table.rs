@@ -20,6 +20,12 @@ pub struct MeasuredTableFile {
     /// The number of jobs to which a makespan refers. Default: unknown.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub jobs: Option<NonZeroU32>,
+    /// The smallest count at which more than 1 % of the requests failed. Default: none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub fails_from: Option<NonZeroU32>,
+    /// The smallest count at which the fraction of failed requests is not clear. Default: none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub unclear_from: Option<NonZeroU32>,
     /// Whether the scenario reproduces the rows, so that a plan can use its runs. Default: false.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_reproduced: bool,

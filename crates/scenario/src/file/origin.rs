@@ -24,7 +24,11 @@ pub struct OriginFile {
     /// For the key of each limit for which work was seen to wait, or by which it was rejected: its value. Default: none.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub measured: BTreeMap<String, Number>,
-    /// For the key of each limit that is only a lower bound: its value. Default: none.
+    /// For the key of a limit: the relative error that its size, or waits that the import could not remove, add to its
+    /// capacity. Default: none.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub uncertainty: BTreeMap<String, Number>,
+    /// For the key of each limit that is only a lower bound or a suspicion: its value. Default: none.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub assumed: BTreeMap<String, Number>,
     /// Your statement that the system has no limit besides those of the scenario. Default: false.

@@ -31,6 +31,10 @@ pub struct ScalingTable {
     columns: BTreeMap<TableColumn, Vec<f64>>,
     cycles: Vec<f64>,
     job_count: f64,
+    /// The smallest count at which requests failed.
+    pub fails_from: Option<f64>,
+    /// The smallest count at which they may have failed.
+    pub unclear_from: Option<f64>,
 }
 
 /// How the throughput of a table ends.
@@ -69,7 +73,14 @@ impl ScalingTable {
         let cycles = sizes.iter().zip(values).map(cycle).collect();
         let job_count = file.jobs.map_or(f64::INFINITY, |count| count.get().into());
         let is_ordered = !sizes.is_empty() && sizes.is_sorted_by(|one, next| one < next);
-        is_ordered.then_some(ScalingTable { sizes, columns, cycles, job_count })
+        let [fails_from, unclear_from] =
+            [file.fails_from, file.unclear_from].map(|size| Some(size?.get().into()));
+        is_ordered.then_some(ScalingTable { sizes, columns, cycles, job_count, fails_from, unclear_from })
+    }
+
+    /// Whether requests have failed in some row, or may have.
+    pub fn has_failures(&self) -> bool {
+        self.fails_from.or(self.unclear_from).is_some()
     }
 
     /// The agent counts.
@@ -92,9 +103,9 @@ impl ScalingTable {
         self.columns.keys().next().copied().unwrap_or(TableColumn::Throughput)
     }
 
-    /// Whether it has three counts, of which the largest is at least twice the smallest.
+    /// Whether it has three counts, of which the largest is at least twice the smallest, and no failures.
     pub fn has_trend(&self) -> bool {
-        self.sizes.len() >= 3 && self.last_size() >= 2.0 * self.sizes[0]
+        self.sizes.len() >= 3 && self.last_size() >= 2.0 * self.sizes[0] && !self.has_failures()
     }
 
     /// The low end, the estimate and the high end of a column. Between two rows, the ends are their values. There is

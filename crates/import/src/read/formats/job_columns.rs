@@ -66,6 +66,11 @@ impl Columns {
         (columns.has(Ended) || has_start && columns.has(Duration)).then_some(columns)
     }
 
+    /// The indices of the columns with timestamps.
+    pub(super) fn timestamps(&self) -> impl Iterator<Item = usize> {
+        [Queued, Started, Ended].into_iter().filter_map(|column| Some(self.indices.get(&column)?.0))
+    }
+
     pub(super) fn has(&self, column: JobColumn) -> bool {
         self.indices.contains_key(&column)
     }

@@ -140,7 +140,7 @@ pub(super) fn add_job(job: &Job<'_>, record: &mut Record) {
 }
 
 pub(crate) fn is_job_log(names: &[String], named: &[NamedColumn]) -> bool {
-    let is_of_measurements = named.is_empty() && super::scaling_table::has_only_its_columns(names);
+    let is_of_measurements = named.is_empty() && super::scaling_table::takes_precedence(names);
     Columns::find(names, named).is_some() && !is_of_measurements
 }
 

@@ -54,6 +54,16 @@ fn add(job: &Value, options: &ReadOptions, keys: &mut JobKeys, record: &mut Reco
     let named = &options.columns;
     let clock = &options.clock;
     let fields = keys.fields(job, named);
+    if let Some(key) = nested_parent(job, &fields) {
+        let help = "export the spans as OTLP, for example with `ceiling record`; if they are jobs, name a plain field with `--column parent=NAME`";
+        return record.refuse(
+            format!(
+                "the entries refer to each other in `{}`, so they are spans, not independent jobs",
+                excerpt(key)
+            ),
+            help,
+        );
+    }
     let at = |column: JobColumn| clock.read(&best_field(&fields, column)?.1);
     let mut duration_of = |column: JobColumn| {
         let (name, text) = best_field(&fields, column)?;
@@ -95,6 +105,19 @@ fn add(job: &Value, options: &ReadOptions, keys: &mut JobKeys, record: &mut Reco
     let has_id = id != 0;
     let is_of_rerun = is_rerun(&attempt);
     add_job(&Job { times, worker, was_taken, kind, outcome, cause, id, has_id, link, is_of_rerun }, record);
+}
+
+/// The key of a parent that is an object, and has the same fields as an object that identifies the job itself.
+fn nested_parent<'j>(job: &Value, fields: &[Field<'j>]) -> Option<&'j str> {
+    let parent = fields
+        .iter()
+        .find(|field| field.column == Parent && field.value.as_object().is_some_and(|own| !own.is_empty()))?;
+    let others = job.as_object()?.iter().filter(|(key, _)| *key != parent.key);
+    let names = parent.value.as_object()?;
+    others
+        .filter_map(|(_, value)| value.as_object())
+        .any(|own| own.keys().eq(names.keys()))
+        .then_some(parent.key)
 }
 
 /// A key can be spelled in any number of ways, each of which would add a warning.

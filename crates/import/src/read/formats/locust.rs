@@ -13,7 +13,7 @@ use super::{Parser, ReadOptions, Reader, Tables};
 use crate::common::ascending;
 use crate::read::fields::{number, number_of};
 use crate::read::record::{
-    Failures, LeftOut, Load, LoadTest, Outcome, Pacing, Record, Resolution, interpolated,
+    COUNT_ONCE, Failures, LeftOut, Load, LoadTest, Outcome, Pacing, Record, Resolution, interpolated,
 };
 
 pub(super) const READER: &Reader = &Reader {
@@ -63,6 +63,7 @@ fn read_table(rows: &mut Rows<'_>, options: &ReadOptions, record: &mut Record) -
     let mut history = History::default();
     let mut total = None;
     let mut parts = Vec::new();
+    let mut kinds = Vec::new();
     while rows.advance(record)? {
         record.read_count += 1;
         let Some(totals) = totals(rows, columns, &quantiles) else {
@@ -73,22 +74,52 @@ fn read_table(rows: &mut Rows<'_>, options: &ReadOptions, record: &mut Record) -
         let is_total = name == usize::MAX
             || rows.table.field(name).eq_ignore_ascii_case("aggregated")
             || method != usize::MAX && matches!(rows.table.field(method), "" | "None");
-        match (is_total, stamp == usize::MAX) {
+        let is_chosen = options.request.as_ref().map(|request| request == rows.table.field(name));
+        match (is_chosen.unwrap_or(is_total), stamp == usize::MAX) {
+            (true, true) if !is_total => parts.push(totals),
             (true, true) => total = Some(totals),
-            (false, true) => parts.push(totals),
-            (false, false) => record.skip(LeftOut::Aside),
+            (false, true) if is_chosen.is_none() => {
+                kinds.push([method, name].map(|index| rows.table.field(index).to_owned()));
+                parts.push(totals);
+            }
+            (false, _) => record.skip(LeftOut::Aside),
             (true, false) => match rows.time_ns(stamp, &options.clock) {
                 Some(at_ns) => history.add(at_ns, rows.whole(users), totals, record),
                 None => record.skip(LeftOut::WithoutTime),
             },
         }
     }
-    if stamp == usize::MAX {
+    check_counted_once(&kinds, record);
+    if options.request.is_some() && total.is_none() && parts.is_empty() && history.last.count == 0 {
+        let help = "spell it as in the column `Name`; a history has such rows only with Locust's `--csv-full-history`, so pass only the statistics";
+        record.refuse("no row has the name in `--column request`", help);
+    } else if stamp == usize::MAX {
         add_totals(total, parts, Resolution::Summary, record);
     } else {
         history.into_test().add_to(record);
     }
     Ok(())
+}
+
+/// A script can report further times of a request, such as that to its first token. They have a type of their own, or say
+/// so in their name. `kinds` has the type and the name of each row.
+fn check_counted_once(kinds: &[[String; 2]], record: &mut Record) {
+    let is_http = |kind: &str| {
+        ["GET", "POST", "PUT", "PATCH", "DELETE", "HEAD", "OPTIONS"].contains(&&*kind.to_uppercase())
+    };
+    let has_types = kinds.iter().any(|[kind, _]| *kind != kinds[0][0]);
+    let is_further = |[kind, name]: &[String; 2]| {
+        has_types && !is_http(kind)
+            || ["ttf", "firstt", "firstb", "firstc"]
+                .iter()
+                .any(|part| name.to_lowercase().replace([' ', '_', '-'], "").contains(part))
+    };
+    if kinds.len() > 1 && kinds.iter().any(is_further) {
+        record.leave_open(
+            "some rows of the load test may time only a part of the requests of other rows",
+            COUNT_ONCE,
+        );
+    }
 }
 
 /// Reads the table of failures, which shows how many were rejections, or skips that of exceptions.
@@ -224,13 +255,17 @@ impl History {
 #[derive(Debug, Default)]
 struct Locust {
     parts: Vec<Totals>,
+    kinds: Vec<[String; 2]>,
     /// The start of the test and the time of its last request, in seconds since 1970.
     period_s: Option<(f64, f64)>,
 }
 
 impl Parser for Locust {
-    fn read(&mut self, entry: &Value, _options: &ReadOptions, record: &mut Record) {
+    fn read(&mut self, entry: &Value, options: &ReadOptions, record: &mut Record) {
         record.read_count += 1;
+        if options.request.as_ref().is_some_and(|request| entry["name"] != **request) {
+            return record.skip(LeftOut::Aside);
+        }
         let value = |key: &str| number(entry, &[key]).filter(|value| *value >= 0.0);
         let Some((count, total_ms)) = value("num_requests").zip(value("total_response_time")) else {
             return record.skip(LeftOut::Unreadable);
@@ -238,6 +273,7 @@ impl Parser for Locust {
         let mean_s = total_ms / 1e3 / (count - value("num_none_requests").unwrap_or(0.0)).max(1.0);
         let times = Times { mean_s, quantiles_s: quantiles_of(&entry["response_times"]) };
         let failed_count = value("num_failures").unwrap_or(0.0) as u64;
+        self.kinds.push(["method", "name"].map(|key| entry[key].as_str().unwrap_or_default().to_owned()));
         self.parts.push(Totals { count: count as u64, failed_count, request_hz: 0.0, times });
         if let Some((from_s, until_s)) = value("start_time").zip(value("last_request_timestamp")) {
             let (first_s, last_s) = self.period_s.unwrap_or((from_s, until_s));
@@ -246,7 +282,8 @@ impl Parser for Locust {
     }
 
     fn finish(&mut self, record: &mut Record) {
-        let Locust { mut parts, period_s } = std::mem::take(self);
+        let Locust { mut parts, kinds, period_s } = std::mem::take(self);
+        check_counted_once(&kinds, record);
         let length_s = period_s.map(|(first_s, last_s)| last_s - first_s).filter(|length_s| *length_s > 0.0);
         for part in &mut parts {
             part.request_hz = length_s.map_or(0.0, |length_s| part.count as f64 / length_s);

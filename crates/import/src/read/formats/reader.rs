@@ -15,6 +15,8 @@ pub(crate) struct ReadOptions {
     pub(crate) reader: Option<&'static Reader>,
     /// The job-log columns that were mapped explicitly.
     pub(crate) columns: Vec<NamedColumn>,
+    /// The columns and rows of a table of measurements that were chosen explicitly.
+    pub(crate) table: super::scaling_table::Choices,
     pub(crate) clock: Clock,
     /// The name of the spans that are requests, if their roots are not.
     pub(crate) request: Option<String>,
@@ -54,6 +56,8 @@ pub(crate) enum Tables {
     AsObjects,
     /// The columns have any common names of a job log, or are mapped by the user.
     Jobs,
+    /// The columns have clear names of measurements, or are mapped by the user.
+    Measurements,
     /// The functions that recognize the header, and that read the rows.
     Own(fn(&[String]) -> bool, ReadTable),
 }

@@ -1,28 +1,39 @@
 //! Reads a plain table of agents, throughput and latency, as benchmarks publish it in CSV, a spreadsheet or Markdown.
 //!
-//! If several rows have the same number of agents, the import uses their highest latency.
-//!
 //! A table does not show what the bottleneck is, so the imported scenario assumes a hub that reproduces the rows.
 //! Changing that hub says nothing about the real system.
 
-use std::collections::BTreeMap;
-use std::collections::btree_map::Entry;
+mod cell;
+mod failures;
+mod grid;
+mod quantities;
+mod role;
+mod words;
+
+use std::collections::BTreeSet;
 use std::num::NonZeroU32;
 
 use ceiling_core::quantities::Number;
-use ceiling_numbers::rounded;
+use ceiling_numbers::{counted, rounded};
 use ceiling_scenario::internal::{MeasuredTableFile, TableColumn};
-use ceiling_tables::internal::{Decimals, TableDefect, excerpt};
+use ceiling_tables::internal::{TableDefect, excerpt};
+use ceiling_wording::scaling_table::label;
 use serde_json::Value;
 
-use super::scaling_columns::{Cell, Role, has_passed, is_known, role};
+use self::cell::{Numbers, is_missing};
+use self::failures::{Standing, is_of_failures};
+use self::grid::{Column, Grid, count_users};
+use self::quantities::Quantities;
+use self::role::{NAMED, Role};
+use self::words::{Word, Words};
+use super::job_columns::Columns;
 use super::{ReadOptions, Reader, Rows, Tables};
 use crate::common::{ascending, grouped};
 use crate::read::record::Record;
 
 pub(super) const READER: &Reader = &Reader {
     is_generic: true,
-    tables: Tables::Own(is_header, read),
+    tables: Tables::Measurements,
     ..Reader::new("table", "table of measurements", |_| {
         Box::new(|_: &Value, _: &ReadOptions, record: &mut Record| {
             record.refuse(
@@ -35,62 +46,132 @@ pub(super) const READER: &Reader = &Reader {
 
 /// A longer table is a log, and has no row for each test.
 const ROW_COUNT_MAX: usize = 10_000;
-/// A warning names at most this many columns.
-const NAMED_COUNT_MAX: usize = 5;
-/// The repeats of one test differ by at most this factor.
-const REPEAT_FACTOR_MAX: f64 = 1.5;
-/// A latency without a unit gets the one with which Little's law holds within this factor.
-const LITTLE_FACTOR_MAX: f64 = 3.0;
-/// The range of a measurement in seconds or per second.
-const VALUES: std::ops::Range<f64> = 1e-9..1e12;
-/// A supported load may have this percentage of failed requests.
-const FAILED_PERCENT_MAX: f64 = 1.0;
-/// The cells that stand for no value.
-const MISSING: [&str; 6] = ["", "-", "–", "—", "n/a", "N/A"];
+/// Two measurements of the same thing contradict each other beyond this factor.
+const DIFFERENT_FACTOR: f64 = 1.5;
 
-/// What to do about a test in which requests have failed.
-const FAILED_HELP: &str =
-    "keep only the rows without failures; a column such as `errors %` may have up to 1 %";
+const NO_USERS: &str = "no column clearly has the users of each test";
+const NO_MEASUREMENT: &str = "no column clearly has a throughput or a latency for each test";
+pub(crate) const COLUMN_HELP: &str = "name the columns of a table of measurements with `--column users=NAME`, and likewise \
+                                      `throughput`, `mean`, `p50`, `p95`, `p99`, `makespan` or `failures`";
 
 /// Why the table cannot be used, and what to change.
-type Refusal = (String, &'static str);
+type Refusal = (String, String);
 
-/// The header and the cells of a column.
-struct Column {
-    header: String,
-    cells: Vec<String>,
+fn refusal<T>(message: impl Into<String>, help: impl Into<String>) -> Result<T, Refusal> {
+    Err((message.into(), help.into()))
 }
 
-fn is_header(names: &[String]) -> bool {
-    let roles = || names.iter().filter_map(|name| role(name));
-    roles().any(|role| matches!(role, Role::Size | Role::Offered))
-        && roles().any(|role| matches!(role, Role::Measured(_)))
+/// What the user has said about a table with `--column`.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Choices {
+    headers: Vec<(Role, String)>,
+    /// The rows to read, such as `build=new`.
+    conditions: Vec<String>,
 }
 
-/// Whether each column belongs to such a table, so that it is no job log.
-pub(super) fn has_only_its_columns(names: &[String]) -> bool {
-    is_header(names) && names.iter().all(|name| name.is_empty() || is_known(name))
+impl Choices {
+    /// Returns `false` if a table has no such `column`.
+    pub(crate) fn add(&mut self, column: &str, name: &str) -> bool {
+        match NAMED.iter().find(|(known, _)| *known == column) {
+            Some((_, role)) => self.headers.push((*role, name.to_owned())),
+            None if column == "only" => self.conditions.push(name.to_owned()),
+            None => return false,
+        }
+        true
+    }
+
+    pub(crate) fn is_empty(&self) -> bool {
+        self.headers.is_empty() && self.conditions.is_empty()
+    }
+
+    pub(crate) fn headers(&self) -> impl Iterator<Item = &String> {
+        self.headers.iter().map(|(_, header)| header)
+    }
+
+    fn role_of(&self, header: &str) -> Option<Role> {
+        let named = self.headers.iter().find(|(_, name)| name.eq_ignore_ascii_case(plain(header)));
+        let is_free =
+            |role: &Role| *role == Role::Failures || self.headers.iter().all(|(taken, _)| taken != role);
+        named.map(|(role, _)| *role).or_else(|| Role::of(header).filter(is_free))
+    }
 }
 
-fn read(rows: &mut Rows<'_>, _options: &ReadOptions, record: &mut Record) -> Result<(), TableDefect> {
-    let names = rows.table.names().to_vec();
-    let mut columns: Vec<Column> =
-        names.iter().map(|name| Column { header: name.clone(), cells: Vec::new() }).collect();
-    while columns[0].cells.len() <= ROW_COUNT_MAX && rows.advance(record)? {
-        let cells = (0..names.len()).map(|index| rows.table.field(index).trim());
-        // Markdown has a row of dashes, and tables that were joined repeat their header.
-        let is_rule = cells.clone().all(|cell| cell.chars().all(|one| "-:+= ".contains(one)));
-        if !is_rule && !cells.clone().eq(names.iter().map(|name| name.trim())) {
+/// A cell without Markdown's emphasis.
+fn plain(cell: &str) -> &str {
+    cell.trim().trim_matches(['*', '`'])
+}
+
+pub(crate) fn is_header(names: &[String], choices: &Choices) -> bool {
+    let roles: Vec<Role> = names.iter().filter_map(|name| choices.role_of(name)).collect();
+    let has_load = roles.iter().any(|role| matches!(role, Role::Size | Role::Offered));
+    has_load && roles.iter().any(|role| matches!(role, Role::Measured(_) | Role::Parts))
+        || is_transposed(names, choices)
+}
+
+/// What a header lacks, if it has the users or a statistic, and so is probably that of such a table.
+pub(crate) fn lack(names: &[String], choices: &Choices) -> Option<&'static str> {
+    names.iter().find_map(|name| match choices.role_of(name)? {
+        Role::Size => Some(NO_MEASUREMENT),
+        Role::Measured(TableColumn::Makespan | TableColumn::LatencyMean) => None,
+        Role::Measured(_) => Some(NO_USERS),
+        _ => None,
+    })
+}
+
+/// Whether a header is that of such a table, and either has a percentile, or no column that can only be the timestamp of a job.
+pub(super) fn takes_precedence(names: &[String]) -> bool {
+    let has_percentile =
+        names.iter().any(|name| Role::of(name) > Some(Role::Measured(TableColumn::LatencyMean)));
+    let are_clear = |job: Columns| job.timestamps().all(|index| Role::of(&names[index]).is_some());
+    is_header(names, &Choices::default())
+        && (has_percentile || Columns::find(names, &[]).is_none_or(are_clear))
+}
+
+/// Whether a row has the values of one quantity in at least three tests.
+fn is_transposed(row: &[String], choices: &Choices) -> bool {
+    let is_value = |cell: &String| {
+        cell::split(cell).is_some()
+            || !cell.contains(char::is_alphabetic)
+            || is_missing(cell)
+            || Words::of(cell).has_only(&[Word::Success, Word::Failure])
+    };
+    let filled: Vec<String> = row.iter().filter(|cell| !cell.is_empty()).cloned().collect();
+    let [label, values @ ..] = &filled[..] else { return false };
+    let is_quantity = label.contains(char::is_alphabetic) && choices.role_of(label).is_some();
+    values.len() >= 2 && count_users(values)
+        || values.len() >= 3 && is_quantity && values.iter().all(is_value)
+}
+
+pub(crate) fn read(
+    rows: &mut Rows<'_>,
+    options: &ReadOptions,
+    record: &mut Record,
+) -> Result<(), TableDefect> {
+    let mut lines: Vec<Vec<String>> =
+        vec![rows.table.names().iter().map(|name| plain(name).to_owned()).collect()];
+    let mut is_joined = false;
+    while lines.len() <= ROW_COUNT_MAX + 1 && rows.advance(record)? {
+        let line: Vec<String> =
+            (0..lines[0].len()).map(|index| plain(rows.table.field(index)).to_owned()).collect();
+        is_joined |= line == lines[0];
+        // Markdown has a row of dashes.
+        if line != lines[0] && !line.iter().all(|cell| cell.chars().all(|one| "-:+= ".contains(one))) {
             record.read_count += 1;
-            columns.iter_mut().zip(cells).for_each(|(column, cell)| column.cells.push(cell.to_owned()));
+            lines.push(line);
         }
     }
-    remove_footer(&mut columns);
     // A row of Markdown starts with its separator.
-    let numbers = Numbers::of(&columns, rows.table.decimals(), names[0].is_empty());
-    match by_role(columns, record).and_then(|all| numbers.read(&all, record)).and_then(table_of) {
+    let is_markdown = lines.iter().all(|line| line[0].is_empty());
+    let is_transposed = is_transposed(&lines[0], &options.table);
+    let mut lists = transposed(&lines);
+    lists.retain(|cells| cells.iter().any(|cell| !cell.is_empty()));
+    let grid = Grid::new(if is_transposed { transposed(&lists) } else { lists }, &options.table);
+    let cells = grid.columns.iter().filter(|column| column.role.is_some()).flat_map(|column| &column.cells);
+    let numbers = Numbers::of(cells, rows.table.decimals(), is_markdown);
+    let mut reading = Reading { grid, numbers, may_repeat: !is_joined && !is_transposed, record };
+    match reading.tests(&options.table).and_then(|sizes| reading.table(sizes)) {
         Ok(_) if record.table.is_some() => {
-            record.refuse("the input has several tables", "pass one table alone");
+            record.refuse("the input has several tables", "pass one table alone")
         }
         Ok(table) => record.table = Some(table),
         Err((message, help)) => record.refuse(message, help),
@@ -98,230 +179,168 @@ fn read(rows: &mut Rows<'_>, _options: &ReadOptions, record: &mut Record) -> Res
     Ok(())
 }
 
-/// Removes the last rows if they have no count, such as a total or an average.
-fn remove_footer(columns: &mut [Column]) {
-    let sizes = columns.iter().find(|column| role(&column.header) == Some(Role::Size));
-    let has_digit = |cell: &String| cell.contains(|one: char| one.is_ascii_digit());
-    if let Some(last) = sizes.and_then(|column| column.cells.iter().rposition(has_digit)) {
-        for column in columns {
-            column.cells.truncate(last + 1);
+fn transposed(lines: &[Vec<String>]) -> Vec<Vec<String>> {
+    (0..lines[0].len()).map(|index| lines.iter().map(|line| line[index].clone()).collect()).collect()
+}
+
+struct Reading<'a> {
+    grid: Grid,
+    numbers: Numbers,
+    /// Whether equal counts may be repeats. Otherwise a title that is not read may give them to different systems.
+    may_repeat: bool,
+    record: &'a mut Record,
+}
+
+impl Reading<'_> {
+    /// Keeps the rows that are tests of one system, and returns their counts.
+    fn tests(&mut self, choices: &Choices) -> Result<Vec<u32>, Refusal> {
+        let grid = &mut self.grid;
+        if grid.columns.iter().any(|column| column.cells.len() > ROW_COUNT_MAX) {
+            return refusal("the table has more than 10,000 rows", "give one row for each test");
         }
-    }
-}
-
-fn by_role(columns: Vec<Column>, record: &mut Record) -> Result<BTreeMap<Role, Column>, Refusal> {
-    let (mut all, mut ignored) = (BTreeMap::<Role, Column>::new(), Vec::new());
-    for column in columns {
-        if column.cells.len() > ROW_COUNT_MAX {
-            return Err(("the table has more than 10,000 rows".to_owned(), "give one row for each test"));
-        }
-        let missing_count = column.cells.iter().filter(|cell| MISSING.contains(&cell.as_str())).count();
-        let Some(role) = role(&column.header).filter(|_| missing_count < column.cells.len()) else {
-            if !is_known(&column.header) && missing_count < column.cells.len() && !column.header.is_empty() {
-                ignored.push(format!("`{}`", excerpt(&column.header)));
-            }
-            continue;
-        };
-        let header = excerpt(&column.header);
-        match (role, all.get(&role)) {
-            (Role::Status, _) => {
-                if let Some(cell) = column.cells.iter().find(|cell| !has_passed(cell)) {
-                    return Err((format!("a test has the {header} `{}`", excerpt(cell)), FAILED_HELP));
-                }
-            }
-            (Role::Errors | Role::Successes, _) if let Some(percent) = tolerated_percent(&column, role) => {
-                if percent > 0.0 {
-                    record.warn(format!(
-                        "up to {} % of the requests failed, which counts as success",
-                        rounded(percent, 2)
-                    ));
-                }
-            }
-            // Their cells follow each other.
-            (Role::Errors, Some(other)) => {
-                let cells = [&other.cells[..], &column.cells].concat();
-                all.insert(role, Column { cells, ..column });
-            }
-            (Role::Tokens, Some(_)) => (),
-            (Role::Offered, _) => {
-                let help = "give the number of clients of a test in which they wait for their responses";
-                return Err((format!("`{header}` is an offered rate"), help));
-            }
-            (Role::Measured(own), _) if own.is_latency() && missing_count > 0 => {
-                record.warn("a column of latencies has empty cells, and is skipped");
-            }
-            (_, Some(other)) => {
-                return Err((
-                    format!("`{}` and `{header}` are the same quantity", excerpt(&other.header)),
-                    "keep one of them",
-                ));
-            }
-            (_, None) => drop(all.insert(role, column)),
-        }
-    }
-    if !ignored.is_empty() {
-        record.warn(format!("ignored {}", ignored[..ignored.len().min(NAMED_COUNT_MAX)].join(", ")));
-    }
-    if let (Some(tokens), Entry::Vacant(entry)) =
-        (all.remove(&Role::Tokens), all.entry(Role::Measured(TableColumn::Throughput)))
-    {
-        record.warn("the throughput counts tokens, not requests");
-        entry.insert(tokens);
-    }
-    Ok(all)
-}
-
-/// The highest percentage of failures in a column of percentages, if that is as low as a supported load may have.
-fn tolerated_percent(column: &Column, role: Role) -> Option<f64> {
-    let percent = |cell: &String| {
-        let value: f64 = cell.trim_end_matches(['%', ' ']).replace(',', ".").parse().ok()?;
-        let failed = if role == Role::Successes { 100.0 - value } else { value };
-        let is_percentage = column.header.contains('%') || cell.ends_with('%') || failed == 0.0;
-        (is_percentage && (0.0..=FAILED_PERCENT_MAX).contains(&failed)).then_some(failed)
-    };
-    column.cells.iter().try_fold(0.0, |highest: f64, cell| Some(highest.max(percent(cell)?)))
-}
-
-/// How the numbers of a table are written.
-struct Numbers {
-    decimals: Decimals,
-    /// The decimal mark, if a cell or the kind of table shows it.
-    mark: Option<char>,
-}
-
-impl Numbers {
-    fn of(columns: &[Column], decimals: Decimals, is_markdown: bool) -> Numbers {
-        let cells =
-            columns.iter().filter(|column| role(&column.header).is_some()).flat_map(|column| &column.cells);
-        let shown = cells.filter_map(|cell| Cell::split(cell)).find_map(|Cell { digits, .. }| {
-            let at = digits.rfind([',', '.'])?;
-            (digits.len() - at != 4 || &digits[..at] == "0").then(|| char::from(digits.as_bytes()[at]))
-        });
-        Numbers { decimals, mark: shown.or(is_markdown.then_some('.')) }
-    }
-
-    fn parse(&self, digits: &str) -> Option<f64> {
-        let plain = match (self.mark, self.decimals.number(digits)) {
-            (Some(mark), _) if digits.contains([',', '.']) => {
-                let (whole, fraction) = digits.split_once(mark).unwrap_or((digits, ""));
-                let mut groups = whole.split([',', '.', '\'', ' ', '\u{a0}', '\u{202f}']);
-                let first = groups.next()?.to_owned();
-                let whole = groups.try_fold(first, |all, group| (group.len() == 3).then(|| all + group))?;
-                format!("{whole}.{fraction}")
-            }
-            (_, number) => number.ok()?.into_owned(),
-        };
-        plain.parse().ok()
-    }
-
-    /// The values of each column, in seconds or per second.
-    fn read(
-        &self,
-        all: &BTreeMap<Role, Column>,
-        record: &mut Record,
-    ) -> Result<BTreeMap<Role, Vec<f64>>, Refusal> {
-        let mut values = BTreeMap::<Role, Vec<f64>>::new();
-        for (role, Column { header, cells }) in all {
-            // Beside a throughput, a makespan is only the length of the test.
-            if *role == Role::Measured(TableColumn::Makespan)
-                && all.contains_key(&Role::Measured(TableColumn::Throughput))
-            {
-                continue;
-            }
-            let parsed = |text: &String| {
-                let text = if *role == Role::Errors && MISSING.contains(&text.as_str()) { "0" } else { text };
-                let number = Cell::split(text)
-                    .and_then(|cell| Some((self.parse(&cell.digits)?, cell.factor(header, *role))));
-                let message =
-                    || format!("column `{}`: `{}` is no clear number", excerpt(header), excerpt(text));
-                number.ok_or_else(|| {
-                    (
-                        message(),
-                        "write one number with a decimal point in each cell, and keep one table in a file",
-                    )
-                })
-            };
-            let numbers: Vec<(f64, Option<f64>)> = cells.iter().map(parsed).collect::<Result<_, _>>()?;
-            let unit_s = match numbers.iter().all(|(_, factor)| factor.is_some()) {
-                true => 1.0,
-                false => unit_by_little(numbers[0].0, &values, record).ok_or_else(|| {
-                    (format!("column `{}` has no unit", excerpt(header)), "add `(ms)` or `(s)` to its header")
-                })?,
-            };
-            values.insert(
-                *role,
-                numbers.iter().map(|(number, factor)| number * factor.unwrap_or(unit_s)).collect(),
+        let is_absent =
+            |name: &&String| !grid.columns.iter().any(|column| column.header.eq_ignore_ascii_case(name));
+        if let Some(name) = choices.headers().find(is_absent) {
+            return refusal(
+                format!("there is no column `{}`", excerpt(name)),
+                "spell the name as in the header of the file",
             );
         }
-        Ok(values)
+        choices.conditions.iter().try_for_each(|condition| grid.select(condition))?;
+        grid.settle_roles()?;
+        let total_count = grid.remove_totals(&self.numbers);
+        if total_count > 0 {
+            self.record
+                .warn(format!("skipped {} with totals or without a count", counted(total_count, "row")));
+        }
+        let Some(column) = grid.column(Role::Size).filter(|column| !column.cells.is_empty()) else {
+            return refusal(NO_USERS, COLUMN_HELP);
+        };
+        let sizes: Option<Vec<u32>> = quantities::cells(column, &self.numbers)?
+            .iter()
+            .map(|cell| Some(whole(cell.value)?.get()))
+            .collect();
+        let Some(sizes) = sizes else {
+            return refusal(
+                format!("{} must have whole numbers from 1 upward", column.name()),
+                "correct that column",
+            );
+        };
+        grid.check_one_system(&sizes)?;
+        if !self.may_repeat && BTreeSet::from_iter(&sizes).len() < sizes.len() {
+            return refusal(
+                "the file has the same count twice, perhaps for several systems",
+                "keep one system in a file",
+            );
+        }
+        Ok(sizes)
     }
-}
 
-/// Seconds or milliseconds, if the first `latency` then agrees with the first count and throughput.
-fn unit_by_little(latency: f64, values: &BTreeMap<Role, Vec<f64>>, record: &mut Record) -> Option<f64> {
-    let ratio =
-        latency * values.get(&Role::Measured(TableColumn::Throughput))?[0] / values.get(&Role::Size)?[0];
-    let fits =
-        |(unit_s, _): &(f64, &str)| (1.0 / LITTLE_FACTOR_MAX..=LITTLE_FACTOR_MAX).contains(&(ratio * unit_s));
-    let (unit_s, name) = [(1.0, "seconds"), (1e-3, "milliseconds")].into_iter().find(fits)?;
-    record.warn(format!("latencies without a unit are read as {name}, by Little's law"));
-    Some(unit_s)
-}
+    /// The measurements end before the first test that has failed, because failed requests are often quick.
+    fn table(&mut self, mut sizes: Vec<u32>) -> Result<MeasuredTableFile, Refusal> {
+        let standings = failures::standings(&self.grid, &self.numbers, sizes.len());
+        let [fails_from, unclear_from] = [Standing::Failed, Standing::Unclear].map(|wanted| {
+            sizes
+                .iter()
+                .zip(&standings)
+                .filter(|(_, own)| **own == wanted)
+                .filter_map(|(size, _)| NonZeroU32::new(*size))
+                .min()
+        });
+        let smallest = sizes.iter().copied().min();
+        let is_kept =
+            |size: &u32| fails_from.is_none_or(|first| *size < first.get()) || Some(*size) == smallest;
+        self.grid.retain_rows(&sizes.iter().map(is_kept).collect::<Vec<bool>>());
+        sizes.retain(is_kept);
+        for column in
+            self.grid.columns.iter_mut().filter(|column| column.cells.iter().any(|cell| is_missing(cell)))
+        {
+            if column.role.take_if(|role| matches!(role, Role::Measured(own) if own.is_latency())).is_some() {
+                self.record.warn(format!("{} has empty cells", column.name()));
+            }
+        }
+        let quantities = quantities::read(&self.grid, &self.numbers, &sizes)?;
+        let mut table = MeasuredTableFile { fails_from, unclear_from, ..merged(&sizes, &quantities)? };
+        if let Some(column) =
+            self.grid.column(Role::Count).filter(|_| quantities.contains_key(&TableColumn::Makespan))
+        {
+            let counts = quantities::cells(column, &self.numbers)?;
+            if counts.iter().any(|count| count.value != counts[0].value) {
+                return refusal("the number of jobs varies", "give the throughput instead");
+            }
+            table.jobs = whole(counts[0].value);
+        }
+        self.describe(&quantities, &table);
+        match &table.agents[..] {
+            _ if quantities.is_empty() => refusal(NO_MEASUREMENT, COLUMN_HELP),
+            _ if fails_from.is_some() => Ok(table),
+            [first, _, .., last] if last.get() / 2 >= first.get() => Ok(table),
+            _ => refusal(
+                "a forecast needs three agent counts, the largest at least twice the smallest",
+                "measure more counts",
+            ),
+        }
+    }
 
-/// Checks the values, and merges the rows with one count: a latency is their worst, and any other value their median.
-fn table_of(mut values: BTreeMap<Role, Vec<f64>>) -> Result<MeasuredTableFile, Refusal> {
-    let refusal = |message: &str, help| (message.to_owned(), help);
-    let count = |value: &f64| NonZeroU32::new(*value as u32).filter(|count| f64::from(count.get()) == *value);
-    let sizes: Option<Vec<NonZeroU32>> =
-        values.remove(&Role::Size).and_then(|all| all.iter().map(count).collect());
-    let sizes = sizes
-        .ok_or_else(|| refusal("the agents must be whole numbers from 1 upward", "correct that column"))?;
-    let successes = values.remove(&Role::Successes).unwrap_or_default();
-    let whole = if successes.iter().any(|value| *value > 1.0) { 100.0 } else { 1.0 };
-    let errors = values.remove(&Role::Errors).unwrap_or_default().into_iter();
-    let mut losses = sizes.iter().cycle().zip(errors.chain(successes.iter().map(|value| whole - value)));
-    if let Some((size, _)) = losses.find(|(_, loss)| *loss > 0.0) {
-        return Err((format!("requests failed in the row for the count {size}"), FAILED_HELP));
-    }
-    let jobs =
-        values.remove(&Role::Jobs).filter(|_| values.contains_key(&Role::Measured(TableColumn::Makespan)));
-    if jobs.as_ref().is_some_and(|all| all.iter().any(|count| *count != all[0])) {
-        return Err(refusal("the number of jobs varies", "give the throughput instead"));
-    }
-    let mut table =
-        MeasuredTableFile { jobs: jobs.and_then(|all| count(&all[0])), ..MeasuredTableFile::default() };
-    for (role, all) in values {
-        let Role::Measured(column) = role else { continue };
-        if !all.iter().all(|value| VALUES.contains(value)) {
-            return Err(refusal(
-                "a measurement is zero, negative or implausibly large",
-                "correct or remove its row",
+    /// Says which column became what.
+    fn describe(&mut self, quantities: &Quantities, table: &MeasuredTableFile) {
+        let clause = |column: &Column| {
+            let scale = if column.words.has(Word::Thousand) { " in thousands" } else { "" };
+            let meaning = match column.role? {
+                Role::Measured(kind) => format!("{}{scale} {}", label(kind), quantities.get(&kind)?.unit),
+                Role::Count => format!("the requests of a test{scale}"),
+                Role::Successes => "successes".to_owned(),
+                role => format!("{}{scale}", role.name()),
+            };
+            Some(format!("{} as {meaning}", column.name()))
+        };
+        let columns = || self.grid.columns.iter();
+        self.record.warn(format!("read {}", columns().filter_map(clause).collect::<Vec<_>>().join(", ")));
+        let ignored: Vec<String> = columns()
+            .filter(|column| column.role.is_none() && !column.header.is_empty())
+            .map(Column::name)
+            .collect();
+        if !ignored.is_empty() {
+            self.record
+                .warn(format!("ignored {}; `--column` can name what a column holds", ignored.join(", ")));
+        }
+        if table.unclear_from.is_some_and(|unclear| table.fails_from.is_none_or(|failed| unclear < failed)) {
+            let names = columns()
+                .filter(is_of_failures)
+                .map(Column::name)
+                .reduce(|all, name| format!("{all} and {name}"));
+            self.record.warn(format!(
+                "the failure rate is not clear from {}; replace that with a column `errors %`, in which 1 is 1 %",
+                names.as_deref().unwrap_or("a note")
             ));
         }
-        let repeats = grouped(sizes.iter().copied().zip(all));
-        let is_basis = table.columns.is_empty();
-        table.agents = repeats.keys().copied().collect();
-        let merged = |(size, own): (NonZeroU32, Vec<f64>)| {
+    }
+}
+
+fn whole(value: f64) -> Option<NonZeroU32> {
+    NonZeroU32::new(value as u32).filter(|count| f64::from(count.get()) == value)
+}
+
+/// Merges the repeats of a test: a latency is their worst, and any other value their median.
+fn merged(sizes: &[u32], quantities: &Quantities) -> Result<MeasuredTableFile, Refusal> {
+    let mut table = MeasuredTableFile::default();
+    for (column, quantity) in quantities {
+        let repeats = grouped(sizes.iter().copied().zip(quantity.values.iter().copied()));
+        table.agents = repeats.keys().copied().filter_map(NonZeroU32::new).collect();
+        let mut values = Vec::new();
+        for (size, own) in repeats {
             let own = ascending(own);
-            if is_basis && own[own.len() - 1] > REPEAT_FACTOR_MAX * own[0] {
-                return Err((
+            if table.columns.is_empty() && own[own.len() - 1] > DIFFERENT_FACTOR * own[0] {
+                return refusal(
                     format!("the rows for the count {size} differ by more than half"),
                     "keep one system in a table",
-                ));
+                );
             }
             let median = f64::midpoint(own[(own.len() - 1) / 2], own[own.len() / 2]);
             let value = if column.is_latency() { own[own.len() - 1] } else { median };
-            Ok(Number::new(rounded(value, 9)).expect("a measurement is finite"))
-        };
-        table
-            .columns
-            .insert(column.name().to_owned(), repeats.into_iter().map(merged).collect::<Result<_, _>>()?);
+            values.push(Number::new(rounded(value, 9)).expect("a measurement is finite"));
+        }
+        table.columns.insert(column.name().to_owned(), values);
     }
-    match &table.agents[..] {
-        [first, _, .., last] if last.get() / 2 >= first.get() => Ok(table),
-        _ => Err(refusal(
-            "a forecast needs three agent counts, the largest at least twice the smallest",
-            "measure more counts",
-        )),
-    }
+    Ok(table)
 }

@@ -15,6 +15,7 @@ use super::rows::nested;
 use crate::read::fields::{at, entries};
 use crate::read::formats::{
     Layout, OTLP, READERS, ReadLines, ReadOptions, Reader, Tables, is_job_log, job_column_names,
+    scaling_table,
 };
 
 /// The search gives up after this many documents or lines that fit no format.
@@ -147,6 +148,8 @@ fn table_format(mut lines: Lines<'_>, end: u64, options: &ReadOptions) -> FileRe
 /// Whether `names` are the columns of a table of this format.
 pub(super) fn is_header(reader: &Reader, names: &[String], options: &ReadOptions) -> bool {
     match reader.tables {
+        Tables::Measurements => scaling_table::is_header(names, &options.table),
+        _ if !options.table.is_empty() => false,
         Tables::Never => false,
         Tables::AsObjects => reader.layouts.iter().any(|layout| fits(layout, &object_of(names))),
         Tables::Jobs => is_job_log(names, &options.columns),
@@ -244,9 +247,13 @@ fn unknown_document(document: &Value, line: u64) -> FileError {
 fn unknown_table(names: &[String], line: u64, options: &ReadOptions) -> FileError {
     let exists = |wanted: &str| names.iter().any(|name| name.trim().eq_ignore_ascii_case(wanted.trim()));
     let columns = counted_ungrouped(names.len(), "column");
-    if let Some((_, missing)) = options.columns.iter().find(|(_, name)| !exists(name)) {
+    let mut named = options.columns.iter().map(|(_, name)| name).chain(options.table.headers());
+    if let Some(missing) = named.find(|name| !exists(name)) {
         let message = format!("there is no column `{}` among the {columns} of line {line}", excerpt(missing));
         return FileError::foreign(message, "spell the name as in the header of the file");
+    }
+    if let Some(lack) = scaling_table::lack(names, &options.table) {
+        return FileError::foreign(format!("line {line}: {lack}"), scaling_table::COLUMN_HELP);
     }
     let object = object_of(names);
     let is_candidate =
@@ -260,8 +267,7 @@ fn unknown_table(names: &[String], line: u64, options: &ReadOptions) -> FileErro
         "fits no known format; a job log needs a start or queue time, and an end time or a duration";
     let of_spans = of_spans.map_or_else(String::new, |text| format!("; {text}"));
     let help = "for a job log, map the columns, such as `--column started=BEGAN --column ended=DONE`";
-    let of_table =
-        "A table of measurements needs a column such as `users`, and one such as `requests/s` or `p95 (ms)`";
+    let of_table = "A table of measurements needs a column such as `users`, and one such as `requests/s` or `p95 (ms)`, which `--column users=NAME` and `--column p95=NAME` can name";
     let help = format!("{help}; you can map {}. {of_table}", job_column_names().join(", "));
     FileError::foreign(format!("line {line}: a row with {columns} {expected}{of_spans}"), help)
 }

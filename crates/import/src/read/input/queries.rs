@@ -234,7 +234,7 @@ fn has_index(content: &mut dyn Content) -> FileResult<bool> {
     }
     let Some(indices) = indices.into_iter().collect::<Option<Vec<u64>>>() else { return Ok(false) };
     let are_consecutive = indices.is_sorted_by(|one, next| one.checked_add(1) == Some(*next));
-    Ok(indices.len() > 1 && (are_consecutive || has_fractions && indices.iter().any(|index| *index > 1)))
+    Ok(indices.len() > 1 && (are_consecutive || has_fractions && indices.iter().any(|index| *index > 0)))
 }
 
 /// Whether the current row starts with a word such as "total", and has no list of numbers in one cell.

@@ -114,6 +114,15 @@ pub(super) fn folded(name: &str) -> String {
 
 /// The rows in an object: one, one for each embedding in a line of OpenAI's batch output, or those of a data frame.
 pub(super) fn rows_of<'v>(object: &'v Value, columns: &QueryColumns) -> Vec<(Vec<String>, Vec<&'v Value>)> {
+    // pandas' `orient="split"` has the names once, and a list for each row.
+    if let (Some(names), Some(rows)) = (object["columns"].as_array(), object["data"].as_array()) {
+        let names: Vec<String> =
+            names.iter().map(|name| name.as_str().map_or_else(|| name.to_string(), str::to_owned)).collect();
+        return rows
+            .iter()
+            .map(|row| (names.clone(), (0..names.len()).map(|index| &row[index]).collect()))
+            .collect();
+    }
     let (names, values) = flattened(object, columns);
     if let Some(rows) = rows_of_frame(&names, &values, columns) {
         return rows;

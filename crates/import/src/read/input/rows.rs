@@ -11,7 +11,7 @@ use super::file_error::{FileError, FileResult};
 use crate::read::clock::slash_date_prefix;
 use crate::read::fields::decoded;
 use crate::read::formats::{
-    Dates, DecimalMarks, ReadOptions, Reader, Rows, Tables, decimal_marks, read_jobs,
+    Dates, DecimalMarks, ReadOptions, Reader, Rows, Tables, decimal_marks, read_jobs, scaling_table,
 };
 use crate::read::record::{Record, extent};
 
@@ -34,6 +34,7 @@ pub(super) fn read(
         let rows = &mut open(reader, content, options)?;
         let dates = match reader.tables {
             Tables::Jobs => read_jobs(rows, options, &marks, record)?,
+            Tables::Measurements => scaling_table::read(rows, options, record).map(|()| Dates::AsRead)?,
             Tables::Own(_, read) => read(rows, options, record).map(|()| Dates::AsRead)?,
             _ => read_objects(reader, rows, options, record)?,
         };

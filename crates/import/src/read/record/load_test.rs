@@ -175,6 +175,7 @@ impl LoadTest {
         }
         std::iter::once(&mut self.whole).chain(&mut self.stages).for_each(Load::bound);
         self.check_think_time();
+        self.check_users(record);
         self.check_labels(record);
         let is_full = record.load_tests.len() == TEST_COUNT_MAX;
         match record.load_tests.iter_mut().rfind(|other| other.is_same_test(&self)) {
@@ -212,6 +213,18 @@ impl LoadTest {
         if self.timed_think_s == Some(0.0) && has_paused {
             self.timed_think_s = None;
             self.guesses.push("the users of a test were often idle, which is read as think time");
+        }
+    }
+
+    /// A user has one request in progress at most.
+    fn check_users(&self, record: &mut Record) {
+        let Some(users) = self.loads().iter().map(Load::user_count).max() else { return };
+        let count = self.whole.request_hz * self.whole.mean_s();
+        let is_told =
+            self.pacing == Pacing::Closed && self.loads().iter().all(|load| load.answers.is_concurrency_told);
+        if is_told && count > (1.0 + TOTALS_RATIO) * f64::from(users) {
+            let what = "a load test has more requests in progress than users, so it counts parallel calls, or a request twice";
+            record.leave_open(what, COUNT_ONCE);
         }
     }
 
@@ -282,6 +295,9 @@ impl LoadTest {
             && is_near(own.request_hz, others.request_hz, RATE_RATIO)
     }
 }
+
+pub(crate) const COUNT_ONCE: &str =
+    "time only whole requests; for Locust, name their row with `--column request=NAME`";
 
 const TEST_COUNT_MAX: usize = 1_000;
 /// Locust flushes its history at this interval, so the last rows may be missing.

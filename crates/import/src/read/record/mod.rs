@@ -21,8 +21,8 @@ pub(crate) use self::generation::{
     CALL_COUNT_MAX, GeneratedCall, Generation, KnownServer, Lengths, Tool, levels,
 };
 pub(crate) use self::load_test::{
-    DURATION_S_MAX, DURATION_S_MIN, FAILURE_RATIO_MIN, Failures, KEPT_RATIO, LOAD_MAX, Load, LoadTest,
-    Pacing, Request, Resolution, check_status, interpolated, is_near, refuse_empty,
+    COUNT_ONCE, DURATION_S_MAX, DURATION_S_MIN, FAILURE_RATIO_MIN, Failures, KEPT_RATIO, LOAD_MAX, Load,
+    LoadTest, Pacing, Request, Resolution, check_status, interpolated, is_near, refuse_empty,
 };
 pub use self::measured_load::MeasuredLoad;
 pub use self::outcome::is_rate_limit;
@@ -246,6 +246,8 @@ pub struct Record {
     pub(crate) refusal: Option<(String, String)>,
     /// The column from which the links were read, if only its name suggests that it identifies a run.
     pub(crate) guessed_parent: Option<String>,
+    /// The answered requests whose work had not begun when their recording ended.
+    pub(crate) unbegun_count: usize,
     /// Whether the spans show that traces were sampled, but not at which rate.
     pub(crate) has_unstated_sampling: bool,
     /// The frameworks that have recorded spans, such as `fastapi`.

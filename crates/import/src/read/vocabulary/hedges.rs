@@ -9,10 +9,13 @@ use crate::common::sorted;
 use crate::read::record::{Record, Span, SpanKind};
 
 /// The loser ends within this time of the winner. Their starts are further apart, unlike those of parallel calls.
-const TOGETHER_NS_MAX: u64 = 20_000_000;
+pub(crate) const TOGETHER_NS_MAX: u64 = 20_000_000;
 
 /// Fewer pairs may have ended together by chance.
-const PAIR_COUNT_MIN: usize = 5;
+pub(crate) const PAIR_COUNT_MIN: usize = 5;
+
+/// The delays of a timer agree within this fraction.
+pub(crate) const TIMER_RATIO_MAX: f64 = 0.05;
 
 /// Gives each such call the tokens and the outcome of its duplicate.
 pub(super) fn complete(record: &mut Record) {

@@ -11,7 +11,7 @@ mod attributes;
 mod deployment;
 mod duplicates;
 mod facts;
-mod hedges;
+pub(crate) mod hedges;
 mod input_text;
 mod links;
 mod lone_calls;

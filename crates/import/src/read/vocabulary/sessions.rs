@@ -41,7 +41,7 @@ fn named(text: &str, record: &mut Record) -> BTreeSet<Name> {
         own == text || text.starts_with(&format!("{own} ")) || public_span_name(&own).as_ref() == Some(&text)
     };
     let names: BTreeSet<Name> = all.into_iter().filter(is_named).collect();
-    if names.is_empty() {
+    if names.is_empty() && record.load_tests.is_empty() {
         let message = format!("the recording has no span `{}`", excerpt(&text));
         record.refuse(message, "pass the name of the spans that are requests to `--column request=`");
     }

@@ -8,8 +8,9 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use ceiling_numbers::upper_median;
 
-use crate::common::ascending;
-use crate::read::record::{LeftOut, Name, PROBE_SERVICE, Record, Span, SpanKind};
+use super::hedges::{PAIR_COUNT_MIN, TIMER_RATIO_MAX};
+use crate::common::{ascending, grouped};
+use crate::read::record::{LeftOut, Name, PROBE_SERVICE, Record, Span, SpanKind, is_near};
 
 /// The names of requests contain IDs if there are more than this many, and most requests have their own.
 const PLAIN_NAME_COUNT_MAX: usize = 2;
@@ -27,6 +28,7 @@ pub(super) fn remove(health_checks: &BTreeSet<u64>, routes: &BTreeMap<u64, u64>,
     let is_work = |span: &&Span| !matches!(span.kind, SpanKind::Other | SpanKind::Job);
     let mut kept: BTreeSet<u64> = record.spans.iter().filter(is_work).map(|span| span.trace).collect();
     let has_work = !kept.is_empty();
+    remove_polls(&kept, record);
     let is_check = |span: &Span| health_checks.contains(&span.trace);
     if !has_work && (health_checks.is_empty() || record.spans.iter().all(is_check)) {
         return;
@@ -85,14 +87,42 @@ pub(super) fn remove(health_checks: &BTreeSet<u64>, routes: &BTreeMap<u64, u64>,
         record.skip_spans(LeftOut::Aside, &mut |span| strays.contains(&span.trace)) as u64;
 }
 
-/// The parents that the recording lacks, with their traces, if most `working` traces have no root. Callers then record no
-/// spans, and their children count as roots.
-fn missing_callers(spans: &[Span], working: &BTreeSet<u64>) -> BTreeSet<(u64, u64)> {
-    let rooted = spans.iter().filter(|span| span.parent == 0 && working.contains(&span.trace));
-    if 2 * rooted.count() >= working.len() {
-        return BTreeSet::new();
+/// Removes the traces without a root and without work that start at a fixed interval, if other traces have a root.
+fn remove_polls(working: &BTreeSet<u64>, record: &mut Record) {
+    let rooted: BTreeSet<u64> =
+        record.spans.iter().filter(|span| span.parent == 0).map(|span| span.trace).collect();
+    let orphans = record
+        .spans
+        .iter()
+        .filter(|span| !rooted.is_empty() && !rooted.contains(&span.trace) && !working.contains(&span.trace));
+    let mut polls = BTreeSet::new();
+    for mut starts in
+        grouped(orphans.map(|span| ((span.name, span.instance), (span.start_ns, span.trace)))).into_values()
+    {
+        starts.sort_unstable();
+        let gaps = ascending(starts.windows(2).map(|pair| (pair[1].0 - pair[0].0) as f64).collect());
+        // The quartiles agree.
+        if gaps.len() >= PAIR_COUNT_MIN
+            && is_near(gaps[gaps.len() / 4], gaps[3 * gaps.len() / 4], TIMER_RATIO_MAX)
+        {
+            polls.extend(starts.into_iter().map(|(_, trace)| trace));
+        }
     }
-    let mut parents: BTreeSet<(u64, u64)> = spans.iter().map(|span| (span.trace, span.parent)).collect();
+    if !polls.is_empty() {
+        let count = record.skip_spans(LeftOut::Aside, &mut |span| polls.contains(&span.trace));
+        record.outside_count += count as u64;
+        record.warn(format!("{count} periodic spans whose parent is missing are skipped as polls"));
+    }
+}
+
+/// The parents that the recording lacks, with their traces, whose children count as roots. If most `working` traces have no
+/// root, callers record no spans. Otherwise the recording may have cut a request, unless no request has such a child.
+fn missing_callers(spans: &[Span], working: &BTreeSet<u64>) -> BTreeSet<(u64, u64)> {
+    let of_requests = || spans.iter().filter(|span| working.contains(&span.trace));
+    let have_roots = 2 * of_requests().filter(|span| span.parent == 0).count() >= working.len();
+    let usual: BTreeSet<Name> = of_requests().filter(|_| have_roots).map(|span| span.name).collect();
+    let others = spans.iter().filter(|span| !usual.contains(&span.name));
+    let mut parents: BTreeSet<(u64, u64)> = others.map(|span| (span.trace, span.parent)).collect();
     for span in spans {
         parents.remove(&(span.trace, span.id));
     }

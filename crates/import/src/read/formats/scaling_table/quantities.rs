@@ -1,0 +1,163 @@
+//! Converts the measured columns to seconds and to rates per second, and checks them with Little's law.
+
+use std::collections::BTreeMap;
+
+use ceiling_numbers::significant;
+use ceiling_scenario::internal::TableColumn;
+use ceiling_tables::internal::excerpt;
+use ceiling_wording::scaling_table::label;
+
+use super::cell::{Cell, Numbers};
+use super::grid::{Column, Grid};
+use super::role::{Role, THROUGHPUT};
+use super::words::{Word, Words};
+use super::{DIFFERENT_FACTOR, Refusal, refusal};
+
+/// The range of a measurement in seconds or per second.
+const VALUES: std::ops::Range<f64> = 1e-9..1e12;
+
+pub(super) struct Quantity {
+    pub(super) values: Vec<f64>,
+    /// The unit in which the column was read, such as `in ms` or `per hour`.
+    pub(super) unit: String,
+    /// Whether its header or its cells state that unit.
+    is_stated: bool,
+}
+
+pub(super) type Quantities = BTreeMap<TableColumn, Quantity>;
+
+pub(super) fn cells(column: &Column, numbers: &Numbers) -> Result<Vec<Cell>, Refusal> {
+    let read = |text: &String| match numbers.cell(text, &column.words) {
+        Some(cell) if !cell.words.has(Word::Percent) => Ok(cell),
+        _ => refusal(
+            format!("column {}: `{}` is no clear number", column.name(), excerpt(text)),
+            "write one number with a decimal point in each cell, and keep one table in a file",
+        ),
+    };
+    column.cells.iter().map(read).collect()
+}
+
+pub(super) fn read(grid: &Grid, numbers: &Numbers, sizes: &[u32]) -> Result<Quantities, Refusal> {
+    let mut all = Quantities::new();
+    for kind in TableColumn::ALL {
+        let Some(column) = grid.column(Role::Measured(kind)) else { continue };
+        let cycle_s = all.get(&TableColumn::Throughput).map(|rates| f64::from(sizes[0]) / rates.values[0]);
+        // A bare `throughput` may count tokens, unless the table also counts its requests.
+        let is_of_requests = grid.column(THROUGHPUT).is_some_and(|rates| {
+            rates.words.has(Word::Requests)
+                || !rates.words.has(Word::Parts) && grid.column(Role::Count).is_some()
+        });
+        let quantity = quantity(column, &cells(column, numbers)?, cycle_s.filter(|_| is_of_requests))?;
+        if !quantity.values.iter().all(|value| VALUES.contains(value)) {
+            return refusal(
+                format!("a value of {} is zero, negative or implausibly large", column.name()),
+                "correct or remove its row",
+            );
+        }
+        all.insert(kind, quantity);
+    }
+    check_little(grid, sizes, &mut all)?;
+    check_order(&all)?;
+    Ok(all)
+}
+
+/// A latency without a unit gets the one with which it is near the first row's `cycle_s`, the time per request and user.
+fn quantity(column: &Column, cells: &[Cell], cycle_s: Option<f64>) -> Result<Quantity, Refusal> {
+    let is_rate = column.role == Some(THROUGHPUT);
+    let stated_s = |cell: &Cell| cell.words.units_s().pop().or(column.words.units_s().pop());
+    let is_near = |unit_s: &f64| {
+        cycle_s
+            .map(|cycle_s| unit_s * cells[0].value / cycle_s)
+            .is_some_and(|ratio| ratio.max(1.0 / ratio) <= 2.0 * DIFFERENT_FACTOR)
+    };
+    let is_stated = cells.iter().any(|cell| stated_s(cell).is_some());
+    let assumed_s =
+        if is_rate { Some(1.0) } else { [1.0, 1e-3].into_iter().find(is_near) }.filter(|_| !is_stated);
+    let is_clear =
+        |cell: &Cell| !is_rate || column.words.divides_only_by_time() && cell.words.divides_only_by_time();
+    let units_s: Option<Vec<f64>> =
+        cells.iter().map(|cell| stated_s(cell).or(assumed_s).filter(|_| is_clear(cell))).collect();
+    let has_one_unit = column.words.units_s().windows(2).all(|pair| pair[0] == pair[1]);
+    let Some(units_s) = units_s.filter(|_| has_one_unit) else {
+        let help = if is_rate {
+            "write `/s`, `/min`, `/h` or `/day` in its header"
+        } else {
+            "add `(ms)` or `(s)` to its header"
+        };
+        return refusal(format!("column {} has no unit that is clear", column.name()), help);
+    };
+    let symbol = ["ns", "µs", "ms", "s", "min", "h", "day"]
+        .into_iter()
+        .find(|symbol| Words::of(symbol).units_s() == units_s[..1]);
+    let unit = match symbol.filter(|_| units_s.iter().all(|unit_s| *unit_s == units_s[0])) {
+        Some(symbol) => format!(
+            "{} {symbol}{}",
+            if is_rate { "per" } else { "in" },
+            if is_stated { "" } else { " (assumed)" }
+        ),
+        None => "in the units of its cells".to_owned(),
+    };
+    let value =
+        |(cell, unit_s): (&Cell, &f64)| if is_rate { cell.value / unit_s } else { cell.value * unit_s };
+    Ok(Quantity { values: cells.iter().zip(&units_s).map(value).collect(), unit, is_stated })
+}
+
+/// Fails if a high percentile is clearly below the mean or a lower percentile in every row.
+fn check_order(all: &Quantities) -> Result<(), Refusal> {
+    for (high, own) in all.range(TableColumn::LatencyP95..) {
+        let is_above = |other: &Quantity| {
+            own.values.iter().zip(&other.values).all(|(own_s, other_s)| *other_s > DIFFERENT_FACTOR * own_s)
+        };
+        if let Some((low, _)) = all.range(TableColumn::LatencyMean..*high).find(|(_, other)| is_above(other))
+        {
+            return refusal(
+                format!("the {} is far below the {}", label(*high), label(*low)),
+                "correct the unit in one of their headers",
+            );
+        }
+    }
+    Ok(())
+}
+
+/// Fails if a row has more requests in progress than users. Fewer mean that the users pause.
+///
+/// A rate that states its unit, but not what it counts, is then taken to count the parts of requests.
+fn check_little(grid: &Grid, sizes: &[u32], all: &mut Quantities) -> Result<(), Refusal> {
+    let Some((rates, users)) = grid.column(THROUGHPUT).zip(grid.column(Role::Size)) else { return Ok(()) };
+    let says = |word: Word| rates.words.has(word) || Words::of(&rates.cells[0]).has(word);
+    let excess = [TableColumn::LatencyMean, TableColumn::LatencyP50].into_iter().find_map(|kind| {
+        let counts = all[&TableColumn::Throughput]
+            .values
+            .iter()
+            .zip(&all.get(&kind)?.values)
+            .map(|(hz, time_s)| hz * time_s);
+        let (count, size) =
+            counts.zip(sizes).find(|(count, size)| *count > DIFFERENT_FACTOR * f64::from(**size))?;
+        Some((grid.column(Role::Measured(kind))?, count, *size))
+    });
+    let excess = excess.filter(|_| !users.words.has(Word::Machines));
+    let throughput = all.get_mut(&TableColumn::Throughput).expect("its column was read");
+    if says(Word::Parts) || excess.is_some() && throughput.is_stated && !says(Word::Requests) {
+        throughput.unit += if says(Word::Parts) {
+            " (not of requests)"
+        } else {
+            " (too high for requests, so assumed to count tokens or calls)"
+        };
+        return Ok(());
+    }
+    let Some((latencies, count, size)) = excess else { return Ok(()) };
+    let [rates, latencies, users] = [rates, latencies, users].map(Column::name);
+    // Each factor is halfway to the next, in logarithms: a few calls, 60 seconds, and 1,000.
+    let cause = match count / f64::from(size) {
+        250.0.. => format!("{latencies} is in ms, {users} is in thousands, or {rates} is per hour"),
+        15.0.. => format!("{rates} is per minute, or counts tokens"),
+        _ => format!("{rates} counts a request several times, or a user makes parallel calls"),
+    };
+    refusal(
+        format!(
+            "by Little's law, {rates} × {latencies} gives {} requests in progress, but {users} is {size}. Probably {cause}",
+            significant(count, 3)
+        ),
+        "correct the unit in the header; for a rate of tokens or of parallel calls, write `tokens/s` or `calls/s`",
+    )
+}
