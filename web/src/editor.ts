@@ -4,6 +4,9 @@ import { button, h, saveAs, section } from "./dom";
 import type { Live } from "./live";
 import { command, FILE, type State, TEXT_LENGTH_MAX } from "./state";
 
+/** Starts the comment with the command. A downloaded file that is opened again must not get a second one. */
+const COMMAND_PREFIX = "# To run this file: ";
+
 /** A pause of this length in the typing runs the scenario. */
 const TYPING_MS = 500;
 
@@ -82,8 +85,9 @@ export class Editor {
   }
 
   private download(): void {
-    const heading = `# To run this file: ${this.command.innerText.replace(/\p{Cc}/gu, " ")}\n`;
-    saveAs(FILE, heading + this.text.value.replace(/^# To run this file: .*\n/, ""), "application/toml");
+    const command = COMMAND_PREFIX + this.command.innerText.replace(/\p{Cc}/gu, " ");
+    const lines = this.text.value.split("\n").filter((line) => !line.startsWith(COMMAND_PREFIX));
+    saveAs(FILE, [command, ...lines].join("\n"), "application/toml");
   }
 
   private async copyLink(): Promise<void> {

@@ -98,12 +98,7 @@ pub(crate) fn plan(study: &Study, request: &PlanRequest) -> Result<Option<Capaci
             "import it again",
         )
     })?;
-    let is_stated = study.sources().changes().any(|(_, change)| change.starts_with("agents"));
-    let today = if is_stated {
-        scenario.agent_counts[0].into()
-    } else {
-        table.fails_from.unwrap_or(table.last_size())
-    };
+    let today = todays_users(study, table);
     let axis = LoadAxis { unit: Unit::Users, today, agent_count: today as u32, key: None };
     let target = axis.load(request.target)?;
     let thresholds_at = |size: f64| thresholds(study, table, size);
@@ -164,6 +159,14 @@ pub(crate) fn plan(study: &Study, request: &PlanRequest) -> Result<Option<Capaci
         topology,
         wording,
     }))
+}
+
+/// The stated number of users, or else the one at which the table ends.
+fn todays_users(study: &Study, table: &ScalingTable) -> f64 {
+    if study.sources().changes().any(|(_, change)| change.starts_with("agents")) {
+        return study.base().scenario.agent_counts[0].into();
+    }
+    table.fails_from.unwrap_or(table.last_size())
 }
 
 /// The verdict on each requirement with `size` users. The rows do not decide it for a changed system.

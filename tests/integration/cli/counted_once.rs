@@ -56,9 +56,17 @@ fn work_that_outlasts_its_answer_counts_although_most_has_not_begun() {
 /// A tenth of the calls have a copy. Ten slots serve 3.8 requests/s, but only 2.1 if every call has one.
 #[test]
 fn hedged_calls_get_a_yes_only_if_the_model_could_serve_each_twice() {
-    let sandbox = zipkin(|request| match request % 10 {
-        0 => vec![("answer", None, 0.0, 5.0), ("chat", Some(1), 0.0, 6.0), ("chat", Some(1), 3.0, 2.0)],
-        _ => vec![("answer", None, 0.0, 2.0), ("chat", Some(1), 0.0, 2.0)],
+    let sandbox = zipkin(|request| {
+        // Requests that never overlap would be those of one user.
+        let at_s = f64::from(request.pow(3) % 997) / 10.0;
+        match request % 10 {
+            0 => vec![
+                ("answer", None, at_s, 5.0),
+                ("chat", Some(1), at_s, 6.0),
+                ("chat", Some(1), at_s + 3.0, 2.0),
+            ],
+            _ => vec![("answer", None, at_s, 2.0), ("chat", Some(1), at_s, 2.0)],
+        }
     });
     let options =
         ["plan", "spans.json", "--set", "provider.concurrency=10", "--no-other-limits", "--replicates", "3"];

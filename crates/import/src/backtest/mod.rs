@@ -9,6 +9,7 @@ mod load;
 mod metrics;
 mod reproduction;
 mod result;
+mod suspicion;
 
 use self::load::HoldoutLoad;
 use self::metrics::HoldoutMetrics;

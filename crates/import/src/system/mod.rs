@@ -10,7 +10,6 @@ mod probes;
 mod reached;
 mod strain;
 mod structure;
-mod suspicion;
 pub(crate) mod table;
 mod windows;
 

@@ -15,11 +15,12 @@ const SLOTS: usize = 6;
 const RATE_HZ: f64 = 0.85 * SLOTS as f64 / 2.0;
 const LENGTH_S: f64 = 300.0;
 const UNLIMITED: usize = 200;
+const SUSPECTED: &str = "*suspected*";
 
 /// Writes the files of a system from a seed, with or without its limit.
 type Recorder = fn(u64, bool) -> Vec<String>;
 
-/// Asserts that the limit is found with this `evidence`, and counts the systems without a limit in which any is measured.
+/// Asserts that the limit is found with this `evidence`, and counts the systems without a limit in which any is found.
 #[track_caller]
 fn check(record: Recorder, evidence: &str, (size, tolerance): (f64, f64)) {
     let measured = |seed: u64, is_limited: bool| {
@@ -28,7 +29,9 @@ fn check(record: Recorder, evidence: &str, (size, tolerance): (f64, f64)) {
             ["a", "b"].into_iter().zip(texts.iter().map(String::as_bytes)).collect();
         let Imported { scenario, .. } = Files::of(&files).imported(Import::default());
         let is_measured = |key: &str| scenario.text.contains(&format!("measured.\"{key}\""));
-        scenario.parameters.iter().filter(|one| is_measured(&one.key)).cloned().collect::<Vec<_>>()
+        let limits =
+            scenario.parameters.iter().filter(|one| is_measured(&one.key) || one.how.contains(SUSPECTED));
+        limits.cloned().collect::<Vec<_>>()
     };
     let found = measured(0, true);
     let is_right = matches!(&found[..], [one] if one.how.contains(evidence) && (one.mean - size).abs() <= tolerance * size);
@@ -156,7 +159,8 @@ fn a_jump_in_the_durations_shows_hidden_retries() {
         });
         vec![text]
     };
-    check(record, "as with retries", (SLOTS as f64, 0.0));
+    // The scenario has a queue, whose waits are shorter than the pauses between the retries.
+    check(record, SUSPECTED, (SLOTS as f64, 0.0));
 }
 
 #[test]

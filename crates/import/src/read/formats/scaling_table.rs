@@ -171,7 +171,7 @@ pub(crate) fn read(
     let mut reading = Reading { grid, numbers, may_repeat: !is_joined && !is_transposed, record };
     match reading.tests(&options.table).and_then(|sizes| reading.table(sizes)) {
         Ok(_) if record.table.is_some() => {
-            record.refuse("the input has several tables", "pass one table alone")
+            record.refuse("the input has several tables", "pass one table alone");
         }
         Ok(table) => record.table = Some(table),
         Err((message, help)) => record.refuse(message, help),

@@ -8,6 +8,7 @@ use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::internal::EvidenceCheck;
 use ceiling_scenario::{Limit, Limited, Model};
 
+use super::forecast::passes_at;
 use super::violation::unbounded_queues;
 use crate::analysis::Estimate;
 use crate::analysis::utilization::SATURATED_RATIO;
@@ -180,7 +181,9 @@ fn of_scenario(sample: Sample<'_>, queues: &[QueueLoad], forecast: Option<&Forec
         () if hosted.any(|(_, one)| one.is_prefill_guessed || one.fleet.kv_tokens.is_none()) => {
             Doubt::CollapseUnknown
         }
-        () if scenario.origin.caveats.iter().any(|caveat| caveat.overestimates) => Doubt::SignsOfLimit,
+        () if scenario.origin.caveats.iter().any(|one| one.overestimates && !passes_at(one, rate_hz)) => {
+            Doubt::SignsOfLimit
+        }
         () if let Some(check) = failed => Doubt::Failed(check),
         () if forecast.is_none()
             && scenario.exceeds_recorded_calls(rate_hz)

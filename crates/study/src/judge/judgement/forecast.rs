@@ -58,13 +58,18 @@ pub struct CheckedLoad {
     pub utilization: Option<f64>,
 }
 
+/// Whether a caveat concerns only higher rates than `peak_hz`.
+pub(super) fn passes_at(caveat: &CaveatFile, peak_hz: f64) -> bool {
+    caveat.passes_up_to.is_some_and(|rate_hz| peak_hz <= rate_hz.get())
+}
+
 impl ForecastChecks {
     /// Returns `None` unless the scenario states what its import has seen.
     pub fn new(scenario: &Model, load: CheckedLoad) -> Option<ForecastChecks> {
         let (origin, limits) = (&scenario.origin, &scenario.ceiling.limits);
         let sustained = origin.written.reached.as_ref()?.sustained.map_or(0.0, Number::get);
         let check = |one: &CaveatFile| {
-            if one.passes_up_to.is_some_and(|rate_hz| load.peak_hz <= rate_hz.get()) {
+            if passes_at(one, load.peak_hz) {
                 return None;
             }
             let of_signs = (one.overestimates && !load.is_recorded).then_some(EvidenceCheck::Consistent);

@@ -2,22 +2,22 @@
 
 use ceiling_scenario::internal::EvidenceCheck;
 
-use super::System;
-use crate::backtest::Backtest;
+use super::Backtest;
 use crate::common::ImportCaveat;
 use crate::limits::{Evidence, thresholds};
 use crate::requests::WorkKind;
+use crate::system::System;
 
 impl System {
     /// Doubts the found limits if waits remain that none explains, or if the replay differs from the recording.
-    pub(crate) fn doubt_limits_by_caveats(&mut self) {
+    pub(super) fn doubt_limits_by_caveats(&mut self) {
         if self.caveats.iter().any(|caveat| caveat.is_unexplained) {
             self.doubt_limits("the scenario does not explain all waits");
         }
     }
 
     /// Doubts the found limits if a latency of the holdout differs by more than chance and the tolerance of a replay.
-    pub(crate) fn doubt_limits_by_backtest(&mut self, backtest: &Backtest) {
+    pub(super) fn doubt_limits_by_backtest(&mut self, backtest: &Backtest) {
         // Near saturation, the latency depends on the backlog before the holdout.
         if self.origin.has_overload || backtest.is_wide() {
             return;
