@@ -51,7 +51,7 @@ pub(crate) struct Evidence {
     /// What decides an unknown verdict: the first failed check, or a limit that may be higher.
     #[serde(skip)]
     pub(crate) decisive: Option<Gap>,
-    /// Whether the scenario does not reproduce its input, so that its numbers mean nothing.
+    /// Whether the scenario does not reproduce its input, or that input is biased, so that its numbers mean nothing.
     #[serde(skip)]
     pub(crate) is_contradicted: bool,
     /// Whether a failed check already states the quota that the target needs.
@@ -123,7 +123,8 @@ fn at_target(survey: &Survey<'_>, answer: &Answer) -> Option<ForecastChecks> {
 }
 
 fn is_misfit((_, caveat): &(EvidenceCheck, CaveatFile)) -> bool {
-    caveat.fails == Some(EvidenceCheck::Reproduces) && (caveat.overestimates || caveat.underestimates)
+    matches!(caveat.fails, Some(EvidenceCheck::Reproduces | EvidenceCheck::Complete))
+        && (caveat.overestimates || caveat.underestimates)
 }
 
 /// A caveat that decides is stated as a finding, and not as an assumption.

@@ -277,7 +277,7 @@ impl CapacityPlan {
         })
     }
 
-    /// Removes what the runs have estimated, because they do not reproduce the input.
+    /// Removes what the runs have estimated, because they do not represent the real system.
     fn without_estimates(mut self) -> CapacityPlan {
         (self.ceiling, self.capacity, self.peak, self.limited_by) = (None, None, None, None);
         (self.bottleneck, self.bottleneck_label) = (None, None);
@@ -288,7 +288,7 @@ impl CapacityPlan {
         }
         for one in &mut self.thresholds {
             (one.holds, one.observed) =
-                (PlanVerdict::Unknown, "the scenario does not reproduce its input".to_owned());
+                (PlanVerdict::Unknown, "the scenario fails a check of the forecast".to_owned());
         }
         self.limits.iter_mut().for_each(|limit| limit.saturates_at = None);
         CapacityPlan { curve: Vec::new(), changes: Vec::new(), notes: Vec::new(), ..self }

@@ -239,5 +239,6 @@ pub(super) const RECORDING: &[Extra] = &[
     extra("origin", "1/2", &[CAVEAT]),
     extra("origin", "1/2", &[
         "table = { agents = [1, 8], columns.makespan_s = [$(9..20), $(1..9)], jobs = 16, is_reproduced = true }",
+        "table.fails_from = 16", "table.unclear_from = 8", r#"uncertainty = { "provider.concurrency" = 0.1 }"#,
     ]),
 ];

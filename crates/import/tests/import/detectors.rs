@@ -186,6 +186,22 @@ fn gaps_that_queue_show_a_core() {
 }
 
 #[test]
+fn the_waits_for_a_rate_limiter_are_no_core() {
+    for rate_hz in [0.8, 1.6, 2.2] {
+        let (mut rng, mut limiter, mut text) = (Rng(1), Pool::of(1), String::new());
+        for (number, at_s) in rng.arrivals(rate_hz, 2.0 * LENGTH_S).into_iter().enumerate() {
+            let start_s = limiter.serve(at_s, 0.5).start_s;
+            let end_s = start_s + rng.lognormal(2.0, 0.5);
+            text += &span(number, "r", "", "app", "invoke_agent bot", at_s..end_s, false);
+            text += &span(number, "c", "r", "app", "chat m", start_s..end_s, false);
+        }
+        let Imported { scenario, .. } = Files::of(&[("a", text.as_bytes())]).imported(Import::default());
+        let core = scenario.parameters.iter().find(|one| one.key.contains("CPU"));
+        assert!(core.is_none(), "at {rate_hz} /s: {core:?}");
+    }
+}
+
+#[test]
 fn a_throughput_that_stops_growing_shows_slots() {
     two_forms!();
     let record: Recorder = |seed, is_limited| {

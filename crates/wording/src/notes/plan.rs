@@ -19,7 +19,7 @@ pub(super) fn change(what: &str, reaches: Support, is_forecast: bool, remark: Op
 
 pub(super) fn no_change(cause: Unchanged) -> &'static str {
     match cause {
-        Unchanged::Contradicted => "The plan gives no numbers, because they would contradict its input.",
+        Unchanged::Contradicted => "The plan gives no numbers, because its scenario fails a check.",
         Unchanged::HoldsWithoutStall => "Without a stall, no known limit needs to change.",
         Unchanged::Holds => "Nothing needs to change.",
         Unchanged::Unreached => "No setting that was tried reaches the target.",

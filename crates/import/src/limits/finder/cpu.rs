@@ -6,6 +6,8 @@
 use std::collections::BTreeMap;
 use std::ops::Range;
 
+use ceiling_model::internal::RowKind;
+
 use super::calls::{Call, Calls};
 use super::holds::{Hold, lane_count, lanes, occupancy, owner};
 use super::plateau::Plateau;
@@ -21,6 +23,8 @@ const CORRELATION_SPAN_FACTOR: usize = 2;
 /// Shorter gaps are not tested for a plateau, and for a queue.
 const PLATEAU_GAP_NS_MIN: i64 = 300_000;
 const QUEUE_GAP_NS_MIN: i64 = 2_000_000;
+/// The gaps lie only before model calls if those have this fraction of their time.
+const PACED_RATIO_MIN: f64 = 0.95;
 /// The most consecutive gaps that are tested.
 const GAP_COUNT_MAX: usize = 30_000;
 
@@ -122,7 +126,7 @@ fn joined(requests: &Requests, pieces: &[Piece]) -> Vec<Hold> {
 fn find(requests: &Requests, process: Label, pieces: &[Piece]) -> Option<Limit> {
     let mut holds = joined(requests, pieces);
     let limit = |cores, count, by| Limit::new(Subject::Cpu(process), Supply::Slots(cores), by, count);
-    let is_work = are_work(&holds);
+    let is_work = are_work(&holds) && !may_be_paced(requests, pieces);
     holds.retain(|hold| hold.length_ns() >= PLATEAU_GAP_NS_MIN);
     if holds.len() < thresholds::SPAN_COUNT_MIN.count() {
         return None;
@@ -152,10 +156,32 @@ fn find(requests: &Requests, process: Label, pieces: &[Piece]) -> Option<Limit> 
 fn are_work(holds: &[Hold]) -> bool {
     let lane = lanes(holds).max_by_key(|lane| lane.len()).unwrap_or_default();
     let occupancy = occupancy(lane, 0);
-    let alone = lane.iter().filter(|hold| occupancy.at(hold.from_ns - 1) == 0);
-    let alone: Sample = alone.map(|hold| hold.length_ns() as f64 / 1e9).collect();
+    let alone = begun_alone(lane, &occupancy);
     let least_s = thresholds::CPU_WORK_RATIO_MIN.get() * occupancy.seconds_from(1);
     alone.count() < thresholds::SPAN_COUNT_MIN.count() || alone.mean_s() * lane.len() as f64 >= least_s
+}
+
+/// Whether the gaps lie only before model calls, and were not seen to take time on an idle core. A client's rate limiter
+/// looks like that: at any load, it lets over a third of the calls pass at once if no other is waiting.
+fn may_be_paced(requests: &Requests, pieces: &[Piece]) -> bool {
+    let is_before_call =
+        |piece: &&Piece| !piece.is_tail && requests.node(piece.hold.node).kind == RowKind::Model;
+    let mut holds: Vec<Hold> = pieces.iter().filter(is_before_call).map(|piece| piece.hold).collect();
+    let before_ns: f64 = holds.iter().map(|hold| hold.length_ns() as f64).sum();
+    let total_ns: f64 = pieces.iter().map(|piece| piece.hold.length_ns() as f64).sum();
+    if before_ns <= PACED_RATIO_MIN * total_ns {
+        return false;
+    }
+    holds.sort_unstable_by_key(|hold| (hold.lane, hold.from_ns));
+    let lane = lanes(&holds).max_by_key(|lane| lane.len()).unwrap_or_default();
+    let alone = begun_alone(lane, &occupancy(lane, 0));
+    alone.count() < thresholds::SPAN_COUNT_MIN.count() || 1e9 * alone.quantile(0.25) < QUEUE_GAP_NS_MIN as f64
+}
+
+/// The lengths of the gaps that began while no other was open.
+fn begun_alone(lane: &[Hold], occupancy: &Occupancy) -> Sample {
+    let alone = lane.iter().filter(|hold| occupancy.at(hold.from_ns - 1) == 0);
+    alone.map(|hold| hold.length_ns() as f64 / 1e9).collect()
 }
 
 /// Divides the time of each core among the gaps that were open.
