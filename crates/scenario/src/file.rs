@@ -140,7 +140,7 @@ pub struct ScenarioFile {
     /// first model. Default: none.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub model: Vec<ModelFile>,
-    /// Quotas that models share. Default: none.
+    /// Quotas (rate limits) that models share. Default: none.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub quota: Vec<QuotaFile>,
     /// Load balancers over several models. Default: none.
@@ -161,7 +161,8 @@ pub struct ScenarioFile {
     /// Sessions of several requests. Default: each request is its own session.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub session: Option<SessionFile>,
-    /// Admission control, which queues or rejects requests. Default: every request is admitted.
+    /// Admission control, which queues requests (backpressure) or rejects them (load shedding). Default: every request
+    /// is admitted.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub admission: Option<AdmissionFile>,
     /// Shared resources that tasks acquire, such as locks and connection pools. Default: none.
@@ -170,7 +171,7 @@ pub struct ScenarioFile {
     /// Shared records that tasks read and update concurrently. Default: none.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub record: Vec<RecordFile>,
-    /// Faults to inject. Default: none.
+    /// Faults to inject: crashes, outages, stalls and slowdowns. Default: none.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub fault: Vec<FaultFile>,
     /// The limits that define the ceiling, and the settings of the search. Default: those of `ceiling find`.
@@ -322,9 +323,9 @@ pub struct TopologyFile {
     /// `knowledge.memory`, whose own default is 0 for `hit = "return"` with a shared store or without `learning`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub memory: Option<u32>,
-    /// The silence after which others work around an agent or a shard: the timeout of a heartbeat or of a Kafka session.
-    /// The agent is dropped, and its steps restart elsewhere. With a hub's `heartbeat_interval`, it must be longer than that,
-    /// and no work may have `preempts`. Default: none, so work waits for the repair.
+    /// The silence after which others work around an agent or a shard: the timeout of a heartbeat or of a Kafka
+    /// session. The agent is dropped, and its steps restart elsewhere (failover). With a hub's `heartbeat_interval`, it
+    /// must be longer than that, and no work may have `preempts`. Default: none, so work waits for the repair.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub takeover: Option<SimDuration>,
     /// With `takeover`: a coordinator drops nobody during its own outage, and for this long after its repair or its

@@ -33,7 +33,8 @@ pub struct BodyFile {
     /// then cached only for the agent that sent it. Default: false.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub prompt_per_agent: bool,
-    /// The compaction of a long context. Default: the context grows without limit.
+    /// The compaction of a long context, which keeps it within the context window. Default: the context grows without
+    /// limit.
     pub compact: Option<CompactFile>,
     /// The actions, in order.
     #[serde(rename = "do")]

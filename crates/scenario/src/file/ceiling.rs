@@ -20,10 +20,10 @@ pub(crate) const AGENT_COUNT_MAX: u32 = 4_000_000;
 #[serde(deny_unknown_fields, default)]
 #[schemars(rename = "Ceiling")]
 pub struct CeilingFile {
-    /// The requirements. Each is a metric, an operator (`<`, `<=`, `>` or `>=`) and a value, such as `"p99 coordination
-    /// latency < 30 s"`. In `"efficiency >= 50 %"`, efficiency is the throughput of N agents divided by N times the
-    /// throughput per agent at the smallest possible agent count. Default: peak utilization of at most 80 %, or the
-    /// deadline of the backlog if it has one.
+    /// The requirements (SLOs or SLAs). Each is a metric, an operator (`<`, `<=`, `>` or `>=`) and a value, such as
+    /// `"p99 coordination latency < 30 s"`. In `"efficiency >= 50 %"`, efficiency is the throughput of N agents divided
+    /// by N times the throughput per agent at the smallest possible agent count. Default: peak utilization of at most
+    /// 80 %, or the deadline of the backlog if it has one.
     #[serde(rename(deserialize = "requirements"), alias = "limits")]
     pub limits: Vec<String>,
     /// Also require a stable system, in which the backlog does not grow. Default: true.

@@ -78,7 +78,7 @@ pub enum Durability {
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "Hosts")]
 pub struct HostsFile {
-    /// The cores of each host. A Python process is a host with one core.
+    /// The cores of each host. A Python process is a host with one core, because of its GIL.
     pub cores: NonZeroU32,
     /// The number of hosts. Default: 1.
     #[serde(default, skip_serializing_if = "Option::is_none")]

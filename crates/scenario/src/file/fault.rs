@@ -23,7 +23,8 @@ pub struct FaultFile {
     /// The time of a one-time fault, from the start of the run. Set either this or `mtbf`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub at: Option<SimDuration>,
-    /// The distribution of the fault's duration. Set either this or `mttr`. Default: until the end of the run.
+    /// The distribution of the fault's duration. For a coordinator with a standby, it is the failover time, and
+    /// otherwise the time of a restart. Set either this or `mttr`. Default: until the end of the run.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[serde(rename(deserialize = "duration"), alias = "lasts")]
     pub lasts: Option<Distribution<SimDuration>>,

@@ -98,8 +98,8 @@ pub struct KnowledgeFile {
     /// The number of outcomes in each agent's local memory, which evicts the oldest first. 0 disables the memory.
     /// Default: 256.
     pub memory: u32,
-    /// How long an outcome stays usable after it is published. Reuse fluctuates if the measurement window is shorter
-    /// than this. Default: forever.
+    /// How long an outcome stays usable (its TTL) after it is published. Reuse fluctuates if the measurement window is
+    /// shorter than this. Default: forever.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub time_to_live: Option<SimDuration>,
     /// How often the facts of each topic change, such as `"1 /d"`. An outcome published before a change is stale, and its
@@ -110,8 +110,8 @@ pub struct KnowledgeFile {
     /// outcome until the message reaches it. Default: they stay until they expire.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub invalidate_after: Option<SimDuration>,
-    /// The solves in progress that a task without a match waits for, in each topology with `learning`. That wait blocks
-    /// its agent, but does not count as utilization. Default: `none`.
+    /// The solves in progress that a task without a match waits for (single flight, against a cache stampede), in each
+    /// topology with `learning`. That wait blocks its agent, but does not count as utilization. Default: `none`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub coalesce: Option<CoalesceFile>,
     /// What an agent does with a match. A semantic cache uses `return`. Default: `adapt`.

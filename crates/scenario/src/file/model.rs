@@ -28,10 +28,10 @@ pub struct ModelFile {
     /// The client library whose defaults fill in `retry` and `timeout`. `ceiling list presets` shows them. Default:
     /// none.
     pub client: Option<String>,
-    /// The replicas of a self-hosted model, which determine its latency and its cache. Default: a provider serves the
-    /// model.
+    /// The replicas (GPU servers) of a self-hosted model, which determine its latency and its cache. Default: a
+    /// provider serves the model.
     pub server: Option<ServerFile>,
-    /// The time to the first output token, for an empty prompt. Default: `workload.tokens.base`.
+    /// The time to the first output token (TTFT), for an empty prompt. Default: `workload.tokens.base`.
     pub time_to_first_token: Option<SimDuration>,
     /// The time per output token. Default: `workload.tokens.per_output`.
     pub time_per_output_token: Option<SimDuration>,
@@ -54,17 +54,18 @@ pub struct ModelFile {
     /// The fraction of a single call's duration by which each additional concurrent call lengthens all calls. Requires
     /// `concurrency`. Default: 0.
     pub slowdown: Option<Share>,
-    /// The quota on requests per minute. Default: unlimited.
+    /// The quota on requests per minute (RPM). Calls above this rate limit are rejected (HTTP 429). Default: unlimited.
     pub requests_per_minute: Option<NonZeroU64>,
-    /// The quota on input plus output tokens per minute. Default: unlimited.
+    /// The quota on input plus output tokens per minute (TPM). Calls above this rate limit are rejected (HTTP 429).
+    /// Default: unlimited.
     pub tokens_per_minute: Option<NonZeroU64>,
-    /// The quota on input tokens per minute. Default: unlimited.
+    /// The quota on input tokens per minute (ITPM). Default: unlimited.
     pub input_tokens_per_minute: Option<NonZeroU64>,
-    /// The quota on output tokens per minute. Default: unlimited.
+    /// The quota on output tokens per minute (OTPM). Default: unlimited.
     pub output_tokens_per_minute: Option<NonZeroU64>,
-    /// The quota on requests per day. Default: unlimited.
+    /// The quota on requests per day (RPD). Default: unlimited.
     pub requests_per_day: Option<NonZeroU64>,
-    /// The quota on input plus output tokens per day. Default: unlimited.
+    /// The quota on input plus output tokens per day (TPD). Default: unlimited.
     pub tokens_per_day: Option<NonZeroU64>,
     /// The money that the model may cost per day. It resets every 24 hours. Default: unlimited.
     pub budget_per_day: Option<Positive>,
@@ -73,12 +74,13 @@ pub struct ModelFile {
     pub quotas: Vec<String>,
     /// How the provider counts and bills calls. Default: that of the preset.
     pub accounting: Option<AccountingFile>,
-    /// The distribution of the delay that the provider asks of a rejected caller. A quota extends it until the call
-    /// would fit. Default: 1 s (assumed).
+    /// The distribution of the delay that the provider asks of a rejected caller: the Retry-After of an HTTP 429. A
+    /// quota extends it until the call would fit. Default: 1 s (assumed).
     pub retry_after: Option<Distribution<SimDuration>>,
     /// The time until a caller learns that its attempt was rejected. Default: 50 ms (assumed).
     pub rejection_time: Option<SimDuration>,
-    /// The fraction of calls that return an error after the normal response time. Default: 0 (assumed).
+    /// The fraction of calls that return an error (HTTP 5xx, such as 500 or 503) after the normal response time.
+    /// Default: 0 (assumed).
     pub failures: Option<Share>,
     /// The fraction of calls that never get a response. Requires `timeout`. Default: 0 (assumed).
     pub hangs: Option<Share>,
@@ -90,8 +92,8 @@ pub struct ModelFile {
     pub retry: Option<RetryPolicyFile>,
     /// A circuit breaker, which stops calls to the model for a cooldown after failures. Default: none.
     pub breaker: Option<BreakerFile>,
-    /// The model or route that takes a call after its last attempt, or while the breaker is open. Default: the work is
-    /// abandoned.
+    /// Failover: the model or route that takes a call after its last attempt, or while the breaker is open. Default:
+    /// the work is abandoned.
     pub fallback: Option<String>,
 }
 
@@ -115,7 +117,8 @@ pub struct TokenPricesFile {
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "Cache")]
 pub struct CacheFile {
-    /// How long an entry lives after the start of the last call that used it. Default: that of the preset, or 5 min.
+    /// How long an entry lives (its TTL) after the start of the last call that used it. Default: that of the preset, or
+    /// 5 min.
     pub lifetime: Option<SimDuration>,
     /// Shorter prompts are not cached. Default: that of the preset, or 0.
     pub min_tokens: Option<u32>,

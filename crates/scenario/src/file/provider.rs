@@ -27,15 +27,15 @@ pub struct ProviderFile {
     #[serde(skip_serializing_if = "Option::is_none")]
     #[serde(rename(deserialize = "queue_capacity"), alias = "queue_places")]
     pub queue_places: Option<u32>,
-    /// The rate limit on input plus output tokens per minute. A call is rejected if too few tokens are available.
-    /// Default: unlimited.
+    /// The rate limit on input plus output tokens per minute (TPM). A call is rejected (HTTP 429) if too few tokens are
+    /// available. Default: unlimited.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub tokens_per_minute: Option<NonZeroU32>,
     /// The size of the token bucket: the most tokens that are available at once after an idle period. Default:
     /// `tokens_per_minute`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub burst_tokens: Option<NonZeroU32>,
-    /// The rate limit on calls per minute. Further calls are rejected. Default: unlimited.
+    /// The rate limit on calls per minute (RPM). Further calls are rejected (HTTP 429). Default: unlimited.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub requests_per_minute: Option<NonZeroU32>,
     /// The size of the request bucket: the most calls that are admitted at once after an idle period. Default:
@@ -45,7 +45,8 @@ pub struct ProviderFile {
     /// The distribution of the delay before a rejected call is retried. A rate-limited call waits at least until enough
     /// tokens or requests are available. Default: 1 s (assumed).
     pub retry_after: Distribution<SimDuration>,
-    /// The fraction of calls that return an error after the normal response time. Default: 0 (assumed).
+    /// The fraction of calls that return an error (HTTP 5xx, such as 500 or 503) after the normal response time.
+    /// Default: 0 (assumed).
     pub failures: Share,
     /// The fraction of calls that never get a response. Requires `timeout`. Default: 0 (assumed).
     pub hangs: Share,
@@ -69,9 +70,9 @@ pub struct CallRetryFile {
     #[serde(skip_serializing_if = "Option::is_none")]
     #[serde(rename(deserialize = "max_attempts"), alias = "tries")]
     pub tries: Option<NonZeroU16>,
-    /// The delay before the second attempt. Default: 2 s (assumed).
+    /// The backoff delay before the second attempt. Default: 2 s (assumed).
     pub wait: SimDuration,
-    /// The factor by which the delay grows with each attempt, at least 1. Default: 2 (assumed).
+    /// The backoff factor by which the delay grows with each attempt, at least 1. Default: 2 (assumed).
     pub factor: Positive,
     /// The maximum delay, before jitter is added. Default: 1 min (assumed).
     #[serde(rename(deserialize = "max_delay"), alias = "longest")]

@@ -17,7 +17,8 @@ pub struct RecordFile {
     /// The number of records. Default: 1.
     #[serde(default = "one")]
     pub count: NonZeroU32,
-    /// How to handle a write to a record that has changed since it was read. Default: `overwrite`, unless `retry` is set.
+    /// How to handle a write to a record that has changed since it was read. `retry` is optimistic locking. Default:
+    /// `overwrite`, unless `retry` is set.
     #[serde(default)]
     pub on_conflict: OnConflict,
     /// If true, newer work cancels older work that is still waiting to update the same record. Default: false.
@@ -37,9 +38,9 @@ pub struct ConflictRetryFile {
     /// unlimited.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub max_attempts: Option<NonZeroU16>,
-    /// The delay before the second attempt. Default: 0 s.
+    /// The backoff delay before the second attempt. Default: 0 s.
     pub wait: SimDuration,
-    /// The factor by which the delay grows with each attempt, at least 1. Default: 2.
+    /// The backoff factor by which the delay grows with each attempt, at least 1. Default: 2.
     pub factor: Positive,
     /// The maximum delay, before jitter. Default: 1,000 times `wait`.
     #[serde(skip_serializing_if = "Option::is_none")]

@@ -16,8 +16,8 @@ use serde::{Deserialize, Serialize};
 pub struct ResourceFile {
     /// The name that `holds` and `holds_for` refer to.
     pub name: String,
-    /// The number of units that can be held at the same time, or the number of hosts if `memory` is set. Default: 1 (a
-    /// lock).
+    /// The number of units that can be held at the same time (the size of a connection pool or a semaphore), or the
+    /// number of hosts if `memory` is set. Default: 1 (a lock).
     #[serde(default = "one")]
     pub units: NonZeroU32,
     /// The memory of each host, such as `"64 GB"`. A host fits `memory` ÷ `memory_per_agent` busy agents. Default: the
@@ -27,7 +27,8 @@ pub struct ResourceFile {
     /// The memory that one busy agent needs. Required with `memory`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub memory_per_agent: Option<Bytes>,
-    /// If true, an agent that finds no free unit is killed and its work is abandoned. Default: false (the agent waits).
+    /// If true, an agent that finds no free unit is killed (out of memory, OOM) and its work is abandoned. Default:
+    /// false (the agent waits).
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub kills: bool,
     /// The distribution of the delay before an agent that found no free unit tries again. Default: the agent waits in a

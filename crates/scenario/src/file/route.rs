@@ -38,8 +38,8 @@ pub struct RouteFile {
     /// a model share its breaker, so two routes must not give it different ones. Default: that of the `client`, or
     /// none.
     pub breaker: Option<BreakerFile>,
-    /// The model or route that takes a call after its last attempt, or while all breakers are open. Default: the work
-    /// is abandoned.
+    /// Failover: the model or route that takes a call after its last attempt, or while all breakers are open. Default:
+    /// the work is abandoned.
     pub fallback: Option<String>,
 }
 
@@ -51,9 +51,9 @@ pub struct RetryPolicyFile {
     /// The maximum number of attempts, including the first. Default: that of the `client`. Without one: unlimited, or one
     /// per model if there is a fallback.
     pub max_attempts: Option<NonZeroU16>,
-    /// The delay before the second attempt. Default: 2 s (assumed).
+    /// The backoff delay before the second attempt. Default: 2 s (assumed).
     pub wait: Option<SimDuration>,
-    /// The factor by which the delay grows with each attempt, at least 1. Default: 2 (assumed).
+    /// The backoff factor by which the delay grows with each attempt, at least 1. Default: 2 (assumed).
     pub factor: Option<Positive>,
     /// The maximum delay, before jitter. Default: 1 min (assumed).
     pub max_delay: Option<SimDuration>,

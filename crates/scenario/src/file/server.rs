@@ -13,13 +13,14 @@ use serde::{Deserialize, Serialize};
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "Server")]
 pub struct ServerFile {
-    /// The number of replicas, at most 1,024. Default: 1.
+    /// The number of replicas, at most 1,024. Each is one GPU, or one group of GPUs. Default: 1.
     #[serde(default = "one")]
     pub replicas: u32,
     /// The capacity of each replica's KV cache in tokens, which running calls and cached prefixes share. vLLM logs it
     /// as "GPU KV cache size". Default: unlimited, so that the server cannot collapse.
     pub kv_tokens: Option<NonZeroU32>,
-    /// The maximum number of calls that each replica runs at once (vLLM's `max_num_seqs`). Default: unlimited.
+    /// The maximum number of calls that each replica runs at once: its batch size (vLLM's `max_num_seqs`). Default:
+    /// unlimited.
     pub max_running: Option<NonZeroU32>,
     /// How the replica of a call is chosen. Default: `least_loaded`.
     pub router: Option<RouterFile>,

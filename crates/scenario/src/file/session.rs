@@ -18,8 +18,8 @@ pub struct SessionFile {
     pub turns: Option<Distribution<Number>>,
     /// The mean of a geometric number of requests, at least 1. Set either this or `turns`.
     pub mean_turns: Option<Number>,
-    /// With `poisson` or `gamma` arrivals: the distribution of the time from a response to the session's next request.
-    /// Default: 0 s.
+    /// With `poisson` or `gamma` arrivals: the distribution of the think time from a response to the session's next
+    /// request. Default: 0 s.
     pub think: Option<Distribution<SimDuration>>,
 }
 

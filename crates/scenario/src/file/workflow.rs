@@ -47,7 +47,7 @@ pub struct WorkflowFile {
     /// Default: none.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub holds: Vec<String>,
-    /// Human gates, at which people handle steps. Default: none.
+    /// Human gates, at which people handle steps such as an approval (human in the loop). Default: none.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub gate: Vec<GateFile>,
     /// The steps, in any order. Random draws depend on a step's position, so reordering the steps can change the draws.
@@ -104,8 +104,8 @@ pub struct StepFile {
     /// How many of the `after` steps must finish before this step starts. Default: all of those that the workflow runs.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub quorum: Option<NonZeroU32>,
-    /// The number of parallel branches, each run by one agent. Later steps wait for all branches. A distribution is
-    /// sampled once per workflow. Default: 1.
+    /// The number of parallel branches (the fan-out), each run by one agent. Later steps wait for all branches. A
+    /// distribution is sampled once per workflow. Default: 1.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub count: Option<Distribution<Number>>,
     /// The number of consecutive rounds of this step, as in a debate. Default: 1.

@@ -33,7 +33,8 @@ pub struct WorkloadFile {
     /// Default: none.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub backlog: Option<BacklogFile>,
-    /// Phases that vary the arrival rate over time. They run in order and then repeat. Default: a constant rate.
+    /// Phases that vary the arrival rate over time, as in a spike, a ramp or a daily peak. They run in order and then
+    /// repeat. Default: a constant rate.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub phase: Vec<PhaseFile>,
     /// Kinds of work, which are reported separately. Default: one kind.
@@ -106,7 +107,7 @@ pub enum ArrivalsFile {
     Poisson(PoissonFile),
     /// An open process with gamma-distributed interarrival times. With `cv` above 1, it is burstier than Poisson.
     Gamma(GammaFile),
-    /// Periodic bursts of simultaneous arrivals.
+    /// Periodic bursts of simultaneous arrivals, as from a cron job.
     Bursts(BurstsFile),
     /// A replay of a recorded trace.
     Trace(TraceFile),
@@ -125,7 +126,7 @@ impl Default for ArrivalsFile {
 pub struct ClosedFile {
     /// The distribution of the think time between a response and the client's next task. Default: 0 s (assumed).
     pub think: Distribution<SimDuration>,
-    /// The number of clients per agent. Default: 1.
+    /// The number of clients (concurrent users) per agent. Default: 1.
     pub clients_per_agent: NonZeroU32,
     /// The number of agents per client, such as 4 for a lead agent with three workers. Set either this or
     /// `clients_per_agent`. Default: 1.
@@ -151,7 +152,7 @@ fn is_one(count: &NonZeroU32) -> bool {
 #[serde(deny_unknown_fields, default)]
 #[schemars(rename = "Poisson")]
 pub struct PoissonFile {
-    /// The total arrival rate, such as `"5 /s"`. Set either this or `rate_per_agent`.
+    /// The total arrival rate (RPS or QPS), such as `"5 /s"`. Set either this or `rate_per_agent`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub rate: Option<Rate>,
     /// The arrival rate per agent, such as `"0.1 /s"`. Set either this or `rate`.
@@ -164,7 +165,7 @@ pub struct PoissonFile {
 #[serde(deny_unknown_fields, default)]
 #[schemars(rename = "Gamma")]
 pub struct GammaFile {
-    /// The total arrival rate, such as `"5 /s"`. Set either this or `rate_per_agent`.
+    /// The total arrival rate (RPS or QPS), such as `"5 /s"`. Set either this or `rate_per_agent`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub rate: Option<Rate>,
     /// The arrival rate per agent, such as `"0.1 /s"`. Set either this or `rate`.
@@ -181,7 +182,7 @@ impl Default for GammaFile {
     }
 }
 
-/// Periodic bursts of simultaneous arrivals.
+/// Periodic bursts of simultaneous arrivals, as from a cron job.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "Bursts")]

@@ -32,11 +32,11 @@ pub struct WorkQueueParameters {
     /// job. Default: 0 s (claims are atomic).
     pub claim_gap: SimDuration,
     /// Time for which a claim is valid (the visibility timeout). A job that is not done by then is requeued for any
-    /// agent. Default: claims never expire.
+    /// agent (redelivery). There is no dead letter queue. Default: claims never expire.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub lease: Option<SimDuration>,
-    /// Starts and stops agents according to the backlog. The scenario's number of agents is then the maximum. Default:
-    /// all agents always run.
+    /// Autoscaling: starts and stops agents according to the backlog. The scenario's number of agents is then the
+    /// maximum. Default: all agents always run.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub scaling: Option<ScalingParameters>,
     /// CPU time for the queue to handle any message. Default: the same as for agent inboxes.

@@ -40,7 +40,7 @@ pub struct ScalingParameters {
     pub counts_running: bool,
     /// Interval at which the autoscaler checks the queue. Default: 15 s, as in Kubernetes.
     pub every: SimDuration,
-    /// Startup time of an agent, until its first fetch. Default: 30 s (assumed).
+    /// Startup time of an agent (its cold start), until its first fetch. Default: 30 s (assumed).
     pub start: SimDuration,
     /// Stabilization window: agents stop only after the desired number has stayed lower for this long. Default: 5 min,
     /// as in Kubernetes.
