@@ -22,12 +22,12 @@ topology = [{ name = "only", coordination.hub = { heartbeat_interval = "5 s" } }
 
 /// The table and the name of each duration that the reference describes as CPU time.
 fn cpu_keys() -> Vec<(&'static str, &'static str)> {
-    let (mut table, mut keys) = ("", Vec::new());
+    let mut keys = Vec::new();
     for line in include_str!("../../../../docs/reference/keys.md").lines() {
         match line.split(" | ").collect::<Vec<_>>()[..] {
-            [heading] if heading.starts_with('#') => table = heading.trim_matches(['#', ' ', '`', '[', ']']),
             [key, kind, _, description] if kind.starts_with("duration") && description.contains("CPU") => {
-                keys.push((table, key.trim_matches(['|', ' ', '`'])));
+                let path = key.split('`').nth(1).expect("a row starts with the path of its key");
+                keys.push(path.rsplit_once('.').expect("a CPU time is in a table"));
             }
             _ => (),
         }

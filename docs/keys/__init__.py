@@ -1,0 +1,1 @@
+"""The reference of scenario keys, docs/reference/keys.md."""
