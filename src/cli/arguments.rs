@@ -9,7 +9,7 @@ use super::batch::cell::CellOptions;
 use super::batch::merge::MergeOptions;
 use super::run::RunOptions;
 use super::scenario::check::CheckOptions;
-use super::scenario::list::ListTopic;
+use super::scenario::list::TopicOrWord;
 use super::scenario::show::ShowOptions;
 use super::self_check::verify::VerifyOptions;
 
@@ -56,7 +56,7 @@ pub(super) enum CliCommand {
     #[command(after_help = super::traces::record::EXAMPLE)]
     #[cfg(feature = "traces")]
     Record(super::traces::record::RecordOptions),
-    /// Load an application for half a minute, to find its limit.
+    /// Load an application briefly, to find its limit.
     ///
     /// Keeps requests in flight in rising steps, up to the number that the target needs, and records the spans. Stops
     /// once it has found a limit or reached the target. Run the application against a mock model.
@@ -135,13 +135,15 @@ pub(super) enum CliCommand {
             Prints the scenario that `ceiling run` would simulate, as TOML."
     )]
     Show(ShowOptions),
-    /// List scenario keys and metrics, with units and defaults.
+    /// List or search scenario keys and metrics, with units and defaults.
     #[command(after_help = "Example:\n  ceiling list planes\n\
-            Lists the coordination and learning strategies, with their parameters and defaults.")]
+            Lists the coordination and learning strategies, with their parameters and defaults.\n\n  \
+            ceiling list visibility timeout\n\
+            Lists the keys and metrics that have both words in their name or description.")]
     List {
-        /// Topic to list. [default: all]
-        #[arg(value_name = "TOPIC")]
-        topic: Option<ListTopic>,
+        /// A topic to list, or any other words to search for. [default: all]
+        #[arg(value_name = "WORD", value_parser = TopicOrWord)]
+        words: Vec<String>,
     },
     /// Print the timeline of one task: its steps and its waits.
     #[command(

@@ -72,7 +72,7 @@ fn dispatch(command: CliCommand, cluster: Option<&dyn Cluster>) -> terminal::exi
         CliCommand::Reproduce(options) => reproduce::reproduce(&options),
         CliCommand::Watch(options) => page::watch::watch(&options),
         CliCommand::Check(options) => scenario::check::check(&options),
-        CliCommand::List { topic } => scenario::list::list(topic),
+        CliCommand::List { words } => scenario::list::list(&words),
         CliCommand::Show(options) => scenario::show::show(&options),
         CliCommand::Init { file, example, force } => {
             scenario::init::init(file.as_deref(), example.as_deref(), force)

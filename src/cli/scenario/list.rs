@@ -1,5 +1,6 @@
 //! `ceiling list`: scenario keys and metrics, with units and defaults.
 
+use std::ffi::OsStr;
 use std::fmt::Write;
 
 use ceiling_core::metrics::{Better, MetricKey};
@@ -15,17 +16,19 @@ use ceiling_scenario::internal::{
 use ceiling_scenario::{
     ClosedFile, GammaFile, GateFile, PoissonFile, ProviderFile, RoleFile, StepFile, TraceFile, WorkflowFile,
 };
-use clap::ValueEnum;
+use clap::builder::{PossibleValue, StringValueParser, TypedValueParser};
+use clap::{Arg, Command, ValueEnum};
 use schemars::{Schema, schema_for};
 use serde_json::Value;
 
+use super::search::search;
 use super::spellings::standardized;
 use crate::cli::terminal::exit::Outcome;
 use crate::cli::terminal::output::print_text;
 
 /// A topic of `ceiling list`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
-pub(in crate::cli) enum ListTopic {
+enum ListTopic {
     /// Coordination and learning strategies, and their parameters.
     Planes,
     /// Probability distributions and their parameters.
@@ -52,8 +55,39 @@ pub(in crate::cli) enum ListTopic {
     Metrics,
 }
 
+/// Accepts any word, and offers the topics in help and completions.
+#[derive(Clone)]
+pub(in crate::cli) struct TopicOrWord;
+
+impl TypedValueParser for TopicOrWord {
+    type Value = String;
+
+    fn parse_ref(&self, command: &Command, arg: Option<&Arg>, value: &OsStr) -> Result<String, clap::Error> {
+        StringValueParser::new().parse_ref(command, arg, value)
+    }
+
+    fn possible_values(&self) -> Option<Box<dyn Iterator<Item = PossibleValue> + '_>> {
+        Some(Box::new(topics()))
+    }
+}
+
+/// Prints the topic that `words` name, or else searches for them. Without words, prints all topics.
+pub(in crate::cli) fn list(words: &[String]) -> Outcome {
+    let query = words.join(" ");
+    let topic = ListTopic::from_str(&query, true).ok();
+    if words.is_empty() || topic.is_some() {
+        return print_topic(topic);
+    }
+    let topics: Vec<PossibleValue> = topics().collect();
+    search(&query, &topics.iter().map(PossibleValue::get_name).collect::<Vec<_>>())
+}
+
+fn topics() -> impl Iterator<Item = PossibleValue> {
+    ListTopic::value_variants().iter().filter_map(ValueEnum::to_possible_value)
+}
+
 /// Prints one topic, or all.
-pub(in crate::cli) fn list(topic: Option<ListTopic>) -> Outcome {
+fn print_topic(topic: Option<ListTopic>) -> Outcome {
     let is_wanted = |listed| topic.is_none_or(|topic| topic == listed);
     let mut sections = Vec::new();
     if is_wanted(ListTopic::Planes) {

@@ -2,8 +2,10 @@
 
 pub(super) mod check;
 pub(super) mod examples;
+mod index;
 pub(super) mod init;
 pub(super) mod list;
 pub(super) mod schema;
+mod search;
 pub(super) mod show;
 pub(super) mod spellings;

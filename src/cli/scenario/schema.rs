@@ -2,6 +2,7 @@
 
 use ceiling_scenario::ScenarioFile;
 use schemars::generate::SchemaSettings;
+use serde_json::Value;
 
 use super::spellings::add_old_spellings;
 use crate::cli::terminal::exit::{Failure, Outcome};
@@ -9,9 +10,13 @@ use crate::cli::terminal::output::print;
 
 /// Prints the schema as draft-07, which all TOML language servers understand.
 pub(in crate::cli) fn schema() -> Outcome {
-    let schema = SchemaSettings::draft07().into_generator().into_root_schema_for::<ScenarioFile>();
-    let mut schema = schema.to_value();
+    let mut schema = standard_schema();
     add_old_spellings(&mut schema);
     let text = serde_json::to_string_pretty(&schema);
     print(&(text.map_err(|error| Failure::internal(format!("cannot serialize the schema: {error}")))? + "\n"))
+}
+
+/// The schema with each key in only its standard spelling.
+pub(super) fn standard_schema() -> Value {
+    SchemaSettings::draft07().into_generator().into_root_schema_for::<ScenarioFile>().to_value()
 }

@@ -67,7 +67,7 @@ const NAMES: [&str; 11] = [
 ];
 
 /// The searches that remain, each with the file that has it.
-const EXCEPTIONS: [(&str, &str); 7] = [
+const EXCEPTIONS: [(&str, &str); 9] = [
     // The user's statement of a claim: `text (if condition)`.
     ("crates/report/src/report/claims.rs", "if "),
     ("crates/report/src/report/claims.rs", " ("),
@@ -78,6 +78,9 @@ const EXCEPTIONS: [(&str, &str); 7] = [
     ("src/cli/files/overwrite.rs", "<!doctype html"),
     // Puts the sentences of a preset's documentation on lines of their own.
     ("src/cli/scenario/list.rs", ". "),
+    // The doc comment of a key states its default in a fixed form, which `docs/keys/page.py` reads too.
+    ("src/cli/scenario/index.rs", " Default: "),
+    ("src/cli/scenario/index.rs", ". "),
     // Reads the name of a topology from a scenario.
     ("web/src/chart.ts", "[[topology]]\\nname = ${JSON.stringify(topology)}\\ncolor = \""),
 ];
