@@ -3,6 +3,7 @@
 use std::fmt;
 
 use ceiling_core::metrics::{Metric, MetricKey};
+use ceiling_scenario::internal::table;
 use serde::Serialize;
 
 /// A frozen copy of a released type.
@@ -259,8 +260,7 @@ macro_rules! released_table {
 /// Names the first key of `whole` that differs in `kept`. The warnings in `origin` affect no run, and the imports that
 /// version 0.1.0 could load have them, so they are dropped.
 pub(super) fn lost_key(whole: &impl Serialize, kept: &impl Serialize) -> Option<TooNew> {
-    let [whole, kept] = [toml::to_string(whole), toml::to_string(kept)]
-        .map(|text| text.ok().and_then(|text| text.parse::<toml::Table>().ok()).unwrap_or_default());
+    let [whole, kept] = [table(whole), table(kept)].map(Option::unwrap_or_default);
     match whole.iter().find(|(key, value)| *key != "origin" && kept.get(*key) != Some(value)) {
         Some((key, _)) => Some(TooNew(format!("the key `{key}`"))),
         None => (!whole.contains_key("origin")).then(|| TooNew("a newer key".to_owned())),

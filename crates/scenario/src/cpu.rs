@@ -10,8 +10,10 @@ use ceiling_model::internal::{CallWork, DatabaseConfig, ResultConfig};
 use ceiling_model::learning::LearningChoice;
 use ceiling_model::swarm::Costs;
 use serde::{Deserialize, Serialize};
-use toml::{Table, Value};
+use toml::Value;
 
+use super::document::decode_table;
+use super::write;
 use crate::cost_curve::CostCurve;
 use crate::file::cpu::{MeasuredFile, ResultFile};
 use crate::file::{AgentFile, ScenarioFile};
@@ -152,7 +154,7 @@ impl CpuTables {
     pub(crate) fn with(&self, key: &str, mean: SimDuration) -> Option<Result<CpuTables, NotSet>> {
         let path = key.strip_prefix("topology.").or(key.strip_prefix("workload.")).unwrap_or(key);
         let (parents, name) = path.rsplit_once('.')?;
-        let mut root = Table::try_from(self).expect("a parsed scenario serializes to TOML");
+        let mut root = write::table(self).expect("a parsed scenario serializes to TOML");
         let parent =
             parents.split('.').try_fold(&mut root, |table, name| table.get_mut(name)?.as_table_mut())?;
         let text = Value::String(mean.to_string());
@@ -165,7 +167,7 @@ impl CpuTables {
             None if is_distribution => return Some(Err(NotSet::NoMean)),
             None => *value = text,
         }
-        Some(root.try_into().map_err(|_: toml::de::Error| NotSet::NoTime).map(|mut changed: CpuTables| {
+        Some(decode_table(&root).ok_or(NotSet::NoTime).map(|mut changed: CpuTables| {
             let hub = hub_of(&mut changed.coordination).filter(|_| key == RESULT_KEY);
             let hub = hub.filter(|hub| Some(&hub.result) == self.result.cpu.as_ref());
             hub.into_iter().zip(&changed.result.cpu).for_each(|(hub, cpu)| hub.result = cpu.clone());

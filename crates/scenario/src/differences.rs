@@ -12,7 +12,9 @@ impl ScenarioFile {
     /// The only key in which the topologies with these indices differ, such as `coordination.hub.serial`.
     #[doc(hidden)]
     pub fn only_difference(&self, indices: [usize; 2]) -> Option<String> {
-        let [Ok(one), Ok(other)] = indices.map(|index| Value::try_from(&self.topology[index])) else {
+        let [Some(one), Some(other)] =
+            indices.map(|index| crate::write::table(&self.topology[index]).map(Value::Table))
+        else {
             return None;
         };
         let mut values = [Some(&one), Some(&other)];

@@ -59,9 +59,8 @@ pub struct HubPreset {
 impl HubPresets {
     /// The presets of this version.
     pub fn all() -> &'static HubPresets {
-        static ALL: LazyLock<HubPresets> = LazyLock::new(|| {
-            toml::from_str(include_str!("hub_presets.toml")).expect("the presets are valid")
-        });
+        static ALL: LazyLock<HubPresets> =
+            LazyLock::new(|| crate::document::decode_constant(include_str!("hub_presets.toml")));
         &ALL
     }
 }

@@ -51,6 +51,7 @@ mod topology;
 mod topology_lines;
 mod unbilled;
 mod varied_key;
+mod write;
 
 pub use file::agent_counts::{SizeRange, StatedSizes};
 pub use file::axis::AxisFile;
@@ -118,4 +119,5 @@ pub mod internal {
     pub use crate::recording::Recording;
     pub use crate::requirement::is_of_recovery;
     pub use crate::sweep::size::SweepSize;
+    pub use crate::write::table;
 }

@@ -99,8 +99,7 @@ impl Loaded {
             topology.result.iter_mut().for_each(ResultFile::forget_preset_values);
         }
         file.workload.result.iter_mut().for_each(ResultFile::forget_preset_values);
-        let text = toml::to_string(&file).expect("a parsed scenario serializes to TOML");
-        text.replace(&format!("\nresult = \"{marker}\"\n"), "\n")
+        file.to_toml().replace(&format!("\nresult = \"{marker}\"\n"), "\n")
     }
 }
 

@@ -5,7 +5,7 @@
 
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::quantities::{Bandwidth, Bytes, Rate, Share};
-use toml::{Table, Value};
+use toml::Value;
 
 use super::file::ScenarioFile;
 
@@ -73,7 +73,7 @@ impl ScenarioFile {
 
     /// Like [`ScenarioFile::parameters`], with those of `[knowledge]` even if no task has a problem.
     pub(crate) fn numbers(&self, topology: usize) -> Vec<Parameter> {
-        let root = Table::try_from(self).expect("a parsed scenario serializes to TOML");
+        let root = self.to_table();
         let mut collector = Collector { found: Vec::new() };
         for (key, value) in &root {
             if NON_PARAMETER_KEYS.contains(&key.as_str()) {

@@ -8,9 +8,10 @@ use serde::de::DeserializeOwned;
 use toml::{Table, Value};
 
 use super::document::suggest::remedy;
-use super::document::{Findings, Mistake};
+use super::document::{Findings, Mistake, decode_constant, decode_table};
 use super::file::ScenarioFile;
 use super::file::model::AccountingFile;
+use super::write;
 
 /// A named set of values for the keys of a model or route.
 #[derive(Clone, Debug, Deserialize)]
@@ -41,15 +42,14 @@ pub struct Presets {
 impl Presets {
     /// The presets of this version.
     pub fn all() -> &'static Presets {
-        static ALL: LazyLock<Presets> =
-            LazyLock::new(|| toml::from_str(include_str!("presets.toml")).expect("the presets are valid"));
+        static ALL: LazyLock<Presets> = LazyLock::new(|| decode_constant(include_str!("presets.toml")));
         &ALL
     }
 
     /// How the provider with the preset `name` counts calls against its quotas.
     pub fn accounting(&self, name: &str) -> Option<Accounting> {
         let values = &self.provider.iter().find(|preset| preset.name == name)?.values;
-        Some(values.get("accounting")?.clone().try_into::<AccountingFile>().ok()?.resolved())
+        Some(decode_table::<AccountingFile>(values.get("accounting")?.as_table()?)?.resolved())
     }
 }
 
@@ -100,7 +100,7 @@ fn named<'p>(
 
 /// Sets the unset keys of `written`, except the table `skipped`. A table that has invalid values stays as it is.
 fn fill<T: serde::Serialize + DeserializeOwned>(written: &mut T, preset: &Preset, skipped: Option<&str>) {
-    let Ok(mut table) = Table::try_from(&*written) else { return };
+    let Some(mut table) = write::table(written) else { return };
     for (key, value) in preset.values.iter().filter(|(key, _)| Some(key.as_str()) != skipped) {
         if let (Value::Table(own), Value::Table(defaults)) =
             (table.entry(key).or_insert(value.clone()), value)
@@ -108,7 +108,7 @@ fn fill<T: serde::Serialize + DeserializeOwned>(written: &mut T, preset: &Preset
             defaults.iter().for_each(|(key, value)| _ = own.entry(key).or_insert(value.clone()));
         }
     }
-    if let Ok(filled) = table.try_into() {
+    if let Some(filled) = decode_table(&table) {
         *written = filled;
     }
 }
@@ -123,7 +123,7 @@ mod tests {
         for preset in Presets::all().provider.iter().chain(&Presets::all().client) {
             let mut table = preset.values.clone();
             table.insert("name".to_owned(), "any".into());
-            assert_eq!(table.try_into::<ModelFile>().err(), None, "{}", preset.name);
+            assert!(decode_table::<ModelFile>(&table).is_some(), "{}", preset.name);
             assert!(!preset.source.is_empty() && preset.date.parse::<toml::value::Datetime>().is_ok());
         }
     }

@@ -35,7 +35,7 @@ impl VariedKey {
     /// If the key passes through an array of tables without selecting one, the first table that has the key is used.
     /// `workload.arrivals.rate` is an alias for the rate of the scenario's arrival process.
     pub fn in_file(file: &ScenarioFile, key: &str) -> Option<VariedKey> {
-        let found = VariedKey::in_root(&Value::try_from(file).ok()?, key)?;
+        let found = VariedKey::in_root(&Value::Table(crate::write::table(file)?), key)?;
         // The load of a replay is stated per second, unless that is a tiny number.
         let unit_s = [("/min", 60.0), ("/h", 3_600.0)].into_iter().find(|(unit, _)| *unit == found.unit);
         let rate_hz = unit_s.map(|(_, unit_s)| found.value / unit_s).filter(|rate_hz| *rate_hz >= 0.01);

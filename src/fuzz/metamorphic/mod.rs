@@ -32,7 +32,7 @@ fn file_of(trial: &ModelTrial<'_>) -> ScenarioFile {
 
 /// Loads a modified version of the trial's scenario, with the same event budget.
 fn resolved(file: &ScenarioFile, trial: &ModelTrial<'_>) -> Result<Model, String> {
-    let text = toml::to_string(file).map_err(|error| error.to_string())?;
+    let text = file.to_toml();
     let loaded = load(&text).map_err(|errors| format!("the changed scenario is not valid: {errors}"))?;
     Ok(loaded.scenario.changed(|model| model.budget = trial.loaded.scenario.budget))
 }

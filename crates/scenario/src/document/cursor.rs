@@ -1,4 +1,4 @@
-//! A serde deserializer for one node of the document tree.
+//! What one node of the document tree offers to the type that reads it.
 //!
 //! It differs from the `toml` crate's deserializer in three ways: it records each error at its node and skips that node
 //! in the next decoding pass; it reports all unknown keys at once; and it substitutes a placeholder for an invalid
@@ -6,19 +6,16 @@
 
 use std::cell::RefCell;
 
-use serde::de::value::StrDeserializer;
-use serde::de::{DeserializeSeed, Deserializer, Error as _, IntoDeserializer, MapAccess, SeqAccess};
-use serde::de::{Unexpected, Visitor};
-use serde::forward_to_deserialize_any;
+use serde::de::{Error as _, Expected, Unexpected};
 
 use super::bare;
 use super::placeholder::Placeholder;
+use super::reader::{Entries, Names, Offer, Reader, Wanted};
 use super::recovery::{Recovery, Slot};
 use super::rejection::Rejection;
 use super::tree::{Content, Entry, NodeId, Tree};
-use super::variant::{NameReader, VariantReader};
 
-/// A deserializer positioned at one node.
+/// A position at one node.
 #[derive(Clone, Copy)]
 pub(super) struct Cursor<'t> {
     pub(super) tree: &'t Tree,
@@ -31,13 +28,17 @@ impl<'t> Cursor<'t> {
         Self { tree, recovery, id: Tree::ROOT }
     }
 
-    /// Deserializes this node. Records the error here unless a child node has already recorded it.
-    pub(super) fn read<'de, S: DeserializeSeed<'de>>(self, seed: S) -> Result<S::Value, Rejection> {
-        seed.deserialize(self).map_err(|rejection| self.reject(rejection))
-    }
-
     pub(super) fn reject(self, rejection: Rejection) -> Rejection {
         self.recovery.borrow_mut().reject(self.tree, self.id, rejection);
+        Rejection::Recorded
+    }
+
+    /// Records an error at the key of this node.
+    pub(super) fn reject_key(self, rejection: Rejection) -> Rejection {
+        let error = rejection.into_error(self.tree, self.id).zip(self.tree.entry_of(self.id));
+        let mut recovery = self.recovery.borrow_mut();
+        recovery.errors.extend(error.map(|(error, entry)| error.at(entry.key_span.clone())));
+        recovery.skip(self.id);
         Rejection::Recorded
     }
 
@@ -55,229 +56,91 @@ impl<'t> Cursor<'t> {
         self.tree.entries(self.id).iter().filter(|entry| !recovery.is_skipped(entry.node)).collect()
     }
 
-    fn table(self) -> TableReader<'t> {
-        let placeholder_keys = self.recovery.borrow().placeholder_keys(&Slot::of_element(self.id));
-        let present = self.valid_entries().into_iter().map(Item::Present);
-        let items: Vec<Item<'t>> =
-            present.chain(placeholder_keys.into_iter().map(Item::Placeholder)).collect();
-        TableReader { cursor: self, items: items.into_iter(), next: None }
+    pub(super) fn offer(self, wanted: Wanted, expected: &dyn Expected) -> Result<Offer<'t>, Rejection> {
+        // Elements with missing commas parse as one unquoted value, which gets a more specific error.
+        let is_bare = |id: &NodeId| matches!(self.tree.node(*id).content, Content::Bare(_));
+        let out_of_bounds = || Rejection::invalid_value(Unexpected::Other("that large"), expected);
+        match (self.content(), wanted) {
+            // serde would ignore extra elements.
+            (Content::Array(elements), Wanted::Tuple(length))
+                if elements.len() != length && !elements.iter().any(is_bare) =>
+            {
+                Err(Rejection::invalid_length(elements.len(), expected))
+            }
+            (Content::Array(elements), _) => {
+                Ok(Offer::List(elements.iter().filter_map(|id| self.to(*id).as_element()).collect()))
+            }
+            (Content::Table(_), _) => Ok(Offer::Table(self.entries())),
+            (Content::Date, _) => {
+                Err(Rejection::invalid_type(Unexpected::Other("a date or a time"), expected))
+            }
+            (Content::Bare(raw), Wanted::List) if bare::as_list(raw).is_some() => {
+                Err(bare::list_rejection(raw))
+            }
+            // A single value is a list of one element: `agents = 10`.
+            (_, Wanted::List) => Ok(Offer::List(vec![Reader::Node(self)])),
+            (Content::String(text), _) => Ok(Offer::Text(text)),
+            (Content::Bare(raw), _) => Ok(Offer::Bare(raw)),
+            (Content::Integer(integer), _) => integer.and_then(integer_offer).ok_or_else(out_of_bounds),
+            (Content::Float(float), _) => float.map(Offer::Float).ok_or_else(out_of_bounds),
+            (Content::Boolean(boolean), _) => Ok(Offer::Boolean(*boolean)),
+        }
     }
 
-    fn list(self, elements: &'t [NodeId]) -> ListReader<'t> {
-        ListReader { cursor: self, elements: elements.iter() }
-    }
-
-    /// Records an error for each key that is not in `known`.
-    fn reject_unknown_keys(self, known: &'static [&'static str]) {
+    /// The entries for a struct. Records an error for each unknown key, with or without `deny_unknown_fields`.
+    pub(super) fn fields(self, known: Names, expected: &dyn Expected) -> Result<Entries<'t>, Rejection> {
+        if !matches!(self.content(), Content::Table(_)) {
+            return Err(self.wrong_type(expected));
+        }
+        if self.id == Tree::ROOT {
+            self.recovery.borrow_mut().set_root_keys(known);
+        }
         for entry in self.valid_entries() {
-            let is_known = known.contains(&entry.key.as_str());
-            if !is_known && !self.recovery.borrow().is_full() {
+            if !known.contains(&entry.key.as_str()) && !self.recovery.borrow().is_full() {
                 self.recovery.borrow_mut().reject_key(self.tree, self.id, entry, known);
             }
         }
+        Ok(self.entries())
     }
-}
 
-impl<'de> Deserializer<'de> for Cursor<'_> {
-    type Error = Rejection;
-
-    fn deserialize_any<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, Rejection> {
-        match self.content() {
-            Content::String(text) => visitor.visit_str(text),
-            Content::Bare(raw) => Err(bare::rejection(raw, visitor.visit_str(raw).err())),
-            Content::Integer(integer) => visit_integer(*integer, visitor),
-            Content::Float(Some(float)) => visitor.visit_f64(*float),
-            Content::Float(None) => Err(out_of_bounds(&visitor)),
-            Content::Boolean(boolean) => visitor.visit_bool(*boolean),
-            Content::Date => Err(Rejection::invalid_type(Unexpected::Other("a date or a time"), &visitor)),
-            Content::Array(elements) => visitor.visit_seq(self.list(elements)),
-            Content::Table(_) => visitor.visit_map(self.table()),
+    /// The error of a type that accepts no node of this kind.
+    pub(super) fn wrong_type(self, expected: &dyn Expected) -> Rejection {
+        let found = |found| Rejection::invalid_type(found, expected);
+        match self.offer(Wanted::Any, expected) {
+            Ok(Offer::Text(text)) => found(Unexpected::Str(text)),
+            Ok(Offer::Bare(raw)) => bare::rejection(raw, Some(found(Unexpected::Str(raw)))),
+            Ok(Offer::Signed(integer)) => found(Unexpected::Signed(integer)),
+            Ok(Offer::Unsigned(integer)) => found(Unexpected::Unsigned(integer)),
+            Ok(Offer::Float(float)) => found(Unexpected::Float(float)),
+            Ok(Offer::Boolean(boolean)) => found(Unexpected::Bool(boolean)),
+            Ok(Offer::List(_)) => found(Unexpected::Seq),
+            Ok(Offer::Table(_)) => found(Unexpected::Map),
+            Err(rejection) => rejection,
         }
     }
 
-    fn deserialize_option<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, Rejection> {
-        visitor.visit_some(self)
+    /// The valid entries, and a placeholder for each required key that they lack.
+    fn entries(self) -> Entries<'t> {
+        let present = self.valid_entries().into_iter();
+        let present = present.map(|entry| (entry.key.as_str(), Reader::Node(self.to(entry.node))));
+        present.chain(self.placeholder().entries()).collect()
     }
 
-    fn deserialize_newtype_struct<V>(self, _name: &'static str, visitor: V) -> Result<V::Value, Rejection>
-    where
-        V: Visitor<'de>,
-    {
-        visitor.visit_newtype_struct(self)
-    }
-
-    /// Rejects unknown keys, with or without `deny_unknown_fields`.
-    fn deserialize_struct<V>(
-        self,
-        _name: &'static str,
-        fields: &'static [&'static str],
-        visitor: V,
-    ) -> Result<V::Value, Rejection>
-    where
-        V: Visitor<'de>,
-    {
-        if self.id == Tree::ROOT {
-            self.recovery.borrow_mut().set_root_keys(fields);
+    /// Replaces an invalid element of a list with a placeholder, so later elements keep their indexes. Drops the element
+    /// if the type accepts no placeholder.
+    fn as_element(self) -> Option<Reader<'t>> {
+        let recovery = self.recovery.borrow();
+        if !recovery.is_skipped(self.id) {
+            return Some(Reader::Node(self));
         }
-        self.reject_unknown_keys(fields);
-        match self.content() {
-            // serde would fill the fields from a list by position, which is never intended.
-            Content::Array(_) => Err(Rejection::invalid_type(Unexpected::Seq, &visitor)),
-            _ => self.deserialize_any(visitor),
-        }
+        (!recovery.is_dropped(self.id)).then(|| Reader::Placeholder(self.placeholder()))
     }
 
-    fn deserialize_enum<V>(
-        self,
-        _name: &'static str,
-        variants: &'static [&'static str],
-        visitor: V,
-    ) -> Result<V::Value, Rejection>
-    where
-        V: Visitor<'de>,
-    {
-        match self.content() {
-            Content::String(variant) => visitor.visit_enum(NameReader { variant }),
-            Content::Bare(variant) => {
-                Err(bare::rejection(variant, visitor.visit_enum(NameReader { variant }).err()))
-            }
-            Content::Table(_) => visitor.visit_enum(VariantReader::of(self, variants)?),
-            _ => self.deserialize_any(visitor),
-        }
-    }
-
-    /// Accepts a single value as a one-element list: `agents = 10`.
-    fn deserialize_seq<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, Rejection> {
-        match self.content() {
-            Content::Array(_) | Content::Table(_) | Content::Date => self.deserialize_any(visitor),
-            Content::Bare(raw) if bare::as_list(raw).is_some() => Err(bare::list_rejection(raw)),
-            _ => visitor.visit_seq(SingleReader { element: Some(self) }),
-        }
-    }
-
-    /// Rejects a list of the wrong length. serde would ignore extra elements.
-    fn deserialize_tuple<V: Visitor<'de>>(self, length: usize, visitor: V) -> Result<V::Value, Rejection> {
-        // Elements with missing commas parse as one unquoted value, which gets a more specific error.
-        let is_bare = |id: &NodeId| matches!(self.tree.node(*id).content, Content::Bare(_));
-        match self.content() {
-            Content::Array(elements) if elements.len() != length && !elements.iter().any(is_bare) => {
-                Err(Rejection::invalid_length(elements.len(), &visitor))
-            }
-            _ => self.deserialize_any(visitor),
-        }
-    }
-
-    fn deserialize_tuple_struct<V>(
-        self,
-        _name: &'static str,
-        length: usize,
-        visitor: V,
-    ) -> Result<V::Value, Rejection>
-    where
-        V: Visitor<'de>,
-    {
-        self.deserialize_tuple(length, visitor)
-    }
-
-    forward_to_deserialize_any! {
-        bool i8 i16 i32 i64 i128 u8 u16 u32 u64 u128 f32 f64 char str string bytes byte_buf unit
-        unit_struct map identifier ignored_any
+    fn placeholder(self) -> Placeholder<'t> {
+        Placeholder::new(self.recovery, Slot::of_element(self.id))
     }
 }
 
-fn visit_integer<'de, V: Visitor<'de>>(integer: Option<i128>, visitor: V) -> Result<V::Value, Rejection> {
-    let integer = integer.ok_or_else(|| out_of_bounds(&visitor))?;
-    match (i64::try_from(integer), u64::try_from(integer)) {
-        (Ok(small), _) => visitor.visit_i64(small),
-        (_, Ok(large)) => visitor.visit_u64(large),
-        _ => Err(out_of_bounds(&visitor)),
-    }
-}
-
-fn out_of_bounds<'de, V: Visitor<'de>>(visitor: &V) -> Rejection {
-    Rejection::invalid_value(Unexpected::Other("that large"), visitor)
-}
-
-/// A table entry from the document, or a required key that gets a placeholder.
-#[derive(Clone, Copy)]
-enum Item<'t> {
-    Present(&'t Entry),
-    Placeholder(&'static str),
-}
-
-struct TableReader<'t> {
-    cursor: Cursor<'t>,
-    items: std::vec::IntoIter<Item<'t>>,
-    next: Option<Item<'t>>,
-}
-
-impl<'de> MapAccess<'de> for TableReader<'_> {
-    type Error = Rejection;
-
-    fn next_key_seed<K: DeserializeSeed<'de>>(&mut self, seed: K) -> Result<Option<K::Value>, Rejection> {
-        self.next = self.items.next();
-        let Cursor { tree, recovery, .. } = self.cursor;
-        match self.next {
-            None => Ok(None),
-            Some(Item::Placeholder(key)) => seed.deserialize(text(key)).map(Some),
-            Some(Item::Present(entry)) => seed.deserialize(text(&entry.key)).map(Some).map_err(|rejection| {
-                let error = rejection.into_error(tree, entry.node);
-                let error = error.map(|error| error.at(entry.key_span.clone()));
-                recovery.borrow_mut().errors.extend(error);
-                recovery.borrow_mut().skip(entry.node);
-                Rejection::Recorded
-            }),
-        }
-    }
-
-    fn next_value_seed<V: DeserializeSeed<'de>>(&mut self, seed: V) -> Result<V::Value, Rejection> {
-        match self.next.take().ok_or(Rejection::Consequence)? {
-            Item::Present(entry) => self.cursor.to(entry.node).read(seed),
-            Item::Placeholder(key) => {
-                let slot = Slot::of_element(self.cursor.id).below(key);
-                Placeholder::new(self.cursor.recovery, slot).read(seed)
-            }
-        }
-    }
-}
-
-pub(super) fn text(text: &str) -> StrDeserializer<'_, Rejection> {
-    text.into_deserializer()
-}
-
-struct ListReader<'t> {
-    cursor: Cursor<'t>,
-    elements: std::slice::Iter<'t, NodeId>,
-}
-
-impl<'de> SeqAccess<'de> for ListReader<'_> {
-    type Error = Rejection;
-
-    /// Replaces an invalid element with a placeholder, so later elements keep their indexes. Drops the element if the
-    /// type accepts no placeholder.
-    fn next_element_seed<T: DeserializeSeed<'de>>(&mut self, seed: T) -> Result<Option<T::Value>, Rejection> {
-        for id in self.elements.by_ref() {
-            let cursor = self.cursor.to(*id);
-            if !cursor.recovery.borrow().is_skipped(*id) {
-                return cursor.read(seed).map(Some);
-            }
-            if !cursor.recovery.borrow().is_dropped(*id) {
-                return Placeholder::new(cursor.recovery, Slot::of_element(*id)).read(seed).map(Some);
-            }
-        }
-        Ok(None)
-    }
-}
-
-/// Reads a single value as a one-element list.
-struct SingleReader<'t> {
-    element: Option<Cursor<'t>>,
-}
-
-impl<'de> SeqAccess<'de> for SingleReader<'_> {
-    type Error = Rejection;
-
-    fn next_element_seed<T: DeserializeSeed<'de>>(&mut self, seed: T) -> Result<Option<T::Value>, Rejection> {
-        self.element.take().map(|element| element.read(seed)).transpose()
-    }
+fn integer_offer<'t>(integer: i128) -> Option<Offer<'t>> {
+    i64::try_from(integer).map(Offer::Signed).or(u64::try_from(integer).map(Offer::Unsigned)).ok()
 }

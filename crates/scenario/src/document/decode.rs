@@ -12,6 +12,7 @@ use super::cursor::Cursor;
 use super::document::Document;
 use super::error::{Mistake, Mistakes};
 use super::findings::Findings;
+use super::reader::Reader;
 use super::recovery::{ERRORS_MAX, Recovery};
 use super::sources::Sources;
 use super::tree::Tree;
@@ -41,6 +42,14 @@ pub fn decode<T: DeserializeOwned>(sources: Sources) -> Draft<T> {
 #[doc(hidden)]
 pub fn decode_constant<T: DeserializeOwned>(text: &'static str) -> T {
     decode(Sources::from_text("constant", text)).into_value().expect("the text is valid")
+}
+
+/// Decodes a table that the program has built, or returns `None` if it is no valid `T`.
+pub(crate) fn decode_table<T: DeserializeOwned>(table: &toml::Table) -> Option<T> {
+    let tree = Tree::from_table(table);
+    let recovery = RefCell::default();
+    let value = Reader::Node(Cursor::at_root(&tree, &recovery)).read(PhantomData::<T>).ok();
+    value.filter(|_| recovery.borrow().errors.is_empty())
 }
 
 impl<T> Draft<T> {
@@ -79,7 +88,7 @@ impl<T> Draft<T> {
 
 pub(super) fn run_passes<T: DeserializeOwned>(tree: &Tree, recovery: &RefCell<Recovery>) -> Option<T> {
     for _ in 0..PASSES_MAX {
-        if let Ok(value) = Cursor::at_root(tree, recovery).read(PhantomData::<T>) {
+        if let Ok(value) = Reader::Node(Cursor::at_root(tree, recovery)).read(PhantomData::<T>) {
             return Some(value);
         }
         if recovery.borrow().is_unrecoverable() {

@@ -29,6 +29,7 @@ mod overrides;
 mod path;
 mod placeholder;
 mod quotes;
+mod reader;
 mod readings;
 mod recovery;
 mod rejection;
@@ -47,6 +48,7 @@ mod tree;
 mod variant;
 mod whitespace;
 
+pub(crate) use decode::decode_table;
 pub use decode::{Draft, decode, decode_constant};
 pub use document::Document;
 pub use error::{Mistake, Mistakes, Place};

@@ -7,8 +7,8 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 use std::sync::Arc;
 
-use toml::Spanned;
 use toml::de::{DeTable, DeValue};
+use toml::{Spanned, Table, Value};
 
 use super::error::Place;
 use super::path::Step;
@@ -72,6 +72,40 @@ impl Tree {
         let mut tree = Self { shared: Arc::default(), changed: BTreeMap::new(), nodes, file_end };
         tree.fill_table(Self::ROOT, root, 0);
         tree
+    }
+
+    /// Builds a tree from values that have no text. All its spans are empty.
+    pub(super) fn from_table(root: &Table) -> Self {
+        let mut tree = Self::from_toml(&DeTable::new(), 0);
+        tree.add_entries(Self::ROOT, root);
+        tree
+    }
+
+    fn add_entries(&mut self, id: NodeId, table: &Table) {
+        for (key, value) in table {
+            let node = self.add_entry(id, key, &(0..0));
+            self.set_value(node, value);
+        }
+    }
+
+    /// Fills the node `id`, which is an empty table.
+    fn set_value(&mut self, id: NodeId, value: &Value) {
+        self.node_mut(id).content = match value {
+            Value::Table(table) => return self.add_entries(id, table),
+            Value::String(text) => Content::String(text.clone()),
+            Value::Integer(integer) => Content::Integer(Some((*integer).into())),
+            Value::Float(float) => Content::Float(Some(*float)),
+            Value::Boolean(boolean) => Content::Boolean(*boolean),
+            Value::Datetime(_) => Content::Date,
+            Value::Array(values) => {
+                let elements = values.iter().map(|value| {
+                    let element = self.push(id, 0..0, Content::Table(Vec::new()));
+                    self.set_value(element, value);
+                    element
+                });
+                Content::Array(elements.collect())
+            }
+        };
     }
 
     /// Adds a value below `parent`, shifting its spans by `base`. No key refers to it yet.

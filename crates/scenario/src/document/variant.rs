@@ -3,84 +3,59 @@
 //! A variant with settings is a table with a single entry: `coordination = { hub = { cores = 4 } }`. A variant without
 //! settings may also be written as a string.
 
-use serde::de::Visitor;
-use serde::de::{
-    DeserializeSeed, Deserializer, EnumAccess, Error as _, IgnoredAny, Unexpected, VariantAccess,
-};
+use serde::de::{DeserializeSeed, Deserializer, EnumAccess, Error as _, Expected, IgnoredAny, Unexpected};
+use serde::de::{VariantAccess, Visitor};
 
-use super::cursor::{Cursor, text};
+use super::cursor::Cursor;
 use super::messages;
+use super::reader::{Names, Reader, text};
 use super::rejection::Rejection;
 use super::tree::{Content, Entry};
 
-/// Reads a variant that is written as a string.
-pub(super) struct NameReader<'t> {
-    pub(super) variant: &'t str,
+/// The variant that a node or a placeholder selects.
+pub(super) struct Variant<'t> {
+    pub(super) name: &'t str,
+    /// Whether the name lacks its quotes.
+    pub(super) is_bare: bool,
+    /// `None` if the variant is written as a string.
+    settings: Option<Reader<'t>>,
 }
 
-impl<'de> EnumAccess<'de> for NameReader<'_> {
-    type Error = Rejection;
-    type Variant = Self;
-
-    fn variant_seed<V: DeserializeSeed<'de>>(self, seed: V) -> Result<(V::Value, Self), Rejection> {
-        Ok((seed.deserialize(text(self.variant))?, self))
-    }
-}
-
-impl NameReader<'_> {
-    fn lacks_settings<T>(self) -> Result<T, Rejection> {
-        Err(Rejection::BareVariant { variant: self.variant.to_owned() })
-    }
-}
-
-impl<'de> VariantAccess<'de> for NameReader<'_> {
-    type Error = Rejection;
-
-    fn unit_variant(self) -> Result<(), Rejection> {
-        Ok(())
+impl<'t> Variant<'t> {
+    pub(super) fn of(reader: &Reader<'t>, known: Names, expected: &dyn Expected) -> Result<Self, Rejection> {
+        let (name, settings) = match reader {
+            Reader::Placeholder(placeholder) => placeholder.variant(known)?,
+            Reader::Node(cursor) => match cursor.content() {
+                Content::String(name) => return Ok(Variant { name, is_bare: false, settings: None }),
+                Content::Bare(name) => return Ok(Variant { name, is_bare: true, settings: None }),
+                Content::Table(_) => only_entry(*cursor, known)?,
+                _ => return Err(cursor.wrong_type(expected)),
+            },
+        };
+        Ok(Variant { name, is_bare: false, settings: Some(settings) })
     }
 
-    fn newtype_variant_seed<T: DeserializeSeed<'de>>(self, _seed: T) -> Result<T::Value, Rejection> {
-        self.lacks_settings()
-    }
-
-    fn tuple_variant<V: Visitor<'de>>(self, _length: usize, _visitor: V) -> Result<V::Value, Rejection> {
-        self.lacks_settings()
-    }
-
-    fn struct_variant<V: Visitor<'de>>(
-        self,
-        _fields: &'static [&'static str],
-        _visitor: V,
-    ) -> Result<V::Value, Rejection> {
-        self.lacks_settings()
+    fn settings(&self) -> Result<&Reader<'t>, Rejection> {
+        self.settings.as_ref().ok_or_else(|| Rejection::BareVariant { variant: self.name.to_owned() })
     }
 }
 
-/// Reads a variant that is written as a table of settings.
-pub(super) struct VariantReader<'t> {
-    cursor: Cursor<'t>,
-    entry: &'t Entry,
-}
-
-impl<'t> VariantReader<'t> {
-    /// Reports the unknown variants in the table at `cursor`, and succeeds if exactly one known variant remains.
-    pub(super) fn of(cursor: Cursor<'t>, variants: &'static [&'static str]) -> Result<Self, Rejection> {
-        for entry in cursor.valid_entries() {
-            if !variants.contains(&entry.key.as_str()) {
-                reject_variant(cursor, entry, variants);
-            }
-        }
-        match cursor.valid_entries()[..] {
-            [entry] => Ok(Self { cursor, entry }),
-            [] if cursor.tree.entries(cursor.id).is_empty() => Err(Rejection::NoVariant { known: variants }),
-            [] => Err(Rejection::Consequence),
-            [first, second, ..] => Err(reject_second_variant(cursor, first, second)),
+/// Reports the unknown variants in the table at `cursor`, and succeeds if exactly one known variant remains.
+fn only_entry(cursor: Cursor<'_>, known: Names) -> Result<(&str, Reader<'_>), Rejection> {
+    for entry in cursor.valid_entries() {
+        if !known.contains(&entry.key.as_str()) {
+            reject_variant(cursor, entry, known);
         }
     }
+    match cursor.valid_entries()[..] {
+        [entry] => Ok((&entry.key, Reader::Node(cursor.to(entry.node)))),
+        [] if cursor.tree.entries(cursor.id).is_empty() => Err(Rejection::NoVariant { known }),
+        [] => Err(Rejection::Consequence),
+        [first, second, ..] => Err(reject_second_variant(cursor, first, second)),
+    }
 }
 
-fn reject_variant(cursor: Cursor<'_>, entry: &Entry, known: &'static [&'static str]) {
+fn reject_variant(cursor: Cursor<'_>, entry: &Entry, known: Names) {
     let rejection = Rejection::UnknownVariant { found: entry.key.clone(), known };
     let error = rejection.into_error(cursor.tree, cursor.id);
     let mut recovery = cursor.recovery.borrow_mut();
@@ -96,39 +71,39 @@ fn reject_second_variant(cursor: Cursor<'_>, first: &Entry, second: &Entry) -> R
     Rejection::Recorded
 }
 
-impl<'de, 't> EnumAccess<'de> for VariantReader<'t> {
+impl<'de> EnumAccess<'de> for &Variant<'_> {
     type Error = Rejection;
-    type Variant = Cursor<'t>;
+    type Variant = Self;
 
-    fn variant_seed<V: DeserializeSeed<'de>>(self, seed: V) -> Result<(V::Value, Cursor<'t>), Rejection> {
-        Ok((seed.deserialize(text(&self.entry.key))?, self.cursor.to(self.entry.node)))
+    fn variant_seed<V: DeserializeSeed<'de>>(self, seed: V) -> Result<(V::Value, Self), Rejection> {
+        Ok((seed.deserialize(text(self.name))?, self))
     }
 }
 
-impl<'de> VariantAccess<'de> for Cursor<'_> {
+impl<'de> VariantAccess<'de> for &Variant<'_> {
     type Error = Rejection;
 
     /// A variant without settings may be written as an empty table.
     fn unit_variant(self) -> Result<(), Rejection> {
-        match self.content() {
+        let Some(Reader::Node(cursor)) = &self.settings else { return Ok(()) };
+        match cursor.content() {
             Content::Table(_) => self.struct_variant(&[], IgnoredAny).map(|_| ()),
-            _ => Err(self.reject(Rejection::invalid_type(Unexpected::Other("a value"), &"an empty table"))),
+            _ => Err(cursor.reject(Rejection::invalid_type(Unexpected::Other("a value"), &"an empty table"))),
         }
     }
 
     fn newtype_variant_seed<T: DeserializeSeed<'de>>(self, seed: T) -> Result<T::Value, Rejection> {
-        self.read(seed)
+        self.settings()?.read(seed)
     }
 
     fn tuple_variant<V: Visitor<'de>>(self, length: usize, visitor: V) -> Result<V::Value, Rejection> {
-        self.deserialize_tuple(length, visitor).map_err(|rejection| self.reject(rejection))
+        let settings = self.settings()?;
+        settings.deserialize_tuple(length, visitor).map_err(|rejection| settings.reject(rejection))
     }
 
-    fn struct_variant<V: Visitor<'de>>(
-        self,
-        fields: &'static [&'static str],
-        visitor: V,
-    ) -> Result<V::Value, Rejection> {
-        self.deserialize_struct("", fields, visitor).map_err(|rejection| self.reject(rejection))
+    /// Records missing fields at the variant, not at the enum.
+    fn struct_variant<V: Visitor<'de>>(self, fields: Names, visitor: V) -> Result<V::Value, Rejection> {
+        let settings = self.settings()?;
+        settings.deserialize_struct("", fields, visitor).map_err(|rejection| settings.reject(rejection))
     }
 }

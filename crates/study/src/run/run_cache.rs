@@ -85,8 +85,7 @@ pub struct Keeping<'a> {
 impl CacheKeys {
     /// Creates the keys for a scenario that reads `files`. `more` lists any other inputs that affect its runs.
     pub(super) fn of(loaded: &Loaded, files: &[FileHash], more: &[String]) -> Self {
-        let mut whole = toml::Table::try_from(&loaded.file)
-            .expect("a scenario that was parsed from TOML can be serialized to TOML");
+        let mut whole = loaded.file.to_table();
         let topologies = whole.get("topology").and_then(toml::Value::as_array).cloned().unwrap_or_default();
         for name in UNHASHED_KEYS {
             whole.remove(name);
