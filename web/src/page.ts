@@ -263,6 +263,6 @@ class Page implements Listener {
 
 const root = document.getElementById("page");
 const data = await pageData();
-root?.after(h("footer", {}, `Coordination Ceiling ${data.version}`));
+(document.querySelector("nav.files") ?? root)?.after(h("footer", {}, `Coordination Ceiling ${data.version}`));
 if (root && data.plan) showPlan(root, data.plan, data.version);
 else if (root) await new Page(data, root).begin();

@@ -49,7 +49,7 @@ pub(in crate::cli) struct MergeOptions {
     /// Format of the results on stdout.
     #[arg(long, value_enum, default_value_t = Format::Table)]
     format: Format,
-    /// Print every agent count and metric, and the verdict on each expectation and claim, instead of a summary.
+    /// Print every note, agent count and metric, and the verdict on each expectation and claim, instead of a summary.
     #[arg(long)]
     verbose: bool,
     /// Do not print progress or notes.

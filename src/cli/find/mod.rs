@@ -68,7 +68,7 @@ pub(super) struct FindOptions {
     /// Format of the results on stdout.
     #[arg(long, value_enum, default_value_t = Format::Table)]
     pub(super) format: Format,
-    /// Also print details of each search, the predictions of queueing theory, and the Universal Scalability Law fitted
+    /// Also print every note, details of each search, the predictions of queueing theory, and the Universal Scalability Law fitted
     /// to each topology's throughput.
     #[arg(long)]
     verbose: bool,

@@ -42,7 +42,7 @@ pub(in crate::cli) struct RunOptions {
     /// Format of the results on stdout.
     #[arg(long, value_enum, default_value_t = Format::Table)]
     pub(in crate::cli) format: Format,
-    /// Print every agent count and metric, and the verdict on each expectation and claim, instead of a summary.
+    /// Print every note, agent count and metric, and the verdict on each expectation and claim, instead of a summary.
     #[arg(long)]
     pub(in crate::cli) verbose: bool,
     /// Run on the Dask cluster whose scheduler is at ADDRESS, such as tcp://10.0.0.5:8786. Requires the Python

@@ -55,7 +55,8 @@ pub(in crate::cli) fn write_results(
     let study = SweepStudy::new(&input.loaded, runs);
     let files = outputs::run_files(input, &study, precision, memory_bytes_max());
     let (files, note) = files.map_err(Failure::internal)?;
-    let write = || folder.write(&files).map(|_| write_page(folder.path(), input));
+    let names: Vec<&str> = files.iter().map(|file| &*file.name).collect();
+    let write = || folder.write(&files).map(|_| write_page(folder.path(), input, &names));
     let page = interrupt.while_writing(write).map_err(|error| unwritable(&error))?;
     print_as(
         matches!(format, Format::Table),
@@ -79,13 +80,13 @@ pub(in crate::cli) fn write_results(
             eprint(format_args!("{note}"));
         }
         note_missing_glyphs(&input.loaded);
-        let mut clauses = vec![format!(
-            "wrote {} files to {}",
-            files.len() + usize::from(page.is_ok()),
-            folder.path().display()
-        )];
-        clauses.extend(page.iter().map(|page| format!("the page is {}", page.display())));
-        if files.iter().any(|file| file.name == OVERVIEW_CHART) {
+        let mut clauses = match &page {
+            Ok(page) => {
+                vec![format!("wrote the page {}, which links {} more files", page.display(), names.len())]
+            }
+            Err(_) => vec![format!("wrote {} files to {}", names.len(), folder.path().display())],
+        };
+        if names.contains(&OVERVIEW_CHART) {
             clauses.push(format!("the chart is {}", folder.path().join(OVERVIEW_CHART).display()));
         }
         // A path must not be broken at its spaces.
@@ -105,14 +106,14 @@ pub(in crate::cli) fn write_results(
 
 /// Writes the page of the results in `folder`, beside them. It is not among the files of the manifest, because it embeds
 /// the simulator, and so differs between versions that give the same results.
-fn write_page(folder: &Path, input: &Input) -> Result<PathBuf, Failure> {
+fn write_page(folder: &Path, input: &Input, names: &[&str]) -> Result<PathBuf, Failure> {
     let (scan, path) =
         (scan_result_folders(folder).map_err(Failure::input_output)?, folder.join("report.html"));
     // With overrides, the file alone would give other results.
     let is_as_written = input.sources().changes().all(|(flag, _)| flag.starts_with("--require"));
     let source = is_as_written.then(|| input.sources().text());
     let page = Page::of(scan.folders.into_iter().map(|folder| Shown::of_folder(folder).with_source(source)));
-    write_to(&path, &page.to_html(), FileType::Html, "--out").map(|()| path)
+    write_to(&path, &page.linking(names).to_html(), FileType::Html, "--out").map(|()| path)
 }
 
 /// The answer to the scenario's question, which is printed above the full table.

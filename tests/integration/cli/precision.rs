@@ -20,7 +20,7 @@ fn replicate_counts(sandbox: &Sandbox, directory: &str) -> Vec<(String, usize)> 
 fn run(sandbox: &Sandbox, out: &str, arguments: &[&str]) -> String {
     let output = sandbox.ceiling(&[&["run", "scenario.toml", "--out", out], arguments].concat());
     assert_eq!(output.code, Some(0), "{}", output.stderr);
-    let is_progress = |line: &&str| line.contains(" runs done") || line.contains(" files to ");
+    let is_progress = |line: &&str| line.contains(" runs done") || line.contains("wrote the page ");
     output.stderr.lines().filter(|line| !is_progress(line)).collect::<Vec<_>>().join("\n")
 }
 

@@ -56,8 +56,7 @@ fn the_table_goes_to_stdout_and_progress_to_stderr() {
     assert_eq!(
         lines[lines.len() - 3..],
         [
-            "wrote 25 files to results/scenario;",
-            "    the page is results/scenario/report.html;",
+            "wrote the page results/scenario/report.html, which links 24 more files;",
             "    the chart is results/scenario/ceiling.svg"
         ]
     );
@@ -203,4 +202,15 @@ fn a_backlog_that_never_completes_is_reported() {
     let text = text.replace("budget.events = 10000", sized("replicates = 1", ""));
     let output = Sandbox::with(text).ceiling(&["run", "scenario.toml"]);
     assert!(output.data().starts_with("hub: the work fails with 1 agent: work is stuck"), "{output:?}");
+}
+
+#[test]
+fn the_page_links_every_other_file_of_the_run() {
+    let sandbox = Sandbox::with(GOOD);
+    sandbox.ceiling(&[&["run", "scenario.toml", "--out", "out"][..], &super::NO_SEARCH].concat()).data();
+    let page = std::fs::read_to_string(sandbox.path("out/report.html")).expect("a page");
+    let links = page.split("<a href=\"./").skip(1).filter_map(|rest| rest.split('"').next());
+    let mut names: Vec<&str> = links.chain(["report.html"]).collect();
+    names.sort_unstable();
+    assert_eq!(names, sandbox.names("out"));
 }

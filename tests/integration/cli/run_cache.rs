@@ -13,7 +13,7 @@ use super::{GOOD, Sandbox, read_results};
 fn run_notes(sandbox: &Sandbox, arguments: &[&str]) -> String {
     let output = sandbox.ceiling(&[&["run", "scenario.toml", "--out", "out"], arguments].concat());
     assert_eq!(output.code, Some(0), "{}", output.stderr);
-    let ignored = [" runs done, ", " files to ", "overwriting the results"];
+    let ignored = [" runs done, ", " files to ", "wrote the page ", "overwriting the results"];
     let lines = output.stderr.lines().filter(|line| !ignored.iter().any(|text| line.contains(text)));
     lines.collect::<Vec<_>>().join("\n")
 }

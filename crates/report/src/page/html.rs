@@ -11,6 +11,7 @@ use serde_json::{Value, json};
 
 use super::Shown;
 use super::contents::Contents;
+use super::links::{Links, links};
 use super::vocabulary::vocabulary;
 
 const SCRIPT: &str = include_str!("assets/page.js");
@@ -28,6 +29,7 @@ pub struct Page {
     results: Vec<Shown>,
     scenario: String,
     watches: bool,
+    links: Vec<Links>,
     /// The title and the data of a plan, which replaces the results.
     plan: Option<(String, Value)>,
 }
@@ -39,6 +41,7 @@ struct PageTemplate<'a> {
     connections: &'static str,
     style: &'static str,
     script: &'static str,
+    links: &'a [Links],
     contents: Option<Contents>,
     data: String,
     example: Option<&'static str>,
@@ -74,6 +77,13 @@ impl Page {
         Page { watches: true, ..self }
     }
 
+    /// Links the files with these `names`, which are in the directory of the page.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn linking(self, names: &[&str]) -> Page {
+        Page { links: links(names), ..self }
+    }
+
     /// Renders the complete HTML file.
     pub fn to_html(&self) -> String {
         let title = match (&self.plan, &self.results[..]) {
@@ -88,6 +98,7 @@ impl Page {
             connections: if self.watches { "'self'" } else { "'none'" },
             style: STYLE,
             script: SCRIPT,
+            links: &self.links,
             contents: has_results.then(|| Contents::of(&data)),
             data: compressed(&data),
             example: (!has_results && self.scenario.is_empty() && !self.watches).then_some(EXAMPLE),

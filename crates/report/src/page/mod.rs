@@ -12,6 +12,8 @@ mod animation;
 mod contents;
 #[cfg(feature = "files")]
 mod html;
+#[cfg(feature = "files")]
+mod links;
 pub(crate) mod question;
 mod shown;
 mod sliders;
