@@ -6,6 +6,7 @@ use std::fmt::Write;
 
 use ceiling_core::kernel::SimTime;
 use ceiling_model::swarm::{Occupation, Part, ServedJob, StationId};
+use ceiling_numbers::Order;
 use ceiling_sim::Trace;
 use serde_json::{Value, json};
 
@@ -25,7 +26,7 @@ impl TraceLabels {
     /// Like [`perfetto_json`], with the names of steps and calls.
     pub fn perfetto_json(&self, trace: &Trace) -> String {
         let mut jobs: Vec<&ServedJob> = trace.jobs.iter().collect();
-        jobs.sort_by_key(|job| (job.began_at, job.ended_at, job.station));
+        jobs.order_by_key(|job| (job.began_at, job.ended_at, job.station));
         let cores = cores(&jobs);
         let slices = jobs.iter().zip(&cores).map(|(job, core)| slice(trace, self, job, *core));
         let events = task(trace, self).into_iter().chain(stations(trace, &jobs)).chain(slices);

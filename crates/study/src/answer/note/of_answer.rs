@@ -1,5 +1,6 @@
 //! Finds the notes that follow from an [`Answer`], and that every command therefore has.
 
+use ceiling_numbers::Order;
 use ceiling_scenario::Model;
 
 use super::facts::spread;
@@ -92,7 +93,7 @@ impl Note {
                 cores
                     .extend(need.map(|(_, count)| (count, (outlooks.len() > 1).then(|| (*name).to_owned()))));
             }
-            cores.sort_by(|one, other| other.0.total_cmp(&one.0));
+            cores.order_by(|one, other| other.0.total_cmp(&one.0));
             if !cores.is_empty() {
                 notes.push(Note::Unlimited { resource, cores, load, at: at.map(str::to_owned) });
             }
