@@ -154,9 +154,15 @@ impl Model {
     /// Returns a copy of the model with `change` applied.
     #[doc(hidden)]
     pub fn changed(&self, change: impl FnOnce(&mut Model)) -> Model {
-        let mut model = self.clone();
+        let mut model = self.copy();
         change(&mut model);
         model
+    }
+
+    /// A clone whose code is compiled here only, and not again in each optimized crate.
+    #[inline(never)]
+    pub fn copy(&self) -> Model {
+        self.clone()
     }
 
     /// Returns the model that a search with its own limits simulates, or `None` unless that search ignores a backlog.

@@ -294,27 +294,9 @@ fn check_trace_length(scenario: &Model, findings: &mut Findings) {
 
 /// Checks that cores × duration fits in 64 bits of nanoseconds.
 fn check_cores(scenario: &Model, findings: &mut Findings) {
-    use ceiling_model::coordination::CoordinationVisitor;
-    use ceiling_model::learning::LearningVisitor;
     use ceiling_model::swarm::{Coordination, Learning, StationShape};
 
-    struct CoreCount;
-    fn max_cores(shapes: &[StationShape]) -> u32 {
-        shapes.iter().map(|shape| shape.cores).max().unwrap_or(0)
-    }
-    impl CoordinationVisitor for CoreCount {
-        type Outcome = u32;
-        fn visit<C: Coordination + Clone>(self, plane: &C) -> u32 {
-            max_cores(&plane.coordinators(1))
-        }
-    }
-    impl LearningVisitor for CoreCount {
-        type Outcome = u32;
-        fn visit<L: Learning + Clone>(self, plane: &L) -> u32 {
-            max_cores(&plane.stores(1))
-        }
-    }
-
+    let max_cores = |shapes: &[StationShape]| shapes.iter().map(|shape| shape.cores).max().unwrap_or(0);
     let Some(duration) = scenario.horizon.duration else { return };
     let mut check = |cores: u32, at: String| {
         if u64::from(cores).checked_mul(duration.as_ns()).is_none() {
@@ -327,8 +309,8 @@ fn check_cores(scenario: &Model, findings: &mut Findings) {
     check(provider.unwrap_or(0), "provider.concurrency".to_owned());
     for (index, topology) in scenario.topologies.iter().enumerate() {
         let planes = [
-            ("coordination", topology.coordination.accept(CoreCount)),
-            ("learning", topology.learning.accept(CoreCount)),
+            ("coordination", max_cores(&topology.coordination.coordinators(1))),
+            ("learning", max_cores(&topology.learning.stores(1))),
         ];
         for (plane, cores) in planes {
             check(cores, format!("topology[{index}].{plane}"));

@@ -1,6 +1,6 @@
 //! A validated topology.
 
-use ceiling_model::coordination::{CoordinationPlane, CoordinationVisitor};
+use ceiling_model::coordination::CoordinationPlane;
 use ceiling_model::internal::FailoverConfig;
 use ceiling_model::learning::LearningPlane;
 use ceiling_model::swarm::{Assignment, ContextFlow, Coordination, Learning, Transport};
@@ -42,14 +42,7 @@ impl Topology {
 
     /// The name of each coordinator, without its number.
     pub(crate) fn coordinator_names(&self, agent_count: u32) -> Vec<&'static str> {
-        struct Names(u32);
-        impl CoordinationVisitor for Names {
-            type Outcome = Vec<&'static str>;
-            fn visit<C: Coordination + Clone>(self, plane: &C) -> Self::Outcome {
-                plane.coordinators(self.0).iter().map(|shape| shape.name).collect()
-            }
-        }
-        self.coordination.accept(Names(agent_count))
+        self.coordination.coordinators(agent_count).iter().map(|shape| shape.name).collect()
     }
 
     /// Whether its learning strategy has a store.
@@ -64,7 +57,7 @@ impl Topology {
 
     /// Whether each partition of its log feeds one agent.
     pub fn has_consumer_groups(&self) -> bool {
-        self.assignment == Assignment::Fixed && self.coordination.accept(ConsumerGroups)
+        self.assignment == Assignment::Fixed && self.coordination.can_bind_to_partitions()
     }
 
     /// Whether other shards take over from one that is down.
@@ -75,15 +68,5 @@ impl Topology {
     /// Whether they would do so with `takeover`.
     pub fn can_replace_shards(&self) -> bool {
         self.coordination.description().replaces_coordinators && self.coordination.coordinator_count(1) > 1
-    }
-}
-
-struct ConsumerGroups;
-
-impl CoordinationVisitor for ConsumerGroups {
-    type Outcome = bool;
-
-    fn visit<C: Coordination + Clone>(self, plane: &C) -> bool {
-        plane.can_bind_to_partitions()
     }
 }

@@ -1,4 +1,4 @@
-//! A run without the types of its planes, so that only the event loop is compiled for each plane.
+//! A run without the types of its planes, so that only the event loop is compiled for each pair of types.
 
 use ceiling_core::kernel::SimTime;
 use ceiling_core::metrics::RunCounts;

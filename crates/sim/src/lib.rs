@@ -2,11 +2,10 @@
 //!
 //! # Design
 //!
-//! - **The event loop is generic over the coordination plane**, and compiled twice (`planes.rs`). The *plain* loop
-//!   omits workflows, problems, faults and resources, and a test checks that both give the same events. To keep builds
-//!   short, the full loop selects the learning plane at run time, all runs share one recorder, and the code around the
-//!   loop knows no plane's type. Static, enum and `dyn` dispatch measured within 15 % of each other, and boxed payloads
-//!   cost 1.6 times as much.
+//! - **The event loop is compiled twice** (`planes.rs`). The *plain* loop omits workflows, problems, faults and resources,
+//!   and a test checks that both give the same events. To keep builds short, both select the built-in planes through an
+//!   enum, all runs share one recorder, and the code around the loop knows no plane's type. A user's own plane gets its
+//!   own loop. Boxed payloads would cost 1.6 times as much.
 //! - **Events do not allocate** once a run is warm, which a counting allocator tests. The exception is latency storage
 //!   for more than 16 kinds and phases.
 //! - **A pilot run detects the warm-up**, so that the real run measures an exact window.
@@ -21,11 +20,7 @@ mod delays;
 mod difference;
 mod drain;
 mod election_record;
-#[cfg(test)]
-mod event_order_tests;
 mod hosting_metrics;
-#[cfg(test)]
-mod inbox_tests;
 mod latency_record;
 mod learning_recorder;
 mod ledger;
@@ -63,6 +58,7 @@ pub use trace::{Trace, TraceRequest, trace};
 #[doc(hidden)]
 pub mod internal {
     pub use crate::pilot::pilot_with_end;
+    pub use crate::planes::begin_with_recorder;
     pub use crate::until_done::is_stuck;
     pub use crate::watch::{Watched, WindowTasks, watch};
 }

@@ -1,8 +1,11 @@
-//! Dispatches from the planes that a scenario selects to an event loop compiled for their types.
+//! Selects the event loop for the planes of a run.
 
-use ceiling_model::coordination::CoordinationVisitor;
-use ceiling_model::learning;
-use ceiling_model::swarm::{Coordination, Learning, RunSettings, StationShape, WorkloadError};
+use ceiling_model::coordination::CoordinationPlane;
+use ceiling_model::internal::Run;
+use ceiling_model::learning::{self, LearningPlane};
+use ceiling_model::swarm::{
+    Coordination, Learning, Ports, Recorder, RunSettings, StationShape, WorkloadError,
+};
 use ceiling_scenario::Topology;
 
 use super::any_run::AnyRun;
@@ -48,7 +51,7 @@ impl<C: Coordination + Clone, L: Learning + Clone, const IS_PLAIN: bool> Planes
     }
 
     fn kinds(&self) -> (&'static [&'static str], &'static [&'static str]) {
-        (C::KINDS, self.learning.kinds())
+        (self.coordination.message_kinds(), self.learning.kinds())
     }
 
     fn synthesis_paths(&self, agent_count: u32) -> u64 {
@@ -76,10 +79,10 @@ impl<C: Coordination + Clone, L: Learning + Clone, const IS_PLAIN: bool> Planes
     }
 }
 
-/// Calls `simulate` with the planes of `topology`, using the full-featured event loop. The loop is compiled once per
-/// coordination plane, and dispatches on the learning plane at run time.
+/// Calls `simulate` with the planes of `topology`, using the full-featured event loop.
 pub(super) fn with_planes<T>(topology: &Topology, simulate: impl FnOnce(&dyn Planes) -> T) -> T {
-    topology.coordination.accept(PlanesDispatch::<_, _, false> { learning: &topology.learning, simulate })
+    let Topology { coordination, learning, .. } = topology;
+    simulate(&TypedPlanes::<_, _, false> { coordination, learning, is_built_in: true })
 }
 
 /// Calls `simulate` with the planes of the request's topology, using the faster plain loop if it supports all features
@@ -87,27 +90,22 @@ pub(super) fn with_planes<T>(topology: &Topology, simulate: impl FnOnce(&dyn Pla
 pub(super) fn with_fastest_loop<T>(request: &RunRequest<'_>, simulate: impl FnOnce(&dyn Planes) -> T) -> T {
     let topology = request.topology;
     if topology.learning.description().is_baseline && request.scenario.features().fit_plain_loop() {
-        topology.coordination.accept(PlanesDispatch::<_, _, true> { learning: &learning::None, simulate })
+        let coordination = &topology.coordination;
+        simulate(&TypedPlanes::<_, _, true> { coordination, learning: &learning::None, is_built_in: true })
     } else {
         with_planes(topology, simulate)
     }
 }
 
-struct PlanesDispatch<'a, L, F, const IS_PLAIN: bool> {
-    learning: &'a L,
-    simulate: F,
-}
-
-impl<L: Learning + Clone, T, F: FnOnce(&dyn Planes) -> T, const IS_PLAIN: bool> CoordinationVisitor
-    for PlanesDispatch<'_, L, F, IS_PLAIN>
-{
-    type Outcome = T;
-
-    fn visit<C: Coordination + Clone>(self, coordination: &C) -> T {
-        (self.simulate)(&TypedPlanes::<_, _, IS_PLAIN> {
-            coordination,
-            learning: self.learning,
-            is_built_in: true,
-        })
-    }
+/// Builds a run of the full event loop with another recorder. The caller compiles the loop again, so tests call this from
+/// a crate that is not optimized.
+///
+/// # Errors
+/// If the workload cannot be read.
+pub fn begin_with_recorder<R: Recorder>(
+    request: &RunRequest<'_>,
+    recorder: R,
+) -> Result<Run<CoordinationPlane, LearningPlane, impl Ports<Recorder = R>>, WorkloadError> {
+    let Topology { coordination, learning, .. } = request.topology;
+    request.begin::<_, _, _, false>(coordination, learning, true, recorder, request.settings())
 }

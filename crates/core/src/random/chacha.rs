@@ -40,7 +40,7 @@ pub(super) fn block(key: [u32; 8], counter: u64, stream: u64) -> [u32; 16] {
 #[inline(always)]
 fn rounds<const COUNT: usize>(start: [u32; 16]) -> [u32; 16] {
     let first =
-        [0, 4, 8, 12].map(|row| u32x4::new([start[row], start[row + 1], start[row + 2], start[row + 3]]));
+        [0, 4, 8, 12].map(|row| u32x4::from([start[row], start[row + 1], start[row + 2], start[row + 3]]));
     let mut rows = first;
     for _ in 0..COUNT / 2 {
         let [a, b, c, d] = quarter_rounds(rows);
@@ -69,7 +69,7 @@ fn quarter_rounds([mut a, mut b, mut c, mut d]: [u32x4; 4]) -> [u32x4; 4] {
 #[inline(always)]
 fn turned<const BY: usize>(row: u32x4) -> u32x4 {
     let words = row.to_array();
-    u32x4::new([words[BY % 4], words[(BY + 1) % 4], words[(BY + 2) % 4], words[(BY + 3) % 4]])
+    u32x4::from([words[BY % 4], words[(BY + 1) % 4], words[(BY + 2) % 4], words[(BY + 3) % 4]])
 }
 
 #[cfg(test)]

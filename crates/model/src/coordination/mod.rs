@@ -13,6 +13,7 @@
 //! - **A plane declares its bottleneck**, and how its stations divide the agents. The closed forms are derived from
 //!   that.
 
+mod any_plane;
 mod bottleneck;
 mod claims;
 pub(crate) mod description;

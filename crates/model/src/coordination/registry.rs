@@ -129,6 +129,14 @@ macro_rules! coordination_planes {
             )*
         }
 
+        /// Evaluates `$call` with the concrete plane inside a [`CoordinationPlane`].
+        macro_rules! with_plane {
+            ($any:expr, |$inner:ident| $call:expr) => {
+                match $any { $(CoordinationPlane::$plane($inner) => $call,)* }
+            };
+        }
+        pub(super) use with_plane;
+
         impl CoordinationDescription {
             /// The descriptions of all planes, in the order in which they are listed.
             pub const ALL: &'static [CoordinationDescription] = &[$($parameters::DESCRIPTION),*];

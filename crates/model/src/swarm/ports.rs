@@ -37,6 +37,24 @@ pub trait Coordination {
     #[doc(hidden)]
     const HAS_MESSAGES: bool = true;
 
+    /// `KINDS`, also of a plane that is selected at run time.
+    #[doc(hidden)]
+    fn message_kinds(&self) -> &'static [&'static str] {
+        Self::KINDS
+    }
+
+    /// `WATCHES_AGENTS`, also of a plane that is selected at run time.
+    #[doc(hidden)]
+    fn watches_agents(&self) -> bool {
+        Self::WATCHES_AGENTS
+    }
+
+    /// `HAS_MESSAGES`, also of a plane that is selected at run time.
+    #[doc(hidden)]
+    fn has_messages(&self) -> bool {
+        Self::HAS_MESSAGES
+    }
+
     /// The plane's coordinators, such as a hub, for `agent_count` agents.
     fn coordinators(&self, agent_count: u32) -> Vec<StationShape>;
 

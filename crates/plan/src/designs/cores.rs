@@ -1,6 +1,5 @@
 //! Counts all cores of a design.
 
-use ceiling_model::coordination::CoordinationVisitor;
 use ceiling_model::swarm::{Coordination, Learning};
 use ceiling_scenario::Loaded;
 use ceiling_study::run::Cell;
@@ -14,21 +13,6 @@ pub(super) struct Cores {
     pub(super) stores: f64,
     pub(super) databases: f64,
     pub(super) agents: f64,
-}
-
-/// Sums the cores of the coordinators for this many agents.
-struct CoordinatorCores(u32);
-
-impl CoordinationVisitor for CoordinatorCores {
-    type Outcome = f64;
-
-    fn visit<C: Coordination + Clone>(self, plane: &C) -> f64 {
-        plane
-            .coordinators(self.0)
-            .iter()
-            .map(|shape| f64::from(shape.cores))
-            .fold(0.0, |sum, cores| sum + cores)
-    }
 }
 
 impl Cores {
@@ -46,7 +30,8 @@ impl Cores {
             coordinators: if is_model {
                 0.0
             } else {
-                topology.coordination.accept(CoordinatorCores(agent_count))
+                let shapes = topology.coordination.coordinators(agent_count);
+                shapes.iter().fold(0.0, |sum, shape| sum + f64::from(shape.cores))
             },
             stores: topology.learning.stores(agent_count).iter().map(|shape| shape.cores).sum::<u32>().into(),
             databases: database

@@ -127,7 +127,7 @@ fn distance_of_rank(distances: &[i8], count: usize) -> i8 {
         // A comparison gives −1 for true. The sum over one part cannot overflow.
         for part in distances.chunks(16 * BLOCK_LEN) {
             let is_nearer =
-                |block: &[i8; BLOCK_LEN]| i8x16::new(*block).simd_lt(i8x16::splat(distance + step));
+                |block: &[i8; BLOCK_LEN]| i8x16::from(*block).simd_lt(i8x16::splat(distance + step));
             let counts =
                 part.as_chunks().0.iter().fold(i8x16::ZERO, |counts, block| counts - is_nearer(block));
             nearer_count +=
@@ -141,7 +141,7 @@ fn distance_of_rank(distances: &[i8], count: usize) -> i8 {
 /// A bit mask of the slots whose distance is in `from..=until`.
 #[inline(always)]
 fn slots_between(distances: &[i8; BLOCK_LEN], from: i8, until: i8) -> u32 {
-    let distances = i8x16::new(*distances);
+    let distances = i8x16::from(*distances);
     (distances.simd_gt(i8x16::splat(from - 1)) & distances.simd_lt(i8x16::splat(until + 1))).to_bitmask()
 }
 

@@ -74,6 +74,6 @@ fn slots_within(fingerprints: &[u32; BLOCK_LEN], distance_max: i8, distance: imp
         *slot = distance(*fingerprint) as i8;
     }
     let (halves, _) = distances.as_chunks();
-    let beyond = |half: usize| i8x16::new(halves[half]).simd_gt(i8x16::splat(distance_max)).to_bitmask();
+    let beyond = |half: usize| i8x16::from(halves[half]).simd_gt(i8x16::splat(distance_max)).to_bitmask();
     !(beyond(0) | beyond(1) << 16)
 }

@@ -187,7 +187,7 @@ fn hash(packet: &Packet) -> i16 {
 #[inline(always)]
 fn equal_slots(hashes: &[i16; BLOCK_LEN], hash: i16) -> u32 {
     let (parts, _) = hashes.as_chunks::<8>();
-    let [a, b, c, d] = [0, 1, 2, 3].map(|part| i16x8::new(parts[part]).simd_eq(i16x8::splat(hash)));
+    let [a, b, c, d] = [0, 1, 2, 3].map(|part| i16x8::from(parts[part]).simd_eq(i16x8::splat(hash)));
     if (a | b | c | d).none() {
         return 0;
     }

@@ -4,7 +4,6 @@
 //! state.
 
 use ceiling_core::metrics::Metric;
-use ceiling_model::coordination::CoordinationVisitor;
 use ceiling_model::internal::Counted;
 use ceiling_model::swarm::{Assignment, Coordination};
 use ceiling_scenario::{Model, Topology};
@@ -39,7 +38,7 @@ pub fn known_loads(scenario: &Model, topology: &Topology, agent_count: u32) -> V
             Some(rate_hz) => station_load(&stations(scenario, topology, agent_count)?, agent_count, rate_hz),
             None => load_of_clients(scenario, topology, agent_count)?,
         };
-        let name = topology.coordination.accept(NameOfCoordinator { agent_count })?;
+        let name = topology.coordination.coordinators(agent_count).first()?.name;
         Some(KnownLoad { name, metrics: &[Metric::HubCpu, Metric::HottestStation], load })
     };
     let open = scenario.workload.arrivals.rate_hz(agent_count).filter(|_| has_only_simple_tasks(scenario));
@@ -94,17 +93,4 @@ fn provider_requests(scenario: &Model, rate_hz: f64) -> Option<KnownLoad> {
     let limit = scenario.step_model.as_ref()?.allowed_per_minute(Counted::Requests)?;
     let load = rate_hz * 60.0 / limit;
     Some(KnownLoad { name: "provider (requests)", metrics: &[Metric::ProviderRequests], load })
-}
-
-/// A visitor that returns the name of the first coordinator.
-struct NameOfCoordinator {
-    agent_count: u32,
-}
-
-impl CoordinationVisitor for NameOfCoordinator {
-    type Outcome = Option<&'static str>;
-
-    fn visit<C: Coordination + Clone>(self, plane: &C) -> Self::Outcome {
-        plane.coordinators(self.agent_count).first().map(|shape| shape.name)
-    }
 }

@@ -1,6 +1,6 @@
 //! Lists the stations of a plane in each run, for the scenarios that the closed forms cover.
 
-use ceiling_model::coordination::{Bottleneck, CoordinationVisitor};
+use ceiling_model::coordination::Bottleneck;
 use ceiling_model::swarm::Coordination;
 use ceiling_scenario::{Model, Topology};
 use ceiling_sim::replicate_seed;
@@ -10,7 +10,8 @@ pub(super) type RunStations = Vec<Bottleneck>;
 
 /// Returns `true` if tasks only queue at the plane's stations, and no message is lost or rejected.
 pub(super) fn queues_only_at_stations(scenario: &Model, topology: &Topology, agent_count: u32) -> bool {
-    let can_reject = topology.coordination.accept(HasBoundedQueue { agent_count });
+    let can_reject =
+        topology.coordination.coordinators(agent_count).iter().any(|shape| shape.places.is_some());
     has_only_simple_tasks(scenario) && topology.transport.loss_ratio <= 0.0 && !can_reject
 }
 
@@ -59,17 +60,4 @@ fn per_run<T: PartialEq>(scenario: &Model, for_seed: impl Fn(u64) -> Option<T>) 
         all.truncate(1);
     }
     Some(all)
-}
-
-/// A visitor that checks whether any coordinator has a bounded queue.
-struct HasBoundedQueue {
-    agent_count: u32,
-}
-
-impl CoordinationVisitor for HasBoundedQueue {
-    type Outcome = bool;
-
-    fn visit<C: Coordination + Clone>(self, plane: &C) -> bool {
-        plane.coordinators(self.agent_count).iter().any(|shape| shape.places.is_some())
-    }
 }

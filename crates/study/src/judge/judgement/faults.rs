@@ -1,7 +1,6 @@
 //! What an answer says about faults: what they have done, and what the runs assume about them.
 
 use ceiling_core::metrics::MetricKey;
-use ceiling_model::coordination::CoordinationVisitor;
 use ceiling_model::internal::Bodies;
 use ceiling_model::swarm::{Coordination, FaultEffect, FaultLaw, FaultSchedule, FaultTarget};
 
@@ -112,7 +111,7 @@ fn assumptions(sample: Sample<'_>, fault: &FaultLaw) -> Vec<FaultAssumption> {
     let is_of_coordinator = fault.effect.is_outage() && fault.target.is_coordinator();
     let is_of_agents = fault.effect.is_outage() && fault.target.is_agents() && !has_takeover;
     let of_agents = match () {
-        () if is_crash && !topology.coordination.accept(WatchesAgents) => FaultAssumption::LosesWorkOfAgent,
+        () if is_crash && !topology.coordination.watches_agents() => FaultAssumption::LosesWorkOfAgent,
         () if topology.has_consumer_groups() => FaultAssumption::KeepsPartitions,
         () if topology.failover.has_lease => FaultAssumption::WaitsForLease,
         () => FaultAssumption::WaitsForAgent,
@@ -136,14 +135,4 @@ fn assumptions(sample: Sample<'_>, fault: &FaultLaw) -> Vec<FaultAssumption> {
         ),
     ];
     all.into_iter().filter_map(|(applies, assumption)| applies.then_some(assumption)).collect()
-}
-
-struct WatchesAgents;
-
-impl CoordinationVisitor for WatchesAgents {
-    type Outcome = bool;
-
-    fn visit<C: Coordination + Clone>(self, _plane: &C) -> bool {
-        C::WATCHES_AGENTS
-    }
 }

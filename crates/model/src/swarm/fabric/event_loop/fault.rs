@@ -18,7 +18,7 @@ impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
                 }
             }
             Some(Crash::OfAgent(agent)) => {
-                if !C::WATCHES_AGENTS && failover.takeover.is_none() {
+                if !self.coordination.watches_agents() && failover.takeover.is_none() {
                     faults.present().lose_work_of(engine, agent);
                 }
                 self.end_waiting_frames(agent);

@@ -12,7 +12,7 @@ impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
     pub(super) fn send_post(&mut self, frame: u32) {
         let Fabric { engine, messaging, executor, posts, .. } = &mut self.fabric;
         let Some(posting) = executor.bodies.present().posting(engine, frame) else { return };
-        if !C::HAS_MESSAGES {
+        if !self.coordination.has_messages() {
             return posts.hand_over(engine, executor, &posting);
         }
         let role = engine.workflows.graph().steps[usize::from(posting.step.step)].role;

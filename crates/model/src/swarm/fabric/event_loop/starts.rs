@@ -30,8 +30,8 @@ impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
     #[inline(always)]
     pub(super) fn is_cut_off_from_parent(&self, agent: AgentId, task: TaskId) -> bool {
         let engine = &self.fabric.engine;
-        !C::HAS_MESSAGES
-            && engine.outages.is_some()
+        engine.outages.is_some()
+            && !self.coordination.has_messages()
             && engine.parent_agent(task).is_some_and(|parent| engine.are_separated(parent, agent))
     }
 

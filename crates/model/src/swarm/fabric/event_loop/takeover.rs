@@ -185,8 +185,8 @@ impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
         }
         let has_receiver =
             engine.stations.has_coordinators() || (engine.has_steps() && !self.fabric.is_end(task));
-        let is_held =
-            engine.is_absent(agent) || (C::HAS_MESSAGES && has_receiver && engine.is_partitioned(agent));
+        let is_held = engine.is_absent(agent)
+            || (self.coordination.has_messages() && has_receiver && engine.is_partitioned(agent));
         if is_held {
             self.fabric.engine.roster.present().hold(agent, Held::Result(task));
         }

@@ -1,13 +1,12 @@
 //! Checks that the short path for events at inboxes has the same effect as the general one, which a traced run takes.
 
 use ceiling_core::kernel::{QueueKind, SimTime, TieOrder};
-use ceiling_model::coordination::CoordinationPlane;
 use ceiling_model::internal::TraceOrder;
-use ceiling_model::swarm::Coordination;
 use ceiling_scenario::Model;
+use ceiling_sim::RunRequest;
+use ceiling_sim::internal::begin_with_recorder;
 
-use super::recorder::StandardRecorder;
-use super::request::RunRequest;
+use super::event_order::OrderLog;
 
 /// Messages cost so much that they queue at the inboxes.
 const SCENARIO: &str = r#"
@@ -26,12 +25,9 @@ topology = [
 "#;
 
 /// Returns the digest and the totals of a run as text.
-fn totals<C: Coordination + Clone>(request: &RunRequest<'_>, coordination: &C, is_traced: bool) -> String {
-    let settings = request.settings();
-    let recorder = StandardRecorder::for_pilot(settings.window);
-    let run =
-        request.begin::<_, _, _, false>(coordination, &request.topology.learning, true, recorder, settings);
-    let mut run = run.expect("the work can be read");
+fn totals(request: &RunRequest<'_>, is_traced: bool) -> String {
+    // Any recorder would do, but each compiles the event loop again.
+    let mut run = begin_with_recorder(request, OrderLog::default()).expect("the work can be read");
     if is_traced {
         let span = (SimTime::MAX, SimTime::MAX);
         run.start_trace(TraceOrder { followed: None, finds_lost: false, span, job_count_max: 0 });
@@ -59,15 +55,6 @@ fn a_traced_run_has_the_same_events_and_totals() {
             queue_kind: QueueKind::Auto,
             tie_order: TieOrder::Schedule,
         };
-        // Each plane that is named here compiles the event loop once more.
-        let [plain, traced] = [false, true].map(|is_traced| match &topology.coordination {
-            CoordinationPlane::Hub(plane) => totals(request, plane, is_traced),
-            CoordinationPlane::WorkQueue(plane) => totals(request, plane, is_traced),
-            CoordinationPlane::SharedList(plane) => totals(request, plane, is_traced),
-            CoordinationPlane::PointToPoint(plane) => totals(request, plane, is_traced),
-            CoordinationPlane::EventSpine(plane) => totals(request, plane, is_traced),
-            _ => panic!("{} has another plane", topology.name),
-        });
-        assert_eq!(plain, traced, "{}", topology.name);
+        assert_eq!(totals(request, false), totals(request, true), "{}", topology.name);
     }
 }

@@ -3,17 +3,16 @@
 use std::collections::BTreeMap;
 
 use ceiling_core::kernel::{QueueKind, SimTime, TieOrder};
-use ceiling_model::coordination::CoordinationPlane;
 use ceiling_model::swarm::{AgentId, Recorder, StationId, Task};
 use ceiling_scenario::document::Sources;
 use ceiling_scenario::{FilesIn, Loaded};
+use ceiling_sim::RunRequest;
+use ceiling_sim::internal::begin_with_recorder;
 use proptest::prelude::*;
-
-use super::request::RunRequest;
 
 /// Records the order in which sequence numbers are assigned and handled, and which workflows complete.
 #[derive(Default)]
-struct OrderLog {
+pub(super) struct OrderLog {
     numbered: BTreeMap<u32, Vec<u64>>,
     handled: BTreeMap<u32, Vec<u64>>,
     completed: Vec<(u32, u32)>,
@@ -48,17 +47,7 @@ fn run_and_observe(text: &str, tie_order: TieOrder) -> OrderLog {
         queue_kind: QueueKind::Auto,
         tie_order,
     };
-    let CoordinationPlane::EventSpine(log) = &request.topology.coordination else {
-        panic!("no event log in {text}")
-    };
-    let run = request.begin::<_, _, _, false>(
-        log,
-        &request.topology.learning,
-        true,
-        OrderLog::default(),
-        request.settings(),
-    );
-    let mut run = run.expect("the work can be read");
+    let mut run = begin_with_recorder(&request, OrderLog::default()).expect("the work can be read");
     run.finish().expect("the work can be read");
     run.into_recorder()
 }
