@@ -54,7 +54,7 @@ fn the_table_goes_to_stdout_and_progress_to_stderr() {
     let lines: Vec<&str> = output.stderr.lines().collect();
     assert!(lines[0].starts_with("1 of 4 runs done, "), "{}", output.stderr);
     assert_eq!(
-        lines[lines.len() - 3..],
+        lines[lines.len() - 2..],
         [
             "wrote the page results/scenario/report.html, which links 24 more files;",
             "    the chart is results/scenario/ceiling.svg"

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use html_escape::encode_text;
 use serde_json::Value;
 
 /// The keys whose values are names, in the data, its scenarios and its tables.
@@ -11,9 +12,9 @@ const NAME_KEYS: [&str; 5] = ["name", "process", "scenario", "file", "trace"];
 #[derive(Debug, Default)]
 pub(super) struct Contents {
     /// The names of scenarios, models, agents, tools, spans, services and files.
-    pub(super) names: BTreeSet<String>,
+    names: BTreeSet<String>,
     /// Every word of the data that is not among the names.
-    pub(super) words: BTreeSet<String>,
+    words: BTreeSet<String>,
 }
 
 impl Contents {
@@ -22,6 +23,12 @@ impl Contents {
         ["results", "plan"].into_iter().for_each(|key| contents.add(key, &data[key]));
         contents.words.retain(|word| !contents.names.contains(word));
         contents
+    }
+
+    pub(super) fn to_html(&self) -> String {
+        let [names, words] =
+            [&self.names, &self.words].map(|all| all.iter().map(encode_text).collect::<Vec<_>>());
+        format!(include_str!("contents.html"), names = names.join(" ·\n"), words = words.join(" "))
     }
 
     fn add(&mut self, key: &str, value: &Value) {
@@ -104,7 +111,7 @@ mod tests {
         let data = json!({ "question": question, "notes": ["Ask Zebulon."] });
         let html = Page::of_plan(String::new(), data).to_html();
         let listed = &html[html.find("<aside").expect("a list")..html.find("</aside>").expect("its end")];
-        for text in ["acme large", "billing", "pay, &#60;b&#62;now", "Zebulon"] {
+        for text in ["acme large", "billing", "pay, &lt;b&gt;now", "Zebulon"] {
             assert!(listed.contains(text), "{text}: {listed}");
         }
         assert!(!listed.contains("<b>") && !listed.contains("0.125"));

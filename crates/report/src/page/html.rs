@@ -2,16 +2,16 @@
 
 use std::io::Write;
 
-use askama::Template;
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use flate2::Compression;
 use flate2::write::GzEncoder;
+use html_escape::encode_text;
 use serde_json::{Value, json};
 
 use super::Shown;
 use super::contents::Contents;
-use super::links::{Links, links};
+use super::links::links;
 use super::vocabulary::vocabulary;
 
 const SCRIPT: &str = include_str!("assets/page.js");
@@ -29,23 +29,9 @@ pub struct Page {
     results: Vec<Shown>,
     scenario: String,
     watches: bool,
-    links: Vec<Links>,
+    linked_files: Vec<String>,
     /// The title and the data of a plan, which replaces the results.
     plan: Option<(String, Value)>,
-}
-
-#[derive(Template)]
-#[template(path = "page.html")]
-struct PageTemplate<'a> {
-    title: &'a str,
-    connections: &'static str,
-    style: &'static str,
-    script: &'static str,
-    links: &'a [Links],
-    contents: Option<Contents>,
-    data: String,
-    example: Option<&'static str>,
-    simulator: &'static str,
 }
 
 impl Page {
@@ -81,7 +67,7 @@ impl Page {
     #[doc(hidden)]
     #[must_use]
     pub fn linking(self, names: &[&str]) -> Page {
-        Page { links: links(names), ..self }
+        Page { linked_files: names.iter().map(ToString::to_string).collect(), ..self }
     }
 
     /// Renders the complete HTML file.
@@ -93,18 +79,23 @@ impl Page {
         };
         let data = self.data();
         let has_results = self.plan.is_some() || !self.results.is_empty();
-        let template = PageTemplate {
-            title,
-            connections: if self.watches { "'self'" } else { "'none'" },
-            style: STYLE,
-            script: SCRIPT,
-            links: &self.links,
-            contents: has_results.then(|| Contents::of(&data)),
-            data: compressed(&data),
-            example: (!has_results && self.scenario.is_empty() && !self.watches).then_some(EXAMPLE),
-            simulator: SIMULATOR,
-        };
-        template.render().expect("the template renders to a string")
+        let opens_example = !has_results && self.scenario.is_empty() && !self.watches;
+        format!(
+            include_str!("page.html"),
+            title = encode_text(title),
+            connections = if self.watches { "'self'" } else { "'none'" },
+            style = STYLE,
+            script = SCRIPT,
+            links = links(&self.linked_files),
+            contents = if has_results { Contents::of(&data).to_html() } else { String::new() },
+            data = compressed(&data),
+            example = if opens_example {
+                format!("<script id=\"example\">{EXAMPLE}</script>\n")
+            } else {
+                String::new()
+            },
+            simulator = SIMULATOR,
+        )
     }
 
     fn data(&self) -> Value {

@@ -1,21 +1,34 @@
 //! The links from a page to the other files of its directory.
 
-use std::collections::BTreeMap;
+use html_escape::encode_quoted_attribute;
 
-/// The files of one kind.
-#[derive(Clone, Debug)]
-pub(super) struct Links {
-    pub(super) kind: &'static str,
-    /// The extensions of each name.
-    pub(super) files: BTreeMap<String, Vec<String>>,
+/// Returns the HTML that links the files with these `names`, or nothing if there are none.
+pub(super) fn links(names: &[String]) -> String {
+    if names.is_empty() {
+        return String::new();
+    }
+    let (charts, data) =
+        names.iter().map(String::as_str).partition(|name| ["svg", "png"].contains(&split(name).1));
+    format!(include_str!("links.html"), charts = list("Charts", charts), data = list("Data", data))
 }
 
-/// Groups the file `names` by their kind, and the formats of one chart by its name.
-pub(super) fn links(names: &[&str]) -> Vec<Links> {
-    let [mut charts, mut data] = ["Charts", "Data"].map(|kind| Links { kind, files: BTreeMap::new() });
-    for (stem, extension) in names.iter().filter_map(|name| name.rsplit_once('.')) {
-        let group = if ["svg", "png"].contains(&extension) { &mut charts } else { &mut data };
-        group.files.entry(stem.to_owned()).or_default().push(extension.to_owned());
-    }
-    [charts, data].into_iter().filter(|group| !group.files.is_empty()).collect()
+/// The formats of one chart share a line.
+fn list(heading: &str, mut names: Vec<&str>) -> String {
+    names.sort_unstable();
+    let items: String = names.chunk_by(|one, other| split(one).0 == split(other).0).map(item).collect();
+    if items.is_empty() { items } else { format!("<h3>{heading}</h3>\n<ul>\n{items}</ul>\n") }
+}
+
+fn item(names: &[&str]) -> String {
+    let links = names.iter().enumerate().map(|(index, name)| {
+        let name = encode_quoted_attribute(name);
+        let label = if index == 0 { &name } else { split(&name).1 };
+        format!("<a href=\"./{name}\" aria-label=\"{name}\">{label}</a>")
+    });
+    format!("<li>{}</li>\n", links.collect::<Vec<_>>().join(" · "))
+}
+
+/// The stem and the extension.
+fn split(name: &str) -> (&str, &str) {
+    name.rsplit_once('.').unwrap_or((name, ""))
 }

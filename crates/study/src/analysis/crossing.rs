@@ -72,6 +72,7 @@ impl LocalCurves {
     }
 
     /// How far the root of each replicate with these `scores` moves if it gets its own slope and curvature. The mean is zero.
+    #[cfg(feature = "experiment")]
     pub(crate) fn own_shifts(&self, values: [f64; 3], scores: &[[f64; 3]], crossing: f64) -> Vec<f64> {
         let u = (crossing - self.middle) / self.half_range;
         let at = |curves: &LocalCurves, replicate: usize| {
