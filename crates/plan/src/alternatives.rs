@@ -1,7 +1,8 @@
-//! Tries the changes that raise no limit: a cap or a place for subagents, a longer cache lifetime, a router, a fallback, or another topology.
+//! Tries the changes that raise no limit: a cap or a place for subagents, a longer cache lifetime or lease, a router, a fallback, or another topology.
 
 use ceiling_core::internal::Server;
 use ceiling_core::metrics::ResourceKind;
+use ceiling_model::internal::LoopKind;
 use ceiling_model::swarm::Assignment;
 use ceiling_scenario::internal::RouterFile;
 use ceiling_study::run::StudyError;
@@ -40,7 +41,7 @@ pub(crate) fn tried(
         .map(|step| vec![step]);
     let trial = TriedChange::of(survey);
     let mut changes = Vec::new();
-    for mut ladder in [subagent_caps(survey), lifetimes(survey)].into_iter().chain(singles) {
+    for mut ladder in [subagent_caps(survey), lifetimes(survey), leases(survey)].into_iter().chain(singles) {
         let Some(largest) = ladder.last() else { continue };
         let topology = largest.1.topology.and_then(|index| survey.runner.scenario().topologies.get(index));
         let is_hopeless = largest.1.settings.is_empty()
@@ -116,6 +117,14 @@ fn lifetimes(survey: &Survey<'_>) -> Ladder {
     LIFETIMES_MIN.into_iter().filter_map(step).collect()
 }
 
+fn leases(survey: &Survey<'_>) -> Ladder {
+    let loops = survey.runner.study.base().feedback_loops(survey.runner.topology);
+    let cures = loops.into_iter().filter(|one| one.kind == LoopKind::Leases).flat_map(|one| one.cures);
+    cures
+        .map(|settings| (format!("use a longer lease (`{}`)", settings.join("`, `")), with(settings)))
+        .collect()
+}
+
 /// Routes by prefix affinity at the self-hosted models that have several replicas and another router.
 fn affinity(survey: &Survey<'_>) -> Option<(String, Proposal)> {
     let models = survey.runner.study.base().file.model.iter().enumerate();
@@ -159,7 +168,7 @@ fn topologies(survey: &Survey<'_>) -> Vec<(String, Proposal)> {
     let own = survey.runner.topology;
     let other = |index: usize| {
         (
-            format!("use the topology {}", all[index].name),
+            format!("use the topology {}{}", all[index].name, unlimited_in(survey, index)),
             Proposal { topology: Some(index), ..Proposal::default() },
         )
     };
@@ -171,4 +180,23 @@ fn topologies(survey: &Survey<'_>) -> Vec<(String, Proposal)> {
         .into_iter()
         .chain((0..all.len()).filter(|index| *index != own).take(OTHER_COUNT_MAX).map(other))
         .collect()
+}
+
+/// Names the work for each result that has a limit in the plan's topology, but none in the topology at `index`.
+fn unlimited_in(survey: &Survey<'_>, index: usize) -> &'static str {
+    let scenario = survey.runner.scenario();
+    let [Some(own), Some(other)] =
+        [survey.runner.topology, index].map(|index| scenario.cpu_of(&scenario.topologies[index]))
+    else {
+        return "";
+    };
+    let has_free_cores = own.is_at_hub && !other.is_at_hub && scenario.behavior.hosts.is_none();
+    let has_free_database =
+        own.results.database.is_some() && other.results.database.is_none() && !other.database.is_zero();
+    match (has_free_cores, has_free_database) {
+        (true, true) => ", which has a core for each agent and an unlimited database",
+        (true, false) => ", which has a core for each agent",
+        (false, true) => ", which has an unlimited database",
+        (false, false) => "",
+    }
 }

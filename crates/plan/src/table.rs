@@ -98,7 +98,8 @@ pub(crate) fn plan(study: &Study, request: &PlanRequest) -> Result<Option<Capaci
             "import it again",
         )
     })?;
-    let today = todays_users(study, table);
+    let stated = stated_users(study);
+    let today = stated.or(table.fails_from).unwrap_or(table.last_size());
     let axis = LoadAxis { unit: Unit::Users, today, agent_count: today as u32, key: None };
     let target = axis.load(request.target)?;
     let thresholds_at = |size: f64| thresholds(study, table, size);
@@ -140,7 +141,7 @@ pub(crate) fn plan(study: &Study, request: &PlanRequest) -> Result<Option<Capaci
         inputs: None,
         sizing: None,
         input: of_input(scenario, None),
-        notes: Vec::new(),
+        notes: Vec::from_iter(stated.is_none().then_some(Note::AssumedToday { user_count: today })),
         terms: Terms::default(),
         recovery: None,
         is_recovery_asked: false,
@@ -161,12 +162,9 @@ pub(crate) fn plan(study: &Study, request: &PlanRequest) -> Result<Option<Capaci
     }))
 }
 
-/// The stated number of users, or else the one at which the table ends.
-fn todays_users(study: &Study, table: &ScalingTable) -> f64 {
-    if study.sources().changes().any(|(_, change)| change.starts_with("agents")) {
-        return study.base().scenario.agent_counts[0].into();
-    }
-    table.fails_from.unwrap_or(table.last_size())
+fn stated_users(study: &Study) -> Option<f64> {
+    let is_stated = study.sources().changes().any(|(_, change)| change.starts_with("agents"));
+    is_stated.then(|| study.base().scenario.agent_counts[0].into())
 }
 
 /// The verdict on each requirement with `size` users. The rows do not decide it for a changed system.

@@ -90,7 +90,8 @@ pub struct ScenarioFile {
     /// The number of independent runs of each cell. Default: 5.
     #[serde(default = "default_replicates")]
     pub replicates: NonZeroU32,
-    /// The agent counts to simulate, such as `[10, 100, 1000]`. A run has at most 4,000,000 agents.
+    /// The agent counts to simulate, such as `[10, 100, 1000]`. By default, each agent serves one user. A run has at most
+    /// 4,000,000 agents.
     pub agents: Vec<NonZeroU32>,
     /// The simulated time from the start of a run to the end of measurement, including the warm-up. Required, unless
     /// the workload is a trace (default: its length) or only a backlog (the run ends when the backlog is done).
@@ -171,7 +172,7 @@ pub struct ScenarioFile {
     /// Shared records that tasks read and update concurrently. Default: none.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub record: Vec<RecordFile>,
-    /// Faults to inject: crashes, outages, stalls and slowdowns. Default: none.
+    /// Faults to inject: crashes, outages, stalls and slowdowns, as when an orchestrator or a worker dies. Default: none.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub fault: Vec<FaultFile>,
     /// The limits that define the ceiling, and the settings of the search. Default: those of `ceiling find`.

@@ -1,5 +1,6 @@
 //! The sentences of an answer's caveats.
 
+use ceiling_core::kernel::SimDuration;
 use ceiling_numbers::{RateUnit, counted, rounded};
 use ceiling_scenario::internal::Ignored;
 use ceiling_study::judge::{BeyondMeasured, Caveat};
@@ -41,6 +42,7 @@ pub(crate) fn sentence(caveat: &Caveat, terms: &Terms) -> String {
         Caveat::Fallbacks(ratio) => format!("A fallback answers {} of the model calls.", percent(ratio)),
         Caveat::SkippedSubagents(ratio) => format!("Because of `max_running`, {} of the subagents never start and add no load.", percent(ratio)),
         Caveat::DroppedMessages(ratio) => format!("Full inboxes drop {} of the messages.", percent(ratio)),
+        Caveat::Lease(ratio, time) => lease(*ratio, *time),
         Caveat::CutCascades(ratio) => format!("`inbox.max_turns` cuts off the posts of {} of the requests.", percent(ratio)),
         Caveat::SustainedPosts(factor) => format!(
             "Each turn would cause {} more, so only batches or full inboxes limit the turns. Set `inbox.max_turns` to end them.",
@@ -56,6 +58,18 @@ pub(crate) fn sentence(caveat: &Caveat, terms: &Terms) -> String {
             .to_owned(),
         Caveat::Ignored(pair) => ignored(*pair),
         Caveat::Imported(text) => text.replace(char::is_control, " "),
+    }
+}
+
+fn lease(duplicate_ratio: f64, time: SimDuration) -> String {
+    let lease = format!("The `lease` (visibility timeout) of {time}");
+    match duplicate_ratio {
+        0.0 => format!("{lease} made no job finish twice in these runs."),
+        ..0.01 => format!("{lease} makes less than 1 % of the finished jobs duplicates."),
+        ratio => format!(
+            "{lease} is too short: {} of the finished jobs are duplicates.",
+            Notation::Percent.number(ratio, 2)
+        ),
     }
 }
 

@@ -51,3 +51,10 @@ pub fn shape(table: &ScalingTable, noun: &str) -> String {
 pub fn label(column: TableColumn) -> &'static str {
     ["throughput", "makespan", "mean latency", "p50 latency", "p95 latency", "p99 latency"][column as usize]
 }
+
+pub(crate) fn assumed_today(user_count: f64) -> String {
+    let count = crate::phrases::integer(user_count);
+    format!(
+        "Today's users are assumed to be the {count} at which the tests end. State yours with `--agents`."
+    )
+}

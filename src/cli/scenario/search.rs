@@ -68,6 +68,7 @@ fn entry_text(entry: &Entry, path: &str, wanted: &[String]) -> String {
     let mut text = format!("{path} ({})\n    {}\n", entry.label, entry.description);
     let shown = words(&text);
     for detail in &entry.details {
+        let detail = detail.strip_prefix(&entry.description).unwrap_or(detail).trim_start();
         if wanted.iter().any(|one| !has_word(&shown, one) && has_word(&words(detail), one)) {
             let _ = writeln!(text, "    {detail}");
         }

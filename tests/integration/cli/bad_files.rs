@@ -64,7 +64,7 @@ fn an_empty_file_is_rejected() {
     exit code: 65
     error: the file is empty
     --> scenario.toml
-     = help: see the files in `scenarios/` for examples
+     = help: `ceiling init` writes a scenario to start from
     ");
 }
 

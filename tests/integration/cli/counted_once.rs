@@ -100,3 +100,32 @@ fn spans_are_no_job_log() {
     let text = printed(&sandbox, &["import", "spans.csv", "--out", "mine.toml"]);
     assert!(text.contains("run inside their parents"), "{text}");
 }
+
+#[test]
+fn a_recording_that_prefers_slow_traces_gives_no_capacity() {
+    let sandbox = zipkin(|request| {
+        vec![("chat", None, f64::from(request.pow(3) % 997) / 10.0, [6.0, 1.0][request as usize % 2])]
+    });
+    let capacity = || {
+        let options = [
+            "plan",
+            "spans.json",
+            "--set",
+            "provider.concurrency=10",
+            "--replicates",
+            "2",
+            "--format",
+            "json",
+        ];
+        let output = sandbox.ceiling(&[&options[..], &super::ROUGH].concat());
+        serde_json::from_str::<Value>(&output.stdout).expect("a plan")["capacity"].take()
+    };
+    assert!(capacity().is_object());
+    let mut spans: Vec<Value> =
+        serde_json::from_slice(&std::fs::read(sandbox.path("spans.json")).unwrap()).unwrap();
+    for (span, policy) in spans.iter_mut().zip(["slow", "baseline"].into_iter().cycle()) {
+        span["tags"]["tailsampling.policy"] = policy.into();
+    }
+    sandbox.write("spans.json", Value::from(spans).to_string());
+    assert_eq!(capacity(), Value::Null);
+}

@@ -41,6 +41,7 @@ mod help_and_schema;
 mod import_queries;
 #[cfg(target_os = "linux")]
 mod large_scenarios;
+mod leases;
 mod list_search;
 #[cfg(target_os = "linux")]
 mod memory;

@@ -224,3 +224,18 @@ fn half_of_a_table_forecasts_its_last_throughput_with_public_data() {
     );
     assert!(errors.len() >= 20 && errors[errors.len() / 2] <= 0.1 && 100 * held_count >= 85 * errors.len());
 }
+
+#[test]
+fn a_plan_says_which_row_it_takes_for_today_unless_that_is_stated() {
+    let sandbox = with_table("users,requests/s,errors %\n50,4.9,0\n100,9.8,0\n150,14.5,0\n300,11,35\n");
+    let assumed = sandbox.ceiling(&["plan", "table.csv", "--scale", "2"]).stdout;
+    assert!(assumed.contains("assumed to be the 300 at which the tests end"), "{assumed}");
+    let stated = sandbox.ceiling(&["plan", "table.csv", "--scale", "2", "--agents", "60"]).stdout;
+    assert!(stated.starts_with("Yes") && !stated.contains("assumed"), "{stated}");
+}
+
+#[test]
+fn a_run_of_a_table_points_to_the_commands_that_read_it() {
+    let error = with_table(FALLING).ceiling(&["run", "table.csv"]).failure();
+    assert!(error.matches("error:").count() == 1 && error.contains("`ceiling plan`"), "{error}");
+}

@@ -22,6 +22,10 @@ impl Coordination for CoordinationPlane {
         with_plane!(self, |plane| plane.has_messages())
     }
 
+    fn lease_behind_duplicates(&self) -> Option<SimDuration> {
+        with_plane!(self, |plane| plane.lease_behind_duplicates())
+    }
+
     fn coordinators(&self, agent_count: u32) -> Vec<StationShape> {
         with_plane!(self, |plane| plane.coordinators(agent_count))
     }

@@ -36,7 +36,7 @@ use crate::swarm::{
     StationId, StationShape, Tag, TaskId,
 };
 
-/// Configuration of peer-to-peer hand-offs.
+/// Configuration of peer-to-peer handoffs: each agent hands its result to the agents of the next steps.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct PeerParameters {

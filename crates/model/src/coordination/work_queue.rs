@@ -192,6 +192,10 @@ impl Coordination for WorkQueue {
     const KINDS: &'static [&'static str] = &["put", "fetch", "empty", "deliver", "done", "final"];
     const WATCHES_AGENTS: bool = true;
 
+    fn lease_behind_duplicates(&self) -> Option<SimDuration> {
+        self.parameters.lease.filter(|_| self.parameters.claim_gap.is_zero())
+    }
+
     fn coordinators(&self, _agent_count: u32) -> Vec<StationShape> {
         let WorkQueueParameters { cores, send, .. } = self.parameters;
         let (name, discipline) = ("queue", Discipline::Fifo);

@@ -55,6 +55,12 @@ pub trait Coordination {
         Self::HAS_MESSAGES
     }
 
+    /// The time after which a job is handed out again, if nothing else makes two agents finish one job.
+    #[doc(hidden)]
+    fn lease_behind_duplicates(&self) -> Option<SimDuration> {
+        None
+    }
+
     /// The plane's coordinators, such as a hub, for `agent_count` agents.
     fn coordinators(&self, agent_count: u32) -> Vec<StationShape>;
 

@@ -133,7 +133,8 @@ impl Sizing {
                 )
             }
             (Some(_), None) => {
-                "The monthly costs include only the cores, because a model has no prices.".to_owned()
+                "The monthly costs include only the cores, because the cost of model calls is unknown."
+                    .to_owned()
             }
             (None, Some(_)) => {
                 "The model cost of a request decides before the cores. To add both up, set `--core-price`."

@@ -4,6 +4,7 @@ use ceiling_core::metrics::MetricKey;
 use ceiling_scenario::{Limited, Loaded};
 use ceiling_study::run::{CellResult, utilizations, worst_period};
 use ceiling_wording::metrics::phrase;
+use ceiling_wording::phrases::period;
 
 /// The metric of the first chart, with its limits.
 #[derive(Clone, Debug, PartialEq)]
@@ -73,6 +74,17 @@ impl HeadlineMetric {
             cell
         };
         cells.iter().map(as_judged).collect()
+    }
+
+    /// Names the period to which [`cells`](Self::cells) restricts `cell`, after a space. Empty for the whole window.
+    pub(super) fn period_of(&self, cell: &CellResult) -> String {
+        let worst = match Limited::Metric(self.metric).is_busy_share() {
+            true => utilizations(&cell.runs, self.metric).and_then(|(_, queue)| queue?.period),
+            false => {
+                worst_period(&cell.runs, self.metric).filter(|_| self.is_limited).map(|worst| worst.period)
+            }
+        };
+        period(worst.filter(|_| self.group.is_none()).as_ref())
     }
 
     /// The metric's label, for the start of a sentence.

@@ -28,7 +28,7 @@ impl Sources {
         let text = encoding::text(bytes).map_err(reject)?;
         if text.trim_start_matches('\u{feff}').trim().is_empty() {
             return Err(reject(
-                Mistake::new("the file is empty").help("see the files in `scenarios/` for examples"),
+                Mistake::new("the file is empty").help("`ceiling init` writes a scenario to start from"),
             ));
         }
         Ok(Self::from_text(name, text))

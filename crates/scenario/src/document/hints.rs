@@ -17,6 +17,11 @@ const fn hint(table: &'static str, keys: &'static [&'static str], text: &'static
 /// Unknown keys, and the key that takes the same value.
 const SYNONYMS: &[Hint] = &[
     hint("", &["users"], "agents"),
+    hint(
+        "topology.coordination.work_queue",
+        &["visibility_timeout", "ack_deadline", "lock_duration"],
+        "lease",
+    ),
     hint("model", &["provider", "vendor"], "preset"),
     hint("model", &["sdk"], "client"),
     hint("model", &["tpm"], "tokens_per_minute"),

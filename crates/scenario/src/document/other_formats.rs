@@ -1,4 +1,4 @@
-//! Detects files that are not TOML at all (JSON, YAML, HTML, merge conflicts), to report one error instead of one per
+//! Detects files that are not TOML at all (JSON, CSV, YAML, HTML, merge conflicts), to report one error instead of one per
 //! line.
 
 use super::error::Mistake;
@@ -20,10 +20,23 @@ pub(super) fn detect(text: &str, statements: &[Statement]) -> Option<Mistake> {
         let help = "download the raw file instead of the page that displays it";
         return Some(Mistake::new("expected TOML, but the file is a web page").at(line).help(help));
     }
+    if is_table(text, statements) {
+        let help = "`ceiling plan` and `ceiling import` read load tests and job logs";
+        return Some(Mistake::new("expected TOML, but the file is a table").at(line).help(help));
+    }
     if is_yaml(text, statements) {
         return Some(Mistake::new("expected TOML, but the file is YAML").at(line).help(example));
     }
     conflict(text, statements)
+}
+
+/// Returns `true` if the text has no assignment, and its first lines have the same number of separators.
+fn is_table(text: &str, statements: &[Statement]) -> bool {
+    let is_separator = |separator: char| {
+        let counts: Vec<usize> = text.lines().take(3).map(|line| line.matches(separator).count()).collect();
+        counts.len() > 1 && counts.iter().all(|count| *count > 0 && *count == counts[0])
+    };
+    statements.iter().all(|statement| statement.equals.is_none()) && ",;\t|".chars().any(is_separator)
 }
 
 /// Returns `true` if the text has several `key:` lines and no TOML assignment or header.

@@ -124,7 +124,7 @@ impl Default for ArrivalsFile {
 #[serde(deny_unknown_fields, default)]
 #[schemars(rename = "Closed")]
 pub struct ClosedFile {
-    /// The distribution of the think time between a response and the client's next task. Default: 0 s (assumed).
+    /// The distribution of the think time between a response and the next task of a client (a user). Default: 0 s (assumed).
     pub think: Distribution<SimDuration>,
     /// The number of clients (concurrent users) per agent. Default: 1.
     pub clients_per_agent: NonZeroU32,

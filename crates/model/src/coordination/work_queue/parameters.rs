@@ -31,7 +31,7 @@ pub struct WorkQueueParameters {
     /// Time between reading a job and writing the claim to it. Other agents that fetch during this gap run the same
     /// job. Default: 0 s (claims are atomic).
     pub claim_gap: SimDuration,
-    /// Time for which a claim is valid (the visibility timeout). A job that is not done by then is requeued for any
+    /// Time for which a claim is valid (the visibility timeout of SQS). A job that is not done by then is requeued for any
     /// agent (redelivery). There is no dead letter queue. Default: claims never expire.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub lease: Option<SimDuration>,

@@ -64,7 +64,8 @@ impl Row<'_> {
             Changed::Metric(change) => change.worsening().unwrap_or(f64::NEG_INFINITY),
             Changed::Status | Changed::ValueCount(_) => f64::INFINITY,
         };
-        let alarm = other.standing().cmp(&self.standing());
+        let is_open = |row: &Row<'_>| matches!(row.changed, Changed::Metric(change) if change.standing == Standing::Within && change.is_open());
+        let alarm = other.standing().cmp(&self.standing()).then(is_open(other).cmp(&is_open(self)));
         alarm.then_with(|| worsening(other).total_cmp(&worsening(self)))
     }
 

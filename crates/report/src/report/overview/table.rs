@@ -55,7 +55,8 @@ pub(super) fn table(swept: &SweepStudy<'_>) -> Option<Table> {
     let mut windows = Windows::default();
     swept.visit(|_, study| windows.add(study));
     loop {
-        let names = swept.loaded.axes().iter().map(|axis| cut(&axis.label())).chain(["topology".to_owned()]);
+        let names =
+            swept.loaded.axes().iter().map(|axis| heading(&axis.label())).chain(["topology".to_owned()]);
         let headings =
             [first.size_noun()].into_iter().chain(columns.iter().map(|column| column.0)).chain([""]);
         let mut rows = vec![names.chain(headings.map(str::to_owned)).collect::<Vec<String>>()];
@@ -185,6 +186,13 @@ pub(in crate::report) fn is_lower_bound(cell: &CellResult) -> bool {
             .runs
             .iter()
             .any(|run| run.summary.counts.censored > 0 && run.summary.figures.queues().stranded_count > 0)
+}
+
+/// The last two parts of a long key identify it.
+fn heading(label: &str) -> String {
+    let is_long_key = width(label) > NAME_LENGTH_MAX && !label.contains(' ');
+    let dot = label.rmatch_indices('.').nth(1).filter(|_| is_long_key);
+    cut(dot.map_or(label, |(index, _)| &label[index + 1..]))
 }
 
 fn cut(name: &str) -> String {

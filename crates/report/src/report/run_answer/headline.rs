@@ -96,7 +96,8 @@ fn point(size: &SizeJudgement<'_>, headline: &HeadlineMetric, terms: &Terms, at:
     Point {
         value: estimate
             .map(|estimate| {
-                format!("{} {preposition} {setting}", value(headline.metric, estimate.mean, terms.rate_unit))
+                let value = value(headline.metric, estimate.mean, terms.rate_unit);
+                format!("{value} {preposition} {setting}{}", headline.period_of(size.cell))
             })
             .or_else(|| is_endless.then(|| format!("unknown (did not recover) {preposition} {setting}"))),
         failure: (!others.is_empty()).then(|| Draft {

@@ -67,12 +67,18 @@ pub(in crate::report) fn helpful_count_max(study: &RunStudy<'_>, topology: usize
         .filter(|count| Some(count) < study.loaded.scenario.agent_counts.last())
 }
 
-/// The caveats on posts and on measured CPU times at the largest agent count, unless the answer on a requirement has them.
+/// The caveats on posts, leases and measured CPU times at the largest agent count, unless the answer on a requirement has them.
 fn caveats(study: &RunStudy<'_>, topology: usize) -> Vec<Note> {
     let sizes = study.supported_sizes(topology);
     let size = sizes.all.last().filter(|_| !has_other_limit(study.loaded, MetricKey::BacklogDoneMax));
     let applies = |caveat: &&Caveat| {
-        matches!(caveat, Caveat::DroppedMessages(_) | Caveat::CutCascades(_) | Caveat::BeyondMeasured(_))
+        matches!(
+            caveat,
+            Caveat::DroppedMessages(_)
+                | Caveat::CutCascades(_)
+                | Caveat::Lease(..)
+                | Caveat::BeyondMeasured(_)
+        )
     };
     size.iter().flat_map(|size| &size.judgement.caveats).filter(applies).map(Note::from).collect()
 }

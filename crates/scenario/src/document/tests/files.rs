@@ -94,7 +94,7 @@ fn an_empty_file_is_rejected() {
     assert_snapshot!(report_for("written.toml", b" \n"), @"
     error: the file is empty
     --> DIR/written.toml
-     = help: see the files in `scenarios/` for examples
+     = help: `ceiling init` writes a scenario to start from
     ");
 }
 

@@ -1,0 +1,48 @@
+//! Tests the answer to whether a lease (visibility timeout) is too short.
+
+use super::{NO_SEARCH, ROUGH, Sandbox};
+
+/// A job of 60 s is handed out again after 40 s, and is done before the lease of that copy ends. So each runs twice.
+const QUEUE: &str = r#"agents = [20]
+replicates = 3
+duration = "2 h"
+warm_up = "10 min"
+workload.task.solve = "60 s"
+workload.arrivals.poisson.rate = "4 /min"
+topology = [{ name = "queue", coordination.work_queue.lease = "40 s" }]
+"#;
+
+fn answer(scenario: &str) -> String {
+    Sandbox::with(scenario).ceiling(&[&["run", "scenario.toml"][..], &NO_SEARCH].concat()).data().to_owned()
+}
+
+#[test]
+fn an_answer_says_whether_the_lease_is_too_short() {
+    let short = answer(QUEUE);
+    assert!(short.contains("of 40 s is too short: 50 % of the finished jobs are duplicates"), "{short}");
+    let long = answer(&QUEUE.replace("40 s", "2 min"));
+    assert!(long.contains("of 2 min made no job finish twice"), "{long}");
+}
+
+#[test]
+fn duplicates_from_a_gap_in_claims_are_not_blamed_on_the_lease() {
+    let text = answer(&QUEUE.replace(".lease = \"40 s\"", " = { lease = \"1 h\", claim_gap = \"1 s\" }"));
+    assert!(text.contains("duplicates") && !text.contains("too short:"), "{text}");
+}
+
+#[test]
+fn a_plan_tries_a_longer_lease() {
+    let output =
+        Sandbox::with(QUEUE).ceiling(&[&["plan", "scenario.toml", "--agents", "7"][..], &ROUGH].concat());
+    let line = output.stdout.lines().find(|line| line.contains("Use a longer lease"));
+    assert!(line.is_some_and(|line| line.contains("reaches the target")), "{}", output.stdout);
+}
+
+#[test]
+fn a_sweep_names_the_phase_of_its_values_and_the_end_of_its_key() {
+    let more = r#"workload.phase = [{ name = "rush", duration = "1 h", load = 2 }, { name = "calm", duration = "2 h", load = 1 }]
+sweep.axis = [{ key = "topology.coordination.work_queue.lease", values = ["40 s", "2 min"] }]
+"#;
+    let text = answer(&(QUEUE.to_owned() + more));
+    assert!(text.contains("= 40 s in phase `rush`") && text.contains("\nwork_queue.lease "), "{text}");
+}
