@@ -3,16 +3,17 @@
 //! A record is busy while a step works on it, and while its event travels to the member and back. The wait for a member
 //! does not count, or busy agents would make every record look saturated.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::VecDeque;
 
 use ceiling_core::kernel::SimTime;
 
 use super::EventSpine;
+use crate::swarm::id_map::IdMap;
 use crate::swarm::{Fabric, Ports, TaskId};
 
 /// The records with an update in progress.
 #[derive(Clone, Debug, Default)]
-pub(super) struct RecordOrder(BTreeMap<usize, Update>);
+pub(super) struct RecordOrder(IdMap<usize, Update>);
 
 #[derive(Clone, Debug, Default)]
 struct Update {
@@ -47,7 +48,9 @@ impl EventSpine {
     /// Records that the event of `task` sets out, to its member or back to the log.
     pub(super) fn begin_record_transit<P: Ports>(&mut self, task: TaskId, fabric: &Fabric<P>) {
         if let Some(record) = self.ordered_record(task, fabric) {
-            self.record_order.0.entry(record).and_modify(|update| update.sent_at = fabric.ready_since(task));
+            if let Some(update) = self.record_order.0.get_mut(&record) {
+                update.sent_at = fabric.ready_since(task);
+            }
         }
     }
 

@@ -7,8 +7,6 @@
 mod connections;
 pub(in crate::swarm) mod restarts;
 
-use std::collections::BTreeMap;
-
 use ceiling_core::kernel::{Calendar, SimDuration, SimTime};
 
 use self::connections::Attempts;
@@ -16,6 +14,7 @@ use self::restarts::{Restarts, Wait};
 use super::engine::Engine;
 use super::messaging::Messaging;
 use crate::swarm::behavior::failover::FailoverConfig;
+use crate::swarm::id_map::IdMap;
 use crate::swarm::{AgentId, Event, Owner, Ports, Recorder, StationId, Timer};
 
 /// The timers and the restarts of a run in which agents can be dropped or lose their connections.
@@ -25,7 +24,7 @@ pub(in crate::swarm) struct Takeover {
     silences: Vec<Silence>,
     attempts: Vec<Attempts>,
     /// The coordinators that are crashed or stalled.
-    outages: BTreeMap<StationId, Outage>,
+    outages: IdMap<StationId, Outage>,
     pub(in crate::swarm) restarts: Restarts,
 }
 
@@ -92,7 +91,7 @@ impl Takeover {
             config,
             silences: vec![Silence::default(); agent_count as usize],
             attempts: vec![Attempts::default(); agent_count as usize],
-            outages: BTreeMap::new(),
+            outages: IdMap::default(),
             restarts: Restarts::default(),
         }
     }
@@ -247,8 +246,7 @@ impl Takeover {
             }
         }
         self.outages
-            .entry(station)
-            .or_insert(Outage { fault_count: 0, began_at: engine.now() })
+            .get_or_insert_with(station, || Outage { fault_count: 0, began_at: engine.now() })
             .fault_count += 1;
         if let Some(takeover) = self.config.takeover {
             Alarm::Replacement.set(&mut engine.calendar, takeover, station.0);

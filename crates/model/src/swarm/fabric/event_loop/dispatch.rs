@@ -19,21 +19,24 @@ use crate::swarm::{
 const FREE_FRAME_COUNT: u64 = 10_000;
 
 impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
+    /// The tests of `IS_PLAIN` keep the compiler from generating code that it would only remove again.
     pub(super) fn handle(&mut self, event: Event) {
         let Fabric { engine, executor, arrivals, .. } = &mut self.fabric;
         match event {
-            Event::Served { station, job } if executor.is_model_server(station) => {
+            Event::Served { station, job } if !P::IS_PLAIN && executor.is_model_server(station) => {
                 self.end_call(station, job);
             }
             Event::Served { station, job }
-                if executor.bodies.get().is_some_and(|bodies| bodies.is_tool(station)) =>
+                if !P::IS_PLAIN && executor.bodies.get().is_some_and(|bodies| bodies.is_tool(station)) =>
             {
                 engine.depart(station, job);
                 engine.free_core(station);
                 executor.bodies.present().on_tool_ended(engine, job);
             }
             Event::Served { station, job }
-                if executor.resources.is_some() && engine.stations.resource_index(station).is_some() =>
+                if !P::IS_PLAIN
+                    && executor.resources.is_some()
+                    && engine.stations.resource_index(station).is_some() =>
             {
                 engine.depart(station, job);
                 let execution = executor.resources.present().end_current(engine, job);
@@ -48,7 +51,7 @@ impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
             }
             Event::Arrived { job } => self.receive(job),
             Event::Released { task } => self.release(task),
-            Event::ShareServed { station, epoch } if executor.is_model_server(station) => {
+            Event::ShareServed { station, epoch } if !P::IS_PLAIN && executor.is_model_server(station) => {
                 if let Some(call) = executor.calls.present().end_in_batch(engine, station, epoch) {
                     self.end_call(station, call);
                 }
@@ -65,13 +68,17 @@ impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
                 }
             }
             Event::Resent { job } => self.retry(job),
+            Event::CallTimedOut { .. } | Event::FaultTurned { .. } if P::IS_PLAIN => {
+                unreachable!("the plain loop has no model calls or faults")
+            }
             Event::CallTimedOut { call, try_number } => {
                 let redraw = |frame, draw| executor.bodies.get()?.redraw_call_time(frame, draw);
                 executor.calls.present().on_timeout(engine, Tag(call), try_number, redraw);
             }
             Event::TimerFired(timer) => match timer.owner {
                 Owner::Coordination
-                    if let Some(alarm) = self.fabric.takeover.get().and_then(|_| Alarm::of(timer)) =>
+                    if !P::IS_PLAIN
+                        && let Some(alarm) = self.fabric.takeover.get().and_then(|_| Alarm::of(timer)) =>
                 {
                     self.on_alarm(alarm, timer.entity);
                 }

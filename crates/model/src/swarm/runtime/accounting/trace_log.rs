@@ -2,8 +2,6 @@
 //!
 //! Runs are reproducible, so a first run finds the task and a second run logs it. Other runs have no log.
 
-use std::collections::BTreeMap;
-
 use ceiling_core::kernel::SimTime;
 use ceiling_core::stations::JobId;
 
@@ -11,6 +9,7 @@ use super::trace::{
     AgentChange, CompletedTask, Incident, Occupation, ServedJob, TaskAddress, TraceEntry, TracedDecision,
     TracedIncident,
 };
+use crate::swarm::id_map::IdMap;
 use crate::swarm::runtime::engine::Engine;
 use crate::swarm::state::job::{Job, Stage};
 use crate::swarm::{AgentId, Decision, Event, Fate, Part, Party, Ports, StationId, Task, TaskId};
@@ -35,9 +34,9 @@ pub struct TraceLog {
     /// The subject of the event that is being handled.
     current_subject: Option<EventSubject>,
     /// The trace entries of the traced task and its steps, by task slot.
-    accounts: BTreeMap<u32, Account>,
+    accounts: IdMap<u32, Account>,
     /// The departure time of each message in flight, by job slot.
-    sent_at: BTreeMap<usize, SimTime>,
+    sent_at: IdMap<usize, SimTime>,
     /// The traced task, or the task that the search found.
     pub completed: Option<CompletedTask>,
     /// The latency components of the traced task.
@@ -94,8 +93,8 @@ impl TraceLog {
         TraceLog {
             order,
             current_subject: None,
-            accounts: BTreeMap::new(),
-            sent_at: BTreeMap::new(),
+            accounts: IdMap::default(),
+            sent_at: IdMap::default(),
             completed: None,
             entries: Vec::new(),
             incidents: Vec::new(),
@@ -123,7 +122,7 @@ impl TraceLog {
             return;
         }
         let own = TaskAddress::of(task);
-        let entries = &mut self.accounts.entry(id.0).or_default().entries;
+        let entries = &mut self.accounts.get_or_default(id.0).entries;
         let last = entries.last().map_or(task.released_at, |entry| entry.until);
         if until > last {
             let station = self.current_subject.map(|subject| subject.station);
@@ -211,7 +210,7 @@ impl TraceLog {
 #[cold]
 pub(in crate::swarm) fn log_incident<P: Ports>(engine: &mut Engine<P>, task: TaskId, incident: Incident) {
     if let Some(log) = engine.latency.trace().filter(|log| log.is_traced(engine.tasks.get(task))) {
-        let account = log.accounts.entry(task.0).or_default();
+        let account = log.accounts.get_or_default(task.0);
         account.incidents.push(TracedIncident { entry_count: account.entries.len(), incident });
     }
 }
