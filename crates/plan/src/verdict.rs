@@ -111,8 +111,10 @@ pub(crate) fn wording(survey: &Survey<'_>, answer: &Answer, evidence: &Evidence)
     let peak = survey.found.peak().map(|peak| {
         format!(" {} The position of the peak is approximate.", collapse(peak.top, peak.beyond, load))
     });
-    let judgement = answer.judgement.as_ref().filter(|_| answer.verdict != Support::Unsupported);
-    let caveats = Note::of_caveats(judgement.iter().flat_map(|judgement| &judgement.caveats));
+    let caveats = answer.judgement.iter().flat_map(|judgement| &judgement.caveats);
+    let caveats = Note::of_caveats(
+        caveats.filter(|one| answer.verdict != Support::Unsupported || one.explains_overload()),
+    );
 
     let (reason, cited) = by_failed_check(survey, answer, evidence, terms).unwrap_or_else(|| {
         let (clause, cited) = by_ceiling(survey, answer, &axis)

@@ -26,7 +26,10 @@ fn an_answer_says_whether_the_lease_is_too_short() {
 
 #[test]
 fn duplicates_from_a_gap_in_claims_are_not_blamed_on_the_lease() {
-    let text = answer(&QUEUE.replace(".lease = \"40 s\"", " = { lease = \"1 h\", claim_gap = \"1 s\" }"));
+    let text = answer(&QUEUE.replace(
+        ".lease = \"40 s\"",
+        " = { lease = \"1 h\", claim_gap = \"1 s\", fetch.poll.interval = \"5 s\" }",
+    ));
     assert!(text.contains("duplicates") && !text.contains("too short:"), "{text}");
 }
 
@@ -34,8 +37,8 @@ fn duplicates_from_a_gap_in_claims_are_not_blamed_on_the_lease() {
 fn a_plan_tries_a_longer_lease() {
     let output =
         Sandbox::with(QUEUE).ceiling(&[&["plan", "scenario.toml", "--agents", "7"][..], &ROUGH].concat());
-    let line = output.stdout.lines().find(|line| line.contains("Use a longer lease"));
-    assert!(line.is_some_and(|line| line.contains("reaches the target")), "{}", output.stdout);
+    let text = output.stdout.split_whitespace().collect::<Vec<_>>().join(" ");
+    assert!(text.contains("is too short:") && text.contains("lease=\"160 s\"`). A run confirms"), "{text}");
 }
 
 #[test]

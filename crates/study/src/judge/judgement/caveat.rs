@@ -125,7 +125,12 @@ names! {
 impl Caveat {
     /// Whether the caveat also matters for a load that is not supported. Most only weaken a "yes".
     pub fn qualifies_no(&self) -> bool {
-        self.is_of_search() || self.is_of_failures() || matches!(self, Caveat::Lease(SHED_RATIO_MIN.., _))
+        self.is_of_search() || self.is_of_failures() || self.explains_overload()
+    }
+
+    /// Whether it names needless work, which may be why a load is not supported.
+    pub fn explains_overload(&self) -> bool {
+        matches!(self, Caveat::Lease(SHED_RATIO_MIN.., _))
     }
 
     /// Whether a search for the ceiling knows it better than the runs at one load do.
