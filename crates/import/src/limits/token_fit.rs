@@ -46,6 +46,7 @@ impl TokenFit {
         TokenFit::fit(calls.map(|call| (terms(call), call.own_s())))
     }
 
+    #[inline]
     pub(crate) fn seconds(&self, terms: Terms) -> f64 {
         dot(self.coefficients, terms).max(self.least_s)
     }

@@ -23,6 +23,7 @@ pub(crate) fn csv(requests: &Requests, deck: &Deck, limits: &[Limit]) -> String 
     let optional_count = if has_optional { OPTIONAL_COLUMNS.len() } else { 0 };
     let mut writer = csv::Writer::from_writer(Vec::new());
     writer.write_record(RECORDED_COLUMNS.iter().chain(&OPTIONAL_COLUMNS[..optional_count])).expect(IN_MEMORY);
+    let mut record = csv::ByteRecord::new();
     let sessions = (1_u32..).zip(deck.sessions());
     let cards = sessions.flat_map(|(session, cards)| cards.iter().map(move |card| (session, card)));
     for (number, (session, card)) in (1_u32..).zip(cards) {
@@ -37,7 +38,9 @@ pub(crate) fn csv(requests: &Requests, deck: &Deck, limits: &[Limit]) -> String 
             let replica = node.and_then(|node| replica(&replicas, requests.node(node)));
             let optional = [window, replica.map(|number| number.to_string()).unwrap_or_default()];
             let all = [number.to_string(), session, think].into_iter().chain(fields);
-            writer.write_record(all.chain(optional.into_iter().take(optional_count))).expect(IN_MEMORY);
+            record.clear();
+            record.extend(all.chain(optional.into_iter().take(optional_count)));
+            writer.write_byte_record(&record).expect(IN_MEMORY);
         }
     }
     String::from_utf8(writer.into_inner().expect(IN_MEMORY)).expect("the names are UTF-8")

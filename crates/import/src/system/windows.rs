@@ -61,7 +61,7 @@ pub(super) fn phases(workload: &Workload, load: &Load, deck: &mut Deck) -> Vec<P
     }
     let mut offsets_s: Vec<f64> =
         cycle.offsets_s().map(|(_, offset_s)| offset_s).chain(starts.iter().map(|start| start.0)).collect();
-    offsets_s.sort_by(f64::total_cmp);
+    offsets_s.sort_unstable_by(f64::total_cmp);
     offsets_s.dedup();
     offsets_s.push(cycle.seconds());
     let phase = |ends_s: &[f64]| {

@@ -106,7 +106,7 @@ fn is_bare(line: &str) -> bool {
         return false;
     }
     let mut values = parse_embedding(line).unwrap_or_default();
-    values.sort_by(f64::total_cmp);
+    values.sort_unstable_by(f64::total_cmp);
     values.len() >= BARE_COUNT_MIN && values.windows(2).any(|pair| (pair[1] - pair[0] - 1.0).abs() > 1e-9)
 }
 
