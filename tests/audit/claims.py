@@ -174,7 +174,7 @@ OF_RUNS = [
     Claim("fallbacks", f"A fallback answers {VALUE}", "fallback_ratio"),
     Claim("skipped_subagents", f"{VALUE} of the subagents never start", _skipped),
     Claim("dropped_messages", f"Full inboxes drop {VALUE}", "dropped_messages_ratio"),
-    Claim("lease", f"too short: {VALUE} of the finished jobs", "duplicate_jobs_ratio"),
+    Claim("lease", f"with {COUNT}, {VALUE} of the finished jobs", "duplicate_jobs_ratio"),
     Claim("cut_cascades", f"cuts off the posts of {VALUE}", "cut_cascades_ratio"),
     Claim("sustained_posts", f"Each turn would cause {VALUE} more", "branching_factor"),
     Claim(

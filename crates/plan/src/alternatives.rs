@@ -190,10 +190,10 @@ fn unlimited_in(survey: &Survey<'_>, index: usize) -> &'static str {
     else {
         return "";
     };
-    let has_free_cores = own.is_at_hub && !other.is_at_hub && scenario.behavior.hosts.is_none();
-    let has_free_database =
+    let has_unlimited_cores = own.is_at_hub && !other.is_at_hub && scenario.behavior.hosts.is_none();
+    let has_unlimited_database =
         own.results.database.is_some() && other.results.database.is_none() && !other.database.is_zero();
-    match (has_free_cores, has_free_database) {
+    match (has_unlimited_cores, has_unlimited_database) {
         (true, true) => ", which has a core for each agent and an unlimited database",
         (true, false) => ", which has a core for each agent",
         (false, true) => ", which has an unlimited database",

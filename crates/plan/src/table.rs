@@ -92,14 +92,10 @@ fn is_unchanged(study: &Study, other_keys: &[&str]) -> bool {
 pub(crate) fn plan(study: &Study, request: &PlanRequest) -> Result<Option<CapacityPlan>, RequestError> {
     let scenario = &study.base().scenario;
     let Some(file) = &scenario.origin.written.table else { return Ok(None) };
-    let table = &ScalingTable::new(file).ok_or_else(|| {
-        RequestError::usage(
-            "`origin.table` has no positive value for each of its ascending counts",
-            "import it again",
-        )
-    })?;
+    let table = &ScalingTable::new(file).ok_or_else(invalid_table)?;
     let stated = stated_users(study);
     let today = stated.or(table.fails_from).unwrap_or(table.last_size());
+    let assumed = Note::AssumedToday { user_count: today, has_failed: table.fails_from.is_some() };
     let axis = LoadAxis { unit: Unit::Users, today, agent_count: today as u32, key: None };
     let target = axis.load(request.target)?;
     let thresholds_at = |size: f64| thresholds(study, table, size);
@@ -141,7 +137,7 @@ pub(crate) fn plan(study: &Study, request: &PlanRequest) -> Result<Option<Capaci
         inputs: None,
         sizing: None,
         input: of_input(scenario, None),
-        notes: Vec::from_iter(stated.is_none().then_some(Note::AssumedToday { user_count: today })),
+        notes: Vec::from_iter(stated.is_none().then_some(assumed)),
         terms: Terms::default(),
         recovery: None,
         is_recovery_asked: false,
@@ -160,6 +156,13 @@ pub(crate) fn plan(study: &Study, request: &PlanRequest) -> Result<Option<Capaci
         topology,
         wording,
     }))
+}
+
+fn invalid_table() -> RequestError {
+    RequestError::usage(
+        "`origin.table` has no positive value for each of its ascending counts",
+        "import it again",
+    )
 }
 
 fn stated_users(study: &Study) -> Option<f64> {

@@ -1,9 +1,8 @@
 //! The sentences of an answer's caveats.
 
-use ceiling_core::kernel::SimDuration;
 use ceiling_numbers::{RateUnit, counted, rounded};
 use ceiling_scenario::internal::Ignored;
-use ceiling_study::judge::{BeyondMeasured, Caveat};
+use ceiling_study::judge::{BeyondMeasured, Caveat, LeaseEffect, LeaseFinding};
 
 use crate::basis::seconds;
 use crate::faults;
@@ -42,7 +41,7 @@ pub(crate) fn sentence(caveat: &Caveat, terms: &Terms) -> String {
         Caveat::Fallbacks(ratio) => format!("A fallback answers {} of the model calls.", percent(ratio)),
         Caveat::SkippedSubagents(ratio) => format!("Because of `max_running`, {} of the subagents never start and add no load.", percent(ratio)),
         Caveat::DroppedMessages(ratio) => format!("Full inboxes drop {} of the messages.", percent(ratio)),
-        Caveat::Lease(ratio, time) => lease(*ratio, *time),
+        Caveat::Lease(effect) => lease(effect, terms),
         Caveat::CutCascades(ratio) => format!("`inbox.max_turns` cuts off the posts of {} of the requests.", percent(ratio)),
         Caveat::SustainedPosts(factor) => format!(
             "Each turn would cause {} more, so only batches or full inboxes limit the turns. Set `inbox.max_turns` to end them.",
@@ -61,16 +60,21 @@ pub(crate) fn sentence(caveat: &Caveat, terms: &Terms) -> String {
     }
 }
 
-fn lease(duplicate_ratio: f64, time: SimDuration) -> String {
-    let lease = format!("The `lease` (visibility timeout) of {time}");
-    match duplicate_ratio {
-        0.0 => format!("{lease} made no job finish twice in these runs."),
-        ..0.01 => format!("{lease} makes less than 1 % of the finished jobs duplicates."),
-        ratio => format!(
-            "{lease} is too short: {} of the finished jobs are duplicates.",
-            Notation::Percent.number(ratio, 2)
-        ),
-    }
+fn lease(effect: &LeaseEffect, terms: &Terms) -> String {
+    let duplicates = format!(
+        "with {}, {} of the finished jobs are duplicates",
+        terms.count(effect.agent_count),
+        Notation::Percent.number(effect.duplicate_ratio, 2)
+    );
+    let rest = match effect.finding {
+        LeaseFinding::TooShort => format!("is too short: {duplicates}, which count as load"),
+        LeaseFinding::RepeatsInFaults => format!("expires in long jobs or in faults: {duplicates}"),
+        LeaseFinding::LongEnough => "is long enough for 99 % of the tasks or more".to_owned(),
+        LeaseFinding::Undecided => {
+            "may be too short: few jobs finish twice, but some tasks take longer, with their waits".to_owned()
+        }
+    };
+    format!("The `lease` (visibility timeout) of {} {rest}.", effect.lease)
 }
 
 fn ignored(pair: Ignored) -> String {

@@ -26,9 +26,8 @@ pub(crate) fn effect(after: AfterFaults, at: Option<&str>) -> String {
         }
     };
     let opening = at.map_or_else(|| "The".to_owned(), |at| format!("At {at}, the"));
-    let subject_of_drops = if at.is_some() { "In that case, healthy agents" } else { "Healthy agents" };
-    let drops = (after.false_death_count > 0.0)
-        .then(|| format!(" {}", drops(subject_of_drops, after.false_death_count)));
+    let drops =
+        (after.false_death_count > 0.0).then(|| format!(" {}", false_deaths(after.false_death_count)));
     format!("{opening} {subject} {tasks} of the tasks{normal}.{}", drops.unwrap_or_default())
 }
 
@@ -42,15 +41,11 @@ pub fn delayed(after: AfterFaults) -> String {
 
 /// `count` is the mean over the runs.
 pub(crate) fn false_deaths(count: f64) -> String {
-    drops("Healthy agents", count)
-}
-
-fn drops(subject: &str, count: f64) -> String {
     let times = match count {
         ..1.5 => "in some runs".to_owned(),
         _ => format!("about {} times in a run", integer(rounded(count, 2).round())),
     };
-    format!("{subject} are dropped for their silence {times}, and their steps run again.")
+    format!("Healthy agents are dropped for their silence {times}, and their steps run again.")
 }
 
 pub(crate) fn assumption(assumption: FaultAssumption) -> &'static str {

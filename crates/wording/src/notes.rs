@@ -192,7 +192,7 @@ pub fn words(note: &Note, terms: &Terms) -> String {
         }
         Note::NeedsOfTarget { checks } => forecast::needs(checks),
         Note::ExceededDefault { what, source } => format!("By default, {what} ({source})."),
-        Note::AssumedToday { user_count } => scaling_table::assumed_today(*user_count),
+        Note::AssumedToday { user_count, has_failed } => scaling_table::assumed_today(*user_count, *has_failed),
         Note::TableCeiling { table } => scaling_table::ceiling(table, "user"),
         Note::TableShape { table } => scaling_table::shape(table, "user"),
         Note::Unknown { gap } => OpenQuestion::sentences(gap, terms).what,

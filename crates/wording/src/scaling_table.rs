@@ -52,9 +52,8 @@ pub fn label(column: TableColumn) -> &'static str {
     ["throughput", "makespan", "mean latency", "p50 latency", "p95 latency", "p99 latency"][column as usize]
 }
 
-pub(crate) fn assumed_today(user_count: f64) -> String {
+pub(crate) fn assumed_today(user_count: f64, has_failed: bool) -> String {
+    let test = if has_failed { "first test that failed" } else { "largest test" };
     let count = crate::phrases::integer(user_count);
-    format!(
-        "Today's users are assumed to be the {count} at which the tests end. State yours with `--agents`."
-    )
+    format!("Today's users are assumed to be the {count} of the {test}. State yours with `--agents`.")
 }

@@ -19,9 +19,18 @@ fn answer(scenario: &str) -> String {
 #[test]
 fn an_answer_says_whether_the_lease_is_too_short() {
     let short = answer(QUEUE);
-    assert!(short.contains("of 40 s is too short: 50 % of the finished jobs are duplicates"), "{short}");
+    assert!(
+        short.contains("of 40 s is too short: with 20 agents, 50 % of the finished jobs are duplicates"),
+        "{short}"
+    );
     let long = answer(&QUEUE.replace("40 s", "2 min"));
-    assert!(long.contains("of 2 min made no job finish twice"), "{long}");
+    assert!(long.contains("of 2 min is long enough"), "{long}");
+}
+
+#[test]
+fn copies_that_wait_behind_a_long_queue_do_not_make_a_lease_long_enough() {
+    let text = answer(&QUEUE.replace("[20]", "[2]"));
+    assert!(text.contains("of 40 s may be too short"), "{text}");
 }
 
 #[test]

@@ -229,7 +229,7 @@ fn half_of_a_table_forecasts_its_last_throughput_with_public_data() {
 fn a_plan_says_which_row_it_takes_for_today_unless_that_is_stated() {
     let sandbox = with_table("users,requests/s,errors %\n50,4.9,0\n100,9.8,0\n150,14.5,0\n300,11,35\n");
     let assumed = sandbox.ceiling(&["plan", "table.csv", "--scale", "2"]).stdout;
-    assert!(assumed.contains("assumed to be the 300 at which the tests end"), "{assumed}");
+    assert!(assumed.contains("assumed to be the 300 of the first test that failed"), "{assumed}");
     let stated = sandbox.ceiling(&["plan", "table.csv", "--scale", "2", "--agents", "60"]).stdout;
     assert!(stated.starts_with("Yes") && !stated.contains("assumed"), "{stated}");
 }

@@ -2,7 +2,8 @@
 
 use html_escape::encode_quoted_attribute;
 
-/// Returns the HTML that links the files with these `names`, or nothing if there are none.
+/// Returns the HTML that links the files with these `names`, or nothing if there are none. A name must need no
+/// percent-encoding, which holds for the files of a run.
 pub(super) fn links(names: &[String]) -> String {
     if names.is_empty() {
         return String::new();

@@ -229,8 +229,8 @@ table! {
         NeedsOfTarget { checks: Box<ForecastChecks> } => "needs_of_target", Rank::Result, Effect::None;
         /// The target exceeds this default of a recorded framework.
         ExceededDefault { what: &'static str, source: &'static str } => "exceeded_default", Rank::Result, Effect::Verdict;
-        /// A table does not say which load is today's, so the plan takes its highest.
-        AssumedToday { user_count: f64 } => "assumed_today", Rank::Warning, Effect::Verdict;
+        /// A table does not say which load is today's, so the plan takes the first that failed, or else the highest.
+        AssumedToday { user_count: f64, has_failed: bool } => "assumed_today", Rank::Warning, Effect::Verdict;
         /// The count from which the rows of a table gain little.
         TableCeiling { table: Box<ScalingTable> } => "table_ceiling", Rank::Result, Effect::None;
         /// How the throughput of a table ends.

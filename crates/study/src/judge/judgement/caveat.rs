@@ -1,17 +1,16 @@
 //! What a reader must know about a verdict, although it does not change the verdict.
 
 use ceiling_core::internal::ResourceId;
-use ceiling_core::kernel::SimDuration;
 use ceiling_core::metrics::MetricKey;
-use ceiling_model::swarm::{Coordination, FaultSchedule};
+use ceiling_model::swarm::FaultSchedule;
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::Limit;
 use ceiling_scenario::internal::Ignored;
 
 use crate::analysis::{start_up_bias, work_bias};
 use crate::judge::{
-    AfterFaults, BeyondMeasured, DeadlockedRuns, Effect, FaultAssumption, LimitCheck, LongQuotas, Rank,
-    Sample, SessionStart, Standing, StoredCaveat, StoredHeading, may_deadlock,
+    AfterFaults, BeyondMeasured, DeadlockedRuns, Effect, FaultAssumption, LeaseEffect, LeaseFinding,
+    LimitCheck, LongQuotas, Rank, Sample, SessionStart, Standing, StoredCaveat, StoredHeading, may_deadlock,
 };
 use crate::run::QueueLoad;
 
@@ -62,8 +61,8 @@ pub enum Caveat {
     DroppedMessages(f64),
     /// The budget of turns ends this fraction of the cascades.
     CutCascades(f64),
-    /// This fraction of the finished jobs are duplicates, because a job has outlasted this lease.
-    Lease(f64, SimDuration),
+    /// What the lease of a work queue does.
+    Lease(LeaseEffect),
     /// Each turn would cause this many more, so only batches or full inboxes limit the turns.
     SustainedPosts(f64),
     /// A limit of `[provider]` does not apply to the model with this name, which has its own.
@@ -125,12 +124,12 @@ names! {
 impl Caveat {
     /// Whether the caveat also matters for a load that is not supported. Most only weaken a "yes".
     pub fn qualifies_no(&self) -> bool {
-        self.is_of_search() || self.is_of_failures() || self.explains_overload()
+        self.is_of_search() || self.is_of_failures() || matches!(self, Caveat::Lease(_))
     }
 
     /// Whether it names needless work, which may be why a load is not supported.
     pub fn explains_overload(&self) -> bool {
-        matches!(self, Caveat::Lease(SHED_RATIO_MIN.., _))
+        matches!(self, Caveat::Lease(LeaseEffect { finding: LeaseFinding::TooShort, .. }))
     }
 
     /// Whether a search for the ceiling knows it better than the runs at one load do.
@@ -149,7 +148,7 @@ impl Caveat {
                 | Caveat::SkippedSubagents(_)
                 | Caveat::DroppedMessages(_)
                 | Caveat::CutCascades(_)
-                | Caveat::Lease(..)
+                | Caveat::Lease(_)
         )
     }
 
@@ -178,7 +177,7 @@ impl Caveat {
             | Caveat::SkippedSubagents(ratio)
             | Caveat::DroppedMessages(ratio)
             | Caveat::CutCascades(ratio)
-            | Caveat::Lease(ratio, _) => Effect::Ratio(*ratio),
+            | Caveat::Lease(LeaseEffect { duplicate_ratio: ratio, .. }) => Effect::Ratio(*ratio),
             Caveat::AfterFaults(after) => Effect::Ratio(after.delayed_ratio),
             Caveat::Outage(Some(availability)) => Effect::Ratio(1.0 - availability),
             Caveat::NoDeadlockSeen(_) | Caveat::NeverRestored(_) | Caveat::QueuedSubagents => Effect::Verdict,
@@ -217,7 +216,7 @@ pub(super) fn all(sample: Sample<'_>, checks: &[LimitCheck], bottleneck: Option<
             .map(Caveat::SkippedSubagents),
         material(sample.mean(MetricKey::DroppedMessages)).map(Caveat::DroppedMessages),
         material(sample.mean(MetricKey::CutCascades)).map(Caveat::CutCascades),
-        lease(sample),
+        LeaseEffect::of(sample).map(Caveat::Lease),
         sample.mean(MetricKey::BranchingFactor).filter(|_| is_sustained).map(Caveat::SustainedPosts),
     ];
     let periods = &sample.runs[0].summary.figures.queues().latencies;
@@ -246,14 +245,6 @@ pub(super) fn of_scenario(sample: Sample<'_>, bottleneck: Option<&QueueLoad>) ->
         .chain(scenario.ignored_in(sample.topology).map(Caveat::Ignored))
         .chain(imported.map(|one| Caveat::Imported(one.text.clone())))
         .collect()
-}
-
-fn lease(sample: Sample<'_>) -> Option<Caveat> {
-    let lease = sample.scenario.topologies[sample.topology].coordination.lease_behind_duplicates()?;
-    sample.mean(MetricKey::DoneAgain)?;
-    // A run without duplicates has no value.
-    let ratios = sample.runs.iter().filter_map(|run| run.summary.figures.value(MetricKey::DuplicateJobs));
-    Some(Caveat::Lease(ratios.fold(0.0, |sum, ratio| sum + ratio) / sample.runs.len() as f64, lease))
 }
 
 fn searches_grow(sample: Sample<'_>) -> Option<Caveat> {
