@@ -12,8 +12,10 @@ workload.arrivals.poisson.rate = "4 /min"
 topology = [{ name = "queue", coordination.work_queue.lease = "40 s" }]
 "#;
 
+/// The answer of a run, with its wrapped lines joined.
 fn answer(scenario: &str) -> String {
-    Sandbox::with(scenario).ceiling(&[&["run", "scenario.toml"][..], &NO_SEARCH].concat()).data().to_owned()
+    let output = Sandbox::with(scenario).ceiling(&[&["run", "scenario.toml"][..], &NO_SEARCH].concat());
+    output.data().replace("\n    ", " ")
 }
 
 #[test]

@@ -5,6 +5,7 @@ use ceiling_core::kernel::SimDuration;
 use super::registry::{CoordinationPlane, with_plane};
 use crate::swarm::{AgentId, Coordination, Fabric, Message, Ports, StationId, StationShape, TaskId, Timer};
 
+/// The constants of the trait cannot depend on the plane, so the event loop must call their methods instead.
 #[deny(clippy::missing_trait_methods, reason = "a default would hide the method of the plane")]
 impl Coordination for CoordinationPlane {
     const KINDS: &'static [&'static str] = &[];
@@ -31,12 +32,12 @@ impl Coordination for CoordinationPlane {
     }
 
     fn start<P: Ports>(&mut self, fabric: &mut Fabric<P>) {
-        with_plane!(self, |plane| plane.start(fabric))
+        with_plane!(self, |plane| plane.start(fabric));
     }
 
     #[inline(always)]
     fn on_released<P: Ports>(&mut self, task: TaskId, fabric: &mut Fabric<P>) {
-        with_plane!(self, |plane| plane.on_released(task, fabric))
+        with_plane!(self, |plane| plane.on_released(task, fabric));
     }
 
     #[inline(always)]
@@ -51,25 +52,25 @@ impl Coordination for CoordinationPlane {
 
     #[inline(always)]
     fn on_handled<P: Ports>(&mut self, message: Message, fabric: &mut Fabric<P>) {
-        with_plane!(self, |plane| plane.on_handled(message, fabric))
+        with_plane!(self, |plane| plane.on_handled(message, fabric));
     }
 
     #[inline(always)]
     fn on_served<P: Ports>(&mut self, job: Message, fabric: &mut Fabric<P>) {
-        with_plane!(self, |plane| plane.on_served(job, fabric))
+        with_plane!(self, |plane| plane.on_served(job, fabric));
     }
 
     fn on_lost<P: Ports>(&mut self, message: Message, fabric: &mut Fabric<P>) {
-        with_plane!(self, |plane| plane.on_lost(message, fabric))
+        with_plane!(self, |plane| plane.on_lost(message, fabric));
     }
 
     #[inline(always)]
     fn on_decided<P: Ports>(&mut self, agent: AgentId, task: TaskId, fabric: &mut Fabric<P>) {
-        with_plane!(self, |plane| plane.on_decided(agent, task, fabric))
+        with_plane!(self, |plane| plane.on_decided(agent, task, fabric));
     }
 
     fn on_available<P: Ports>(&mut self, agent: AgentId, fabric: &mut Fabric<P>) {
-        with_plane!(self, |plane| plane.on_available(agent, fabric))
+        with_plane!(self, |plane| plane.on_available(agent, fabric));
     }
 
     fn memory_of<P: Ports>(&self, task: TaskId, fabric: &Fabric<P>) -> Option<StationId> {
@@ -121,11 +122,11 @@ impl Coordination for CoordinationPlane {
     }
 
     fn on_dropped<P: Ports>(&mut self, agent: AgentId, fabric: &mut Fabric<P>) {
-        with_plane!(self, |plane| plane.on_dropped(agent, fabric))
+        with_plane!(self, |plane| plane.on_dropped(agent, fabric));
     }
 
     fn on_readmitted<P: Ports>(&mut self, agent: AgentId, fabric: &mut Fabric<P>) {
-        with_plane!(self, |plane| plane.on_readmitted(agent, fabric))
+        with_plane!(self, |plane| plane.on_readmitted(agent, fabric));
     }
 
     fn on_voided<P: Ports>(&mut self, task: TaskId, fabric: &mut Fabric<P>) -> bool {
@@ -133,15 +134,15 @@ impl Coordination for CoordinationPlane {
     }
 
     fn restart<P: Ports>(&mut self, task: TaskId, former: AgentId, fabric: &mut Fabric<P>) {
-        with_plane!(self, |plane| plane.restart(task, former, fabric))
+        with_plane!(self, |plane| plane.restart(task, former, fabric));
     }
 
     fn on_discarded<P: Ports>(&mut self, agent: AgentId, was_reported: bool, fabric: &mut Fabric<P>) {
-        with_plane!(self, |plane| plane.on_discarded(agent, was_reported, fabric))
+        with_plane!(self, |plane| plane.on_discarded(agent, was_reported, fabric));
     }
 
     fn on_undeliverable<P: Ports>(&mut self, message: Message, fabric: &mut Fabric<P>) {
-        with_plane!(self, |plane| plane.on_undeliverable(message, fabric))
+        with_plane!(self, |plane| plane.on_undeliverable(message, fabric));
     }
 
     fn replace<P: Ports>(&mut self, coordinator: StationId, fabric: &mut Fabric<P>) -> bool {
@@ -149,10 +150,10 @@ impl Coordination for CoordinationPlane {
     }
 
     fn on_rejoined(&mut self, coordinator: StationId) {
-        with_plane!(self, |plane| plane.on_rejoined(coordinator))
+        with_plane!(self, |plane| plane.on_rejoined(coordinator));
     }
 
     fn on_timer_fired<P: Ports>(&mut self, timer: Timer, fabric: &mut Fabric<P>) {
-        with_plane!(self, |plane| plane.on_timer_fired(timer, fabric))
+        with_plane!(self, |plane| plane.on_timer_fired(timer, fabric));
     }
 }

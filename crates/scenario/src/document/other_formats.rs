@@ -20,7 +20,7 @@ pub(super) fn detect(text: &str, statements: &[Statement]) -> Option<Mistake> {
         let help = "download the raw file instead of the page that displays it";
         return Some(Mistake::new("expected TOML, but the file is a web page").at(line).help(help));
     }
-    if is_table(text, statements) {
+    if is_table(begin, statements) && !is_yaml(text, statements) {
         let help = "`ceiling plan` and `ceiling import` read load tests and job logs";
         return Some(Mistake::new("expected TOML, but the file is a table").at(line).help(help));
     }

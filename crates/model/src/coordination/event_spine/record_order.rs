@@ -47,10 +47,10 @@ impl EventSpine {
 
     /// Records that the event of `task` sets out, to its member or back to the log.
     pub(super) fn begin_record_transit<P: Ports>(&mut self, task: TaskId, fabric: &Fabric<P>) {
-        if let Some(record) = self.ordered_record(task, fabric) {
-            if let Some(update) = self.record_order.0.get_mut(&record) {
-                update.sent_at = fabric.ready_since(task);
-            }
+        if let Some(record) = self.ordered_record(task, fabric)
+            && let Some(update) = self.record_order.0.get_mut(&record)
+        {
+            update.sent_at = fabric.ready_since(task);
         }
     }
 

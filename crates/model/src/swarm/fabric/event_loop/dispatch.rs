@@ -88,14 +88,17 @@ impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
             Event::FaultTurned { law: config_index, entity } => {
                 self.toggle_fault(FaultId { config_index, entity });
             }
-            Event::WindowOpened | Event::WindowClosed => {
-                let edge = usize::from(event == Event::WindowClosed);
-                engine.counters.mark_backlog(edge);
-                engine.latency.polls_mut().mark(edge);
-                if let Some(bodies) = executor.bodies.get_mut() {
-                    bodies.mark_background(edge);
-                }
-            }
+            Event::WindowOpened | Event::WindowClosed => self.mark_window(event),
+        }
+    }
+
+    fn mark_window(&mut self, event: Event) {
+        let Fabric { engine, executor, .. } = &mut self.fabric;
+        let edge = usize::from(event == Event::WindowClosed);
+        engine.counters.mark_backlog(edge);
+        engine.latency.polls_mut().mark(edge);
+        if let Some(bodies) = executor.bodies.get_mut() {
+            bodies.mark_background(edge);
         }
     }
 
