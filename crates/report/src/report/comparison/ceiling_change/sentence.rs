@@ -21,17 +21,11 @@ impl CeilingChange {
         if combination.is_empty() { topology.clone() } else { format!("{topology} ({combination})") }
     }
 
-    /// Such as `hub: 69 → 34 agents (−50 % ± 1 %); at 30 agents, hub CPU 35.0 % → 70.0 %: regressed`. What fails comes first.
+    /// Such as `hub: 69 → 34 agents (−50 % ± 1 %); at 30 agents, hub CPU 35.0 % → 70.0 %: regressed`.
+    ///
+    /// What fails comes first. The verdict does not follow a ceiling that is not its cause.
     pub(in crate::report::comparison) fn sentence(&self) -> String {
         let ceiling = self.ceiling_clause();
-        let changes = match self.at_load.as_ref().filter(|_| self.worst_standing() > Standing::Identical) {
-            Some(at_load) if at_load.standing > self.standing.max(Standing::Within) => {
-                let noun = if self.new.is_needed { "" } else { "ceiling " };
-                format!("{}; {noun}{ceiling}", at_load.clause)
-            }
-            Some(at_load) => format!("{ceiling}; {}", at_load.clause),
-            None => ceiling,
-        };
         let standing = match self.worst_standing() {
             Standing::Regressed => ": regressed".to_owned(),
             Standing::Unproven => format!(": {LIKELY}"),
@@ -40,7 +34,15 @@ impl CeilingChange {
             }
             Standing::Within | Standing::Identical => String::new(),
         };
-        format!("{}: {changes}{standing}", self.label())
+        let changes = match self.at_load.as_ref().filter(|_| self.worst_standing() > Standing::Identical) {
+            Some(at_load) if at_load.standing > self.standing.max(Standing::Within) => {
+                let noun = if self.new.is_needed { "" } else { "ceiling " };
+                format!("{}{standing}; {noun}{ceiling}", at_load.clause)
+            }
+            Some(at_load) => format!("{ceiling}; {}{standing}", at_load.clause),
+            None => ceiling + &standing,
+        };
+        format!("{}: {changes}", self.label())
     }
 
     fn ceiling_clause(&self) -> String {
