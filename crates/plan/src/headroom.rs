@@ -161,7 +161,7 @@ pub(crate) fn rows(survey: &Survey<'_>) -> Vec<LimitRow> {
             source,
             utilization_today: survey.utilization(demand, survey.today),
             utilization_at_target: survey.utilization(demand, survey.target),
-            saturates_at: demand.saturation,
+            saturates_at: survey.saturation(demand),
             label: names::in_system(survey, &demand.resource, names::of_limit(&demand.resource)),
             size_label: setting.as_ref().map(|setting| {
                 names::in_system(survey, &demand.resource, names::of_size(&demand.resource, &setting.key))

@@ -154,7 +154,7 @@ fn stability(survey: &Survey<'_>, answer: &Answer) -> Threshold {
         (Support::Supported, _) => "queues do not grow",
         (Support::Unsupported, _) => "queues grow without bound",
         _ if survey.has_no_limit() => NO_LIMIT,
-        (_, Some(Doubt::NearSaturation)) => "the target is about the capacity",
+        (_, Some(Doubt::NearSaturation)) => "the bottleneck is about saturated",
         (_, Some(doubt)) if doubt.is_of_scenario() => "the real limits may differ",
         _ => "not measured",
     };

@@ -301,7 +301,12 @@ impl<'a> Survey<'a> {
 
     /// The load at which the bottleneck saturates.
     pub(crate) fn capacity(&self) -> Option<Interval> {
-        self.demands.first()?.saturation
+        self.saturation(self.demands.first()?)
+    }
+
+    /// The load at which a resource saturates, if it can be projected.
+    pub(crate) fn saturation(&self, demand: &Demand) -> Option<Interval> {
+        demand.saturation.filter(|_| !self.found.has_many_duplicates())
     }
 
     pub(crate) fn bottleneck(&self) -> Option<&ResourceLoad> {
@@ -318,7 +323,9 @@ impl<'a> Survey<'a> {
         let is_supported = self.at(load).is_some_and(|point| point.judgement.support() == Support::Supported);
         let is_served = is_supported || self.capacity().is_none_or(|capacity| load < capacity.value);
         let is_of_peak = self.found.peak().is_some_and(|peak| peak.cache.id == demand.resource.id);
-        let measured = self.measured_at(load).filter(|_| is_served && !is_of_peak && self.runner.is_closed());
+        // The curve knows neither that clients slow down, nor that idle agents run more duplicates.
+        let is_off_curve = self.runner.is_closed() || self.found.has_many_duplicates();
+        let measured = self.measured_at(load).filter(|_| is_served && !is_of_peak && is_off_curve);
         measured.map_or_else(
             || demand.curve.at(load * self.pace.hz_per_load),
             |point| point.utilization(&demand.resource),

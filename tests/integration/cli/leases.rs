@@ -53,6 +53,27 @@ fn a_plan_tries_a_longer_lease() {
 }
 
 #[test]
+fn a_plan_states_one_utilization_although_duplicates_vary_with_the_load() {
+    let sandbox = Sandbox::with(&QUEUE.replace("solve =", "solve.exponential.mean ="));
+    let command = ["plan", "scenario.toml", "--agents", "12", "--format", "json"];
+    let output = sandbox.ceiling(&[&command[..], &ROUGH].concat());
+    let plan: serde_json::Value = serde_json::from_str(&output.stdout).unwrap();
+    let in_table = plan["limits"][0]["utilization_at_target"].as_f64().unwrap();
+    assert_eq!(plan["thresholds"][0]["observed"], format!("{:.0} % (agents)", 100.0 * in_table));
+}
+
+/// The jobs alone need 9 of the 12 agents, and duplicates fill the rest of their time.
+#[test]
+fn duplicates_give_no_capacity_below_a_load_with_a_stable_queue() {
+    let sandbox = Sandbox::with(&QUEUE.replace("solve =", "solve.exponential.mean ="));
+    let command = ["plan", "scenario.toml", "--agents", "12", "--scale", "2.25", "--format", "json"];
+    let output = sandbox.ceiling(&[&command[..], &ROUGH].concat());
+    let plan: serde_json::Value = serde_json::from_str(&output.stdout).unwrap();
+    assert_eq!(plan.get("capacity"), Some(&serde_json::Value::Null));
+    assert!(plan["at_target"]["p95_s"]["value"].is_number(), "{}", plan["at_target"]);
+}
+
+#[test]
 fn a_sweep_names_the_phase_of_its_values_and_the_end_of_its_key() {
     let more = r#"workload.phase = [{ name = "rush", duration = "1 h", load = 2 }, { name = "calm", duration = "2 h", load = 1 }]
 sweep.axis = [{ key = "topology.coordination.work_queue.lease", values = ["40 s", "2 min"] }]

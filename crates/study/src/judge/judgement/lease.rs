@@ -4,10 +4,13 @@ use ceiling_core::kernel::SimDuration;
 use ceiling_core::metrics::MetricKey;
 use ceiling_model::swarm::Coordination;
 
-use crate::judge::Sample;
+use crate::judge::{Caveat, Judgement, Sample};
 
 /// From this fraction of duplicates, a lease is too short.
 const DUPLICATE_RATIO_MIN: f64 = 0.01;
+
+/// From this fraction of duplicates, the utilization at one load does not predict that at another.
+const MANY_DUPLICATES_RATIO: f64 = 0.03;
 
 /// What a lease does in the runs at one load.
 #[derive(Clone, Copy, Debug)]
@@ -50,5 +53,13 @@ impl LeaseEffect {
             _ => LeaseFinding::Undecided,
         };
         Some(LeaseEffect { lease, agent_count: sample.agent_count, duplicate_ratio, finding })
+    }
+}
+
+impl Judgement {
+    /// Whether expired leases cause much of the work. Busy agents repeat fewer jobs than idle ones, because the copies
+    /// wait in the queue. So the work for a task depends on the load.
+    pub fn has_many_duplicates(&self) -> bool {
+        self.caveats.iter().any(|caveat| matches!(caveat, Caveat::Lease(effect) if effect.duplicate_ratio >= MANY_DUPLICATES_RATIO))
     }
 }

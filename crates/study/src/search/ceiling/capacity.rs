@@ -40,15 +40,22 @@ impl FoundCeiling {
     /// Returns the value at which the bottleneck would reach 100 % utilization, extrapolated from the per-agent
     /// throughput at light load.
     ///
-    /// Returns `None` if only an extrapolation puts saturation before the ceiling, or if work fails at the ceiling.
+    /// Returns `None` if only an extrapolation puts saturation before the ceiling, or if work fails or is repeated at the
+    /// ceiling.
     pub fn capacity(&self) -> Option<f64> {
         self.saturation().filter(|_| self.failed_work().is_none())
+    }
+
+    /// Whether expired leases cause so much of the work at the ceiling that no capacity follows from its utilization.
+    #[doc(hidden)]
+    pub fn has_many_duplicates(&self) -> bool {
+        self.check().is_some_and(|check| check.judgement.has_many_duplicates())
     }
 
     /// Like [`FoundCeiling::capacity`], but also if work fails at the ceiling.
     #[doc(hidden)]
     pub fn saturation(&self) -> Option<f64> {
-        let mean = self.estimate.filter(|_| self.violation().is_none())?.mean;
+        let mean = self.estimate.filter(|_| self.violation().is_none() && !self.has_many_duplicates())?.mean;
         if self.bottleneck.as_ref()?.is_kv_cache() {
             return self.peak().map(|peak| peak.top.value);
         }
