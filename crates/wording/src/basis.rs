@@ -2,7 +2,7 @@
 
 use ceiling_numbers::{price, rounded};
 use ceiling_study::analysis::Estimate;
-use ceiling_study::judge::DecidingDefault;
+use ceiling_study::judge::{DecidingDefault, PresetPart};
 
 use crate::notation::Notation;
 use crate::phrases::{agents, integer};
@@ -97,20 +97,26 @@ pub(crate) fn ranged_keys(keys: &[(String, [String; 2])]) -> String {
 pub(crate) fn ranged_presets(
     ends_s: &[[f64; 2]],
     is_per_call: bool,
-    is_of_database: bool,
+    part: PresetPart,
     follows_keys: bool,
 ) -> String {
     let time = match ends_s {
-        [ends_s] if is_of_database => format!("a preset's CPU time in the database, {}", seconds(*ends_s)),
+        [ends_s] if part == PresetPart::Database => {
+            format!("a preset's CPU time in the database, {}", seconds(*ends_s))
+        }
         [ends_s] => format!("a preset's CPU time, {}", seconds(*ends_s)),
         _ => "the presets' CPU times".to_owned(),
     };
-    let verb = if follows_keys { "also follows" } else { "follows" };
+    let also = if follows_keys { "also " } else { "" };
     match is_per_call {
         true => format!(
-            "The range {verb} from {time} for each model call, and from that of any database. Your own `result.cpu` would be that of a whole step."
+            "The range {also}follows from {time} for each model call, and from that of any database. Your own `result.cpu` would be that of a whole step."
         ),
-        false => format!("The range {verb} from {time}. Set your own in `[workload.result]`."),
+        // The runs do not tell which of the two times moves the answer.
+        false if part == PresetPart::Both && ends_s.len() == 1 => {
+            format!("The range {also}covers {time}, and its database's. See `[workload.result]`.")
+        }
+        false => format!("The range {also}follows from {time}. Set your own in `[workload.result]`."),
     }
 }
 

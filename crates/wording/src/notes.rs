@@ -67,8 +67,8 @@ pub fn words(note: &Note, terms: &Terms) -> String {
         // What an answer rests on, and what comes next.
         Note::DecidingDefaults { defaults } => basis::defaults(defaults),
         Note::RangedKeys { keys, .. } => basis::ranged_keys(keys),
-        Note::RangedPresets { ends_s, is_per_call, is_of_database, follows_keys, .. } => {
-            basis::ranged_presets(ends_s, *is_per_call, *is_of_database, *follows_keys)
+        Note::RangedPresets { ends_s, is_per_call, part, follows_keys, .. } => {
+            basis::ranged_presets(ends_s, *is_per_call, *part, *follows_keys)
         }
         Note::RangeOfCostAndTime { job_agent_count, cost, time_s } => basis::cost_and_time(*job_agent_count, *cost, *time_s),
         Note::SweptPreset => "The sweep uses a preset's central CPU time. `ceiling find` gives each ceiling its range.".to_owned(),

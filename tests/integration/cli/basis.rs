@@ -81,6 +81,17 @@ fn the_range_of_a_preset_agrees_with_searches_at_its_ends() {
 }
 
 #[test]
+fn the_range_of_a_preset_names_the_database_that_is_the_bottleneck() {
+    let settings = [
+        "workload.result={ preset = 'langgraph_postgres' }",
+        "topology=[{ name = 'hub', coordination.hub.cores = 8, database.cores = 0.1 }]",
+    ];
+    let printed = text(HUB, "find", &settings);
+    assert_says(&printed, "Bottleneck: database CPU");
+    assert_says(&printed, "and its database's.");
+}
+
+#[test]
 fn an_answer_says_if_its_verdict_or_its_ranking_differs_within_the_range() {
     let range = "range=[{ key = 'topology.a.coordination.hub.result', from = '20 ms', to = '80 ms' }]";
     let pair = "topology=[{ name = 'a', coordination.hub = { cores = 1, result = '40 ms' } }, \

@@ -17,7 +17,7 @@ use self::table::table;
 use crate::analysis::{Estimate, ScalingTable};
 use crate::judge::{
     AfterFaults, Caveat, DeadlockedRuns, DecidingDefault, Effect, ForecastChecks, Judgement, NextLimit,
-    Plateau, Rank, Recovery, Support, Unlimited,
+    Plateau, PresetPart, Rank, Recovery, Support, Unlimited,
 };
 use crate::search::Level;
 
@@ -53,7 +53,7 @@ table! {
         /// The keys whose ranges move the answer, with their ends in TOML syntax. `spread` is the widest relative range.
         RangedKeys { keys: Vec<(String, [String; 2])>, spread: f64 } => "ranged_keys", Rank::Basis, Effect::Ratio(*spread);
         /// The ranges of the presets' CPU times that move the answer.
-        RangedPresets { ends_s: Vec<[f64; 2]>, is_per_call: bool, is_of_database: bool, follows_keys: bool, spread: f64 }
+        RangedPresets { ends_s: Vec<[f64; 2]>, is_per_call: bool, part: PresetPart, follows_keys: bool, spread: f64 }
             => "ranged_presets", Rank::Basis, Effect::Ratio(*spread);
         /// The ranges of the cost and the time of a request, or of one job with this many agents.
         RangeOfCostAndTime { job_agent_count: Option<u32>, cost: Option<[f64; 2]>, time_s: Option<[f64; 2]> }

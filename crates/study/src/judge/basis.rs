@@ -101,14 +101,25 @@ pub enum RangedInput {
         ends_s: [f64; 2],
         /// Whether they are those of a model call, and not of a result.
         is_per_call: bool,
-        /// Whether they are the database's, because the user has stated the hub's time or its range.
-        is_of_database: bool,
+        /// The times that move. The seconds are the hub's, unless only the database's time moves.
+        part: PresetPart,
     },
     /// The times in `[[measured]]`, beyond the loads of their measurements.
     Measured {
         /// The first of their keys.
         key: String,
     },
+}
+
+/// The CPU times of a preset that have a range. A time that the user states has none.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum PresetPart {
+    /// Only the hub's time.
+    Hub,
+    /// Only the database's time.
+    Database,
+    /// Both times, which go to the same end together.
+    Both,
 }
 
 /// A value within the range of an input, as the number of steps from its first end.

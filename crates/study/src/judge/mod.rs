@@ -15,7 +15,9 @@ mod recovery;
 mod session_start;
 mod stored_caveat;
 
-pub use basis::{AnswerRange, Basis, DecidingDefault, Headline, Position, RangedInput, Reuse, Sharing};
+pub use basis::{
+    AnswerRange, Basis, DecidingDefault, Headline, Position, PresetPart, RangedInput, Reuse, Sharing,
+};
 pub use deadlock::{DeadlockedRuns, may_deadlock};
 pub use demand::{Trend, Usage};
 pub use extrapolation::Extrapolation;

@@ -154,19 +154,19 @@ fn inputs(ranges: &[&AnswerRange]) -> impl Iterator<Item = Note> + use<> {
     let mut keys = Vec::new();
     let mut ends_s = Vec::new();
     let mut is_per_call = false;
-    let mut is_of_database = true;
+    let mut part = None;
     for input in ranges.iter().flat_map(|range| range.moving_inputs()) {
         match input {
             RangedInput::Stated { key, ends } => {
                 let stated = (key.clone(), ends.clone());
                 keys.extend((!keys.contains(&stated)).then_some(stated));
             }
-            RangedInput::Preset {
-                ends_s: own, is_per_call: per_call, is_of_database: of_database, ..
-            } if !ends_s.contains(own) => {
+            RangedInput::Preset { ends_s: own, is_per_call: per_call, part: own_part, .. }
+                if !ends_s.contains(own) =>
+            {
                 ends_s.push(*own);
                 is_per_call |= per_call;
-                is_of_database &= of_database;
+                part = Some(*own_part);
             }
             _ => (),
         }
@@ -176,12 +176,6 @@ fn inputs(ranges: &[&AnswerRange]) -> impl Iterator<Item = Note> + use<> {
     let ends = ranges.iter().flat_map(|range| Headline::NUMBERS.map(|number| range.of(number))).flatten();
     let spread = ends.map(|ends| spread(&ends)).fold(0.0, f64::max);
     let follows_keys = !keys.is_empty();
-    let of_presets = (!ends_s.is_empty()).then_some(Note::RangedPresets {
-        ends_s,
-        is_per_call,
-        is_of_database,
-        follows_keys,
-        spread,
-    });
+    let of_presets = part.map(|part| Note::RangedPresets { ends_s, is_per_call, part, follows_keys, spread });
     follows_keys.then_some(Note::RangedKeys { keys, spread }).into_iter().chain(of_presets)
 }

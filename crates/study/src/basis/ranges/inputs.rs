@@ -4,8 +4,8 @@ use ceiling_core::kernel::SimDuration;
 use ceiling_scenario::Loaded;
 use ceiling_scenario::internal::{HubPresets, ResultFile};
 
-use crate::judge::RangedInput;
 use crate::judge::basis::Position;
+use crate::judge::{PresetPart, RangedInput};
 use crate::search::what_if::{Edit, Variant};
 
 /// The CPU times of a topology that come from a preset, and have no range of the user's.
@@ -56,7 +56,11 @@ pub fn ranged_inputs(loaded: &Loaded) -> Vec<RangedInput> {
             name: times.name.to_owned(),
             ends_s: factors.map(|factor| factor * time.as_s() / f64::from(call_count.unwrap_or(1))),
             is_per_call: call_count.is_some(),
-            is_of_database: times.cpu.is_none(),
+            part: match (times.cpu, times.database) {
+                (None, _) => PresetPart::Database,
+                (_, None) => PresetPart::Hub,
+                _ => PresetPart::Both,
+            },
         });
     }
     all.extend(
