@@ -148,7 +148,8 @@ impl<'bytes> Reader<'bytes> {
     }
 
     fn adjustments(&mut self) -> Option<BTreeMap<String, Adjustment>> {
-        (0..self.count()?).map(|_| Some((self.text()?.to_owned(), self.adjustment()?))).collect()
+        let named = (0..self.count()?).map(|_| Some((self.text()?.to_owned(), self.adjustment()?)));
+        named.collect::<Option<_>>().map(crate::adjustment::by_name)
     }
 
     fn adjustment(&mut self) -> Option<Adjustment> {

@@ -1,7 +1,6 @@
 //! The steps that restart because their agent was dropped or has crashed.
 
-use std::collections::BTreeMap;
-
+use crate::swarm::id_map::{Id, IdMap};
 use crate::swarm::runtime::engine::Engine;
 use crate::swarm::runtime::engine::duties::Duty;
 use crate::swarm::runtime::execution::Executor;
@@ -13,7 +12,7 @@ use crate::swarm::{AgentId, Fate, Part, Ports, Recorder, TaskId, View};
 #[derive(Debug, Default)]
 pub(in crate::swarm) struct Restarts {
     due: Vec<Restart>,
-    deferred: BTreeMap<Wait, Vec<Restart>>,
+    deferred: IdMap<Wait, Vec<Restart>>,
 }
 
 /// A step, and the agent that will not finish it.
@@ -36,6 +35,17 @@ pub(in crate::swarm) enum Wait {
     Coordinator,
 }
 
+impl Id for Wait {
+    fn number(self) -> u64 {
+        match self {
+            Wait::Agent(agent) => agent.number(),
+            Wait::AnyAgent => 1 << 32,
+            Wait::SuitableAgent => 2 << 32,
+            Wait::Coordinator => 3 << 32,
+        }
+    }
+}
+
 impl Restarts {
     /// Lets a step restart at the next settlement.
     pub(in crate::swarm) fn add<P: Ports>(&mut self, engine: &mut Engine<P>, restart: Restart) {
@@ -45,7 +55,7 @@ impl Restarts {
 
     /// Returns whether no other step has this `wait`.
     pub(in crate::swarm) fn defer(&mut self, wait: Wait, restart: Restart) -> bool {
-        let waiting = self.deferred.entry(wait).or_default();
+        let waiting = self.deferred.get_or_default(wait);
         waiting.push(restart);
         waiting.len() == 1
     }
