@@ -54,7 +54,7 @@ fn a_plan_tries_a_longer_lease() {
 
 #[test]
 fn a_plan_states_one_utilization_although_duplicates_vary_with_the_load() {
-    let sandbox = Sandbox::with(&QUEUE.replace("solve =", "solve.exponential.mean ="));
+    let sandbox = Sandbox::with(QUEUE.replace("solve =", "solve.exponential.mean ="));
     let command = ["plan", "scenario.toml", "--agents", "12", "--format", "json"];
     let output = sandbox.ceiling(&[&command[..], &ROUGH].concat());
     let plan: serde_json::Value = serde_json::from_str(&output.stdout).unwrap();
@@ -65,7 +65,7 @@ fn a_plan_states_one_utilization_although_duplicates_vary_with_the_load() {
 /// The jobs alone need 9 of the 12 agents, and duplicates fill the rest of their time.
 #[test]
 fn duplicates_give_no_capacity_below_a_load_with_a_stable_queue() {
-    let sandbox = Sandbox::with(&QUEUE.replace("solve =", "solve.exponential.mean ="));
+    let sandbox = Sandbox::with(QUEUE.replace("solve =", "solve.exponential.mean ="));
     let command = ["plan", "scenario.toml", "--agents", "12", "--scale", "2.25", "--format", "json"];
     let output = sandbox.ceiling(&[&command[..], &ROUGH].concat());
     let plan: serde_json::Value = serde_json::from_str(&output.stdout).unwrap();
