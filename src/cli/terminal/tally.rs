@@ -4,6 +4,7 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::thread::{self, ThreadId};
 use std::time::Duration;
 
+use ceiling_numbers::rounded;
 use ceiling_study::run::Piece;
 use indicatif::HumanDuration;
 
@@ -100,6 +101,7 @@ impl Tally {
 
     /// Records the latest values at which the criteria of this thread's search held and were violated.
     pub(super) fn note_bracket(&mut self, holds_at: Option<f64>, breaks_at: Option<f64>) {
+        let [holds_at, breaks_at] = [holds_at, breaks_at].map(|end| end.map(|value| rounded(value, 7)));
         let holds = holds_at.map(|value| format!(": holds at {value}"));
         let breaks =
             breaks_at.map(|value| format!("{} breaks at {value}", if holds.is_some() { "," } else { ":" }));

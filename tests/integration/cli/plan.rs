@@ -178,6 +178,29 @@ fn a_cap_a_lifetime_and_a_fallback_are_proposed_where_they_help() {
     }
 }
 
+/// In an M/D/1 queue with a service time of 20 s, the probability of a wait of at most 10 s is (1 − 20 λ) exp(10 λ).
+/// It is 95 % at λ = 0.004 664 per second, at which a run of 50 min measures eight requests.
+#[test]
+fn runs_with_few_requests_give_the_ceiling_of_m_d_1() {
+    two_forms!();
+    let sandbox = Sandbox::with(
+        r#"agents = [10]
+        warm_up = "20 min"
+        workload.arrivals.poisson.rate = "0.002 /s"
+        topology = [{ name = "plain", coordination.hub.result = "1 ms" }]
+        model = [{ name = "m", concurrency = 1 }]
+        ceiling.limits = ["p95 latency < 30 s"]
+        body = [{ name = "lead", do = [{ call = "m", time = "20 s" }] }]"#,
+    );
+    for duration in first_or_all(["duration=50 min", "duration=2 h"]) {
+        for seed in first_or_all(["seed=1", "seed=2", "seed=3"]) {
+            let planned = plan(&sandbox, &["scenario.toml", "--set", duration, "--set", seed]);
+            // 2,000 runs have about 800 long waits, so the standard error is 4 %.
+            assert_near(&planned["ceiling"]["value"], 0.004_664, 0.12);
+        }
+    }
+}
+
 /// Spans of 600 requests with four calls each. Returns them with the fractions of identical and of similar inputs.
 fn repeating_requests() -> (String, [f64; 2]) {
     let mut random = ChaCha8Rng::seed_from_u64(1);

@@ -3,8 +3,8 @@
 use ceiling_numbers::with_separators;
 use ceiling_study::analysis::{Fitted, ScalabilityLaw};
 use ceiling_study::judge::is_of_cost;
-use ceiling_study::search::Ending;
 use ceiling_study::search::what_if::Searched;
+use ceiling_study::search::{Ending, FoundCeiling, SPARSE_REPLICATES_MAX};
 use ceiling_study::session::{CeilingRow, CrossoverRow};
 use ceiling_wording::columns::{aligned, width, wrapped};
 use ceiling_wording::form::WIDTH;
@@ -154,7 +154,7 @@ fn value(study: &CeilingStudy<'_>, row: &CeilingRow) -> String {
 fn ending_label(ending: Ending) -> &'static str {
     match ending {
         Ending::Precise => "precision reached",
-        Ending::BudgetSpent => "event budget exhausted",
+        Ending::BudgetSpent => "budget exhausted",
         Ending::HoldsThroughout => "no crossing in range",
         Ending::NeverHolds => "requirements never met",
         Ending::WholeNumbers => "resolved to an integer",
@@ -300,7 +300,19 @@ fn notes(study: &CeilingStudy<'_>) -> String {
             ));
         }
     }
-    if study.ceilings.iter().any(|row| row.found.ending == Ending::BudgetSpent) {
+    let cut_short =
+        || study.ceilings.iter().map(|row| &row.found).filter(|found| found.ending == Ending::BudgetSpent);
+    let is_sparse = |found: &FoundCeiling| {
+        found.estimate.is_some_and(|estimate| estimate.count == SPARSE_REPLICATES_MAX as usize)
+    };
+    if cut_short().any(is_sparse) {
+        notes.push(format!(
+            "The search stopped at {} replicates, because each run has few tasks. A longer `duration` \
+             narrows the interval.",
+            with_separators(&SPARSE_REPLICATES_MAX.to_string())
+        ));
+    }
+    if !cut_short().all(is_sparse) {
         let [per_topology, per_run] = [question.event_count_max, study.loaded.scenario.budget.events]
             .map(|count| with_separators(&count.to_string()));
         notes.push(format!(

@@ -12,7 +12,7 @@ use super::observed::{
     utilization_threshold, values_of,
 };
 use super::probe::LOAD_RATIO_MIN;
-use super::replicates::{COARSE_PRECISION_MIN, ROUGH_PRECISION_MIN};
+use super::replicates::{COARSE_PRECISION_MIN, ROUGH_PRECISION_MIN, SPARSE_WORKFLOW_COUNT};
 use super::steadiness::has_common_shocks;
 use crate::analysis::Excess;
 use crate::analysis::utilization::CONGESTED_RATIO;
@@ -113,6 +113,13 @@ impl Objective for Criteria<'_> {
         self.precision >= if is_smooth { COARSE_PRECISION_MIN } else { ROUGH_PRECISION_MIN }
             && self.evaluations.run_volume(&scenario, value, agent_count).event_count > CHEAP_EVENT_COUNT_MAX
             && !self.has_deadlocked()
+    }
+
+    fn is_sparse(&self, value: f64) -> bool {
+        self.evaluations.done.iter().find(|one| one.value == value).is_some_and(|one| {
+            let volume = one.volume().scaled(one.length.duration_ratio);
+            volume.workflow_count < SPARSE_WORKFLOW_COUNT && volume.event_count <= CHEAP_EVENT_COUNT_MAX
+        })
     }
 
     fn has_deadlocked(&self) -> bool {

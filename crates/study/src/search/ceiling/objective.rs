@@ -100,6 +100,11 @@ pub(super) trait Objective {
         false
     }
 
+    /// Whether the runs at a measured value are cheap, and have too few tasks to show the tail of the latency.
+    fn is_sparse(&self, _value: f64) -> bool {
+        false
+    }
+
     /// Whether a run of the search has ended in a deadlock.
     fn has_deadlocked(&self) -> bool {
         false

@@ -103,6 +103,7 @@ pub(super) fn limited_values(
             };
             match worst_period(runs, metric).filter(|_| limit.relation.is_upper()) {
                 Some(worst) => Some(worst.in_all(&of(&worst.runs)?, runs)),
+                None if limit.limited.unit() == "s" => of(runs).or_else(|| without_idle_runs(runs, of)),
                 None => of(runs),
             }
         }
@@ -112,6 +113,20 @@ pub(super) fn limited_values(
             efficiencies(&swarm_hz, &smallest_hz, growth)
         }
     }
+}
+
+/// Takes a latency from the runs that had a task in their window. The others get the mean.
+fn without_idle_runs(runs: &[RunResult], of: impl Fn(&[RunResult]) -> Option<Vec<f64>>) -> Option<Vec<f64>> {
+    let is_idle = |run: &RunResult| {
+        let (counts, latency) = (run.summary.counts, run.summary.figures.value(MetricKey::TaskLatencyMean));
+        latency.is_none() && counts.lost == 0 && counts.censored == 0
+    };
+    let busy: Vec<RunResult> = runs.iter().filter(|run| !is_idle(run)).cloned().collect();
+    let values = (1..runs.len()).contains(&busy.len()).then(|| of(&busy))??;
+    // Latencies are scored on a log scale, where the geometric mean leaves the mean score unchanged.
+    let logarithms: Vec<f64> = values.iter().map(|value| libm::log(value.max(VALUE_MIN))).collect();
+    let (of_idle, mut values) = (libm::exp(mean(&logarithms)), values.into_iter());
+    runs.iter().map(|run| if is_idle(run) { Some(of_idle) } else { values.next() }).collect()
 }
 
 /// Returns per-replicate efficiencies for a swarm that is G (`growth`) times as large as the smallest one.

@@ -12,6 +12,21 @@ pub(super) const LARGE_REPLICATES: u32 = 3;
 /// The number of replicates that follows a brief measurement in a coarse search. So few may still agree by chance.
 pub(super) const FEW_REPLICATES_MAX: u32 = 6;
 
+/// From this many replicates, their number grows by half at a time. Each step analyzes all runs again, so equal steps would
+/// take quadratic time.
+pub(super) const MANY_REPLICATES: u32 = 200;
+
+/// A run with fewer tasks than this is sparse: it has at most ten latencies beyond its 95th percentile.
+pub(super) const SPARSE_WORKFLOW_COUNT: f64 = 200.0;
+
+/// The most replicates of a sparse run. Such runs have so few events that the event budget limits neither time nor memory.
+pub const SPARSE_REPLICATES_MAX: u32 = 2_000;
+
+/// The number of replicates that follows `count` in a search that adds a `block` at a time.
+pub(super) fn next_replicate_count(count: u32, block: u32) -> u32 {
+    count + if count < MANY_REPLICATES { block } else { count / 2 }
+}
+
 /// From this precision upward, a search is coarse: a few long runs may measure a utilization.
 pub(super) const COARSE_PRECISION_MIN: f64 = 0.015;
 

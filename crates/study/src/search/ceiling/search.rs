@@ -14,7 +14,9 @@ use super::projection::shortcut;
 use super::refine::{Crossing, locate, locate_by_anchor, locate_by_proportion, measure};
 use super::replicates::{
     BLOCK_REPLICATES, BRIEF_REPLICATES, COARSE_PRECISION_MIN, FEW_REPLICATES_MAX, LARGE_REPLICATES,
+    SPARSE_REPLICATES_MAX, next_replicate_count,
 };
+use super::sparse::{closer_design, locate_despite_noise};
 use super::stability;
 use super::stability::StabilityCrossings;
 use super::variable::Range;
@@ -177,6 +179,10 @@ impl<'g> Search<'g> {
             if replicate_count < BLOCK_REPLICATES && !located.as_ref().is_some_and(|one| one.is_within) {
                 located = locate(self.objective, self.range, bracket, BLOCK_REPLICATES)?;
             }
+            if !located.as_ref().is_some_and(|one| one.is_within) {
+                located =
+                    locate_despite_noise(self.objective, self.range, bracket, BLOCK_REPLICATES)?.or(located);
+            }
         }
         let (is_within, candidate_limit) = match &located {
             Some(crossing) => (crossing.is_within, Some(crossing.limit)),
@@ -268,24 +274,35 @@ impl<'g> Search<'g> {
     fn add_replicates(&mut self, mut crossing: Crossing, bracket: Ends) -> Result<Ending, Halt> {
         let (is_rising, limit) = (bracket.breaks > bracket.holds, crossing.limit);
         let block = crossing.per_replicate.len() as u32;
+        let count_max =
+            if self.objective.is_sparse(bracket.holds) { SPARSE_REPLICATES_MAX } else { u32::MAX };
         loop {
             self.note(crossing.clone());
             if let Some(ending) = self.current_ending() {
                 return Ok(ending);
             }
-            if self.is_out_of_reach(&crossing) {
+            let count = crossing.per_replicate.len() as u32;
+            if count >= count_max || self.is_out_of_reach(&crossing) {
                 return Ok(Ending::BudgetSpent);
             }
             // Two further runs already narrow the interval of four by a third.
-            let count = crossing.per_replicate.len() as u32;
             let is_first_step = count == BRIEF_REPLICATES && self.precision >= COARSE_PRECISION_MIN;
-            let replicate_count = if is_first_step { FEW_REPLICATES_MAX } else { count + block };
+            let replicate_count = if is_first_step {
+                FEW_REPLICATES_MAX
+            } else {
+                next_replicate_count(count, block).min(count_max)
+            };
+            crossing.design =
+                closer_design(&crossing, self.range, replicate_count).unwrap_or(crossing.design);
             let mut measured = measure(self.objective, &crossing, is_rising, replicate_count)?;
             // More replicates can shift the crossing. In that case, recenter the three values.
             if measured.as_ref().is_none_or(|crossing| !crossing.is_within) {
                 measured = locate(self.objective, self.range, bracket, replicate_count)?;
             }
-            let Some(measured) = measured.filter(|crossing| crossing.is_within) else {
+            if measured.as_ref().is_none_or(|crossing| !crossing.is_within) {
+                measured = locate_despite_noise(self.objective, self.range, bracket, replicate_count)?;
+            }
+            let Some(measured) = measured else {
                 self.crossed = Some(Crossed::without_values(Some(limit)));
                 return Ok(Ending::NoCurve);
             };
@@ -311,7 +328,7 @@ impl<'g> Search<'g> {
         self.crossed = Some(Crossed::without_values(None));
         let mut replicate_count = 0;
         loop {
-            replicate_count += BLOCK_REPLICATES;
+            replicate_count = next_replicate_count(replicate_count, BLOCK_REPLICATES);
             let found =
                 stability::crossings(self.objective, self.range, bracket, replicate_count, self.precision)?;
             let Some(StabilityCrossings { per_replicate, resolution }) = found else {

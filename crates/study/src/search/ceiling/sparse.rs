@@ -1,0 +1,62 @@
+//! Locates a crossing with runs that have only a few tasks each.
+//!
+//! A bracket rests on four replicates. If those are sparse, chance can put both of its ends on one side of the crossing.
+
+use super::bracket::Ends;
+use super::evaluations::Halt;
+use super::objective::{Measurement, Objective};
+use super::observed::mean;
+use super::refine::{Crossing, Design, SPREAD_RATIO, design, locate};
+use super::replicates::{MANY_REPLICATES, SPARSE_REPLICATES_MAX};
+use super::variable::Range;
+use crate::analysis::Estimate;
+
+/// Four times the replicates halve the noise.
+const REPLICATE_FACTOR: u32 = 4;
+
+/// Tries more replicates than `replicate_count`, which showed no crossing, until they show one or confirm the bracket.
+pub(super) fn locate_despite_noise(
+    objective: &mut dyn Objective,
+    range: Range,
+    bracket: Ends,
+    mut replicate_count: u32,
+) -> Result<Option<Crossing>, Halt> {
+    if objective.is_linear() || !objective.is_sparse(bracket.holds) {
+        return Ok(None);
+    }
+    while replicate_count < SPARSE_REPLICATES_MAX && !is_confirmed(objective, bracket, replicate_count)? {
+        replicate_count = (REPLICATE_FACTOR * replicate_count).min(SPARSE_REPLICATES_MAX);
+        let located = locate(objective, range, bracket, replicate_count)?.filter(|one| one.is_within);
+        if located.is_some() {
+            return Ok(located);
+        }
+    }
+    Ok(None)
+}
+
+/// Closer values around a crossing, if noise has spread them. With many replicates, a parabola through distant values
+/// misses the crossing by more than its interval.
+pub(super) fn closer_design(crossing: &Crossing, range: Range, replicate_count: u32) -> Option<Design> {
+    let [lowest, middle, _] = crossing.design;
+    let is_wide = middle - lowest > 3.0 * SPREAD_RATIO * middle;
+    design(range, mean(&crossing.per_replicate), 2.0 * SPREAD_RATIO)
+        .filter(|_| is_wide && crossing.anchor.is_none() && replicate_count >= MANY_REPLICATES)
+}
+
+/// Whether one end is unstable, or the confidence intervals put each end on its side of the limits.
+fn is_confirmed(objective: &mut dyn Objective, bracket: Ends, replicate_count: u32) -> Result<bool, Halt> {
+    let after = objective.evaluate(bracket.breaks, replicate_count)?;
+    if objective.broken(&after).is_unstable {
+        return Ok(true);
+    }
+    let before = objective.evaluate(bracket.holds, replicate_count)?;
+    Ok(intervals(&before).all(|[_, upper]| upper <= 0.0) && intervals(&after).any(|[lower, _]| lower >= 0.0))
+}
+
+/// The confidence interval of the score of each limit.
+fn intervals(measurement: &Measurement) -> impl Iterator<Item = [f64; 2]> {
+    measurement.scores.iter().flatten().filter_map(|scores| {
+        let Estimate { mean, half_width, .. } = Estimate::of(scores)?;
+        half_width.map(|half_width| [mean - half_width, mean + half_width])
+    })
+}
