@@ -103,10 +103,8 @@ impl Observations {
         let fraction =
             if is_step { 0.0 } else { f64::from(value_s - before_s) / f64::from(next_s - before_s) };
         let [above, above_next] = [before, index].map(|index| all - rank(index, self.count) as f64);
-        if above_next == 0.0 || fraction == 0.0 {
-            return all - above * (1.0 - fraction);
-        }
-        all - above * libm::pow(above_next / above, fraction)
+        // The next stored value is itself still above. Without it, each run would lose half a value from its tail.
+        all - above * libm::pow(((above_next + 1.0) / above).min(1.0), fraction)
     }
 }
 

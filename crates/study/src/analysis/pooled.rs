@@ -16,6 +16,7 @@
 use ceiling_core::metrics::Observations;
 use ceiling_core::random::special::student_quantile;
 use ceiling_core::random::{Address, Purpose, mixed};
+use ceiling_numbers::Order;
 use rand::RngExt;
 
 use super::Estimate;
@@ -41,6 +42,8 @@ pub struct Part<'a> {
 pub struct Pooled<'a> {
     parts: &'a [Part<'a>],
     ratio: f64,
+    /// The indices of the runs, in ascending order of their own percentiles.
+    ranked: Vec<usize>,
     /// The distinct values that the runs have stored, in ascending order.
     values_s: Vec<f32>,
     /// A cache of the excesses at each entry of `values_s`.
@@ -51,9 +54,22 @@ pub struct Pooled<'a> {
 #[derive(Clone, Debug)]
 struct Excesses {
     /// With observations equal to the value.
-    through: Vec<f64>,
+    through: Summed,
     /// Without observations equal to the value.
-    before: Vec<f64>,
+    before: Summed,
+}
+
+/// The excess of each run, and their sum, with which omitting a run takes constant time.
+#[derive(Clone, Debug)]
+struct Summed {
+    per_run: Vec<f64>,
+    sum: f64,
+}
+
+impl Summed {
+    fn of(per_run: Vec<f64>) -> Summed {
+        Summed { sum: per_run.iter().sum(), per_run }
+    }
 }
 
 impl<'a> Pooled<'a> {
@@ -64,7 +80,9 @@ impl<'a> Pooled<'a> {
         values_s.sort_unstable_by(f32::total_cmp);
         values_s.dedup();
         let excesses = vec![None; values_s.len()];
-        (!values_s.is_empty()).then_some(Pooled { parts, ratio, values_s, excesses })
+        let mut ranked: Vec<usize> = (0..parts.len()).collect();
+        ranked.order_by(|one, other| parts[*one].own_s.total_cmp(&parts[*other].own_s));
+        (!values_s.is_empty()).then_some(Pooled { parts, ratio, ranked, values_s, excesses })
     }
 
     /// The percentile in seconds.
@@ -116,26 +134,23 @@ impl<'a> Pooled<'a> {
 
     /// Returns the pooled percentile, optionally excluding one run.
     fn percentile_without(&mut self, excluded: Option<usize>) -> f64 {
-        let is_in = |run: &usize| Some(*run) != excluded;
-        let runs = || (0..self.parts.len()).filter(is_in);
         // The pooled percentile lies between the per-run percentiles, which are exact.
-        let own_s = runs().map(|run| self.parts[run].own_s);
-        let (least_s, most_s) =
-            own_s.fold((f64::MAX, 0.0_f64), |(least, most), own| (least.min(own), most.max(own)));
-        let count = self.parts.len();
+        let own_s =
+            || self.ranked.iter().filter(|run| Some(**run) != excluded).map(|run| self.parts[*run].own_s);
+        let (least_s, most_s) = (own_s().next().unwrap_or(0.0), own_s().next_back().unwrap_or(0.0));
         let percentile_s =
-            self.crossing(|excesses| (0..count).filter(is_in).map(|run| excesses[run]).sum::<f64>());
+            self.crossing(|excesses| excesses.sum - excluded.map_or(0.0, |run| excesses.per_run[run]));
         percentile_s.max(least_s).min(most_s)
     }
 
     /// Returns the length of the longer side of the confidence interval.
     fn half_width(&mut self, percentile_s: f64, seed: u64) -> f64 {
         let at = self.values_s.partition_point(|value_s| f64::from(*value_s) < percentile_s);
-        let there = &self.excesses_at(at.min(self.values_s.len() - 1)).through;
+        let there = &self.excesses_at(at.min(self.values_s.len() - 1)).through.per_run;
         let [least, most] = critical_values(there, seed);
         let [lower_s, upper_s] = [least, most].map(|errors| {
             self.crossing(|excesses| {
-                let (mean, error) = mean_and_error(excesses);
+                let (mean, error) = mean_and_error(&excesses.per_run);
                 mean - errors * error
             })
         });
@@ -143,7 +158,7 @@ impl<'a> Pooled<'a> {
     }
 
     /// The duration in seconds at which a rising function of the excesses is zero.
-    fn crossing(&mut self, score: impl Fn(&[f64]) -> f64) -> f64 {
+    fn crossing(&mut self, score: impl Fn(&Summed) -> f64) -> f64 {
         let (mut from, mut to) = (0, self.values_s.len() - 1);
         while from < to {
             let middle = from.midpoint(to);
@@ -169,7 +184,7 @@ impl<'a> Pooled<'a> {
         };
         self.excesses[index].get_or_insert_with(|| {
             let (through, before) = self.parts.iter().map(excess).unzip();
-            Excesses { through, before }
+            Excesses { through: Summed::of(through), before: Summed::of(before) }
         })
     }
 }
@@ -277,6 +292,23 @@ mod tests {
             averaged_s += runs.iter().map(|run| percentile(run, 0.99)).sum::<f64>() / 200.0;
         }
         assert!((pooled_s - 4.4).abs() < 0.4 && averaged_s < 3.8, "{pooled_s} and {averaged_s}");
+    }
+
+    #[test]
+    fn many_short_runs_give_an_unbiased_percentile() {
+        let mut random = Address { seed: 1, purpose: Purpose::Own, entity: 0, index: 0 }.generator();
+        let run = |_| {
+            let mut values_s: Vec<f64> = (0..500).map(|_| random.random()).collect();
+            values_s.sort_unstable_by(f64::total_cmp);
+            values_s
+        };
+        let runs: Vec<Vec<f64>> = (0..200).map(run).collect();
+        let found_s = pooled(&runs, percentile_s);
+        let above_count = runs.iter().flatten().filter(|value_s| **value_s > found_s).count();
+        assert!(
+            above_count.abs_diff(1_000) <= 20,
+            "{above_count} of 100,000 values are above the 99th percentile"
+        );
     }
 
     #[test]
