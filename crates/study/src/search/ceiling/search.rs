@@ -16,7 +16,7 @@ use super::replicates::{
     BLOCK_REPLICATES, BRIEF_REPLICATES, COARSE_PRECISION_MIN, FEW_REPLICATES_MAX, LARGE_REPLICATES,
     SPARSE_REPLICATES_MAX, next_replicate_count,
 };
-use super::sparse::{closer_design, locate_despite_noise};
+use super::sparse::closer_design;
 use super::stability;
 use super::stability::StabilityCrossings;
 use super::variable::Range;
@@ -180,8 +180,7 @@ impl<'g> Search<'g> {
                 located = locate(self.objective, self.range, bracket, BLOCK_REPLICATES)?;
             }
             if !located.as_ref().is_some_and(|one| one.is_within) {
-                located =
-                    locate_despite_noise(self.objective, self.range, bracket, BLOCK_REPLICATES)?.or(located);
+                located = self.locate_despite_noise(&mut bracket, BLOCK_REPLICATES)?.or(located);
             }
         }
         let (is_within, candidate_limit) = match &located {
@@ -271,18 +270,18 @@ impl<'g> Search<'g> {
     }
 
     /// Adds replicates until the crossing of a limit is precise enough.
-    fn add_replicates(&mut self, mut crossing: Crossing, bracket: Ends) -> Result<Ending, Halt> {
+    fn add_replicates(&mut self, mut crossing: Crossing, mut bracket: Ends) -> Result<Ending, Halt> {
         let (is_rising, limit) = (bracket.breaks > bracket.holds, crossing.limit);
         let block = crossing.per_replicate.len() as u32;
-        let count_max =
-            if self.objective.is_sparse(bracket.holds) { SPARSE_REPLICATES_MAX } else { u32::MAX };
+        let is_sparse = self.objective.is_sparse(bracket.holds);
+        let count_max = if is_sparse { SPARSE_REPLICATES_MAX } else { u32::MAX };
         loop {
             self.note(crossing.clone());
             if let Some(ending) = self.current_ending() {
                 return Ok(ending);
             }
             let count = crossing.per_replicate.len() as u32;
-            if count >= count_max || self.is_out_of_reach(&crossing) {
+            if count >= count_max || (!is_sparse && self.is_out_of_reach(&crossing)) {
                 return Ok(Ending::BudgetSpent);
             }
             // Two further runs already narrow the interval of four by a third.
@@ -300,7 +299,7 @@ impl<'g> Search<'g> {
                 measured = locate(self.objective, self.range, bracket, replicate_count)?;
             }
             if measured.as_ref().is_none_or(|crossing| !crossing.is_within) {
-                measured = locate_despite_noise(self.objective, self.range, bracket, replicate_count)?;
+                measured = self.locate_despite_noise(&mut bracket, replicate_count)?;
             }
             let Some(measured) = measured else {
                 self.crossed = Some(Crossed::without_values(Some(limit)));

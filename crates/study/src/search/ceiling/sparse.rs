@@ -2,36 +2,64 @@
 //!
 //! A bracket rests on four replicates. If those are sparse, chance can put both of its ends on one side of the crossing.
 
-use super::bracket::Ends;
+use super::bracket::{Ends, WIDTH_RATIO, holds_at, is_narrow};
 use super::evaluations::Halt;
 use super::objective::{Measurement, Objective};
 use super::observed::mean;
 use super::refine::{Crossing, Design, SPREAD_RATIO, design, locate};
 use super::replicates::{MANY_REPLICATES, SPARSE_REPLICATES_MAX};
+use super::search::Search;
 use super::variable::Range;
 use crate::analysis::Estimate;
 
 /// Four times the replicates halve the noise.
 const REPLICATE_FACTOR: u32 = 4;
 
-/// Tries more replicates than `replicate_count`, which showed no crossing, until they show one or confirm the bracket.
-pub(super) fn locate_despite_noise(
-    objective: &mut dyn Objective,
-    range: Range,
-    bracket: Ends,
-    mut replicate_count: u32,
-) -> Result<Option<Crossing>, Halt> {
-    if objective.is_linear() || !objective.is_sparse(bracket.holds) {
-        return Ok(None);
-    }
-    while replicate_count < SPARSE_REPLICATES_MAX && !is_confirmed(objective, bracket, replicate_count)? {
-        replicate_count = (REPLICATE_FACTOR * replicate_count).min(SPARSE_REPLICATES_MAX);
-        let located = locate(objective, range, bracket, replicate_count)?.filter(|one| one.is_within);
-        if located.is_some() {
-            return Ok(located);
+/// The most times that a bracket is doubled or halved for one number of replicates.
+const MOVE_COUNT_MAX: usize = 12;
+
+impl Search<'_> {
+    /// Tries more replicates than `replicate_count`, which showed no crossing, until they show one or confirm the bracket.
+    pub(super) fn locate_despite_noise(
+        &mut self,
+        bracket: &mut Ends,
+        mut replicate_count: u32,
+    ) -> Result<Option<Crossing>, Halt> {
+        if self.objective.is_linear() || !self.objective.is_sparse(bracket.holds) {
+            return Ok(None);
         }
+        while !is_confirmed(self.objective, self.range, *bracket, replicate_count)? {
+            replicate_count = (REPLICATE_FACTOR * replicate_count).min(SPARSE_REPLICATES_MAX);
+            self.move_to_crossing(bracket, replicate_count)?;
+            let located =
+                locate(self.objective, self.range, *bracket, replicate_count)?.filter(|one| one.is_within);
+            if located.is_some() || replicate_count == SPARSE_REPLICATES_MAX {
+                return Ok(located);
+            }
+        }
+        Ok(None)
     }
-    Ok(None)
+
+    /// Doubles or halves a bracket while the replicates put one of its ends on the wrong side.
+    fn move_to_crossing(&mut self, bracket: &mut Ends, replicate_count: u32) -> Result<(), Halt> {
+        let factor = if bracket.breaks > bracket.holds { 2.0 } else { 0.5 };
+        for _ in 0..MOVE_COUNT_MAX {
+            let Ends { holds, breaks } = *bracket;
+            let moved = if !holds_at(self.objective, holds, replicate_count)? {
+                Ends { holds: self.range.nearest(holds / factor), breaks: holds }
+            } else if holds_at(self.objective, breaks, replicate_count)? {
+                Ends { holds: breaks, breaks: self.range.nearest(breaks * factor) }
+            } else {
+                break;
+            };
+            if moved.holds == moved.breaks {
+                break;
+            }
+            *bracket = moved;
+            (self.holds_at, self.breaks_at) = (Some(moved.holds), Some(moved.breaks));
+        }
+        Ok(())
+    }
 }
 
 /// Closer values around a crossing, if noise has spread them. With many replicates, a parabola through distant values
@@ -43,11 +71,19 @@ pub(super) fn closer_design(crossing: &Crossing, range: Range, replicate_count: 
         .filter(|_| is_wide && crossing.anchor.is_none() && replicate_count >= MANY_REPLICATES)
 }
 
-/// Whether one end is unstable, or the confidence intervals put each end on its side of the limits.
-fn is_confirmed(objective: &mut dyn Objective, bracket: Ends, replicate_count: u32) -> Result<bool, Halt> {
+/// Whether one end is unstable, or the confidence intervals put each end of a narrow bracket on its side of the limits.
+fn is_confirmed(
+    objective: &mut dyn Objective,
+    range: Range,
+    bracket: Ends,
+    replicate_count: u32,
+) -> Result<bool, Halt> {
     let after = objective.evaluate(bracket.breaks, replicate_count)?;
     if objective.broken(&after).is_unstable {
         return Ok(true);
+    }
+    if !is_narrow(range, bracket.holds, bracket.breaks, WIDTH_RATIO) {
+        return Ok(false);
     }
     let before = objective.evaluate(bracket.holds, replicate_count)?;
     Ok(intervals(&before).all(|[_, upper]| upper <= 0.0) && intervals(&after).any(|[lower, _]| lower >= 0.0))
