@@ -110,6 +110,7 @@ fn a_latency_below_that_of_the_work_has_no_remedy() {
     let planned =
         plan(&Sandbox::with(OPEN), &["scenario.toml", "--limit", "p95 latency < 1 s", "--set", duration]);
     assert_eq!(planned["verdict"], "no");
+    assert_eq!(planned["ceiling"]["value"], 0.0, "{}", planned["answer"]);
     let change = &planned["changes"][0];
     assert!(change["reaches_target"] == "no" && settings(change).is_empty(), "{change}");
 }

@@ -183,6 +183,9 @@ impl<'g> Search<'g> {
                 located = self.locate_despite_noise(&mut bracket, BLOCK_REPLICATES)?.or(located);
             }
         }
+        if self.holds_at.is_none() {
+            return Ok(Ending::NeverHolds);
+        }
         let (is_within, candidate_limit) = match &located {
             Some(crossing) => (crossing.is_within, Some(crossing.limit)),
             None => (false, None),
@@ -303,7 +306,7 @@ impl<'g> Search<'g> {
             }
             let Some(measured) = measured else {
                 self.crossed = Some(Crossed::without_values(Some(limit)));
-                return Ok(Ending::NoCurve);
+                return Ok(if self.holds_at.is_some() { Ending::NoCurve } else { Ending::NeverHolds });
             };
             crossing = measured;
         }

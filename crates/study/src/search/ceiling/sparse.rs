@@ -3,6 +3,7 @@
 //! A bracket rests on four replicates. If those are sparse, chance can put both of its ends on one side of the crossing.
 
 use super::bracket::{Ends, WIDTH_RATIO, holds_at, is_narrow};
+use super::crossed::Crossed;
 use super::evaluations::Halt;
 use super::objective::{Measurement, Objective};
 use super::observed::mean;
@@ -20,6 +21,7 @@ const MOVE_COUNT_MAX: usize = 12;
 
 impl Search<'_> {
     /// Tries more replicates than `replicate_count`, which showed no crossing, until they show one or confirm the bracket.
+    /// Clears `holds_at` if no value meets the limits.
     pub(super) fn locate_despite_noise(
         &mut self,
         bracket: &mut Ends,
@@ -33,11 +35,25 @@ impl Search<'_> {
             self.move_to_crossing(bracket, replicate_count)?;
             let located =
                 locate(self.objective, self.range, *bracket, replicate_count)?.filter(|one| one.is_within);
-            if located.is_some() || replicate_count == SPARSE_REPLICATES_MAX {
+            if located.is_some() {
                 return Ok(located);
+            } else if replicate_count == SPARSE_REPLICATES_MAX {
+                self.withdraw_unfounded_end(*bracket)?;
+                break;
             }
         }
         Ok(None)
+    }
+
+    /// Clears `holds_at` if the limits are violated there too, or are only met because no task arrives.
+    fn withdraw_unfounded_end(&mut self, bracket: Ends) -> Result<(), Halt> {
+        let before = self.objective.evaluate(bracket.holds, SPARSE_REPLICATES_MAX)?;
+        let after = self.objective.evaluate(bracket.breaks, SPARSE_REPLICATES_MAX)?;
+        if self.objective.broken(&before).is_any() || lacks_metric(&before, &after) {
+            let limit = self.objective.broken(&after).limits.first().copied();
+            (self.holds_at, self.crossed) = (None, Some(Crossed::without_values(limit)));
+        }
+        Ok(())
     }
 
     /// Doubles or halves a bracket while the replicates put one of its ends on the wrong side.
@@ -86,7 +102,14 @@ fn is_confirmed(
         return Ok(false);
     }
     let before = objective.evaluate(bracket.holds, replicate_count)?;
-    Ok(intervals(&before).all(|[_, upper]| upper <= 0.0) && intervals(&after).any(|[lower, _]| lower >= 0.0))
+    Ok(!lacks_metric(&before, &after)
+        && intervals(&before).all(|[_, upper]| upper <= 0.0)
+        && intervals(&after).any(|[lower, _]| lower >= 0.0))
+}
+
+/// Whether `one` has no value for a limit for which `other` has one.
+fn lacks_metric(one: &Measurement, other: &Measurement) -> bool {
+    one.scores.iter().zip(&other.scores).any(|(one, other)| one.is_none() && other.is_some())
 }
 
 /// The confidence interval of the score of each limit.
