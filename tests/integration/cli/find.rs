@@ -180,3 +180,22 @@ fn coverage_reports_a_percentage_and_requires_a_closed_form_ceiling() {
     let error = Sandbox::with(GOOD).ceiling(&["coverage", "scenario.toml"]).failure();
     assert!(error.contains("topology `hub` has no closed-form ceiling"), "{error}");
 }
+
+/// This M/D/1 queue meets its requirement up to 46 agents. A run measures six requests, so some violate it with fewer.
+#[test]
+fn runs_with_few_requests_give_no_ceiling_beyond_the_search_limit() {
+    let sandbox = Sandbox::with(
+        r#"agents = [10]
+        seed = 2
+        duration = "50 min"
+        warm_up = "20 min"
+        workload.arrivals.poisson.rate_per_agent = "0.0001 /s"
+        topology = [{ name = "plain", coordination.hub.result = "1 ms" }]
+        model = [{ name = "m", concurrency = 1 }]
+        ceiling.limits = ["p95 latency < 30 s"]
+        body = [{ name = "lead", do = [{ call = "m", time = "20 s" }] }]"#,
+    );
+    let output = sandbox.ceiling(&["find", "scenario.toml", "--agents-max", "36", "--quiet"]);
+    let answer = output.data();
+    assert!(answer.starts_with("plain: meets all requirements up to the search limit of 36"), "{answer}");
+}

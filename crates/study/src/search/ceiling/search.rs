@@ -183,8 +183,8 @@ impl<'g> Search<'g> {
                 located = self.locate_despite_noise(&mut bracket, BLOCK_REPLICATES)?.or(located);
             }
         }
-        if self.holds_at.is_none() {
-            return Ok(Ending::NeverHolds);
+        if let Some(ending) = self.ending_without_bracket() {
+            return Ok(ending);
         }
         let (is_within, candidate_limit) = match &located {
             Some(crossing) => (crossing.is_within, Some(crossing.limit)),
@@ -280,12 +280,12 @@ impl<'g> Search<'g> {
         let count_max = if is_sparse { SPARSE_REPLICATES_MAX } else { u32::MAX };
         loop {
             self.note(crossing.clone());
-            if let Some(ending) = self.current_ending() {
-                return Ok(ending);
-            }
             let count = crossing.per_replicate.len() as u32;
-            if count >= count_max || (!is_sparse && self.is_out_of_reach(&crossing)) {
-                return Ok(Ending::BudgetSpent);
+            let is_spent = || count >= count_max || (!is_sparse && self.is_out_of_reach(&crossing));
+            if let Some(ending) = self.current_ending().or_else(|| is_spent().then_some(Ending::BudgetSpent))
+            {
+                self.withdraw_extrapolation(&crossing, bracket)?;
+                return Ok(self.ending_without_bracket().unwrap_or(ending));
             }
             // Two further runs already narrow the interval of four by a third.
             let is_first_step = count == BRIEF_REPLICATES && self.precision >= COARSE_PRECISION_MIN;
@@ -305,8 +305,8 @@ impl<'g> Search<'g> {
                 measured = self.locate_despite_noise(&mut bracket, replicate_count)?;
             }
             let Some(measured) = measured else {
-                self.crossed = Some(Crossed::without_values(Some(limit)));
-                return Ok(if self.holds_at.is_some() { Ending::NoCurve } else { Ending::NeverHolds });
+                self.crossed = self.breaks_at.map(|_| Crossed::without_values(Some(limit)));
+                return Ok(self.ending_without_bracket().unwrap_or(Ending::NoCurve));
             };
             crossing = measured;
         }

@@ -4,6 +4,7 @@
 
 use super::bracket::{Ends, WIDTH_RATIO, holds_at, is_narrow};
 use super::crossed::Crossed;
+use super::ending::Ending;
 use super::evaluations::Halt;
 use super::objective::{Measurement, Objective};
 use super::observed::mean;
@@ -21,7 +22,7 @@ const MOVE_COUNT_MAX: usize = 12;
 
 impl Search<'_> {
     /// Tries more replicates than `replicate_count`, which showed no crossing, until they show one or confirm the bracket.
-    /// Clears `holds_at` if no value meets the limits.
+    /// Clears an end of the bracket that they refute: see [`Search::ending_without_bracket`].
     pub(super) fn locate_despite_noise(
         &mut self,
         bracket: &mut Ends,
@@ -46,12 +47,49 @@ impl Search<'_> {
     }
 
     /// Clears `holds_at` if the limits are violated there too, or are only met because no task arrives.
+    /// Clears `breaks_at` if they are met at the end of the range.
     fn withdraw_unfounded_end(&mut self, bracket: Ends) -> Result<(), Halt> {
         let before = self.objective.evaluate(bracket.holds, SPARSE_REPLICATES_MAX)?;
         let after = self.objective.evaluate(bracket.breaks, SPARSE_REPLICATES_MAX)?;
         if self.objective.broken(&before).is_any() || lacks_metric(&before, &after) {
             let limit = self.objective.broken(&after).limits.first().copied();
             (self.holds_at, self.crossed) = (None, Some(Crossed::without_values(limit)));
+        } else if bracket.breaks == self.far_end(bracket) {
+            self.check_far_end(bracket, SPARSE_REPLICATES_MAX)?;
+        }
+        Ok(())
+    }
+
+    /// Drops a crossing beyond the range if the limits are met at its end, because no run supports that extrapolation.
+    pub(super) fn withdraw_extrapolation(&mut self, crossing: &Crossing, bracket: Ends) -> Result<(), Halt> {
+        let is_beyond =
+            (mean(&crossing.per_replicate) > self.far_end(bracket)) == (bracket.breaks > bracket.holds);
+        if is_beyond && !self.objective.is_linear() && self.objective.is_sparse(bracket.holds) {
+            self.check_far_end(bracket, crossing.per_replicate.len() as u32)?;
+        }
+        Ok(())
+    }
+
+    /// How a search ends after one end of its bracket is withdrawn.
+    pub(super) fn ending_without_bracket(&self) -> Option<Ending> {
+        match (self.holds_at, self.breaks_at) {
+            (None, _) => Some(Ending::NeverHolds),
+            (_, None) => Some(Ending::HoldsThroughout),
+            _ => None,
+        }
+    }
+
+    /// The end of the range on the side where the limits are violated.
+    fn far_end(&self, bracket: Ends) -> f64 {
+        if bracket.breaks > bracket.holds { self.range.max } else { self.range.min }
+    }
+
+    /// Clears `breaks_at` and the crossing if the limits are met at the far end.
+    fn check_far_end(&mut self, bracket: Ends, replicate_count: u32) -> Result<(), Halt> {
+        let end = self.far_end(bracket);
+        if holds_at(self.objective, end, replicate_count)? {
+            (self.holds_at, self.breaks_at) = (Some(end), None);
+            (self.crossing, self.crossed) = (None, None);
         }
         Ok(())
     }
