@@ -83,7 +83,8 @@ test("the sliders of a plan simulate the imported system", async () => {
 
 test("all charts are drawn, and the answer comes first", async () => {
   const shown = await opened(address);
-  assert.match((await shown.locator(".answer").first().textContent()) ?? "", /^hub: supports 200/);
+  assert.match(await answerInView(shown), /^hub\s+ceiling\s+200 ± \d agents/);
+  assert.equal(await shown.locator(".answer", { hasText: /^hub: supports 200/ }).count(), 1);
   const charts = shown.locator(".further .chart");
   assert.equal(await charts.count(), existsSync(join(results("hub_ceiling"), "timeline.csv")) ? 4 : 3);
   for (const chart of await charts.all()) {
