@@ -147,7 +147,7 @@ impl OpenQuestion {
                 "measure it nearer to that load",
             ),
             Gap::TooClose { remedy } => question(
-                "the target is so close to the ceiling that it may be on either side",
+                "within the margin of error, the target may be on either side of the ceiling",
                 narrowing(*remedy),
             ),
             Gap::NoPrices => question(
