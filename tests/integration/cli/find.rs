@@ -1,5 +1,7 @@
 //! Tests `ceiling find` and `ceiling coverage`: their answers, output files and errors.
 
+use ceiling_testing::{first_or_all, two_forms};
+
 use super::{GOOD, Sandbox, check_error};
 
 #[test]
@@ -181,21 +183,40 @@ fn coverage_reports_a_percentage_and_requires_a_closed_form_ceiling() {
     assert!(error.contains("topology `hub` has no closed-form ceiling"), "{error}");
 }
 
-/// This M/D/1 queue meets its requirement up to 46 agents. A run measures six requests, so some violate it with fewer.
+/// An M/D/1 queue whose runs have only a few requests each.
+const SPARSE: &str = r#"agents = [10]
+duration = "2 h"
+warm_up = "20 min"
+workload.arrivals.poisson.rate = "0.002 /s"
+topology = [{ name = "plain", coordination.hub.result = "1 ms" }]
+model = [{ name = "m", concurrency = 1 }]
+ceiling.limits = ["p95 latency < 30 s"]
+body = [{ name = "lead", do = [{ call = "m", time = "20 s" }] }]"#;
+
+/// The queue meets its requirement up to 46 agents, but some runs violate it with fewer.
 #[test]
 fn runs_with_few_requests_give_no_ceiling_beyond_the_search_limit() {
-    let sandbox = Sandbox::with(
-        r#"agents = [10]
-        seed = 2
-        duration = "50 min"
-        warm_up = "20 min"
-        workload.arrivals.poisson.rate_per_agent = "0.0001 /s"
-        topology = [{ name = "plain", coordination.hub.result = "1 ms" }]
-        model = [{ name = "m", concurrency = 1 }]
-        ceiling.limits = ["p95 latency < 30 s"]
-        body = [{ name = "lead", do = [{ call = "m", time = "20 s" }] }]"#,
-    );
-    let output = sandbox.ceiling(&["find", "scenario.toml", "--agents-max", "36", "--quiet"]);
+    let sandbox =
+        Sandbox::with(SPARSE.replace("rate = \"0.002", "rate_per_agent = \"0.0001").replace("2 h", "50 min"));
+    let output = sandbox.ceiling(&["find", "scenario.toml", "--agents-max", "36", "--set", "seed=2"]);
     let answer = output.data();
     assert!(answer.starts_with("plain: meets all requirements up to the search limit of 36"), "{answer}");
+}
+
+/// An exponential service time alone has a mean of 20 s and a 95th percentile of 59.9 s.
+#[test]
+fn a_requirement_that_few_requests_meet_by_chance_has_no_ceiling() {
+    two_forms!();
+    let sandbox = Sandbox::with(SPARSE.replace("time =", "time.exponential.mean ="));
+    for requirement in first_or_all(["mean latency < 19 s", "p95 latency < 55 s"]) {
+        let output = sandbox.ceiling(&[
+            "find",
+            "scenario.toml",
+            "--over",
+            "workload.arrivals.rate",
+            "--require",
+            requirement,
+        ]);
+        assert!(output.data().starts_with("plain: does not support"), "{}", output.data());
+    }
 }

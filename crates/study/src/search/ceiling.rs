@@ -18,6 +18,7 @@ pub(crate) mod collapse;
 mod criteria;
 mod crossed;
 mod crossover;
+mod deadlocks;
 mod early_run;
 mod ending;
 mod evaluation;

@@ -12,7 +12,9 @@ use super::observed::{
     utilization_threshold, values_of,
 };
 use super::probe::LOAD_RATIO_MIN;
-use super::replicates::{COARSE_PRECISION_MIN, ROUGH_PRECISION_MIN, SPARSE_WORKFLOW_COUNT};
+use super::replicates::{
+    COARSE_PRECISION_MIN, POOLED_WORKFLOW_COUNT_MIN, ROUGH_PRECISION_MIN, SPARSE_WORKFLOW_COUNT,
+};
 use super::steadiness::has_common_shocks;
 use crate::analysis::Excess;
 use crate::analysis::utilization::CONGESTED_RATIO;
@@ -120,6 +122,14 @@ impl Objective for Criteria<'_> {
             let volume = one.volume().scaled(one.length.duration_ratio);
             volume.workflow_count < SPARSE_WORKFLOW_COUNT && volume.event_count <= CHEAP_EVENT_COUNT_MAX
         })
+    }
+
+    fn lacks_tasks(&self, value: f64) -> bool {
+        let is_latency = |metric: MetricKey| metric.is_percentile() || metric == MetricKey::TaskLatencyMean;
+        let runs = self.evaluations.done.iter().filter(|one| one.value == value).flat_map(|one| &one.runs);
+        self.limits.iter().filter_map(Limit::figure).any(is_latency)
+            && self.is_sparse(value)
+            && runs.map(|run| run.summary.counts.completed).sum::<u64>() < POOLED_WORKFLOW_COUNT_MIN
     }
 
     fn has_deadlocked(&self) -> bool {

@@ -105,6 +105,11 @@ pub(super) trait Objective {
         false
     }
 
+    /// Whether the sparse runs at a measured value have too few tasks for a limit on latency, even when pooled.
+    fn lacks_tasks(&self, _value: f64) -> bool {
+        false
+    }
+
     /// Whether a run of the search has ended in a deadlock.
     fn has_deadlocked(&self) -> bool {
         false

@@ -103,7 +103,9 @@ pub(super) fn limited_values(
             };
             match worst_period(runs, metric).filter(|_| limit.relation.is_upper()) {
                 Some(worst) => Some(worst.in_all(&of(&worst.runs)?, runs)),
-                None if limit.limited.unit() == "s" => of(runs).or_else(|| without_idle_runs(runs, of)),
+                None if limit.limited.unit() == "s" => {
+                    of(runs).or_else(|| without_idle_runs(runs, metric, of))
+                }
                 None => of(runs),
             }
         }
@@ -115,17 +117,23 @@ pub(super) fn limited_values(
     }
 }
 
-/// Takes a latency from the runs that had a task in their window. The others get the mean.
-fn without_idle_runs(runs: &[RunResult], of: impl Fn(&[RunResult]) -> Option<Vec<f64>>) -> Option<Vec<f64>> {
+/// Takes a latency from the runs that had a task in their window. Idle runs get the value that leaves the mean score unchanged.
+fn without_idle_runs(
+    runs: &[RunResult],
+    metric: MetricKey,
+    of: impl Fn(&[RunResult]) -> Option<Vec<f64>>,
+) -> Option<Vec<f64>> {
     let is_idle = |run: &RunResult| {
         let (counts, latency) = (run.summary.counts, run.summary.figures.value(MetricKey::TaskLatencyMean));
         latency.is_none() && counts.lost == 0 && counts.censored == 0
     };
     let busy: Vec<RunResult> = runs.iter().filter(|run| !is_idle(run)).cloned().collect();
     let values = (1..runs.len()).contains(&busy.len()).then(|| of(&busy))??;
-    // Latencies are scored on a log scale, where the geometric mean leaves the mean score unchanged.
+    // `scores` judges the mean latency by its arithmetic mean, and other latencies by their geometric mean.
     let logarithms: Vec<f64> = values.iter().map(|value| libm::log(value.max(VALUE_MIN))).collect();
-    let (of_idle, mut values) = (libm::exp(mean(&logarithms)), values.into_iter());
+    let of_idle =
+        if metric == MetricKey::TaskLatencyMean { mean(&values) } else { libm::exp(mean(&logarithms)) };
+    let mut values = values.into_iter();
     runs.iter().map(|run| if is_idle(run) { Some(of_idle) } else { values.next() }).collect()
 }
 

@@ -19,6 +19,9 @@ pub(super) const MANY_REPLICATES: u32 = 200;
 /// A run with fewer tasks than this is sparse: it has at most ten latencies beyond its 95th percentile.
 pub(super) const SPARSE_WORKFLOW_COUNT: f64 = 200.0;
 
+/// Sparse runs need this many tasks in total, which puts ten latencies beyond the 99th percentile.
+pub(super) const POOLED_WORKFLOW_COUNT_MIN: u64 = 1_000;
+
 /// The most replicates of a sparse run. Such runs have so few events that the event budget limits neither time nor memory.
 pub const SPARSE_REPLICATES_MAX: u32 = 2_000;
 

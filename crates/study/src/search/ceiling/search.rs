@@ -1,8 +1,7 @@
 //! Drives a search from the first measurement until the confidence interval is narrow enough.
 
 use super::bracket::{
-    Bracket, Ends, WIDTH_RATIO, bracket_by_doubling, bracket_by_load, bracket_near, holds_at, is_narrow,
-    narrow, step_by_load,
+    Bracket, Ends, bracket_by_doubling, bracket_by_load, bracket_near, holds_at, narrow, step_by_load,
 };
 use super::crossed::Crossed;
 use super::ending::Ending;
@@ -158,7 +157,7 @@ impl<'g> Search<'g> {
     }
 
     /// Records which criterion is violated at a value, for cases in which the crossing cannot be measured.
-    fn note_broken(&mut self, value: f64, replicate_count: u32) -> Result<(), Halt> {
+    pub(super) fn note_broken(&mut self, value: f64, replicate_count: u32) -> Result<(), Halt> {
         let measurement = self.objective.evaluate(value, replicate_count)?;
         let limit = self.objective.broken(&measurement).limits.first().copied();
         self.crossed = Some(Crossed::without_values(limit));
@@ -213,33 +212,6 @@ impl<'g> Search<'g> {
         self.add_replicates_for_stability(bracket)
     }
 
-    /// Brackets the last value at which no replicate deadlocks. The mean of the replicates' crossings would be a value
-    /// at which half of them do.
-    fn bracket_deadlocks(&mut self, Ends { mut holds, mut breaks }: Ends) -> Result<Ending, Halt> {
-        let (range, is_rising) = (self.range, breaks > holds);
-        (self.holds_at, self.breaks_at) = (None, Some(breaks));
-        while !holds_at(self.objective, holds, BLOCK_REPLICATES)? {
-            (holds, breaks) = (range.nearest(if is_rising { holds / 2.0 } else { holds * 2.0 }), holds);
-            self.breaks_at = Some(breaks);
-            if holds == breaks {
-                self.note_broken(breaks, BLOCK_REPLICATES)?;
-                return Ok(Ending::NeverHolds);
-            }
-        }
-        if range.is_whole {
-            return self.decide(&Bracket::Between { holds, breaks });
-        }
-        self.holds_at = Some(holds);
-        while !is_narrow(range, holds, breaks, WIDTH_RATIO) {
-            let middle = range.nearest((holds + breaks) / 2.0);
-            *(if holds_at(self.objective, middle, BLOCK_REPLICATES)? { &mut holds } else { &mut breaks }) =
-                middle;
-            (self.holds_at, self.breaks_at) = (Some(holds), Some(breaks));
-        }
-        self.note_broken(breaks, BLOCK_REPLICATES)?;
-        Ok(Ending::NoCurve)
-    }
-
     /// Locates the crossing of a utilization limit. Utilization is nearly linear, so a wide bracket is sufficient.
     fn locate_utilization(&mut self, bracket: Ends) -> Result<Option<Crossing>, Halt> {
         let size = self.objective.run_size(bracket.holds.max(bracket.breaks));
@@ -282,9 +254,13 @@ impl<'g> Search<'g> {
             self.note(crossing.clone());
             let count = crossing.per_replicate.len() as u32;
             let is_spent = || count >= count_max || (!is_sparse && self.is_out_of_reach(&crossing));
-            if let Some(ending) = self.current_ending().or_else(|| is_spent().then_some(Ending::BudgetSpent))
+            let has_tasks = !(is_sparse && self.objective.lacks_tasks(crossing.design[1]));
+            if let Some(ending) = self
+                .current_ending()
+                .filter(|_| has_tasks)
+                .or_else(|| is_spent().then_some(Ending::BudgetSpent))
             {
-                self.withdraw_extrapolation(&crossing, bracket)?;
+                self.withdraw_unfounded_crossing(&crossing, bracket)?;
                 return Ok(self.ending_without_bracket().unwrap_or(ending));
             }
             // Two further runs already narrow the interval of four by a third.

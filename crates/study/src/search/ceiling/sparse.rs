@@ -21,7 +21,7 @@ const REPLICATE_FACTOR: u32 = 4;
 const MOVE_COUNT_MAX: usize = 12;
 
 impl Search<'_> {
-    /// Tries more replicates than `replicate_count`, which showed no crossing, until they show one or confirm the bracket.
+    /// Adds replicates until they show a crossing, confirm the bracket, or reach their maximum.
     /// Clears an end of the bracket that they refute: see [`Search::ending_without_bracket`].
     pub(super) fn locate_despite_noise(
         &mut self,
@@ -46,12 +46,13 @@ impl Search<'_> {
         Ok(None)
     }
 
-    /// Clears `holds_at` if the limits are violated there too, or are only met because no task arrives.
+    /// Clears `holds_at` if the limits are violated there too, or are only met because hardly any task arrives.
     /// Clears `breaks_at` if they are met at the end of the range.
     fn withdraw_unfounded_end(&mut self, bracket: Ends) -> Result<(), Halt> {
         let before = self.objective.evaluate(bracket.holds, SPARSE_REPLICATES_MAX)?;
         let after = self.objective.evaluate(bracket.breaks, SPARSE_REPLICATES_MAX)?;
-        if self.objective.broken(&before).is_any() || lacks_metric(&before, &after) {
+        let may_be_chance = self.objective.lacks_tasks(bracket.holds);
+        if self.objective.broken(&before).is_any() || lacks_metric(&before, &after) || may_be_chance {
             let limit = self.objective.broken(&after).limits.first().copied();
             (self.holds_at, self.crossed) = (None, Some(Crossed::without_values(limit)));
         } else if bracket.breaks == self.far_end(bracket) {
@@ -60,12 +61,20 @@ impl Search<'_> {
         Ok(())
     }
 
-    /// Drops a crossing beyond the range if the limits are met at its end, because no run supports that extrapolation.
-    pub(super) fn withdraw_extrapolation(&mut self, crossing: &Crossing, bracket: Ends) -> Result<(), Halt> {
+    /// Drops a crossing that rests on too few tasks, or that is extrapolated beyond a range at whose end the limits are met.
+    pub(super) fn withdraw_unfounded_crossing(
+        &mut self,
+        crossing: &Crossing,
+        bracket: Ends,
+    ) -> Result<(), Halt> {
         let is_beyond =
             (mean(&crossing.per_replicate) > self.far_end(bracket)) == (bracket.breaks > bracket.holds);
-        if is_beyond && !self.objective.is_linear() && self.objective.is_sparse(bracket.holds) {
-            self.check_far_end(bracket, crossing.per_replicate.len() as u32)?;
+        let replicate_count = crossing.per_replicate.len() as u32;
+        if replicate_count == SPARSE_REPLICATES_MAX && self.objective.lacks_tasks(crossing.design[1]) {
+            (self.holds_at, self.crossing) = (None, None);
+            self.crossed = Some(Crossed::without_values(Some(crossing.limit)));
+        } else if is_beyond && !self.objective.is_linear() && self.objective.is_sparse(bracket.holds) {
+            self.check_far_end(bracket, replicate_count)?;
         }
         Ok(())
     }
@@ -125,7 +134,7 @@ pub(super) fn closer_design(crossing: &Crossing, range: Range, replicate_count: 
         .filter(|_| is_wide && crossing.anchor.is_none() && replicate_count >= MANY_REPLICATES)
 }
 
-/// Whether one end is unstable, or the confidence intervals put each end of a narrow bracket on its side of the limits.
+/// Whether the violating end is unstable, or the confidence intervals put each end of a narrow bracket on its side of the limits.
 fn is_confirmed(
     objective: &mut dyn Objective,
     range: Range,
@@ -141,6 +150,7 @@ fn is_confirmed(
     }
     let before = objective.evaluate(bracket.holds, replicate_count)?;
     Ok(!lacks_metric(&before, &after)
+        && !objective.lacks_tasks(bracket.holds)
         && intervals(&before).all(|[_, upper]| upper <= 0.0)
         && intervals(&after).any(|[lower, _]| lower >= 0.0))
 }
