@@ -53,6 +53,10 @@ mod surface_0_3_0;
 #[path = "../released/0.4.0/surface.rs"]
 #[rustfmt::skip]
 mod surface_0_4_0;
+// Names the documented API of 72dea8e3.
+#[path = "../released/0.5.0/surface.rs"]
+#[rustfmt::skip]
+mod surface_0_5_0;
 
 #[test]
 fn a_released_program_can_run_experiments() {

@@ -1,6 +1,6 @@
 //! The unedited `examples/*.rs` of each release. The test is that they compile.
 //!
-//! Nothing calls them, so the compiler generates no code for them. The examples of 0.3.0 and 0.4.0 are those of 0.2.0.
+//! Nothing calls them, so the compiler generates no code for them. The examples of 0.3.0 to 0.5.0 are those of 0.2.0.
 
 #![allow(warnings, clippy::all, clippy::pedantic, reason = "released programs are never edited")]
 

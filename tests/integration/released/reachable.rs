@@ -18,8 +18,8 @@ fn sources(directory: &Path) -> Vec<(String, String)> {
 
 /// The names of all released items, and of the modules among them.
 fn released() -> (BTreeSet<String>, BTreeSet<String>) {
-    let files =
-        ["", "0.2.0/", "0.3.0/", "0.4.0/"].map(|release| format!("tests/released/{release}surface.rs"));
+    let files = ["", "0.2.0/", "0.3.0/", "0.4.0/", "0.5.0/"]
+        .map(|release| format!("tests/released/{release}surface.rs"));
     let text = files.map(|file| fs::read_to_string(in_repository(&file)).expect("the file exists")).concat();
     let paths = text.lines().filter_map(|line| line.strip_prefix("use c::")?.strip_suffix(" as _;"));
     let (mut names, mut modules) = (BTreeSet::new(), BTreeSet::new());

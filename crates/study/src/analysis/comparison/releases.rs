@@ -42,6 +42,7 @@ fn last_metric(study: &RecordedStudy) -> Option<MetricKey> {
         "0.2.0" => Some(MetricKey::CutCascades),
         // 0.4.0
         "0.4.0-dev" => Some(MetricKey::StaleAnswers),
+        "0.5.0" => Some(MetricKey::NormalAfter),
         _ => MetricKey::ALL.last().copied(),
     }
 }
