@@ -14,6 +14,7 @@ PROGRAMS = {
     "0.2.0": "0.2.0/python_module.py",
     "0.3.0": "0.3.0/python_module.py",
     "0.4.0": "0.4.0/python_module.py",
+    "0.5.0": "0.5.0/python_module.py",
 }
 CHECKS = [
     pytest.param(check, id=f"{version}-{check.__name__}")

@@ -102,6 +102,24 @@ sections! {
     ]
 }
 
+sections! {
+    v0_5_0, "tests/released/0.5.0", [
+        list_searches_and_init_has_a_template,
+        scenario_keys_are_read,
+        run_describes_a_fault,
+        run_gives_notes,
+        find_projects_a_ceiling,
+        find_combines_knobs,
+        find_and_plan_take_every_requirement,
+        plan_sizes_designs,
+        a_stored_sized_plan_is_compared,
+        compare_simulates_what_is_missing,
+        columns_of_a_table_are_named,
+        stored_tables_are_planned,
+        stored_results_are_read,
+    ]
+}
+
 fn repeat(release: &str, section: &str) {
     let sandbox = tempfile::tempdir().expect("a temporary directory");
     let (directory, source) = (sandbox.path(), in_repository(release));
