@@ -1,4 +1,4 @@
-//! The workspace's helpers for numbers: formats for tables, charts and messages, quantiles, sorting, and least squares.
+//! The workspace's helpers for numbers: formats for tables, charts and messages, quantiles, and least squares.
 //!
 //! The source hash of the run cache does not cover this crate, so the code that computes a run must not call it.
 //!
@@ -7,7 +7,6 @@
 mod count;
 mod digits;
 mod least_squares;
-mod order;
 mod percent;
 mod quantile;
 mod rate_unit;
@@ -19,7 +18,6 @@ pub use digits::{
 pub use least_squares::{
     dot, least_squares_slope, nonnegative_least_squares, nonnegative_pairs, solve_normal_equations,
 };
-pub use order::Order;
 pub use percent::{exact_percent, percent, rough_percent};
 pub use quantile::{nearest_rank, nearest_rank_index, upper_median, upper_quantile};
 pub use rate_unit::RateUnit;

@@ -1,7 +1,6 @@
 //! Adjustments: named settings that an agent recommends after solving a problem.
 
 use std::cmp::Ordering;
-use std::collections::BTreeMap;
 
 /// The value of a setting that an agent recommends after solving a problem.
 #[derive(Clone, Debug, PartialEq)]
@@ -72,9 +71,4 @@ impl From<bool> for AdjustmentRef<'_> {
     fn from(is_set: bool) -> Self {
         Self::Flag(is_set)
     }
-}
-
-/// `collect` would compile a sort for each type of iterator.
-pub(crate) fn by_name(adjustments: Vec<(String, Adjustment)>) -> BTreeMap<String, Adjustment> {
-    BTreeMap::from_iter(adjustments)
 }

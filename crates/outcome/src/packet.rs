@@ -5,7 +5,7 @@
 use std::collections::BTreeMap;
 use std::sync::{Arc, OnceLock};
 
-use super::adjustment::{Adjustment, AdjustmentRef, by_name};
+use super::adjustment::{Adjustment, AdjustmentRef};
 use super::context_hash::ContextHash;
 use super::encoding::encoding_with;
 use super::policy::Outcome;
@@ -125,7 +125,7 @@ impl OutcomePacket {
             confidence: parts.confidence,
             emitted_at_ns: parts.emitted_at_ns,
             time_to_live_ns: parts.time_to_live_ns,
-            adjustments: by_name(adjustments.map(owned).collect()),
+            adjustments: adjustments.map(owned).collect(),
             encoding: encoding.into(),
         };
         Ok(OutcomePacket { content: Arc::new(content), reuses: None })

@@ -7,7 +7,7 @@
 
 use std::collections::BTreeMap;
 
-use super::adjustment::{Adjustment, by_name};
+use super::adjustment::Adjustment;
 use super::aggregation::Aggregation;
 use super::index::OutcomeIndex;
 use super::packet::OutcomePacket;
@@ -64,7 +64,7 @@ impl Synthesis {
             let index = aggregation.elect(&values, |index| weights[index])?;
             Some((name.clone(), values[index].clone()))
         });
-        let adjustments = by_name(winners.collect());
+        let adjustments = winners.collect();
         Some(Synthesis { confidence, adjustments, packets })
     }
 }

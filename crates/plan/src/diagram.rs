@@ -3,7 +3,6 @@
 use ceiling_core::internal::ResourceId;
 use ceiling_core::metrics::{MetricKey, ResourceKind, ResourceLoad};
 use ceiling_model::internal::{Activity, ReplayOp};
-use ceiling_numbers::Order;
 use ceiling_scenario::Model;
 use ceiling_wording::replay::amount;
 use serde::Serialize;
@@ -112,7 +111,7 @@ fn tools(scenario: &Model) -> Vec<(String, String)> {
         }
     }
     totals.retain(|(_, count, _)| *count > 0.0);
-    totals.order_by(|one, other| other.0.total_cmp(&one.0));
+    totals.sort_by(|one, other| other.0.total_cmp(&one.0));
     let tool = |(_, count, name): (f64, f64, &String)| {
         (name.clone(), per_request(Some(count / replay.requests.len() as f64)))
     };

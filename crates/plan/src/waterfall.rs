@@ -4,7 +4,7 @@ use ceiling_core::internal::Server;
 use ceiling_core::kernel::{QueueKind, SimDuration, SimTime, TieOrder};
 use ceiling_model::internal::{LOCAL_CPU, LearningDescription, PROVIDER};
 use ceiling_model::swarm::{CompletedTask, Fate, Part, TraceEntry};
-use ceiling_numbers::{Order, upper_quantile};
+use ceiling_numbers::upper_quantile;
 use ceiling_scenario::Model;
 use ceiling_sim::{RunRequest, Trace, TraceRequest, trace};
 use ceiling_wording::metrics::component_label;
@@ -60,7 +60,7 @@ pub(crate) fn typical_and_slow(survey: &Survey<'_>) -> Vec<Waterfall> {
     let whole = trace(&TraceRequest { from: Some(opens_at), until, job_count_max: JOB_COUNT_MAX, ..request });
     let mut tasks: Vec<CompletedTask> = whole.ok().flatten().map(|trace| trace.tasks).unwrap_or_default();
     tasks.retain(|task| task.fate == Fate::Open && task.released_at >= opens_at);
-    tasks.order_by_key(|task| task.completed_at - task.released_at);
+    tasks.sort_by_key(|task| task.completed_at - task.released_at);
     let load = survey.runner.axis.unit.format(point.load);
     let waterfall = |(name, ratio): (&str, f64)| {
         let task = upper_quantile(&tasks, ratio)?.task;
@@ -91,9 +91,9 @@ impl Waterfall {
         }
         let (latency_s, wait_s) = (start_s, rows.iter().fold(0.0, |sum, row| sum + row.wait_s));
         rows.retain(|row| row.wait_s + row.work_s >= ROW_RATIO_MIN * latency_s);
-        rows.order_by(|one, other| (other.wait_s + other.work_s).total_cmp(&(one.wait_s + one.work_s)));
+        rows.sort_by(|one, other| (other.wait_s + other.work_s).total_cmp(&(one.wait_s + one.work_s)));
         rows.truncate(ROW_COUNT_MAX);
-        rows.order_by(|one, other| one.start_s.total_cmp(&other.start_s));
+        rows.sort_by(|one, other| one.start_s.total_cmp(&other.start_s));
         Waterfall { title, latency_s, wait_s, rows }
     }
 }

@@ -154,13 +154,13 @@ impl Model {
     /// Returns a copy of the model with `change` applied.
     #[doc(hidden)]
     pub fn changed(&self, change: impl FnOnce(&mut Model)) -> Model {
-        let mut model = self.copy();
+        let mut model = self.clone();
         change(&mut model);
         model
     }
 
-    /// A clone whose code is compiled here only, and not again in each optimized crate.
-    #[inline(never)]
+    /// The released name of `clone`.
+    #[doc(hidden)]
     pub fn copy(&self) -> Model {
         self.clone()
     }

@@ -30,7 +30,7 @@ pub(super) fn with_spent_quotas(request: &RunRequest<'_>, summary: &RunSummary) 
     if !may_overdraw(request) || !all.flat_map(|models| &models.quotas).any(is_overdrawn) {
         return None;
     }
-    let mut spent = scenario.copy();
+    let mut spent = scenario.clone();
     let all = spent.step_model.iter_mut().chain(&mut spent.behavior.models);
     for quota in all.flat_map(|models| &mut models.quotas) {
         quota.starts_spent = is_overdrawn(quota);

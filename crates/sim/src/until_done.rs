@@ -29,7 +29,7 @@ pub(super) fn until_done(
     let settings = request.settings();
     let mut run = planes.begin(request, StandardRecorder::for_pilot(settings.window), settings)?;
     let end = run.finish_all()?;
-    let mut scenario = request.scenario.copy();
+    let mut scenario = request.scenario.clone();
     let (duration, events) = match end {
         // The window excludes its end, so extend it by 1 ns to include the last completion.
         End::Finished => (run.now() - SimTime::ZERO + SimDuration::from_ns(1), scenario.budget.events),

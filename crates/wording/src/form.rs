@@ -3,7 +3,6 @@
 
 use std::cmp::Ordering;
 
-use ceiling_numbers::Order;
 use ceiling_study::answer::Note;
 use ceiling_study::judge::{Effect, Rank, Recovery};
 use serde::Serialize;
@@ -200,7 +199,7 @@ impl Form {
         let notes = self.merged();
         let mut ranked: Vec<usize> =
             (0..notes.len()).filter(|index| notes[*index].rank != Rank::Detail).collect();
-        ranked.order_by(|one, other| notes[*one].order(&notes[*other]));
+        ranked.sort_by(|one, other| notes[*one].order(&notes[*other]));
         // An alarm with a sequel keeps its own line against all but warnings.
         let sharing_below = if notes.iter().any(|note| note.is_sequel) { Rank::Result } else { Rank::Hint };
         let fitting = |shown: &[usize], last: Rank| {

@@ -1,7 +1,5 @@
 //! Draws series labels at the ends of their lines, moving them apart where they would overlap.
 
-use ceiling_numbers::Order;
-
 use crate::canvas::frame::LABEL_PX;
 use crate::canvas::panel_frame::PanelFrame;
 use crate::canvas::placement::Obstacles;
@@ -87,7 +85,7 @@ pub(crate) fn draw(
         label.anchor.x >= frame.inner.right - 1.0 || text_end > frame.plot.right - 4.0
     };
     let (mut at_edge, early): (Vec<_>, Vec<_>) = labels.into_iter().partition(reaches_edge);
-    at_edge.order_by(|left, right| left.anchor.y.total_cmp(&right.anchor.y));
+    at_edge.sort_by(|left, right| left.anchor.y.total_cmp(&right.anchor.y));
     let rows: Vec<EndLabel> = at_edge.into_iter().flat_map(EndLabel::rows).collect();
     let wanted: Vec<f64> = rows.iter().map(|label| label.anchor.y).collect();
     let heights = spread(&wanted, SPACING_PX, frame.plot.top, frame.plot.bottom - 2.0);

@@ -3,8 +3,6 @@
 mod marks;
 mod pens;
 
-use ceiling_numbers::Order;
-
 use self::pens::Pens;
 use crate::canvas::frame::{self, LABEL_PX, PANEL_TITLE_PX};
 use crate::canvas::legend::{self, Entry};
@@ -163,7 +161,7 @@ impl Overview {
         // Lines that end together keep their order.
         let level =
             |series: &Series| self.main.series.iter().map(end_y).find(|y| (y - end_y(series)).abs() < 1.0);
-        notes.order_by_key(|(series, _)| level(series).map(|y| y as i64));
+        notes.sort_by_key(|(series, _)| level(series).map(|y| y as i64));
         let wanted = notes.iter().flat_map(|(series, lines)| {
             let first = if is_narrow { bottom } else { end_y(series) };
             (0..lines.len()).map(move |index| first + SPACING_PX * index as f64)

@@ -3,7 +3,6 @@
 //! The p95 latency must match within 15 %, in addition to chance. Up to 12 load tests and the latest probe are checked. If
 //! the check fails, a plan gives no numbers.
 
-use ceiling_numbers::Order;
 use ceiling_scenario::internal::EvidenceCheck;
 
 use super::forecast::{ABANDONED, REJECTED};
@@ -95,7 +94,7 @@ impl BacktestRun<'_> {
         loads.retain(|load| {
             !system.is_open() || system.limits.is_empty() || load.answers.rate_hz < saturated_hz
         });
-        loads.order_by(|one, other| one.pressure().total_cmp(&other.pressure()));
+        loads.sort_by(|one, other| one.pressure().total_cmp(&other.pressure()));
         let stride = loads.len().div_ceil(LOAD_COUNT_MAX).max(1);
         let mut reproduced_hz = None;
         for load in loads.iter().rev().step_by(stride).rev().filter(|_| loads.len() > 1) {

@@ -6,7 +6,6 @@
 
 use std::collections::BTreeMap;
 
-use ceiling_numbers::Order;
 use ceiling_study::analysis::Estimate;
 
 use super::token_fit::{TokenFit, terms};
@@ -71,7 +70,7 @@ pub(crate) fn without_token_effects(requests: &Requests, nodes: &[u32]) -> Vec<V
 /// Returns the factor by which work is slower at high load, if that is at least `least`. `recorded` has the work of each recording.
 pub(crate) fn slowdown(mut recorded: Vec<Vec<Timed>>, least: f64) -> Option<f64> {
     recorded.retain(|times| times.len() >= BLOCK_COUNT * TIMES_PER_BLOCK_MIN);
-    recorded.iter_mut().for_each(|times| times.order_by_key(|one| one.arrived_ns));
+    recorded.iter_mut().for_each(|times| times.sort_by_key(|one| one.arrived_ns));
     let factors =
         recorded.iter().filter_map(|times| within_recording(times)).chain(between_recordings(&recorded));
     factors.filter(|factor| factor.is_finite() && *factor >= least).max_by(f64::total_cmp)

@@ -3,8 +3,6 @@
 //! Most calls then take the time that their tokens predict. The others take at least one backoff longer, and they start
 //! when more calls are open.
 
-use ceiling_numbers::Order;
-
 use super::token_fit::{TokenFit, terms};
 use crate::common::{Occupancy, Sample};
 use crate::limits::thresholds;
@@ -28,7 +26,7 @@ pub(crate) fn delayed_ratio(requests: &Requests, model: Label) -> Option<f64> {
     let mut token_fit = TokenFit::default();
     for _ in 0..FIT_ROUND_COUNT {
         let mut ranked: Vec<_> = calls.iter().map(|call| (excess_s(&token_fit, call), *call)).collect();
-        ranked.order_by(|one, other| one.0.total_cmp(&other.0));
+        ranked.sort_by(|one, other| one.0.total_cmp(&other.0));
         calls = ranked.into_iter().map(|(_, call)| call).collect();
         token_fit = TokenFit::of_calls(calls[..calls.len() / 2].iter().copied());
     }

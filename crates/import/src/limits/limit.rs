@@ -3,7 +3,6 @@
 use std::collections::BTreeSet;
 
 use ceiling_model::internal::{Counted, PROVIDER, RowKind};
-use ceiling_numbers::Order;
 
 use super::token_fit::TokenFit;
 use crate::common::{ImportCaveat, quoted, sorted};
@@ -345,7 +344,7 @@ pub(super) fn measure(workload: &Workload, load: &Load, limits: &mut [Limit]) {
     let total_s = latencies_ns.sum::<f64>() / 1e9;
     let mut has_agents = load.is_closed();
     // The workers that the user has given are the ones that `agents` means.
-    limits.order_by_key(|limit| {
+    limits.sort_by_key(|limit| {
         !(limit.evidence == Evidence::Given && matches!(limit.subject, Subject::Workers { .. }))
     });
     for limit in limits {

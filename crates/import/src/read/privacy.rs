@@ -4,8 +4,6 @@ mod credentials;
 
 use std::borrow::Cow;
 
-use ceiling_numbers::Order;
-
 use super::record::id_of;
 
 /// A name with more words is treated as free text, and dropped entirely.
@@ -97,7 +95,7 @@ pub fn without_credentials<'t>(key: &str, text: &'t str) -> Cow<'t, str> {
     if found.is_empty() {
         return text.into();
     }
-    found.order_by_key(|range| range.start);
+    found.sort_by_key(|range| range.start);
     let mut public = String::new();
     let mut end = 0;
     for range in found {

@@ -1,7 +1,5 @@
 //! Decides what the spans inside a model call are: its attempts, a second report of it, or the tools that it requested.
 
-use ceiling_numbers::Order;
-
 use super::tree::Branch;
 use crate::read::record::{Detail, Name, Span, SpanKind};
 
@@ -85,7 +83,7 @@ fn attempts(call: Span, detail: Detail, children: &[Branch]) -> Vec<Branch> {
             open.extend(&branch.children);
         }
     }
-    requests.order_by_key(|request| (request.span.start_ns, request.span.end_ns));
+    requests.sort_by_key(|request| (request.span.start_ns, request.span.end_ns));
     // Other requests, such as one for a token, may precede the attempts.
     let Some(last) = requests.pop() else { return Vec::new() };
     let is_attempt = |request: &Branch| request.detail.is_rate_limited || request.span.name == last.span.name;

@@ -7,8 +7,6 @@ use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use std::iter::successors;
 
-use ceiling_numbers::Order;
-
 use super::workflow::parent_of;
 use crate::common::sorted;
 use crate::read::record::{Span, SpanKind};
@@ -32,9 +30,9 @@ pub(crate) fn attach_orphans(spans: &mut [Span]) {
 
 /// Maps the ID of each span in `inner` to the ID of its shortest enclosing span in `trace`, if it has one.
 fn enclosing(trace: &[Span], mut inner: Vec<&Span>) -> BTreeMap<u64, u64> {
-    inner.order_by_key(|span| span.start_ns);
+    inner.sort_by_key(|span| span.start_ns);
     let mut outer: Vec<&Span> = trace.iter().collect();
-    outer.order_by_key(|span| Reverse(span.start_ns));
+    outer.sort_by_key(|span| Reverse(span.start_ns));
     let ends_ns = sorted(trace.iter().map(|span| span.end_ns));
     let rank = |span: &Span| trace.len() - ends_ns.partition_point(|end_ns| *end_ns < span.end_ns);
     let mut tree: Vec<Vec<&Span>> = vec![Vec::new(); trace.len() + 1];
@@ -54,7 +52,7 @@ fn enclosing(trace: &[Span], mut inner: Vec<&Span>) -> BTreeMap<u64, u64> {
 /// Keeps the shortest spans of two different services, so that any query finds a span of a service other than its own.
 fn offer<'t>(shortest: &mut Vec<&'t Span>, span: &'t Span) {
     shortest.push(span);
-    shortest.order_by_key(|span| length(span));
+    shortest.sort_by_key(|span| length(span));
     shortest.dedup_by_key(|span| span.service);
     shortest.truncate(2);
 }

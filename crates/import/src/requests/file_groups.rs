@@ -4,8 +4,6 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ceiling_numbers::Order;
-
 use super::workflow::traces;
 use crate::common::sorted;
 use crate::read::record::{Span, SpanKind, extent};
@@ -99,7 +97,7 @@ fn join_overlapping(spans: &[Span], first: &mut [usize], is_probe: impl Fn(u16) 
     }
     let mut by_start: Vec<(usize, FileGroup)> =
         group.into_iter().filter(|(_, group)| group.start_ns > DATED_FROM_NS).collect();
-    by_start.order_by_key(|(_, group)| group.start_ns);
+    by_start.sort_by_key(|(_, group)| group.start_ns);
     let mut current: Option<(usize, FileGroup)> = None;
     for (joined, group) in by_start {
         let can_merge = |current: &&mut (usize, FileGroup)| {

@@ -4,8 +4,6 @@
 
 use std::collections::BTreeSet;
 
-use ceiling_numbers::Order;
-
 use super::labels::Noun;
 use super::nodes::order_children;
 use super::request::Requests;
@@ -46,7 +44,7 @@ impl<'a> Jobs<'a> {
     pub(super) fn add(&self, run: &[Span], names: &Names, requests: &mut Requests) {
         let root = requests.begin(run.iter());
         let mut jobs: Vec<(i64, &Span)> = run.iter().map(|job| (self.ready_ns(job, run), job)).collect();
-        jobs.order_by_key(|(ready_ns, job)| (*ready_ns, job.end_ns));
+        jobs.sort_by_key(|(ready_ns, job)| (*ready_ns, job.end_ns));
         if run.len() > 1 {
             let label = requests.labels.intern(Noun::Span, self.run, names);
             let (_, end_ns) = extent(run);

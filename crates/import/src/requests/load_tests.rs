@@ -8,7 +8,6 @@ use std::ops::Range;
 use ceiling_core::internal::ByToken;
 use ceiling_core::random::mixed;
 use ceiling_model::internal::RowKind;
-use ceiling_numbers::Order;
 use ceiling_study::analysis::Estimate;
 
 use super::labels::{Labels, Noun};
@@ -141,7 +140,7 @@ impl<'t> Points<'t> {
     pub(crate) fn new(tests: &'t [LoadTest]) -> Option<Self> {
         let points = tests.iter().flat_map(|test| test.loads().iter().map(move |load| Point { test, load }));
         let mut all: Vec<Point<'t>> = points.filter(|point| point.load.answers.count > 0).collect();
-        all.order_by(|one, other| one.load.pressure().total_cmp(&other.load.pressure()));
+        all.sort_by(|one, other| one.load.pressure().total_cmp(&other.load.pressure()));
         let light = *all.first()?;
         let heavy = *all.last()?;
         // The heaviest test that shows its pacing decides.

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use ceiling_numbers::{Order, upper_quantile};
+use ceiling_numbers::upper_quantile;
 use serde::{Deserialize, Serialize};
 
 use super::{Requests, Workflow};
@@ -59,7 +59,7 @@ const END_WINDOW_DIVISOR: i64 = 1_000;
 
 impl Recording {
     pub(crate) fn new(mut workflows: Vec<Workflow>) -> Recording {
-        workflows.order_by_key(|workflow| (workflow.start_ns, workflow.end_ns));
+        workflows.sort_by_key(|workflow| (workflow.start_ns, workflow.end_ns));
         let from_ns = workflows.first().map_or(0, |workflow| workflow.start_ns);
         let until_ns = workflows.iter().map(|workflow| workflow.end_ns).max().unwrap_or(from_ns);
         Recording { workflows, from_ns, until_ns, weight: 1.0, ..Recording::default() }

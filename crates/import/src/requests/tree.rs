@@ -6,8 +6,6 @@
 use std::cell::Cell;
 use std::collections::BTreeSet;
 
-use ceiling_numbers::Order;
-
 use super::awaited::{Awaited, outlasts};
 use super::call_spans::{Reported, end_streams, resolve_call};
 use super::nodes::add_request;
@@ -69,7 +67,7 @@ impl<'a> TreeBuilder<'a> {
     pub(crate) fn add(&self, trace: &[Span], names: &Names, requests: &mut Requests) {
         let parent_of = |span: &Span| super::workflow::parent_of(trace, span).map(|parent| parent.id);
         let mut by_parent: Vec<_> = trace.iter().map(|span| (parent_of(span), span)).collect();
-        by_parent.order_by_key(|(parent, span)| (*parent, span.start_ns, span.end_ns));
+        by_parent.sort_by_key(|(parent, span)| (*parent, span.start_ns, span.end_ns));
         let details = &self.details[self.details.partition_point(|detail| detail.trace < trace[0].trace)..];
         let count = details.iter().take_while(|detail| detail.trace == trace[0].trace).count();
         let above = Above { depth: 0, horizon_ns: i64::MIN, worker_end_ns: i64::MAX };
@@ -112,7 +110,7 @@ impl<'a> TreeBuilder<'a> {
             siblings.push(branch);
             siblings.extend(sent);
         }
-        branches.order_by_key(|branch| branch.span.start_ns);
+        branches.sort_by_key(|branch| branch.span.start_ns);
         branches
     }
 
@@ -154,7 +152,7 @@ impl Branch {
         span.start_ns = children.iter().map(|child| child.span.start_ns).fold(span.start_ns, i64::min);
         let awaited = children.iter().map(|child| &child.span).filter(|child| !outlasts(child, span.end_ns));
         span.end_ns = awaited.map(|child| child.end_ns).fold(span.end_ns, i64::max);
-        children.order_by_key(|child| (child.span.start_ns, child.span.end_ns));
+        children.sort_by_key(|child| (child.span.start_ns, child.span.end_ns));
         let has_calls = span.kind == SpanKind::Model || children.iter().any(|child| child.has_calls);
         Branch { span, detail, children, has_calls, is_extended: false }
     }
@@ -178,7 +176,7 @@ impl Branch {
 /// replay the recorded wait in the queue as a fixed delay.
 fn remove_waiting_spans(siblings: &mut Vec<Branch>) {
     let mut sent: Vec<Span> = siblings.iter().filter(|one| one.is_extended).map(|one| one.span).collect();
-    sent.order_by_key(|span| span.end_ns);
+    sent.sort_by_key(|span| span.end_ns);
     siblings.retain(|Branch { span, children, .. }| {
         let last = sent[..sent.partition_point(|one| !outlasts(one, span.end_ns))].last();
         let waits =

@@ -1,6 +1,5 @@
 //! The requests of an input, whatever its format.
 
-use ceiling_numbers::Order;
 use ceiling_scenario::internal::RepetitionFile;
 use serde::{Deserialize, Serialize};
 
@@ -166,7 +165,7 @@ impl Workload {
                 ));
             }
         }
-        self.recordings.order_by_key(|one| one.is_test);
+        self.recordings.sort_by_key(|one| one.is_test);
     }
 
     /// Warns of what only some model calls lack. If all lack tokens, the scenario says so.

@@ -7,7 +7,6 @@ use std::collections::BTreeSet;
 
 use ceiling_core::random::mixed;
 use ceiling_model::internal::RowKind;
-use ceiling_numbers::Order;
 
 use super::strain::{Strain, fall};
 use crate::common::{ImportCaveat, Sample, grouped, sorted};
@@ -117,7 +116,7 @@ impl Deck {
             card.starts_session |= last != Some(card.window);
             last = Some(card.window);
         }
-        self.cards.order_by_key(|card| card.window);
+        self.cards.sort_by_key(|card| card.window);
     }
 
     pub(crate) fn nodes<'r>(&self, requests: &'r Requests) -> impl Iterator<Item = &'r Node> {
@@ -241,7 +240,7 @@ fn cards(requests: &Requests, recording: &Recording, number: u16, strain: Strain
     let pause_ns = pause_ns.min(TRACE_NS_MAX as f64);
     let mut workflows = Vec::from_iter(all);
     let mut cards = Vec::new();
-    workflows.order_by_key(|workflow| workflow.session);
+    workflows.sort_by_key(|workflow| workflow.session);
     let part = |one: &Workflow| requests.session_starts_ns.partition_point(|ns| *ns <= one.start_ns);
     for session in
         workflows.chunk_by(|one, next| load.has_sessions && one.session != 0 && one.session == next.session)

@@ -3,7 +3,7 @@
 //! With n requests in flight, the throughput is at most n ÷ the latency of a light load, and at most what the tightest limit
 //! allows. A step that stays far below both has met a limit that the scenario lacks.
 
-use ceiling_numbers::{Order, significant};
+use ceiling_numbers::significant;
 use ceiling_scenario::internal::EvidenceCheck;
 
 use super::reached::failure_ratio;
@@ -73,7 +73,7 @@ fn by_level<'w>(probe: &'w Recording, requests: &Requests) -> Vec<Leveled<'w>> {
         |one: &&Workflow| !one.is_abandoned && !requests.has_failed(one.request) && one.latency_ns() > 0;
     let leveled = |one: &'w Workflow| (total_ns(one.start_ns, one.end_ns) / one.latency_ns() as f64, one);
     let mut all: Vec<Leveled<'w>> = probe.workflows.iter().filter(has_succeeded).map(leveled).collect();
-    all.order_by(|one, other| one.0.total_cmp(&other.0));
+    all.sort_by(|one, other| one.0.total_cmp(&other.0));
     all
 }
 

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use ceiling_core::internal::ByToken;
 use ceiling_model::internal::RowKind;
-use ceiling_numbers::{Order, dot, nonnegative_least_squares, significant};
+use ceiling_numbers::{dot, nonnegative_least_squares, significant};
 use ceiling_study::analysis::Estimate;
 use serde_json::{Value, json};
 
@@ -191,7 +191,7 @@ fn parts(requests: &Requests, deck: &Deck, lengths_ns: &[i64]) -> Vec<Part> {
         }
     };
     let mut parts: Vec<Part> = members.into_iter().map(part).collect();
-    parts.order_by(|one, other| one.kind.cmp(&other.kind).then(other.seconds.total_cmp(&one.seconds)));
+    parts.sort_by(|one, other| one.kind.cmp(&other.kind).then(other.seconds.total_cmp(&one.seconds)));
     parts
 }
 

@@ -3,7 +3,6 @@
 //! The requests are put into bins in the order of their arrival. Adjacent bins form the windows that maximize the normal
 //! log-likelihood of one property of the requests, minus a penalty for each.
 
-use ceiling_numbers::Order;
 use ceiling_study::analysis::Estimate;
 
 use super::checks::PEAK_S_MIN;
@@ -47,7 +46,7 @@ pub(super) fn phases(workload: &Workload, load: &Load, deck: &mut Deck) -> Vec<P
     let Some(cycle) = load.profile.clone().or_else(steady).filter(|_| has_times) else { return Vec::new() };
     let of_peak = deck.cards.iter().filter(|card| usize::from(card.recording) == load.peak_index);
     let mut cards: Vec<_> = of_peak.map(|card| (cycle.offset_s(card.arrived_ns), card.request)).collect();
-    cards.order_by(|one, other| one.0.total_cmp(&other.0));
+    cards.sort_by(|one, other| one.0.total_cmp(&other.0));
     let mut properties = Vec::from(properties(&workload.requests, &cards));
     // While a queue grows, the later requests wait for unrecorded ones, so their durations keep some waits. Their tokens do not.
     if !load.is_closed() && deck.strains[load.peak_index].utilization >= thresholds::OVERLOAD_RATIO.get() {

@@ -39,6 +39,7 @@
 mod description;
 mod ring;
 
+use std::collections::BTreeSet;
 use std::num::NonZeroU32;
 
 use ceiling_core::kernel::SimDuration;
@@ -51,7 +52,6 @@ use self::ring::Ring;
 use super::hubs::{HubParameters, Hubs, Layout, Transfer};
 use super::{Bottleneck, PlaneParameters};
 use crate::coordination::registry::ParameterError;
-use crate::swarm::id_map::IdSet;
 use crate::swarm::{AgentId, Assignment, ContextFlow, Costs, Fabric, Message, Ports, Source};
 
 /// Configuration of a sharded hub.
@@ -85,7 +85,7 @@ pub struct Shards {
     /// The shard of each gate.
     shard_of_gate: Vec<u32>,
     /// The shards that have left the ring.
-    absent: IdSet<u32>,
+    absent: BTreeSet<u32>,
 }
 
 /// The maximum number of shards, and of points on the ring in total.
@@ -136,7 +136,7 @@ result = { exponential = { mean = "40 ms" } }
             point_count: self.points.get(),
             shard_of: Vec::new(),
             shard_of_gate: Vec::new(),
-            absent: IdSet::default(),
+            absent: BTreeSet::new(),
         };
         let bytes = Message::length(self.transfer_bytes);
         let transfer = Transfer { demand: self.transfer.clone(), bytes };

@@ -85,11 +85,6 @@ impl<K: Id, V> IdMap<K, V> {
         self.iter().map(|(key, _)| key)
     }
 
-    pub(crate) fn keys_within(&self, keys: Range<K>) -> impl Iterator<Item = &K> {
-        let slots = self.slots.by_number.range(keys.start.number()..keys.end.number());
-        slots.filter_map(|(_, slot)| Some(&self.entries[*slot as usize].as_ref()?.0))
-    }
-
     /// The entry of `key`, which the caller must fill.
     fn entry(&mut self, key: K) -> &mut Option<(K, V)> {
         let slot = self.slots.claim(key.number());
@@ -200,15 +195,12 @@ macro_rules! ids {
 }
 
 ids! {
-    u16: |id| id.into();
     u32: |id| id.into();
     usize: |id| id as u64;
     JobId: |id| id.index() as u64;
     AgentId: |id| id.0.into();
     StationId: |id| id.0.into();
     TaskId: |id| id.0.into();
-    (u16, u8): |(body, depth)| body.number() << 32 | u64::from(depth);
-    (AgentId, AgentId): |(first, second)| first.number() << 32 | second.number();
     (StationId, u8): |(station, level)| station.number() << 32 | u64::from(level);
     (StationId, AgentId): |(station, agent)| station.number() << 32 | agent.number();
 }

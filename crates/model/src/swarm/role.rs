@@ -97,8 +97,8 @@ impl Role {
             let assigned_count: u32 = quotas.iter().map(|quota| *quota as u32).sum();
             let mut by_remainder: Vec<usize> =
                 (0..roles.len()).filter(|role| share(&roles[*role]) > 0.0).collect();
-            // The largest comes first. The sort is stable, so the first role wins a tie.
-            by_remainder.sort_by_cached_key(|role| u64::MAX - quotas[*role].fract().to_bits());
+            // The sort is stable, so the first role wins a tie.
+            by_remainder.sort_by(|a, b| quotas[*b].fract().total_cmp(&quotas[*a].fract()));
             by_remainder
                 .iter()
                 .cycle()

@@ -148,8 +148,7 @@ impl<'bytes> Reader<'bytes> {
     }
 
     fn adjustments(&mut self) -> Option<BTreeMap<String, Adjustment>> {
-        let named = (0..self.count()?).map(|_| Some((self.text()?.to_owned(), self.adjustment()?)));
-        named.collect::<Option<_>>().map(crate::adjustment::by_name)
+        (0..self.count()?).map(|_| Some((self.text()?.to_owned(), self.adjustment()?))).collect()
     }
 
     fn adjustment(&mut self) -> Option<Adjustment> {

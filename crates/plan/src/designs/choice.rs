@@ -2,7 +2,7 @@
 
 use ceiling_core::metrics::MetricKey;
 use ceiling_core::quantities::listed;
-use ceiling_numbers::{Order, counted, rough_percent};
+use ceiling_numbers::{counted, rough_percent};
 use ceiling_wording::notation::Notation;
 use ceiling_wording::phrases::integer;
 
@@ -105,7 +105,7 @@ impl Choice {
         let cores = |index: usize| designs[index].cores.unwrap_or(0.0);
         let mut ranked: Vec<usize> =
             (0..designs.len()).filter(|index| designs[*index].is_candidate()).collect();
-        ranked.order_by(|one, other| {
+        ranked.sort_by(|one, other| {
             money(*one).total_cmp(&money(*other)).then(cores(*one).total_cmp(&cores(*other)))
         });
         let ties = |index: &usize| match prices.core {

@@ -2,7 +2,6 @@
 //!
 //! A run with ample sizes measures each demand. The utilization law turns those into a guess, which further runs correct.
 
-use ceiling_numbers::Order;
 use ceiling_study::analysis::utilization::CONGESTED_RATIO;
 use ceiling_study::judge::Judgement;
 use ceiling_study::run::ExperimentError;
@@ -146,14 +145,14 @@ impl<'a> Sizer<'a> {
         let is_ample =
             sized_ratio(false) <= AMPLE_RATIO_MAX && (is_blocked || sized_ratio(true) <= AMPLE_RATIO_MAX);
         // The largest demand on a key comes last.
-        seen.order_by(|one, other| one.demand.total_cmp(&other.demand));
+        seen.sort_by(|one, other| one.demand.total_cmp(&other.demand));
         for new in seen {
             match self.dimensions.iter_mut().find(|known| known.key == new.key) {
                 Some(known) => *known = Dimension { written: known.written, ..new },
                 None => self.dimensions.push(new),
             }
         }
-        self.dimensions.order_by(|one, other| one.key.cmp(&other.key));
+        self.dimensions.sort_by(|one, other| one.key.cmp(&other.key));
         is_ample
     }
 

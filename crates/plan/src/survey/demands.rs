@@ -1,7 +1,6 @@
 //! Measures the demand on each resource at the highest load at which the system works normally.
 
 use ceiling_core::metrics::{ResourceKind, ResourceLoad};
-use ceiling_numbers::Order;
 use ceiling_study::judge::{CapacityCheck, Grounds, allowed_utilization};
 
 use super::{FAILURE_RATIO_MAX, REFERENCE_RATIO_MAX, Survey};
@@ -48,7 +47,7 @@ impl Survey<'_> {
             }
         }
         let saturation = Demand::saturation_or_max;
-        demands.order_by(|one, other| saturation(one).total_cmp(&saturation(other)));
+        demands.sort_by(|one, other| saturation(one).total_cmp(&saturation(other)));
         if let Some((peak, load)) = self.found.peak().zip(self.peak()) {
             demands.retain(|demand| demand.resource.id != peak.cache.id);
             let index =
@@ -60,7 +59,7 @@ impl Survey<'_> {
         if scenario.grows_with_agents() && !self.runner.is_closed() && !scenario.has_growing_posts() {
             let own = demands.iter_mut().skip(1).filter(|demand| demand.resource.is_of_agents());
             own.for_each(|demand| demand.saturation = None);
-            demands.order_by_key(|demand| demand.saturation.is_none());
+            demands.sort_by_key(|demand| demand.saturation.is_none());
         }
         self.demands = demands;
         self.correct_demands();
@@ -112,8 +111,7 @@ impl Survey<'_> {
         let index = self.demands.iter().position(|demand| demand.resource.id == next.resource.id)?;
         self.demands[index].saturate_at(load, reference, hz_per_load);
         // That load is one without the bottleneck, which therefore stays first.
-        self.demands[1..]
-            .order_by(|one, other| one.saturation_or_max().total_cmp(&other.saturation_or_max()));
+        self.demands[1..].sort_by(|one, other| one.saturation_or_max().total_cmp(&other.saturation_or_max()));
         Some(())
     }
 }

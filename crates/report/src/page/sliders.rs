@@ -3,7 +3,6 @@
 use std::collections::BTreeSet;
 
 use ceiling_core::metrics::MetricKey;
-use ceiling_numbers::Order;
 use ceiling_scenario::internal::Spelling;
 use ceiling_scenario::{Loaded, Model, Parameter};
 use ceiling_study::run::{Cell, QueueLoad, Study, Text, execution, pooled_estimate, queue_loads};
@@ -66,7 +65,7 @@ pub(super) fn slider_parameters(study: &Study) -> Vec<Value> {
         }
     }
 
-    found.order_by(|(one, ..), (other, ..)| other.total_cmp(one));
+    found.sort_by(|(one, ..), (other, ..)| other.total_cmp(one));
     found.truncate(COUNT);
     let to_json = |(_, topology, Parameter { path, label, text, .. }): &(f64, usize, Parameter)| {
         let topology =
@@ -91,7 +90,7 @@ fn limits(loaded: &Loaded, original: &Variant<'_>, agent_count: u32) -> Vec<(f64
         let peak_ratio = own.iter().map(|(ratio, _)| *ratio).fold(0.0, f64::max);
         all.extend(own.into_iter().map(|(ratio, size)| (ratio / peak_ratio, topology, size)));
     }
-    all.order_by(|(one, ..), (other, ..)| other.total_cmp(one));
+    all.sort_by(|(one, ..), (other, ..)| other.total_cmp(one));
     let mut paths = BTreeSet::new();
     all.retain(|(ratio, _, size)| *ratio >= UTILIZATION_RATIO_MIN && paths.insert(size.path.clone()));
     all.truncate(COUNT);
@@ -113,7 +112,7 @@ fn candidates(loaded: &Loaded, written: &toml::Value) -> Vec<(usize, Parameter)>
     };
     let own = |topology: usize| loaded.file.parameters(topology).into_iter().map(move |one| (topology, one));
     let mut all: Vec<(usize, Parameter)> = topologies.flat_map(own).filter(is_candidate).collect();
-    all.order_by_key(|(_, parameter)| rank(&parameter.path, &loaded.scenario));
+    all.sort_by_key(|(_, parameter)| rank(&parameter.path, &loaded.scenario));
     all
 }
 

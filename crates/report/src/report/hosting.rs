@@ -1,7 +1,6 @@
 //! The notes of `ceiling run` on self-hosted models.
 
 use ceiling_model::workload::ArrivalPlan;
-use ceiling_numbers::Order;
 use ceiling_study::answer::{Gap, Note};
 use ceiling_study::run::CellResult;
 use ceiling_study::search::Level;
@@ -20,7 +19,7 @@ pub(super) fn notes_of_run(study: &RunStudy<'_>, topology: usize) -> Vec<Note> {
         .of_topology(topology)
         .filter_map(|cell| Level::of(cell.cell.agent_count.into(), &cell.runs, !is_closed));
     let mut levels: Vec<Level> = levels.collect();
-    levels.order_by(|one, other| one.value.total_cmp(&other.value));
+    levels.sort_by(|one, other| one.value.total_cmp(&other.value));
     let mut notes: Vec<Note> = gaps_of_parameters(scenario).map(Note::from).collect();
     if notes.is_empty() && !levels.is_empty() {
         let located = study.supported_sizes(topology).found.and_then(|found| found.peak());

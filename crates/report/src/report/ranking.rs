@@ -1,7 +1,6 @@
 //! Finds the best topology by one metric, at each agent count of a sweep that sets `best`.
 
 use ceiling_core::metrics::{Better, MetricKey, RunStatus};
-use ceiling_numbers::Order;
 use ceiling_study::analysis::Estimate;
 use ceiling_study::answer::Note;
 use ceiling_study::run::CellResult;
@@ -31,7 +30,7 @@ impl Ranking {
         let with_mean = |cell| Some((cell, study.estimate(cell, metric)?.mean));
         let mut all: Vec<(&CellResult, f64)> =
             study.cells.iter().filter(is_ranked).filter_map(with_mean).collect();
-        all.order_by(|one, other| (sign * one.1).total_cmp(&(sign * other.1)));
+        all.sort_by(|one, other| (sign * one.1).total_cmp(&(sign * other.1)));
         let (first, value) = *all.first()?;
         let is_worse = |(cell, mean): &&(&CellResult, f64)| {
             let difference = Estimate::of_differences(&cell.values_of(metric), &first.values_of(metric));

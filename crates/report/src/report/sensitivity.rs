@@ -1,6 +1,5 @@
 //! Reports how each parameter affects the ceiling, as a table, CSV and JSON.
 
-use ceiling_numbers::Order;
 use ceiling_scenario::Variation;
 use ceiling_scenario::internal::Spelling;
 use ceiling_study::analysis::{Estimate, could_be_zero, elasticity};
@@ -114,7 +113,7 @@ pub(super) fn moving<'a>(sensitivity: &'a Sensitivity) -> Vec<Row<'a>> {
     let mut rows: Vec<Row<'a>> =
         refined.map(|tried| Row { tried, effects: tried.found.iter().map(effect).collect() }).collect();
     rows.retain(|row| row.effects.iter().any(|(_, effect)| effect.is_significant()));
-    rows.order_by(|one, other| other.size().total_cmp(&one.size()));
+    rows.sort_by(|one, other| other.size().total_cmp(&one.size()));
     rows
 }
 

@@ -5,7 +5,6 @@
 
 use ceiling_core::metrics::{MetricKey, RunStatus};
 use ceiling_core::quantities::listed;
-use ceiling_numbers::Order;
 use ceiling_scenario::{Axis as SweptAxis, LevelFile, SweepMap, SweepMapFile, SweptValue};
 
 use super::charts::{Axis, CellMark, Chart, Heading, Key, MapCell, MapChart, MapPanel, Sample, Unit};
@@ -98,7 +97,7 @@ impl Rows {
             };
         };
         let mut values: Vec<usize> = (0..numbers.len()).collect();
-        values.order_by(|one, other| numbers[*one].total_cmp(&numbers[*other]));
+        values.sort_by(|one, other| numbers[*one].total_cmp(&numbers[*other]));
         let positions: Vec<f64> = values.iter().map(|value| numbers[*value]).collect();
         let (lowest, highest) = (positions[0], positions[positions.len() - 1]);
         let unit = SweepAxis::of(sweep).axis.unit;

@@ -7,7 +7,7 @@
 use std::sync::Arc;
 
 use ceiling_core::metrics::{MetricKey, RunStatus};
-use ceiling_numbers::{Order, RateUnit};
+use ceiling_numbers::RateUnit;
 use ceiling_scenario::{Axis as SweptAxis, Loaded, StatementKind};
 use ceiling_study::analysis::Estimate;
 use ceiling_wording::phrases::agents;
@@ -275,7 +275,7 @@ impl<'a> SweepCharts<'a> {
             None => Point::missing(*position),
         });
         let mut points: Vec<Point> = points.map(|point| within(point, axis.covers)).collect();
-        points.order_by(|one, other| one.x.total_cmp(&other.x));
+        points.sort_by(|one, other| one.x.total_cmp(&other.x));
         let name = &self.studies[0].loaded.scenario.topologies[of.0].name;
         Series::new(name, self.studies[0].colour(of.0)).with_points(points)
     }

@@ -1,6 +1,5 @@
 //! The chart of a sweep over the settings of a cache: its saving against its wrong answers.
 
-use ceiling_numbers::Order;
 use ceiling_wording::notation::Notation;
 use ceiling_wording::notes::reuse::period;
 
@@ -57,7 +56,7 @@ fn order_of_points(study: &SweepStudy<'_>, panels: &[SweepPanel], all: &[(usize,
     let values = axis.values.iter().enumerate();
     let mut values: Vec<(f64, String)> =
         values.filter_map(|(index, value)| Some((total(index)?, value.text()))).collect();
-    values.order_by(|one, other| one.0.total_cmp(&other.0));
+    values.sort_by(|one, other| one.0.total_cmp(&other.0));
     let texts: Vec<String> = values.into_iter().map(|(_, text)| text).collect();
     format!("{} = {}", axis.label(), texts.join(", "))
 }

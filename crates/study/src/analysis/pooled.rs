@@ -16,7 +16,6 @@
 use ceiling_core::metrics::Observations;
 use ceiling_core::random::special::student_quantile;
 use ceiling_core::random::{Address, Purpose, mixed};
-use ceiling_numbers::Order;
 use rand::RngExt;
 
 use super::Estimate;
@@ -81,7 +80,7 @@ impl<'a> Pooled<'a> {
         values_s.dedup();
         let excesses = vec![None; values_s.len()];
         let mut ranked: Vec<usize> = (0..parts.len()).collect();
-        ranked.order_by(|one, other| parts[*one].own_s.total_cmp(&parts[*other].own_s));
+        ranked.sort_by(|one, other| parts[*one].own_s.total_cmp(&parts[*other].own_s));
         (!values_s.is_empty()).then_some(Pooled { parts, ratio, ranked, values_s, excesses })
     }
 

@@ -3,7 +3,7 @@
 //! Most defaults move nothing. So they are first changed in groups, and only a group with an effect is divided.
 
 use ceiling_core::metrics::{MetricKey, ResourceKind};
-use ceiling_numbers::{Order, with_separators};
+use ceiling_numbers::with_separators;
 use ceiling_scenario::internal::{Input, InputKind};
 
 use super::effect::{DECIDING_RATIO, Headlines};
@@ -138,7 +138,7 @@ impl<'a> Pairs<'a> {
     /// The defaults that may decide, the largest effect first.
     fn candidates<'i>(&self, defaults: &'i [Input]) -> Result<Vec<Candidate<'i>>, ExperimentError> {
         let mut sorted: Vec<&Input> = defaults.iter().collect();
-        sorted.order_by_key(|input| group(input));
+        sorted.sort_by_key(|input| group(input));
         let mut found: Vec<Candidate<'i>> = Vec::new();
         for inputs in sorted.chunk_by(|one, other| group(one) == group(other)) {
             self.divide(inputs, 2.0, &mut found)?;
@@ -146,7 +146,7 @@ impl<'a> Pairs<'a> {
             let rest: Vec<&Input> = inputs.iter().copied().filter(is_open).collect();
             self.divide(&rest, 0.5, &mut found)?;
         }
-        found.order_by(|one, other| other.effect.total_cmp(&one.effect));
+        found.sort_by(|one, other| other.effect.total_cmp(&one.effect));
         Ok(found)
     }
 

@@ -1,7 +1,5 @@
 //! What an answer rests on: the ranges of its inputs, the defaults that decide it, and the absence of stalls.
 
-use ceiling_numbers::Order;
-
 use super::{CollapseCause, Effect, Recovery, Support};
 
 /// An answer names this many defaults, and every further one with a large effect.
@@ -71,7 +69,7 @@ impl DecidingDefault {
     /// Those among `all` that an answer names, the most important first.
     pub(crate) fn named(all: impl Iterator<Item = DecidingDefault>) -> Vec<DecidingDefault> {
         let mut all: Vec<DecidingDefault> = all.collect();
-        all.order_by(|one, other| other.effect.total_cmp(&one.effect));
+        all.sort_by(|one, other| other.effect.total_cmp(&one.effect));
         let mut named: Vec<DecidingDefault> = Vec::new();
         for default in all {
             let is_new = named.iter().all(|one| one.key != default.key || one.value != default.value);

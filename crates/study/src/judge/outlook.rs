@@ -5,7 +5,6 @@
 use ceiling_core::internal::{Payer, ResourceId};
 use ceiling_core::metrics::{MetricKey, ResourceKind, ResourceLoad};
 use ceiling_model::workload::ArrivalPlan;
-use ceiling_numbers::Order;
 use ceiling_scenario::Model;
 
 use super::{Plateau, Sample, Trend, Usage};
@@ -195,7 +194,7 @@ impl Outlook {
         }
         let limiting = self.resources.iter().filter(|one| !one.grows_with_agents && self.plateau.is_none());
         let mut all: Vec<NextLimit> = limiting.filter_map(|one| self.limit_of(one)).collect();
-        all.order_by(|one, other| one.throughput_hz.total_cmp(&other.throughput_hz));
+        all.sort_by(|one, other| one.throughput_hz.total_cmp(&other.throughput_hz));
         all
     }
 
@@ -359,6 +358,6 @@ pub(crate) fn cpu_fractions(sample: Sample<'_>, bottleneck: &ResourceLoad) -> Ve
     }
     let total_s: f64 = cpu_fractions.iter().map(|(_, cpu_s)| cpu_s).sum();
     cpu_fractions.iter_mut().for_each(|(_, cpu_s)| *cpu_s /= total_s);
-    cpu_fractions.order_by(|one, other| other.1.total_cmp(&one.1));
+    cpu_fractions.sort_by(|one, other| other.1.total_cmp(&one.1));
     cpu_fractions
 }

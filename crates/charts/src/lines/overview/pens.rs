@@ -1,7 +1,5 @@
 //! Gives lines that coincide different widths and strokes, so that all of them show. A line looks the same in every panel.
 
-use ceiling_numbers::Order;
-
 use crate::canvas::panel_frame::PanelFrame;
 use crate::canvas::placement::Obstacles;
 use crate::canvas::scene::Scene;
@@ -61,7 +59,7 @@ impl Pens {
             self.0.iter().find(|(colour, _)| *colour == series.colour).map_or(Pen::Reference, |(_, pen)| *pen)
         };
         let mut all: Vec<&Series> = panel.series.iter().collect();
-        all.order_by_key(|series| pen_of(series));
+        all.sort_by_key(|series| pen_of(series));
         for series in all {
             let (stroke, width_px) = match pen_of(series) {
                 Pen::Reference => (series.stroke, 1.2),

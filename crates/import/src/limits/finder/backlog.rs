@@ -3,7 +3,6 @@
 //! Whenever a job is *overdue*, because it has waited for clearly longer than the usual delay, all workers are busy. This needs
 //! no fine timestamps, and allows a worker some time to fetch its next job.
 
-use ceiling_numbers::Order;
 use ceiling_scenario::internal::EvidenceCheck;
 
 use super::holds::{Hold, Shape, holds, lane_count, lanes, occupancy};
@@ -149,7 +148,7 @@ impl<'a> Backlog<'a> {
     fn measure(requests: &'a Requests, nodes: &[u32]) -> Option<Self> {
         let mut jobs: Vec<&Node> =
             requests.select(nodes).filter(|job| job.outcome != Outcome::Rejected).collect();
-        jobs.order_by_key(|job| (job.start_ns - job.wait_ns, job.start_ns));
+        jobs.sort_by_key(|job| (job.start_ns - job.wait_ns, job.start_ns));
         let running = Occupancy::new(jobs.iter().map(|job| job.times()));
         let usual_ns = quantile_of(jobs.iter().map(|job| job.wait_ns as f64), USUAL_WAIT_QUANTILE) as i64;
         let mean_ns = 1e9 * running.total_s() / jobs.len() as f64;

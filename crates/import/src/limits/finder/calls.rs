@@ -7,8 +7,6 @@
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BinaryHeap};
 
-use ceiling_numbers::Order;
-
 use super::Finding;
 use crate::common::{Occupancy, Sample, grouped, highest};
 use crate::limits::token_fit::{Terms, TokenFit, terms};
@@ -211,7 +209,7 @@ impl Calls {
         let mut begins_ns: Vec<i64> = self.list.iter().map(|call| call.start_ns).collect();
         // Inner reports need not start in the order of the outer ones.
         let mut order: Vec<usize> = (0..self.list.len()).collect();
-        order.order_by_key(|index| self.list[*index].start_ns);
+        order.sort_by_key(|index| self.list[*index].start_ns);
         for index in order {
             let call = &self.list[index];
             let (latest_ends, last) = lanes.entry(if self.is_per_host { call.host } else { 0 }).or_default();

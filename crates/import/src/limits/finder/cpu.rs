@@ -7,7 +7,6 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 
 use ceiling_model::internal::RowKind;
-use ceiling_numbers::Order;
 
 use super::calls::{Call, Calls};
 use super::holds::{Hold, lane_count, lanes, occupancy, owner};
@@ -120,7 +119,7 @@ fn joined(requests: &Requests, pieces: &[Piece]) -> Vec<Hold> {
     let outer_count = holds.len().saturating_sub(GAP_COUNT_MAX) / 2;
     holds.truncate(holds.len() - outer_count);
     holds.drain(..outer_count);
-    holds.order_by_key(|hold| hold.lane);
+    holds.sort_by_key(|hold| hold.lane);
     holds
 }
 
@@ -187,7 +186,7 @@ fn begun_alone(lane: &[Hold], occupancy: &Occupancy) -> Sample {
 
 /// Divides the time of each core among the gaps that were open.
 fn remove_waits(requests: &mut Requests, mut pieces: Vec<Piece>) {
-    pieces.order_by_key(|piece| piece.hold.lane);
+    pieces.sort_by_key(|piece| piece.hold.lane);
     for lane in pieces.chunk_by(|one, other| one.hold.lane == other.hold.lane) {
         let occupancy = Occupancy::new(lane.iter().map(|piece| (piece.hold.from_ns, piece.hold.until_ns)));
         let progress = occupancy.progress(|count| 1.0 / count);

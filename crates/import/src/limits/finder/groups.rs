@@ -5,7 +5,6 @@ use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
 
 use ceiling_model::internal::RowKind;
-use ceiling_numbers::Order;
 
 use crate::common::sorted;
 use crate::limits::{Evidence, Limit, Subject};
@@ -146,7 +145,7 @@ impl Groups {
             let is_member = |above: u32| group.labels.contains(&requests.node(above).label);
             starts.retain(|start| !requests.ancestors(start.node).any(is_member));
         }
-        starts.order_by_key(|start| (start.recording, start.at_ns));
+        starts.sort_by_key(|start| (start.recording, start.at_ns));
         let mut members = vec![Vec::new(); requests.recording_count];
         for start in starts {
             members[usize::from(start.recording)].push(start.node);

@@ -2,8 +2,6 @@
 
 use std::collections::BTreeSet;
 
-use ceiling_numbers::Order;
-
 use super::waits;
 use crate::common::Occupancy;
 use crate::limits::thresholds;
@@ -67,7 +65,7 @@ pub(super) fn holds(requests: &Requests, nodes: &[u32], shape: Shape) -> Vec<Hol
         Some(Hold { lane, from_ns, until_ns, owner: owner(requests, request), request, node: waiting })
     };
     let mut holds: Vec<Hold> = nodes.iter().filter_map(hold).collect();
-    holds.order_by_key(|hold| (hold.lane, hold.from_ns));
+    holds.sort_by_key(|hold| (hold.lane, hold.from_ns));
     holds
 }
 

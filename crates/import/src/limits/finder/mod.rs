@@ -34,7 +34,6 @@ pub(crate) mod throughput;
 mod waits;
 
 pub(crate) use self::cpu::is_lagging;
-use ceiling_numbers::Order;
 
 use self::groups::{Group, Groups};
 use self::throughput::Service;
@@ -149,7 +148,7 @@ impl<'a> Finder<'a> {
             by_recording.iter().any(Option::is_some).then_some(Findings { group, by_recording })
         };
         let mut all: Vec<Findings<T>> = groups.into_iter().filter_map(of_group).collect();
-        all.order_by(|one, other| other.score().total_cmp(&one.score()));
+        all.sort_by(|one, other| other.score().total_cmp(&one.score()));
         all
     }
 

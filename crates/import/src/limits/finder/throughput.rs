@@ -3,8 +3,6 @@
 //! By Little's law, the spans in service are the rate of completions times the duration at a low concurrency. Callers that retry
 //! leave slots idle during their backoff. If a fraction p of them is served at once, Erlang's loss model has p ÷ (1 − p) idle slots.
 
-use ceiling_numbers::Order;
-
 use super::cpu::is_lagging;
 use super::{Finder, Finding, step, waits};
 use crate::common::{Occupancy, Sample, highest, sorted};
@@ -66,7 +64,7 @@ impl Service {
             terms,
         };
         let mut spans: Vec<Leveled> = times.iter().zip(terms).map(leveled).collect();
-        spans.order_by_key(|span| (span.level, span.start_ns, span.end_ns));
+        spans.sort_by_key(|span| (span.level, span.start_ns, span.end_ns));
         let usual_max = spans.get(spans.len() * USUAL_MAX_PCT / 100)?.level;
         let high = HIGH_RATIO * f64::from(usual_max);
         let starts_ns =

@@ -1,6 +1,5 @@
 //! Chooses how a server is fitted to load tests.
 
-use ceiling_numbers::Order;
 use ceiling_serving::fit::{CurvePoint, Fit, fit_curve};
 
 use super::FittedServer;
@@ -60,7 +59,7 @@ pub(crate) fn fit_server(
         record.warn("no model server is fitted, because a test has 1 % or more errors or rejections; leave that test out to fit one");
         return None;
     }
-    tests.order_by(|one, other| level(*one).total_cmp(&level(*other)));
+    tests.sort_by(|one, other| level(*one).total_cmp(&level(*other)));
     let &(_, heaviest) = tests.last()?;
     let mut loads: Vec<f64> = tests.iter().map(|test| level(*test)).collect();
     loads.dedup_by(|load, lower| *load < LOAD_FACTOR_MIN * *lower);

@@ -1,7 +1,5 @@
 //! Fits a self-hosted model to the calls of each model that slows down under load without a limit that explains it.
 
-use ceiling_numbers::Order;
-
 use super::evidence::{Evidence, window};
 use super::{FittedServer, REPLAYED_COUNT_MAX};
 use crate::common::mean_of;
@@ -51,9 +49,7 @@ pub(crate) fn fitted(requests: &Requests, label: Label, known: KnownServer) -> O
     if 100 * counted_count < COUNTED_PCT_MIN * nodes().count().max(1) {
         return None;
     }
-    recordings
-        .iter_mut()
-        .for_each(|calls| calls.order_by(|one, other| one.start_s.total_cmp(&other.start_s)));
+    recordings.iter_mut().for_each(|calls| calls.sort_by(|one, other| one.start_s.total_cmp(&other.start_s)));
     recordings.sort_by_cached_key(|calls| std::cmp::Reverse(levels(calls, 0.5).mean_s().to_bits()));
     let chosen = || recordings.iter().step_by(recordings.len().div_ceil(RECORDING_COUNT_MAX));
     let mut evidence = Evidence::default();

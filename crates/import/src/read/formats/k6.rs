@@ -2,7 +2,6 @@
 //!
 //! A failed `check` is not a failed request.
 
-use ceiling_numbers::Order;
 use ceiling_tables::internal::TableDefect;
 use serde_json::Value;
 
@@ -276,7 +275,7 @@ impl<'v> Metrics<'v> {
             Some((ratio, number_of(value)? / 1e3))
         };
         let mut quantiles_s: Vec<(f64, f64)> = values.as_object()?.iter().filter_map(quantile).collect();
-        quantiles_s.order_by(|one, other| one.0.total_cmp(&other.0));
+        quantiles_s.sort_by(|one, other| one.0.total_cmp(&other.0));
         // `summaryTrendStats` may omit the mean.
         let mean_s = number(values, &["avg", "med", "p(50)"]).map(|ms| ms / 1e3);
         Some(Times { mean_s: mean_s.or(quantiles_s.first().map(|one| one.1))?, quantiles_s })

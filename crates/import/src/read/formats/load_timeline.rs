@@ -4,7 +4,7 @@
 
 use std::collections::BTreeMap;
 
-use ceiling_numbers::{Order, nearest_rank, upper_median};
+use ceiling_numbers::{nearest_rank, upper_median};
 
 use crate::common::{Occupancy, ascending};
 use crate::read::record::{
@@ -139,7 +139,7 @@ impl Timeline {
     }
 
     fn into_timed(mut self) -> Vec<Request> {
-        self.requests.order_by_key(Request::start_ns);
+        self.requests.sort_by_key(Request::start_ns);
         let middle = self.requests.iter().skip(self.requests.len().saturating_sub(TIMED_COUNT_MAX) / 2);
         middle.take(TIMED_COUNT_MAX).copied().collect()
     }

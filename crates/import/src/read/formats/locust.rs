@@ -2,7 +2,7 @@
 //!
 //! Locust's users wait for their responses. Its times include the failed requests.
 
-use ceiling_numbers::{Order, nearest_rank};
+use ceiling_numbers::nearest_rank;
 use ceiling_tables::internal::TableDefect;
 use serde_json::Value;
 
@@ -149,7 +149,7 @@ fn quantile_columns(names: &[String]) -> Vec<(f64, usize)> {
     };
     let mut quantiles: Vec<(f64, usize)> = names.iter().enumerate().filter_map(quantile).collect();
     quantiles.extend(column_among(names, LEAST).map(|index| (0.0, index)));
-    quantiles.order_by(|one, other| one.0.total_cmp(&other.0));
+    quantiles.sort_by(|one, other| one.0.total_cmp(&other.0));
     quantiles
 }
 
@@ -300,7 +300,7 @@ fn quantiles_of(histogram: &Value) -> Vec<(f64, f64)> {
         Some((number_of(&ms.as_str().into())? / 1e3, number_of(count)?.max(0.0)))
     };
     let mut bins: Vec<(f64, f64)> = histogram.as_object().into_iter().flatten().filter_map(bin).collect();
-    bins.order_by(|one, other| one.0.total_cmp(&other.0));
+    bins.sort_by(|one, other| one.0.total_cmp(&other.0));
     let mut count = 0.0;
     for (_, below) in &mut bins {
         count += *below;

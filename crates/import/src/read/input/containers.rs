@@ -3,7 +3,6 @@
 use std::io::{self, BufRead, BufReader, Cursor, Read};
 use std::path::{Path, PathBuf};
 
-use ceiling_numbers::Order;
 use ceiling_tables::files_below;
 use ceiling_tables::internal::{Lines, Seekable, reopen, reopen_seekable, utf_16};
 use ceiling_tables::source::{Source, SourceError, decompressed};
@@ -98,7 +97,7 @@ pub(super) fn each_content(mut path: &Path, visit: &mut Visitor<'_>) -> Result<(
     let mut members: Vec<(String, usize)> = names.zip(0..).collect();
     let is_hidden = |part: &str| part == "__MACOSX" || part.starts_with('.') && part != ".";
     members.retain(|(member, _)| !member.ends_with('/') && !member.split('/').any(is_hidden));
-    members.order_by(Ord::cmp);
+    members.sort();
     members.into_iter().try_for_each(|(member, index)| {
         visit(&format!("{name}/{}", member.replace(char::is_control, " ")), &mut (&mut archive, index), true)
     })

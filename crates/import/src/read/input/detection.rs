@@ -2,7 +2,7 @@
 //!
 //! A message names only fields that a format expects. Any other key or column may be private text.
 
-use ceiling_numbers::{Order, counted_ungrouped};
+use ceiling_numbers::counted_ungrouped;
 use ceiling_tables::internal::{Lines, Table, excerpt};
 use serde_json::Value;
 
@@ -132,7 +132,7 @@ fn table_format(mut lines: Lines<'_>, end: u64, options: &ReadOptions) -> FileRe
     let mut headers = Table::headers(&mut lines);
     // Under another separator, a later row may look like a header too.
     let mut candidates: Vec<_> = headers.iter().filter(|(line, _)| *line < end).collect();
-    candidates.order_by_key(|(line, _)| *line);
+    candidates.sort_by_key(|(line, _)| *line);
     for (line, names) in candidates {
         if let Some(reader) = only(&|reader| is_header(reader, names, options), *line, options)? {
             return Ok(reader);

@@ -21,7 +21,7 @@ mod workbook;
 
 use std::path::PathBuf;
 
-use ceiling_numbers::{Order, counted_ungrouped};
+use ceiling_numbers::counted_ungrouped;
 use ceiling_tables::internal::{LineError, excerpt};
 use ceiling_tables::source::SourceError;
 
@@ -55,7 +55,7 @@ pub(crate) fn read(paths: &[PathBuf], options: &ReadOptions, record: &mut Record
     })?;
     reading.finish()?;
     // Files that may have data come first, and then the definitions in a project's directory.
-    skipped.order_by_key(|(_, error)| (error.is_foreign, error.help != definitions::HELP));
+    skipped.sort_by_key(|(_, error)| (error.is_foreign, error.help != definitions::HELP));
     if record.file_count > 0 {
         report_skipped(&skipped, record);
         return Ok(());

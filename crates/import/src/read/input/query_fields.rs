@@ -2,7 +2,6 @@
 
 use std::collections::BTreeMap;
 
-use ceiling_numbers::Order;
 use serde_json::Value;
 
 /// The names of each column in lowercase and without separators, the best first.
@@ -148,7 +147,7 @@ fn rows_of_frame<'v>(
     }
     let first = values[*Fields::find(names, columns)?.embedding.first()?].as_object()?;
     let mut keys: Vec<&String> = first.keys().collect();
-    keys.order_by_key(|key| key.parse::<u64>().ok());
+    keys.sort_by_key(|key| key.parse::<u64>().ok());
     let row = |key: &String| (names.to_vec(), values.iter().map(|column| &column[key]).collect());
     Some(keys.into_iter().map(row).collect())
 }

@@ -1,8 +1,6 @@
 //! What a test of a language model shows in addition to response times: tokens, the time to the first one, and the
 //! settings of its server.
 
-use ceiling_numbers::Order;
-
 use crate::common::{Sample, ascending};
 
 pub(crate) const CALL_COUNT_MAX: usize = 100_000;
@@ -93,7 +91,7 @@ impl Generation {
     }
 
     pub(crate) fn with_calls(self, mut calls: Vec<GeneratedCall>) -> Generation {
-        calls.order_by(|one, other| one.start_s.total_cmp(&other.start_s));
+        calls.sort_by(|one, other| one.start_s.total_cmp(&other.start_s));
         calls.truncate(CALL_COUNT_MAX);
         Generation { calls, ..self }
     }

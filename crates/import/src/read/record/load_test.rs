@@ -3,8 +3,6 @@
 //! A test has one load, or several if its users or its rate changed over time. A light load gives the server's response
 //! time, and a heavy one its limit.
 
-use ceiling_numbers::Order;
-
 use super::generation::Generation;
 use super::{MeasuredLoad, Outcome, Record};
 use crate::common::lowest;
@@ -369,7 +367,7 @@ impl Load {
         answers.quantiles_s.retain(|(ratio, seconds)| {
             (0.0..=1.0).contains(ratio) && (0.0..=DURATION_S_MAX).contains(seconds)
         });
-        answers.quantiles_s.order_by(|one, other| one.0.total_cmp(&other.0));
+        answers.quantiles_s.sort_by(|one, other| one.0.total_cmp(&other.0));
         self.request_hz = within(self.request_hz, answers.rate_hz, LOAD_MAX);
         self.failure_s = within(self.failure_s, 0.0, DURATION_S_MAX);
     }

@@ -2,8 +2,6 @@
 
 use std::collections::BTreeMap;
 
-use ceiling_numbers::Order;
-
 use super::{LeftOut, Record, SpanKind};
 
 pub(crate) fn remove_repeated_jobs(record: &mut Record) {
@@ -25,7 +23,7 @@ pub(crate) fn remove_repeated_jobs(record: &mut Record) {
         }
     }
     // Jobs may be equal by chance, but not most of those in a period.
-    jobs.order_by_key(|at| spans[*at].file);
+    jobs.sort_by_key(|at| spans[*at].file);
     let mut is_repeat = vec![false; spans.len()];
     for (file, repeats) in repeats.iter().filter(|(_, repeats)| !repeats.is_empty()) {
         let before =

@@ -6,7 +6,6 @@ use std::collections::BTreeMap;
 use std::num::NonZeroU32;
 
 use ceiling_core::quantities::Number;
-use ceiling_numbers::Order;
 use ceiling_outcome::{Policy, Signature};
 use ceiling_scenario::internal::RepetitionFile;
 
@@ -73,7 +72,7 @@ impl Inputs {
             (self.0.get(trace).copied().unwrap_or(unknown), work.avoidable())
         };
         let mut inputs: Vec<(Input, Avoidable)> = works.iter().map(of_trace).collect();
-        inputs.order_by_key(|(input, _)| input.position);
+        inputs.sort_by_key(|(input, _)| input.position);
         let first = inputs.len().saturating_sub(COMPARED_COUNT_MAX);
         let mut identical = Vec::new();
         let mut similar = 0;

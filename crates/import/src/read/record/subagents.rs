@@ -2,8 +2,6 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ceiling_numbers::Order;
-
 use super::{DEPTH_MAX, LeftOut, Record};
 
 /// The difference of times that still counts as simultaneous.
@@ -62,8 +60,8 @@ impl Subagents {
         if own.is_empty() || !has_lead && self.calls.is_empty() {
             return;
         }
-        self.calls.order_by(Ord::cmp);
-        self.callers.order_by(Ord::cmp);
+        self.calls.sort_unstable();
+        self.callers.sort_unstable();
         let parents: BTreeMap<u64, (Link, Link)> =
             self.turns.iter().filter_map(|turn| Some((turn.trace, (self.parent_of(turn)?, *turn)))).collect();
         let sessions: BTreeMap<u64, u64> =

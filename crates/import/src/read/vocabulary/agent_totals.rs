@@ -1,7 +1,6 @@
 //! Gives the tokens that only the span of an agent states to the model calls inside it, and adds calls if it has none.
 
 use ceiling_core::internal::ByToken;
-use ceiling_numbers::Order;
 use std::cmp::Reverse;
 
 use ceiling_core::random::mixed;
@@ -30,7 +29,7 @@ pub(super) fn distribute(mut totals: Vec<Call>, record: &mut Record) {
     }
     record.sort_spans();
     record.sort_details();
-    totals.order_by_key(|(span, _)| (span.trace, span.id));
+    totals.sort_by_key(|(span, _)| (span.trace, span.id));
     totals.dedup_by_key(|(span, _)| (span.trace, span.id));
     let lone = record.spans.iter().filter(|span| span.kind == SpanKind::Model && span.parent == 0);
     let mut lone_ns: Vec<(i64, i64)> = lone.map(|span| (span.start_ns, span.end_ns)).collect();
@@ -136,7 +135,7 @@ fn counts((span, detail): &Call) -> Counts {
 fn calls_between_tools(agent: &Span, (call, detail): &Call, trace: &mut [Span]) -> Vec<Call> {
     let children = trace.iter_mut().filter(|span| span.parent == agent.id);
     let (mut others, mut tools): (Vec<_>, Vec<_>) = children.partition(|span| span.kind == SpanKind::Other);
-    tools.order_by_key(|tool| tool.start_ns);
+    tools.sort_by_key(|tool| tool.start_ns);
     let mut gaps = Vec::new();
     let mut from_ns = agent.start_ns;
     for (start_ns, end_ns) in

@@ -3,8 +3,6 @@
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
-use ceiling_numbers::Order;
-
 use crate::read::record::{Name, Record, Span, SpanKind};
 
 /// A call starts or ends within this time of an edge of its gap.
@@ -121,7 +119,7 @@ fn parents(
     let mut pairs = Vec::new();
     let reversed = |one: &Period| Period { end_ns: -one.start_ns, start_ns: -one.end_ns, ..*one };
     for _ in 0..2 {
-        calls.order_by_key(|call| Reverse(*call));
+        calls.sort_unstable_by_key(|call| Reverse(*call));
         calls.retain(|&Period { place, end_ns, start_ns, span: call }| {
             let first_ending = |end_ns: i64| Period { place, end_ns, start_ns: i64::MIN, span: 0 };
             let near = gaps.range(first_ending(end_ns)..first_ending(end_ns + SLACK_NS));

@@ -3,8 +3,6 @@
 use std::collections::BTreeMap;
 use std::sync::LazyLock;
 
-use ceiling_numbers::Order;
-
 use super::usage_names::{USAGE_NAMES, USAGE_PREFIXES};
 use crate::read::record::SpanKind;
 
@@ -246,7 +244,7 @@ static FIELDS: LazyLock<BTreeMap<String, (Field, u16)>> = LazyLock::new(|| {
     let mut usage = prefixed(USAGE_PREFIXES, USAGE_NAMES.iter().copied().flat_map(words).collect());
     // Without a prefix, `input` and `prompt` are texts.
     usage.retain(|(_, name)| name.contains('.') || name.ends_with("_tokens"));
-    usage.order_by_key(|(_, name)| !USAGE_PREFIXES.iter().any(|prefix| name.starts_with(prefix)));
+    usage.sort_by_key(|(_, name)| !USAGE_PREFIXES.iter().any(|prefix| name.starts_with(prefix)));
     let others = prefixed(PREFIXES, NAMES.iter().copied().flat_map(words).collect());
     let ranked = usage.into_iter().chain(others).zip(0..);
     ranked.map(|((field, name), rank)| (name.to_lowercase(), (field, rank))).collect()

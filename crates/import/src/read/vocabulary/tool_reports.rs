@@ -4,8 +4,6 @@
 
 use std::collections::BTreeMap;
 
-use ceiling_numbers::Order;
-
 use crate::common::{elected, grouped};
 use crate::read::record::{Record, Span, SpanKind};
 
@@ -60,7 +58,7 @@ fn pairs<'s>(calls: &[&'s Span]) -> Vec<(&'s Span, &'s Span)> {
     };
     let all = outermost.iter().flat_map(|first| outermost.iter().map(move |second| (*first, *second)));
     let mut candidates: Vec<(&Span, &Span)> = all.filter(encloses).collect();
-    candidates.order_by_key(|(first, second)| excess_ns(first, second));
+    candidates.sort_by_key(|(first, second)| excess_ns(first, second));
     let mut taken = Vec::new();
     candidates.retain(|(first, second)| {
         let is_free = !taken.contains(&first.id) && !taken.contains(&second.id);

@@ -3,11 +3,12 @@
 //! A point's position depends only on its shard and its index, and an agent's position only on its ID. Adding shards or
 //! agents therefore moves no existing position.
 
+use std::collections::BTreeSet;
+
 use ceiling_core::random::{Address, Purpose};
 use rand::Rng;
 
 use crate::swarm::AgentId;
-use crate::swarm::id_map::IdSet;
 
 /// The hash ring, which maps a hash to a shard.
 #[derive(Clone, Debug)]
@@ -31,7 +32,7 @@ impl Ring {
     }
 
     /// Removes the points of `shards`.
-    pub(super) fn remove(&mut self, shards: &IdSet<u32>) {
+    pub(super) fn remove(&mut self, shards: &BTreeSet<u32>) {
         self.points.retain(|(_, shard)| !shards.contains(shard));
     }
 

@@ -1,5 +1,7 @@
 //! Finds the holders of a key and the next hop toward it, using Chord or Kademlia.
 
+use std::collections::BTreeSet;
+
 use ceiling_core::kernel::prefetch_read;
 use ceiling_core::random::below;
 
@@ -10,7 +12,6 @@ use super::node_ids::NodeIds;
 use super::parameters::Dht;
 use super::{chord, kademlia};
 use crate::swarm::AgentId;
-use crate::swarm::id_map::IdSet;
 
 /// In a larger swarm, stored fingers are no more likely to be in the CPU cache than the IDs, and take too much memory.
 const FINGER_AGENT_COUNT_MAX: usize = 250_000;
@@ -25,7 +26,7 @@ pub(super) struct Overlay {
     /// By agent. Empty unless the DHT is Chord, and [`Overlay::store_fingers`] was called.
     fingers: Vec<Fingers>,
     /// The agents that keep their IDs, but hold no bucket and forward no message.
-    gone: IdSet<AgentId>,
+    gone: BTreeSet<AgentId>,
     /// Reusable buffer for the ranks of candidate agents.
     ranks: Vec<u32>,
     /// Reusable buffer for the owner of a key.

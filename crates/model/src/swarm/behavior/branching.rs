@@ -12,7 +12,6 @@ use std::collections::BTreeMap;
 use super::actions::{Action, Bodies};
 use super::posts::{Post, Receivers};
 use crate::swarm::Team;
-use crate::swarm::id_map::IdMap;
 
 /// The matrix is squared this often, which gives its spectral radius to about ten digits.
 const SQUARING_COUNT: u32 = 44;
@@ -27,7 +26,7 @@ impl Bodies {
     /// The mean number of turns that each turn causes in the long run; 0 if the posts form no cycle. `entries` are the
     /// bodies that requests run, each with the team that runs it.
     pub fn branching_factor(&self, entries: &[(u16, Team)], teams: &[Team], agent_count: u32) -> f64 {
-        let mut counter = Counter { bodies: self, known: IdMap::default() };
+        let mut counter = Counter { bodies: self, known: BTreeMap::new() };
         let mut types = entries.to_vec();
         let mut edges: Vec<(usize, usize, f64)> = Vec::new();
         let mut from = 0;
@@ -86,7 +85,7 @@ fn spectral_radius(mut matrix: Vec<Vec<f64>>) -> f64 {
 struct Counter<'a> {
     bodies: &'a Bodies,
     /// By body and depth.
-    known: IdMap<(u16, u8), PostCounts<'a>>,
+    known: BTreeMap<(u16, u8), PostCounts<'a>>,
 }
 
 impl<'a> Counter<'a> {

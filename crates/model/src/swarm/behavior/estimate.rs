@@ -3,11 +3,12 @@
 //! The estimates size runs and bound inputs, and are never reported as results. The duration ignores queueing, the
 //! growth of the context and the spread among parallel branches.
 
+use std::collections::BTreeMap;
+
 use ceiling_core::random::Sampler;
 
 use super::actions::{Action, Bodies, Body, CallAction, Fork, Spawn};
 use super::models::Models;
-use crate::swarm::id_map::IdMap;
 
 /// The means of one run of a body, including its subagents.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
@@ -25,7 +26,7 @@ pub struct Estimate {
 impl Estimate {
     /// Estimates a body that runs as a step.
     pub fn of(bodies: &Bodies, models: &Models, body: u16) -> Estimate {
-        Estimator { bodies, models, known: IdMap::default() }.body(body, 0)
+        Estimator { bodies, models, known: BTreeMap::new() }.body(body, 0)
     }
 
     fn plus(self, other: Estimate) -> Estimate {
@@ -69,7 +70,7 @@ struct Estimator<'a> {
     bodies: &'a Bodies,
     models: &'a Models,
     /// By body and depth.
-    known: IdMap<(u16, u8), Estimate>,
+    known: BTreeMap<(u16, u8), Estimate>,
 }
 
 impl Estimator<'_> {

@@ -1,35 +1,32 @@
 //! What the bodies of a scenario imply for the agents that their subagents can take.
 
+use std::collections::BTreeSet;
+
 use super::actions::{Action, Bodies};
-use crate::swarm::id_map::IdSet;
 use crate::swarm::{Blueprint, HeldResources};
 
 impl Bodies {
     /// Whether a parent may hold a resource for which a busy agent of its subagents' role waits. That agent would then wait
     /// for the subagent, and may begin to do so after it was chosen. So subagents must take free agents.
     pub fn hold_resources_across_spawns(&self, graph: &Blueprint, resources: &HeldResources) -> bool {
-        let mut held: IdSet<u16> = resources.of_workflows.iter().copied().collect();
+        let mut held: BTreeSet<u16> = resources.of_workflows.iter().copied().collect();
         held.extend(self.actions().filter_map(|action| match action {
             Action::Holding(resource, inner) if spawns(inner) => Some(*resource),
             _ => None,
         }));
-        let mut awaited = IdSet::default();
+        let mut awaited = BTreeSet::new();
         for (step, needs) in resources.needs.iter().enumerate() {
             let is_parent = self.actions_of(step).any(spawns);
-            held.extend(needs.throughout.iter().copied().filter(|_| is_parent));
+            held.extend(needs.throughout.iter().filter(|_| is_parent));
             if self.takes_subagents(graph, step) {
                 awaited.extend(
-                    needs
-                        .throughout
-                        .iter()
-                        .chain(needs.for_parts.iter().map(|(resource, _)| resource))
-                        .copied(),
+                    needs.throughout.iter().chain(needs.for_parts.iter().map(|(resource, _)| resource)),
                 );
                 let of_subagents = self.spawned().filter(|_| is_parent);
                 awaited.extend(self.actions_of(step).chain(of_subagents).flat_map(acquired));
             }
         }
-        self.has_subagents() && held.iter().any(|resource| awaited.contains(resource))
+        self.has_subagents() && !held.is_disjoint(&awaited)
     }
 
     /// Whether a role has both parents and subagents, so that a subagent can queue behind a parent that waits.

@@ -8,6 +8,8 @@
 //! hangs, and says so. In the other, a workflow holds a resource and waits for an agent, while subagents hold all
 //! agents and wait for that resource. A backlog is then reported as stuck.
 
+use std::collections::BTreeMap;
+
 use ceiling_core::internal::Deadlock;
 use ceiling_core::stations::JobId;
 
@@ -15,7 +17,6 @@ use super::bodies::BodyRunner;
 use super::engine::Engine;
 use super::execution::Executor;
 use super::resources::Resources;
-use crate::swarm::id_map::{Id, IdMap};
 use crate::swarm::state::job::Stage;
 use crate::swarm::state::workflow::WorkflowId;
 use crate::swarm::{AgentId, Ports, TaskId, Team};
@@ -32,17 +33,6 @@ pub(in crate::swarm) enum Supply {
     Resource(usize),
 }
 
-impl Id for Supply {
-    fn number(self) -> u64 {
-        match self {
-            // `ALL_POOLS` stays the last pool.
-            Supply::Role(role, pool) => role.number() << 32 | (pool as u32).number(),
-            Supply::Agent(agent) => 1 << 48 | agent.number(),
-            Supply::Resource(resource) => 2 << 48 | resource.number(),
-        }
-    }
-}
-
 /// Work that may wait.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(in crate::swarm) enum Waiter {
@@ -51,21 +41,11 @@ pub(in crate::swarm) enum Waiter {
     Frame(u32),
 }
 
-impl Id for Waiter {
-    fn number(self) -> u64 {
-        match self {
-            Waiter::Workflow(workflow) => workflow.number(),
-            Waiter::Execution(job) => 1 << 32 | job.number(),
-            Waiter::Frame(frame) => 2 << 32 | frame.number(),
-        }
-    }
-}
-
 /// The supplies that each waiter holds and requests.
 #[derive(Debug, Default)]
 pub(in crate::swarm) struct WaitGraph {
-    waiters: IdMap<Waiter, Node>,
-    supplies: IdMap<Supply, Queue>,
+    waiters: BTreeMap<Waiter, Node>,
+    supplies: BTreeMap<Supply, Queue>,
     /// The resources with a maximum wait, for which no work waits forever.
     timed: Vec<Supply>,
 }
@@ -125,12 +105,12 @@ pub(in crate::swarm) fn find<P: Ports>(
         graph.blocks(waiter, task.workflow.is_some().then_some(Waiter::Workflow(task.workflow)));
     }
     graph.add_queued_subagents(engine, pools);
-    let mut sizes: IdMap<Supply, u32> = IdMap::default();
+    let mut sizes: BTreeMap<Supply, u32> = BTreeMap::new();
     for (role, team) in (0..).zip(pools.teams) {
         for agent in
             (team.first..team.first + team.count).map(AgentId).filter(|agent| !engine.is_gate(*agent))
         {
-            *sizes.get_or_default(Supply::Role(role, (pools.of_agent)(agent))) += 1;
+            *sizes.entry(Supply::Role(role, (pools.of_agent)(agent))).or_default() += 1;
         }
         sizes.insert(Supply::Role(role, ALL_POOLS), team.count);
     }
@@ -172,20 +152,20 @@ impl WaitGraph {
     }
 
     fn holds(&mut self, waiter: Waiter, supply: Supply) {
-        self.waiters.get_or_default(waiter).held.push(supply);
-        self.supplies.get_or_default(supply).held_count += 1;
+        self.waiters.entry(waiter).or_default().held.push(supply);
+        self.supplies.entry(supply).or_default().held_count += 1;
     }
 
     fn requests(&mut self, waiter: Waiter, supply: Supply) {
-        self.waiters.get_or_default(waiter).obstacle_count += 1;
-        self.supplies.get_or_default(supply).waiting.push(waiter);
+        self.waiters.entry(waiter).or_default().obstacle_count += 1;
+        self.supplies.entry(supply).or_default().waiting.push(waiter);
     }
 
     /// Records that `parent` waits for `waiter`.
     pub(in crate::swarm) fn blocks(&mut self, waiter: Waiter, parent: Option<Waiter>) {
         if let Some(parent) = parent {
-            self.waiters.get_or_default(waiter).parent = Some(parent);
-            self.waiters.get_or_default(parent).obstacle_count += 1;
+            self.waiters.entry(waiter).or_default().parent = Some(parent);
+            self.waiters.entry(parent).or_default().obstacle_count += 1;
         }
     }
 
@@ -221,7 +201,7 @@ impl WaitGraph {
                 serving.extend(&node.held);
                 Vec::from_iter(node.parent)
             } else if let Some(supply) = serving.pop() {
-                std::mem::take(&mut self.supplies.get_or_default(supply).waiting)
+                std::mem::take(&mut self.supplies.entry(supply).or_default().waiting)
             } else {
                 return self
                     .supplies
@@ -230,7 +210,7 @@ impl WaitGraph {
                     .map(|(one, _)| *one);
             };
             for waiter in relieved {
-                let node = self.waiters.get_or_default(waiter);
+                let node = self.waiters.entry(waiter).or_default();
                 node.obstacle_count -= 1;
                 continuing.extend((node.obstacle_count == 0).then_some(waiter));
             }

@@ -7,19 +7,12 @@
 use ceiling_core::internal::Pool;
 
 use super::parentage::Parentage;
-use crate::swarm::id_map::Id;
 use crate::swarm::workflow_graph::{Blueprint, StepSet};
 use crate::swarm::{AgentId, Fate, Tag};
 
 /// A workflow in progress. The id is reused after the workflow has ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(in crate::swarm) struct WorkflowId(u32);
-
-impl Id for WorkflowId {
-    fn number(self) -> u64 {
-        self.0.into()
-    }
-}
 
 impl WorkflowId {
     /// The placeholder for a single task.

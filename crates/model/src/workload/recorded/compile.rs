@@ -2,12 +2,13 @@
 //!
 //! A request can have very many spans that follow each other, so the compiler keeps its own stack.
 
+use std::collections::BTreeMap;
+
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::random::mixed;
 
 use super::{RecordedRequests, Row, RowKind};
 use crate::swarm::behavior::replay::{Activity, Replay, ReplayOp, ReplayedRequest};
-use crate::swarm::id_map::IdMap;
 
 /// What a name in the table stands for in a scenario.
 #[derive(Clone, Copy, Debug, Default)]
@@ -131,11 +132,11 @@ impl<'a> Graph<'a> {
         let (starters, followers) = (vec![Vec::new(); rows.len()], vec![Vec::new(); rows.len()]);
         let (lengths, agents) = (vec![SimDuration::ZERO; rows.len()], vec![0; rows.len()]);
         let mut graph = Graph { rows, starters, followers, lengths, agents };
-        let mut name_counts: IdMap<u16, u64> = IdMap::default();
+        let mut name_counts: BTreeMap<u16, u64> = BTreeMap::new();
         for (span, row) in rows.iter().enumerate().skip(1) {
             graph.agents[span] = match row.kind {
                 RowKind::Agent => {
-                    let count = name_counts.get_or_default(row.name);
+                    let count = name_counts.entry(row.name).or_default();
                     *count += 1;
                     mixed(row.name.into(), *count - 1)
                 }
@@ -149,7 +150,7 @@ impl<'a> Graph<'a> {
         // By span: the duration and the agents of the span with its gap and its followers.
         let mut chains = vec![(SimDuration::ZERO, 0_u32); rows.len()];
         for (span, row) in rows.iter().enumerate().rev() {
-            graph.starters[span].sort_by_cached_key(|child| u64::from(rows[*child].stage));
+            graph.starters[span].sort_by_key(|child| rows[*child].stage);
             let together = |spans: &[usize]| {
                 let chains = spans.iter().map(|span| chains[*span]);
                 chains.fold((SimDuration::ZERO, 0), |all, one| (all.0.max(one.0), all.1 + one.1))

@@ -1,7 +1,6 @@
 //! Says what has changed at one load, for the line of a topology.
 
 use ceiling_core::metrics::MetricKey;
-use ceiling_numbers::Order;
 use ceiling_study::analysis::{CellComparison, Change, Gate, Standing};
 use ceiling_wording::notation::Notation;
 
@@ -38,7 +37,7 @@ impl AtLoad {
         };
         let mut named: Vec<&Change> =
             changes.iter().filter(|change| fails(change) || is_clear(change)).collect();
-        named.order_by_key(|change| {
+        named.sort_by_key(|change| {
             (
                 !fails(change),
                 !noticed.contains(&change.metric),

@@ -2,7 +2,7 @@
 
 mod of_pairs;
 
-use ceiling_numbers::{Order, counted, counted_as, significant};
+use ceiling_numbers::{counted, counted_as, significant};
 use ceiling_study::analysis::{Comparison, ComparisonVerdict, Gate, Standing};
 use serde_json::{Value, json};
 
@@ -161,7 +161,7 @@ impl ComparisonReport {
     fn lines(&self) -> Vec<String> {
         let has_studies = self.ceilings.iter().any(|change| change.study != self.ceilings[0].study);
         let mut all: Vec<&CeilingChange> = self.ceilings.iter().collect();
-        all.order_by_key(|change| std::cmp::Reverse((change.worst_standing(), change.is_open)));
+        all.sort_by_key(|change| std::cmp::Reverse((change.worst_standing(), change.is_open)));
         let line = |change: &&CeilingChange| {
             if has_studies { format!("{}: {}", change.study, change.sentence()) } else { change.sentence() }
         };

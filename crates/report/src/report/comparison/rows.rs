@@ -3,7 +3,7 @@
 use std::cmp::Ordering;
 
 use ceiling_core::metrics::MetricKey;
-use ceiling_numbers::{Order, fixed, price};
+use ceiling_numbers::{fixed, price};
 use ceiling_study::analysis::{
     CellComparison, Change, Comparison, ComparisonVerdict, OneSided, PairedStudy, Standing,
 };
@@ -36,7 +36,7 @@ pub(super) fn rows(comparison: &Comparison) -> Vec<Row<'_>> {
     let studies = comparison.paired();
     let cells = studies.flat_map(|(name, paired)| paired.cells.iter().map(move |cell| (name, paired, cell)));
     let mut rows: Vec<Row<'_>> = cells.flat_map(|(name, paired, cell)| rows_of(name, paired, cell)).collect();
-    rows.order_by(Row::by_severity);
+    rows.sort_by(Row::by_severity);
     rows
 }
 
@@ -45,7 +45,7 @@ pub(super) fn regressions(study: &str, paired: &PairedStudy, cell: &CellComparis
     let rows = rows_of(study, paired, cell);
     let mut worse: Vec<Row<'_>> =
         rows.into_iter().filter(|row| row.standing() >= Standing::Unproven).collect();
-    worse.order_by(Row::by_severity);
+    worse.sort_by(Row::by_severity);
     worse.iter().map(Row::sentence).collect()
 }
 

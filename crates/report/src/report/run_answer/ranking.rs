@@ -1,7 +1,6 @@
 //! Ranks the topologies of a run: by the work that they complete at their ceilings, and otherwise by their latency.
 
 use ceiling_core::metrics::{MetricKey, RunStatus};
-use ceiling_numbers::Order;
 use ceiling_study::analysis::Estimate;
 use ceiling_study::answer::{Lead, Note};
 use ceiling_study::judge::{Headline, Support};
@@ -64,7 +63,7 @@ fn by_ceiling(study: &RunStudy<'_>) -> Option<Note> {
         let half_width = ceiling.half_width.map(|half_width| mean * half_width / ceiling.mean);
         all.push((topology, Estimate { mean, half_width, ..ceiling }));
     }
-    all.order_by(|one, other| other.1.mean.total_cmp(&one.1.mean));
+    all.sort_by(|one, other| other.1.mean.total_cmp(&one.1.mean));
     let ((first, best), others) = all.split_first()?;
     let relative = |one: &Estimate| one.half_width.map(|half_width| half_width / one.mean);
     let mut leads = Vec::new();
@@ -111,7 +110,7 @@ fn by_latency(study: &RunStudy<'_>) -> Option<Note> {
     let cells = study.cells.iter().filter(|cell| cell.cell.agent_count == count);
     let mut all: Vec<(&CellResult, f64)> =
         cells.filter_map(|cell| Some((cell, cell.estimate_of(metric)?.mean))).collect();
-    all.order_by(|one, other| one.1.total_cmp(&other.1));
+    all.sort_by(|one, other| one.1.total_cmp(&other.1));
     let fails = |cell: &CellResult| {
         let sizes = study.supported_sizes(cell.cell.topology);
         let size = sizes.all.last().filter(|size| size.judgement.support() == Support::Unsupported);

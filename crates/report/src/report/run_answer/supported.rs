@@ -1,6 +1,6 @@
 //! The verdict of `ceiling run` on how many agents a topology supports or needs.
 
-use ceiling_numbers::{Order, percent};
+use ceiling_numbers::percent;
 use ceiling_study::analysis::Estimate;
 use ceiling_study::answer::Note;
 use ceiling_study::judge::{Caveat, Doubt, Support, Violation};
@@ -103,7 +103,7 @@ fn caveats(
         sizes.found.and_then(|found| found.check()).into_iter().flat_map(|check| &check.judgement.caveats);
     let of_runs = reported.judgement.caveats.iter().filter(|caveat| !is_searched(caveat));
     let mut all: Vec<&Caveat> = of_runs.chain(of_search.filter(is_searched)).collect();
-    all.order_by_key(|caveat| matches!(caveat, Caveat::FaultAssumption(_)));
+    all.sort_by_key(|caveat| matches!(caveat, Caveat::FaultAssumption(_)));
     let is_unsupported = reported.judgement.support() == Support::Unsupported
         || reported.judgement.doubt == Some(Doubt::BeyondMeasured);
     all.retain(|caveat| !is_unsupported || caveat.qualifies_no());

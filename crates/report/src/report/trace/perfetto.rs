@@ -6,7 +6,6 @@ use std::fmt::Write;
 
 use ceiling_core::kernel::SimTime;
 use ceiling_model::swarm::{Occupation, Part, ServedJob, StationId};
-use ceiling_numbers::Order;
 use ceiling_sim::Trace;
 use serde_json::{Value, json};
 
@@ -26,7 +25,7 @@ impl TraceLabels {
     /// Like [`perfetto_json`], with the names of steps and calls.
     pub fn perfetto_json(&self, trace: &Trace) -> String {
         let mut jobs: Vec<&ServedJob> = trace.jobs.iter().collect();
-        jobs.order_by_key(|job| (job.began_at, job.ended_at, job.station));
+        jobs.sort_by_key(|job| (job.began_at, job.ended_at, job.station));
         let cores = cores(&jobs);
         let slices = jobs.iter().zip(&cores).map(|(job, core)| slice(trace, self, job, *core));
         let events = task(trace, self).into_iter().chain(stations(trace, &jobs)).chain(slices);

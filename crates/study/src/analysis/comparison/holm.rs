@@ -1,7 +1,5 @@
 //! Holm's correction for multiple tests, at a family-wise error rate of 5 %.
 
-use ceiling_numbers::Order;
-
 /// The family-wise error rate.
 pub(super) const ERROR_RATIO: f64 = 0.05;
 
@@ -12,7 +10,7 @@ pub(super) const ERROR_RATIO: f64 = 0.05;
 /// for any dependence between the tests.
 pub(super) fn rejections(p_values: &[f64]) -> Vec<bool> {
     let mut order: Vec<usize> = (0..p_values.len()).collect();
-    order.order_by(|one, other| p_values[*one].total_cmp(&p_values[*other]));
+    order.sort_by(|one, other| p_values[*one].total_cmp(&p_values[*other]));
     let mut rejected = vec![false; p_values.len()];
     let steps = order.iter().enumerate();
     let is_small =

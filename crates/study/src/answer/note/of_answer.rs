@@ -1,6 +1,5 @@
 //! Finds the notes that follow from an [`Answer`], and that every command therefore has.
 
-use ceiling_numbers::Order;
 use ceiling_scenario::Model;
 
 use super::facts::spread;
@@ -93,7 +92,7 @@ impl Note {
                 cores
                     .extend(need.map(|(_, count)| (count, (outlooks.len() > 1).then(|| (*name).to_owned()))));
             }
-            cores.order_by(|one, other| other.0.total_cmp(&one.0));
+            cores.sort_by(|one, other| other.0.total_cmp(&one.0));
             if !cores.is_empty() {
                 notes.push(Note::Unlimited { resource, cores, load, at: at.map(str::to_owned) });
             }

@@ -3,8 +3,6 @@
 //! Two inputs may each leave a resource below the bottleneck, and together make it the bottleneck. So each resource has its own
 //! worst corner, at which every input raises its demand.
 
-use ceiling_numbers::Order;
-
 use super::Exploration;
 use super::point::{Constraint, Point};
 use crate::judge::Headline;
@@ -42,7 +40,7 @@ impl Exploration<'_> {
     /// An input that does not move the ceiling alone relieves the most strained constraint that it affects.
     pub(super) fn best_corner(&self) -> Corner {
         let mut constraints: Vec<&(Constraint, f64)> = self.central.pressures.iter().collect();
-        constraints.order_by(|one, other| other.1.total_cmp(&one.1));
+        constraints.sort_by(|one, other| other.1.total_cmp(&one.1));
         let worse = |index| {
             let straining = || constraints.iter().find_map(|(one, _)| self.end_that_strains(index, one));
             self.worse_end(index).or_else(straining)

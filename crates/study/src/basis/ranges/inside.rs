@@ -3,8 +3,6 @@
 //! A short lifetime of answers may exhaust a quota, and a long one give too many stale answers. The best value then lies where
 //! one limit replaces the other.
 
-use ceiling_numbers::Order;
-
 use super::Exploration;
 use super::corners::MOVING_FACTOR_MIN;
 use super::point::Point;
@@ -77,7 +75,7 @@ impl Exploration<'_> {
             |corner: &Corner| (0..start.len()).all(|own| own == index || corner[own] == start[own]);
         let beside = self.points.iter().filter(|(corner, _)| is_beside(corner));
         let mut trials: Vec<_> = beside.filter_map(|(corner, point)| Some((corner[index]?, point))).collect();
-        trials.order_by_key(|(position, _)| *position);
+        trials.sort_by_key(|(position, _)| *position);
         trials
     }
 

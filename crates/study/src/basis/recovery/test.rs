@@ -1,7 +1,6 @@
 //! Sets up a test of recovery, with its budget, and runs it at any load and with any settings.
 
 use ceiling_core::metrics::{MetricKey, RunCounts};
-use ceiling_numbers::Order;
 use ceiling_scenario::internal::{FeedbackLoop, Usual};
 use ceiling_scenario::{Loaded, Model};
 
@@ -260,6 +259,6 @@ fn undisturbed(runs: &[RunResult]) -> Option<Undisturbed> {
     };
     let mut all: Vec<Undisturbed> = runs.iter().filter_map(of_run).collect();
     let slowness = |one: &Undisturbed| one.usual.latency_s / one.success_ratio;
-    all.order_by(|one, other| slowness(one).total_cmp(&slowness(other)));
+    all.sort_by(|one, other| slowness(one).total_cmp(&slowness(other)));
     all.get(all.len() / 3).copied()
 }

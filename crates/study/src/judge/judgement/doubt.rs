@@ -5,7 +5,6 @@ use ceiling_core::kernel::{SimDuration, SimTime};
 use ceiling_core::metrics::{MetricKey, ResourceKind, RunStatus};
 use ceiling_model::swarm::{FaultLaw, FaultSchedule};
 use ceiling_model::workload::ArrivalPlan;
-use ceiling_numbers::Order;
 use ceiling_scenario::internal::EvidenceCheck;
 use ceiling_scenario::{Limit, Limited, Model};
 
@@ -282,7 +281,7 @@ impl Sample<'_> {
                 (phase.load, phase.lasts.as_s(), time_s(index, closes_s) - time_s(index, opens_s))
             })
             .collect();
-        all.order_by(|one, other| other.0.total_cmp(&one.0).then(other.2.total_cmp(&one.2)));
+        all.sort_by(|one, other| other.0.total_cmp(&one.0).then(other.2.total_cmp(&one.2)));
         let mut heavier_s = 0.0;
         let is_missed = |(_, lasts_s, measured_s): (f64, f64, f64)| {
             heavier_s += measured_s.min(lasts_s);

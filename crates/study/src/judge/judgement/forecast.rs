@@ -5,7 +5,6 @@
 use ceiling_core::metrics::{MetricKey, ResourceLoad};
 use ceiling_core::quantities::Number;
 use ceiling_model::internal::Counted;
-use ceiling_numbers::Order;
 use ceiling_scenario::Model;
 use ceiling_scenario::internal::{CaveatFile, EvidenceCheck};
 
@@ -81,7 +80,7 @@ impl ForecastChecks {
         };
         let mut failures: Vec<(EvidenceCheck, CaveatFile)> =
             origin.caveats.iter().filter_map(check).collect();
-        failures.order_by_key(|(check, _)| *check);
+        failures.sort_by_key(|(check, _)| *check);
         let levels = limits
             .iter()
             .filter(|limit| limit.figure() == Some(MetricKey::BusiestResource) && limit.relation.is_upper());

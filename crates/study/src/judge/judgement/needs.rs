@@ -2,7 +2,6 @@
 
 use ceiling_model::internal::{ReplayOp, ReplayedRequest};
 use ceiling_model::workload::ArrivalPlan;
-use ceiling_numbers::Order;
 use ceiling_scenario::Model;
 
 /// How many of one thing are in progress at once, on average in its busiest phase and if nothing waits.
@@ -82,7 +81,7 @@ pub(super) fn needs(scenario: &Model, peak_hz: f64, agent_count: u32) -> Vec<Nee
         Need { subject, count: at_once(&|request| replay.total(request, seconds)), reached: (*count).into() }
     };
     let mut calls: Vec<Need> = reached.calls.iter().map(of_calls).filter(|need| need.count > 0.0).collect();
-    calls.order_by(|one, other| other.count.total_cmp(&one.count));
+    calls.sort_by(|one, other| other.count.total_cmp(&one.count));
     let count = at_once(&|request| request.latency.as_s());
     std::iter::once(Need { subject: NeedSubject::Requests, count, reached: reached.requests.into() })
         .chain(calls)

@@ -4,7 +4,6 @@ use std::borrow::Cow;
 use std::cell::RefCell;
 
 use ceiling_core::metrics::RunStatus;
-use ceiling_numbers::Order;
 use ceiling_scenario::Model;
 
 use super::early_run::EarlyRuns;
@@ -157,7 +156,7 @@ impl<'a> Evaluations<'a> {
         let Some((scenario, agent_count)) = self.variable.at(size) else { return size };
         let mut known: Vec<(f64, f64)> =
             self.measured().map(|one| (one.value, one.volume().event_count)).collect();
-        known.order_by(|one, other| one.0.total_cmp(&other.0));
+        known.sort_by(|one, other| one.0.total_cmp(&other.0));
         let Some((largest, events)) = known.pop() else { return size };
         let growth = known.pop().map_or(1.0, |(smaller, fewer)| {
             (libm::log(events / fewer) / libm::log(largest / smaller)).max(1.0)
@@ -175,7 +174,7 @@ impl<'a> Evaluations<'a> {
                 all.push(probe);
             }
         }
-        all.order_by(|one, other| {
+        all.sort_by(|one, other| {
             one.value.total_cmp(&other.value).then(one.agent_count.cmp(&other.agent_count))
         });
         all

@@ -7,7 +7,6 @@ use std::borrow::Cow;
 use std::ops::Range;
 
 use ceiling_core::metrics::RunStatus;
-use ceiling_numbers::Order;
 use ceiling_scenario::Model;
 use rayon::prelude::*;
 
@@ -57,7 +56,7 @@ impl<'a> Evaluations<'a> {
         {
             return;
         }
-        all.order_by(|one, other| other.event_count.total_cmp(&one.event_count));
+        all.sort_by(|one, other| other.event_count.total_cmp(&one.event_count));
         // A run that exceeds its budget ends the search's requests, so one run at each value comes first.
         if run_count > 2 * all.len() {
             let first = |one: &Expected<'_>| one.replicates.start..one.replicates.start + 1;

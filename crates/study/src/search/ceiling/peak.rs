@@ -9,7 +9,6 @@
 
 use ceiling_core::metrics::MetricKey;
 use ceiling_model::workload::ArrivalPlan;
-use ceiling_numbers::Order;
 use ceiling_scenario::{CeilingQuestion, Limit};
 
 use super::collapse::{fullest_cache, highest};
@@ -69,7 +68,7 @@ impl PeakSearch<'_> {
             let mut scanned = scan.evaluations.into_all();
             scanned.retain(|one| found.evaluations.iter().all(|known| known.value != one.value));
             found.evaluations.append(&mut scanned);
-            found.evaluations.order_by(|one, other| one.value.total_cmp(&other.value));
+            found.evaluations.sort_by(|one, other| one.value.total_cmp(&other.value));
         }
         found.peak = peak.map(Box::new);
         found.event_count += event_count;

@@ -1,7 +1,5 @@
 //! Corrects the bracket of a search that has run out of events before it had an estimate.
 
-use ceiling_numbers::Order;
-
 use super::bracket::Ends;
 use super::criteria::Criteria;
 use super::objective::Objective;
@@ -17,7 +15,7 @@ pub(super) fn corrected(criteria: &mut Criteria<'_>, ends: Ends) -> Option<(Opti
         .map(|one| one.value)
         .filter(|value| distance(*value) >= 0.0)
         .collect();
-    values.order_by(|one, other| distance(*one).total_cmp(&distance(*other)));
+    values.sort_by(|one, other| distance(*one).total_cmp(&distance(*other)));
     let run_count_min = criteria.evaluations.run_count(ends.holds);
     let mut corrected: Option<(Option<f64>, f64)> = None;
     for value in values {

@@ -4,8 +4,6 @@
 
 use std::collections::BTreeMap;
 
-use ceiling_numbers::Order;
-
 use super::bisection::{Bisection, Bracket};
 use super::trial::Trial;
 
@@ -53,7 +51,7 @@ pub fn cheapest_sizes<E>(
         values = search.raised_together(values)?;
     }
     let mut order: Vec<usize> = (0..sizes.len()).collect();
-    order.order_by(|one, other| sizes[*other].price.total_cmp(&sizes[*one].price));
+    order.sort_by(|one, other| sizes[*other].price.total_cmp(&sizes[*one].price));
     for index in order {
         values[index] = search.lowest(&values, index)?;
     }

@@ -2,7 +2,6 @@
 
 use std::collections::BTreeSet;
 
-use ceiling_numbers::Order;
 use ceiling_scenario::internal::TableColumn;
 use ceiling_tables::internal::excerpt;
 
@@ -174,7 +173,7 @@ impl Grid {
                 has_repeats && series.values().all(|own| own.len() > 1)
             };
             let mut spans: Vec<_> = series.values().map(|own| (own.iter().min(), own.iter().max())).collect();
-            spans.order_by(Ord::cmp);
+            spans.sort_unstable();
             if are_labels && spans.windows(2).any(|pair| pair[1].0 <= pair[0].1) {
                 let value = excerpt(&column.cells[0]);
                 let help = format!(

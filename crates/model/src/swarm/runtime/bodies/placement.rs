@@ -7,13 +7,14 @@
 //! The agent is drawn at random, and the subagents of one spawn get different agents while their role has any left. A plane
 //! with another rule [moves](BodyRunner::move_subagent) the subagent.
 
+use std::collections::BTreeMap;
+
 use ceiling_core::internal::Stream;
 use ceiling_core::random::{below, mixed};
 
 use super::BodyRunner;
 use super::frames::Group;
 use crate::swarm::behavior::actions::Bodies;
-use crate::swarm::id_map::IdMap;
 use crate::swarm::runtime::engine::Engine;
 use crate::swarm::{AgentId, Assignment, Part, Ports, TaskId, Team};
 
@@ -46,7 +47,7 @@ impl SubagentBinding {
 /// The waits between agents, and the subagents that have no agent yet.
 pub(super) struct Placement {
     /// By the agent of a running parent and the agent of its subagents: the number of those that have not ended.
-    waits: IdMap<(AgentId, AgentId), u32>,
+    waits: BTreeMap<(AgentId, AgentId), u32>,
     /// By agent: the number of agents for which it waits.
     awaited_counts: Vec<u32>,
     /// By role: the subagents without an agent.
@@ -58,7 +59,7 @@ pub(super) struct Placement {
 impl Placement {
     pub(super) fn new(teams: &[Team], agent_count: u32) -> Placement {
         Placement {
-            waits: IdMap::default(),
+            waits: BTreeMap::new(),
             awaited_counts: vec![0; agent_count as usize],
             unplaced: vec![Vec::new(); teams.len()],
             unvisited: Vec::new(),
@@ -86,7 +87,7 @@ impl Placement {
     }
 
     fn add_wait(&mut self, parent: AgentId, agent: AgentId) {
-        let count = self.waits.get_or_default((parent, agent));
+        let count = self.waits.entry((parent, agent)).or_default();
         self.awaited_counts[parent.index()] += u32::from(*count == 0);
         *count += 1;
     }
@@ -102,8 +103,8 @@ impl Placement {
 }
 
 /// The agents for which `agent` waits directly.
-fn awaited_by(waits: &IdMap<(AgentId, AgentId), u32>, agent: AgentId) -> impl Iterator<Item = AgentId> {
-    waits.keys_within((agent, AgentId(0))..(agent, AgentId(u32::MAX))).map(|(_, awaited)| *awaited)
+fn awaited_by(waits: &BTreeMap<(AgentId, AgentId), u32>, agent: AgentId) -> impl Iterator<Item = AgentId> {
+    waits.range((agent, AgentId(0))..=(agent, AgentId(u32::MAX))).map(|((_, awaited), _)| *awaited)
 }
 
 impl BodyRunner {

@@ -15,10 +15,10 @@ impl CallClient {
     pub(in crate::swarm) fn fail_all<P: Ports>(&mut self, engine: &mut Engine<P>, station: StationId) {
         let jobs = engine.stations.jobs.iter();
         let jobs = jobs.filter(|(_, job)| job.stage == Stage::Calling && job.message.to == station);
-        let calls = jobs.map(|(_, job)| (job.visit.is_in_service(), job.message.tag));
-        let (served, queued): (Vec<_>, Vec<_>) = calls.partition(|(is_in_service, _)| *is_in_service);
+        let mut calls: Vec<_> = jobs.map(|(_, job)| (job.visit.is_in_service(), job.message.tag)).collect();
         // Queued calls fail first, so that none of them takes a slot that becomes free.
-        for (is_in_service, tag) in queued.into_iter().chain(served) {
+        calls.sort_by_key(|(is_in_service, _)| *is_in_service);
+        for (is_in_service, tag) in calls {
             self.withdraw(engine, tag, Progress::Failed);
             if is_in_service {
                 engine.free_core(station);

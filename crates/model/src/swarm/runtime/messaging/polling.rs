@@ -86,7 +86,9 @@ impl Polling {
     /// Charges the unreported results at the end of the run, with the first poll in flight that would report each.
     pub(in crate::swarm) fn charge_unseen<P: Ports>(&self, engine: &mut Engine<P>, until: SimTime) {
         let spans = std::mem::take(engine.latency.polls_mut());
-        for span in oldest_first(spans.in_flight().collect()) {
+        let mut spans: Vec<&PollSpan> = spans.in_flight().collect();
+        spans.sort_by_key(|span| span.sent_at);
+        for span in spans {
             for result in self.unseen_by(span.end.asker) {
                 if reports(engine, span, result) {
                     charge_span(engine, span, result.task);
@@ -114,9 +116,4 @@ fn charge_span<P: Ports>(engine: &mut Engine<P>, span: &PollSpan, task: TaskId) 
     for (until, part) in std::iter::once((span.sent_at, Part::PollGap)).chain(span.segments()) {
         engine.latency.charge_task_only(&mut engine.tasks, task, until, part);
     }
-}
-
-fn oldest_first(mut spans: Vec<&PollSpan>) -> Vec<&PollSpan> {
-    spans.sort_by_cached_key(|span| span.sent_at.as_ns());
-    spans
 }

@@ -3,7 +3,7 @@
 //! A *queue* is whatever cannot hand its work to another. Stations with the same expected load are measured together,
 //! because the maximum of their noisy loads would overstate it.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use crate::swarm::id_map::IdMap;
 use crate::swarm::runtime::engine::Engine;
@@ -88,8 +88,7 @@ pub(super) fn visit_stations<P: Ports>(
             *faulty += f64::from(faults_of.contains_key(&agent.mind()));
         }
     }
-    let pools = || counts.keys().map(|(pool, _)| pool);
-    let is_divided = pools().next() != pools().next_back();
+    let is_divided = counts.keys().map(|(pool, _)| *pool).collect::<BTreeSet<_>>().len() > 1;
     for (role, agent) in agents() {
         let pool = (division.pool_of)(agent);
         let ([own, faulty], [all, _]) = (counts[&(pool, Some(role))], counts[&(pool, None)]);

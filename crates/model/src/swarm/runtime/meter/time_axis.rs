@@ -3,13 +3,12 @@
 //! Faults divide the window into *states*. Within a state, time is folded over the cycle of the phases, so that
 //! all repetitions of a phase are measured together.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
 use ceiling_core::kernel::{SimDuration, SimTime};
 use ceiling_core::stations::Window;
 
-use crate::swarm::id_map::IdSet;
 use crate::swarm::phases::Phases;
 
 /// The number of bins in the shortest phase, and the most bins into which a cycle is divided for that.
@@ -65,14 +64,14 @@ impl TimeAxis {
         let toggles = faults.iter().flat_map(|(index, span)| [(span.start, *index), (span.end, *index)]);
         let mut toggles: Vec<(SimTime, u16)> = toggles.collect();
         toggles.sort_unstable();
-        let (mut toggles, mut active) = (toggles.into_iter().peekable(), IdSet::default());
+        let (mut toggles, mut active) = (toggles.into_iter().peekable(), BTreeSet::new());
         let (mut states, mut indices) = (Vec::new(), BTreeMap::new());
         let mut state_before = |end: SimTime| {
             while let Some((_, index)) = toggles.next_if(|(at, _)| *at < end) {
                 _ = active.insert(index) || active.remove(&index);
             }
-            *indices.entry(Vec::from_iter(active.iter().copied())).or_insert_with_key(|state| {
-                states.push(state.clone());
+            *indices.entry(active.clone()).or_insert_with(|| {
+                states.push(Vec::from_iter(active.iter().copied()));
                 states.len() - 1
             })
         };

@@ -1,6 +1,7 @@
 //! The steps that restart because their agent was dropped or has crashed.
 
-use crate::swarm::id_map::{Id, IdMap};
+use std::collections::BTreeMap;
+
 use crate::swarm::runtime::engine::Engine;
 use crate::swarm::runtime::engine::duties::Duty;
 use crate::swarm::runtime::execution::Executor;
@@ -12,7 +13,7 @@ use crate::swarm::{AgentId, Fate, Part, Ports, Recorder, TaskId, View};
 #[derive(Debug, Default)]
 pub(in crate::swarm) struct Restarts {
     due: Vec<Restart>,
-    deferred: IdMap<Wait, Vec<Restart>>,
+    deferred: BTreeMap<Wait, Vec<Restart>>,
 }
 
 /// A step, and the agent that will not finish it.
@@ -35,17 +36,6 @@ pub(in crate::swarm) enum Wait {
     Coordinator,
 }
 
-impl Id for Wait {
-    fn number(self) -> u64 {
-        match self {
-            Wait::Agent(agent) => agent.number(),
-            Wait::AnyAgent => 1 << 32,
-            Wait::SuitableAgent => 2 << 32,
-            Wait::Coordinator => 3 << 32,
-        }
-    }
-}
-
 impl Restarts {
     /// Lets a step restart at the next settlement.
     pub(in crate::swarm) fn add<P: Ports>(&mut self, engine: &mut Engine<P>, restart: Restart) {
@@ -55,7 +45,7 @@ impl Restarts {
 
     /// Returns whether no other step has this `wait`.
     pub(in crate::swarm) fn defer(&mut self, wait: Wait, restart: Restart) -> bool {
-        let waiting = self.deferred.get_or_default(wait);
+        let waiting = self.deferred.entry(wait).or_default();
         waiting.push(restart);
         waiting.len() == 1
     }
