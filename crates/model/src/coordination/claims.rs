@@ -1,6 +1,7 @@
 //! Tracks jobs that several agents run, because a claim was not yet written or a lease expired.
 
-use crate::swarm::id_map::IdMap;
+use std::collections::BTreeMap;
+
 use crate::swarm::{Fabric, Ports, TaskId};
 
 /// Leases, and jobs with several *copies*. Each agent that runs a job has a copy, which is a task with its own latency
@@ -8,12 +9,12 @@ use crate::swarm::{Fabric, Ports, TaskId};
 #[derive(Clone, Debug, Default)]
 pub(super) struct Claims {
     /// The job that each copy belongs to.
-    job_of: IdMap<TaskId, u32>,
-    jobs: IdMap<u32, Job>,
+    job_of: BTreeMap<TaskId, u32>,
+    jobs: BTreeMap<u32, Job>,
     job_count: u32,
     /// The copy that each lease covers, keyed by lease number.
-    leases: IdMap<u32, TaskId>,
-    lease_of: IdMap<TaskId, u32>,
+    leases: BTreeMap<u32, TaskId>,
+    lease_of: BTreeMap<TaskId, u32>,
     lease_count: u32,
 }
 
@@ -39,7 +40,7 @@ pub(super) enum Finish {
 impl Claims {
     /// Creates another copy of the job of `task`. It takes as long as the first, because it is the same work.
     pub(super) fn copy<P: Ports>(&mut self, task: TaskId, fabric: &mut Fabric<P>) -> TaskId {
-        let number = *self.job_of.get_or_insert_with(task, || {
+        let number = *self.job_of.entry(task).or_insert_with(|| {
             self.job_count = self.job_count.wrapping_add(1);
             self.jobs.insert(self.job_count, Job { copies: vec![task], ..Job::default() });
             self.job_count

@@ -47,7 +47,6 @@ pub(crate) mod facts;
 mod fault_config;
 pub(crate) mod features;
 pub(crate) mod first_expiries;
-pub(crate) mod id_map;
 mod ids;
 mod knowledge_config;
 pub(crate) mod matcher;

@@ -3,17 +3,16 @@
 //! A record is busy while a step works on it, and while its event travels to the member and back. The wait for a member
 //! does not count, or busy agents would make every record look saturated.
 
-use std::collections::VecDeque;
+use std::collections::{BTreeMap, VecDeque};
 
 use ceiling_core::kernel::SimTime;
 
 use super::EventSpine;
-use crate::swarm::id_map::IdMap;
 use crate::swarm::{Fabric, Ports, TaskId};
 
 /// The records with an update in progress.
 #[derive(Clone, Debug, Default)]
-pub(super) struct RecordOrder(IdMap<usize, Update>);
+pub(super) struct RecordOrder(BTreeMap<usize, Update>);
 
 #[derive(Clone, Debug, Default)]
 struct Update {

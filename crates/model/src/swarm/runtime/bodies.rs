@@ -23,6 +23,8 @@ mod program;
 mod replay;
 mod starting;
 
+use std::collections::BTreeMap;
+
 use ceiling_core::internal::Pool;
 use ceiling_core::kernel::{SimDuration, prefetch_whole};
 use ceiling_core::random::Sampler;
@@ -41,7 +43,6 @@ use super::engine::{Engine, Optional};
 use super::resources::Resources;
 use super::workflows::steps;
 use crate::swarm::behavior::actions::{Action, Bodies};
-use crate::swarm::id_map::IdMap;
 use crate::swarm::{AgentId, Fate, Part, Ports, Recorder, StationId, Tag, TaskId, Team};
 
 /// The bodies of a run.
@@ -63,7 +64,7 @@ pub(in crate::swarm) struct BodyRunner {
     /// Whether a frame stops after each model call, because that causes work.
     reports_calls: bool,
     /// The frames that wait for the repair of an agent that keeps its work.
-    paused: IdMap<AgentId, Vec<u32>>,
+    paused: BTreeMap<AgentId, Vec<u32>>,
     totals: BodyTotals,
     /// The number of calls and tools that have ended in the whole run.
     progress_count: u64,
@@ -170,7 +171,7 @@ impl BodyRunner {
             placement: (binding == SubagentBinding::Assigned).then(|| Placement::new(teams, agent_count)),
             free_agents: (binding == SubagentBinding::Free).then(|| FreeAgents::new(teams, agent_count)),
             reports_calls,
-            paused: IdMap::default(),
+            paused: BTreeMap::new(),
             totals: BodyTotals::default(),
             progress_count: 0,
             background_backlog: 0,

@@ -9,7 +9,7 @@ pub(in crate::swarm) mod partial_cores;
 pub(in crate::swarm) mod roster;
 mod service;
 
-use std::collections::VecDeque;
+use std::collections::{BTreeSet, VecDeque};
 
 use ceiling_core::kernel::{Calendar, SimDuration, SimTime};
 use ceiling_core::metrics::TimeWeightedLevel;
@@ -28,7 +28,6 @@ pub(in crate::swarm) use super::optional::Optional;
 use super::workflows::admission::Admission;
 use super::workflows::changes::Changes;
 use super::workflows::sessions::Sessions;
-use crate::swarm::id_map::IdSet;
 use crate::swarm::state::conversations::Conversations;
 use crate::swarm::state::job::Stage;
 use crate::swarm::state::stations::Stations;
@@ -113,7 +112,7 @@ pub(in crate::swarm) struct Agents {
     /// By agent; empty if all have speed 1.
     speeds: Vec<f64>,
     /// The idle agents that the coordination plane has set aside until their turns, faults or absences end.
-    pub(in crate::swarm) set_aside: IdSet<AgentId>,
+    pub(in crate::swarm) set_aside: BTreeSet<AgentId>,
     /// The most agents of a role that get work, if a log binds them to its partitions.
     pub(in crate::swarm) partition_count: Option<u32>,
     /// By role: the agents for which a step waits in a plane's queue. Empty until a step has waited.
@@ -122,7 +121,7 @@ pub(in crate::swarm) struct Agents {
 
 impl Agents {
     pub(in crate::swarm) fn new(count: u32, speeds: Vec<f64>) -> Agents {
-        Agents { count, speeds, set_aside: IdSet::default(), partition_count: None, awaited: Vec::new() }
+        Agents { count, speeds, set_aside: BTreeSet::new(), partition_count: None, awaited: Vec::new() }
     }
 
     #[inline]

@@ -15,6 +15,7 @@ mod stalls;
 mod stops;
 mod stranded;
 
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
 use ceiling_core::kernel::{SimDuration, SimTime};
@@ -28,7 +29,6 @@ use super::engine::Engine;
 use super::execution::Executor;
 use super::messaging::Messaging;
 use super::workflows::admission::Admission;
-use crate::swarm::id_map::{Id, IdMap, IdSet};
 use crate::swarm::state::job::Stage;
 use crate::swarm::{
     AgentId, Event, Fate, FaultEffect, FaultLaw, FaultSchedule, FaultTarget, Kind, Message, Party, Ports,
@@ -39,12 +39,12 @@ use crate::swarm::{
 pub(in crate::swarm) struct Faults {
     configs: Vec<FaultLaw>,
     /// How often each fault has been scheduled to begin or end.
-    toggle_counts: IdMap<FaultId, u64>,
+    toggle_counts: BTreeMap<FaultId, u64>,
     stops: Stops,
     /// The agents that have switched to a new message schema, each with the index of the fault's configuration.
-    new_schemas: IdMap<AgentId, usize>,
+    new_schemas: BTreeMap<AgentId, usize>,
     /// The receivers that have adapted to the new schema of an agent.
-    adapted: IdSet<(StationId, AgentId)>,
+    adapted: BTreeSet<(StationId, AgentId)>,
 }
 
 /// A fault that begins and ends this often in a run is part of the normal operation, and has no period of its own.
@@ -57,12 +57,6 @@ pub(in crate::swarm) struct FaultId {
     pub(in crate::swarm) config_index: u16,
     /// An agent or a station, depending on the fault's target.
     pub(in crate::swarm) entity: u32,
-}
-
-impl Id for FaultId {
-    fn number(self) -> u64 {
-        u64::from(self.config_index) << 32 | u64::from(self.entity)
-    }
 }
 
 /// The subsystems that a fault acts on.
@@ -94,10 +88,10 @@ impl Faults {
     pub(in crate::swarm) fn new(configs: Vec<FaultLaw>, can_drop: bool) -> Option<Self> {
         (can_drop || !configs.is_empty()).then(|| Faults {
             configs,
-            toggle_counts: IdMap::default(),
+            toggle_counts: BTreeMap::new(),
             stops: Stops::default(),
-            new_schemas: IdMap::default(),
-            adapted: IdSet::default(),
+            new_schemas: BTreeMap::new(),
+            adapted: BTreeSet::new(),
         })
     }
 
@@ -113,7 +107,7 @@ impl Faults {
     /// Schedules the next beginning or end of a fault, if it has one, and returns its time.
     fn schedule_toggle<P: Ports>(&mut self, engine: &mut Engine<P>, fault: FaultId) -> Option<SimTime> {
         let FaultId { config_index, entity } = fault;
-        let toggle_count = self.toggle_counts.get_or_default(fault);
+        let toggle_count = self.toggle_counts.entry(fault).or_default();
         let index = std::mem::replace(toggle_count, *toggle_count + 1);
         let at = engine.now() + self.delay(engine, fault, index)?;
         engine.calendar.schedule(at, Event::FaultTurned { law: config_index, entity });
@@ -180,15 +174,15 @@ impl Faults {
     }
 
     /// The indices of the faults that affect each station.
-    pub(in crate::swarm) fn by_station<P: Ports>(&self, engine: &Engine<P>) -> IdMap<StationId, Vec<u16>> {
-        let mut faults: IdMap<StationId, Vec<u16>> = IdMap::default();
+    pub(in crate::swarm) fn by_station<P: Ports>(&self, engine: &Engine<P>) -> BTreeMap<StationId, Vec<u16>> {
+        let mut faults: BTreeMap<StationId, Vec<u16>> = BTreeMap::new();
         for (index, config) in
             (0..).zip(&self.configs).filter(|(_, config)| config.target != FaultTarget::Wire)
         {
             let all = entities(engine, &config.target)
                 .into_iter()
                 .flat_map(|entity| stations_of(&config.target, entity));
-            all.for_each(|station| faults.get_or_default(station).push(index));
+            all.for_each(|station| faults.entry(station).or_default().push(index));
         }
         faults
     }

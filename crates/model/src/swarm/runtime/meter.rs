@@ -19,7 +19,6 @@ use self::layout::{Class, Division, Metered};
 use self::time_axis::{Profile, TimeAxis};
 use super::engine::Engine;
 use super::faults::Faults;
-use crate::swarm::id_map::IdMap;
 use crate::swarm::phases::Phases;
 use crate::swarm::{AgentId, Ports, StationId};
 
@@ -40,9 +39,9 @@ pub struct Meter {
     /// By agent: how long its next step has waited in the plane, and how far its current step lags.
     waits: Vec<[SimDuration; 2]>,
     /// The stations that are unavailable: the number of their outages, and the start of the first.
-    outages: IdMap<StationId, (u32, SimTime)>,
+    outages: BTreeMap<StationId, (u32, SimTime)>,
     /// The stations whose speed a fault has changed: the time of each change, with the new speed.
-    speeds: IdMap<StationId, Vec<(SimTime, f64)>>,
+    speeds: BTreeMap<StationId, Vec<(SimTime, f64)>>,
 }
 
 /// The measurements of one queue.
@@ -83,7 +82,7 @@ impl Meter {
     ) -> Meter {
         let window = engine.settings.window;
         let spans = faults.map_or_else(Vec::new, |faults| faults.spans(engine, false));
-        let faults_of = faults.map_or_else(IdMap::default, |faults| faults.by_station(engine));
+        let faults_of = faults.map_or_else(BTreeMap::new, |faults| faults.by_station(engine));
         let mut meter = Meter {
             axis: TimeAxis::new(window, phases, &spans),
             queues: Vec::new(),
@@ -91,8 +90,8 @@ impl Meter {
             indices: BTreeMap::new(),
             of_stations: vec![NO_QUEUE; engine.stations.station_count()],
             waits: vec![Default::default(); engine.agents.count() as usize],
-            outages: IdMap::default(),
-            speeds: IdMap::default(),
+            outages: BTreeMap::new(),
+            speeds: BTreeMap::new(),
         };
         layout::visit_stations(engine, division, &faults_of, |station, key, unit_count| {
             let index = meter.index(key);
@@ -191,7 +190,7 @@ impl Meter {
         unit_count: u32,
         begins: bool,
     ) {
-        let (count, since) = self.outages.get_or_insert_with(station, || (0, now));
+        let (count, since) = self.outages.entry(station).or_insert((0, now));
         *count = if begins { *count + 1 } else { *count - 1 };
         if *count == 0 {
             if let Some(queue) = self.queues.get_mut(self.of_stations[station.index()] as usize) {
@@ -211,7 +210,7 @@ impl Meter {
     ) {
         let queue = self.queues.get_mut(self.of_stations[station.index()] as usize);
         let Some(queue) = queue.filter(|queue| !matches!(queue.of, Metered::Server(_))) else { return };
-        let changes = self.speeds.get_or_insert_with(station, || vec![(SimTime::ZERO, 1.0)]);
+        let changes = self.speeds.entry(station).or_insert_with(|| vec![(SimTime::ZERO, 1.0)]);
         let (since, last) = changes[changes.len() - 1];
         self.axis.add(&mut queue.slowness, since..now, (1.0 - last) * f64::from(unit_count));
         changes.push((now, speed));
@@ -290,7 +289,7 @@ impl<P: Ports> Engine<P> {
             }
         }
         let mut meter = *self.meter.take()?;
-        for (&station, &(count, _)) in outages.iter() {
+        for (station, (count, _)) in outages {
             (0..count).for_each(|_| {
                 meter.note_outage(meter.window.closes_at(), station, self.stations.staff(station), false);
             });

@@ -7,6 +7,8 @@
 mod connections;
 pub(in crate::swarm) mod restarts;
 
+use std::collections::BTreeMap;
+
 use ceiling_core::kernel::{Calendar, SimDuration, SimTime};
 
 use self::connections::Attempts;
@@ -14,7 +16,6 @@ use self::restarts::{Restarts, Wait};
 use super::engine::Engine;
 use super::messaging::Messaging;
 use crate::swarm::behavior::failover::FailoverConfig;
-use crate::swarm::id_map::IdMap;
 use crate::swarm::{AgentId, Event, Owner, Ports, Recorder, StationId, Timer};
 
 /// The timers and the restarts of a run in which agents can be dropped or lose their connections.
@@ -24,7 +25,7 @@ pub(in crate::swarm) struct Takeover {
     silences: Vec<Silence>,
     attempts: Vec<Attempts>,
     /// The coordinators that are crashed or stalled.
-    outages: IdMap<StationId, Outage>,
+    outages: BTreeMap<StationId, Outage>,
     pub(in crate::swarm) restarts: Restarts,
 }
 
@@ -91,7 +92,7 @@ impl Takeover {
             config,
             silences: vec![Silence::default(); agent_count as usize],
             attempts: vec![Attempts::default(); agent_count as usize],
-            outages: IdMap::default(),
+            outages: BTreeMap::new(),
             restarts: Restarts::default(),
         }
     }
@@ -246,7 +247,8 @@ impl Takeover {
             }
         }
         self.outages
-            .get_or_insert_with(station, || Outage { fault_count: 0, began_at: engine.now() })
+            .entry(station)
+            .or_insert(Outage { fault_count: 0, began_at: engine.now() })
             .fault_count += 1;
         if let Some(takeover) = self.config.takeover {
             Alarm::Replacement.set(&mut engine.calendar, takeover, station.0);

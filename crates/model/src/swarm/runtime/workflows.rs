@@ -207,7 +207,7 @@ pub(in crate::swarm) fn complete<P: Ports>(
     task: TaskId,
 ) -> Option<TaskId> {
     engine.close_duty(task);
-    if !P::IS_PLAIN && engine.is_subagent(task) {
+    if engine.is_subagent(task) {
         executor.bodies.present().end_subagent(engine, task);
         engine.workflows.complete(engine.tasks.get(task).workflow);
         steps::retire(engine, task);

@@ -127,7 +127,7 @@ impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
 
     /// Examines the work that waits for agents whose state has changed, and restarts the steps that are due.
     fn settle(&mut self) {
-        for &agent in self.fabric.engine.roster.present().take_unsettled().iter() {
+        for agent in self.fabric.engine.roster.present().take_unsettled() {
             if self.fabric.is_dropped(agent) {
                 self.restart_steps_of(agent);
             }

@@ -2,6 +2,8 @@
 //!
 //! Runs are reproducible, so a first run finds the task and a second run logs it. Other runs have no log.
 
+use std::collections::BTreeMap;
+
 use ceiling_core::kernel::SimTime;
 use ceiling_core::stations::JobId;
 
@@ -9,7 +11,6 @@ use super::trace::{
     AgentChange, CompletedTask, Incident, Occupation, ServedJob, TaskAddress, TraceEntry, TracedDecision,
     TracedIncident,
 };
-use crate::swarm::id_map::IdMap;
 use crate::swarm::runtime::engine::Engine;
 use crate::swarm::state::job::{Job, Stage};
 use crate::swarm::{AgentId, Decision, Event, Fate, Part, Party, Ports, StationId, Task, TaskId};
@@ -34,9 +35,9 @@ pub struct TraceLog {
     /// The subject of the event that is being handled.
     current_subject: Option<EventSubject>,
     /// The trace entries of the traced task and its steps, by task slot.
-    accounts: IdMap<u32, Account>,
+    accounts: BTreeMap<u32, Account>,
     /// The departure time of each message in flight, by job slot.
-    sent_at: IdMap<usize, SimTime>,
+    sent_at: BTreeMap<usize, SimTime>,
     /// The traced task, or the task that the search found.
     pub completed: Option<CompletedTask>,
     /// The latency components of the traced task.
@@ -93,8 +94,8 @@ impl TraceLog {
         TraceLog {
             order,
             current_subject: None,
-            accounts: IdMap::default(),
-            sent_at: IdMap::default(),
+            accounts: BTreeMap::new(),
+            sent_at: BTreeMap::new(),
             completed: None,
             entries: Vec::new(),
             incidents: Vec::new(),
@@ -122,7 +123,7 @@ impl TraceLog {
             return;
         }
         let own = TaskAddress::of(task);
-        let entries = &mut self.accounts.get_or_default(id.0).entries;
+        let entries = &mut self.accounts.entry(id.0).or_default().entries;
         let last = entries.last().map_or(task.released_at, |entry| entry.until);
         if until > last {
             let station = self.current_subject.map(|subject| subject.station);
@@ -210,7 +211,7 @@ impl TraceLog {
 #[cold]
 pub(in crate::swarm) fn log_incident<P: Ports>(engine: &mut Engine<P>, task: TaskId, incident: Incident) {
     if let Some(log) = engine.latency.trace().filter(|log| log.is_traced(engine.tasks.get(task))) {
-        let account = log.accounts.get_or_default(task.0);
+        let account = log.accounts.entry(task.0).or_default();
         account.incidents.push(TracedIncident { entry_count: account.entries.len(), incident });
     }
 }

@@ -31,7 +31,7 @@ impl BodyRunner {
             && outages.is_stopped(agent.mind())
         {
             self.table.get(index).state = State::Paused;
-            self.paused.get_or_default(agent).push(index);
+            self.paused.entry(agent).or_default().push(index);
             return Yield::Waiting;
         }
         if self.table.fate(run.engine, index) != Fate::Open {

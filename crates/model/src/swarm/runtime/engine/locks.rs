@@ -6,11 +6,12 @@
 //!
 //! The lock is FIFO, and a job keeps its core while it waits for the lock.
 
+use std::collections::BTreeMap;
+
 use ceiling_core::kernel::{SimDuration, SimTime};
 use ceiling_core::stations::{JobId, VisitTable};
 
 use super::Engine;
-use crate::swarm::id_map::IdMap;
 use crate::swarm::runtime::meter::layout::Metered;
 use crate::swarm::{Event, Part, Ports, StationId};
 
@@ -22,11 +23,11 @@ pub(in crate::swarm) struct SerialLocks {
     /// By job slot.
     parts: Vec<Option<SerialPart>>,
     /// By station: when its lock is free again.
-    free_at: IdMap<StationId, SimTime>,
+    free_at: BTreeMap<StationId, SimTime>,
     /// By station: the time in the window during which its lock is held.
-    busy_ns: IdMap<StationId, u64>,
+    busy_ns: BTreeMap<StationId, u64>,
     /// The stations that are stopped and keep their work.
-    paused: IdMap<StationId, Pause>,
+    paused: BTreeMap<StationId, Pause>,
 }
 
 /// The serial part of a job in service.
@@ -62,7 +63,7 @@ impl Shift {
 impl SerialLocks {
     /// The longest time in the window for which any one lock is held.
     pub(in crate::swarm) fn busy_ns_max(&self) -> Option<u64> {
-        self.busy_ns.iter().map(|(_, ns)| *ns).max()
+        self.busy_ns.values().copied().max()
     }
 
     /// Sets the serial demand of the job that starts next.
@@ -159,7 +160,7 @@ pub(in crate::swarm) fn continue_under_lock<P: Ports>(engine: &mut Engine<P>, jo
     let begins_at = locks.free_at.get(&station).map_or(now, |free_at| now.max(*free_at));
     let ends_at = begins_at + demand;
     locks.free_at.insert(station, ends_at);
-    *locks.busy_ns.get_or_default(station) += engine.settings.window.overlap_ns(begins_at, ends_at);
+    *locks.busy_ns.entry(station).or_default() += engine.settings.window.overlap_ns(begins_at, ends_at);
     *locks.part(job) = Some(SerialPart { begins_at: Some(begins_at), ..part });
     if let Some(meter) = engine.meter.get_mut() {
         meter.add_work(Metered::Serial, now..now + demand);

@@ -1,21 +1,22 @@
 //! The current effects of faults on stations. The `faults` subsystem sets them, and the others read them.
 
+use std::collections::{BTreeMap, BTreeSet};
+
 use ceiling_core::kernel::{SimDuration, SimTime};
 use ceiling_core::stations::JobId;
 
-use crate::swarm::id_map::{IdMap, IdSet};
 use crate::swarm::{AgentId, FaultLaw, Kind, Message, Party, StationId};
 
 /// The stations that are stopped, slowed or unreachable now.
 pub(in crate::swarm) struct Outages {
     /// The stopped stations, and whether each keeps its work.
-    stopped: IdMap<StationId, bool>,
+    stopped: BTreeMap<StationId, bool>,
     /// The model servers, locks and pools that are stalled.
-    pub(in crate::swarm) stalls: IdMap<StationId, Stall>,
+    pub(in crate::swarm) stalls: BTreeMap<StationId, Stall>,
     /// The speeds that differ from 1.
-    speeds: IdMap<StationId, f64>,
+    speeds: BTreeMap<StationId, f64>,
     /// The agents on the far side of a network partition.
-    partitioned: IdSet<AgentId>,
+    partitioned: BTreeSet<AgentId>,
     /// By station of an agent or gate: the job that it started last. Empty if nothing interrupts agents.
     last_started: Vec<JobId>,
 }
@@ -38,10 +39,10 @@ impl Outages {
         let station_count =
             if can_drop || configs.iter().any(hits_agents) { 2 * member_count as usize } else { 0 };
         (can_drop || !configs.is_empty()).then(|| Outages {
-            stopped: IdMap::default(),
-            stalls: IdMap::default(),
-            speeds: IdMap::default(),
-            partitioned: IdSet::default(),
+            stopped: BTreeMap::new(),
+            stalls: BTreeMap::new(),
+            speeds: BTreeMap::new(),
+            partitioned: BTreeSet::new(),
             last_started: vec![JobId::NONE; station_count],
         })
     }
@@ -61,7 +62,7 @@ impl Outages {
     }
 
     pub(in crate::swarm) fn multiply_speed(&mut self, station: StationId, factor: f64) {
-        let speed = self.speeds.get_or_insert_with(station, || 1.0);
+        let speed = self.speeds.entry(station).or_insert(1.0);
         *speed *= factor;
         if (*speed - 1.0).abs() < 1e-9 {
             self.speeds.remove(&station);

@@ -4,6 +4,7 @@
 //! An agent is *absent* while it is dropped or has no connection. It then gets no work, and the messages of the
 //! coordination plane between it and others are held. It is *gone* once a fault has lasted for the time of `takeover`.
 
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
 use ceiling_core::kernel::SimDuration;
@@ -11,7 +12,6 @@ use ceiling_core::stations::JobId;
 
 use super::Engine;
 use super::duties::Duties;
-use crate::swarm::id_map::{IdMap, IdSet};
 use crate::swarm::runtime::takeover::Alarm;
 use crate::swarm::state::job::Stage;
 use crate::swarm::{AgentId, Kind, Message, Party, Ports, StationId, TaskId, Team};
@@ -19,14 +19,14 @@ use crate::swarm::{AgentId, Kind, Message, Party, Ports, StationId, TaskId, Team
 /// The states of the agents in a run with `takeover` or `connect`.
 pub(in crate::swarm) struct Roster {
     members: Vec<Member>,
-    dropped: IdSet<AgentId>,
+    dropped: BTreeSet<AgentId>,
     /// By role.
     dropped_counts: Vec<u32>,
     /// The coordinators whose agents have moved to others.
-    pub(in crate::swarm) replaced: IdSet<StationId>,
-    held: IdMap<AgentId, Vec<Held>>,
+    pub(in crate::swarm) replaced: BTreeSet<StationId>,
+    held: BTreeMap<AgentId, Vec<Held>>,
     /// The agents whose steps and held work the next settlement examines. `None` if none is due.
-    unsettled: Option<IdSet<AgentId>>,
+    unsettled: Option<BTreeSet<AgentId>>,
     pub(in crate::swarm) duties: Duties,
 }
 
@@ -84,10 +84,10 @@ impl Roster {
         }
         Roster {
             members,
-            dropped: IdSet::default(),
+            dropped: BTreeSet::new(),
             dropped_counts: vec![0; teams.len()],
-            replaced: IdSet::default(),
-            held: IdMap::default(),
+            replaced: BTreeSet::new(),
+            held: BTreeMap::new(),
             unsettled: None,
             duties: Duties::default(),
         }
@@ -131,7 +131,7 @@ impl Roster {
 
     /// The number of dropped agents among `agents`.
     pub(in crate::swarm) fn dropped_among(&self, agents: Range<AgentId>) -> usize {
-        self.dropped.count_within(agents)
+        self.dropped.range(agents).count()
     }
 
     /// Whether `station` is the inbox of an agent that is gone.
@@ -152,14 +152,14 @@ impl Roster {
     }
 
     pub(in crate::swarm) fn hold(&mut self, agent: AgentId, held: Held) {
-        self.held.get_or_default(agent).push(held);
+        self.held.entry(agent).or_default().push(held);
     }
 
     pub(in crate::swarm) fn take_held(&mut self, agent: AgentId) -> Vec<Held> {
         self.held.remove(&agent).unwrap_or_default()
     }
 
-    pub(in crate::swarm) fn take_unsettled(&mut self) -> IdSet<AgentId> {
+    pub(in crate::swarm) fn take_unsettled(&mut self) -> BTreeSet<AgentId> {
         self.unsettled.take().unwrap_or_default()
     }
 }

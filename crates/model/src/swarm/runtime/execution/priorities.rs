@@ -2,10 +2,11 @@
 //!
 //! A preempted task resumes when no task of a higher priority waits.
 
+use std::collections::BTreeMap;
+
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::stations::{Admission, JobId, Visit, VisitTable};
 
-use crate::swarm::id_map::IdMap;
 use crate::swarm::runtime::engine::Engine;
 use crate::swarm::state::job::{Job, Stage};
 use crate::swarm::{Part, Ports, Recorder, StationId};
@@ -18,9 +19,9 @@ pub(in crate::swarm) struct Priorities {
     /// By agent: the execution that it started last.
     last_started: Vec<JobId>,
     /// By station and priority: the execution that was queued last, which may have left the queue since.
-    last_queued: IdMap<(StationId, u8), JobId>,
+    last_queued: BTreeMap<(StationId, u8), JobId>,
     /// The remaining time of each preempted execution.
-    remaining: IdMap<JobId, SimDuration>,
+    remaining: BTreeMap<JobId, SimDuration>,
 }
 
 /// What a queued execution does next.
@@ -38,8 +39,8 @@ impl Priorities {
         (!are_equal).then(|| Priorities {
             preempts: kinds.iter().map(|(_, preempts)| *preempts).collect(),
             last_started: vec![JobId::NONE; agent_count as usize],
-            last_queued: IdMap::default(),
-            remaining: IdMap::default(),
+            last_queued: BTreeMap::new(),
+            remaining: BTreeMap::new(),
         })
     }
 

@@ -10,7 +10,7 @@ use crate::swarm::{Ports, StationId};
 
 pub(super) fn begin<P: Ports>(run: &mut Affected<'_, P>, station: StationId, ends_at: SimTime) {
     let idle_count = run.engine.stations.block(station);
-    let stall = run.engine.outages.present().stalls.get_or_default(station);
+    let stall = run.engine.outages.present().stalls.entry(station).or_default();
     stall.fault_count += 1;
     stall.blocked_count += idle_count;
     stall.ends_at = stall.ends_at.max(ends_at);

@@ -1,10 +1,11 @@
 //! What happens to the jobs of a station that stops, restarts or changes its speed.
 
+use std::collections::BTreeMap;
+
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::stations::JobId;
 
 use super::Affected;
-use crate::swarm::id_map::IdMap;
 use crate::swarm::runtime::calls::CallRequest;
 use crate::swarm::runtime::engine::{Engine, locks};
 use crate::swarm::runtime::execution::processing_component;
@@ -14,7 +15,7 @@ use crate::swarm::{AgentId, Event, Part, Ports, Recorder, StationId};
 /// The stopped stations.
 #[derive(Debug, Default)]
 pub(super) struct Stops {
-    stations: IdMap<StationId, Stop>,
+    stations: BTreeMap<StationId, Stop>,
     /// One entry for each idle core of a station that has restarted.
     freed_cores: Vec<StationId>,
 }
@@ -52,7 +53,7 @@ impl Stops {
 
     pub(super) fn stop<P: Ports>(&mut self, run: &mut Affected<'_, P>, station: StationId, keeps_work: bool) {
         let new = Stop { fault_count: 0, keeps_work, idle_core_count: 0, interrupted: Vec::new() };
-        let stop = self.stations.get_or_insert_with(station, || new);
+        let stop = self.stations.entry(station).or_insert(new);
         stop.fault_count += 1;
         if stop.fault_count > 1 {
             return;
@@ -125,9 +126,7 @@ impl Stops {
     /// Restarts a station whatever its faults, but without its queued messages.
     pub(super) fn drain<P: Ports>(&mut self, run: &mut Affected<'_, P>, station: StationId) {
         lose_queued_messages(run, station);
-        if let Some(stop) = self.stations.get_mut(&station) {
-            stop.fault_count = 1;
-        }
+        self.stations.entry(station).and_modify(|stop| stop.fault_count = 1);
         self.restart(run, station);
     }
 

@@ -1,12 +1,13 @@
 //! Counts the tasks that wait for an agent which never returns.
 
+use std::collections::BTreeSet;
+
 use super::Faults;
-use crate::swarm::id_map::IdSet;
 use crate::swarm::runtime::engine::Engine;
 use crate::swarm::{AgentId, FaultSchedule, Kind, Ports, TaskId};
 
 impl Faults {
-    fn dead_agents(&self) -> IdSet<AgentId> {
+    fn dead_agents(&self) -> BTreeSet<AgentId> {
         let has_begun = self.toggle_counts.iter().filter(|(_, count)| **count > 1);
         let is_endless = |config_index: u16| {
             let config = &self.configs[usize::from(config_index)];
@@ -26,7 +27,7 @@ impl Faults {
         };
         let coordinator_of = |agent: AgentId| roster.get(agent)?.coordinator;
         let live = (0..engine.agents.count()).map(AgentId).filter(|agent| !dead.contains(agent));
-        let staffed: IdSet<_> = live.filter_map(coordinator_of).collect();
+        let staffed: BTreeSet<_> = live.filter_map(coordinator_of).collect();
         let waiting = engine.tasks.entries().filter(|(_, task)| task.is_released && task.agent().is_none());
         waiting
             .filter_map(|(task, _)| coordinator_of(engine.home(task)))
@@ -57,6 +58,7 @@ impl Faults {
             let task = engine.tasks.get(*task);
             task.is_released && !(task.workflow.is_some() && engine.workflows.is_completed(task.workflow))
         };
-        assigned.chain(sent.map(|message| message.task)).filter(is_awaited).collect::<IdSet<_>>().len() as u64
+        assigned.chain(sent.map(|message| message.task)).filter(is_awaited).collect::<BTreeSet<_>>().len()
+            as u64
     }
 }

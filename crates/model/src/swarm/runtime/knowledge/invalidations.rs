@@ -4,12 +4,11 @@
 //! the message. So a slow network, a busy station and a network partition all prolong stale answers. The invalidations of one
 //! station take effect in their order, as those of a change feed do.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use ceiling_core::kernel::SimTime;
 
 use super::Knowledge;
-use crate::swarm::id_map::IdMap;
 use crate::swarm::matcher::Moment;
 use crate::swarm::runtime::engine::Engine;
 use crate::swarm::runtime::messaging::Messaging;
@@ -29,7 +28,7 @@ pub(super) struct Invalidations {
     /// The receiver and the instant of each that is on its way.
     sent: BTreeSet<(StationId, SimTime)>,
     /// The inboxes behind a network partition, each with the time at which it began.
-    partitioned: IdMap<StationId, SimTime>,
+    partitioned: BTreeMap<StationId, SimTime>,
 }
 
 impl Invalidations {
@@ -70,7 +69,7 @@ impl Knowledge {
     pub(in crate::swarm) fn note_partition<P: Ports>(&mut self, engine: &Engine<P>, agent: AgentId) {
         let partitioned = &mut self.invalidations.partitioned;
         match engine.is_partitioned(agent) {
-            true => _ = partitioned.get_or_insert_with(agent.inbox(), || engine.now()),
+            true => _ = partitioned.entry(agent.inbox()).or_insert(engine.now()),
             false => _ = partitioned.remove(&agent.inbox()),
         }
     }

@@ -6,13 +6,12 @@
 //! With coalescing, a task without a match *follows* a solve in progress, and is offered its outcome. Finding that solve
 //! and passing its outcome on cost nothing.
 
-use std::collections::{BTreeSet, VecDeque};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use ceiling_core::kernel::SimDuration;
 
 use super::Knowledge;
 use crate::swarm::behavior::Reach;
-use crate::swarm::id_map::IdMap;
 use crate::swarm::matcher::{Matcher, Moment};
 use crate::swarm::runtime::engine::Engine;
 use crate::swarm::{Packet, Ports, Problem, TaskId, Workload};
@@ -28,7 +27,7 @@ pub(super) struct Waiting {
     /// The solves in progress. `None` without coalescing.
     solves: Option<ByProblem>,
     /// By the slot of a solving task: the tasks that follow it.
-    followers: IdMap<usize, Vec<TaskId>>,
+    followers: BTreeMap<usize, Vec<TaskId>>,
     /// The outcomes of the solves that have just ended.
     recent: VecDeque<Packet>,
     /// A buffer for the tasks that get an outcome.
@@ -40,12 +39,12 @@ struct ByProblem {
     reach: Reach,
     order: BTreeSet<(u64, usize)>,
     /// By task slot.
-    entries: IdMap<usize, (u64, TaskId)>,
+    entries: BTreeMap<usize, (u64, TaskId)>,
 }
 
 impl ByProblem {
     fn new(reach: Reach) -> ByProblem {
-        ByProblem { reach, order: BTreeSet::new(), entries: IdMap::default() }
+        ByProblem { reach, order: BTreeSet::new(), entries: BTreeMap::new() }
     }
 
     /// The lowest key of a problem that may match `problem`, its own key, and the highest.
@@ -90,7 +89,7 @@ impl Waiting {
         Waiting {
             blocked: None,
             solves: coalesces.map(ByProblem::new),
-            followers: IdMap::default(),
+            followers: BTreeMap::new(),
             recent: VecDeque::new(),
             receivers: Vec::new(),
         }
@@ -181,7 +180,7 @@ impl Knowledge {
         let candidates = solves.near(problem, &self.matcher, &engine.workload).filter_map(scored);
         let leader = candidates.max_by(|one, other| one.0.total_cmp(&other.0));
         leader
-            .inspect(|(_, leader)| self.waiting.followers.get_or_default(leader.index()).push(task))
+            .inspect(|(_, leader)| self.waiting.followers.entry(leader.index()).or_default().push(task))
             .is_some()
     }
 

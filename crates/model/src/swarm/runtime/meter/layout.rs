@@ -5,7 +5,6 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::swarm::id_map::IdMap;
 use crate::swarm::runtime::engine::Engine;
 use crate::swarm::{AgentId, Ports, StationId, Team};
 
@@ -65,7 +64,7 @@ pub(super) struct Class {
 pub(super) fn visit_stations<P: Ports>(
     engine: &Engine<P>,
     division: Division<'_>,
-    faults_of: &IdMap<StationId, Vec<u16>>,
+    faults_of: &BTreeMap<StationId, Vec<u16>>,
     mut add: impl FnMut(StationId, (Metered, Class), u32),
 ) {
     let (stations, agent_count) = (&engine.stations, engine.agents.count());
