@@ -22,8 +22,3 @@ pub mod internal {
     pub use crate::random::stream::{Stream, timer_entity};
     pub use crate::stations::allowance::{Allowance, Renewal};
 }
-
-/// Whether the inner loops assert their invariants, as they do in tests and in the fuzzer. The `dev` profile turns debug
-/// assertions off, because those of the standard library slow down every run.
-#[doc(hidden)]
-pub const CHECKS_INVARIANTS: bool = cfg!(any(dev_profile, debug_assertions));

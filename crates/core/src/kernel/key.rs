@@ -29,11 +29,8 @@ impl Key {
     /// The key of an event at `at`, with `sequence` below 2⁴⁰ and `slot` below 2²⁴ − 1.
     #[inline]
     pub const fn new(at: SimTime, sequence: u64, slot: u32) -> Self {
-        assert!(!crate::CHECKS_INVARIANTS || sequence <= SEQUENCE_MASK, "a sequence number has 40 bits");
-        assert!(
-            !crate::CHECKS_INVARIANTS || slot < SLOT_MASK,
-            "a slot has 24 bits, and the last slot is reserved"
-        );
+        debug_assert!(sequence <= SEQUENCE_MASK, "a sequence number has 40 bits");
+        debug_assert!(slot < SLOT_MASK, "a slot has 24 bits, and the last slot is reserved");
         Key(((at.as_ns() as u128) << 64) | ((sequence << SLOT_BITS) | slot as u64) as u128)
     }
 
@@ -52,10 +49,7 @@ impl Key {
     /// Returns this key with a different slot. Its order relative to other keys does not change.
     #[inline]
     pub const fn with_slot(self, slot: u32) -> Self {
-        assert!(
-            !crate::CHECKS_INVARIANTS || slot < SLOT_MASK,
-            "a slot has 24 bits, and the last slot is reserved"
-        );
+        debug_assert!(slot < SLOT_MASK, "a slot has 24 bits, and the last slot is reserved");
         Key(self.0 & !(SLOT_MASK as u128) | slot as u128)
     }
 }

@@ -105,10 +105,7 @@ impl<T: Entry> Rung<T> {
     /// Adds `key`, which must be within the window.
     #[inline(always)]
     pub fn push(&mut self, key: T) {
-        assert!(
-            !crate::CHECKS_INVARIANTS || self.place_of(key.key()) == Place::Within,
-            "a key outside the window has no bucket"
-        );
+        debug_assert!(self.place_of(key.key()) == Place::Within, "a key outside the window has no bucket");
         let index = self.index_of(self.number_of(key.key()));
         self.occupied[index / 64] |= 1 << (index % 64);
         self.pool.append(&mut self.lists[index], key);

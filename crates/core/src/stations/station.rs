@@ -82,10 +82,7 @@ impl Station {
         jobs: &mut impl VisitTable,
         window: Window,
     ) -> Admission {
-        assert!(
-            !crate::CHECKS_INVARIANTS || jobs.visit(job).arrived_at == now,
-            "the visit's arrival time must be now"
-        );
+        debug_assert!(jobs.visit(job).arrived_at == now, "the visit's arrival time must be now");
         self.change_level(now, self.level + 1, window);
         if self.busy_cores < self.cores {
             return Admission::Begins;

@@ -186,8 +186,8 @@ impl OutcomeRouting {
     #[inline(never)]
     pub(super) fn on_answer_handled<P: Ports>(&mut self, message: Message, fabric: &mut Fabric<P>) {
         let task = fabric.asker(message.task);
-        assert!(
-            !ceiling_core::CHECKS_INVARIANTS || fabric.task(task).agent() == Some(agent_at(&message)),
+        debug_assert!(
+            fabric.task(task).agent() == Some(agent_at(&message)),
             "an answer is sent to the agent that pulled"
         );
         self.answers.offer(message.tag.get(), task, fabric);
