@@ -3,13 +3,12 @@
 use ceiling_core::kernel::SimTime;
 use ceiling_core::metrics::{ErrorTrails, Figures, Mastery, RunStatus, RunSummary, Timeline};
 use ceiling_model::internal::{End, Growth};
-use ceiling_model::swarm::{
-    Assignment, Coordination, FaultLaw, FaultSchedule, Learning, RunSettings, Source,
-};
+use ceiling_model::swarm::{Assignment, Coordination, FaultSchedule, Learning, RunSettings, Source};
 use ceiling_scenario::Model;
 
 use super::availability::Completions;
 use super::backlog_record::BacklogRecord;
+use super::delays::{self, FaultTimes};
 use super::drain::needs_load;
 use super::latency_record::LatencyRecord;
 use super::learning_recorder::LearningRecorder;
@@ -147,28 +146,19 @@ fn compare_without_faults(
     completions: Completions,
     figures: &mut Figures,
 ) -> Result<(), RunError> {
-    let mut baseline = without_faults(request, planes)?;
-    let start = |fault: &FaultLaw| match fault.schedule {
-        FaultSchedule::Once { at, .. } => Some(SimTime::ZERO + at),
-        FaultSchedule::Repeated { .. } => None,
-    };
-    let starts = || request.scenario.faults.iter().map(start);
-    let (began_at, ended_at) = (starts().min().flatten(), completions.faults_ended_at());
-    completions.tasks.compare(
-        std::mem::take(&mut baseline.tasks),
-        request.window(),
-        began_at,
-        super::delays::replaced_at(&request.scenario.faults, request.topology.failover.takeover),
-        figures,
-    );
-    completions.compare(&baseline, starts().all(|start| start.is_none()), figures);
     let Model { workload, faults, .. } = request.scenario;
+    let baseline = without_faults(request, planes)?;
+    let times = FaultTimes::of(faults, request.topology.failover.takeover);
+    delays::measure(&completions.tasks, &baseline.tasks, request.window(), times, figures);
+    let all_recur = faults.iter().all(|fault| matches!(fault.schedule, FaultSchedule::Repeated { .. }));
+    let ended_at = completions.faults_ended_at();
+    completions.compare(&baseline, all_recur, figures);
     let waits_for_agents =
         request.topology.failover.takeover.is_none() || workload.blueprint.is_a_task_alone();
     let is_closed = workload.arrivals.source(request.agent_count) != Source::Open;
     if is_closed && waits_for_agents && faults.iter().any(|fault| fault.target.is_agents()) {
-        let outage = began_at.zip(ended_at).map(|(began_at, ended_at)| ended_at.since(began_at));
-        super::delays::include_missing_work(outage, figures);
+        let outage = times.zip(ended_at).map(|(times, ended_at)| ended_at.since(times.began_at));
+        delays::include_missing_work(outage, figures);
     }
     Ok(())
 }
