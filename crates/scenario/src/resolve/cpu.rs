@@ -11,7 +11,7 @@ use ceiling_model::swarm::Discipline;
 use super::results;
 use super::samplers::with_samplers;
 use crate::cost_curve::CostCurve;
-use crate::cpu::{CpuTables, NotSet, RESULT_KEY, TopologyCpu};
+use crate::cpu::{CpuTables, MeasuredCpu, RESULT_KEY, SetTimeError, TopologyCpu};
 use crate::document::suggest::remedy;
 use crate::document::{Findings, Mistake};
 use crate::file::ScenarioFile;
@@ -97,7 +97,7 @@ pub(super) fn of_topologies(
                 database,
                 results,
                 scanned_count_max,
-                measured: (!curves.is_empty()).then(|| Arc::new((curves, tables))),
+                measured: (!curves.is_empty()).then(|| Arc::new(MeasuredCpu { curves, tables })),
             });
         }
     }
@@ -149,17 +149,18 @@ fn add_curves(
     for (index, curves) in curves.iter_mut().enumerate() {
         let is_selected = measured.topology.as_deref().is_none_or(|name| name == names[index])
             && (key != RESULT_KEY || file.does_stated_work(index));
-        let Some(tables) = CpuTables::of(file, index).with(key, measured.cpu[0]).filter(|_| is_selected)
-        else {
+        if !is_selected {
             continue;
+        }
+        let tables = match CpuTables::of(file, index).with_time(key, measured.cpu[0]) {
+            Ok(tables) => tables,
+            Err(SetTimeError::MissingTable) => continue,
+            Err(SetTimeError::NotATime) => return Err(error(format!("`{key}` is not a CPU time"), example)),
+            Err(SetTimeError::NoMean) => {
+                let message = format!("the distribution of `{key}` has no `mean` to replace");
+                return Err(error(message, "state it by `mean` and `cv`"));
+            }
         };
-        let tables = tables.map_err(|cause| match cause {
-            NotSet::NoTime => error(format!("`{key}` is not a CPU time"), example),
-            NotSet::NoMean => error(
-                format!("the distribution of `{key}` has no `mean` to replace"),
-                "state it by `mean` and `cv`",
-            ),
-        })?;
         if curves.iter().any(|curve| curve.key == *key) {
             return Err(error(
                 format!("`{key}` of `{}` is measured twice", names[index]),
@@ -170,9 +171,11 @@ fn add_curves(
             let message = format!("`{}` has measurements by `agents` and by `rates`", names[index]);
             return Err(error(message, "state all loads in one way"));
         }
+        // Each load builds these distributions again, and cannot read a file then. Only the errors matter here.
         let mut no_files = NoFiles;
         let mut samplers = Samplers::of_table("", &mut no_files);
-        tables.prepare(&mut model.topologies[index].clone(), &mut samplers);
+        tables.prepare_strategies(&mut model.topologies[index].clone(), &mut samplers);
+        tables.result_mean(&mut samplers);
         if let Some((other, _)) = samplers.into_errors().first() {
             let message = format!("`{key}` cannot be combined with the distribution of `{other}`");
             return Err(error(message, "state that distribution by its parameters, without a file"));
