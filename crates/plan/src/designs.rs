@@ -5,6 +5,7 @@
 
 mod choice;
 mod cores;
+mod demands;
 mod dimension;
 mod row;
 mod search;
@@ -143,8 +144,8 @@ fn sized<'a>(survey: &'a Survey<'a>, topology: usize) -> Result<(Sizer<'a>, Desi
         Vec::from(LOAD_RATIOS.map(|ratio| survey.runner.axis.unit.nearest(ratio * survey.target)));
     loads.dedup();
     // A light load shows the demands even if the written sizes are far too small. It has no point in the chart.
-    drop(sizer.learn_at(survey.points[0].load.min(loads[0]))?);
-    let is_affordable = sizer.effort(survey.target).is_some();
+    drop(sizer.measure_demands(survey.points[0].load.min(loads[0]))?);
+    let is_affordable = sizer.affordable_run(survey.target).is_some();
     for load in loads.into_iter().filter(|load| is_affordable && *load < survey.target) {
         if let Outcome::Sized(found) = sizer.size(load, Care::Rough)? {
             curve.push((load, found.cores.total()));

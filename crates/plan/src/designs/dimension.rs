@@ -97,6 +97,11 @@ impl Dimension {
         Some(Dimension { key, kind, written: Some(value), demand: value * resource.busy_ratio, level })
     }
 
+    /// The utilization with the written size, if there is one.
+    pub(super) fn utilization(&self) -> Option<f64> {
+        self.written.map(|size| self.demand / size)
+    }
+
     /// The size that the utilization law asks for.
     pub(super) fn needed(&self) -> f64 {
         (self.demand / if self.level < 1.0 { self.level } else { GUESSED_UTILIZATION_MAX }).ceil().max(1.0)
@@ -122,4 +127,16 @@ impl Dimension {
         let least = (least_ratio * self.demand / self.level).ceil().clamp(1.0, self.needed());
         Size { least, guess: self.needed(), ample: self.ample(), price }
     }
+
+    /// The values to try for a quota, which is never lowered.
+    pub(super) fn quota_size(&self) -> Size {
+        let least = self.quotas()[0];
+        Size { least, guess: least, ample: self.ample().max(least), price: 0.0 }
+    }
+}
+
+/// The overrides that set `values`.
+pub(super) fn settings<'d>(values: impl Iterator<Item = (&'d Dimension, f64)>) -> Vec<String> {
+    let changed = values.filter(|(dimension, value)| dimension.written != Some(*value));
+    changed.map(|(dimension, value)| format!("{}={value}", dimension.key)).collect()
 }

@@ -9,8 +9,8 @@ use ceiling_wording::reasons::reason;
 use serde::Serialize;
 
 use super::cores::Cores;
-use super::dimension::{Dimension, Kind};
-use super::sizer::{Found, Outcome, settings};
+use super::dimension::{Dimension, Kind, settings};
+use super::sizer::{Found, Outcome};
 use crate::performance::{Interval, Performance};
 use crate::point::Point;
 use crate::runner::peak_to_mean;

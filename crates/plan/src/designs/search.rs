@@ -35,7 +35,8 @@ impl<'a> Search<'a> {
     /// Returns `None` if a run would take too long.
     pub(super) fn new(sizer: &'a Sizer<'a>, sizes: Vec<Size>, care: Care) -> Option<Self> {
         let spent_max = sizer.original.spent_event_count() + Budget::INITIAL.of(Part::Design) as u64;
-        Some(Search { sizer, sizes, care, effort: sizer.effort(sizer.load)?.0, spent_max, is_complete: true })
+        let effort = sizer.affordable_run(sizer.demands.load)?.effort;
+        Some(Search { sizer, sizes, care, effort, spent_max, is_complete: true })
     }
 
     pub(super) fn outcome(mut self) -> Result<Outcome, ExperimentError> {
@@ -64,7 +65,7 @@ impl<'a> Search<'a> {
     fn widen(&mut self) -> Result<bool, ExperimentError> {
         let mut trial = self.trial(&self.ample())?;
         for _ in 0..WIDENING_COUNT_MAX {
-            let sizes = self.sizes.iter().zip(&self.sizer.dimensions);
+            let sizes = self.sizes.iter().zip(&self.sizer.demands.dimensions);
             let wider: Vec<f64> = sizes
                 .map(|(size, one)| (WIDENING_FACTOR * size.ample).max(one.written.unwrap_or(0.0)))
                 .collect();
@@ -83,7 +84,7 @@ impl<'a> Search<'a> {
     /// Gives each quota its lowest value that passes with ample cores, so that none is raised to save a core.
     fn fix_quotas(&mut self) -> Result<(), ExperimentError> {
         for (index, quota) in
-            self.sizer.dimensions.iter().enumerate().filter(|(_, one)| one.kind == Kind::Quota)
+            self.sizer.demands.dimensions.iter().enumerate().filter(|(_, one)| one.kind == Kind::Quota)
         {
             let mut values = self.ample();
             let ample = values[index];

@@ -1,14 +1,18 @@
 //! Finds the least sizes of one topology at one load.
 //!
-//! A run with ample sizes measures each demand. The utilization law turns those into a guess, which further runs correct.
+//! ```text
+//! raise the sizes until they are ample ─▶ guess by the utilization law ─▶ correct the guess by runs
+//! ```
+//!
+//! Only a run with ample sizes measures each demand, because a size that is too small limits the demand on the others.
 
-use ceiling_study::analysis::utilization::CONGESTED_RATIO;
 use ceiling_study::judge::Judgement;
 use ceiling_study::run::ExperimentError;
 use ceiling_study::search::what_if::{Budget, Effort, Part, Size, Variant, VariantRuns};
 
 use super::cores::Cores;
-use super::dimension::{AGENTS, Dimension, Kind};
+use super::demands::{Demands, are_ample};
+use super::dimension::{Dimension, Kind, settings};
 use super::search::Search;
 use crate::point::Point;
 use crate::runner::{Pace, Proposal};
@@ -17,8 +21,8 @@ use crate::survey::Survey;
 /// The sizes are raised at most this often until they are ample.
 const ROUND_COUNT_MAX: usize = 14;
 
-/// A size is ample up to this fraction of the utilization that is allowed.
-const AMPLE_RATIO_MAX: f64 = 0.75;
+/// One run lowers the expected events of a request to no less than this fraction.
+const EVENT_FACTOR_MIN: f64 = 0.1;
 
 /// The demand of closed-loop clients falls by up to this fraction while they wait for a resource within its requirement.
 const SLOWED_RATIO_MAX: f64 = 0.1;
@@ -56,21 +60,38 @@ pub(super) struct Found {
     pub(super) is_least: bool,
 }
 
-/// What is known about the demands of one topology.
+/// How the measurement of the demands ends.
+pub(super) enum Measurement {
+    /// A run that larger sizes would not change. It can have a deadlock that no size lifts.
+    Ample(Box<Point>),
+    /// The runs would take too long.
+    TooLarge,
+    /// The scenario does not allow the load or the sizes.
+    Invalid,
+}
+
+/// What follows a run that measures the demands.
+#[derive(PartialEq, Eq)]
+enum Next {
+    RunLarger,
+    Stop,
+}
+
+/// A run that the budget allows.
+pub(super) struct AffordableRun {
+    pub(super) effort: Effort,
+    expected_event_count: f64,
+}
+
+/// Sizes one topology. A list of `values` has one for each dimension of the demands, in their order.
 #[derive(Clone)]
 pub(super) struct Sizer<'a> {
     survey: &'a Survey<'a>,
+    /// The topology as the scenario states it.
     pub(super) original: Variant<'a>,
-    /// The load of the next runs, to which the demands refer.
-    pub(super) load: f64,
-    pub(super) dimensions: Vec<Dimension>,
+    /// What is known so far. The next runs have the load of these demands.
+    pub(super) demands: Demands,
     pace: Pace,
-}
-
-/// The overrides that set `values`.
-pub(super) fn settings<'d>(values: impl Iterator<Item = (&'d Dimension, f64)>) -> Vec<String> {
-    let changed = values.filter(|(dimension, value)| dimension.written != Some(*value));
-    changed.map(|(dimension, value)| format!("{}={value}", dimension.key)).collect()
 }
 
 impl<'a> Sizer<'a> {
@@ -79,141 +100,120 @@ impl<'a> Sizer<'a> {
         Sizer {
             survey,
             original: runner.study.variant(runner.study.base(), topology, runner.execution()),
-            load: survey.target,
-            dimensions: Vec::new(),
+            demands: Demands { load: survey.target, dimensions: Vec::new() },
             pace: Pace { capacity_hz: f64::INFINITY, ..survey.pace },
         }
     }
 
+    /// Finds the least sizes at `load`.
     pub(super) fn size(&mut self, load: f64, care: Care) -> Result<Outcome, ExperimentError> {
-        let ample = match self.learn_at(load)? {
-            Ok(point) => point,
-            Err(outcome) => return Ok(outcome),
+        let ample = match self.measure_demands(load)? {
+            Measurement::Ample(point) => *point,
+            Measurement::TooLarge => return Ok(Outcome::TooLarge),
+            Measurement::Invalid => return Ok(Outcome::Invalid),
         };
         let sizes = self.sizes(&ample);
-        if care == Care::Rough
-            && ample.model.ceiling.is_of_busy_shares()
-            && ample.judgement.holds_in_simulation()
-        {
+        let follows_utilization_law =
+            ample.model.ceiling.is_of_busy_shares() && ample.judgement.holds_in_simulation();
+        if care == Care::Rough && follows_utilization_law {
             let guesses: Vec<f64> = sizes.iter().map(|size| size.guess).collect();
             return Ok(self.found(&guesses, ample, true));
         }
-        Search::new(self, sizes, care).map_or(Ok(Outcome::TooLarge), Search::outcome)
+        match Search::new(self, sizes, care) {
+            Some(search) => search.outcome(),
+            None => Ok(Outcome::TooLarge),
+        }
     }
 
-    /// Measures the demands at `load`, and returns the run with ample sizes.
-    pub(super) fn learn_at(&mut self, load: f64) -> Result<Result<Point, Outcome>, ExperimentError> {
-        let factor = load / std::mem::replace(&mut self.load, load);
-        self.dimensions.iter_mut().for_each(|dimension| dimension.demand *= factor);
+    /// Runs `load` with growing sizes, until they are ample.
+    pub(super) fn measure_demands(&mut self, load: f64) -> Result<Measurement, ExperimentError> {
+        self.demands.scale_to(load);
         for _ in 0..ROUND_COUNT_MAX {
-            let values: Vec<f64> = self.dimensions.iter().map(Dimension::ample).collect();
-            let variant = self.variant(&values);
-            let Some(loaded) = variant.loaded() else { return Ok(Err(Outcome::Invalid)) };
-            let Some((effort, expected_count)) = self.effort(self.load) else {
-                return Ok(Err(Outcome::TooLarge));
-            };
-            let Some(done) = variant.run(&effort)? else { return Ok(Err(Outcome::Invalid)) };
-            let event_factor = (done.event_count() as f64 / expected_count).max(0.1);
+            let variant = self.variant(&self.demands.ample_values());
+            let Some(loaded) = variant.loaded() else { return Ok(Measurement::Invalid) };
+            let Some(run) = self.affordable_run(load) else { return Ok(Measurement::TooLarge) };
+            let Some(done) = variant.run(&run.effort)? else { return Ok(Measurement::Invalid) };
+            let event_factor = done.event_count() as f64 / run.expected_event_count;
             let point = self.point(done);
             if point.is_over_budget() {
-                return Ok(Err(Outcome::TooLarge));
+                return Ok(Measurement::TooLarge);
             }
-            if self.update(Dimension::all(loaded, &point, self.are_agents_free()), &point) {
-                self.pace.events_per_request *= event_factor;
-                return Ok(Ok(point));
+
+            let seen = Dimension::all(loaded, &point, self.are_agents_free());
+            if self.learn(seen, &point) == Next::Stop {
+                self.pace.events_per_request *= event_factor.max(EVENT_FACTOR_MIN);
+                return Ok(Measurement::Ample(Box::new(point)));
             }
         }
-        Ok(Err(Outcome::TooLarge))
+        Ok(Measurement::TooLarge)
     }
 
-    /// Takes the demands from the run of `point`. Returns whether larger sizes would show the same.
-    fn update(&mut self, mut seen: Vec<Dimension>, point: &Point) -> bool {
-        let has_deadlock = point.runs[0].summary.figures.deadlock().is_some();
-        if has_deadlock && seen.is_empty() {
+    /// Takes the demands that the run of `point` has `seen`.
+    fn learn(&mut self, seen: Vec<Dimension>, point: &Point) -> Next {
+        if seen.is_empty() && point.runs[0].summary.figures.deadlock().is_some() {
             return self.lift_deadlock(point);
         }
-        // Work holds agents and pools while it waits for a lock, so these would seem too small at any size.
-        let sized_ratio = |is_pool| {
-            let own = seen.iter().filter(|one| (one.kind == Kind::Pool) == is_pool);
-            own.map(|one| one.written.map_or(1.0, |size| one.demand / size / one.level)).fold(0.0, f64::max)
-        };
-        let is_blocked = point.resources.iter().filter(|one| one.busy_ratio >= CONGESTED_RATIO).count()
-            > seen
-                .iter()
-                .filter(|one| one.written.is_some_and(|size| one.demand / size >= CONGESTED_RATIO))
-                .count();
-        let is_ample =
-            sized_ratio(false) <= AMPLE_RATIO_MAX && (is_blocked || sized_ratio(true) <= AMPLE_RATIO_MAX);
-        // The largest demand on a key comes last.
-        seen.sort_by(|one, other| one.demand.total_cmp(&other.demand));
-        for new in seen {
-            match self.dimensions.iter_mut().find(|known| known.key == new.key) {
-                Some(known) => *known = Dimension { written: known.written, ..new },
-                None => self.dimensions.push(new),
-            }
-        }
-        self.dimensions.sort_by(|one, other| one.key.cmp(&other.key));
-        is_ample
+        let next = if are_ample(&seen, point) { Next::Stop } else { Next::RunLarger };
+        self.demands.update(seen);
+        next
     }
 
-    /// A run that deadlocks has no utilizations, so all pools grow. Returns whether that is of no use.
-    fn lift_deadlock(&mut self, point: &Point) -> bool {
-        if self.are_agents_free() && self.dimensions.iter().all(|known| known.key != AGENTS) {
-            let written = Some(point.cell.agent_count.into());
-            self.dimensions.push(Dimension {
-                key: AGENTS.to_owned(),
-                kind: Kind::Pool,
-                written,
-                demand: 0.0,
-                level: 1.0,
+    /// A run that deadlocks has no utilizations, so all pools grow, until each could hold all tasks.
+    fn lift_deadlock(&mut self, point: &Point) -> Next {
+        if self.are_agents_free() {
+            self.demands.add_agents(point.cell.agent_count);
+        }
+        let has_grown = self.demands.grow_pools(point.runs[0].summary.counts.in_progress as f64);
+        if has_grown { Next::RunLarger } else { Next::Stop }
+    }
+
+    /// The values to try for each dimension, after the `ample` run.
+    fn sizes(&self, ample: &Point) -> Vec<Size> {
+        let completed_count = ample.runs[0].summary.counts.completed as f64;
+        let error_ratio = ERROR_COUNT / completed_count.sqrt();
+        let values = self.demands.ample_values();
+        let core_count = self.cores(&values).total();
+        let mut sizes = Vec::new();
+        for (index, dimension) in self.demands.dimensions.iter().enumerate() {
+            let least_ratio = self.lasting_ratio(dimension) - error_ratio;
+            sizes.push(match dimension.kind {
+                Kind::Quota => dimension.quota_size(),
+                Kind::Pool => dimension.size(0.0, least_ratio),
+                Kind::Cores => {
+                    // One more unit can add several cores, such as one to each shard.
+                    let mut larger = values.clone();
+                    larger[index] += 1.0;
+                    let price = self.cores(&larger).total() - core_count;
+                    dimension.size(price, least_ratio)
+                }
             });
         }
-        let in_progress_count = point.runs[0].summary.counts.in_progress as f64;
-        let mut is_useless = true;
-        for pool in
-            self.dimensions.iter_mut().filter(|one| one.kind == Kind::Pool && one.demand < in_progress_count)
-        {
-            pool.demand = pool.ample();
-            is_useless = false;
-        }
-        is_useless
-    }
-
-    /// The values to try after the `ample` run.
-    fn sizes(&self, ample: &Point) -> Vec<Size> {
-        let error_ratio = ERROR_COUNT / (ample.runs[0].summary.counts.completed as f64).sqrt();
-        let values: Vec<f64> = self.dimensions.iter().map(Dimension::ample).collect();
-        let core_count = self.cores(&values).total();
-        let size = |(index, dimension): (usize, &Dimension)| {
-            if dimension.kind == Kind::Quota {
-                let least = dimension.quotas()[0];
-                return Size { least, guess: least, ample: dimension.ample().max(least), price: 0.0 };
-            }
-            let mut larger = values.clone();
-            larger[index] += 1.0;
-            let price =
-                if dimension.kind == Kind::Cores { self.cores(&larger).total() - core_count } else { 0.0 };
-            dimension.size(price, self.lasting_ratio(dimension) - error_ratio)
-        };
-        self.dimensions.iter().enumerate().map(size).collect()
+        sizes
     }
 
     /// The fraction of a demand that is sure to remain with smaller sizes.
     fn lasting_ratio(&self, dimension: &Dimension) -> f64 {
         let runner = self.survey.runner;
-        // Fewer agents poll less, and fewer partitions are loaded more evenly.
-        let is_proportional =
-            dimension.key.ends_with("cores") && !(self.are_agents_free() && self.are_idle_agents_heard());
-        match runner.is_closed() {
-            _ if !is_proportional || dimension.level >= 1.0 || !runner.scenario().faults.is_empty() => 0.0,
-            true => 1.0 - SLOWED_RATIO_MAX / dimension.needed().sqrt(),
-            false => 1.0,
+        // Fewer agents poll less.
+        let depends_on_agents = self.are_agents_free() && self.has_idle_traffic();
+        // Partitions are of the kind `Cores` too, but fewer of them are loaded more evenly.
+        let counts_cores = dimension.key.ends_with("cores");
+        let is_proportional = counts_cores && !depends_on_agents;
+        let may_saturate = dimension.level >= 1.0;
+        let has_faults = !runner.scenario().faults.is_empty();
+        if !is_proportional || may_saturate || has_faults {
+            0.0
+        } else if runner.is_closed() {
+            1.0 - SLOWED_RATIO_MAX / dimension.needed().sqrt()
+        } else {
+            1.0
         }
     }
 
+    /// The outcome in which `values` are the sizes, and `point` has their runs.
     pub(super) fn found(&self, values: &[f64], point: Point, is_least: bool) -> Outcome {
         let cores = self.cores(values);
-        let values = self.dimensions.iter().cloned().zip(values.iter().copied()).collect();
+        let values = self.demands.dimensions.iter().cloned().zip(values.iter().copied()).collect();
         Outcome::Sized(Box::new(Found { values, cores, point, is_least }))
     }
 
@@ -222,29 +222,33 @@ impl<'a> Sizer<'a> {
         variant.loaded().map(|loaded| Cores::of(loaded, variant.cell())).unwrap_or_default()
     }
 
+    /// The topology with `values` as its sizes, at the load of the demands.
     pub(super) fn variant(&self, values: &[f64]) -> Variant<'a> {
-        let settings = settings(self.dimensions.iter().zip(values.iter().copied()));
-        self.survey.runner.at_load(&self.original.with(settings), self.load)
+        let settings = settings(self.demands.dimensions.iter().zip(values.iter().copied()));
+        self.survey.runner.at_load(&self.original.with(settings), self.demands.load)
     }
 
-    /// One run at `load`, with its expected events. Returns `None` if those are too many.
-    pub(super) fn effort(&self, load: f64) -> Option<(Effort, f64)> {
-        let mut model = self.survey.runner.scenario().clone();
-        let expected_count = self.survey.runner.resize(&mut model, &Proposal::default(), load, self.pace);
+    /// One run at `load`. Returns `None` if it would have too many events.
+    pub(super) fn affordable_run(&self, load: f64) -> Option<AffordableRun> {
+        let runner = self.survey.runner;
+        let mut model = runner.scenario().clone();
+        let expected_event_count = runner.resize(&mut model, &Proposal::default(), load, self.pace);
         let event_count_max = Budget::INITIAL.of(Part::SizeRun);
         let effort = Effort {
             horizon: Some(model.horizon),
             event_count_max: event_count_max as u64,
             ..Effort::of_count(1)
         };
-        (expected_count <= event_count_max).then_some((effort, expected_count))
+        (expected_event_count <= event_count_max).then_some(AffordableRun { effort, expected_event_count })
     }
 
+    /// Judges runs at the load of the demands.
     pub(super) fn point(&self, VariantRuns { scenario, cell, runs }: VariantRuns) -> Point {
-        Point::of(self.load, scenario, cell, runs)
+        Point::of(self.demands.load, scenario, cell, runs)
     }
 
-    fn are_idle_agents_heard(&self) -> bool {
+    /// Whether an agent causes work even if it has no task: by polls, heartbeats or shared outcomes.
+    fn has_idle_traffic(&self) -> bool {
         let topology = &self.survey.runner.scenario().topologies[self.original.cell().topology];
         topology.coordination.is_asked_by_idle_agents()
             || topology.failover.has_heartbeats
