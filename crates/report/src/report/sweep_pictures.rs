@@ -22,7 +22,7 @@ use super::pictures::{marked, rendered, titled, unsettled_key, with_question_as_
 use super::rate_unit::{convert_map, convert_panel};
 use super::replicates::replicates;
 use super::sweep_axis::SweepAxis;
-use super::sweep_best::sweep_best;
+use super::sweep_best::{BestPanel, Criterion, sweep_best};
 use super::sweep_map::sweep_map;
 use super::sweep_panels::{SweepPanel, sweep_panels, x_of};
 use super::sweep_savings::saving_against_wrong_answers;
@@ -147,10 +147,14 @@ impl<'a> SweepCharts<'a> {
 
     /// The map of the best topology by `metric`.
     fn best(&self, metric: MetricKey) -> Option<TileChart> {
-        let panels: Vec<_> =
-            self.sweep_panels.iter().map(|panel| (panel.title.clone(), self.studies_of(panel))).collect();
+        let panels: Vec<_> = self
+            .sweep_panels
+            .iter()
+            .map(|panel| BestPanel { title: panel.title.clone(), studies: self.studies_of(panel) })
+            .collect();
+        let criterion = Criterion { metric, rate_unit: self.rate_unit };
         let heading = self.heading("Which topology is best?");
-        sweep_best(&panels, &self.axes[x_of(self.axes)], (metric, self.rate_unit), heading)
+        sweep_best(&panels, &self.axes[x_of(self.axes)], criterion, heading)
     }
 
     /// The chart of the headline metric, at the largest agent count. If it `has_title`, it marks the expectations behind that.
