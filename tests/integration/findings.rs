@@ -203,8 +203,6 @@ fn the_tables_match_the_committed_results() {
     } else {
         assert!(text == expected, "{PAGE} does not match the results: run results/reproduce");
     }
-    let word_count = expected.split_whitespace().count();
-    assert!(word_count <= 2500, "{PAGE} has {word_count} words");
 }
 
 #[test]

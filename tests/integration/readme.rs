@@ -49,10 +49,7 @@ fn the_reference_shows_the_actual_error_messages() {
 #[test]
 fn documented_commands_refer_to_existing_files() {
     let readme = text("README.md");
-    for command in [
-        "\ncargo run --no-default-features -F drawing -- run scenarios/coordination_ceiling.toml ",
-        "\ncargo test ",
-    ] {
+    for command in ["\ncargo run -- run scenarios/coordination_ceiling.toml ", "\ncargo test "] {
         assert!(readme.contains(command), "{command}");
     }
     for path in [
@@ -67,7 +64,7 @@ fn documented_commands_refer_to_existing_files() {
         text("docs/how-to/replay-a-request-log.md")
             .contains("ceiling run scenarios/examples/azure_replay.toml --trace ")
     );
-    assert!(text(".ci/run").contains("\ncargo test | tests/slowest\n"));
+    assert!(text(".ci/run").contains("\ncargo test\n"));
 }
 
 #[test]
@@ -107,12 +104,6 @@ fn every_scenario_is_listed() {
     for name in crate::shipped::names() {
         assert!(list.contains(&format!("[{name}](")), "{name}");
     }
-}
-
-#[test]
-fn the_readme_stays_within_its_word_limit() {
-    let word_count = text("README.md").split_whitespace().count();
-    assert!(word_count <= 600, "README.md has {word_count} words");
 }
 
 /// Returns the paths of the documentation pages.

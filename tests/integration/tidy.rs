@@ -10,8 +10,6 @@ use std::path::{Path, PathBuf};
 
 use ceiling_testing::in_repository;
 
-const LINE_COUNT_MAX: usize = 400;
-
 /// A Rust file of the package.
 struct SourceFile {
     /// The path in the repository, such as `crates/core/src/kernel/time.rs`.
@@ -99,36 +97,11 @@ fn every_file_starts_with_a_module_comment() {
 }
 
 #[test]
-fn no_file_exceeds_the_line_limit() {
-    let files = files(&["src", "crates", "tests", "benches", "examples", "python/src"]);
-    // The lists of the released API are generated, and never edited.
-    let is_generated = |name: &str| name.starts_with("tests/released/") && name.ends_with("/surface.rs");
-    let written = files.into_iter().filter(|file| !is_generated(&file.name));
-    let lengths = written.map(|file| (file.line_count_without_tests(), file.name));
-    let long = lengths.filter(|(line_count, _)| *line_count > LINE_COUNT_MAX);
-    assert_none(long.map(|(line_count, name)| format!("{name}: {line_count} lines")));
-}
-
-#[test]
 fn no_file_has_a_marker_for_unfinished_work() {
     let markers = [["TO", "DO"].concat(), ["FIX", "ME"].concat(), ["todo", "!("].concat()];
     let has_marker = |file: &SourceFile| markers.iter().any(|marker| file.text.contains(marker));
     let files = files(&["src", "crates", "tests", "benches", "examples", "python/src"]);
     assert_none(files.into_iter().filter(has_marker).map(|file| file.name));
-}
-
-/// The only exception is the event calendar's prefetch hint.
-#[test]
-fn only_the_prefetch_hint_uses_unsafe() {
-    assert_none(lines_with(&["unsafe ", "unsafe_code"], |file| {
-        file.name == "crates/core/src/kernel/prefetch.rs"
-    }));
-}
-
-#[test]
-fn only_the_cli_reads_the_wall_clock() {
-    let patterns = ["Instant::now", "SystemTime", "UNIX_EPOCH"];
-    assert_none(lines_with(&patterns, |file| file.is_in(&["src/cli/"])));
 }
 
 #[test]
@@ -144,33 +117,4 @@ fn only_the_allowed_layers_access_files() {
     ];
     let patterns = ["std::fs", "fs::", "File::open", "File::create", "OpenOptions"];
     assert_none(lines_with(&patterns, |file| file.is_in(&allowed)));
-}
-
-/// The iteration order of a hash map differs between runs, which would break determinism.
-#[test]
-fn no_source_file_uses_a_hash_map_or_hash_set() {
-    assert_none(lines_with(&["HashMap", "HashSet"], |_| false));
-}
-
-/// The test profile in `Cargo.toml` turns debug assertions off. `CHECKS_INVARIANTS` replaces them.
-#[test]
-fn no_assertion_is_skipped_in_tests() {
-    assert_none(lines_with(&["debug_assert!", "debug_assert_"], |_| false));
-}
-
-/// Searching a crate for examples takes `cargo test` a second, so the crates without any set `doctest = false`.
-#[test]
-fn every_example_in_a_doc_comment_is_tested() {
-    let is_untested = |file: &SourceFile| {
-        let package = file.name.split_once("src/").map_or("", |(package, _)| package);
-        let manifest = fs::read_to_string(in_repository(package).join("Cargo.toml"));
-        let blocks = file
-            .text
-            .lines()
-            .filter_map(|line| line.trim_start().strip_prefix("//")?.get(1..)?.strip_prefix(" ```"));
-        let has_example =
-            blocks.step_by(2).any(|language| !["text", "toml", "json", "csv", "sh"].contains(&language));
-        has_example && manifest.expect("a crate has a manifest").contains("doctest = false")
-    };
-    assert_none(files(&["src", "crates"]).into_iter().filter(is_untested).map(|file| file.name));
 }

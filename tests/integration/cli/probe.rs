@@ -54,6 +54,7 @@ impl Service {
         let (parent, length) = (header("traceparent: ")?, header("content-length: "));
         reader.take(length.map_or(0, |length| length.parse().unwrap_or(0))).read_to_string(&mut text).ok()?;
         self.requests.lock().ok()?.push(text);
+        #[expect(clippy::disallowed_methods, reason = "the spans of a mock service have real times")]
         let now_ns = || std::time::UNIX_EPOCH.elapsed().unwrap_or_default().as_nanos().to_string();
         let (start_ns, status) = (now_ns(), respond());
         let attributes = [("gen_ai.request.model", "small"), ("server.address", model_host)]

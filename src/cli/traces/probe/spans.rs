@@ -145,6 +145,7 @@ pub(super) fn own_resource(spans: Vec<Span>) -> ResourceSpans {
 }
 
 /// Converts a time of [`wall_ns`] to nanoseconds since 1970.
+#[expect(clippy::disallowed_methods, reason = "the spans of a probe have real times")]
 fn unix_ns(at_ns: u64) -> u64 {
     static OFFSET_NS: OnceLock<u64> = OnceLock::new();
     let offset_ns = || {
