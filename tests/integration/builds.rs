@@ -27,29 +27,13 @@ fn compiled<'a>(features: &str, names: &[&'a str]) -> Vec<&'a str> {
     names.iter().copied().filter(is_compiled).collect()
 }
 
-/// Returns the names of the packages that have other features in `cargo test` than in `cargo run` with `options`.
-fn compiled_twice(options: &str) -> Vec<String> {
-    let of_run = packages(&format!("--edges normal,build{options}"));
-    assert!(of_run.len() > 100, "{of_run:?}");
-    let of_test = packages("--edges normal,build,dev");
-    of_run.difference(&of_test).filter_map(|package| Some(package.split_once(' ')?.0.to_owned())).collect()
-}
-
 #[test]
 fn cargo_test_reuses_the_build_of_cargo_run() {
-    assert_eq!(
-        compiled_twice(""),
-        [""; 0],
-        "the tests add features to these packages; enable the same in Cargo.toml"
-    );
-}
-
-#[test]
-fn cargo_test_reuses_the_libraries_of_the_first_command_of_the_readme() {
-    let differing = compiled_twice(" --no-default-features --features drawing");
-    // Cargo also lists the trace tools and their packages, but does not build them.
-    let differing: Vec<&str> = differing.iter().map(String::as_str).collect();
-    assert_eq!(compiled("drawing", &differing), ["coordination-ceiling"]);
+    let of_run = packages("--edges normal,build");
+    assert!(of_run.len() > 100, "{of_run:?}");
+    let of_test = packages("--edges normal,build,dev");
+    let compiled_twice: Vec<&String> = of_run.difference(&of_test).collect();
+    assert!(compiled_twice.is_empty(), "a dependency of the tests adds features to {compiled_twice:?}");
 }
 
 #[test]

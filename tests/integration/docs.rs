@@ -5,7 +5,6 @@ use std::path::Path;
 use std::process::{Command, Output};
 
 use ceiling_testing::in_repository;
-use saphyr::{LoadableYamlNode, YamlOwned};
 use tempfile::TempDir;
 
 /// A fenced code block in a Markdown page.
@@ -69,9 +68,9 @@ fn assert_success(output: &Output, script: &str) {
 }
 
 /// Parses a YAML block of the CI guide. Index 0 is the workflow that `packaging/test` runs, and 1 is the GitLab job.
-fn yaml(index: usize) -> YamlOwned {
+fn yaml(index: usize) -> yaml_serde::Value {
     let block = blocks_in("docs/how-to/compare-in-ci.md", "yaml").swap_remove(index);
-    YamlOwned::load_from_str(&block).expect("the block is valid YAML").remove(0)
+    yaml_serde::from_str(&block).expect("the block is valid YAML")
 }
 
 #[test]
@@ -82,7 +81,7 @@ fn the_documented_gitlab_script_succeeds_with_tools() {
     assert_success(&run(directory.path(), script), script);
     let job = yaml(1);
     let lines = job["ceiling"]["script"].as_sequence().expect("a list of commands");
-    let lines: Vec<&str> = lines.iter().filter_map(YamlOwned::as_str).collect();
+    let lines: Vec<&str> = lines.iter().filter_map(yaml_serde::Value::as_str).collect();
     assert_success(&run(directory.path(), &lines.join("\n")), "script");
 }
 
