@@ -5,6 +5,7 @@ use std::num::NonZeroU32;
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::quantities::{Bytes, Rate};
 use ceiling_core::random::{Distribution, Samplers};
+use ceiling_model::internal::LearningDuties;
 use ceiling_model::learning as current;
 pub use ceiling_model::learning::{
     Bands, Broadcast, BroadcastParameters, Contradiction, Delivery, Dht, Eviction, Forward, Gossip,
@@ -105,8 +106,17 @@ impl LearningPlane {
     }
 }
 
+#[deny(clippy::missing_trait_methods, reason = "a default would hide the method of the plane")]
 impl Learning for LearningPlane {
     const KINDS: &'static [&'static str] = &[];
+
+    fn duties(&self) -> &impl LearningDuties {
+        self
+    }
+
+    fn duties_mut(&mut self) -> &mut impl LearningDuties {
+        self
+    }
 
     fn kinds(&self) -> &'static [&'static str] {
         on_plane!(self, plane => plane.kinds())
@@ -160,5 +170,19 @@ impl Learning for LearningPlane {
 
     fn on_timer_fired<P: Ports>(&mut self, timer: Timer, fabric: &mut Fabric<P>) {
         on_plane!(self, plane => plane.on_timer_fired(timer, fabric));
+    }
+}
+
+impl LearningDuties for LearningPlane {
+    fn on_presence_changed<P: Ports>(&mut self, agent: AgentId, is_gone: bool, fabric: &mut Fabric<P>) {
+        on_plane!(self, plane => plane.on_presence_changed(agent, is_gone, fabric));
+    }
+
+    fn asks_agents(&self) -> bool {
+        on_plane!(self, plane => plane.asks_agents())
+    }
+
+    fn reads_signatures(&self) -> bool {
+        on_plane!(self, plane => plane.reads_signatures())
     }
 }

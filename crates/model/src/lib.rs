@@ -36,6 +36,7 @@ pub mod internal {
     pub use crate::swarm::behavior::{
         AdmissionConfig, Behavior, HostsConfig, Queries, Reach, ReuseConfig, SessionConfig,
     };
+    pub use crate::swarm::duties::{Connections, Duties, Failover, LearningDuties, Pooling, Relaying};
     pub use crate::swarm::fabric::event_loop::drain::WorkAtClose;
     pub use crate::swarm::fabric::event_loop::totals::RunTotals;
     pub use crate::swarm::fabric::event_loop::{End, Run};

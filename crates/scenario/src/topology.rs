@@ -1,7 +1,7 @@
 //! A validated topology.
 
 use ceiling_model::coordination::CoordinationPlane;
-use ceiling_model::internal::FailoverConfig;
+use ceiling_model::internal::{FailoverConfig, LearningDuties};
 use ceiling_model::learning::LearningPlane;
 use ceiling_model::swarm::{Assignment, ContextFlow, Coordination, Learning, Transport};
 

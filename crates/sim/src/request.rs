@@ -3,7 +3,7 @@
 use ceiling_core::kernel::{QueueKind, SimDuration, SimTime, TieOrder};
 use ceiling_core::random::{Address, Purpose};
 use ceiling_core::stations::Window;
-use ceiling_model::internal::{Behavior, FailoverConfig, FirstExpiries, Run, Topics};
+use ceiling_model::internal::{Behavior, FailoverConfig, FirstExpiries, LearningDuties, Run, Topics};
 use ceiling_model::swarm::{
     AgentClass, BooksError, Coordination, Fabric, FabricParts, Gate, Learning, Ports, Recorder, Role,
     RunSettings, StationShape, WorkloadError,
@@ -142,7 +142,7 @@ impl<'a> RunRequest<'a> {
         settings: RunSettings,
     ) -> Result<Run<C, L, RunPorts<'a, IS_PLAIN, R>>, WorkloadError> {
         let coordinators = coordination.coordinators(self.agent_count);
-        let reads_signatures = !is_built_in || learning.reads_signatures();
+        let reads_signatures = !is_built_in || learning.duties().reads_signatures();
         let fabric = self.fabric(
             coordinators,
             learning.stores(self.agent_count),

@@ -3,6 +3,7 @@
 use ceiling_core::kernel::SimDuration;
 
 use super::registry::{CoordinationPlane, with_plane};
+use crate::swarm::duties::{Connections, Duties, Failover, Pooling, Relaying};
 use crate::swarm::{AgentId, Coordination, Fabric, Message, Ports, StationId, StationShape, TaskId, Timer};
 
 /// The constants of the trait cannot depend on the plane, so the event loop must call their methods instead.
@@ -10,21 +11,22 @@ use crate::swarm::{AgentId, Coordination, Fabric, Message, Ports, StationId, Sta
 impl Coordination for CoordinationPlane {
     const KINDS: &'static [&'static str] = &[];
 
+    #[inline]
+    fn duties(&self) -> &Self {
+        self
+    }
+
+    #[inline]
+    fn duties_mut(&mut self) -> &mut Self {
+        self
+    }
+
     fn message_kinds(&self) -> &'static [&'static str] {
         with_plane!(self, |plane| plane.message_kinds())
     }
 
     fn watches_agents(&self) -> bool {
         with_plane!(self, |plane| plane.watches_agents())
-    }
-
-    #[inline]
-    fn has_messages(&self) -> bool {
-        with_plane!(self, |plane| plane.has_messages())
-    }
-
-    fn lease_behind_duplicates(&self) -> Option<SimDuration> {
-        with_plane!(self, |plane| plane.lease_behind_duplicates())
     }
 
     fn coordinators(&self, agent_count: u32) -> Vec<StationShape> {
@@ -69,12 +71,25 @@ impl Coordination for CoordinationPlane {
         with_plane!(self, |plane| plane.on_decided(agent, task, fabric));
     }
 
-    fn on_available<P: Ports>(&mut self, agent: AgentId, fabric: &mut Fabric<P>) {
-        with_plane!(self, |plane| plane.on_available(agent, fabric));
-    }
-
     fn memory_of<P: Ports>(&self, task: TaskId, fabric: &Fabric<P>) -> Option<StationId> {
         with_plane!(self, |plane| plane.memory_of(task, fabric))
+    }
+
+    fn on_timer_fired<P: Ports>(&mut self, timer: Timer, fabric: &mut Fabric<P>) {
+        with_plane!(self, |plane| plane.on_timer_fired(timer, fabric));
+    }
+}
+
+impl Duties for CoordinationPlane {
+    #[inline]
+    fn has_messages(&self) -> bool {
+        with_plane!(self, |plane| plane.has_messages())
+    }
+}
+
+impl Pooling for CoordinationPlane {
+    fn on_available<P: Ports>(&mut self, agent: AgentId, fabric: &mut Fabric<P>) {
+        with_plane!(self, |plane| plane.on_available(agent, fabric));
     }
 
     #[inline]
@@ -89,7 +104,9 @@ impl Coordination for CoordinationPlane {
     fn running_agents_max<P: Ports>(&self, role: u16, fabric: &Fabric<P>) -> Option<u32> {
         with_plane!(self, |plane| plane.running_agents_max(role, fabric))
     }
+}
 
+impl Relaying for CoordinationPlane {
     #[inline]
     fn first_relay(&self, sender: AgentId, role: u16) -> Option<StationId> {
         with_plane!(self, |plane| plane.first_relay(sender, role))
@@ -107,20 +124,9 @@ impl Coordination for CoordinationPlane {
     fn relay_delay<P: Ports>(&self, post: &Message, fabric: &Fabric<P>) -> SimDuration {
         with_plane!(self, |plane| plane.relay_delay(post, fabric))
     }
+}
 
-    fn can_bind_to_partitions(&self) -> bool {
-        with_plane!(self, |plane| plane.can_bind_to_partitions())
-    }
-
-    #[inline]
-    fn coordinator_of(&self, agent: AgentId, role: u16) -> Option<StationId> {
-        with_plane!(self, |plane| plane.coordinator_of(agent, role))
-    }
-
-    fn connect_demand<P: Ports>(&self, connect: &Message, fabric: &Fabric<P>) -> SimDuration {
-        with_plane!(self, |plane| plane.connect_demand(connect, fabric))
-    }
-
+impl Failover for CoordinationPlane {
     fn on_dropped<P: Ports>(&mut self, agent: AgentId, fabric: &mut Fabric<P>) {
         with_plane!(self, |plane| plane.on_dropped(agent, fabric));
     }
@@ -144,6 +150,17 @@ impl Coordination for CoordinationPlane {
     fn on_undeliverable<P: Ports>(&mut self, message: Message, fabric: &mut Fabric<P>) {
         with_plane!(self, |plane| plane.on_undeliverable(message, fabric));
     }
+}
+
+impl Connections for CoordinationPlane {
+    #[inline]
+    fn coordinator_of(&self, agent: AgentId, role: u16) -> Option<StationId> {
+        with_plane!(self, |plane| plane.coordinator_of(agent, role))
+    }
+
+    fn connect_demand<P: Ports>(&self, connect: &Message, fabric: &Fabric<P>) -> SimDuration {
+        with_plane!(self, |plane| plane.connect_demand(connect, fabric))
+    }
 
     fn replace<P: Ports>(&mut self, coordinator: StationId, fabric: &mut Fabric<P>) -> bool {
         with_plane!(self, |plane| plane.replace(coordinator, fabric))
@@ -151,9 +168,5 @@ impl Coordination for CoordinationPlane {
 
     fn on_rejoined(&mut self, coordinator: StationId) {
         with_plane!(self, |plane| plane.on_rejoined(coordinator));
-    }
-
-    fn on_timer_fired<P: Ports>(&mut self, timer: Timer, fabric: &mut Fabric<P>) {
-        with_plane!(self, |plane| plane.on_timer_fired(timer, fabric));
     }
 }

@@ -27,6 +27,12 @@ pub(super) trait DescribedCoordination: PlaneParameters {
 
     /// Whether idle agents poll for work, so that there can be too many of them.
     fn is_asked_by_idle_agents(plane: &Self::Plane) -> bool;
+
+    /// The time after which a job is handed out again, if nothing else makes two agents finish one job.
+    fn lease_behind_duplicates(plane: &Self::Plane) -> Option<SimDuration>;
+
+    /// Whether each partition of a log feeds one agent, if the assignment is fixed.
+    fn can_bind_to_partitions(plane: &Self::Plane) -> bool;
 }
 
 /// The properties of a coordination strategy that do not depend on its parameters.

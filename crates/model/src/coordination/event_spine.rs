@@ -48,6 +48,7 @@ mod consumers;
 mod delivering;
 mod delivery_order;
 mod description;
+mod duties;
 mod log;
 mod parameters;
 mod publishing;
@@ -65,7 +66,7 @@ use super::dispatcher::Dispatcher;
 use super::{Bottleneck, PlaneParameters};
 use crate::swarm::{
     AgentId, Assignment, ContextFlow, Coordination, Costs, Discipline, Fabric, Kind, Message, Party, Ports,
-    Source, StationId, StationShape, Tag, TaskId, Timer,
+    Source, StationShape, Tag, TaskId, Timer,
 };
 
 /// The runtime state of the event spine.
@@ -162,6 +163,16 @@ impl Coordination for EventSpine {
     const KINDS: &'static [&'static str] = &["publish", "deliver", "ready", "final"];
     const WATCHES_AGENTS: bool = true;
 
+    #[inline]
+    fn duties(&self) -> &Self {
+        self
+    }
+
+    #[inline]
+    fn duties_mut(&mut self) -> &mut Self {
+        self
+    }
+
     fn coordinators(&self, _agent_count: u32) -> Vec<StationShape> {
         let EventSpineParameters { partitions, send, .. } = self.parameters;
         let (cores, discipline, places) = (1, Discipline::Fifo, None);
@@ -187,18 +198,6 @@ impl Coordination for EventSpine {
             self.dispatcher = Dispatcher::of(fabric);
             fabric.keep_activities();
         }
-    }
-
-    fn first_relay(&self, _sender: AgentId, role: u16) -> Option<StationId> {
-        Some(self.partitions[usize::from(role) % self.partitions.len()].station)
-    }
-
-    fn relay_demand<P: Ports>(&self, post: &Message, fabric: &Fabric<P>) -> SimDuration {
-        self.append(fabric.costs(), post.bytes)
-    }
-
-    fn relay_delay<P: Ports>(&self, post: &Message, fabric: &Fabric<P>) -> SimDuration {
-        fabric.sample(&self.replication, post.task, PUBLISH)
     }
 
     fn on_released<P: Ports>(&mut self, task: TaskId, fabric: &mut Fabric<P>) {
@@ -267,44 +266,6 @@ impl Coordination for EventSpine {
         match job.kind {
             PUBLISH => self.publish_done(agent, job.task, fabric),
             _ => self.deliver(agent, job.task, fabric),
-        }
-    }
-
-    fn on_available<P: Ports>(&mut self, agent: AgentId, fabric: &mut Fabric<P>) {
-        self.free(agent, fabric);
-    }
-
-    fn can_bind_to_partitions(&self) -> bool {
-        self.parameters.is_kafka()
-    }
-
-    fn coordinator_of(&self, agent: AgentId, role: u16) -> Option<StationId> {
-        let key = if self.subscribes_by_agent { agent.index() } else { role.into() };
-        Some(self.partitions[key % self.partitions.len()].station)
-    }
-
-    fn connect_demand<P: Ports>(&self, connect: &Message, fabric: &Fabric<P>) -> SimDuration {
-        self.handle(fabric.costs(), connect.bytes) + self.send(fabric.costs(), connect.bytes)
-    }
-
-    fn on_readmitted<P: Ports>(&mut self, agent: AgentId, _fabric: &mut Fabric<P>) {
-        self.dispatcher.on_readmitted(agent);
-    }
-
-    fn on_dropped<P: Ports>(&mut self, agent: AgentId, fabric: &mut Fabric<P>) {
-        self.dispatcher
-            .on_dropped(agent, fabric)
-            .into_iter()
-            .for_each(|task| fabric.restart_later(task, agent));
-    }
-
-    fn restart<P: Ports>(&mut self, task: TaskId, former: AgentId, fabric: &mut Fabric<P>) {
-        self.redeliver(task, former, fabric);
-    }
-
-    fn on_discarded<P: Ports>(&mut self, agent: AgentId, _was_reported: bool, fabric: &mut Fabric<P>) {
-        if self.binds_late {
-            self.free(agent, fabric);
         }
     }
 

@@ -43,6 +43,7 @@
 //! No hub sees every result, so this plane does not support `hub_memory`.
 
 mod description;
+mod duties;
 mod granting;
 mod handlers;
 mod tree;

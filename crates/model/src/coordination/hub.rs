@@ -27,6 +27,7 @@
 //! one; the size of carried context, and its memory until the workflow ends.
 //! *Not modeled*: the CPU time to manage the task queue (its memory is counted). A standby is a crash as long as the failover.
 
+use ceiling_core::kernel::SimDuration;
 use ceiling_core::random::Samplers;
 
 use super::description::{
@@ -123,6 +124,14 @@ impl DescribedCoordination for HubParameters {
     }
 
     fn is_asked_by_idle_agents(_plane: &Self::Plane) -> bool {
+        false
+    }
+
+    fn lease_behind_duplicates(_plane: &Self::Plane) -> Option<SimDuration> {
+        None
+    }
+
+    fn can_bind_to_partitions(_plane: &Self::Plane) -> bool {
         false
     }
 }

@@ -8,6 +8,7 @@
 //! instructions that are ready to send: they are chosen when it starts, and sent when it ends.
 
 mod demands;
+mod duties;
 mod layout;
 mod parameters;
 mod queue;
@@ -28,6 +29,7 @@ use self::supervisor::Supervisor;
 use self::workflows::Visits;
 use super::dispatcher::Dispatcher;
 use super::sender;
+use crate::swarm::duties::Pooling;
 use crate::swarm::{
     AgentId, Coordination, Fabric, Kind, Message, Owner, Party, Ports, Source, StationId, StationShape, Tag,
     TaskId, Timer,
@@ -170,33 +172,20 @@ impl<L: Layout> Coordination for Hubs<L> {
     const KINDS: &'static [&'static str] = L::KINDS;
     const WATCHES_AGENTS: bool = true;
 
+    #[inline]
+    fn duties(&self) -> &Self {
+        self
+    }
+
+    #[inline]
+    fn duties_mut(&mut self) -> &mut Self {
+        self
+    }
+
     /// Only the hub knows which tasks wait for an agent, and how far multi-step workflows have progressed.
     fn memory_of<P: Ports>(&self, task: TaskId, fabric: &Fabric<P>) -> Option<StationId> {
         let is_assigned = fabric.task(task).agent().is_some();
         (self.has_steps || !is_assigned).then(|| self.station(self.hub_of_member(fabric.home(task))))
-    }
-
-    fn pool_of_agent(&self, agent: AgentId) -> usize {
-        self.hub_of_member(agent)
-    }
-
-    fn pool_of_task<P: Ports>(&self, task: TaskId, fabric: &Fabric<P>) -> usize {
-        self.owner(task, fabric)
-    }
-
-    fn first_relay(&self, sender: AgentId, _role: u16) -> Option<StationId> {
-        Some(self.station(self.hub_of_member(sender)))
-    }
-
-    fn next_relay(&self, relay: StationId, receiver: AgentId) -> Option<StationId> {
-        let target = self.hub_of_member(receiver);
-        self.hub_at(relay)
-            .filter(|hub| *hub != target)
-            .map(|hub| self.station(self.layout.towards(hub, target)))
-    }
-
-    fn relay_demand<P: Ports>(&self, post: &Message, fabric: &Fabric<P>) -> SimDuration {
-        self.post_demand(post, fabric)
     }
 
     fn coordinators(&self, _agent_count: u32) -> Vec<StationShape> {
@@ -334,46 +323,6 @@ impl<L: Layout> Coordination for Hubs<L> {
         let bytes = result.bytes.saturating_add(fabric.carried_bytes(task));
         let bytes = bytes.saturating_add(fabric.context_of(task));
         fabric.send(Message { bytes, ..result }, fabric.step_cpu(task));
-    }
-
-    fn on_available<P: Ports>(&mut self, agent: AgentId, fabric: &mut Fabric<P>) {
-        if self.has_steps {
-            self.free_agent(agent, fabric);
-        } else if self.is_open {
-            self.add_idle(agent, fabric);
-        }
-    }
-
-    fn connect_demand<P: Ports>(&self, connect: &Message, fabric: &Fabric<P>) -> SimDuration {
-        self.admission_demand(connect, fabric)
-    }
-
-    fn on_dropped<P: Ports>(&mut self, agent: AgentId, fabric: &mut Fabric<P>) {
-        let stranded = self.dispatcher.on_dropped(agent, fabric);
-        self.restart_queued(stranded, agent, fabric);
-    }
-
-    fn on_readmitted<P: Ports>(&mut self, agent: AgentId, fabric: &mut Fabric<P>) {
-        if self.dispatcher.on_readmitted(agent) && self.queues.len() > 1 {
-            let stranded = self.dispatcher.take_stranded(fabric);
-            self.restart_queued(stranded, agent, fabric);
-        }
-    }
-
-    fn restart<P: Ports>(&mut self, task: TaskId, former: AgentId, fabric: &mut Fabric<P>) {
-        self.restart_at_hub(task, former, fabric);
-    }
-
-    fn on_discarded<P: Ports>(&mut self, agent: AgentId, _was_reported: bool, fabric: &mut Fabric<P>) {
-        self.on_available(agent, fabric);
-    }
-
-    fn replace<P: Ports>(&mut self, coordinator: StationId, fabric: &mut Fabric<P>) -> bool {
-        self.hub_at(coordinator).is_some_and(|hub| self.replace_hub(hub, fabric))
-    }
-
-    fn on_rejoined(&mut self, coordinator: StationId) {
-        self.hub_at(coordinator).inspect(|hub| self.layout.rejoin(*hub));
     }
 
     fn on_timer_fired<P: Ports>(&mut self, timer: Timer, fabric: &mut Fabric<P>) {

@@ -11,6 +11,8 @@
 //!
 //! *Modeled costs*: only the agent's `step_cpu`. There are no messages.
 
+mod duties;
+
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::random::Samplers;
 use schemars::JsonSchema;
@@ -106,6 +108,14 @@ impl DescribedCoordination for IndependentParameters {
     fn is_asked_by_idle_agents(_plane: &Self::Plane) -> bool {
         false
     }
+
+    fn lease_behind_duplicates(_plane: &Self::Plane) -> Option<SimDuration> {
+        None
+    }
+
+    fn can_bind_to_partitions(_plane: &Self::Plane) -> bool {
+        false
+    }
 }
 
 impl Independent {
@@ -153,7 +163,16 @@ impl Independent {
 
 impl Coordination for Independent {
     const KINDS: &'static [&'static str] = &["step"];
-    const HAS_MESSAGES: bool = false;
+
+    #[inline]
+    fn duties(&self) -> &Self {
+        self
+    }
+
+    #[inline]
+    fn duties_mut(&mut self) -> &mut Self {
+        self
+    }
 
     fn coordinators(&self, _agent_count: u32) -> Vec<StationShape> {
         Vec::new()
@@ -198,39 +217,6 @@ impl Coordination for Independent {
         }
         let (from, to) = (Party::Station(agent.inbox()), agent.inbox());
         fabric.serve(Message::new(from, to, task, 0, STEP), step_cpu);
-    }
-
-    fn on_available<P: Ports>(&mut self, agent: AgentId, fabric: &mut Fabric<P>) {
-        self.free(agent, fabric);
-    }
-
-    fn on_dropped<P: Ports>(&mut self, agent: AgentId, fabric: &mut Fabric<P>) {
-        for task in self.dispatcher.on_dropped(agent, fabric) {
-            fabric.restart_later(task, agent);
-        }
-    }
-
-    fn on_readmitted<P: Ports>(&mut self, agent: AgentId, _fabric: &mut Fabric<P>) {
-        self.dispatcher.on_readmitted(agent);
-    }
-
-    fn restart<P: Ports>(&mut self, task: TaskId, former: AgentId, fabric: &mut Fabric<P>) {
-        let agent = if fabric.has_steps() || self.dispatches_tasks {
-            let group = self.dispatcher.group(0, fabric.role(task));
-            self.dispatcher.restart(task, fabric.task(task).work.priority, group, fabric)
-        } else {
-            fabric.agent_for_restart(task, former)
-        };
-        if let Some(agent) = agent {
-            fabric.assign(task, agent);
-            fabric.decide(task);
-        }
-    }
-
-    fn on_discarded<P: Ports>(&mut self, agent: AgentId, was_reported: bool, fabric: &mut Fabric<P>) {
-        if !was_reported && (fabric.has_steps() || self.dispatches_tasks) {
-            self.free(agent, fabric);
-        }
     }
 
     fn on_served<P: Ports>(&mut self, job: Message, fabric: &mut Fabric<P>) {

@@ -2,7 +2,7 @@
 //!
 //! Each plane has one module, and one line in `registry.rs`. Registering a plane adds it to the scenario schema,
 //! `ceiling list`, error messages and the conformance tests. What the rest of the workspace needs to know about it,
-//! it states itself, as `description.rs` requires.
+//! it states itself, as `description.rs` requires. Its `duties.rs` implements or declines each duty of `swarm/duties.rs`.
 //!
 //! # Design
 //!
@@ -12,6 +12,8 @@
 //!   station that can be the bottleneck, but is not a coordinator.
 //! - **A plane declares its bottleneck**, and how its stations divide the agents. The closed forms are derived from
 //!   that.
+
+#![expect(refining_impl_trait, reason = "the registry checks that `duties` returns `Self`")]
 
 mod any_plane;
 mod bottleneck;

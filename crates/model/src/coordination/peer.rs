@@ -18,6 +18,8 @@
 //! size of carried context.
 //! *Not modeled*: finding partners, buffering the early hand-offs of a join, and the memory for carried context.
 
+mod duties;
+
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::quantities::Bytes;
 use ceiling_core::random::{Samplers, mixed};
@@ -151,6 +153,14 @@ impl DescribedCoordination for PeerParameters {
     fn is_asked_by_idle_agents(_plane: &Self::Plane) -> bool {
         false
     }
+
+    fn lease_behind_duplicates(_plane: &Self::Plane) -> Option<SimDuration> {
+        None
+    }
+
+    fn can_bind_to_partitions(_plane: &Self::Plane) -> bool {
+        false
+    }
 }
 
 impl Peer {
@@ -222,6 +232,16 @@ fn live_agent<P: Ports>(task: TaskId, usual: AgentId, fabric: &Fabric<P>) -> Age
 impl Coordination for Peer {
     const KINDS: &'static [&'static str] = &["hand_off", "final"];
 
+    #[inline]
+    fn duties(&self) -> &Self {
+        self
+    }
+
+    #[inline]
+    fn duties_mut(&mut self) -> &mut Self {
+        self
+    }
+
     fn coordinators(&self, _agent_count: u32) -> Vec<StationShape> {
         Vec::new()
     }
@@ -270,23 +290,5 @@ impl Coordination for Peer {
 
     fn on_served<P: Ports>(&mut self, job: Message, fabric: &mut Fabric<P>) {
         self.hand_off(job.from, job.task, fabric);
-    }
-
-    fn restart<P: Ports>(&mut self, task: TaskId, former: AgentId, fabric: &mut Fabric<P>) {
-        if let Some(agent) = fabric.agent_for_restart(task, former) {
-            fabric.reply(self.passed_on(Party::Client, agent, task, fabric));
-        }
-    }
-
-    fn on_discarded<P: Ports>(&mut self, agent: AgentId, was_reported: bool, _fabric: &mut Fabric<P>) {
-        if !was_reported {
-            self.end_step(agent);
-        }
-    }
-
-    fn on_undeliverable<P: Ports>(&mut self, hand_off: Message, fabric: &mut Fabric<P>) {
-        if hand_off.tag.get().is_some() || !fabric.has_steps() || fabric.gather(hand_off.task) {
-            fabric.restart_later(hand_off.task, receiver(&hand_off));
-        }
     }
 }

@@ -34,6 +34,7 @@
 
 mod continuous_polling;
 mod description;
+mod duties;
 mod parameters;
 mod polls;
 mod waiting_steps;
@@ -242,6 +243,16 @@ impl PointToPoint {
 impl Coordination for PointToPoint {
     const KINDS: &'static [&'static str] = &["start", "poll", "reply", "final", "step"];
 
+    #[inline]
+    fn duties(&self) -> &Self {
+        self
+    }
+
+    #[inline]
+    fn duties_mut(&mut self) -> &mut Self {
+        self
+    }
+
     fn coordinators(&self, _agent_count: u32) -> Vec<StationShape> {
         Vec::new()
     }
@@ -322,26 +333,6 @@ impl Coordination for PointToPoint {
 
     fn on_served<P: Ports>(&mut self, job: Message, fabric: &mut Fabric<P>) {
         self.hand_off(receiver(&job), job.task, fabric);
-    }
-
-    fn on_dropped<P: Ports>(&mut self, agent: AgentId, fabric: &mut Fabric<P>) {
-        // One search serves all agents that are dropped at this instant.
-        if !std::mem::replace(&mut self.has_drops, true) {
-            fabric.set_timer(SimDuration::from_ns(1), timer(DROP_TIMER, agent.0));
-        }
-    }
-
-    fn restart<P: Ports>(&mut self, task: TaskId, former: AgentId, fabric: &mut Fabric<P>) {
-        if let Some(agent) = fabric.agent_for_restart(task, former) {
-            let start = Message::new(Party::Client, agent.inbox(), task, self.start_bytes, START);
-            fabric.reply(Message { tag: Tag(0), ..start });
-        }
-    }
-
-    fn on_undeliverable<P: Ports>(&mut self, start: Message, fabric: &mut Fabric<P>) {
-        if start.tag != Tag::NONE || self.gather(start.task, fabric) {
-            fabric.restart_later(start.task, receiver(&start));
-        }
     }
 
     fn on_timer_fired<P: Ports>(&mut self, timer: Timer, fabric: &mut Fabric<P>) {

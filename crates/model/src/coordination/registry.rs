@@ -1,5 +1,6 @@
 //! The list of all coordination planes, and the trait that their parameters implement.
 
+use ceiling_core::kernel::SimDuration;
 use ceiling_core::random::Samplers;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -10,6 +11,7 @@ use super::{
     Independent, IndependentParameters, Peer, PeerParameters, PointToPoint, PointToPointParameters,
     ShardedHub, ShardedHubParameters, SharedList, SharedListParameters, WorkQueue, WorkQueueParameters,
 };
+use crate::swarm::duties::require_own_duties;
 use crate::swarm::{Assignment, Blueprint, ContextFlow, Coordination, Costs, Kind, Source, Team};
 
 /// An invalid parameter of a plane: its key, the error message and a help text.
@@ -137,6 +139,10 @@ macro_rules! coordination_planes {
         }
         pub(super) use with_plane;
 
+        // An error here means that a plane lacks `fn duties(&self) -> &Self` or `fn duties_mut(&mut self) -> &mut Self`.
+        $(const _: () = require_own_duties::<$plane>(<$plane>::duties, <$plane>::duties_mut);)*
+        const _: () = require_own_duties::<CoordinationPlane>(CoordinationPlane::duties, CoordinationPlane::duties_mut);
+
         impl CoordinationDescription {
             /// The descriptions of all planes, in the order in which they are listed.
             pub const ALL: &'static [CoordinationDescription] = &[$($parameters::DESCRIPTION),*];
@@ -223,6 +229,16 @@ macro_rules! coordination_planes {
             /// Whether idle agents poll for work.
             pub fn is_asked_by_idle_agents(&self) -> bool {
                 match self { $(CoordinationPlane::$plane(plane) => $parameters::is_asked_by_idle_agents(plane),)* }
+            }
+
+            /// The time after which a job is handed out again, if nothing else makes two agents finish one job.
+            pub fn lease_behind_duplicates(&self) -> Option<SimDuration> {
+                match self { $(CoordinationPlane::$plane(plane) => $parameters::lease_behind_duplicates(plane),)* }
+            }
+
+            /// Whether each partition of a log feeds one agent, if the assignment is fixed.
+            pub fn can_bind_to_partitions(&self) -> bool {
+                match self { $(CoordinationPlane::$plane(plane) => $parameters::can_bind_to_partitions(plane),)* }
             }
 
             /// Whether the plane's demands or active agents depend on past work, as with a supervisor's history or

@@ -17,6 +17,7 @@
 //! A duplicate draws a new duration, but repeats the calls and tools of a body.
 
 mod description;
+mod duties;
 mod open_jobs;
 
 use std::collections::VecDeque;
@@ -210,8 +211,17 @@ fn is_set_aside<P: Ports>(agent: AgentId, fabric: &mut Fabric<P>) -> bool {
 
 impl Coordination for SharedList {
     const KINDS: &'static [&'static str] = &["step"];
-    const HAS_MESSAGES: bool = false;
     const WATCHES_AGENTS: bool = true;
+
+    #[inline]
+    fn duties(&self) -> &Self {
+        self
+    }
+
+    #[inline]
+    fn duties_mut(&mut self) -> &mut Self {
+        self
+    }
 
     fn coordinators(&self, _agent_count: u32) -> Vec<StationShape> {
         Vec::new()
@@ -260,26 +270,6 @@ impl Coordination for SharedList {
             fabric.retire(task);
         }
         if !fabric.is_gate(agent) {
-            self.free(agent, fabric);
-        }
-    }
-
-    fn on_available<P: Ports>(&mut self, agent: AgentId, fabric: &mut Fabric<P>) {
-        self.look(agent, fabric);
-    }
-
-    fn on_voided<P: Ports>(&mut self, task: TaskId, fabric: &mut Fabric<P>) -> bool {
-        self.jobs.remove(task);
-        self.claims.withdraw(task, fabric)
-    }
-
-    fn restart<P: Ports>(&mut self, task: TaskId, _former: AgentId, fabric: &mut Fabric<P>) {
-        self.jobs.add_first(task, fabric.role(task), fabric.task(task).work.priority);
-        self.announce(fabric.role(task), fabric);
-    }
-
-    fn on_discarded<P: Ports>(&mut self, agent: AgentId, was_reported: bool, fabric: &mut Fabric<P>) {
-        if !was_reported {
             self.free(agent, fabric);
         }
     }

@@ -34,6 +34,7 @@
 //! *Not modeled*: persisting jobs, and writing claims and leases.
 
 mod description;
+mod duties;
 mod fetching;
 mod job_queue;
 mod parameters;
@@ -53,7 +54,6 @@ use super::bottleneck::JobDemand;
 use super::claims::Claims;
 use super::{Bottleneck, PlaneParameters, receiver, sender};
 use crate::coordination::registry::ParameterError;
-use crate::swarm::waiting_list::WaitingList;
 use crate::swarm::{
     AgentId, Assignment, ContextFlow, Coordination, Costs, Discipline, Fabric, Kind, Message, Owner, Part,
     Party, Ports, Source, StationId, StationShape, Tag, TaskId, Timer,
@@ -192,8 +192,14 @@ impl Coordination for WorkQueue {
     const KINDS: &'static [&'static str] = &["put", "fetch", "empty", "deliver", "done", "final"];
     const WATCHES_AGENTS: bool = true;
 
-    fn lease_behind_duplicates(&self) -> Option<SimDuration> {
-        self.parameters.lease.filter(|_| self.parameters.claim_gap.is_zero())
+    #[inline]
+    fn duties(&self) -> &Self {
+        self
+    }
+
+    #[inline]
+    fn duties_mut(&mut self) -> &mut Self {
+        self
     }
 
     fn coordinators(&self, _agent_count: u32) -> Vec<StationShape> {
@@ -290,44 +296,6 @@ impl Coordination for WorkQueue {
         if !fabric.is_gate(agent) {
             self.end_job(agent, fabric);
         }
-    }
-
-    fn connect_demand<P: Ports>(&self, connect: &Message, fabric: &Fabric<P>) -> SimDuration {
-        self.handle(fabric.costs(), connect.bytes) + self.sending(connect.bytes, fabric)
-    }
-
-    fn on_voided<P: Ports>(&mut self, task: TaskId, fabric: &mut Fabric<P>) -> bool {
-        self.queues[usize::from(fabric.role(task))].read.retain(|(read, _)| *read != task);
-        self.claims.withdraw(task, fabric)
-    }
-
-    fn restart<P: Ports>(&mut self, task: TaskId, _former: AgentId, fabric: &mut Fabric<P>) {
-        self.offer_by(WaitingList::push_front, task, fabric);
-    }
-
-    fn on_discarded<P: Ports>(&mut self, agent: AgentId, was_reported: bool, fabric: &mut Fabric<P>) {
-        if !was_reported {
-            self.end_job(agent, fabric);
-        }
-    }
-
-    fn on_available<P: Ports>(&mut self, agent: AgentId, fabric: &mut Fabric<P>) {
-        self.request_work(agent, fabric);
-    }
-
-    fn first_relay(&self, _sender: AgentId, _role: u16) -> Option<StationId> {
-        Some(self.station)
-    }
-
-    fn relay_demand<P: Ports>(&self, post: &Message, fabric: &Fabric<P>) -> SimDuration {
-        self.handle(fabric.costs(), post.bytes) + fabric.sample(&self.put, post.task, PUT)
-    }
-
-    fn running_agents_max<P: Ports>(&self, role: u16, fabric: &Fabric<P>) -> Option<u32> {
-        let scaling = self.scaling.as_ref()?;
-        // The age of a job that waits keeps growing, so scaling by age starts all agents in the end.
-        Some(self.desired_agents(role, fabric.now()).max(scaling.running_of(role)))
-            .filter(|_| !scaling.is_by_age())
     }
 
     fn on_timer_fired<P: Ports>(&mut self, timer: Timer, fabric: &mut Fabric<P>) {

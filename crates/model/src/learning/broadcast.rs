@@ -25,6 +25,7 @@ use super::registry::LearningParameters;
 use super::shared_payloads::SharedPayloads;
 use super::{agent_at, sending};
 use crate::key_roles::KeyRoles;
+use crate::swarm::duties::LearningDuties;
 use crate::swarm::{AgentId, Fabric, Kind, Learning, Message, Packet, Party, Ports, Problem, Tag, TaskId};
 
 /// Configuration of broadcast learning.
@@ -97,6 +98,16 @@ impl Broadcast {
 impl Learning for Broadcast {
     const KINDS: &'static [&'static str] = &["packet"];
 
+    #[inline]
+    fn duties(&self) -> &Self {
+        self
+    }
+
+    #[inline]
+    fn duties_mut(&mut self) -> &mut Self {
+        self
+    }
+
     fn on_concluded<P: Ports>(
         &mut self,
         agent: AgentId,
@@ -140,5 +151,18 @@ impl Learning for Broadcast {
     /// Every agent receives the outcomes of every other agent.
     fn synthesis_paths(&self, agent_count: u32) -> u64 {
         super::pairs(agent_count)
+    }
+}
+
+impl LearningDuties for Broadcast {
+    /// The receivers do not depend on which agents are present.
+    fn on_presence_changed<P: Ports>(&mut self, _agent: AgentId, _is_gone: bool, _fabric: &mut Fabric<P>) {}
+
+    fn asks_agents(&self) -> bool {
+        false
+    }
+
+    fn reads_signatures(&self) -> bool {
+        true
     }
 }

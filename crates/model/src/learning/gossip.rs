@@ -40,6 +40,7 @@ use super::registry::{Contradiction, LearningParameters};
 use super::shared_payloads::SharedPayloads;
 use super::{agent_at, sending};
 use crate::key_roles::KeyRoles;
+use crate::swarm::duties::LearningDuties;
 use crate::swarm::{
     AgentId, Fabric, Kind, Learning, Message, Owner, Packet, Party, Ports, Problem, Tag, TaskId, Timer,
 };
@@ -308,6 +309,16 @@ fn timer_of(agent: AgentId) -> Timer {
 impl Learning for Gossip {
     const KINDS: &'static [&'static str] = &["news"];
 
+    #[inline]
+    fn duties(&self) -> &Self {
+        self
+    }
+
+    #[inline]
+    fn duties_mut(&mut self) -> &mut Self {
+        self
+    }
+
     fn start<P: Ports>(&mut self, fabric: &mut Fabric<P>) {
         let phase = |agent| match self.parameters.synchronised {
             true => SimDuration::ZERO,
@@ -367,5 +378,18 @@ impl Learning for Gossip {
     /// Every agent can receive the outcomes of every other agent, directly or by forwarding.
     fn synthesis_paths(&self, agent_count: u32) -> u64 {
         super::pairs(agent_count)
+    }
+}
+
+impl LearningDuties for Gossip {
+    /// The receivers do not depend on which agents are present.
+    fn on_presence_changed<P: Ports>(&mut self, _agent: AgentId, _is_gone: bool, _fabric: &mut Fabric<P>) {}
+
+    fn asks_agents(&self) -> bool {
+        false
+    }
+
+    fn reads_signatures(&self) -> bool {
+        true
     }
 }

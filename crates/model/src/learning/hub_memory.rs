@@ -24,7 +24,8 @@ use serde::{Deserialize, Serialize};
 use super::description::{DescribedLearning, LearningDescription, LearningEffects, LearningMemory};
 use super::registry::LearningParameters;
 use crate::key_roles::KeyRoles;
-use crate::swarm::{ArchiveShape, Fabric, Learning, Ports};
+use crate::swarm::duties::LearningDuties;
+use crate::swarm::{AgentId, ArchiveShape, Fabric, Learning, Ports};
 
 /// Configuration of the hub's memory of outcomes.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
@@ -99,6 +100,16 @@ impl DescribedLearning for HubMemoryParameters {
 impl Learning for HubMemory {
     const KINDS: &'static [&'static str] = &[];
 
+    #[inline]
+    fn duties(&self) -> &Self {
+        self
+    }
+
+    #[inline]
+    fn duties_mut(&mut self) -> &mut Self {
+        self
+    }
+
     fn start<P: Ports>(&mut self, fabric: &mut Fabric<P>) {
         fabric.keep_archive(self.shape.clone());
     }
@@ -106,6 +117,15 @@ impl Learning for HubMemory {
     /// Every agent can receive the outcomes of every other agent through the hub.
     fn synthesis_paths(&self, agent_count: u32) -> u64 {
         super::pairs(agent_count)
+    }
+}
+
+impl LearningDuties for HubMemory {
+    /// The hub holds the outcomes, and no agent does.
+    fn on_presence_changed<P: Ports>(&mut self, _agent: AgentId, _is_gone: bool, _fabric: &mut Fabric<P>) {}
+
+    fn asks_agents(&self) -> bool {
+        false
     }
 
     fn reads_signatures(&self) -> bool {

@@ -3,6 +3,8 @@
 //! Each plane has one module, and one line in `registry.rs`. What the rest of the workspace needs to know about it, it
 //! states itself, as `description.rs` requires.
 
+#![expect(refining_impl_trait, reason = "the registry checks that `duties` returns `Self`")]
+
 mod broadcast;
 mod delivery;
 pub(crate) mod description;

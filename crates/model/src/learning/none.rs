@@ -8,7 +8,8 @@ use serde::{Deserialize, Serialize};
 use super::description::{DescribedLearning, LearningDescription, LearningEffects, LearningMemory};
 use super::registry::{LearningChoice, LearningParameters};
 use crate::key_roles::KeyRoles;
-use crate::swarm::Learning;
+use crate::swarm::duties::LearningDuties;
+use crate::swarm::{AgentId, Fabric, Learning, Ports};
 
 /// Disables the sharing of outcomes. It has no keys.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
@@ -64,6 +65,24 @@ impl Default for LearningChoice {
 
 impl Learning for None {
     const KINDS: &'static [&'static str] = &[];
+
+    #[inline]
+    fn duties(&self) -> &Self {
+        self
+    }
+
+    #[inline]
+    fn duties_mut(&mut self) -> &mut Self {
+        self
+    }
+}
+
+impl LearningDuties for None {
+    fn on_presence_changed<P: Ports>(&mut self, _agent: AgentId, _is_gone: bool, _fabric: &mut Fabric<P>) {}
+
+    fn asks_agents(&self) -> bool {
+        false
+    }
 
     fn reads_signatures(&self) -> bool {
         false

@@ -73,6 +73,7 @@ use super::agent_at;
 use super::registry::{Contradiction, LearningParameters};
 use super::shared_payloads::{Answers, SharedPayloads};
 use crate::swarm::behavior::Reach;
+use crate::swarm::duties::LearningDuties;
 use crate::swarm::matcher::Matcher;
 use crate::swarm::{
     AgentId, Fabric, Kind, Learning, Message, Packet, Party, Ports, Problem, Readiness, TaskId, Timer,
@@ -269,6 +270,16 @@ impl Learning for OutcomeRouting {
     const KINDS: &'static [&'static str] =
         &["publish", "push", "pull", "answer", "subscribe", "join", "finger", "index_update"];
 
+    #[inline]
+    fn duties(&self) -> &Self {
+        self
+    }
+
+    #[inline]
+    fn duties_mut(&mut self) -> &mut Self {
+        self
+    }
+
     fn start<P: Ports>(&mut self, fabric: &mut Fabric<P>) {
         let OutcomeRoutingParameters { dht, prefix_contacts, holders, .. } = &self.parameters;
         let node_ids = NodeIds::new(fabric.seed(), fabric.agent_count());
@@ -363,10 +374,6 @@ impl Learning for OutcomeRouting {
         }
     }
 
-    fn on_presence_changed<P: Ports>(&mut self, agent: AgentId, is_gone: bool, fabric: &mut Fabric<P>) {
-        self.upkeep.note_presence(agent, is_gone, fabric);
-    }
-
     fn on_timer_fired<P: Ports>(&mut self, timer: Timer, fabric: &mut Fabric<P>) {
         self.on_upkeep_due(timer, fabric);
     }
@@ -374,6 +381,12 @@ impl Learning for OutcomeRouting {
     /// Every agent can receive the outcomes of every other agent through the rendezvous agents.
     fn synthesis_paths(&self, agent_count: u32) -> u64 {
         super::pairs(agent_count)
+    }
+}
+
+impl LearningDuties for OutcomeRouting {
+    fn on_presence_changed<P: Ports>(&mut self, agent: AgentId, is_gone: bool, fabric: &mut Fabric<P>) {
+        self.upkeep.note_presence(agent, is_gone, fabric);
     }
 
     fn asks_agents(&self) -> bool {

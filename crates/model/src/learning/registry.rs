@@ -12,6 +12,7 @@ use super::hub_memory::{HubMemory, HubMemoryParameters};
 use super::none::{self, NoneParameters};
 use super::outcome_routing::{OutcomeRouting, OutcomeRoutingParameters};
 use super::shared_store::{SharedStore, SharedStoreParameters};
+use crate::swarm::duties::{LearningDuties, require_own_duties};
 use crate::swarm::{
     AgentId, Fabric, Learning, Message, Packet, Ports, Problem, Readiness, StationShape, TaskId, Timer,
 };
@@ -98,6 +99,10 @@ macro_rules! learning_planes {
             )*
         }
 
+        // An error here means that a plane lacks `fn duties(&self) -> &Self` or `fn duties_mut(&mut self) -> &mut Self`.
+        $(const _: () = require_own_duties::<$plane>(<$plane>::duties, <$plane>::duties_mut);)*
+        const _: () = require_own_duties::<LearningPlane>(LearningPlane::duties, LearningPlane::duties_mut);
+
         impl LearningDescription {
             /// The descriptions of all planes, in the order in which they are listed.
             pub const ALL: &'static [LearningDescription] = &[$($parameters::DESCRIPTION),*];
@@ -181,8 +186,19 @@ macro_rules! learning_planes {
         }
 
         /// Dispatches at run time, because compiling an event loop for each pair of planes would take minutes.
+        #[deny(clippy::missing_trait_methods, reason = "a default would hide the method of the plane")]
         impl Learning for LearningPlane {
             const KINDS: &'static [&'static str] = &[];
+
+            #[inline]
+            fn duties(&self) -> &Self {
+                self
+            }
+
+            #[inline]
+            fn duties_mut(&mut self) -> &mut Self {
+                self
+            }
 
             fn kinds(&self) -> &'static [&'static str] {
                 match self { $(LearningPlane::$variant(plane) => plane.kinds(),)* }
@@ -235,6 +251,16 @@ macro_rules! learning_planes {
                 match self { $(LearningPlane::$variant(plane) => plane.on_lost(message, fabric),)* }
             }
 
+            fn synthesis_paths(&self, agent_count: u32) -> u64 {
+                match self { $(LearningPlane::$variant(plane) => plane.synthesis_paths(agent_count),)* }
+            }
+
+            fn on_timer_fired<P: Ports>(&mut self, timer: Timer, fabric: &mut Fabric<P>) {
+                match self { $(LearningPlane::$variant(plane) => plane.on_timer_fired(timer, fabric),)* }
+            }
+        }
+
+        impl LearningDuties for LearningPlane {
             fn on_presence_changed<P: Ports>(&mut self, agent: AgentId, is_gone: bool, fabric: &mut Fabric<P>) {
                 match self { $(LearningPlane::$variant(plane) => plane.on_presence_changed(agent, is_gone, fabric),)* }
             }
@@ -245,14 +271,6 @@ macro_rules! learning_planes {
 
             fn reads_signatures(&self) -> bool {
                 match self { $(LearningPlane::$variant(plane) => plane.reads_signatures(),)* }
-            }
-
-            fn synthesis_paths(&self, agent_count: u32) -> u64 {
-                match self { $(LearningPlane::$variant(plane) => plane.synthesis_paths(agent_count),)* }
-            }
-
-            fn on_timer_fired<P: Ports>(&mut self, timer: Timer, fabric: &mut Fabric<P>) {
-                match self { $(LearningPlane::$variant(plane) => plane.on_timer_fired(timer, fabric),)* }
             }
         }
     };

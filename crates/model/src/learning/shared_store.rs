@@ -38,6 +38,7 @@ use super::registry::{Contradiction, LearningParameters};
 use super::search_cost;
 use super::shared_payloads::{Answers, SharedPayloads};
 use crate::swarm::behavior::Reach;
+use crate::swarm::duties::LearningDuties;
 use crate::swarm::matcher::Matcher;
 use crate::swarm::outcome_store::OutcomeStore;
 use crate::swarm::{
@@ -250,6 +251,16 @@ impl Contents {
 impl Learning for SharedStore {
     const KINDS: &'static [&'static str] = &["insert", "query", "answer"];
 
+    #[inline]
+    fn duties(&self) -> &Self {
+        self
+    }
+
+    #[inline]
+    fn duties_mut(&mut self) -> &mut Self {
+        self
+    }
+
     fn stores(&self, _agent_count: u32) -> Vec<StationShape> {
         let SharedStoreParameters { cores, queue_places: places, send, .. } = self.parameters;
         let discipline = Discipline::Fifo;
@@ -332,6 +343,15 @@ impl Learning for SharedStore {
     /// Every agent can receive the outcomes of every other agent through the store.
     fn synthesis_paths(&self, agent_count: u32) -> u64 {
         super::pairs(agent_count)
+    }
+}
+
+impl LearningDuties for SharedStore {
+    /// The store holds the outcomes, and no agent does.
+    fn on_presence_changed<P: Ports>(&mut self, _agent: AgentId, _is_gone: bool, _fabric: &mut Fabric<P>) {}
+
+    fn asks_agents(&self) -> bool {
+        false
     }
 
     fn reads_signatures(&self) -> bool {

@@ -41,6 +41,7 @@ pub(crate) mod behavior;
 mod change_times;
 mod conservation;
 mod costs;
+pub(crate) mod duties;
 mod event;
 pub(crate) mod fabric;
 pub(crate) mod facts;

@@ -1,5 +1,7 @@
 //! What `event_spine` states about itself.
 
+use ceiling_core::kernel::SimDuration;
+
 use super::EventSpineParameters;
 use crate::coordination::HubParameters;
 use crate::coordination::description::{
@@ -51,5 +53,13 @@ impl DescribedCoordination for EventSpineParameters {
 
     fn is_asked_by_idle_agents(_plane: &Self::Plane) -> bool {
         false
+    }
+
+    fn lease_behind_duplicates(_plane: &Self::Plane) -> Option<SimDuration> {
+        None
+    }
+
+    fn can_bind_to_partitions(plane: &Self::Plane) -> bool {
+        plane.parameters.is_kafka()
     }
 }

@@ -2,6 +2,8 @@
 
 use std::num::NonZeroU32;
 
+use ceiling_core::kernel::SimDuration;
+
 use super::HierarchyParameters;
 use crate::coordination::HubParameters;
 use crate::coordination::description::{
@@ -62,6 +64,14 @@ impl DescribedCoordination for HierarchyParameters {
     }
 
     fn is_asked_by_idle_agents(_plane: &Self::Plane) -> bool {
+        false
+    }
+
+    fn lease_behind_duplicates(_plane: &Self::Plane) -> Option<SimDuration> {
+        None
+    }
+
+    fn can_bind_to_partitions(_plane: &Self::Plane) -> bool {
         false
     }
 }

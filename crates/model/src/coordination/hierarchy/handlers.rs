@@ -71,28 +71,32 @@ impl Hierarchy {
     }
 }
 
+#[deny(clippy::missing_trait_methods, reason = "a default would hide the method of `Hubs`")]
 impl Coordination for Hierarchy {
     const KINDS: &'static [&'static str] = <Hubs<Tree> as Coordination>::KINDS;
     const WATCHES_AGENTS: bool = true;
 
-    fn pool_of_agent(&self, agent: AgentId) -> usize {
-        self.hubs.pool_of_agent(agent)
+    #[inline]
+    fn duties(&self) -> &Self {
+        self
     }
 
-    fn pool_of_task<P: Ports>(&self, task: TaskId, fabric: &Fabric<P>) -> usize {
-        self.hubs.pool_of_task(task, fabric)
+    #[inline]
+    fn duties_mut(&mut self) -> &mut Self {
+        self
     }
 
-    fn first_relay(&self, sender: AgentId, role: u16) -> Option<StationId> {
-        self.hubs.first_relay(sender, role)
+    fn message_kinds(&self) -> &'static [&'static str] {
+        Self::KINDS
     }
 
-    fn next_relay(&self, relay: StationId, receiver: AgentId) -> Option<StationId> {
-        self.hubs.next_relay(relay, receiver)
+    fn watches_agents(&self) -> bool {
+        Self::WATCHES_AGENTS
     }
 
-    fn relay_demand<P: Ports>(&self, post: &Message, fabric: &Fabric<P>) -> SimDuration {
-        self.hubs.relay_demand(post, fabric)
+    /// Unlike a single hub or a shard, a hub of the tree loses no task in a crash.
+    fn memory_of<P: Ports>(&self, _task: TaskId, _fabric: &Fabric<P>) -> Option<StationId> {
+        None
     }
 
     fn coordinators(&self, agent_count: u32) -> Vec<StationShape> {
@@ -204,34 +208,12 @@ impl Coordination for Hierarchy {
         }
     }
 
+    fn on_lost<P: Ports>(&mut self, message: Message, fabric: &mut Fabric<P>) {
+        self.hubs.on_lost(message, fabric);
+    }
+
     fn on_decided<P: Ports>(&mut self, agent: AgentId, task: TaskId, fabric: &mut Fabric<P>) {
         self.hubs.on_decided(agent, task, fabric);
-    }
-
-    fn on_available<P: Ports>(&mut self, agent: AgentId, fabric: &mut Fabric<P>) {
-        self.hubs.on_available(agent, fabric);
-        self.use_permits(self.hubs.hub_of_member(agent), fabric);
-    }
-
-    fn connect_demand<P: Ports>(&self, connect: &Message, fabric: &Fabric<P>) -> SimDuration {
-        self.hubs.connect_demand(connect, fabric)
-    }
-
-    fn on_dropped<P: Ports>(&mut self, agent: AgentId, fabric: &mut Fabric<P>) {
-        self.hubs.on_dropped(agent, fabric);
-    }
-
-    fn on_readmitted<P: Ports>(&mut self, agent: AgentId, fabric: &mut Fabric<P>) {
-        self.hubs.on_readmitted(agent, fabric);
-    }
-
-    fn restart<P: Ports>(&mut self, task: TaskId, former: AgentId, fabric: &mut Fabric<P>) {
-        let leaf = self.hubs.restart_at_hub(task, former, fabric);
-        self.use_permits(leaf, fabric);
-    }
-
-    fn on_discarded<P: Ports>(&mut self, agent: AgentId, _was_reported: bool, fabric: &mut Fabric<P>) {
-        self.on_available(agent, fabric);
     }
 
     fn on_timer_fired<P: Ports>(&mut self, timer: Timer, fabric: &mut Fabric<P>) {

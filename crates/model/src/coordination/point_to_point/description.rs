@@ -1,5 +1,7 @@
 //! What `point_to_point` states about itself.
 
+use ceiling_core::kernel::SimDuration;
+
 use super::{PointToPointParameters, Watch};
 use crate::coordination::HubParameters;
 use crate::coordination::description::{
@@ -56,6 +58,14 @@ impl DescribedCoordination for PointToPointParameters {
     }
 
     fn is_asked_by_idle_agents(_plane: &Self::Plane) -> bool {
+        false
+    }
+
+    fn lease_behind_duplicates(_plane: &Self::Plane) -> Option<SimDuration> {
+        None
+    }
+
+    fn can_bind_to_partitions(_plane: &Self::Plane) -> bool {
         false
     }
 }

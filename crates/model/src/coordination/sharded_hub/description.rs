@@ -1,5 +1,7 @@
 //! What `sharded_hub` states about itself.
 
+use ceiling_core::kernel::SimDuration;
+
 use super::ShardedHubParameters;
 use crate::coordination::HubParameters;
 use crate::coordination::description::{
@@ -54,6 +56,14 @@ impl DescribedCoordination for ShardedHubParameters {
     }
 
     fn is_asked_by_idle_agents(_plane: &Self::Plane) -> bool {
+        false
+    }
+
+    fn lease_behind_duplicates(_plane: &Self::Plane) -> Option<SimDuration> {
+        None
+    }
+
+    fn can_bind_to_partitions(_plane: &Self::Plane) -> bool {
         false
     }
 }

@@ -62,4 +62,12 @@ impl DescribedCoordination for SharedListParameters {
     fn is_asked_by_idle_agents(plane: &Self::Plane) -> bool {
         !plane.pause.is_zero()
     }
+
+    fn lease_behind_duplicates(_plane: &Self::Plane) -> Option<SimDuration> {
+        None
+    }
+
+    fn can_bind_to_partitions(_plane: &Self::Plane) -> bool {
+        false
+    }
 }

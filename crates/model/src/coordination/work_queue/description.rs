@@ -1,5 +1,7 @@
 //! What `work_queue` states about itself.
 
+use ceiling_core::kernel::SimDuration;
+
 use super::{Fetch, WorkQueueParameters};
 use crate::coordination::HubParameters;
 use crate::coordination::description::{
@@ -82,5 +84,13 @@ impl DescribedCoordination for WorkQueueParameters {
 
     fn is_asked_by_idle_agents(plane: &Self::Plane) -> bool {
         plane.parameters.fetch != Fetch::Notified
+    }
+
+    fn lease_behind_duplicates(plane: &Self::Plane) -> Option<SimDuration> {
+        plane.parameters.lease.filter(|_| plane.parameters.claim_gap.is_zero())
+    }
+
+    fn can_bind_to_partitions(_plane: &Self::Plane) -> bool {
+        false
     }
 }

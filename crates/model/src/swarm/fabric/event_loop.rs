@@ -25,6 +25,7 @@ use self::stall::StallDetector;
 use self::starts::Held;
 use self::totals::RunTotals;
 use super::Fabric;
+use crate::swarm::duties::Pooling;
 use crate::swarm::phases::Phases;
 use crate::swarm::runtime::accounting::trace_log;
 use crate::swarm::runtime::accounting::trace_log::{TraceLog, TraceOrder};
@@ -182,8 +183,11 @@ impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
     /// include those of recurring faults.
     pub fn start_meter(&mut self, phases: &Phases, binds_early: bool) -> TimeAxis {
         let Fabric { engine, faults, teams, .. } = &mut self.fabric;
-        let division =
-            Division { teams, pool_of: &|agent| self.coordination.pool_of_agent(agent), binds_early };
+        let division = Division {
+            teams,
+            pool_of: &|agent| self.coordination.duties().pool_of_agent(agent),
+            binds_early,
+        };
         let meter = Meter::new(engine, faults.get(), division, phases);
         let spans = faults.get().map_or_else(Vec::new, |faults| faults.spans(engine, true));
         let axis = TimeAxis::new(engine.settings.window, phases, &spans);
@@ -212,7 +216,7 @@ impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
     /// # Errors
     /// If a conservation check fails.
     pub fn close(self) -> Result<RunTotals<P::Recorder>, BooksError> {
-        let (fabric, plane) = (&self.fabric, &self.coordination);
+        let (fabric, plane) = (&self.fabric, self.coordination.duties());
         let pools = deadlock::Pools {
             teams: &fabric.teams,
             of_agent: &|agent| plane.pool_of_agent(agent),

@@ -2,7 +2,6 @@
 
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::metrics::MetricKey;
-use ceiling_model::swarm::Coordination;
 
 use crate::judge::{Caveat, Judgement, Sample};
 

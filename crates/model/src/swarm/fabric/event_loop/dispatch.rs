@@ -4,6 +4,7 @@ use ceiling_core::kernel::SimDuration;
 use ceiling_core::stations::JobId;
 
 use super::Run;
+use crate::swarm::duties::Pooling;
 use crate::swarm::runtime::engine::locks;
 use crate::swarm::runtime::execution::FrameStop;
 use crate::swarm::runtime::faults::FaultId;
@@ -264,7 +265,7 @@ impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
     #[inline(never)]
     pub(super) fn take_back(&mut self, agent: AgentId) {
         if !self.fabric.is_unavailable(agent) && self.fabric.engine.agents.set_aside.remove(&agent) {
-            self.coordination.on_available(agent, &mut self.fabric);
+            self.coordination.duties_mut().on_available(agent, &mut self.fabric);
         }
     }
 

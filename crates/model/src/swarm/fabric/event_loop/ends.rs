@@ -4,6 +4,7 @@ use ceiling_core::stations::JobId;
 
 use super::Run;
 use super::starts::Held;
+use crate::swarm::duties::Pooling;
 use crate::swarm::runtime::results::Ready;
 use crate::swarm::runtime::workflows;
 use crate::swarm::work_event::WorkEvent;
@@ -78,7 +79,7 @@ impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
         let Fabric { engine, executor, results, .. } = &mut self.fabric;
         let call = executor.bodies.present().ended_call(frame);
         let station = match results.present().per_call().is_at_hub && engine.stations.has_coordinators() {
-            true => engine.stations.coordinator(self.coordination.pool_of_agent(call.agent)),
+            true => engine.stations.coordinator(self.coordination.duties().pool_of_agent(call.agent)),
             false => call.agent.inbox(),
         };
         results.present().follow_call(engine, call, station)

@@ -4,6 +4,7 @@ use ceiling_core::kernel::SimDuration;
 use ceiling_core::stations::JobId;
 
 use super::Run;
+use crate::swarm::duties::Connections;
 use crate::swarm::runtime::messaging;
 use crate::swarm::runtime::workflows::{self, context};
 use crate::swarm::{Coordination, Fabric, Kind, Learning, Message, Ports};
@@ -80,7 +81,7 @@ impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
             return context::demand(&self.fabric.engine, self.fabric.costs(), &message);
         }
         if message.kind == Kind::CONNECT {
-            return self.coordination.connect_demand(&message, &self.fabric);
+            return self.coordination.duties().connect_demand(&message, &self.fabric);
         }
         if !self.is_relayed(&message) {
             return self.fabric.inbox_handling(message.bytes);

@@ -3,6 +3,7 @@
 use ceiling_core::kernel::SimDuration;
 
 use super::Run;
+use crate::swarm::duties::{Duties, Relaying};
 use crate::swarm::runtime::posts;
 use crate::swarm::{Coordination, Fabric, Kind, Learning, Message, Ports};
 
@@ -12,7 +13,7 @@ impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
     pub(super) fn send_post(&mut self, frame: u32) {
         let Fabric { engine, messaging, executor, posts, .. } = &mut self.fabric;
         let Some(posting) = executor.bodies.present().posting(engine, frame) else { return };
-        if !self.coordination.has_messages() {
+        if !self.coordination.duties().has_messages() {
             return posts.hand_over(engine, executor, &posting);
         }
         let role = engine.workflows.graph().steps[usize::from(posting.step.step)].role;
@@ -21,7 +22,7 @@ impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
             messaging,
             executor,
             &posting,
-            self.coordination.first_relay(posting.sender, role),
+            self.coordination.duties().first_relay(posting.sender, role),
         );
     }
 
@@ -34,20 +35,20 @@ impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
 
     /// Finds the next stations of a post at a coordinator. Returns their number.
     pub(super) fn route_post(&mut self, post: &Message) -> usize {
-        self.fabric.posts.route(post.tag, |receiver| self.coordination.next_relay(post.to, receiver))
+        self.fabric.posts.route(post.tag, |receiver| self.coordination.duties().next_relay(post.to, receiver))
     }
 
     /// The CPU time in which a coordinator takes a post, and sends `message_count` messages for it.
     pub(super) fn relay_demand(&self, post: &Message, message_count: usize) -> SimDuration {
         let costs = self.fabric.costs();
         let send = self.fabric.engine.stations.send_cost_of(post.to).unwrap_or(costs.send);
-        self.coordination.relay_demand(post, &self.fabric)
+        self.coordination.duties().relay_demand(post, &self.fabric)
             + costs.sending(send, post.bytes).scaled(message_count as f64)
     }
 
     /// Sends on a post that a coordinator has handled, at once or when it is replicated.
     pub(super) fn on_relayed(&mut self, post: Message) {
-        match self.coordination.relay_delay(&post, &self.fabric) {
+        match self.coordination.duties().relay_delay(&post, &self.fabric) {
             SimDuration::ZERO => self.forward_post(&post),
             delay => posts::replicate(&mut self.fabric.engine, post, delay),
         }

@@ -1,6 +1,7 @@
 //! The way of a task from its assignment to its agent's queue.
 
 use super::Run;
+use crate::swarm::duties::Duties;
 use crate::swarm::{AgentId, Coordination, Fabric, Learning, Part, Ports, Readiness, TaskId};
 
 /// A subagent that waits for the end of a network partition.
@@ -31,7 +32,7 @@ impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
     pub(super) fn is_cut_off_from_parent(&self, agent: AgentId, task: TaskId) -> bool {
         let engine = &self.fabric.engine;
         engine.outages.is_some()
-            && !self.coordination.has_messages()
+            && !self.coordination.duties().has_messages()
             && engine.parent_agent(task).is_some_and(|parent| engine.are_separated(parent, agent))
     }
 

@@ -3,6 +3,7 @@
 use ceiling_core::stations::JobId;
 
 use super::Run;
+use crate::swarm::duties::{Connections, Duties, Failover, LearningDuties};
 use crate::swarm::runtime::engine::roster::Held;
 use crate::swarm::runtime::faults::{Affected, FaultId, Silencing};
 use crate::swarm::runtime::messaging;
@@ -18,7 +19,7 @@ impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
         let Some(takeover) = takeover.get_mut() else { return };
         for agent in (0..engine.agents.count()).map(AgentId) {
             let role = engine.roster.present().member(agent).role;
-            takeover.start(engine, agent, self.coordination.coordinator_of(agent, role));
+            takeover.start(engine, agent, self.coordination.duties().coordinator_of(agent, role));
         }
     }
 
@@ -29,7 +30,7 @@ impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
         match alarm {
             Alarm::Silence => {
                 if takeover.check_silence(engine, messaging, agent) {
-                    self.coordination.on_dropped(agent, &mut self.fabric);
+                    self.coordination.duties_mut().on_dropped(agent, &mut self.fabric);
                     self.restart_steps_of(agent);
                 }
             }
@@ -38,7 +39,7 @@ impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
                 if takeover.check_absence(engine, agent) {
                     faults.present().abandon_agent(&mut Affected { engine, messaging, executor }, agent);
                     engine.settle(Some(agent));
-                    self.learning.on_presence_changed(agent, true, &mut self.fabric);
+                    self.learning.duties_mut().on_presence_changed(agent, true, &mut self.fabric);
                 }
             }
             Alarm::Replacement => self.replace(StationId(entity)),
@@ -62,18 +63,18 @@ impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
             Some(agent) => {
                 let Some(repair) = takeover.on_agent_repaired(engine, agent) else { return };
                 if repair.is_readmitted {
-                    self.coordination.on_readmitted(agent, &mut self.fabric);
+                    self.coordination.duties_mut().on_readmitted(agent, &mut self.fabric);
                 }
                 if repair.has_crashed {
                     self.restart_steps_of(agent);
                 }
                 if repair.was_gone {
-                    self.learning.on_presence_changed(agent, false, &mut self.fabric);
+                    self.learning.duties_mut().on_presence_changed(agent, false, &mut self.fabric);
                 }
             }
             None if begins => takeover.on_coordinator_failed(engine, messaging, station, is_crash),
             None if takeover.on_coordinator_repaired(engine, station) => {
-                self.coordination.on_rejoined(station);
+                self.coordination.duties_mut().on_rejoined(station);
             }
             None => (),
         }
@@ -85,7 +86,7 @@ impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
             return;
         };
         if was_dropped {
-            self.coordination.on_readmitted(agent, &mut self.fabric);
+            self.coordination.duties_mut().on_readmitted(agent, &mut self.fabric);
         }
         self.take_back(agent);
     }
@@ -98,7 +99,7 @@ impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
         }
         faults.present().interrupt_executions(&mut Affected { engine, messaging, executor }, agent);
         while let Some(duty) = self.fabric.engine.roster.present().duties.take_oldest(agent) {
-            if self.coordination.on_voided(duty.task, &mut self.fabric) {
+            if self.coordination.duties_mut().on_voided(duty.task, &mut self.fabric) {
                 let copy = restarts::copy(&mut self.fabric.engine, &duty);
                 self.fabric.restart_later(copy, agent);
             }
@@ -114,12 +115,12 @@ impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
     fn replace(&mut self, station: StationId) {
         let Fabric { engine, takeover, .. } = &mut self.fabric;
         if !takeover.present().is_overdue(engine, station)
-            || !self.coordination.replace(station, &mut self.fabric)
+            || !self.coordination.duties_mut().replace(station, &mut self.fabric)
         {
             return;
         }
         let Fabric { engine, messaging, executor, faults, takeover, .. } = &mut self.fabric;
-        let next = |agent, role| self.coordination.coordinator_of(agent, role);
+        let next = |agent, role| self.coordination.duties().coordinator_of(agent, role);
         takeover.present().on_replaced(engine, messaging, station, &next);
         faults.present().abandon_coordinator(&mut Affected { engine, messaging, executor }, station);
         self.use_freed_cores();
@@ -147,7 +148,7 @@ impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
             if takeover.present().is_coordinator_out(engine, former) {
                 takeover.present().restarts.defer(Wait::Coordinator, restart);
             } else {
-                self.coordination.restart(task, former, &mut self.fabric);
+                self.coordination.duties_mut().restart(task, former, &mut self.fabric);
             }
         }
     }
@@ -165,7 +166,7 @@ impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
         } else if member.is_dropped() && member.coordinator.is_none() {
             messaging::remove(engine, job);
             engine.charge(message.task, Part::Retry);
-            self.coordination.on_undeliverable(message, &mut self.fabric);
+            self.coordination.duties_mut().on_undeliverable(message, &mut self.fabric);
         } else if carries_own_work && member.is_dropped() && member.is_gone {
             // The workflow has moved on with this message, so its client sends it in place of the agent.
             engine.stations.jobs.get_mut(job).message.from = Party::Client;
@@ -186,7 +187,7 @@ impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
         let has_receiver =
             engine.stations.has_coordinators() || (engine.has_steps() && !self.fabric.is_end(task));
         let is_held = engine.is_absent(agent)
-            || (self.coordination.has_messages() && has_receiver && engine.is_partitioned(agent));
+            || (self.coordination.duties().has_messages() && has_receiver && engine.is_partitioned(agent));
         if is_held {
             self.fabric.engine.roster.present().hold(agent, Held::Result(task));
         }
@@ -196,6 +197,6 @@ impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
     /// Ends a void step.
     pub(super) fn discard(&mut self, agent: AgentId, task: TaskId, was_reported: bool) {
         self.fabric.retire(task);
-        self.coordination.on_discarded(agent, was_reported, &mut self.fabric);
+        self.coordination.duties_mut().on_discarded(agent, was_reported, &mut self.fabric);
     }
 }
