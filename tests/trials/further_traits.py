@@ -1,6 +1,6 @@
 """A second set of six traits that were written without knowledge of the import or of their forecasts.
 
-`random_systems.py --traits FILE` loads them.
+`random_plans.py --traits FILE` loads them.
 """
 
 from __future__ import annotations
@@ -9,13 +9,13 @@ import math
 from typing import TYPE_CHECKING
 
 from more_traits import SpanTrait
-from random_world import Agent, Call, Parallel, Trait
+from random_systems.system import Agent, Call, Parallel, Trait
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
     from random import Random
 
-    from random_world import Span, Step, System
+    from random_systems.system import Span, Step, System
 
 OUTPUT_TOKENS = "gen_ai.usage.output_tokens"
 

@@ -1,6 +1,6 @@
 """Six traits of random systems that were written without knowledge of the import or of their forecasts.
 
-`random_systems.py --traits FILE` loads them.
+`random_plans.py --traits FILE` loads them.
 """
 
 from __future__ import annotations
@@ -9,13 +9,13 @@ import math
 from typing import TYPE_CHECKING
 
 from kit import Event
-from random_world import Agent, Call, Parallel, Tool, Trait
+from random_systems.system import Agent, Call, Parallel, Tool, Trait
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator
     from random import Random
 
-    from random_world import Process, Run, Span, Step, System
+    from random_systems.system import Process, Run, Span, Step, System
 
 
 def calls_of(step: Step) -> Iterator[Call]:

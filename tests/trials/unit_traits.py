@@ -1,6 +1,6 @@
 """Four traits that blur what one request or one call is. They were written without knowledge of the import.
 
-`random_systems.py --traits FILE` loads them.
+`random_plans.py --traits FILE` loads them.
 """
 
 from __future__ import annotations
@@ -17,7 +17,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable
     from random import Random
 
-    from random_world import Call, Process, Run, Span, System, Trait
+    from random_systems.system import Call, Process, Run, Span, System, Trait
 
 
 class SlowTracesPreferred(SpanTrait):

@@ -1,7 +1,7 @@
 //! The thresholds that decide whether a recording shows a limit, and whether a forecast passes its checks.
 //!
-//! `docs/validation.md` has the measured rate of false alarms of each detector. `tests/forecasts/thresholds.py` moves
-//! each threshold by 20 %, and fails if one that changes a finding has no mark `*Sensitive.*` here.
+//! `docs/validation.md` has the measured rate of false alarms of each detector. `tests/trials/import_thresholds.py`
+//! moves each threshold by 20 %, and fails if one that changes a finding has no mark `*Sensitive.*` here.
 //! The constants beside each detector are not moved.
 
 use std::cell::RefCell;

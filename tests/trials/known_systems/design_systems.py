@@ -1,9 +1,9 @@
-"""The nine systems with which the import was designed. `table.py --check` enforces their errors."""
+"""The nine systems with which the import was designed. `known_forecasts.py --check` enforces their errors."""
 
 import itertools
 
-from simulator import CLIENT, SERVER, Attributes, Bucket, Process, Slots, Span, World
-from system import Limit, Model, System, Truth, settings
+from known_systems.system import Limit, Model, System, Truth, settings
+from simulator.world import CLIENT, SERVER, Attributes, Bucket, Process, Slots, Span, World
 
 
 class Pipeline(System):

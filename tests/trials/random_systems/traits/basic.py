@@ -5,7 +5,7 @@ from __future__ import annotations
 import math
 from typing import TYPE_CHECKING, ClassVar, TypeVar
 
-from random_world import (
+from random_systems.system import (
     POOLED_TOOL,
     Agent,
     Call,

@@ -1,6 +1,6 @@
 """Compares `ceiling plan` with the truths of known systems, and prints a Markdown table.
 
-Misses go to stderr, and make the exit code 1. README.md describes the cases.
+Misses go to stderr, and make the exit code 1. known_systems/README.md describes the cases.
 """
 
 import argparse
@@ -15,10 +15,9 @@ from functools import partial
 from pathlib import Path
 from typing import Any
 
-import design_systems
-import real_cases
-from simulator import Bucket, Slots, World
-from system import CEILING_RATIO, System, settings
+from known_systems import design_systems, real_cases
+from known_systems.system import CEILING_RATIO, System, settings
+from simulator.world import Bucket, Slots, World
 
 SCALES = (1.0, 1.2, 10.0)
 # Within this fraction of the true ceiling, "unknown" is also a right verdict.

@@ -17,8 +17,18 @@ from dataclasses import asdict, dataclass, field, replace
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
-from random_traits import compose
-from random_world import POOLED_TOOL, Run, System, Trait, clearly, record, settle, target, true_verdict
+from random_systems.system import (
+    POOLED_TOOL,
+    Run,
+    System,
+    Trait,
+    clearly,
+    record,
+    settle,
+    target,
+    true_verdict,
+)
+from random_systems.traits.basic import compose
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -415,10 +425,8 @@ def main() -> int:
     more: list[type[Trait]] = [
         trait for path in options.traits for trait in runpy.run_path(str(path))["TRAITS"]
     ]
-    sources = [
-        Path(__file__).with_name(f"{name}.py")
-        for name in ("kit", "random_world", "random_traits", "random_systems")
-    ]
+    patterns = ("kit.py", "simulator/*.py", "random_systems/**/*.py", "random_plans.py")
+    sources = [path for pattern in patterns for path in sorted(Path(__file__).parent.glob(pattern))]
     cache = (
         options.cache
         / hashlib.sha256(b"".join(p.read_bytes() for p in sources + options.traits)).hexdigest()[:12]

@@ -1,7 +1,7 @@
 """Five systems that were written without knowledge of their forecasts. The table reports their errors."""
 
-from simulator import Batch, Process, Slots, Span, Window, World
-from system import LARGE, Limit, Model, System, Truth, settings
+from known_systems.system import LARGE, Limit, Model, System, Truth, settings
+from simulator.world import Batch, Process, Slots, Span, Window, World
 
 
 class QuotaRpm(System):

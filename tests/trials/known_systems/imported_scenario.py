@@ -1,4 +1,4 @@
-"""Runs `ceiling` as a user does, and reads its answers."""
+"""Imports a recording as a user does, and reads the answers for its scenario."""
 
 import csv
 import io
@@ -8,7 +8,7 @@ import subprocess
 from dataclasses import dataclass
 from pathlib import Path
 
-from system import Limit
+from known_systems.system import Limit
 
 TIMEOUT_S = 600
 EXIT_CODES_WITH_ANSWER = (0, 99)

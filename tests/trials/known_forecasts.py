@@ -1,6 +1,6 @@
 """Compares the forecasts of `ceiling import` with the truths of known systems, and prints a Markdown table.
 
-The reasons for misses go to stderr. README.md describes the cases.
+The reasons for misses go to stderr. known_systems/README.md describes the cases.
 """
 
 import argparse
@@ -12,17 +12,13 @@ from concurrent.futures import ProcessPoolExecutor
 from functools import partial
 from pathlib import Path
 
-import blind_systems
-import design_systems
-import layout
-import real_cases
-import synthetic_cases
-from outcome import Outcome
+from known_systems import blind_systems, design_systems, outcome_table, real_cases, synthetic_cases
+from known_systems.outcome import Outcome
 
 CASES = ("given", "found", "overloaded", "quiet")
 COVERAGE_SYSTEMS = ("react", "supervisor", "quota_tpm")
 MIN_COVERAGE_RATIO = 0.9
-DOCUMENT = Path(__file__).with_name("README.md")
+DOCUMENT = Path(__file__).parent / "known_systems" / "README.md"
 MARKED_TEXT = re.compile(r"(?<=<!-- forecasts -->).*?(?=<!-- /forecasts -->)", re.DOTALL)
 
 SYSTEMS = {system.name: system for system in (*design_systems.SYSTEMS, *blind_systems.SYSTEMS)}
@@ -54,7 +50,7 @@ def main() -> int:
         seed = f", seed {outcome.seed}" if outcome.seed else ""
         for miss in outcome.misses:
             print(f"miss: {outcome.system}, {outcome.case}{seed}: {miss}", file=sys.stderr)
-    table = layout.table(outcomes, BLIND_NAMES)
+    table = outcome_table.table(outcomes, BLIND_NAMES)
     print(table, end="")
     if options.write:
         DOCUMENT.write_text(MARKED_TEXT.sub(lambda _: f"\n{table}", DOCUMENT.read_text("utf-8")), "utf-8")
@@ -62,7 +58,7 @@ def main() -> int:
     enforced = [outcome for outcome in outcomes if outcome.system not in BLIND_NAMES]
     has_failed = any(outcome.misses for outcome in enforced)
     if options.coverage:
-        for group in layout.grouped(enforced):
+        for group in outcome_table.grouped(enforced):
             held_count = sum(bool(outcome.interval_holds) for outcome in group)
             if held_count < MIN_COVERAGE_RATIO * len(group):
                 print(
@@ -91,7 +87,7 @@ def parse_arguments() -> argparse.Namespace:
     parser.add_argument(
         "--keep", type=absolute_path, metavar="DIR", help="write scenarios and logs to this directory"
     )
-    parser.add_argument("--write", action="store_true", help="replace the table in README.md")
+    parser.add_argument("--write", action="store_true", help="replace the table in known_systems/README.md")
     parser.add_argument(
         "--check", action="store_true", help="exit with 1 after a miss, except of a blind system"
     )
@@ -105,7 +101,7 @@ def parse_arguments() -> argparse.Namespace:
     if options.write and (options.only or options.cases or options.coverage):
         parser.error("--write needs the whole table: remove --only, --cases and --coverage")
     if options.write and not MARKED_TEXT.search(DOCUMENT.read_text("utf-8")):
-        parser.error("README.md lacks the markers <!-- forecasts --> and <!-- /forecasts -->")
+        parser.error(f"{DOCUMENT} lacks the markers <!-- forecasts --> and <!-- /forecasts -->")
     all_names = [*SYSTEMS, *RECORDINGS]
     names = ",".join(options.only or (COVERAGE_SYSTEMS if options.coverage else all_names)).split(",")
     cases = ",".join(options.cases or CASES).split(",")

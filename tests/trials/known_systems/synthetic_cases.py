@@ -5,11 +5,11 @@ import os
 from collections.abc import Callable, Sequence
 from pathlib import Path
 
-from outcome import Outcome, importer, is_same_limit
-from product import Scenario
-from system import CEILING_RATIO, System, Truth
+from known_systems.imported_scenario import Scenario
+from known_systems.outcome import Outcome, importer, is_same_limit
+from known_systems.system import CEILING_RATIO, System, Truth
 
-SIMULATOR_SOURCES = ("simulator.py", "system.py", "design_systems.py", "blind_systems.py")
+SIMULATOR_SOURCES = ("../simulator/*.py", "system.py", "*_systems.py")
 
 
 def evaluate(
@@ -38,7 +38,8 @@ def evaluate(
 
 def recording(system: type[System], load_name: str, seed: int, directory: Path) -> Path:
     """Return the path of a recording in `directory`, and make it if it is missing."""
-    sources = b"".join(Path(__file__).with_name(name).read_bytes() for name in SIMULATOR_SOURCES)
+    paths = [path for pattern in SIMULATOR_SOURCES for path in sorted(Path(__file__).parent.glob(pattern))]
+    sources = b"".join(path.read_bytes() for path in paths)
     path = directory / f"{system.name}_{load_name}_{seed}_{hashlib.sha256(sources).hexdigest()[:8]}.jsonl"
     if not path.exists():
         directory.mkdir(parents=True, exist_ok=True)

@@ -10,9 +10,8 @@ import sys
 import tempfile
 from pathlib import Path
 
-import real_cases
-import synthetic_cases
-from table import SYSTEMS
+from known_forecasts import SYSTEMS
+from known_systems import real_cases, synthetic_cases
 
 ROOT = Path(__file__).resolve().parents[2]
 SOURCE = ROOT / "crates/import/src/limits/thresholds.rs"

@@ -1,6 +1,6 @@
 """Compares the sizes that `ceiling plan` gives three designs with brute force, on random scenarios.
 
-designs.py --seeds 1-50
+sized_designs.py --seeds 1-50
 
 Long runs with another seed test each design's sizes, and all nearby sizes that have fewer cores in total.
 """

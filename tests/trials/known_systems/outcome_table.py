@@ -4,7 +4,7 @@ import statistics
 from collections import Counter
 from collections.abc import Iterable
 
-from outcome import Outcome
+from known_systems.outcome import Outcome
 
 COLUMNS = ("system", "case", "truth", "forecast", "error, %", "interval held", "p95 error at 2x, %", "passed")
 ALIGNMENTS = ("---", "---", "---:", "---:", "---:", "---:", "---:", "---:")

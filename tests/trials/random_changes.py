@@ -1,6 +1,6 @@
 """Measures how often `ceiling compare` is wrong about a random change to a random scenario.
 
-gates.py --seeds 1-300
+random_changes.py --seeds 1-300
 
 The scenarios have the features of the audit. By its seed, a change is harmful, an improvement, or without effect.
 Many further runs confirm that. Each pair is then compared after `run`, `find` and `plan`.

@@ -5,9 +5,8 @@ The utilization must be close to 2/3. It is lower where waiting users or a fallb
 
 import argparse
 
-import blind_systems
-import design_systems
-from simulator import World
+from known_systems import blind_systems, design_systems
+from simulator.world import World
 
 
 def main() -> None:

@@ -5,8 +5,8 @@ from contextlib import contextmanager
 from dataclasses import dataclass, field
 from pathlib import Path
 
-from product import Answer, ProductError, Scenario
-from system import Limit
+from known_systems.imported_scenario import Answer, ProductError, Scenario
+from known_systems.system import Limit
 
 TOLERANCE_RATIO = 0.1
 

@@ -1,6 +1,6 @@
 """Independent simulations of three feedback loops in tests/data/recovery, which print their recovery ceilings.
 
-recovery_models.py [--stall-s 300] [--runs 20] [SCENARIO ...]
+recovery_ceilings.py [--stall-s 300] [--runs 20] [SCENARIO ...]
 
 They use nothing of `ceiling`. The network and the work queue take no time.
 """

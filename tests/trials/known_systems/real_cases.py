@@ -4,11 +4,11 @@ from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
-from outcome import TOLERANCE_RATIO, Outcome, importer, is_same_limit
-from product import Scenario
-from system import Limit, settings
+from known_systems.imported_scenario import Scenario
+from known_systems.outcome import TOLERANCE_RATIO, Outcome, importer, is_same_limit
+from known_systems.system import Limit, settings
 
-DIRECTORY = Path(__file__).resolve().parents[1] / "data" / "recordings"
+DIRECTORY = Path(__file__).resolve().parents[2] / "data" / "recordings"
 PRICES = "workload.prices={input_per_million=0.15,output_per_million=0.6}"
 LANGGRAPH_COST = (10_240 * 0.15 + 7.6 * 150 * 0.6) / 1e6
 LANGGRAPH_USERS = 7.1

@@ -5,7 +5,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import ClassVar, NamedTuple
 
-from simulator import CLIENT, INTERNAL, Attributes, Process, Service, Slots, Span, World
+from simulator.world import CLIENT, INTERNAL, Attributes, Process, Service, Slots, Span, World
 
 WARM_UP_S = 400
 RECORDED_REQUESTS = 1500

@@ -1,6 +1,6 @@
 """Tests on random scenarios that an answer names the defaults that decide it, and warns of keys without an effect.
 
-basis.py --seeds 1-300
+deciding_defaults.py --seeds 1-300
 
 The brute force halves and doubles every number of the scenario in runs of its full length.
 """
