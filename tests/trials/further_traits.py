@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import math
+from dataclasses import replace
 from typing import TYPE_CHECKING
 
 from more_traits import SpanTrait
@@ -15,20 +16,21 @@ if TYPE_CHECKING:
     from collections.abc import Iterator
     from random import Random
 
-    from random_systems.system import Span, Step, System
+    from random_systems.system import Step, System
+    from simulator.spans import Attributes, Span
 
 OUTPUT_TOKENS = "gen_ai.usage.output_tokens"
 
 
 def is_call(span: Span) -> bool:
     """Return whether a span is a model call."""
-    return bool(span["attrs"].get("gen_ai.operation.name") == "chat")
+    return span.attributes.get("gen_ai.operation.name") == "chat"
 
 
-def without_usage(span: Span, attrs: Span) -> Span:
+def without_usage(span: Span, attrs: Attributes) -> Span:
     """Return a copy of a span that has `attrs` instead of its token counts."""
-    kept = {key: value for key, value in span["attrs"].items() if not key.startswith("gen_ai.usage.")}
-    return span | {"attrs": kept | attrs}
+    kept = {key: value for key, value in span.attributes.items() if not key.startswith("gen_ai.usage.")}
+    return replace(span, attributes=kept | attrs)
 
 
 def random_id(rng: Random, digits: int) -> str:
@@ -68,8 +70,8 @@ class StalledCalls(SpanTrait):
     def export(self, spans: list[Span], _rng: Random) -> list[Span]:
         error = "APITimeoutError"
         return [
-            without_usage(span, {"error.type": error}) | {"error": error}
-            if span["attrs"].get(OUTPUT_TOKENS) == 0
+            replace(without_usage(span, {"error.type": error}), error=error)
+            if span.attributes.get(OUTPUT_TOKENS) == 0
             else span
             for span in spans
         ]
@@ -84,11 +86,13 @@ class StreamWithoutUsage(SpanTrait):
     name = "stream without usage"
 
     def export(self, spans: list[Span], _rng: Random) -> list[Span]:
-        answers = sorted((span for span in spans if OUTPUT_TOKENS in span["attrs"]), key=lambda s: s["end"])
-        last = {span["trace"]: span["id"] for span in answers}
+        answers = sorted(
+            (span for span in spans if OUTPUT_TOKENS in span.attributes), key=lambda s: s.ended_at
+        )
+        last = {span.trace_id: span.span_id for span in answers}
         return [
             without_usage(span, {"gen_ai.request.stream": "true"})
-            if span["id"] == last.get(span["trace"])
+            if span.span_id == last.get(span.trace_id)
             else span
             for span in spans
         ]
@@ -110,27 +114,28 @@ class PolledRuns(SpanTrait):
 
     def export(self, spans: list[Span], rng: Random) -> list[Span]:
         def polls(run: Span) -> Iterator[Span]:
-            attrs = {key: value for key, value in run["attrs"].items() if key != "error.type"}
+            attrs = {key: value for key, value in run.attributes.items() if key != "error.type"}
             attrs |= {"http.request.method": "GET", "http.route": "/v1/runs/{id}"}
-            for index in range(math.ceil((run["end"] - run["start"]) / self.interval_s)):
-                start = run["start"] + (index + 1) * self.interval_s
-                yield run | {
-                    "trace": random_id(rng, 32),
-                    "id": random_id(rng, 16),
-                    "name": "GET /v1/runs/{id}",
-                    "start": start,
-                    "end": start + rng.uniform(0.002, 0.01),
-                    "attrs": attrs | {"http.response.status_code": 200},
-                    "error": None,
-                }
+            for index in range(math.ceil((run.ended_at - run.started_at) / self.interval_s)):
+                start = run.started_at + (index + 1) * self.interval_s
+                yield replace(
+                    run,
+                    trace_id=random_id(rng, 32),
+                    span_id=random_id(rng, 16),
+                    name="GET /v1/runs/{id}",
+                    started_at=start,
+                    ended_at=start + rng.uniform(0.002, 0.01),
+                    attributes=attrs | {"http.response.status_code": 200},
+                    error=None,
+                )
 
         def accepted(run: Span) -> Span:
-            attrs = {key: value for key, value in run["attrs"].items() if key != "error.type"}
+            attrs = {key: value for key, value in run.attributes.items() if key != "error.type"}
             attrs["http.response.status_code"] = 202
-            return run | {"end": run["start"] + 0.008, "attrs": attrs, "error": None}
+            return replace(run, ended_at=run.started_at + 0.008, attributes=attrs, error=None)
 
-        runs = {span["id"]: span for span in spans if span["name"] == "POST /v1/runs"}
-        exported = [accepted(span) if span["id"] in runs else span for span in spans]
+        runs = {span.span_id: span for span in spans if span.name == "POST /v1/runs"}
+        exported = [accepted(span) if span.span_id in runs else span for span in spans]
         return exported + [poll for run in runs.values() for poll in polls(run)]
 
 
@@ -152,18 +157,16 @@ class RollingDeploy(Trait):
         self.rollout_s = rng.uniform(30, 120)
 
     def export(self, spans: list[Span], rng: Random) -> list[Span]:
-        first, last = min(span["start"] for span in spans), max(span["start"] for span in spans)
-        delays_s = {
-            service: rng.random() * self.rollout_s for service in sorted({s["service"] for s in spans})
-        }
+        first, last = min(span.started_at for span in spans), max(span.started_at for span in spans)
+        delays_s = {service: rng.random() * self.rollout_s for service in sorted({s.service for s in spans})}
         # An instance finishes the requests that it has begun.
-        began = {(s["trace"], s["service"]): s["start"] for s in sorted(spans, key=lambda s: -s["start"])}
+        began = {(s.trace_id, s.service): s.started_at for s in sorted(spans, key=lambda s: -s.started_at)}
 
         def renamed(span: Span) -> Span:
-            service = span["service"]
-            elapsed_s = began[span["trace"], service] - first - delays_s[service]
+            service = span.service
+            elapsed_s = began[span.trace_id, service] - first - delays_s[service]
             release = sum(elapsed_s > ratio * (last - first) for ratio in self.start_ratios)
-            return span | {"service": (service[0], f"{service[1]}-r{release}")}
+            return replace(span, service=(service[0], f"{service[1]}-r{release}"))
 
         return [renamed(span) for span in spans]
 
@@ -183,13 +186,13 @@ class LostContext(SpanTrait):
         self.lost_ratio = rng.uniform(0.15, 0.5)
 
     def export(self, spans: list[Span], rng: Random) -> list[Span]:
-        calls = dict.fromkeys(span["id"] for span in spans if is_call(span))
+        calls = dict.fromkeys(span.span_id for span in spans if is_call(span))
         traces = {call: random_id(rng, 32) for call in calls if rng.random() < self.lost_ratio}
 
         def moved(span: Span) -> Span:
-            if span["id"] in traces:
-                return span | {"trace": traces[span["id"]], "parent": ""}
-            return span | {"trace": traces.get(span["parent"], span["trace"])}
+            if span.span_id in traces:
+                return replace(span, trace_id=traces[span.span_id], parent_id="")
+            return replace(span, trace_id=traces.get(span.parent_id, span.trace_id))
 
         return [moved(span) for span in spans]
 
@@ -207,19 +210,21 @@ class DoubleInstrumentation(SpanTrait):
         self.is_nested = rng.random() < 0.5
 
     def export(self, spans: list[Span], rng: Random) -> list[Span]:
-        calls = {span["id"]: span for span in spans if is_call(span)}
+        calls = {span.span_id: span for span in spans if is_call(span)}
         outer_ids = {call: random_id(rng, 16) for call in calls}
 
         def inside(span: Span, call: Span) -> Span:
-            start = max(span["start"], call["start"] + self.OVERHEAD_S)
-            return span | {"start": start, "end": min(span["end"], call["end"] - self.OVERHEAD_S)}
+            start = max(span.started_at, call.started_at + self.OVERHEAD_S)
+            return replace(
+                span, started_at=start, ended_at=min(span.ended_at, call.ended_at - self.OVERHEAD_S)
+            )
 
         def recorded(span: Span) -> list[Span]:
-            if span["id"] not in calls:
-                return [inside(span, calls[span["parent"]]) if span["parent"] in calls else span]
-            outer = span | {"id": outer_ids[span["id"]], "name": "ChatModel.chat"}
-            parent = outer["id"] if self.is_nested or not span["parent"] else span["parent"]
-            return [inside(span, span) | {"parent": parent}, outer]
+            if span.span_id not in calls:
+                return [inside(span, calls[span.parent_id]) if span.parent_id in calls else span]
+            outer = replace(span, span_id=outer_ids[span.span_id], name="ChatModel.chat")
+            parent = outer.span_id if self.is_nested or not span.parent_id else span.parent_id
+            return [replace(inside(span, span), parent_id=parent), outer]
 
         return [copy for span in spans for copy in recorded(span)]
 

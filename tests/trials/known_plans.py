@@ -17,7 +17,8 @@ from typing import Any
 
 from known_systems import design_systems, real_cases
 from known_systems.system import CEILING_RATIO, System, settings
-from simulator.world import Bucket, Slots, World
+from simulator.resources import Bucket, Slots
+from simulator.world import World
 
 SCALES = (1.0, 1.2, 10.0)
 # Within this fraction of the true ceiling, "unknown" is also a right verdict.

@@ -6,16 +6,18 @@
 from __future__ import annotations
 
 import math
+from dataclasses import replace
 from typing import TYPE_CHECKING
 
-from kit import Event
 from random_systems.system import Agent, Call, Parallel, Tool, Trait
+from simulator.spans import CLIENT, Span
+from simulator.world import Event
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator
     from random import Random
 
-    from random_systems.system import Process, Run, Span, Step, System
+    from random_systems.system import Process, Run, Step, System
 
 
 def calls_of(step: Step) -> Iterator[Call]:
@@ -68,20 +70,17 @@ class ResponseCache(SpanTrait):
         system.draw_work = work
 
     def export(self, spans: list[Span], rng: Random) -> list[Span]:
-        answers = [span for span in spans if "gen_ai.usage.input_tokens" in span["attrs"]]
+        answers = [span for span in spans if "gen_ai.usage.input_tokens" in span.attributes]
         hits = {
-            span["id"]: rng.choice(answers) for span in spans if span["name"] == f"execute_tool {self.HIT}"
+            span.span_id: rng.choice(answers) for span in spans if span.name == f"execute_tool {self.HIT}"
         }
 
         def as_call(span: Span, answer: Span) -> Span:
-            attrs = {key: value for key, value in span["attrs"].items() if not key.startswith("gen_ai.")}
-            return span | {
-                "name": answer["name"],
-                "kind": 3,
-                "attrs": answer["attrs"] | attrs | {self.HIT: "true"},
-            }
+            attrs = {key: value for key, value in span.attributes.items() if not key.startswith("gen_ai.")}
+            attrs = answer.attributes | attrs | {self.HIT: "true"}
+            return replace(span, name=answer.name, kind=CLIENT, attributes=attrs)
 
-        return [as_call(span, hits[span["id"]]) if span["id"] in hits else span for span in spans]
+        return [as_call(span, hits[span.span_id]) if span.span_id in hits else span for span in spans]
 
 
 class HedgedCalls(SpanTrait):
@@ -109,17 +108,18 @@ class HedgedCalls(SpanTrait):
         def attempt(delay_s: float, copy: Call) -> Process:
             nonlocal open_count
             yield delay_s
-            if not answered.done:
+            if not answered.is_done:
                 open_count += 1
                 is_ok = yield from send(copy)
                 open_count -= 1
-                if not answered.done and (is_ok or open_count == 0):
+                if not answered.is_done and (is_ok or open_count == 0):
                     world.fire(answered, is_ok)
             return True
 
         world.start(attempt(0, call))
-        world.start(attempt(self.delay_s, call._replace(seconds=world.ln(call.seconds, 0.3))))
-        return bool((yield answered))
+        world.start(attempt(self.delay_s, call._replace(seconds=world.lognormal(call.seconds, 0.3))))
+        yield answered
+        return bool(answered.value)
 
 
 class Evaluation(Call):
@@ -175,20 +175,20 @@ class TailSampling(SpanTrait):
         system.kept_share = self.slow_ratio + (1 - self.slow_ratio) / self.rate
 
     def export(self, spans: list[Span], rng: Random) -> list[Span]:
-        durations = {span["trace"]: span["end"] - span["start"] for span in spans if not span["parent"]}
+        durations = {span.trace_id: span.ended_at - span.started_at for span in spans if not span.parent_id}
         # A health check has no children, and does not count toward the threshold.
-        requests = {span["trace"] for span in spans if span["parent"]}
+        requests = {span.trace_id for span in spans if span.parent_id}
         threshold_s = quantile([durations[trace] for trace in requests], 1 - self.slow_ratio)
-        failed = {span["trace"] for span in spans if span["error"] and not span["parent"]}
+        failed = {span.trace_id for span in spans if span.error and not span.parent_id}
         rates = {
             trace: 1 if seconds >= threshold_s or trace in failed else self.rate
             for trace, seconds in durations.items()
         }
         kept = {trace for trace, rate in rates.items() if rng.random() < 1 / rate}
         return [
-            span | {"attrs": span["attrs"] | {"SampleRate": rates[span["trace"]]}}
+            span.with_attributes({"SampleRate": rates[span.trace_id]})
             for span in spans
-            if span["trace"] in kept
+            if span.trace_id in kept
         ]
 
 
@@ -208,10 +208,10 @@ class CollectorOutage(SpanTrait):
         self.start_ratio, self.lost_ratio = rng.uniform(0.15, 0.45), rng.uniform(0.2, 0.4)
 
     def export(self, spans: list[Span], _rng: Random) -> list[Span]:
-        first, last = min(span["end"] for span in spans), max(span["end"] for span in spans)
+        first, last = min(span.ended_at for span in spans), max(span.ended_at for span in spans)
         down_at = first + self.start_ratio * (last - first)
         up_at = down_at + self.lost_ratio * (last - first)
-        return [span for span in spans if not down_at <= span["end"] < up_at]
+        return [span for span in spans if not down_at <= span.ended_at < up_at]
 
 
 class ClockSkew(SpanTrait):
@@ -231,10 +231,14 @@ class ClockSkew(SpanTrait):
 
     def export(self, spans: list[Span], _rng: Random) -> list[Span]:
         def at_gateway(span: Span) -> Span:
-            times = {edge: span[edge] + self.offset_s for edge in ("start", "end")}
-            return span | times | {"service": ("llm-gateway", "llm-gateway-0")}
+            return replace(
+                span,
+                started_at=span.started_at + self.offset_s,
+                ended_at=span.ended_at + self.offset_s,
+                service=("llm-gateway", "llm-gateway-0"),
+            )
 
-        return [at_gateway(span) if span["name"].startswith("chat ") else span for span in spans]
+        return [at_gateway(span) if span.name.startswith("chat ") else span for span in spans]
 
 
 TRAITS: list[type[Trait]] = [

@@ -425,7 +425,7 @@ def main() -> int:
     more: list[type[Trait]] = [
         trait for path in options.traits for trait in runpy.run_path(str(path))["TRAITS"]
     ]
-    patterns = ("kit.py", "simulator/*.py", "random_systems/**/*.py", "random_plans.py")
+    patterns = ("simulator/*.py", "random_systems/**/*.py", "random_plans.py")
     sources = [path for pattern in patterns for path in sorted(Path(__file__).parent.glob(pattern))]
     cache = (
         options.cache

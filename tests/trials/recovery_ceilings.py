@@ -11,11 +11,13 @@ import argparse
 import heapq
 import itertools
 import math
-import random
 from collections import OrderedDict, deque
 from collections.abc import Callable
 from dataclasses import dataclass
 from functools import partial
+
+from simulator.resources import Slots, Window
+from simulator.world import Process, World
 
 STALL_FROM_S = 600.0
 DRAIN_S = 600.0
@@ -40,30 +42,29 @@ class System:
     rate_per_agent_hz = 0.002
 
     def __init__(self, agents: int, seed: int, stall_s: float) -> None:
-        self.agents, self.rng = agents, random.Random(seed)
+        self.agents = agents
+        self.world = World(seed, is_recording=False)
         self.stall_to = STALL_FROM_S + stall_s
         self.window_from = self.stall_to + 10 * max(stall_s, 300)
         self.window_to = self.stall_to + 12 * max(stall_s, 300)
-        self.now = 0.0
-        self.events: list[tuple[float, int, Action]] = []
-        self.order = itertools.count()
         self.judged_count = 0
         self.latencies: list[float] = []
 
     def mean_latency(self) -> float:
         """Runs the system. The result is infinite if less than 90 % of the judged tasks succeed."""
         self.arrive()
-        while self.now < self.window_to + DRAIN_S and not self.is_hopeless():
-            self.now, _, action = heapq.heappop(self.events)
-            action()
+        while self.world.now < self.window_to + DRAIN_S and not self.is_hopeless():
+            self.world.step()
         if len(self.latencies) < max(1, 0.9 * self.judged_count):
             return math.inf
         return sum(self.latencies) / len(self.latencies)
 
     def arrive(self) -> None:
-        self.at(self.now + self.rng.expovariate(self.agents * self.rate_per_agent_hz), self.arrive)
-        self.judged_count += self.window_from <= self.now < self.window_to
-        self.submit(Task(self.now))
+        self.world.schedule(
+            self.world.now + self.world.random.expovariate(self.agents * self.rate_per_agent_hz), self.arrive
+        )
+        self.judged_count += self.window_from <= self.world.now < self.window_to
+        self.submit(Task(self.world.now))
 
     def submit(self, task: Task) -> None:
         raise NotImplementedError
@@ -73,10 +74,7 @@ class System:
 
     def complete(self, task: Task) -> None:
         if self.window_from <= task.arrived_at < self.window_to:
-            self.latencies.append(self.now - task.arrived_at)
-
-    def at(self, time: float, action: Action) -> None:
-        heapq.heappush(self.events, (time, next(self.order), action))
+            self.latencies.append(self.world.now - task.arrived_at)
 
     def end_of(self, start: float, work_s: float) -> float:
         """The end of work that pauses during the stall."""
@@ -97,17 +95,19 @@ class Polling(System):
         self.slots = [0.0] * agents
 
     def submit(self, task: Task) -> None:
-        task.worker = self.rng.randrange(1, self.agents)
+        task.worker = self.world.random.randrange(1, self.agents)
         plan = partial(self.serve, self.slots, 0, self.plan_s, partial(self.on_planned, task))
         self.serve(self.inboxes, 0, self.message_s, plan)
-        self.at(self.now + self.rng.uniform(0, self.interval_s), partial(self.poll, task))
+        self.world.schedule(
+            self.world.now + self.world.random.uniform(0, self.interval_s), partial(self.poll, task)
+        )
 
     def on_planned(self, task: Task) -> None:
         task.is_planned = True
 
     def poll(self, task: Task) -> None:
         if task.is_polling:
-            self.at(self.now + self.interval_s, partial(self.poll, task))
+            self.world.schedule(self.world.now + self.interval_s, partial(self.poll, task))
             handle = partial(self.serve, self.inboxes, 0, 2 * self.message_s, partial(self.reply, task))
             self.serve(self.inboxes, task.worker, self.message_s, handle)
 
@@ -123,11 +123,11 @@ class Polling(System):
             self.serve(self.slots, task.worker, self.work_s, respond)
 
     def serve(self, free_at: list[float], agent: int, work_s: float, then: Action) -> None:
-        free_at[agent] = self.end_of(max(self.now, free_at[agent]), work_s)
-        self.at(free_at[agent], then)
+        free_at[agent] = self.end_of(max(self.world.now, free_at[agent]), work_s)
+        self.world.schedule(free_at[agent], then)
 
     def is_hopeless(self) -> bool:
-        return self.now < self.window_from and self.inboxes[0] > self.window_to + DRAIN_S
+        return self.world.now < self.window_from and self.inboxes[0] > self.window_to + DRAIN_S
 
 
 class ToolLoop(System):
@@ -137,25 +137,24 @@ class ToolLoop(System):
 
     def __init__(self, agents: int, seed: int, stall_s: float) -> None:
         super().__init__(agents, seed, stall_s)
-        self.idle_count = agents
-        self.backlog: deque[Task] = deque()
+        self.agent_slots = Slots(self.world, agents)
 
     def submit(self, task: Task) -> None:
         task.context_tokens = self.prompt_tokens
-        self.backlog.append(task)
-        self.assign()
+        self.world.start(self.assign(task))
 
-    def assign(self) -> None:
-        if self.idle_count and self.backlog:
-            self.idle_count -= 1
-            self.call(self.backlog.popleft())
+    def assign(self, task: Task) -> Process:
+        yield self.agent_slots.acquire()
+        self.call(task)
 
     def call(self, task: Task) -> None:
         raise NotImplementedError
 
     def on_answered(self, task: Task) -> None:
         task.call_count += 1
-        self.at(self.now + self.rng.uniform(1, 5), partial(self.on_tool_ended, task))
+        self.world.schedule(
+            self.world.now + self.world.random.uniform(1, 5), partial(self.on_tool_ended, task)
+        )
 
     def on_tool_ended(self, task: Task) -> None:
         task.context_tokens += self.result_tokens
@@ -163,32 +162,28 @@ class ToolLoop(System):
             self.call(task)
         else:
             self.complete(task)
-            self.idle_count += 1
-            self.assign()
+            self.agent_slots.release()
 
 
 class TokenQuota(ToolLoop):
     """A quota that resets each minute admits uncached tokens, also while the model stalls."""
 
     prompt_tokens, result_tokens, call_count = 4000, 1000, 8
-    tokens_per_minute, lifetime_s, backoff_s, rejection_s, call_s = 600_000.0, 30.0, 30.0, 0.05, 2.0
+    tokens_per_minute, lifetime_s, backoff_s, rejection_s, call_s = 600_000, 30.0, 30.0, 0.05, 2.0
 
     def __init__(self, agents: int, seed: int, stall_s: float) -> None:
         super().__init__(agents, seed, stall_s)
-        self.tokens, self.minute = self.tokens_per_minute, 0.0
+        self.quota = Window(self.world, self.tokens_per_minute)
 
     def call(self, task: Task) -> None:
-        if self.now // 60 > self.minute:
-            self.tokens, self.minute = self.tokens_per_minute, self.now // 60
-        needed = task.context_tokens - (task.cached_tokens if self.now < task.cached_until else 0)
-        if needed > self.tokens:
-            delay = self.rejection_s + self.backoff_s * self.rng.uniform(1, 1.5)
-            self.at(self.now + delay, partial(self.call, task))
+        needed = task.context_tokens - (task.cached_tokens if self.world.now < task.cached_until else 0)
+        if not self.quota.take(needed):
+            delay = self.rejection_s + self.backoff_s * self.world.random.uniform(1, 1.5)
+            self.world.schedule(self.world.now + delay, partial(self.call, task))
             return
-        self.tokens -= needed
         task.cached_tokens = task.context_tokens
-        task.cached_until = self.end_of(self.now, 0) + self.lifetime_s
-        self.at(self.end_of(self.now, self.call_s), partial(self.on_answered, task))
+        task.cached_until = self.end_of(self.world.now, 0) + self.lifetime_s
+        self.world.schedule(self.end_of(self.world.now, self.call_s), partial(self.on_answered, task))
 
 
 class KvCache(ToolLoop):
@@ -201,6 +196,7 @@ class KvCache(ToolLoop):
         super().__init__(agents, seed, stall_s)
         self.waiting: deque[Task] = deque()
         self.running: list[tuple[int, int, Task]] = []
+        self.order = itertools.count()
         self.cache: OrderedDict[Task, int] = OrderedDict()
         self.used_tokens, self.step_count, self.is_busy = 0, 0, False
 
@@ -219,10 +215,10 @@ class KvCache(ToolLoop):
             self.prefill(self.waiting.popleft())
         elif self.running:
             self.step_count += 1
-            self.at(self.end_of(self.now, self.step_s), self.advance)
+            self.world.schedule(self.end_of(self.world.now, self.step_s), self.advance)
 
     def prefill(self, task: Task) -> None:
-        missing, output = task.context_tokens - self.cache.pop(task, 0), self.rng.randint(20, 60)
+        missing, output = task.context_tokens - self.cache.pop(task, 0), self.world.random.randint(20, 60)
         task.context_tokens += output
         self.used_tokens += missing + output
         while self.used_tokens > self.kv_tokens:
@@ -233,7 +229,7 @@ class KvCache(ToolLoop):
             if not self.cache[oldest]:
                 del self.cache[oldest]
         heapq.heappush(self.running, (self.step_count + output, next(self.order), task))
-        self.at(self.end_of(self.now, missing * self.prefill_per_token_s), self.advance)
+        self.world.schedule(self.end_of(self.world.now, missing * self.prefill_per_token_s), self.advance)
 
 
 SYSTEMS: dict[str, type[System]] = {"polling": Polling, "token_quota": TokenQuota, "kv_cache": KvCache}

@@ -6,18 +6,20 @@
 from __future__ import annotations
 
 from collections import defaultdict
+from dataclasses import replace
 from typing import TYPE_CHECKING
 from weakref import WeakKeyDictionary
 
 from further_traits import random_id, without_usage
-from kit import Event
 from more_traits import HedgedCalls, SpanTrait, calls_of, quantile
+from simulator.spans import INTERNAL, Attributes, Span
+from simulator.world import Event
 
 if TYPE_CHECKING:
     from collections.abc import Callable
     from random import Random
 
-    from random_systems.system import Call, Process, Run, Span, System, Trait
+    from random_systems.system import Call, Process, Run, System, Trait
 
 
 class SlowTracesPreferred(SpanTrait):
@@ -39,29 +41,29 @@ class SlowTracesPreferred(SpanTrait):
         system.labels.append(f"sampling: {'trace state' if self.has_rate else 'policy name'}")
 
     def export(self, spans: list[Span], _rng: Random) -> list[Span]:
-        roots = {span["trace"]: span for span in spans if not span["parent"]}
+        roots = {span.trace_id: span for span in spans if not span.parent_id}
         # A health check has no children, and does not count toward the threshold.
         latencies = [
-            roots[trace]["end"] - roots[trace]["start"]
-            for trace in {span["trace"] for span in spans if span["parent"]}
+            roots[trace].ended_at - roots[trace].started_at
+            for trace in {span.trace_id for span in spans if span.parent_id}
         ]
         threshold_s = round(quantile(latencies, 1 - self.slow_ratio), 1)
         # The collector compares this with the last 56 bits of the trace ID.
         rejection = f"{round((1 - self.baseline_ratio) * 16**4):04x}".rstrip("0")
 
         def policy(root: Span) -> str | None:
-            if root["error"]:
+            if root.error:
                 return "errors"
-            if root["end"] - root["start"] >= threshold_s:
+            if root.ended_at - root.started_at >= threshold_s:
                 return "slow"
-            return "baseline" if root["trace"][-14:] >= rejection else None
+            return "baseline" if root.trace_id[-14:] >= rejection else None
 
         def marked(span: Span, name: str) -> Span:
             if self.has_rate:
-                return span | {"state": f"ot=th:{rejection if name == 'baseline' else 0}"}
-            return span | {"attrs": span["attrs"] | {"tailsampling.policy": name}}
+                return replace(span, trace_state=f"ot=th:{rejection if name == 'baseline' else 0}")
+            return span.with_attributes({"tailsampling.policy": name})
 
-        return [marked(span, name) for span in spans if (name := policy(roots[span["trace"]]))]
+        return [marked(span, name) for span in spans if (name := policy(roots[span.trace_id]))]
 
 
 class SessionTrace(SpanTrait):
@@ -84,40 +86,42 @@ class SessionTrace(SpanTrait):
 
     def export(self, spans: list[Span], rng: Random) -> list[Span]:
         by_user: dict[str, list[Span]] = defaultdict(list)
-        for root in {span["id"]: span for span in spans if not span["parent"]}.values():
-            if self.user_key in root["attrs"]:
-                by_user[root["attrs"][self.user_key]].append(root)
+        for root in {span.span_id: span for span in spans if not span.parent_id}.values():
+            if self.user_key in root.attributes:
+                by_user[str(root.attributes[self.user_key])].append(root)
         sessions: list[Span] = []
         by_trace: dict[str, Span] = {}
         for requests in by_user.values():
-            left = sorted(requests, key=lambda root: root["start"])
+            left = sorted(requests, key=lambda root: root.started_at)
             while left:
                 count = rng.randint(2, self.requests_max)
                 sessions.append(self.session(left[:count], rng))
-                by_trace |= {root["trace"]: sessions[-1] for root in left[:count]}
+                by_trace |= {root.trace_id: sessions[-1] for root in left[:count]}
                 left = left[count:]
 
         def moved(span: Span) -> Span:
-            if session := by_trace.get(span["trace"]):
-                return span | {"trace": session["trace"], "parent": span["parent"] or session["id"]}
+            if session := by_trace.get(span.trace_id):
+                return replace(span, trace_id=session.trace_id, parent_id=span.parent_id or session.span_id)
             return span
 
-        return sorted([*map(moved, spans), *sessions], key=lambda span: span["end"])
+        return sorted([*map(moved, spans), *sessions], key=lambda span: span.ended_at)
 
     def session(self, requests: list[Span], rng: Random) -> Span:
         """Return the root span around the requests of one session."""
-        return {
-            "trace": random_id(rng, 32),
-            "id": random_id(rng, 16),
-            "parent": "",
-            "name": "session",
-            "kind": 1,
-            "start": requests[0]["start"] - self.OVERHEAD_S,
-            "end": requests[-1]["end"] + self.OVERHEAD_S,
-            "attrs": {"session.id": random_id(rng, 16), self.user_key: requests[0]["attrs"][self.user_key]},
-            "service": self.service,
-            "error": None,
-        }
+        return Span(
+            trace_id=random_id(rng, 32),
+            span_id=random_id(rng, 16),
+            parent_id="",
+            name="session",
+            kind=INTERNAL,
+            service=self.service,
+            attributes={
+                "session.id": random_id(rng, 16),
+                self.user_key: requests[0].attributes[self.user_key],
+            },
+            started_at=requests[0].started_at - self.OVERHEAD_S,
+            ended_at=requests[-1].ended_at + self.OVERHEAD_S,
+        )
 
 
 class PacedCalls(SpanTrait):
@@ -182,13 +186,13 @@ class CanceledHedges(SpanTrait):
         def attempt(delay_s: float) -> Process:
             nonlocal open_count, answered_at
             yield delay_s
-            if answered.done:
+            if answered.is_done:
                 return True
-            seconds = call.seconds * (self.slowdown if world.rng.random() < self.straggler_ratio else 1)
+            seconds = call.seconds * (self.slowdown if world.random.random() < self.straggler_ratio else 1)
             open_count += 1
-            is_ok = yield from send(call._replace(seconds=world.ln(seconds, 0.1), canceled=answered))
+            is_ok = yield from send(call._replace(seconds=world.lognormal(seconds, 0.1), canceled=answered))
             open_count -= 1
-            if not answered.done and (is_ok or open_count == 0):
+            if not answered.is_done and (is_ok or open_count == 0):
                 answered_at = world.now
                 world.fire(answered, is_ok)
             elif is_ok and world.spans:
@@ -198,12 +202,13 @@ class CanceledHedges(SpanTrait):
 
         world.start(attempt(0))
         world.start(attempt(self.delay_s))
-        return bool((yield answered))
+        yield answered
+        return bool(answered.value)
 
     def canceled(self, span: Span, canceled_at: float) -> Span:
         """Return the span of a loser as the client records it."""
-        attrs = {"error.type": self.error} if self.error else {}
-        return without_usage(span, attrs) | {"end": canceled_at, "error": self.error}
+        attrs: Attributes = {"error.type": self.error} if self.error else {}
+        return replace(without_usage(span, attrs), ended_at=canceled_at, error=self.error)
 
 
 TRAITS: list[type[Trait]] = [SlowTracesPreferred, SessionTrace, PacedCalls, CanceledHedges]

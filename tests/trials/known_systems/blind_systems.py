@@ -1,7 +1,9 @@
 """Five systems that were written without knowledge of their forecasts. The table reports their errors."""
 
 from known_systems.system import LARGE, Limit, Model, System, Truth, settings
-from simulator.world import Batch, Process, Slots, Span, Window, World
+from simulator.resources import Batch, Slots, Window
+from simulator.spans import Span
+from simulator.world import Process, World
 
 
 class QuotaRpm(System):
@@ -29,7 +31,7 @@ class QuotaRpm(System):
 
     def request(self) -> Process:
         world = self.world
-        agent = self.open_agent("librarian")
+        agent = world.open_agent("librarian")
         yield from self.call(agent, 400, 40)
         yield from self.tool(agent, "retrieve", world.lognormal(0.3, 0.5))
         for _ in range(world.random.randint(1, 5)):
@@ -40,7 +42,7 @@ class QuotaRpm(System):
     def call(self, agent: Span, mean_input_tokens: int, mean_output_tokens: int) -> Process:
         world = self.world
         while True:
-            if not self.quota.take():
+            if not self.quota.take(1):
                 next_minute_at = (world.now // 60 + 1) * 60
                 yield from self.failed_chat(agent, 429)
                 yield max(0.0, next_minute_at - world.now) + world.random.uniform(0, 2)
@@ -78,7 +80,7 @@ class BrowserPool(System):
 
     def request(self) -> Process:
         world = self.world
-        agent = self.open_agent("shopper")
+        agent = world.open_agent("shopper")
         page_count = world.random.randint(1, 4)
         for index in range(page_count):
             yield from self.chat(agent, None, 1000 + 2000 * index, world.tokens(80, 0.6))
@@ -133,7 +135,7 @@ class ChatUsers(System):
 
     def request(self, conversation: str = "") -> Process:
         world = self.world
-        agent = self.open_agent("companion", conversation=conversation)
+        agent = world.open_agent("companion", attributes={"gen_ai.conversation.id": conversation})
         if world.random.random() < self.TOOL_RATIO:
             yield from self.call(agent, conversation, world.tokens(600, 0.8), world.tokens(50, 0.5))
             yield from self.tool(agent, "lookup", world.lognormal(self.TOOL_S, 0.6))
@@ -182,7 +184,7 @@ class MapReduce(System):
         chunk_count = world.random.randint(2, 14)
         window = Slots(world, 4)
         yield [world.start(self.summarize(root, window)) for _ in range(chunk_count)]
-        reducer = self.open_agent("reducer", root)
+        reducer = world.open_agent("reducer", root)
         yield from self.chat(reducer, self.provider, 500 + 150 * chunk_count, world.tokens(400, 0.5))
         world.close(reducer)
         world.start(self.index(root))
@@ -192,13 +194,13 @@ class MapReduce(System):
     def summarize(self, root: Span, window: Slots) -> Process:
         yield window.acquire()
         yield 0.001
-        mapper = self.open_agent("mapper", root)
+        mapper = self.world.open_agent("mapper", root)
         yield from self.chat(mapper, self.provider, self.world.tokens(4000, 0.2), self.world.tokens(150, 0.6))
         self.world.close(mapper)
         window.release()
 
     def index(self, root: Span) -> Process:
-        indexer = self.open_agent("indexer", root)
+        indexer = self.world.open_agent("indexer", root)
         yield from self.chat(
             indexer, self.provider, self.world.tokens(2000, 0.4), self.world.tokens(350, 0.5)
         )
@@ -239,7 +241,7 @@ class BatchedDebate(System):
         world.close(root)
 
     def speak(self, root: Span, name: str, mean_input_tokens: int, mean_output_tokens: int) -> Process:
-        agent = self.open_agent(name, root)
+        agent = self.world.open_agent(name, root)
         tokens = self.world.tokens(mean_input_tokens, 0.4), self.world.tokens(mean_output_tokens, 0.6)
         span = self.open_chat(agent)
         yield from self.server.serve(self.call_s(*tokens))

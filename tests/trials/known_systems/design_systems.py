@@ -3,7 +3,9 @@
 import itertools
 
 from known_systems.system import Limit, Model, System, Truth, settings
-from simulator.world import CLIENT, SERVER, Attributes, Bucket, Process, Slots, Span, World
+from simulator.resources import Bucket, Slots
+from simulator.spans import CLIENT, SERVER, Attributes, Span
+from simulator.world import Process, World
 
 
 class Pipeline(System):
@@ -29,7 +31,7 @@ class Pipeline(System):
         world = self.world
         root = self.open_workflow("article")
         for name, output_tokens in (("planner", 120), ("writer", 400), ("critic", 150)):
-            agent = self.open_agent(name, root)
+            agent = world.open_agent(name, root)
             yield from self.chat(
                 agent, self.provider, world.tokens(2000, 0.5), world.tokens(output_tokens, 0.7)
             )
@@ -60,12 +62,12 @@ class DbPool(System):
     def request(self) -> Process:
         world = self.world
         root = self.open_workflow("chat")
-        router = self.open_agent("router", root)
+        router = world.open_agent("router", root)
         yield from self.chat(router, None, world.tokens(800, 0.4), world.tokens(60, 0.5))
         world.close(router)
         yield 0.001
 
-        answer = self.open_agent("answer", root)
+        answer = world.open_agent("answer", root)
         connect = self.open_database(answer, "connect")
         yield self.pool.acquire()
         yield 0.0003
@@ -107,7 +109,7 @@ class React(System):
 
     def request(self) -> Process:
         world = self.world
-        agent = self.open_agent("assistant")
+        agent = world.open_agent("assistant")
         call_count = world.geometric(5, 25)
         context_tokens = world.tokens(1500, 0.4)
         for index in range(call_count):
@@ -165,7 +167,7 @@ class Supervisor(System):
 
     def request(self) -> Process:
         world = self.world
-        agent = self.open_agent("supervisor")
+        agent = world.open_agent("supervisor")
         yield from self.chat(agent, self.provider, world.tokens(1500, 0.4), world.tokens(200, 0.5))
         worker_count = world.random.randint(1, 8)
         names = [world.random.choice(("researcher", "coder", "analyst")) for _ in range(worker_count)]
@@ -175,7 +177,7 @@ class Supervisor(System):
 
     def worker(self, parent: Span, name: str, *, may_delegate: bool) -> Process:
         world = self.world
-        agent = self.open_agent(name, parent)
+        agent = world.open_agent(name, parent)
         call_count = world.random.randint(1, 3)
         for index in range(call_count):
             yield from self.chat(agent, self.provider, world.tokens(2500, 0.5), world.tokens(200, 0.7))
@@ -209,7 +211,7 @@ class QuotaTpm(System):
 
     def request(self) -> Process:
         world = self.world
-        agent = self.open_agent("assistant")
+        agent = world.open_agent("assistant")
         call_count = world.geometric(4, 20)
         context_tokens = world.tokens(1800, 0.4)
         for index in range(call_count):
@@ -269,12 +271,12 @@ class TwoModels(System):
     def request(self) -> Process:
         world = self.world
         root = self.open_workflow("support")
-        triage = self.open_agent("triage", root)
+        triage = world.open_agent("triage", root)
         yield from self.call_small(triage, 200)
         world.close(triage)
         yield 0.001
 
-        answer = self.open_agent("answer", root)
+        answer = world.open_agent("answer", root)
         if self.large.is_full():
             yield from self.failed_chat(answer, 429, self.LARGE)
             yield from self.call_small(answer, 350)
@@ -284,7 +286,7 @@ class TwoModels(System):
         world.close(answer)
         yield 0.001
 
-        check = self.open_agent("check", root)
+        check = world.open_agent("check", root)
         yield from self.call_small(check, 250)
         world.close(check)
         world.close(root)
@@ -315,7 +317,7 @@ class LoopCpu(System):
 
     def request(self) -> Process:
         world = self.world
-        agent = self.open_agent("assistant")
+        agent = world.open_agent("assistant")
         call_count = world.geometric(5, 25)
         for index in range(call_count):
             yield from self.chat(agent, None, 1500 + 700 * index, world.tokens(150, 0.7))
@@ -372,11 +374,15 @@ class Sticky(System):
         world = self.world
         attributes: Attributes = {"http.request.method": "POST", "gen_ai.conversation.id": conversation}
         root = world.open("POST /chat", None, SERVER, attributes, ("gateway", "gateway-0"))
-        client = self.open_agent("assistant", root, kind=CLIENT, conversation=conversation)
+        client = world.open_agent(
+            "assistant", root, kind=CLIENT, attributes={"gen_ai.conversation.id": conversation}
+        )
         yield 0.001
         yield self.workers[worker_index].acquire()
         service = ("worker", f"worker-{worker_index}")
-        agent = self.open_agent("assistant", client, service=service, conversation=conversation)
+        agent = world.open_agent(
+            "assistant", client, service=service, attributes={"gen_ai.conversation.id": conversation}
+        )
         yield from self.chat(agent, None, world.tokens(2500, 0.5), world.tokens(300, 0.7))
         world.close(agent)
         self.workers[worker_index].release()

@@ -5,7 +5,9 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import ClassVar, NamedTuple
 
-from simulator.world import CLIENT, INTERNAL, Attributes, Process, Service, Slots, Span, World
+from simulator.resources import Slots
+from simulator.spans import INTERNAL, Attributes, Span, otlp
+from simulator.world import Process, World
 
 WARM_UP_S = 400
 RECORDED_REQUESTS = 1500
@@ -79,7 +81,7 @@ class System(ABC):
         ratio, day = LOADS[load_name]
         world = World(10 * seed + day, is_recording=True)
         cls(world).simulate(cls.truth.load(ratio), RECORDED_REQUESTS)
-        world.write(path, WARM_UP_S, day)
+        path.write_text(otlp(world.whole_traces(WARM_UP_S), day))
 
     def simulate(self, load: float, request_count: int) -> None:
         """Run the warm-up, and then long enough for about `request_count` arrivals."""
@@ -113,29 +115,9 @@ class System(ABC):
         attributes: Attributes = {"gen_ai.operation.name": "invoke_workflow", "gen_ai.workflow.name": name}
         return self.world.open(f"invoke_workflow {name}", None, INTERNAL, attributes)
 
-    def open_agent(
-        self,
-        name: str,
-        parent: Span | None = None,
-        *,
-        kind: int = INTERNAL,
-        service: Service | None = None,
-        conversation: str | None = None,
-    ) -> Span:
-        """Start the span of an agent."""
-        attributes: Attributes = {"gen_ai.operation.name": "invoke_agent", "gen_ai.agent.name": name}
-        if conversation:
-            attributes["gen_ai.conversation.id"] = conversation
-        return self.world.open(f"invoke_agent {name}", parent, kind, attributes, service)
-
     def open_chat(self, parent: Span, model: Model = LARGE) -> Span:
         """Start the span of a model call."""
-        attributes: Attributes = {
-            "gen_ai.operation.name": "chat",
-            "gen_ai.provider.name": "openai",
-            "gen_ai.request.model": model.name,
-        }
-        return self.world.open(f"chat {model.name}", parent, CLIENT, attributes)
+        return self.world.open_chat(parent, "openai", model.name)
 
     def close_chat(self, span: Span, input_tokens: int, output_tokens: int, cached_tokens: int = 0) -> None:
         """End the span of a model call. `input_tokens` excludes the cached ones, and the span includes them."""
@@ -174,8 +156,7 @@ class System(ABC):
 
     def tool(self, parent: Span, name: str, duration_s: float, slots: Slots | None = None) -> Process:
         """Call a tool. The wait for one of `slots` lies inside the span."""
-        attributes: Attributes = {"gen_ai.operation.name": "execute_tool", "gen_ai.tool.name": name}
-        span = self.world.open(f"execute_tool {name}", parent, INTERNAL, attributes)
+        span = self.world.open_tool(parent, name)
         yield from self.hold(slots, duration_s)
         self.world.close(span)
 

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import gzip
-import json
 import math
 from collections import Counter, defaultdict, deque
 from collections.abc import Callable, Generator
@@ -15,12 +14,13 @@ from random import Random
 from statistics import fmean
 from typing import TYPE_CHECKING, Any, NamedTuple
 
-from kit import EPOCH, Bucket, Event, Slots, World
+from simulator.resources import Bucket, Slots
+from simulator.spans import CLIENT, EPOCH_S, SERVER, Attributes, Service, Span, otlp
+from simulator.world import Event, World
 
 if TYPE_CHECKING:
     from pathlib import Path
 
-Span = dict[str, Any]
 Process = Generator[Any, Any, bool]  # yields seconds or events, and returns whether it succeeded
 
 MARGIN = 0.12  # a target this near the true ceiling counts for neither verdict
@@ -39,7 +39,7 @@ class Call(NamedTuple):
     canceled: Event | None = None  # after this event, a rejected call is not retried
 
     def is_canceled(self) -> bool:
-        return self.canceled is not None and self.canceled.done
+        return self.canceled is not None and self.canceled.is_done
 
 
 class Tool(NamedTuple):
@@ -177,7 +177,7 @@ class Request:
     start: float
     latency: float = math.inf
     is_ok: bool = True
-    attrs: dict[str, Any] = field(default_factory=dict)  # of the root span
+    attrs: Attributes = field(default_factory=dict)  # of the root span
     used: dict[str, float] = field(default_factory=lambda: defaultdict(float))
 
 
@@ -211,9 +211,9 @@ class Trait:
 class Run:
     """One simulation of a system."""
 
-    def __init__(self, system: System, purpose: str, is_recorded: bool = False) -> None:
-        self.system, self.is_recorded = system, is_recorded
-        self.world = w = World(system.rng(purpose).getrandbits(60), is_recorded)
+    def __init__(self, system: System, purpose: str, *, is_recording: bool = False) -> None:
+        self.system = system
+        self.world = w = World(system.rng(purpose).getrandbits(60), is_recording=is_recording)
         sizes, count = system.sizes, len(system.replicas)
         self.model = [Slots(w, sizes["model"] // count) for _ in range(count)] if "model" in sizes else None
         self.pool = Slots(w, sizes["pool"]) if "pool" in sizes else None
@@ -235,17 +235,17 @@ class Run:
 
         def request(user: int | None) -> Process:
             index = period()
-            return self.serve(w.rng.choice(system.works[system.periods[index].heavy]), index, user)
+            return self.serve(w.random.choice(system.works[system.periods[index].heavy]), index, user)
 
         def arrivals() -> Process:
             while True:
-                yield w.rng.expovariate(load)
-                if w.rng.random() < system.periods[period()].rate:
+                yield w.random.expovariate(load)
+                if w.random.random() < system.periods[period()].rate:
                     w.start(request(None))
 
         def user(index: int, think: float) -> Process:
             while True:
-                yield w.rng.expovariate(1 / think)
+                yield w.random.expovariate(1 / think)
                 yield from request(index)
 
         for process in [user(i, system.think) for i in range(round(load))] if system.think else [arrivals()]:
@@ -256,7 +256,9 @@ class Run:
 
     def serve(self, work: Agent, period: int, user: int | None) -> Process:
         w, system = self.world, self.system
-        replica = w.rng.choices(range(len(system.replicas)), system.replicas)[0] if system.replicas[1:] else 0
+        replica = (
+            w.random.choices(range(len(system.replicas)), system.replicas)[0] if system.replicas[1:] else 0
+        )
         request = Request(work, period, replica, user, w.now)
         self.requests.append(request)
         if user is not None:
@@ -265,8 +267,8 @@ class Run:
             trait.begin(self, request)
         service, root, attrs = ("app", f"app-{request.replica}"), None, request.attrs
         if system.has_http_root:
-            http = {"http.request.method": "POST", "http.route": "/v1/runs"}
-            root, attrs = w.open("POST /v1/runs", None, 2, http | attrs, service), {}
+            http: Attributes = {"http.request.method": "POST", "http.route": "/v1/runs"}
+            root, attrs = w.open("POST /v1/runs", None, SERVER, http | attrs, service), {}
         if self.workers:
             yield self.take("workers", self.workers)
             worker = self.idle_workers.popleft()
@@ -277,31 +279,29 @@ class Run:
         request.used["workers"] += w.now - began
         if self.workers:
             self.idle_workers.append(worker)
-            self.workers.give()
-        w.close(
-            root,
-            {"http.response.status_code": 200 if request.is_ok else 500},
-            None if request.is_ok else "500",
-        )
+            self.workers.release()
+        if root:
+            status = 200 if request.is_ok else 500
+            w.close(root, {"http.response.status_code": status}, None if request.is_ok else str(status))
         request.latency = w.now - request.start
         return request.is_ok
 
-    def take(self, limit: str, slots: Slots) -> Any:
+    def take(self, limit: str, slots: Slots) -> Event:
         self.uses[limit] += 1
-        self.delays[limit] += slots.full()
-        return slots.take()
+        self.delays[limit] += slots.is_full()
+        return slots.acquire()
 
     def agent(
-        self, request: Request, parent: Span | None, agent: Agent, service: Any, attrs: Span
+        self, request: Request, parent: Span | None, agent: Agent, service: Service | None, attrs: Attributes
     ) -> Process:
-        span, is_ok = self.world.agent(agent.name, parent, service, **attrs), True
+        span, is_ok = self.world.open_agent(agent.name, parent, service=service, attributes=attrs), True
         for step in agent.steps:
             if not (is_ok := (yield from self.step(request, span, step))):
                 break
         self.world.close(span, error=None if is_ok else "RateLimitError")
         return is_ok
 
-    def step(self, request: Request, parent: Span | None, step: Step) -> Process:
+    def step(self, request: Request, parent: Span, step: Step) -> Process:
         if isinstance(step, Call):
             send: Callable[[Call], Process] = partial(self.call, request, parent)
             for trait in self.wrappers:
@@ -313,68 +313,77 @@ class Run:
             return self.agent(request, parent, step, None, {})
         return self.parallel(request, parent, step)
 
-    def parallel(self, request: Request, parent: Span | None, step: Parallel) -> Process:
+    def parallel(self, request: Request, parent: Span, step: Parallel) -> Process:
         branches = [self.world.start(self.step(request, parent, branch)) for branch in step.steps]
         yield branches
         return all(branch.value for branch in branches)
 
-    def tool(self, request: Request, parent: Span | None, tool: Tool) -> Process:
+    def tool(self, request: Request, parent: Span, tool: Tool) -> Process:
         w, pool = self.world, self.pool if tool.name == POOLED_TOOL else None
-        attrs = {"gen_ai.operation.name": "execute_tool", "gen_ai.tool.name": tool.name}
-        span, query = w.open(f"execute_tool {tool.name}", parent, 1, attrs), None
+        span, query = w.open_tool(parent, tool.name), None
         if pool:
             yield self.take("pool", pool)
         if tool.name == POOLED_TOOL:
-            query = w.open("SELECT documents", span, 3, {"db.system.name": "postgresql"})
+            query = w.open("SELECT documents", span, CLIENT, {"db.system.name": "postgresql"})
             request.used["pool"] += tool.seconds
         yield tool.seconds
         if pool:
-            pool.give()
-        w.close(query)
+            pool.release()
+        if query:
+            w.close(query)
         w.close(span)
         return True
 
-    def call(self, request: Request, parent: Span | None, call: Call) -> Process:
+    def call(self, request: Request, parent: Span, call: Call) -> Process:
         w, system = self.world, self.system
         slots = self.model[request.replica] if self.model else None
         own_slots, far_slots = (slots, None) if system.model_wait == "before" else (None, slots)
         if own_slots:
             yield self.take("model", own_slots)
-        began, http = w.now, {"http.request.method": "POST"}
+        began = w.now
+        http: Attributes = {"http.request.method": "POST"}
         # An SDK retries inside one span, with a child per attempt. An application has a span per attempt.
         outer = self.chat_span(parent) if system.has_sdk_retries else None
         is_ok = False
         for backoff in takewhile(lambda _: not call.is_canceled(), (*system.backoffs, None)):
-            span = w.open("POST", outer, 3, http) if system.has_sdk_retries else self.chat_span(parent)
+            span = w.open("POST", outer, CLIENT, http) if outer else self.chat_span(parent)
             if is_ok := self.admit(request, call, far_slots):
                 break
-            yield w.ln(0.08, 0.3)
+            yield w.lognormal(0.08, 0.3)
             w.close(span, {"http.response.status_code": 429}, "429")
             if backoff:
-                yield backoff * w.rng.uniform(0.75, 1)
+                yield backoff * w.random.uniform(0.75, 1)
         if is_ok:
             if far_slots:
                 yield self.take("model", far_slots)
                 began = w.now
             yield call.seconds * system.periods[request.period].slowdown
             if far_slots:
-                far_slots.give()
-            if self.is_recorded:
-                usage = {"gen_ai.usage.input_tokens": call.input, "gen_ai.usage.output_tokens": call.output}
-                usage |= {"gen_ai.usage.cache_read.input_tokens": call.cached} if system.cached_share else {}
-                w.close(span, {"http.response.status_code": 200} if outer else usage)
-                w.close(outer, usage)
-        else:
+                far_slots.release()
+            self.close_answered(call, span, outer)
+        elif outer:
             w.close(outer, error="RateLimitError")
         request.used["model"] += w.now - began if is_ok or own_slots else 0
         if own_slots:
-            own_slots.give()
+            own_slots.release()
         return is_ok
+
+    def close_answered(self, call: Call, attempt: Span, outer: Span | None) -> None:
+        """Ends the spans of a successful call. The outermost one has the usage."""
+        usage: Attributes = {
+            "gen_ai.usage.input_tokens": call.input,
+            "gen_ai.usage.output_tokens": call.output,
+        }
+        if self.system.cached_share:
+            usage["gen_ai.usage.cache_read.input_tokens"] = call.cached
+        if outer:
+            self.world.close(attempt, {"http.response.status_code": 200})
+        self.world.close(outer or attempt, usage)
 
     def admit(self, request: Request, call: Call, slots: Slots | None) -> bool:
         """Whether the provider accepts a call. If so, it is charged."""
         system = self.system
-        if slots and system.model_wait == "refused" and slots.full():
+        if slots and system.model_wait == "refused" and slots.is_full():
             self.delays["model"] += 1
             return False
         tokens = call.input + call.output
@@ -392,14 +401,8 @@ class Run:
         request.used["tokens"] += tokens
         return True
 
-    def chat_span(self, parent: Span | None) -> Span | None:
-        if not self.is_recorded:
-            return None
-        system = self.system
-        attrs: Span = {"gen_ai.operation.name": "chat", "gen_ai.provider.name": system.provider}
-        attrs["gen_ai.request.model"] = system.model
-        attrs |= {"gen_ai.request.max_tokens": system.max_tokens} if system.max_tokens else {}
-        return self.world.open(f"chat {system.model}", parent, 3, attrs)
+    def chat_span(self, parent: Span) -> Span:
+        return self.world.open_chat(parent, self.system.provider, self.system.model, self.system.max_tokens)
 
 
 def two_digits(value: float) -> int:
@@ -458,14 +461,13 @@ def warm_up_seconds(system: System) -> float:
 def record(system: System, folder: Path) -> tuple[Path, Run]:
     """Writes one day at today's load: the whole traces that began and ended in it."""
     run, since = (
-        Run(system, "recording", is_recorded=True),
+        Run(system, "recording", is_recording=True),
         0 if system.records_start else warm_up_seconds(system),
     )
     for trait in system.traits:
         trait.start(run)
     run.play(system.today, system.day, since, system.day)
-    whole = {s["trace"] for s in run.world.spans or () if not s["parent"] and s["start"] >= since}
-    spans = [s for s in run.world.spans or () if s["trace"] in whole]
+    spans = run.world.whole_traces(since)
     for trait in system.traits:
         spans = trait.export(spans, system.rng(f"export {trait.name}"))
     if system.job_columns:
@@ -477,56 +479,21 @@ def record(system: System, folder: Path) -> tuple[Path, Run]:
 
 def job_log(spans: list[Span], columns: tuple[str, ...]) -> str:
     def time(seconds: float) -> str:
-        return datetime.fromtimestamp(EPOCH + seconds, timezone.utc).isoformat(timespec="milliseconds")
+        return datetime.fromtimestamp(EPOCH_S + seconds, timezone.utc).isoformat(timespec="milliseconds")
 
-    roots, lines = {s["id"]: s for s in spans if not s["parent"]}, [",".join(columns)]
-    for span in (s for s in spans if s["parent"] in roots):
-        row = {"job_id": span["id"], "kind": span["attrs"]["gen_ai.agent.name"], "worker": span["service"][1]}
+    roots, lines = {s.span_id: s for s in spans if not s.parent_id}, [",".join(columns)]
+    for span in (s for s in spans if s.parent_id in roots):
+        row = {
+            "job_id": span.span_id,
+            "kind": str(span.attributes["gen_ai.agent.name"]),
+            "worker": span.service[1],
+        }
         row |= {
-            "queued": time(roots[span["parent"]]["start"]),
-            "started": time(span["start"]),
-            "ended": time(span["end"]),
+            "queued": time(roots[span.parent_id].started_at),
+            "started": time(span.started_at),
+            "ended": time(span.ended_at),
         }
         lines.append(",".join(row[column] for column in columns))
-    return "\n".join(lines) + "\n"
-
-
-def otlp(spans: list[Span]) -> str:
-    """OTLP JSON, one export of 256 spans per line."""
-
-    def pairs(attrs: Span) -> list[Span]:
-        kinds = {str: "stringValue", int: "intValue", float: "doubleValue"}
-        return [
-            {"key": k, "value": {kinds[type(v)]: str(v) if type(v) is int else v}} for k, v in attrs.items()
-        ]
-
-    def encoded(s: Span) -> Span:
-        span = {
-            "traceId": s["trace"],
-            "spanId": s["id"],
-            "parentSpanId": s["parent"],
-            "name": s["name"],
-            "kind": s["kind"],
-        }
-        span |= {
-            f"{edge}TimeUnixNano": str(EPOCH * 10**9 + round(s[edge] * 1e9)) for edge in ("start", "end")
-        }
-        span |= {"attributes": pairs(s["attrs"]), "status": {"code": 2} if s["error"] else {}}
-        return span | {"traceState": s["state"]} if "state" in s else span
-
-    lines = []
-    for first in range(0, len(spans), 256):
-        by_service = defaultdict(list)
-        for span in spans[first : first + 256]:
-            by_service[span["service"]].append(encoded(span))
-        resources = [
-            {
-                "resource": {"attributes": pairs({"service.name": name, "service.instance.id": instance})},
-                "scopeSpans": [{"scope": {"name": "app"}, "spans": batch}],
-            }
-            for (name, instance), batch in by_service.items()
-        ]
-        lines.append(json.dumps({"resourceSpans": resources}, separators=(",", ":"), check_circular=False))
     return "\n".join(lines) + "\n"
 
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import math
+from dataclasses import replace
 from typing import TYPE_CHECKING, ClassVar, TypeVar
 
 from random_systems.system import (
@@ -14,12 +15,12 @@ from random_systems.system import (
     Process,
     Request,
     Run,
-    Span,
     Step,
     System,
     Tool,
     Trait,
 )
+from simulator.spans import SERVER, Attributes, Span
 
 if TYPE_CHECKING:
     from random import Random
@@ -236,14 +237,14 @@ class HealthChecks(SpanTrait):
 
     def start(self, run: Run) -> None:
         def probe() -> Process:
-            attrs = {
+            attrs: Attributes = {
                 "http.request.method": "GET",
                 "http.route": "/healthz",
                 "user_agent.original": "kube-probe/1.31",
             }
             while True:
                 yield self.every
-                span = run.world.open("GET /healthz", None, 2, attrs)
+                span = run.world.open("GET /healthz", None, SERVER, attrs)
                 yield 0.002
                 run.world.close(span, {"http.response.status_code": 200})
 
@@ -263,9 +264,9 @@ class SlowFirstRequest(Trait):
         self.seen: set[int | None] = set()
 
     def begin(self, run: Run, request: Request) -> None:
-        if run.is_recorded and request.user not in self.seen:
+        if run.world.is_recording and request.user not in self.seen:
             self.seen.add(request.user)
-            setup = Tool("start_sandbox", run.world.ln(self.seconds, 0.2))
+            setup = Tool("start_sandbox", run.world.lognormal(self.seconds, 0.2))
             request.work = request.work._replace(steps=(setup, *request.work.steps))
 
 
@@ -283,13 +284,15 @@ class HeadSampling(SpanTrait):
 
         def marked(span: Span) -> Span:
             if self.style == "tracestate":
-                return span | {"state": f"ot=th:{threshold.rstrip('0')}"}
+                return replace(span, trace_state=f"ot=th:{threshold.rstrip('0')}")
             if self.style == "SampleRate":
-                return span | {"attrs": span["attrs"] | {"SampleRate": round(1 / self.share)}}
-            sampler = {} if span["parent"] else {"sampler.type": "probabilistic", "sampler.param": self.share}
-            return span | {"attrs": span["attrs"] | sampler}
+                return span.with_attributes({"SampleRate": round(1 / self.share)})
+            sampler: Attributes = (
+                {} if span.parent_id else {"sampler.type": "probabilistic", "sampler.param": self.share}
+            )
+            return span.with_attributes(sampler)
 
-        return [marked(span) for span in spans if span["trace"][-14:] >= threshold]
+        return [marked(span) for span in spans if span.trace_id[-14:] >= threshold]
 
 
 class DuplicatedExport(Trait):
