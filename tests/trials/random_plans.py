@@ -17,18 +17,11 @@ from dataclasses import asdict, dataclass, field, replace
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
-from random_systems.system import (
-    POOLED_TOOL,
-    Run,
-    System,
-    Trait,
-    clearly,
-    record,
-    settle,
-    target,
-    true_verdict,
-)
-from random_systems.traits.basic import compose
+from random_systems.recording import record
+from random_systems.simulation import Run, settle
+from random_systems.system import POOLED_TOOL, System, Trait
+from random_systems.traits.groups import GROUPS, compose
+from random_systems.truth import clearly, target, true_verdict
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -400,6 +393,7 @@ def seeds(text: str) -> list[int]:
 def parse_options() -> argparse.Namespace:
     cache = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache") / "ceiling-random-systems"
     common = argparse.ArgumentParser(add_help=False)
+    common.add_argument("--group", choices=GROUPS, help="add the traits of this group")
     common.add_argument(
         "--traits", type=Path, action="append", default=[], metavar="FILE", help="add its TRAITS"
     )
@@ -422,15 +416,12 @@ def parse_options() -> argparse.Namespace:
 
 def main() -> int:
     options = parse_options()
-    more: list[type[Trait]] = [
-        trait for path in options.traits for trait in runpy.run_path(str(path))["TRAITS"]
-    ]
+    more: list[type[Trait]] = [*GROUPS.get(options.group, [])]
+    more += [trait for path in options.traits for trait in runpy.run_path(str(path))["TRAITS"]]
     patterns = ("simulator/*.py", "random_systems/**/*.py", "random_plans.py")
     sources = [path for pattern in patterns for path in sorted(Path(__file__).parent.glob(pattern))]
-    cache = (
-        options.cache
-        / hashlib.sha256(b"".join(p.read_bytes() for p in sources + options.traits)).hexdigest()[:12]
-    )
+    digest = hashlib.sha256(b"".join(path.read_bytes() for path in sources + options.traits)).hexdigest()
+    cache = options.cache / f"{digest[:12]}_{options.group or 'basic'}"
     if options.command == "show":
         show(Trial(compose(options.seed, more), cache))
         return 0

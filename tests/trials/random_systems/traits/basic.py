@@ -1,4 +1,4 @@
-"""The traits of which random systems are made. They are drawn in the order of `TRAITS`."""
+"""The traits that any random system may have. They are drawn in the order of `TRAITS`."""
 
 from __future__ import annotations
 
@@ -14,16 +14,18 @@ from random_systems.system import (
     Period,
     Process,
     Request,
-    Run,
     Step,
     System,
     Tool,
     Trait,
 )
+from random_systems.traits.common import SpanTrait
 from simulator.spans import SERVER, Attributes, Span
 
 if TYPE_CHECKING:
     from random import Random
+
+    from random_systems.simulation import Run
 
 T = TypeVar("T")
 
@@ -39,13 +41,6 @@ def log_uniform(rng: Random, low: float, high: float) -> float:
 def lognormal(rng: Random, mean: float, cv: float) -> float:
     variance = math.log(1 + cv * cv)
     return mean * math.exp(rng.gauss(-variance / 2, math.sqrt(variance)))
-
-
-class SpanTrait(Trait):
-    """A trait that a job log cannot show."""
-
-    def fits(self, system: System) -> bool:
-        return not system.job_columns
 
 
 class Format(Trait):
@@ -343,17 +338,3 @@ TRAITS: list[type[Trait]] = [
     DuplicatedExport,
     Question,
 ]
-
-
-def compose(seed: int, more: list[type[Trait]]) -> System:
-    """Draws the traits of a seed. Nothing is simulated yet."""
-    system = System(seed)
-    for kind in TRAITS + more:
-        trait, rng = kind(), system.rng(kind.__name__)
-        if rng.random() < trait.chance and trait.fits(system):
-            trait.draw(system, rng)
-            system.traits.append(trait)
-            system.labels += [trait.name] if trait.name else []
-    is_odd = system.periods[1:] or system.replicas[1:] or system.token_rule != "plain"
-    system.labels.insert(0, "not plain" if is_odd or any(trait.name for trait in system.traits) else "plain")
-    return system

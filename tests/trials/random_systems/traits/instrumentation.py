@@ -1,80 +1,46 @@
-"""A second set of six traits that were written without knowledge of the import or of their forecasts.
-
-`random_plans.py --traits FILE` loads them.
-"""
+"""Traits that change how the same work appears in the spans."""
 
 from __future__ import annotations
 
 import math
+from collections import defaultdict
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
-from more_traits import SpanTrait
-from random_systems.system import Agent, Call, Parallel, Trait
+from random_systems.system import System, Trait
+from random_systems.traits.common import OUTPUT_TOKENS, SpanTrait, random_id, without_usage
+from simulator.spans import INTERNAL, Span
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
     from random import Random
 
-    from random_systems.system import Step, System
-    from simulator.spans import Attributes, Span
 
-OUTPUT_TOKENS = "gen_ai.usage.output_tokens"
+class ClockSkew(SpanTrait):
+    """A gateway records the model calls, and its clock is off by a constant. Calls then seem to overlap other steps.
 
-
-def is_call(span: Span) -> bool:
-    """Return whether a span is a model call."""
-    return span.attributes.get("gen_ai.operation.name") == "chat"
-
-
-def without_usage(span: Span, attrs: Attributes) -> Span:
-    """Return a copy of a span that has `attrs` instead of its token counts."""
-    kept = {key: value for key, value in span.attributes.items() if not key.startswith("gen_ai.usage.")}
-    return replace(span, attributes=kept | attrs)
-
-
-def random_id(rng: Random, digits: int) -> str:
-    """Return the ID of a new trace (32 digits) or span (16 digits)."""
-    return f"{rng.getrandbits(4 * digits):0{digits}x}"
-
-
-class StalledCalls(SpanTrait):
-    """Some streams stall until a read timeout, and are sent again. They hold a slot, and their prompt is charged.
-
-    Evidence: the span fails with a timeout and has no usage, and the next call has the same prompt.
+    Evidence: only that service's spans start before their parents or end after them, by at most the same time.
     """
 
-    name = "stalled calls"
+    name = "clock skew"
 
     def fits(self, system: System) -> bool:
-        # A slower model would also stretch the timeout.
-        return super().fits(system) and all(period.slowdown == 1 for period in system.periods)
+        # A gateway would not see the span around the attempts of an SDK.
+        return super().fits(system) and not system.has_sdk_retries
 
-    def draw(self, system: System, rng: Random) -> None:
-        stalled_ratio, timeout_s = rng.uniform(0.02, 0.08), rng.choice((10, 20, 30))
-        draw_work = system.draw_work
-
-        def attempts(step: Step, rng: Random) -> Iterator[Step]:
-            if isinstance(step, Call) and rng.random() < stalled_ratio:
-                yield step._replace(output=0, seconds=rng.random() * step.seconds + timeout_s)
-            if isinstance(step, Agent | Parallel):
-                step = step._replace(steps=tuple(s for inner in step.steps for s in attempts(inner, rng)))
-            yield step
-
-        def work(rng: Random, is_heavy: bool) -> Agent:
-            agent = draw_work(rng, is_heavy)
-            return agent._replace(steps=tuple(s for step in agent.steps for s in attempts(step, rng)))
-
-        system.draw_work = work
+    def draw(self, _system: System, rng: Random) -> None:
+        self.offset_s = rng.choice((-1, 1)) * rng.uniform(0.5, 5)
 
     def export(self, spans: list[Span], _rng: Random) -> list[Span]:
-        error = "APITimeoutError"
-        return [
-            replace(without_usage(span, {"error.type": error}), error=error)
-            if span.attributes.get(OUTPUT_TOKENS) == 0
-            else span
-            for span in spans
-        ]
+        def at_gateway(span: Span) -> Span:
+            return replace(
+                span,
+                started_at=span.started_at + self.offset_s,
+                ended_at=span.ended_at + self.offset_s,
+                service=("llm-gateway", "llm-gateway-0"),
+            )
+
+        return [at_gateway(span) if span.name.startswith("chat ") else span for span in spans]
 
 
 class StreamWithoutUsage(SpanTrait):
@@ -229,11 +195,64 @@ class DoubleInstrumentation(SpanTrait):
         return [copy for span in spans for copy in recorded(span)]
 
 
-TRAITS: list[type[Trait]] = [
-    StalledCalls,
-    StreamWithoutUsage,
-    PolledRuns,
-    RollingDeploy,
-    LostContext,
-    DoubleInstrumentation,
-]
+class SessionTrace(SpanTrait):
+    """A user's consecutive requests, with the think times between them, are children of one long root span.
+
+    Evidence: the root has a `session.id`, each child is a whole request, and no child runs during a think time.
+    """
+
+    name, chance = "session in one trace", 0.7
+    OVERHEAD_S = 0.01
+
+    def fits(self, system: System) -> bool:
+        # A sampler would keep or drop whole sessions.
+        return super().fits(system) and system.think is not None and system.kept_share == 1
+
+    def draw(self, system: System, rng: Random) -> None:
+        self.user_key, self.requests_max = system.user_key, rng.choice((4, 8, 16))
+        is_remote = system.has_http_root or len(system.replicas) > 1
+        self.service = ("frontend", "frontend-0") if is_remote else ("app", "app-0")
+
+    def export(self, spans: list[Span], rng: Random) -> list[Span]:
+        by_user: dict[str, list[Span]] = defaultdict(list)
+        for root in {span.span_id: span for span in spans if not span.parent_id}.values():
+            if self.user_key in root.attributes:
+                by_user[str(root.attributes[self.user_key])].append(root)
+        sessions: list[Span] = []
+        by_trace: dict[str, Span] = {}
+        for requests in by_user.values():
+            left = sorted(requests, key=lambda root: root.started_at)
+            while left:
+                count = rng.randint(2, self.requests_max)
+                sessions.append(self.session(left[:count], rng))
+                by_trace |= {root.trace_id: sessions[-1] for root in left[:count]}
+                left = left[count:]
+
+        def moved(span: Span) -> Span:
+            if session := by_trace.get(span.trace_id):
+                return replace(span, trace_id=session.trace_id, parent_id=span.parent_id or session.span_id)
+            return span
+
+        return sorted([*map(moved, spans), *sessions], key=lambda span: span.ended_at)
+
+    def session(self, requests: list[Span], rng: Random) -> Span:
+        """Return the root span around the requests of one session."""
+        return Span(
+            trace_id=random_id(rng, 32),
+            span_id=random_id(rng, 16),
+            parent_id="",
+            name="session",
+            kind=INTERNAL,
+            service=self.service,
+            attributes={
+                "session.id": random_id(rng, 16),
+                self.user_key: requests[0].attributes[self.user_key],
+            },
+            started_at=requests[0].started_at - self.OVERHEAD_S,
+            ended_at=requests[-1].ended_at + self.OVERHEAD_S,
+        )
+
+
+def is_call(span: Span) -> bool:
+    """Return whether a span is a model call."""
+    return span.attributes.get("gen_ai.operation.name") == "chat"
