@@ -10,16 +10,20 @@ from __future__ import annotations
 import argparse
 import csv
 import json
-import os
 import random
 import re
-import subprocess
 import sys
 import tempfile
 from collections import Counter
 from dataclasses import dataclass
 from pathlib import Path
-from typing import Any
+from typing import TYPE_CHECKING, Any
+
+from command import ceiling
+from seeds import seed_list
+
+if TYPE_CHECKING:
+    import subprocess
 
 DECIDING_RATIO = 0.1
 # The change of a fraction is relative to at least this.
@@ -123,10 +127,9 @@ def text_of(keys: dict[str, str]) -> str:
     return "".join([*own, '[[topology]]\nname = "t"\n', *topology])
 
 
-def ceiling(directory: Path, command: str, text: str, *more: str) -> subprocess.CompletedProcess[str]:
+def on_scenario(directory: Path, command: str, text: str, *more: str) -> subprocess.CompletedProcess[str]:
     (directory / "trial.toml").write_text(text)
-    arguments = [os.environ["CEILING"], command, "trial.toml", *more]
-    return subprocess.run(arguments, capture_output=True, text=True, check=False, cwd=directory)
+    return ceiling(command, "trial.toml", *more, directory=directory)
 
 
 def values_of(resolved: str) -> dict[str, str]:
@@ -161,7 +164,7 @@ def brute_force(
     def is_allowed(number: Number, factor: float) -> bool:
         is_new = number.scaled(factor) != number.scaled(1)
         assignment = f"{number.path}={number.scaled(factor)}"
-        return is_new and ceiling(directory, "show", resolved, "--set", assignment).returncode == 0
+        return is_new and on_scenario(directory, "show", resolved, "--set", assignment).returncode == 0
 
     by_path: dict[str, list[Metrics]] = {}
     for table in dict.fromkeys(number.table for number in numbers):
@@ -192,7 +195,7 @@ def sweep(
     text = f'{resolved}[[sweep.axis]]\nkey = "{table}"\nvalues = [{", ".join(tables)}]\n'
     flags = ("--agents", str(agents), "--format", "csv", "--quiet", "--jobs", "1", "--out", "sweep")
     # If a reuse takes no time, a closed loop never ends. Such a run counts as unstable.
-    done = ceiling(directory, "run", text, *flags, "--set", f"budget.events={EVENT_COUNT_MAX}")
+    done = on_scenario(directory, "run", text, *flags, "--set", f"budget.events={EVENT_COUNT_MAX}")
     if done.returncode != 0:
         raise ValueError(done.stderr)
     combinations: dict[str, Metrics] = {}
@@ -220,7 +223,7 @@ def effect(base: Metrics, varied: Metrics, answer: dict[str, Any]) -> float:
 
 def judge(seed: int, directory: Path) -> Counter[str]:
     keys, results = random_keys(seed), Counter[str]()
-    done = ceiling(
+    done = on_scenario(
         directory, "run", text_of(keys), "--format", "json", "--quiet", "--jobs", "1", "--out", "out"
     )
     if done.returncode != 0:
@@ -228,7 +231,7 @@ def judge(seed: int, directory: Path) -> Counter[str]:
     answer = json.loads(done.stdout)["answers"][0]
     named = [default["key"] for default in answer["deciding_defaults"]]
     warned = re.findall(r"`(\S+)` has no effect", done.stderr)
-    resolved = ceiling(directory, "show", text_of(keys)).stdout
+    resolved = on_scenario(directory, "show", text_of(keys)).stdout
     agents = answer["load"]
     if answer["ceiling"]:
         agents = answer["ceiling"] / LOAD_RATIO if answer["is_needed"] else answer["ceiling"] * LOAD_RATIO
@@ -264,10 +267,10 @@ def main() -> None:
     parser = argparse.ArgumentParser(
         description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter
     )
-    parser.add_argument("--seeds", required=True, help="a range, such as 1-300")
-    first, last = map(int, parser.parse_args().seeds.split("-"))
+    parser.add_argument("--seeds", type=seed_list, required=True, help="a range, such as 1-300")
+    seeds = parser.parse_args().seeds
     results = Counter[str]()
-    for seed in range(first, last + 1):
+    for seed in seeds:
         with tempfile.TemporaryDirectory() as directory:
             results.update(judge(seed, Path(directory)))
     print(dict(results))

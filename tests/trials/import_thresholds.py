@@ -1,15 +1,15 @@
-"""Moves each threshold of the import by 20 %, and lists those that change a finding in a recording of the table.
+"""Moves each threshold of the import by 20 %, and lists those that change a finding in a known system's recording.
 
-Exits with 1 if such a threshold is not marked as sensitive. The argument is the path of `ceiling`.
+Exits with 1 if such a threshold is not marked as sensitive.
 """
 
 import argparse
 import re
-import subprocess
 import sys
 import tempfile
 from pathlib import Path
 
+from command import ceiling
 from known_forecasts import SYSTEMS
 from known_systems import real_cases, synthetic_cases
 
@@ -18,17 +18,16 @@ SOURCE = ROOT / "crates/import/src/limits/thresholds.rs"
 MARKED = re.compile(r"\*Sensitive\.\*\n\s*(\w+) =")
 
 
-def changes(binary: Path, recording: Path) -> list[list[str]]:
+def changes(recording: Path) -> list[list[str]]:
     """Return the threshold, the factor and the findings of the usual import, and of each that differs."""
-    command = [str(binary), "import", str(recording), "--sensitivity"]
-    output = subprocess.run(command, capture_output=True, text=True, check=True).stdout
-    return [line.split("\t") for line in output.splitlines()]
+    done = ceiling("import", str(recording), "--sensitivity")
+    done.check_returncode()
+    return [line.split("\t") for line in done.stdout.splitlines()]
 
 
 def main() -> int:
     """Print the changes, and return the exit code."""
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("binary", type=Path)
     parser.add_argument("--cache", type=Path, metavar="DIR", help="reuse the recordings in this directory")
     options = parser.parse_args()
     sensitive = set()
@@ -42,7 +41,7 @@ def main() -> int:
             *paths,
             *(real_cases.DIRECTORY / f"{one.name}.jsonl.gz" for one in real_cases.RECORDINGS),
         ]:
-            usual, *moved = changes(options.binary, path)
+            usual, *moved = changes(path)
             for name, factor, findings in moved:
                 print(
                     f"{name} x {factor}: {path.name}: {findings or 'nothing'}, not {usual[2] or 'nothing'}",

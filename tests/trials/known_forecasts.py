@@ -12,6 +12,7 @@ from concurrent.futures import ProcessPoolExecutor
 from functools import partial
 from pathlib import Path
 
+from command import binary
 from known_systems import blind_systems, design_systems, outcome_table, real_cases, synthetic_cases
 from known_systems.outcome import Outcome
 
@@ -36,6 +37,7 @@ GROUPS = {
 def main() -> int:
     """Print the table, and return the exit code."""
     options = parse_arguments()
+    binary()  # exits before any recording if the command is missing
     seeds = range(1, (options.coverage or options.seeds) + 1)
     trials = [(name, seed) for name in SYSTEMS if name in options.only for seed in seeds]
     trials += [(name, 0) for name in RECORDINGS if name in options.only]
@@ -72,7 +74,6 @@ def main() -> int:
 def parse_arguments() -> argparse.Namespace:
     """Read the command line, and expand `only` and `cases` to lists of names."""
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("binary", type=absolute_path, help="the path of `ceiling`")
     parser.add_argument(
         "--seeds", type=positive, default=5, help="seeds for each synthetic system (default: 5)"
     )
@@ -96,8 +97,6 @@ def parse_arguments() -> argparse.Namespace:
     )
     options = parser.parse_args()
 
-    if not options.binary.is_file():
-        parser.error(f"{options.binary} is not a file")
     if options.write and (options.only or options.cases or options.coverage):
         parser.error("--write needs the whole table: remove --only, --cases and --coverage")
     if options.write and not MARKED_TEXT.search(DOCUMENT.read_text("utf-8")):
@@ -131,14 +130,11 @@ def evaluate(options: argparse.Namespace, trial: tuple[str, int]) -> list[Outcom
     with tempfile.TemporaryDirectory() as temporary:
         parent = options.keep or Path(temporary)
         if name in RECORDINGS:
-            return real_cases.evaluate(
-                RECORDINGS[name], options.cases, binary=options.binary, directory=parent / name
-            )
+            return real_cases.evaluate(RECORDINGS[name], options.cases, directory=parent / name)
         outcomes = synthetic_cases.evaluate(
             SYSTEMS[name],
             seed,
             options.cases,
-            binary=options.binary,
             directory=parent / f"{name}_{seed}",
             cache=options.cache,
         )

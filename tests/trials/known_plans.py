@@ -5,7 +5,6 @@ Misses go to stderr, and make the exit code 1. known_systems/README.md describes
 
 import argparse
 import json
-import subprocess
 import sys
 import tempfile
 from collections.abc import Callable
@@ -15,6 +14,7 @@ from functools import partial
 from pathlib import Path
 from typing import Any
 
+from command import ceiling
 from known_systems import design_systems, real_cases
 from known_systems.system import CEILING_RATIO, System, settings
 from simulator.resources import Bucket, Slots
@@ -71,7 +71,6 @@ RECORDINGS = {recording.name: recording for recording in real_cases.RECORDINGS i
 def main() -> int:
     """Print the table, and return the exit code."""
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("binary", type=lambda text: Path(text).resolve(), help="the path of `ceiling`")
     parser.add_argument(
         "--only", nargs="+", metavar="NAME", choices=[*RECORDINGS, *TRIALS], default=[*RECORDINGS, *TRIALS]
     )
@@ -79,7 +78,7 @@ def main() -> int:
     parser.add_argument("--jobs", type=int, default=2, help="processes (default: 2)")
     options = parser.parse_args()
     with ProcessPoolExecutor(options.jobs) as pool:
-        results = list(pool.map(partial(evaluate, options.binary, options.scales), options.only))
+        results = list(pool.map(partial(evaluate, options.scales), options.only))
     print(f"| system | {' | '.join(f'{scale:g}x' for scale in options.scales)} | change at the last |")
     print("| --- " * (len(options.scales) + 2) + "|")
     for name, (cells, misses) in zip(options.only, results, strict=True):
@@ -89,7 +88,7 @@ def main() -> int:
     return int(any(misses for _, misses in results))
 
 
-def evaluate(binary: Path, scales: list[float], name: str) -> tuple[list[str], list[str]]:
+def evaluate(scales: list[float], name: str) -> tuple[list[str], list[str]]:
     """Return the cells of one system's row, and its misses."""
     cells, misses = [], []
     with tempfile.TemporaryDirectory() as directory:
@@ -104,7 +103,7 @@ def evaluate(binary: Path, scales: list[float], name: str) -> tuple[list[str], l
             given = settings(f"provider.concurrency={recording.concurrency}") if "3users" in name else ()
             bottleneck = "provider (calls)"
         for scale in scales:
-            plan = planned(binary, directory, str(path), "--scale", str(scale), *given)
+            plan = planned(directory, str(path), "--scale", str(scale), *given)
             ratio = plan["target"] / (CEILING_RATIO * capacity)
             truth = "yes" if ratio <= 1 and name != FAILING_RECORDING else "no"
             is_close = abs(ratio - 1) <= MARGIN_RATIO and name != FAILING_RECORDING
@@ -119,23 +118,13 @@ def evaluate(binary: Path, scales: list[float], name: str) -> tuple[list[str], l
     return [*cells, "" if utilization is None else f"{100 * utilization:.0f} % utilization"], misses
 
 
-def planned(binary: Path, directory: str, *arguments: str) -> Plan:
+def planned(directory: str, *arguments: str) -> Plan:
     """Run `ceiling plan`, and require the exit code of its verdict."""
-    command = [
-        str(binary),
-        "plan",
-        *arguments,
-        "--format",
-        "json",
-        "--jobs",
-        "1",
-        "--quiet",
-        "--no-other-limits",
-    ]
-    done = subprocess.run(command, cwd=directory, capture_output=True, text=True, check=False)
+    command = ["plan", *arguments, "--format", "json", "--jobs", "1", "--quiet", "--no-other-limits"]
+    done = ceiling(*command, directory=directory)
     plan: Plan = json.loads(done.stdout or "{}")
     if EXIT_CODES.get(plan.get("verdict", "")) != done.returncode:
-        raise RuntimeError(f"`{' '.join(command)}` exited with {done.returncode}: {done.stderr}")
+        raise RuntimeError(f"`ceiling {' '.join(command)}` exited with {done.returncode}: {done.stderr}")
     return plan
 
 

@@ -6,16 +6,17 @@ import argparse
 import csv
 import json
 import math
-import os
 import random
 import re
-import subprocess
 import sys
 import tempfile
 from collections import Counter
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
+
+from command import ceiling
+from seeds import seed_list
 
 PLATEAU_GAIN = 1.2
 SATURATED = 0.9
@@ -172,19 +173,7 @@ def simulate(command: str, text: str) -> tuple[dict[str, Any], list[float]]:
     with tempfile.TemporaryDirectory() as directory:
         path, out = Path(directory) / "trial.toml", Path(directory) / "out"
         path.write_text(text)
-        arguments = [
-            os.environ["CEILING"],
-            command,
-            str(path),
-            "--out",
-            str(out),
-            "--format",
-            "json",
-            "--quiet",
-            "--jobs",
-            "1",
-        ]
-        done = subprocess.run(arguments, capture_output=True, text=True, check=False)
+        done = ceiling(command, str(path), "--out", str(out), "--format", "json", "--quiet", "--jobs", "1")
         if done.returncode != 0:
             raise ValueError(text + done.stderr)
         summary = out / "summary.csv"
@@ -242,13 +231,12 @@ def main() -> None:
     parser = argparse.ArgumentParser(
         description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter
     )
-    parser.add_argument("--seeds", required=True, help="a range, such as 1-1000")
+    parser.add_argument("--seeds", type=seed_list, required=True, help="a range, such as 1-1000")
     parser.add_argument("--old", action="store_true", help="use only the keys of version 0.3.0")
     parser.add_argument("--max-violations", type=int, default=0)
     given = parser.parse_args()
-    first, last = map(int, given.seeds.split("-"))
     results: Counter[str] = Counter()
-    for seed in range(first, last + 1):
+    for seed in given.seeds:
         result = judge_plateau(random_scenario(seed, is_old=given.old))
         if result.startswith("violation"):
             print(f"seed {seed}: {result}", flush=True)

@@ -1,6 +1,6 @@
 """Compares the plan from a light recording and one probe with the true capacity of two real services.
 
-Usage: python3 probes.py CEILING DIR [--only NAME...] [--stages STAGE...]
+Usage: python3 probes.py DIR [--only NAME...] [--stages STAGE...]
 
 The Python that runs it needs apps/requirements.txt, and `npm ci` must have run in apps. The model is aimock. It is
 twice as fast in the probe as in the recording and in the saturating run. Everything listens on 127.0.0.1.
@@ -21,6 +21,8 @@ from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
 from pathlib import Path
+
+from command import binary
 
 APPS = Path(__file__).with_name("apps").resolve()
 SCALE = "10"
@@ -88,8 +90,7 @@ def ask(port: int) -> float:
 class Trial:
     """The stages for one service. Each leaves a file in `directory`."""
 
-    def __init__(self, binary: Path, directory: Path, service: Service) -> None:
-        self.binary = str(binary.resolve())
+    def __init__(self, directory: Path, service: Service) -> None:
         self.directory = directory
         self.service = service
         self.port = free_port()
@@ -121,7 +122,7 @@ class Trial:
     def recorded(self, label: str) -> Iterator[None]:
         """Run the service under `ceiling record`, with the mock at its normal speed."""
         out = str(self.path(f"{label}.jsonl.gz"))
-        command = [self.binary, "record", "--quiet", "--force", "--out", out, "--", *self.app]
+        command = [binary(), "record", "--quiet", "--force", "--out", out, "--", *self.app]
         with self.mock(speed=1) as environment, running(command, self.port, environment):
             ask(self.port)
             yield
@@ -139,7 +140,7 @@ class Trial:
 
     def probe(self) -> None:
         """Probe with a mock that is twice as fast."""
-        command = [self.binary, "probe", str(self.path("light.jsonl.gz")), "--scale", SCALE, "--force"]
+        command = [binary(), "probe", str(self.path("light.jsonl.gz")), "--scale", SCALE, "--force"]
         command += ["--url", f"http://127.0.0.1:{self.port}/ask?q=question {{i}}", "--method", "POST"]
         command += ["--out", str(self.path("probe.jsonl.gz")), "--", *self.app]
         with self.mock(speed=2) as environment:
@@ -165,7 +166,7 @@ class Trial:
     def plan(self) -> None:
         """Print the plan's answer, and the error of its capacity."""
         files = [str(self.path(f"{label}.jsonl.gz")) for label in ("light", "probe")]
-        command = [self.binary, "plan", *files, "--scale", SCALE, "--format", "json", "--quiet"]
+        command = [binary(), "plan", *files, "--scale", SCALE, "--format", "json", "--quiet"]
         output = subprocess.run(
             [*command, "--out", str(self.path("plan"))], stdout=subprocess.PIPE, check=False
         )
@@ -179,7 +180,6 @@ def main() -> None:
     """Run the stages for each service."""
     names = [service.name for service in SERVICES]
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("ceiling", type=Path)
     parser.add_argument("directory", type=Path)
     parser.add_argument("--only", nargs="+", choices=names, default=names)
     parser.add_argument("--stages", nargs="+", choices=STAGES, default=STAGES)
@@ -187,7 +187,7 @@ def main() -> None:
     arguments.directory.mkdir(parents=True, exist_ok=True)
     for service in SERVICES:
         for stage in arguments.stages if service.name in arguments.only else []:
-            getattr(Trial(arguments.ceiling, arguments.directory, service), stage)()
+            getattr(Trial(arguments.directory, service), stage)()
 
 
 if __name__ == "__main__":

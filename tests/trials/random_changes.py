@@ -10,10 +10,8 @@ from __future__ import annotations
 
 import argparse
 import json
-import os
 import random
 import shutil
-import subprocess
 import sys
 import tempfile
 from collections import Counter
@@ -24,11 +22,15 @@ from typing import TYPE_CHECKING
 sys.path.insert(0, str(Path(__file__).parents[1] / "audit"))
 
 import features
-from audit import draw, features_among, seed_range, wider_features
+from audit import draw, features_among, wider_features
+from command import binary, ceiling
 from product import Product
 from scenario import scaled
+from seeds import seed_list
 
 if TYPE_CHECKING:
+    import subprocess
+
     from draft import Draft
     from scenario import Changes, Scenario
 
@@ -96,7 +98,7 @@ def changes_of(draft: Draft, kind: str, rng: random.Random) -> list[Changes]:
 
 def random_draft(rng: random.Random) -> Draft:
     own = features_among(vars(features).values()) + wider_features()
-    draft = draw(rng.randrange(10**9), Product(os.environ["CEILING"]), own, [])
+    draft = draw(rng.randrange(10**9), Product(binary()), own, [])
     draft.set({"name": "app", "seed": rng.randint(1, 10**6), "replicates": rng.randint(1, 5), "range": None})
     # The truth is known at one agent count.
     draft.set({"agents": draft.scenario.get("agents")[:1], "ceiling.events_max": 1_000_000})
@@ -105,9 +107,8 @@ def random_draft(rng: random.Random) -> Draft:
     return draft
 
 
-def ceiling(directory: Path, *arguments: str) -> subprocess.CompletedProcess[str]:
-    command = [os.environ["CEILING"], *arguments, "--quiet", "--jobs", "1"]
-    return subprocess.run(command, capture_output=True, text=True, check=False, cwd=directory)
+def quietly(directory: Path, *arguments: str) -> subprocess.CompletedProcess[str]:
+    return ceiling(*arguments, "--quiet", "--jobs", "1", directory=directory)
 
 
 def truth(directory: Path, scenario: Scenario) -> tuple[Metrics, str]:
@@ -119,7 +120,7 @@ def truth(directory: Path, scenario: Scenario) -> tuple[Metrics, str]:
     (directory / "long.toml").write_text(scenario.changed(changes).text())
     # No search follows the runs of a sweep.
     sweep = "sweep.axis=[{ key = 'budget.events', values = [2000000] }]"
-    done = ceiling(directory, "run", "long.toml", "--set", sweep, "--out", "long", "--format", "json")
+    done = quietly(directory, "run", "long.toml", "--set", sweep, "--out", "long", "--format", "json")
     if done.returncode != 0:
         return {}, "invalid"
     (output,) = json.loads(done.stdout)
@@ -170,11 +171,11 @@ def compared(pair: Pair, directory: Path) -> dict[str, subprocess.CompletedProce
     outputs = {}
     for command in COMMANDS:
         results = [
-            ceiling(directory, command, f"{side}.toml", "--out", f"{command}/{side}")
+            quietly(directory, command, f"{side}.toml", "--out", f"{command}/{side}")
             for side in ("old", "new")
         ]
         if all(done.returncode != 2 for done in results):
-            outputs[command] = ceiling(directory, "compare", f"{command}/old", f"{command}/new")
+            outputs[command] = quietly(directory, "compare", f"{command}/old", f"{command}/new")
     return outputs
 
 
@@ -199,10 +200,9 @@ def main() -> int:
     parser = argparse.ArgumentParser(
         description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter
     )
-    parser.add_argument("--seeds", type=seed_range, required=True, help="a range, such as 1-300")
+    parser.add_argument("--seeds", type=seed_list, required=True, help="a range, such as 1-300")
     parser.add_argument("--keep", type=Path, help="a directory for the pairs that get a wrong verdict")
     arguments = parser.parse_args()
-    os.environ["CEILING"] = str(Path(shutil.which(os.environ["CEILING"]) or "").resolve())
     counts, errors = Counter[tuple[str, bool]](), Counter[tuple[str, bool]]()
     disagreement_count = 0
     for seed in arguments.seeds:

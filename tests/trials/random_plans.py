@@ -1,4 +1,4 @@
-"""Measures how often `ceiling plan` is wrong about random systems. See README.md."""
+"""Measures how often `ceiling plan` is wrong about random systems. See random_systems/README.md."""
 
 from __future__ import annotations
 
@@ -17,18 +17,19 @@ from dataclasses import asdict, dataclass, field, replace
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
+from command import ANSWER_CODES, binary, ceiling
 from random_systems.recording import record
 from random_systems.simulation import Run, settle
 from random_systems.system import POOLED_TOOL, System, Trait
 from random_systems.traits.groups import GROUPS, compose
 from random_systems.truth import clearly, target, true_verdict
+from seeds import seed_list
 
 if TYPE_CHECKING:
     from collections.abc import Callable
 
 ERROR_MAX = 0.15  # of a limit that the plan calls measured, and of the headroom
 PLAN_SECONDS_MAX = 180
-BINARY = os.environ.get("CEILING", "ceiling")
 NO_OTHER_LIMITS = "--no-other-limits"  # passed if `plan` has it, and if it is true
 SET_KEYS = {"model": "concurrency", "requests": "requests_per_minute", "tokens": "tokens_per_minute"}
 # Words in a key of the plan, and the true limit that they stand for. The first match counts.
@@ -178,12 +179,12 @@ class Trial:
         recording, *options = self.case.arguments
         if self.case.is_complete() and has_option(NO_OTHER_LIMITS):
             options.append(NO_OTHER_LIMITS)
-        return [BINARY, "plan", str(self.folder / recording), *options]
+        return ["plan", str(self.folder / recording), *options]
 
     def advised_command(self) -> list[str]:
         recording, *options = self.case.advised
         options += [NO_OTHER_LIMITS] if has_option(NO_OTHER_LIMITS) else []
-        return [BINARY, "plan", str(self.folder / recording), *options]
+        return ["plan", str(self.folder / recording), *options]
 
     def follow_advice(self) -> tuple[str, str]:
         """Plans again with every limit stated, and returns the verdict and the answer."""
@@ -246,17 +247,14 @@ class Trial:
 
 @functools.cache
 def has_option(option: str) -> bool:
-    return (
-        option
-        in subprocess.run([BINARY, "plan", "--help"], capture_output=True, text=True, check=False).stdout
-    )
+    return option in ceiling("plan", "--help").stdout
 
 
 def run_plan(command: list[str]) -> dict[str, Any]:
     with tempfile.TemporaryDirectory() as out:
-        command = [*command, "--format", "json", "--quiet", "--jobs", "1", "--out", out]
-        done = subprocess.run(command, capture_output=True, text=True, timeout=PLAN_SECONDS_MAX, check=False)
-    if done.returncode not in (0, 99):
+        options = ["--format", "json", "--quiet", "--jobs", "1", "--out", out]
+        done = ceiling(*command, *options, timeout_s=PLAN_SECONDS_MAX)
+    if done.returncode not in ANSWER_CODES:
         raise ValueError(f"exit {done.returncode}: {' '.join(done.stderr.split())[:300]}")
     plan: dict[str, Any] = json.loads(done.stdout)
     return plan
@@ -379,15 +377,9 @@ def show(trial: Trial) -> None:
     print(f"target    {case.target:.3g} {case.unit}\ntruth     {case.verdict}: {case.reason}")
     for settings, result in case.changes.items():
         print(f"change    {settings}: {result}")
-    print(f"files     {trial.folder}\ncommand   {shlex.join(trial.command())}")
+    print(f"files     {trial.folder}\ncommand   {shlex.join([binary(), *trial.command()])}")
     if case.advised:
-        print(f"advised   {shlex.join(trial.advised_command())}")
-
-
-def seeds(text: str) -> list[int]:
-    """Reads a list such as 1-200,305."""
-    ranges = [part.split("-") for part in text.split(",")]
-    return [seed for ends in ranges for seed in range(int(ends[0]), int(ends[-1]) + 1)]
+        print(f"advised   {shlex.join([binary(), *trial.advised_command()])}")
 
 
 def parse_options() -> argparse.Namespace:
@@ -402,7 +394,7 @@ def parse_options() -> argparse.Namespace:
     commands = parser.add_subparsers(dest="command", required=True)
     commands.add_parser("show", parents=[common], help="describe one system").add_argument("seed", type=int)
     score = commands.add_parser("score", parents=[common], help="run $CEILING on many systems")
-    score.add_argument("--seeds", type=seeds, default="1-200", help="such as 1-200,305")
+    score.add_argument("--seeds", type=seed_list, default="1-200", help="such as 1-200,305")
     score.add_argument(
         "--only", action="append", metavar="TRAIT", help="skip systems with none of these traits"
     )
@@ -441,8 +433,4 @@ def main() -> int:
 
 
 if __name__ == "__main__":
-    try:
-        sys.exit(main())
-    except FileNotFoundError as missing:
-        print(f"error: {missing.filename} was not found. $CEILING must name the binary.", file=sys.stderr)
-        sys.exit(2)
+    sys.exit(main())

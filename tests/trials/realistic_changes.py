@@ -4,11 +4,15 @@ from __future__ import annotations
 
 import os
 import re
-import shutil
-import subprocess
 import sys
 import tempfile
 from pathlib import Path
+from typing import TYPE_CHECKING
+
+from command import ceiling
+
+if TYPE_CHECKING:
+    import subprocess
 
 TIME_FACTOR_MAX = 5
 SOLVE = "workload.task.solve={{ lognormal = {{ median = '{} s', sigma = 0.97 }} }}"
@@ -41,11 +45,10 @@ CHANGES = {
 """Each override, with the right exit code."""
 
 
-def ceiling(directory: str, *arguments: str) -> tuple[subprocess.CompletedProcess[str], float]:
+def timed(directory: str, *arguments: str) -> tuple[subprocess.CompletedProcess[str], float]:
     """The output of a command, and its CPU time."""
-    binary = Path(shutil.which(os.environ["CEILING"]) or "").resolve()
     before_s = sum(os.times()[2:4])
-    done = subprocess.run([binary, *arguments], capture_output=True, text=True, check=False, cwd=directory)
+    done = ceiling(*arguments, directory=directory)
     return done, sum(os.times()[2:4]) - before_s
 
 
@@ -54,12 +57,12 @@ def main() -> int:
     with tempfile.TemporaryDirectory() as directory:
         readme = (Path(__file__).parents[2] / "README.md").read_text()
         Path(directory, "mine.toml").write_text(re.findall(r"```toml\n(.*?)```", readme, re.DOTALL)[0])
-        ceiling(directory, "init")
+        timed(directory, "init")
         for file, changes in CHANGES.items():
-            _, old_s = ceiling(directory, "run", file, "--out", "old")
+            _, old_s = timed(directory, "run", file, "--out", "old")
             for setting, code in changes:
-                _, new_s = ceiling(directory, "run", file, "--out", "new", "--fresh", "--set", setting)
-                done, compare_s = ceiling(directory, "compare", "old", "new")
+                _, new_s = timed(directory, "run", file, "--out", "new", "--fresh", "--set", setting)
+                done, compare_s = timed(directory, "compare", "old", "new")
                 factor = compare_s / (old_s + new_s)
                 is_right = done.returncode == code and factor <= TIME_FACTOR_MAX
                 wrong_count += not is_right

@@ -10,23 +10,20 @@ from __future__ import annotations
 import argparse
 import itertools
 import json
-import os
 import random
-import subprocess
 import sys
 import tempfile
 from dataclasses import dataclass
 from pathlib import Path
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 
-sys.path.insert(0, str(Path(__file__).parents[1] / "audit"))
-
-from audit import seed_range
+from command import ceiling
+from seeds import seed_list
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from product import Json
+Json = dict[str, Any]
 
 SHARD_COUNT = 2
 DESIGNS = {
@@ -46,9 +43,10 @@ REPLICATE_COUNTS = (3, 40)
 class Case:
     directory: Path
 
-    def ceiling(self, command: str, *options: str) -> Json:
-        line = [os.environ["CEILING"], command, "app.toml", *options, "--quiet", "--jobs=1", "--format=json"]
-        done = subprocess.run(line, capture_output=True, text=True, check=False, cwd=self.directory)
+    def output(self, command: str, *options: str) -> Json:
+        done = ceiling(
+            command, "app.toml", *options, "--quiet", "--jobs=1", "--format=json", directory=self.directory
+        )
         if not done.stdout:
             sys.exit(done.stderr)
         printed = json.loads(done.stdout)
@@ -61,7 +59,7 @@ class Case:
         settings = [*design["settings"], *(f"{key}={value}" for key, value in sizes.items())]
         settings += [sweep, "seed=0", f"replicates={replicate_count}"]
         options = [f"--set={setting}" for setting in settings]
-        output = self.ceiling("run", "--topology", design["topology"], *options)
+        output = self.output("run", "--topology", design["topology"], *options)
         return str(output["answers"][0]["verdict"])
 
     def suffices(self, design: Json, sizes: dict[str, int]) -> bool:
@@ -111,7 +109,7 @@ def try_seed(seed: int, case: Case) -> tuple[bool, bool]:
     """Whether brute force finds cheaper sizes, and whether sizes miss a requirement."""
     (case.directory / "app.toml").write_text(random_scenario(random.Random(seed)))
     has_cheaper = has_miss = False
-    for design in case.ceiling("plan")["sizing"]["designs"]:
+    for design in case.output("plan")["sizing"]["designs"]:
         label = f"seed {seed}, {design['topology']} {design['settings']}"
         if design["verdict"] != "yes":
             print(f"{label}: {design['reason']}", flush=True)
@@ -128,9 +126,8 @@ def main() -> int:
     parser = argparse.ArgumentParser(
         description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter
     )
-    parser.add_argument("--seeds", type=seed_range, required=True, help="a range, such as 1-50")
+    parser.add_argument("--seeds", type=seed_list, required=True, help="a range, such as 1-50")
     seeds = parser.parse_args().seeds
-    os.environ["CEILING"] = str(Path(os.environ["CEILING"]).resolve())
     results = []
     for seed in seeds:
         with tempfile.TemporaryDirectory() as scratch:

@@ -8,10 +8,10 @@ import subprocess
 from dataclasses import dataclass
 from pathlib import Path
 
+from command import ANSWER_CODES, ceiling
 from known_systems.system import Limit
 
 TIMEOUT_S = 600
-EXIT_CODES_WITH_ANSWER = (0, 99)
 SECONDS_BY_UNIT = {"/ms": 0.001, "/s": 1, "/min": 60, "/h": 3600, "/d": 86400}
 LIMIT_KEY = re.compile(
     r"agents|resource\..+\.units|(provider|model\..+)\.(concurrency|(?P<quota>(requests|tokens)_per_minute))"
@@ -42,8 +42,7 @@ class Answer:
 class Scenario:
     """The scenario that `ceiling import` makes from one recording."""
 
-    def __init__(self, binary: Path, recording: Path, directory: Path) -> None:
-        self.binary = binary
+    def __init__(self, recording: Path, directory: Path) -> None:
         self.directory = directory
         self._answers: dict[tuple[str, ...], Answer] = {}
         directory.mkdir(parents=True, exist_ok=True)
@@ -63,13 +62,13 @@ class Scenario:
             rows = self._table("find", *arguments, "--out", out, "--fresh")
             row = next((row for row in rows if row["topology"] == "recorded"), rows[0])
             unit_s = SECONDS_BY_UNIT.get(row["unit"], 1)
-            ceiling, half_width, capacity = (
+            load, half_width, capacity = (
                 float(row[column]) / unit_s if row[column] else None
                 for column in ("ceiling", "half_width", "capacity")
             )
             is_rate = row["unit"] in SECONDS_BY_UNIT
             self._answers[arguments] = Answer(
-                ceiling, half_width, capacity, is_rate, row["station"], row["answer"]
+                load, half_width, capacity, is_rate, row["station"], row["answer"]
             )
         return self._answers[arguments]
 
@@ -96,18 +95,11 @@ class Scenario:
     def _ceiling(self, *arguments: str) -> str:
         command = f"ceiling {' '.join(arguments)}"
         try:
-            done = subprocess.run(
-                [self.binary, *arguments],
-                cwd=self.directory,
-                capture_output=True,
-                text=True,
-                timeout=TIMEOUT_S,
-                check=False,
-            )
+            done = ceiling(*arguments, directory=self.directory, timeout_s=TIMEOUT_S)
         except subprocess.TimeoutExpired as error:
             raise ProductError(f"`{command}` took more than {TIMEOUT_S} s") from error
         with (self.directory / "commands.log").open("a") as log:
             log.write(f"$ {command}\n{done.stdout}{done.stderr}\n")
-        if done.returncode not in EXIT_CODES_WITH_ANSWER:
+        if done.returncode not in ANSWER_CODES:
             raise ProductError(f"`{command}` exited with {done.returncode}: {done.stderr.strip()[:400]}")
         return done.stdout

@@ -80,13 +80,13 @@ def is_same_limit(found: Limit, true: Limit) -> bool:
     return found.kind == true.kind and abs(found.value / true.value - 1) <= TOLERANCE_RATIO
 
 
-def importer(binary: Path, directory: Path, recording: Callable[[str], Path]) -> Callable[[str], Scenario]:
+def importer(directory: Path, recording: Callable[[str], Path]) -> Callable[[str], Scenario]:
     """Return a function that imports the recording with a name when it is first needed."""
     scenarios: dict[str, Scenario] = {}
 
     def imported(name: str) -> Scenario:
         if name not in scenarios:
-            scenarios[name] = Scenario(binary, recording(name), directory / name)
+            scenarios[name] = Scenario(recording(name), directory / name)
         return scenarios[name]
 
     return imported

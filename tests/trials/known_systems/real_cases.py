@@ -43,9 +43,9 @@ RECORDINGS = (
 )
 
 
-def evaluate(recording: Recording, cases: Sequence[str], *, binary: Path, directory: Path) -> list[Outcome]:
+def evaluate(recording: Recording, cases: Sequence[str], *, directory: Path) -> list[Outcome]:
     """Judge the forecasts from one recording. The cases `given` and `found` compare capacities."""
-    imported = importer(binary, directory, lambda name: DIRECTORY / f"{name}.jsonl.gz")
+    imported = importer(directory, lambda name: DIRECTORY / f"{name}.jsonl.gz")
     outcomes = []
     for case in ("given", "found"):
         if case in cases and (recording.capacity or case == "found"):

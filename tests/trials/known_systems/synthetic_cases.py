@@ -17,13 +17,12 @@ def evaluate(
     seed: int,
     cases: Sequence[str],
     *,
-    binary: Path,
     directory: Path,
     cache: Path | None,
 ) -> list[Outcome]:
     """Record a system with one seed, and judge the forecasts of `cases`."""
     truth = system.truth
-    imported = importer(binary, directory, lambda load: recording(system, load, seed, cache or directory))
+    imported = importer(directory, lambda load: recording(system, load, seed, cache or directory))
     outcomes = []
     for case in cases:
         load_name, judge = CASES[case]
