@@ -38,7 +38,8 @@
 //!
 //! *Modeled costs*: the costs of `hub` at each leaf; sending, network transit and handling of requests, grants,
 //! transfers and summaries on every hop.
-//! *Not modeled*: the CPU time to manage the task queues (their memory is counted), and the takeover of a hub by another.
+//! *Not modeled*: the CPU time to manage the task queues (their memory is counted), the work that a crashed hub loses, and
+//! the takeover of a hub by another.
 //!
 //! No hub sees every result, so this plane does not support `hub_memory`.
 

@@ -70,6 +70,7 @@ impl DescribedCoordination for IndependentParameters {
         has_agent_queues: true,
         has_shards: false,
         replaces_coordinators: false,
+        omits_losses_in_crashes: false,
         can_pile_up_messages: false,
         poll_kinds: &[],
         reports_fetches: false,

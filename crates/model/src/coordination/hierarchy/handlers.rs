@@ -94,7 +94,7 @@ impl Coordination for Hierarchy {
         Self::WATCHES_AGENTS
     }
 
-    /// Unlike a single hub or a shard, a hub of the tree loses no task in a crash.
+    /// The work that a crashed hub loses is not modeled, which the description states.
     fn memory_of<P: Ports>(&self, _task: TaskId, _fabric: &Fabric<P>) -> Option<StationId> {
         None
     }
