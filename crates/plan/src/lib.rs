@@ -100,7 +100,7 @@ pub struct CapacityPlan {
     /// What the ceiling must meet, so that `compare` can tell whether two plans answer the same question.
     requirements: Vec<String>,
     /// What `compare` judges besides the ceiling.
-    work: ceiling_report::internal::SavedWork,
+    work: ceiling_study::compare::SavedWork,
     #[serde(flatten)]
     evidence: Evidence,
     limits: Vec<LimitRow>,

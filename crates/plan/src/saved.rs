@@ -1,8 +1,10 @@
 //! What a plan saves for `compare`.
 
-use ceiling_report::internal::{SavedScenario, SavedWork};
+use ceiling_report::internal::SavedScenario;
 use ceiling_study::answer::Answer;
+use ceiling_study::compare::SavedWork;
 use ceiling_study::run::Study;
+use ceiling_wording::recovery;
 use serde::Serialize;
 
 use crate::survey::Survey;
@@ -32,5 +34,5 @@ impl Inputs {
 pub(crate) fn work(survey: &Survey<'_>, answer: &Answer) -> SavedWork {
     SavedWork::at_ceiling(&survey.found, survey.runner.scenario())
         .with_own_load(survey.at(survey.target).map(|point| (point.load, &point.runs[..])))
-        .with_recovery(Some(&answer.basis))
+        .with_recovery(Some(&answer.basis), recovery::record)
 }

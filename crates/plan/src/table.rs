@@ -3,11 +3,11 @@
 use std::collections::BTreeMap;
 
 use ceiling_core::metrics::MetricKey;
-use ceiling_report::internal::SavedWork;
 use ceiling_scenario::VariedKey;
 use ceiling_scenario::internal::TableColumn;
 use ceiling_study::analysis::ScalingTable;
 use ceiling_study::answer::{Gap, Note};
+use ceiling_study::compare::SavedWork;
 use ceiling_study::run::Study;
 use ceiling_study::session::RequestError;
 use ceiling_wording::answer::AnswerRecord;

@@ -12,12 +12,10 @@ pub mod internal {
 
     pub use crate::page::question::respond;
     pub use crate::report::ceilings::{brief_ceiling_table, verbose_ceiling_table};
-    pub use crate::report::comparison::pair::{ResultPair, SavedResult};
     pub use crate::report::comparison::report::ComparisonReport;
-    pub use crate::report::comparison::saved_ceilings::{SavedCeilings, saved_ceilings};
-    pub use crate::report::comparison::saved_scenario::SavedScenario;
-    pub use crate::report::comparison::saved_work::SavedWork;
-    pub use crate::report::comparison::settling::Simulator;
+    pub use crate::report::comparison::saved_ceilings::saved_ceilings;
+    pub use crate::report::comparison::saved_scenario::{SavedScenario, ScenarioSource};
+    pub use crate::report::comparison::sentences::comparison_stage;
     pub use crate::report::cpu_notes::unequal_work;
     pub use crate::report::expectation_report::ExpectationReport;
     pub use crate::report::junit::{Case, CaseOutcome, Suite, report as junit_report};

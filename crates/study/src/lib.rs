@@ -9,6 +9,8 @@ pub mod basis;
 #[cfg(feature = "experiment")]
 pub mod cache;
 #[cfg(feature = "experiment")]
+pub mod compare;
+#[cfg(feature = "experiment")]
 pub mod judge;
 #[cfg(feature = "experiment")]
 pub mod run;

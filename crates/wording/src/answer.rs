@@ -12,7 +12,6 @@ use serde::Serialize;
 use crate::notes::{NoteRecord, words};
 use crate::phrases::{self, limit_label, violations};
 use crate::reasons::reason;
-use crate::recovery::RecoveryRecord;
 use crate::terms::Terms;
 
 /// An [`Answer`] with its texts.
@@ -40,7 +39,7 @@ pub struct AnswerRecord {
     #[serde(skip_serializing_if = "Option::is_none")]
     saving: Option<SavingRecord>,
     #[serde(skip_serializing_if = "Option::is_none")]
-    recovery: Option<RecoveryRecord>,
+    recovery: Option<ceiling_study::compare::RecoveryRecord>,
     notes: Vec<NoteRecord>,
 }
 
@@ -176,7 +175,7 @@ impl AnswerRecord {
                 .map(|one| DefaultRecord { key: one.key.clone(), value: one.value.clone() })
                 .collect(),
             saving: None,
-            recovery: answer.basis.recovery.as_ref().map(RecoveryRecord::of),
+            recovery: answer.basis.recovery.as_ref().map(crate::recovery::record),
             notes: answer.notes(scenario).iter().map(|note| NoteRecord::of(note, &terms)).collect(),
         }
     }

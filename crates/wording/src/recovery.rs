@@ -3,61 +3,36 @@
 use ceiling_model::internal::LoopKind;
 use ceiling_model::swarm::FaultTarget;
 use ceiling_numbers::{RateUnit, counted, rounded};
+use ceiling_study::compare::RecoveryRecord;
 use ceiling_study::judge::{
     Collapse, CollapseCause, Cure, LoadUnit, Obstacle, Recovery, RecoveryOutcome, SilenceAssumption, Stall,
 };
-use serde::{Deserialize, Serialize};
 
 use crate::phrases::{agents, integer};
 
-/// A [`Recovery`] in the JSON of an answer, and in saved results.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[serde(default)]
-pub struct RecoveryRecord {
-    verdict: String,
-    /// The load in question.
-    pub load: f64,
-    /// The unit of the loads.
-    pub unit: String,
-    stalled: String,
-    stall_s: f64,
-    ceiling: Option<f64>,
-    /// The largest load that was seen to recover.
-    pub recovers_at: Option<f64>,
-    /// The smallest load that was seen not to.
-    pub fails_at: Option<f64>,
-    causes: Vec<String>,
-    cure: Vec<String>,
-    cured_load: Option<f64>,
-    falls_with_longer_stall: bool,
-    text: String,
-}
-
-impl RecoveryRecord {
-    /// Words a test of recovery.
-    pub fn of(recovery: &Recovery) -> RecoveryRecord {
-        let collapse = recovery.collapse();
-        let cure = collapse.and_then(|collapse| collapse.cure.as_ref());
-        let unit = match recovery.unit {
-            LoadUnit::Agents => "agents",
-            LoadUnit::Users => "users",
-            LoadUnit::Rate(_) => "requests/s",
-        };
-        RecoveryRecord {
-            verdict: crate::answer::name(recovery.support()).to_owned(),
-            load: recovery.load,
-            unit: unit.to_owned(),
-            stalled: target(&recovery.stall.target),
-            stall_s: recovery.stall.duration.as_s(),
-            ceiling: collapse.and_then(|collapse| collapse.ceiling(recovery.unit)),
-            recovers_at: recovery.recovers_at(),
-            fails_at: collapse.map(|collapse| collapse.fails_at),
-            causes: collapse.into_iter().flat_map(causes).map(|(name, _)| name.to_owned()).collect(),
-            cure: cure.map(|cure| cure.settings.clone()).unwrap_or_default(),
-            cured_load: cure.map(|cure| cure.load),
-            falls_with_longer_stall: collapse.is_some_and(|collapse| collapse.falls_with_longer_stall),
-            text: sentences(recovery),
-        }
+/// Words a test of recovery for JSON.
+pub fn record(recovery: &Recovery) -> RecoveryRecord {
+    let collapse = recovery.collapse();
+    let cure = collapse.and_then(|collapse| collapse.cure.as_ref());
+    let unit = match recovery.unit {
+        LoadUnit::Agents => "agents",
+        LoadUnit::Users => "users",
+        LoadUnit::Rate(_) => "requests/s",
+    };
+    RecoveryRecord {
+        verdict: crate::answer::name(recovery.support()).to_owned(),
+        load: recovery.load,
+        unit: unit.to_owned(),
+        stalled: target(&recovery.stall.target),
+        stall_s: recovery.stall.duration.as_s(),
+        ceiling: collapse.and_then(|collapse| collapse.ceiling(recovery.unit)),
+        recovers_at: recovery.recovers_at(),
+        fails_at: collapse.map(|collapse| collapse.fails_at),
+        causes: collapse.into_iter().flat_map(causes).map(|(name, _)| name.to_owned()).collect(),
+        cure: cure.map(|cure| cure.settings.clone()).unwrap_or_default(),
+        cured_load: cure.map(|cure| cure.load),
+        falls_with_longer_stall: collapse.is_some_and(|collapse| collapse.falls_with_longer_stall),
+        text: sentences(recovery),
     }
 }
 

@@ -14,6 +14,7 @@ use ceiling_core::metrics::MetricKey;
 use ceiling_report::internal::ComparisonReport;
 use ceiling_report::report::comparison_lacking;
 use ceiling_study::analysis::{Comparison, ComparisonVerdict};
+use ceiling_study::compare::Findings;
 use ceiling_study::run::whole_names;
 pub(super) use options::CompareOptions;
 
@@ -38,7 +39,7 @@ fn compare_and_report(options: &CompareOptions) -> Outcome {
             metric.name()
         ));
     }
-    let newer = report.metrics.as_ref().and_then(|metrics| newer_than_baseline(metrics, options));
+    let newer = report.findings.metrics.as_ref().and_then(|metrics| newer_than_baseline(metrics, options));
     if let Some(metric) = newer.filter(|_| !options.json) {
         print_text(&format!(
             "not compared: the baseline has no values of {}. For the other metrics:\n",
@@ -67,16 +68,15 @@ fn report(options: &CompareOptions) -> Result<(ComparisonReport, Vec<String>), F
         }
     }
     let gate = options.gate();
-    let mut pairs = pairs(base, new, &gate);
-    simulate::settle(&mut pairs, &gate, options)?;
-    let mut report = ComparisonReport::of(&pairs, gate);
-    if report.lacks_chosen_metrics() {
+    let (mut pairs, sources) = pairs(base, new, &gate);
+    simulate::settle(&mut pairs, &sources, &gate, options)?;
+    let report = ComparisonReport { findings: Findings::of(&pairs, gate), is_accepted: options.accept };
+    if report.findings.lacks_chosen_metrics() {
         let failure = Failure::usage(
             "`--metric` needs runs, but these results have only ceilings, and cannot be simulated",
         );
         return Err(failure.help("omit `--metric` to compare the ceilings"));
     }
-    report.is_accepted = options.accept;
     Ok((report, names))
 }
 
@@ -87,7 +87,7 @@ fn outcome(
     options: &CompareOptions,
 ) -> Outcome {
     let (base, new) = (options.base.display(), options.new_folder().display());
-    match report.verdict() {
+    match report.findings.verdict() {
         ComparisonVerdict::Regressed if let [first, second] = topologies => {
             Err(Failure::regression(format!("`{second}` is worse than `{first}`")))
         }
@@ -105,26 +105,28 @@ fn outcome(
         ComparisonVerdict::Regressed => Err(Failure::regression(format!("{new} regressed against {base}"))
             .help(format!("if the change is intended, update the baseline by replacing {base} with {new}"))),
         ComparisonVerdict::Incomplete
-            if let Some(unknown) = report.metrics.as_ref().and_then(Comparison::requested_unknown) =>
+            if let Some(unknown) =
+                report.findings.metrics.as_ref().and_then(Comparison::requested_unknown) =>
         {
             let older = if unknown.is_of_baseline { base } else { new };
             Err(Failure::no_baseline(format!("{older} has no values of `{}`", unknown.metric.name()))
                 .help("an older version wrote these results; rerun their scenario with this version"))
         }
         ComparisonVerdict::Incomplete
-            if report.metrics.as_ref().is_some_and(|metrics| !metrics.unmeasured().is_empty()) =>
+            if report.findings.metrics.as_ref().is_some_and(|metrics| !metrics.unmeasured().is_empty()) =>
         {
             Err(Failure::no_baseline(report.sentence()).help("omit that `--metric`; a cost needs prices"))
         }
         ComparisonVerdict::Incomplete => {
             let help = "if you removed them on purpose, make these results the new baseline, or pass \
                  `--allow-missing`";
-            let metrics = report.metrics.as_ref().filter(|metrics| metrics.lacking_count() > 0);
+            let metrics = report.findings.metrics.as_ref().filter(|metrics| metrics.lacking_count() > 0);
             Err(Failure::no_baseline(metrics.map_or_else(|| report.sentence(), comparison_lacking))
                 .help(help))
         }
         ComparisonVerdict::NoBaseline => {
             let reasons = report
+                .findings
                 .metrics
                 .iter()
                 .flat_map(|metrics| &metrics.studies)

@@ -4,9 +4,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
 use ceiling_core::quantities::listed;
-use ceiling_report::internal::{ResultPair, SavedCeilings, SavedResult, saved_ceilings};
+use ceiling_report::internal::{ScenarioSource, saved_ceilings};
 use ceiling_report::report::{ResultsError, recorded_studies};
 use ceiling_study::analysis::{Gate, RecordedStudy};
+use ceiling_study::compare::{ResultPair, SavedCeilings, SavedResult};
 
 use crate::cli::reproduce::RUN_HASHES;
 use crate::cli::terminal::exit::Failure;
@@ -15,7 +16,7 @@ use crate::cli::terminal::shell_quote;
 /// The results in a directory, each with its name.
 pub(super) struct Side {
     runs: Vec<(String, RecordedStudy)>,
-    ceilings: Vec<(String, SavedCeilings)>,
+    ceilings: Vec<(SavedCeilings, ScenarioSource)>,
 }
 
 impl Side {
@@ -32,7 +33,7 @@ impl Side {
             Err(ResultsError::Missing { .. }) if may_be_missing || !ceilings.is_empty() => Vec::new(),
             read => read.map_err(|error| unreadable(&error, folder))?,
         };
-        Ok(Side { runs, ceilings: ceilings.into_iter().map(|saved| (saved.name.clone(), saved)).collect() })
+        Ok(Side { runs, ceilings })
     }
 
     /// The names of the topologies, sorted.
@@ -40,7 +41,7 @@ impl Side {
         let of_runs =
             self.runs.iter().flat_map(|(_, study)| &study.cells).map(|cell| cell.key.topology.as_str());
         let mut known: Vec<&str> =
-            of_runs.chain(self.ceilings.iter().flat_map(|(_, saved)| saved.topologies())).collect();
+            of_runs.chain(self.ceilings.iter().flat_map(|(saved, _)| saved.topologies())).collect();
         known.sort_unstable();
         known.dedup();
         known
@@ -62,34 +63,39 @@ impl Side {
             study.cells.iter_mut().for_each(|cell| name.clone_into(&mut cell.key.topology));
         }
         self.runs.retain(|(_, study)| !study.cells.is_empty());
-        let ceilings = self.ceilings.into_iter().map(|(own, saved)| (own, saved.of_topology(topology, name)));
+        let ceilings =
+            self.ceilings.into_iter().map(|(saved, source)| (saved.of_topology(topology, name), source));
         Ok(Side { runs: self.runs, ceilings: ceilings.collect() })
     }
 
-    fn by_name(self) -> BTreeMap<String, SavedResult> {
-        let mut all: BTreeMap<String, SavedResult> = BTreeMap::new();
+    fn by_name(self) -> BTreeMap<String, (SavedResult, ScenarioSource)> {
+        let mut all: BTreeMap<String, (SavedResult, ScenarioSource)> = BTreeMap::new();
         for (name, runs) in self.runs {
-            all.entry(name).or_default().runs = Some(runs);
+            all.entry(name).or_default().0.runs = Some(runs);
         }
-        for (name, ceilings) in self.ceilings {
-            all.entry(name).or_default().ceilings = ceilings;
+        for (ceilings, source) in self.ceilings {
+            let own = all.entry(ceilings.name.clone()).or_default();
+            own.0.ceilings = ceilings;
+            own.1 = source;
         }
         all
     }
 }
 
-/// Pairs baseline and new results by name. If each side has exactly one, pairs them regardless of name.
-pub(super) fn pairs(base: Side, new: Side, gate: &Gate) -> Vec<ResultPair> {
+/// Pairs baseline and new results by name. If each side has exactly one, pairs them regardless of name. Also returns
+/// the scenarios of each pair.
+pub(super) fn pairs(base: Side, new: Side, gate: &Gate) -> (Vec<ResultPair>, Vec<[ScenarioSource; 2]>) {
     let [mut base, mut new] = [base, new].map(Side::by_name);
     if base.len() == 1 && new.len() == 1 {
         base = new.keys().cloned().zip(base.into_values()).collect();
     }
     let names: BTreeSet<String> = base.keys().chain(new.keys()).cloned().collect();
     let pair = |name: String| {
-        let sides = [&mut base, &mut new].map(|side| side.remove(&name).unwrap_or_default());
-        ResultPair::new(name, sides, gate)
+        let [(before, of_base), (after, of_new)] =
+            [&mut base, &mut new].map(|side| side.remove(&name).unwrap_or_default());
+        (ResultPair::new(name, [before, after], of_base.is_same(&of_new), gate), [of_base, of_new])
     };
-    names.into_iter().map(pair).collect()
+    names.into_iter().map(pair).unzip()
 }
 
 fn unreadable(error: &ResultsError, folder: &Path) -> Failure {

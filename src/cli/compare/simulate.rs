@@ -3,8 +3,9 @@
 use std::io::IsTerminal;
 use std::sync::Arc;
 
-use ceiling_report::internal::{ResultPair, Simulator};
+use ceiling_report::internal::{ScenarioSource, comparison_stage};
 use ceiling_study::analysis::Gate;
+use ceiling_study::compare::{ResultPair, Simulator};
 use ceiling_study::run::{Execution, execution};
 
 use super::CompareOptions;
@@ -17,7 +18,12 @@ use crate::cli::terminal::output::eprint;
 use crate::cli::terminal::progress::Progress;
 
 /// Simulates what the stored results lack or leave undecided, unless the options forbid that. Writes no file.
-pub(super) fn settle(pairs: &mut [ResultPair], gate: &Gate, options: &CompareOptions) -> Outcome {
+pub(super) fn settle(
+    pairs: &mut [ResultPair],
+    sources: &[[ScenarioSource; 2]],
+    gate: &Gate,
+    options: &CompareOptions,
+) -> Outcome {
     let progress = Arc::new(Progress::of_search(options.quiet, options.jobs));
     Interrupt::listen()?.set_work(&progress, None);
     let simulator = Simulator {
@@ -26,16 +32,18 @@ pub(super) fn settle(pairs: &mut [ResultPair], gate: &Gate, options: &CompareOpt
             let capacity = Capacity::for_size(loaded, &[cell.topology], cell.agent_count).ok()?;
             Some(capacity.job_count(options.jobs, true))
         },
-        scenario_files: &options.scenario,
         on_stage: &|stage| {
+            let stage = &comparison_stage(stage);
             progress.begin_search(stage);
             if !options.quiet && !std::io::stderr().is_terminal() {
                 eprint(stage);
             }
         },
     };
-    let settled =
-        pairs.iter_mut().try_for_each(|pair| pair.settle(gate, (!options.no_simulate).then_some(&simulator)));
+    let settled = pairs.iter_mut().zip(sources).try_for_each(|(pair, [base, new])| {
+        let open = || Ok([base.open(&options.scenario)?, new.open(&options.scenario)?]);
+        pair.settle(gate, (!options.no_simulate).then_some(&simulator), open)
+    });
     progress.finish();
     settled.map_err(|error| failed(&error, ""))
 }

@@ -5,11 +5,12 @@ use ceiling_charts::ChartError;
 use ceiling_scenario::Loaded;
 use ceiling_study::analysis::Precision;
 use ceiling_study::basis::Sensitivity;
+use ceiling_study::compare::SavedWork;
 use ceiling_study::run::{Study, StudyError};
+use ceiling_wording::recovery;
 
 use crate::report::comparison::saved_ceilings::{CEILINGS_KEY, REQUIREMENTS_KEY, WORK_KEY};
 use crate::report::comparison::saved_scenario::table_hashes;
-use crate::report::comparison::saved_work::SavedWork;
 use crate::report::manifest::{ANSWER_LINES, INPUT_TABLES, SEARCH_LINES, with_value};
 use crate::report::models::{MODELS, models};
 use crate::report::rate_unit::manifest_value;
@@ -67,7 +68,7 @@ pub fn ceiling_files(study: &Study, found: &CeilingStudy<'_>) -> Result<Vec<Outp
     let work = found.ceilings.iter().map(|row| {
         (
             scenario.topologies[row.topology].name.clone(),
-            serde_json::json!(SavedWork::of_search(&row.found, scenario)),
+            serde_json::json!(SavedWork::of_search(&row.found, scenario, recovery::record)),
         )
     });
     let files = with_value(files, WORK_KEY, work.collect());

@@ -2,7 +2,8 @@
 
 use ceiling_core::metrics::{MetricKey, ResourceKind, ResourceLoad};
 use ceiling_model::workload::ArrivalPlan;
-use ceiling_scenario::{Loaded, Model};
+use ceiling_scenario::Loaded;
+use ceiling_study::analysis::closed_loop_latency_s;
 use ceiling_study::answer::{Difference, Note, Slower};
 use ceiling_study::run::{RunResult, pooled_estimate, queue_loads};
 
@@ -101,17 +102,6 @@ impl Compared<'_> {
             _ => "coordination",
         }
     }
-}
-
-/// The mean latency by Little's law, if the load is a closed loop. A search may end its runs before their slow tasks, which
-/// shortens the measured latency.
-pub(super) fn closed_loop_latency_s(scenario: &Model, agent_count: f64, throughput_hz: f64) -> Option<f64> {
-    let arrivals = &scenario.workload.arrivals;
-    let ArrivalPlan::Closed { think, .. } = arrivals else { return None };
-    let whole_count = agent_count.round();
-    let client_count = arrivals.client_count(whole_count as u32) as f64 * (agent_count / whole_count);
-    Some(client_count / throughput_hz - think.mean())
-        .filter(|time_s| time_s.is_finite() && scenario.behavior.sessions.is_none())
 }
 
 /// A note for each topology that supports more closed-loop agents than a faster one. Slower agents send less work.

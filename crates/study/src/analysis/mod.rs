@@ -13,6 +13,7 @@
 mod binding;
 mod closed_form;
 mod closed_form_ceiling;
+mod closed_loop;
 mod comparison;
 mod crossing;
 #[cfg(feature = "experiment")]
@@ -37,6 +38,7 @@ mod verdict;
 pub use binding::late_binding;
 pub use closed_form::{ClosedForm, FiniteSource, OpenQueue, saturation_agents, saturation_agents_growing};
 pub use closed_form_ceiling::closed_form_ceiling;
+pub use closed_loop::closed_loop_latency_s;
 #[cfg(feature = "experiment")]
 pub(crate) use comparison::PairedRuns;
 pub use comparison::{

@@ -1,22 +1,15 @@
-//! Compares saved results with a baseline, and reports that as a table, Markdown, JSON, JUnit XML or GitHub annotations.
+//! Reads saved results for a comparison, and reports it as a table, Markdown, JSON, JUnit XML or GitHub annotations.
 
 mod annotations;
-mod at_load;
-mod ceiling_change;
-mod common_load;
+mod ceiling_line;
 mod json;
 mod junit;
 mod markdown;
-pub(crate) mod pair;
-mod question;
-mod recovery_change;
 pub(crate) mod report;
 mod rows;
 pub(crate) mod saved_ceilings;
 pub(crate) mod saved_scenario;
-pub(crate) mod saved_work;
-mod sentences;
-pub(crate) mod settling;
+pub(crate) mod sentences;
 mod table;
 
 pub use annotations::comparison_annotations;

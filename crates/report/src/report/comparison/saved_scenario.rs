@@ -5,6 +5,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use ceiling_scenario::document::Sources;
+use ceiling_study::compare::Obstacle;
 use ceiling_study::run::Study;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
@@ -24,21 +25,32 @@ pub struct SavedScenario {
     tables_blake3: BTreeMap<String, String>,
 }
 
-/// Why a comparison simulates nothing.
-#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-pub(super) enum Obstacle {
-    #[error("`--no-simulate` forbids it")]
-    Forbidden,
-    #[error("a result rests on measurements, or is from an older version that did not save its scenario")]
-    NoScenario,
-    #[error("a result is from version {0}, and this is {VERSION}")]
-    OtherVersion(String),
-    #[error("this build of the simulator does not reproduce the stored runs")]
-    OtherBuild,
-    #[error("a run at the common load is too large for the budget, or one scenario cannot have its agents")]
-    NoRun,
-    #[error("`{0}` is gone or has changed, or lies elsewhere and needs `--scenario FILE`")]
-    LostFiles(String),
+/// The scenario of a result directory, if it has one, and where its input files may lie.
+#[derive(Clone, Debug, Default)]
+pub struct ScenarioSource {
+    /// The name of the result.
+    pub(super) name: String,
+    pub(super) folder: PathBuf,
+    pub(super) scenario: Option<SavedScenario>,
+}
+
+impl ScenarioSource {
+    /// Whether both have a scenario, and the same runs.
+    pub fn is_same(&self, other: &ScenarioSource) -> bool {
+        self.scenario.as_ref().zip(other.scenario.as_ref()).is_some_and(|(own, other)| own.is_same(other))
+    }
+
+    /// Opens the saved scenario. Its input files may lie next to one of the `scenario_files`, in the result directory or
+    /// above it, in the working directory, or in `scenarios`.
+    ///
+    /// # Errors
+    /// Fails if there is no scenario, or if this program cannot repeat its runs.
+    pub fn open(&self, scenario_files: &[PathBuf]) -> Result<Study, Obstacle> {
+        let folders = self.folder.ancestors().chain(crate::internal::SCENARIO_FOLDERS.map(Path::new));
+        let usual = folders.map(|folder| folder.join(format!("{}.toml", self.name)));
+        let paths: Vec<PathBuf> = scenario_files.iter().cloned().chain(usual).collect();
+        self.scenario.as_ref().ok_or(Obstacle::NoScenario)?.open(&paths)
+    }
 }
 
 impl SavedScenario {
@@ -53,7 +65,7 @@ impl SavedScenario {
     }
 
     /// Whether both have the same runs.
-    pub(super) fn is_same(&self, other: &SavedScenario) -> bool {
+    fn is_same(&self, other: &SavedScenario) -> bool {
         (&self.version, &self.trace, &self.tables_blake3)
             == (&other.version, &other.trace, &other.tables_blake3)
             && differ_only_in_checks(&self.resolved_scenario, &other.resolved_scenario)
@@ -61,15 +73,15 @@ impl SavedScenario {
 
     /// Opens the scenario without its checks. Its input files must lie unchanged where they would for a scenario at one of
     /// the `paths`.
-    pub(super) fn open(&self, paths: &[PathBuf]) -> Result<Study, Obstacle> {
+    fn open(&self, paths: &[PathBuf]) -> Result<Study, Obstacle> {
         if self.version != VERSION {
             return Err(Obstacle::OtherVersion(self.version.clone()));
         }
         paths.iter().find_map(|path| self.open_at(path)).ok_or_else(|| {
             let trace = self.trace["file"].as_str().or(self.trace[0]["file"].as_str());
-            let files: Vec<&str> =
-                trace.into_iter().chain(self.tables_blake3.keys().map(String::as_str)).collect();
-            if files.is_empty() { Obstacle::OtherBuild } else { Obstacle::LostFiles(files.join("` or `")) }
+            let files: Vec<String> =
+                trace.map(str::to_owned).into_iter().chain(self.tables_blake3.keys().cloned()).collect();
+            if files.is_empty() { Obstacle::OtherBuild } else { Obstacle::LostFiles(files) }
         })
     }
 

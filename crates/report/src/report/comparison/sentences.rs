@@ -5,7 +5,11 @@ use ceiling_numbers::{counted, counted_as, exact_percent};
 use ceiling_study::analysis::{
     CellKey, Comparison, ComparisonVerdict, Incomparable, PairedStudy, Standing, UnknownMetric,
 };
-use ceiling_wording::phrases::agents;
+use ceiling_study::compare::{Obstacle, Stage};
+use ceiling_wording::phrases::{agents, limit_label};
+
+use super::ceiling_line::stated_load;
+use super::saved_scenario::VERSION;
 
 /// The head of a verdict that passes, although a regression may hide in the noise.
 pub(super) const INCONCLUSIVE: &str = "passed, but inconclusive";
@@ -181,6 +185,53 @@ fn unknown_clause(unknown: &[UnknownMetric]) -> String {
     let metrics: Vec<String> = unknown.iter().map(|one| one.metric.spoken()).collect();
     let names: Vec<&str> = metrics.iter().map(String::as_str).collect();
     format!("the version that wrote {side} did not measure {}", listed(&names, "or"))
+}
+
+/// Names the requirements of both sides.
+pub(super) fn other_question([base, new]: &[Vec<String>; 2]) -> String {
+    format!("the baseline requires {}, but the new results {}", question(base), question(new))
+}
+
+fn question(requirements: &[String]) -> String {
+    let quoted: Vec<String> = requirements.iter().map(|text| format!("\"{}\"", limit_label(text))).collect();
+    if quoted.is_empty() { "only a steady state".to_owned() } else { quoted.join(" and ") }
+}
+
+/// Says why nothing could be simulated.
+pub(super) fn obstacle(obstacle: &Obstacle) -> String {
+    match obstacle {
+        Obstacle::Forbidden => "`--no-simulate` forbids it".to_owned(),
+        Obstacle::NoScenario => {
+            "a result rests on measurements, or is from an older version that did not save its scenario"
+                .to_owned()
+        }
+        Obstacle::OtherVersion(version) => {
+            format!("a result is from version {version}, and this is {VERSION}")
+        }
+        Obstacle::OtherBuild => "this build of the simulator does not reproduce the stored runs".to_owned(),
+        Obstacle::NoRun => {
+            "a run at the common load is too large for the budget, or one scenario cannot have its agents"
+                .to_owned()
+        }
+        Obstacle::LostFiles(files) => format!(
+            "`{}` is gone or has changed, or lies elsewhere and needs `--scenario FILE`",
+            files.join("` or `")
+        ),
+    }
+}
+
+/// Says what a comparison simulates next.
+pub fn comparison_stage(stage: Stage<'_>) -> String {
+    match stage {
+        Stage::CommonLoad(topology, load) => {
+            format!("{topology}: simulating both scenarios at {}", stated_load(load))
+        }
+        Stage::BaseCeiling(topology) => format!("{topology}: searching for the baseline's ceiling"),
+        Stage::NewCeiling(topology) => format!("{topology}: searching for the new ceiling"),
+        Stage::MorePairs(key) => {
+            format!("{}: undecided, simulating more pairs of runs", cell_label(key, &[]))
+        }
+    }
 }
 
 /// Further missing cells are counted instead of listed.

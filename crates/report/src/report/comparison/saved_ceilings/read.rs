@@ -4,22 +4,22 @@ use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};
 
+use ceiling_study::compare::{Command, SavedCeiling, SavedCeilings, SavedWork, Variable};
 use serde::Deserialize;
 use serde_json::Value;
 
-use super::{
-    CEILINGS_KEY, Command, REQUIREMENTS_KEY, SavedCeiling, SavedCeilings, SavedScenario, SavedWork, Variable,
-    WORK_KEY,
-};
+use super::super::saved_scenario::{SavedScenario, ScenarioSource};
+use super::{CEILINGS_KEY, REQUIREMENTS_KEY, WORK_KEY};
 use crate::report::manifest::{HASHED, MANIFEST, RUNS_MANIFEST};
 use crate::report::recorded::{DAMAGED, is_hash_of, text};
 use crate::report::{ResultsError, spreadsheet_text};
 
-/// Reads the ceilings in `folder` or, if it has none, in its subdirectories. Runs of version 0.2.0 and earlier have none.
+/// Reads the ceilings and their scenario in `folder` or, if it has none, in its subdirectories.
+/// Runs of version 0.2.0 and earlier have none.
 ///
 /// # Errors
 /// Fails if a file is damaged.
-pub fn saved_ceilings(folder: &Path) -> Result<Vec<SavedCeilings>, ResultsError> {
+pub fn saved_ceilings(folder: &Path) -> Result<Vec<(SavedCeilings, ScenarioSource)>, ResultsError> {
     if let Some(own) = of_folder(folder)? {
         return Ok(vec![own]);
     }
@@ -30,13 +30,15 @@ pub fn saved_ceilings(folder: &Path) -> Result<Vec<SavedCeilings>, ResultsError>
     for path in folders {
         let name = path.file_name().unwrap_or_default().to_string_lossy().into_owned();
         if !name.starts_with('.') {
-            all.extend(of_folder(&path)?.map(|saved| SavedCeilings { name, ..saved }));
+            all.extend(of_folder(&path)?.map(|(saved, source)| {
+                (SavedCeilings { name: name.clone(), ..saved }, ScenarioSource { name, ..source })
+            }));
         }
     }
     Ok(all)
 }
 
-fn of_folder(folder: &Path) -> Result<Option<SavedCeilings>, ResultsError> {
+fn of_folder(folder: &Path) -> Result<Option<(SavedCeilings, ScenarioSource)>, ResultsError> {
     let json = |name: &str| -> Result<Value, ResultsError> {
         let path = folder.join(name);
         if !path.is_file() {
@@ -57,14 +59,15 @@ fn of_folder(folder: &Path) -> Result<Option<SavedCeilings>, ResultsError> {
             (SavedCeilings { all, ..SavedCeilings::default() }, manifest)
         }
     };
-    Ok(Some(SavedCeilings {
-        name: source["scenario"].as_str().unwrap_or_default().to_owned(),
-        folder: folder.to_owned(),
-        scenario: SavedScenario::deserialize(source.get("inputs").unwrap_or(&source)).ok(),
+    let name = source["scenario"].as_str().unwrap_or_default().to_owned();
+    let ceilings = SavedCeilings {
+        name: name.clone(),
         seed: source["seed"].as_u64(),
         requirements: Vec::deserialize(&source[REQUIREMENTS_KEY]).ok(),
         ..saved
-    }))
+    };
+    let scenario = SavedScenario::deserialize(source.get("inputs").unwrap_or(&source)).ok();
+    Ok(Some((ceilings, ScenarioSource { name, folder: folder.to_owned(), scenario })))
 }
 
 fn of_plan(plan: &Value) -> SavedCeilings {

@@ -1,15 +1,11 @@
 //! Judges how the ceiling and the verdicts of a topology have changed.
 
-mod sentence;
-
-use ceiling_study::analysis::{Decision, Estimate, Gate, Harm, Standing};
-use ceiling_study::judge::Support;
-
-pub(super) use self::sentence::number;
-use super::at_load::AtLoad;
+use super::at_load::{AtLoad, ComparedLoad};
 use super::common_load::CommonLoad;
 use super::recovery_change::RecoveryChange;
 use super::saved_ceilings::{Command, SavedCeiling, SavedCeilings, Variable};
+use crate::analysis::{Decision, Estimate, Gate, Harm, Standing};
+use crate::judge::Support;
 
 /// The largest error of the change between ceilings with two digits.
 const INTERPOLATED_ERROR_RATIO: f64 = 0.1;
@@ -25,28 +21,33 @@ const EXPLAINED_RATIO: f64 = 0.5;
 
 /// The change of one topology.
 #[derive(Clone, Debug)]
-pub(super) struct CeilingChange {
-    pub(super) study: String,
-    pub(super) base: SavedCeiling,
-    pub(super) new: SavedCeiling,
+pub struct CeilingChange {
+    /// The name of the new results.
+    pub study: String,
+    /// The baseline's ceiling.
+    pub base: SavedCeiling,
+    /// The new ceiling.
+    pub new: SavedCeiling,
     /// The relative change, if both sides have an estimate.
-    pub(super) change: Option<Estimate>,
+    pub change: Option<Estimate>,
     /// The loss, if it has an interval.
-    pub(super) harm: Option<Harm>,
+    pub harm: Option<Harm>,
     /// The first load that was supported, and no longer is.
-    pub(super) flipped: Option<f64>,
+    pub flipped: Option<f64>,
     /// Whether its verdict is now "no" instead of "unknown".
-    is_refuted: bool,
+    pub is_refuted: bool,
     /// A load of only the new results, which they do not support.
-    other_load: Option<f64>,
-    /// The name of the common load.
-    pub(super) load: Option<String>,
+    pub other_load: Option<f64>,
+    /// The common load.
+    pub load: Option<ComparedLoad>,
     /// The changes there, or at a load where they are worse.
-    pub(super) at_load: Option<AtLoad>,
-    recovery: Option<RecoveryChange>,
-    pub(super) standing: Standing,
+    pub at_load: Option<AtLoad>,
+    /// The change of the recovery ceiling.
+    pub recovery: Option<RecoveryChange>,
+    /// The standing of the ceiling and the verdicts.
+    pub standing: Standing,
     /// Whether the results leave room for a regression.
-    pub(super) is_open: bool,
+    pub is_open: bool,
 }
 
 impl CeilingChange {
@@ -151,8 +152,13 @@ impl CeilingChange {
         (gain <= threshold && self.change?.mean - gain > 2.0 * threshold).then_some(latencies_s)
     }
 
+    /// The relative change of the throughput at the ceiling.
+    pub fn throughput_change(&self) -> Option<f64> {
+        throughput_change(&self.base, &self.new)
+    }
+
     /// The standing of the ceiling together with that of the changes at a load.
-    pub(super) fn worst_standing(&self) -> Standing {
+    pub fn worst_standing(&self) -> Standing {
         self.at_load.iter().map(|at_load| at_load.standing).fold(self.standing, Standing::max)
     }
 }

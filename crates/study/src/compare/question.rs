@@ -1,18 +1,18 @@
 //! Tells whether two sets of ceilings answer the same question.
 
 use ceiling_scenario::Limit;
-use ceiling_wording::phrases::limit_label;
 
 use super::saved_ceilings::SavedCeilings;
 
 /// How the questions of two sets of ceilings relate.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) enum Questions {
+pub enum Questions {
+    /// Both have the same requirements, or one has no ceilings.
     Same,
     /// An older release has written one side, without its requirements.
     Unrecorded,
-    /// Holds a clause that names both.
-    Different(String),
+    /// Holds the requirements of both, the baseline's first.
+    Different([Vec<String>; 2]),
 }
 
 impl Questions {
@@ -22,11 +22,7 @@ impl Questions {
             (Some(before), Some(after)) if includes(before, after) && includes(after, before) => {
                 Questions::Same
             }
-            (Some(before), Some(after)) => Questions::Different(format!(
-                "the baseline requires {}, but the new results {}",
-                listed(before),
-                listed(after)
-            )),
+            (Some(before), Some(after)) => Questions::Different([before.clone(), after.clone()]),
             _ => Questions::Unrecorded,
         }
     }
@@ -39,9 +35,4 @@ fn includes(all: &[String], some: &[String]) -> bool {
         _ => one == other,
     };
     some.iter().all(|one| all.iter().any(|other| is_same(one, other)))
-}
-
-fn listed(requirements: &[String]) -> String {
-    let quoted: Vec<String> = requirements.iter().map(|text| format!("\"{}\"", limit_label(text))).collect();
-    if quoted.is_empty() { "only a steady state".to_owned() } else { quoted.join(" and ") }
 }

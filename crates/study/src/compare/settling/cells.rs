@@ -3,15 +3,13 @@
 use std::collections::BTreeMap;
 
 use ceiling_core::metrics::MetricKey;
-use ceiling_study::analysis::{CellKey, Decision, Gate, PAIR_COUNT_FIRST, PAIR_COUNT_MAX};
-use ceiling_study::run::Cell;
-use ceiling_study::search::what_if::{Edit, PairRuns, Variant, VariantPair};
 
 use super::super::common_load::{CommonLoad, total_rate_hz};
 use super::super::saved_ceilings::Command;
-use super::super::saved_scenario::Obstacle;
-use super::super::sentences::cell_label;
-use super::{Settling, Stop, Subject};
+use super::{Obstacle, Settling, Stage, Stop, Subject};
+use crate::analysis::{CellKey, Decision, Gate, PAIR_COUNT_FIRST, PAIR_COUNT_MAX};
+use crate::run::Cell;
+use crate::search::what_if::{Edit, PairRuns, Variant, VariantPair};
 
 /// A pair of runs counts as at least this many events, for the time and memory that any run takes.
 const PAIR_EVENT_COUNT_MIN: f64 = 5e3;
@@ -44,10 +42,7 @@ impl<'a> Settling<'a> {
             else {
                 continue;
             };
-            (self.simulator.on_stage)(&format!(
-                "{}: simulating both scenarios at {}",
-                cell.key.topology, load.label
-            ));
+            (self.simulator.on_stage)(Stage::CommonLoad(&cell.key.topology, load.stated));
             let stored = self.pair.loads.insert(index, load);
             // The first pair shows what the others cost.
             if self.run(&mut cell, 1)? {
@@ -154,10 +149,7 @@ impl<'a> Settling<'a> {
             return Ok(false);
         }
         if cell.variants.is_none() {
-            (self.simulator.on_stage)(&format!(
-                "{}: undecided, simulating more pairs of runs",
-                cell_label(&cell.key, &[])
-            ));
+            (self.simulator.on_stage)(Stage::MorePairs(&cell.key));
             let subjects = self.subjects(&cell.key.topology, &cell.key.axes);
             cell.variants = subjects
                 .and_then(|subjects| self.variants(&subjects, [cell.key.agent_count as u32; 2], None));

@@ -8,15 +8,14 @@ mod ceilings;
 mod cells;
 
 use std::collections::BTreeMap;
-use std::path::PathBuf;
 
 use ceiling_scenario::Loaded;
-use ceiling_study::analysis::{CellKey, Decision, Gate};
-use ceiling_study::run::{Cell, Execution, ExperimentError, Study};
-use ceiling_study::search::what_if::{Budget, Part};
 
+use super::common_load::StatedLoad;
 use super::pair::{ResultPair, SavedResult};
-use super::saved_scenario::Obstacle;
+use crate::analysis::{CellKey, Decision, Gate};
+use crate::run::{Cell, Execution, ExperimentError, Study};
+use crate::search::what_if::{Budget, Part};
 
 /// What a front end gives a comparison to simulate with.
 pub struct Simulator<'a> {
@@ -24,29 +23,70 @@ pub struct Simulator<'a> {
     pub execution: Execution<'a>,
     /// The threads for the runs of a cell, or `None` if one run does not fit in memory.
     pub job_count: &'a dyn Fn(&Loaded, Cell) -> Option<usize>,
-    /// The scenario files next to which input files may lie.
-    pub scenario_files: &'a [PathBuf],
     /// Gets the purpose of the next runs.
-    pub on_stage: &'a dyn Fn(&str),
+    pub on_stage: &'a dyn Fn(Stage<'_>),
+}
+
+/// The purpose of the next runs.
+#[derive(Clone, Copy, Debug)]
+pub enum Stage<'a> {
+    /// The first pairs of the named topology, at its common load.
+    CommonLoad(&'a str, StatedLoad),
+    /// A search for the baseline's ceiling of the named topology.
+    BaseCeiling(&'a str),
+    /// A search for its new ceiling.
+    NewCeiling(&'a str),
+    /// More pairs of an undecided cell.
+    MorePairs(&'a CellKey),
+}
+
+/// Why a comparison simulates nothing.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Obstacle {
+    /// The front end gives no [`Simulator`].
+    Forbidden,
+    /// A result rests on measurements, or has not saved its scenario.
+    NoScenario,
+    /// A result is from this other version.
+    OtherVersion(String),
+    /// This build does not reproduce the stored runs.
+    OtherBuild,
+    /// A run at the common load is too large for the budget, or one scenario cannot have its agents.
+    NoRun,
+    /// One of these input files is gone or has changed.
+    LostFiles(Vec<String>),
 }
 
 /// What a comparison has simulated.
 #[derive(Clone, Copy, Debug, Default)]
-pub(super) struct Spent {
-    pub(super) pair_count: u32,
-    pub(super) search_count: u32,
-    pub(super) event_count: f64,
+pub struct Spent {
+    /// The pairs of runs.
+    pub pair_count: u32,
+    /// The searches for a ceiling.
+    pub search_count: u32,
+    /// The events of the pairs and the searches.
+    pub event_count: f64,
     /// The budget.
-    pub(super) event_count_max: f64,
+    pub event_count_max: f64,
 }
 
 /// Why the simulations end early.
-#[derive(Debug, thiserror::Error)]
+#[derive(Debug)]
 pub(super) enum Stop {
-    #[error(transparent)]
-    Obstacle(#[from] Obstacle),
-    #[error(transparent)]
-    Failed(#[from] ExperimentError),
+    Obstacle(Obstacle),
+    Failed(ExperimentError),
+}
+
+impl From<Obstacle> for Stop {
+    fn from(obstacle: Obstacle) -> Stop {
+        Stop::Obstacle(obstacle)
+    }
+}
+
+impl From<ExperimentError> for Stop {
+    fn from(error: ExperimentError) -> Stop {
+        Stop::Failed(error)
+    }
 }
 
 /// The simulations for one pair of results.

@@ -1,14 +1,13 @@
 //! Searches for a ceiling that a result lacks, or has too roughly to decide its change.
 
-use ceiling_study::analysis::Decision;
-use ceiling_study::run::is_of_speedup;
-use ceiling_study::search::what_if::{SearchEffort, Searched};
-
 use super::super::ceiling_change::CeilingChange;
 use super::super::question::Questions;
 use super::super::saved_ceilings::{Command, SavedCeiling, Variable, rate_key};
 use super::super::saved_work::SavedWork;
-use super::{Settling, Stop, Subject};
+use super::{Settling, Stage, Stop, Subject};
+use crate::analysis::Decision;
+use crate::run::is_of_speedup;
+use crate::search::what_if::{SearchEffort, Searched};
 
 /// The precision of the searches at each look, as a fraction of the threshold.
 const PRECISION_RATIOS: [f64; 3] = [0.4, 0.2, 0.1];
@@ -145,8 +144,8 @@ impl Settling<'_> {
             start: base.ceiling.or(base.holds_at).filter(|load| *load >= 1.0 && searched == Searched::Agents),
             ..SearchEffort::within(SEARCH_RATIO * spent.event_count_max)
         };
-        let whose = ["the baseline's", "the new"][side];
-        (self.simulator.on_stage)(&format!("{}: searching for {whose} ceiling", base.topology));
+        let stages = [Stage::BaseCeiling(&base.topology), Stage::NewCeiling(&base.topology)];
+        (self.simulator.on_stage)(stages[side]);
         let variant = self.sides[side].study.variant(&subject.loaded, subject.topology, &execution);
         let found = variant.with_agents(own_count).search(&searched, effort)?;
 

@@ -6,10 +6,9 @@
 use ceiling_model::workload::{ArrivalPlan, OpenRate};
 use ceiling_numbers::rounded;
 use ceiling_scenario::{Loaded, Model};
-use ceiling_study::judge::Support;
 
-use super::ceiling_change::number;
 use super::saved_ceilings::{SavedCeiling, Variable};
+use crate::judge::Support;
 
 /// A load that the user has not stated is this fraction of the ceiling.
 const CEILING_RATIO: f64 = 0.8;
@@ -23,24 +22,43 @@ pub(super) struct CommonLoad {
     pub(super) rate_hz: Option<f64>,
     /// The load in the unit of the ceiling, if that has one for both sides.
     pub(super) value: Option<f64>,
-    /// Such as `500 agents`.
-    pub(super) label: String,
+    pub(super) stated: StatedLoad,
     /// The index of its cell in the study, once it has runs.
     pub(super) cell: Option<usize>,
     /// The verdict of each side, if the comparison has simulated it.
     pub(super) supports: Option<[Support; 2]>,
 }
 
+/// A load at which both sides run, as the user knows it.
+#[derive(Clone, Copy, Debug)]
+pub struct StatedLoad {
+    /// The agents of the baseline.
+    pub agent_count: u32,
+    /// Whether they are called users.
+    pub counts_users: bool,
+    /// The agents of the new side, if it has another number.
+    pub new_agent_count: Option<u32>,
+    /// The requests per second in the peak phase, if the load is a rate.
+    pub peak_hz: Option<f64>,
+    /// That rate of the new side, if it keeps a higher one.
+    pub new_peak_hz: Option<f64>,
+}
+
 impl CommonLoad {
     /// The load of both scenarios with `agent_count` agents.
     pub(super) fn of_count(base: &SavedCeiling, agent_count: u32) -> CommonLoad {
         let is_count = base.variable == Variable::Count;
-        let noun = if base.unit == "users" { "user" } else { "agent" };
         CommonLoad {
             agent_counts: [agent_count; 2],
             rate_hz: None,
             value: is_count.then_some(agent_count.into()),
-            label: ceiling_numbers::counted(f64::from(agent_count), noun),
+            stated: StatedLoad {
+                agent_count,
+                counts_users: base.unit == "users",
+                new_agent_count: None,
+                peak_hz: None,
+                new_peak_hz: None,
+            },
             cell: None,
             supports: None,
         }
@@ -70,14 +88,13 @@ impl CommonLoad {
             let peak_hz = factor * rate_hz * scenario.peak_load().unwrap_or(1.0);
             load.rate_hz = Some(factor * rate_hz);
             load.value = load.value.or(value);
-            let mut rate = format!("{} requests/s", number(rounded(peak_hz, 3)));
+            load.stated.peak_hz = Some(peak_hz);
             // A rate that the user has raised is under test. That of a recording only says when it was made.
             if factor == 1.0 && new_hz > rate_hz && scenario.recording.is_none() {
                 load.rate_hz = None;
                 load.value = load.value.filter(|_| value.is_none());
-                rate += &format!(" (now {})", number(rounded(peak_hz * new_hz / rate_hz, 3)));
+                load.stated.new_peak_hz = Some(peak_hz * new_hz / rate_hz);
             }
-            load.label = format!("{rate} with {}", load.label);
         }
         // The agents of a fixed load are a resource, so a change of their number is under test.
         if let ([before], [after]) = (counts[0], counts[1])
@@ -86,7 +103,7 @@ impl CommonLoad {
         {
             load.agent_counts[1] = *after;
             load.value = load.value.filter(|_| base.variable != Variable::Count);
-            load.label += &format!(" (now {})", number((*after).into()));
+            load.stated.new_agent_count = Some(*after);
         }
         load
     }

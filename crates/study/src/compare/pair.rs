@@ -1,24 +1,21 @@
 //! Compares one result with its baseline: first what both have stored, and then what the simulator adds.
 
 use std::collections::BTreeMap;
-use std::path::{Path, PathBuf};
-
-use ceiling_study::analysis::{
-    CellComparison, Gate, Incomparable, PairedStudy, RecordedStudy, StudyComparison,
-};
-use ceiling_study::run::{ExperimentError, Study};
 
 use super::common_load::CommonLoad;
 use super::saved_ceilings::{SavedCeiling, SavedCeilings};
-use super::saved_scenario::{Obstacle, VERSION};
-use super::settling::{Settling, Simulator, Spent, Stop};
+use super::settling::{Obstacle, Settling, Simulator, Spent, Stop};
+use crate::analysis::{CellComparison, Gate, Incomparable, PairedStudy, RecordedStudy, StudyComparison};
+use crate::run::{ExperimentError, Study};
+
+const VERSION: &str = env!("CARGO_PKG_VERSION");
 
 /// What one result directory has. Both parts are empty if there is no such result.
 #[derive(Default)]
 pub struct SavedResult {
     /// The runs of `ceiling run`.
     pub runs: Option<RecordedStudy>,
-    /// The ceilings, with their scenario.
+    /// The ceilings and the verdicts.
     pub ceilings: SavedCeilings,
 }
 
@@ -27,6 +24,8 @@ pub struct ResultPair {
     pub(super) name: String,
     /// The baseline comes first.
     pub(super) sides: [SavedResult; 2],
+    /// Whether both sides have the same runs at every load.
+    pub(super) has_same_scenario: bool,
     /// The paired runs, or why the stored ones cannot be compared.
     pub(super) runs: Option<Result<PairedStudy, Incomparable>>,
     /// Whether `runs` rests on stored cells, and so reports those that are missing.
@@ -38,14 +37,15 @@ pub struct ResultPair {
 }
 
 impl ResultPair {
-    /// Pairs the stored runs of both sides.
-    pub fn new(name: String, sides: [SavedResult; 2], gate: &Gate) -> ResultPair {
+    /// Pairs the stored runs of both sides. `has_same_inputs` says whether they have saved the same scenario and input files.
+    pub fn new(name: String, sides: [SavedResult; 2], has_same_inputs: bool, gate: &Gate) -> ResultPair {
         let [base, new] = sides.each_ref().map(|side| side.runs.as_ref());
         let have_ceilings = sides.iter().all(|side| !side.ceilings.all.is_empty());
         let has_stored_cells = if have_ceilings { base.and(new) } else { base.or(new) }.is_some();
         let runs = has_stored_cells.then(|| StudyComparison::of(&name, base, new, gate).outcome);
         let mut pair = ResultPair {
             name,
+            has_same_scenario: has_same_inputs && sides[0].ceilings.selected == sides[1].ceilings.selected,
             sides,
             runs,
             has_stored_cells,
@@ -58,15 +58,21 @@ impl ResultPair {
         pair
     }
 
-    /// Simulates what the stored results lack or leave undecided. Without a `simulator`, that is forbidden.
+    /// Simulates what the stored results lack or leave undecided. Without a `simulator`, that is forbidden. `open` returns the
+    /// scenarios of both sides, and is only called if they may be needed.
     ///
     /// # Errors
     /// Fails if a run fails.
-    pub fn settle(&mut self, gate: &Gate, simulator: Option<&Simulator<'_>>) -> Result<(), ExperimentError> {
-        if self.has_same_scenario() {
+    pub fn settle(
+        &mut self,
+        gate: &Gate,
+        simulator: Option<&Simulator<'_>>,
+        open: impl FnOnce() -> Result<[Study; 2], Obstacle>,
+    ) -> Result<(), ExperimentError> {
+        if self.has_same_scenario {
             self.share_ceilings();
         } else if self.is_comparable() {
-            match self.simulate(gate, simulator) {
+            match self.simulate(gate, simulator, open) {
                 Ok(()) => (),
                 Err(Stop::Obstacle(obstacle)) => self.obstacle = Some(obstacle),
                 Err(Stop::Failed(error)) => return Err(error),
@@ -75,17 +81,14 @@ impl ResultPair {
         Ok(())
     }
 
-    fn simulate(&mut self, gate: &Gate, simulator: Option<&Simulator<'_>>) -> Result<(), Stop> {
+    fn simulate(
+        &mut self,
+        gate: &Gate,
+        simulator: Option<&Simulator<'_>>,
+        open: impl FnOnce() -> Result<[Study; 2], Obstacle>,
+    ) -> Result<(), Stop> {
         let simulator = simulator.ok_or(Obstacle::Forbidden)?;
-        let [base, new] = self.sides.each_ref().map(|side| side.ceilings.open(simulator.scenario_files));
-        Settling::new(self, [base?, new?], gate, simulator).settle()
-    }
-
-    /// Whether both sides have the same runs at every load.
-    pub(super) fn has_same_scenario(&self) -> bool {
-        let [base, new] = self.ceilings();
-        let scenarios = base.scenario.as_ref().zip(new.scenario.as_ref());
-        base.selected == new.selected && scenarios.is_some_and(|(base, new)| base.is_same(new))
+        Settling::new(self, open()?, gate, simulator).settle()
     }
 
     /// Two commands estimate the ceilings of the same scenario differently, which is no change.
@@ -178,16 +181,5 @@ impl SavedResult {
             .iter()
             .flat_map(|runs| runs.cells.chunk_by(|one, other| one.key.axes == other.key.axes));
         chunks.map(|cells| &cells[0].key.axes)
-    }
-}
-
-impl SavedCeilings {
-    /// Opens the saved scenario. Its input files may lie next to one of the `scenario_files`, in the result directory or
-    /// above it, in the working directory, or in `scenarios`.
-    fn open(&self, scenario_files: &[PathBuf]) -> Result<Study, Obstacle> {
-        let folders = self.folder.ancestors().chain(crate::internal::SCENARIO_FOLDERS.map(Path::new));
-        let usual = folders.map(|folder| folder.join(format!("{}.toml", self.name)));
-        let paths: Vec<PathBuf> = scenario_files.iter().cloned().chain(usual).collect();
-        self.scenario.as_ref().ok_or(Obstacle::NoScenario)?.open(&paths)
     }
 }

@@ -1,35 +1,61 @@
-//! Says what has changed at one load, for the line of a topology.
+//! Finds what has changed at one load, for the line of a topology.
 
 use ceiling_core::metrics::MetricKey;
-use ceiling_study::analysis::{CellComparison, Change, Gate, Standing};
-use ceiling_wording::notation::Notation;
 
-use super::rows::number;
+use super::common_load::StatedLoad;
+use crate::analysis::{CellComparison, Change, Gate, Standing};
 
 /// Further changes are only in the table.
 const CHANGE_COUNT_MAX: usize = 3;
 
 /// The changes of a topology at one load.
 #[derive(Clone, Debug)]
-pub(super) struct AtLoad {
-    /// Such as `at 500 agents, task latency 9.81 s → 14.4 s (+47 %)`.
-    pub(super) clause: String,
-    pub(super) standing: Standing,
-    pub(super) is_open: bool,
+pub struct AtLoad {
+    /// The load.
+    pub load: ComparedLoad,
+    /// What has changed there.
+    pub finding: LoadFinding,
+    /// The worst standing of any change.
+    pub standing: Standing,
+    /// Whether a change leaves room for a regression.
+    pub is_open: bool,
+}
+
+/// A load at which the metrics of a topology are compared.
+#[derive(Clone, Copy, Debug)]
+pub enum ComparedLoad {
+    /// A load at which both sides have runs.
+    Stated(StatedLoad),
+    /// The load whose metrics `find` or `plan` has saved, in the unit of the new ceiling.
+    Saved(f64),
+    /// The ceiling of each side.
+    Ceiling,
+}
+
+/// What has changed at a load.
+#[derive(Clone, Debug)]
+pub enum LoadFinding {
+    /// The runs no longer reach a steady state.
+    WorseStatus,
+    /// This metric no longer has a value.
+    Gone(MetricKey),
+    /// The major changes, the most important first. There may be none.
+    Changes(Vec<Change>),
 }
 
 impl AtLoad {
-    pub(super) fn of_cell(load: &str, cell: &CellComparison, gate: &Gate) -> AtLoad {
-        let failure = match cell.gone().next() {
-            _ if cell.has_worse_status() => "the runs no longer reach a steady state".to_owned(),
-            Some(gone) => format!("{} no longer has a value", gone.metric.spoken()),
+    pub(super) fn of_cell(load: StatedLoad, cell: &CellComparison, gate: &Gate) -> AtLoad {
+        let load = ComparedLoad::Stated(load);
+        let finding = match cell.gone().next() {
+            _ if cell.has_worse_status() => LoadFinding::WorseStatus,
+            Some(gone) => LoadFinding::Gone(gone.metric),
             None => return AtLoad::of_changes(load, &cell.changes, gate),
         };
-        AtLoad { clause: format!("at {load}, {failure}"), standing: Standing::Regressed, is_open: false }
+        AtLoad { load, finding, standing: Standing::Regressed, is_open: false }
     }
 
-    /// Names the changes that fail, and the clear ones that users notice.
-    pub(super) fn of_changes(load: &str, changes: &[Change], gate: &Gate) -> AtLoad {
+    /// Selects the changes that fail, and the clear ones that users notice.
+    pub(super) fn of_changes(load: ComparedLoad, changes: &[Change], gate: &Gate) -> AtLoad {
         let noticed = Gate::metrics_of_topologies();
         let fails = |change: &Change| change.standing >= Standing::Unproven;
         let is_clear = |change: &Change| {
@@ -49,13 +75,9 @@ impl AtLoad {
         let is_repetition =
             |index: usize| whole_of(metrics[index]).is_some_and(|whole| metrics[..index].contains(&whole));
         let shown = (0..named.len()).filter(|index| !is_repetition(*index)).take(CHANGE_COUNT_MAX);
-        let phrases: Vec<String> = shown.map(|index| phrase(named[index])).collect();
         AtLoad {
-            clause: if phrases.is_empty() {
-                format!("no major change for users at {load}")
-            } else {
-                format!("at {load}, {}", phrases.join(", "))
-            },
+            load,
+            finding: LoadFinding::Changes(shown.map(|index| named[index]).cloned().collect()),
             standing: changes.iter().map(|change| change.standing).max().unwrap_or(Standing::Identical),
             is_open: changes.iter().any(Change::is_open),
         }
@@ -71,12 +93,4 @@ fn whole_of(metric: MetricKey) -> Option<MetricKey> {
         MetricKey::HottestStation | MetricKey::BusiestResource => Some(MetricKey::HubCpu),
         _ => None,
     }
-}
-
-fn phrase(change: &Change) -> String {
-    let [base, new] = [change.base, change.new].map(|value| number(change.metric, value, 3));
-    // A percentage of a percentage would confuse.
-    let ratio = Some(change.ratio()).filter(|ratio| ratio.is_finite() && change.metric.unit() != "1");
-    let ratio = ratio.map(|ratio| format!(" ({})", Notation::Percent.signed(ratio))).unwrap_or_default();
-    format!("{} {base} → {new}{ratio}", change.metric.spoken())
 }

@@ -4,14 +4,12 @@ use std::collections::BTreeMap;
 
 use ceiling_core::metrics::MetricKey;
 use ceiling_scenario::Model;
-use ceiling_study::analysis::{Change, Gate};
-use ceiling_study::judge::{Basis, Support};
-use ceiling_study::run::{RunResult, pooled_estimate};
-use ceiling_study::search::{Evaluation, FoundCeiling, SupportedSizes};
-use ceiling_wording::recovery::RecoveryRecord;
 use serde::{Deserialize, Serialize};
 
-use crate::report::latency_difference::closed_loop_latency_s;
+use crate::analysis::{Change, Gate, closed_loop_latency_s};
+use crate::judge::{Basis, Recovery, Support};
+use crate::run::{RunResult, pooled_estimate};
+use crate::search::{Evaluation, FoundCeiling, SupportedSizes};
 
 /// Results of version 0.3.0 and earlier lack all of it.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -26,8 +24,43 @@ pub struct SavedWork {
     own_load: Option<OwnLoad>,
     /// The test of recovery, if there was one.
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub(super) recovery: Option<RecoveryRecord>,
+    pub recovery: Option<RecoveryRecord>,
 }
+
+/// A [`Recovery`] in the JSON of an answer, and in saved results.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct RecoveryRecord {
+    /// Whether the load in question recovers.
+    pub verdict: String,
+    /// The load in question.
+    pub load: f64,
+    /// The unit of the loads.
+    pub unit: String,
+    /// The part that stalls.
+    pub stalled: String,
+    /// The duration of the stall.
+    pub stall_s: f64,
+    /// The recovery ceiling.
+    pub ceiling: Option<f64>,
+    /// The largest load that was seen to recover.
+    pub recovers_at: Option<f64>,
+    /// The smallest load that was seen not to.
+    pub fails_at: Option<f64>,
+    /// The names of the causes of a collapse.
+    pub causes: Vec<String>,
+    /// The settings that cure it.
+    pub cure: Vec<String>,
+    /// The load that recovers with them.
+    pub cured_load: Option<f64>,
+    /// Whether a longer stall lowers the recovery ceiling.
+    pub falls_with_longer_stall: bool,
+    /// The result in sentences.
+    pub text: String,
+}
+
+/// Words a test of recovery.
+type Recorder = fn(&Recovery) -> RecoveryRecord;
 
 /// What users notice at one load.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -49,7 +82,7 @@ impl SavedWork {
     }
 
     /// The work at the ceiling that `run` states. An interpolated one has the latency of the nearest supported count.
-    pub(super) fn of_sizes(sizes: &SupportedSizes<'_>, scenario: &Model) -> SavedWork {
+    pub fn of_sizes(sizes: &SupportedSizes<'_>, scenario: &Model, record: Recorder) -> SavedWork {
         let work = match (sizes.found, sizes.ceiling().and(sizes.largest())) {
             (Some(found), _) => SavedWork::at_ceiling(found, scenario),
             (None, Some(size)) => SavedWork {
@@ -59,24 +92,24 @@ impl SavedWork {
             },
             (None, None) => SavedWork::default(),
         };
-        work.with_recovery(sizes.basis)
+        work.with_recovery(sizes.basis, record)
     }
 
     /// Also has the metrics at the load that the answer is about, if the search has simulated it.
-    pub(crate) fn of_search(found: &FoundCeiling, scenario: &Model) -> SavedWork {
+    pub fn of_search(found: &FoundCeiling, scenario: &Model, record: Recorder) -> SavedWork {
         let load = found.answer().load;
         let own = found.evaluations.iter().find(|one| Some(one.value) == load);
         SavedWork::at_ceiling(found, scenario)
             .with_own_load(own.map(|one| (one.value, &one.runs[..])))
-            .with_recovery(found.basis())
+            .with_recovery(found.basis(), record)
     }
 
     /// Adds the test of recovery that an answer has, unless it has no result and no collapse is suspected.
     #[must_use]
-    pub fn with_recovery(self, basis: Option<&Basis>) -> SavedWork {
+    pub fn with_recovery(self, basis: Option<&Basis>, record: Recorder) -> SavedWork {
         let recovery = basis.and_then(|basis| basis.recovery.as_ref());
         let recovery = recovery.filter(|one| one.is_suspected || one.support() != Support::Unknown);
-        SavedWork { recovery: recovery.map(RecoveryRecord::of), ..self }
+        SavedWork { recovery: recovery.map(record), ..self }
     }
 
     /// Adds the metrics of the runs at one load.

@@ -1,18 +1,34 @@
 //! Judges how the recovery ceiling of a topology has changed.
 
-use ceiling_numbers::rounded;
-use ceiling_wording::phrases::integer;
-
 use super::saved_ceilings::SavedCeiling;
 
 /// A change of the recovery ceiling that a comparison states.
 #[derive(Clone, Debug)]
-pub(super) struct RecoveryChange {
-    pub(super) clause: String,
+pub struct RecoveryChange {
+    /// What has changed.
+    pub finding: RecoveryFinding,
     /// Whether a load fails now that is lower, by more than the threshold, than one that recovered before.
     pub(super) has_regressed: bool,
     /// Whether the tests leave room for that.
     pub(super) is_open: bool,
+}
+
+/// How the tests of recovery differ. Loads have the unit of the new test.
+#[derive(Clone, Copy, Debug)]
+pub enum RecoveryFinding {
+    /// The new side lacks the result of a test.
+    Untested,
+    /// The new side does not recover, and the baseline was untested.
+    FailsFirstTest,
+    /// The largest loads that recover, the baseline's first.
+    Moved([f64; 2]),
+    /// No load of the new side was seen to recover.
+    FellBelow {
+        /// The largest load from which the baseline recovers.
+        before: f64,
+        /// The smallest load from which the new side does not.
+        fails_at: f64,
+    },
 }
 
 impl RecoveryChange {
@@ -30,27 +46,21 @@ impl RecoveryChange {
                 (Some(if is_same_load { supported.min(after.load) } else { after.load }), false)
             }
         };
-        let open =
-            |clause: &str| RecoveryChange { clause: clause.to_owned(), has_regressed: false, is_open: true };
+        let open = |finding| RecoveryChange { finding, has_regressed: false, is_open: true };
         let (before, now) = match (before, after.recovers_at, after.fails_at) {
-            (Some(_), None, None) => {
-                return Some(open("recovery is untested, which `[recovery]` would change"));
-            }
-            (None, _, Some(_)) if !had_failed => {
-                return Some(open("does not recover from a stall, and was untested"));
-            }
+            (Some(_), None, None) => return Some(open(RecoveryFinding::Untested)),
+            (None, _, Some(_)) if !had_failed => return Some(open(RecoveryFinding::FailsFirstTest)),
             (Some(before), now, fails_at) if had_failed || fails_at.is_some() => (before, now.unwrap_or(0.0)),
             _ => return None,
         };
         let least = (1.0 - threshold) * before;
         let has_regressed = after.fails_at.is_some_and(|fails_at| fails_at <= least);
-        let text = |load: f64| integer(rounded(load, 3));
-        let shown = after
-            .recovers_at
-            .map(text)
-            .or(after.fails_at.map(|load| format!("fewer than {}", text(load))))?;
-        (now != before).then(|| RecoveryChange {
-            clause: format!("recovery ceiling {} → {shown} {}", text(before), after.unit),
+        let finding = match after.recovers_at {
+            Some(now) => RecoveryFinding::Moved([before, now]),
+            None => RecoveryFinding::FellBelow { before, fails_at: after.fails_at? },
+        };
+        (now != before).then_some(RecoveryChange {
+            finding,
             has_regressed,
             is_open: !has_regressed && now < least,
         })
