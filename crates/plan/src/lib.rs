@@ -184,6 +184,10 @@ impl CapacityPlan {
         if recovery::is_required(study, &plan.topology) {
             plan.require_recovery();
         }
+        let gaps = plan.unknowns.iter().map(|unknown| Note::from(unknown.gap.clone()));
+        let next_step = plan.unknowns.first().map(|first| Note::NextStep { gap: first.gap.clone() });
+        let notes: Vec<Note> = plan.notes_on_changes().into_iter().chain(gaps).chain(next_step).collect();
+        plan.answers[0].add_notes(notes, &plan.terms);
         Ok(plan)
     }
 

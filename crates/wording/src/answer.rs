@@ -211,6 +211,11 @@ impl AnswerRecord {
         (self.verdict, self.reason) = (name(verdict), Some(reason.to_owned()));
     }
 
+    /// Adds notes that only one command has.
+    pub fn add_notes(&mut self, notes: impl IntoIterator<Item = Note>, terms: &Terms) {
+        self.notes.extend(notes.into_iter().map(|note| NoteRecord::of(&note, terms)));
+    }
+
     /// Adds what the topology saves by reuse.
     #[must_use]
     pub fn with_saving(self, saving: Option<SavingRecord>) -> AnswerRecord {

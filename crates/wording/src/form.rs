@@ -9,6 +9,7 @@ use serde::Serialize;
 
 use crate::columns::wrapped;
 use crate::notes::NoteRecord;
+use crate::notes::values::Values;
 use crate::recovery::in_brief;
 use crate::terms::Terms;
 use crate::verdict::{Claim, VerdictText};
@@ -48,6 +49,9 @@ pub struct LineRecord {
     #[serde(skip_serializing_if = "Option::is_none")]
     topology: Option<String>,
     text: String,
+    /// The numbers of a note.
+    #[serde(skip_serializing_if = "Values::is_empty")]
+    values: Values,
     /// The first clause of a verdict.
     #[serde(skip_serializing_if = "Option::is_none")]
     headline: Option<String>,
@@ -160,6 +164,7 @@ impl Form {
                 kind: "verdict",
                 topology: topology.clone(),
                 text: line_of(verdict),
+                values: Values::new(),
                 headline: Some(statement.headline.clone()),
                 is_support: statement.claim.as_ref().is_some_and(Claim::is_support),
                 is_folded: false,
@@ -171,6 +176,7 @@ impl Form {
                         kind: note.record.kind,
                         topology: topology.clone(),
                         text: note.record.text.clone(),
+                        values: note.record.values.clone(),
                         headline: None,
                         is_support: false,
                         is_folded: !shown.contains(&index),

@@ -6,12 +6,14 @@ pub mod one_job;
 mod plan;
 pub mod remedies;
 pub mod reuse;
+pub(crate) mod values;
 
 use ceiling_numbers::{percent, rough_percent, rounded};
 use ceiling_study::answer::Note;
 use ceiling_study::judge::{Effect, INPUT};
 use serde::Serialize;
 
+use self::values::{Values, values};
 use crate::gaps::{self, OpenQuestion};
 use crate::notation::{Notation, money};
 use crate::phrases::{self, agents, duration, integer};
@@ -28,6 +30,8 @@ pub struct NoteRecord {
     effect: &'static str,
     #[serde(skip_serializing_if = "Option::is_none")]
     effect_ratio: Option<f64>,
+    #[serde(skip_serializing_if = "Values::is_empty")]
+    pub(crate) values: Values,
 }
 
 impl NoteRecord {
@@ -38,7 +42,7 @@ impl NoteRecord {
             Effect::Ratio(_) | Effect::Unknown => ("unknown", None),
             Effect::None => ("none", None),
         };
-        NoteRecord { kind: note.kind(), text: words(note, terms), effect, effect_ratio }
+        NoteRecord { kind: note.kind(), text: words(note, terms), effect, effect_ratio, values: values(note) }
     }
 }
 

@@ -10,6 +10,7 @@ use ceiling_study::judge::{Basis, Doubt, Support, Violation, is_of_cost};
 use ceiling_study::search::what_if::Searched;
 use ceiling_study::search::{Criterion, Ending, FoundCeiling};
 use ceiling_study::session::CeilingRow;
+use ceiling_wording::answer::AnswerRecord;
 use ceiling_wording::form::Form;
 use ceiling_wording::notation::{Notation, ceiling_estimate};
 use ceiling_wording::phrases::{doubt, integer, limit_label, violations};
@@ -78,6 +79,15 @@ pub(super) fn answer(study: &CeilingStudy<'_>, row: &CeilingRow) -> String {
     form.add(Note::of_bases(&Vec::from_iter(row.found.basis())));
     form.add(gap_of_threshold(&study.loaded.scenario).map(Note::from));
     form.full().trim_end().to_owned()
+}
+
+/// The answer for one topology in JSON, with the notes that only a search has.
+pub(super) fn record(study: &CeilingStudy<'_>, row: &CeilingRow) -> AnswerRecord {
+    let (scenario, found) = (&study.loaded.scenario, &row.found);
+    let mut record = AnswerRecord::of(scenario, study.name(row.topology), &found.answer());
+    let own = too_few(found).into_iter().chain(quota_of_backlog(scenario, found));
+    record.add_notes(own.chain(hosted::notes(study, row.topology, found)), &study.terms());
+    record
 }
 
 /// Adds the verdict on a topology with its notes. Returns those that close it.

@@ -60,10 +60,7 @@ impl<'a> CeilingStudy<'a> {
 
     /// The typed answer for each topology.
     pub fn answers(&self) -> Vec<AnswerRecord> {
-        self.ceilings
-            .iter()
-            .map(|row| AnswerRecord::of(&self.loaded.scenario, self.name(row.topology), &row.found.answer()))
-            .collect()
+        self.ceilings.iter().map(|row| answer::record(self, row)).collect()
     }
 
     /// All that the ceilings meet. A requirement on one topology starts with its name.

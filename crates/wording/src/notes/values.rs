@@ -1,0 +1,291 @@
+//! The numbers of a note for programs, such as the laws of `tests/audit`, which must not read its sentences.
+//!
+//! A name is released, and means the same in every note. The value of a metric has the name of that metric.
+
+use std::collections::BTreeMap;
+
+use ceiling_core::metrics::MetricKey;
+use ceiling_numbers::rounded;
+use ceiling_scenario::internal::Ignored;
+use ceiling_study::analysis::ScalingTable;
+use ceiling_study::answer::{Gap, Lead, LoadTest, Narrowing, Note};
+use ceiling_study::judge::{AfterFaults, Caveat, ForecastChecks, LeaseFinding, NeedSubject};
+use serde::Serialize;
+
+use crate::forecast::has_one_model;
+
+/// The significant digits of a number that is not whole.
+const DIGIT_COUNT: usize = 4;
+
+/// The values of a note by their names. A kind always has the same names, and `None` for what it does not state.
+pub(crate) type Values = BTreeMap<&'static str, Option<Value>>;
+
+/// A number, or the name of a topology, a key or a metric.
+#[derive(Clone, Debug, Serialize)]
+#[serde(untagged)]
+pub(crate) enum Value {
+    Whole(i64),
+    Number(f64),
+    Name(String),
+}
+
+type Entry = (&'static str, Option<Value>);
+
+/// The values of `note`. Most kinds have none.
+pub(crate) fn values(note: &Note) -> Values {
+    let entries = match note {
+        Note::Caveat { caveat } => of_caveat(caveat),
+        Note::Gap { gap } | Note::Unknown { gap } => of_gap(gap),
+        Note::NextStep { gap } => vec![probe_rate(gap)],
+        Note::AfterFaultsAt { after, at } => [of_faults(*after), vec![name("at", Some(at))]].concat(),
+        _ => of_failure(note)
+            .or_else(|| of_result(note))
+            .or_else(|| of_comparison(note))
+            .or_else(|| of_input(note))
+            .unwrap_or_default(),
+    };
+    entries.into_iter().collect()
+}
+
+fn of_caveat(caveat: &Caveat) -> Vec<Entry> {
+    match caveat {
+        Caveat::Overloaded(load) => vec![number("offered_ratio", load.resource.busy_ratio)],
+        Caveat::Outage(ratio) => vec![number("availability_ratio", *ratio)],
+        Caveat::AfterFaults(after) => of_faults(*after),
+        Caveat::FalseDeaths(count) => vec![number("false_death_count", *count)],
+        Caveat::NoDeadlockSeen(time_s) => vec![number("simulated_s", *time_s)],
+        Caveat::Rejected(ratio) => vec![number("rejected_ratio", *ratio)],
+        Caveat::Fallbacks(ratio) => vec![number("fallback_ratio", *ratio)],
+        Caveat::SkippedSubagents(ratio) => vec![number("skipped_ratio", *ratio)],
+        Caveat::DroppedMessages(ratio) => vec![number("dropped_messages_ratio", *ratio)],
+        Caveat::CutCascades(ratio) => vec![number("cut_cascades_ratio", *ratio)],
+        Caveat::SustainedPosts(factor) => vec![number("branching_factor", *factor)],
+        Caveat::Lease(effect) => {
+            let is_stated = matches!(effect.finding, LeaseFinding::TooShort | LeaseFinding::RepeatsInFaults);
+            let ratio = is_stated.then_some(effect.duplicate_ratio);
+            vec![load(effect.agent_count), number("duplicate_jobs_ratio", ratio)]
+        }
+        Caveat::BeyondMeasured(beyond) => {
+            let [lower_s, upper_s] = beyond.curve.range_s(beyond.load);
+            vec![number("lower_s", lower_s), number("upper_s", upper_s)]
+        }
+        Caveat::Ignored(pair) => vec![name("key", ignored_key(*pair))],
+        _ => Vec::new(),
+    }
+}
+
+fn of_faults(after: AfterFaults) -> Vec<Entry> {
+    vec![
+        number("delayed_ratio", after.delayed_ratio),
+        number("normal_after_s", after.normal_after_s.filter(|_| !after.is_recurring)),
+        number("false_death_count", Some(after.false_death_count).filter(|count| *count > 0.0)),
+    ]
+}
+
+/// The last part of the key that does less than its user may expect.
+fn ignored_key(pair: Ignored) -> Option<&'static str> {
+    match pair {
+        Ignored::PriorityByLog | Ignored::PriorityByResource | Ignored::PriorityByModel => Some("priority"),
+        Ignored::AssignmentByHeldResource => Some("assignment"),
+        Ignored::CallsByOwnCpu(_) => Some("cpu"),
+        _ => None,
+    }
+}
+
+fn of_gap(gap: &Gap) -> Vec<Entry> {
+    match gap {
+        Gap::ExtrapolatedServer { distance } => vec![number("load_to_measured_ratio", distance.load_ratio)],
+        Gap::ShortContexts { agent_count } => vec![load(*agent_count)],
+        Gap::ChanceMatches { threshold, outcome_count, ratio } => vec![
+            number("threshold", *threshold),
+            number("outcome_count", f64::from(*outcome_count)),
+            number("match_ratio", *ratio),
+        ],
+        Gap::UnlimitedModels { peak_call_count } | Gap::NoKnownLimit { peak_call_count } => {
+            vec![number("peak_call_count", f64::from(*peak_call_count))]
+        }
+        Gap::BeyondRecording { factor } => vec![number("load_to_recorded_ratio", *factor)],
+        Gap::Unreached { unreached } => {
+            vec![number("needed_at_once", unreached.wanted_count), probe_rate(gap)]
+        }
+        Gap::MockedProvider { quotas } => vec![
+            number("needed_calls_per_minute", quotas.call_count),
+            number("needed_tokens_per_minute", quotas.token_count),
+        ],
+        Gap::TooClose { remedy } => {
+            let count = if let Narrowing::Recording(count) = remedy { Some(*count as f64) } else { None };
+            vec![number("needed_request_count", count)]
+        }
+        Gap::NoRow { user_count } => vec![load(*user_count)],
+        _ => Vec::new(),
+    }
+}
+
+/// The rate of the probe that would settle a gap.
+fn probe_rate(gap: &Gap) -> Entry {
+    let test = if let Gap::Unreached { unreached } = gap { Some(unreached.test) } else { None };
+    number("probe_rate_hz", if let Some(LoadTest::ProbeAtRate(hz)) = test { Some(hz) } else { None })
+}
+
+/// The notes on work that fails, or stops growing.
+fn of_failure(note: &Note) -> Option<Vec<Entry>> {
+    Some(match note {
+        Note::Plateau { plateau } => vec![
+            load(plateau.to),
+            number("other_load", f64::from(plateau.from)),
+            number("throughput_factor", plateau.gain),
+        ],
+        Note::TooFew { agent_count, .. } | Note::FailsWithMore { agent_count } => vec![load(*agent_count)],
+        Note::Deadlock { agent_count, runs, .. } => {
+            vec![load(*agent_count), number("deadlocked_ratio", runs.count as f64 / runs.run_count as f64)]
+        }
+        Note::ExceedsKvCache { agent_count, attempt_count, .. }
+        | Note::ExceedsQuota { agent_count, attempt_count, .. } => {
+            vec![load(*agent_count), number("oversized_calls_per_request", *attempt_count)]
+        }
+        Note::Rejections { agent_count, ratio, .. } => {
+            vec![load(*agent_count), number("rejected_ratio", *ratio)]
+        }
+        Note::Peak { top, .. } => vec![load(top.value), number("throughput_hz", top.throughput_hz.mean)],
+        Note::SessionsAtPeak { session_count } => vec![number("max_sessions", *session_count as f64)],
+        Note::Thrashing { level } => vec![load(level.value), number("cache_hit_ratio", level.hit_ratio)],
+        Note::BlindRouter { hit_ratio } => vec![number("cache_hit_ratio", *hit_ratio)],
+        _ => return None,
+    })
+}
+
+/// The notes on cost, on one job and on reuse.
+fn of_result(note: &Note) -> Option<Vec<Entry>> {
+    Some(match note {
+        Note::Cost { each, daily, .. } => {
+            vec![number("cost_per_request", each.mean), number("cost_per_day", daily.map(|cost| cost.mean))]
+        }
+        Note::Speedup { speedup, .. } | Note::FurtherSpeedup { speedup } => vec![
+            load(speedup.agent_count),
+            number("other_load", f64::from(speedup.fewer_count)),
+            number("speed_factor", speedup.gain.mean),
+        ],
+        Note::CostOfJob { agent_count, total, .. } => {
+            vec![load(*agent_count), number("total_cost", total.map(|cost| cost.mean))]
+        }
+        Note::CostOfStart { agent_count, total, .. } => {
+            vec![load(*agent_count), number("total_cost", total.mean)]
+        }
+        Note::TimeUse { agent_count, ratios } => {
+            let useful = ratios.iter().find(|(metric, _)| *metric == MetricKey::UsefulTime);
+            vec![load(*agent_count), number("useful_time_ratio", useful.map(|(_, ratio)| *ratio))]
+        }
+        Note::QuotaOfBacklog { agent_count, time_s, .. } => {
+            vec![load(*agent_count), number("backlog_done_s_max", *time_s)]
+        }
+        Note::Reuse { agent_count, ratio, wrong_ratio } => vec![
+            load(*agent_count),
+            number("reuse_ratio", *ratio),
+            number("wrong_by_reuse_ratio", *wrong_ratio),
+        ],
+        Note::SavingDetails { saved, .. } => vec![number("task_latency_s_mean", saved.latencies_s[1])],
+        Note::ReuseForecast { agent_count, sample_count, .. } => vec![
+            number("forecast_from_load", Some(*agent_count).filter(|count| *count > 0.0)),
+            number("sample_count", f64::from(*sample_count)),
+        ],
+        _ => return None,
+    })
+}
+
+/// The notes on several topologies. The values of a list are those of its first entry.
+fn of_comparison(note: &Note) -> Option<Vec<Entry>> {
+    let of_lead = |best: &str, lead: &Lead| {
+        vec![
+            name("topology", Some(best)),
+            name("other_topology", Some(&lead.over)),
+            number("lead_factor", lead.ratio.mean),
+        ]
+    };
+    Some(match note {
+        Note::RankingByCeiling { best, leads, .. } => of_lead(best, leads.first()?),
+        Note::RankingByLatency { best, leads, agent_count, .. } => {
+            let lead = leads.first()?;
+            let cause = lead.cause.as_ref();
+            let mut entries = of_lead(best, lead);
+            entries.push(load(*agent_count));
+            entries.push(name("component", cause.map(|cause| cause.component.name())));
+            entries.push(number("added_s", cause.map(|cause| cause.added_s)));
+            entries
+        }
+        Note::Slower { slower } => vec![name("topology", Some(&slower.names[0]))],
+        Note::RankingOfSweep { case_count, wins, tie_count, .. } => vec![
+            number("case_count", *case_count as f64),
+            number("win_count", wins.iter().map(|(_, count)| *count as f64).sum::<f64>()),
+            number("tie_count", *tie_count as f64),
+        ],
+        Note::UnequalWork { work, .. } => vec![
+            name("topology", Some(&work.heavy.0)),
+            number("load", work.agent_count.map(f64::from)),
+            number("coordination_s", work.heavy.1),
+        ],
+        Note::BusyCores { agent_count, cores, .. } => {
+            let (count, topology) = cores.first()?;
+            let load = number("load", agent_count.map(f64::from));
+            vec![name("topology", Some(topology)), load, number("busy_cores", *count)]
+        }
+        Note::FullBuckets { evictions, .. } => {
+            let (ratio, topology, agent_count) = evictions.first()?;
+            let ratio = number("evicted_matches_ratio", *ratio);
+            vec![name("topology", Some(topology)), load(*agent_count), ratio]
+        }
+        _ => return None,
+    })
+}
+
+/// The notes on a recording or a table.
+fn of_input(note: &Note) -> Option<Vec<Entry>> {
+    Some(match note {
+        Note::ModelDemand { calls_at_once, calls_per_minute, tokens_per_minute, .. } => vec![
+            number("calls_at_once", *calls_at_once),
+            number("calls_per_minute", *calls_per_minute),
+            number("tokens_per_minute", *tokens_per_minute),
+        ],
+        Note::NeededQuotas { level, calls_at_once, calls_per_minute, tokens_per_minute } => vec![
+            number("needed_at_once", calls_at_once / level),
+            number("needed_calls_per_minute", calls_per_minute / level),
+            number("needed_tokens_per_minute", tokens_per_minute.map(|tokens| tokens / level)),
+        ],
+        Note::NeedsOfTarget { checks } => of_needs(checks),
+        Note::TableCeiling { table } => {
+            let (least, most) = table.ceiling();
+            let first_near_best = table.sizes()[ScalingTable::first_near_best(&table.rates())];
+            vec![load(most.map_or(first_near_best, |_| least))]
+        }
+        Note::TableShape { table } => vec![
+            number("below_peak_ratio", 1.0 - table.last_to_best()),
+            number("lost_per_user_ratio", table.slowdown_at(table.last_size()).map(|own| 1.0 - 1.0 / own)),
+        ],
+        _ => return None,
+    })
+}
+
+fn of_needs(checks: &ForecastChecks) -> Vec<Entry> {
+    let requests = checks.needs.iter().find(|need| need.subject == NeedSubject::Requests);
+    let calls = checks.needs.iter().find(|need| matches!(need.subject, NeedSubject::Model(_)));
+    vec![
+        number("requests_at_once", requests.map(|need| need.count)),
+        number("calls_at_once", calls.filter(|_| has_one_model(checks)).map(|need| need.count)),
+    ]
+}
+
+/// The agent count, or the value of the searched key, that a note is about.
+fn load(value: impl Into<f64>) -> Entry {
+    number("load", value.into())
+}
+
+fn number(label: &'static str, value: impl Into<Option<f64>>) -> Entry {
+    let of = |value: f64| match value.fract() == 0.0 {
+        true => Value::Whole(value as i64),
+        false => Value::Number(rounded(value, DIGIT_COUNT)),
+    };
+    (label, value.into().filter(|value| value.is_finite()).map(of))
+}
+
+fn name(label: &'static str, value: Option<&str>) -> Entry {
+    (label, value.map(|text| Value::Name(text.to_owned())))
+}
