@@ -84,6 +84,13 @@ def seed_range(text: str) -> range:
     return range(int(first), int(last or first) + 1)
 
 
+def binary_or_exit(parser: argparse.ArgumentParser) -> str:
+    binary = shutil.which(os.environ.get("CEILING", "")) or parser.error(
+        "set CEILING to the path of the binary"
+    )
+    return str(Path(binary).resolve())
+
+
 def parse_arguments() -> argparse.Namespace:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--seeds", type=seed_range, default="1-100", metavar="A-B", help="default: 1-100")
@@ -94,11 +101,8 @@ def parse_arguments() -> argparse.Namespace:
     )
     parser.add_argument("--keep", type=Path, metavar="DIR", help="save the failing scenarios here")
     arguments = parser.parse_args()
-    binary = shutil.which(os.environ.get("CEILING", "")) or parser.error(
-        "set CEILING to the path of the binary"
-    )
     arguments.laws = arguments.laws or list(LAWS)[: len(BASIC_LAWS) if arguments.basic else None]
-    arguments.binary = str(Path(binary).resolve())
+    arguments.binary = binary_or_exit(parser)
     return arguments
 
 

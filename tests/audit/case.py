@@ -7,6 +7,8 @@ from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
+from stated import of_kind
+
 if TYPE_CHECKING:
     from draft import Draft
     from product import Json, Plain, Product
@@ -51,6 +53,22 @@ class Case:
     def found(self) -> Json:
         return self.product.find(self.scenario)
 
+    def has_note(self, kind: str) -> bool:
+        """Whether the answer of `find` has a note of this kind."""
+        return bool(of_kind(self.found["notes"], kind))
+
+    @property
+    def bottleneck(self) -> str | None:
+        """The resource whose utilization sets the ceiling, unless the work fails there or just beyond it."""
+        search = self.found["search"]
+        if not self.found["ceiling"] or not search["broke_first"] or search["violation"]:
+            return None
+        if self.found["half_width"] is None and self.found["breaks_at"]:
+            work_succeeds = self.plain(self.found["breaks_at"]).answer["checks"][0]
+            if work_succeeds["holds"] == "no":
+                return None
+        return str(search["station"]) if search["station"] else None
+
     @property
     def ceiling(self) -> float:
         if not self.found["ceiling"]:
@@ -94,8 +112,9 @@ class Case:
         """Plain runs at `load` that report a further metric."""
         return self.plain(self.load, scenario.changed({"ceiling.requirements": [f"{metric} <= {bound}"]}))
 
-    def size_of(self, queue: str) -> str | None:
-        return next((key for pattern, key in self.draft.sizes.items() if re.search(pattern, queue)), None)
+    def size_of(self, resource: str) -> str | None:
+        sizes = self.draft.sizes.items()
+        return next((key for pattern, key in sizes if re.search(pattern, f"{resource} CPU")), None)
 
     def lifted(self, keys: list[str]) -> Scenario:
         scenario = self.scenario

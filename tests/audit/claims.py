@@ -6,34 +6,36 @@ import math
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
-from stated import COUNT, NUMBER, mean, number
+from stated import ROUNDING, MissingError, mean, number, value
 
 if TYPE_CHECKING:
-    import re
     from collections.abc import Callable
 
     from case import Case
     from product import Json
 
-VALUE = f"(?P<value>{NUMBER})"
-OTHER = r"(?P<other>[\d,]+)"
 LATENCY = "task_latency_s_mean"
 SIGNATURE_BITS = 64
+PERCENT = 0.01
 
 
 @dataclass(frozen=True)
 class Facts:
-    """The runs that one sentence is about."""
+    """The runs that one note is about."""
 
     case: Case
     output: Json
     """The output of `run` at a load within the ceiling."""
-    stated: re.Match[str]
+    note: Json
 
-    def __call__(self, metric: str, group: str = "agents") -> float:
-        """A metric at the agent count in a group of the sentence, or else at that of the output."""
-        count = self.stated.groupdict().get(group)
-        agents = round(number(count)) if count else None
+    def __getitem__(self, name: str) -> float:
+        """A number of the note."""
+        return float(value(self.note, name))
+
+    def __call__(self, metric: str, load: float | None = None) -> float:
+        """A metric at `load`, or else at the load of the note, or else at that of the output."""
+        load = load or self.note.get("values", {}).get("load")
+        agents = round(load) if load else None
         if agents is None or any(cell["agents"] == agents for cell in self.output["cells"]):
             return mean(self.output, metric, agents)
         return mean(self.case.product.run(self.case.searched.changed({"agents": [agents]})), metric)
@@ -50,11 +52,26 @@ class Facts:
 @dataclass(frozen=True)
 class Claim:
     kind: str
-    pattern: str
-    truth: str | Callable[[Facts], float]
-    """A metric, or a function of several."""
-    margin: float = 0.06
-    """This covers the rounding. A number from other runs than the truth needs more."""
+    name: str
+    """The name of a value, which a note of this kind must have. The claim covers it in any other note too."""
+    truth: Callable[[Facts], float] | None = None
+    """By default, it is the metric with that name."""
+    margin: float = ROUNDING
+    """A number from other runs than the truth needs more."""
+    slack: float = 0
+    applies: Callable[[Json], bool] = lambda note: True
+
+
+def _is_of_app(note: Json) -> bool:
+    return bool(value(note, "topology") == "app")
+
+
+def _at_verdict(metric: str) -> Callable[[Facts], float]:
+    return lambda facts: facts(metric, facts.note["values"].get("load") or facts.output["answers"][0]["load"])
+
+
+def _factor(metric: str) -> Callable[[Facts], float]:
+    return lambda facts: facts(metric, facts["load"]) / facts(metric, facts["other_load"])
 
 
 def _skipped(facts: Facts) -> float:
@@ -67,7 +84,7 @@ def _simulated_s(facts: Facts) -> float:
     return float(facts.case.scenario.get("replicates") * (draft.warm_up_s + draft.window_s))
 
 
-def _saved_ratio(facts: Facts) -> float:
+def saved_ratio(facts: Facts) -> float:
     return 1 - facts("cost_per_request") / facts.without_reuse("cost_per_request")
 
 
@@ -82,38 +99,45 @@ def _busy_cores(facts: Facts) -> float:
     return facts("cluster_cpu_s_per_task") * facts("throughput_hz")
 
 
-def _gain(facts: Facts) -> float:
-    return facts("throughput_hz") / facts("throughput_hz", "other")
-
-
 def _agents_within_sample(facts: Facts) -> float:
     """The agents that send as many queries in the lifetime of an outcome as the sample has."""
     lifetime_s = number(facts.case.scenario.get("knowledge.time_to_live"))
     agents_per_hz = facts.output["cells"][-1]["agents"] / facts("throughput_hz")
-    return float(number(facts.stated["other"]) / lifetime_s * agents_per_hz)
+    return float(facts["sample_count"] / lifetime_s * agents_per_hz)
 
 
 def _chance_of_match(facts: Facts) -> float:
     """Two random signatures differ in a binomial number of their bits."""
-    distance_max = int((1 - number(facts.stated["threshold"])) * SIGNATURE_BITS + 1e-9)
+    distance_max = int((1 - facts["threshold"]) * SIGNATURE_BITS + 1e-9)
     of_pair = sum(math.comb(SIGNATURE_BITS, count) for count in range(distance_max + 1)) / (
         1 << SIGNATURE_BITS
     )
-    return float(1 - (1 - of_pair) ** number(facts.stated["other"]))
+    return float(1 - (1 - of_pair) ** facts["outcome_count"])
 
 
 def _is_unsupported(facts: Facts) -> bool:
-    return facts.case.plain(number(facts.stated["agents"])).verdict != "yes"
+    return facts.case.plain(facts["load"]).verdict != "yes"
+
+
+def _fails_if_all_deadlock(facts: Facts) -> bool:
+    return facts["deadlocked_ratio"] < 1 or _is_unsupported(facts)
 
 
 def _keeps_peak(facts: Facts) -> bool:
-    count = round(number(facts.stated["other"]))
-    limited = facts.case.scenario.changed({"admission.max_sessions": count})
-    return facts.case.plain(3 * count, limited).throughput >= 0.8 * facts.case.plain(count).throughput
+    """A search advises a limit on the sessions of closed-loop clients, unless they have one or a lease may expire."""
+    case = facts.case
+    counts = [note.get("values", {}).get("max_sessions") for note in case.found["notes"]]
+    if not (count := next(filter(None, counts), None)):
+        is_exempt = case.draft.strategy == "work_queue" or case.scenario.get("admission")
+        if facts.note in case.found["notes"] and case.draft.arrivals == "closed" and not is_exempt:
+            raise MissingError("no note on the peak has the value `max_sessions`")
+        return True
+    limited = case.scenario.changed({"admission.max_sessions": count})
+    return case.plain(3 * count, limited).throughput >= 0.8 * case.plain(count).throughput
 
 
 def _has_few_tasks(facts: Facts) -> bool:
-    return facts("throughput_hz") * facts.case.draft.window_s < 4 * number(facts.stated["agents"])
+    return facts("throughput_hz") * facts.case.draft.window_s < 4 * facts["load"]
 
 
 def _has_short_warm_up(facts: Facts) -> bool:
@@ -123,105 +147,79 @@ def _has_short_warm_up(facts: Facts) -> bool:
 def _includes_measured_time(facts: Facts) -> bool:
     """Beyond the measured loads, a CPU time may stay as it was last measured."""
     last_s = number(facts.case.scenario.get("measured")[0]["cpu"][-1])
-    unit = number(f"1 {facts.stated['unit']}")
-    return 0.9 * number(facts.stated["lower"]) * unit <= last_s <= 1.1 * number(facts.stated["upper"]) * unit
+    return 0.9 * facts["lower_s"] <= last_s <= 1.1 * facts["upper_s"]
 
 
-CONDITIONS: list[tuple[str, str, Callable[[Facts], bool]]] = [
-    ("too_few", f"can fail. {COUNT} (?:is|are) too few", _is_unsupported),
-    ("fails_with_more", f"The work fails with {COUNT}", _is_unsupported),
-    ("deadlock", f"With {COUNT}, every run deadlocks", _is_unsupported),
-    ("sessions_at_peak", f"max_sessions = {OTHER}` keeps the throughput", _keeps_peak),
-    ("short_contexts", f"from {COUNT} on, a client finishes too few tasks", _has_few_tasks),
-    (
-        "beyond_measured",
-        r"was measured only .*? it may be (?P<lower>[\d.,]+) to (?P<upper>[\d.,]+) (?P<unit>\w+)\.",
-        _includes_measured_time,
+CONDITIONS: dict[str, Callable[[Facts], bool]] = {
+    "too_few": _is_unsupported,
+    "fails_with_more": _is_unsupported,
+    "deadlock": _fails_if_all_deadlock,
+    "peak": _keeps_peak,
+    "short_contexts": _has_few_tasks,
+    "beyond_measured": _includes_measured_time,
+    "short_runs": _has_short_warm_up,
+}
+"""The kinds of notes whose number is no metric, each with what must then be true."""
+
+OF_TOPOLOGIES = [
+    Claim("full_buckets", "evicted_matches_ratio", slack=PERCENT, applies=_is_of_app),
+    Claim(
+        "busy_cores",
+        "busy_cores",
+        _busy_cores,
+        0.1,
+        applies=lambda note: _is_of_app(note) and value(note, "load"),
     ),
-    ("short_runs", "The runs are short relative to the tasks", _has_short_warm_up),
+    Claim("unequal_work", "coordination_s", _coordination_s, applies=_is_of_app),
 ]
-"""The notes whose number is no metric: each with its kind, a pattern, and what must then be true."""
+"""The claims in the notes that compare topologies."""
 
 OF_RUNS = [
     Claim(
-        "overloaded",
-        rf"requirements allow that [^(]*\(offered {VALUE}",
-        lambda facts: facts.output["answers"][0]["bottleneck"]["utilization"],
+        "overloaded", "offered_ratio", lambda facts: facts.output["answers"][0]["bottleneck"]["utilization"]
     ),
-    Claim(
-        "reuse_forecast",
-        rf"Beyond about (?P<value>[\d,]+) agents, reuse is a forecast.*? the {OTHER} real",
-        _agents_within_sample,
-        0.6,
-    ),
-    Claim(
-        "chance_matches",
-        rf"= (?P<threshold>[\d.]+), unrelated .*? of {OTHER} outcomes with probability {VALUE}",
-        _chance_of_match,
-    ),
-    Claim("extrapolated_server", f"a server has {VALUE} times the most calls", "load_to_measured_ratio", 0.2),
-    Claim("outage", f"reduce availability to {VALUE}", "availability_ratio"),
-    Claim("after_faults", f"faults? delays? {VALUE} of the tasks", "delayed_ratio"),
-    Claim("after_faults", f"back to normal {VALUE} after", "normal_after_s"),
+    Claim("reuse_forecast", "forecast_from_load", _agents_within_sample, 0.6),
+    Claim("chance_matches", "match_ratio", _chance_of_match),
+    Claim("extrapolated_server", "load_to_measured_ratio", margin=0.2),
+    Claim("outage", "availability_ratio"),
+    Claim("after_faults", "delayed_ratio", slack=0.05 * PERCENT),
+    Claim("after_faults", "normal_after_s"),
     Claim(
         "false_deaths",
-        f"silence about {VALUE} times",
+        "false_death_count",
         lambda facts: facts("false_deaths_hz") * facts.case.draft.window_s,
+        slack=1,
     ),
-    Claim("no_deadlock_seen", f"None occurred in {VALUE} of", _simulated_s),
-    Claim("rejected", f"Admission control rejects {VALUE}", "rejected_ratio"),
-    Claim("rejections", f"With {COUNT}, admission control rejects {VALUE}", "rejected_ratio"),
-    Claim("fallbacks", f"A fallback answers {VALUE}", "fallback_ratio"),
-    Claim("skipped_subagents", f"{VALUE} of the subagents never start", _skipped),
-    Claim("dropped_messages", f"Full inboxes drop {VALUE}", "dropped_messages_ratio"),
-    Claim("lease", f"with {COUNT}, {VALUE} of the finished jobs", "duplicate_jobs_ratio"),
-    Claim("cut_cascades", f"cuts off the posts of {VALUE}", "cut_cascades_ratio"),
-    Claim("sustained_posts", f"Each turn would cause {VALUE} more", "branching_factor"),
-    Claim(
-        "exceeds_kv_cache",
-        f"With {COUNT}, {VALUE} attempts per request are rejected",
-        "oversized_calls_per_request",
-    ),
-    Claim(
-        "exceeds_quota",
-        f"With {COUNT}, {VALUE} attempts per request can never",
-        "oversized_calls_per_request",
-    ),
-    Claim("cost", f"Cost with {COUNT}: {VALUE} per request", "cost_per_request"),
-    Claim("cost", f"Cost with {COUNT}: {NUMBER} per request, {VALUE} per day", "cost_per_day"),
-    Claim("reuse", f"With {COUNT}, {VALUE} of the steps reuse", "reuse_ratio"),
-    Claim(
-        "reuse",
-        f"With {COUNT}, {NUMBER} of the steps reuse an outcome, which makes {VALUE}",
-        "wrong_by_reuse_ratio",
-    ),
-    Claim("saving", rf"saves {NUMBER} a \w+ \({VALUE}\)", _saved_ratio, 0.15),
-    Claim("saving_details", f"Mean latency (?:falls|rises) from {NUMBER} to {VALUE}", LATENCY),
-    Claim(
-        "full_buckets",
-        f"evicted the match of {VALUE} of the steps in `app` with {COUNT}",
-        "evicted_matches_ratio",
-    ),
-    Claim("speedup", f"{COUNT} are {VALUE} times as fast as 1 agent", "speedup"),
-    Claim(
-        "further_speedup",
-        f"{COUNT} are {VALUE} times as fast as {OTHER} agents",
-        lambda facts: facts("speedup") / facts("speedup", "other"),
-    ),
-    Claim("cost_of_job", f"With {COUNT}, the backlog costs {VALUE}", "total_cost"),
-    Claim("cost_of_start", f"With {COUNT}, the first {NUMBER} cost {VALUE}", "total_cost"),
-    Claim("time_use", f"Time of {COUNT}: {VALUE} useful", "useful_time_ratio"),
-    Claim("busy_cores", f"Busy cores in total with {COUNT}[^:]*: {VALUE} in `app`", _busy_cores, 0.1),
-    Claim("unequal_work", f"work per task is unequal(?: with {COUNT})?: {VALUE} in `app`", _coordination_s),
+    Claim("no_deadlock_seen", "simulated_s", _simulated_s),
+    Claim("rejected", "rejected_ratio"),
+    Claim("fallbacks", "fallback_ratio"),
+    Claim("skipped_subagents", "skipped_ratio", _skipped),
+    Claim("dropped_messages", "dropped_messages_ratio"),
+    Claim("lease", "duplicate_jobs_ratio"),
+    Claim("cut_cascades", "cut_cascades_ratio"),
+    Claim("sustained_posts", "branching_factor"),
+    Claim("exceeds_kv_cache", "oversized_calls_per_request"),
+    Claim("exceeds_quota", "oversized_calls_per_request"),
+    Claim("cost", "cost_per_request", _at_verdict("cost_per_request")),
+    Claim("cost", "cost_per_day", _at_verdict("cost_per_day")),
+    Claim("reuse", "reuse_ratio"),
+    Claim("reuse", "wrong_by_reuse_ratio"),
+    Claim("saving_details", "task_latency_s_mean"),
+    Claim("speedup", "speed_factor", _factor("speedup")),
+    Claim("further_speedup", "speed_factor", _factor("speedup")),
+    Claim("cost_of_job", "total_cost"),
+    Claim("cost_of_start", "total_cost"),
+    Claim("time_use", "useful_time_ratio", slack=PERCENT),
+    *OF_TOPOLOGIES,
 ]
 """The claims in the answer of `run`."""
 
 OF_SEARCHES = [
-    Claim("blind_router", f"{VALUE} of the input is cached at the ceiling", "cache_hit_ratio", 0.3),
-    Claim("unknown_cause", f"{COUNT} complete only {VALUE} times the work of {OTHER}", _gain, 0.2),
-    Claim("peak", rf"peaks near {COUNT} \({VALUE} tasks/s", "throughput_hz", 0.2),
-    Claim("thrashing", f"at {COUNT}, cache hits have fallen to {VALUE}", "cache_hit_ratio", 0.3),
-    Claim("quota_of_backlog", f"With {COUNT}, the backlog takes {VALUE}", "backlog_done_s_max", 0.2),
-    Claim("cost", f"Cost with {COUNT}: {VALUE} per request", "cost_per_request", 0.2),
+    Claim("blind_router", "cache_hit_ratio", margin=0.3, slack=PERCENT),
+    Claim("unknown_cause", "throughput_factor", _factor("throughput_hz"), 0.2),
+    Claim("peak", "throughput_hz", margin=0.2),
+    Claim("thrashing", "cache_hit_ratio", margin=0.3, slack=PERCENT),
+    Claim("quota_of_backlog", "backlog_done_s_max", margin=0.2),
+    Claim("cost", "cost_per_request", margin=0.2),
 ]
 """The claims in the answer of `find`."""

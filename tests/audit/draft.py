@@ -46,7 +46,7 @@ class Twin:
     label: str
     changes: Changes
     hub_only: bool = False
-    excuse: str | None = None  # A pattern in the printed answer that admits the difference.
+    excuse: str | None = None  # The `key` of a note `ignored_feature` that admits the difference.
 
 
 @dataclass

@@ -169,9 +169,7 @@ def framework(draft: Draft) -> None:
     if "loop_with_tools" in draft.features:
         turn = draft.scenario.get("body.do")[0]
         steps = {STEPS: [{"name": "agent", "rounds": turn["count"]}], "body.do": turn["loop"]}
-        draft.twins.append(
-            Twin("a framework's loop as steps", steps, hub_only=True, excuse=r"preset has \d+ model call")
-        )
+        draft.twins.append(Twin("a framework's loop as steps", steps, hub_only=True, excuse="cpu"))
 
 
 @feature(

@@ -1,10 +1,9 @@
-"""The laws of a ceiling, and of the sentences on what it rests on and what follows it."""
+"""The laws of a ceiling, and of what an answer says on what it rests on and what follows it."""
 
 from __future__ import annotations
 
 import itertools
 import random
-import re
 import tomllib
 from typing import TYPE_CHECKING, Any
 
@@ -26,6 +25,8 @@ from scenario import Scenario, scaled
 if TYPE_CHECKING:
     from product import Json, Plain
 
+LOWER_BOUND_MARK = "≥"
+
 
 def edge(case: Case) -> Violations:
     """The ceiling holds just inside, and fails just outside."""
@@ -38,9 +39,8 @@ def edge(case: Case) -> Violations:
         return
     if (plain := case.plain(case.inside(case.ceiling))).verdict == "no":
         yield Violation("fails inside", f"the ceiling is {case.ceiling:.0f}, but {plain}")
-    is_at_peak = (
-        "peaks" in found["text"]
-    )  # The ceiling is then a fraction of the load with the highest throughput.
+    # At a peak, the ceiling is a fraction of the load with the highest throughput.
+    is_at_peak = case.has_note("peak")
     if (plain := case.plain(case.outside(case.ceiling))).verdict == "yes" and not is_at_peak:
         yield Violation("holds outside", f"the ceiling is {case.ceiling:.0f}, but {plain}")
     if (
@@ -57,7 +57,7 @@ def edge(case: Case) -> Violations:
         )
     if (
         is_about_utilization(case)
-        and "Bottleneck" in found["text"]
+        and case.bottleneck
         and not is_at_peak
         and differ(LEVEL, plain.utilization, margin)
     ):
@@ -90,10 +90,7 @@ def _advice(case: Case, plan: Json, target: int) -> Violations:
         if (plain := case.plain(0.95 * target, case.scenario.changed(changes))).verdict == "no":
             yield Violation("useless change", f"`plan` reaches {target} with {changes}, but {plain}")
     for cure in cures:
-        if stated := re.search(r"completes (\d+) % less", cure["remark"] or ""):
-            kept = cure["at_target"]["throughput_hz"] / case.plain(target).throughput
-            if differ(kept, 1 - int(stated[1]) / 100, PROJECTION_MARGIN):
-                yield Violation("lost work", f'`plan` says "{stated[0]}", but the change keeps {kept:.0%}')
+        yield from _lost_work(case, plan, cure, target)
     if (
         plan["verdict"] == "no"
         and not cures
@@ -105,6 +102,20 @@ def _advice(case: Case, plan: Json, target: int) -> Violations:
         )
 
 
+def _lost_work(case: Case, plan: Json, cure: Json, target: int) -> Violations:
+    """A plan states how much less closed-loop clients complete after a change, from a tenth upward."""
+    before_hz = plan["at_target"]["throughput_hz"]
+    if case.draft.arrivals != "closed" or not cure["at_target"] or not before_hz:
+        return
+    after_hz = cure["at_target"]["throughput_hz"]
+    if (stated := after_hz / before_hz) <= 0.9:
+        kept = after_hz / case.plain(target).throughput
+        if differ(kept, stated, PROJECTION_MARGIN):
+            yield Violation(
+                "lost work", f"`plan` says that a change keeps {stated:.0%}, but it keeps {kept:.0%}"
+            )
+
+
 def _value(text: str) -> Any:
     try:
         return tomllib.loads(f"value = {text}")["value"]
@@ -113,17 +124,17 @@ def _value(text: str) -> Any:
 
 
 def saturation(case: Case) -> Violations:
-    """The bottleneck is not yet full just within the capacity ("saturates at"), and nearly full beyond it."""
+    """The bottleneck is not yet full just within the capacity, and nearly full beyond it."""
     command, output = ("find", {"answers": [case.found]}) if case.found["capacity"] else case.second_opinion()
     capacity = output["answers"][0]["capacity"]
     if (
         not capacity
         or not case.found["ceiling"]
         or case.scenario.get("workload.backlog")
-        or "peaks" in case.found["text"]
+        or case.has_note("peak")
     ):
         raise UntestedError
-    claim = f"`{command}` says that it saturates at {capacity:.0f}"
+    claim = f"`{command}` has a capacity of {capacity:.0f}"
     plain = case.plain(case.inside(capacity, 0.03))
     if plain.utilization > 0.995 and not (
         case.scenario.get("fault") and plain.answer["bottleneck"]["period"]
@@ -142,32 +153,32 @@ def saturation(case: Case) -> Violations:
 
 def next_limit(case: Case) -> Violations:
     """Lifting the named bottleneck helps, and the ceiling is then at the next limit."""
-    named = re.search(r"Bottleneck: (.+?)(\. |\.$|\.\n| \(\d| in phase| while)", case.found["text"])
-    key = named and case.size_of(named[1])
-    if not named or not key or not is_about_utilization(case):
+    named = case.bottleneck if is_about_utilization(case) else None
+    key = named and case.size_of(named)
+    if not key:
         raise UntestedError
     lifted, agents = case.lifted([key]), case.ceiling
     plain = case.plain(agents, lifted)
     stated = next(iter(case.found["next_limits"]), None)
-    if plain.utilization > 0.75 and plain.queue == named[1]:
+    if plain.utilization > 0.75 and plain.resource == named:
         yield Violation("no help", f"with {LIFT_FACTOR} times `{key}`, still {plain}")
         return
     if case.scenario.get("fault") or case.scenario.get("model.server"):
         return  # These have no projections.
     agents, plain = _approach_limit(case, lifted, plain)
     reached_hz = plain.throughput * LEVEL / max(plain.utilization, 0.01)
-    is_located = abs(plain.utilization - LEVEL) < 0.08 and plain.queue not in (named[1], "agents")
+    is_located = abs(plain.utilization - LEVEL) < 0.08 and plain.resource not in (named, "agents")
     claim = (
         f"the next limit is {stated['queue']} at {stated['throughput_hz']:.3g} tasks/s"
         if stated
         else "no next limit is named"
     )
     truth = f"with more `{key}`, {plain} and {plain.throughput:.3g} tasks/s"
-    if is_located and not stated and "cause is unknown" not in case.found["text"]:
+    if is_located and not stated and not case.has_note("unknown_cause"):
         yield Violation("unnamed", f"{claim}, but {truth}")
     elif stated and is_located and stated["throughput_hz"] > reached_hz * (1 + PROJECTION_MARGIN):
         yield Violation("too high", f"{claim}, but {truth}")
-    elif stated and stated.get("grounds") == "lower_bound":
+    elif stated and stated["grounds"] == "lower_bound":
         return
     elif (
         stated
@@ -263,8 +274,8 @@ def run_length(case: Case) -> Violations:
             case.load, case.scenario.changed({"drain": scaled(case.scenario.get("duration"), 5)})
         )
         if differ(own.latency, drained.latency, 0.25):
-            text = case.product.printed(case.scenario.changed({"agents": [round(case.load)], "range": None}))
-            if not re.search("≥|lower bound|unfinished|never finish|drain", text):
+            at_load = case.scenario.changed({"agents": [round(case.load)], "range": None})
+            if LOWER_BOUND_MARK not in case.product.printed(at_load).stdout:
                 yield Violation(
                     "drain",
                     f"{own}, with a latency of {own.latency:.3g} s, or {drained.latency:.3g} s with a longer drain",

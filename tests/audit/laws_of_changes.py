@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from contextlib import suppress
 
 from case import HUB_CPU, MARGIN, P99, Case, UntestedError, Violation, Violations, differ
@@ -34,7 +33,7 @@ def twins(case: Case) -> Violations:
                 continue
             for name, (own, other) in pairs.items():
                 if differ(own, other, MARGIN) and not (
-                    twin.excuse and re.search(twin.excuse, case.product.printed(case.scenario))
+                    twin.excuse and twin.excuse in case.product.ignored_keys(case.scenario)
                 ):
                     yield Violation(twin.label, f"the {name} is {own:.3g}, but {other:.3g} with {twin.label}")
 
@@ -114,7 +113,11 @@ def effect(case: Case) -> Violations:
             waits = own.parts.get("wait_for_agent_s_mean", 0) > 0.03 * own.latency
             is_idle = waits and own.parts == case.plain(agents, case.scenario.changed(flipped)).parts
             at_load = case.scenario.changed({"agents": [agents], "range": None})
-            if is_idle and name not in case.product.printed(at_load):
+            if (
+                is_idle
+                and name not in case.product.ignored_keys(at_load)
+                and name not in case.product.printed(at_load).stderr
+            ):
                 yield Violation(
                     name, f"with {agents} agents, {flipped} changes nothing, and no warning says so"
                 )

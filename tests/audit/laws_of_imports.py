@@ -4,14 +4,13 @@ from __future__ import annotations
 
 import itertools
 import json
-import math
 import random
-import re
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
 from case import LEVEL, MARGIN, Case, UntestedError, Violation, Violations
-from stated import NUMBER, is_rounded_from, number
+from claims import PERCENT
+from stated import is_near, of_kind, stating, the, value
 
 if TYPE_CHECKING:
     from collections.abc import Iterable
@@ -20,12 +19,11 @@ if TYPE_CHECKING:
 
 REQUEST_COUNT = 200
 START_S = 1.7e9
-VALUE = f"(?P<value>{NUMBER})"
 NEAR_PEAK = 0.9
-OPTIONS = ("--verbose", "--jobs", "1", "--set", "replicates=3")
+OPTIONS = ("--set", "replicates=3")
 
-Truth = tuple[str, str, float]
-"""A kind of note, a pattern with a `value`, and what that value is in truth."""
+Truth = tuple[str, str, float, float]
+"""A kind of note, the name of a value, what that value is in truth, and its absolute slack."""
 
 
 @dataclass(frozen=True)
@@ -113,8 +111,14 @@ def recordings(case: Case) -> Violations:
             ],
         ]
     )
-    text = case.product.printed_for({"input.jsonl": recording.spans()}, commands)
-    yield from _false_numbers(text, _truths(recording, rate_hz))
+    output = case.product.output_for({"input.jsonl": recording.spans()}, commands)
+    is_plan = commands[-1][0] == "plan"
+    the(output["notes"], "needs_of_target" if is_plan else "model_demand")
+    yield from _false_numbers(output["notes"], _truths(recording, rate_hz))
+    if is_plan and not is_near(output["today"], recording.rate_hz, MARGIN):
+        yield Violation(
+            "today", f"today's rate is {output['today']:.3g}, but {recording.rate_hz:.3g} in the input"
+        )
 
 
 def _truths(recording: Recording, rate_hz: float) -> list[Truth]:
@@ -122,22 +126,22 @@ def _truths(recording: Recording, rate_hz: float) -> list[Truth]:
     calls = 60 * rate_hz * len(recording.calls) / len(recording.requests)
     tokens = calls * recording.token_count
     return [
-        ("model_demand", f"the models get {VALUE} calls at once", at_once),
-        ("model_demand", f"on average, and {VALUE} requests", calls),
-        ("model_demand", f"on average, and {NUMBER} requests and {VALUE} tokens", tokens),
-        ("needed_quotas", f"must allow at least {VALUE} calls at once", at_once / LEVEL),
-        ("needed_quotas", f"calls at once, and {VALUE} requests", calls / LEVEL),
-        ("needed_quotas", f"calls at once, and {NUMBER} requests and {VALUE} tokens", tokens / LEVEL),
-        ("needs_of_target", f"The target needs {VALUE} request", at_once),
-        ("needs_of_target", f"requests? and {VALUE} model calls? at once", at_once),
-        ("unreached", f"the system must handle {VALUE} (?:request|model call)", math.ceil(at_once / LEVEL)),
-        ("mocked_provider", f"your provider allows {VALUE} calls", calls / LEVEL),
-        ("mocked_provider", f"your provider allows {NUMBER} calls and {VALUE} tokens", tokens / LEVEL),
-        ("no_known_limit", f"the recording has up to {VALUE} calls?", recording.peak_call_count),
-        ("unlimited_models", f"(?:shows only|limit seen) up to {VALUE} calls?", recording.peak_call_count),
-        ("beyond_recording", f"{VALUE} . (?:the recorded load|today)", rate_hz / recording.rate_hz),
-        ("too_close", f"record {VALUE} requests, which halves", 4 * len(recording.requests)),
-        ("next_step", f"RECORDING --rate {VALUE}", rate_hz),
+        ("model_demand", "calls_at_once", at_once, 0),
+        ("model_demand", "calls_per_minute", calls, 0),
+        ("model_demand", "tokens_per_minute", tokens, 0),
+        ("needed_quotas", "needed_at_once", at_once / LEVEL, 1),
+        ("needed_quotas", "needed_calls_per_minute", calls / LEVEL, 0),
+        ("needed_quotas", "needed_tokens_per_minute", tokens / LEVEL, 0),
+        ("needs_of_target", "requests_at_once", at_once, 0),
+        ("needs_of_target", "calls_at_once", at_once, 0),
+        ("unreached", "needed_at_once", at_once / LEVEL, 1),
+        ("mocked_provider", "needed_calls_per_minute", calls / LEVEL, 0),
+        ("mocked_provider", "needed_tokens_per_minute", tokens / LEVEL, 0),
+        ("no_known_limit", "peak_call_count", recording.peak_call_count, 1),
+        ("unlimited_models", "peak_call_count", recording.peak_call_count, 1),
+        ("beyond_recording", "load_to_recorded_ratio", rate_hz / recording.rate_hz, 0),
+        ("too_close", "needed_request_count", 4 * len(recording.requests), 0),
+        ("next_step", "probe_rate_hz", rate_hz, 0),
     ]
 
 
@@ -154,25 +158,26 @@ def tables(case: Case) -> Violations:
     table = "users,requests/s\n" + "".join(f"{users},{rate}\n" for users, rate in rows.items())
     last, best = max(rows), max(rows.values())
     target = rng.randint(3, last - 1)
-    text = case.product.printed_for({"input.csv": table}, [["plan", "input.csv", "--users", str(target)]])
+    plan = ["plan", "input.csv", "--users", str(target)]
+    notes = case.product.output_for({"input.csv": table}, [plan])["notes"]
+    the(notes, "table_shape")
     truths = [
-        ("table_shape", f"it is {VALUE} below its peak", 1 - rows[last] / best),
-        ("table_shape", f"each completes {VALUE} less than at best", 1 - rows[last] / last / rows[1]),
-        ("no_row", f"run a load test with {VALUE} users", target),
+        ("table_shape", "below_peak_ratio", 1 - rows[last] / best, PERCENT),
+        ("table_shape", "lost_per_user_ratio", 1 - rows[last] / last / rows[1], PERCENT),
     ]
-    yield from _false_numbers(text, truths)
+    yield from _false_numbers(notes, truths)
+    for note in of_kind(notes, "no_row"):
+        if value(note, "load") != target:
+            yield Violation("no_row", f'the plan says "{note["text"]}" about a target of {target}')
     near_peak = min(users for users, rate in rows.items() if rate >= NEAR_PEAK * best)
-    pattern = rf"levels off between ({NUMBER}) and|within a tenth of its peak with ({NUMBER})|the row with ({NUMBER})"
-    if (stated := re.search(pattern, text)) and number(stated[stated.lastindex or 0]) <= near_peak / 2:
-        yield Violation("table_ceiling", f'the plan says "{stated[0]}" about the rows {rows}')
+    if value(note := the(notes, "table_ceiling"), "load") <= near_peak / 2:
+        yield Violation("table_ceiling", f'the plan says "{note["text"]}" about the rows {rows}')
 
 
-def _false_numbers(text: str, truths: Iterable[Truth]) -> Violations:
-    found = [
-        (kind, stated, truth) for kind, pattern, truth in truths for stated in re.finditer(pattern, text)
-    ]
-    if not found:
-        raise UntestedError
-    for kind, stated, truth in found:
-        if not is_rounded_from(stated["value"], truth, MARGIN):
-            yield Violation(kind, f'the answer says "{stated[0]}", but the input has {truth:.3g}')
+def _false_numbers(notes: list[Json], truths: Iterable[Truth]) -> Violations:
+    for kind, name, truth, slack in truths:
+        for note in stating(notes, kind, name):
+            if not is_near(stated := value(note, name), truth, MARGIN, slack):
+                yield Violation(
+                    kind, f'"{note["text"]}" has {name} = {stated}, but the input has {truth:.3g}'
+                )

@@ -3,18 +3,15 @@
 from __future__ import annotations
 
 import re
-import tomllib
-from pathlib import Path
 from typing import TYPE_CHECKING
 
 from case import MARGIN, PROJECTION_MARGIN, Case, UntestedError, Violation, Violations, differ
-from claims import CONDITIONS, OF_RUNS, OF_SEARCHES, Claim, Facts
-from stated import is_rounded_from, mean
+from claims import CONDITIONS, OF_RUNS, OF_SEARCHES, Claim, Facts, saved_ratio
+from stated import KINDS, MissingError, is_near, mean, of_kind, stating, value
 
 if TYPE_CHECKING:
     from product import Json
 
-KINDS = tomllib.loads(Path(__file__).with_name("notes.toml").read_text())
 LARGE_RATIO = 0.25
 CLEAR_FACTOR = 1 + LARGE_RATIO
 
@@ -30,12 +27,13 @@ def _answer(case: Case) -> Json:
 def notes(case: Case) -> Violations:
     """A number in a note is that of the runs at its load. A note without a law states no number."""
     output = _answer(case)
-    yield from false_claims(case, OF_RUNS, output["text"], output)
-    yield from false_claims(case, OF_SEARCHES, case.found["text"], output)
-    for kind, pattern, holds in CONDITIONS:
-        for stated in re.finditer(pattern, case.found["text"] + output["text"]):
-            if not holds(Facts(case, output, stated)):
-                yield Violation(kind, f'runs do not bear out "{stated[0]}"')
+    yield from false_claims(case, OF_RUNS, output["lines"], output)
+    yield from false_claims(case, OF_SEARCHES, case.found["notes"], output)
+    yield from _false_saving(case, output)
+    for kind, holds in CONDITIONS.items():
+        for note in of_kind(case.found["notes"] + output["lines"], kind):
+            if not holds(Facts(case, output, note)):
+                yield Violation(kind, f'runs do not bear out "{note["text"]}"')
     for line in output["lines"]:
         if line["kind"] in KINDS["without_numbers"] and re.search(
             r"\d", re.sub(r'`[^`]*`|"[^"]*"', "", line["text"])
@@ -43,23 +41,50 @@ def notes(case: Case) -> Violations:
             yield Violation(line["kind"], f'"{line["text"]}" states a number, and has no law')
 
 
-def false_claims(case: Case, claims: list[Claim], text: str, output: Json) -> Violations:
+def false_claims(case: Case, claims: list[Claim], stated: list[Json], output: Json) -> Violations:
     for claim in claims:
-        for stated in re.finditer(claim.pattern, text):
-            facts = Facts(case, output, stated)
-            truth = facts(claim.truth) if isinstance(claim.truth, str) else claim.truth(facts)
-            if not is_rounded_from(stated["value"], truth, claim.margin):
-                yield Violation(claim.kind, f'the answer says "{stated[0]}", but runs have {truth:.3g}')
+        for note in filter(claim.applies, stating(stated, claim.kind, claim.name)):
+            facts = Facts(case, output, note)
+            truth = claim.truth(facts) if claim.truth else facts(claim.name)
+            if not is_near(facts[claim.name], truth, claim.margin, claim.slack):
+                yield Violation(
+                    claim.kind,
+                    f'"{note["text"]}" has {claim.name} = {value(note, claim.name)}, but runs have {truth:.3g}',
+                )
+
+
+def _false_saving(case: Case, output: Json) -> Violations:
+    """A saving is a verdict or a note, and in both cases a field of the answer."""
+    saving = output["answers"][0].get("saving")
+    if not saving and of_kind(output["lines"], "saving") + of_kind(output["lines"], "saving_details"):
+        raise MissingError("the answer has a note on its saving, but no field `saving`")
+    if saving and saving["amount"] >= (saving["half_width"] or 0):
+        truth = saved_ratio(Facts(case, output, {}))
+        if not is_near(saving["ratio"], truth, 0.15):
+            yield Violation("saving", f"the answer saves {saving['ratio']:.3g}, but runs {truth:.3g}")
 
 
 def short_form(case: Case) -> Violations:
     """The short answer has each note that may change the verdict, or a headline number by a quarter."""
     output = _answer(case)
     for note in output["answers"][0]["notes"]:
-        text = " ".join(note["text"].split())
-        is_decisive = note["effect"] == "verdict" or note.get("effect_ratio", 0) > LARGE_RATIO
-        if is_decisive and text in output["text"] and text not in output["brief"]:
-            yield Violation(note["kind"], f'the short answer omits "{text}"')
+        is_large = note["effect"] == "ratio" and note["effect_ratio"] > LARGE_RATIO
+        # A note without a line is about another load, or the verdict states it.
+        own = [
+            one for one in of_kind(output["lines"], note["kind"]) if one.get("values") == note.get("values")
+        ]
+        if (
+            own
+            and (is_large or note["effect"] == "verdict")
+            and not any(_is_shown(one, note, output) for one in own)
+        ):
+            yield Violation(note["kind"], f'the short answer omits "{note["text"]}"')
+
+
+def _is_shown(line: Json, note: Json, output: Json) -> bool:
+    """A line may continue with a further note, which the short answer may omit."""
+    text = note["text"] if line["text"].startswith(note["text"]) else line["text"]
+    return not line.get("is_folded") and " ".join(text.split()) in output["brief"]
 
 
 def needs(case: Case) -> Violations:

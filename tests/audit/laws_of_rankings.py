@@ -3,14 +3,13 @@
 from __future__ import annotations
 
 import random
-import re
 from typing import TYPE_CHECKING
 
 from case import MARGIN, Case, UntestedError, Violation, Violations, differ
-from claims import LATENCY, OF_RUNS
+from claims import LATENCY, OF_TOPOLOGIES, PERCENT
 from laws_of_notes import false_claims
 from scenario import scaled
-from stated import COUNT, NUMBER, is_rounded_from, mean, number
+from stated import MissingError, is_near, mean, of_kind, value
 
 if TYPE_CHECKING:
     from product import Json
@@ -20,18 +19,18 @@ RIVALS = ("peer", "work_queue", "hub", "sharded_hub")
 TRIED_RATIO = 0.4
 """The fraction of the scenarios that get a rival, which doubles their cost."""
 CLEAR_FACTOR = 1.25
-COMPONENTS = {
-    "decide_s_mean": "executing its steps",
-    "wait_for_agent_s_mean": "waiting for an agent",
-    "station_wait_s_mean": "queueing",
-    "station_service_s_mean": "in coordination work",
-    "wire_s_mean": "on the network",
-    "retry_s_mean": "waiting for retries",
-    "replication_s_mean": "in replication",
-    "poll_gap_s_mean": "waiting for polls",
-    "human_s_mean": "waiting for people",
-    "provider_s_mean": "waiting for the model",
-}
+COMPONENTS = (
+    "decide_s_mean",
+    "wait_for_agent_s_mean",
+    "station_wait_s_mean",
+    "station_service_s_mean",
+    "wire_s_mean",
+    "retry_s_mean",
+    "replication_s_mean",
+    "poll_gap_s_mean",
+    "human_s_mean",
+    "provider_s_mean",
+)
 
 
 def rankings(case: Case) -> Violations:
@@ -41,12 +40,12 @@ def rankings(case: Case) -> Violations:
         raise UntestedError
     scenario = _with_rival(case, rng)
     output = case.product.stated(scenario)
-    yield from _by_latency(output)
-    yield from _by_ceiling(case, scenario, output)
+    for note in of_kind(output["lines"], "ranking_by_latency"):
+        yield from _by_latency(output, note)
+    for note in of_kind(output["lines"], "ranking_by_ceiling"):
+        yield from _by_ceiling(case, scenario, output, note)
     yield from _slower(case, output)
-    yield from false_claims(
-        case, [claim for claim in OF_RUNS if "`app`" in claim.pattern], output["text"], output
-    )
+    yield from false_claims(case, OF_TOPOLOGIES, output["lines"], output)
 
 
 def sweeps(case: Case) -> Violations:
@@ -59,18 +58,24 @@ def sweeps(case: Case) -> Violations:
         "agents": [max(4, round(case.load))],
         "sweep.axis": [{"key": "fault[0].duration", "values": values}],
     }
-    text, combinations = case.product.swept(_with_rival(case, random.Random(duration)).changed(changes))
-    own = text.partition(" rival: ")[0]
+    lines, combinations = case.product.swept(_with_rival(case, random.Random(duration)).changed(changes))
+    own = [line for line in of_kind(lines, "after_faults_at") if line.get("topology") in ("app", None)]
     for output in combinations:
-        value = output["axes"]["fault[0].duration"]
-        stated = re.search(rf"= {value}, the fault delays ({NUMBER}) of", own)
-        if stated and not is_rounded_from(stated[1], truth := mean(output, "delayed_ratio")):
-            yield Violation("delayed", f'the answer says "{stated[0]}", but its runs have {truth:.3g}')
-    stated = re.search(
-        r"Best by .*? in (\d+) cases: `app` in (\d+), `rival` in (\d+), and a tie in (\d+)", text
-    )
-    if stated and not int(stated[1]) == sum(map(int, stated.groups()[1:])) <= len(values):
-        yield Violation("cases", f'"{stated[0]}" does not add up to the {len(values)} values')
+        setting = output["axes"]["fault[0].duration"]
+        stated = [line for line in own if value(line, "at").endswith(f" {setting}")]
+        if not stated and of_kind(output["answers"][0]["caveats"], "after_faults"):
+            raise MissingError(f"no note of the kind `after_faults_at` is at {setting}: {own}")
+        for line in stated:
+            truth = mean(output, "delayed_ratio")
+            if not is_near(value(line, "delayed_ratio"), truth, slack=0.05 * PERCENT):
+                yield Violation("delayed", f'the answer says "{line["text"]}", but its runs have {truth:.3g}')
+    for line in of_kind(lines, "ranking_of_sweep"):
+        if (
+            not value(line, "case_count")
+            == value(line, "win_count") + value(line, "tie_count")
+            <= len(values)
+        ):
+            yield Violation("cases", f'"{line["text"]}" does not add up to the {len(values)} values')
 
 
 def _with_rival(case: Case, rng: random.Random) -> Scenario:
@@ -81,42 +86,31 @@ def _with_rival(case: Case, rng: random.Random) -> Scenario:
     )
 
 
-def _by_latency(output: Json) -> Violations:
-    pattern = rf"By mean latency with {COUNT}, `(?P<best>\w+)` is (?:at least )?(?P<lead>{NUMBER}) times"
-    pattern += r" as fast as `(?P<other>\w+)`"
-    if not (stated := re.search(pattern, output["text"])):
-        return
-    agents = round(number(stated["agents"]))
+def _by_latency(output: Json, note: Json) -> Violations:
+    lead, text = value(note, "lead_factor"), note["text"]
     best, other = (
-        {name: mean(output, name, agents, stated[side]) for name in (LATENCY, *COMPONENTS)}
-        for side in ("best", "other")
+        {name: mean(output, name, value(note, "load"), value(note, side)) for name in (LATENCY, *COMPONENTS)}
+        for side in ("topology", "other_topology")
     )
-    if not is_rounded_from(stated["lead"], other[LATENCY] / best[LATENCY]):
-        yield Violation(
-            "lead", f'the answer says "{stated[0]}", but its runs have {other[LATENCY] / best[LATENCY]:.3g}'
-        )
+    if not is_near(lead, truth := other[LATENCY] / best[LATENCY]):
+        yield Violation("lead", f'the answer says "{text}", but its runs have {truth:.3g}')
     component = max(COMPONENTS, key=lambda name: other[name] - best[name])
     added_s = other[component] - best[component]
-    cause = re.search(
-        rf"spends ({NUMBER}) more {COMPONENTS[component]} \(`[^`]+`\)", output["text"][stated.end() :]
-    )
-    if number(stated["lead"]) >= CLEAR_FACTOR and not (cause and is_rounded_from(cause[1], added_s)):
-        yield Violation("cause", f'"{stated[0]}" does not name {added_s:.2g} s more {COMPONENTS[component]}')
+    is_named = value(note, "component") == component and is_near(value(note, "added_s"), added_s)
+    if lead >= CLEAR_FACTOR and not is_named:
+        yield Violation("cause", f'"{text}" does not name {added_s:.2g} s more in {component}')
 
 
-def _by_ceiling(case: Case, scenario: Scenario, output: Json) -> Violations:
-    pattern = rf"`(?P<best>\w+)` completes (?P<lead>{NUMBER}) times as many tasks as `(?P<other>\w+)`"
-    if not (stated := re.search(pattern, output["text"])):
-        return
+def _by_ceiling(case: Case, scenario: Scenario, output: Json, note: Json) -> Violations:
     throughputs = {}
     for topology, answer in zip(scenario.get("topology"), output["answers"], strict=True):
         throughputs[answer["topology"]] = case.plain(
             answer["ceiling"], scenario.changed({"topology": [topology]})
         ).throughput
-    lead = throughputs[stated["best"]] / throughputs[stated["other"]]
-    if differ(number(stated["lead"]), lead, 2 * MARGIN):
+    lead = throughputs[value(note, "topology")] / throughputs[value(note, "other_topology")]
+    if differ(value(note, "lead_factor"), lead, 2 * MARGIN):
         yield Violation(
-            "throughput", f'the answer says "{stated[0]}", but runs at the ceilings have {lead:.3g}'
+            "throughput", f'the answer says "{note["text"]}", but runs at the ceilings have {lead:.3g}'
         )
 
 
@@ -131,7 +125,7 @@ def _slower(case: Case, output: Json) -> Violations:
     if (
         more >= CLEAR_FACTOR * fewer
         and more_hz <= fewer_hz
-        and not re.search(f"`{name}` supports more .* slower", output["text"])
+        and name not in [value(note, "topology") for note in of_kind(output["lines"], "slower")]
     ):
         yield Violation(
             "slower",

@@ -5,6 +5,8 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from case import Case, UntestedError, Violation, Violations
+from product import RefusedError
+from stated import MissingError
 
 if TYPE_CHECKING:
     from product import Json, Plain
@@ -47,7 +49,11 @@ def _recovers(case: Case, tested: Json, agents: float, scenario: Scenario | None
     late = scenario.changed({"warm_up": f"{opens_s} s", "duration": f"{closes_s} s", "drain": "2 min"})
     target = TARGETS.get(tested["stalled"], tested["stalled"].removeprefix("the "))
     fault = {"of": target, "at": f"{starts_s} s", "duration": f"{tested['stall_s']} s", "keeps_work": True}
-    return _is_normal(case.plain(agents, late.changed({"fault": [fault]})), case.plain(agents, scenario))
+    usual = case.plain(agents, scenario)
+    try:
+        return _is_normal(case.plain(agents, late.changed({"fault": [fault]})), usual)
+    except RefusedError as error:
+        raise MissingError(f"no fault stands for a stall of {tested['stalled']}: {error}") from None
 
 
 def _is_normal(stalled: Plain, usual: Plain) -> bool:

@@ -9,8 +9,10 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
+from stated import MissingError, of_kind, value
+
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping, Sequence
+    from collections.abc import Mapping, Sequence
 
     from scenario import Scenario
 
@@ -18,6 +20,7 @@ Json = dict[str, Any]
 ANSWER_CODES = (0, 99)
 INVALID_CODE = 65
 SECONDS_MAX = 120
+JSON_OPTIONS = ("--jobs", "1", "--out", "out", "--format", "json", "--quiet")
 
 
 class RefusedError(Exception):
@@ -46,6 +49,8 @@ class Plain:
 
     @property
     def latency(self) -> float:
+        if self.verdict == "yes" and self.throughput and "task_latency_s_mean" not in self.parts:
+            raise MissingError("the answer has no mean latency")
         return self.parts.get("task_latency_s_mean", 0.0)
 
     @property
@@ -53,15 +58,20 @@ class Plain:
         return str((self.answer["bottleneck"] or {}).get("queue", ""))
 
     @property
+    def resource(self) -> str:
+        """The bottleneck, as the table of ceilings names it."""
+        return self.queue.removesuffix(" CPU")
+
+    @property
     def utilization(self) -> float:
         return float((self.answer["bottleneck"] or {}).get("utilization", 0.0))
 
     def value(self, metric: str) -> float:
         """The value of a metric that a requirement mentions."""
-        return next(
-            (check["value"] or 0.0 for check in self.answer["checks"] if check["check"].startswith(metric)),
-            0.0,
-        )
+        checks = [check for check in self.answer["checks"] if check["check"].startswith(metric)]
+        if not checks and self.verdict == "yes":
+            raise MissingError(f"the answer has no check of {metric}")
+        return (checks[0]["value"] or 0.0) if checks else 0.0
 
     def __str__(self) -> str:
         return f'{self.answer["load"] or 0:g} agents give "{self.verdict}" ({self.answer["reason"]})'
@@ -87,45 +97,54 @@ class Product:
         )
 
     def find(self, scenario: Scenario) -> Json:
-        """The answer of `find`, with its printed form as `text`."""
+        """The answer of `find`, with its row of the table of ceilings as `search`."""
         output = self._json(scenario, "find")
-        return {**output["answers"][0], "text": output["ceilings"][0]["answer"]}
+        return {**output["answers"][0], "search": output["ceilings"][0]}
 
     def run(self, scenario: Scenario) -> Json:
         return self._json(scenario, "run")
 
-    def printed(self, scenario: Scenario) -> str:
-        """All that `run` prints by default, including warnings."""
-        output = self._call(scenario, "run", "--jobs", "1", "--out", "out")
-        return " ".join((output.stdout + output.stderr).split())
+    def printed(self, scenario: Scenario) -> subprocess.CompletedProcess[str]:
+        """What `run` prints by default, for the warnings and the marks of its table that JSON lacks."""
+        return self._call(scenario, "run", "--jobs", "1", "--out", "out")
 
     def stated(self, scenario: Scenario) -> Json:
-        """The output of `run`, with its full answer as `text` and `lines`, and its short form as `brief`."""
+        """The output of `run`, with its verdicts and notes as `lines`, and its short form as `brief`."""
         output, manifest = self.run(scenario), self._manifests[scenario.text(), "run"]
-        text, brief = (" ".join(manifest[key].split()) for key in ("answer", "brief_answer"))
-        return {**output, "text": text, "brief": brief, "lines": manifest["answer_lines"]}
+        return {
+            **output,
+            "brief": " ".join(manifest["brief_answer"].split()),
+            "lines": manifest["answer_lines"],
+        }
 
-    def swept(self, scenario: Scenario) -> tuple[str, list[Json]]:
-        """The full answer of `run` for a sweep, and the output for each combination."""
-        output = self._call(scenario, "run", "--jobs", "1", "--out", "out", "--format", "json", "--quiet")
-        return " ".join(self._manifests[scenario.text(), "run"]["answer"].split()), json.loads(output.stdout)
+    def ignored_keys(self, scenario: Scenario) -> list[str]:
+        """The keys that the short answer of `run` calls ineffective."""
+        lines = of_kind(self.stated(scenario)["lines"], "ignored_feature")
+        return [value(line, "key") for line in lines if not line.get("is_folded")]
+
+    def swept(self, scenario: Scenario) -> tuple[list[Json], list[Json]]:
+        """The verdicts and notes of `run` for a sweep, and the output for each combination."""
+        output = self._call(scenario, "run", *JSON_OPTIONS)
+        return self._manifests[scenario.text(), "run"]["answer_lines"], json.loads(output.stdout)
 
     def plan(self, scenario: Scenario, users: int) -> Json:
         return self._json(scenario, "plan", "--users", str(users))
 
-    def printed_for(self, files: Mapping[str, str], commands: Iterable[Sequence[str]]) -> str:
-        """What the last of some commands prints in a directory with these files."""
+    def output_for(self, files: Mapping[str, str], commands: Sequence[Sequence[str]]) -> Json:
+        """The output of the last of some commands in a directory with these files, with all its `notes`."""
         with tempfile.TemporaryDirectory() as directory:
             for name, content in files.items():
                 Path(directory, name).write_text(content)
-            outputs = [_answered(self._execute(one, directory)) for one in commands]
-        return " ".join(outputs[-1].stdout.split())
+            for command in commands[:-1]:
+                _answered(self._execute(command, directory))
+            output = json.loads(_answered(self._execute([*commands[-1], *JSON_OPTIONS], directory)).stdout)
+            if commands[-1][0] == "plan":
+                return {**output, "notes": output["answers"][0]["notes"]}
+            manifest = json.loads(Path(directory, "out", "manifest.json").read_text())
+        return {**output, "notes": manifest["answer_lines"]}
 
     def _json(self, scenario: Scenario, command: str, *options: str) -> Json:
-        output = self._call(
-            scenario, command, *options, "--jobs", "1", "--out", "out", "--format", "json", "--quiet"
-        )
-        return dict(json.loads(output.stdout))
+        return dict(json.loads(self._call(scenario, command, *options, *JSON_OPTIONS).stdout))
 
     def _call(self, scenario: Scenario, command: str, *options: str) -> subprocess.CompletedProcess[str]:
         key = (scenario.text(), command, *options)

@@ -39,6 +39,35 @@ fn a_note_has_its_kind_and_effect_in_the_json_and_its_line_in_the_manifest() {
 }
 
 #[test]
+fn a_note_has_its_numbers_as_values_in_the_json_and_in_the_manifest() {
+    let sandbox = Sandbox::with(
+        r#"
+agents = [20]
+replicates = 2
+duration = "300 s"
+warm_up = "50 s"
+ceiling.events_max = 1
+workload = { task.solve = "5 s", arrivals.poisson.rate = "1 /s" }
+fault = [{ of = "coordinator", at = "100 s", duration = "10 s" }]
+topology = [{ name = "hub", coordination.hub = {} }]
+"#,
+    );
+    let output = sandbox.ceiling(&["run", "scenario.toml", "--quiet", "--format", "json", "--out", "out"]);
+    let document: Value = serde_json::from_str(&output.stdout).expect("the output is JSON");
+    let manifest = std::fs::read(sandbox.path("out/manifest.json")).expect("the run has a manifest");
+    let manifest: Value = serde_json::from_slice(&manifest).expect("a manifest is JSON");
+    let delayed_ratio = document["cells"][0]["metrics"]["delayed_ratio"]["mean"].as_f64().unwrap();
+    for notes in [&document["answers"][0]["notes"], &manifest["answer_lines"]] {
+        let of_kind =
+            |kind: &str| notes.as_array().unwrap().iter().find(|note| note["kind"] == kind).unwrap();
+        let values = &of_kind("after_faults")["values"];
+        assert!((values["delayed_ratio"].as_f64().unwrap() / delayed_ratio - 1.0).abs() < 0.001, "{values}");
+        assert_eq!(values.get("false_death_count"), Some(&Value::Null));
+        assert_eq!(of_kind("fault_assumption").get("values"), None);
+    }
+}
+
+#[test]
 fn every_kind_of_note_that_states_a_number_has_a_law_in_the_audit() {
     let read = |name: &str| std::fs::read_to_string(in_repository("tests/audit").join(name)).unwrap();
     let mut groups: toml::Table = read("notes.toml").parse().unwrap();
@@ -50,14 +79,17 @@ fn every_kind_of_note_that_states_a_number_has_a_law_in_the_audit() {
     listed.sort_unstable();
     kinds.sort_unstable();
     assert_eq!(listed, kinds, "list each kind once in tests/audit/notes.toml");
-    assert!(groups.keys().eq(["quoting", "without_numbers"]), "a note with a number needs a law");
+    assert!(
+        groups.keys().eq(["quoting", "sharing_values", "without_numbers"]),
+        "a note with a number needs a law"
+    );
 
     let documented = read("README.md");
     assert!(laws.as_table().unwrap().keys().all(|law| documented.contains(&format!("| `{law}` |"))));
     for (law, file) in
         [("notes", "claims.py"), ("recordings", "laws_of_imports.py"), ("tables", "laws_of_imports.py")]
     {
-        let claims = read(file);
+        let claims = read(file) + &read("laws_of_notes.py");
         for kind in laws[law].as_array().unwrap() {
             assert!(claims.contains(&kind.to_string()), "{kind} has no claim in {file}");
         }
