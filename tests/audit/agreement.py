@@ -1,0 +1,208 @@
+#!/usr/bin/env python3
+"""Asks `run`, `find` and `plan` of the binary in $CEILING about one load. Exits with 1 if their answers differ."""
+
+from __future__ import annotations
+
+import argparse
+import json
+import os
+import subprocess
+import sys
+import tempfile
+import tomllib
+from concurrent.futures import ThreadPoolExecutor
+from functools import partial
+from pathlib import Path
+from typing import TYPE_CHECKING
+
+import features
+from audit import binary_or_exit, draw, features_among, seed_range, wider_features
+from keys_of_templates import TEMPLATES
+from product import ANSWER_CODES, INVALID_CODE, JSON_OPTIONS, Product
+from scenario import Scenario
+from stated import check_kinds
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator
+
+    from product import Json
+
+USAGE_CODE = 64
+SECONDS_MAX = 1800
+
+SEARCH, GRID, TARGET = ("find", "plan"), ("run",), ("plan",)
+"""The commands that observe each of these."""
+
+NEEDS: dict[str, tuple[tuple[str, ...], str]] = {
+    "too_little_throughput": (SEARCH, "the search has ended at its fewest agents"),
+    "too_few": (SEARCH, "it is about a smaller team than the needed one"),
+    "unknown_cause": (SEARCH, "a plateau lies between two loads"),
+    "peak": (SEARCH, "a peak lies between other loads"),
+    "approximate_peak": (SEARCH, "it qualifies a peak"),
+    "thrashing": (SEARCH, "it is about a load beyond the ceiling"),
+    "blind_router": (SEARCH, "it states the cache hits at the ceiling"),
+    "quota_of_backlog": (SEARCH, "it is about the needed agent count"),
+    "speedup": (GRID, "it compares two agent counts"),
+    "further_speedup": (GRID, "it compares two agent counts"),
+    "fails_with_more": (GRID, "it is about the next agent count"),
+    "after_faults_at": (GRID, "it names a combination of a sweep, or another agent count"),
+    "swept_preset": (GRID, "it is about a sweep"),
+    "ranking_of_sweep": (GRID, "it counts the cases of a sweep"),
+    "unseen_collapse": (GRID, "it says that no search has looked for a collapse"),
+    "change": (TARGET, "a change is sought to reach the target"),
+    "slower_change": (TARGET, "it qualifies a change"),
+    "insufficient_changes": (TARGET, "these changes miss the target"),
+    "no_change": (TARGET, "it says why the target gets no change"),
+    "failed_requirement": (TARGET, "the requirement fails at the target"),
+    "needed_quotas": (TARGET, "the quotas are those for the target"),
+    "needs_of_target": (TARGET, "the needs are those of the target"),
+    "too_close": (TARGET, "the target lies within the interval of the ceiling"),
+    "extrapolated_cpu": (TARGET, "the target lies beyond the measured loads"),
+    "assumed_count": (TARGET, "only a target is relative to today's agents"),
+    "next_step": (TARGET, "it names what would settle the verdict on the target"),
+}
+"""The kinds of notes that need a search, a grid or a target, with the reason. Only those commands must agree."""
+
+CAVEATS = {
+    "short_runs",
+    "young_sessions",
+    "overloaded",
+    "outage",
+    "after_faults",
+    "fault_assumption",
+    "false_deaths",
+    "pooled",
+    "no_deadlock_seen",
+    "never_restored",
+    "rejected",
+    "fallbacks",
+    "skipped_subagents",
+    "dropped_messages",
+    "cut_cascades",
+    "lease",
+    "sustained_posts",
+    "own_limits",
+    "beyond_measured",
+    "searches_grow",
+    "queued_subagents",
+    "ignored_feature",
+    "imported",
+}
+"""The kinds that `find` also states at its ceiling. Its `caveats` have only those at the load."""
+
+
+def differences(answers: dict[str, Json]) -> Iterator[str]:
+    """What differs between the answers of some commands about one topology."""
+    fields = {
+        "verdict": {command: one["verdict"] for command, one in answers.items()},
+        "bottleneck": {
+            command: one["bottleneck"] and one["bottleneck"]["queue"] for command, one in answers.items()
+        },
+    }
+    for field, values in fields.items():
+        if len(set(values.values())) > 1:
+            yield f"the {field} is " + ", ".join(f"{own} in `{command}`" for command, own in values.items())
+    kinds = {command: {note["kind"] for note in one["notes"]} for command, one in answers.items()}
+    at_ceiling = (kinds["find"] & CAVEATS) - {caveat["kind"] for caveat in answers["find"]["caveats"]}
+    for kind in sorted(set().union(*kinds.values())):
+        asked = [one for one in answers if kind not in NEEDS or one in NEEDS[kind][0]]
+        asked = [one for one in asked if one != "find" or kind not in at_ceiling]
+        having = [one for one in asked if kind in kinds[one]]
+        if having and (lacking := [one for one in asked if one not in having]):
+            yield f"the note {kind} is in `{'`, `'.join(having)}`, but not in `{'`, `'.join(lacking)}`"
+
+
+def disagreements(binary: str, keep: Path | None, subject: str | int) -> list[str]:
+    """The disagreements about a template with this name, or the audit's scenario with this seed."""
+    name = f"seed_{subject}" if isinstance(subject, int) else subject
+    scenario = at_one_load(
+        of_seed(binary, subject) if isinstance(subject, int) else of_template(binary, subject)
+    )
+    topologies = [topology["name"] for topology in scenario.get("topology")]
+    outputs = {command: ask(binary, scenario, command) for command in ("run", "find")}
+    outputs |= {f"plan_{one}": ask(binary, scenario, "plan", "--topology", one) for one in topologies}
+    lines = [line for topology in topologies for line in about(topology, outputs)]
+    if lines and keep:
+        (keep / name).mkdir(parents=True, exist_ok=True)
+        (keep / name / "scenario.toml").write_text("".join(f"# {line}\n" for line in lines) + scenario.text())
+        for label, output in outputs.items():
+            suffix = "json" if output.returncode in ANSWER_CODES else "txt"
+            (keep / name / f"{label}.{suffix}").write_text(output.stdout + output.stderr * (suffix == "txt"))
+    return [f"{name}, {line}" for line in lines]
+
+
+def about(topology: str, outputs: dict[str, subprocess.CompletedProcess[str]]) -> list[str]:
+    """The disagreements about one topology. Only `plan` may refuse a scenario, such as a backlog."""
+    answers: dict[str, Json] = {}
+    for command in ("run", "find", "plan"):
+        output = outputs[f"plan_{topology}" if command == "plan" else command]
+        if command == "plan" and output.returncode in (USAGE_CODE, INVALID_CODE):
+            continue
+        if output.returncode not in ANSWER_CODES:
+            return [f"{topology}: `{command}` exits with {output.returncode}: {output.stderr.strip()[:200]}"]
+        own = [one for one in json.loads(output.stdout)["answers"] if one["topology"] == topology]
+        if not own:
+            return [f"{topology}: `{command}` has no answer"]
+        answers[command] = own[0]
+    return [f"{topology}: {line}" for line in differences(answers)]
+
+
+def ask(binary: str, scenario: Scenario, command: str, *options: str) -> subprocess.CompletedProcess[str]:
+    with tempfile.TemporaryDirectory() as directory:
+        Path(directory, "scenario.toml").write_text(scenario.text())
+        arguments = [binary, command, "scenario.toml", *options, *JSON_OPTIONS]
+        return subprocess.run(
+            arguments, cwd=directory, capture_output=True, text=True, timeout=SECONDS_MAX, check=False
+        )
+
+
+def of_seed(binary: str, seed: int) -> Scenario:
+    return draw(seed, Product(binary), features_among(vars(features).values()), wider_features()).scenario
+
+
+def of_template(binary: str, name: str) -> Scenario:
+    with tempfile.TemporaryDirectory() as directory:
+        path = Path(directory, "scenario.toml")
+        subprocess.run([binary, "init", "--example", name, str(path)], capture_output=True, check=True)
+        return Scenario(tomllib.loads(path.read_text()))
+
+
+def at_one_load(scenario: Scenario) -> Scenario:
+    """The scenario at its middle agent count, without a sweep, and without the checks that may name other loads."""
+    counts = scenario.get("agents")
+    return scenario.changed(
+        {"agents": [counts[len(counts) // 2]], "sweep": None, "expect": None, "claim": None}
+    )
+
+
+def main() -> int:
+    templates = sorted(path.stem for path in TEMPLATES.glob("*.toml"))
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument(
+        "--seeds", type=seed_range, default=[], metavar="A-B", help="add these scenarios of the audit"
+    )
+    parser.add_argument(
+        "--templates", nargs="*", choices=templates, default=templates, metavar="NAME", help="default: all"
+    )
+    parser.add_argument("--jobs", type=int, default=os.cpu_count(), metavar="N", help="default: one per core")
+    parser.add_argument(
+        "--keep", type=Path, metavar="DIR", help="save the disputed scenarios and their outputs here"
+    )
+    arguments = parser.parse_args()
+    binary = binary_or_exit(parser)
+    if not (subjects := [*arguments.templates, *arguments.seeds]) or arguments.jobs < 1:
+        parser.error("at least one template or seed, and one job, are needed")
+    check_kinds({*NEEDS, *CAVEATS})
+
+    counts = []
+    with ThreadPoolExecutor(arguments.jobs) as pool:
+        for lines in pool.map(partial(disagreements, binary, arguments.keep), subjects):
+            counts.append(len(lines))
+            for line in lines:
+                print(line, flush=True)
+    print(f"{sum(counts)} disagreements in {sum(map(bool, counts))} of {len(counts)} scenarios")
+    return int(any(counts))
+
+
+if __name__ == "__main__":
+    sys.exit(main())
