@@ -37,7 +37,7 @@ pub struct ResultPair {
 }
 
 impl ResultPair {
-    /// Pairs the stored runs of both sides. `has_same_inputs` says whether they have saved the same scenario and input files.
+    /// Pairs the stored runs of both sides. `has_same_inputs` says whether they have the same scenario and input files.
     pub fn new(name: String, sides: [SavedResult; 2], has_same_inputs: bool, gate: &Gate) -> ResultPair {
         let [base, new] = sides.each_ref().map(|side| side.runs.as_ref());
         let have_ceilings = sides.iter().all(|side| !side.ceilings.all.is_empty());
