@@ -58,7 +58,9 @@ fn sentences(sharing: &Sharing) -> Vec<String> {
             "Whether the other requests could share answers is unknown: similar words do not show it. {HOW_TO_FIT}"
         )],
     };
-    identical.into_iter().chain(remark).chain(rest).collect()
+    let has_daily = sharing.savings.iter().any(|saving| saving.saved_per_day_at_target.is_some());
+    let daily = has_daily.then(|| "The saving per day is for as many requests as without reuse.".to_owned());
+    daily.into_iter().chain(identical).chain(remark).chain(rest).collect()
 }
 
 fn of_fit(fit: &QueryFit) -> String {

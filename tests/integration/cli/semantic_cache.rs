@@ -42,6 +42,14 @@ fn the_saving_is_the_price_of_the_calls_that_hits_replace() {
 }
 
 #[test]
+fn a_daily_saving_names_its_basis_because_faster_users_ask_more_often() {
+    let users = "workload.arrivals={ closed.think.exponential.mean = '30 s' }";
+    let output = Sandbox::with(TEMPLATE).ceiling(&[&QUICK[..], &["--set", users]].concat());
+    let words = output.data().split_whitespace().collect::<Vec<_>>().join(" ");
+    assert!(words.contains(" %) at equal throughput; "), "{words}");
+}
+
+#[test]
 fn programs_get_the_saving_also_of_a_hit_that_a_model_adapts() {
     let more = ["--set", "knowledge.hit=adapt", "--format", "json"];
     let output = Sandbox::with(TEMPLATE).ceiling(&[&QUICK[..], &more].concat());
@@ -62,6 +70,7 @@ fn a_sweep_names_the_best_setting_within_the_limit() {
         words.contains("5 %\" is knowledge.threshold = 0.9. It saves") && !words.contains("unequal"),
         "{words}"
     );
+    assert!(words.contains("at equal throughput"), "{words}");
 }
 
 #[test]

@@ -1,7 +1,7 @@
 //! The chart of a sweep over the settings of a cache: its saving against its wrong answers.
 
 use ceiling_wording::notation::Notation;
-use ceiling_wording::notes::reuse::period;
+use ceiling_wording::notes::reuse::{basis, period};
 
 use super::SweepStudy;
 use super::charts::{Axis, Chart, Colour, Guide, Heading, LineChart, Panel, Point, Series, Size, Unit};
@@ -38,7 +38,9 @@ pub(super) fn saving_against_wrong_answers(
         let label = format!("best: {}", values.join(", "));
         Some(Series::new(label, Colour::Guide).with_points([point(saving)?]))
     });
-    let y = Axis::linear(format!("saving {}", period(first.saved.is_daily)), Unit::Count).covering(0.0, 0.0);
+    let is_daily = first.saved.is_daily;
+    let y = Axis::linear(format!("saving {}{}", period(is_daily), basis(is_daily)), Unit::Count)
+        .covering(0.0, 0.0);
     let x = Axis::linear("wrong answers", Unit::Ratio).covering(0.0, 0.0);
     let panel = Panel::new("", y).with_series(series.chain(chosen)).with_guides(limit);
     let title =

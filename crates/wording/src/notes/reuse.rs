@@ -21,9 +21,15 @@ pub fn period(is_daily: bool) -> &'static str {
     if is_daily { "a day" } else { "a request" }
 }
 
-/// Such as `saves 181 a day (67 %); 3.5 % of the answers are wrong.`
+/// What follows a saving to name its basis. Users who are answered sooner ask more often, and a full quota then serves more of
+/// them, so a saving per day is not the difference of two bills. Both sides have the throughput without reuse.
+pub fn basis(is_daily: bool) -> &'static str {
+    if is_daily { " at equal throughput" } else { "" }
+}
+
+/// Such as `saves 181 a day (67 %) at equal throughput; 3.5 % of the answers are wrong.`
 pub fn saving(saved: &Saved) -> VerdictText {
-    VerdictText::of_values(amount(saved)) + &format!("; {}.", wrong_answers(saved))
+    VerdictText::of_values(amount(saved)) + &format!("{}; {}.", basis(saved.is_daily), wrong_answers(saved))
 }
 
 fn amount(saved: &Saved) -> String {
