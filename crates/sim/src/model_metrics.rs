@@ -127,7 +127,7 @@ impl Measurements<'_, '_> {
         }
     }
 
-    /// Sets the tokens, and the cost if every model that is used has token counts and prices.
+    /// Sets the tokens, and the cost if every model that is used has token counts, and prices unless those counts are zero.
     pub(super) fn tokens_and_cost(&self, metrics: &mut Figures) {
         use MetricKey::*;
         let bills = self.bills();
@@ -151,7 +151,8 @@ impl Measurements<'_, '_> {
         let lacks_tokens = |bill: &Bill<'_>| {
             bill.tokens == ByToken::default() && bill.totals.is_some_and(|totals| totals.answered_count > 0)
         };
-        if !is_priced || used().any(|bill| bill.prices.is_none()) || bills.iter().any(lacks_tokens) {
+        let lacks_counts = bills.iter().any(lacks_tokens) && !self.request.scenario.has_all_token_counts();
+        if !is_priced || used().any(|bill| bill.prices.is_none()) || lacks_counts {
             return;
         }
         let cost =

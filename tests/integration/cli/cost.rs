@@ -76,6 +76,24 @@ fn a_model_without_prices_makes_the_total_unknown() {
 }
 
 #[test]
+fn a_model_without_tokens_needs_no_price() {
+    for prices in ["", "prices_per_million = { input = 1, output = 5 }"] {
+        let scenario = PRICED
+            .replace("prices_per_million = { input = 1, output = 5 }", prices)
+            .replace("input = 2000, output = 200", "input = 0, output = 0");
+        let text = run(&Sandbox::with(scenario), &[]);
+        assert_has(&text, "Cost with 20 agents: 0.0600 per request, 518 per day.");
+        assert!(!text.contains("token counts") && !text.contains("no prices"), "{text}");
+    }
+}
+
+#[test]
+fn a_model_whose_tokens_are_not_stated_makes_the_total_unknown() {
+    let text = run(&Sandbox::with(PRICED.replace("input = 2000, output = 200, ", "")), &[]);
+    assert_has(&text, "The cost is unknown, because token counts are missing for a call of `agent`.");
+}
+
+#[test]
 fn a_deadlock_is_reported_with_what_is_held_and_a_remedy() {
     let text = run(&Sandbox::with(NESTED), &["--agents", "3,20"]);
     assert_has(

@@ -155,7 +155,8 @@ fn by_model(
             Some(cost) => Bar::Amounts(kinds.iter().map(|kind| cost.by_token[*kind]).collect()),
             None if models.is_empty() => absent(cell),
             None if model.is_some_and(|model| model.name != total.name && model.cost.is_none()) => {
-                Bar::Absent("no prices".to_owned())
+                let has_tokens = model.is_some_and(ModelSummary::has_tokens);
+                Bar::Absent(if has_tokens { "no prices" } else { "no tokens" }.to_owned())
             }
             None => Bar::Absent("unknown".to_owned()),
         };

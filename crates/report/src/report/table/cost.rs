@@ -138,7 +138,7 @@ fn gaps(study: &RunStudy<'_>, is_priced: bool) -> String {
         })
         .unwrap_or_default();
     let uncounted = names(study, |model| !model.has_tokens() && model.calls > Some(0.0));
-    if is_priced && !uncounted.is_empty() {
+    if is_priced && !uncounted.is_empty() && !study.loaded.scenario.has_all_token_counts() {
         text += &format!(
             "the cost omits the calls to `{}`, which have no token counts\n",
             uncounted.join("`, `")
