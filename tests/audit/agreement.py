@@ -27,7 +27,7 @@ if TYPE_CHECKING:
 
     from product import Json
 
-USAGE_CODE = 64
+USAGE_CODE = 2
 SECONDS_MAX = 1800
 
 SEARCH, GRID, TARGET = ("find", "plan"), ("run",), ("plan",)
@@ -121,7 +121,7 @@ def disagreements(binary: str, keep: Path | None, subject: str | int) -> list[st
     topologies = [topology["name"] for topology in scenario.get("topology")]
     outputs = {command: ask(binary, scenario, command) for command in ("run", "find")}
     outputs |= {f"plan_{one}": ask(binary, scenario, "plan", "--topology", one) for one in topologies}
-    lines = [line for topology in topologies for line in about(topology, outputs)]
+    lines = [line for topology in topologies for line in about(name, topology, outputs)]
     if lines and keep:
         (keep / name).mkdir(parents=True, exist_ok=True)
         (keep / name / "scenario.toml").write_text("".join(f"# {line}\n" for line in lines) + scenario.text())
@@ -131,12 +131,15 @@ def disagreements(binary: str, keep: Path | None, subject: str | int) -> list[st
     return [f"{name}, {line}" for line in lines]
 
 
-def about(topology: str, outputs: dict[str, subprocess.CompletedProcess[str]]) -> list[str]:
+def about(name: str, topology: str, outputs: dict[str, subprocess.CompletedProcess[str]]) -> list[str]:
     """The disagreements about one topology. Only `plan` may refuse a scenario, such as a backlog."""
     answers: dict[str, Json] = {}
     for command in ("run", "find", "plan"):
         output = outputs[f"plan_{topology}" if command == "plan" else command]
         if command == "plan" and output.returncode in (USAGE_CODE, INVALID_CODE):
+            print(
+                f"note: {name}, {topology}: `plan` refuses: {output.stderr.splitlines()[0]}", file=sys.stderr
+            )
             continue
         if output.returncode not in ANSWER_CODES:
             return [f"{topology}: `{command}` exits with {output.returncode}: {output.stderr.strip()[:200]}"]

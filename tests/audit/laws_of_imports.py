@@ -115,9 +115,20 @@ def recordings(case: Case) -> Violations:
     is_plan = commands[-1][0] == "plan"
     the(output["notes"], "needs_of_target" if is_plan else "model_demand")
     yield from _false_numbers(output["notes"], _truths(recording, rate_hz))
-    if is_plan and not is_near(output["today"], recording.rate_hz, MARGIN):
+    if is_plan:
+        yield from _false_evidence(output, recording, is_probed=mocked in commands[-1])
+
+
+def _false_evidence(plan: Json, recording: Recording, is_probed: bool) -> Violations:
+    if not is_near(plan["today"], recording.rate_hz, MARGIN):
         yield Violation(
-            "today", f"today's rate is {output['today']:.3g}, but {recording.rate_hz:.3g} in the input"
+            "today", f"today's rate is {plan['today']:.3g}, but {recording.rate_hz:.3g} in the input"
+        )
+    (calls,) = (need for need in plan["needs"] if need["kind"] == "model")
+    if not is_probed and calls["reached"] > recording.peak_call_count:
+        yield Violation(
+            "reached",
+            f"{calls['reached']} calls at once were seen, but the input has at most {recording.peak_call_count}",
         )
 
 

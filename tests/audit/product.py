@@ -135,9 +135,14 @@ class Product:
         with tempfile.TemporaryDirectory() as directory:
             for name, content in files.items():
                 Path(directory, name).write_text(content)
-            for command in commands[:-1]:
-                _answered(self._execute(command, directory))
-            output = json.loads(_answered(self._execute([*commands[-1], *JSON_OPTIONS], directory)).stdout)
+            try:
+                for command in commands[:-1]:
+                    _answered(self._execute(command, directory))
+                output = json.loads(
+                    _answered(self._execute([*commands[-1], *JSON_OPTIONS], directory)).stdout
+                )
+            except RefusedError as error:
+                raise BrokenError(f"a valid input is refused: {error}") from None
             if commands[-1][0] == "plan":
                 return {**output, "notes": output["answers"][0]["notes"]}
             manifest = json.loads(Path(directory, "out", "manifest.json").read_text())
