@@ -18,10 +18,10 @@ use crate::survey::Survey;
 /// The least relative error of a saturation, which also covers the pace of closed-loop clients.
 const ERROR_RATIO_MIN: f64 = 0.01;
 
-/// Runs near a saturation replace its projection if they differ by this factor. Otherwise the projection is more precise.
+/// The search's saturation replaces the survey's if they differ by this factor. Otherwise the survey's is more precise.
 const CORRECTED_FACTOR_MIN: f64 = 1.1;
 
-/// The least relative error of a saturation that a few runs near it have shown.
+/// The least relative error of a saturation that has been replaced.
 const CORRECTED_ERROR_RATIO: f64 = 0.05;
 
 /// A resource, with its utilization over the requests per second.

@@ -23,11 +23,11 @@ fn the_answer_reports_abandoned_work() {
     let sandbox = Sandbox::with(SHEDDING);
     let over = ["--over", "workload.arrivals.rate"];
     for answer in [answer(&sandbox, "run", &[]), answer(&sandbox, "find", &over)] {
-        assert!(
-            answer.contains("% of the work is abandoned") && !answer.contains("saturates at"),
-            "{answer}"
-        );
+        assert!(answer.contains("% of the work is abandoned"), "{answer}");
     }
+    let command = [&["find", "scenario.toml", "--quiet", "--format", "json"][..], &over].concat();
+    let found: serde_json::Value = serde_json::from_str(&sandbox.ceiling(&command).stdout).unwrap();
+    assert_eq!(found["answers"][0].get("capacity"), Some(&serde_json::Value::Null));
 }
 
 /// Four agents complete four jobs before the hub fails, and then the four jobs in progress. The other 92 are lost.

@@ -91,6 +91,21 @@ fn a_capacity_follows_a_demand_that_rises_and_clients_that_slow_down() {
 }
 
 #[test]
+fn a_capacity_stays_within_what_all_shards_can_do() {
+    // Four shards handle 8 results per second, which 66.7 agents send.
+    let answer = found("uneven_shards");
+    assert_within(&answer["capacity"], answer["ceiling"].as_f64().unwrap()..=66.7);
+    assert!(!brief("uneven_shards", "find").contains("saturates"));
+}
+
+#[test]
+fn a_capacity_allows_for_work_that_no_task_causes() {
+    // The heartbeats take 30 % of the core, and each task 10 ms.
+    let output = json("constant_heartbeats", &["find", "--over", "workload.arrivals.rate"]);
+    assert_within(&output["answers"][0]["capacity"], 66.0..=73.0);
+}
+
+#[test]
 fn a_search_looks_above_a_team_that_is_too_small_for_a_crash() {
     let text = brief("one_dead_agent_small_team", "find");
     assert!(text.starts_with("app: supports 2") && !text.contains("cause is unknown"), "{text}");
@@ -117,7 +132,7 @@ fn a_search_goes_below_the_number_of_a_failing_agent() {
 }
 
 #[test]
-fn a_capacity_is_confirmed_beyond_the_limit_of_the_search() {
+fn a_capacity_may_lie_beyond_the_limit_of_the_search() {
     let output = json("scan_saturates", &["find", "--agents-max", "92"]);
     assert_within(&output["answers"][0]["capacity"], 97.0..=103.0);
 }
@@ -171,7 +186,7 @@ fn a_range_follows_the_pace_of_closed_loop_clients() {
 }
 
 #[test]
-fn a_plan_has_the_capacity_that_runs_have_confirmed() {
+fn a_plan_has_the_capacity_of_clients_that_slow_down() {
     assert_within(&json("slowdown_and_pool", &["plan", "--users", "48"])["capacity"]["value"], 38.0..=42.0);
 }
 

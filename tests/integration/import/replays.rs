@@ -40,11 +40,10 @@ fn the_capacity_is_unknown_without_a_limit() {
 fn a_saturated_recording_gives_the_capacity_in_users_and_repeats_its_assumption() {
     let directory = imported(30, &[]);
     let answer = ceiling(directory.path(), &["find", "mine.toml", "--quiet", "--verbose"]);
-    let capacity = answer
-        .split("saturates at ")
-        .nth(1)
-        .and_then(|rest| rest.split(" users").next()?.parse::<f64>().ok());
-    assert!(capacity.is_some_and(|users| (users / 7.1 - 1.0).abs() < 0.1), "{answer}");
+    let json = ceiling(directory.path(), &["find", "mine.toml", "--quiet", "--format", "json"]);
+    let capacity =
+        serde_json::from_str::<serde_json::Value>(&json).unwrap()["ceilings"][0]["capacity"].as_f64();
+    assert!(capacity.is_some_and(|users| (users / 7.1 - 1.0).abs() < 0.1), "{json}");
     assert!(answer.contains("Assumed: provider serves in FIFO order"), "{answer}");
 }
 

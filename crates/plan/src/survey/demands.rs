@@ -1,7 +1,7 @@
 //! Measures the demand on each resource at the highest load at which the system works normally.
 
 use ceiling_core::metrics::{ResourceKind, ResourceLoad};
-use ceiling_study::judge::{CapacityCheck, Grounds, allowed_utilization};
+use ceiling_study::judge::{Grounds, allowed_utilization};
 
 use super::{FAILURE_RATIO_MAX, REFERENCE_RATIO_MAX, Survey};
 use crate::headroom::Demand;
@@ -82,16 +82,18 @@ impl Survey<'_> {
         }
     }
 
-    /// Replaces the projected saturations by those that runs beyond the ceiling have shown.
+    /// Takes the search's capacity, which follows a rising demand and slowing clients, and its simulated next limit.
     fn correct_demands(&mut self) -> Option<()> {
         let outlook = outlook::of_search(self)?.clone();
         let axis = &self.runner.axis;
         let hz_per_load = self.pace.hz_per_load;
         let reference = &self.points[self.reference];
-        let is_checked = outlook.capacity_check.is_some_and(|check| check != CapacityCheck::Missing);
-        // Only the search measures the period of a fault.
-        let has_faults = outlook.capacity_check.is_some() && !self.runner.scenario().faults.is_empty();
-        if let Some(capacity) = self.found.capacity().filter(|_| is_checked || has_faults) {
+        let scenario = self.runner.scenario();
+        let is_of_load =
+            !self.found.is_need && scenario.workload.backlog.is_none() && self.found.peak().is_none();
+        // Only the survey follows the batches of a self-hosted model, and only the search measures the period of a fault.
+        let is_better = self.demands[0].resource.hosting_server().is_none() || !scenario.faults.is_empty();
+        if let Some(capacity) = self.found.capacity().filter(|_| is_of_load && is_better) {
             self.demands[0].saturate_at(axis.of_searched(capacity), reference, hz_per_load);
         }
         // Clients that slow down as their number grows leave the bottleneck idle time beyond its projected saturation.

@@ -1,13 +1,11 @@
 //! Confirms by runs what a search has projected beyond its ceiling, as far as those runs are cheap.
 
-mod capacity;
 mod next_limit;
 
 use ceiling_core::metrics::ResourceLoad;
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::Loaded;
 
-use crate::judge::CapacityCheck;
 use crate::run::{Execution, ExperimentError, Study};
 use crate::search::what_if::{Budget, Edit, Effort, Part, Searched, Variant, VariantRuns};
 use crate::search::{Evaluation, FoundCeiling};
@@ -29,7 +27,7 @@ struct Beyond<'a> {
 }
 
 impl Study {
-    /// Corrects the capacity and the next limits of `found`, the ceiling of a load that the searched variable multiplies.
+    /// Corrects the next limits of `found`, the ceiling of a load that the searched variable multiplies.
     pub(super) fn confirm_projections(
         &self,
         (loaded, topology): (&Loaded, usize),
@@ -39,10 +37,8 @@ impl Study {
     ) -> Result<(), ExperimentError> {
         let original = self.variant(loaded, topology, execution).edited(Edit::AsSearched);
         let Some(beyond) = Beyond::of(loaded, searched, original, found) else { return Ok(()) };
-        let capacity = if beyond.has_pace() { beyond.checked_capacity()? } else { CapacityCheck::Missing };
         let limits = if beyond.has_pace() { beyond.next_limits()? } else { None };
         if let Some(outlook) = found.check.as_mut().and_then(|check| check.judgement.outlook.as_mut()) {
-            outlook.capacity_check = Some(capacity);
             outlook.simulated_limits = limits;
         }
         Ok(())

@@ -27,7 +27,7 @@ pub use judgement::{
     contesting, is_of_cost, judge,
 };
 pub use long_quotas::LongQuotas;
-pub use outlook::{CapacityCheck, Grounds, NextLimit, Outlook, Unlimited, allowed_utilization};
+pub use outlook::{Grounds, NextLimit, Outlook, Unlimited, allowed_utilization};
 pub use plateau::Plateau;
 pub use rank::{Effect, Rank};
 pub use recovery::{

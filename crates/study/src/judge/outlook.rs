@@ -27,8 +27,6 @@ pub struct Outlook {
     pub cpu_fractions: Vec<(String, f64)>,
     /// Set if more agents complete hardly more work, although no resource is saturated.
     pub plateau: Option<Plateau>,
-    /// What runs near the capacity have shown. It is unset if the capacity is no projection to a higher load.
-    pub capacity_check: Option<CapacityCheck>,
     /// The next limits, if runs without the bottleneck have looked for them.
     pub simulated_limits: Option<Vec<NextLimit>>,
     /// The utilizations at the simulated throughput.
@@ -38,17 +36,6 @@ pub struct Outlook {
     resources: Vec<Projected>,
     /// The core-seconds per task of each resource without a limit.
     unlimited: Vec<(Unlimited, f64)>,
-}
-
-/// The result of the runs near a projected capacity.
-#[derive(Clone, Copy, Debug, PartialEq)]
-pub enum CapacityCheck {
-    /// The projection holds.
-    Confirmed,
-    /// The bottleneck saturates at this load instead.
-    Corrected(f64),
-    /// Such runs cost too much, or cannot show a capacity.
-    Missing,
 }
 
 /// A limited resource at the simulated load.
@@ -112,11 +99,6 @@ pub enum Unlimited {
 }
 
 impl Outlook {
-    /// The load at which the bottleneck saturates, if runs near it have corrected the projection.
-    pub fn corrected_capacity(&self) -> Option<f64> {
-        if let Some(CapacityCheck::Corrected(load)) = self.capacity_check { Some(load) } else { None }
-    }
-
     /// Returns `None` if no work completes.
     pub(crate) fn of(sample: Sample<'_>, queues: &[QueueLoad]) -> Option<Outlook> {
         let mut outlook = Outlook::with_bottleneck(sample, queues)?;
@@ -143,7 +125,6 @@ impl Outlook {
             throughput_hz: simulated_hz,
             cpu_fractions: bottleneck.map_or_else(Vec::new, |resource| cpu_fractions(sample, resource)),
             plateau: None,
-            capacity_check: None,
             simulated_limits: None,
             agent_count: is_proportional.then_some(sample.agent_count.into()),
             resources: usage

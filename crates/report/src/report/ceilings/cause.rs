@@ -1,6 +1,5 @@
 //! Names what sets a ceiling: its bottleneck, or the requirement that is violated first.
 
-use ceiling_study::judge::CapacityCheck;
 use ceiling_study::run::{QueueLoad, queue_loads};
 use ceiling_study::search::{Criterion, FoundCeiling};
 use ceiling_wording::notation::Notation;
@@ -34,10 +33,6 @@ impl<'a> Unit<'a> {
             Unit::Other(unit) => unit,
         }
     }
-
-    pub(super) fn format(self, load: f64) -> String {
-        exact(if matches!(self, Unit::Users) { load.floor() } else { load }) + self.text()
-    }
 }
 
 /// The most utilized resource at the ceiling, such as `hub CPU`, with its worst period.
@@ -54,14 +49,13 @@ pub(in crate::report) fn bottleneck(found: &FoundCeiling) -> Option<String> {
     Some(phrases::bottleneck(&load))
 }
 
-/// A sentence that names the bottleneck and its capacity, or else the first limit to be violated.
+/// A sentence that names the bottleneck, or else the first limit to be violated.
 pub(super) fn cause(found: &FoundCeiling, unit: Unit<'_>, terms: &Terms) -> String {
     cause_with(found, unit, terms, found.basis().and_then(|basis| basis.range.as_ref()?.ceilings()).is_some())
 }
 
-/// Like [`cause`]. If the ceiling `is_ranged`, a single capacity would be too precise.
+/// Like [`cause`]. If the ceiling `is_ranged`, the default level of utilization is omitted.
 pub(super) fn cause_with(found: &FoundCeiling, unit: Unit<'_>, terms: &Terms, is_ranged: bool) -> String {
-    let capacity = found.capacity().filter(|_| !is_ranged);
     if let Some((deadlocked, value)) = found.deadlocked().zip(found.breaks_at) {
         let value = match unit {
             Unit::Agents | Unit::Users => terms.count(value),
@@ -86,19 +80,11 @@ pub(super) fn cause_with(found: &FoundCeiling, unit: Unit<'_>, terms: &Terms, is
                 (true, false) => ("", ""),
                 (false, false) => ("above ", ""),
             };
-            let is_projected =
-                found.outlook().is_some_and(|outlook| outlook.capacity_check == Some(CapacityCheck::Missing));
-            let grounds = if is_projected { " by projection" } else { "" };
-            let capacity =
-                capacity.map(|capacity| format!("; saturates at {}{grounds}", unit.format(capacity)));
             if is_crossing && is_ranged && limit.level == DEFAULT_UTILIZATION_LIMIT {
                 return format!("Bottleneck: {bottleneck}.");
             }
             let level = Notation::Percent.level(limit.level);
-            format!(
-                "Bottleneck: {bottleneck} ({above}{level} utilization{condition}{}).",
-                capacity.unwrap_or_default()
-            )
+            format!("Bottleneck: {bottleneck} ({above}{level} utilization{condition}).")
         }
         Some(Criterion::Limit(limit)) => {
             let peak = name.map(|name| format!(" Most utilized resource: {name}."));

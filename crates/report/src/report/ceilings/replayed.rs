@@ -2,7 +2,7 @@
 
 use ceiling_study::answer::Note;
 use ceiling_study::search::what_if::Searched;
-use ceiling_study::search::{Criterion, Ending, FoundCeiling};
+use ceiling_study::search::{Ending, FoundCeiling};
 use ceiling_wording::replay::{load, needs_without_limit, no_limit, notes, with_workers};
 use ceiling_wording::verdict::{Claim, VerdictText};
 
@@ -43,12 +43,7 @@ pub(super) fn supported(study: &CeilingStudy<'_>, found: &FoundCeiling) -> Verdi
     } else {
         with_workers(scenario, scenario.agent_counts[0])
     };
-    let mut cause = cause(found, unit, terms);
-    let is_stated = found.capacity().is_some()
-        && matches!(&found.broke_first, Some(Criterion::Limit(limit)) if limit.limited.is_busy_share());
-    if let Some(capacity) = study.capacity(found).filter(|_| !is_stated) {
-        cause += &format!(" It saturates at {}.", unit.format(capacity));
-    }
+    let cause = cause(found, unit, terms);
     let at = |value| terms.load(value) + &workers;
     match (found.estimate, found.holds_at.map(at), found.breaks_at) {
         (Some(estimate), ..) => {

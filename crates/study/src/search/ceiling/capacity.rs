@@ -1,18 +1,18 @@
 //! Extrapolates from the runs of a search to the load at which its bottleneck saturates.
 //!
 //! The bottleneck's curve gives the throughput there, and the pace of the agents turns that into their number. The capacity
-//! has no interval.
+//! has no interval, and no further run confirms it.
 
 use ceiling_core::internal::ServerLimit;
-use ceiling_core::metrics::{MetricKey, ResourceLoad};
+use ceiling_core::metrics::{MetricKey, ResourceKind, ResourceLoad};
 
 use super::evaluation::Evaluation;
 use super::found::{Criterion, FoundCeiling};
 use super::outlook::LIGHT_RATIO;
-use crate::analysis::log_log_slope;
 use crate::analysis::utilization::SATURATED_RATIO;
+use crate::analysis::{DemandCurve, log_log_slope};
 use crate::judge::demand::PooledUsage;
-use crate::judge::{Outlook, Trend, Usage};
+use crate::judge::{Trend, Usage};
 use crate::run::{QueueLoad, pooled_estimate, queue_loads};
 
 /// Below this fraction of the ceiling, runs have too little work to measure utilization.
@@ -24,7 +24,7 @@ const NEAR_RATIO: f64 = 0.2;
 /// At or above this fraction of the required agent count, all work gets done.
 const ENOUGH_RATIO: f64 = 0.97;
 
-/// A saturated size contradicts a projection from this multiple of it.
+/// A saturated run contradicts a projection if their values differ by this factor.
 const CONTRADICTING_FACTOR: f64 = 1.1;
 
 /// Waiting clients may seem this much faster than those of a light load by chance.
@@ -36,12 +36,18 @@ const SLOWED_FACTOR_MIN: f64 = 1.1;
 /// Below this utilization, a self-hosted model is too far from saturation for a projection.
 const HOSTED_RATIO_MIN: f64 = 0.75;
 
+/// A lighter load shows a trend only with this many tasks, which measure an exponential demand to 5 %.
+const TREND_TASK_COUNT_MIN: u64 = 400;
+
+/// The trends of reuse are followed up to this multiple of the throughput at the ceiling.
+const REUSE_FACTOR_MAX: f64 = 2.0;
+
 impl FoundCeiling {
     /// Returns the value at which the bottleneck would reach 100 % utilization, extrapolated from the per-agent
     /// throughput at light load.
     ///
-    /// Returns `None` if only an extrapolation puts saturation before the ceiling, or if work fails or is repeated at the
-    /// ceiling.
+    /// Returns `None` if only an extrapolation puts saturation before the ceiling, if the search's runs contradict the
+    /// extrapolation, or if work fails or is repeated at the ceiling.
     pub fn capacity(&self) -> Option<f64> {
         self.saturation().filter(|_| self.failed_work().is_none())
     }
@@ -63,12 +69,17 @@ impl FoundCeiling {
         if self.has_only_own_arrivals() || self.outlook().is_some_and(|outlook| outlook.plateau.is_some()) {
             return None;
         }
-        let corrected = self.outlook().and_then(Outlook::corrected_capacity);
-        let projected =
-            || self.projected_capacity(mean).filter(|capacity| (*capacity > mean) != self.is_need);
-        corrected
-            .or_else(projected)
-            .filter(|capacity| self.peak().is_none_or(|peak| *capacity < peak.top.value))
+        let capacity = self.projected_capacity(mean)?;
+        let is_credible = if self.is_need {
+            capacity <= mean
+        } else {
+            let mut before = self
+                .evaluations
+                .iter()
+                .filter(|one| (mean..capacity / CONTRADICTING_FACTOR).contains(&one.value));
+            (capacity > mean || self.has_passed_capacity()) && !before.any(|one| self.is_saturated_in(one))
+        };
+        (is_credible && self.peak().is_none_or(|peak| capacity < peak.top.value)).then_some(capacity)
     }
 
     /// Whether the agents are the most utilized resource only by their own arrivals, which more agents do not increase.
@@ -86,7 +97,7 @@ impl FoundCeiling {
     }
 
     /// The capacity that the search's own runs project, which may lie on either side of the ceiling `mean`.
-    pub(crate) fn projected_capacity(&self, mean: f64) -> Option<f64> {
+    fn projected_capacity(&self, mean: f64) -> Option<f64> {
         // Posts add more than proportional load with every agent.
         let has_posts = |one: &Evaluation| one.first().figures.value(MetricKey::BranchingFactor).is_some();
         // Calls slow down as they fill a replica's memory or slots, so these cannot be extrapolated.
@@ -108,7 +119,8 @@ impl FoundCeiling {
         match () {
             () if self.is_need => self.capacity_of_size(mean),
             () if !self.is_over_agents() => self.capacity_of_load(mean),
-            () => self.capacity_with_reuse(mean).or_else(|| self.capacity_of_agents(mean)),
+            () if self.has_reuse() => self.capacity_with_reuse(mean),
+            () => self.capacity_of_agents(mean),
         }
     }
 
@@ -116,40 +128,100 @@ impl FoundCeiling {
     fn capacity_of_size(&self, need: f64) -> Option<f64> {
         let projected = self.pooled(|one| one.value >= ENOUGH_RATIO * need).over_size()?.reaches(1.0)?;
         // Waiting can add work, as when it lets outcomes expire. The search's own runs then saturate a larger size.
-        let is_saturated = |one: &&Evaluation| {
-            self.bottleneck_in(one).is_some_and(|queue| queue.resource.busy_ratio >= SATURATED_RATIO)
-        };
         let larger = self
             .evaluations
             .iter()
             .filter(|one| (CONTRADICTING_FACTOR * projected..need).contains(&one.value));
-        Some(larger.filter(is_saturated).map(|one| one.value).fold(projected, f64::max))
+        Some(larger.filter(|one| self.is_saturated_in(one)).map(|one| one.value).fold(projected, f64::max))
     }
 
     /// The value of a parameter that adds load. One that reduces the load cannot be extrapolated.
     fn capacity_of_load(&self, ceiling: f64) -> Option<f64> {
         let light = self.pooled(|one| is_light(one, ceiling) && one.value >= EMPTY_RATIO * ceiling);
-        let curve =
-            light.over_load().or_else(|| self.pooled(|one| self.is_near(one, ceiling)).over_load())?;
+        // Closed-loop clients send less as they wait, which is no trend of the demand.
+        let load = |one: &Evaluation| (!is_closed(one)).then_some(one.value);
+        let curve = [Trend::Rising, Trend::Falling]
+            .into_iter()
+            .find_map(|trend| self.bent_curve(ceiling, trend, load))
+            .or_else(|| light.over_load())
+            .or_else(|| self.pooled(|one| self.is_near(one, ceiling)).over_load())?;
         curve.reaches(1.0).filter(|_| self.breaks_at >= self.holds_at)
     }
 
     /// The number of agents that would send the saturating throughput if they never waited.
     fn capacity_of_agents(&self, ceiling: f64) -> Option<f64> {
         let near = self.pooled(|one| self.is_near(one, ceiling));
+        let is_hindered = self.is_hindered();
+        let is_slowed = self.is_slowed_by_load(ceiling);
+        // A ceiling may lie so far beyond the capacity that a fraction of it is no light load.
+        let is_free = |one: &Evaluation| {
+            !is_hindered
+                || self.bottleneck_in(one).is_some_and(|queue| queue.resource.busy_ratio <= LIGHT_RATIO)
+        };
         // In an open system, queueing does not reduce arrivals, so the more numerous runs near the ceiling give the pace.
-        let light = self.pooled(|one| is_light(one, ceiling) && is_closed(one));
-        let is_hindered =
-            self.evaluations.iter().all(is_closed) && self.bottleneck.as_ref()?.busy_ratio >= SATURATED_RATIO;
+        let light = self.pooled(|one| is_light(one, ceiling) && is_closed(one) && is_free(one));
         // A few agents may be no whole number of clients, which then seem slower than those at the ceiling.
         let light_hz = light
             .pace_hz()
             .map(|hz| near.pace_hz().filter(|near_hz| *near_hz > PACE_FACTOR_MAX * hz).unwrap_or(hz));
         let pace_hz = light_hz
-            .filter(|_| is_hindered || !self.is_slowed_by_load(ceiling))
+            .filter(|_| !is_slowed)
             .or(near.pace_hz().filter(|_| !is_hindered))
             .filter(|hz| *hz > 0.0)?;
-        Some(near.over_throughput()?.reaches(1.0)? / pace_hz)
+        // Slower clients hold a resource for longer, but also send less.
+        let is_offset = is_slowed && self.evaluations.iter().all(is_closed);
+        let rising = self.bent_curve(ceiling, Trend::Rising, throughput_hz).filter(|_| !is_offset);
+        Some(rising.or_else(|| near.over_throughput())?.reaches(1.0)? / pace_hz)
+    }
+
+    /// The bottleneck's curve over `load`, if its demand per task has followed `trend` on the way to the ceiling.
+    fn bent_curve(
+        &self,
+        ceiling: f64,
+        trend: Trend,
+        load: impl Fn(&Evaluation) -> Option<f64>,
+    ) -> Option<DemandCurve> {
+        let near = self.best_near(ceiling).filter(|one| !self.is_saturated_in(one))?;
+        let resource = self.bottleneck_in(near)?.resource;
+        // A self-hosted model serves larger batches as it fills, so its utilization shows no demand per task.
+        if resource.hosting_server().is_some()
+            || trend == Trend::Falling && is_one_of_several(near, &resource)
+        {
+            return None;
+        }
+        let task_count =
+            |one: &Evaluation| one.runs.iter().map(|run| run.summary.counts.completed).sum::<u64>();
+        let mut light = self
+            .evaluations
+            .iter()
+            .filter(|one| is_light(one, ceiling) && task_count(one) >= TREND_TASK_COUNT_MIN);
+        let lighter =
+            light.clone().rfind(|one| one.value <= near.value / 2.0).or_else(|| light.next_back())?;
+        let usage = |one: &Evaluation| Some(Usage::of(load(one)?, &one.runs));
+        let curve = usage(near)?.curve(&resource, &usage(lighter)?, trend);
+        (curve.disproportional_fraction() > 0.0).then_some(curve)
+    }
+
+    /// Whether closed-loop clients saturate the bottleneck at the ceiling, as a requirement on latency may allow.
+    fn is_hindered(&self) -> bool {
+        self.evaluations.iter().all(is_closed)
+            && self.bottleneck.as_ref().is_some_and(|one| one.busy_ratio >= SATURATED_RATIO)
+    }
+
+    /// Whether the runs, and not only an extrapolation, show a capacity below the ceiling.
+    fn has_passed_capacity(&self) -> bool {
+        let queue = self.nearest_evaluation().and_then(|one| self.bottleneck_in(one));
+        let is_plain =
+            queue.is_some_and(|one| one.period.is_none() && one.resource.hosting_server().is_none());
+        self.is_hindered() && self.is_over_agents() && is_plain && !self.has_reuse()
+    }
+
+    fn has_reuse(&self) -> bool {
+        self.evaluations.iter().any(|one| one.first().figures.value(MetricKey::Solves).is_some())
+    }
+
+    fn is_saturated_in(&self, evaluation: &Evaluation) -> bool {
+        self.bottleneck_in(evaluation).is_some_and(|queue| queue.resource.busy_ratio >= SATURATED_RATIO)
     }
 
     /// Whether model calls take longer at the ceiling than at a light load. Those of a self-hosted model always do, but that
@@ -166,18 +238,20 @@ impl FoundCeiling {
     }
 
     /// With reuse, tasks get shorter as the swarm grows, and their demand changes. So both are taken near the ceiling, and
-    /// follow their trend in the throughput from there. Returns `None` without reuse.
+    /// follow their trend in the throughput from there.
     fn capacity_with_reuse(&self, ceiling: f64) -> Option<f64> {
         let near = self.evaluations.iter().filter(|one| self.is_near(one, ceiling));
         let evaluation = near.max_by_key(|one| one.runs.len())?;
-        evaluation.first().figures.value(MetricKey::Solves)?;
         let near = Operation::of(evaluation)?;
         let light = self.lighter_than(ceiling).and_then(Operation::of).unwrap_or_default();
 
         // The throughput at which the bottleneck saturates.
         let bottleneck = self.bottleneck_in(evaluation)?.resource;
-        let capacity_hz = near.usage.curve(&bottleneck, &light.usage, Trend::Power).reaches(1.0)?;
-        let factor = capacity_hz / near.usage.load;
+        let mut capacity_hz = near.usage.curve(&bottleneck, &light.usage, Trend::Power).reaches(1.0)?;
+        if is_one_of_several(evaluation, &bottleneck) {
+            capacity_hz = capacity_hz.min(near.usage.proportional(&bottleneck).reaches(1.0)?);
+        }
+        let factor = Some(capacity_hz / near.usage.load).filter(|factor| *factor <= REUSE_FACTOR_MAX)?;
         if !is_closed(evaluation) {
             return Some(factor * evaluation.value);
         }
@@ -223,6 +297,17 @@ fn is_light(evaluation: &Evaluation, ceiling: f64) -> bool {
     evaluation.value <= LIGHT_RATIO * ceiling && !evaluation.runs.iter().any(|run| run.summary.is_growing)
 }
 
+/// Whether `resource` is the fullest of a fixed number of instances, such as shards. More load spreads more evenly over
+/// them. That looks like a falling demand, but it ends at an even spread, so no curve may follow it.
+fn is_one_of_several(evaluation: &Evaluation, resource: &ResourceLoad) -> bool {
+    let mut loads = evaluation.first().figures.loads().iter();
+    resource.kind != ResourceKind::Inbox && loads.any(|one| one.id == resource.id && one.instance.is_some())
+}
+
+fn throughput_hz(evaluation: &Evaluation) -> Option<f64> {
+    Some(pooled_estimate(&evaluation.runs, MetricKey::Throughput)?.mean).filter(|hz| *hz > 0.0)
+}
+
 fn is_closed(evaluation: &Evaluation) -> bool {
     evaluation.runs.iter().all(|run| run.summary.figures.value(MetricKey::OfferedLoad).is_none())
 }
@@ -242,7 +327,7 @@ impl Operation {
     fn of(evaluation: &Evaluation) -> Option<Operation> {
         let mean = |metric| Some(pooled_estimate(&evaluation.runs, metric)?.mean);
         Some(Operation {
-            usage: Usage::of(mean(MetricKey::Throughput).filter(|hz| *hz > 0.0)?, &evaluation.runs),
+            usage: Usage::of(throughput_hz(evaluation)?, &evaluation.runs),
             processing_s: mean(MetricKey::DecideMean)?,
             wait_s: mean(MetricKey::StationWaitMean)? + mean(MetricKey::ProviderMean).unwrap_or(0.0),
         })

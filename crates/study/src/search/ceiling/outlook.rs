@@ -95,7 +95,7 @@ impl FoundCeiling {
     }
 
     /// The evaluation from which a demand at `value` takes its trend.
-    pub(crate) fn lighter_than(&self, value: f64) -> Option<&Evaluation> {
+    pub(super) fn lighter_than(&self, value: f64) -> Option<&Evaluation> {
         self.evaluations.iter().rfind(|one| one.value <= LIGHT_RATIO * value)
     }
 

@@ -24,8 +24,6 @@ pub enum Part {
     SmallNarrowing,
     /// All runs that look for a larger team, after a failure that the load does not explain.
     LargerTeam,
-    /// All runs that confirm a capacity.
-    Capacity,
     /// All runs that confirm a next limit.
     NextLimit,
     /// The search at one corner of the inputs' ranges.
@@ -101,7 +99,6 @@ impl Part {
             Part::Narrowing => (1.0, 1e6, ANY),
             Part::SmallNarrowing => (40.0, 1e6, 4e6),
             Part::LargerTeam => (0.5, 2e6, ANY),
-            Part::Capacity => (0.05, 500e3, ANY),
             Part::NextLimit => (0.08, 1.5e6, ANY),
             Part::RangeEnd => (2.0, 4e6, ANY),
             Part::Sensitivity => (6.0, 0.0, ANY),
