@@ -34,8 +34,10 @@ pub fn load_at(next: &NextLimit, terms: &Terms) -> String {
     let rate = format!("{} {}", integer(rounded(next.throughput_hz * unit.seconds(), 2)), unit.tasks_label());
     match next.grounds {
         Grounds::Simulated => format!("about {rate}{}", count.unwrap_or_default()),
-        Grounds::Projected => format!("about {rate}{} (projected)", count.unwrap_or_default()),
-        Grounds::LowerBound => format!("{rate} or more (projected)"),
+        Grounds::Approached | Grounds::Projected => {
+            format!("about {rate}{} (an estimate)", count.unwrap_or_default())
+        }
+        Grounds::LowerBound => format!("{rate} or more (a lower bound)"),
     }
 }
 

@@ -81,6 +81,32 @@ fn a_next_limit_is_simulated_without_the_bottleneck() {
 }
 
 #[test]
+fn run_calls_its_next_limit_an_estimate_or_a_bound() {
+    assert_says(&brief("quota_behind_cache", "run"), "or more (a lower bound).");
+    let text = brief("uneven_shards", "run");
+    assert!(text.contains("Next limit: ") && text.contains("agents (an estimate)."), "{text}");
+}
+
+#[test]
+fn the_next_limit_is_not_what_the_answer_sizes() {
+    let limits = |command: &[&str]| {
+        let output = json("sized_by_latency", command);
+        let all = output["answers"][0]["next_limits"].as_array().unwrap().iter();
+        all.map(|one| one["queue"].as_str().unwrap().to_owned()).collect::<Vec<_>>()
+    };
+    let cases = [
+        (&["run"][..], "agents"),
+        (&["find"], "agents"),
+        (&["find", "--knob", "provider.concurrency=10..60"], "provider (calls)"),
+    ];
+    for (command, sized) in cases {
+        let limits = limits(command);
+        assert!(!limits.is_empty() && !limits.iter().any(|one| one == sized), "{command:?}: {limits:?}");
+    }
+    assert!(limits(&["find", "--over", "workload.arrivals.rate"]).contains(&"agents".to_owned()));
+}
+
+#[test]
 fn a_capacity_follows_a_demand_that_rises_and_clients_that_slow_down() {
     // N agents need N² × 100 µs in each second.
     assert_within(&found("scan_saturates")["capacity"], 97.0..=103.0);

@@ -1,5 +1,5 @@
 //! Finds what an answer rests on, with variants of its scenario: the ranges of its inputs, the defaults that decide it,
-//! the runs that confirm its projections, the keys without an effect, its sensitivity to each parameter, and its recovery from a stall.
+//! the runs that confirm its next limit, the keys without an effect, its sensitivity to each parameter, and its recovery from a stall.
 
 mod defaults;
 mod effect;

@@ -1,12 +1,13 @@
-//! Confirms by runs what a search has projected beyond its ceiling, as far as those runs are cheap.
+//! Settles the next limits of `find` and `plan`: removes what the search sizes, and confirms the rest by runs if those are cheap.
 
 mod next_limit;
 
+use ceiling_core::internal::ResourceId;
 use ceiling_core::metrics::ResourceLoad;
 use ceiling_model::workload::ArrivalPlan;
-use ceiling_scenario::Loaded;
+use ceiling_scenario::{Loaded, VariedKey};
 
-use crate::run::{Execution, ExperimentError, Study};
+use crate::run::ExperimentError;
 use crate::search::what_if::{Budget, Edit, Effort, Part, Searched, Variant, VariantRuns};
 use crate::search::{Evaluation, FoundCeiling};
 
@@ -26,23 +27,41 @@ struct Beyond<'a> {
     bottleneck: &'a ResourceLoad,
 }
 
-impl Study {
-    /// Corrects the next limits of `found`, the ceiling of a load that the searched variable multiplies.
-    pub(super) fn confirm_projections(
-        &self,
-        (loaded, topology): (&Loaded, usize),
-        searched: &Searched,
-        found: &mut FoundCeiling,
-        execution: &Execution<'_>,
-    ) -> Result<(), ExperimentError> {
-        let original = self.variant(loaded, topology, execution).edited(Edit::AsSearched);
-        let Some(beyond) = Beyond::of(loaded, searched, original, found) else { return Ok(()) };
-        let limits = if beyond.has_pace() { beyond.next_limits()? } else { None };
-        if let Some(outlook) = found.check.as_mut().and_then(|check| check.judgement.outlook.as_mut()) {
-            outlook.simulated_limits = limits;
-        }
-        Ok(())
+/// Settles the next limits of `found`, a search of `original`.
+pub(super) fn settle_next_limits(
+    loaded: &Loaded,
+    original: &Variant<'_>,
+    searched: &Searched,
+    found: &mut FoundCeiling,
+) -> Result<(), ExperimentError> {
+    let beyond =
+        Beyond::of(loaded, searched, original.edited(Edit::AsSearched), found).filter(Beyond::has_pace);
+    let limits = beyond.map(|beyond| beyond.next_limits()).transpose()?.flatten();
+    let Some(outlook) = found.check.as_mut().and_then(|check| check.judgement.outlook.as_mut()) else {
+        return Ok(());
+    };
+    outlook.simulated_limits = limits;
+    if let Searched::Load(key) | Searched::Need(key, _) = searched {
+        let varied = original.with([key.assignment(key.value + 1.0)]);
+        outlook.exclude(|resource| is_sized_by(key, [original, &varied], &resource.id));
     }
+    Ok(())
+}
+
+/// Whether `key` sets the size or the instances of a resource. The `variants` differ only in that key.
+fn is_sized_by(key: &VariedKey, variants: [&Variant<'_>; 2], id: &ResourceId) -> bool {
+    let size = |variant: &Variant<'_>| {
+        let loaded = variant.loaded()?;
+        let cell = variant.cell();
+        let topology = &loaded.scenario.topologies[cell.topology];
+        let coordinator_count = matches!(id, ResourceId::Coordinator(_))
+            .then(|| topology.coordination.coordinator_count(cell.agent_count));
+        let database = loaded.scenario.database_of(topology).filter(|_| *id == ResourceId::Database);
+        let text = loaded.file.size_of(cell.topology, id).map(|size| size.text);
+        Some((text, coordinator_count, database.map(|one| one.count)))
+    };
+    let [own, other] = variants.map(size);
+    *id == ResourceId::Host && key.key.starts_with("hosts.") || other.is_some() && own != other
 }
 
 impl<'a> Beyond<'a> {

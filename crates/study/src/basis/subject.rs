@@ -7,6 +7,7 @@
 
 use ceiling_scenario::Loaded;
 
+use super::projections;
 use crate::answer::FollowUp;
 use crate::judge::{Basis, Sample};
 use crate::run::{CellResult, Execution, ExperimentError, RunResult, Study, search_each};
@@ -60,8 +61,8 @@ impl Study {
         found: &mut FoundCeiling,
         execution: &Execution<'_>,
     ) -> Result<(), ExperimentError> {
-        self.confirm_projections((loaded, topology), searched, found, execution)?;
         let original = &self.variant(loaded, topology, execution);
+        projections::settle_next_limits(loaded, original, searched, found)?;
         if let Some(subject) = Subject::of_search(self, loaded, original, searched, found) {
             found.basis = subject.basis()?;
         }
@@ -75,9 +76,6 @@ impl Study {
         mut ceilings: Vec<(usize, FoundCeiling)>,
         execution: &Execution<'_>,
     ) -> Result<Vec<FollowUp>, ExperimentError> {
-        for (topology, found) in &mut ceilings {
-            self.confirm_projections((self.base(), *topology), &Searched::Agents, found, execution)?;
-        }
         let all: Vec<&[CellResult]> =
             cells.chunk_by(|one, other| one.cell.topology == other.cell.topology).collect();
         let position = |ceilings: &[(usize, FoundCeiling)], topology| {

@@ -4,12 +4,13 @@
 
 use ceiling_core::internal::{Payer, ResourceId};
 use ceiling_core::metrics::{MetricKey, ResourceKind, ResourceLoad};
+use ceiling_model::swarm::Headcount;
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::Model;
 
 use super::{Plateau, Sample, Trend, Usage};
 use crate::analysis::DemandCurve;
-use crate::analysis::utilization::CONGESTED_RATIO;
+use crate::analysis::utilization::{CONGESTED_RATIO, SATURATED_RATIO};
 use crate::run::{QueueLoad, RunResult, covers};
 
 /// A projection gives no agent count beyond this multiple of the simulated one.
@@ -17,6 +18,9 @@ const AGENTS_FACTOR_MAX: f64 = 10.0;
 
 /// The bottleneck is no *next* limit if it reaches its requirement within this multiple of the throughput.
 const REACHED_FACTOR_MAX: f64 = 1.05;
+
+/// Runs have come close to a limit that they project within this factor of their own throughput.
+const NEAR_FACTOR: f64 = 1.12;
 
 /// The projections from the runs at one load.
 #[derive(Clone, Debug, Default)]
@@ -46,8 +50,8 @@ struct Projected {
     level: f64,
     /// Whether its capacity grows with the agents, as that of their inboxes does.
     grows_with_agents: bool,
-    /// Whether its demand per task may fall with more load, or without the bottleneck.
-    may_fall: bool,
+    /// How its limit is known.
+    grounds: Grounds,
     /// Its utilization over the throughput.
     curve: DemandCurve,
 }
@@ -70,6 +74,8 @@ pub struct NextLimit {
 pub enum Grounds {
     /// Runs without the bottleneck came close to it.
     Simulated,
+    /// The runs of the answer itself came close to it, but with the bottleneck.
+    Approached,
     /// It follows from the demand per task at a lighter load.
     Projected,
     /// That demand may fall, so the limit may come later.
@@ -80,7 +86,7 @@ impl Grounds {
     /// The name in JSON.
     pub fn name(self) -> &'static str {
         match self {
-            Grounds::Simulated => "simulated",
+            Grounds::Simulated | Grounds::Approached => "simulated",
             Grounds::Projected => "projected",
             Grounds::LowerBound => "lower_bound",
         }
@@ -147,7 +153,10 @@ impl Outlook {
     ) -> Outlook {
         let resources = curves.map(|(resource, curve)| Projected {
             level: allowed_utilization(scenario, &resource),
-            may_fall: may_fall(scenario, &resource, true) || waits_for_lock(&self.usage, &resource),
+            grounds: match may_fall(scenario, &resource, true) || waits_for_lock(&self.usage, &resource) {
+                true => Grounds::LowerBound,
+                false => Grounds::Projected,
+            },
             resource,
             grows_with_agents: false,
             curve,
@@ -157,7 +166,31 @@ impl Outlook {
 
     /// Removes `resource` from the next limits, because the answer names it as the bottleneck.
     pub(crate) fn set_reached(&mut self, resource: &ResourceLoad) {
-        self.resources.retain(|one| one.resource.id != resource.id);
+        self.exclude(|one| one.id == resource.id);
+    }
+
+    /// Removes the agents from the next limits, if the question is how many a fixed load needs. A role with a fixed count stays.
+    pub(crate) fn exclude_needed_agents(&mut self, scenario: &Model) {
+        let is_fixed = |index: usize| matches!(scenario.roles[index].headcount, Headcount::Fixed(_));
+        if !scenario.grows_with_agents() {
+            self.exclude(|one| one.is_of_agents() && !scenario.role_index(&one.id).is_some_and(is_fixed));
+        }
+    }
+
+    /// Removes the selected resources from the next limits.
+    pub(crate) fn exclude(&mut self, is_excluded: impl Fn(&ResourceLoad) -> bool) {
+        self.resources.retain(|one| !is_excluded(&one.resource));
+    }
+
+    /// Takes the curves of the limits that the runs of an `other` load have approached.
+    pub(crate) fn adopt_approached(&mut self, other: &Outlook) {
+        for one in self.resources.iter_mut().filter(|one| one.grounds == Grounds::Projected) {
+            let same = other.resources.iter().find(|same| same.resource.id == one.resource.id);
+            if let Some(same) = same.filter(|same| same.grounds == Grounds::Approached) {
+                one.curve = same.curve;
+                one.grounds = same.grounds;
+            }
+        }
     }
 
     /// Lets each demand per task follow its `trend` since the runs of a `lighter` load.
@@ -186,7 +219,7 @@ impl Outlook {
             resource: projected.resource.clone(),
             throughput_hz,
             agent_count: self.agent_count.filter(|_| factor <= AGENTS_FACTOR_MAX).map(|count| factor * count),
-            grounds: if projected.may_fall { Grounds::LowerBound } else { Grounds::Projected },
+            grounds: projected.grounds,
         })
     }
 
@@ -202,17 +235,29 @@ impl Projected {
         // The calls of more agents take longer, which fills even agents that each bring their own arrivals.
         let is_slowed =
             resource.is_of_agents() && grows_with_agents(sample, resource) && has_slowdown(sample.scenario);
+        let level = allowed_utilization(sample.scenario, resource);
+        let grounds = match () {
+            () if is_slowed
+                || may_fall(sample.scenario, resource, has_bottleneck)
+                || has_constant_part(sample, resource)
+                || waits_for_lock(usage, resource) =>
+            {
+                Grounds::LowerBound
+            }
+            () if is_near(resource, level / resource.busy_ratio) && !is_measured(sample, resource) => {
+                Grounds::Approached
+            }
+            () => Grounds::Projected,
+        };
         Projected {
             // Equal databases differ only by chance.
             resource: match resource.is_database() {
                 true => ResourceLoad { instance: None, ..resource.clone() },
                 false => resource.clone(),
             },
-            level: allowed_utilization(sample.scenario, resource),
+            level,
             grows_with_agents: grows_with_agents(sample, resource) && !is_slowed,
-            may_fall: is_slowed
-                || may_fall(sample.scenario, resource, has_bottleneck)
-                || waits_for_lock(usage, resource),
+            grounds,
             curve: usage.proportional(resource),
         }
     }
@@ -253,10 +298,27 @@ pub fn allowed_utilization(scenario: &Model, resource: &ResourceLoad) -> f64 {
     own.map(|limit| limit.level).fold(1.0, f64::min)
 }
 
+/// Whether runs show the limit of `resource`, which they project at `factor` times their throughput.
+pub(crate) fn is_near(resource: &ResourceLoad, factor: f64) -> bool {
+    resource.busy_ratio < SATURATED_RATIO && factor.max(1.0 / factor) <= NEAR_FACTOR
+}
+
+/// Whether the runs extrapolate a CPU time of `resource` that was measured by load.
+pub(crate) fn is_measured(sample: Sample<'_>, resource: &ResourceLoad) -> bool {
+    !sample.scenario.curves_at(&sample.scenario.topologies[sample.topology], resource).is_empty()
+}
+
 /// Work holds agents and units also while it waits for a fuller resource. Reuse spares more model calls as the load grows.
 fn may_fall(scenario: &Model, resource: &ResourceLoad, has_bottleneck: bool) -> bool {
     let is_held = matches!(resource.kind, ResourceKind::Agents | ResourceKind::Held);
-    is_held && has_bottleneck || scenario.knowledge.is_some() && resource.server().is_some()
+    is_held && has_bottleneck || scenario.knowledge.is_some() && resource.kind >= ResourceKind::ProviderCalls
+}
+
+/// A fixed number of agents polls as often at any load.
+fn has_constant_part(sample: Sample<'_>, resource: &ResourceLoad) -> bool {
+    resource.kind == ResourceKind::Coordinator
+        && !sample.scenario.grows_with_agents()
+        && sample.scenario.topologies[sample.topology].coordination.is_asked_by_idle_agents()
 }
 
 fn has_slowdown(scenario: &Model) -> bool {

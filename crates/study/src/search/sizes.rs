@@ -66,7 +66,9 @@ impl<'a> SupportedSizes<'a> {
         let judged = |cell: &'a CellResult| {
             let (topology, agent_count) = (cell.cell.topology, cell.cell.agent_count);
             let sample = Sample { scenario, topology, agent_count, runs: &cell.runs, solo_throughput_hz };
-            SizeJudgement { cell, judgement: judge(sample) }
+            let mut judgement = judge(sample);
+            judgement.outlook.iter_mut().for_each(|outlook| outlook.exclude_needed_agents(scenario));
+            SizeJudgement { cell, judgement }
         };
         let mut all: Vec<SizeJudgement<'a>> = cells.into_iter().map(judged).collect();
         if let Some(count) = peak_count(scenario, &all) {
@@ -185,6 +187,9 @@ impl<'a> SupportedSizes<'a> {
         let mut outlook =
             self.found.and_then(FoundCeiling::outlook).cloned().or_else(|| self.outlook_of_runs())?;
         outlook.plateau = self.plateau.or(outlook.plateau);
+        for other in self.all.iter().filter_map(|size| size.judgement.outlook.as_ref()) {
+            outlook.adopt_approached(other);
+        }
         Some(outlook)
     }
 

@@ -5,15 +5,13 @@ use ceiling_scenario::VariedKey;
 
 use super::Beyond;
 use crate::analysis::utilization::{CONGESTED_RATIO, SATURATED_RATIO};
+use crate::judge::outlook::{is_measured, is_near};
 use crate::judge::{Grounds, NextLimit, Outlook, Trend};
 use crate::run::{ExperimentError, RunResult, fullest_resource, queue_loads};
 use crate::search::what_if::{Part, Searched};
 
 /// The bottleneck gets this multiple of what the projected load needs, so that hardly any work waits for it.
 const LIFT_FACTOR: f64 = 8.0;
-
-/// Runs confirm a limit that they project within this factor of their own throughput.
-const NEAR_FACTOR: f64 = 1.12;
 
 /// Two throughputs show the trend of a demand if they differ by this factor.
 const TREND_FACTOR_MIN: f64 = 1.25;
@@ -60,11 +58,9 @@ impl Beyond<'_> {
             let Some(first) = limits.first_mut() else { break };
             let factor = first.throughput_hz / outlook.throughput_hz;
             let is_saturated = first.resource.busy_ratio >= SATURATED_RATIO;
-            if !is_saturated && factor.max(1.0 / factor) <= NEAR_FACTOR {
-                // The runs extrapolate a CPU time that was measured by load.
-                let curves =
-                    done.scenario.curves_at(&done.scenario.topologies[done.cell.topology], &first.resource);
-                first.grounds = if curves.is_empty() { Grounds::Simulated } else { Grounds::Projected };
+            if is_near(&first.resource, factor) {
+                let is_extrapolated = is_measured(done.sample(), &first.resource);
+                first.grounds = if is_extrapolated { Grounds::Projected } else { Grounds::Simulated };
                 first.agent_count = (*self.searched == Searched::Agents).then_some(factor * value);
                 return Ok(Some(limits));
             }

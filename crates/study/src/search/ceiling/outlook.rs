@@ -65,6 +65,9 @@ impl FoundCeiling {
         {
             outlook.throughput_hz *= at_value / at_nearest;
         }
+        if is_of_agents {
+            outlook.exclude_needed_agents(&scenario);
+        }
         let is_of_bottleneck = match &self.broke_first {
             Some(Criterion::Limit(limit)) => limit.limited.is_busy_share(),
             criterion => criterion.is_some(),
