@@ -2,7 +2,7 @@
 
 deciding_defaults.py --seeds 1-300
 
-The brute force halves and doubles every number of the scenario in runs of its full length.
+The brute force gives every number of the scenario its plausible other values, in runs of its full length.
 """
 
 from __future__ import annotations
@@ -34,6 +34,19 @@ EVENT_COUNT_MAX = 10_000_000
 RUN_TABLES = ("budget", "ceiling")
 # These numbers define a unit, or the shape of a distribution.
 NO_DEFAULTS = (".clients_per_agent", ".sigma", ".cv", ".alpha", ".beta", ".scale", ".share")
+# No user could know a better value for these.
+NEVER_NAMED = (
+    *(".units", ".works_right", ".works_wrong", ".similarity_weight", ".confidence_right"),
+    *(".spread", ".points", ".prefix_contacts", ".growth"),
+)
+# The plausible other values as multiples, by the end of a key, unless they are half and twice the value.
+FACTORS: dict[str, list[float]] = {
+    "knowledge.reuse": [0, 0.5, 2],
+    "knowledge.threshold": [0.7 / 0.85, 0.925 / 0.85],
+    "problems.popularity": [0.8, 1.2],
+    "retry.factor": [0.75, 1.5],
+    ".levels": [1.5],
+}
 LIMITS = ("concurrency", "queue_capacity", "cores", "time_to_live", "memory", "timeout")
 COORDINATIONS = (
     "independent",
@@ -156,6 +169,10 @@ def numbers_of(resolved: str) -> list[Number]:
     ]
 
 
+def factors_of(number: Number) -> list[float]:
+    return next((factors for end, factors in FACTORS.items() if number.key.endswith(end)), [0.5, 2])
+
+
 def brute_force(
     directory: Path, resolved: str, agents: int, numbers: list[Number]
 ) -> dict[str, list[Metrics]]:
@@ -169,7 +186,7 @@ def brute_force(
     by_path: dict[str, list[Metrics]] = {}
     for table in dict.fromkeys(number.table for number in numbers):
         own = [number for number in numbers if number.table == table]
-        wanted = [(one, factor) for one in own for factor in [0.5, 2] + [0] * (one.key == "knowledge.reuse")]
+        wanted = [(one, factor) for one in own for factor in factors_of(one)]
         variations = [variation for variation in wanted if is_allowed(*variation)]
         changes: list[dict[str, str]] = [{}] + [
             {number.path: number.scaled(factor)} for number, factor in variations
@@ -205,13 +222,11 @@ def sweep(
     return list(combinations.values())
 
 
-def effect(base: Metrics, varied: Metrics, answer: dict[str, Any]) -> float:
+def effect(base: Metrics, varied: Metrics, answer: dict[str, Any], *, shares: bool) -> float:
     """The largest relative change of a headline number. A changed verdict decides."""
     old, new = base["busiest_resource_ratio"], varied.get("busiest_resource_ratio", 1)
-    changes = [
-        abs(varied.get("reuse_ratio", 0) - base.get("reuse_ratio", 0))
-        / max(base.get("reuse_ratio", 0), FRACTION_MIN)
-    ]
+    old_ratio, new_ratio = base.get("reuse_ratio", 0), varied.get("reuse_ratio", 0)
+    changes = [abs(new_ratio - old_ratio) / max(old_ratio, FRACTION_MIN)] * shares
     hz_factor = varied.get("throughput_hz", 0) / base["throughput_hz"]
     if answer["ceiling"] is None:
         latency_factor = varied.get("task_latency_s_mean", 0) / base["task_latency_s_mean"]
@@ -236,12 +251,14 @@ def judge(seed: int, directory: Path) -> Counter[str]:
     if answer["ceiling"]:
         agents = answer["ceiling"] / LOAD_RATIO if answer["is_needed"] else answer["ceiling"] * LOAD_RATIO
     numbers = numbers_of(resolved)
+    shares = "[topology.learning.none]" not in resolved
     deciding, by_path = set(), brute_force(directory, resolved, max(2, round(agents)), numbers)
     for number in numbers:
         table, _, name = number.path.rpartition(".")
         is_set = number.key in keys or f"{name} =" in keys.get(table, "")
         base, *others = by_path[number.path]
-        if not is_set and any(effect(base, other, answer) >= DECIDING_RATIO for other in others):
+        is_open = not is_set and not number.key.endswith(NEVER_NAMED)
+        if is_open and any(effect(base, other, answer, shares=shares) >= DECIDING_RATIO for other in others):
             deciding.add(number.key)
         if is_set and others:
             is_idle = all(other == base for other in others)

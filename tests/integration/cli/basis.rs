@@ -154,6 +154,39 @@ fn a_default_that_keeps_a_cache_from_hitting_is_named() {
     assert_eq!(answer(HUB, "run", &[])["deciding_defaults"], Value::Array(Vec::new()));
 }
 
+fn deciding_keys(settings: &[&str]) -> Vec<String> {
+    let defaults =
+        answer(HUB, "find", &[settings, &["ceiling.precision=5 %"]].concat())["deciding_defaults"].take();
+    defaults.as_array().unwrap().iter().map(|one| one["key"].as_str().unwrap().to_owned()).collect()
+}
+
+#[test]
+fn without_sharing_the_history_is_named_and_not_the_threshold() {
+    let keys = deciding_keys(&[
+        "workload.result={ preset = 'langgraph_postgres' }",
+        "workload.queries.preset=support_desk",
+        "knowledge.time_to_live=1 min",
+    ]);
+    assert_eq!(keys, ["workload.result.history"]);
+}
+
+#[test]
+fn the_size_of_a_lock_is_not_named() {
+    let keys =
+        deciding_keys(&["resource=[{ name = 'lock' }]", "workload.task.holds_for={ lock = '200 ms' }"]);
+    assert_eq!(keys, [""; 0]);
+}
+
+#[test]
+fn the_published_prices_of_a_cache_are_not_named() {
+    let keys = deciding_keys(&[
+        "workload.task={}",
+        "model=[{ name = 'llm', preset = 'anthropic', cache = {}, prices_per_million = { input = 3, output = 15 } }]",
+        "body=[{ name = 'agent', prompt = 20000, do = [{ call = 'llm', output = 10 }, { call = 'llm', output = 10 }] }]",
+    ]);
+    assert!(keys.iter().all(|key| !key.contains("cache")), "{keys:?}");
+}
+
 const JOB: &str = r#"
 agents = [10]
 replicates = 2

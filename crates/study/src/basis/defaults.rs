@@ -7,6 +7,7 @@ use ceiling_numbers::with_separators;
 use ceiling_scenario::internal::{Input, InputKind};
 
 use super::effect::{DECIDING_RATIO, Headlines};
+use super::plausible::{self, Direction};
 use super::subject::Subject;
 use crate::judge::{DecidingDefault, Effect};
 use crate::run::original::Text;
@@ -37,10 +38,10 @@ struct Pairs<'a> {
     base: RunResult,
 }
 
-/// A default with the factor that gave it its effect.
+/// A default with the direction that gave it its effect.
 struct Candidate<'a> {
     input: &'a Input,
-    factor: f64,
+    direction: Direction,
     effect: f64,
 }
 
@@ -63,7 +64,8 @@ impl Subject<'_> {
         let headlines = Headlines::of(self);
         let Some(pairs) = Pairs::of(self, &headlines, event_count, 0)? else { return Ok((Vec::new(), None)) };
         let defaults = self.defaults();
-        let mut candidates = pairs.candidates(&defaults)?;
+        let is_open = |input: &&Input| plausible::is_open(input, &self.loaded.file);
+        let mut candidates = pairs.candidates(defaults.iter().filter(is_open).collect())?;
         let constants = self.constants(&defaults);
         let mut constant = pairs.overturning(&constants)?;
         if candidates.is_empty() && constant.is_none() {
@@ -73,7 +75,7 @@ impl Subject<'_> {
             let large_count = candidates.iter().filter(|one| one.effect >= Effect::LARGE_RATIO).count();
             candidates.truncate(CONFIRMED_COUNT_MAX.max(large_count));
             for candidate in &mut candidates {
-                candidate.effect = longer.effect(&[candidate.input], candidate.factor)?.unwrap_or(0.0);
+                candidate.effect = longer.effect(&[candidate.input], candidate.direction)?.unwrap_or(0.0);
             }
             constant = if constant.is_some() { longer.overturning(&constants)? } else { None };
         }
@@ -102,9 +104,6 @@ impl Subject<'_> {
             key.strip_prefix(table).is_some_and(|rest| rest.is_empty() || rest.starts_with('.'))
         };
         all.retain(|input| self.loaded.file.range.iter().all(|range| !is_within(&range.key, &input.key)));
-        // A stored answer is returned without a test that could fail.
-        let returns = self.loaded.scenario.behavior.reuse.returns_answers;
-        all.retain(|input| !(returns && input.key.starts_with("knowledge.works_")));
         all
     }
 
@@ -136,15 +135,14 @@ impl<'a> Pairs<'a> {
     }
 
     /// The defaults that may decide, the largest effect first.
-    fn candidates<'i>(&self, defaults: &'i [Input]) -> Result<Vec<Candidate<'i>>, ExperimentError> {
-        let mut sorted: Vec<&Input> = defaults.iter().collect();
-        sorted.sort_by_key(|input| group(input));
+    fn candidates<'i>(&self, mut defaults: Vec<&'i Input>) -> Result<Vec<Candidate<'i>>, ExperimentError> {
+        defaults.sort_by_key(|input| group(input));
         let mut found: Vec<Candidate<'i>> = Vec::new();
-        for inputs in sorted.chunk_by(|one, other| group(one) == group(other)) {
-            self.divide(inputs, 2.0, &mut found)?;
+        for inputs in defaults.chunk_by(|one, other| group(one) == group(other)) {
+            self.divide(inputs, Direction::Higher, &mut found)?;
             let is_open = |input: &&Input| found.iter().all(|known| known.input.key != input.key);
             let rest: Vec<&Input> = inputs.iter().copied().filter(is_open).collect();
-            self.divide(&rest, 0.5, &mut found)?;
+            self.divide(&rest, Direction::Lower, &mut found)?;
         }
         found.sort_by(|one, other| other.effect.total_cmp(&one.effect));
         Ok(found)
@@ -153,26 +151,25 @@ impl<'a> Pairs<'a> {
     fn divide<'i>(
         &self,
         inputs: &[&'i Input],
-        factor: f64,
+        direction: Direction,
         found: &mut Vec<Candidate<'i>>,
     ) -> Result<(), ExperimentError> {
-        match (inputs, self.effect(inputs, factor)?) {
+        match (inputs, self.effect(inputs, direction)?) {
             (_, Some(effect)) if effect < GROUP_EFFECT_MIN => (),
-            ([input], effect) => found.extend(effect.map(|effect| Candidate { input, factor, effect })),
+            ([input], effect) => found.extend(effect.map(|effect| Candidate { input, direction, effect })),
             _ => {
                 let (first, second) = inputs.split_at(inputs.len() / 2);
-                self.divide(first, factor, found)?;
-                self.divide(second, factor, found)?;
+                self.divide(first, direction, found)?;
+                self.divide(second, direction, found)?;
             }
         }
         Ok(())
     }
 
-    /// The effect of multiplying `inputs` by `factor`. Returns `None` if the scenario does not allow those values.
-    fn effect(&self, inputs: &[&Input], factor: f64) -> Result<Option<f64>, ExperimentError> {
-        // An agent reuses an outcome only if that is faster, so half the time may change as little as all of it.
-        let own = |input: &Input| if factor < 1.0 && input.key == "knowledge.reuse" { 0.0 } else { factor };
-        self.effect_of(&inputs.iter().filter_map(|input| input.scaled(own(input))).collect::<Vec<_>>())
+    /// The effect of other values of `inputs`. Returns `None` if the scenario does not allow those values.
+    fn effect(&self, inputs: &[&Input], direction: Direction) -> Result<Option<f64>, ExperimentError> {
+        let assignments = inputs.iter().filter_map(|input| plausible::other_value(input, direction));
+        self.effect_of(&assignments.collect::<Vec<_>>())
     }
 
     fn effect_of(&self, assignments: &[String]) -> Result<Option<f64>, ExperimentError> {
@@ -213,8 +210,11 @@ fn described(input: &Input, defaults: &[Input]) -> String {
 }
 
 /// The defaults of a group act in the same direction, so their effects do not cancel. A longer step lowers the load that a
-/// longer CPU time raises.
+/// longer CPU time raises. A longer history is a longer CPU time, unlike any other count.
 fn group(input: &Input) -> (InputKind, bool) {
+    if plausible::is_key(input, "result.history") {
+        return (InputKind::Duration, false);
+    }
     let is_of_work = ["workload.", "model", "body"].iter().any(|table| input.path.starts_with(table));
     (input.kind, is_of_work && input.kind != InputKind::Size)
 }

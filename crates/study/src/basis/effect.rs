@@ -60,10 +60,11 @@ impl Headlines {
         let stated =
             loaded.statements.iter().filter(|one| !one.is_added_check()).find_map(|one| one.measure.metric());
         let has_ceiling = subject.ceiling.is_some();
+        let shares = !scenario.topologies[subject.topology].learning.description().is_baseline;
         let printed = [
             stated.filter(|metric| !Limited::Metric(*metric).is_busy_share()).map(steadier),
             Some(MetricKey::Cost),
-            Some(MetricKey::Reuse),
+            shares.then_some(MetricKey::Reuse),
             Some(MetricKey::BacklogDoneMax),
             (!has_ceiling && !scenario.is_one_job()).then_some(MetricKey::TaskLatencyMean),
             (!has_ceiling && !scenario.is_one_job()).then_some(MetricKey::Throughput),

@@ -4,6 +4,7 @@
 mod defaults;
 mod effect;
 mod pace;
+mod plausible;
 mod projections;
 mod ranges;
 mod recovery;

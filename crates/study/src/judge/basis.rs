@@ -46,7 +46,7 @@ pub struct Reuse {
     pub wrong_ratio: Option<f64>,
 }
 
-/// A default whose doubling or halving changes the verdict, or a headline number by a tenth.
+/// A default of which a plausible other value changes the verdict, or a headline number by a tenth.
 #[derive(Clone, Debug, PartialEq)]
 pub struct DecidingDefault {
     /// The key that sets it.
