@@ -83,6 +83,7 @@ mod teams;
 mod trace_command;
 mod trace_formats;
 mod verdicts;
+mod wait_cycles;
 mod watch;
 
 use std::collections::BTreeMap;

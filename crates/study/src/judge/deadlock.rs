@@ -35,7 +35,8 @@ impl DeadlockedRuns {
     }
 }
 
-/// Returns `true` if work may wait for an agent or a resource while it holds one.
+/// Returns `true` if work may wait for an agent or a resource while it holds one, so that a search must allow for a deadlock.
+/// An answer names a deadlock only if those waits can form a cycle.
 pub fn may_deadlock(scenario: &Model) -> bool {
     // Without coordination, a recorded subagent runs inside its parent's worker.
     let may_wait = scenario.topologies.iter().any(|one| !one.coordination.description().is_baseline);

@@ -14,6 +14,7 @@ mod rank;
 mod recovery;
 mod session_start;
 mod stored_caveat;
+mod wait_cycles;
 
 pub use basis::{
     AnswerRange, Basis, DecidingDefault, Headline, Position, PresetPart, RangedInput, Reuse, Sharing,
@@ -36,3 +37,4 @@ pub use recovery::{
 };
 pub use session_start::SessionStart;
 pub use stored_caveat::{INPUT, REQUESTS_FAILED, StoredCaveat, StoredHeading};
+pub(crate) use wait_cycles::has_wait_cycle;

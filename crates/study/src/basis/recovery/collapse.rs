@@ -6,7 +6,7 @@ use ceiling_numbers::rounded;
 use ceiling_scenario::internal::Settings;
 
 use super::test::Test;
-use crate::judge::{Collapse, CollapseCause, Course, Cure, LoadUnit, Stall, Standing, judge, may_deadlock};
+use crate::judge::{Collapse, CollapseCause, Course, Cure, LoadUnit, Stall, Standing, has_wait_cycle, judge};
 use crate::run::{ExperimentError, fullest_resource, pooled_estimate};
 use crate::search::what_if::{Bisection, Bracket, Effort, Scale};
 
@@ -87,7 +87,7 @@ impl Test<'_> {
         let peak = pooled_estimate(self.request.runs, MetricKey::BusiestResource);
         let is_near_saturation =
             peak.is_some_and(|peak| peak.mean * load / self.load > NEAR_SATURATION_RATIO);
-        let has_no_other = loops.is_empty() && !may_deadlock(&self.request.loaded.scenario);
+        let has_no_other = loops.is_empty() && !has_wait_cycle(&self.request.loaded.scenario);
         Ok((verdict.is_some() && (is_near_saturation || has_no_other)).then_some(CollapseCause::Backlog))
     }
 
@@ -99,7 +99,7 @@ impl Test<'_> {
             indices.map(|index| format!("resource[{index}].units={AMPLE_UNIT_COUNT}")).collect();
         let is_congested =
             fullest_resource(self.request.runs).is_some_and(|one| one.busy_ratio > NEAR_SATURATION_RATIO);
-        (may_deadlock(&loaded.scenario) && !settings.is_empty() && !is_congested).then_some(settings)
+        (has_wait_cycle(&loaded.scenario) && !settings.is_empty() && !is_congested).then_some(settings)
     }
 
     /// The first change with which the load in question recovers, or else a load halfway there.

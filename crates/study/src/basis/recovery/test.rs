@@ -7,7 +7,7 @@ use ceiling_scenario::{Loaded, Model};
 use super::stall;
 use super::stalled_run::{StalledRun, Undisturbed};
 use super::trials::{TrialEffort, Trials};
-use crate::judge::{Collapse, LoadUnit, Obstacle, Recovery, RecoveryOutcome, Stall, may_deadlock};
+use crate::judge::{Collapse, LoadUnit, Obstacle, Recovery, RecoveryOutcome, Stall, has_wait_cycle};
 use crate::run::queues::IDLE_RATIO;
 use crate::run::{Cell, Execution, ExperimentError, RunResult, Study, fullest_resource};
 use crate::search::what_if::{Budget, Edit, Part, Variant};
@@ -73,7 +73,7 @@ impl Study {
             if loaded.scenario.recovery.is_some() { RecoveryBudget::Required } else { request.budget };
         let loops = loaded.feedback_loops(cell.topology);
         let is_required = budget == RecoveryBudget::Required;
-        let is_suspected = is_required || !loops.is_empty() || may_deadlock(&loaded.scenario);
+        let is_suspected = is_required || !loops.is_empty() || has_wait_cycle(&loaded.scenario);
         let is_wanted = is_suspected || matches!(budget, RecoveryBudget::OfDesign(_));
         if !is_wanted && fullest_resource(runs).is_none_or(|resource| resource.busy_ratio < IDLE_RATIO) {
             return Ok(None);

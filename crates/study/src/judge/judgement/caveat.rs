@@ -10,7 +10,7 @@ use ceiling_scenario::internal::Ignored;
 use crate::analysis::{start_up_bias, work_bias};
 use crate::judge::{
     AfterFaults, BeyondMeasured, DeadlockedRuns, Effect, FaultAssumption, LeaseEffect, LeaseFinding,
-    LimitCheck, LongQuotas, Rank, Sample, SessionStart, Standing, StoredCaveat, StoredHeading, may_deadlock,
+    LimitCheck, LongQuotas, Rank, Sample, SessionStart, Standing, StoredCaveat, StoredHeading,
 };
 use crate::run::QueueLoad;
 
@@ -195,7 +195,7 @@ pub(super) fn all(sample: Sample<'_>, checks: &[LimitCheck], bottleneck: Option<
     let is_young = SessionStart::bias_of_run(scenario, &sample.runs[0].summary, closes_s) >= BIAS_MIN;
     let is_overloaded = |queue: &&QueueLoad| queue.period.is_some() && queue.resource.busy_ratio > 1.0;
     let is_unseen =
-        may_deadlock(scenario) && !scenario.lasts_until_done() && DeadlockedRuns::of(sample.runs).is_none();
+        !scenario.lasts_until_done() && DeadlockedRuns::of(sample.runs).is_none() && sample.can_deadlock();
     let is_open = !matches!(scenario.workload.arrivals, ArrivalPlan::Closed { .. });
     let can_fill_with_parents = is_open
         && scenario.behavior.admission.is_none()

@@ -1,0 +1,243 @@
+//! Finds out from a scenario whether its work can wait in a cycle, without which there is no deadlock.
+//!
+//! The graph has an edge from each supply that work holds to each supply for which it then waits. Work that holds several
+//! has edges only from the last, because the others lead to that one.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use ceiling_model::internal::{Action, Bodies, DuplicateJobs, Replay, ReplayOp};
+use ceiling_model::swarm::Assignment;
+use ceiling_model::workload::ArrivalPlan;
+use ceiling_scenario::Model;
+
+use super::Sample;
+
+/// Whether work can wait in a cycle under any topology, even if only until a `max_wait`.
+pub(crate) fn has_wait_cycle(scenario: &Model) -> bool {
+    let is_coordinated = scenario.topologies.iter().any(|one| !one.coordination.description().is_baseline);
+    WaitGraph::of(scenario, is_coordinated, false).has_cycle()
+}
+
+impl Sample<'_> {
+    /// Whether work can wait in a cycle forever, with this topology and these agents.
+    pub(crate) fn can_deadlock(&self) -> bool {
+        let is_coordinated = !self.scenario.topologies[self.topology].coordination.description().is_baseline;
+        let mut graph = WaitGraph::of(self.scenario, is_coordinated, true);
+        if !graph.has_nested_parents && self.has_spare_agent() {
+            graph.edges.remove(&(Supply::Role(0), Supply::Role(0)));
+        }
+        graph.has_cycle()
+    }
+
+    /// Whether the steps of all requests in progress leave an agent that any subagent can take.
+    fn has_spare_agent(&self) -> bool {
+        let (scenario, topology) = (self.scenario, &self.scenario.topologies[self.topology]);
+        let Some(bodies) = &scenario.behavior.bodies else { return false };
+        let (workload, description) = (&scenario.workload, topology.coordination.description());
+        let is_closed = matches!(workload.arrivals, ArrivalPlan::Closed { .. }) && workload.backlog.is_none();
+        let client_count = is_closed.then(|| workload.arrivals.client_count(self.agent_count));
+        let admitted_count = scenario.behavior.admission.map(|one| u64::from(one.in_progress_max));
+        let step_count = own_steps(scenario).count() as u64;
+        let has_one_dispatcher = topology.assignment == Assignment::AnyIdle
+            && topology.coordination.coordinator_count(self.agent_count) == 1
+            && !(description.has_shards || topology.has_consumer_groups())
+            && description.poll_kinds.is_empty()
+            && description.duplicate_jobs == DuplicateJobs::Impossible;
+        let mut request_counts = client_count.into_iter().chain(admitted_count);
+        request_counts.any(|count| count * step_count < self.agent_count.into())
+            && (description.is_baseline || has_one_dispatcher)
+            && !scenario.queues_subagents_behind_parents(self.topology)
+            && scenario.roles.len() == 1
+            && scenario.faults.is_empty()
+            && scenario.recording.is_none()
+            && !(bodies.have_background() || bodies.have_posts())
+    }
+}
+
+/// The indices of the steps of a request, without those that stand for subagents and turns.
+fn own_steps(scenario: &Model) -> impl Iterator<Item = usize> {
+    let bodies = || scenario.behavior.bodies.iter().flat_map(|bodies| &bodies.list);
+    let added = move || bodies().flat_map(|body| body.subagent.into_iter().chain(body.turn));
+    (0..scenario.workload.blueprint.steps.len().max(1))
+        .filter(move |step| added().all(|place| usize::from(place.step) != *step))
+}
+
+/// Something of which work holds and requests units.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+enum Supply {
+    /// The agents of a role.
+    Role(u16),
+    /// A lock or a pool.
+    Resource(u16),
+}
+
+/// The state of an agent or of one of its branches.
+#[derive(Clone, Copy)]
+struct Frame<'a> {
+    /// All that it does.
+    action: &'a Action,
+    /// The last supply that it holds, or that work holds which waits for it.
+    held: Option<Supply>,
+    /// The number of parents above it.
+    depth: u8,
+}
+
+struct WaitGraph<'a> {
+    scenario: &'a Model,
+    /// Whether recorded subagents need agents of their own.
+    is_coordinated: bool,
+    /// Whether to skip the resources for which no work waits forever.
+    is_of_endless_waits: bool,
+    edges: BTreeSet<(Supply, Supply)>,
+    /// The least depth at which each body was added with each held supply. A deeper one starts no other subagents.
+    depths: BTreeMap<(u16, Option<Supply>), u8>,
+    /// Whether a subagent starts others that need an agent.
+    has_nested_parents: bool,
+}
+
+impl<'a> WaitGraph<'a> {
+    fn of(scenario: &'a Model, is_coordinated: bool, is_of_endless_waits: bool) -> Self {
+        let mut graph = WaitGraph {
+            scenario,
+            is_coordinated,
+            is_of_endless_waits,
+            edges: BTreeSet::new(),
+            depths: BTreeMap::new(),
+            has_nested_parents: false,
+        };
+        let of_workflow = graph.acquire_all(None, &scenario.workload.held.of_workflows);
+        own_steps(scenario).for_each(|step| graph.add_step(step, of_workflow));
+        graph
+    }
+
+    fn add_step(&mut self, step: usize, of_workflow: Option<Supply>) {
+        let scenario = self.scenario;
+        let mut held = self.wait(of_workflow, self.role_of(step));
+        if let Some(needs) = scenario.workload.held.needs.get(step) {
+            held = self.acquire_all(held, &needs.throughout);
+            for (resource, _) in &needs.for_parts {
+                self.acquire(held, *resource);
+            }
+        }
+        let Some(bodies) = &scenario.behavior.bodies else { return };
+        for body in bodies.of_steps.iter().filter_map(|of_kind| *of_kind.get(step)?) {
+            self.add_body(bodies, body, held, 0);
+        }
+    }
+
+    fn add_body(&mut self, bodies: &'a Bodies, body: u16, held: Option<Supply>, depth: u8) {
+        if self.depths.get(&(body, held)).is_none_or(|known| depth < *known) {
+            self.depths.insert((body, held), depth);
+            let action = &bodies.list[usize::from(body)].action;
+            self.add_action(bodies, action, Frame { action, held, depth });
+        }
+    }
+
+    fn add_action(&mut self, bodies: &'a Bodies, action: &'a Action, frame: Frame<'a>) {
+        match action {
+            Action::Call(_) | Action::Tool(_) => {}
+            Action::Sequence(all) => all.iter().for_each(|inner| self.add_action(bodies, inner, frame)),
+            Action::Choice(all) => all.iter().for_each(|(_, inner)| self.add_action(bodies, inner, frame)),
+            Action::Loop(_, inner) => self.add_action(bodies, inner, frame),
+            Action::Holding(resource, inner) => {
+                let held = self.acquire(frame.held, *resource);
+                self.add_action(bodies, inner, Frame { held, ..frame });
+            }
+            Action::Parallel(fork, _) | Action::Spawn(fork, _) => {
+                let held = frame.held.filter(|_| !fork.is_background);
+                self.add_members(bodies, action, Frame { held, ..frame });
+            }
+            Action::Join => {
+                for fork in frame.action.flattened().filter(|one| is_background(one)) {
+                    self.add_members(bodies, fork, frame);
+                }
+            }
+            // The sender does not wait for the turns.
+            Action::Post(post) => {
+                let roles = 0..self.scenario.roles.len().max(1) as u16;
+                for role in roles.filter(|role| post.role.is_none_or(|own| own == *role)) {
+                    self.add_body(bodies, post.body, Some(Supply::Role(role)), 0);
+                }
+            }
+            Action::Replay(replay) => self.add_replay(replay, frame.held),
+        }
+    }
+
+    /// Adds the branches or the subagents that `fork` starts.
+    fn add_members(&mut self, bodies: &'a Bodies, fork: &'a Action, frame: Frame<'a>) {
+        match fork {
+            Action::Parallel(_, branches) => {
+                for action in branches {
+                    self.add_action(bodies, action, Frame { action, ..frame });
+                }
+            }
+            Action::Spawn(_, spawn) if frame.depth < spawn.depth_max => {
+                let place = bodies.list[usize::from(spawn.body)].subagent.filter(|_| !spawn.is_in_process);
+                self.has_nested_parents |= place.is_some() && frame.depth > 0;
+                let held = match place {
+                    Some(place) => self.wait(frame.held, self.role_of(place.step.into())),
+                    None => frame.held,
+                };
+                self.add_body(bodies, spawn.body, held, frame.depth + 1);
+            }
+            _ => {}
+        }
+    }
+
+    /// Without coordination, a recorded subagent waits for an agent only if the others wait for a resource.
+    fn add_replay(&mut self, replay: &Replay, of_step: Option<Supply>) {
+        let mut scopes: Vec<Option<Supply>> = Vec::new();
+        for op in &replay.ops {
+            let held = scopes.last().copied().unwrap_or(of_step);
+            match *op {
+                ReplayOp::Acquire { resource, .. } => scopes.push(self.acquire(held, resource)),
+                ReplayOp::Release => _ = scopes.pop(),
+                ReplayOp::Subagent { .. } if self.is_coordinated || held != of_step => {
+                    self.wait(held, Supply::Role(0));
+                }
+                _ => {}
+            }
+        }
+    }
+
+    fn role_of(&self, step: usize) -> Supply {
+        Supply::Role(self.scenario.workload.blueprint.steps.get(step).map_or(0, |step| step.role))
+    }
+
+    fn acquire_all(&mut self, held: Option<Supply>, resources: &[u16]) -> Option<Supply> {
+        resources.iter().fold(held, |held, resource| self.acquire(held, *resource))
+    }
+
+    /// Like [`WaitGraph::wait`], unless the resource cannot be on a cycle.
+    fn acquire(&mut self, held: Option<Supply>, resource: u16) -> Option<Supply> {
+        let index = usize::from(resource);
+        let is_timed = self.scenario.behavior.unit_waits_max.get(index).is_some_and(Option::is_some);
+        if self.scenario.workload.held.laws[index].kills || is_timed && self.is_of_endless_waits {
+            return held;
+        }
+        self.wait(held, Supply::Resource(resource))
+    }
+
+    /// Adds an edge, and returns the last supply that the work holds after that wait.
+    #[expect(clippy::unnecessary_wraps, reason = "the result replaces `held`")]
+    fn wait(&mut self, held: Option<Supply>, awaited: Supply) -> Option<Supply> {
+        self.edges.extend(held.map(|held| (held, awaited)));
+        Some(awaited)
+    }
+
+    /// Removes the waits for supplies whose holders wait for nothing, until only cycles and the waits for them remain.
+    fn has_cycle(mut self) -> bool {
+        loop {
+            let blocked: BTreeSet<Supply> = self.edges.iter().map(|(held, _)| *held).collect();
+            let count = self.edges.len();
+            self.edges.retain(|(_, awaited)| blocked.contains(awaited));
+            if self.edges.len() == count {
+                return count > 0;
+            }
+        }
+    }
+}
+
+fn is_background(action: &Action) -> bool {
+    matches!(action, Action::Parallel(fork, _) | Action::Spawn(fork, _) if fork.is_background)
+}
