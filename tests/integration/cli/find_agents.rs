@@ -219,3 +219,20 @@ fn a_search_ends_once_a_backlog_exhausts_its_quota() {
         "{output:?}"
     );
 }
+
+#[test]
+fn a_budget_that_no_call_uses_does_not_limit_the_answer_to_the_duration() {
+    let warns = |model: &str| {
+        let scenario = CALLS
+            .replace("name = \"gpt\",", "name = 'gpt', quotas = ['credit'],")
+            .replace("call = \"gpt\"", &format!("call = \"{model}\""))
+            .replace(
+                "model = [",
+                "quota = [{ name = 'credit', counts = 'tokens', limit = 1e9 }]\nmodel = [{ name = 'free' }, ",
+            );
+        let arguments =
+            [&["run", "scenario.toml", "--quiet", "--format", "json"][..], &super::NO_SEARCH].concat();
+        Sandbox::with(scenario).ceiling(&arguments).data().contains("never_restored")
+    };
+    assert_eq!([warns("gpt"), warns("free")], [true, false]);
+}

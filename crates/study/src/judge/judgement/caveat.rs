@@ -207,7 +207,7 @@ pub(super) fn all(sample: Sample<'_>, checks: &[LimitCheck], bottleneck: Option<
         is_young.then_some(Caveat::YoungSessions),
         searches_grow(sample),
         bottleneck.filter(is_overloaded).filter(|_| !limits_utilization).cloned().map(Caveat::Overloaded),
-        outage(sample).filter(|_| limits_utilization),
+        outage(sample, checks).filter(|_| limits_utilization),
         is_unseen.then_some(Caveat::NoDeadlockSeen(closes_s * sample.runs.len() as f64)),
         (is_unseen && can_fill_with_parents).then_some(Caveat::QueuedSubagents),
         material(sample.mean(MetricKey::Rejected)).map(Caveat::Rejected),
@@ -237,7 +237,8 @@ pub(super) fn of_scenario(sample: Sample<'_>, bottleneck: Option<&QueueLoad>) ->
     let scenario = sample.scenario;
     let imported =
         scenario.origin.caveats.iter().filter(|one| one.applies(bottleneck.map(|queue| &queue.resource)));
-    let never_restored = LongQuotas::of(scenario).never_restored.into_iter().map(Caveat::NeverRestored);
+    let never_restored = LongQuotas::of(scenario).never_restored.into_iter();
+    let never_restored = never_restored.filter(|quota| !is_unused(sample, quota)).map(Caveat::NeverRestored);
     (super::faults::caveats(sample).into_iter())
         .chain(never_restored)
         .chain(scenario.models_with_own_limits().map(|name| Caveat::OwnLimits(name.to_owned())))
@@ -245,6 +246,19 @@ pub(super) fn of_scenario(sample: Sample<'_>, bottleneck: Option<&QueueLoad>) ->
         .chain(scenario.ignored_in(sample.topology).map(Caveat::Ignored))
         .chain(imported.map(|one| Caveat::Imported(one.text.clone())))
         .collect()
+}
+
+/// Whether the runs complete their calls without using `quota`. One that is spent during the warm-up has no load either.
+fn is_unused(sample: Sample<'_>, quota: &ResourceId) -> bool {
+    sample.runs.iter().all(|run| {
+        let figures = &run.summary.figures;
+        let has = |metric| figures.value(metric) > Some(0.0);
+        has(MetricKey::Throughput)
+            && ![MetricKey::OversizedCalls, MetricKey::ProviderRefusals, MetricKey::Fallbacks]
+                .into_iter()
+                .any(has)
+            && figures.loads().iter().any(|load| load.id == *quota && load.busy_ratio == 0.0)
+    })
 }
 
 fn searches_grow(sample: Sample<'_>) -> Option<Caveat> {
@@ -271,11 +285,13 @@ fn short_runs(sample: Sample<'_>, bottleneck: Option<&QueueLoad>) -> Option<Cave
         .then_some(Caveat::ShortRuns(bias))
 }
 
-fn outage(sample: Sample<'_>) -> Option<Caveat> {
-    let mut outages = sample.scenario.faults.iter().filter(|fault| fault.effect.is_outage());
+fn outage(sample: Sample<'_>, checks: &[LimitCheck]) -> Option<Caveat> {
+    let faults = sample.scenario.faults.iter().filter(|fault| super::faults::has_target(sample, fault));
+    let mut outages = faults.filter(|fault| fault.effect.is_outage());
     let availability = sample.mean(MetricKey::Availability).filter(|ratio| *ratio < AVAILABILITY_MIN);
     let has_outage = outages.any(|fault| !matches!(fault.schedule, FaultSchedule::Once { lasts: None, .. }));
-    // The delayed tasks show what the utilization does not.
-    let is_shown = availability.is_none() && sample.mean(MetricKey::Delayed).is_some();
+    // The delayed tasks, or a requirement on a latency, show what the utilization does not.
+    let limits_latency = checks.iter().any(|check| check.limit.limited.is_of_latency());
+    let is_shown = availability.is_none() && (limits_latency || sample.mean(MetricKey::Delayed).is_some());
     (has_outage && !is_shown).then_some(Caveat::Outage(availability))
 }

@@ -94,7 +94,7 @@ fn after_faults(sample: Sample<'_>, faults: &[&FaultLaw], false_death_count: f64
 }
 
 /// Whether the topology has the part that `fault` affects.
-fn has_target(sample: Sample<'_>, fault: &FaultLaw) -> bool {
+pub(super) fn has_target(sample: Sample<'_>, fault: &FaultLaw) -> bool {
     let topology = &sample.scenario.topologies[sample.topology];
     match &fault.target {
         FaultTarget::Coordinator(name) if fault.target.is_coordinator() => {
