@@ -4,8 +4,8 @@ use ceiling_model::internal::Counted;
 use ceiling_scenario::internal::{CaveatFile, EvidenceCheck};
 use ceiling_study::answer::{Answer, Gap, LoadTest, Note, OpenQuotas, Unreached};
 use ceiling_study::judge::{
-    CheckedLoad, Doubt, ForecastChecks, Need, NeedSubject, Reach, StoredCaveat, StoredHeading, Support,
-    contesting,
+    CheckedLoad, Doubt, ForecastChecks, Need, NeedSubject, Reach, StoredCaveat, StoredHeading, Stretch,
+    Support, contesting,
 };
 use ceiling_wording::forecast::{self, CHECKS};
 use ceiling_wording::gaps::OpenQuestion;
@@ -104,7 +104,8 @@ impl Evidence {
     }
 }
 
-/// The checks of the runs at the target. If the target is beyond the capacity, they are those of the load that it offers.
+/// The checks of the runs at the target. If the target is beyond the capacity, they are those of the load that it offers
+/// to a larger system, whose models are as slow as at the highest load at which this one works normally.
 fn at_target(survey: &Survey<'_>, answer: &Answer) -> Option<ForecastChecks> {
     let is_served = survey.capacity().is_none_or(|capacity| survey.target < capacity.value);
     let of_runs = answer.judgement.as_ref().and_then(|one| one.forecast.clone());
@@ -112,11 +113,13 @@ fn at_target(survey: &Survey<'_>, answer: &Answer) -> Option<ForecastChecks> {
         let utilization =
             survey.demands.first().map_or(0.0, |demand| survey.utilization(demand, survey.target));
         let utilization = (!survey.has_no_limit()).then_some(utilization.min(1.0));
+        let of_reference = survey.reference().judgement.forecast.as_ref();
         let load = CheckedLoad {
             peak_hz: survey.target * survey.pace.hz_per_load,
             agent_count: survey.runner.axis.agent_count,
             is_recorded: survey.is_recorded(),
             utilization,
+            stretch: of_reference.map_or(Stretch::NONE, |checks| checks.stretch.without_waits()),
         };
         ForecastChecks::new(survey.runner.scenario(), load)
     })
@@ -159,7 +162,8 @@ fn unreached(survey: &Survey<'_>, checks: &ForecastChecks, need: &Need) -> Gap {
         .as_ref()
         .is_some_and(|one| one.has_jobs || one.replay.ops.len() <= 3 * one.replay.requests.len());
     let probed = scenario.origin.written.reached.as_ref().and_then(|reached| reached.probe_clients);
-    let wanted_clients = checks.needs.first().map_or(0.0, |requests| requests.count / checks.utilization_max);
+    let wanted_clients =
+        checks.needs.first().map_or(0.0, |requests| requests.wanted_count(checks.utilization_max));
     let test = match probed {
         Some(count) if f64::from(count) >= wanted_clients => LoadTest::AfterProbe(count),
         None if has_few_spans => LoadTest::Recording,
@@ -168,7 +172,7 @@ fn unreached(survey: &Survey<'_>, checks: &ForecastChecks, need: &Need) -> Gap {
     };
     let unreached = Unreached {
         need: need.clone(),
-        wanted_count: (need.count / checks.utilization_max).ceil(),
+        wanted_count: need.wanted_count(checks.utilization_max).ceil(),
         has_one_model: forecast::has_one_model(checks),
         has_no_limit: survey.has_no_limit(),
         states_all_limits: scenario.origin.written.no_other_limits,

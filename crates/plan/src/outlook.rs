@@ -25,11 +25,20 @@ pub(crate) fn of_search<'a>(survey: &'a Survey<'_>) -> Option<&'a Outlook> {
     survey.found.outlook().filter(|_| is_same)
 }
 
-/// The limits after the bottleneck, and the needs of the load that the target offers.
+/// The limits after the bottleneck, and the needs at the target or, if it is too high, of the load that it offers.
 pub(crate) fn at_target(survey: &Survey<'_>) -> Option<Outlook> {
     let next = survey.demands.iter().skip(1).filter(|demand| demand.saturation.is_some());
     let next = next.map(|demand| (demand.resource.clone(), demand.curve));
     let mut outlook = survey.reference().judgement.outlook.clone()?;
     outlook.simulated_limits = of_search(survey).and_then(|own| own.simulated_limits.clone());
-    Some(outlook.with_curves(survey.runner.scenario(), survey.target * survey.pace.hz_per_load, next))
+    let offered_hz = survey.target * survey.pace.hz_per_load;
+    let mut outlook = outlook.with_curves(survey.runner.scenario(), offered_hz, next);
+    // The work for a task can change with the load, and clients that wait send fewer tasks.
+    if let Some(point) = survey.steady(survey.target).filter(|point| point.judgement.holds_in_simulation())
+        && let Some(measured) = &point.judgement.outlook
+    {
+        outlook
+            .take_needs(measured, if survey.runner.is_closed() { point.throughput_hz } else { offered_hz });
+    }
+    Some(outlook)
 }

@@ -49,3 +49,27 @@ fn a_saturated_quota_gives_no_yes_unless_the_retries_are_known() {
     assert_eq!(planned["verdict"], "unknown");
     assert!(planned["answer"].as_str().unwrap().contains("retried until they succeed"), "{planned}");
 }
+
+/// By Little's law, and with one call for each request.
+#[test]
+fn a_need_follows_the_latency_at_the_target() {
+    let planned = plan(&[
+        "--users",
+        "12",
+        "--set",
+        "provider.requests_per_minute=900",
+        "--set",
+        "provider.slowdown=0.2",
+        "--set",
+        "provider.concurrency=50",
+        "--set",
+        "duration=600s",
+    ]);
+    let in_service = planned["at_target"]["calls_at_once"].as_f64().unwrap();
+    let idle = planned["at_target"]["throughput_hz"].as_f64().unwrap();
+    assert!(in_service > 1.5 * idle, "{planned}");
+    for index in [0, 1] {
+        let at_once = planned["needs"][index]["at_once"].as_f64().unwrap();
+        assert!((at_once / in_service - 1.0).abs() < 0.05, "{planned}");
+    }
+}

@@ -32,7 +32,7 @@ pub use faults::{AfterFaults, FaultAssumption};
 pub use forecast::{CheckedLoad, ForecastChecks, Reach, contesting};
 pub use lease::{LeaseEffect, LeaseFinding};
 pub use limits::{LimitCheck, Standing, is_of_cost};
-pub use needs::{Need, NeedSubject};
+pub use needs::{Need, NeedSubject, Stretch};
 pub use violation::Violation;
 pub(crate) use violation::unbounded_queues;
 

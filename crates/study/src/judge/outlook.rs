@@ -164,6 +164,12 @@ impl Outlook {
         Outlook { throughput_hz, resources: resources.collect(), ..self }
     }
 
+    /// Takes the needs from the runs at the load that the answer is about, which complete `throughput_hz` there.
+    pub fn take_needs(&mut self, measured: &Outlook, throughput_hz: f64) {
+        let factor = throughput_hz / self.throughput_hz;
+        self.unlimited = measured.unlimited.iter().map(|(one, cpu_s)| (*one, factor * cpu_s)).collect();
+    }
+
     /// Removes `resource` from the next limits, because the answer names it as the bottleneck.
     pub(crate) fn set_reached(&mut self, resource: &ResourceLoad) {
         self.exclude(|one| one.id == resource.id);

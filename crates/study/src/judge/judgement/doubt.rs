@@ -13,7 +13,7 @@ use super::violation::unbounded_queues;
 use crate::analysis::Estimate;
 use crate::analysis::utilization::SATURATED_RATIO;
 use crate::judge::{
-    CheckedLoad, ForecastChecks, LimitCheck, Outlook, Sample, SessionStart, Unlimited, is_of_cost,
+    CheckedLoad, ForecastChecks, LimitCheck, Outlook, Sample, SessionStart, Stretch, Unlimited, is_of_cost,
 };
 use crate::run::{QueueLoad, RunResult};
 
@@ -148,9 +148,16 @@ pub(super) fn forecast_checks(sample: Sample<'_>, bottleneck: Option<&QueueLoad>
     let has_limit = !scenario.replays_without_limit(&scenario.topologies[sample.topology]);
     let utilization = has_limit.then(|| bottleneck.map_or(0.0, |load| load.resource.busy_ratio));
     let is_recorded = scenario.is_recorded_load(sample.agent_count);
+    let stretch = Stretch::of(sample).unwrap_or(Stretch::NONE);
     ForecastChecks::new(
         scenario,
-        CheckedLoad { peak_hz: sample.peak_hz()?, agent_count: sample.agent_count, is_recorded, utilization },
+        CheckedLoad {
+            peak_hz: sample.peak_hz()?,
+            agent_count: sample.agent_count,
+            is_recorded,
+            utilization,
+            stretch,
+        },
     )
 }
 

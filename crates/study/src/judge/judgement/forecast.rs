@@ -8,7 +8,7 @@ use ceiling_model::internal::Counted;
 use ceiling_scenario::Model;
 use ceiling_scenario::internal::{CaveatFile, EvidenceCheck};
 
-use super::needs::{Need, NeedSubject, needs};
+use super::needs::{Need, NeedSubject, Stretch, needs};
 
 /// What the quotas of a provider count.
 const QUOTAS: [Counted; 2] = [Counted::Requests, Counted::Tokens];
@@ -24,6 +24,8 @@ pub struct ForecastChecks {
     pub failures: Vec<(EvidenceCheck, CaveatFile)>,
     /// What the load needs.
     pub needs: Vec<Need>,
+    /// How much longer the work takes at that load than on an idle system.
+    pub stretch: Stretch,
     /// The outcome of the fifth check.
     pub reach: Reach,
     /// The fraction of what was seen that the load may need.
@@ -56,6 +58,8 @@ pub struct CheckedLoad {
     pub is_recorded: bool,
     /// The utilization of the bottleneck, or `None` if no limit is known.
     pub utilization: Option<f64>,
+    /// How much longer the work takes than on an idle system.
+    pub stretch: Stretch,
 }
 
 /// Whether a caveat concerns only higher rates than `peak_hz`.
@@ -89,9 +93,8 @@ impl ForecastChecks {
         let mut needs = needs(scenario, load.peak_hz, load.agent_count);
         // Without any limit, short peaks do not show which rate the system can keep up.
         if let (None, Some(requests)) = (load.utilization, needs.first_mut()) {
-            requests.reached = requests.reached.min(sustained);
+            *requests = Need::new(NeedSubject::Requests, requests.count, requests.reached.min(sustained));
         }
-        let ratio = |need: &&Need| need.count / need.reached;
         let ratio_max = utilization_max.max(KNOWN_LIMIT_FACTOR * load.utilization.unwrap_or(0.0));
         // A recording shows the latency at its own load, but no headroom.
         let is_shown = load.is_recorded
@@ -99,11 +102,9 @@ impl ForecastChecks {
         let unstated =
             needs.iter().filter(|_| !is_shown).map(|need| unstated_quotas(scenario, need, ratio_max));
         let unstated_quotas = unstated.max_by_key(Vec::len).unwrap_or_default();
-        let reach = match needs
-            .iter()
-            .filter(|need| ratio(need) > ratio_max)
-            .max_by(|one, other| ratio(one).total_cmp(&ratio(other)))
-        {
+        needs.iter_mut().for_each(|need| load.stretch.apply(scenario, need));
+        let missed = needs.iter().filter(|need| need.load_factor > ratio_max);
+        let reach = match missed.max_by(|one, other| one.load_factor.total_cmp(&other.load_factor)) {
             Some(_) if !is_shown && origin.written.no_other_limits && load.utilization.is_some() => {
                 Reach::Stated
             }
@@ -113,7 +114,14 @@ impl ForecastChecks {
             _ if origin.written.no_other_limits => Reach::Stated,
             _ => Reach::Mocked,
         };
-        Some(ForecastChecks { failures, needs, reach, utilization_max, unstated_quotas })
+        Some(ForecastChecks {
+            failures,
+            needs,
+            stretch: load.stretch,
+            reach,
+            utilization_max,
+            unstated_quotas,
+        })
     }
 
     /// The first check that fails.
