@@ -19,15 +19,17 @@ pub(crate) fn paces<'a>(usable: impl Iterator<Item = &'a Point>, reference: &Poi
     Vec::from_iter(Some(1.0 / cycle_s).filter(|hz| *hz > 0.0 && hz.is_finite()))
 }
 
-/// The outlook of the search, if that has the bottleneck of the survey.
+/// The outlook of the search, if its bottleneck saturates first.
 pub(crate) fn of_search<'a>(survey: &'a Survey<'_>) -> Option<&'a Outlook> {
-    let is_same = survey.found.bottleneck.as_ref()?.id == survey.bottleneck()?.id;
+    let is_same = survey.found.bottleneck.as_ref()?.id == survey.first_saturated()?.id;
     survey.found.outlook().filter(|_| is_same)
 }
 
 /// The limits after the bottleneck, and the needs at the target or, if it is too high, of the load that it offers.
 pub(crate) fn at_target(survey: &Survey<'_>) -> Option<Outlook> {
-    let next = survey.demands.iter().skip(1).filter(|demand| demand.saturation.is_some());
+    let next = survey.demands.iter().filter(|demand| {
+        demand.saturation.is_some() && survey.bottleneck().is_some_and(|one| one.id != demand.resource.id)
+    });
     let next = next.map(|demand| (demand.resource.clone(), demand.curve));
     let mut outlook = survey.reference().judgement.outlook.clone()?;
     outlook.simulated_limits = of_search(survey).and_then(|own| own.simulated_limits.clone());

@@ -249,7 +249,7 @@ impl<'a> Survey<'a> {
 
     /// The load that the bottleneck must sustain. If the runs have phases, a queue can drain after the peak.
     pub(crate) fn sustained(&self, load: f64) -> f64 {
-        let queue = self.bottleneck().and_then(|resource| self.reference().queue(resource));
+        let queue = self.first_saturated().and_then(|resource| self.reference().queue(resource));
         let ratio =
             queue.map(|queue| queue.lasting_ratio() / queue.resource.busy_ratio).filter(|ratio| *ratio > 0.0);
         load * ratio.unwrap_or(1.0).min(1.0)
@@ -309,13 +309,19 @@ impl<'a> Survey<'a> {
         demand.saturation.filter(|_| !self.found.has_many_duplicates())
     }
 
+    /// The bottleneck that the search has found, as `find` names it. Without one, it is the resource that saturates first.
     pub(crate) fn bottleneck(&self) -> Option<&ResourceLoad> {
+        self.found.bottleneck.as_ref().filter(|_| !self.demands.is_empty()).or(self.first_saturated())
+    }
+
+    /// The resource whose saturation is the capacity.
+    pub(crate) fn first_saturated(&self) -> Option<&ResourceLoad> {
         self.demands.first().filter(|demand| demand.saturation.is_some()).map(|demand| &demand.resource)
     }
 
     pub(crate) fn is_limited_by_quota(&self) -> bool {
         let quotas = [ResourceKind::ProviderRequests, ResourceKind::ProviderTokens];
-        self.bottleneck().is_some_and(|resource| quotas.contains(&resource.kind))
+        self.first_saturated().is_some_and(|resource| quotas.contains(&resource.kind))
     }
 
     /// The utilization of a resource at a load. From the capacity upward, it is what an unsupported load would need.

@@ -14,6 +14,7 @@ mod bad_sweeps;
 mod bad_traces;
 mod bad_values;
 mod basis;
+mod bottlenecks;
 mod ceiling_expectations;
 mod ceiling_gate;
 mod cell_and_merge;

@@ -9,6 +9,9 @@ use crate::outlook;
 use crate::point::Point;
 use crate::setting::Setting;
 
+/// From this utilization at the ceiling upward, the runs of the search show best which resource saturates first.
+const DECIDING_RATIO_MIN: f64 = 0.7;
+
 impl Survey<'_> {
     pub(super) fn measure_demands(&mut self) {
         let is_usable = |point: &Point| {
@@ -62,6 +65,7 @@ impl Survey<'_> {
             demands.sort_by_key(|demand| demand.saturation.is_none());
         }
         self.demands = demands;
+        self.lead_with_bottleneck();
         self.correct_demands();
         self.add_uncertainty_of_limits();
         self.pace.capacity_hz =
@@ -80,6 +84,20 @@ impl Survey<'_> {
                 load.upper = factor * load.value;
             }
         }
+    }
+
+    /// Puts the bottleneck of the search first, if it is highly utilized at the ceiling. The projections from a lighter load
+    /// miss a demand that grows faster than the load, such as that on a KV cache.
+    fn lead_with_bottleneck(&mut self) -> Option<()> {
+        let bottleneck = self.found.bottleneck.as_ref().filter(|one| one.busy_ratio >= DECIDING_RATIO_MIN)?;
+        let ceiling = self.ceiling().filter(|ceiling| ceiling.value > 0.0)?;
+        let index = self.demands.iter().position(|demand| demand.resource.id == bottleneck.id)?;
+        // Agents that bring their own arrivals have no saturation.
+        let projected = self.demands[index].saturation.filter(|_| index > 0)?;
+        let load = projected.value.min(ceiling.value / bottleneck.busy_ratio.min(1.0));
+        self.demands[..=index].rotate_right(1);
+        self.demands[0].saturate_at(load, &self.points[self.reference], self.pace.hz_per_load);
+        Some(())
     }
 
     /// Takes the search's capacity, which follows a rising demand and slowing clients, and its simulated next limit.

@@ -2,12 +2,12 @@
 //!
 //! Something then makes work wait that the ledger does not know, and the answer must not blame a resource.
 
-use ceiling_core::metrics::MetricKey;
+use ceiling_core::metrics::{MetricKey, ResourceLoad};
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::Model;
 
 use crate::analysis::utilization::CONGESTED_RATIO;
-use crate::run::{FailedWork, RunResult, fullest_resource, pooled_estimate};
+use crate::run::{FailedWork, RunResult, fullest_resource, pooled_estimate, queue_loads};
 
 /// The throughput has stopped growing if twice the clients complete less than this multiple of the work.
 const DOUBLED_GAIN_MIN: f64 = 1.2;
@@ -55,13 +55,17 @@ impl Plateau {
 
 /// Whether a congested resource explains why the `heavier` load completes only `gain` times the work.
 ///
-/// Admission control fills up behind any other limit. So it is a cause only if the `lighter` load came near some limit.
+/// Admission control fills up in front of any other limit. So it is a cause only if the `lighter` load came near some limit,
+/// which may be admission control itself.
 fn has_cause(lighter: &[RunResult], heavier: &[RunResult], gain: f64) -> bool {
-    let was_near =
-        || fullest_resource(lighter).is_some_and(|resource| resource.busy_ratio * gain >= CONGESTED_RATIO);
-    fullest_resource(heavier).is_some_and(|resource| {
-        resource.busy_ratio >= CONGESTED_RATIO && (!resource.is_admission() || was_near())
-    })
+    let peak = |runs, is_wanted: fn(&ResourceLoad) -> bool| {
+        let resources = queue_loads(runs).into_iter().map(|queue| queue.resource).filter(is_wanted);
+        resources.map(|resource| resource.busy_ratio).fold(0.0, f64::max)
+    };
+    let was_near = peak(lighter, ResourceLoad::is_limit) * gain.max(1.0) >= CONGESTED_RATIO;
+    was_near && peak(heavier, ResourceLoad::is_admission) >= CONGESTED_RATIO
+        || fullest_resource(heavier)
+            .is_some_and(|one| one.busy_ratio >= CONGESTED_RATIO && !one.is_admission())
 }
 
 /// Whether work fails or is delayed by a fault, or a KV cache evicts more than it did at the `lighter` load.

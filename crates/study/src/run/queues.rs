@@ -16,6 +16,8 @@ use crate::analysis::utilization::{CONGESTED_RATIO, SATURATED_RATIO};
 const LEAD_ERRORS_MIN: f64 = 3.0;
 /// A peak with fewer services or latencies in all runs needs to lead by one standard error.
 const OBSERVATION_COUNT_MIN: f64 = 30.0;
+/// Utilizations within this distance count as equal.
+const TIE_RATIO: f64 = 0.01;
 /// Below this load a resource is no bottleneck, even if no other can be one.
 pub(crate) const IDLE_RATIO: f64 = 0.001;
 
@@ -62,10 +64,23 @@ impl QueueLoad {
             let index = resources.iter().position(|resource| resource == fullest)?;
             let is_congested = fullest.busy_ratio >= CONGESTED_RATIO;
             let Some(fraction) = fractions[index].take().filter(|_| is_congested) else {
-                return Some(&loads[index]);
+                return loads.iter().find(|front| front.throttles(&loads[index])).or(Some(&loads[index]));
             };
             resources[index].busy_ratio = fraction * resources[index].busy_ratio.min(1.0);
         }
+    }
+
+    /// Whether this is admission control that is full by its own demand, and so keeps the resource `behind` it from
+    /// saturating. Hosts and self-hosted models slow work down instead of queueing it, which would count as that demand.
+    fn throttles(&self, behind: &QueueLoad) -> bool {
+        let (resource, own_ratio) =
+            (&behind.resource, self.own_fraction.unwrap_or(0.0) * self.resource.busy_ratio);
+        self.resource.is_admission()
+            && !resource.is_host()
+            && resource.hosting_server().is_none()
+            && behind.period.is_none()
+            && (CONGESTED_RATIO..SATURATED_RATIO).contains(&resource.busy_ratio)
+            && own_ratio > resource.busy_ratio + TIE_RATIO
     }
 
     /// Takes the load of a metered queue, or of one of its periods, where that is higher.
@@ -143,7 +158,7 @@ pub fn utilizations(runs: &[RunResult], metric: MetricKey) -> Option<(Vec<f64>, 
         covered.iter().max_by(|one, other| one.resource.busy_ratio.total_cmp(&other.resource.busy_ratio));
     // A bottleneck behind a fuller queue does not have the value that a requirement judges.
     let is_highest = |load: &&QueueLoad| {
-        highest.is_none_or(|one| load.resource.busy_ratio >= one.resource.busy_ratio.min(1.0) - 0.01)
+        highest.is_none_or(|one| load.resource.busy_ratio >= one.resource.busy_ratio.min(1.0) - TIE_RATIO)
     };
     let bottleneck =
         QueueLoad::fullest(&covered).map(|load| Some(load).filter(is_highest).or(highest).unwrap_or(load));

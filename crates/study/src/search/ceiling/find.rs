@@ -25,6 +25,7 @@ use super::remedy::RemedySearch;
 use super::replicates::{FEW_REPLICATES_MAX, LARGE_REPLICATES, fewest_width_ratio};
 use super::search::Search;
 use super::variable::{Range, Size, Variable};
+use crate::analysis::utilization::CONGESTED_RATIO;
 use crate::analysis::{Estimate, closed_form_ceiling};
 use crate::judge::{LongQuotas, Violation};
 use crate::run::{Cell, CellResult, Execution, ExperimentError, fullest_resource};
@@ -310,8 +311,13 @@ pub(super) fn search(
     let estimate = crossed.as_ref().and_then(Crossed::estimate).map(|estimate| with_bias(estimate, question));
     let target = estimate.map(|estimate| estimate.mean).or(breaks_at);
     let run_count = crossed.as_ref().map_or(0, |crossed| crossed.per_replicate.len());
-    let bottleneck =
-        target.and_then(|target| fullest_resource(&nearest(&evaluations, target, run_count)?.runs));
+    let fullest_at = |value: f64| fullest_resource(&nearest(&evaluations, value, run_count)?.runs);
+    // A resource can limit the throughput although no requirement is violated up to the end of the range.
+    let congested = || {
+        fullest_at(holds_at.filter(|value| *value >= range.max)?)
+            .filter(|one| one.busy_ratio >= CONGESTED_RATIO)
+    };
+    let bottleneck = target.map_or_else(congested, fullest_at);
     Ok(FoundCeiling {
         is_censored: crossed.as_ref().is_some_and(|crossed| is_lower_bound(crossed, question)),
         broke_first: crossed.as_ref().map(|crossed| criterion(crossed, question)),

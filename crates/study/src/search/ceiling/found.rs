@@ -50,7 +50,8 @@ pub struct FoundCeiling {
     pub estimate: Option<Estimate>,
     /// The criterion that is violated first.
     pub broke_first: Option<Criterion>,
-    /// The bottleneck at the ceiling. It has an instance only if all replicates agree on it.
+    /// The bottleneck at the ceiling or, without one, the resource that is congested at the end of the range. It has an
+    /// instance only if all replicates agree on it.
     pub bottleneck: Option<ResourceLoad>,
     /// Whether the result is the smallest sufficient agent count instead of the largest supported one. This is the case
     /// if the workload does not grow with the agent count.
