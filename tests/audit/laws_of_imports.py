@@ -99,11 +99,13 @@ def recordings(case: Case) -> Violations:
     at_once = rate_hz * recording.request_s
     plan = ["plan", "input.jsonl", "--rate", f"{rate_hz}/s", *OPTIONS]
     mocked = "origin.reached={requests=999,sustained=999,calls={llm=999},real_calls={llm=1}}"
+    ample_count, tight_count = round(2 * at_once), round(at_once / LEVEL)
+    ample, tight = f"provider.concurrency={ample_count}", f"provider.concurrency={tight_count}"
     commands = rng.choice(
         [
             [plan],
-            [[*plan, "--set", f"provider.concurrency={round(2 * at_once)}"]],
-            [[*plan, "--set", f"provider.concurrency={round(at_once / LEVEL)}", "--no-other-limits"]],
+            [[*plan, "--set", ample]],
+            [[*plan, "--set", tight, "--no-other-limits"]],
             [[*plan, "--set", mocked, "--workers", "900"]],
             [
                 ["import", "input.jsonl", "--out", "imported.toml"],
@@ -114,7 +116,9 @@ def recordings(case: Case) -> Violations:
     output = case.product.output_for({"input.jsonl": recording.spans()}, commands)
     is_plan = commands[-1][0] == "plan"
     the(output["notes"], "needs_of_target" if is_plan else "model_demand")
-    yield from _false_numbers(output["notes"], _truths(recording, rate_hz))
+    slot_count = ample_count if ample in commands[-1] else tight_count if tight in commands[-1] else 0
+    queued = _queue_length(at_once, slot_count)
+    yield from _false_numbers(output["notes"], _truths(recording, rate_hz, queued))
     if is_plan:
         yield from _false_evidence(output, recording, is_probed=mocked in commands[-1])
 
@@ -132,8 +136,22 @@ def _false_evidence(plan: Json, recording: Recording, is_probed: bool) -> Violat
         )
 
 
-def _truths(recording: Recording, rate_hz: float) -> list[Truth]:
+def _queue_length(busy_count: float, slot_count: int) -> float:
+    """The mean length of an M/M/c queue, which bounds that of the more regular calls. It is 0 without a steady queue."""
+    if busy_count >= slot_count:
+        return 0
+    blocked = 1.0
+    for count in range(1, slot_count + 1):
+        blocked = busy_count * blocked / (count + busy_count * blocked)
+    utilization = busy_count / slot_count
+    return blocked / (1 - utilization * (1 - blocked)) * utilization / (1 - utilization)
+
+
+def _truths(recording: Recording, rate_hz: float, queued: float) -> list[Truth]:
+    """Between 0 and `queued` requests wait for the model, and are in progress too."""
     at_once = rate_hz * recording.request_s
+    in_progress = at_once + queued / 2
+    slack = queued / 2 + MARGIN * at_once
     calls = 60 * rate_hz * len(recording.calls) / len(recording.requests)
     tokens = calls * recording.token_count
     return [
@@ -143,9 +161,9 @@ def _truths(recording: Recording, rate_hz: float) -> list[Truth]:
         ("needed_quotas", "needed_at_once", at_once / LEVEL, 1),
         ("needed_quotas", "needed_calls_per_minute", calls / LEVEL, 0),
         ("needed_quotas", "needed_tokens_per_minute", tokens / LEVEL, 0),
-        ("needs_of_target", "requests_at_once", at_once, 0),
+        ("needs_of_target", "requests_at_once", in_progress, slack),
         ("needs_of_target", "calls_at_once", at_once, 0),
-        ("unreached", "needed_at_once", at_once / LEVEL, 1),
+        ("unreached", "needed_at_once", in_progress / LEVEL, max(slack / LEVEL, 1)),
         ("mocked_provider", "needed_calls_per_minute", calls / LEVEL, 0),
         ("mocked_provider", "needed_tokens_per_minute", tokens / LEVEL, 0),
         ("no_known_limit", "peak_call_count", recording.peak_call_count, 1),
