@@ -2,7 +2,6 @@
 
 mod layers;
 mod paths;
-mod sentences;
 mod strategies;
 
 use std::fs;

@@ -1,13 +1,13 @@
 //! Formats a plan for one screen: the verdict, the notes that matter most, and a small table.
 
 use ceiling_numbers::rough_percent;
-use ceiling_study::answer::Note;
 use ceiling_study::judge::{Rank, StoredCaveat, StoredHeading};
 use ceiling_wording::columns::{aligned, word_count};
-use ceiling_wording::form::Form;
+use ceiling_wording::form::{Entry, Form};
 use ceiling_wording::notation::Notation;
-use ceiling_wording::verdict::VerdictText;
+use ceiling_wording::verdict::Line;
 
+use crate::note::PlanNote;
 use crate::performance::Performance;
 use crate::sections::{cost, or_missing};
 use crate::{CapacityPlan, PlanVerdict, Section};
@@ -38,67 +38,64 @@ fn designs(section: &Section) -> String {
 }
 
 fn form(plan: &CapacityPlan) -> Form {
-    let mut form = Form::new(plan.terms.clone());
-    form.add_verdict(None, statement(plan));
-    if let Some(recovery) = plan.recovery.as_ref().filter(|_| !plan.wording.cited.has_recovery) {
-        form.add_recovery(recovery, plan.is_recovery_asked);
+    let entry = |note: PlanNote| note.entry(&plan.terms);
+    let mut form = Form::default();
+    let line = &plan.wording.line;
+    if word_count(&line.text()) > VERDICT_WORD_COUNT_MAX {
+        form.add_verdict(None, Line::new(line.headline.clone(), Vec::new()));
+        form.add([entry(PlanNote::Reason { text: line.sentences.join(" ") })]);
+    } else {
+        form.add_verdict(None, line.clone());
     }
-    form.add(plan.notes_on_input());
-    let failed = plan.thresholds().iter().filter(|one| one.holds == PlanVerdict::No && !one.is_cited);
+    form.add(plan.wording.qualifiers.iter().map(|note| Entry::of(note, &plan.terms)));
+    let (of_recovery, others): (Vec<_>, Vec<_>) = plan.notes.iter().partition(|note| note.is_of_recovery());
     form.add(
-        failed
-            .map(|one| Note::FailedRequirement { limit: one.limit.clone(), observed: one.observed.clone() }),
+        of_recovery
+            .into_iter()
+            .filter(|_| !plan.is_decided_by_recovery)
+            .map(|note| Entry::of(note, &plan.terms)),
     );
+    form.add(plan.notes_on_input().into_iter().map(entry));
+    let failed = plan.thresholds().iter().filter(|one| one.holds == PlanVerdict::No && !one.is_cited);
+    form.add(failed.map(|one| {
+        entry(PlanNote::FailedRequirement { limit: one.limit.clone(), observed: one.observed.clone() })
+    }));
 
     // Only the first change is part of the result.
     let changes = plan.notes_on_changes();
     let is_needed = plan.verdict() != PlanVerdict::Yes || changes.len() > 1;
     for (index, note) in changes.into_iter().enumerate().filter(|_| is_needed) {
-        form.add_as(if index == 0 || plan.table.is_some() { Rank::Result } else { Rank::Hint }, [note]);
+        form.add([entry(note).ranked(if index == 0 || plan.table.is_some() {
+            Rank::Result
+        } else {
+            Rank::Hint
+        })]);
     }
-
-    // A plan asks about its target, so what the ceiling rests on and what follows it matter less.
-    for note in plan.notes.iter().cloned() {
-        match note {
-            Note::Plateau { .. } => form.add_as(Rank::Outlook, [note]),
-            Note::InStep { .. } | Note::RangeOfCostAndTime { .. } => form.add_as(Rank::Basis, [note]),
-            _ => form.add([note]),
-        }
-    }
-    add_unknowns(&mut form, plan);
+    form.add(plan.assumed_today().map(entry));
+    form.add(others.into_iter().map(|note| Entry::of(note, &plan.terms)));
+    form.add(unknowns(plan));
     form
 }
 
-fn statement(plan: &CapacityPlan) -> VerdictText {
-    let heading = VerdictText::of_values(plan.wording.heading.clone());
-    let added_count = if plan.recovery.as_ref().is_some_and(|one| one.is_suspected) { 3 } else { 0 };
-    match word_count(plan.answer()) + added_count > VERDICT_WORD_COUNT_MAX {
-        true => heading.with_notes([Note::RestOfVerdict { text: plan.wording.reason.clone() }]),
-        false => heading + " " + &plan.wording.reason,
-    }
-}
-
-/// Adds what is not known, unless an earlier line states it. The way to settle the first is the next step.
-fn add_unknowns(form: &mut Form, plan: &CapacityPlan) {
-    let cited = &plan.wording.cited;
+/// What is not known, unless an earlier line states it. The way to settle the first is the next step.
+fn unknowns(plan: &CapacityPlan) -> Vec<Entry> {
     let has_failures = plan.input.iter().any(StoredCaveat::is_about_failures);
+    let mut entries = Vec::new();
     for (index, unknown) in plan.unknowns.iter().enumerate() {
         let gap = &unknown.gap;
-        let is_cited = cited.gap.as_ref().is_some_and(|cited| cited.is_same(gap));
         let is_of_input = unknown.imported().is_some_and(|caveat| {
             caveat.heading == StoredHeading::Input
                 || (index > 0 && has_failures && caveat.is_about_failures())
         });
-        if !is_cited && !is_of_input {
-            form.add_as(
-                if index == 0 { Rank::Basis } else { Rank::Hint },
-                [Note::Unknown { gap: gap.clone() }],
-            );
+        if !plan.wording.states(gap) && !is_of_input {
+            let rank = if index == 0 { Rank::Basis } else { Rank::Hint };
+            entries.push(PlanNote::Unknown { gap: gap.clone() }.entry(&plan.terms).ranked(rank));
         }
-        if index == 0 && !(is_cited && cited.has_measure) {
-            form.add([Note::NextStep { gap: gap.clone() }]);
+        if index == 0 && !plan.wording.settles(gap) {
+            entries.push(PlanNote::NextStep { gap: gap.clone() }.entry(&plan.terms));
         }
     }
+    entries
 }
 
 /// Today's load, the target and the target after the first change, with the columns that have values.

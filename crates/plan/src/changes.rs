@@ -2,18 +2,19 @@
 
 use ceiling_core::metrics::ResourceKind;
 use ceiling_study::analysis::utilization::SATURATED_RATIO;
-use ceiling_study::answer::{Answer, Note};
-use ceiling_study::judge::{Doubt, Judgement, Support};
+use ceiling_study::answer::{Answer, Place};
+use ceiling_study::judge::{Caveat, Doubt, Judgement, Support};
 use ceiling_study::run::StudyError;
 use ceiling_study::search::what_if::{Bisection, Bracket, Scale};
+use ceiling_wording::caveats::sentence;
 use ceiling_wording::gaps::times;
-use ceiling_wording::notes::words;
 use ceiling_wording::reasons::reason;
 use serde::Serialize;
 
 use crate::headroom::LimitRow;
 use crate::load::Unit;
 use crate::names;
+use crate::note::PlanNote;
 use crate::performance::Performance;
 use crate::point::Point;
 use crate::runner::{Pace, Proposal};
@@ -140,10 +141,11 @@ impl<'a> TriedChange<'a> {
     }
 
     /// A note if closed-loop clients complete less work at the `changed` point than without the change.
-    fn lost_throughput(&self, changed: &Point) -> Option<Note> {
+    fn lost_throughput(&self, changed: &Point) -> Option<PlanNote> {
         let before_hz = self.survey.performance(self.survey.target).throughput_hz;
         let ratio = 1.0 - changed.throughput_hz / before_hz;
-        (self.survey.runner.is_closed() && ratio >= LOST_RATIO_MIN).then_some(Note::SlowerChange { ratio })
+        (self.survey.runner.is_closed() && ratio >= LOST_RATIO_MIN)
+            .then_some(PlanNote::SlowerChange { ratio })
     }
 
     /// Describes a variant, with its performance at the target itself if it reaches that.
@@ -162,9 +164,13 @@ impl<'a> TriedChange<'a> {
         // The trials may have used a stand-in.
         let fails = point.as_ref().is_some_and(|point| point.judgement.support() == Support::Unsupported);
         let (reaches_target, point) = if fails { (PlanVerdict::No, None) } else { (reaches_target, point) };
-        let unseen = point.iter().flat_map(|point| Note::of_unseen(&point.judgement.caveats)).next();
+        let terms = &names::terms(self.survey);
+        let mut caveats = point.iter().flat_map(|point| &point.judgement.caveats);
+        let unseen = caveats.find(|caveat| matches!(caveat, Caveat::NoDeadlockSeen(_)));
         let slower = point.as_ref().and_then(|point| self.lost_throughput(point));
-        let remark = unseen.or(slower).map(|note| words(&note, &names::terms(self.survey)));
+        let remark = unseen
+            .map(|caveat| sentence(caveat, &Place::default(), terms))
+            .or(slower.map(|note| note.words(terms)));
         let topologies = &self.survey.runner.scenario().topologies;
         Ok(Change {
             what,

@@ -12,8 +12,7 @@ mod search;
 mod section;
 mod sizer;
 
-use ceiling_report::internal::unequal_work;
-use ceiling_study::answer::Note;
+use ceiling_study::answer::{Note, notes_on_designs};
 use ceiling_study::basis::{RangedTopology, ranged_inputs};
 use ceiling_study::judge::RangedInput;
 use ceiling_study::run::{ExperimentError, search_each};
@@ -51,9 +50,9 @@ pub(crate) struct Sizing {
     choice: Choice,
     #[serde(skip)]
     within_ranges: WithinRanges,
-    /// The warning if a design is cheap because it omits work.
+    /// Why designs differ for another reason than their structure, each with the name of its design if it is about one.
     #[serde(skip)]
-    unequal: Option<Note>,
+    notes: Vec<(Option<String>, Note)>,
     /// The topologies that were not sized.
     #[serde(skip)]
     omitted_count: usize,
@@ -99,9 +98,9 @@ impl Sizing {
             .iter()
             .filter_map(|design| design.point.as_ref())
             .map(|point| (point.cell.topology, &point.runs[..]));
-        let unequal = unequal_work(runner.study.base(), None, None, &runs.collect::<Vec<_>>()).filter(|note| {
-            matches!(note, Note::UnequalWork { work, .. } if work.omitted_s.is_some() || work.with_own_work.is_some())
-        });
+        let name = |topology: usize| runner.scenario().topologies[topology].name.clone();
+        let notes = notes_on_designs(runner.study.base(), &runs.collect::<Vec<_>>()).into_iter();
+        let notes = notes.map(|(topology, note)| (topology.map(name), note)).collect();
         Ok(Some(Sizing {
             recommended: choice.cheapest.iter().map(|index| designs[*index].topology.clone()).collect(),
             recommendation: choice.sentence(
@@ -118,7 +117,7 @@ impl Sizing {
             designs,
             choice,
             within_ranges,
-            unequal,
+            notes,
         }))
     }
 

@@ -2,7 +2,7 @@
 
 use ceiling_model::internal::Counted;
 use ceiling_scenario::internal::{CaveatFile, EvidenceCheck};
-use ceiling_study::answer::{Answer, Gap, LoadTest, Note, OpenQuotas, Unreached};
+use ceiling_study::answer::{Answer, Gap, LoadTest, OpenQuotas, Unreached};
 use ceiling_study::judge::{
     CheckedLoad, Doubt, ForecastChecks, Need, NeedSubject, Reach, StoredCaveat, StoredHeading, Stretch,
     Support, contesting,
@@ -12,8 +12,10 @@ use ceiling_wording::gaps::OpenQuestion;
 use ceiling_wording::phrases::sentence_case;
 use serde::Serialize;
 
+use crate::framework_defaults::exceeded_defaults;
 use crate::load::Unit;
 use crate::names;
+use crate::note::PlanNote;
 use crate::survey::Survey;
 
 /// The outcome of one check.
@@ -44,7 +46,7 @@ pub(crate) struct Evidence {
     needs: Vec<NeedRow>,
     /// What the target needs, and the defaults that this exceeds.
     #[serde(skip)]
-    pub(crate) demands: Vec<Note>,
+    pub(crate) demands: Vec<PlanNote>,
     /// A sentence on how the provider counts tokens.
     #[serde(skip)]
     pub(crate) token_rule: Option<String>,
@@ -90,11 +92,12 @@ impl Evidence {
         let contested = judgement.filter(|one| one.doubt == Some(Doubt::MayBeHigher)).and_then(|one| {
             contesting(scenario, one.bottleneck.as_ref().map(|load| &load.resource), one.exceeds_capacity())
         });
-        let needs = (!all.needs.is_empty()).then(|| Note::NeedsOfTarget { checks: Box::new(all.clone()) });
+        let needs =
+            (!all.needs.is_empty()).then(|| PlanNote::NeedsOfTarget { checks: Box::new(all.clone()) });
         Evidence {
             checks: CHECKS.map(outcome).to_vec(),
             needs: all.needs.iter().map(NeedRow::new).collect(),
-            demands: needs.into_iter().chain(forecast::exceeded_defaults(scenario, &all)).collect(),
+            demands: needs.into_iter().chain(exceeded_defaults(scenario, &all)).collect(),
             token_rule,
             is_contradicted: answer.verdict == Support::Unknown && all.failures.iter().any(is_misfit),
             open_quotas: open_quotas(survey, &all),

@@ -4,30 +4,30 @@ use ceiling_study::answer::Bounds;
 use ceiling_study::judge::Support;
 use ceiling_study::run::Study;
 use ceiling_study::session::RequestError;
-use ceiling_wording::verdict::Claim;
 
 use crate::load::{LoadAxis, Unit};
-use crate::verdict::{Cited, Wording};
+use crate::verdict::Wording;
 use crate::{CapacityPlan, PlanVerdict, Threshold};
 
 impl CapacityPlan {
     /// Adds the verdict on a further requirement. `observed` is a clause with its value.
     pub fn require(&mut self, requirement: &str, support: Support, observed: &str) {
-        let claim = Claim::OnRequirement(support, format!("the requirement \"{requirement}\""));
-        let wording = Wording::new(&claim, format!("Found: {observed}."), Cited::default());
+        let object = format!("the requirement \"{requirement}\"");
+        let wording = Wording::new(support, "meet", &object, format!("Found: {observed}."));
         self.add_requirement(Threshold::new(requirement, support.into(), observed), support, wording);
     }
 
-    /// A requirement that does not hold replaces a yes by its own verdict and `wording`.
-    pub(crate) fn add_requirement(&mut self, row: Threshold, support: Support, wording: Wording) {
+    /// A requirement that does not hold replaces a yes by its own verdict and `wording`. Returns whether it has.
+    pub(crate) fn add_requirement(&mut self, row: Threshold, support: Support, wording: Wording) -> bool {
         let overrules = self.verdict == PlanVerdict::Yes && support != Support::Supported;
         if overrules {
-            self.answer = wording.text();
+            self.answer = wording.text(&self.terms);
             self.wording = wording;
             self.answers[0].overrule(support, &row.observed);
             self.verdict = support.into();
         }
         self.thresholds.push(Threshold { is_cited: overrules, ..row });
+        overrules
     }
 
     /// The overrides that put `study`, the scenario of this plan, at the target.

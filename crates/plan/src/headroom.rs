@@ -5,12 +5,12 @@ use std::collections::BTreeMap;
 use ceiling_core::metrics::{MetricKey, ResourceKind, ResourceLoad};
 use ceiling_core::quantities::Number;
 use ceiling_study::analysis::{DemandCurve, Estimate, SamplingError};
+use ceiling_study::answer::Interval;
 use ceiling_study::judge::Trend;
 use ceiling_wording::phrases;
 use serde::Serialize;
 
 use crate::names;
-use crate::performance::Interval;
 use crate::point::Point;
 use crate::setting::Setting;
 use crate::survey::Survey;

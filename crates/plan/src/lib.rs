@@ -10,12 +10,14 @@ mod designs;
 mod diagram;
 mod evidence;
 mod formats;
+mod framework_defaults;
 mod further;
 mod headroom;
 #[cfg(feature = "files")]
 mod html;
 mod load;
 mod names;
+mod note;
 mod outlook;
 mod performance;
 mod point;
@@ -40,9 +42,8 @@ mod view;
 mod waterfall;
 
 use ceiling_numbers::RateUnit;
-use ceiling_scenario::Model;
-use ceiling_study::answer::{Answer, NamedLoad, Note};
-use ceiling_study::judge::{Basis, Recovery, StoredCaveat};
+use ceiling_study::answer::{Answer, Cost, Gap, Interval, Note};
+use ceiling_study::judge::{Recovery, StoredCaveat};
 use ceiling_study::run::{Execution, Study, StudyError};
 use ceiling_study::session::RequestError;
 use ceiling_wording::answer::AnswerRecord;
@@ -61,7 +62,9 @@ use self::headroom::LimitRow;
 pub use self::html::plan_html;
 pub use self::load::Target;
 use self::load::Unit;
-use self::performance::{Interval, Performance};
+use self::note::PlanNote;
+pub use self::note::note_kinds;
+use self::performance::Performance;
 pub use self::query_fit::QueryFit;
 pub use self::question::answer_page;
 pub use self::request::PlanRequest;
@@ -122,7 +125,7 @@ pub struct CapacityPlan {
     /// What each topology needs for the target, if there are several.
     #[serde(skip_serializing_if = "Option::is_none")]
     sizing: Option<Sizing>,
-    /// The parts of `answer`, and what it cites.
+    /// The parts of `answer`.
     #[serde(skip)]
     wording: Wording,
     /// The nouns and units of the notes.
@@ -131,15 +134,15 @@ pub struct CapacityPlan {
     /// The failures, losses and guesses in the input.
     #[serde(skip)]
     input: Vec<StoredCaveat>,
-    /// The notes on the next limit, on the resources without a limit, and on the ranges of the inputs.
+    /// The notes that every command has, unless another part of the plan states them.
     #[serde(skip)]
     notes: Vec<Note>,
     /// The test of recovery at the target.
     #[serde(skip)]
     recovery: Option<Recovery>,
-    /// Whether the user has asked for that test.
+    /// Whether that test has decided the verdict, which then states it.
     #[serde(skip)]
-    is_recovery_asked: bool,
+    is_decided_by_recovery: bool,
     /// The plain name of the bottleneck.
     #[serde(skip)]
     bottleneck_label: Option<String>,
@@ -184,10 +187,12 @@ impl CapacityPlan {
         if recovery::is_required(study, &plan.topology) {
             plan.require_recovery();
         }
-        let gaps = plan.unknowns.iter().map(|unknown| Note::from(unknown.gap.clone()));
-        let next_step = plan.unknowns.first().map(|first| Note::NextStep { gap: first.gap.clone() });
-        let notes: Vec<Note> = plan.notes_on_changes().into_iter().chain(gaps).chain(next_step).collect();
-        plan.answers[0].add_notes(notes, &plan.terms);
+        let gaps = plan.unknowns.iter().filter(|unknown| !unknown.is_note);
+        let gaps = gaps.map(|unknown| PlanNote::Unknown { gap: unknown.gap.clone() });
+        let next_step = plan.unknowns.first().map(|first| PlanNote::NextStep { gap: first.gap.clone() });
+        let notes = plan.notes_on_changes().into_iter().chain(gaps).chain(next_step);
+        let records: Vec<_> = notes.map(|note| note.record(&plan.terms)).collect();
+        plan.answers[0].add_notes(records);
         Ok(plan)
     }
 
@@ -230,11 +235,14 @@ impl CapacityPlan {
         if !evidence.is_contradicted {
             answer.basis.recovery = recovery::at_target(survey, &answer)?;
         }
-        let wording = verdict::wording(survey, &answer, &evidence);
+        let terms = terms(survey, &answer);
+        let common = verdict::at_target(survey, &answer, &evidence);
+        let wording = Wording::of(&common, &terms);
         let (at_today, at_target) = (survey.performance(survey.today), survey.performance(survey.target));
+        let unknowns = unknowns::of(survey, &common, &evidence, &at_target);
         Ok(CapacityPlan {
             verdict: answer.verdict.into(),
-            answer: wording.text(),
+            answer: wording.text(&terms),
             scenario: runner.scenario().name.clone(),
             topology: runner.topology_name().to_owned(),
             unit: runner.axis.unit,
@@ -249,12 +257,11 @@ impl CapacityPlan {
                 .bottleneck()
                 .map(|one| names::in_system(survey, one, names::of_limit(one))),
             cost_per_request: at_target.cost_per_request,
-            thresholds: requirement_rows::at_target(survey, &answer, &wording.cited),
+            thresholds: requirement_rows::at_target(survey, &answer, wording.ground()),
             requirements: runner.scenario().question(),
             work: saved::work(survey, &answer),
-            unknowns: unknowns::of(survey, &answer, &evidence, &at_target),
             curve: survey.points.iter().map(|point| survey.performance(point.load)).collect(),
-            answers: [AnswerRecord::of(runner.scenario(), runner.topology_name(), &answer)],
+            answers: [AnswerRecord::of(runner.scenario(), &common)],
             utilization_max: runner.utilization_max(),
             latency_limits: requirement_rows::on_latency(runner.scenario()),
             has_periods: survey.at(survey.target).unwrap_or(survey.reference()).has_periods(),
@@ -263,13 +270,13 @@ impl CapacityPlan {
             waterfalls: waterfall::typical_and_slow(survey),
             request: request.clone(),
             input: unknowns::of_input(runner.scenario(), survey.report),
-            notes: notes(&answer, runner.scenario()),
-            terms: terms(survey, &answer),
+            notes: common.notes.into_iter().filter(|note| !is_stated_elsewhere(note, &unknowns)).collect(),
+            unknowns,
+            terms,
             inputs: (!evidence.is_contradicted).then(|| saved::Inputs::of(study, survey)),
             wording,
             recovery: answer.basis.recovery,
-            is_recovery_asked: recovery::is_required(study, runner.topology_name())
-                || runner.scenario().recovery.is_some(),
+            is_decided_by_recovery: false,
             evidence,
             limits,
             at_today,
@@ -314,8 +321,8 @@ impl CapacityPlan {
         self.words(&self.notes_on_input()).into_iter().map(|line| line + "\n").collect()
     }
 
-    fn notes_on_input(&self) -> Vec<Note> {
-        self.input.iter().map(|caveat| Note::Input { clause: caveat.what.clone() }).collect()
+    fn notes_on_input(&self) -> Vec<PlanNote> {
+        self.input.iter().map(|caveat| PlanNote::Input { clause: caveat.what.clone() }).collect()
     }
 
     /// The names of the scenario and of its topology.
@@ -355,21 +362,19 @@ fn terms(survey: &Survey<'_>, answer: &Answer) -> Terms {
     Terms { rate_unit, ..names::terms(survey) }
 }
 
-/// What follows the bottleneck, and then what the ceiling rests on. The verdict says if its range reverses it, and the
-/// deciding defaults are among the unknowns.
-fn notes(answer: &Answer, scenario: &Model) -> Vec<Note> {
-    let own = answer
-        .notes_on_verdict(scenario)
-        .into_iter()
-        .filter(|note| !matches!(note, Note::OppositeVerdict { .. }));
-    let (mut notes, rest): (Vec<Note>, Vec<Note>) =
-        own.partition(|note| matches!(note, Note::NextLimit { .. } | Note::Plateau { .. }));
-    notes.extend(
-        answer.outlook.iter().flat_map(|outlook| Note::of_needs(&[("", outlook)], NamedLoad::Target, None)),
+/// Whether the verdict, the unknowns, a table or a section of a plan says what a note says.
+fn is_stated_elsewhere(note: &Note, unknowns: &[Unknown]) -> bool {
+    let has_section = matches!(
+        note,
+        Note::Cost { cost: Cost::AtLoad { .. }, .. }
+            | Note::ModelDemand { .. }
+            | Note::WayToLimit { .. }
+            | Note::SavingNeedsRun { .. }
+            | Note::Gap { gap: Gap::UnlimitedModels { .. }, .. }
     );
-    notes.extend(rest);
-    notes.extend(Note::of_bases(&[&Basis { defaults: Vec::new(), ..answer.basis.clone() }]));
-    notes
+    has_section
+        || note.qualifies_verdict()
+        || unknowns.iter().any(|unknown| unknowns::restates(&unknown.gap, note))
 }
 
 /// The label of what fails first above the ceiling.

@@ -2,18 +2,12 @@
 
 use ceiling_import::summary::ImportSummary;
 use ceiling_model::workload::ArrivalPlan;
-use ceiling_numbers::counted;
 use ceiling_scenario::{Loaded, VariedKey};
-use ceiling_study::analysis::Estimate;
+use ceiling_study::answer::{Axis, Interval};
 use ceiling_study::session::RequestError;
-use ceiling_wording::basis::Ranged;
-use ceiling_wording::gaps::times;
-use ceiling_wording::phrases::integer;
-use ceiling_wording::replay::amount;
+use ceiling_wording::loads;
 use ceiling_wording::terms::Terms;
 use serde::{Deserialize, Serialize};
-
-use crate::performance::Interval;
 
 /// The largest target, in any unit.
 const LOAD_MAX: f64 = 1e9;
@@ -57,57 +51,29 @@ pub(crate) struct LoadAxis {
 }
 
 impl Unit {
-    /// Formats a load: `6 users`, `1.20 requests/s`. A count is rounded down.
-    pub(crate) fn format(self, load: f64) -> String {
-        let noun = if self == Unit::Agents { "agent" } else { "user" };
+    /// The axis of its loads.
+    pub(crate) fn axis(self) -> Axis {
         match self {
-            Unit::Rate => {
-                let (unit_s, symbol) = rate_unit(load);
-                format!("{} requests/{symbol}", amount(load * unit_s))
-            }
-            _ if load > 0.0 && whole(load) == 0.0 => format!("less than 1 {noun}"),
-            _ => counted(whole(load), noun),
+            Unit::Users | Unit::AgentsOfUsers => Axis::Users,
+            Unit::Agents => Axis::Agents,
+            Unit::Rate => Axis::Rate,
         }
     }
 
-    /// Formats the ends of an interval, in the unit of its value: `5 to 6`. Returns `None` if they read the same.
-    pub(crate) fn range(self, load: Interval) -> Option<String> {
-        let [lower, upper] = [load.lower, load.upper].map(|end| match self {
-            Unit::Rate => amount(rate_unit(load.value).0 * end),
-            _ => integer(whole(end)),
-        });
-        (lower != upper).then(|| format!("{lower} to {upper}"))
+    /// Formats a load: `6 users`, `1.20 requests/s`. A count is rounded down.
+    pub(crate) fn format(self, load: f64) -> String {
+        loads::value(&self.axis(), load)
     }
 
-    /// Formats a load with the `ends` of its range. Returns `None` unless that range is wider than its interval.
-    pub(crate) fn with_range(self, load: Interval, ends: [f64; 2]) -> Option<String> {
-        let (factor, unit) = match self {
-            Unit::Rate => (rate_unit(load.value).0, format!(" requests/{}", rate_unit(load.value).1)),
-            Unit::Users | Unit::AgentsOfUsers => (1.0, " users".to_owned()),
-            Unit::Agents => (1.0, " agents".to_owned()),
-        };
-        let estimate = Estimate {
-            mean: factor * load.value,
-            half_width: Some(factor * (load.upper - load.lower) / 2.0),
-            count: 1,
-        };
-        Some(Ranged::of(estimate, ends.map(|end| factor * end), self != Unit::Rate)?.with_unit(&unit))
+    /// Formats the ends of an interval: `5 to 6`. Returns `None` if they read the same.
+    pub(crate) fn range(self, load: Interval) -> Option<String> {
+        loads::ends(&self.axis(), load)
     }
 
     /// The nearest load that can be simulated.
     pub(crate) fn nearest(self, load: f64) -> f64 {
         if self == Unit::Rate { ceiling_numbers::rounded(load, 6) } else { load.round().max(1.0) }
     }
-}
-
-/// Rounds a count down, unless only a floating-point error keeps it below a whole number.
-fn whole(count: f64) -> f64 {
-    (count.max(0.0) + 1e-9).floor()
-}
-
-/// The seconds and the symbol of the unit in which a rate is written.
-fn rate_unit(rate_hz: f64) -> (f64, &'static str) {
-    if rate_hz >= 0.01 || rate_hz == 0.0 { (1.0, "s") } else { (3_600.0, "h") }
 }
 
 impl LoadAxis {
@@ -194,13 +160,5 @@ impl LoadAxis {
         } else {
             ceiling_numbers::rounded(value, 6)
         }))
-    }
-
-    /// Formats a load with its ratio to today's: `60 users (10 × today)`.
-    pub(crate) fn with_scale(&self, load: f64) -> String {
-        match load == self.today {
-            true => format!("today's {}", self.unit.format(load)),
-            false => format!("{} ({} today)", self.unit.format(load), times(load / self.today)),
-        }
     }
 }

@@ -2,6 +2,7 @@
 
 use ceiling_core::metrics::MetricKey;
 use ceiling_study::analysis::Estimate;
+use ceiling_study::answer::Interval;
 use serde::Serialize;
 
 use crate::point::Point;
@@ -9,24 +10,6 @@ use crate::runner::peak_to_mean;
 use crate::survey::Survey;
 
 const DAY_S: f64 = 86_400.0;
-
-/// A value with its 95 % interval.
-#[derive(Clone, Copy, Debug, PartialEq, Serialize)]
-pub(crate) struct Interval {
-    pub(crate) value: f64,
-    pub(crate) lower: f64,
-    pub(crate) upper: f64,
-}
-
-impl Interval {
-    pub(crate) fn around(value: f64, half_width: f64) -> Interval {
-        Interval { value, lower: (value - half_width).max(0.0), upper: value + half_width }
-    }
-
-    pub(crate) fn of(estimate: Estimate) -> Interval {
-        Interval::around(estimate.mean, estimate.half_width.unwrap_or(0.0))
-    }
-}
 
 /// The performance of the system at one load. If it is overloaded or too large to simulate, the rates and the costs are
 /// those that the load would need, and latencies and failures are missing.

@@ -3,8 +3,8 @@
 use ceiling_core::internal::{AnswerMix, QueryMix};
 use ceiling_core::kernel::SimDuration;
 use ceiling_scenario::Loaded;
+use ceiling_study::answer::gap_of_threshold;
 use ceiling_wording::gaps::warning;
-use ceiling_wording::sharing::gap_of_threshold;
 use ceiling_wording::terms::Terms;
 use serde::Serialize;
 

@@ -8,10 +8,9 @@ use ceiling_study::judge::{Judgement, Recovery, Support};
 use ceiling_study::run::{Cell, Study, StudyError};
 use ceiling_study::search::what_if::Budget;
 use ceiling_wording::recovery::{finding, sentences};
-use ceiling_wording::verdict::Claim;
 
 use crate::survey::Survey;
-use crate::verdict::{Cited, Wording};
+use crate::verdict::Wording;
 use crate::{CapacityPlan, Threshold};
 
 /// Tests the target, unless it fails without a stall.
@@ -50,8 +49,8 @@ impl CapacityPlan {
         let observed = self.recovery.as_ref().map_or(untested.to_owned(), finding);
         let requirement = format!("the requirement \"recovers\" at {}", self.unit.format(self.target));
         let reason = self.recovery.as_ref().map_or(format!("{untested}."), sentences);
-        let cited = Cited { has_recovery: true, ..Cited::default() };
-        let wording = Wording::new(&Claim::OnRequirement(support, requirement), reason, cited);
-        self.add_requirement(Threshold::new("recovers", support.into(), observed), support, wording);
+        let wording = Wording::new(support, "meet", &requirement, reason);
+        self.is_decided_by_recovery =
+            self.add_requirement(Threshold::new("recovers", support.into(), observed), support, wording);
     }
 }

@@ -15,7 +15,7 @@ use serde::Serialize;
 
 use crate::names;
 use crate::survey::Survey;
-use crate::verdict::{Cited, PlanVerdict};
+use crate::verdict::PlanVerdict;
 
 /// One requirement, and what the target does to it.
 #[derive(Clone, Debug, Serialize)]
@@ -52,8 +52,8 @@ pub(crate) fn on_latency(scenario: &Model) -> Vec<(String, f64)> {
     scenario.ceiling.limits.iter().filter(is_shown).map(|limit| (limit.text.clone(), limit.level)).collect()
 }
 
-pub(crate) fn at_target(survey: &Survey<'_>, answer: &Answer, cited: &Cited) -> Vec<Threshold> {
-    let ground = answer.judgement.as_ref().filter(|_| cited.has_runs).map(Ground::of);
+/// `ground` is what the verdict gives as its reason, if that comes from the runs at the target.
+pub(crate) fn at_target(survey: &Survey<'_>, answer: &Answer, ground: Option<Ground<'_>>) -> Vec<Threshold> {
     let question = &survey.runner.scenario().ceiling;
     let of_limits = question.limits.iter().map(|limit| {
         let support = survey.found.support_of(answer, limit);
@@ -75,7 +75,7 @@ pub(crate) fn at_target(survey: &Survey<'_>, answer: &Answer, cited: &Cited) -> 
 /// Whether the reason for a verdict has what is [`observed`] of `limit`. A utilization there is that of other runs.
 fn cites(ground: Ground<'_>, survey: &Survey<'_>, limit: &Limit, support: Support) -> bool {
     let violations: Vec<&Violation> = match ground {
-        Ground::Violations(all) => phrases::stated(all).collect(),
+        Ground::Violations(all) => Violation::root_causes(all).collect(),
         _ => Vec::new(),
     };
     if is_unbounded(survey, limit, support) {

@@ -3,7 +3,7 @@
 use ceiling_import::summary::Compared;
 use ceiling_numbers::rough_percent;
 use ceiling_study::analysis::Estimate;
-use ceiling_study::answer::{Note, Unchanged};
+use ceiling_study::answer::Interval;
 use ceiling_study::judge::StoredHeading;
 use ceiling_wording::gaps::times;
 use ceiling_wording::notation::{Notation, money};
@@ -17,7 +17,8 @@ use crate::changes::Change;
 use crate::evidence::Check;
 use crate::headroom::{LimitRow, Source};
 use crate::load::Unit;
-use crate::performance::{Interval, Performance};
+use crate::note::{PlanNote, Unchanged};
+use crate::performance::Performance;
 use crate::unknowns::Unknown;
 use crate::verdict::PlanVerdict;
 
@@ -159,10 +160,13 @@ impl CapacityPlan {
             .chain(
                 self.recovery
                     .iter()
-                    .filter(|_| !self.wording.cited.has_recovery)
+                    .filter(|_| !self.is_decided_by_recovery)
                     .map(ceiling_wording::recovery::sentences),
             )
-            .chain(self.words(&self.notes));
+            .chain(self.assumed_today().map(|note| note.words(&self.terms)))
+            .chain(
+                self.notes.iter().filter(|note| !note.is_of_recovery()).map(|note| words(note, &self.terms)),
+            );
         let sentences = sentences.chain(self.evidence.token_rule.clone()).collect();
         Section::new("Limits, by headroom", &header, self.limits.iter().map(row).collect(), sentences)
     }
@@ -224,12 +228,17 @@ impl CapacityPlan {
         Section::of_sentences(title, self.words(&self.notes_on_changes()))
     }
 
-    pub(crate) fn words(&self, notes: &[Note]) -> Vec<String> {
-        notes.iter().map(|note| words(note, &self.terms)).collect()
+    pub(crate) fn words(&self, notes: &[PlanNote]) -> Vec<String> {
+        notes.iter().map(|note| note.words(&self.terms)).collect()
+    }
+
+    /// The load that a plan by a table takes for today's, unless the user has stated one.
+    pub(crate) fn assumed_today(&self) -> Option<PlanNote> {
+        self.table.as_ref()?.assumed_today.clone()
     }
 
     /// The changes that were tried, and what the target needs.
-    pub(crate) fn notes_on_changes(&self) -> Vec<Note> {
+    pub(crate) fn notes_on_changes(&self) -> Vec<PlanNote> {
         if let Some(table) = &self.table {
             return table.notes.clone();
         }
@@ -245,14 +254,14 @@ impl CapacityPlan {
                 .is_some_and(|(name, sizing)| sizing.has(name));
             !is_sized || !change.settings.is_empty()
         });
-        let mut notes = Vec::from_iter(listed.into_iter().map(|change| Note::Change {
+        let mut notes = Vec::from_iter(listed.into_iter().map(|change| PlanNote::Change {
             what: change.what.clone(),
             reaches: change.reaches_target.into(),
             is_forecast: !self.evidence.checks.is_empty(),
             remark: change.remark.clone(),
         }));
         if !others.is_empty() {
-            notes.push(Note::InsufficientChanges {
+            notes.push(PlanNote::InsufficientChanges {
                 changes: others.iter().map(|change| change.what.clone()).collect(),
             });
         }
@@ -263,7 +272,7 @@ impl CapacityPlan {
         notes
     }
 
-    fn without_changes(&self) -> Note {
+    fn without_changes(&self) -> PlanNote {
         let cause = match self.verdict {
             _ if self.evidence.is_contradicted => Unchanged::Contradicted,
             _ if self.recovery.as_ref().is_some_and(|recovery| recovery.collapse().is_some()) => {
@@ -278,12 +287,12 @@ impl CapacityPlan {
                 }
             }
         };
-        Note::NoChange { cause }
+        PlanNote::NoChange { cause }
     }
 
     /// What the models must allow at the target, so that they stay within the requirement on utilization.
-    fn needed_quotas(&self) -> Option<Note> {
-        Some(Note::NeededQuotas {
+    fn needed_quotas(&self) -> Option<PlanNote> {
+        Some(PlanNote::NeededQuotas {
             level: self.utilization_max.unwrap_or(1.0),
             calls_at_once: self.at_target.calls_at_once?,
             calls_per_minute: self.at_target.calls_per_minute?,
@@ -295,7 +304,7 @@ impl CapacityPlan {
         let mut sentences: Vec<String> =
             self.unknowns.iter().map(|unknown| unknown.words.what.clone()).collect();
         sentences.push(match self.unknowns.first() {
-            Some(first) => words(&Note::NextStep { gap: first.gap.clone() }, &self.terms),
+            Some(first) => PlanNote::NextStep { gap: first.gap.clone() }.words(&self.terms),
             None => {
                 "The plan covers only the limits above. To test it, record the system at the target load."
                     .to_owned()

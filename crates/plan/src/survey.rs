@@ -6,15 +6,16 @@ use ceiling_core::metrics::{ResourceKind, ResourceLoad};
 use ceiling_import::summary::ImportSummary;
 use ceiling_study::analysis::utilization::CONGESTED_RATIO;
 use ceiling_study::answer::Answer;
+use ceiling_study::answer::Interval;
 use ceiling_study::judge::{Doubt, Support};
-use ceiling_study::run::StudyError;
+use ceiling_study::run::{QueueLoad, StudyError};
 use ceiling_study::search::what_if::{Budget, Part};
 use ceiling_study::search::{Ending, FoundCeiling};
 use ceiling_study::session::RequestError;
 
 use crate::PlanRequest;
 use crate::headroom::Demand;
-use crate::performance::{Interval, Performance};
+use crate::performance::Performance;
 use crate::point::Point;
 use crate::runner::{Pace, Proposal, Runner};
 use crate::{names, outlook};
@@ -202,19 +203,23 @@ impl<'a> Survey<'a> {
         self.recorded_load().is_some_and(|load| self.target <= 1.001 * load)
     }
 
-    /// Names the fullest queue of a resource, with its worst period.
-    pub(crate) fn label(&self, resource: &ResourceLoad) -> String {
-        let points =
+    /// The fullest queue of a resource, with its worst period.
+    pub(crate) fn queue(&self, resource: &ResourceLoad) -> Option<QueueLoad> {
+        let stated =
             [self.target, self.today].into_iter().filter_map(|load| self.at(load)).chain([self.reference()]);
-        let queue = points
-            .filter_map(|point| point.queue(resource))
-            .find(|queue| queue.period.is_some() || queue.members.is_some());
-        let terms = names::terms(self);
-        queue.map_or_else(|| terms.resource(resource), |queue| terms.bottleneck(queue))
+        let mut of_stated = stated.clone().filter_map(|point| point.queue(resource));
+        if let Some(set_apart) = of_stated.find(|queue| queue.period.is_some() || queue.members.is_some()) {
+            return Some(set_apart.clone());
+        }
+        let mut whole = stated.chain(&self.points).find_map(|point| point.queue(resource))?.clone();
+        whole.resource = resource.clone();
+        Some(whole)
     }
 
-    pub(crate) fn bottleneck_label(&self) -> Option<String> {
-        self.bottleneck().map(|resource| self.label(resource))
+    /// Names that queue.
+    pub(crate) fn label(&self, resource: &ResourceLoad) -> String {
+        let terms = names::terms(self);
+        self.queue(resource).map_or_else(|| terms.resource(resource), |queue| terms.bottleneck(&queue))
     }
 
     /// Simulates a load, unless it has enough runs.

@@ -6,24 +6,25 @@ use ceiling_core::metrics::MetricKey;
 use ceiling_scenario::VariedKey;
 use ceiling_scenario::internal::TableColumn;
 use ceiling_study::analysis::ScalingTable;
-use ceiling_study::answer::{Gap, Note};
+use ceiling_study::answer::{Axis, Gap, Interval};
 use ceiling_study::compare::SavedWork;
 use ceiling_study::run::Study;
 use ceiling_study::session::RequestError;
 use ceiling_wording::answer::AnswerRecord;
+use ceiling_wording::loads;
 use ceiling_wording::phrases::sentence_case;
 use ceiling_wording::scaling_table::label;
 use ceiling_wording::terms::Terms;
-use ceiling_wording::verdict::Claim;
 use serde::Serialize;
 
 use crate::evidence::Evidence;
 use crate::load::{LoadAxis, Unit};
-use crate::performance::{Interval, Performance};
+use crate::note::PlanNote;
+use crate::performance::Performance;
 use crate::sections::or_missing;
 use crate::table_verdict::{NOT_MEASURED, SUCCEEDS, UNSATURATED, failures, judge, with_range};
 use crate::unknowns::{Unknown, of_input};
-use crate::verdict::{Cited, Wording};
+use crate::verdict::Wording;
 use crate::{CapacityPlan, PlanRequest, PlanVerdict, Section, Threshold, requirement_rows};
 
 /// The number of points of the forecast's line.
@@ -51,7 +52,9 @@ pub(crate) struct TableView {
     /// From the last row onward: the agents, and the low end, the estimate and the high end.
     forecast: Vec<[f64; 4]>,
     #[serde(skip)]
-    pub(crate) notes: Vec<Note>,
+    pub(crate) notes: Vec<PlanNote>,
+    #[serde(skip)]
+    pub(crate) assumed_today: Option<PlanNote>,
     #[serde(skip)]
     pub(crate) comparison: Section,
 }
@@ -95,7 +98,7 @@ pub(crate) fn plan(study: &Study, request: &PlanRequest) -> Result<Option<Capaci
     let table = &ScalingTable::new(file).ok_or_else(invalid_table)?;
     let stated = stated_users(study);
     let today = stated.or(table.fails_from).unwrap_or(table.last_size());
-    let assumed = Note::AssumedToday { user_count: today, has_failed: table.fails_from.is_some() };
+    let assumed = PlanNote::AssumedToday { user_count: today, has_failed: table.fails_from.is_some() };
     let axis = LoadAxis { unit: Unit::Users, today, agent_count: today as u32, key: None };
     let target = axis.load(request.target)?;
     let thresholds_at = |size: f64| thresholds(study, table, size);
@@ -103,13 +106,13 @@ pub(crate) fn plan(study: &Study, request: &PlanRequest) -> Result<Option<Capaci
     let (verdict, deciding) = overall(&thresholds);
     let bounds @ [holds_at, breaks_at] = bounds(table, |size| overall(&thresholds_at(size)).0);
     let reason = deciding.map_or("no requirement is set", |one| &one.observed);
-    let claim = Claim::OnTarget(verdict.into(), axis.with_scale(target));
-    let wording = Wording::new(&claim, sentence_case(reason) + ".", Cited::default());
+    let object = loads::target(&Axis::Users, target, today);
+    let wording = Wording::new(verdict.into(), "support", &object, sentence_case(reason) + ".");
     let (least, most) = table.ceiling();
     let topology = scenario.topologies[0].name.clone();
     Ok(Some(CapacityPlan {
         verdict,
-        answer: wording.text(),
+        answer: wording.text(&Terms::default()),
         scenario: scenario.name.clone(),
         unit: axis.unit,
         today,
@@ -133,14 +136,17 @@ pub(crate) fn plan(study: &Study, request: &PlanRequest) -> Result<Option<Capaci
         ),
         curve: table.sizes().iter().map(|size| performance(table, *size)).collect(),
         answers: [AnswerRecord::without_runs(&topology, verdict.into(), target, bounds)],
-        table: Some(view(table, &axis, target)),
+        table: Some(TableView {
+            assumed_today: stated.is_none().then_some(assumed),
+            ..view(table, &axis, target)
+        }),
         inputs: None,
         sizing: None,
         input: of_input(scenario, None),
-        notes: Vec::from_iter(stated.is_none().then_some(assumed)),
+        notes: Vec::new(),
         terms: Terms::default(),
         recovery: None,
-        is_recovery_asked: false,
+        is_decided_by_recovery: false,
         bottleneck_label: None,
         utilization_max: None,
         latency_limits: requirement_rows::on_latency(scenario),
@@ -295,12 +301,13 @@ fn view(table: &ScalingTable, axis: &LoadAxis, target: f64) -> TableView {
         forecast: (0..=FORECAST_POINT_COUNT).map(step).filter_map(point).collect(),
         notes: if table.has_trend() && !basis.is_latency() {
             vec![
-                Note::TableCeiling { table: Box::new(table.clone()) },
-                Note::TableShape { table: Box::new(table.clone()) },
+                PlanNote::TableCeiling { table: Box::new(table.clone()) },
+                PlanNote::TableShape { table: Box::new(table.clone()) },
             ]
         } else {
             Vec::new()
         },
+        assumed_today: None,
         comparison: Section::new("Today and the target", &header, loads.map(row).collect(), Vec::new()),
     }
 }

@@ -2,12 +2,12 @@
 
 use ceiling_import::summary::ImportSummary;
 use ceiling_scenario::Model;
-use ceiling_study::answer::{Answer, Gap, Narrowing};
-use ceiling_study::judge::{Doubt, StoredCaveat, StoredHeading, Support};
+use ceiling_study::answer::{
+    Answer, Assumption, Cost, Gap, MissingCost, Narrowing, Note, TopologyAnswer, gap_of_extrapolation,
+    gap_of_threshold, gaps_of_parameters, unpriced_cache,
+};
+use ceiling_study::judge::{Caveat, Doubt, StoredCaveat, StoredHeading, Support};
 use ceiling_wording::gaps::OpenQuestion;
-use ceiling_wording::hosting::{gap_of_extrapolation, gaps_of_parameters};
-use ceiling_wording::replay::unpriced_cache;
-use ceiling_wording::sharing::gap_of_threshold;
 use ceiling_wording::terms::Terms;
 use serde::Serialize;
 
@@ -26,11 +26,14 @@ pub(crate) struct Unknown {
     pub(crate) words: OpenQuestion,
     #[serde(skip)]
     pub(crate) gap: Gap,
+    /// Whether the answer of every command has a note that says the same.
+    #[serde(skip)]
+    pub(crate) is_note: bool,
 }
 
 impl Unknown {
     pub(crate) fn new(gap: Gap, terms: &Terms) -> Unknown {
-        Unknown { words: OpenQuestion::sentences(&gap, terms), gap }
+        Unknown { words: OpenQuestion::sentences(&gap, terms), gap, is_note: false }
     }
 
     /// The caveat of the import that it repeats.
@@ -44,7 +47,7 @@ impl Unknown {
 
 pub(crate) fn of(
     survey: &Survey<'_>,
-    answer: &Answer,
+    TopologyAnswer { answer, notes, .. }: &TopologyAnswer,
     evidence: &Evidence,
     at_target: &Performance,
 ) -> Vec<Unknown> {
@@ -78,25 +81,40 @@ pub(crate) fn of(
     } else {
         evidence.decisive.clone()
     });
-    gaps.extend(
-        (at_target.cost_per_request.is_none() && at_target.tokens_per_minute.is_some())
-            .then_some(Gap::NoPrices),
-    );
+    let is_unpriced = !scenario.has_prices() && at_target.tokens_per_minute.is_some();
+    let cause = notes.iter().find_map(missing_cost).cloned().or(is_unpriced.then_some(MissingCost::Prices));
+    gaps.extend(cause.map(|cause| Gap::Cost { cause }));
     // Failed requests have their own warning.
     let of_input =
         of_input(scenario, survey.report).into_iter().filter(|caveat| !caveat.is_count_of_failures());
     gaps.extend(of_input.map(|caveat| Gap::Imported { caveat }));
-    gaps.extend(
-        scenario.recording.as_ref().and_then(|recording| unpriced_cache(scenario, &recording.replay)),
-    );
+    gaps.extend(unpriced_cache(scenario));
 
     let mut all: Vec<Unknown> = Vec::new();
     for gap in gaps {
         if all.iter().all(|known| !known.gap.is_same(&gap)) {
-            all.push(Unknown::new(gap, &names::terms(survey)));
+            let is_note = notes.iter().any(|note| restates(&gap, note));
+            all.push(Unknown { is_note, ..Unknown::new(gap, &names::terms(survey)) });
         }
     }
     all
+}
+
+/// Whether a gap in the list of a plan says what a note of every command says.
+pub(crate) fn restates(gap: &Gap, note: &Note) -> bool {
+    match (gap, note) {
+        (_, Note::Gap { gap: own, .. }) => own.is_same(gap),
+        (Gap::Imported { caveat }, Note::Caveat { caveat: Caveat::Imported(text), .. }) => {
+            StoredCaveat::read(text).what == caveat.what
+        }
+        (Gap::AssumedValues { .. }, Note::Assumed { assumption: Assumption::Defaults { .. }, .. }) => true,
+        (Gap::Cost { .. }, _) => missing_cost(note).is_some(),
+        _ => false,
+    }
+}
+
+fn missing_cost(note: &Note) -> Option<&MissingCost> {
+    if let Note::Cost { cost: Cost::Missing { cause, .. }, .. } = note { Some(cause) } else { None }
 }
 
 /// The failures, losses and guesses in the input. Earlier imports have them only in their `report`.

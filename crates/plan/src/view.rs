@@ -10,8 +10,8 @@ impl CapacityPlan {
         let labels: Vec<_> = self.limits.iter().map(|limit| (&limit.label, &limit.size_label)).collect();
         json!({
             "plan": self,
-            "heading": self.wording.heading,
-            "reason": self.wording.reason,
+            "heading": self.wording.line.heading(),
+            "reason": self.wording.rest(&self.terms),
             "loads": self.loads(),
             "utilization_max": self.utilization_max,
             "latency_limits": self.latency_limits,

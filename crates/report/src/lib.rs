@@ -11,12 +11,12 @@ pub mod internal {
     pub const SCENARIO_FOLDERS: [&str; 4] = ["", "scenarios", "scenarios/claims", "scenarios/examples"];
 
     pub use crate::page::question::respond;
+    pub use crate::report::answer::preliminary_answers;
     pub use crate::report::ceilings::{brief_ceiling_table, verbose_ceiling_table};
     pub use crate::report::comparison::report::ComparisonReport;
     pub use crate::report::comparison::saved_ceilings::saved_ceilings;
     pub use crate::report::comparison::saved_scenario::{SavedScenario, ScenarioSource};
     pub use crate::report::comparison::sentences::comparison_stage;
-    pub use crate::report::cpu_notes::unequal_work;
     pub use crate::report::expectation_report::ExpectationReport;
     pub use crate::report::junit::{Case, CaseOutcome, Suite, report as junit_report};
     pub use crate::report::manifest::{differ_only_in_checks, file_hashes, with_keys_of, with_version};
@@ -25,7 +25,5 @@ pub mod internal {
     #[cfg(feature = "charts")]
     pub use crate::report::pictures::rendered;
     pub use crate::report::recorded::is_hash_of;
-    pub use crate::report::remedies::{against_deadlock, deadlock_of_run};
     pub use crate::report::result_folder::{FolderScan, scan_result_folders};
-    pub use crate::report::run_answer::preliminary::preliminary_answers;
 }

@@ -2,14 +2,14 @@
 
 use ceiling_core::internal::Period;
 use ceiling_scenario::Model;
-use ceiling_study::answer::{Answer, Note};
+use ceiling_study::answer::{Note, Saved, TopologyAnswer};
 use ceiling_study::judge::{
     AnswerRange, Judgement, LimitCheck, NextLimit, Outlook, RangedInput, Standing, Support, Unlimited,
 };
 use ceiling_study::run::QueueLoad;
 use serde::Serialize;
 
-use crate::notes::{NoteRecord, words};
+use crate::notes::NoteRecord;
 use crate::phrases::{self, limit_label, violations};
 use crate::reasons::reason;
 use crate::terms::Terms;
@@ -45,21 +45,21 @@ pub struct AnswerRecord {
 
 /// What a topology saves by reuse, against the same topology without any.
 #[derive(Clone, Debug, Serialize)]
-pub struct SavingRecord {
+struct SavingRecord {
     /// The money.
-    pub amount: f64,
+    amount: f64,
     /// Half the width of its 95 % interval.
-    pub half_width: Option<f64>,
+    half_width: Option<f64>,
     /// Its lowest and highest value within the ranges of the inputs.
-    pub range: Option<[f64; 2]>,
+    range: Option<[f64; 2]>,
     /// `day` or `request`.
-    pub per: &'static str,
+    per: &'static str,
     /// The fraction of the cost.
-    pub ratio: f64,
+    ratio: f64,
     /// The fraction of all answers that reuse makes wrong.
-    pub wrong_ratio: Option<f64>,
+    wrong_ratio: Option<f64>,
     /// The fraction of all answers that are stale.
-    pub stale_ratio: Option<f64>,
+    stale_ratio: Option<f64>,
 }
 
 /// An infinite end is written as `null`.
@@ -125,8 +125,11 @@ struct CaveatRecord {
 }
 
 impl AnswerRecord {
-    /// Words the answer for the topology with this name.
-    pub fn of(scenario: &Model, topology: &str, answer: &Answer) -> AnswerRecord {
+    /// Words the answer on a topology of this scenario.
+    pub fn of(
+        scenario: &Model,
+        TopologyAnswer { name: topology, answer, notes, saving, .. }: &TopologyAnswer,
+    ) -> AnswerRecord {
         let judgement = answer.judgement.as_ref();
         let terms = Terms::of(scenario);
         let of_queue = |load: &QueueLoad| QueueRecord {
@@ -148,7 +151,7 @@ impl AnswerRecord {
         };
         let cpu_fractions = outlook.into_iter().flat_map(|one| one.cpu_fractions.clone());
         AnswerRecord {
-            topology: topology.to_owned(),
+            topology: topology.clone(),
             verdict: name(answer.verdict),
             load: answer.load,
             reason: judgement
@@ -162,7 +165,7 @@ impl AnswerRecord {
             capacity: answer.capacity,
             bottleneck: judgement.and_then(|one| one.bottleneck.as_ref()).map(of_queue),
             checks: judgement.map_or_else(Vec::new, checks),
-            caveats: caveats(answer),
+            caveats: Note::caveats_of(answer).iter().flat_map(CaveatRecord::of).collect(),
             throughput_hz: outlook.map(|one| one.throughput_hz),
             next_limits: outlook.into_iter().flat_map(Outlook::next_limits).map(of_limit).collect(),
             unlimited: outlook.into_iter().flat_map(Outlook::needs).map(of_need).collect(),
@@ -174,9 +177,9 @@ impl AnswerRecord {
                 .iter()
                 .map(|one| DefaultRecord { key: one.key.clone(), value: one.value.clone() })
                 .collect(),
-            saving: None,
+            saving: saving.as_ref().map(|saving| SavingRecord::of(saving.saved)),
             recovery: answer.basis.recovery.as_ref().map(crate::recovery::record),
-            notes: answer.notes(scenario).iter().map(|note| NoteRecord::of(note, &terms)).collect(),
+            notes: notes.iter().flat_map(|note| NoteRecord::of_facts(note, &terms)).collect(),
         }
     }
 
@@ -210,16 +213,31 @@ impl AnswerRecord {
     pub fn overrule(&mut self, verdict: Support, reason: &str) {
         (self.verdict, self.reason) = (name(verdict), Some(reason.to_owned()));
     }
-
     /// Adds notes that only one command has.
-    pub fn add_notes(&mut self, notes: impl IntoIterator<Item = Note>, terms: &Terms) {
-        self.notes.extend(notes.into_iter().map(|note| NoteRecord::of(&note, terms)));
+    pub fn add_notes(&mut self, notes: impl IntoIterator<Item = NoteRecord>) {
+        self.notes.extend(notes);
     }
+}
 
-    /// Adds what the topology saves by reuse.
-    #[must_use]
-    pub fn with_saving(self, saving: Option<SavingRecord>) -> AnswerRecord {
-        AnswerRecord { saving, ..self }
+impl SavingRecord {
+    fn of(Saved { amount, amounts, is_daily, ratio, wrong_ratio, stale_ratio, .. }: Saved) -> SavingRecord {
+        let per = if is_daily { "day" } else { "request" };
+        SavingRecord {
+            amount: amount.mean,
+            half_width: amount.half_width,
+            range: amounts,
+            per,
+            ratio,
+            wrong_ratio,
+            stale_ratio,
+        }
+    }
+}
+
+impl CaveatRecord {
+    fn of(note: &Note) -> impl Iterator<Item = CaveatRecord> + use<> {
+        NoteRecord::of_facts(note, &Terms::default())
+            .map(|NoteRecord { kind, text, .. }| CaveatRecord { kind, text })
     }
 }
 
@@ -249,16 +267,6 @@ pub(crate) fn name(verdict: Support) -> &'static str {
         Support::Unsupported => "no",
         Support::Unknown => "unknown",
     }
-}
-
-/// The caveats of the runs, a plateau without a known cause, and constant durations that decide.
-fn caveats(answer: &Answer) -> Vec<CaveatRecord> {
-    let of_runs = answer.judgement.iter().flat_map(|one| &one.caveats).map(Note::from);
-    let plateau =
-        answer.outlook.as_ref().and_then(|one| one.plateau).map(|plateau| Note::Plateau { plateau });
-    let in_step = answer.basis.constant.clone().map(|key| Note::InStep { key });
-    let all = of_runs.chain(plateau).chain(in_step);
-    all.map(|note| CaveatRecord { kind: note.kind(), text: words(&note, &Terms::default()) }).collect()
 }
 
 /// The requirements that every scenario has, whether the runs suffice, and each limit.

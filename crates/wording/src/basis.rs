@@ -2,6 +2,7 @@
 
 use ceiling_numbers::{price, rounded};
 use ceiling_study::analysis::Estimate;
+use ceiling_study::answer::Assumption;
 use ceiling_study::judge::{DecidingDefault, PresetPart};
 
 use crate::notation::Notation;
@@ -71,7 +72,25 @@ pub(crate) fn seconds(ends_s @ [lowest_s, highest_s]: [f64; 2]) -> String {
     Notation::Seconds.range(ends_s, if highest_s < NARROW_FACTOR * lowest_s { 3 } else { 2 })
 }
 
-pub(crate) fn defaults(defaults: &[DecidingDefault]) -> String {
+/// States an assumed input, and how to replace it.
+pub(crate) fn assumption(assumption: &Assumption) -> String {
+    match assumption {
+        Assumption::Defaults { defaults: all, .. } => defaults(all),
+        Assumption::RangedKeys { keys, .. } => ranged_keys(keys),
+        Assumption::RangedPresets { ends_s, is_per_call, part, follows_keys, .. } => {
+            ranged_presets(ends_s, *is_per_call, *part, *follows_keys)
+        }
+        Assumption::SweptPreset { .. } => {
+            "The sweep uses a preset's central CPU time. `ceiling find` gives each ceiling its range."
+                .to_owned()
+        }
+        Assumption::Queries { .. } => {
+            "The parameters of the queries are assumed: they are no preset and no fit.".to_owned()
+        }
+    }
+}
+
+fn defaults(defaults: &[DecidingDefault]) -> String {
     let noun = if defaults.len() == 1 { "default" } else { "defaults" };
     format!("This rests on the {noun} of {}. Set your own.", keys_of(defaults))
 }
@@ -85,7 +104,7 @@ pub(crate) fn keys_of(defaults: &[DecidingDefault]) -> String {
     }
 }
 
-pub(crate) fn ranged_keys(keys: &[(String, [String; 2])]) -> String {
+fn ranged_keys(keys: &[(String, [String; 2])]) -> String {
     let mut named = Vec::new();
     for (key, ends) in keys {
         let [lowest, highest] = ends.each_ref().map(|toml| toml.replace('"', ""));
@@ -94,12 +113,7 @@ pub(crate) fn ranged_keys(keys: &[(String, [String; 2])]) -> String {
     format!("The range follows from {}.", named.join(" and "))
 }
 
-pub(crate) fn ranged_presets(
-    ends_s: &[[f64; 2]],
-    is_per_call: bool,
-    part: PresetPart,
-    follows_keys: bool,
-) -> String {
+fn ranged_presets(ends_s: &[[f64; 2]], is_per_call: bool, part: PresetPart, follows_keys: bool) -> String {
     let time = match ends_s {
         [ends_s] if part == PresetPart::Database => {
             format!("a preset's CPU time in the database, {}", seconds(*ends_s))

@@ -2,16 +2,18 @@
 
 use ceiling_numbers::{RateUnit, counted, rounded};
 use ceiling_scenario::internal::Ignored;
+use ceiling_study::answer::Place;
 use ceiling_study::judge::{BeyondMeasured, Caveat, LeaseEffect, LeaseFinding};
 
 use crate::basis::seconds;
 use crate::faults;
 use crate::notation::Notation;
+use crate::notes::{placed, remedies};
 use crate::phrases::{duration, limit_label, overload};
 use crate::terms::Terms;
 
 /// States a caveat. A last sentence says what to do, if anything can be done.
-pub(crate) fn sentence(caveat: &Caveat, terms: &Terms) -> String {
+pub fn sentence(caveat: &Caveat, place: &Place, terms: &Terms) -> String {
     let percent = |ratio: &f64| Notation::Percent.number(*ratio, 2);
     match caveat {
         Caveat::ShortRuns(bias) => format!(
@@ -23,11 +25,8 @@ pub(crate) fn sentence(caveat: &Caveat, terms: &Terms) -> String {
                                   load may be too low. Increase `duration` and `warm_up`."
             .to_owned(),
         Caveat::Overloaded(load) => format!("The requirements allow that {}.", overload(load, terms)),
-        Caveat::Outage(Some(ratio)) => format!("Faults reduce availability to {}.", Notation::Percent.number(*ratio, 3)),
-        Caveat::Outage(None) => "Utilization does not show how long work waits in an outage. To size for that, require a latency.".to_owned(),
-        Caveat::AfterFaults(after) => faults::effect(*after, None),
+        Caveat::Faults(impact) => placed(place, &faults::impact(*impact), terms),
         Caveat::FaultAssumption(assumption) => faults::assumption(*assumption).to_owned(),
-        Caveat::FalseDeaths(count) => faults::false_deaths(*count),
         Caveat::Pooled(limit) => format!("The requirement \"{}\" is judged over all phases and faults together.", limit_label(&limit.text)),
         Caveat::NoDeadlockSeen(seconds) => format!(
             "A deadlock is possible, because work waits while it holds an agent or a resource. None occurred in {} of simulated time.",
@@ -37,12 +36,8 @@ pub(crate) fn sentence(caveat: &Caveat, terms: &Terms) -> String {
             "There is no steady ceiling, because {name} is never restored: this result holds only for the \
              scenario's `duration`."
         ),
-        Caveat::Rejected(ratio) => format!("Admission control rejects {} of the requests.", percent(ratio)),
-        Caveat::Fallbacks(ratio) => format!("A fallback answers {} of the model calls.", percent(ratio)),
-        Caveat::SkippedSubagents(ratio) => format!("Because of `max_running`, {} of the subagents never start and add no load.", percent(ratio)),
-        Caveat::DroppedMessages(ratio) => format!("Full inboxes drop {} of the messages.", percent(ratio)),
+        Caveat::Shed(shed) => placed(place, &remedies::shed(shed), terms),
         Caveat::Lease(effect) => lease(effect, terms),
-        Caveat::CutCascades(ratio) => format!("`inbox.max_turns` cuts off the posts of {} of the requests.", percent(ratio)),
         Caveat::SustainedPosts(factor) => format!(
             "Each turn would cause {} more, so only batches or full inboxes limit the turns. Set `inbox.max_turns` to end them.",
             Notation::Plain.level(*factor)

@@ -1,19 +1,38 @@
 //! Words what faults have done, and what the runs assume about them.
 
 use ceiling_numbers::rounded;
-use ceiling_study::judge::{AfterFaults, FaultAssumption};
+use ceiling_study::judge::{AfterFaults, FaultAssumption, FaultImpact};
 
 use crate::notation::Notation;
-use crate::phrases::{duration, integer};
+use crate::phrases::{duration, integer, sentence_case};
 
 /// Below this fraction, the delayed tasks are too few to tell from the noise of a comparison.
 const DELAYED_RATIO_MIN: f64 = 0.0005;
 
-/// The tasks that faults delay, and the time until the system is back to normal. `at` is the combination of a sweep.
-pub(crate) fn effect(after: AfterFaults, at: Option<&str>) -> String {
+/// All that faults do, as a clause with its period, and any further sentences.
+pub(crate) fn impact(FaultImpact { after, outage, false_death_count }: FaultImpact) -> String {
+    let availability =
+        outage.and_then(|outage| outage.availability).map(|ratio| Notation::Percent.number(ratio, 3));
+    let first = match (after, availability) {
+        (Some(after), availability) => Some(effect(after, availability)),
+        (None, Some(availability)) => Some(format!("faults reduce availability to {availability}.")),
+        (None, None) => outage.map(|_| {
+            "utilization does not show how long work waits in an outage. To size for that, require a latency.".to_owned()
+        }),
+    };
+    let drops = (false_death_count > 0.0).then(|| false_deaths(false_death_count));
+    first
+        .into_iter()
+        .chain(drops)
+        .reduce(|first, drops| format!("{first} {}", sentence_case(&drops)))
+        .unwrap_or_default()
+}
+
+/// The tasks that faults delay, the `availability` if it is low, and the time until the system is back to normal.
+fn effect(after: AfterFaults, availability: Option<String>) -> String {
     let is_one = after.fault_count == 1 && !after.is_recurring;
     let (subject, start) = if is_one { ("fault delays", "it") } else { ("faults delay", "the first") };
-    let tasks = delayed(after);
+    let availability = availability.map(|ratio| format!(" (availability is {ratio})")).unwrap_or_default();
     let normal = match after.normal_after_s {
         _ if after.is_recurring => String::new(),
         None => ", and the system is not back to normal when the runs end".to_owned(),
@@ -25,10 +44,7 @@ pub(crate) fn effect(after: AfterFaults, at: Option<&str>) -> String {
             )
         }
     };
-    let opening = at.map_or_else(|| "The".to_owned(), |at| format!("At {at}, the"));
-    let drops =
-        (after.false_death_count > 0.0).then(|| format!(" {}", false_deaths(after.false_death_count)));
-    format!("{opening} {subject} {tasks} of the tasks{normal}.{}", drops.unwrap_or_default())
+    format!("the {subject} {} of the tasks{availability}{normal}.", delayed(after))
 }
 
 /// The fraction of the tasks that faults delay.
@@ -40,12 +56,12 @@ pub fn delayed(after: AfterFaults) -> String {
 }
 
 /// `count` is the mean over the runs.
-pub(crate) fn false_deaths(count: f64) -> String {
+fn false_deaths(count: f64) -> String {
     let times = match count {
         ..1.5 => "in some runs".to_owned(),
         _ => format!("about {} times in a run", integer(rounded(count, 2).round())),
     };
-    format!("Healthy agents are dropped for their silence {times}, and their steps run again.")
+    format!("healthy agents are dropped for their silence {times}, and their steps run again.")
 }
 
 pub(crate) fn assumption(assumption: FaultAssumption) -> &'static str {

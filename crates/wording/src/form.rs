@@ -3,23 +3,33 @@
 
 use std::cmp::Ordering;
 
-use ceiling_study::answer::Note;
-use ceiling_study::judge::{Effect, Rank, Recovery};
+use ceiling_study::answer::{Answers, Note};
+use ceiling_study::judge::{Effect, Rank};
 use serde::Serialize;
 
 use crate::columns::wrapped;
 use crate::notes::NoteRecord;
 use crate::notes::values::Values;
-use crate::recovery::in_brief;
 use crate::terms::Terms;
-use crate::verdict::{Claim, VerdictText};
+use crate::verdict::Line;
 
 /// The most columns of a line.
 pub const WIDTH: usize = 100;
 
-/// A note with its place in the answer.
+/// Words the answer of a command.
+pub fn sentences(answers: &Answers, terms: &Terms) -> Form {
+    let mut form = Form::default();
+    for (name, line, notes) in &answers.topologies {
+        form.add_verdict(Some(name), Line::of(line, terms));
+        form.add(notes.iter().map(|note| Entry::of(note, terms)));
+    }
+    answers.common.iter().for_each(|note| form.push(Entry::of(note, terms)));
+    form
+}
+
+/// A note in words, with its place in the answer.
 #[derive(Clone, Debug)]
-struct Entry {
+pub struct Entry {
     /// The index of its verdict, or `None` if it is about all.
     owner: Option<usize>,
     rank: Rank,
@@ -34,9 +44,8 @@ struct Entry {
 /// The verdicts of an answer with their notes.
 #[derive(Clone, Debug, Default)]
 pub struct Form {
-    terms: Terms,
     /// Each with the name of its topology, if the line starts with that.
-    verdicts: Vec<(Option<String>, VerdictText)>,
+    verdicts: Vec<(Option<String>, Line)>,
     notes: Vec<Entry>,
 }
 
@@ -78,77 +87,23 @@ pub struct Brief {
 }
 
 impl Form {
-    /// An empty answer that is worded in these terms.
-    pub fn new(terms: Terms) -> Form {
-        Form { terms, ..Form::default() }
-    }
-
     /// Starts the next verdict, after the name of its `topology` if it has one.
-    pub fn add_verdict(&mut self, topology: Option<&str>, mut statement: VerdictText) {
-        let notes = std::mem::take(&mut statement.notes);
-        self.verdicts.push((topology.map(str::to_owned), statement));
-        self.add(notes);
-    }
-
-    /// Adds a test of recovery to the last verdict. Unless it `is_asked` for, only a collapse gets more than three words.
-    pub fn add_recovery(&mut self, recovery: &Recovery, is_asked: bool) {
-        if let Some(((_, verdict), sentence)) =
-            self.verdicts.last_mut().zip(in_brief(recovery).filter(|_| !is_asked))
-        {
-            verdict.rest.extend([" ", sentence]);
-        }
-        self.add(Note::of_recovery(recovery, is_asked));
-    }
-
-    /// Whether the last verdict has a note of this kind.
-    pub fn has(&self, kind: &str) -> bool {
-        let owner = self.verdicts.len().checked_sub(1);
-        self.notes.iter().rev().take_while(|note| note.owner == owner).any(|note| note.record.kind == kind)
+    pub fn add_verdict(&mut self, topology: Option<&str>, line: Line) {
+        self.verdicts.push((topology.map(str::to_owned), line));
     }
 
     /// Adds notes to the last verdict.
-    pub fn add(&mut self, notes: impl IntoIterator<Item = Note>) {
+    pub fn add(&mut self, notes: impl IntoIterator<Item = Entry>) {
         let owner = self.verdicts.len().checked_sub(1);
-        notes.into_iter().for_each(|note| self.push(owner, note.rank(), &note));
+        notes.into_iter().for_each(|note| self.push(Entry { owner, ..note }));
     }
 
-    /// Like [`Form::add`], for a question in which the notes have another `rank`. An alarm remains one.
-    pub fn add_as(&mut self, rank: Rank, notes: impl IntoIterator<Item = Note>) {
-        let owner = self.verdicts.len().checked_sub(1);
-        for note in notes {
-            self.push(owner, if note.rank() == Rank::Alarm { Rank::Alarm } else { rank }, &note);
-        }
-    }
-
-    /// Adds notes about all verdicts.
-    pub fn add_common(&mut self, notes: impl IntoIterator<Item = Note>) {
-        notes.into_iter().for_each(|note| self.push(None, note.rank(), &note));
-    }
-
-    /// Adds notes about all verdicts that only the full answer has.
-    pub fn add_common_details(&mut self, notes: impl IntoIterator<Item = Note>) {
-        notes.into_iter().for_each(|note| self.push(None, Rank::Detail, &note));
-    }
-
-    /// Skips a note that its verdict states, or that would repeat an earlier line.
-    fn push(&mut self, owner: Option<usize>, rank: Rank, note: &Note) {
-        if let (Note::FailsWithMore { agent_count }, Some(index)) = (note, owner)
-            && self.verdicts[index].1.failing_counts.contains(agent_count)
-        {
-            return;
-        }
-        let record = NoteRecord::of(note, &self.terms);
-        let mut own = self.notes.iter_mut().rev().take_while(|known| known.owner == owner);
-        match own.find(|known| known.record.text == record.text) {
-            Some(known) => known.rank = known.rank.min(rank),
-            None => self.notes.push(Entry {
-                owner,
-                rank,
-                effect: note.effect(),
-                record,
-                is_sequel: note.is_sequel(),
-                is_required: note.is_required(),
-            }),
+    /// Skips a note that would repeat an earlier line.
+    fn push(&mut self, note: Entry) {
+        let mut own = self.notes.iter_mut().rev().take_while(|known| known.owner == note.owner);
+        match own.find(|known| known.record.text == note.record.text) {
+            Some(known) => known.rank = known.rank.min(note.rank),
+            None => self.notes.push(note),
         }
     }
 
@@ -166,7 +121,7 @@ impl Form {
                 text: line_of(verdict),
                 values: Values::new(),
                 headline: Some(statement.headline.clone()),
-                is_support: statement.claim.as_ref().is_some_and(Claim::is_support),
+                is_support: statement.is_support(),
                 is_folded: false,
             }));
             for (index, note) in notes.iter().enumerate().filter(|(_, note)| note.owner == owner) {
@@ -284,6 +239,36 @@ impl Form {
 }
 
 impl Entry {
+    /// Words a note.
+    pub fn of(note: &Note, terms: &Terms) -> Entry {
+        Entry {
+            owner: None,
+            rank: note.rank(),
+            effect: note.effect(),
+            record: NoteRecord::of(note, terms),
+            is_sequel: note.is_sequel(),
+            is_required: note.is_required(),
+        }
+    }
+
+    /// A note that only one command has, and words.
+    pub fn new(record: NoteRecord, rank: Rank, effect: Effect) -> Entry {
+        Entry {
+            owner: None,
+            rank,
+            effect,
+            record,
+            is_sequel: false,
+            is_required: effect.may_be_decisive(rank),
+        }
+    }
+
+    /// Gives the note another place in the short form. A required one stays so.
+    #[must_use]
+    pub fn ranked(self, rank: Rank) -> Entry {
+        Entry { rank, ..self }
+    }
+
     /// Alarms, warnings and results come first by rank, then the other required notes, and then the rest. Within each group,
     /// the larger effect comes first.
     fn order(&self, other: &Entry) -> Ordering {
@@ -303,7 +288,7 @@ impl LineRecord {
     }
 }
 
-fn line_of((topology, statement): &(Option<String>, VerdictText)) -> String {
+fn line_of((topology, statement): &(Option<String>, Line)) -> String {
     topology.as_ref().map(|name| format!("{name}: ")).unwrap_or_default() + &statement.text()
 }
 
@@ -323,32 +308,41 @@ impl Brief {
 
 #[cfg(test)]
 mod tests {
-    use ceiling_study::judge::Caveat;
-
     use super::*;
 
-    fn form_of(topologies: &[&str], notes: &[Note]) -> Form {
+    fn form_of(topologies: &[&str], notes: &[Entry]) -> Form {
         let mut form = Form::default();
         for name in topologies {
-            form.add_verdict(
-                Some(name),
-                VerdictText::of_values("yes.".to_owned()).with_notes(notes.to_vec()),
-            );
+            form.add_verdict(Some(name), Line::new("yes".to_owned(), Vec::new()));
+            form.add(notes.to_vec());
         }
         form
     }
 
+    fn entry(text: String, rank: Rank, effect: Effect) -> Entry {
+        Entry::new(NoteRecord::new("note", text, effect, Values::new()), rank, effect)
+    }
+
     /// A note without an effect.
-    fn repeated(word: &str, count: usize) -> [Note; 1] {
-        [Note::InsufficientChanges { changes: vec![vec![word; count].join(" ")] }]
+    fn repeated(rank: Rank, word: &str, count: usize) -> [Entry; 1] {
+        [entry(vec![word; count].join(" ") + ".", rank, Effect::None)]
+    }
+
+    /// Two warnings, of which only one fits a line with a long verdict.
+    fn warnings(ratios: [f64; 2]) -> [Entry; 2] {
+        let warning = |text: &str, ratio| entry(text.to_owned(), Rank::Warning, Effect::Ratio(ratio));
+        [
+            warning("Admission control rejects some requests.", ratios[0]),
+            warning("A fallback answers some model calls.", ratios[1]),
+        ]
     }
 
     #[test]
     fn notes_of_a_later_rank_yield_and_the_footer_counts_them() {
         let mut form = form_of(&["a"], &[]);
-        form.add_as(Rank::Hint, repeated("hint", 50));
-        form.add_as(Rank::Warning, repeated("warn", 60));
-        form.add_common_details(repeated("detail", 1));
+        form.add(repeated(Rank::Hint, "hint", 50));
+        form.add(repeated(Rank::Warning, "warn", 60));
+        repeated(Rank::Detail, "detail", 1).into_iter().for_each(|note| form.push(note));
         let brief = form.brief();
         assert!(
             brief.text.lines().count() <= 5 && brief.text.contains("warn") && !brief.text.contains("hint")
@@ -362,8 +356,7 @@ mod tests {
     #[test]
     fn the_larger_effect_comes_first_and_a_decisive_one_is_never_omitted() {
         let shown = |ratios: [f64; 2], line_count| {
-            let caveats = [Caveat::Rejected(ratios[0]), Caveat::Fallbacks(ratios[1])];
-            let text = form_of(&["a"], &caveats.each_ref().map(Note::from)).within(line_count).text;
+            let text = form_of(&["a"], &warnings(ratios)).within(line_count).text;
             ["rejects", "fallback"].map(|word| text.contains(word))
         };
         assert_eq!(shown([0.02, 0.2], 0), [false, false]);
@@ -371,7 +364,7 @@ mod tests {
         assert_eq!(shown([0.02, 0.3], 0), [false, true]);
         assert_eq!(shown([0.9, 0.3], 0), [true, true]);
         let mut form = form_of(&[&"a".repeat(40)], &[]);
-        form.add([Caveat::Rejected(0.02), Caveat::Fallbacks(0.2)].each_ref().map(Note::from));
+        form.add(warnings([0.02, 0.2]));
         let text = form.within(1).text;
         assert!(text.contains("fallback") && !text.contains("rejects"), "{text}");
     }
@@ -379,21 +372,17 @@ mod tests {
     #[test]
     fn an_alarm_stays_if_its_sequel_does_not_fit() {
         let mut form = form_of(&["a"], &[]);
-        form.add_as(Rank::Alarm, repeated("alarm", 1));
-        form.add_as(Rank::Warning, repeated("cure", 40));
+        form.add(repeated(Rank::Alarm, "alarm", 1));
+        form.add(repeated(Rank::Warning, "cure", 40));
         form.notes[1].is_sequel = true;
-        assert_eq!(form.within(2).text, "a: yes.\n  Not enough alone: alarm.\n");
-        assert!(form.brief().text.contains("alarm. Not enough alone: cure"));
+        assert_eq!(form.within(2).text, "a: yes.\n  alarm.\n");
+        assert!(form.brief().text.contains("alarm. cure"));
     }
 
     #[test]
     fn a_warning_stands_once() {
-        let note = Note::from(&Caveat::Rejected(0.5));
-        let form = form_of(&["a", "b"], &[note.clone(), note.clone()]);
-        assert_eq!(
-            form.full(),
-            format!("a: yes.\nb: yes.\n{}\n", crate::notes::words(&note, &Terms::default()))
-        );
+        let notes = [repeated(Rank::Warning, "warn", 1), repeated(Rank::Warning, "warn", 1)].concat();
+        assert_eq!(form_of(&["a", "b"], &notes).full(), "a: yes.\nb: yes.\nwarn.\n");
     }
 
     #[test]

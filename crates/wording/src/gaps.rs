@@ -9,7 +9,7 @@ use serde::Serialize;
 use crate::notation::Notation;
 use crate::phrases::{ASSUMED_RETRIES, STATE_RETRIES, agents, integer, sentence_case};
 use crate::terms::Terms;
-use crate::{basis, forecast, scaling_table};
+use crate::{basis, forecast, loads, notes, scaling_table};
 
 /// A [`Gap`] in words.
 #[derive(Clone, Debug, Serialize)]
@@ -52,10 +52,10 @@ impl OpenQuestion {
             Gap::ExtrapolatedServer { distance } => {
                 question(extrapolation(*distance), "import a heavier load test too")
             }
-            Gap::ShortContexts { agent_count } => question(
+            Gap::ShortContexts { load } => question(
                 format!(
                     "from {} on, a client finishes too few tasks for its context to grow, so throughput and cache hits are not steady",
-                    terms.load((*agent_count).into())
+                    loads::load(load, terms)
                 ),
                 "raise `duration` and `warm_up`",
             ),
@@ -150,10 +150,7 @@ impl OpenQuestion {
                 "within the margin of error, the target may be on either side of the ceiling",
                 narrowing(*remedy),
             ),
-            Gap::NoPrices => question(
-                "the cost is unknown, because no prices are set",
-                "look up your prices, and pass them with `--set 'workload.prices={input_per_million=3,output_per_million=15}'`",
-            ),
+            Gap::Cost { cause } => notes::cost::missing(cause),
             Gap::ChangedSystem => question(
                 "the changes to the scenario have no effect, because the measurements do not show what limits the system",
                 "measure the changed system",
@@ -180,7 +177,7 @@ pub fn warning(gap: &Gap, terms: &Terms) -> String {
 }
 
 /// The sentence that recommends the measurement.
-pub(crate) fn next_step(gap: &Gap, terms: &Terms) -> String {
+pub fn next_step(gap: &Gap, terms: &Terms) -> String {
     let measure = OpenQuestion::sentences(gap, terms).measure;
     // The remedy of an import is stored with a capital letter.
     let mut rest = measure.chars();
@@ -203,7 +200,7 @@ pub fn times(factor: f64) -> String {
     format!("{} ×", integer(rounded(factor, 3)))
 }
 
-fn question(what: impl Into<String>, measure: impl Into<String>) -> OpenQuestion {
+pub(crate) fn question(what: impl Into<String>, measure: impl Into<String>) -> OpenQuestion {
     OpenQuestion { what: what.into(), measure: measure.into() }
 }
 

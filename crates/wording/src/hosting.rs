@@ -1,53 +1,37 @@
-//! The sentences about self-hosted models: the collapse of a KV cache, and which gaps a fitted server has.
+//! The sentences about self-hosted models: the collapse of a KV cache.
 
 use ceiling_numbers::RateUnit;
-use ceiling_scenario::Model;
-use ceiling_study::answer::Gap;
-use ceiling_study::judge::Extrapolation;
-use ceiling_study::run::RunResult;
+use ceiling_study::answer::Axis;
 use ceiling_study::search::Level;
 
+use crate::loads;
 use crate::replay::amount;
-use crate::terms::Terms;
 
-/// The interval of a forecast is stated from this multiple of the measured load upward.
-const DISTANCE_MIN: f64 = 1.2;
-
-/// Why a collapse cannot be forecast, for each model to which that applies.
-pub fn gaps_of_parameters(scenario: &Model) -> impl Iterator<Item = Gap> {
-    scenario.hosted().filter_map(|(name, hosting)| match hosting.fleet.kv_tokens {
-        _ if hosting.is_prefill_guessed => Some(Gap::GuessedPrefill { server: name.to_string() }),
-        None => Some(Gap::UnsizedKvCache { server: name.to_string() }),
-        Some(_) => None,
-    })
-}
-
-/// The gap of `runs` that go beyond the load at which a server was measured.
-pub fn gap_of_extrapolation(runs: &[RunResult]) -> Option<Gap> {
-    let distance = Extrapolation::of(runs).filter(|distance| distance.load_ratio >= DISTANCE_MIN)?;
-    Some(Gap::ExtrapolatedServer { distance })
-}
-
-pub(crate) fn peak(top: Level, beyond: Level, is_located: bool, is_exceeded: bool, terms: &Terms) -> String {
+/// What follows the [`collapse`]: how sure its position is, and the limit on the sessions that avoids it.
+pub(crate) fn after_peak(is_located: bool, is_exceeded: bool, session_count: Option<u64>) -> String {
     let remark = match (is_located, is_exceeded) {
         (false, _) => " `ceiling find` locates the peak.",
         (true, true) => " The requirements allow a load beyond the peak, at which less work gets done.",
         (true, false) => "",
     };
-    collapse(top, beyond, |value| terms.load(value)) + remark
+    let remedy = session_count.map(|count| {
+        format!(" `admission.max_sessions = {count}` keeps the throughput at its peak, and lets further sessions wait.")
+    });
+    remark.to_owned() + &remedy.unwrap_or_default()
 }
 
-pub(crate) fn thrashing(level: &Level, terms: &Terms) -> String {
+pub(crate) fn thrashing(level: &Level, axis: &Axis) -> String {
     format!(
         "Throughput has no clear peak, but the KV cache overflows: at {}, cache hits have fallen to {:.0} %. Limit \
          \"cache hits\" or \"p95 TTFT\" to stay below that load.",
-        terms.load(level.value),
+        loads::value(axis, level.value),
         100.0 * level.hit_ratio
     )
 }
 
-/// States where throughput peaks, and how it collapses. `load` formats the value of a level.
-pub fn collapse(top: Level, beyond: Level, load: impl Fn(f64) -> String) -> String {
+/// States where throughput peaks, and how it collapses.
+pub(crate) fn collapse(top: Level, beyond: Level, axis: &Axis) -> String {
+    let load = |value| loads::value(axis, value);
     let rate_unit = RateUnit::for_throughputs([top.throughput_hz.mean].into_iter());
     let percent = |ratio: f64| format!("{:.0} %", 100.0 * ratio);
     let rate = |level: Level| {

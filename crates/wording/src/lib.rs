@@ -1,20 +1,22 @@
 //! The phrases and number formats that the import, the plan and the reports share, so that they word a result alike.
 //!
-//! [`verdict`] owns the clauses of a verdict, and [`notes::words`] every note. Both get the nouns and units as
-//! [`terms::Terms`], so that no code has to search or rewrite a finished sentence.
+//! [`sentences`] words the answer of a command: [`verdict`] its verdicts, and [`notes::words`] every note. They get numbers,
+//! loads and resources from `ceiling-study`, and the nouns and units as [`terms::Terms`]. This crate reads no run or search.
 //!
 //! This crate is internal to the workspace and may change in any release.
 
 pub mod answer;
 pub mod basis;
-mod caveats;
+pub mod caveats;
+pub mod ceiling_value;
 pub mod columns;
 pub mod faults;
 pub mod fit;
 pub mod forecast;
 pub mod form;
 pub mod gaps;
-pub mod hosting;
+mod hosting;
+pub mod loads;
 pub mod metrics;
 pub mod notation;
 pub mod notes;
@@ -24,6 +26,7 @@ pub mod reasons;
 pub mod recovery;
 pub mod replay;
 pub mod scaling_table;
-pub mod sharing;
 pub mod terms;
 pub mod verdict;
+
+pub use form::sentences;

@@ -44,6 +44,18 @@ pub fn phrase(metric: MetricKey) -> String {
     }
 }
 
+/// The same for the start of a sentence.
+pub fn capitalized(metric: MetricKey) -> String {
+    let phrase = phrase(metric);
+    let mut rest = phrase.chars();
+    rest.next().into_iter().flat_map(char::to_uppercase).chain(rest).collect()
+}
+
+/// Names a kind of work or a phase, such as ` for "urgent"`. Empty for all work.
+pub fn group_suffix(name: Option<&str>) -> String {
+    name.map_or_else(String::new, |name| format!(" for \"{name}\""))
+}
+
 /// Formats a value of `metric` with its unit. Rates are converted to `rate_unit`.
 pub fn value(metric: MetricKey, value: f64, rate_unit: RateUnit) -> String {
     match metric.unit() {

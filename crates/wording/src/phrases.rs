@@ -125,23 +125,7 @@ pub fn cause_of_deadlock(deadlock: &Deadlock) -> String {
 
 /// Joins the violations into one clause.
 pub fn violations(all: &[Violation], terms: &Terms) -> String {
-    stated(all).map(|one| violation(one, terms)).collect::<Vec<_>>().join("; ")
-}
-
-/// The violations that [`violations`] states.
-pub fn stated(all: &[Violation]) -> impl Iterator<Item = &Violation> {
-    // Work that never finishes is also late and overloads its queue, so report only the root cause.
-    let is_root_cause = |one: &&Violation| {
-        matches!(
-            one,
-            Violation::Deadlock(_)
-                | Violation::Outage { .. }
-                | Violation::Stuck { .. }
-                | Violation::NothingCompletes { .. }
-        )
-    };
-    let has_root_cause = all.iter().any(|one| is_root_cause(&one));
-    all.iter().filter(move |one| !has_root_cause || is_root_cause(one))
+    Violation::root_causes(all).map(|one| violation(one, terms)).collect::<Vec<_>>().join("; ")
 }
 
 fn violation(violation: &Violation, terms: &Terms) -> String {

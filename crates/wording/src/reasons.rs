@@ -58,10 +58,7 @@ pub fn reason(judgement: &Judgement, terms: &Terms) -> String {
             violations(all, terms) + &cause.unwrap_or_default()
         }
         Ground::Broken(check) => {
-            let is_in_front = check.queue.as_ref().zip(bottleneck).is_some_and(|(own, behind)| {
-                own.resource.kind == ResourceKind::Agents && own.resource.id != behind.resource.id
-            });
-            let cause = peak.filter(|_| is_in_front).map(|peak| format!(" (bottleneck: {peak})"));
+            let cause = judgement.behind(check).and(peak).map(|peak| format!(" (bottleneck: {peak})"));
             broken(check, terms) + &cause.unwrap_or_default()
         }
         Ground::Borderline(check) => {

@@ -36,17 +36,17 @@ pub fn record(recovery: &Recovery) -> RecoveryRecord {
     }
 }
 
-/// The result of a test that the user has not asked for, in a sentence that can end a verdict. A collapse needs a note.
-pub(crate) fn in_brief(recovery: &Recovery) -> Option<&'static str> {
-    match recovery.outcome {
-        RecoveryOutcome::Collapses(_) => None,
-        _ if !recovery.is_suspected => None,
-        RecoveryOutcome::Recovers => Some(match recovery.assumption {
-            Some(SilenceAssumption::NoDrops) => "Recovers from stalls, if no agent is dropped.",
-            Some(SilenceAssumption::FreeReconnects) => "Recovers from stalls, if reconnecting is free.",
-            _ => "Recovers from stalls.",
-        }),
-        _ => Some("Recovery is untested."),
+/// The result of a test without a collapse that the user has not asked for, in a sentence that can end a verdict.
+pub(crate) fn in_brief(recovery: &Recovery) -> &'static str {
+    match (&recovery.outcome, recovery.assumption) {
+        (RecoveryOutcome::Recovers, Some(SilenceAssumption::NoDrops)) => {
+            "Recovers from stalls, if no agent is dropped."
+        }
+        (RecoveryOutcome::Recovers, Some(SilenceAssumption::FreeReconnects)) => {
+            "Recovers from stalls, if reconnecting is free."
+        }
+        (RecoveryOutcome::Recovers, _) => "Recovers from stalls.",
+        _ => "Recovery is untested.",
     }
 }
 

@@ -52,7 +52,8 @@ pub fn label(column: TableColumn) -> &'static str {
     ["throughput", "makespan", "mean latency", "p50 latency", "p95 latency", "p99 latency"][column as usize]
 }
 
-pub(crate) fn assumed_today(user_count: f64, has_failed: bool) -> String {
+/// States which row of a table a plan takes for today's load.
+pub fn assumed_today(user_count: f64, has_failed: bool) -> String {
     let test = if has_failed { "first test that failed" } else { "largest test" };
     let count = crate::phrases::integer(user_count);
     format!("Today's users are assumed to be the {count} of the {test}. State yours with `--agents`.")

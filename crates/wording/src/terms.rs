@@ -5,7 +5,6 @@ use ceiling_numbers::{RateUnit, counted};
 use ceiling_scenario::Model;
 use ceiling_study::run::QueueLoad;
 
-use crate::notation::exact;
 use crate::phrases;
 
 /// The nouns and units of one answer.
@@ -13,47 +12,23 @@ use crate::phrases;
 pub struct Terms {
     /// Whether an agent count is a number of users.
     pub has_users: bool,
-    /// What the value of a load stands for.
-    pub axis: Axis,
     /// The unit of throughputs.
     pub rate_unit: RateUnit,
     /// Names a resource.
     pub name_of: fn(&ResourceLoad) -> String,
 }
 
-/// What the value of a load stands for.
-#[derive(Clone, Debug)]
-pub enum Axis {
-    /// The agent count.
-    Count,
-    /// The users of a recording.
-    Users,
-    /// The requests of a recording, with the unit of their rate.
-    Requests(String),
-    /// A scenario key, and its unit with a leading space.
-    Key(String, String),
-}
-
 impl Default for Terms {
     /// The terms of result files: agents, and the names of the resources.
     fn default() -> Terms {
-        Terms {
-            has_users: false,
-            axis: Axis::Count,
-            rate_unit: RateUnit::PerSecond,
-            name_of: phrases::resource,
-        }
+        Terms { has_users: false, rate_unit: RateUnit::PerSecond, name_of: phrases::resource }
     }
 }
 
 impl Terms {
     /// The terms of a scenario. A recording names its own load, and its agents remain agents.
     pub fn of(scenario: &Model) -> Terms {
-        Terms {
-            has_users: scenario.agents_are_users() && scenario.recording.is_none(),
-            axis: if scenario.counts_users() { Axis::Users } else { Axis::Count },
-            ..Terms::default()
-        }
+        Terms { has_users: scenario.agents_are_users() && scenario.recording.is_none(), ..Terms::default() }
     }
 
     /// What an agent count counts: `agent` or `user`.
@@ -75,16 +50,6 @@ impl Terms {
     pub fn count_is(&self, count: impl Into<f64>) -> String {
         let count = count.into();
         format!("{} {}", self.count(count), if count == 1.0 { "is" } else { "are" })
-    }
-
-    /// Formats a load: `20 agents`, `1.20 requests/s`, `hosts.cores = 4`.
-    pub fn load(&self, value: f64) -> String {
-        match &self.axis {
-            Axis::Count => self.count(value),
-            Axis::Users => counted(value, "user"),
-            Axis::Requests(unit) => format!("{} requests{unit}", exact(value)),
-            Axis::Key(key, unit) => format!("{key} = {}{unit}", exact(value)),
-        }
     }
 
     /// The name of a resource.

@@ -1,274 +1,347 @@
-//! The clauses in which `run`, `find`, `explain` and `plan` state a verdict. A command chooses the [`Claim`], and
-//! appends its cause.
+//! Words the verdict of every command.
 
-use std::ops::{Add, AddAssign};
+mod backlog;
+mod cause;
+mod remarks;
+mod target;
 
-use ceiling_core::internal::ResourceId;
-use ceiling_core::kernel::SimDuration;
-use ceiling_core::metrics::ResourceKind;
-use ceiling_study::answer::Note;
-use ceiling_study::judge::{Doubt, Judgement, Support};
-use ceiling_study::run::QueueLoad;
+use ceiling_core::metrics::MetricKey;
+use ceiling_numbers::{counted, significant};
+use ceiling_study::answer::{
+    Amount, Axis, Cause, JudgedLoad, Load, LoadOutcome, Place, Reading, SearchEnd, Setting, SettingOutcome,
+    Verdict, VerdictLine,
+};
+use ceiling_study::judge::Violation;
 
-use crate::phrases::sentence_case;
+pub use self::target::of_system;
+use crate::ceiling_value::CeilingValue;
+use crate::loads::{self, load_is};
+use crate::metrics::{self, capitalized, phrase};
+use crate::notation::{ceiling_estimate, exact, money};
+use crate::notes::reuse;
+use crate::outlook::tasks;
+use crate::phrases::{self, period, sentence_case};
 use crate::reasons::reason;
 use crate::terms::Terms;
 
-/// What a verdict claims. Each load has its noun or unit.
-#[derive(Clone, Debug)]
-pub enum Claim {
-    /// The topology supports this load.
-    Supports(String),
-    /// It supports this load, and perhaps more.
-    SupportsAtLeast(String),
-    /// It supports the first load, but not the second.
-    SupportsOnly(String, String),
-    /// It does not support this load.
-    DoesNotSupport(String),
-    /// No resource is a bottleneck up to this load.
-    NoBottleneck(String),
-    /// All requirements hold up to this load, but they do not cover all resources.
-    MeetsAll(String),
-    /// The known limits of a recording allow this load.
-    KnownLimitsAllow(String),
-    /// A recording has reached no limit, with at most this many calls at once.
-    NoLimitSeen(u32),
-    /// The topology needs this much.
-    Needs(String),
-    /// It needs more than the first, and at most the second.
-    NeedsBetween(String, String),
-    /// It needs more than this.
-    NeedsMoreThan(String),
-    /// This is enough. The text ends with its verb.
-    Enough(String),
-    /// This is not enough. The text ends with its verb.
-    NotEnough(String),
-    /// The key can be as high as this value.
-    AsHighAs(String, String),
-    /// None of these, such as `number of agents`, meets the requirements.
-    NoneMeets(String),
-    /// This setting of a cache saves most, within this requirement on wrong answers if there is one.
-    BestSetting(String, Option<String>),
-    /// No setting of a cache was seen to meet the requirements.
-    NoSettingShown,
-    /// No agent count that was run meets this deadline.
-    MissesDeadline(SimDuration),
-    /// The work fails with this setting.
-    Fails(String),
-    /// The runs do not show whether the work succeeds.
-    MayFail,
-    /// The runs do not decide.
-    Undecided,
-    /// They do not decide about this load.
-    UndecidedFor(String),
-    /// The verdict of a plan on its target.
-    OnTarget(Support, String),
-    /// The verdict of a plan on this requirement at its target.
-    OnRequirement(Support, String),
-}
-
-/// A verdict in words, with the notes that belong to it.
+/// The line of a verdict in words.
 #[derive(Clone, Debug, Default)]
-pub struct VerdictText {
+pub struct Line {
     /// Its first clause, without the reason.
     pub headline: String,
-    /// All that follows the headline on its line.
-    pub rest: String,
-    /// The claim of the headline. A headline that only reports values has none.
-    pub claim: Option<Claim>,
-    /// The agent counts with which it says that the work fails.
-    pub failing_counts: Vec<u32>,
-    /// The notes that follow it.
-    pub notes: Vec<Note>,
+    /// The rest of its first sentence, without the period.
+    sequel: String,
+    /// The sentences that follow.
+    pub sentences: Vec<String>,
+    subject: Subject,
 }
 
-impl Claim {
-    /// The claim as a clause.
-    pub fn clause(&self) -> String {
-        match self {
-            Claim::Supports(load) => format!("supports {load}"),
-            Claim::SupportsAtLeast(load) => format!("supports at least {load}"),
-            Claim::SupportsOnly(load, beyond) => format!("supports {load}, but not {beyond}"),
-            Claim::DoesNotSupport(load) => format!("does not support {load}"),
-            Claim::NoBottleneck(load) => format!("no bottleneck up to {load}"),
-            Claim::MeetsAll(load) => format!("meets all requirements up to {load}"),
-            Claim::KnownLimitsAllow(load) => format!("the known limits allow {load}"),
-            Claim::NoLimitSeen(0) => "no limit seen; capacity unknown".to_owned(),
-            Claim::NoLimitSeen(count) => {
-                format!(
-                    "no limit seen up to {} at once; capacity unknown",
-                    ceiling_numbers::counted(count, "call")
-                )
+/// The subject of a headline.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+enum Subject {
+    /// The headline has its own.
+    #[default]
+    Own,
+    /// The topology, which is said to support a load.
+    Supporting,
+    /// The topology, of which something else is said.
+    Topology,
+}
+
+impl Line {
+    /// Words a verdict with its remarks.
+    pub fn of(line: &VerdictLine, terms: &Terms) -> Line {
+        let mut words = words(&line.verdict, terms);
+        words.sentences.extend(line.remarks.iter().map(|remark| remarks::sentence(remark, terms)));
+        match &line.combination {
+            Some(at) => {
+                Line { headline: format!("at {at}: {}", words.headline), subject: Subject::Own, ..words }
             }
-            Claim::Needs(amount) => format!("needs {amount}"),
-            Claim::NeedsBetween(fewer, enough) => format!("needs between {fewer} and {enough}"),
-            Claim::NeedsMoreThan(amount) => format!("needs more than {amount}"),
-            Claim::Enough(amount_is) => format!("{amount_is} enough"),
-            Claim::NotEnough(amount_is) => format!("{amount_is} not enough"),
-            Claim::AsHighAs(key, value) => format!("{key} can be as high as {value}"),
-            Claim::NoneMeets(tried) => format!("no {tried} meets the requirements"),
-            Claim::BestSetting(setting, Some(limit)) => {
-                format!("the best setting within \"{limit}\" is {setting}")
-            }
-            Claim::BestSetting(setting, None) => {
-                format!("the best setting without a limit on wrong answers is {setting}")
-            }
-            Claim::NoSettingShown => "no setting is shown to meet the requirements".to_owned(),
-            Claim::MissesDeadline(deadline) => {
-                format!("none of the simulated agent counts meets the deadline of {deadline}")
-            }
-            Claim::Fails(setting) => format!("the work fails with {setting}"),
-            Claim::MayFail => "it is unknown whether the work succeeds".to_owned(),
-            Claim::Undecided => "undecided".to_owned(),
-            Claim::UndecidedFor(load) => format!("undecided for {load}"),
-            Claim::OnTarget(support, target) => of_system(*support, "support", target),
-            Claim::OnRequirement(support, requirement) => of_system(*support, "meet", requirement),
+            None => words,
         }
     }
 
-    /// The claim with a `condition` in its headline.
-    pub fn qualified(self, condition: &str) -> VerdictText {
-        VerdictText { headline: self.clause() + condition, ..self.into() }
+    /// A line whose `headline` is a whole sentence, apart from its period.
+    pub fn new(headline: String, sentences: Vec<String>) -> Line {
+        Line { headline, sentences, ..Line::default() }
     }
 
-    /// The claim with the clause of its reason.
-    pub fn because(self, reason: &str) -> VerdictText {
-        self + ": " + reason
+    /// The first sentence.
+    pub fn heading(&self) -> String {
+        format!("{}.", self.clause())
     }
 
-    /// The claim with the values that bear it out.
-    pub fn with_evidence(self, values: &str) -> VerdictText {
-        self + " (" + values + ")"
+    /// The whole line.
+    pub fn text(&self) -> String {
+        [vec![self.heading()], self.sentences.clone()].concat().join(" ")
     }
 
-    /// The claim as a whole sentence, which `more` sentences follow.
-    pub fn then(self, more: &str) -> VerdictText {
-        self + ". " + more
+    /// The line as sentences that do not follow the name of a topology.
+    pub(crate) fn alone(&self) -> String {
+        if self.subject == Subject::Own { sentence_case(&self.text()) } else { format!("It {}", self.text()) }
     }
 
     /// Whether it says that a load is supported.
     pub(crate) fn is_support(&self) -> bool {
-        matches!(self, Claim::Supports(_) | Claim::SupportsAtLeast(_) | Claim::SupportsOnly(..))
+        self.subject == Subject::Supporting
     }
 
-    /// Whether the subject of its clause is the topology.
-    fn lacks_subject(&self) -> bool {
-        self.is_support()
-            || matches!(
-                self,
-                Claim::DoesNotSupport(_)
-                    | Claim::MeetsAll(_)
-                    | Claim::Needs(_)
-                    | Claim::NeedsBetween(..)
-                    | Claim::NeedsMoreThan(_)
-            )
-    }
-}
-
-fn of_system(support: Support, verb: &str, object: &str) -> String {
-    match support {
-        Support::Supported => format!("Yes: the system {verb}s {object}"),
-        Support::Unsupported => format!("No: the system does not {verb} {object}"),
-        Support::Unknown => format!("Unknown: the system may or may not {verb} {object}"),
-    }
-}
-
-impl VerdictText {
-    /// A statement that reports values, and claims nothing.
-    pub fn of_values(headline: String) -> VerdictText {
-        VerdictText { headline, ..VerdictText::default() }
+    fn own(headline: String) -> Line {
+        Line::new(headline, Vec::new())
     }
 
-    /// The verdict on one agent count as a clause: `supports 10 agents (hub CPU at 4.0 % utilization)`. `grows` is `true`
-    /// if the load grows with the agent count.
-    pub fn of_count(judgement: &Judgement, agent_count: u32, grows: bool, terms: &Terms) -> VerdictText {
-        let size = terms.count(agent_count);
-        let reason = reason(judgement, terms);
-        let fails = judgement.violations.first().is_some_and(|first| !first.is_overload());
-        // More agents would relieve neither a coordinator that is overloaded, nor a database or a log's partitions.
-        let is_elsewhere = judgement.bottleneck.as_ref().is_some_and(|QueueLoad { resource, .. }| {
-            (resource.kind == ResourceKind::Coordinator && resource.busy_ratio >= 1.0)
-                || resource.is_database()
-                || matches!(resource.id, ResourceId::Consumers(_))
-        });
-        match (judgement.support(), judgement.doubt) {
-            (Support::Supported, _) if grows => Claim::Supports(size).with_evidence(&reason),
-            (Support::Supported, _) => Claim::Enough(terms.count_is(agent_count)).with_evidence(&reason),
-            (Support::Unknown, Some(Doubt::DoneAfterWindow(_))) => {
-                VerdictText::of_values(format!("with {size}, {reason}"))
-            }
-            (Support::Unknown, _) => Claim::UndecidedFor(size).because(&reason),
-            (Support::Unsupported, _) if fails => {
-                VerdictText { failing_counts: vec![agent_count], ..Claim::Fails(size).because(&reason) }
-            }
-            (Support::Unsupported, _) if grows => Claim::DoesNotSupport(size).because(&reason),
-            (Support::Unsupported, _) if is_elsewhere => {
-                Claim::DoesNotSupport(format!("the load with {size}")).because(&reason)
-            }
-            (Support::Unsupported, _) => Claim::NotEnough(terms.count_is(agent_count)).because(&reason),
-        }
+    fn supports(load: &str) -> Line {
+        Line { subject: Subject::Supporting, ..Line::own(format!("supports {load}")) }
     }
 
-    /// Its line, without the notes.
-    pub fn text(&self) -> String {
-        format!("{}{}", self.headline, self.rest)
+    fn of_topology(headline: String) -> Line {
+        Line { subject: Subject::Topology, ..Line::own(headline) }
     }
 
-    /// Its line as a sentence that does not follow the name of a topology.
-    pub fn sentence(&self) -> String {
-        match self.claim.as_ref().is_some_and(Claim::lacks_subject) {
-            true => format!("It {}", self.text()),
-            false => sentence_case(&self.text()),
-        }
+    fn clause(&self) -> String {
+        format!("{}{}", self.headline, self.sequel)
     }
 
-    /// Puts `start` before the headline, such as the combination of a sweep that it is about.
-    #[must_use]
-    pub fn after(self, start: &str) -> VerdictText {
-        VerdictText { headline: format!("{start}{}", self.headline), claim: None, ..self }
+    fn continued(self, more: &str) -> Line {
+        Line { sequel: self.sequel + more, ..self }
     }
 
-    /// Continues the line with `separator` and another statement.
-    #[must_use]
-    pub fn and(mut self, separator: &str, other: VerdictText) -> VerdictText {
-        self.rest.extend([separator, &other.headline, &other.rest]);
-        self.failing_counts.extend(other.failing_counts);
-        self.with_notes(other.notes)
+    fn because(self, reason: &str) -> Line {
+        self.continued(&format!(": {reason}"))
     }
 
-    /// Adds notes.
-    #[must_use]
-    pub fn with_notes(mut self, notes: impl IntoIterator<Item = Note>) -> VerdictText {
-        self.notes.extend(notes);
+    fn and(self, other: Option<Line>) -> Line {
+        self.continued(&other.map(|other| format!("; {}", other.clause())).unwrap_or_default())
+    }
+
+    fn then(mut self, sentence: String) -> Line {
+        self.sentences.push(sentence);
         self
     }
-}
 
-impl From<Claim> for VerdictText {
-    fn from(claim: Claim) -> VerdictText {
-        VerdictText { headline: claim.clause(), claim: Some(claim), ..VerdictText::default() }
+    /// Adds the cause of a ceiling, which `is_ranged` if it has the range of its inputs.
+    fn caused(self, cause: &Cause, is_ranged: bool, terms: &Terms) -> Line {
+        match cause {
+            Cause::Judgement { judgement, .. } => self.because(&reason(judgement, terms)),
+            _ => self.then(cause::sentence(cause, is_ranged, terms)),
+        }
     }
 }
 
-impl Add<&str> for Claim {
-    type Output = VerdictText;
+#[expect(clippy::too_many_lines, reason = "one arm for each kind of verdict")]
+fn words(verdict: &Verdict, terms: &Terms) -> Line {
+    let at = |load: &Load| loads::load(load, terms);
+    let rate =
+        |hz: &Option<f64>| hz.map(|hz| format!(" ({})", tasks(hz, terms.rate_unit))).unwrap_or_default();
+    match verdict {
+        Verdict::AtLoad { judged, next, .. } => {
+            on_load(judged, terms).and(next.as_ref().map(|one| on_load(one, terms)))
+        }
+        Verdict::Largest { judged, awaits_larger: true, .. } => {
+            Line::supports(&format!("at least {}", at(&judged.load)))
+                .continued(&format!(" ({})", reason(&judged.judgement, terms)))
+        }
+        Verdict::Largest { judged, throughput_hz, .. } => {
+            Line::supports(&at(&judged.load)).continued(&format!(
+                "{}, the largest count simulated ({})",
+                rate(throughput_hz),
+                reason(&judged.judgement, terms)
+            ))
+        }
+        Verdict::BelowUndecided { holds, undecided, breaks, .. } => {
+            let beyond = breaks.as_ref().map(|load| format!(", but not {}", loads::further(load)));
+            let open = Line::own(format!("undecided for {}", loads::further(&undecided.load)));
+            Line::supports(&(at(holds) + &beyond.unwrap_or_default()))
+                .and(Some(open.because(&reason(&undecided.judgement, terms))))
+        }
+        Verdict::Backlog { deadline, outcomes, .. } => backlog::line(*deadline, outcomes, terms),
+        Verdict::Values { metric, group, load, ends, failure, .. } => {
+            let [from, to] = ends.each_ref().map(|one| reading(*metric, one, terms));
+            let values = if from == to { from } else { format!("{from}, and {to}") };
+            let load = load.as_ref().map(|load| format!(" with {}", at(load))).unwrap_or_default();
+            let rest = format!("{}{load} is {values}", metrics::group_suffix(group.as_deref()));
+            match failure {
+                Some((place, all)) => {
+                    fails(&setting(place, terms), all, terms).then(format!("{}{rest}.", capitalized(*metric)))
+                }
+                None => Line::own(phrase(*metric) + &rest),
+            }
+        }
 
-    fn add(self, rest: &str) -> VerdictText {
-        VerdictText::from(self) + rest
+        Verdict::Ceiling { amount, is_need, throughput_hz, cause, .. } => {
+            let is_ranged = CeilingValue::of(amount).is_ranged();
+            ceiling(amount, *is_need, *throughput_hz, terms).caused(cause, is_ranged, terms)
+        }
+        Verdict::Between { holds, throughput_hz, breaks, cause, .. } => Line::supports(&format!(
+            "{}{}, but not {}",
+            at(holds),
+            rate(throughput_hz),
+            loads::further(breaks)
+        ))
+        .caused(cause, false, terms),
+        Verdict::HoldsUpTo { load, projected_from, end, .. } => {
+            holds_up_to(load, *projected_from, *end, terms)
+        }
+        Verdict::Unsupported { load, cause, .. } => {
+            Line::of_topology(format!("does not support {}", at(load))).caused(cause, false, terms)
+        }
+        Verdict::Enough { load, .. } => Line::own(format!("{} enough", load_is(load))),
+        Verdict::NeedsBetween { fewer, enough, .. } => {
+            Line::of_topology(format!("needs between {} and {}", loads::further(fewer), at(enough)))
+        }
+        Verdict::NeedsMoreThan { load, cause, .. } => {
+            Line::of_topology(format!("needs more than {}", at(load))).caused(cause, false, terms)
+        }
+        Verdict::NoneMeets { axis, cause, .. } => {
+            let tried = match axis {
+                Axis::Key { key, .. } => format!("value of {key} in this range"),
+                _ => format!("number of {}s", loads::noun(axis)),
+            };
+            Line::own(format!("no {tried} meets the requirements")).caused(cause, false, terms)
+        }
+        Verdict::Setting { setting, .. } => of_setting(setting, terms),
+        Verdict::Fails { load, violations, .. } => fails(&at(load), violations, terms),
+        Verdict::NoLimitSeen { peak_call_count, .. } => Line::own(no_limit_seen(*peak_call_count)),
+        Verdict::Undecided { doubt, .. } => Line::own("undecided".to_owned())
+            .continued(&doubt.map(|doubt| format!(": {}", phrases::doubt(doubt))).unwrap_or_default()),
+        Verdict::Doubted { doubt, result, .. } => {
+            let (headline, scope) = match doubt.is_of_scenario() {
+                true => ("undecided", "known limits"),
+                false => ("it is unknown whether the work succeeds", "requirements"),
+            };
+            let result = format!("Judged only by the {scope}: {}", words(result, terms).text());
+            Line::own(headline.to_owned()).because(&phrases::doubt(*doubt)).then(result)
+        }
+
+        Verdict::Saves { saved, .. } => {
+            Line::own(reuse::amount(saved)).continued(&reuse::after_amount(saved))
+        }
+        Verdict::BestSetting { combination, saved, is_supported: false, .. } => {
+            Line::own("no setting is shown to meet the requirements".to_owned())
+                .then(format!("With {combination}, it {}", reuse::saving(saved)))
+        }
+        Verdict::BestSetting { combination, saved, limit, .. } => {
+            let scope = limit.as_ref().map(|limit| format!("within \"{}\"", limit.text));
+            let scope = scope.as_deref().unwrap_or("without a limit on wrong answers");
+            Line::own(format!("the best setting {scope} is {combination}"))
+                .then(format!("It {}", reuse::saving(saved)))
+        }
+        Verdict::Costs { cost, is_daily, .. } => {
+            Line::own(format!("costs {} {}", money(*cost), reuse::period(*is_daily)))
+        }
+
+        Verdict::OnTarget { support, target, today, open_quotas, reason, bottleneck, .. } => {
+            let condition = crate::gaps::open_quotas(*open_quotas)
+                .map(|quotas| format!(", if your provider allows {quotas}"));
+            let object = loads::target(&target.axis, target.value, *today) + &condition.unwrap_or_default();
+            let bottleneck =
+                bottleneck.as_deref().map(|queue| cause::bottleneck(&terms.bottleneck(queue), ""));
+            let sentences = [target::reason(reason, target, terms)].into_iter().chain(bottleneck);
+            Line::new(of_system(*support, "support", &object), sentences.collect())
+        }
     }
 }
 
-impl Add<&str> for VerdictText {
-    type Output = VerdictText;
-
-    fn add(mut self, rest: &str) -> VerdictText {
-        self += rest;
-        self
+/// The verdict on one load: `supports 10 agents (hub CPU at 4.0 % utilization)`.
+fn on_load(JudgedLoad { load, outcome, judgement }: &JudgedLoad, terms: &Terms) -> Line {
+    let size = loads::load(load, terms);
+    let reason = reason(judgement, terms);
+    match outcome {
+        LoadOutcome::Supported => Line::supports(&size).continued(&format!(" ({reason})")),
+        LoadOutcome::Unsupported => Line::of_topology(format!("does not support {size}")).because(&reason),
+        LoadOutcome::Enough => {
+            Line::own(format!("{} enough", load_is(load))).continued(&format!(" ({reason})"))
+        }
+        LoadOutcome::NotEnough => Line::own(format!("{} not enough", load_is(load))).because(&reason),
+        LoadOutcome::LimitedElsewhere => {
+            Line::of_topology(format!("does not support the load with {size}")).because(&reason)
+        }
+        LoadOutcome::Fails => Line::own(work_fails(&size)).because(&reason),
+        LoadOutcome::DoneAfterWindow => Line::own(format!("with {size}, {reason}")),
+        LoadOutcome::NoLimitSeen(peak_call_count) => Line::own(no_limit_seen(*peak_call_count)),
+        LoadOutcome::Undecided => Line::own(format!("undecided for {size}")).because(&reason),
     }
 }
 
-impl AddAssign<&str> for VerdictText {
-    fn add_assign(&mut self, rest: &str) {
-        self.rest += rest;
+fn work_fails(setting: &str) -> String {
+    format!("the work fails with {setting}")
+}
+
+/// States that the work fails with a `setting`, and how.
+pub fn fails(setting: &str, violations: &[Violation], terms: &Terms) -> Line {
+    Line::own(work_fails(setting)).because(&phrases::violations(violations, terms))
+}
+
+fn setting(place: &Place, terms: &Terms) -> String {
+    place.combination.clone().or_else(|| Some(loads::load(place.load.as_ref()?, terms))).unwrap_or_default()
+}
+
+/// Such as `12.0 s with 10 agents`.
+fn reading(metric: MetricKey, reading: &Reading, terms: &Terms) -> String {
+    let value = reading.value.map(|value| metrics::value(metric, value, terms.rate_unit));
+    format!(
+        "{} {}{}",
+        value.as_deref().unwrap_or("unknown (did not recover)"),
+        loads::place(&reading.place, terms).unwrap_or_default(),
+        period(reading.period.as_ref())
+    )
+}
+
+fn no_limit_seen(peak_call_count: u32) -> String {
+    let reach = (peak_call_count > 0).then(|| format!(" up to {} at once", counted(peak_call_count, "call")));
+    format!("no limit seen{}; capacity unknown", reach.unwrap_or_default())
+}
+
+fn ceiling(amount: &Amount, is_need: bool, throughput_hz: Option<f64>, terms: &Terms) -> Line {
+    let (value, load) = (CeilingValue::of(amount), &amount.load);
+    let unit = loads::unit(&load.axis, load.value);
+    let text = match &load.axis {
+        Axis::Key { key, .. } => format!("{key} = {}", value.short(&unit)),
+        axis if is_need && load.value <= 1.0 && !value.is_ranged() => {
+            value.with_unit(&format!(" {}", loads::noun(axis)))
+        }
+        _ => value.with_unit(&unit),
+    };
+    let rate = throughput_hz.map(|hz| {
+        format!(", or {}", tasks(value.rounded_rate(amount, hz, terms.rate_unit), terms.rate_unit))
+    });
+    let text = text + &loads::team(load, terms) + &rate.unwrap_or_default();
+    if is_need { Line::of_topology(format!("needs {text}")) } else { Line::supports(&text) }
+}
+
+fn holds_up_to(load: &Load, projected_from: Option<f64>, end: SearchEnd, terms: &Terms) -> Line {
+    let reached = loads::load(load, terms);
+    let projected = loads::projection(projected_from);
+    let limit = if load.axis.is_count() { "the search limit of " } else { "" };
+    match end {
+        SearchEnd::Budget => Line::supports(&format!("at least {reached}{projected}")),
+        SearchEnd::NoBottleneck => Line::own(format!("no bottleneck up to {limit}{reached}{projected}")),
+        SearchEnd::MeetsAll => {
+            Line::of_topology(format!("meets all requirements up to {limit}{reached}{projected}"))
+        }
+        SearchEnd::KnownLimits => Line::own(format!("the known limits allow {reached}"))
+            .continued(", where the search ends; capacity unknown"),
+        SearchEnd::BudgetInKnownLimits => Line::own(format!("the known limits allow at least {reached}")),
+    }
+}
+
+fn of_setting(Setting { load, crossing, ends, outcome }: &Setting, terms: &Terms) -> Line {
+    let key = if let Axis::Key { key, .. } = &load.axis { key.as_str() } else { "agents" };
+    let end = |end: f64| if crossing.is_some() { significant(end, 2) } else { exact(end) };
+    let range =
+        ends.map(|[lowest, highest]| format!(" ({} to {})", end(lowest), end(highest))).unwrap_or_default();
+    let value = crossing.map_or_else(|| exact(load.value), ceiling_estimate)
+        + &loads::unit(&load.axis, load.value)
+        + &range;
+    let enough = Line::own(format!("{key} = {value} is enough"));
+    match outcome {
+        SettingOutcome::Highest => Line::own(format!("{key} can be as high as {value}")),
+        SettingOutcome::Enough => enough,
+        SettingOutcome::EnoughThroughout => {
+            enough.then("All requirements are met over the whole range.".to_owned())
+        }
+        SettingOutcome::NotEnough(cause) => {
+            Line::own(format!("{key} = {value} is not enough")).caused(cause, false, terms)
+        }
     }
 }

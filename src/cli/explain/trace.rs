@@ -10,11 +10,12 @@ use ceiling_core::kernel::{QueueKind, SimDuration, SimTime, TieOrder};
 use ceiling_core::quantities::Quantity;
 use ceiling_core::random::mixed;
 use ceiling_model::swarm::{Role, Source, TaskAddress};
-use ceiling_report::internal::{against_deadlock, deadlock_of_run};
+use ceiling_model::workload::ArrivalPlan;
 use ceiling_report::report::{SpanNames, TraceLabels, trace_entries};
 use ceiling_scenario::{Loaded, Model};
 use ceiling_sim::{RunRequest, Trace, TraceRequest, trace};
 use ceiling_study::run::{Cell, Execution, Plan, execution, measuring_starts};
+use ceiling_wording::notes::remedies::{against_deadlock, deadlock_of_run};
 use clap::{Arg, Args};
 use serde_json::json;
 
@@ -122,8 +123,9 @@ pub(in crate::cli) fn trace_task(options: &TraceOptions) -> Outcome {
     let deadlock = deadlock(&run)?;
     let trace = trace.ok_or_else(|| match &deadlock {
         Some(deadlock) => {
-            Failure::invalid(format!("there is no task to trace: {}", deadlock_of_run(deadlock)))
-                .help(against_deadlock(scenario, deadlock))
+            Failure::invalid(format!("there is no task to trace: {}", deadlock_of_run(deadlock))).help(
+                against_deadlock(deadlock, matches!(scenario.workload.arrivals, ArrivalPlan::Closed { .. })),
+            )
         }
         None => missing(scenario, options),
     })?;

@@ -4,9 +4,9 @@ use std::path::PathBuf;
 
 use ceiling_numbers::counted_ungrouped;
 use ceiling_scenario::StatementKind;
+use ceiling_study::answer::gap_of_threshold;
 use ceiling_study::run::SweepPlan;
 use ceiling_wording::gaps::warning;
-use ceiling_wording::sharing::gap_of_threshold;
 use ceiling_wording::terms::Terms;
 use clap::Args;
 

@@ -2,9 +2,8 @@
 
 use std::error::Error;
 
-use ceiling_study::answer::Answer;
+use ceiling_study::answer::{Grid, Observed, TopologyAnswer};
 use ceiling_study::run::{Execution, Plan, Study, execute, execution};
-use ceiling_study::search::SupportedSizes;
 use ceiling_study::search::what_if::Searched;
 use ceiling_wording::answer::AnswerRecord;
 use serde_json::{Value, json};
@@ -81,7 +80,11 @@ struct Answers {
 impl Answers {
     fn of(study: Study) -> Result<Answers, Failed> {
         let found = study.search_topology(study.base(), 0, &Searched::Agents, &alone())?.found;
-        Ok(Answers { run: of_run(&study)?, find: record(&study, &found.answer()), study })
+        let loaded = study.base();
+        let observed =
+            Observed::of_search((loaded, 0), &Searched::Agents, &loaded.scenario.ceiling.limits, &found);
+        let find = record(&study, &observed);
+        Ok(Answers { run: of_run(&study)?, find, study })
     }
 
     fn disagreement(&self) -> Result<Option<String>, Failed> {
@@ -123,10 +126,8 @@ fn failure_in_longer_runs(study: &Study) -> Result<Option<String>, Failed> {
 fn of_run(study: &Study) -> Result<Value, Failed> {
     let scenario = &study.base().scenario;
     let cells = execute(&Plan::new(scenario, &[])?, &alone())?;
-    Ok(record(
-        study,
-        &SupportedSizes::of(scenario, &cells).answer().ok_or("the scenario has no agent count")?,
-    ))
+    let grid = Grid { loaded: study.base(), cells: &cells, follow_ups: &[] };
+    Ok(record(study, &Observed::of_counts(grid, 0).ok_or("the scenario has no agent count")?))
 }
 
 #[cfg(feature = "traces")]
@@ -138,8 +139,8 @@ fn of_plan(study: &Study) -> Result<Value, Failed> {
 }
 
 /// The answer about the scenario's load. A plateau is left out, because a search finds it among other loads.
-fn record(study: &Study, answer: &Answer) -> Value {
-    let mut record = json!(AnswerRecord::of(&study.base().scenario, "system", answer));
+fn record(study: &Study, observed: &Observed<'_>) -> Value {
+    let mut record = json!(AnswerRecord::of(&study.base().scenario, &TopologyAnswer::of(observed)));
     if let Some(caveats) = record["caveats"].as_array_mut() {
         caveats.retain(|caveat| caveat["kind"] != "unknown_cause");
     }

@@ -3,6 +3,7 @@
 use ceiling_core::metrics::MetricKey;
 use ceiling_core::quantities::listed;
 use ceiling_numbers::{counted, rough_percent};
+use ceiling_study::answer::Interval;
 use ceiling_wording::notation::Notation;
 use ceiling_wording::phrases::integer;
 
@@ -10,7 +11,6 @@ use super::dimension::Kind;
 use super::row::Design;
 use crate::PlanVerdict;
 use crate::load::Unit;
-use crate::performance::Interval;
 use crate::sections::cost;
 
 /// A month of 730 hours.

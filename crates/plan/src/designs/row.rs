@@ -1,6 +1,7 @@
 //! One design: what it needs at the target, and how it performs then.
 
 use ceiling_core::metrics::MetricKey;
+use ceiling_study::answer::Interval;
 use ceiling_study::basis::{RecoveryBudget, RecoveryRequest};
 use ceiling_study::judge::Support;
 use ceiling_study::run::ExperimentError;
@@ -11,7 +12,7 @@ use serde::Serialize;
 use super::cores::Cores;
 use super::dimension::{Dimension, Kind, settings};
 use super::sizer::{Found, Outcome};
-use crate::performance::{Interval, Performance};
+use crate::performance::Performance;
 use crate::point::Point;
 use crate::runner::peak_to_mean;
 use crate::survey::Survey;

@@ -49,7 +49,13 @@ impl Sizing {
             .collect();
 
         let mut sentences = vec![self.recommendation.clone()];
-        sentences.extend(self.unequal.iter().map(|note| words(note, terms)));
+        let common = self.notes.iter().filter(|(design, _)| design.is_none());
+        sentences.extend(common.map(|(_, note)| words(note, terms)));
+        let own =
+            |design: &Design| self.notes.iter().find(|(name, _)| name.as_ref() == Some(&design.topology));
+        for (names, text) in self.grouped(|design| Some(words(&own(design)?.1, terms))) {
+            sentences.push(format!("{names}: {text}"));
+        }
         sentences.extend(self.on_ranges());
         for (names, fact) in self.grouped(unequal_fault) {
             sentences.push(format!("In {names}, {fact}."));

@@ -9,12 +9,12 @@ use ceiling_study::compare::SavedWork;
 use ceiling_study::run::{Study, StudyError};
 use ceiling_wording::recovery;
 
+use crate::report::answer::form;
 use crate::report::comparison::saved_ceilings::{CEILINGS_KEY, REQUIREMENTS_KEY, WORK_KEY};
 use crate::report::comparison::saved_scenario::table_hashes;
 use crate::report::manifest::{ANSWER_LINES, INPUT_TABLES, SEARCH_LINES, with_value};
 use crate::report::models::{MODELS, models};
 use crate::report::rate_unit::manifest_value;
-use crate::report::run_answer::form;
 use crate::report::tiles::{TILES, Tiles};
 use crate::report::{
     CeilingStudy, Dataset, OutputFile, RunStudy, SweepStudy, ceilings, crossings, crossovers, decisions,

@@ -9,10 +9,10 @@ use serde_json::{Value, json};
 use toml::Table;
 
 use crate::outputs::Results;
+use crate::report::answer::form;
 use crate::report::manifest::{ANSWER_LINES, SEARCH_LINES, differ_only_in_checks};
 use crate::report::models::MODELS;
 use crate::report::rate_unit::manifest_value;
-use crate::report::run_answer::form;
 use crate::report::tiles::{TILES, Tiles};
 use crate::report::{
     CeilingStudy, ResultFolder, RunStudy, ceilings_csv, evaluations_csv, manifest, timeline,

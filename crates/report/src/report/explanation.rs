@@ -1,15 +1,10 @@
 //! The latency breakdown of `ceiling explain`, as a table, CSV and JSON.
 
-use ceiling_study::answer::Note;
+use ceiling_study::answer::Answers;
 use ceiling_study::run::CellResult;
-use ceiling_study::search::SupportedSizes;
-use ceiling_wording::answer::AnswerRecord;
-use ceiling_wording::form::Form;
 use ceiling_wording::notation::Notation;
-use ceiling_wording::notes::inline;
-use ceiling_wording::replay::caveats;
+use ceiling_wording::sentences;
 use ceiling_wording::terms::Terms;
-use ceiling_wording::verdict::VerdictText;
 use serde_json::{Value, json};
 
 use super::RunStudy;
@@ -17,8 +12,6 @@ use super::dataset::Dataset;
 use super::latency_components::{LatencyPart, latency_components, sentence};
 use super::models::with_models;
 use super::records::of_cells;
-use super::remedies::Draft;
-use super::run_answer::{of_backlog, of_replay};
 use super::table::{cost, grouped};
 
 /// Formats the verdict on each topology, a table of its latency components with their 95 % intervals, a summary
@@ -45,26 +38,8 @@ pub fn explanation_table(study: &RunStudy<'_>) -> String {
 
 /// States whether the cell's topology supports its agent count.
 fn verdict_of(study: &RunStudy<'_>, cell: &CellResult) -> String {
-    let scenario = &study.loaded.scenario;
-    let mut form = Form::new(Terms::of(scenario));
-    form.add_verdict(Some(study.topology_name(cell)), statement(study, cell));
+    let form = sentences(&Answers::of_cell(study.grid(), cell), &Terms::of(&study.loaded.scenario));
     form.full().trim_end().to_owned()
-}
-
-fn statement(study: &RunStudy<'_>, cell: &CellResult) -> VerdictText {
-    let scenario = &study.loaded.scenario;
-    let sizes = SupportedSizes::of(scenario, [cell]);
-    if scenario.recording.is_some() {
-        return of_replay(scenario, &sizes.all[0], None);
-    }
-    let terms = &Terms::of(scenario);
-    let judgement = &sizes.all[0].judgement;
-    let clause = VerdictText::of_count(judgement, cell.cell.agent_count, scenario.grows_with_agents(), terms);
-    let draft =
-        Draft::about(clause + "." + &inline(&Note::of_caveats(&judgement.caveats), terms), &sizes.all);
-    let has_deadline = scenario.workload.backlog.is_some_and(|backlog| backlog.deadline.is_some());
-    let draft = of_backlog(study, &sizes).filter(|_| !has_deadline).unwrap_or(draft);
-    draft.with_remedies(study, cell.cell.topology, None).with_notes(caveats(scenario, None))
 }
 
 fn row(study: &RunStudy<'_>, cell: &CellResult, line: &LatencyPart) -> Vec<String> {
@@ -118,7 +93,7 @@ pub fn explanation_json(study: &RunStudy<'_>) -> Value {
             "sentence": sentence(study, cell),
             "parts": latency_components(study, cell).into_iter().map(part).collect::<Vec<Value>>(),
             "verdict": verdict_of(study, cell),
-            "answer": SupportedSizes::of(&study.loaded.scenario, [cell]).answer().map(|answer| AnswerRecord::of(&study.loaded.scenario, study.topology_name(cell), &answer)),
+            "answer": RunStudy { loaded: study.loaded, cells: std::slice::from_ref(cell), found: &[] }.answers().pop(),
         });
         with_models(object, study, cell)
     };

@@ -1,14 +1,14 @@
 //! The ceiling of one topology in a few words, for charts and tiles.
 
 use ceiling_scenario::Limit;
-use ceiling_study::analysis::Estimate;
-use ceiling_study::answer::Bounds;
+use ceiling_study::answer::{Amount, Axis, Bounds};
 use ceiling_study::judge::{Support, Violation};
 use ceiling_study::search::{Criterion, FoundCeiling, SizeJudgement};
+use ceiling_wording::ceiling_value::CeilingValue;
 use ceiling_wording::phrases::{integer, limit_label, queue};
 
 use super::RunStudy;
-use super::ceilings::{CeilingValue, bottleneck};
+use super::ceilings::bottleneck;
 
 /// The ceiling of one topology.
 #[cfg_attr(not(feature = "charts"), expect(dead_code, reason = "only the charts read all fields"))]
@@ -45,17 +45,14 @@ impl Finding {
         let Bounds { value: estimate, holds_at: last, breaks_at: until, .. } =
             sizes.answer().map(|answer| answer.ceiling).unwrap_or_default();
         let is_unknown = sizes.all.iter().any(|size| size.judgement.support() == Support::Unknown);
-        let value = estimate.and_then(|mean| {
-            let found = sizes.found.and_then(|found| CeilingValue::of_agents(scenario, found, sizes.basis));
-            found.or_else(|| {
-                CeilingValue::ranged(Estimate { mean, half_width: None, count: 1 }, sizes.basis, true)
-            })
+        let axis = &Axis::of_count(scenario);
+        let value = estimate.map(|mean| {
+            let found = sizes.found.and_then(|found| Amount::of_search(axis, found, sizes.basis));
+            CeilingValue::of(&found.unwrap_or_else(|| Amount::interpolated(axis, mean, sizes.basis)))
         });
         let [summary, with_noun] =
-            ["", &format!(" {}", study.size_noun())].map(|noun| match (estimate, last, until) {
-                (Some(mean), ..) => value
-                    .as_ref()
-                    .map_or_else(|| format!("≈ {}{noun}", integer(mean)), |value| value.short(noun)),
+            ["", &format!(" {}", study.size_noun())].map(|noun| match (&value, last, until) {
+                (Some(value), ..) => value.short(noun),
                 (None, Some(last), Some(until)) => {
                     format!("{} to {}{noun}", integer(last.min(until)), integer(last.max(until)))
                 }

@@ -9,7 +9,7 @@ use ceiling_wording::metrics::{PARTS, component_label};
 use ceiling_wording::phrases::resource;
 
 use super::RunStudy;
-use super::remedies::deadlock;
+use super::status::deadlock;
 
 /// Returns the metric name and the label of each latency component, in display order.
 pub fn latency_part_names() -> Vec<(&'static str, &'static str)> {

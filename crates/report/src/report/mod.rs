@@ -2,15 +2,13 @@
 //! module runs no simulations.
 
 mod annotation;
-mod caveats;
+pub(crate) mod answer;
 pub(crate) mod ceilings;
 mod cell_list;
 #[cfg(feature = "charts")]
 pub use ceiling_charts as charts;
 mod claims;
 pub(crate) mod comparison;
-mod cost_note;
-pub(crate) mod cpu_notes;
 mod dataset;
 mod decisions;
 pub(crate) mod expectation_report;
@@ -20,11 +18,8 @@ mod finding;
 mod groups;
 #[cfg(feature = "charts")]
 mod headline_chart;
-mod headline_metric;
-mod hosting;
 pub(crate) mod junit;
 pub(crate) mod latency_components;
-mod latency_difference;
 pub(crate) mod manifest;
 pub(crate) mod markdown_text;
 #[cfg(feature = "charts")]
@@ -37,22 +32,18 @@ mod panel_bars;
 mod paths;
 #[cfg(feature = "charts")]
 pub(crate) mod pictures;
-mod ranking;
 pub(crate) mod rate_unit;
 pub(crate) mod recorded;
 mod records;
-pub(crate) mod remedies;
 #[cfg(feature = "charts")]
 mod replicates;
 mod resource_types;
 pub(crate) mod result_folder;
-pub(crate) mod run_answer;
 #[cfg(test)]
 mod samples;
-mod savings;
 mod sensitivity;
-mod sharing_notes;
 mod spreadsheet_text;
+mod status;
 mod study;
 #[cfg(feature = "charts")]
 mod sweep_axis;
@@ -74,10 +65,10 @@ pub(crate) mod tiles;
 mod trace;
 #[cfg(feature = "charts")]
 mod turnover;
-mod unequal_cores;
 mod verdicts;
 
 pub use annotation::{Annotation, Severity};
+pub use answer::run_answers;
 #[cfg(feature = "charts")]
 pub use ceilings::ceiling_pictures;
 pub use ceilings::{
@@ -109,7 +100,6 @@ pub use records::{
     synthesis_paths_csv, timeline, timeline_csv, timing, timing_csv,
 };
 pub use result_folder::{ResultFolder, result_folders};
-pub use run_answer::run_answers;
 pub use sensitivity::{sensitivity, sensitivity_csv, sensitivity_json, sensitivity_table};
 pub use study::{Derived, RunStudy};
 #[cfg(feature = "charts")]

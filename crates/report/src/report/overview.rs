@@ -8,7 +8,7 @@ use ceiling_study::analysis::Verdict;
 use ceiling_wording::columns::wrapped;
 use ceiling_wording::form::{Form, WIDTH};
 
-use super::run_answer::form;
+use super::answer::form;
 use super::table::VerdictFields;
 use super::{Judged, RunStudy, SweepStudy};
 

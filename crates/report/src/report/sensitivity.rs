@@ -5,14 +5,15 @@ use ceiling_scenario::internal::Spelling;
 use ceiling_study::analysis::{Estimate, could_be_zero, elasticity};
 use ceiling_study::basis::{Sensitivity, Tried};
 use ceiling_study::search::{Ending, FoundBeside, FoundCeiling};
+use ceiling_wording::ceiling_value::in_agents;
 use ceiling_wording::notation::ceiling_estimate;
-use ceiling_wording::phrases::{agents, limit_label, violations};
+use ceiling_wording::phrases::{agents, limit_label};
 use ceiling_wording::terms::Terms;
-use ceiling_wording::verdict::Claim;
+use ceiling_wording::verdict::fails;
 use serde_json::{Value, json};
 
 use super::RunStudy;
-use super::ceilings::{bottleneck, in_agents};
+use super::ceilings::bottleneck;
 use super::dataset::{Dataset, Rows};
 use super::table::grouped;
 
@@ -228,10 +229,8 @@ fn ceiling(study: &RunStudy<'_>, base: &FoundCeiling) -> String {
     let limit = limit.unwrap_or_default();
     let bottleneck = bottleneck(base).map(|name| format!(" Bottleneck: {name}.")).unwrap_or_default();
     if let Some(check) = base.check().filter(|check| !check.judgement.violations.is_empty()) {
-        let failure = Claim::Fails(agents(check.value))
-            .because(&violations(&check.judgement.violations, &Terms::default()))
-            .text();
-        return format!("{failure}. The changes in the ceiling consider only the requirements.");
+        let failure = fails(&agents(check.value), &check.judgement.violations, &Terms::default()).text();
+        return format!("{failure} The changes in the ceiling consider only the requirements.");
     }
     if let Some((deadlocked, count)) =
         base.deadlocked().zip(base.breaks_at).filter(|_| base.estimate.is_none())
@@ -244,7 +243,7 @@ fn ceiling(study: &RunStudy<'_>, base: &FoundCeiling) -> String {
     }
     match (base.estimate, base.ending) {
         (Some(estimate), _) => {
-            let found = ceiling_estimate(in_agents(base, estimate));
+            let found = ceiling_estimate(in_agents(estimate, base.is_need));
             format!(
                 "the ceiling is {found} {noun}.{limit}{bottleneck} Changes are estimated from up to \
                      {} paired replicates.",

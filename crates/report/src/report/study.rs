@@ -7,8 +7,9 @@ use ceiling_model::learning::LearningChoice;
 use ceiling_model::swarm::Kind;
 use ceiling_scenario::{Loaded, Model};
 use ceiling_study::analysis::{Estimate, SamplingError, late_binding, without_sharing};
-use ceiling_study::answer::FollowUp;
+use ceiling_study::answer::{FollowUp, Grid};
 use ceiling_study::run::{CellResult, fullest_resource};
+use ceiling_study::search::SupportedSizes;
 
 /// A scenario with the results of its cells.
 #[derive(Clone, Copy, Debug)]
@@ -71,12 +72,14 @@ impl<'a> RunStudy<'a> {
         self.loaded.scenario.workload.backlog.is_some()
     }
 
-    /// Returns `true` if every replicate of the cell cleared its queue of waiting work. A run can detect this only
-    /// before arrivals stop.
-    pub(super) fn has_caught_up(&self, cell: &CellResult) -> bool {
-        let closes_at_s = self.loaded.scenario.closes_at(cell.cell.agent_count).as_s();
-        let has_caught_up = |caught_up_s: f64| caught_up_s < closes_at_s;
-        cell.runs.iter().all(|run| run.summary.figures.value(MetricKey::CaughtUp).is_some_and(has_caught_up))
+    /// The cells, from which the study decides the answer.
+    pub(super) fn grid(&self) -> Grid<'a> {
+        Grid { loaded: self.loaded, cells: self.cells, follow_ups: self.found }
+    }
+
+    /// Judges each agent count of a topology against the limits.
+    pub(super) fn supported_sizes(&self, topology: usize) -> SupportedSizes<'a> {
+        self.grid().sizes(topology)
     }
 
     /// The message types that the scenario's coordination and learning strategies send, without duplicates, in registry
@@ -167,9 +170,7 @@ impl<'a> RunStudy<'a> {
 
     /// The indices of the topologies that have results, in the scenario's order.
     pub fn topologies(&self) -> Vec<usize> {
-        let mut indices: Vec<usize> = self.cells.iter().map(|cell| cell.cell.topology).collect();
-        indices.dedup();
-        indices
+        self.grid().topologies()
     }
 
     /// The results of one topology at one agent count.
@@ -179,6 +180,6 @@ impl<'a> RunStudy<'a> {
 
     /// The results of one topology, by agent count.
     pub fn of_topology(&self, index: usize) -> impl Iterator<Item = &'a CellResult> {
-        self.cells.iter().filter(move |cell| cell.cell.topology == index)
+        self.grid().of_topology(index)
     }
 }

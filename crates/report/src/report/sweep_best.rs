@@ -5,13 +5,12 @@
 use ceiling_core::metrics::MetricKey;
 use ceiling_numbers::{RateUnit, exact_percent};
 use ceiling_scenario::{Axis, SweptValue};
+use ceiling_study::answer::{MARGIN_RATIO, Ranking};
 use ceiling_wording::metrics::{phrase, value};
-use ceiling_wording::notes::comparison::MARGIN_RATIO;
 use ceiling_wording::phrases::integer;
 
 use super::RunStudy;
 use super::charts::{Heading, Tile, TileChart};
-use super::ranking::Ranking;
 
 /// The results that one panel shows.
 pub(super) struct BestPanel<'a> {
@@ -73,7 +72,7 @@ fn tiles(panel: &BestPanel<'_>, agent_counts: &[u32], criterion: Criterion) -> V
 
 /// Returns `None` if no topology has the metric at `agent_count`.
 fn best_tile(study: &RunStudy<'_>, agent_count: u32, criterion: Criterion) -> Option<Tile> {
-    let ranking = Ranking::of(study, criterion.metric, agent_count)?;
+    let ranking = Ranking::of(study.grid(), criterion.metric, agent_count)?;
     let colour = match ranking.best[..] {
         [winner] => Some(study.colour(winner)),
         _ => None,

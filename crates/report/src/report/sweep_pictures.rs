@@ -10,13 +10,14 @@ use ceiling_core::metrics::{MetricKey, RunStatus};
 use ceiling_numbers::RateUnit;
 use ceiling_scenario::{Axis as SweptAxis, Loaded, StatementKind};
 use ceiling_study::analysis::Estimate;
+use ceiling_study::answer::HeadlineMetric;
 use ceiling_wording::phrases::agents;
 
 use super::charts::{
     Axis, Body, Chart, ChartError, Colour, Guide, Heading, Key, LineChart, Panel, Point, Reading, Sample,
     Series, Size, TileChart,
 };
-use super::headline_metric::HeadlineMetric;
+use super::headline_chart;
 use super::panel_bars::sweep_bars;
 use super::pictures::{marked, rendered, titled, unsettled_key, with_question_as_title};
 use super::rate_unit::{convert_map, convert_panel};
@@ -71,7 +72,7 @@ pub fn sweep_pictures(study: &SweepStudy<'_>) -> Result<(Vec<OutputFile>, Option
     let answer = answer.map(|chart| Chart { heading: with_question_as_title(chart.heading), ..chart });
     let mut files = Vec::new();
     let title = study.title();
-    if let Some(mut best) = study.ranking_metric().and_then(|metric| charts.best(metric)) {
+    if let Some(mut best) = study.sweep().ranking_metric().and_then(|metric| charts.best(metric)) {
         best.heading.title = title.map_or(best.heading.title, str::to_owned);
         let (svg, png) = best.render()?;
         files.extend(
@@ -163,20 +164,20 @@ impl<'a> SweepCharts<'a> {
         let cells = || self.studies.iter().flat_map(|study| study.cells);
         let values = |metric: MetricKey| cells().flat_map(move |cell| cell.values_of(metric));
         let is_nonzero = |metric: MetricKey| values(metric).any(|value| value != 0.0);
-        let subject = HeadlineMetric::of(self.first, is_nonzero)?.of_all_work();
-        let axis = subject.axis(values(subject.metric));
+        let subject = HeadlineMetric::of(self.first, is_nonzero)?;
+        // The chart shows all work, to which the limits of one kind or phase do not apply.
+        let limits = if subject.group.is_some() {
+            Vec::new()
+        } else {
+            headline_chart::limits(self.first, subject.metric)
+        };
+        let axis = headline_chart::axis(subject.metric, values(subject.metric));
         let panels = self.sweep_panels.iter().map(|sweep_panel| {
             let panel = Panel::new(sweep_panel.title.clone(), axis.clone());
             let marks = self.marks_of_expectations().filter(|_| has_title);
-            self.filled(
-                panel,
-                subject.metric,
-                subject.limits.iter().cloned().chain(marks),
-                sweep_panel,
-                largest,
-            )
+            self.filled(panel, subject.metric, limits.iter().cloned().chain(marks), sweep_panel, largest)
         });
-        let title = format!("{}, {}", subject.caption(), agents(largest));
+        let title = format!("{}, {}", headline_chart::caption(subject.metric), agents(largest));
         let chart = self.chart(&title, panels.filter(has_values).collect(), true)?;
         Some(Chart { heading: with_question_as_title(chart.heading), ..chart })
     }
@@ -298,7 +299,7 @@ fn point(study: &RunStudy<'_>, metric: MetricKey, topology: usize, agent_count: 
         }
         Some(Estimate { mean, .. }) => marked(Point::at(position, mean), cell),
         None if cell.status() == RunStatus::Unstable => {
-            Point::absent(position, super::remedies::status_label(cell))
+            Point::absent(position, super::status::status_label(cell))
         }
         None => Point::missing(position),
     }

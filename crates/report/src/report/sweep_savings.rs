@@ -1,11 +1,11 @@
 //! The chart of a sweep over the settings of a cache: its saving against its wrong answers.
 
+use ceiling_study::answer::Saving;
 use ceiling_wording::notation::Notation;
 use ceiling_wording::notes::reuse::{basis, period};
 
 use super::SweepStudy;
 use super::charts::{Axis, Chart, Colour, Guide, Heading, LineChart, Panel, Point, Series, Size, Unit};
-use super::savings::{Saving, best};
 use super::sweep_panels::{SweepPanel, x_of};
 
 /// Draws a line along the first axis for each of `panels`, for the first topology that saves anything.
@@ -14,8 +14,8 @@ pub(super) fn saving_against_wrong_answers(
     panels: &[SweepPanel],
     heading: impl Fn(&str) -> Heading,
 ) -> Option<Chart> {
-    let topologies = study.first().topologies().into_iter().filter(|_| study.tunes_reuse());
-    let all = topologies.map(|topology| study.savings(topology)).find(|all| !all.is_empty())?;
+    let topologies = study.first().topologies().into_iter();
+    let all = topologies.map(|topology| study.sweep().savings(topology)).find(|all| !all.is_empty())?;
     let first = Some(&all[0].1).filter(|saving| saving.saved.wrong_ratio.is_some())?;
     let point = |saving: &Saving| Some(Point::at(saving.saved.wrong_ratio?, saving.saved.amount.mean));
     let series = panels.iter().enumerate().map(|(number, panel)| {
@@ -31,7 +31,7 @@ pub(super) fn saving_against_wrong_answers(
             Colour::Guide,
         )
     });
-    let chosen = best(&all).and_then(|(index, saving)| {
+    let chosen = Saving::best(&all).and_then(|(index, saving)| {
         let values = study.loaded.axes().iter().zip(study.loaded.values(*index));
         let values: Vec<String> =
             values.map(|(axis, value)| format!("{} {}", axis.label(), value.text())).collect();

@@ -3,9 +3,10 @@
 use ceiling_core::metrics::{MetricKey, ResourceLoad};
 use ceiling_numbers::{price, rounded};
 use ceiling_scenario::internal::Spelling;
-use ceiling_study::answer::{Answer, Note};
+use ceiling_study::answer::{self, Answer, failed_ratio};
 use ceiling_study::judge::{Caveat, Support};
 use ceiling_study::search::{SizeJudgement, SupportedSizes};
+use ceiling_wording::ceiling_value::CeilingValue;
 use ceiling_wording::faults::delayed;
 use ceiling_wording::form::LineRecord;
 use ceiling_wording::notation::Notation;
@@ -14,11 +15,10 @@ use ceiling_wording::phrases::duration;
 use ceiling_wording::terms::Terms;
 use serde::Serialize;
 
-use super::ceilings::CeilingValue;
-use super::cost_note::{failed_ratio, is_in_first_wave};
 use super::finding::Finding;
 use super::overview::form_and_table;
 use super::overview::table::is_lower_bound;
+use super::status::is_in_first_wave;
 use super::{RunStudy, SweepStudy};
 
 /// The key of [`Tiles`] in a manifest.
@@ -193,12 +193,8 @@ fn bottleneck(
 /// Without a ceiling, no limit has been reached, so the next is the first.
 fn next_limit(study: &RunStudy<'_>, finding: &Finding, answer: &Answer, terms: &Terms) -> Tile {
     let label = if finding.at.is_some() && !finding.is_bounded { "first limit" } else { "next limit" };
-    let next = answer.notes_on_verdict(&study.loaded.scenario).into_iter().find_map(|note| match note {
-        Note::NextLimit { next } => {
-            Some(Tile::new(label, terms.resource(&next.resource), load_at(&next, terms)))
-        }
-        _ => None,
-    });
+    let next = answer::next_limit(&study.loaded.scenario, answer);
+    let next = next.map(|next| Tile::new(label, terms.resource(&next.resource), load_at(&next, terms)));
     next.unwrap_or_else(|| Tile::new(label, "unknown", "the runs show none nearby"))
 }
 
@@ -247,7 +243,7 @@ fn wrong_answers(size: &SizeJudgement<'_>) -> Tile {
 
 fn faults(size: &SizeJudgement<'_>) -> Option<Tile> {
     let after = size.judgement.caveats.iter().find_map(|caveat| match caveat {
-        Caveat::AfterFaults(after) if !after.is_recurring => Some(*after),
+        Caveat::Faults(impact) => impact.after.filter(|after| !after.is_recurring),
         _ => None,
     })?;
     let value = match after.normal_after_s {

@@ -15,9 +15,10 @@ mod forecast;
 mod lease;
 mod limits;
 mod needs;
+mod shed;
 mod violation;
 
-use ceiling_core::metrics::MetricKey;
+use ceiling_core::metrics::{MetricKey, ResourceKind};
 use ceiling_scenario::{Limit, Model};
 
 use super::Outlook;
@@ -28,11 +29,12 @@ use crate::run::{QueueLoad, RunResult, queue_loads};
 pub use beyond_measured::BeyondMeasured;
 pub use caveat::Caveat;
 pub use doubt::Doubt;
-pub use faults::{AfterFaults, FaultAssumption};
+pub use faults::{AfterFaults, FaultAssumption, FaultImpact, Outage};
 pub use forecast::{CheckedLoad, ForecastChecks, Reach, contesting};
 pub use lease::{LeaseEffect, LeaseFinding};
 pub use limits::{LimitCheck, Standing, is_of_cost};
 pub use needs::{Need, NeedSubject, Stretch};
+pub use shed::{Shed, ShedCause};
 pub use violation::Violation;
 pub(crate) use violation::unbounded_queues;
 
@@ -92,7 +94,7 @@ pub fn judge(sample: Sample<'_>) -> Judgement {
         return Judgement {
             violations,
             doubt: Some(doubt),
-            caveats: caveat::of_scenario(sample, None),
+            caveats: caveat::of_scenario(sample, &[], None),
             ..Judgement::default()
         };
     }
@@ -203,6 +205,14 @@ impl Judgement {
     /// Returns the first violated limit or, if there is none, the first borderline one.
     pub fn exceeded(&self) -> Option<&LimitCheck> {
         self.first(Standing::Broken).or_else(|| self.first(Standing::Borderline))
+    }
+
+    /// The bottleneck, if the agents that violate `check` only wait for it.
+    pub fn behind(&self, check: &LimitCheck) -> Option<&QueueLoad> {
+        let own = &check.queue.as_ref()?.resource;
+        self.bottleneck
+            .as_ref()
+            .filter(|other| own.kind == ResourceKind::Agents && own.id != other.resource.id)
     }
 
     /// The check of `limit`.

@@ -23,9 +23,9 @@ pub use deadlock::{DeadlockedRuns, may_deadlock};
 pub use demand::{Trend, Usage};
 pub use extrapolation::Extrapolation;
 pub use judgement::{
-    AfterFaults, BeyondMeasured, Caveat, CheckedLoad, Doubt, FaultAssumption, ForecastChecks, Judgement,
-    LeaseEffect, LeaseFinding, LimitCheck, Need, NeedSubject, Reach, Sample, Standing, Stretch, Support,
-    Violation, contesting, is_of_cost, judge,
+    AfterFaults, BeyondMeasured, Caveat, CheckedLoad, Doubt, FaultAssumption, FaultImpact, ForecastChecks,
+    Judgement, LeaseEffect, LeaseFinding, LimitCheck, Need, NeedSubject, Outage, Reach, Sample, Shed,
+    ShedCause, Standing, Stretch, Support, Violation, contesting, is_of_cost, judge,
 };
 pub use long_quotas::LongQuotas;
 pub use outlook::{Grounds, NextLimit, Outlook, Unlimited, allowed_utilization};

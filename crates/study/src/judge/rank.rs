@@ -44,6 +44,12 @@ impl Effect {
         self.size() >= Effect::LARGE_RATIO
     }
 
+    /// Whether a note of this `rank` must be shown. An effect that no run has measured may be large, unless the note only
+    /// looks ahead.
+    pub fn may_be_decisive(self, rank: Rank) -> bool {
+        self.is_decisive() || self == Effect::Unknown && rank < Rank::Outlook
+    }
+
     /// A number by which effects are ordered. An unknown effect comes before all that are known to be small.
     pub fn size(self) -> f64 {
         match self {

@@ -2,7 +2,7 @@
 
 use ceiling_core::metrics::MetricKey;
 use ceiling_core::quantities::listed;
-use ceiling_study::answer::{Difference, Lead, Slower, UnequalWork};
+use ceiling_study::answer::{Difference, Lead, MARGIN_RATIO, Slower, UnequalWork};
 
 use crate::basis::Ranged;
 use crate::metrics::phrase;
@@ -10,9 +10,6 @@ use crate::notation::{Notation, ceiling_estimate};
 use crate::outlook::core_count;
 use crate::phrases::{agents, integer};
 use crate::terms::Terms;
-
-/// A topology is worse than the best only if its value differs by this fraction, and by more than the noise.
-pub const MARGIN_RATIO: f64 = 0.02;
 
 /// A ranking compares the best topology with at most this many others.
 const OTHER_COUNT_MAX: usize = 3;

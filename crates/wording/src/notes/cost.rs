@@ -1,14 +1,52 @@
 //! Words the cost of an answer, and what it omits.
 
 use ceiling_study::analysis::Estimate;
-use ceiling_study::answer::MissingCost;
+use ceiling_study::answer::{Axis, Cost, Load, MissingCost};
 
+use super::one_job;
+use crate::gaps::{OpenQuestion, question};
+use crate::loads;
 use crate::notation::{Notation, money};
+use crate::phrases::{duration, sentence_case};
+use crate::terms::Terms;
 
 /// A note lists at most this many steps.
 const NAME_COUNT_MAX: usize = 3;
 
-pub(super) fn at_load(
+pub(super) fn words(cost: &Cost, terms: &Terms) -> String {
+    match cost {
+        Cost::AtLoad { load, each, daily, expired, failed_ratio, .. } => {
+            at_load(&named(load, terms), *each, *daily, *expired, *failed_ratio)
+        }
+        Cost::OfJob { agent_count, total, failing_count, .. } => {
+            one_job::cost(*agent_count, *total, *failing_count, terms)
+        }
+        Cost::OfStart { agent_count, total, duration_s, .. } => {
+            format!(
+                "With {}, the first {} cost {}.",
+                terms.count(*agent_count),
+                duration(*duration_s),
+                money(*total)
+            )
+        }
+        Cost::Missing { cause, .. } => {
+            let OpenQuestion { what, measure } = missing(cause);
+            format!("{}. {}.", sentence_case(&what), sentence_case(&measure))
+        }
+    }
+}
+
+/// The load after a "with", which must not be repeated.
+fn named(load: &Load, terms: &Terms) -> String {
+    match (&load.axis, load.agent_count) {
+        (Axis::Key { .. }, Some(count)) => {
+            format!("{} and {}", terms.count(count), loads::value(&load.axis, load.value))
+        }
+        _ => loads::load(load, terms),
+    }
+}
+
+fn at_load(
     load: &str,
     each: Estimate,
     daily: Option<Estimate>,
@@ -25,37 +63,35 @@ pub(super) fn at_load(
     format!("Cost with {load}: {} per request{daily}.{expired}{failed}", money(each))
 }
 
-pub(super) fn missing(cause: &MissingCost) -> String {
+/// Why a cost is unknown or incomplete, and what to set, as two clauses.
+pub fn missing(cause: &MissingCost) -> OpenQuestion {
     match cause {
-        MissingCost::Prices => {
-            "The cost is unknown, because there are no prices. Set `workload.prices`.".to_owned()
-        }
-        MissingCost::PricesOfModels { names, are_declared } => {
-            format!("The cost is unknown, because {}.", unpriced_models(names, *are_declared))
-        }
-        MissingCost::Input => {
-            "The cost includes no input tokens, because the scenario states none.".to_owned()
-        }
-        MissingCost::Output => {
-            "The cost includes no output tokens, because the scenario states none.".to_owned()
-        }
+        MissingCost::Prices => question(
+            "the cost is unknown, because no prices are set",
+            "look up your prices, and pass them with `--set 'workload.prices={input_per_million=3,output_per_million=15}'`",
+        ),
+        MissingCost::PricesOfModels { names, are_declared } => question(
+            format!("the cost is unknown, because there are no prices for `{}`", names.join("`, `")),
+            if *are_declared { "set `prices_per_million` in `[[model]]`" } else { "set `workload.prices`" },
+        ),
+        MissingCost::Input => question(
+            "the cost includes no input tokens, because the scenario states none",
+            "state them if they matter",
+        ),
+        MissingCost::Output => question(
+            "the cost includes no output tokens, because the scenario states none",
+            "state them if they matter",
+        ),
         MissingCost::Tokens { names, is_partly_known, has_bodies } => {
             let mut listed: Vec<String> = names.iter().take(NAME_COUNT_MAX).cloned().collect();
             listed.extend(
                 (names.len() > NAME_COUNT_MAX).then(|| format!("{} more", names.len() - NAME_COUNT_MAX)),
             );
             let effect = if *is_partly_known { "incomplete" } else { "unknown" };
-            let keys = if *has_bodies { "`output`" } else { "`input` and `output`, or `workload.tokens`" };
-            format!(
-                "The cost is {effect}, because token counts are missing for {}. Set {keys}.",
-                listed.join(", ")
+            question(
+                format!("the cost is {effect}, because token counts are missing for {}", listed.join(", ")),
+                if *has_bodies { "set `output`" } else { "set `input` and `output`, or `workload.tokens`" },
             )
         }
     }
-}
-
-/// States as a clause that these models have no prices, and where to set them.
-pub fn unpriced_models(names: &[String], are_declared: bool) -> String {
-    let remedy = if are_declared { "`prices_per_million` in `[[model]]`" } else { "`workload.prices`" };
-    format!("there are no prices for `{}`; set {remedy}", names.join("`, `"))
 }

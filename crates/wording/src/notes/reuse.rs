@@ -3,14 +3,10 @@
 use ceiling_core::kernel::SimDuration;
 use ceiling_numbers::{rough_percent, rounded, significant};
 use ceiling_study::analysis::Estimate;
-use ceiling_study::answer::{Rival, Saved};
+use ceiling_study::answer::{Rival, SAME_RATIO, Saved};
 
 use crate::notation::{Notation, money};
 use crate::phrases::{agents, integer};
-use crate::verdict::VerdictText;
-
-/// A smaller relative change of the latency or the saving is stated as none.
-pub const SAME_RATIO: f64 = 0.01;
 
 fn percent(ratio: f64) -> String {
     Notation::Percent.number(ratio, 2)
@@ -28,11 +24,16 @@ pub fn basis(is_daily: bool) -> &'static str {
 }
 
 /// Such as `saves 181 a day (67 %) at equal throughput; 3.5 % of the answers are wrong.`
-pub fn saving(saved: &Saved) -> VerdictText {
-    VerdictText::of_values(amount(saved)) + &format!("{}; {}.", basis(saved.is_daily), wrong_answers(saved))
+pub fn saving(saved: &Saved) -> String {
+    format!("{}{}.", amount(saved), after_amount(saved))
 }
 
-fn amount(saved: &Saved) -> String {
+/// The basis of a saving, and the wrong answers that it costs.
+pub(crate) fn after_amount(saved: &Saved) -> String {
+    format!("{}; {}", basis(saved.is_daily), wrong_answers(saved))
+}
+
+pub(crate) fn amount(saved: &Saved) -> String {
     let period = period(saved.is_daily);
     let is_wider = |[lowest, highest]: &[f64; 2]| Some((highest - lowest) / 2.0) > saved.amount.half_width;
     if let Some([lowest, highest]) = saved.amounts.filter(is_wider) {
@@ -81,9 +82,8 @@ pub(super) fn details(saved: &Saved, rival: Option<&Rival>) -> String {
         (None, Some(_)) => String::new(),
         (_, None) => " No fact changes; set `knowledge.changes` if yours do.".to_owned(),
     };
-    let rival = rival.map(|rival| {
-        format!(" Add replicates to decide on {}, which {}", rival.at, saving(&rival.saved).text())
-    });
+    let rival = rival
+        .map(|rival| format!(" Add replicates to decide on {}, which {}", rival.at, saving(&rival.saved)));
     format!("Mean latency {latency}.{causes}{}", rival.unwrap_or_default())
 }
 

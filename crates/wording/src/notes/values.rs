@@ -7,37 +7,37 @@ use std::collections::BTreeMap;
 use ceiling_core::metrics::MetricKey;
 use ceiling_numbers::rounded;
 use ceiling_scenario::internal::Ignored;
-use ceiling_study::analysis::ScalingTable;
-use ceiling_study::answer::{Gap, Lead, LoadTest, Narrowing, Note};
-use ceiling_study::judge::{AfterFaults, Caveat, ForecastChecks, LeaseFinding, NeedSubject};
+use ceiling_study::answer::{Cost, Gap, Lead, LoadTest, Narrowing, Note, Place};
+use ceiling_study::judge::{Caveat, FaultImpact, LeaseFinding, Shed, ShedCause};
 use serde::Serialize;
-
-use crate::forecast::has_one_model;
 
 /// The significant digits of a number that is not whole.
 const DIGIT_COUNT: usize = 4;
 
 /// The values of a note by their names. A kind always has the same names, and `None` for what it does not state.
-pub(crate) type Values = BTreeMap<&'static str, Option<Value>>;
+pub type Values = BTreeMap<&'static str, Option<Value>>;
 
 /// A number, or the name of a topology, a key or a metric.
 #[derive(Clone, Debug, Serialize)]
 #[serde(untagged)]
-pub(crate) enum Value {
+pub enum Value {
+    /// A whole number.
     Whole(i64),
+    /// Any other number.
     Number(f64),
+    /// A name.
     Name(String),
 }
 
-type Entry = (&'static str, Option<Value>);
+/// A value with its name.
+pub type Entry = (&'static str, Option<Value>);
 
 /// The values of `note`. Most kinds have none.
 pub(crate) fn values(note: &Note) -> Values {
     let entries = match note {
-        Note::Caveat { caveat } => of_caveat(caveat),
-        Note::Gap { gap } | Note::Unknown { gap } => of_gap(gap),
-        Note::NextStep { gap } => vec![probe_rate(gap)],
-        Note::AfterFaultsAt { after, at } => [of_faults(*after), vec![name("at", Some(at))]].concat(),
+        Note::Caveat { caveat, place, .. } => of_caveat(caveat, place),
+        Note::Gap { gap, .. } => of_gap(gap),
+        Note::Cost { cost, .. } => of_cost(cost),
         _ => of_failure(note)
             .or_else(|| of_result(note))
             .or_else(|| of_comparison(note))
@@ -47,18 +47,12 @@ pub(crate) fn values(note: &Note) -> Values {
     entries.into_iter().collect()
 }
 
-fn of_caveat(caveat: &Caveat) -> Vec<Entry> {
+fn of_caveat(caveat: &Caveat, place: &Place) -> Vec<Entry> {
     match caveat {
         Caveat::Overloaded(load) => vec![number("offered_ratio", load.resource.busy_ratio)],
-        Caveat::Outage(ratio) => vec![number("availability_ratio", *ratio)],
-        Caveat::AfterFaults(after) => of_faults(*after),
-        Caveat::FalseDeaths(count) => vec![number("false_death_count", *count)],
+        Caveat::Faults(impact) => [of_faults(*impact), of_place(place)].concat(),
         Caveat::NoDeadlockSeen(time_s) => vec![number("simulated_s", *time_s)],
-        Caveat::Rejected(ratio) => vec![number("rejected_ratio", *ratio)],
-        Caveat::Fallbacks(ratio) => vec![number("fallback_ratio", *ratio)],
-        Caveat::SkippedSubagents(ratio) => vec![number("skipped_ratio", *ratio)],
-        Caveat::DroppedMessages(ratio) => vec![number("dropped_messages_ratio", *ratio)],
-        Caveat::CutCascades(ratio) => vec![number("cut_cascades_ratio", *ratio)],
+        Caveat::Shed(shed) => [vec![of_shed(shed)], of_place(place)].concat(),
         Caveat::SustainedPosts(factor) => vec![number("branching_factor", *factor)],
         Caveat::Lease(effect) => {
             let is_stated = matches!(effect.finding, LeaseFinding::TooShort | LeaseFinding::RepeatsInFaults);
@@ -74,12 +68,52 @@ fn of_caveat(caveat: &Caveat) -> Vec<Entry> {
     }
 }
 
-fn of_faults(after: AfterFaults) -> Vec<Entry> {
+/// The load and the combination of a sweep, unless they are those of the verdict.
+fn of_place(place: &Place) -> Vec<Entry> {
+    vec![number("load", place.load.as_ref().map(|load| load.value)), name("at", place.combination.as_deref())]
+}
+
+fn of_faults(FaultImpact { after, outage, false_death_count }: FaultImpact) -> Vec<Entry> {
     vec![
-        number("delayed_ratio", after.delayed_ratio),
-        number("normal_after_s", after.normal_after_s.filter(|_| !after.is_recurring)),
-        number("false_death_count", Some(after.false_death_count).filter(|count| *count > 0.0)),
+        number("delayed_ratio", after.map(|after| after.delayed_ratio)),
+        number(
+            "normal_after_s",
+            after.filter(|after| !after.is_recurring).and_then(|after| after.normal_after_s),
+        ),
+        number("availability_ratio", outage.and_then(|outage| outage.availability)),
+        number("false_death_count", Some(false_death_count).filter(|count| *count > 0.0)),
     ]
+}
+
+fn of_shed(Shed { cause, ratio }: &Shed) -> Entry {
+    let label = match cause {
+        ShedCause::Admission => "rejected_ratio",
+        ShedCause::Fallback => "fallback_ratio",
+        ShedCause::RunningLimit => "skipped_ratio",
+        ShedCause::FullInbox => "dropped_messages_ratio",
+        ShedCause::TurnLimit => "cut_cascades_ratio",
+        ShedCause::KvCache { .. } | ShedCause::Quota { .. } => "oversized_calls_per_request",
+    };
+    number(label, *ratio)
+}
+
+fn of_cost(cost: &Cost) -> Vec<Entry> {
+    match cost {
+        Cost::AtLoad { load: own, each, daily, .. } => {
+            vec![
+                load(own.value),
+                number("cost_per_request", each.mean),
+                number("cost_per_day", daily.map(|cost| cost.mean)),
+            ]
+        }
+        Cost::OfJob { agent_count, total, .. } => {
+            vec![load(*agent_count), number("total_cost", total.map(|cost| cost.mean))]
+        }
+        Cost::OfStart { agent_count, total, .. } => {
+            vec![load(*agent_count), number("total_cost", total.mean)]
+        }
+        Cost::Missing { .. } => Vec::new(),
+    }
 }
 
 /// The last part of the key that does less than its user may expect.
@@ -92,10 +126,11 @@ fn ignored_key(pair: Ignored) -> Option<&'static str> {
     }
 }
 
-fn of_gap(gap: &Gap) -> Vec<Entry> {
+/// The values of a gap.
+pub fn of_gap(gap: &Gap) -> Vec<Entry> {
     match gap {
         Gap::ExtrapolatedServer { distance } => vec![number("load_to_measured_ratio", distance.load_ratio)],
-        Gap::ShortContexts { agent_count } => vec![load(*agent_count)],
+        Gap::ShortContexts { load: own } => vec![load(own.value)],
         Gap::ChanceMatches { threshold, outcome_count, ratio } => vec![
             number("threshold", *threshold),
             number("outcome_count", f64::from(*outcome_count)),
@@ -122,7 +157,7 @@ fn of_gap(gap: &Gap) -> Vec<Entry> {
 }
 
 /// The rate of the probe that would settle a gap.
-fn probe_rate(gap: &Gap) -> Entry {
+pub fn probe_rate(gap: &Gap) -> Entry {
     let test = if let Gap::Unreached { unreached } = gap { Some(unreached.test) } else { None };
     number("probe_rate_hz", if let Some(LoadTest::ProbeAtRate(hz)) = test { Some(hz) } else { None })
 }
@@ -130,55 +165,45 @@ fn probe_rate(gap: &Gap) -> Entry {
 /// The notes on work that fails, or stops growing.
 fn of_failure(note: &Note) -> Option<Vec<Entry>> {
     Some(match note {
-        Note::Plateau { plateau } => vec![
+        Note::Plateau { plateau, .. } => vec![
             load(plateau.to),
             number("other_load", f64::from(plateau.from)),
             number("throughput_factor", plateau.gain),
         ],
-        Note::TooFew { agent_count, .. } | Note::FailsWithMore { agent_count } => vec![load(*agent_count)],
-        Note::Deadlock { agent_count, runs, .. } => {
-            vec![load(*agent_count), number("deadlocked_ratio", runs.count as f64 / runs.run_count as f64)]
+        Note::TooFew { agent_count, .. } | Note::FailsWithMore { agent_count, .. } => {
+            vec![load(*agent_count)]
         }
-        Note::ExceedsKvCache { agent_count, attempt_count, .. }
-        | Note::ExceedsQuota { agent_count, attempt_count, .. } => {
-            vec![load(*agent_count), number("oversized_calls_per_request", *attempt_count)]
+        Note::Deadlock { place, runs, .. } => {
+            let ratio = place.as_ref().map(|_| runs.count as f64 / runs.run_count as f64);
+            [of_place(&place.clone().unwrap_or_default()), vec![number("deadlocked_ratio", ratio)]].concat()
         }
-        Note::Rejections { agent_count, ratio, .. } => {
-            vec![load(*agent_count), number("rejected_ratio", *ratio)]
-        }
-        Note::Peak { top, .. } => vec![load(top.value), number("throughput_hz", top.throughput_hz.mean)],
-        Note::SessionsAtPeak { session_count } => vec![number("max_sessions", *session_count as f64)],
-        Note::Thrashing { level } => vec![load(level.value), number("cache_hit_ratio", level.hit_ratio)],
-        Note::BlindRouter { hit_ratio } => vec![number("cache_hit_ratio", *hit_ratio)],
+        Note::Peak { top, session_count, .. } => vec![
+            load(top.value),
+            number("throughput_hz", top.throughput_hz.mean),
+            number("max_sessions", session_count.map(|count| count as f64)),
+        ],
+        Note::Thrashing { level, .. } => vec![load(level.value), number("cache_hit_ratio", level.hit_ratio)],
+        Note::BlindRouter { hit_ratio, .. } => vec![number("cache_hit_ratio", *hit_ratio)],
         _ => return None,
     })
 }
 
-/// The notes on cost, on one job and on reuse.
+/// The notes on one job and on reuse.
 fn of_result(note: &Note) -> Option<Vec<Entry>> {
     Some(match note {
-        Note::Cost { each, daily, .. } => {
-            vec![number("cost_per_request", each.mean), number("cost_per_day", daily.map(|cost| cost.mean))]
-        }
-        Note::Speedup { speedup, .. } | Note::FurtherSpeedup { speedup } => vec![
+        Note::Speedup { speedup, .. } | Note::FurtherSpeedup { speedup, .. } => vec![
             load(speedup.agent_count),
             number("other_load", f64::from(speedup.fewer_count)),
             number("speed_factor", speedup.gain.mean),
         ],
-        Note::CostOfJob { agent_count, total, .. } => {
-            vec![load(*agent_count), number("total_cost", total.map(|cost| cost.mean))]
-        }
-        Note::CostOfStart { agent_count, total, .. } => {
-            vec![load(*agent_count), number("total_cost", total.mean)]
-        }
-        Note::TimeUse { agent_count, ratios } => {
+        Note::TimeUse { agent_count, ratios, .. } => {
             let useful = ratios.iter().find(|(metric, _)| *metric == MetricKey::UsefulTime);
             vec![load(*agent_count), number("useful_time_ratio", useful.map(|(_, ratio)| *ratio))]
         }
         Note::QuotaOfBacklog { agent_count, time_s, .. } => {
             vec![load(*agent_count), number("backlog_done_s_max", *time_s)]
         }
-        Note::Reuse { agent_count, ratio, wrong_ratio } => vec![
+        Note::Reuse { agent_count, ratio, wrong_ratio, .. } => vec![
             load(*agent_count),
             number("reuse_ratio", *ratio),
             number("wrong_by_reuse_ratio", *wrong_ratio),
@@ -212,7 +237,7 @@ fn of_comparison(note: &Note) -> Option<Vec<Entry>> {
             entries.push(number("added_s", cause.map(|cause| cause.added_s)));
             entries
         }
-        Note::Slower { slower } => vec![name("topology", Some(&slower.names[0]))],
+        Note::Slower { slower, .. } => vec![name("topology", Some(&slower.names[0]))],
         Note::RankingOfSweep { case_count, wins, tie_count, .. } => vec![
             number("case_count", *case_count as f64),
             number("win_count", wins.iter().map(|(_, count)| *count as f64).sum::<f64>()),
@@ -237,48 +262,28 @@ fn of_comparison(note: &Note) -> Option<Vec<Entry>> {
     })
 }
 
-/// The notes on a recording or a table.
+/// The notes on a recording.
 fn of_input(note: &Note) -> Option<Vec<Entry>> {
     Some(match note {
+        Note::WayToLimit { peak_call_count, .. } => {
+            vec![number("peak_call_count", f64::from(*peak_call_count))]
+        }
         Note::ModelDemand { calls_at_once, calls_per_minute, tokens_per_minute, .. } => vec![
             number("calls_at_once", *calls_at_once),
             number("calls_per_minute", *calls_per_minute),
             number("tokens_per_minute", *tokens_per_minute),
         ],
-        Note::NeededQuotas { level, calls_at_once, calls_per_minute, tokens_per_minute } => vec![
-            number("needed_at_once", calls_at_once / level),
-            number("needed_calls_per_minute", calls_per_minute / level),
-            number("needed_tokens_per_minute", tokens_per_minute.map(|tokens| tokens / level)),
-        ],
-        Note::NeedsOfTarget { checks } => of_needs(checks),
-        Note::TableCeiling { table } => {
-            let (least, most) = table.ceiling();
-            let first_near_best = table.sizes()[ScalingTable::first_near_best(&table.rates())];
-            vec![load(most.map_or(first_near_best, |_| least))]
-        }
-        Note::TableShape { table } => vec![
-            number("below_peak_ratio", 1.0 - table.last_to_best()),
-            number("lost_per_user_ratio", table.slowdown_at(table.last_size()).map(|own| 1.0 - 1.0 / own)),
-        ],
         _ => return None,
     })
 }
 
-fn of_needs(checks: &ForecastChecks) -> Vec<Entry> {
-    let requests = checks.needs.iter().find(|need| need.subject == NeedSubject::Requests);
-    let calls = checks.needs.iter().find(|need| matches!(need.subject, NeedSubject::Model(_)));
-    vec![
-        number("requests_at_once", requests.map(|need| need.count)),
-        number("calls_at_once", calls.filter(|_| has_one_model(checks)).map(|need| need.count)),
-    ]
-}
-
 /// The agent count, or the value of the searched key, that a note is about.
-fn load(value: impl Into<f64>) -> Entry {
+pub fn load(value: impl Into<f64>) -> Entry {
     number("load", value.into())
 }
 
-fn number(label: &'static str, value: impl Into<Option<f64>>) -> Entry {
+/// A number with its name.
+pub fn number(label: &'static str, value: impl Into<Option<f64>>) -> Entry {
     let of = |value: f64| match value.fract() == 0.0 {
         true => Value::Whole(value as i64),
         false => Value::Number(rounded(value, DIGIT_COUNT)),

@@ -1,33 +1,26 @@
 //! Reports the results of ceiling searches as answers, tables, datasets and charts.
 
-mod answer;
-mod cause;
 mod coverage;
-mod deadlock;
-mod hosted;
-mod notes;
 #[cfg(feature = "charts")]
 mod pictures;
 mod records;
-mod replayed;
 mod table;
-mod value;
 
 use std::borrow::Cow;
 
-use ceiling_core::metrics::MetricKey;
-use ceiling_scenario::{Limit, Loaded, Model};
-use ceiling_study::analysis::{Estimate, ScalabilityLaw, closed_form_ceiling, saturation};
+use ceiling_scenario::{Loaded, Model};
+use ceiling_study::analysis::{ScalabilityLaw, closed_form_ceiling, saturation};
+use ceiling_study::answer::{Amount, Answers, Axis, Observed, TopologyAnswer};
 use ceiling_study::search::FoundCeiling;
 use ceiling_study::search::what_if::Searched;
 use ceiling_study::session::{CeilingRow, CrossoverRow, FoundCeilings};
 use ceiling_wording::answer::AnswerRecord;
-use ceiling_wording::form::LineRecord;
+use ceiling_wording::ceiling_value::CeilingValue;
+use ceiling_wording::form::{Form, LineRecord};
 use ceiling_wording::notation::exact;
-use ceiling_wording::terms::{Axis, Terms};
+use ceiling_wording::sentences;
+use ceiling_wording::terms::Terms;
 
-pub(super) use answer::narrowed;
-pub(super) use cause::bottleneck;
 pub use coverage::{Coverage, CoverageSearch, coverage_csv, coverage_table};
 #[cfg(feature = "charts")]
 pub use pictures::ceiling_pictures;
@@ -36,7 +29,6 @@ pub use records::{
     evaluations_csv,
 };
 pub use table::{brief_ceiling_table, ceiling_table, verbose_ceiling_table};
-pub(super) use value::CeilingValue;
 
 /// A scenario, and the ceilings of its topologies.
 #[derive(Clone, Debug)]
@@ -60,7 +52,8 @@ impl<'a> CeilingStudy<'a> {
 
     /// The typed answer for each topology.
     pub fn answers(&self) -> Vec<AnswerRecord> {
-        self.ceilings.iter().map(|row| answer::record(self, row)).collect()
+        let record = |row| AnswerRecord::of(&self.loaded.scenario, &TopologyAnswer::of(&self.observed(row)));
+        self.ceilings.iter().map(record).collect()
     }
 
     /// All that the ceilings meet. A requirement on one topology starts with its name.
@@ -74,35 +67,48 @@ impl<'a> CeilingStudy<'a> {
         all
     }
 
-    /// Whether every topology has a requirement on the utilization of all its resources.
-    fn limits_all_resources(&self) -> bool {
-        let covers_all = |limit: &Limit| {
-            matches!(limit.figure(), Some(MetricKey::BusiestResource | MetricKey::HottestStation))
-        };
-        let common = &self.loaded.scenario.ceiling.limits;
-        self.ceilings.iter().all(|row| row.own_limits.as_ref().unwrap_or(common).iter().any(covers_all))
+    /// What the search for one topology has observed.
+    fn observed<'b>(&'b self, row: &'b CeilingRow) -> Observed<'b> {
+        let limits = row.own_limits.as_ref().unwrap_or(&self.loaded.scenario.ceiling.limits);
+        Observed::of_search((self.loaded, row.topology), &self.searched, limits, &row.found)
+    }
+
+    /// The answer on the topologies of these rows.
+    fn form(&self, rows: &[CeilingRow]) -> Form {
+        let observed: Vec<Observed<'_>> = rows.iter().map(|row| self.observed(row)).collect();
+        sentences(&Answers::of(&observed), &self.terms())
     }
 
     /// The verdict on each topology, for the page.
     pub(crate) fn verdict_lines(&self) -> Vec<LineRecord> {
-        answer::form(self).lines().into_iter().filter(LineRecord::is_verdict).collect()
+        self.form(&self.ceilings).lines().into_iter().filter(LineRecord::is_verdict).collect()
     }
 
     /// The answer for a topology if the work does not succeed at the reported value.
     #[cfg(feature = "files")]
     pub fn failure(&self, row: &CeilingRow) -> Option<String> {
-        answer::failure(self, &row.found).map(|verdict| verdict.text())
+        row.found.violation()?;
+        let line = ceiling_study::answer::VerdictLine::of(&self.observed(row));
+        Some(ceiling_wording::verdict::Line::of(&line, &self.terms()).text())
     }
 
     /// The nouns and units of the answer.
     fn terms(&self) -> Terms {
-        let axis = match &self.searched {
-            Searched::Agents if self.is_of_replayed_load() => Axis::Users,
-            Searched::Agents => Axis::Count,
-            Searched::Load(key) if self.is_of_replayed_load() => Axis::Requests(key.unit.clone()),
-            Searched::Load(key) | Searched::Need(key, _) => Axis::Key(key.key.clone(), self.unit()),
-        };
-        Terms { axis, rate_unit: self.rate_unit(), ..Terms::of(&self.loaded.scenario) }
+        Terms { rate_unit: self.rate_unit(), ..Terms::of(&self.loaded.scenario) }
+    }
+
+    fn axis(&self) -> Axis {
+        Axis::of_search(&self.loaded.scenario, &self.searched)
+    }
+
+    /// Whether the search is over the load of a replay: its users, or its arrival rate.
+    fn is_of_replayed_load(&self) -> bool {
+        self.axis().is_of_recorded_load(&self.loaded.scenario)
+    }
+
+    /// The load at which the bottleneck saturates. A replay has one even if rejected calls end requests before it.
+    fn capacity(&self, found: &FoundCeiling) -> Option<f64> {
+        if self.is_of_replayed_load() { found.saturation() } else { found.capacity() }
     }
 
     /// The scenario as it was searched.
@@ -127,12 +133,9 @@ impl<'a> CeilingStudy<'a> {
         }
     }
 
-    /// An estimate of the search variable.
-    fn value(&self, found: &FoundCeiling, estimate: Estimate) -> CeilingValue {
-        let of_agents = CeilingValue::of_agents(&self.loaded.scenario, found, found.basis());
-        of_agents
-            .filter(|_| self.searched == Searched::Agents)
-            .unwrap_or_else(|| CeilingValue::of_key(estimate, found.basis()))
+    /// The estimate of the search variable.
+    fn value(&self, found: &FoundCeiling) -> Option<CeilingValue> {
+        Some(CeilingValue::of(&Amount::of_search(&self.axis(), found, found.basis())?))
     }
 
     /// The fitted Universal Scalability Law, if the search was for the largest agent count. It cannot describe a collapse.
@@ -162,14 +165,7 @@ impl<'a> CeilingStudy<'a> {
     }
 }
 
-/// Agent counts from this value upward are shown without decimals.
-const WHOLE_MIN: f64 = 100.0;
-
-/// Rounds a ceiling in agents for display. If decimals are dropped, it rounds to the safe side, like
-/// [`FoundCeiling::whole`].
-pub(super) fn in_agents(found: &FoundCeiling, estimate: Estimate) -> Estimate {
-    match found.whole() {
-        Some(whole) if estimate.mean >= WHOLE_MIN => Estimate { mean: whole as f64, ..estimate },
-        _ => estimate,
-    }
+/// The most utilized resource at the ceiling, such as `hub CPU`, with its worst period.
+pub(super) fn bottleneck(found: &FoundCeiling) -> Option<String> {
+    found.bottleneck_queue().as_ref().map(ceiling_wording::phrases::bottleneck)
 }

@@ -1,8 +1,10 @@
 //! Charts of a search: the ceilings as bars with intervals, and throughput with the fitted scalability law.
 
+use ceiling_study::answer::busy_cores;
 use ceiling_study::search::Ending;
 use ceiling_study::search::what_if::Searched;
 use ceiling_study::session::CeilingRow;
+use ceiling_wording::loads::projection;
 use ceiling_wording::phrases::limit_label;
 
 use super::super::OutputFile;
@@ -11,9 +13,7 @@ use super::super::charts::{
     Series, Stroke, Unit,
 };
 use super::super::pictures::{heading_of_search, recovery_chart, rendered, with_question_as_title};
-use super::notes::projection;
 use super::{CeilingStudy, exact};
-use crate::report::cpu_notes::busy_cores;
 use crate::report::rate_unit::convert_panel;
 
 /// If the largest ceiling exceeds the smallest by this factor, they are drawn as dots on a log axis.
@@ -110,20 +110,20 @@ fn bar(study: &CeilingStudy<'_>, row: &CeilingRow) -> IntervalBar {
         let value = format!("{}{}", exact(check.value), study.unit());
         return IntervalBar::absent(format!("the work fails at {value}"), colour);
     }
-    match (found.estimate, found.ending, found.holds_at) {
-        (Some(estimate), ..) => {
+    match (found.estimate.zip(study.value(found)), found.ending, found.holds_at) {
+        (Some((estimate, value)), ..) => {
             let half = estimate.half_width.unwrap_or(0.0);
             let needs = if found.is_need { "needs " } else { "" };
-            let note = format!("{needs}{}{at}", study.value(found, estimate).short(&study.unit()));
+            let note = format!("{needs}{}{at}", value.short(&study.unit()));
             let bar = IntervalBar::to(estimate.mean, colour).with_note(note);
             bar.with_interval(estimate.mean - half, estimate.mean + half).with_marks(study.closed_form(row))
         }
         (None, Ending::HoldsThroughout, Some(up_to)) => IntervalBar::beyond(up_to, colour)
-            .with_note(format!("at least {}{}", exact(up_to), projection(found))),
+            .with_note(format!("at least {}{}", exact(up_to), projection(found.projected_from()))),
         (None, Ending::BudgetSpent, Some(up_to)) => IntervalBar::beyond(up_to, colour).with_note(format!(
             "at least {}{}, event budget exhausted",
             exact(up_to),
-            projection(found)
+            projection(found.projected_from())
         )),
         (None, Ending::NeverHolds, _) => IntervalBar::absent("requirements never met", colour),
         (None, ..) => IntervalBar::absent("no estimate", colour),

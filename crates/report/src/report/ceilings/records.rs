@@ -6,11 +6,12 @@ use ceiling_study::run::pooled_estimate;
 use ceiling_study::search::Evaluation;
 use ceiling_study::search::what_if::Searched;
 use ceiling_study::session::CeilingRow;
+use ceiling_wording::phrases::violations;
+use ceiling_wording::terms::Terms;
 use serde_json::json;
 
 use super::super::dataset::{Dataset, Rows};
 use super::CeilingStudy;
-use super::answer::{answer, violation};
 
 /// Returns a row per topology, with its ceiling, the predictions of theory and the fitted scalability law.
 pub fn ceilings(study: &CeilingStudy<'_>) -> Dataset {
@@ -79,9 +80,14 @@ pub fn ceilings(study: &CeilingStudy<'_>) -> Dataset {
             "If `is_needed`: the agent count above which a limit is violated again.",
             |row| Some(row.found.too_many.as_ref()?.estimate?.mean),
         )
-        .text("answer", "The answer that `ceiling find` prints.", |row| answer(study, row))
+        .text("answer", "The answer that `ceiling find` prints.", |row| {
+            study.form(std::slice::from_ref(row)).full().trim_end().to_owned()
+        })
         .text("violation", "Why the work fails at the reported value. Empty if it succeeds.", |row| {
-            violation(&row.found)
+            row.found
+                .check()
+                .map(|check| violations(&check.judgement.violations, &Terms::default()))
+                .unwrap_or_default()
         });
     with_projection_column(study, rows).finish()
 }

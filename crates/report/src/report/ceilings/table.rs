@@ -11,19 +11,16 @@ use ceiling_wording::form::WIDTH;
 use ceiling_wording::notation::ceiling_estimate;
 use ceiling_wording::phrases::limit_label;
 
-use super::answer::form;
-use super::cause::bottleneck;
-use super::value::counts_users;
-use super::{CeilingStudy, exact};
+use super::{CeilingStudy, bottleneck, exact};
 
 /// Formats the answer and a table row for each topology, followed by any crossovers and notes.
 pub fn ceiling_table(study: &CeilingStudy<'_>) -> String {
-    [form(study).full(), main_table(study), crossovers(study), notes(study)].concat()
+    [study.form(&study.ceilings).full(), main_table(study), crossovers(study), notes(study)].concat()
 }
 
 /// Like [`ceiling_table`], for one screen: the answer has only the notes that fit, and no line is too wide.
 pub fn brief_ceiling_table(study: &CeilingStudy<'_>) -> String {
-    let brief = form(study).brief();
+    let brief = study.form(&study.ceilings).brief();
     let footer = if brief.omitted_count > 0 {
         format!("\n{}", brief.footer("the details of the search"))
     } else {
@@ -35,11 +32,11 @@ pub fn brief_ceiling_table(study: &CeilingStudy<'_>) -> String {
 /// Like [`ceiling_table`], with details on the searches, the predictions of theory and the fitted scalability law.
 pub fn verbose_ceiling_table(study: &CeilingStudy<'_>) -> String {
     let details = details_table(study) + &scalability_table(study);
-    [form(study).full(), main_table(study), crossovers(study), details, notes(study)].concat()
+    [study.form(&study.ceilings).full(), main_table(study), crossovers(study), details, notes(study)].concat()
 }
 
 fn main_table(study: &CeilingStudy<'_>) -> String {
-    let is_users = study.searched == Searched::Agents && counts_users(&study.loaded.scenario);
+    let is_users = study.searched == Searched::Agents && study.loaded.scenario.agents_are_users();
     // The trailing empty column keeps the capacity right-aligned.
     let heading =
         ["topology", &value_heading(study), "requirement", "bottleneck", "capacity", ""].map(str::to_owned);
@@ -128,8 +125,8 @@ fn value(study: &CeilingStudy<'_>, row: &CeilingRow) -> String {
     if found.unmeasured.iter().any(is_of_cost) && found.holds_at.is_some() {
         return "undecided".to_owned();
     }
-    if let Some(estimate) = found.estimate {
-        return study.value(found, estimate).short(&unit);
+    if let Some(value) = study.value(found) {
+        return value.short(&unit);
     }
     let at = |value: Option<f64>| value.map_or_else(dash, |value| format!("{}{unit}", exact(value)));
     let mark = if found.projected_from().is_some() { " (projected)" } else { "" };

@@ -11,8 +11,8 @@ use ceiling_wording::metrics::TIME_USES;
 use ceiling_wording::notation::Notation;
 use ceiling_wording::phrases::integer;
 
-use crate::report::cost_note::is_in_first_wave;
 use crate::report::paths::Windows;
+use crate::report::status::is_in_first_wave;
 use crate::report::table::wrong_by_reuse_note;
 use crate::report::{RunStudy, SweepStudy};
 

@@ -3,14 +3,16 @@
 use ceiling_charts::{Chart, Colour, Guide, Heading, Panel, Point};
 use ceiling_core::metrics::MetricKey;
 use ceiling_scenario::Limited;
+use ceiling_study::answer::{HeadlineMetric, Saving};
 use ceiling_study::run::CellResult;
+use ceiling_wording::metrics::group_suffix;
 
 use super::by_agent_count::{agents, clamp_fractions, lines_over, run_keys, topology_series};
 use super::heading;
 use super::single_agent_count::as_bars;
 use crate::report::RunStudy;
 use crate::report::finding::Finding;
-use crate::report::headline_metric::HeadlineMetric;
+use crate::report::headline_chart;
 use crate::report::rate_unit::convert_panel;
 
 /// With more topologies than this, utilization lines overlap near the limit, so ceilings are drawn as bars.
@@ -35,7 +37,9 @@ pub(super) fn answer(study: &RunStudy<'_>) -> Option<Chart> {
     if let Some(chart) = asks_for_speedup.then(|| super::one_job::speedup(study)).flatten() {
         return Some(Chart { heading: with_question_as_title(chart.heading), ..chart });
     }
-    let asks_for_saving = loaded.scenario.agent_counts.len() == 1 && study.has_saving();
+    let saves = |topology| Saving::of(study.grid(), topology).is_some();
+    let asks_for_saving =
+        loaded.scenario.agent_counts.len() == 1 && study.topologies().into_iter().any(saves);
     if let Some(chart) = asks_for_saving.then(|| super::cost::cost(study)).flatten() {
         return Some(Chart { heading: with_question_as_title(chart.heading), ..chart });
     }
@@ -72,7 +76,7 @@ fn headline(study: &RunStudy<'_>) -> Option<Chart> {
     let findings = study.topologies().into_iter().map(|topology| Finding::of(study, topology));
     let findings: Vec<Finding> = findings.filter_map(Finding::into_point).collect();
     let study = &RunStudy { loaded: study.loaded, cells: &cells, found: &[] };
-    let mut series = match subject.is_share() {
+    let mut series = match headline_chart::is_share(subject.metric) {
         true => clamp_fractions(topology_series(study, subject.metric)),
         false => topology_series(study, subject.metric),
     };
@@ -80,14 +84,15 @@ fn headline(study: &RunStudy<'_>) -> Option<Chart> {
         finding.add_to(&mut series, |limit| limit.figure() == Some(subject.metric));
     }
     let values = series.iter().flat_map(|line| &line.points).filter_map(Point::value);
+    let limits = headline_chart::limits(study.loaded, subject.metric);
     let mut panel =
-        Panel::new("", subject.axis(values)).with_series(series).with_guides(subject.limits.clone());
+        Panel::new("", headline_chart::axis(subject.metric, values)).with_series(series).with_guides(limits);
     if subject.is_limited || Limited::Metric(subject.metric).is_busy_share() {
         panel.guides.extend(marks(study, &findings));
     }
     let lines = lines_over(agents(), [convert_panel(rate_unit, panel)])?.with_keys(run_keys(study));
-    let title =
-        format!("{}{}{}", subject.caption(), subject.group_suffix(study.loaded), super::by_count(study));
+    let group = group_suffix(subject.group_name(study.loaded).as_deref());
+    let title = format!("{}{group}{}", headline_chart::caption(subject.metric), super::by_count(study));
     Some(Chart::lines(with_question_as_title(heading(study, &title)), lines))
 }
 

@@ -6,7 +6,7 @@ use ceiling_study::analysis::Estimate;
 use ceiling_study::run::CellResult;
 
 use crate::report::RunStudy;
-use crate::report::remedies::status_label;
+use crate::report::status::status_label;
 
 /// The x axis.
 pub(super) fn agents() -> Axis {

@@ -8,7 +8,7 @@ use ceiling_wording::phrases::agents;
 use super::{heading, short_count};
 use crate::report::RunStudy;
 use crate::report::models::{Cost, ModelSummary, TOKEN_LABELS};
-use crate::report::remedies::status_label;
+use crate::report::status::status_label;
 
 /// The index of the color of each kind of token.
 const TOKEN_COLORS: [usize; 4] = [0, 1, 6, 3];
@@ -37,7 +37,7 @@ pub(super) fn cost(study: &RunStudy<'_>) -> Option<Chart> {
     let cells = || study.cells.iter().filter(has_results);
     let largest = cells().map(|cell| cell.cell.agent_count).max().filter(|_| !segments.is_empty())?;
     let mut periods: Vec<Period> = vec![|model| model.cost, |model| model.cost_per_day];
-    periods.truncate(if study.has_daily_cost() { 2 } else { 1 });
+    periods.truncate(if study.grid().has_daily_cost() { 2 } else { 1 });
     let is_by_agent_count = study.loaded.scenario.agent_counts.len() > 1
         && segments.len() <= SEGMENT_COUNT_MAX
         && cells().all(|cell| cell.estimate_of(MetricKey::CostPerRequest).is_some());

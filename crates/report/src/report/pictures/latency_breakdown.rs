@@ -10,7 +10,7 @@ use ceiling_study::run::CellResult;
 use super::{heading, short_count};
 use crate::report::RunStudy;
 use crate::report::latency_components::{BARRIER, labeled_parts};
-use crate::report::remedies::status_label;
+use crate::report::status::status_label;
 
 /// A segment of a bar: a whole component, or execution time split into the join barrier and the rest.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -32,6 +32,9 @@ mod traffic;
 pub(super) use answer::{titled, with_question_as_title};
 pub(super) use by_agent_count::{marked, unsettled_key};
 use ceiling_scenario::Model;
+use ceiling_study::answer::Load;
+use ceiling_wording::loads;
+use ceiling_wording::terms::Terms;
 pub(super) use provider::TITLE_OF_MODELS;
 pub(super) use recovery::recovery_chart;
 pub use sensitivity::sensitivity_pictures;
@@ -191,7 +194,7 @@ fn charts(study: &RunStudy<'_>) -> Vec<(&'static str, Chart)> {
 /// An agent count as text, or the load that it stands for in a replay.
 fn size(study: &RunStudy<'_>, agent_count: u32) -> String {
     match study.loaded.scenario.recording {
-        Some(_) => ceiling_wording::replay::load(&study.loaded.scenario, agent_count),
+        Some(_) => loads::load(&Load::of_count(&study.loaded.scenario, agent_count), &Terms::default()),
         None => ceiling_numbers::counted(
             agent_count,
             if study.loaded.scenario.agents_are_users() { "user" } else { "agent" },

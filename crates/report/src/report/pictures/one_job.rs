@@ -2,6 +2,7 @@
 
 use ceiling_charts::{Axis, Bar, Chart, Colour, Guide, Measure, Panel, Part, Point, Series, Size, Unit};
 use ceiling_core::metrics::{MetricKey, RunStatus};
+use ceiling_study::answer::helpful_count_max;
 use ceiling_study::run::{CellResult, CostBasis};
 
 use ceiling_wording::metrics::TIME_USES;
@@ -12,8 +13,7 @@ use super::by_agent_count::{agents, lines_over, run_keys, topology_series};
 use super::heading;
 use super::latency_breakdown::bars_of_cells;
 use crate::report::RunStudy;
-use crate::report::remedies::status_label;
-use crate::report::run_answer::one_job::helpful_count_max;
+use crate::report::status::status_label;
 
 /// The index of the color of each use of time, in the order of [`TIME_USES`].
 const USE_COLORS: [usize; 5] = [6, 1, 2, 5, 0];
@@ -28,7 +28,7 @@ pub(super) fn speedup(study: &RunStudy<'_>) -> Option<Chart> {
     speedups.push(Series::new("linear scaling", Colour::Ideal).with_points(ideal).dotted());
     let cost = CostBasis::of(compared).map_or("cost", cost_noun);
     let mut ends: Vec<Option<u32>> =
-        study.topologies().into_iter().map(|index| helpful_count_max(study, index)).collect();
+        study.topologies().into_iter().map(|index| helpful_count_max(study.grid(), index)).collect();
     ends.dedup();
     let end = ends[0]
         .filter(|_| ends.len() == 1)

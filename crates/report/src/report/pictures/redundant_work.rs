@@ -2,11 +2,11 @@
 
 use ceiling_charts::{Axis, Chart, Colour, Guide, Panel, Size, Unit};
 use ceiling_core::metrics::MetricKey;
+use ceiling_study::answer::{Observed, agents_at_end_of_data};
 
 use super::by_agent_count::{agents, clamp_fractions, lines_over, run_keys, topology_series};
 use super::heading;
 use crate::report::RunStudy;
-use crate::report::sharing_notes::agents_at_end_of_data;
 
 pub(super) fn redundant_work(study: &RunStudy<'_>) -> Option<Chart> {
     let panel = |title: &str, metric| {
@@ -45,7 +45,7 @@ fn fraction(study: &RunStudy<'_>, title: &str, metric: MetricKey, ratio_max: f64
 }
 
 fn side_by_side(study: &RunStudy<'_>, panels: [Panel; 3], title: &str) -> Option<Chart> {
-    let end_of_data = agents_at_end_of_data(study);
+    let end_of_data = agents_at_end_of_data(&Observed::of_grid(study.grid()));
     let title = &format!("{title}{}", if end_of_data == Some(0.0) { " (a forecast)" } else { "" });
     let end_of_data = end_of_data.filter(|count| *count > 0.0);
     let panels = panels.map(|panel| {

@@ -11,8 +11,8 @@ use super::by_agent_count::{agents, clamp_fraction, lines_over, marked, unsettle
 use super::heading;
 use crate::report::RunStudy;
 use crate::report::headline_chart::limits;
-use crate::report::remedies::status_label;
 use crate::report::resource_types::{VISIBLE_MIN, label, resource_types};
+use crate::report::status::status_label;
 
 /// The indices of the component colors that are dark enough for lines.
 const DARK_PARTS: [usize; 10] = [3, 2, 1, 6, 5, 10, 14, 7, 9, 12];

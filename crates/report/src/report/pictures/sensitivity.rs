@@ -7,10 +7,10 @@ use ceiling_scenario::Variation;
 use ceiling_scenario::internal::Spelling;
 use ceiling_study::analysis::Estimate;
 use ceiling_study::basis::Sensitivity;
+use ceiling_wording::ceiling_value::in_agents;
 use ceiling_wording::notation::ceiling_estimate;
 
 use super::{heading_of_search, rendered};
-use crate::report::ceilings::in_agents;
 use crate::report::sensitivity::{Effect, Row, changed, moving};
 use crate::report::{OutputFile, RunStudy};
 
@@ -49,7 +49,7 @@ fn file_name(topology: &str) -> String {
 
 fn chart(study: &RunStudy<'_>, sensitivity: &Sensitivity) -> Option<Chart> {
     let name = &study.loaded.scenario.topologies[sensitivity.topology].name;
-    let estimate = in_agents(&sensitivity.base, sensitivity.base.estimate?);
+    let estimate = in_agents(sensitivity.base.estimate?, sensitivity.base.is_need);
     let moving = moving(sensitivity);
     if moving.is_empty() {
         return None;

@@ -7,7 +7,7 @@ use ceiling_study::run::CellResult;
 
 use super::{heading, short_count};
 use crate::report::RunStudy;
-use crate::report::remedies::status_label;
+use crate::report::status::status_label;
 
 /// Selects the quantity to stack for a message type.
 type Amount = fn(&KindTraffic) -> Option<f64>;

@@ -192,7 +192,7 @@ fn station_utilization(study: &RunStudy<'_>, cell: &CellResult) -> Option<String
 
 /// The time until no work was waiting for an agent, or a lower bound if the run never caught up.
 fn caught_up(study: &RunStudy<'_>, cell: &CellResult) -> Option<String> {
-    match study.has_caught_up(cell) {
+    match study.grid().has_caught_up(cell) {
         true => estimate(study, cell, MetricKey::CaughtUp, Notation::Seconds),
         false => Some(format!("> {}", Notation::Seconds.number(mean(cell, MetricKey::CaughtUp)?, 3))),
     }

@@ -1,15 +1,15 @@
 //! The table of calls, tokens and cost by model, which is shown if prices are known or several models are used.
 
-use ceiling_core::metrics::{MetricKey, ResourceKind, ResourceLoad, RunStatus};
+use ceiling_core::metrics::{ResourceKind, ResourceLoad, RunStatus};
 use ceiling_numbers::price;
 use ceiling_study::analysis::utilization::OVERLOADED_RATIO;
+use ceiling_study::answer::{failed_ratio, unpriced_models};
 use ceiling_study::run::CellResult;
 use ceiling_wording::notation::{Notation, count, money};
 use ceiling_wording::notes;
 
 use super::grouped;
 use crate::report::RunStudy;
-use crate::report::cost_note::failed_ratio;
 use crate::report::models::{MODELS, ModelSummary, TOKEN_LABELS};
 
 /// A longer table, or one without named models or bodies, shows only the largest agent count of each topology.
@@ -44,7 +44,7 @@ pub(in crate::report) fn cost(study: &RunStudy<'_>) -> Option<String> {
     if rows.len() < row_count {
         notes += &format!("{MODELS} also has the smaller agent counts\n");
     }
-    if study.has_daily_cost() && rows.iter().any(|row| is_over_quota(row.cell)) {
+    if study.grid().has_daily_cost() && rows.iter().any(|row| is_over_quota(row.cell)) {
         notes += "cost/day assumes that the load lasts, which a quota above 100 % utilization may prevent\n";
     }
     if is_priced && rows.iter().any(|row| study.failed_requests(row.cell).is_some()) {
@@ -104,7 +104,7 @@ fn columns(study: &RunStudy<'_>, rows: &[Row<'_>]) -> Vec<Column> {
         column("tokens/request", &|model| model.has_tokens().then(|| count(model.tokens.iter().sum()))),
         column("cost/request", &|model| Some(money(model.cost?.total))),
         column("cost/day", &|model| {
-            Some(money(model.cost_per_day.filter(|_| study.has_daily_cost())?.total))
+            Some(money(model.cost_per_day.filter(|_| study.grid().has_daily_cost())?.total))
         }),
     ];
     for (kind, label) in TOKEN_LABELS.into_iter().enumerate() {
@@ -122,21 +122,11 @@ fn names(study: &RunStudy<'_>, is_listed: fn(&ModelSummary<'_>) -> bool) -> Vec<
     Vec::from_iter(models.map(|model| model.name.to_owned()).collect::<std::collections::BTreeSet<String>>())
 }
 
-/// The models that lack prices, if there are any, and whether each has a `[[model]]`.
-pub(in crate::report) fn unpriced_models(study: &RunStudy<'_>) -> Option<(Vec<String>, bool)> {
-    let unpriced = names(study, |model| model.has_tokens() && model.cost.is_none());
-    let is_named = |name: &String| study.loaded.file.model.iter().any(|model| model.name == *name);
-    let are_declared = unpriced.iter().all(is_named);
-    (!unpriced.is_empty()).then_some((unpriced, are_declared))
-}
-
 /// A line for the models that lack prices, and one for those that lack token counts.
 fn gaps(study: &RunStudy<'_>, is_priced: bool) -> String {
-    let mut text = unpriced_models(study)
-        .map(|(names, are_declared)| {
-            format!("the cost is unknown, because {}\n", notes::cost::unpriced_models(&names, are_declared))
-        })
-        .unwrap_or_default();
+    let unpriced = unpriced_models(study.loaded, study.cells.iter().flat_map(|cell| &cell.runs));
+    let unpriced = unpriced.as_ref().map(notes::cost::missing);
+    let mut text = unpriced.map(|words| format!("{}; {}\n", words.what, words.measure)).unwrap_or_default();
     let uncounted = names(study, |model| !model.has_tokens() && model.calls > Some(0.0));
     if is_priced && !uncounted.is_empty() && !study.loaded.scenario.has_all_token_counts() {
         text += &format!(
@@ -152,10 +142,5 @@ impl RunStudy<'_> {
     pub(in crate::report) fn failed_requests(&self, cell: &CellResult) -> Option<String> {
         let ratio = failed_ratio(&cell.runs).filter(|_| self.loaded.scenario.behavior.models.is_some())?;
         Some(Notation::Percent.number(ratio, 2))
-    }
-
-    /// Whether a cost per day is meaningful. It is not for a backlog, which is paid for once.
-    pub(in crate::report) fn has_daily_cost(&self) -> bool {
-        !self.has_backlog() && self.cells.iter().any(|cell| cell.estimate_of(MetricKey::CostPerDay).is_some())
     }
 }

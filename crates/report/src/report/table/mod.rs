@@ -16,10 +16,10 @@ use ceiling_wording::notation::Notation;
 
 use super::RunStudy;
 use super::groups::groups_table;
-use super::remedies::{deadlock, status_label};
+use super::status::{deadlock, status_label};
 use activity::{activity, hosted, one_job, posts};
 use columns::{Column, columns_of_backlog, columns_of_coordination, columns_of_learning, in_rate_unit};
-pub(super) use cost::{cost, unpriced_models};
+pub(super) use cost::cost;
 use losses::losses;
 use sharing::sharing;
 pub(super) use sharing::wrong_by_reuse_note;

@@ -4,7 +4,8 @@ use ceiling_core::metrics::MetricKey;
 
 use crate::analysis::Estimate;
 use crate::judge::{Effect, Recovery, RecoveryOutcome};
-use crate::run::CostBasis;
+use crate::run::{CostBasis, QueueLoad};
+use crate::search::Slots;
 
 /// The load that the needs of a resource are about.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -26,33 +27,6 @@ pub enum WayToLimit {
     Provider,
     /// Probe the application, or import it again with its pools.
     Import,
-}
-
-/// Why a cost is unknown or incomplete.
-#[derive(Clone, Debug)]
-pub enum MissingCost {
-    /// The scenario has no prices.
-    Prices,
-    /// Some models have none.
-    PricesOfModels {
-        /// Their names.
-        names: Vec<String>,
-        /// Whether each has a `[[model]]`.
-        are_declared: bool,
-    },
-    /// No work has input tokens.
-    Input,
-    /// No work has output tokens.
-    Output,
-    /// Some steps or calls have no token counts.
-    Tokens {
-        /// Their names.
-        names: Vec<String>,
-        /// Whether the others have a cost.
-        is_partly_known: bool,
-        /// Whether they are calls of bodies.
-        has_bodies: bool,
-    },
 }
 
 /// One job with more agents, against the same job with fewer.
@@ -156,23 +130,44 @@ pub struct Rival {
     pub saved: Saved,
 }
 
-/// Why a plan lists no change.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Unchanged {
-    /// The scenario does not reproduce its input.
-    Contradicted,
-    /// The target fails only after a stall.
-    HoldsWithoutStall,
-    /// The target holds.
-    Holds,
-    /// No setting that was tried reaches the target.
-    Unreached,
-    /// The known limits hold.
-    KnownLimitsHold,
+/// What would avoid a deadlock.
+#[derive(Clone, Debug)]
+pub enum DeadlockRemedy {
+    /// There is only general advice.
+    Untried {
+        /// Whether more agents would bring more clients.
+        is_closed: bool,
+        /// Whether a search for a remedy has already had its chance.
+        is_searched: bool,
+    },
+    /// The verdict has the load that avoids it, but only a limit on the parents rules it out.
+    Limit,
+    /// These agents or units avoid it.
+    Enough {
+        /// The amounts.
+        slots: Vec<Slots>,
+        /// The runs that confirm them.
+        run_count: u32,
+        /// Whether the work keeps arriving, so that a deadlock may only have become rarer.
+        is_only_rarer: bool,
+    },
+    /// The subagents must run in their parent's process.
+    InProcess {
+        /// The ceiling or the need that the system then has.
+        agent_count: f64,
+        /// Whether it is a need.
+        is_need: bool,
+        /// Whether the search has ended before any violation.
+        is_bound: bool,
+        /// The bottleneck there.
+        bottleneck: Option<Box<QueueLoad>>,
+    },
+    /// The search has found nothing.
+    NoneFound,
 }
 
 /// The fraction by which the high end of a range exceeds the low end.
-pub(super) fn spread([lowest, highest]: &[f64; 2]) -> f64 {
+pub(in crate::answer) fn spread([lowest, highest]: &[f64; 2]) -> f64 {
     highest / lowest - 1.0
 }
 

@@ -2,10 +2,12 @@
 
 use ceiling_scenario::internal::TableColumn;
 
-use super::table::table;
+use super::cost::MissingCost;
+use crate::answer::Load;
 use crate::judge::{DecidingDefault, Effect, Extrapolation, Need, Rank, StoredCaveat};
 
-table! {
+crate::note_table! {
+    open
     /// Something that is unknown. `run` and `find` state it as a warning, and `plan` in its list of what is not known.
     pub enum Gap {
         // Self-hosted models.
@@ -18,8 +20,8 @@ table! {
         UnsizedKvCache { server: String } => "unsized_kv_cache", Rank::Alarm, Effect::Verdict;
         /// A server has more calls at once than it was measured with.
         ExtrapolatedServer { distance: Extrapolation } => "extrapolated_server", Rank::Alarm, Effect::Ratio(distance.factor - 1.0);
-        /// From this agent count upward, the runs are too short for contexts to grow.
-        ShortContexts { agent_count: u32 } => "short_contexts", Rank::Alarm, Effect::Unknown;
+        /// From this load upward, the runs are too short for contexts to grow.
+        ShortContexts { load: Load } => "short_contexts", Rank::Alarm, Effect::Unknown;
 
         // Reuse.
 
@@ -67,8 +69,8 @@ table! {
         ExtrapolatedCpu => "extrapolated_cpu", Rank::Warning, Effect::Verdict;
         /// The side of the ceiling on which the target lies.
         TooClose { remedy: Narrowing } => "too_close", Rank::Warning, Effect::Verdict;
-        /// The prices.
-        NoPrices => "no_prices", Rank::Result, Effect::None;
+        /// The cost.
+        Cost { cause: MissingCost } => "no_prices", Rank::Result, Effect::None;
 
         // Plain tables. A requirement on `column` would be decided.
 

@@ -2,11 +2,15 @@
 
 /// Declares an enum with `kind`, `rank`, `effect` and the list of its kinds. A row is
 /// `Variant { fields } => "kind", rank, effect;`, and its expressions can read the fields. A variant that wraps another
-/// enum has the expression of its kind in brackets.
-macro_rules! table {
+/// enum has the expression of its kind in brackets. No other crate can make the variants of a `closed` table.
+#[macro_export]
+macro_rules! note_table {
+    (open $($table:tt)*) => { $crate::note_table! { [doc = ""] $($table)* } };
+    (closed $($table:tt)*) => { $crate::note_table! { [non_exhaustive] $($table)* } };
     (
+        [$each:meta]
         $(#[$doc:meta])*
-        pub enum $name:ident {
+        $visibility:vis enum $name:ident {
             $(
                 $(#[$row_doc:meta])*
                 $variant:ident $({ $($field:ident: $type:ty),* })?
@@ -16,8 +20,8 @@ macro_rules! table {
     ) => {
         $(#[$doc])*
         #[derive(Clone, Debug)]
-        pub enum $name {
-            $($(#[$row_doc])* $variant $({ $(#[doc = "See the variant."] $field: $type),* })?,)*
+        $visibility enum $name {
+            $($(#[$row_doc])* #[$each] $variant $({ $(#[doc = "See the variant."] $field: $type),* })?,)*
         }
 
         #[expect(unused_variables, reason = "an expression reads only some of its row's fields")]
@@ -25,21 +29,21 @@ macro_rules! table {
             pub(crate) const OWN_KINDS: &[&str] = &[$($($kind,)?)*];
 
             /// The name of its kind in JSON.
-            pub fn kind(&self) -> &'static str {
+            $visibility fn kind(&self) -> &'static str {
                 match self {
                     $($name::$variant $({ $($field),* })? => $($kind)? $($inner_kind)?,)*
                 }
             }
 
             /// Its importance in the short form of an answer.
-            pub fn rank(&self) -> Rank {
+            $visibility fn rank(&self) -> $crate::judge::Rank {
                 match self {
                     $($name::$variant $({ $($field),* })? => $rank,)*
                 }
             }
 
             /// How far it may move the answer.
-            pub fn effect(&self) -> Effect {
+            $visibility fn effect(&self) -> $crate::judge::Effect {
                 match self {
                     $($name::$variant $({ $($field),* })? => $effect,)*
                 }
@@ -47,5 +51,3 @@ macro_rules! table {
         }
     };
 }
-
-pub(super) use table;

@@ -2,15 +2,14 @@
 
 use ceiling_core::internal::ResourceId;
 use ceiling_core::metrics::MetricKey;
-use ceiling_model::swarm::FaultSchedule;
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::Limit;
 use ceiling_scenario::internal::Ignored;
 
 use crate::analysis::{start_up_bias, work_bias};
 use crate::judge::{
-    AfterFaults, BeyondMeasured, DeadlockedRuns, Effect, FaultAssumption, LeaseEffect, LeaseFinding,
-    LimitCheck, LongQuotas, Rank, Sample, SessionStart, Standing, StoredCaveat, StoredHeading,
+    BeyondMeasured, DeadlockedRuns, Effect, FaultAssumption, FaultImpact, LeaseEffect, LimitCheck,
+    LongQuotas, Rank, Sample, SessionStart, Shed, Standing, StoredCaveat, StoredHeading,
 };
 use crate::run::QueueLoad;
 
@@ -22,12 +21,6 @@ const BIAS_MIN: f64 = 0.03;
 const IDLE_BIAS_MIN: f64 = 0.5;
 const BUSY_MIN: f64 = 0.1;
 
-/// Shed load is reported from this fraction upward.
-const SHED_RATIO_MIN: f64 = 0.01;
-
-/// Availability is reported if it is below this value.
-const AVAILABILITY_MIN: f64 = 0.99;
-
 /// A qualification of a verdict.
 #[derive(Clone, Debug)]
 pub enum Caveat {
@@ -37,30 +30,18 @@ pub enum Caveat {
     YoungSessions,
     /// The queue is overloaded in a period, which no limit forbids.
     Overloaded(QueueLoad),
-    /// Something is down for a while, and then has no utilization. Holds the availability, if it is low.
-    Outage(Option<f64>),
-    /// What the faults have done to the tasks.
-    AfterFaults(AfterFaults),
+    /// What the faults have done to the work.
+    Faults(FaultImpact),
     /// How the runs treat a fault.
     FaultAssumption(FaultAssumption),
-    /// A run drops a healthy agent this many times, and no fault explains that.
-    FalseDeaths(f64),
     /// The metric of this limit is measured over all periods together.
     Pooled(Limit),
     /// A deadlock is possible, but did not occur in this many simulated seconds.
     NoDeadlockSeen(f64),
     /// This quota is never restored.
     NeverRestored(ResourceId),
-    /// Admission control rejects this fraction of the requests.
-    Rejected(f64),
-    /// A fallback answers this fraction of the calls.
-    Fallbacks(f64),
-    /// This fraction of the subagents never starts.
-    SkippedSubagents(f64),
-    /// Full inboxes drop this fraction of the messages.
-    DroppedMessages(f64),
-    /// The budget of turns ends this fraction of the cascades.
-    CutCascades(f64),
+    /// Some work is shed.
+    Shed(Shed),
     /// What the lease of a work queue does.
     Lease(LeaseEffect),
     /// Each turn would cause this many more, so only batches or full inboxes limit the turns.
@@ -83,12 +64,16 @@ pub enum Caveat {
 macro_rules! names {
     ($($variant:ident => $name:literal,)*) => {
         impl Caveat {
-            pub(crate) const NAMES: &[&str] = &[$($name),*];
+            pub(crate) fn names() -> impl Iterator<Item = &'static str> {
+                [&[$($name),*], FaultImpact::NAMES, Shed::NAMES].into_iter().flatten().copied()
+            }
 
             /// The name of the caveat's kind in JSON.
             pub fn name(&self) -> &'static str {
                 match self {
                     $(Caveat::$variant { .. } => $name,)*
+                    Caveat::Faults(impact) => impact.names().next().unwrap_or_default(),
+                    Caveat::Shed(shed) => shed.name(),
                 }
             }
         }
@@ -99,18 +84,10 @@ names! {
     ShortRuns => "short_runs",
     YoungSessions => "young_sessions",
     Overloaded => "overloaded",
-    Outage => "outage",
-    AfterFaults => "after_faults",
     FaultAssumption => "fault_assumption",
-    FalseDeaths => "false_deaths",
     Pooled => "pooled",
     NoDeadlockSeen => "no_deadlock_seen",
     NeverRestored => "never_restored",
-    Rejected => "rejected",
-    Fallbacks => "fallbacks",
-    SkippedSubagents => "skipped_subagents",
-    DroppedMessages => "dropped_messages",
-    CutCascades => "cut_cascades",
     Lease => "lease",
     SustainedPosts => "sustained_posts",
     OwnLimits => "own_limits",
@@ -127,9 +104,9 @@ impl Caveat {
         self.is_of_search() || self.is_of_failures() || matches!(self, Caveat::Lease(_))
     }
 
-    /// Whether it names needless work, which may be why a load is not supported.
-    pub fn explains_overload(&self) -> bool {
-        matches!(self, Caveat::Lease(LeaseEffect { finding: LeaseFinding::TooShort, .. }))
+    /// What it is about. An answer has one caveat of the runs on each subject.
+    pub(crate) fn subject(&self) -> &'static str {
+        if matches!(self, Caveat::Faults(_)) { FaultImpact::NAMES[0] } else { self.name() }
     }
 
     /// Whether a search for the ceiling knows it better than the runs at one load do.
@@ -139,22 +116,13 @@ impl Caveat {
 
     /// Whether its number changes with the load, so that it belongs to the load that the verdict names.
     pub fn depends_on_load(&self) -> bool {
-        matches!(
-            self,
-            Caveat::AfterFaults(_)
-                | Caveat::FalseDeaths(_)
-                | Caveat::Rejected(_)
-                | Caveat::Fallbacks(_)
-                | Caveat::SkippedSubagents(_)
-                | Caveat::DroppedMessages(_)
-                | Caveat::CutCascades(_)
-                | Caveat::Lease(_)
-        )
+        matches!(self, Caveat::Faults(_) | Caveat::Shed(_) | Caveat::Lease(_))
     }
 
     /// Whether the caveat is part of the answer to a scenario with faults or drops.
     fn is_of_failures(&self) -> bool {
-        matches!(self, Caveat::AfterFaults(_) | Caveat::FaultAssumption(_) | Caveat::FalseDeaths(_))
+        matches!(self, Caveat::Faults(impact) if impact.is_measured())
+            || matches!(self, Caveat::FaultAssumption(_))
     }
 
     /// Its importance in the short form of an answer.
@@ -171,15 +139,11 @@ impl Caveat {
     /// How far it may move the answer.
     pub(crate) fn effect(&self) -> Effect {
         match self {
-            Caveat::ShortRuns(ratio)
-            | Caveat::Rejected(ratio)
-            | Caveat::Fallbacks(ratio)
-            | Caveat::SkippedSubagents(ratio)
-            | Caveat::DroppedMessages(ratio)
-            | Caveat::CutCascades(ratio)
-            | Caveat::Lease(LeaseEffect { duplicate_ratio: ratio, .. }) => Effect::Ratio(*ratio),
-            Caveat::AfterFaults(after) => Effect::Ratio(after.delayed_ratio),
-            Caveat::Outage(Some(availability)) => Effect::Ratio(1.0 - availability),
+            Caveat::ShortRuns(ratio) | Caveat::Lease(LeaseEffect { duplicate_ratio: ratio, .. }) => {
+                Effect::Ratio(*ratio)
+            }
+            Caveat::Faults(impact) => impact.effect(),
+            Caveat::Shed(shed) => shed.effect(),
             Caveat::NoDeadlockSeen(_) | Caveat::NeverRestored(_) | Caveat::QueuedSubagents => Effect::Verdict,
             _ => Effect::Unknown,
         }
@@ -190,8 +154,6 @@ impl Caveat {
 pub(super) fn all(sample: Sample<'_>, checks: &[LimitCheck], bottleneck: Option<&QueueLoad>) -> Vec<Caveat> {
     let (scenario, closes_s) = (sample.scenario, sample.window_s().1);
     let limits_utilization = checks.iter().any(|check| check.limit.limited.is_busy_share());
-    let material = |ratio: Option<f64>| ratio.filter(|ratio| *ratio >= SHED_RATIO_MIN);
-    let subagents = sample.mean(MetricKey::RefusedSubagents).zip(sample.mean(MetricKey::Subagents));
     let is_young = SessionStart::bias_of_run(scenario, &sample.runs[0].summary, closes_s) >= BIAS_MIN;
     let is_overloaded = |queue: &&QueueLoad| queue.period.is_some() && queue.resource.busy_ratio > 1.0;
     let is_unseen =
@@ -207,15 +169,8 @@ pub(super) fn all(sample: Sample<'_>, checks: &[LimitCheck], bottleneck: Option<
         is_young.then_some(Caveat::YoungSessions),
         searches_grow(sample),
         bottleneck.filter(is_overloaded).filter(|_| !limits_utilization).cloned().map(Caveat::Overloaded),
-        outage(sample, checks).filter(|_| limits_utilization),
         is_unseen.then_some(Caveat::NoDeadlockSeen(closes_s * sample.runs.len() as f64)),
         (is_unseen && can_fill_with_parents).then_some(Caveat::QueuedSubagents),
-        material(sample.mean(MetricKey::Rejected)).map(Caveat::Rejected),
-        material(sample.mean(MetricKey::Fallbacks)).map(Caveat::Fallbacks),
-        material(subagents.map(|(skipped, started)| skipped / (skipped + started)))
-            .map(Caveat::SkippedSubagents),
-        material(sample.mean(MetricKey::DroppedMessages)).map(Caveat::DroppedMessages),
-        material(sample.mean(MetricKey::CutCascades)).map(Caveat::CutCascades),
         LeaseEffect::of(sample).map(Caveat::Lease),
         sample.mean(MetricKey::BranchingFactor).filter(|_| is_sustained).map(Caveat::SustainedPosts),
     ];
@@ -229,17 +184,22 @@ pub(super) fn all(sample: Sample<'_>, checks: &[LimitCheck], bottleneck: Option<
             && check.limit.figure().filter(is_of_calls).is_some_and(is_missing)
     };
     let pooled = checks.iter().filter(is_pooled).map(|check| Caveat::Pooled(check.limit.clone()));
-    of_runs.into_iter().flatten().chain(pooled).chain(of_scenario(sample, bottleneck)).collect()
+    let of_runs = of_runs.into_iter().flatten().chain(Shed::of_runs(sample).map(Caveat::Shed));
+    of_runs.chain(pooled).chain(of_scenario(sample, checks, bottleneck)).collect()
 }
 
 /// The caveats that also hold for runs without metrics.
-pub(super) fn of_scenario(sample: Sample<'_>, bottleneck: Option<&QueueLoad>) -> Vec<Caveat> {
+pub(super) fn of_scenario(
+    sample: Sample<'_>,
+    checks: &[LimitCheck],
+    bottleneck: Option<&QueueLoad>,
+) -> Vec<Caveat> {
     let scenario = sample.scenario;
     let imported =
         scenario.origin.caveats.iter().filter(|one| one.applies(bottleneck.map(|queue| &queue.resource)));
     let never_restored = LongQuotas::of(scenario).never_restored.into_iter();
     let never_restored = never_restored.filter(|quota| !is_unused(sample, quota)).map(Caveat::NeverRestored);
-    (super::faults::caveats(sample).into_iter())
+    (super::faults::caveats(sample, checks).into_iter())
         .chain(never_restored)
         .chain(scenario.models_with_own_limits().map(|name| Caveat::OwnLimits(name.to_owned())))
         .chain(bottleneck.and_then(|queue| BeyondMeasured::at(sample, queue)).map(Caveat::BeyondMeasured))
@@ -283,15 +243,4 @@ fn short_runs(sample: Sample<'_>, bottleneck: Option<&QueueLoad>) -> Option<Cave
     let bias = of_work.max(of_runs);
     (bias >= if is_busy { BIAS_MIN } else { IDLE_BIAS_MIN } && scenario.workload.backlog.is_none())
         .then_some(Caveat::ShortRuns(bias))
-}
-
-fn outage(sample: Sample<'_>, checks: &[LimitCheck]) -> Option<Caveat> {
-    let faults = sample.scenario.faults.iter().filter(|fault| super::faults::has_target(sample, fault));
-    let mut outages = faults.filter(|fault| fault.effect.is_outage());
-    let availability = sample.mean(MetricKey::Availability).filter(|ratio| *ratio < AVAILABILITY_MIN);
-    let has_outage = outages.any(|fault| !matches!(fault.schedule, FaultSchedule::Once { lasts: None, .. }));
-    // The delayed tasks, or a requirement on a latency, show what the utilization does not.
-    let limits_latency = checks.iter().any(|check| check.limit.limited.is_of_latency());
-    let is_shown = availability.is_none() && (limits_latency || sample.mean(MetricKey::Delayed).is_some());
-    (has_outage && !is_shown).then_some(Caveat::Outage(availability))
 }

@@ -4,7 +4,28 @@ use ceiling_core::metrics::MetricKey;
 use ceiling_model::internal::Bodies;
 use ceiling_model::swarm::{Coordination, FaultEffect, FaultLaw, FaultSchedule, FaultTarget};
 
-use crate::judge::{Caveat, Sample};
+use crate::judge::{Caveat, Effect, LimitCheck, Sample};
+
+/// Availability is reported if it is below this value.
+const AVAILABILITY_MIN: f64 = 0.99;
+
+/// All that faults, and agents that only seem to have failed, do to the work.
+#[derive(Clone, Copy, Debug)]
+pub struct FaultImpact {
+    /// The tasks that the faults have delayed, if the runs measure that.
+    pub after: Option<AfterFaults>,
+    /// The outage that a requirement on utilization does not see.
+    pub outage: Option<Outage>,
+    /// How often a run drops a healthy agent.
+    pub false_death_count: f64,
+}
+
+/// Something is down for a while, and then has no utilization.
+#[derive(Clone, Copy, Debug)]
+pub struct Outage {
+    /// The availability, if it is low.
+    pub availability: Option<f64>,
+}
 
 /// What the faults of a scenario have done to its tasks.
 #[derive(Clone, Copy, Debug)]
@@ -15,8 +36,6 @@ pub struct AfterFaults {
     pub normal_after_s: Option<f64>,
     /// Whether any fault recurs, so that there is no such time.
     pub is_recurring: bool,
-    /// How often a run drops a healthy agent.
-    pub false_death_count: f64,
     /// The number of faults.
     pub fault_count: usize,
 }
@@ -52,8 +71,32 @@ pub enum FaultAssumption {
     NoTarget,
 }
 
+impl FaultImpact {
+    pub(super) const NAMES: &[&str] = &["after_faults", "outage", "false_deaths"];
+
+    /// The kinds in JSON of the facts that it has. Dropped agents have one only if no fault explains them.
+    pub(crate) fn names(&self) -> impl Iterator<Item = &'static str> {
+        let has = [
+            self.after.is_some(),
+            self.outage.is_some(),
+            self.after.is_none() && self.false_death_count > 0.0,
+        ];
+        FaultImpact::NAMES.iter().zip(has).filter_map(|(name, has)| has.then_some(*name))
+    }
+
+    /// Whether the runs have measured any harm.
+    pub(super) fn is_measured(&self) -> bool {
+        self.after.is_some() || self.false_death_count > 0.0
+    }
+
+    pub(super) fn effect(&self) -> Effect {
+        let unavailable = self.outage.and_then(|outage| Some(1.0 - outage.availability?));
+        Effect::largest(self.after.map(|after| after.delayed_ratio).into_iter().chain(unavailable))
+    }
+}
+
 /// The caveats of the faults that affect the topology of `sample`.
-pub(super) fn caveats(sample: Sample<'_>) -> Vec<Caveat> {
+pub(super) fn caveats(sample: Sample<'_>, checks: &[LimitCheck]) -> Vec<Caveat> {
     let faults: Vec<&FaultLaw> =
         sample.scenario.faults.iter().filter(|fault| has_target(sample, fault)).collect();
     let mut assumed: Vec<FaultAssumption> =
@@ -70,16 +113,28 @@ pub(super) fn caveats(sample: Sample<'_>) -> Vec<Caveat> {
     assumed.retain(|one| !never_returns || *one != FaultAssumption::FreeReconnects);
     let false_death_count =
         sample.mean(MetricKey::FalseDeaths).filter(|_| !never_returns).unwrap_or(0.0) * (closes_s - opens_s);
-    let after = (after_faults(sample, &faults, false_death_count).map(Caveat::AfterFaults))
-        .or((false_death_count > 0.0).then_some(Caveat::FalseDeaths(false_death_count)));
-    after.into_iter().chain(assumed.into_iter().map(Caveat::FaultAssumption)).collect()
+    let outage = outage(sample, &faults, checks);
+    let impact = Some(FaultImpact { after: after_faults(sample, &faults), outage, false_death_count });
+    let impact = impact.filter(|impact| impact.names().next().is_some()).map(Caveat::Faults);
+    impact.into_iter().chain(assumed.into_iter().map(Caveat::FaultAssumption)).collect()
+}
+
+/// An outage needs a caveat only if a requirement limits a utilization.
+fn outage(sample: Sample<'_>, faults: &[&FaultLaw], checks: &[LimitCheck]) -> Option<Outage> {
+    let has_outage = faults.iter().any(|fault| fault.effect.is_outage() && !is_lasting_outage(fault));
+    let limits_utilization = checks.iter().any(|check| check.limit.limited.is_busy_share());
+    let availability = sample.mean(MetricKey::Availability).filter(|ratio| *ratio < AVAILABILITY_MIN);
+    // The delayed tasks, or a requirement on a latency, show what the utilization does not.
+    let limits_latency = checks.iter().any(|check| check.limit.limited.is_of_latency());
+    let is_shown = availability.is_none() && (limits_latency || sample.mean(MetricKey::Delayed).is_some());
+    (has_outage && limits_utilization && !is_shown).then_some(Outage { availability })
 }
 
 fn is_lasting_outage(fault: &FaultLaw) -> bool {
     fault.effect.is_outage() && matches!(fault.schedule, FaultSchedule::Once { lasts: None, .. })
 }
 
-fn after_faults(sample: Sample<'_>, faults: &[&FaultLaw], false_death_count: f64) -> Option<AfterFaults> {
+fn after_faults(sample: Sample<'_>, faults: &[&FaultLaw]) -> Option<AfterFaults> {
     let has_time = sample.runs.iter().all(|run| run.summary.figures.value(MetricKey::NormalAfter).is_some());
     let recurs = |fault: &FaultLaw| matches!(fault.schedule, FaultSchedule::Repeated { .. });
     Some(AfterFaults {
@@ -88,13 +143,12 @@ fn after_faults(sample: Sample<'_>, faults: &[&FaultLaw], false_death_count: f64
             .filter(|_| !faults.is_empty() && !sample.misses_fault())?,
         normal_after_s: sample.mean(MetricKey::NormalAfter).filter(|_| has_time),
         is_recurring: sample.scenario.faults.iter().any(recurs),
-        false_death_count,
         fault_count: faults.len(),
     })
 }
 
 /// Whether the topology has the part that `fault` affects.
-pub(super) fn has_target(sample: Sample<'_>, fault: &FaultLaw) -> bool {
+fn has_target(sample: Sample<'_>, fault: &FaultLaw) -> bool {
     let topology = &sample.scenario.topologies[sample.topology];
     match &fault.target {
         FaultTarget::Coordinator(name) if fault.target.is_coordinator() => {

@@ -88,6 +88,22 @@ pub enum Violation {
 }
 
 impl Violation {
+    /// Those of `all` that an answer states. Work that never finishes is also late and overloads its queue, so only that
+    /// root cause counts.
+    pub fn root_causes(all: &[Violation]) -> impl Iterator<Item = &Violation> {
+        let is_root_cause = |one: &&Violation| {
+            matches!(
+                one,
+                Violation::Deadlock(_)
+                    | Violation::Outage { .. }
+                    | Violation::Stuck { .. }
+                    | Violation::NothingCompletes { .. }
+            )
+        };
+        let has_root_cause = all.iter().any(|one| is_root_cause(&one));
+        all.iter().filter(move |one| !has_root_cause || is_root_cause(one))
+    }
+
     /// Returns the metric that measures this violation. Users can set a limit on it to size a system for the
     /// requirement.
     pub fn metric(&self) -> Option<MetricKey> {

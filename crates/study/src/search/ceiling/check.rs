@@ -173,8 +173,10 @@ impl FoundCeiling {
         let runs = is_affordable
             .then(|| runs_of_cell(scenario, cell, 0..scenario.replicate_count, execution))
             .transpose()?;
-        let own = Some((value, runs.map(|runs| judged(scenario, cell.topology, cell.agent_count, &runs))));
-        self.check.get_or_insert_with(|| Box::new(Check { value, ..Check::default() })).own = own;
+        let judgement = runs.as_ref().map(|runs| judged(scenario, cell.topology, cell.agent_count, runs));
+        let check = self.check.get_or_insert_with(|| Box::new(Check { value, ..Check::default() }));
+        check.own = Some((value, judgement));
+        check.own_runs = runs.unwrap_or_default();
         Ok(())
     }
 

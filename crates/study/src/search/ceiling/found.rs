@@ -97,6 +97,8 @@ pub struct Check {
     pub judgement: Judgement,
     /// The scenario's own load, if it has only one, with the judgement unless it is too large to simulate.
     pub own: Option<(f64, Option<Judgement>)>,
+    /// The runs at that load.
+    pub own_runs: Vec<RunResult>,
     /// The violation at the next agent count, if it is known without a run.
     pub beyond: Option<Violation>,
     /// A smaller agent count that is not supported, with its judgement.

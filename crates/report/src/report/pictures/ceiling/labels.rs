@@ -4,6 +4,7 @@ use ceiling_core::internal::ResourceId;
 use ceiling_core::metrics::{MetricKey, ResourceKind};
 use ceiling_numbers::rounded;
 use ceiling_study::analysis::utilization::SATURATED_RATIO;
+use ceiling_study::answer::{Observed, agents_at_end_of_data, is_reuse_growing};
 use ceiling_study::judge::{AnswerRange, Reuse, Sharing};
 use ceiling_study::run::{CellResult, queue_loads};
 use ceiling_wording::notation::Notation;
@@ -14,7 +15,6 @@ use ceiling_wording::terms::Terms;
 use super::texts::statement;
 use crate::report::RunStudy;
 use crate::report::finding::Finding;
-use crate::report::sharing_notes::{agents_at_end_of_data, still_filling};
 
 /// Two agent counts, paces or demands differ from this factor upward.
 const DIFFERENT_FACTOR_MIN: f64 = 1.1;
@@ -125,9 +125,9 @@ pub(super) fn footnote(study: &RunStudy<'_>) -> String {
         return "* For the scenario's problems. This assumes no false matches.".to_owned();
     };
     let kind = if let Some(preset) = queries.preset { preset.label() } else { "the scenario's queries" };
-    let lifetime = match still_filling(study, None) {
-        Some(_) => Some(", in runs in which reuse still grows".to_owned()),
-        None => file.knowledge.time_to_live.map(|lifetime| format!(", with answers kept for {lifetime}")),
+    let lifetime = match is_reuse_growing(study.loaded) {
+        true => Some(", in runs in which reuse still grows".to_owned()),
+        false => file.knowledge.time_to_live.map(|lifetime| format!(", with answers kept for {lifetime}")),
     };
     let mut alternatives = all.iter().flat_map(|one| &one.alternatives).peekable();
     let others = match (alternatives.peek().is_some(), alternatives.all(|one| one.wrong_ratio.is_some())) {
@@ -135,7 +135,7 @@ pub(super) fn footnote(study: &RunStudy<'_>) -> String {
         (true, true) => " The ranges cover other kinds.",
         (true, false) => " The ranges cover other kinds, but the wrong answers of one are unknown.",
     };
-    let forecast = agents_at_end_of_data(study).map(|count| match count > 0.0 {
+    let forecast = agents_at_end_of_data(&Observed::of_grid(study.grid())).map(|count| match count > 0.0 {
         true => format!(
             " Reuse is a forecast beyond {}.",
             Terms::of(&study.loaded.scenario).count(rounded(count, 1))

@@ -2,13 +2,13 @@
 
 use ceiling_charts::OverviewLine;
 use ceiling_numbers::counted;
+use ceiling_study::answer::{Observed, UnequalCores};
 use ceiling_wording::notation::Notation;
 use ceiling_wording::outlook::tasks;
 use ceiling_wording::phrases::{integer, limit_label};
 
 use crate::report::RunStudy;
 use crate::report::finding::Finding;
-use crate::report::unequal_cores::UnequalCores;
 
 /// Topologies complete the same work at their ceilings if it differs by at most this factor.
 const SAME_FACTOR_MAX: f64 = 1.03;
@@ -94,8 +94,10 @@ pub(super) fn subtitle(study: &RunStudy<'_>, lines: &[OverviewLine]) -> String {
     let shares =
         file.body.is_empty() && study.topologies().into_iter().any(|topology| study.shares(topology));
     let reuse = (shares && result.is_some()).then_some("A reused answer is assumed to take as much.");
-    let cores = UnequalCores::of(study).filter(|_| lines.iter().any(|line| line.law.is_none()));
-    let cores = cores.map(|cores| format!("The designs have unequal cores for results: {}.", cores.range()));
+    let cores = UnequalCores::of(&Observed::of_grid(study.grid()))
+        .filter(|_| lines.iter().any(|line| line.law.is_none()));
+    let cores = cores.map(|cores| cores.range().map(integer).collect::<Vec<_>>().join(" to "));
+    let cores = cores.map(|range| format!("The designs have unequal cores for results: {range}."));
     let quota = (file.provider.is_none() && file.model.is_empty())
         .then_some("No model quota: a real one often comes first.");
     // The question describes a scenario that has no preset.

@@ -1,0 +1,73 @@
+//! All that a command says: a verdict and notes for each topology, and the notes about all of them.
+
+use std::slice;
+
+use super::{Answer, Grid, Note, Observed, Saving, VerdictLine, across, notes};
+use crate::run::CellResult;
+
+/// The answer of a command.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct Answers {
+    /// The verdict on each topology, with the notes that follow it.
+    pub topologies: Vec<(String, VerdictLine, Vec<Note>)>,
+    /// The notes that stand once for all topologies, and those that compare them.
+    pub common: Vec<Note>,
+}
+
+/// All that is known about one topology, for programs.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct TopologyAnswer {
+    /// The name of the topology.
+    pub name: String,
+    /// Its numbers.
+    pub answer: Answer,
+    /// Its verdict.
+    pub line: VerdictLine,
+    /// All its notes, also those that it may share with other topologies.
+    pub notes: Vec<Note>,
+    /// What it saves by reuse.
+    pub saving: Option<Saving>,
+}
+
+impl Answers {
+    /// Decides what to say about the topologies of one scenario.
+    pub fn of(all: &[Observed<'_>]) -> Answers {
+        let of_topology = |observed: &Observed<'_>| {
+            let line = VerdictLine::of(observed);
+            let notes = notes::own(observed, &line);
+            (observed.name().to_owned(), line, notes)
+        };
+        let common = [across::rankings(all), notes::shared(all), across::work(all)].concat();
+        Answers { topologies: all.iter().map(of_topology).collect(), common }
+    }
+
+    /// The verdict on one cell of a grid, with only the notes that qualify it.
+    pub fn of_cell(grid: Grid<'_>, cell: &CellResult) -> Answers {
+        let grid = Grid { loaded: grid.loaded, cells: slice::from_ref(cell), follow_ups: &[] };
+        let of_topology = |observed: &Observed<'_>| {
+            let line = VerdictLine::of_only_count(observed)?;
+            let notes = notes::own(observed, &line).into_iter().filter(Note::qualifies_verdict).collect();
+            Some((observed.name().to_owned(), line, notes))
+        };
+        Answers {
+            topologies: Observed::of_grid(grid).iter().filter_map(of_topology).collect(),
+            common: Vec::new(),
+        }
+    }
+}
+
+impl TopologyAnswer {
+    /// Decides what to say about one topology by itself.
+    pub fn of(observed: &Observed<'_>) -> TopologyAnswer {
+        let line = VerdictLine::of(observed);
+        TopologyAnswer {
+            name: observed.name().to_owned(),
+            answer: observed.answer.clone(),
+            notes: [notes::own(observed, &line), notes::shared(slice::from_ref(observed))].concat(),
+            line,
+            saving: observed.saving.clone(),
+        }
+    }
+}

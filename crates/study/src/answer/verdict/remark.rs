@@ -1,0 +1,127 @@
+//! The sentences that continue the line of a verdict.
+
+use ceiling_core::internal::{Exhausted, ExhaustedQuota};
+use ceiling_core::metrics::{MetricKey, ResourceLoad};
+use ceiling_scenario::Limit;
+
+use super::Verdict;
+use super::cause::Cause;
+use super::facts::{Amount, JudgedLoad};
+use crate::answer::{Load, Observed};
+use crate::judge::{Judgement, Recovery, Support};
+use crate::run::RunResult;
+use crate::search::Criterion;
+
+/// A quota is named if it rejects calls for this fraction of the time.
+const SHED_RATIO_MIN: f64 = 0.01;
+
+/// A sentence that follows a verdict.
+#[derive(Clone, Debug)]
+#[expect(missing_docs, reason = "each variant describes its fields")]
+pub enum Remark {
+    // Other loads.
+    /// The result of the search, which is `at_most` if the verdict has named a supported load.
+    #[non_exhaustive]
+    Ceiling { verdict: Box<Verdict>, is_at_most: bool },
+    /// A stated load on the other side of the supported ones fails, with too few agents or too many.
+    #[non_exhaustive]
+    OtherSide { judged: JudgedLoad, is_too_few: bool },
+    /// The verdict on the scenario's only load.
+    #[non_exhaustive]
+    OwnLoad { load: Load, outcome: OwnLoad },
+    /// With more agents than this, a requirement is violated again.
+    #[non_exhaustive]
+    TooMany { amount: Amount, cause: Cause },
+    /// The requirements still hold at the end of the search.
+    #[non_exhaustive]
+    StillMet { load: Load },
+
+    // Resources.
+    /// This quota rejects calls at a load, or else near the ceiling.
+    #[non_exhaustive]
+    ExhaustedQuota { quota: ExhaustedQuota, load: Option<Load> },
+    /// This resource is congested at a load, and more agents would not relieve it.
+    #[non_exhaustive]
+    Congested { load: Load, resource: ResourceLoad },
+    /// These agents are highly utilized at any count, because each adds its own closed-loop clients.
+    #[non_exhaustive]
+    ConstantUtilization { resource: ResourceLoad },
+
+    // What a search leaves open.
+    /// The runs at the reported value do not confirm it.
+    #[non_exhaustive]
+    Unconfirmed { judgement: Box<Judgement> },
+    /// The search has run out of events, or its runs have exceeded this budget.
+    #[non_exhaustive]
+    CutOff { budget: Option<Exhausted> },
+    /// The search treats a backlog or a metric in this way.
+    #[non_exhaustive]
+    Scope { scope: SearchScope },
+    /// No value meets the requirements.
+    #[non_exhaustive]
+    NoValueMeets,
+    /// The search has chosen a value at which the work fails: by this criterion, or without any.
+    #[non_exhaustive]
+    ChosenBy { criterion: Option<Criterion> },
+
+    // What to do.
+    /// A requirement on this metric would make the search avoid the failure.
+    #[non_exhaustive]
+    Require { metric: MetricKey },
+    /// There are ways to end posts that do not die out.
+    #[non_exhaustive]
+    EndPosts,
+
+    // Further results.
+    /// A requirement on wrong answers is violated or undecided. No number of agents would mend that.
+    #[non_exhaustive]
+    Objection { limit: Limit, support: Support },
+    /// The load does not collapse in a test of recovery that nobody has asked for.
+    #[non_exhaustive]
+    Recovery { recovery: Box<Recovery> },
+}
+
+/// What a search says about the scenario's only load.
+#[derive(Clone, Debug)]
+pub enum OwnLoad {
+    /// It meets the requirements.
+    Holds,
+    /// It has too few agents.
+    TooFew,
+    /// It has too many.
+    TooMany,
+    /// The work fails there.
+    Fails(Box<Judgement>),
+    /// It lies within the margin of error of a requirement.
+    Borderline,
+    /// Its runs are in doubt, or it was too large to simulate.
+    Undecided(Option<Box<Judgement>>),
+}
+
+/// What a search does not cover.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum SearchScope {
+    /// Avoidable work is not monotonic, so there may be other ranges.
+    OneRange,
+    /// It only requires that a backlog finishes.
+    Finishes,
+    /// It ignores the initial backlog.
+    SteadyWork,
+}
+
+/// The quota that rejects calls for the longest time, if that time matters.
+pub(super) fn of_exhausted_quota(runs: &[RunResult], load: Option<Load>) -> Option<Remark> {
+    let all = || runs.iter().flat_map(|run| run.summary.figures.exhausted_quotas());
+    let longest = all().max_by(|one, other| one.time_ratio.total_cmp(&other.time_ratio))?;
+    let time_ratio =
+        all().filter(|one| one.id == longest.id).map(|one| one.time_ratio).sum::<f64>() / runs.len() as f64;
+    let quota = ExhaustedQuota { time_ratio, ..longest.clone() };
+    (time_ratio >= SHED_RATIO_MIN).then_some(Remark::ExhaustedQuota { quota, load })
+}
+
+/// The result of a test of recovery, if a few words suffice. The verdict of a grid may be about another load or a cost.
+pub(super) fn of_recovery(observed: &Observed<'_>) -> Option<Remark> {
+    let recovery = observed.answer.basis.recovery.as_ref().filter(|_| observed.counts().is_none())?;
+    (recovery.is_suspected && recovery.collapse().is_none() && !observed.asks_for_recovery())
+        .then(|| Remark::Recovery { recovery: Box::new(recovery.clone()) })
+}

@@ -1,0 +1,84 @@
+//! Formats a ceiling with its confidence interval, or with the range of its inputs if that is wider.
+
+use ceiling_numbers::{RateUnit, rounded};
+use ceiling_study::analysis::Estimate;
+use ceiling_study::answer::{Amount, Axis, Counting};
+
+use crate::basis::Ranged;
+use crate::notation::ceiling_estimate;
+use crate::phrases::integer;
+
+/// Agent counts from this value upward are shown without decimals.
+const WHOLE_MIN: f64 = 100.0;
+
+/// A ceiling for sentences, tables and charts.
+pub enum CeilingValue {
+    /// Such as `245 ± 2`.
+    Estimated(String),
+    /// A count between two that were simulated, such as `240`.
+    Interpolated(String),
+    /// A value with the range of its inputs.
+    Ranged(Ranged),
+}
+
+impl CeilingValue {
+    /// Rounds an amount. Users are whole numbers.
+    pub fn of(&Amount { ref load, estimate, ends, counting }: &Amount) -> Self {
+        let ranged = ends.and_then(|ends| match counting {
+            Counting::Fewest => Some(Ranged::of(estimate, ends.map(f64::ceil), true)?.of_need(estimate.mean)),
+            _ => Ranged::of(estimate, ends, counting != Counting::Value),
+        });
+        let users = || match estimate.half_width.map(f64::round).filter(|half_width| *half_width > 0.0) {
+            Some(half_width) => format!("{} ± {}", integer(estimate.mean.floor()), integer(half_width)),
+            None => integer(estimate.mean.floor()),
+        };
+        ranged.map(Self::Ranged).unwrap_or_else(|| match counting {
+            Counting::Most if load.axis == Axis::Users => Self::Estimated(users()),
+            Counting::Most => Self::Estimated(ceiling_estimate(in_agents(estimate, false))),
+            Counting::Fewest => Self::Estimated(needed_count(estimate)),
+            Counting::Interpolated => Self::Interpolated(integer(estimate.mean)),
+            Counting::Value => Self::Estimated(ceiling_estimate(estimate)),
+        })
+    }
+
+    /// For a sentence: `245 ± 2 agents`, or `about 250 agents (100 to 330)`. `unit` starts with a space.
+    pub fn with_unit(&self, unit: &str) -> String {
+        match self {
+            Self::Estimated(value) => format!("{value}{unit}"),
+            Self::Interpolated(value) => format!("about {value}{unit}"),
+            Self::Ranged(ranged) => ranged.with_unit(unit),
+        }
+    }
+
+    /// For a table or a chart: `245 ± 2`, or `250 (100 to 330)`.
+    pub fn short(&self, unit: &str) -> String {
+        match self {
+            Self::Estimated(_) => self.with_unit(unit),
+            Self::Interpolated(value) => format!("≈ {value}{unit}"),
+            Self::Ranged(ranged) => ranged.short(unit),
+        }
+    }
+
+    /// The throughput at the ceiling of a search has two digits if that has a range.
+    pub(crate) fn rounded_rate(&self, amount: &Amount, hz: f64, unit: RateUnit) -> f64 {
+        let is_rough = self.is_ranged() && amount.counting != Counting::Interpolated;
+        if is_rough { rounded(hz * unit.seconds(), 2) / unit.seconds() } else { hz }
+    }
+
+    pub(crate) fn is_ranged(&self) -> bool {
+        matches!(self, Self::Ranged(_))
+    }
+}
+
+/// The whole number of agents that are needed: `76`, or `76 ± 1` if the interval includes another.
+fn needed_count(Estimate { mean, half_width, .. }: Estimate) -> String {
+    let half_width = half_width.filter(|half_width| (mean - half_width).ceil() != (mean + half_width).ceil());
+    integer(mean.ceil())
+        + &half_width.map(|half_width| format!(" ± {}", integer(half_width.ceil()))).unwrap_or_default()
+}
+
+/// Rounds an agent count for display. If decimals are dropped, it rounds to the safe side, which is up if it `is_need`.
+pub fn in_agents(estimate: Estimate, is_need: bool) -> Estimate {
+    let whole = if is_need { estimate.mean.ceil() } else { estimate.mean.floor() };
+    if estimate.mean >= WHOLE_MIN { Estimate { mean: whole, ..estimate } } else { estimate }
+}
