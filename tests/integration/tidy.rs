@@ -111,7 +111,7 @@ fn only_the_allowed_layers_access_files() {
         "crates/charts/",
         "crates/study/src/cache/",
         "crates/study/src/run/machine.rs",
-        "crates/report/src/report/",
+        "crates/report/src/directory/",
         "src/cli/",
     ];
     let patterns = ["std::fs", "fs::", "File::open", "File::create", "OpenOptions"];

@@ -30,7 +30,7 @@ export interface Tile {
   remark: string;
 }
 
-/** The answer on one topology, as `crates/report/src/report/tiles.rs` describes it. */
+/** The answer on one topology, as `crates/report/src/text/tiles.rs` describes it. */
 export interface TileRow {
   topology: string;
   load: string;

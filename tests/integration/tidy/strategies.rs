@@ -27,7 +27,7 @@ const EXEMPT: [(&str, &str); 9] = [
     ("crates/charts/src/samples/", "labels of sample charts"),
     ("crates/scenario/src/document/spelling.rs", "the spellings of version 0.1.0"),
     ("crates/scenario/src/document/hints.rs", "suggests a table for a misplaced key"),
-    ("crates/report/src/report/samples.rs", "sample results for tests"),
+    ("crates/report/src/studies/samples.rs", "sample results for tests"),
     ("crates/import/src/read/vocabulary/names.rs", "span attributes, such as `peer.service`"),
 ];
 

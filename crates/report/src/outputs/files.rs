@@ -9,22 +9,31 @@ use ceiling_study::compare::SavedWork;
 use ceiling_study::run::{Study, StudyError};
 use ceiling_wording::recovery;
 
-use crate::report::answer::form;
-use crate::report::comparison::saved_ceilings::{CEILINGS_KEY, REQUIREMENTS_KEY, WORK_KEY};
-use crate::report::comparison::saved_scenario::table_hashes;
-use crate::report::manifest::{ANSWER_LINES, INPUT_TABLES, SEARCH_LINES, with_value};
-use crate::report::models::{MODELS, models};
-use crate::report::rate_unit::manifest_value;
-use crate::report::tiles::{TILES, Tiles};
-use crate::report::{
-    CeilingStudy, Dataset, OutputFile, RunStudy, SweepStudy, ceilings, crossings, crossovers, decisions,
-    evaluations, explanation, groups, propagation, runs, sensitivity, summary, synthesis_paths, timeline,
-    timing, verdicts, with_manifest, with_text,
-};
 #[cfg(feature = "charts")]
-use crate::report::{
-    ceiling_pictures, sensitivity_pictures, sweep_pictures, time_parts_pictures, titled_pictures,
+use crate::charts::ceilings::ceiling_pictures;
+#[cfg(feature = "charts")]
+use crate::charts::pictures::{sensitivity_pictures, time_parts_pictures, titled_pictures};
+#[cfg(feature = "charts")]
+use crate::charts::sweep_pictures::sweep_pictures;
+use crate::data::ceilings::{ceilings, crossings, crossovers, evaluations};
+use crate::data::dataset::Dataset;
+use crate::data::decisions::decisions;
+use crate::data::explanation::explanation;
+use crate::data::groups::groups;
+use crate::data::models::{MODELS, models};
+use crate::data::records::{propagation, runs, summary, synthesis_paths, timeline, timing};
+use crate::data::sensitivity::sensitivity;
+use crate::data::verdicts::verdicts;
+use crate::directory::manifest::{
+    ANSWER_LINES, INPUT_TABLES, SEARCH_LINES, TILES, with_manifest, with_text, with_value,
 };
+use crate::directory::output_folder::OutputFile;
+use crate::directory::saved_ceilings::{CEILINGS_KEY, REQUIREMENTS_KEY, WORK_KEY};
+use crate::directory::saved_scenario::table_hashes;
+use crate::studies::rate_unit::manifest_value;
+use crate::studies::{CeilingStudy, RunStudy, SweepStudy};
+use crate::text::answer::form;
+use crate::text::tiles::Tiles;
 
 /// A table and the name of its file.
 pub type NamedTable = (&'static str, Dataset);
@@ -198,7 +207,7 @@ fn explanation_charts(
     sensitivities: &[Sensitivity],
 ) -> Result<Vec<OutputFile>, StudyError> {
     let charts = time_parts_pictures(cells).and_then(|mut files| {
-        files.extend(crate::report::pictures::cost_pictures(cells)?);
+        files.extend(crate::charts::pictures::cost_pictures(cells)?);
         files.extend(sensitivity_pictures(cells, sensitivities)?);
         Ok(files)
     });

@@ -6,7 +6,7 @@ use ceiling_study::cache::Program;
 use ceiling_study::run::{Execution, Plan, SOURCES_BLAKE3, execute, execution};
 
 use super::STARTER;
-use crate::report::SweepStudy;
+use crate::studies::SweepStudy;
 
 /// Identifies this program on this machine.
 ///

@@ -4,8 +4,12 @@ use ceiling_scenario::LoadedSweep;
 use ceiling_study::run::{CellResult, Study, StudyError};
 use ceiling_study::session::{RunSettings, Runs};
 
-use crate::report::models::{MODELS, models};
-use crate::report::{Dataset, SweepStudy, run_answers, runs, summary, verdicts};
+use crate::data::dataset::Dataset;
+use crate::data::models::{MODELS, models};
+use crate::data::records::{runs, summary};
+use crate::data::verdicts::verdicts;
+use crate::studies::SweepStudy;
+use crate::text::answer::run_answers;
 
 /// The finished cells of a study.
 pub struct Results<'a> {

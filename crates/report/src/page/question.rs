@@ -21,7 +21,7 @@ use super::animation::Animation;
 use super::sliders::slider_parameters;
 use super::vocabulary::vocabulary;
 use crate::outputs::Results;
-use crate::report::CeilingStudy;
+use crate::studies::CeilingStudy;
 
 /// The fields of a request that state its scenario.
 #[derive(Deserialize)]

@@ -8,15 +8,16 @@ use serde::Serialize;
 use serde_json::{Value, json};
 use toml::Table;
 
+use crate::data::ceilings::{ceilings_csv, evaluations_csv};
+use crate::data::models::MODELS;
+use crate::data::records::timeline;
+use crate::directory::manifest::{ANSWER_LINES, SEARCH_LINES, TILES, differ_only_in_checks, manifest};
+use crate::directory::result_folder::ResultFolder;
 use crate::outputs::Results;
-use crate::report::answer::form;
-use crate::report::manifest::{ANSWER_LINES, SEARCH_LINES, differ_only_in_checks};
-use crate::report::models::MODELS;
-use crate::report::rate_unit::manifest_value;
-use crate::report::tiles::{TILES, Tiles};
-use crate::report::{
-    CeilingStudy, ResultFolder, RunStudy, ceilings_csv, evaluations_csv, manifest, timeline,
-};
+use crate::studies::rate_unit::manifest_value;
+use crate::studies::{CeilingStudy, RunStudy};
+use crate::text::answer::form;
+use crate::text::tiles::Tiles;
 
 /// The manifest and the tables of a scenario's results.
 #[derive(Clone, Debug, PartialEq, Serialize)]
@@ -139,10 +140,14 @@ impl Shown {
         #[cfg(feature = "charts")]
         if results.cells().len() == 1 {
             let draw = |is_narrow| {
-                crate::report::ceiling_svg(&results.study().first(), results.study().title(), is_narrow)
+                crate::charts::pictures::ceiling_svg(
+                    &results.study().first(),
+                    results.study().title(),
+                    is_narrow,
+                )
             };
             (shown.figure, shown.narrow_figure) = (draw(false), draw(true));
-            shown.recovery_figure = crate::report::recovery_svg(&results.study().first());
+            shown.recovery_figure = crate::charts::pictures::recovery_svg(&results.study().first());
         }
         shown
     }

@@ -3,7 +3,7 @@
 use ceiling_core::metrics::MetricKey;
 use serde_json::{Value, json};
 
-use crate::report::latency_part_names;
+use crate::studies::latency_components::latency_part_names;
 
 /// The version, and the names of the metrics and of the latency components.
 pub(super) fn vocabulary() -> Value {

@@ -1,0 +1,183 @@
+//! What the overview chart says about each line: its ceiling, its reuse, and the law of its plateau.
+
+use ceiling_core::internal::ResourceId;
+use ceiling_core::metrics::{MetricKey, ResourceKind};
+use ceiling_numbers::rounded;
+use ceiling_study::analysis::utilization::SATURATED_RATIO;
+use ceiling_study::answer::{Observed, agents_at_end_of_data, is_reuse_growing};
+use ceiling_study::judge::{AnswerRange, Reuse, Sharing};
+use ceiling_study::run::{CellResult, queue_loads};
+use ceiling_wording::notation::Notation;
+use ceiling_wording::outlook::tasks;
+use ceiling_wording::phrases::{agents, integer};
+use ceiling_wording::terms::Terms;
+
+use super::texts::statement;
+use crate::studies::RunStudy;
+use crate::text::finding::Finding;
+
+/// Two agent counts, paces or demands differ from this factor upward.
+const DIFFERENT_FACTOR_MIN: f64 = 1.1;
+
+/// The completed work at the ceiling, its cause, and the reuse with its wrong answers.
+pub(super) fn notes(study: &RunStudy<'_>, topology: usize, finding: &Finding) -> Vec<String> {
+    let scenario = &study.loaded.scenario;
+    let mut notes = match finding.at.filter(|_| scenario.grows_with_agents()) {
+        _ if scenario.is_one_job() && !finding.is_bounded => {
+            Vec::from_iter(study.of_topology(topology).last().and_then(time_of_job))
+        }
+        Some(count) if !finding.is_bounded => without_ceiling(study, topology, count),
+        Some(count) if !finding.is_estimated() => {
+            let next = finding.until.map(|next| format!("does not support {}", integer(next)));
+            [completed(study, topology, count)].into_iter().chain(next).collect()
+        }
+        _ => vec![at_ceiling(study, topology, finding).unwrap_or_else(|| statement(study, finding))],
+    };
+    let cause = finding.cause.as_ref().filter(|_| finding.is_bounded || !scenario.is_one_job());
+    notes.extend(cause.map(|cause| format!("cause: {cause}")));
+    let sharing = study.supported_sizes(topology).basis.and_then(|basis| basis.sharing.as_ref());
+    notes.extend(sharing.into_iter().flat_map(|sharing| reuse(study, sharing, finding)));
+    notes
+}
+
+fn without_ceiling(study: &RunStudy<'_>, topology: usize, count: f64) -> Vec<String> {
+    let sizes = study.supported_sizes(topology);
+    let limit =
+        match sizes.basis.and_then(|basis| basis.range.as_ref()).is_some_and(AnswerRange::changes_verdict) {
+            true => "no ceiling up to there, unless inputs are worse",
+            false => "no ceiling up to there",
+        };
+    vec![completed(study, topology, count), limit.to_owned()]
+}
+
+/// Such as `96 tasks/s with 1,000 agents`, for the largest supported count.
+fn completed(study: &RunStudy<'_>, topology: usize, count: f64) -> String {
+    let sizes = study.supported_sizes(topology);
+    let rate =
+        sizes.outlook().map(|outlook| format!("{} with ", tasks(outlook.throughput_hz, study.rate_unit())));
+    format!("{}{} {}", rate.unwrap_or_default(), integer(count), study.size_noun())
+}
+
+/// Such as `270 tasks/s (110 to 360), 2,600 agents`. Fewer agents are no defeat if they complete as much.
+fn at_ceiling(study: &RunStudy<'_>, topology: usize, finding: &Finding) -> Option<String> {
+    let count = finding.at.filter(|_| finding.is_estimated() && study.loaded.scenario.grows_with_agents())?;
+    let (sizes, unit, noun) = (study.supported_sizes(topology), study.rate_unit(), study.size_noun());
+    let throughput_hz = sizes.outlook()?.throughput_hz;
+    let range = sizes.basis.and_then(|basis| basis.range.as_ref());
+    let range = range.filter(|range| range.ends.iter().all(|(_, end)| end.throughput_hz.is_some()));
+    let ends = range.and_then(|range| range.of(|end| end.throughput_hz));
+    let Some([lowest, highest]) = ends.filter(|ends| ends[1] >= DIFFERENT_FACTOR_MIN * ends[0]) else {
+        let pace = if is_faster(study, topology) { ", each faster" } else { "" };
+        return Some(format!("{}, {}{pace}", tasks(throughput_hz, unit), finding.with_noun));
+    };
+    let [rate, lowest, highest] =
+        [throughput_hz, lowest, highest].map(|hz| integer(rounded(hz * unit.seconds(), 2)));
+    let count = integer(rounded(count.floor(), 2));
+    let size =
+        if is_faster(study, topology) { format!("{count} faster {noun}") } else { format!("{count} {noun}") };
+    Some(format!("{rate} {} ({lowest} to {highest}), {size}", unit.tasks_label()))
+}
+
+/// Whether an agent completes more tasks at the ceiling than in every topology that shares nothing.
+fn is_faster(study: &RunStudy<'_>, topology: usize) -> bool {
+    let pace_hz = |topology| {
+        Some(study.supported_sizes(topology).outlook()?.throughput_hz / Finding::of(study, topology).at?)
+    };
+    let others = study.topologies().into_iter().filter(|other| !study.shares(*other));
+    let paces = pace_hz(topology).zip(others.filter_map(pace_hz).reduce(f64::max));
+    paces.is_some_and(|(own_hz, other_hz)| own_hz >= DIFFERENT_FACTOR_MIN * other_hz)
+}
+
+fn time_of_job(cell: &CellResult) -> Option<String> {
+    let time = Notation::Seconds.number(cell.estimate_of(MetricKey::BacklogDoneMax)?.mean, 3);
+    Some(format!("done in {time} with {}", agents(cell.cell.agent_count)))
+}
+
+/// The reuse and the wrong answers, each with its range over the kinds of queries.
+fn reuse(study: &RunStudy<'_>, sharing: &Sharing, finding: &Finding) -> [String; 2] {
+    let percent = |ratio: f64| integer(rounded(100.0 * ratio, if ratio < 0.01 { 1 } else { 2 }));
+    let range = |of: fn(&Reuse) -> Option<f64>| {
+        let all = || sharing.alternatives.iter().chain([&sharing.own]).filter_map(of);
+        let [lowest, highest] = [all().fold(1.0, f64::min), all().fold(0.0, f64::max)].map(percent);
+        if lowest == highest { "*".to_owned() } else { format!(" ({lowest} to {highest} %)*") }
+    };
+    let count = f64::from(sharing.agent_count);
+    let load = match finding.at.is_some_and(|at| (at / count).max(count / at) < DIFFERENT_FACTOR_MIN) {
+        true => String::new(),
+        false => format!(" with {}", Terms::of(&study.loaded.scenario).count(count)),
+    };
+    let wrong = |ratio| format!("{} % wrong{}", percent(ratio), range(|one| one.wrong_ratio));
+    [
+        format!("reuses {} %{}{load}", percent(sharing.own.ratio), range(|one| Some(one.ratio))),
+        sharing.own.wrong_ratio.map_or_else(|| "wrong answers unknown".to_owned(), wrong),
+    ]
+}
+
+/// What the reuse rests on. It is empty without sharing.
+pub(super) fn footnote(study: &RunStudy<'_>) -> String {
+    let file = &study.loaded.file;
+    let sharing_of = |topology| study.supported_sizes(topology).basis?.sharing.as_ref();
+    let all: Vec<&Sharing> = study.topologies().into_iter().filter_map(sharing_of).collect();
+    if all.is_empty() {
+        return String::new();
+    }
+    let Some(queries) = file.workload.queries else {
+        return "* For the scenario's problems. This assumes no false matches.".to_owned();
+    };
+    let kind = if let Some(preset) = queries.preset { preset.label() } else { "the scenario's queries" };
+    let lifetime = match is_reuse_growing(study.loaded) {
+        true => Some(", in runs in which reuse still grows".to_owned()),
+        false => file.knowledge.time_to_live.map(|lifetime| format!(", with answers kept for {lifetime}")),
+    };
+    let mut alternatives = all.iter().flat_map(|one| &one.alternatives).peekable();
+    let others = match (alternatives.peek().is_some(), alternatives.all(|one| one.wrong_ratio.is_some())) {
+        (false, _) => "",
+        (true, true) => " The ranges cover other kinds.",
+        (true, false) => " The ranges cover other kinds, but the wrong answers of one are unknown.",
+    };
+    let forecast = agents_at_end_of_data(&Observed::of_grid(study.grid())).map(|count| match count > 0.0 {
+        true => format!(
+            " Reuse is a forecast beyond {}.",
+            Terms::of(&study.loaded.scenario).count(rounded(count, 1))
+        ),
+        false => " Reuse is a forecast.".to_owned(),
+    });
+    format!("* For {kind}{}.{others}{}", lifetime.unwrap_or_default(), forecast.unwrap_or_default())
+}
+
+/// The cores of the one machine that is saturated with the most agents, and its CPU time per completed task.
+pub(super) fn law(study: &RunStudy<'_>, topology: usize) -> Option<String> {
+    let (file, scenario) = (&study.loaded.file, &study.loaded.scenario);
+    let sizes = study.supported_sizes(topology);
+    let is_steady =
+        scenario.faults.is_empty() && scenario.workload.phases.is_empty() && !scenario.is_one_job();
+    let last = sizes.all.last().filter(|_| is_steady)?;
+    let resource = &last.judgement.bottleneck.as_ref()?.resource;
+    let hosts = scenario.behavior.hosts;
+    let is_alone = resource.instance.is_none() && hosts.is_none_or(|hosts| !hosts.runs_servers);
+    let is_one_machine = match resource.id {
+        ResourceId::Host => hosts?.count(last.agent_count()) == 1,
+        ResourceId::Coordinator(_) => is_alone && file.hub_of(topology)?.supervisor.is_none(),
+        ResourceId::Database => {
+            is_alone && scenario.database_of(&scenario.topologies[topology])?.count == Some(1)
+        }
+        ResourceId::Store(_) => is_alone,
+        _ => false,
+    };
+    if !is_one_machine || resource.busy_ratio < SATURATED_RATIO {
+        return None;
+    }
+    let cores: f64 = file.size_of(topology, &resource.id)?.text.parse().ok()?;
+    let demand_s = |cell: &CellResult| {
+        let queue = queue_loads(&cell.runs).into_iter().find(|queue| queue.resource.id == resource.id)?;
+        Some(cores * queue.resource.busy_ratio.min(1.0) / cell.estimate_of(MetricKey::Throughput)?.mean)
+    };
+    // Heartbeats and unfinished work make the demand of an overload another one, and then there is no plateau.
+    let (saturated_s, supported_s) = (demand_s(last.cell)?, demand_s(sizes.last()?.cell)?);
+    let is_constant = (saturated_s / supported_s).max(supported_s / saturated_s) < DIFFERENT_FACTOR_MIN;
+    let owner =
+        if resource.kind == ResourceKind::Store { format!("{}: ", resource.name()) } else { String::new() };
+    let noun = if cores == 1.0 { "core" } else { "cores" };
+    is_constant
+        .then(|| format!("{owner}{} {noun} ÷ {}", integer(cores), Notation::Seconds.number(saturated_s, 2)))
+}

@@ -1,0 +1,107 @@
+//! The headings of the overview chart: its finding, what it rests on, and the meaning of its dots.
+
+use ceiling_charts::OverviewLine;
+use ceiling_numbers::counted;
+use ceiling_study::answer::{Observed, UnequalCores};
+use ceiling_wording::notation::Notation;
+use ceiling_wording::outlook::tasks;
+use ceiling_wording::phrases::{integer, limit_label};
+
+use crate::studies::RunStudy;
+use crate::text::finding::Finding;
+
+/// Topologies complete the same work at their ceilings if it differs by at most this factor.
+const SAME_FACTOR_MAX: f64 = 1.03;
+
+/// States the ceiling at which the least work completes, or else the lowest bound or the largest need.
+pub(super) fn finding(study: &RunStudy<'_>, findings: &[Finding]) -> String {
+    by_completed_work(study, findings).unwrap_or_else(|| by_agent_count(study, findings))
+}
+
+fn by_completed_work(study: &RunStudy<'_>, findings: &[Finding]) -> Option<String> {
+    let with_rate =
+        |(topology, finding)| Some((finding, study.supported_sizes(topology).outlook()?.throughput_hz));
+    let all = study.topologies().into_iter().zip(findings).filter(|(_, finding)| finding.is_estimated());
+    let all: Vec<(&Finding, f64)> = all.filter_map(with_rate).collect();
+    let (least, least_hz) = all.iter().min_by(|one, other| one.1.total_cmp(&other.1))?;
+    let cause = least.cause.as_ref().filter(|_| study.loaded.scenario.grows_with_agents())?;
+    let same = all.iter().filter(|(one, hz)| one.cause == least.cause && *hz <= SAME_FACTOR_MAX * least_hz);
+    let subject = match same.count() {
+        1 => format!("{} supports {}", least.name, least.with_noun),
+        count => format!("{count} topologies reach their ceiling at {}", tasks(*least_hz, study.rate_unit())),
+    };
+    Some(format!("{subject}. Cause: {cause}"))
+}
+
+fn by_agent_count(study: &RunStudy<'_>, findings: &[Finding]) -> String {
+    let (scenario, noun) = (&study.loaded.scenario, study.size_noun());
+    let (grows, largest) = (scenario.grows_with_agents(), scenario.agent_counts.last().copied().unwrap_or(0));
+    let rank = |finding: &Finding| finding.at.map_or(f64::MIN, |count| if grows { count } else { -count });
+    let bounded = findings.iter().filter(|one| one.is_bounded);
+    let worst = bounded.min_by(|one, other| rank(one).total_cmp(&rank(other)));
+    // Work that a fault stops has no ceiling either.
+    let is_unlimited = grows
+        && study.loaded.file.fault.is_empty()
+        && findings.iter().all(|one| one.at >= Some(largest.into()));
+    match worst {
+        Some(worst) => format!("{}: {}", worst.name, statement(study, worst)),
+        None if is_unlimited => format!("No ceiling up to {} {noun}", integer(largest)),
+        None => format!("Completed work by number of {noun}"),
+    }
+}
+
+/// What is known about the ceiling of a topology, or about the agents that it needs.
+pub(super) fn statement(study: &RunStudy<'_>, finding: &Finding) -> String {
+    let (grows, noun) = (study.loaded.scenario.grows_with_agents(), study.size_noun());
+    let summary = &finding.with_noun;
+    match finding.at.zip(finding.until).map(|(at, until)| (integer(at), integer(until))) {
+        Some((at, until)) if grows => format!("supports {at} {noun}, but not {until}"),
+        Some((at, until)) => format!("{at} {noun} are enough, but not {until}"),
+        None if grows => format!("ceiling: {summary}"),
+        None if finding.is_undecided => summary.clone(),
+        None if finding.at.is_none() => "no count that ran is enough".to_owned(),
+        None => format!("needs {summary}"),
+    }
+}
+
+/// Explains the dots of the large panel.
+pub(super) fn marks(study: &RunStudy<'_>, lines: &[OverviewLine]) -> String {
+    let limits = study.loaded.scenario.ceiling.limits.iter();
+    let limits: Vec<String> = limits.map(|limit| limit_label(&limit.text)).collect();
+    let limits = if limits.is_empty() { "stable queues".to_owned() } else { limits.join(", ") };
+    let noun = if study.loaded.scenario.grows_with_agents() { "ceiling" } else { "need" };
+    let ends = |topology| study.supported_sizes(topology).basis?.range.as_ref()?.ceilings();
+    let has_range = study.topologies().into_iter().any(|topology| ends(topology).is_some());
+    match lines.iter().any(|line| line.ceiling.is_some()) {
+        true if has_range => format!("● {noun}: {limits}. Its range follows from uncertain inputs."),
+        true => format!("● {noun}: {limits}"),
+        false => format!("requirement: {limits}"),
+    }
+}
+
+/// States what the chart rests on: the measured CPU time, unequal cores that no law shows, and a missing quota.
+pub(super) fn subtitle(study: &RunStudy<'_>, lines: &[OverviewLine]) -> String {
+    let file = &study.loaded.file;
+    let hub_of = |topology| study.loaded.measured_hub(topology);
+    let name_of = |topology| hub_of(topology).map(|(preset, history)| (&preset.name, history));
+    let result = hub_of(0).filter(|_| (1..file.topology.len()).all(|other| name_of(other) == name_of(0)));
+    let result = result.map(|(preset, history)| {
+        let cpu = Notation::Seconds.number(preset.cpu_at(history).as_s(), 2);
+        let calls = counted(preset.calls, "model call");
+        format!("The result of {calls} takes {cpu} of CPU, as measured in {}.", preset.label)
+    });
+    // In a body, that time follows each model call, so a reuse saves some of it.
+    let shares =
+        file.body.is_empty() && study.topologies().into_iter().any(|topology| study.shares(topology));
+    let reuse = (shares && result.is_some()).then_some("A reused answer is assumed to take as much.");
+    let cores = UnequalCores::of(&Observed::of_grid(study.grid()))
+        .filter(|_| lines.iter().any(|line| line.law.is_none()));
+    let cores = cores.map(|cores| cores.range().map(integer).collect::<Vec<_>>().join(" to "));
+    let cores = cores.map(|range| format!("The designs have unequal cores for results: {range}."));
+    let quota = (file.provider.is_none() && file.model.is_empty())
+        .then_some("No model quota: a real one often comes first.");
+    // The question describes a scenario that has no preset.
+    let question = result.is_none().then_some(study.loaded.scenario.question.as_str());
+    let parts = [question, Some("Simulated."), result.as_deref(), reuse, cores.as_deref(), quota];
+    parts.into_iter().flatten().collect::<Vec<_>>().join(" ")
+}

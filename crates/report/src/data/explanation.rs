@@ -1,0 +1,66 @@
+//! The latency breakdown of `ceiling explain`, as CSV and JSON.
+
+use ceiling_study::answer::Answers;
+use ceiling_study::run::CellResult;
+use ceiling_wording::sentences;
+use ceiling_wording::terms::Terms;
+use serde_json::{Value, json};
+
+use super::dataset::Dataset;
+use super::models::with_models;
+use super::records::of_cells;
+use crate::studies::RunStudy;
+use crate::studies::latency_components::{LatencyPart, latency_components, sentence};
+
+/// States whether the cell's topology supports its agent count.
+pub(crate) fn verdict_of(study: &RunStudy<'_>, cell: &CellResult) -> String {
+    let form = sentences(&Answers::of_cell(study.grid(), cell), &Terms::of(&study.loaded.scenario));
+    form.full().trim_end().to_owned()
+}
+
+/// Returns a row per topology and latency component.
+pub fn explanation(study: &RunStudy<'_>) -> Dataset {
+    let parts = study
+        .cells
+        .iter()
+        .flat_map(|cell| latency_components(study, cell).into_iter().map(move |part| (cell, part)));
+    of_cells(study, parts)
+        .text("status", "The worst status among the replicates.", |(cell, _)| cell.status().name())
+        .text("metric", "The latency component.", |(_, part)| part.metric.name())
+        .text("unit", "The unit of `mean` and `half_width`.", |(_, part)| part.metric.unit())
+        .estimate(|(_, part)| part.estimate)
+        .number("share_ratio", "1", "The component as a fraction of task latency.", |(_, part)| part.share)
+        .count("replicates", "Number of replicates.", |(cell, _)| cell.runs.len() as u64)
+        .finish()
+}
+
+/// Returns [`explanation`] as the contents of `explain.csv`.
+pub fn explanation_csv(study: &RunStudy<'_>) -> Vec<u8> {
+    explanation(study).to_csv()
+}
+
+/// Returns the latency breakdown as a JSON array with one object per topology.
+pub fn explanation_json(study: &RunStudy<'_>) -> Value {
+    let part = |LatencyPart { metric, estimate, share, .. }: LatencyPart| {
+        json!({
+            "metric": metric.name(),
+            "unit": metric.unit(),
+            "mean": estimate.map(|estimate| estimate.mean),
+            "half_width": estimate.and_then(|estimate| estimate.half_width),
+            "share_ratio": share,
+        })
+    };
+    let of_cell = |cell: &CellResult| {
+        let object = json!({
+            "topology": study.topology_name(cell),
+            "agents": cell.cell.agent_count,
+            "status": cell.status().name(),
+            "sentence": sentence(study, cell),
+            "parts": latency_components(study, cell).into_iter().map(part).collect::<Vec<Value>>(),
+            "verdict": verdict_of(study, cell),
+            "answer": RunStudy { loaded: study.loaded, cells: std::slice::from_ref(cell), found: &[] }.answers().pop(),
+        });
+        with_models(object, study, cell)
+    };
+    study.cells.iter().map(of_cell).collect()
+}

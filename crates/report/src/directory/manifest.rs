@@ -1,0 +1,271 @@
+//! Builds `manifest.json`, which records the inputs needed to reproduce the results and lists the result files.
+//!
+//! If another command writes to the directory of a run, that run's manifest becomes `runs_manifest.json`.
+
+use std::fs;
+use std::path::{Path, PathBuf};
+
+use ceiling_study::analysis::Precision;
+use ceiling_study::run::TraceRecord;
+use serde_json::{Map, Value, json};
+
+use super::output_folder::OutputFile;
+use super::saved_ceilings::CEILINGS_KEY;
+use crate::studies::RunStudy;
+
+pub(crate) const MANIFEST: &str = "manifest.json";
+
+/// The key of the tiles in a manifest.
+pub(crate) const TILES: &str = "tiles";
+
+/// The name to which the manifest of `ceiling run` is moved if another command writes to the same directory.
+pub(crate) const RUNS_MANIFEST: &str = "runs_manifest.json";
+
+/// The table that only `ceiling run` writes.
+pub(crate) const RUNS: &str = "runs.csv";
+
+/// The keys of the verdicts and notes of `run`, and of the verdicts of `find`.
+pub(crate) const ANSWER_LINES: &str = "answer_lines";
+pub(crate) const SEARCH_LINES: &str = "search_lines";
+/// The key for the hashes of the tables that the scenario reads.
+pub(crate) const INPUT_TABLES: &str = "tables_blake3";
+/// The key for the tables and their hashes.
+pub(crate) const HASHED: &str = "files_blake3";
+
+/// The key for the SVG charts and their hashes. Version 0.1.0 did not write it.
+pub(crate) const CHARTS: &str = "charts_blake3";
+
+/// The key for the names of the files that are not in `HASHED`: charts, and files that depend on the machine.
+pub(crate) const OTHERS: &str = "other_files";
+
+/// The file with wall-clock times. It differs between runs, so it is not hashed.
+const TIMING: &str = "timing.csv";
+
+/// Text in the footer of every chart, by which generated charts are recognized.
+const CHART_FOOTER: &str = "coordination-ceiling ";
+
+/// Returns the contents of `manifest.json`: the version, the resolved scenario and its hash, the seed, and the hashes
+/// of `files`. If a sweep uses several traces, all are listed.
+pub fn manifest(
+    study: &RunStudy<'_>,
+    traces: &[TraceRecord],
+    precision: Option<&Precision>,
+    files: &[(&str, &[u8])],
+) -> Vec<u8> {
+    bytes(&document(study, traces, precision, files))
+}
+
+fn document(
+    study: &RunStudy<'_>,
+    traces: &[TraceRecord],
+    precision: Option<&Precision>,
+    files: &[(&str, &[u8])],
+) -> Value {
+    let resolved = study.loaded.as_toml();
+    let hashes = files.iter().map(|(name, bytes)| hash_entry(name, bytes));
+    let mut document = json!({
+        "program": "coordination-ceiling",
+        "version": env!("CARGO_PKG_VERSION"),
+        "scenario": study.loaded.scenario.name,
+        "scenario_blake3": blake3::hash(resolved.as_bytes()).to_hex().as_str(),
+        "seed": study.loaded.scenario.seed,
+        "trace": trace_record(traces),
+        HASHED: hashes.collect::<Map<_, _>>(),
+        "resolved_scenario": resolved,
+    });
+    if let Some(precision) = precision {
+        document["precision"] = json!({
+            "half_width_ratio_max": precision.half_width_ratio_max,
+            "replicates_max": precision.replicate_count_max,
+        });
+    }
+    document
+}
+
+fn hash_entry(name: &str, bytes: &[u8]) -> (String, Value) {
+    (name.to_owned(), json!(blake3::hash(bytes).to_hex().as_str()))
+}
+
+/// Adds the manifest to `files`. It has the hashes of all tables and SVG charts, which are the same on every machine,
+/// and the names of the other files.
+pub fn with_manifest(
+    study: &RunStudy<'_>,
+    traces: &[TraceRecord],
+    precision: Option<&Precision>,
+    mut files: Vec<OutputFile>,
+) -> Vec<OutputFile> {
+    let is_table = |file: &&OutputFile| file.name.ends_with(".csv") && file.name != TIMING;
+    let (tables, others): (Vec<&OutputFile>, Vec<&OutputFile>) = files.iter().partition(is_table);
+    let hashed: Vec<(&str, &[u8])> =
+        tables.iter().map(|file| (file.name.as_str(), file.bytes.as_slice())).collect();
+    let names: Vec<&str> = others.iter().map(|file| file.name.as_str()).collect();
+    let mut document = document(study, traces, precision, &hashed);
+    document[OTHERS] = json!(names);
+    let charts = others.iter().filter(|file| file.name.ends_with(".svg"));
+    document[CHARTS] = Value::Object(charts.map(|file| hash_entry(&file.name, &file.bytes)).collect());
+    files.push(OutputFile { name: MANIFEST.to_owned(), bytes: bytes(&document) });
+    files
+}
+
+/// Records the sweep combination, such as `cores = 8`, in the manifest among `files`. Does nothing if `combination` is
+/// empty.
+pub fn with_combination(files: Vec<OutputFile>, combination: &str) -> Vec<OutputFile> {
+    with_text(files, "combination", combination)
+}
+
+/// Sets `key` to `text` in the manifest among `files`. Does nothing if `text` is empty.
+pub fn with_text(files: Vec<OutputFile>, key: &str, text: &str) -> Vec<OutputFile> {
+    if text.is_empty() { files } else { with_value(files, key, json!(text)) }
+}
+
+pub(crate) fn with_value(mut files: Vec<OutputFile>, key: &str, value: Value) -> Vec<OutputFile> {
+    if let Some(file) = files.iter_mut().find(|file| file.name == MANIFEST)
+        && let Ok(mut document) = serde_json::from_slice::<Value>(&file.bytes)
+    {
+        document[key] = value;
+        file.bytes = bytes(&document);
+    }
+    files
+}
+
+/// Returns `files` as `version` of the program would write the same results: with that number in the footers of the SVG
+/// charts, and in the manifest.
+pub fn with_version(mut files: Vec<OutputFile>, version: &str) -> Vec<OutputFile> {
+    let mut hashes = Map::new();
+    for chart in files.iter_mut().filter(|file| file.name.ends_with(".svg")) {
+        chart.bytes = chart_of_version(&String::from_utf8_lossy(&chart.bytes), version).into_bytes();
+        hashes.extend([hash_entry(&chart.name, &chart.bytes)]);
+    }
+    with_text(with_value(files, CHARTS, hashes.into()), "version", version)
+}
+
+#[cfg(feature = "charts")]
+fn chart_of_version(svg: &str, version: &str) -> String {
+    let own = format!("{CHART_FOOTER}{} ", env!("CARGO_PKG_VERSION"));
+    ceiling_charts::svg_with_source_start(svg, &own, &format!("{CHART_FOOTER}{version} "))
+}
+
+/// This build draws no charts.
+#[cfg(not(feature = "charts"))]
+fn chart_of_version(svg: &str, _version: &str) -> String {
+    svg.to_owned()
+}
+
+/// Returns `files` without those parts of the manifest that an older `saved` one lacks: the lines and tiles of the answer, the
+/// hashes of the input tables, and interpolated ceilings.
+pub fn with_keys_of(mut files: Vec<OutputFile>, saved: &Value) -> Vec<OutputFile> {
+    if let Some(file) = files.iter_mut().find(|file| file.name == MANIFEST)
+        && let Ok(mut document) = serde_json::from_slice::<Map<String, Value>>(&file.bytes)
+    {
+        document.retain(|key, _| {
+            ![ANSWER_LINES, SEARCH_LINES, TILES, INPUT_TABLES].contains(&key.as_str())
+                || saved.get(key).is_some()
+        });
+        let ceilings = document.get_mut(CEILINGS_KEY).and_then(Value::as_array_mut).into_iter().flatten();
+        for (index, own) in
+            ceilings.enumerate().filter_map(|(index, own)| Some((index, own.as_object_mut()?)))
+        {
+            if own.contains_key("is_interpolated") && saved[CEILINGS_KEY][index]["ceiling"].is_null() {
+                own.retain(|key, _| {
+                    !["is_interpolated", "throughput_hz", "latency_s"].contains(&key.as_str())
+                });
+                own.insert("ceiling".to_owned(), Value::Null);
+            }
+        }
+        file.bytes = bytes(&document.into());
+    }
+    files
+}
+
+/// Whether two resolved scenarios are the same apart from their expectations and claims, and so have the same runs.
+pub fn differ_only_in_checks(one: &str, other: &str) -> bool {
+    let inputs = |text: &str| {
+        let mut table: toml::Table = text.parse().ok()?;
+        table.retain(|key, _| !matches!(key, "require" | "expect" | "claim"));
+        Some(table)
+    };
+    one == other || inputs(one).is_some_and(|one| Some(one) == inputs(other))
+}
+
+/// The name and hash of each table and chart in a manifest.
+pub fn file_hashes(manifest: &Value) -> impl Iterator<Item = (&str, &str)> {
+    let entries = [HASHED, CHARTS].into_iter().filter_map(|key| manifest[key].as_object()).flatten();
+    entries.map(|(name, hash)| (name.as_str(), hash.as_str().unwrap_or_default()))
+}
+
+/// Returns the files that an earlier run of the same command wrote to `folder` and that are not among `files`.
+pub(crate) fn stale_files(folder: &Path, files: &[OutputFile]) -> Vec<PathBuf> {
+    let new = files.iter().find(|file| file.name == MANIFEST).and_then(|file| ListedFiles::of(&file.bytes));
+    let is_displaced = files.iter().any(|file| file.name == RUNS) && folder.join(RUNS_MANIFEST).is_file();
+    let old_name = if is_displaced { RUNS_MANIFEST } else { MANIFEST };
+    let old = fs::read(folder.join(old_name)).ok().and_then(|bytes| ListedFiles::of(&bytes));
+    let (Some(new), Some(old)) = (new, old) else { return Vec::new() };
+    if old.hashed.first() != new.hashed.first() {
+        return Vec::new();
+    }
+    let others = old.others.unwrap_or_else(|| unhashed_files_in(folder));
+    let is_stale = |name: &String| files.iter().all(|file| file.name != *name);
+    // Ignore paths outside the directory, in case the manifest was edited.
+    let is_plain_name = |name: &String| Path::new(name).file_name().is_some_and(|only| only == name.as_str());
+    let names = old
+        .hashed
+        .into_iter()
+        .chain(others)
+        .chain([old_name.to_owned()])
+        .filter(is_stale)
+        .filter(is_plain_name);
+    names.map(PathBuf::from).collect()
+}
+
+/// If `files` would replace the manifest of `ceiling run` but not its tables, returns that manifest renamed to
+/// [`RUNS_MANIFEST`].
+pub(crate) fn displaced_manifest(folder: &Path, files: &[OutputFile]) -> Option<OutputFile> {
+    let has = |name: &str| files.iter().any(|file| file.name == name);
+    let bytes = fs::read(folder.join(MANIFEST)).ok().filter(|_| has(MANIFEST) && !has(RUNS))?;
+    let lists_runs = ListedFiles::of(&bytes)?.hashed.iter().any(|name| name == RUNS);
+    lists_runs.then(|| OutputFile { name: RUNS_MANIFEST.to_owned(), bytes })
+}
+
+/// The files that a manifest lists. The first hashed file identifies the command that wrote them.
+struct ListedFiles {
+    hashed: Vec<String>,
+    /// `None` for older manifests, which do not list these files.
+    others: Option<Vec<String>>,
+}
+
+impl ListedFiles {
+    fn of(manifest: &[u8]) -> Option<ListedFiles> {
+        let document: Value = serde_json::from_slice(manifest).ok()?;
+        let hashed = document[HASHED].as_object()?.keys().cloned().collect();
+        let names =
+            |list: &Vec<Value>| list.iter().filter_map(|name| Some(name.as_str()?.to_owned())).collect();
+        Some(ListedFiles { hashed, others: document[OTHERS].as_array().map(names) })
+    }
+}
+
+/// Finds the unhashed files for an older manifest: the charts, which are recognized by their footer, and `timing.csv`.
+fn unhashed_files_in(folder: &Path) -> Vec<String> {
+    let paths = fs::read_dir(folder).into_iter().flatten().flatten().map(|entry| entry.path());
+    let is_chart = |path: &PathBuf| {
+        path.extension().is_some_and(|extension| extension == "svg")
+            && fs::read(path).is_ok_and(|svg| memchr::memmem::find(&svg, CHART_FOOTER.as_bytes()).is_some())
+    };
+    let charts = paths.filter(is_chart).flat_map(|path| [path.with_extension("png"), path]);
+    let names = charts.filter_map(|path| Some(path.file_name()?.to_str()?.to_owned()));
+    names.chain([TIMING.to_owned()]).collect()
+}
+
+/// The name and hash of the trace, or a list of them for a sweep with several.
+pub(crate) fn trace_record(traces: &[TraceRecord]) -> Value {
+    let record = |trace: &TraceRecord| json!({ "file": trace.file, "blake3": trace.blake3 });
+    match traces {
+        [] => Value::Null,
+        [trace] => record(trace),
+        traces => traces.iter().map(record).collect(),
+    }
+}
+
+fn bytes(manifest: &Value) -> Vec<u8> {
+    let text = serde_json::to_string_pretty(manifest).expect("text can be written as JSON") + "\n";
+    text.into_bytes()
+}

@@ -1,0 +1,9 @@
+//! Writes and reads result directories and their manifests. No other module of this crate accesses files.
+
+pub(crate) mod file;
+pub(crate) mod manifest;
+pub(crate) mod output_folder;
+pub(crate) mod recorded;
+pub(crate) mod result_folder;
+pub(crate) mod saved_ceilings;
+pub(crate) mod saved_scenario;

@@ -1,0 +1,114 @@
+//! The scenario that a result holds, and how it is opened again.
+
+use std::collections::BTreeMap;
+use std::fs;
+use std::path::{Path, PathBuf};
+
+use ceiling_scenario::document::Sources;
+use ceiling_study::compare::Obstacle;
+use ceiling_study::run::Study;
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
+
+use super::manifest::{differ_only_in_checks, trace_record};
+
+pub(crate) const VERSION: &str = env!("CARGO_PKG_VERSION");
+
+/// All that determines a result. A manifest has these fields at its top level, and a plan in `inputs`.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct SavedScenario {
+    version: String,
+    resolved_scenario: String,
+    #[serde(default)]
+    trace: Value,
+    #[serde(default)]
+    tables_blake3: BTreeMap<String, String>,
+}
+
+/// The scenario of a result directory, if it has one, and where its input files may lie.
+#[derive(Clone, Debug, Default)]
+pub struct ScenarioSource {
+    /// The name of the result.
+    pub(crate) name: String,
+    pub(crate) folder: PathBuf,
+    pub(crate) scenario: Option<SavedScenario>,
+}
+
+impl ScenarioSource {
+    /// Whether both have a scenario, and the same runs.
+    pub fn is_same(&self, other: &ScenarioSource) -> bool {
+        self.scenario.as_ref().zip(other.scenario.as_ref()).is_some_and(|(own, other)| own.is_same(other))
+    }
+
+    /// Opens the saved scenario. Its input files may lie next to one of the `scenario_files`, in the result directory or
+    /// above it, in the working directory, or in `scenarios`.
+    ///
+    /// # Errors
+    /// Fails if there is no scenario, or if this program cannot repeat its runs.
+    pub fn open(&self, scenario_files: &[PathBuf]) -> Result<Study, Obstacle> {
+        let folders = self.folder.ancestors().chain(crate::internal::SCENARIO_FOLDERS.map(Path::new));
+        let usual = folders.map(|folder| folder.join(format!("{}.toml", self.name)));
+        let paths: Vec<PathBuf> = scenario_files.iter().cloned().chain(usual).collect();
+        self.scenario.as_ref().ok_or(Obstacle::NoScenario)?.open(&paths)
+    }
+}
+
+impl SavedScenario {
+    /// What a result of `study` saves.
+    pub fn of(study: &Study) -> SavedScenario {
+        SavedScenario {
+            version: VERSION.to_owned(),
+            resolved_scenario: study.base().as_toml(),
+            trace: trace_record(&study.traces),
+            tables_blake3: table_hashes(study),
+        }
+    }
+
+    /// Whether both have the same runs.
+    fn is_same(&self, other: &SavedScenario) -> bool {
+        (&self.version, &self.trace, &self.tables_blake3)
+            == (&other.version, &other.trace, &other.tables_blake3)
+            && differ_only_in_checks(&self.resolved_scenario, &other.resolved_scenario)
+    }
+
+    /// Opens the scenario without its checks. Its input files must lie unchanged where they would for a scenario at one of
+    /// the `paths`.
+    fn open(&self, paths: &[PathBuf]) -> Result<Study, Obstacle> {
+        if self.version != VERSION {
+            return Err(Obstacle::OtherVersion(self.version.clone()));
+        }
+        paths.iter().find_map(|path| self.open_at(path)).ok_or_else(|| {
+            let trace = self.trace["file"].as_str().or(self.trace[0]["file"].as_str());
+            let files: Vec<String> =
+                trace.map(str::to_owned).into_iter().chain(self.tables_blake3.keys().cloned()).collect();
+            if files.is_empty() { Obstacle::OtherBuild } else { Obstacle::LostFiles(files) }
+        })
+    }
+
+    fn open_at(&self, path: &Path) -> Option<Study> {
+        let mut sources = Sources::from_text("the saved scenario", &self.resolved_scenario).with_overrides([
+            "require=[]",
+            "expect=[]",
+            "claim=[]",
+            "range=[]",
+        ]);
+        // A resolved scenario names its trace without a directory.
+        if let Some(file) = self.trace.is_object().then(|| trace_named_in(path)).flatten() {
+            sources = sources.with_override(&format!("workload.arrivals.trace.file={file}"));
+        }
+        let study = Study::from_sources(sources, path).ok()?;
+        (trace_record(&study.traces) == self.trace && table_hashes(&study) == self.tables_blake3)
+            .then_some(study)
+    }
+}
+
+/// The hash of each input file that is no trace, by its name in the scenario.
+pub(crate) fn table_hashes(study: &Study) -> BTreeMap<String, String> {
+    let tables = study.files.iter().filter(|file| !study.loaded.traces().contains(&file.name));
+    tables.map(|file| (file.name.clone(), blake3::Hash::from(file.blake3).to_hex().to_string())).collect()
+}
+
+fn trace_named_in(path: &Path) -> Option<toml::Value> {
+    let scenario: toml::Table = ceiling_tables::internal::text_of(&fs::read(path).ok()?)?.parse().ok()?;
+    scenario.get("workload")?.get("arrivals")?.get("trace")?.get("file").cloned()
+}

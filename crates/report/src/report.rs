@@ -1,0 +1,50 @@
+//! The items of `studies`, `data`, `directory`, `text` and `charts` that other crates use, under one path.
+
+#[cfg(feature = "charts")]
+pub use ceiling_charts as charts;
+
+#[cfg(feature = "charts")]
+pub use crate::charts::ceilings::ceiling_pictures;
+#[cfg(feature = "charts")]
+pub use crate::charts::pictures::{pictures, sensitivity_pictures, time_parts_pictures};
+#[cfg(feature = "charts")]
+pub use crate::charts::sweep_pictures::sweep_pictures;
+pub use crate::data::ceilings::{
+    ceilings, ceilings_csv, ceilings_json, crossings, crossings_csv, crossovers, crossovers_csv, evaluations,
+    evaluations_csv,
+};
+pub use crate::data::dataset::{Column, Dataset, Sort, Values};
+pub use crate::data::decisions::{decisions, decisions_csv};
+pub use crate::data::explanation::{explanation, explanation_csv, explanation_json};
+pub use crate::data::groups::groups;
+pub use crate::data::records::{
+    propagation, propagation_csv, runs, runs_csv, summary, summary_csv, summary_json, synthesis_paths,
+    synthesis_paths_csv, timeline, timeline_csv, timing, timing_csv,
+};
+pub use crate::data::sensitivity::{sensitivity, sensitivity_csv, sensitivity_json};
+pub use crate::data::sweep::DatasetOf;
+pub use crate::data::trace::{SpanNames, TraceLabels, perfetto_json, spans_jsonl, trace_entries};
+pub use crate::data::verdicts::{Judged, verdicts, verdicts_csv};
+pub use crate::directory::file::{append_to_file, byte_count, write_file};
+pub use crate::directory::manifest::{manifest, with_combination, with_manifest, with_text};
+pub use crate::directory::output_folder::{OutputError, OutputFile, OutputFolder, new_file_in};
+pub use crate::directory::recorded::{ResultsError, recorded_studies};
+pub use crate::directory::result_folder::{ResultFolder, result_folders};
+pub use crate::studies::CeilingStudy;
+pub use crate::studies::SweepStudy;
+pub use crate::studies::latency_components::latency_part_names;
+pub use crate::studies::{Derived, RunStudy};
+pub use crate::text::annotation::{Annotation, Severity};
+pub use crate::text::answer::run_answers;
+pub use crate::text::ceilings::ceiling_table;
+pub use crate::text::cell_list::CellList;
+pub use crate::text::claims::{CLAIMS_TITLE, TestedScenario, claims_markdown};
+pub use crate::text::comparison::{
+    comparison_annotations, comparison_json, comparison_junit, comparison_lacking, comparison_markdown,
+    comparison_table,
+};
+pub use crate::text::coverage::{Coverage, CoverageSearch, coverage_csv, coverage_table};
+pub use crate::text::explanation::explanation_table;
+pub use crate::text::sensitivity::sensitivity_table;
+pub use crate::text::table::table;
+pub use crate::text::trace::trace_table;

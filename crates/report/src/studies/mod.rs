@@ -1,0 +1,17 @@
+//! The inputs of all reports, and what several forms of output derive from them.
+
+mod answer;
+pub(crate) mod ceiling;
+pub(crate) mod latency_components;
+pub(crate) mod paths;
+pub(crate) mod rate_unit;
+pub(crate) mod resource_types;
+mod run;
+#[cfg(test)]
+pub(crate) mod samples;
+pub(crate) mod status;
+mod sweep;
+
+pub use ceiling::CeilingStudy;
+pub use run::{Derived, RunStudy};
+pub use sweep::SweepStudy;

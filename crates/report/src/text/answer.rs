@@ -1,0 +1,31 @@
+//! The answer of `ceiling run`: what the study has decided, in its terms.
+
+use ceiling_study::answer::Note;
+use ceiling_wording::form::Form;
+use ceiling_wording::sentences;
+
+use crate::studies::SweepStudy;
+
+/// Returns a line per topology: the number of agents it supports, the time to finish a backlog, or the metric that the
+/// scenario's expectations and claims test. The notes on CPU and on reuse follow.
+pub fn run_answers(study: &SweepStudy<'_>) -> String {
+    form(study, false).full()
+}
+
+/// The verdicts and their notes. An answer omits the reuse if a table `has_reuse`.
+pub(crate) fn form(study: &SweepStudy<'_>, has_reuse: bool) -> Form {
+    let mut answers = study.sweep().answers();
+    for (.., notes) in answers.topologies.iter_mut().filter(|_| has_reuse) {
+        notes.retain(|note| !matches!(note, Note::Reuse { .. }));
+    }
+    sentences(&answers, &study.terms())
+}
+
+/// Returns a heading and a line per topology, from the cells that are done. Later runs may change it.
+pub fn preliminary_answers(study: &SweepStudy<'_>) -> String {
+    let largest = study.results.iter().flatten().map(|cell| cell.cell.agent_count).max();
+    let awaits_larger = study.loaded.base().scenario.agent_counts.last().copied() > largest;
+    let source = if awaits_larger { "from the smaller runs" } else { "before the searches" };
+    let form = sentences(&study.sweep().preliminary_answers(awaits_larger), &study.terms());
+    format!("Preliminary answer, {source}:\n{}", form.full())
+}

@@ -1,0 +1,81 @@
+//! Formats a comparison as JUnit XML, with a suite per topology and a test case per cell.
+
+use ceiling_study::analysis::{CellKey, Comparison, ComparisonVerdict, Incomparable, PairedStudy};
+
+use super::rows::regressions;
+use super::sentences::verdict;
+use crate::text::junit::{Case, CaseOutcome, Suite, report};
+
+/// Returns a JUnit report with a test case per cell. A cell or study that could not be compared fails if the
+/// comparison does for that reason, and is skipped otherwise.
+pub fn comparison_junit(comparison: &Comparison) -> String {
+    report(&format!("ceiling compare: {}", verdict(comparison)), &suites(comparison))
+}
+
+fn missing_cell() -> CaseOutcome {
+    CaseOutcome::Failed("missing", vec!["the cell is missing from the new results".to_owned()])
+}
+
+pub(super) fn suites(comparison: &Comparison) -> Vec<Suite> {
+    let mut suites = Vec::new();
+    let allows_missing = comparison.gate.allows_missing;
+    for study in &comparison.studies {
+        match &study.outcome {
+            Err(Incomparable::OnlyBaseline { .. }) if !allows_missing => {
+                let case = Case { name: "all cells".to_owned(), outcome: missing_cell() };
+                suites.push(Suite { name: study.name.clone(), cases: vec![case] });
+            }
+            Err(reason) => {
+                let text = format!("{reason}; {}", reason.help());
+                let is_harmless = matches!(reason, Incomparable::OnlyNew | Incomparable::OnlyBaseline { .. })
+                    && comparison.verdict() != ComparisonVerdict::NoBaseline;
+                let outcome = if is_harmless {
+                    CaseOutcome::Skipped(text)
+                } else {
+                    CaseOutcome::Failed("missing", vec![text])
+                };
+                let case = Case { name: "no comparable baseline".to_owned(), outcome };
+                suites.push(Suite { name: study.name.clone(), cases: vec![case] });
+            }
+            Ok(paired) => suites.extend(study_suites(&study.name, paired, allows_missing)),
+        }
+    }
+    suites
+}
+
+fn study_suites(study: &str, paired: &PairedStudy, allows_missing: bool) -> Vec<Suite> {
+    let mut suites: Vec<Suite> = Vec::new();
+    let mut push = |topology: &str, case: Case| {
+        let name = format!("{study}: {topology}");
+        match suites.iter_mut().find(|suite| suite.name == name) {
+            Some(suite) => suite.cases.push(case),
+            None => suites.push(Suite { name, cases: vec![case] }),
+        }
+    };
+    for cell in &paired.cells {
+        let name = case_name(&cell.key, &paired.axes);
+        let lines = regressions(study, paired, cell);
+        let outcome =
+            if lines.is_empty() { CaseOutcome::Passed } else { CaseOutcome::Failed("regression", lines) };
+        push(&cell.key.topology, Case { name, outcome });
+    }
+    for missing in &paired.missing {
+        let side = if missing.is_in_baseline { "in the baseline" } else { "in the new results" };
+        let name = case_name(&missing.key, &paired.axes);
+        let outcome = if missing.is_in_baseline && !allows_missing {
+            missing_cell()
+        } else {
+            CaseOutcome::Skipped(format!("the cell exists only {side}"))
+        };
+        push(&missing.key.topology, Case { name, outcome });
+    }
+    suites
+}
+
+/// The name of a cell's test case. CI servers track history by this name, so it must not change.
+fn case_name(key: &CellKey, axes: &[String]) -> String {
+    let values: String =
+        axes.iter().zip(&key.axes).map(|(axis, value)| format!(", {axis} = {value}")).collect();
+    let noun = if key.agent_count == 1 { "agent" } else { "agents" };
+    format!("{} with {} {noun}{values}", key.topology, key.agent_count)
+}

@@ -1,0 +1,42 @@
+//! The latency breakdown of `ceiling explain`, as a table.
+
+use ceiling_study::run::CellResult;
+use ceiling_wording::notation::Notation;
+
+use super::table::{cost, grouped};
+use crate::data::explanation::verdict_of;
+use crate::studies::RunStudy;
+use crate::studies::latency_components::{LatencyPart, latency_components, sentence};
+
+/// Formats the verdict on each topology, a table of its latency components with their 95 % intervals, a summary
+/// sentence, and the cost by model.
+pub fn explanation_table(study: &RunStudy<'_>) -> String {
+    let mut rows = vec![
+        ["topology", study.size_noun(), "time per task", "% of latency", "component"]
+            .map(str::to_owned)
+            .to_vec(),
+    ];
+    for cell in study.cells {
+        rows.extend(latency_components(study, cell).iter().map(|line| row(study, cell, line)));
+    }
+    let summaries = study.cells.iter().map(|cell| format!("{}\n", sentence(study, cell)));
+    let verdicts = study.cells.iter().map(|cell| format!("{}\n", verdict_of(study, cell)));
+    format!(
+        "{}\n{}\n{}{}",
+        verdicts.collect::<String>(),
+        grouped(&rows, &[true]),
+        summaries.collect::<String>(),
+        cost(study).map(|table| format!("\n{table}")).unwrap_or_default()
+    )
+}
+
+fn row(study: &RunStudy<'_>, cell: &CellResult, line: &LatencyPart) -> Vec<String> {
+    let dash = || "–".to_owned();
+    vec![
+        study.topology_name(cell).to_owned(),
+        study.size_label(cell),
+        line.estimate.map_or_else(dash, |estimate| Notation::Seconds.short_estimate(estimate)),
+        line.share.map_or_else(dash, |share| format!("{:.1} %", 100.0 * share)),
+        line.label.to_owned(),
+    ]
+}

@@ -1,0 +1,148 @@
+//! The ceiling of one topology in a few words, for charts and tiles.
+
+use ceiling_scenario::Limit;
+use ceiling_study::answer::{Amount, Axis, Bounds};
+use ceiling_study::judge::{Support, Violation};
+use ceiling_study::search::{Criterion, FoundCeiling, SizeJudgement};
+use ceiling_wording::ceiling_value::CeilingValue;
+use ceiling_wording::phrases::{integer, limit_label, queue};
+
+use crate::studies::RunStudy;
+use crate::studies::ceiling::bottleneck;
+
+/// The ceiling of one topology.
+#[cfg_attr(not(feature = "charts"), expect(dead_code, reason = "only the charts read all fields"))]
+pub(crate) struct Finding {
+    pub(crate) name: String,
+    #[cfg(feature = "charts")]
+    pub(crate) colour: ceiling_charts::Colour,
+    /// The estimated ceiling, or else the last supported agent count. `None` if no count is supported.
+    pub(crate) at: Option<f64>,
+    /// The next agent count that was run, if the ceiling lies between `at` and that count.
+    pub(crate) until: Option<f64>,
+    /// Whether some agent count beyond `at` is known to be unsupported.
+    pub(crate) is_bounded: bool,
+    /// The ceiling as text: `≈ 200`, `1,000 to 3,000`, or `3,000 or more`.
+    pub(crate) summary: String,
+    /// The same with its noun: `220 agents (95 to 290)`.
+    pub(crate) with_noun: String,
+    /// The estimate with its interval or its range.
+    pub(crate) value: Option<CeilingValue>,
+    /// Whether no count is supported, and some is undecided.
+    pub(crate) is_undecided: bool,
+    /// The bottleneck, or the limit that is violated first.
+    pub(crate) cause: Option<String>,
+    /// The limit that an estimated ceiling reaches.
+    pub(crate) limit: Option<Limit>,
+    /// The lowest and the highest ceiling within the ranges of the inputs.
+    pub(crate) range: Option<[f64; 2]>,
+}
+
+impl Finding {
+    pub(crate) fn of(study: &RunStudy<'_>, topology: usize) -> Finding {
+        let (scenario, sizes) = (&study.loaded.scenario, study.supported_sizes(topology));
+        let (grows, next) = (sizes.grows, sizes.beyond());
+        let Bounds { value: estimate, holds_at: last, breaks_at: until, .. } =
+            sizes.answer().map(|answer| answer.ceiling).unwrap_or_default();
+        let is_unknown = sizes.all.iter().any(|size| size.judgement.support() == Support::Unknown);
+        let axis = &Axis::of_count(scenario);
+        let value = estimate.map(|mean| {
+            let found = sizes.found.and_then(|found| Amount::of_search(axis, found, sizes.basis));
+            CeilingValue::of(&found.unwrap_or_else(|| Amount::interpolated(axis, mean, sizes.basis)))
+        });
+        let [summary, with_noun] =
+            ["", &format!(" {}", study.size_noun())].map(|noun| match (&value, last, until) {
+                (Some(value), ..) => value.short(noun),
+                (None, Some(last), Some(until)) => {
+                    format!("{} to {}{noun}", integer(last.min(until)), integer(last.max(until)))
+                }
+                (None, Some(last), None) => {
+                    format!("{} or {}{noun}", integer(last), if grows { "more" } else { "fewer" })
+                }
+                (None, None, _) if is_unknown => "undecided".to_owned(),
+                (None, None, _) => none_supported(&sizes.all, grows, noun),
+            });
+        // The chart marks the supported count, so a failure must name the count at which it occurs.
+        let failure = next.filter(|next| fails(next) && last.is_some() && scenario.behavior.models.is_some());
+        let failure = failure.map(|next| match next.judgement.violations.first() {
+            Some(Violation::BeyondPeak(_)) => "the KV cache overflows".to_owned(),
+            _ => format!("the work fails with {}", integer(next.agent_count())),
+        });
+        let limit = match sizes.found.and_then(|found| found.broke_first.as_ref()) {
+            Some(Criterion::Limit(limit)) => {
+                Some(limit).filter(|_| sizes.found.is_some_and(|found| !found.is_set_by_peak()))
+            }
+            Some(Criterion::Stability) => None,
+            None => next.and_then(|next| Some(&next.judgement.exceeded()?.limit)),
+        };
+        let easiest = if grows { next.or(sizes.all.first()) } else { sizes.all.last() };
+        Finding {
+            name: scenario.topologies[topology].name.clone(),
+            #[cfg(feature = "charts")]
+            colour: study.colour(topology),
+            at: estimate.or(last),
+            until: until.filter(|_| estimate.is_none()),
+            is_bounded: estimate.is_some() || until.is_some(),
+            summary,
+            with_noun,
+            value,
+            is_undecided: is_unknown && estimate.or(last).is_none(),
+            limit: limit.filter(|_| estimate.is_some()).cloned(),
+            range: sizes
+                .basis
+                .and_then(|basis| basis.range.as_ref()?.ceilings())
+                .filter(|ends| ends[0] > 0.0 && ends[1].is_finite()),
+            cause: failure
+                .or_else(|| sizes.found.filter(|_| estimate.is_some()).and_then(cause_of_search))
+                .or_else(|| easiest.filter(|_| last.is_none()).or(next).and_then(cause)),
+        }
+    }
+
+    /// Whether `at` is the ceiling itself, and no bound.
+    pub(crate) fn is_estimated(&self) -> bool {
+        self.is_bounded && self.until.is_none()
+    }
+}
+
+/// Describes the ceiling if no agent count is supported: `fewer than 10`, or `none`.
+fn none_supported(sizes: &[SizeJudgement<'_>], grows: bool, noun: &str) -> String {
+    match if grows { sizes.first() } else { sizes.last() } {
+        // More agents need not help.
+        Some(size) if !fails(size) && size.agent_count() > 1 => {
+            format!(
+                "{} {}{noun}",
+                if grows { "fewer than" } else { "none up to" },
+                integer(size.agent_count())
+            )
+        }
+        _ => "none".to_owned(),
+    }
+}
+
+/// Returns `true` if the work fails at this agent count for a reason other than overload.
+pub(crate) fn fails(size: &SizeJudgement<'_>) -> bool {
+    size.judgement.violations.iter().any(|violation| !violation.is_overload())
+}
+
+/// Briefly states why an agent count is not supported.
+fn cause(size: &SizeJudgement<'_>) -> Option<String> {
+    let judgement = &size.judgement;
+    if fails(size) {
+        return Some("the work fails".to_owned());
+    }
+    match judgement.exceeded() {
+        Some(check) => Some(check.queue.as_ref().map_or_else(|| limit_label(&check.limit.text), queue)),
+        None if judgement.doubt.is_some() && judgement.support() == Support::Unknown => {
+            Some(format!("undecided at {}", integer(size.agent_count())))
+        }
+        None => judgement.bottleneck.as_ref().map(queue),
+    }
+}
+
+/// The resource or the requirement that sets a ceiling.
+fn cause_of_search(found: &FoundCeiling) -> Option<String> {
+    match found.broke_first.as_ref().filter(|_| !found.is_set_by_peak())? {
+        Criterion::Limit(limit) if !limit.limited.is_busy_share() => Some(limit_label(&limit.text)),
+        _ => bottleneck(found),
+    }
+}

@@ -1,0 +1,264 @@
+//! The answer of a run as a few tiles for each topology, which open its page.
+
+use ceiling_core::metrics::{MetricKey, ResourceLoad};
+use ceiling_numbers::{price, rounded};
+use ceiling_scenario::internal::Spelling;
+use ceiling_study::answer::{self, Answer, failed_ratio};
+use ceiling_study::judge::{Caveat, Support};
+use ceiling_study::search::{SizeJudgement, SupportedSizes};
+use ceiling_wording::ceiling_value::CeilingValue;
+use ceiling_wording::faults::delayed;
+use ceiling_wording::form::LineRecord;
+use ceiling_wording::notation::Notation;
+use ceiling_wording::outlook::load_at;
+use ceiling_wording::phrases::duration;
+use ceiling_wording::terms::Terms;
+use serde::Serialize;
+
+use super::finding::Finding;
+use super::overview::form_and_table;
+use super::overview::table::is_lower_bound;
+use crate::studies::status::is_in_first_wave;
+use crate::studies::{RunStudy, SweepStudy};
+
+/// The first screen of a page.
+#[derive(Serialize)]
+pub(crate) struct Tiles {
+    /// What an agent count counts.
+    noun: &'static str,
+    /// A sweep, a backlog and a recording have none, because their answer is no agent count.
+    rows: Vec<Row>,
+    /// The topologies and agent counts whose throughput is that of the start of an overload.
+    unsettled: Vec<(String, u32)>,
+    /// The verdicts and notes, folded as the command folds them.
+    lines: Vec<LineRecord>,
+}
+
+/// The tiles of one topology.
+#[derive(Serialize)]
+struct Row {
+    topology: String,
+    /// The load of the latency, the cost and the wrong answers, such as `500 users`.
+    load: String,
+    /// Whether the topology supports that load. It is unset if that is undecided.
+    is_supported: Option<bool>,
+    tiles: Vec<Tile>,
+    /// What the faults of the scenario do at that load.
+    faults: Option<Tile>,
+    /// The agent count at the ceiling, and the tasks per second there.
+    ceiling: Option<(f64, f64)>,
+    bottleneck: Option<Bottleneck>,
+}
+
+#[derive(Serialize)]
+struct Tile {
+    label: &'static str,
+    value: String,
+    remark: String,
+}
+
+#[derive(Serialize)]
+struct Bottleneck {
+    name: String,
+    /// The name of its stations in a trace.
+    station: String,
+    /// The key that sets its size.
+    key: Option<String>,
+}
+
+impl Tile {
+    fn new(label: &'static str, value: impl Into<String>, remark: impl Into<String>) -> Tile {
+        Tile { label, value: value.into(), remark: remark.into() }
+    }
+}
+
+impl Tiles {
+    pub(crate) fn of(swept: &SweepStudy<'_>) -> Tiles {
+        let study = swept.first();
+        let scenario = &study.loaded.scenario;
+        let has_rows = !swept.is_swept() && scenario.recording.is_none() && !scenario.lasts_until_done();
+        let terms = swept.terms();
+        let topologies = study.topologies().into_iter().filter(|_| has_rows);
+        Tiles {
+            noun: study.size_noun(),
+            rows: topologies.filter_map(|topology| Row::of(&study, topology, &terms)).collect(),
+            unsettled: study
+                .topologies()
+                .into_iter()
+                .flat_map(|topology| unsettled(&study, topology))
+                .collect(),
+            lines: form_and_table(swept).0.lines(),
+        }
+    }
+}
+
+/// A task with one step completes at the rate of its bottleneck from the start.
+fn unsettled(study: &RunStudy<'_>, topology: usize) -> Vec<(String, u32)> {
+    let scenario = &study.loaded.scenario;
+    let has_steps = scenario.behavior.bodies.is_some() || !scenario.workload.blueprint.is_a_task_alone();
+    let sizes = study.supported_sizes(topology);
+    let all =
+        sizes.all.iter().filter(|size| has_steps && !scenario.lasts_until_done() && is_in_first_wave(size));
+    all.map(|size| (study.topology_name(size.cell).to_owned(), size.agent_count())).collect()
+}
+
+impl Row {
+    fn of(study: &RunStudy<'_>, topology: usize, terms: &Terms) -> Option<Row> {
+        let sizes = study.supported_sizes(topology);
+        let size = sizes.reported()?;
+        let answer = sizes.answer()?;
+        let finding = Finding::of(study, topology);
+        let resource = limiting_resource(&sizes, &finding);
+        let throughput_hz = answer.outlook.as_ref().map(|outlook| outlook.throughput_hz);
+        Some(Row {
+            load: terms.count(size.agent_count()),
+            is_supported: (answer.verdict != Support::Unknown)
+                .then_some(answer.verdict == Support::Supported),
+            tiles: vec![
+                ceiling(&finding, &answer, terms),
+                bottleneck(&finding, size, resource, terms),
+                next_limit(study, &finding, &answer, terms),
+                latency(size),
+                cost(study, size),
+                wrong_answers(size),
+            ],
+            faults: faults(size),
+            ceiling: finding.at.filter(|_| finding.is_estimated() && sizes.grows).zip(throughput_hz),
+            bottleneck: resource.map(|resource| Bottleneck {
+                name: terms.resource(resource),
+                station: resource.id.owner(),
+                key: study
+                    .loaded
+                    .file
+                    .size_of(topology, &resource.id)
+                    .map(|size| Spelling::standard_path(&size.path)),
+            }),
+            topology: finding.name,
+        })
+    }
+}
+
+/// The resource that sets the ceiling. There is none if no load has reached a ceiling, or if work fails for another cause.
+fn limiting_resource<'a>(sizes: &'a SupportedSizes<'_>, finding: &Finding) -> Option<&'a ResourceLoad> {
+    if let Some(found) = sizes.found.filter(|found| found.estimate.is_some()) {
+        return found
+            .bottleneck
+            .as_ref()
+            .filter(|_| found.violation().is_none() && found.deadlocked().is_none());
+    }
+    let size = sizes.beyond().or(sizes.reported()).filter(|_| finding.is_bounded)?;
+    Some(&size.judgement.exceeded()?.queue.as_ref()?.resource)
+}
+
+fn ceiling(finding: &Finding, answer: &Answer, terms: &Terms) -> Tile {
+    let label = if answer.is_need { "needs" } else { "ceiling" };
+    match &finding.value {
+        Some(CeilingValue::Ranged(ranged)) => {
+            Tile::new(label, format!("≈ {}{}", ranged.value, terms.unit()), format!("range: {}", ranged.ends))
+        }
+        None if finding.at.is_some() && !finding.is_bounded && !answer.is_need => {
+            Tile::new(label, &finding.with_noun, format!("try more{}", terms.unit()))
+        }
+        None if finding.at.is_none() && !finding.is_undecided => {
+            Tile::new(label, &finding.with_noun, "no load was seen to hold")
+        }
+        _ => Tile::new(label, &finding.with_noun, ""),
+    }
+}
+
+/// If a requirement other than the utilization sets the ceiling, the remark names the most utilized resource.
+fn bottleneck(
+    finding: &Finding,
+    size: &SizeJudgement<'_>,
+    resource: Option<&ResourceLoad>,
+    terms: &Terms,
+) -> Tile {
+    if let Some(queue) = size.judgement.bottleneck.as_ref().filter(|_| finding.is_undecided) {
+        return Tile::new("bottleneck", "undecided", format!("most utilized: {}", terms.queue(queue)));
+    }
+    let name = resource.map(|resource| terms.resource(resource));
+    let is_of_requirement = finding.limit.as_ref().is_some_and(|limit| !limit.limited.is_busy_share());
+    let remark = name.as_ref().filter(|_| is_of_requirement).map(|name| format!("most utilized: {name}"));
+    let without = if finding.is_bounded || finding.at.is_none() { "unknown" } else { "none reached" };
+    Tile::new(
+        "bottleneck",
+        finding.cause.as_deref().or(name.as_deref()).unwrap_or(without),
+        remark.unwrap_or_default(),
+    )
+}
+
+/// Without a ceiling, no limit has been reached, so the next is the first.
+fn next_limit(study: &RunStudy<'_>, finding: &Finding, answer: &Answer, terms: &Terms) -> Tile {
+    let label = if finding.at.is_some() && !finding.is_bounded { "first limit" } else { "next limit" };
+    let next = answer::next_limit(&study.loaded.scenario, answer);
+    let next = next.map(|next| Tile::new(label, terms.resource(&next.resource), load_at(&next, terms)));
+    next.unwrap_or_else(|| Tile::new(label, "unknown", "the runs show none nearby"))
+}
+
+fn mean(size: &SizeJudgement<'_>, metric: MetricKey) -> Option<f64> {
+    Some(size.cell.estimate_of(metric)?.mean)
+}
+
+fn percent(ratio: f64) -> String {
+    Notation::Percent.number(ratio, 2)
+}
+
+fn latency(size: &SizeJudgement<'_>) -> Tile {
+    let bound = if is_lower_bound(size.cell) { "≥ " } else { "" };
+    let text =
+        |metric| mean(size, metric).map(|time_s| format!("{bound}{}", Notation::Seconds.number(time_s, 3)));
+    let failed = failed_ratio(&size.cell.runs).map(|ratio| format!("{} fail", percent(ratio)));
+    let remark = failed.or_else(|| Some(format!("p99: {}", text(MetricKey::TaskLatencyP99)?)));
+    Tile::new(
+        "mean latency",
+        text(MetricKey::TaskLatencyMean).unwrap_or("unknown".to_owned()),
+        remark.unwrap_or_default(),
+    )
+}
+
+fn cost(study: &RunStudy<'_>, size: &SizeJudgement<'_>) -> Tile {
+    const LABEL: &str = "model cost";
+    match size.cell.estimate_of(MetricKey::CostPerRequest).filter(|cost| cost.mean > 0.0) {
+        _ if !study.loaded.scenario.has_prices() => Tile::new(LABEL, "unknown", "no prices are set"),
+        _ if is_in_first_wave(size) => Tile::new(LABEL, "unknown", "the overload outlasts the runs"),
+        Some(cost) => Tile::new(LABEL, price(cost.mean), "per request, at the scenario's prices"),
+        None => Tile::new(LABEL, "unknown", ""),
+    }
+}
+
+fn wrong_answers(size: &SizeJudgement<'_>) -> Tile {
+    const LABEL: &str = "wrong by reuse";
+    let Some(reuse_ratio) = mean(size, MetricKey::Reuse).filter(|ratio| *ratio > 0.0) else {
+        return Tile::new(LABEL, "none", "no answer is reused");
+    };
+    let reused = format!("{} are reused", percent(reuse_ratio));
+    match mean(size, MetricKey::WrongByReuse) {
+        Some(ratio) => Tile::new(LABEL, percent(ratio), format!("of all answers; {reused}")),
+        None => Tile::new(LABEL, "unknown", format!("no labels for these queries; {reused}")),
+    }
+}
+
+fn faults(size: &SizeJudgement<'_>) -> Option<Tile> {
+    let after = size.judgement.caveats.iter().find_map(|caveat| match caveat {
+        Caveat::Faults(impact) => impact.after.filter(|after| !after.is_recurring),
+        _ => None,
+    })?;
+    let value = match after.normal_after_s {
+        None => "not normal when the runs end".to_owned(),
+        Some(0.0) => "stays normal".to_owned(),
+        Some(time_s) => format!("normal after {}", duration(rounded(time_s, 2))),
+    };
+    let failed_ratio: f64 =
+        [MetricKey::Lost, MetricKey::GivenUp].into_iter().filter_map(|metric| mean(size, metric)).sum();
+    let failed =
+        if failed_ratio > 0.0 { format!(", and {} fail", percent(failed_ratio)) } else { String::new() };
+    let available = mean(size, MetricKey::Availability).filter(|ratio| *ratio < 1.0);
+    let available = available
+        .map(|ratio| format!("{} available; ", Notation::Percent.number(ratio, 3)))
+        .unwrap_or_default();
+    Some(Tile::new(
+        "faults",
+        value,
+        format!("{available}{} of the tasks are delayed{failed}", delayed(after)),
+    ))
+}
