@@ -66,7 +66,8 @@ pub(crate) fn of_size(resource: &ResourceLoad, key: &str) -> String {
 /// The terms of a plan, in which limits have their plain names.
 pub(crate) fn terms(survey: &Survey<'_>) -> Terms {
     let name_of = if has_workers(survey) { of_limit_with_workers } else { of_limit };
-    Terms { name_of, ..Terms::of(survey.runner.scenario()) }
+    // Those names do not mention a provider.
+    Terms { name_of, has_requests: true, has_provider: false, ..Terms::of(survey.runner.scenario()) }
 }
 
 fn of_limit_with_workers(resource: &ResourceLoad) -> String {

@@ -174,7 +174,7 @@ fn no_change(cause: Unchanged) -> &'static str {
 fn needed_quotas(level: f64, at_once: f64, calls: f64, tokens: Option<f64>) -> String {
     let least = |value: f64| integer(rounded((value / level).ceil(), 3));
     format!(
-        "To stay within {} utilization, the models must allow at least {} calls at once, and {} requests{} per minute.",
+        "To stay within {} utilization, the models must allow at least {} calls at once, and {} calls{} per minute.",
         rough_percent(level),
         least(at_once),
         least(calls),

@@ -46,9 +46,9 @@ impl CapacityPlan {
     pub(crate) fn require_recovery(&mut self) {
         let untested = "Only a target that holds in a simulation is tested for recovery";
         let support = self.recovery.as_ref().map_or(Support::Unknown, Recovery::support);
-        let observed = self.recovery.as_ref().map_or(untested.to_owned(), finding);
+        let observed = self.recovery.as_ref().map_or(untested.to_owned(), |one| finding(one, &self.terms));
         let requirement = format!("the requirement \"recovers\" at {}", self.unit.format(self.target));
-        let reason = self.recovery.as_ref().map_or(format!("{untested}."), sentences);
+        let reason = self.recovery.as_ref().map_or(format!("{untested}."), |one| sentences(one, &self.terms));
         let wording = Wording::new(support, "meet", &requirement, reason);
         self.is_decided_by_recovery =
             self.add_requirement(Threshold::new("recovers", support.into(), observed), support, wording);

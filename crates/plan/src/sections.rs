@@ -161,7 +161,7 @@ impl CapacityPlan {
                 self.recovery
                     .iter()
                     .filter(|_| !self.is_decided_by_recovery)
-                    .map(ceiling_wording::recovery::sentences),
+                    .map(|one| ceiling_wording::recovery::sentences(one, &self.terms)),
             )
             .chain(self.assumed_today().map(|note| note.words(&self.terms)))
             .chain(

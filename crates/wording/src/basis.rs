@@ -6,7 +6,8 @@ use ceiling_study::answer::Assumption;
 use ceiling_study::judge::{DecidingDefault, PresetPart};
 
 use crate::notation::Notation;
-use crate::phrases::{agents, integer};
+use crate::phrases::integer;
+use crate::terms::Terms;
 
 /// A range that spans less than this factor gets three significant digits, and any other two.
 const NARROW_FACTOR: f64 = 1.25;
@@ -58,9 +59,10 @@ pub(crate) fn cost_and_time(
     job_agent_count: Option<u32>,
     cost: Option<[f64; 2]>,
     time_s: Option<[f64; 2]>,
+    terms: &Terms,
 ) -> String {
-    let subject =
-        job_agent_count.map_or("a request".to_owned(), |count| format!("the job with {}", agents(count)));
+    let subject = job_agent_count
+        .map_or(format!("a {}", terms.work()), |count| format!("the job with {}", terms.count(count)));
     let cost = cost.map(|[lowest, highest]| format!("costs {} to {}", price(lowest), price(highest)));
     let time = time_s.map(|ends_s| format!("takes {}", seconds(ends_s)));
     let clauses: Vec<String> = cost.into_iter().chain(time).collect();

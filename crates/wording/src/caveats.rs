@@ -17,15 +17,16 @@ pub fn sentence(caveat: &Caveat, place: &Place, terms: &Terms) -> String {
     let percent = |ratio: &f64| Notation::Percent.number(*ratio, 2);
     match caveat {
         Caveat::ShortRuns(bias) => format!(
-            "The runs are short relative to the tasks, so utilization may be off by {} or more. \
+            "The runs are short relative to the {}s, so utilization may be off by {} or more. \
              Increase `duration` and `warm_up`.",
+            terms.work(),
             percent(bias)
         ),
         Caveat::YoungSessions => "The runs are short relative to the sessions, which all start at their first turn, so the \
                                   load may be too low. Increase `duration` and `warm_up`."
             .to_owned(),
         Caveat::Overloaded(load) => format!("The requirements allow that {}.", overload(load, terms)),
-        Caveat::Faults(impact) => placed(place, &faults::impact(*impact), terms),
+        Caveat::Faults(impact) => placed(place, &faults::impact(*impact, terms), terms),
         Caveat::FaultAssumption(assumption) => faults::assumption(*assumption).to_owned(),
         Caveat::Pooled(limit) => format!("The requirement \"{}\" is judged over all phases and faults together.", limit_label(&limit.text)),
         Caveat::NoDeadlockSeen(seconds) => format!(
@@ -64,9 +65,12 @@ fn lease(effect: &LeaseEffect, terms: &Terms) -> String {
     let rest = match effect.finding {
         LeaseFinding::TooShort => format!("is too short: {duplicates}, which count as load"),
         LeaseFinding::RepeatsInFaults => format!("expires in long jobs or in faults: {duplicates}"),
-        LeaseFinding::LongEnough => "is long enough for 99 % of the tasks or more".to_owned(),
+        LeaseFinding::LongEnough => format!("is long enough for 99 % of the {}s or more", terms.work()),
         LeaseFinding::Undecided => {
-            "may be too short: few jobs finish twice, but some tasks take longer, with their waits".to_owned()
+            format!(
+                "may be too short: few jobs finish twice, but some {}s take longer, with their waits",
+                terms.work()
+            )
         }
     };
     format!("The `lease` (visibility timeout) of {} {rest}.", effect.lease)

@@ -5,16 +5,17 @@ use ceiling_study::judge::{AfterFaults, FaultAssumption, FaultImpact};
 
 use crate::notation::Notation;
 use crate::phrases::{duration, integer, sentence_case};
+use crate::terms::Terms;
 
 /// Below this fraction, the delayed tasks are too few to tell from the noise of a comparison.
 const DELAYED_RATIO_MIN: f64 = 0.0005;
 
 /// All that faults do, as a clause with its period, and any further sentences.
-pub(crate) fn impact(FaultImpact { after, outage, false_death_count }: FaultImpact) -> String {
+pub(crate) fn impact(FaultImpact { after, outage, false_death_count }: FaultImpact, terms: &Terms) -> String {
     let availability =
         outage.and_then(|outage| outage.availability).map(|ratio| Notation::Percent.number(ratio, 3));
     let first = match (after, availability) {
-        (Some(after), availability) => Some(effect(after, availability)),
+        (Some(after), availability) => Some(effect(after, availability, terms)),
         (None, Some(availability)) => Some(format!("faults reduce availability to {availability}.")),
         (None, None) => outage.map(|_| {
             "utilization does not show how long work waits in an outage. To size for that, require a latency.".to_owned()
@@ -29,7 +30,7 @@ pub(crate) fn impact(FaultImpact { after, outage, false_death_count }: FaultImpa
 }
 
 /// The tasks that faults delay, the `availability` if it is low, and the time until the system is back to normal.
-fn effect(after: AfterFaults, availability: Option<String>) -> String {
+fn effect(after: AfterFaults, availability: Option<String>, terms: &Terms) -> String {
     let is_one = after.fault_count == 1 && !after.is_recurring;
     let (subject, start) = if is_one { ("fault delays", "it") } else { ("faults delay", "the first") };
     let availability = availability.map(|ratio| format!(" (availability is {ratio})")).unwrap_or_default();
@@ -44,7 +45,7 @@ fn effect(after: AfterFaults, availability: Option<String>) -> String {
             )
         }
     };
-    format!("the {subject} {} of the tasks{availability}{normal}.", delayed(after))
+    format!("the {subject} {} of the {}s{availability}{normal}.", delayed(after), terms.work())
 }
 
 /// The fraction of the tasks that faults delay.

@@ -7,7 +7,7 @@ use ceiling_study::judge::{Extrapolation, NeedSubject, StoredCaveat, StoredHeadi
 use serde::Serialize;
 
 use crate::notation::Notation;
-use crate::phrases::{ASSUMED_RETRIES, STATE_RETRIES, agents, integer, sentence_case};
+use crate::phrases::{ASSUMED_RETRIES, STATE_RETRIES, integer, sentence_case};
 use crate::terms::Terms;
 use crate::{basis, forecast, loads, notes, scaling_table};
 
@@ -54,8 +54,9 @@ impl OpenQuestion {
             }
             Gap::ShortContexts { load } => question(
                 format!(
-                    "from {} on, a client finishes too few tasks for its context to grow, so throughput and cache hits are not steady",
-                    loads::load(load, terms)
+                    "from {} on, a client finishes too few {}s for its context to grow, so throughput and cache hits are not steady",
+                    loads::load(load, terms),
+                    terms.work()
                 ),
                 "raise `duration` and `warm_up`",
             ),
@@ -134,7 +135,7 @@ impl OpenQuestion {
             Gap::AssumedCount { agent_count } => question(
                 format!(
                     "today's system is assumed to have {}, the first value of `agents`",
-                    agents(*agent_count)
+                    terms.count(*agent_count)
                 ),
                 "pass today's number with `--agents N`",
             ),

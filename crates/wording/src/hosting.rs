@@ -6,6 +6,7 @@ use ceiling_study::search::Level;
 
 use crate::loads;
 use crate::replay::amount;
+use crate::terms::Terms;
 
 /// What follows the [`collapse`]: how sure its position is, and the limit on the sessions that avoids it.
 pub(crate) fn after_peak(is_located: bool, is_exceeded: bool, session_count: Option<u64>) -> String {
@@ -30,12 +31,16 @@ pub(crate) fn thrashing(level: &Level, axis: &Axis) -> String {
 }
 
 /// States where throughput peaks, and how it collapses.
-pub(crate) fn collapse(top: Level, beyond: Level, axis: &Axis) -> String {
+pub(crate) fn collapse(top: Level, beyond: Level, axis: &Axis, terms: &Terms) -> String {
     let load = |value| loads::value(axis, value);
     let rate_unit = RateUnit::for_throughputs([top.throughput_hz.mean].into_iter());
     let percent = |ratio: f64| format!("{:.0} %", 100.0 * ratio);
     let rate = |level: Level| {
-        format!("{} {}", amount(level.throughput_hz.mean * rate_unit.seconds()), rate_unit.tasks_label())
+        format!(
+            "{} {}",
+            amount(level.throughput_hz.mean * rate_unit.seconds()),
+            terms.label(rate_unit.tasks_label())
+        )
     };
     if let Some(worst_ratio) = beyond.worst_hit_ratio.filter(|_| top.is_open) {
         return format!(

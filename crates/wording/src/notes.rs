@@ -14,7 +14,7 @@ use serde::Serialize;
 
 use self::values::{Values, values};
 use crate::notation::Notation;
-use crate::phrases::{self, agents, integer, sentence_case};
+use crate::phrases::{self, integer, sentence_case};
 use crate::reasons::reason;
 use crate::terms::Terms;
 use crate::verdict::Line;
@@ -80,13 +80,13 @@ pub fn words(note: &Note, terms: &Terms) -> String {
 
         // What an answer rests on, and what comes next.
         Note::Assumed { assumption, .. } => basis::assumption(assumption),
-        Note::RangeOfCostAndTime { job_agent_count, cost, time_s, .. } => basis::cost_and_time(*job_agent_count, *cost, *time_s),
+        Note::RangeOfCostAndTime { job_agent_count, cost, time_s, .. } => basis::cost_and_time(*job_agent_count, *cost, *time_s, terms),
         Note::NextLimit { next, .. } => outlook::next_limit(next, terms),
         Note::Unlimited { resource, cores, load, at, .. } => outlook::needs(*resource, cores, *load, &aside(at)),
 
         // Recovery from a stall.
-        Note::Recovery { recovery, .. } => recovery::result(recovery),
-        Note::AfterCollapse { recovery, .. } => recovery::after_collapse(recovery).join(" "),
+        Note::Recovery { recovery, .. } => recovery::result(recovery, terms),
+        Note::AfterCollapse { recovery, .. } => recovery::after_collapse(recovery, terms).join(" "),
         Note::CureOptions { settings, .. } => recovery::cure_options(settings),
 
         // Work that fails or waits.
@@ -99,7 +99,7 @@ pub fn words(note: &Note, terms: &Terms) -> String {
 
         // Self-hosted models.
         Note::Peak { top, beyond, axis, is_located, is_exceeded, session_count, .. } => {
-            hosting::collapse(*top, *beyond, axis) + &hosting::after_peak(*is_located, *is_exceeded, *session_count)
+            hosting::collapse(*top, *beyond, axis, terms) + &hosting::after_peak(*is_located, *is_exceeded, *session_count)
         }
         Note::Thrashing { level, axis, .. } => hosting::thrashing(level, axis),
         Note::UnseenCollapse { .. } => {
@@ -129,15 +129,15 @@ pub fn words(note: &Note, terms: &Terms) -> String {
         Note::QuotaOfBacklog { agent_count, time_s, quota, .. } => one_job::quota(*agent_count, *time_s, quota, terms),
 
         // Comparisons of topologies.
-        Note::RankingByCeiling { best, leads, is_partial, .. } => comparison::by_ceiling(best, leads, *is_partial),
+        Note::RankingByCeiling { best, leads, is_partial, .. } => comparison::by_ceiling(best, leads, *is_partial, terms),
         Note::RankingByLatency { best, leads, agent_count, is_of_backlog, .. } => {
-            comparison::by_latency(best, leads, &terms.count(*agent_count), *is_of_backlog)
+            comparison::by_latency(best, leads, &terms.count(*agent_count), *is_of_backlog, terms)
         }
-        Note::Slower { slower, .. } => comparison::slower(slower),
-        Note::RankingOfSweep { metric, case_count, wins, tie_count, .. } => comparison::of_sweep(*metric, *case_count, wins, *tie_count),
+        Note::Slower { slower, .. } => comparison::slower(slower, terms),
+        Note::RankingOfSweep { metric, case_count, wins, tie_count, .. } => comparison::of_sweep(*metric, *case_count, wins, *tie_count, terms),
         Note::UnequalCores { agent_count, names_by_cores, .. } => comparison::unequal_cores(*agent_count, names_by_cores, terms),
         Note::UnequalWork { work, at, .. } => comparison::unequal_work(work, &aside(at), terms),
-        Note::BusyCores { agent_count, at, cores, has_database, .. } => comparison::busy_cores(*agent_count, &aside(at), cores, *has_database),
+        Note::BusyCores { agent_count, at, cores, has_database, .. } => comparison::busy_cores(*agent_count, &aside(at), cores, *has_database, terms),
         Note::MeasuredHub { label, date, cpu_s, database_s, history, is_measured, is_per_call, .. } => format!(
             "A {} takes {} of CPU{}: {label}, {} messages, {} {date}.",
             if *is_per_call { "model call" } else { "result" },
@@ -149,16 +149,16 @@ pub fn words(note: &Note, terms: &Terms) -> String {
 
         // Reuse.
         Note::Reuse { agent_count, ratio, wrong_ratio, .. } => reuse::at_count(&terms.count(*agent_count), *ratio, *wrong_ratio),
-        Note::Saving { agent_count, saved, .. } => format!("With {}, it {}", agents(*agent_count), reuse::saving(saved)),
+        Note::Saving { agent_count, saved, .. } => format!("With {}, it {}", terms.count(*agent_count), reuse::saving(saved)),
         Note::SavingDetails { saved, rival, .. } => reuse::details(saved, rival.as_deref()),
         Note::SavingNeedsRun { .. } => "`ceiling run` states what a cache saves.".to_owned(),
         Note::AdaptingCache { baseline, .. } => format!(
             "A hit pays for its prompt, and `{baseline}` reuses from `knowledge.memory`. For a semantic cache, set \
              `knowledge.hit = \"return\"`."
         ),
-        Note::FullBuckets { evictions, at, .. } => reuse::full_buckets(evictions, &aside(at)),
+        Note::FullBuckets { evictions, at, .. } => reuse::full_buckets(evictions, &aside(at), terms),
         Note::GrowingReuse { lifetime, at, .. } => reuse::growing(*lifetime, &aside(at)),
-        Note::ReuseForecast { agent_count, sample_count, at, .. } => reuse::forecast(*agent_count, *sample_count, &aside(at)),
+        Note::ReuseForecast { agent_count, sample_count, at, .. } => reuse::forecast(*agent_count, *sample_count, &aside(at), terms),
         Note::UnknownAnswers { has_labels, at, .. } => reuse::unknown_answers(*has_labels, &aside(at)),
     }
 }

@@ -1,6 +1,6 @@
 //! The sentences on an answer's rate, its next limit, and the resources without a limit.
 
-use ceiling_numbers::{RateUnit, rounded, significant};
+use ceiling_numbers::{rounded, significant};
 use ceiling_study::answer::NamedLoad;
 use ceiling_study::judge::{Grounds, NextLimit, Plateau, Unlimited};
 
@@ -8,8 +8,8 @@ use crate::phrases::integer;
 use crate::terms::Terms;
 
 /// Formats a throughput with three significant digits: `22.8 tasks/s`.
-pub fn tasks(hz: f64, unit: RateUnit) -> String {
-    format!("{} {}", integer(rounded(hz * unit.seconds(), 3)), unit.tasks_label())
+pub fn throughput(hz: f64, terms: &Terms) -> String {
+    format!("{} {}", integer(rounded(hz * terms.rate_unit.seconds(), 3)), terms.rate_label())
 }
 
 /// Formats a number of cores, with two significant digits below 100.
@@ -31,7 +31,7 @@ pub fn load_at(next: &NextLimit, terms: &Terms) -> String {
     let unit = terms.rate_unit;
     let count =
         next.agent_count.map(|count| format!(" or {}", terms.count(rounded(count, 2).round().max(1.0))));
-    let rate = format!("{} {}", integer(rounded(next.throughput_hz * unit.seconds(), 2)), unit.tasks_label());
+    let rate = format!("{} {}", integer(rounded(next.throughput_hz * unit.seconds(), 2)), terms.rate_label());
     match next.grounds {
         Grounds::Simulated => format!("about {rate}{}", count.unwrap_or_default()),
         Grounds::Approached | Grounds::Projected => {

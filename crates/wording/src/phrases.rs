@@ -161,7 +161,7 @@ fn violation(violation: &Violation, terms: &Terms) -> String {
             format!("work is stuck, and {left_count} of the jobs can never finish")
         }
         Violation::Stranded => {
-            "some tasks never finish, because they wait for agents that do not return".to_owned()
+            format!("some {}s never finish, because they wait for agents that do not return", terms.work())
         }
         Violation::NothingCompletes { timeout_s: None } => "no work completes".to_owned(),
         Violation::NothingCompletes { timeout_s: Some(timeout_s) } => {
@@ -207,7 +207,7 @@ pub fn measured(check: &LimitCheck, terms: &Terms) -> String {
             let rate_unit = unit_written_in(&check.limit.text).unwrap_or_default();
             format!(
                 "{} of {}{}",
-                phrase(metric),
+                terms.label(&phrase(metric)),
                 value(metric, check.value.mean, rate_unit),
                 period(check.period.as_ref())
             )

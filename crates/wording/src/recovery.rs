@@ -9,6 +9,7 @@ use ceiling_study::judge::{
 };
 
 use crate::phrases::{agents, integer};
+use crate::terms::Terms;
 
 /// Words a test of recovery for JSON.
 pub fn record(recovery: &Recovery) -> RecoveryRecord {
@@ -23,7 +24,7 @@ pub fn record(recovery: &Recovery) -> RecoveryRecord {
         verdict: crate::answer::name(recovery.support()).to_owned(),
         load: recovery.load,
         unit: unit.to_owned(),
-        stalled: target(&recovery.stall.target),
+        stalled: target(&recovery.stall.target, &Terms::default()),
         stall_s: recovery.stall.duration.as_s(),
         ceiling: collapse.and_then(|collapse| collapse.ceiling(recovery.unit)),
         recovers_at: recovery.recovers_at(),
@@ -32,7 +33,7 @@ pub fn record(recovery: &Recovery) -> RecoveryRecord {
         cure: cure.map(|cure| cure.settings.clone()).unwrap_or_default(),
         cured_load: cure.map(|cure| cure.load),
         falls_with_longer_stall: collapse.is_some_and(|collapse| collapse.falls_with_longer_stall),
-        text: sentences(recovery),
+        text: sentences(recovery, &Terms::of_requests()),
     }
 }
 
@@ -51,16 +52,19 @@ pub(crate) fn in_brief(recovery: &Recovery) -> &'static str {
 }
 
 /// The result of the test, with the cause and the cure of a collapse.
-pub fn sentences(recovery: &Recovery) -> String {
-    [result(recovery)].into_iter().chain(after_collapse(recovery)).collect::<Vec<_>>().join(" ")
+pub fn sentences(recovery: &Recovery, terms: &Terms) -> String {
+    [result(recovery, terms)].into_iter().chain(after_collapse(recovery, terms)).collect::<Vec<_>>().join(" ")
 }
 
 /// The sentence on the result of the test, with the cause of a collapse.
-pub(crate) fn result(recovery: &Recovery) -> String {
+pub(crate) fn result(recovery: &Recovery, terms: &Terms) -> String {
     let clauses: Vec<&str> =
         recovery.collapse().into_iter().flat_map(causes).map(|(_, clause)| clause).collect();
-    let cause =
-        if clauses.is_empty() { String::new() } else { format!(", because {}", clauses.join(", and ")) };
+    let cause = if clauses.is_empty() {
+        String::new()
+    } else {
+        format!(", because {}", terms.label(&clauses.join(", and ")))
+    };
     let assumption = match recovery.assumption {
         Some(SilenceAssumption::NoDrops) => {
             ", assuming that no agent is dropped and reconnects (no `takeover`)."
@@ -71,20 +75,19 @@ pub(crate) fn result(recovery: &Recovery) -> String {
         Some(SilenceAssumption::CostlyAttempts) => ". This assumes that abandoned attempts cost `connect`.",
         None => ".",
     };
-    format!("{}{cause}{assumption}", finding(recovery))
+    format!("{}{cause}{assumption}", finding(recovery, terms))
 }
 
 /// The sentences that follow the result if the system collapses.
-pub(crate) fn after_collapse(recovery: &Recovery) -> Vec<String> {
+pub(crate) fn after_collapse(recovery: &Recovery, terms: &Terms) -> Vec<String> {
     let Some(collapse) = recovery.collapse() else { return Vec::new() };
     let longer = collapse.falls_with_longer_stall.then(|| "Longer stalls lower that.".to_owned());
     let assumed = collapse
         .assumes_dropped_calls
         .then(|| "This assumes `accounting.serves_abandoned_calls = false`.".to_owned());
-    let cure = collapse
-        .cure
-        .as_ref()
-        .map(|cure| format!("With `{}`, it recovers at {}.", change(cure), load(recovery.unit, cure.load)));
+    let cure = collapse.cure.as_ref().map(|cure| {
+        format!("With `{}`, it recovers at {}.", change(cure), load(recovery.unit, cure.load, terms))
+    });
     [longer, assumed, cure].into_iter().flatten().collect()
 }
 
@@ -94,8 +97,8 @@ pub(crate) fn cure_options(settings: &[String]) -> String {
 }
 
 /// The result of the test, as a sentence without its period.
-pub fn finding(recovery: &Recovery) -> String {
-    let (stall, at) = (stall(&recovery.stall), |value| load(recovery.unit, value));
+pub fn finding(recovery: &Recovery, terms: &Terms) -> String {
+    let (stall, at) = (stall(&recovery.stall, terms), |value| load(recovery.unit, value, terms));
     let workers = match recovery.unit {
         LoadUnit::Rate(agent_count) if agent_count > 1 => format!(" with {}", agents(agent_count)),
         _ => String::new(),
@@ -130,19 +133,24 @@ pub fn finding(recovery: &Recovery) -> String {
 
 /// The [`finding`] as a clause.
 pub fn clause(recovery: &Recovery) -> String {
-    let mut text = finding(recovery);
+    let mut text = finding(recovery, &Terms::of_requests());
     text[..1].make_ascii_lowercase();
     text
 }
 
 /// A load with its unit.
-pub fn load(unit: LoadUnit, value: f64) -> String {
+pub fn load(unit: LoadUnit, value: f64, terms: &Terms) -> String {
     match unit {
         LoadUnit::Agents => agents(value),
         LoadUnit::Users => counted(value, "user"),
         LoadUnit::Rate(_) => {
             let unit = RateUnit::fitting(value);
-            format!("{} requests{}", integer(rounded(value * unit.seconds(), 3)), unit.suffix().trim_start())
+            format!(
+                "{} {}s{}",
+                integer(rounded(value * unit.seconds(), 3)),
+                terms.work(),
+                unit.suffix().trim_start()
+            )
         }
     }
 }
@@ -158,7 +166,7 @@ pub fn change(cure: &Cure) -> String {
 }
 
 /// Such as `a 5 min stall of the model`.
-fn stall(stall: &Stall) -> String {
+fn stall(stall: &Stall, terms: &Terms) -> String {
     let (unit_s, symbol) = match stall.duration.as_s() {
         ..120.0 => (1.0, "s"),
         ..7_200.0 => (60.0, "min"),
@@ -169,13 +177,13 @@ fn stall(stall: &Stall) -> String {
     format!(
         "{} {amount} {symbol} stall of {}",
         if starts_with_vowel { "an" } else { "a" },
-        target(&stall.target)
+        target(&stall.target, terms)
     )
 }
 
-fn target(target: &FaultTarget) -> String {
+fn target(target: &FaultTarget, terms: &Terms) -> String {
     match target {
-        FaultTarget::Provider => "the model".to_owned(),
+        FaultTarget::Provider => format!("the {}", terms.server()),
         FaultTarget::Agents(_) => "the agents".to_owned(),
         FaultTarget::Coordinator(Some(name)) if name.contains(' ') => name.clone(),
         FaultTarget::Coordinator(Some(name)) => format!("the {name}"),

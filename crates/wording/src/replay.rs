@@ -14,7 +14,7 @@ pub(crate) fn model_demand(load: &str, at_once: Option<f64>, calls: f64, tokens:
     let tokens = if tokens > 0.0 { format!(" and {} tokens", amount(tokens)) } else { String::new() };
     let at_once = at_once.map(|count| format!("{} calls at once on average, and ", amount(count)));
     format!(
-        "With {load}, the models get {}{} requests{tokens} per minute.",
+        "With {load}, the models get {}{} calls{tokens} per minute.",
         at_once.unwrap_or_default(),
         amount(calls)
     )

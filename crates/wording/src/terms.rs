@@ -1,6 +1,8 @@
 //! The nouns and units in which an answer is worded.
 
+use ceiling_core::internal::{ResourceId, Server};
 use ceiling_core::metrics::ResourceLoad;
+use ceiling_model::internal::Models;
 use ceiling_numbers::{RateUnit, counted};
 use ceiling_scenario::Model;
 use ceiling_study::run::QueueLoad;
@@ -12,6 +14,10 @@ use crate::phrases;
 pub struct Terms {
     /// Whether an agent count is a number of users.
     pub has_users: bool,
+    /// Whether a task is called a request, as it is where a cost, a quota or a recording is stated.
+    pub has_requests: bool,
+    /// Whether `[provider]` has limits, which an answer names after it.
+    pub has_provider: bool,
     /// The unit of throughputs.
     pub rate_unit: RateUnit,
     /// Names a resource.
@@ -21,14 +27,52 @@ pub struct Terms {
 impl Default for Terms {
     /// The terms of result files: agents, and the names of the resources.
     fn default() -> Terms {
-        Terms { has_users: false, rate_unit: RateUnit::PerSecond, name_of: phrases::resource }
+        Terms {
+            has_users: false,
+            has_requests: false,
+            has_provider: false,
+            rate_unit: RateUnit::PerSecond,
+            name_of: phrases::resource,
+        }
     }
 }
 
 impl Terms {
     /// The terms of a scenario. A recording names its own load, and its agents remain agents.
     pub fn of(scenario: &Model) -> Terms {
-        Terms { has_users: scenario.agents_are_users() && scenario.recording.is_none(), ..Terms::default() }
+        let behavior = &scenario.behavior;
+        let has_calls = behavior.models.is_some() || scenario.recording.is_some();
+        Terms {
+            has_users: scenario.agents_are_users() && scenario.recording.is_none(),
+            has_requests: has_calls || behavior.admission.is_some() || scenario.has_prices(),
+            has_provider: behavior.models.iter().chain(&scenario.step_model).any(has_limits_of_provider),
+            ..Terms::default()
+        }
+    }
+
+    /// The terms of a text about requests that names no scenario.
+    pub fn of_requests() -> Terms {
+        Terms { has_requests: true, ..Terms::default() }
+    }
+
+    /// What a client submits: `task` or `request`.
+    pub fn work(&self) -> &'static str {
+        if self.has_requests { "request" } else { "task" }
+    }
+
+    /// A fixed label, such as `messages/task`, with that noun.
+    pub fn label(&self, label: &str) -> String {
+        label.replace("task", self.work())
+    }
+
+    /// The unit of throughputs: `tasks/s`, `requests/min`.
+    pub fn rate_label(&self) -> String {
+        self.label(self.rate_unit.tasks_label())
+    }
+
+    /// What answers the model calls: `model` or `provider`.
+    pub(crate) fn server(&self) -> &'static str {
+        if self.has_provider { "provider" } else { "model" }
     }
 
     /// What an agent count counts: `agent` or `user`.
@@ -66,4 +110,9 @@ impl Terms {
     pub fn bottleneck(&self, load: &QueueLoad) -> String {
         self.queue(load) + &phrases::period(load.period.as_ref())
     }
+}
+
+fn has_limits_of_provider(models: &Models) -> bool {
+    models.servers.iter().any(|server| server.id == Server::Provider && server.concurrency.is_some())
+        || models.quotas.iter().any(|quota| matches!(quota.id, ResourceId::Quota(Server::Provider, _)))
 }

@@ -19,7 +19,7 @@ use crate::loads::{self, load_is};
 use crate::metrics::{self, capitalized, phrase};
 use crate::notation::{ceiling_estimate, exact, money};
 use crate::notes::reuse;
-use crate::outlook::tasks;
+use crate::outlook::throughput;
 use crate::phrases::{self, period, sentence_case};
 use crate::reasons::reason;
 use crate::terms::Terms;
@@ -131,8 +131,7 @@ impl Line {
 #[expect(clippy::too_many_lines, reason = "one arm for each kind of verdict")]
 fn words(verdict: &Verdict, terms: &Terms) -> Line {
     let at = |load: &Load| loads::load(load, terms);
-    let rate =
-        |hz: &Option<f64>| hz.map(|hz| format!(" ({})", tasks(hz, terms.rate_unit))).unwrap_or_default();
+    let rate = |hz: &Option<f64>| hz.map(|hz| format!(" ({})", throughput(hz, terms))).unwrap_or_default();
     match verdict {
         Verdict::AtLoad { judged, next, .. } => {
             on_load(judged, terms).and(next.as_ref().map(|one| on_load(one, terms)))
@@ -161,10 +160,9 @@ fn words(verdict: &Verdict, terms: &Terms) -> Line {
             let load = load.as_ref().map(|load| format!(" with {}", at(load))).unwrap_or_default();
             let rest = format!("{}{load} is {values}", metrics::group_suffix(group.as_deref()));
             match failure {
-                Some((place, all)) => {
-                    fails(&setting(place, terms), all, terms).then(format!("{}{rest}.", capitalized(*metric)))
-                }
-                None => Line::own(phrase(*metric) + &rest),
+                Some((place, all)) => fails(&setting(place, terms), all, terms)
+                    .then(format!("{}{rest}.", terms.label(&capitalized(*metric)))),
+                None => Line::own(terms.label(&phrase(*metric)) + &rest),
             }
         }
 
@@ -302,9 +300,8 @@ fn ceiling(amount: &Amount, is_need: bool, throughput_hz: Option<f64>, terms: &T
         }
         _ => value.with_unit(&unit),
     };
-    let rate = throughput_hz.map(|hz| {
-        format!(", or {}", tasks(value.rounded_rate(amount, hz, terms.rate_unit), terms.rate_unit))
-    });
+    let rate = throughput_hz
+        .map(|hz| format!(", or {}", throughput(value.rounded_rate(amount, hz, terms.rate_unit), terms)));
     let text = text + &loads::team(load, terms) + &rate.unwrap_or_default();
     if is_need { Line::of_topology(format!("needs {text}")) } else { Line::supports(&text) }
 }

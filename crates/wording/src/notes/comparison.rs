@@ -8,7 +8,7 @@ use crate::basis::Ranged;
 use crate::metrics::phrase;
 use crate::notation::{Notation, ceiling_estimate};
 use crate::outlook::core_count;
-use crate::phrases::{agents, integer};
+use crate::phrases::integer;
 use crate::terms::Terms;
 
 /// A ranking compares the best topology with at most this many others.
@@ -17,15 +17,22 @@ const OTHER_COUNT_MAX: usize = 3;
 /// A ratio within its interval of 1 is a tie only up to this distance. A larger one is merely uncertain.
 const TIE_RATIO_MAX: f64 = 0.1;
 
-pub(super) fn by_ceiling(best: &str, leads: &[Lead], is_partial: bool) -> String {
+pub(super) fn by_ceiling(best: &str, leads: &[Lead], is_partial: bool, terms: &Terms) -> String {
+    let work = format!(" {}s", terms.work());
     let clauses = leads.iter().enumerate().map(|(index, lead)| {
-        format!("{} as many{} as `{}`", factor(lead), if index == 0 { " tasks" } else { "" }, lead.over)
+        format!("{} as many{} as `{}`", factor(lead), if index == 0 { &work } else { "" }, lead.over)
     });
     let scope = if is_partial { "Among those with a ceiling" } else { "At its ceiling" };
     format!("{scope}, `{best}` completes {}.{}", joined(clauses.collect()), reversal(leads))
 }
 
-pub(super) fn by_latency(best: &str, leads: &[Lead], load: &str, is_of_backlog: bool) -> String {
+pub(super) fn by_latency(
+    best: &str,
+    leads: &[Lead],
+    load: &str,
+    is_of_backlog: bool,
+    terms: &Terms,
+) -> String {
     let clauses = leads.iter().map(|lead| {
         format!(
             "{}{} as fast as `{}`",
@@ -38,22 +45,28 @@ pub(super) fn by_latency(best: &str, leads: &[Lead], load: &str, is_of_backlog: 
     let causes = leads
         .iter()
         .take(OTHER_COUNT_MAX)
-        .filter_map(|lead| Some(difference(&lead.over, lead.cause.as_ref()?)));
+        .filter_map(|lead| Some(difference(&lead.over, lead.cause.as_ref()?, terms)));
     let causes: String = causes.collect();
     format!("By {measure} with {load}, `{best}` is {}.{causes}{}", joined(clauses.collect()), reversal(leads))
 }
 
-pub(super) fn slower(Slower { names: [name, other], latencies_s, completes_more, cause }: &Slower) -> String {
+pub(super) fn slower(
+    Slower { names: [name, other], latencies_s, completes_more, cause }: &Slower,
+    terms: &Terms,
+) -> String {
     let [own_time, other_time] = latencies_s.map(|time_s| Notation::Seconds.number(time_s, 2));
     let link = if *completes_more { ", but it is slower" } else { " only because it is slower" };
-    let cause = cause.as_ref().map(|cause| difference(name, cause)).unwrap_or_default();
+    let cause = cause.as_ref().map(|cause| difference(name, cause, terms)).unwrap_or_default();
     format!(
-        "`{name}` supports more agents than `{other}`{link}: a task takes {own_time} instead of {other_time}.{cause}"
+        "`{name}` supports more{} than `{other}`{link}: a {} takes {own_time} instead of {other_time}.{cause}",
+        terms.unit(),
+        terms.work()
     )
 }
 
 /// A sentence, after a space, on the time that the topology with this `name` loses.
-fn difference(name: &str, Difference { component, added_s, key }: &Difference) -> String {
+fn difference(name: &str, Difference { component, added_s, key }: &Difference, terms: &Terms) -> String {
+    let for_calls = format!("waiting for the {}", terms.server());
     let activity = match component {
         MetricKey::DecideMean => "executing its steps",
         MetricKey::WaitForAgentMean => "waiting for an agent",
@@ -64,10 +77,11 @@ fn difference(name: &str, Difference { component, added_s, key }: &Difference) -
         MetricKey::ReplicationMean => "in replication",
         MetricKey::PollGapMean => "waiting for polls",
         MetricKey::HumanMean => "waiting for people",
-        _ => "waiting for the model",
+        _ => &for_calls,
     };
     format!(
-        " In `{name}`, a task spends {} more {activity} (`{key}`).",
+        " In `{name}`, a {} spends {} more {activity} (`{key}`).",
+        terms.work(),
         Notation::Seconds.number(*added_s, 2)
     )
 }
@@ -107,11 +121,12 @@ pub(super) fn of_sweep(
     case_count: usize,
     wins: &[(String, usize)],
     tie_count: usize,
+    terms: &Terms,
 ) -> String {
     let wins: Vec<String> = wins.iter().map(|(name, count)| format!("`{name}` in {count}")).collect();
     format!(
         "Best by {} in {case_count} cases: {}, and a tie in {tie_count}.",
-        phrase(metric),
+        terms.label(&phrase(metric)),
         wins.join(", ")
     )
 }
@@ -150,7 +165,8 @@ pub(super) fn unequal_work(work: &UnequalWork, at: &str, terms: &Terms) -> Strin
         (None, None) => String::new(),
     };
     format!(
-        "The coordination work per task is unequal{load}{at}: {} in `{heavy}`, but {} in `{light}`.{cause}",
+        "The coordination work per {} is unequal{load}{at}: {} in `{heavy}`, but {} in `{light}`.{cause}",
+        terms.work(),
         time(*heavy_s),
         if *light_s > 0.0 { time(*light_s) } else { "none".to_owned() },
     )
@@ -161,9 +177,10 @@ pub(super) fn busy_cores(
     at: &str,
     cores: &[(f64, String)],
     has_database: bool,
+    terms: &Terms,
 ) -> String {
     let load = agent_count
-        .map_or("near each topology's answer".to_owned(), |count| format!("with {}", agents(count)));
+        .map_or("near each topology's answer".to_owned(), |count| format!("with {}", terms.count(count)));
     let database = if has_database { ", including a separate database" } else { "" };
     let all: Vec<String> =
         cores.iter().map(|(count, name)| format!("{} in `{name}`", core_count(*count))).collect();

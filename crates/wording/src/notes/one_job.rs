@@ -8,7 +8,7 @@ use ceiling_study::run::CostBasis;
 
 use crate::metrics::TIME_USES;
 use crate::notation::{Notation, ceiling_estimate, money};
-use crate::phrases::{agents, integer};
+use crate::phrases::integer;
 use crate::terms::Terms;
 
 /// Below this gain, more agents are described as slower.
@@ -75,7 +75,7 @@ pub(super) fn time_use(agent_count: u32, ratios: &[(MetricKey, f64)], terms: &Te
 pub(super) fn quota(agent_count: u32, time_s: f64, quota: &ResourceLoad, terms: &Terms) -> String {
     format!(
         "With {}, the backlog takes {}, and uses {} of the quota of {}.",
-        agents(agent_count),
+        terms.count(agent_count),
         Notation::Seconds.number(time_s, 3),
         rough_percent(quota.busy_ratio.min(1.0)),
         terms.resource(quota)

@@ -6,7 +6,8 @@ use ceiling_study::analysis::Estimate;
 use ceiling_study::answer::{Rival, SAME_RATIO, Saved};
 
 use crate::notation::{Notation, money};
-use crate::phrases::{agents, integer};
+use crate::phrases::integer;
+use crate::terms::Terms;
 
 fn percent(ratio: f64) -> String {
     Notation::Percent.number(ratio, 2)
@@ -92,9 +93,9 @@ pub(super) fn at_count(load: &str, ratio: f64, wrong_ratio: Option<f64>) -> Stri
     format!("With {load}, {} of the steps reuse an outcome{}.", percent(ratio), wrong.unwrap_or_default())
 }
 
-pub(super) fn full_buckets(evictions: &[(f64, String, u32)], at: &str) -> String {
+pub(super) fn full_buckets(evictions: &[(f64, String, u32)], at: &str, terms: &Terms) -> String {
     let all = evictions.iter().map(|(ratio, name, count)| {
-        format!("{} of the steps in `{name}` with {}", rough_percent(*ratio), agents(*count))
+        format!("{} of the steps in `{name}` with {}", rough_percent(*ratio), terms.count(*count))
     });
     format!(
         "Full buckets limit reuse{at}: they have evicted the match of {}. Increase `bucket_packets`.",
@@ -114,9 +115,9 @@ pub(super) fn growing(lifetime: Option<SimDuration>, at: &str) -> String {
     format!("Reuse is still growing during these runs{at}, because {advice}.")
 }
 
-pub(super) fn forecast(agent_count: f64, sample_count: u32, at: &str) -> String {
+pub(super) fn forecast(agent_count: f64, sample_count: u32, at: &str, terms: &Terms) -> String {
     let subject = match agent_count > 0.0 {
-        true => format!("Beyond about {}, reuse", agents(rounded(agent_count, 1))),
+        true => format!("Beyond about {}, reuse", terms.count(rounded(agent_count, 1))),
         false => "Reuse".to_owned(),
     };
     format!(
