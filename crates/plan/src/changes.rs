@@ -7,11 +7,11 @@ use ceiling_study::judge::{Caveat, Doubt, Judgement, Support};
 use ceiling_study::run::StudyError;
 use ceiling_study::search::what_if::{Bisection, Bracket, Scale};
 use ceiling_wording::caveats::sentence;
-use ceiling_wording::gaps::times;
+use ceiling_wording::outlook::load_at;
 use ceiling_wording::reasons::reason;
 use serde::Serialize;
 
-use crate::headroom::LimitRow;
+use crate::headroom::{Demand, LimitRow};
 use crate::load::Unit;
 use crate::names;
 use crate::note::PlanNote;
@@ -30,7 +30,7 @@ const SEARCH_ERROR_RATIO: f64 = 0.015;
 /// A limit is raised at most this often beyond the first estimate, and lowered at most this often again.
 const RAISE_COUNT_MAX: i32 = 7;
 const BISECTION_COUNT_MAX: usize = 5;
-/// The next limit is named if it saturates below this multiple of the target.
+/// The next limit is named if it lies below this multiple of the target.
 const NEXT_FACTOR_MAX: f64 = 100.0;
 /// The slope of the throughput near a peak is measured over this fraction of the load.
 const PEAK_STEP_RATIO: f64 = 0.15;
@@ -227,22 +227,29 @@ pub(crate) fn raised_limits(survey: &Survey<'_>, rows: &[LimitRow]) -> Result<Op
     }
     let what = format!("raise {}", parts.join(", "));
     let is_raised = |row: &&LimitRow| raises.changed().any(|raise| row.key.as_ref() == Some(&raise.new.key));
-    let next = rows.iter().filter(|row| !is_raised(row)).find_map(|row| {
-        let load = row.saturates_at.filter(|load| load.value <= NEXT_FACTOR_MAX * survey.target)?.value;
-        let factor = times(ceiling_numbers::rounded(load / survey.today, 2));
-        Some(format!("The next limit, {}, saturates at {factor} today's load.", row.label))
-    });
+    let unchanged: Vec<_> = rows.iter().zip(&survey.demands).filter(|(row, _)| !is_raised(row)).collect();
+    let next = next_limit(survey, &unchanged);
     let change = trial.change(what, raises.proposal(), reaches_target)?;
     let remark =
         change.remark.clone().into_iter().chain(next).reduce(|first, next| format!("{first} {next}"));
     Ok(Some(Change { remark, ..change }))
 }
 
+/// The sentence on the first of the search's next limits that is among the `unchanged` ones.
+fn next_limit(survey: &Survey<'_>, unchanged: &[(&LimitRow, &Demand)]) -> Option<String> {
+    let hz_max = NEXT_FACTOR_MAX * survey.target * survey.pace.hz_per_load;
+    let limits = survey.found.outlook()?.next_limits();
+    limits.iter().filter(|next| next.throughput_hz <= hz_max).find_map(|next| {
+        let (row, _) = unchanged.iter().find(|(_, demand)| demand.resource.id == next.resource.id)?;
+        Some(format!("The next limit, {}, comes at {}.", row.label, load_at(next, &names::terms(survey))))
+    })
+}
+
 impl<'a> Raises<'a> {
     /// Sizes each limit so that its utilization is just allowed.
     fn estimated(trial: &TriedChange<'_>, rows: &'a [LimitRow]) -> Self {
         let (survey, level) = (trial.survey, trial.survey.runner.utilization_max());
-        let raise = |(row, demand): (&'a LimitRow, &crate::headroom::Demand)| {
+        let raise = |(row, demand): (&'a LimitRow, &Demand)| {
             let written = row.setting.as_ref()?;
             let needed =
                 written.value * demand.curve.at(trial.load * survey.pace.hz_per_load) / level.unwrap_or(0.95);

@@ -21,8 +21,8 @@ impl CapacityPlan {
     pub(crate) fn add_requirement(&mut self, row: Threshold, support: Support, wording: Wording) -> bool {
         let overrules = self.verdict == PlanVerdict::Yes && support != Support::Supported;
         if overrules {
-            self.answer = wording.text(&self.terms);
-            self.wording = wording;
+            self.wording = Wording { qualifiers: std::mem::take(&mut self.wording.qualifiers), ..wording };
+            self.answer = self.wording.text(&self.terms);
             self.answers[0].overrule(support, &row.observed);
             self.verdict = support.into();
         }

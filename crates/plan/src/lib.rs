@@ -41,8 +41,8 @@ mod verdict;
 mod view;
 mod waterfall;
 
-use ceiling_numbers::RateUnit;
-use ceiling_study::answer::{Answer, Cost, Gap, Interval, Note};
+use ceiling_study::answer::{Cost, Gap, Interval, Note, TopologyAnswer};
+use ceiling_study::judge::{Caveat, Support};
 use ceiling_study::judge::{Recovery, StoredCaveat};
 use ceiling_study::run::{Execution, Study, StudyError};
 use ceiling_study::session::RequestError;
@@ -223,19 +223,18 @@ impl CapacityPlan {
             true => None,
             false => Sizing::of(survey, request.core_price, on_stage).map_err(StudyError::Search)?,
         };
-        let (mut changes, mut sharing) = (Vec::new(), None);
-        if !request.is_quick {
-            sharing = Sharing::of(survey, request.queries.clone(), on_stage)?;
-            if changes::are_needed(survey, &answer) {
-                on_stage("confirming changes");
-                changes.extend(changes::raised_limits(survey, &limits)?);
-                changes.extend(alternatives::tried(survey, sharing.as_ref(), sizing.as_ref())?);
-            }
+        let sharing =
+            if request.is_quick { None } else { Sharing::of(survey, request.queries.clone(), on_stage)? };
+        let mut changes = Vec::new();
+        if !request.is_quick && changes::are_needed(survey, &answer) {
+            on_stage("confirming changes");
+            changes.extend(changes::raised_limits(survey, &limits)?);
+            changes.extend(alternatives::tried(survey, sharing.as_ref(), sizing.as_ref())?);
         }
         if !evidence.is_contradicted {
             answer.basis.recovery = recovery::at_target(survey, &answer)?;
         }
-        let terms = terms(survey, &answer);
+        let terms = names::terms(survey);
         let common = verdict::at_target(survey, &answer, &evidence);
         let wording = Wording::of(&common, &terms);
         let (at_today, at_target) = (survey.performance(survey.today), survey.performance(survey.target));
@@ -270,7 +269,7 @@ impl CapacityPlan {
             waterfalls: waterfall::typical_and_slow(survey),
             request: request.clone(),
             input: unknowns::of_input(runner.scenario(), survey.report),
-            notes: common.notes.into_iter().filter(|note| !is_stated_elsewhere(note, &unknowns)).collect(),
+            notes: further_notes(common, &unknowns),
             unknowns,
             terms,
             inputs: (!evidence.is_contradicted).then(|| saved::Inputs::of(study, survey)),
@@ -356,10 +355,13 @@ impl CapacityPlan {
     }
 }
 
-/// The terms of the notes, with a unit that suits the throughput at the target.
-fn terms(survey: &Survey<'_>, answer: &Answer) -> Terms {
-    let rate_unit = RateUnit::for_throughputs(answer.outlook.iter().map(|outlook| outlook.throughput_hz));
-    Terms { rate_unit, ..names::terms(survey) }
+/// The notes that no other part of a plan states. Unless the answer is yes, a change names the limit that follows it.
+fn further_notes(answer: TopologyAnswer, unknowns: &[Unknown]) -> Vec<Note> {
+    let holds = answer.answer.verdict == Support::Supported;
+    let is_further = |note: &Note| {
+        (holds || !matches!(note, Note::NextLimit { .. })) && !is_stated_elsewhere(note, unknowns)
+    };
+    answer.notes.into_iter().filter(is_further).collect()
 }
 
 /// Whether the verdict, the unknowns, a table or a section of a plan says what a note says.
@@ -370,10 +372,11 @@ fn is_stated_elsewhere(note: &Note, unknowns: &[Unknown]) -> bool {
             | Note::ModelDemand { .. }
             | Note::WayToLimit { .. }
             | Note::SavingNeedsRun { .. }
+            | Note::Caveat { caveat: Caveat::Imported(_), .. }
             | Note::Gap { gap: Gap::UnlimitedModels { .. }, .. }
     );
     has_section
-        || note.qualifies_verdict()
+        || verdict::is_in_verdict(note)
         || unknowns.iter().any(|unknown| unknowns::restates(&unknown.gap, note))
 }
 

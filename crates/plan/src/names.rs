@@ -2,6 +2,7 @@
 
 use ceiling_core::internal::{OwnQuota, ResourceId, Server, ServerLimit};
 use ceiling_core::metrics::ResourceLoad;
+use ceiling_numbers::RateUnit;
 use ceiling_wording::phrases;
 use ceiling_wording::terms::Terms;
 
@@ -66,8 +67,15 @@ pub(crate) fn of_size(resource: &ResourceLoad, key: &str) -> String {
 /// The terms of a plan, in which limits have their plain names.
 pub(crate) fn terms(survey: &Survey<'_>) -> Terms {
     let name_of = if has_workers(survey) { of_limit_with_workers } else { of_limit };
+    let rate_unit = RateUnit::for_throughputs([survey.target * survey.pace.hz_per_load].into_iter());
     // Those names do not mention a provider.
-    Terms { name_of, has_requests: true, has_provider: false, ..Terms::of(survey.runner.scenario()) }
+    Terms {
+        name_of,
+        rate_unit,
+        has_requests: true,
+        has_provider: false,
+        ..Terms::of(survey.runner.scenario())
+    }
 }
 
 fn of_limit_with_workers(resource: &ResourceLoad) -> String {

@@ -25,16 +25,14 @@ pub(crate) fn of_search<'a>(survey: &'a Survey<'_>) -> Option<&'a Outlook> {
     survey.found.outlook().filter(|_| is_same)
 }
 
-/// The limits after the bottleneck, and the needs at the target or, if it is too high, of the load that it offers.
+/// The next limits of the search, and the needs at the target or, if it is too high, of the load that it offers.
 pub(crate) fn at_target(survey: &Survey<'_>) -> Option<Outlook> {
-    let next = survey.demands.iter().filter(|demand| {
-        demand.saturation.is_some() && survey.bottleneck().is_some_and(|one| one.id != demand.resource.id)
-    });
-    let next = next.map(|demand| (demand.resource.clone(), demand.curve));
-    let mut outlook = survey.reference().judgement.outlook.clone()?;
-    outlook.simulated_limits = of_search(survey).and_then(|own| own.simulated_limits.clone());
+    let of_reference = survey.reference().judgement.outlook.as_ref()?;
     let offered_hz = survey.target * survey.pace.hz_per_load;
-    let mut outlook = outlook.with_curves(survey.runner.scenario(), offered_hz, next);
+    let mut outlook = survey.found.outlook().unwrap_or(of_reference).clone();
+    outlook.throughput_hz = offered_hz;
+    outlook.take_needs(of_reference, offered_hz);
+    survey.bottleneck().inspect(|bottleneck| outlook.set_reached(bottleneck));
     // The work for a task can change with the load, and clients that wait send fewer tasks.
     if let Some(point) = survey.steady(survey.target).filter(|point| point.judgement.holds_in_simulation())
         && let Some(measured) = &point.judgement.outlook

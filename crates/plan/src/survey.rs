@@ -311,7 +311,9 @@ impl<'a> Survey<'a> {
 
     /// The load at which a resource saturates, if it can be projected.
     pub(crate) fn saturation(&self, demand: &Demand) -> Option<Interval> {
-        demand.saturation.filter(|_| !self.found.has_many_duplicates())
+        // Clients whose calls slow down send fewer of them, by an amount that no curve follows.
+        let is_slowed = self.runner.is_closed() && self.found.has_slowing_calls();
+        demand.saturation.filter(|_| !is_slowed && !self.found.has_many_duplicates())
     }
 
     /// The bottleneck that the search has found, as `find` names it. Without one, it is the resource that saturates first.

@@ -87,8 +87,9 @@ pub(crate) fn at_target(survey: &Survey<'_>, answer: &Answer, evidence: &Evidenc
 }
 
 /// Whether a note is part of the verdict's own text. Those of an import are among the unknowns.
-fn is_in_verdict(note: &Note) -> bool {
-    note.qualifies_verdict() && !matches!(note, Note::Caveat { caveat: Caveat::Imported(_), .. })
+pub(crate) fn is_in_verdict(note: &Note) -> bool {
+    note.qualifies_verdict()
+        && !matches!(note, Note::Caveat { caveat: Caveat::Imported(_) | Caveat::NoDeadlockSeen(_), .. })
 }
 
 impl Wording {
@@ -130,9 +131,11 @@ impl Wording {
         }
     }
 
-    /// Whether the reason states this gap.
+    /// Whether the reason or a qualifier states this gap.
     pub(crate) fn states(&self, gap: &Gap) -> bool {
+        let is_qualifier = |note: &Note| matches!(note, Note::Gap { gap: own, .. } if own.is_same(gap));
         match (&self.reason, self.ground()) {
+            _ if self.qualifiers.iter().any(is_qualifier) => true,
             (Some(TargetReason::FailedCheck { gap: own, .. } | TargetReason::Gap { gap: own, .. }), _) => {
                 own.is_same(gap)
             }

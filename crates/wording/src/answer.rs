@@ -126,10 +126,8 @@ struct CaveatRecord {
 
 impl AnswerRecord {
     /// Words the answer on a topology of this scenario.
-    pub fn of(
-        scenario: &Model,
-        TopologyAnswer { name: topology, answer, notes, saving, .. }: &TopologyAnswer,
-    ) -> AnswerRecord {
+    pub fn of(scenario: &Model, whole: &TopologyAnswer) -> AnswerRecord {
+        let TopologyAnswer { name: topology, answer, saving, .. } = whole;
         let judgement = answer.judgement.as_ref();
         let terms = Terms::of(scenario);
         let of_queue = |load: &QueueLoad| QueueRecord {
@@ -179,7 +177,11 @@ impl AnswerRecord {
                 .collect(),
             saving: saving.as_ref().map(|saving| SavingRecord::of(saving.saved)),
             recovery: answer.basis.recovery.as_ref().map(crate::recovery::record),
-            notes: notes.iter().flat_map(|note| NoteRecord::of_facts(note, &terms)).collect(),
+            notes: whole
+                .notes_and_caveats()
+                .iter()
+                .flat_map(|note| NoteRecord::of_facts(note, &terms))
+                .collect(),
         }
     }
 
@@ -213,6 +215,7 @@ impl AnswerRecord {
     pub fn overrule(&mut self, verdict: Support, reason: &str) {
         (self.verdict, self.reason) = (name(verdict), Some(reason.to_owned()));
     }
+
     /// Adds notes that only one command has.
     pub fn add_notes(&mut self, notes: impl IntoIterator<Item = NoteRecord>) {
         self.notes.extend(notes);

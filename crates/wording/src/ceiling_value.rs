@@ -32,13 +32,16 @@ impl CeilingValue {
             Some(half_width) => format!("{} ± {}", integer(estimate.mean.floor()), integer(half_width)),
             None => integer(estimate.mean.floor()),
         };
-        ranged.map(Self::Ranged).unwrap_or_else(|| match counting {
+        if let Some(ranged) = ranged {
+            return Self::Ranged(ranged);
+        }
+        match counting {
             Counting::Most if load.axis == Axis::Users => Self::Estimated(users()),
             Counting::Most => Self::Estimated(ceiling_estimate(in_agents(estimate, false))),
             Counting::Fewest => Self::Estimated(needed_count(estimate)),
             Counting::Interpolated => Self::Interpolated(integer(estimate.mean)),
             Counting::Value => Self::Estimated(ceiling_estimate(estimate)),
-        })
+        }
     }
 
     /// For a sentence: `245 ± 2 agents`, or `about 250 agents (100 to 330)`. `unit` starts with a space.

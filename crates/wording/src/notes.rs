@@ -91,8 +91,9 @@ pub fn words(note: &Note, terms: &Terms) -> String {
 
         // Work that fails or waits.
         Note::Deadlock { runs, place, remedy, .. } => {
-            let seen = place.as_ref().map(|place| placed(place, &format!("{}. ", phrases::deadlock(runs)), terms));
-            seen.unwrap_or_default() + &remedies::of_deadlock(remedy, &runs.first, terms)
+            let seen = place.as_ref().map(|place| placed(place, &format!("{}.", phrases::deadlock(runs)), terms));
+            let remedy = remedy.as_ref().map(|remedy| remedies::of_deadlock(remedy, &runs.first, terms));
+            seen.into_iter().chain(remedy).collect::<Vec<_>>().join(" ")
         }
         Note::RandomChoice { .. } => remedies::RANDOM_CHOICE.to_owned(),
         Note::EarlyBinding { has_idle_assignment, .. } => remedies::early_binding(*has_idle_assignment),
@@ -148,7 +149,7 @@ pub fn words(note: &Note, terms: &Terms) -> String {
         ),
 
         // Reuse.
-        Note::Reuse { agent_count, ratio, wrong_ratio, .. } => reuse::at_count(&terms.count(*agent_count), *ratio, *wrong_ratio),
+        Note::Reuse { load, ratio, wrong_ratio, .. } => reuse::at_load(&loads::load(load, terms), *ratio, *wrong_ratio),
         Note::Saving { agent_count, saved, .. } => format!("With {}, it {}", terms.count(*agent_count), reuse::saving(saved)),
         Note::SavingDetails { saved, rival, .. } => reuse::details(saved, rival.as_deref()),
         Note::SavingNeedsRun { .. } => "`ceiling run` states what a cache saves.".to_owned(),

@@ -291,7 +291,8 @@ fn no_limit_seen(peak_call_count: u32) -> String {
 }
 
 fn ceiling(amount: &Amount, is_need: bool, throughput_hz: Option<f64>, terms: &Terms) -> Line {
-    let (value, load) = (CeilingValue::of(amount), &amount.load);
+    let value = CeilingValue::of(amount);
+    let load = &amount.load;
     let unit = loads::unit(&load.axis, load.value);
     let text = match &load.axis {
         Axis::Key { key, .. } => format!("{key} = {}", value.short(&unit)),

@@ -6,8 +6,8 @@ use super::MetricKey;
 
 /// The statistics that can end the name of a metric.
 const QUALIFIERS: [&str; 6] = ["mean", "p50", "p90", "p95", "p99", "max"];
-/// Table headings that are accepted as names of metrics.
-const HEADERS: [(&str, MetricKey); 26] = [
+/// Table headings that are accepted as names of metrics, also with `request` for `task`. The first match counts.
+const HEADERS: [(&str, MetricKey); 28] = [
     ("tasks/s", MetricKey::Throughput),
     ("latency", MetricKey::TaskLatencyMean),
     ("p50", MetricKey::TaskLatencyP50),
@@ -26,7 +26,9 @@ const HEADERS: [(&str, MetricKey); 26] = [
     ("avoidable", MetricKey::AvoidableWork),
     ("wrong", MetricKey::WrongAnswers),
     ("cpu/task", MetricKey::CoordinationCpu),
+    ("cost/request", MetricKey::CostPerRequest),
     ("cost/task", MetricKey::Cost),
+    ("cost/completed task", MetricKey::Cost),
     ("paths", MetricKey::PathsInWindow),
     ("wait at gate", MetricKey::GateWaitMean),
     ("backlog done", MetricKey::BacklogDoneMax),
@@ -143,7 +145,8 @@ impl MetricKey {
             return Some(metric);
         }
         let lower = text.trim().to_lowercase();
-        if let Some((_, metric)) = HEADERS.iter().find(|(header, _)| *header == lower) {
+        let is_typed = |header: &str| header == lower || header.replace("task", "request") == lower;
+        if let Some((_, metric)) = HEADERS.iter().find(|(header, _)| is_typed(header)) {
             return Some(*metric);
         }
         let parts =
@@ -224,6 +227,12 @@ mod tests {
             MetricKey::TaskLatencyP99,
         ];
         assert_eq!(found, expected.map(Some));
+    }
+
+    #[test]
+    fn a_header_may_call_a_task_a_request() {
+        let found = ["requests/s", "cost/completed request", "cost/request"].map(MetricKey::from_words);
+        assert_eq!(found, [MetricKey::Throughput, MetricKey::Cost, MetricKey::CostPerRequest].map(Some));
     }
 
     #[test]

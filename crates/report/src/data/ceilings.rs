@@ -61,8 +61,13 @@ pub fn ceilings(study: &CeilingStudy<'_>) -> Dataset {
         )
         .number("closed_form", "", "The ceiling predicted by theory.", |row| study.closed_form(row))
         .number("knee", "", "The capacity predicted by theory.", |row| study.predicted_capacity(row));
-    let rows = with_scalability_columns(study, rows)
-        .count("events", "Events simulated.", |row| row.found.event_count)
+    let rows = with_answer_columns(study, with_scalability_columns(study, rows));
+    with_projection_column(study, rows).finish()
+}
+
+/// Adds the events, the capacity, and what the answer says.
+fn with_answer_columns<'a>(study: &CeilingStudy<'_>, rows: Rows<&'a CeilingRow>) -> Rows<&'a CeilingRow> {
+    rows.count("events", "Events simulated.", |row| row.found.event_count)
         .number(
             "capacity",
             "",
@@ -88,8 +93,7 @@ pub fn ceilings(study: &CeilingStudy<'_>) -> Dataset {
                 .check()
                 .map(|check| violations(&check.judgement.violations, &Terms::default()))
                 .unwrap_or_default()
-        });
-    with_projection_column(study, rows).finish()
+        })
 }
 
 /// Adds the column `projected_from`, if a row has a value for it.

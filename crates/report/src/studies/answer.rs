@@ -25,6 +25,11 @@ impl<'a> SweepStudy<'a> {
 }
 
 impl RunStudy<'_> {
+    /// A fixed label or footnote, with the answer's noun for a task.
+    pub(crate) fn label(&self, text: &str) -> String {
+        Terms::of(&self.loaded.scenario).label(text)
+    }
+
     /// The typed answer for each topology.
     pub fn answers(&self) -> Vec<AnswerRecord> {
         let record = |observed| AnswerRecord::of(&self.loaded.scenario, &TopologyAnswer::of(observed));

@@ -167,7 +167,7 @@ const FIT_ERROR_RATIO_MAX: f64 = 0.1;
 /// The Universal Scalability Law fitted to each topology, with a note on poor fits.
 fn scalability_table(study: &CeilingStudy<'_>) -> String {
     let rate_unit = study.rate_unit();
-    let [gamma, peak] = ["γ", "peak"].map(|name| format!("{name} ({})", rate_unit.tasks_label()));
+    let [gamma, peak] = ["γ", "peak"].map(|name| format!("{name} ({})", study.terms().rate_label()));
     let names =
         ["topology", "contention α", "coherency β", &gamma, "peak (agents)", &peak, "points", "max. error"];
     let laws =
@@ -293,7 +293,7 @@ fn notes(study: &CeilingStudy<'_>) -> String {
         if row.found.is_censored {
             let name = study.name(row.topology);
             notes.push(format!(
-                "{name}: some tasks were unfinished at the end of the drain period, so latencies are lower bounds \
+                "{name}: some work was unfinished at the end of the drain period, so latencies are lower bounds \
                  and the ceiling may be lower."
             ));
         }
@@ -305,7 +305,7 @@ fn notes(study: &CeilingStudy<'_>) -> String {
     };
     if cut_short().any(is_sparse) {
         notes.push(format!(
-            "The search stopped at {} replicates, because each run has few tasks. A longer `duration` \
+            "The search stopped at {} replicates, because each run completes little work. A longer `duration` \
              narrows the interval.",
             with_separators(&SPARSE_REPLICATES_MAX.to_string())
         ));

@@ -13,7 +13,7 @@ use crate::studies::latency_components::{LatencyPart, latency_components, senten
 pub fn explanation_table(study: &RunStudy<'_>) -> String {
     let mut rows = vec![
         ["topology", study.size_noun(), "time per task", "% of latency", "component"]
-            .map(str::to_owned)
+            .map(|name| study.label(name))
             .to_vec(),
     ];
     for cell in study.cells {

@@ -24,9 +24,10 @@ pub(super) fn groups_table(study: &RunStudy<'_>, rate_unit: RateUnit) -> Option<
     let [latency, p50, p99, wait] = COLUMNS;
     let throughput = (rate_unit.tasks_label(), MetricKey::Throughput, Notation::BareRate(rate_unit));
     let columns = [throughput, latency, p50, p99, wait];
-    let heading =
-        ["topology", "agents", "kind or phase"].into_iter().chain(columns.map(|(heading, ..)| heading));
-    let heading: Vec<String> = heading.chain([""]).map(str::to_owned).collect();
+    let heading = ["topology", study.size_noun(), "kind or phase"]
+        .into_iter()
+        .chain(columns.map(|(heading, ..)| heading));
+    let heading: Vec<String> = heading.chain([""]).map(|name| study.label(name)).collect();
     let rows = study.cells.iter().flat_map(|cell| {
         names.iter().enumerate().map(move |(group, name)| {
             let own = cell.of_group(group);

@@ -256,9 +256,5 @@ fn faults(size: &SizeJudgement<'_>) -> Option<Tile> {
     let available = available
         .map(|ratio| format!("{} available; ", Notation::Percent.number(ratio, 3)))
         .unwrap_or_default();
-    Some(Tile::new(
-        "faults",
-        value,
-        format!("{available}{} of the tasks are delayed{failed}", delayed(after)),
-    ))
+    Some(Tile::new("faults", value, format!("{available}{} are delayed{failed}", delayed(after))))
 }

@@ -25,7 +25,7 @@ pub struct TopologyAnswer {
     pub answer: Answer,
     /// Its verdict.
     pub line: VerdictLine,
-    /// All its notes, also those that it may share with other topologies.
+    /// Its notes, also those that it may share with other topologies.
     pub notes: Vec<Note>,
     /// What it saves by reuse.
     pub saving: Option<Saving>,
@@ -69,5 +69,12 @@ impl TopologyAnswer {
             line,
             saving: observed.saving.clone(),
         }
+    }
+
+    /// The notes, and then the caveats that they omit, such as those that only weaken a yes.
+    pub fn notes_and_caveats(&self) -> Vec<Note> {
+        let stated: Vec<&str> = self.notes.iter().flat_map(Note::kinds_of_facts).collect();
+        let omitted = Note::caveats_of(&self.answer).into_iter().filter(|one| !stated.contains(&one.kind()));
+        self.notes.iter().cloned().chain(omitted).collect()
     }
 }

@@ -53,7 +53,8 @@ impl Sweep<'_> {
 
     /// Counts the cases in which each topology is the only best one.
     pub(super) fn ranking_note(self) -> Option<Note> {
-        let (metric, first) = (self.ranking_metric()?, self.first());
+        let metric = self.ranking_metric()?;
+        let first = self.first();
         let mut rankings = Vec::new();
         self.visit(|_, grid| {
             rankings.extend(

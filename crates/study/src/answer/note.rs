@@ -78,7 +78,7 @@ crate::note_table! {
         // Work that fails or waits.
 
         /// Runs deadlock, at a `place` unless the verdict says so.
-        Deadlock { runs: DeadlockedRuns, place: Option<Place>, remedy: DeadlockRemedy } => "deadlock", Rank::Warning, Effect::Verdict;
+        Deadlock { runs: DeadlockedRuns, place: Option<Place>, remedy: Option<DeadlockRemedy> } => "deadlock", Rank::Warning, Effect::Verdict;
         /// Work waits at a busy agent by default.
         EarlyBinding { has_idle_assignment: bool } => "early_binding", Rank::Ranking, Effect::Unknown;
         /// Peers choose at random and never pass work on, so this fraction of the latency is a wait for a busy agent.
@@ -152,7 +152,8 @@ crate::note_table! {
         // Reuse.
 
         /// The fraction of the steps that reuse an outcome, and of all answers that this makes wrong.
-        Reuse { agent_count: u32, ratio: f64, wrong_ratio: Option<f64> } => "reuse", Rank::Result, Effect::None;
+        Reuse { load: Load, ratio: f64, wrong_ratio: Option<f64> } => "reuse",
+            if *ratio < REUSE_RATIO_MIN { Rank::Detail } else { Rank::Result }, Effect::None;
         /// What reuse saves at an agent count.
         Saving { agent_count: u32, saved: Box<Saved> } => "saving", Rank::Result, Effect::None;
         /// What reuse does to the latency, the causes of its wrong answers, and an undecided setting that saves more.
@@ -161,8 +162,8 @@ crate::note_table! {
         SavingNeedsRun => "saving_needs_run", Rank::Result, Effect::None;
         /// Two defaults understate the saving of a store against this topology.
         AdaptingCache { baseline: String } => "adapting_cache", Rank::Warning, Effect::Unknown;
-        /// The fraction of the steps whose match was evicted, with its topology and agent count.
-        FullBuckets { evictions: Vec<(f64, String, u32)>, at: Option<String> } => "full_buckets", Rank::Basis,
+        /// The fraction of the steps whose match was evicted, with its topology and load.
+        FullBuckets { evictions: Vec<(f64, String, Load)>, at: Option<String> } => "full_buckets", Rank::Basis,
             Effect::largest(evictions.iter().map(|(ratio, ..)| *ratio));
         /// The measurement begins before the first outcomes expire, if they ever do.
         GrowingReuse { lifetime: Option<ceiling_core::kernel::SimDuration>, at: Option<String> } => "growing_reuse", Rank::Warning,
@@ -173,6 +174,9 @@ crate::note_table! {
         UnknownAnswers { has_labels: bool, at: Option<String> } => "unknown_answers", Rank::Hint, Effect::None;
     }
 }
+
+/// Less reuse than this fraction of the steps is a detail.
+const REUSE_RATIO_MIN: f64 = 0.01;
 
 /// A sweep states the effect of its faults for single combinations.
 const AFTER_FAULTS_AT: &str = "after_faults_at";
@@ -212,7 +216,10 @@ impl Note {
 
     /// Whether a verdict is misleading without the note.
     pub fn qualifies_verdict(&self) -> bool {
-        matches!(self, Note::Caveat { .. } | Note::Deadlock { .. } | Note::Peak { .. })
+        matches!(
+            self,
+            Note::Caveat { .. } | Note::Deadlock { .. } | Note::Peak { .. } | Note::Gap { gap: Gap::Peak }
+        )
     }
 
     /// Whether the note is about a test of recovery.

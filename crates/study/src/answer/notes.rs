@@ -22,12 +22,15 @@ use super::{Note, Observed, VerdictLine};
 pub(super) fn own(observed: &Observed<'_>, line: &VerdictLine) -> Vec<Note> {
     let caveats = caveats::notes(observed);
     let shed = shed::notes(observed, line, &caveats);
+    let deadlocks = deadlock::notes(observed, line);
+    let possible_deadlock = deadlock::unseen(observed, &deadlocks);
     [
         reuse::of_saving(observed),
         caveats,
-        deadlock::notes(observed, line),
+        deadlocks,
         shed,
         recovery::notes(observed),
+        possible_deadlock,
         requirements::notes(observed, line),
         outlook::notes(observed),
         one_job::notes(observed, line),

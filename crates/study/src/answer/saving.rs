@@ -30,7 +30,8 @@ impl Saving {
     /// The saving of `topology` at the largest agent count at which neither side is overloaded. There is none without
     /// prices, or without a topology that has the same coordination and reuses nothing.
     pub fn of(grid: Grid<'_>, topology: usize) -> Option<Saving> {
-        let (scenario, files) = (&grid.loaded.scenario, &grid.loaded.file.topology);
+        let scenario = &grid.loaded.scenario;
+        let files = &grid.loaded.file.topology;
         let reuses = |index: usize| scenario.reuses(&scenario.topologies[index]);
         let is_reference =
             |other: &usize| !reuses(*other) && files[*other].coordination == files[topology].coordination;

@@ -9,7 +9,7 @@ use super::{
     Answers, FollowUp, Grid, HeadlineMetric, Note, Observed, Place, VerdictLine, across, gaps_of_parameters,
     notes,
 };
-use crate::judge::Caveat;
+use crate::judge::{Caveat, FaultImpact};
 use crate::run::CellResult;
 
 /// The most notes on measured hubs that the answer of a sweep has.
@@ -102,10 +102,11 @@ impl<'a> Sweep<'a> {
 
     /// The headline metric along the first axis, or else the verdict on the `first` combination with its caveats.
     fn line(self, first: &Observed<'_>) -> (VerdictLine, Vec<Note>) {
-        self.line_of_values(first).map(|line| (line, Vec::new())).unwrap_or_else(|| {
-            let line = VerdictLine::of_supported(first, false).unwrap_or_else(|| VerdictLine::on_load(first));
-            (line, notes::caveats::notes(first))
-        })
+        if let Some(line) = self.line_of_values(first) {
+            return (line, Vec::new());
+        }
+        let line = VerdictLine::of_supported(first, false).unwrap_or_else(|| VerdictLine::on_load(first));
+        (line, notes::caveats::notes(first))
     }
 
     /// The headline metric at the first and the last value of the first axis, at the largest agent count.
@@ -133,7 +134,9 @@ impl<'a> Sweep<'a> {
     /// The failures in the first combination that has any, the effect of the faults at both ends of the first axis, and
     /// what all combinations assume.
     fn notes(self, first: &Observed<'_>, line: &VerdictLine) -> Vec<Note> {
-        let (mut failures, mut impacts, mut assumed) = (Vec::new(), Vec::new(), Vec::new());
+        let mut failures = Vec::new();
+        let mut impacts = Vec::new();
+        let mut assumed = Vec::new();
         self.visit(|index, grid| {
             let Some(observed) = self.observed_of(index, grid, first.topology) else { return };
             if failures.is_empty() {
@@ -146,7 +149,9 @@ impl<'a> Sweep<'a> {
                     Caveat::Faults(impact) if impact.after.is_some() && self.is_on_first_axis(index) => {
                         let place = Place { load: None, combination: observed.combination.clone() };
                         impacts.truncate(1);
-                        impacts.push(Note::Caveat { caveat: caveat.clone(), place });
+                        // The delay says enough about each end.
+                        let caveat = Caveat::Faults(FaultImpact { outage: None, ..*impact });
+                        impacts.push(Note::Caveat { caveat, place });
                     }
                     Caveat::FaultAssumption(one) if !assumed.contains(one) => assumed.push(*one),
                     _ => (),
@@ -162,7 +167,8 @@ impl<'a> Sweep<'a> {
 
     /// The notes on all topologies. They describe the `first` combination, or else the first that has such a note.
     fn common(self, first: &[Observed<'_>]) -> Vec<Note> {
-        let (mut hubs, mut others) = (Vec::new(), Vec::new());
+        let mut hubs = Vec::new();
+        let mut others = Vec::new();
         self.visit(|index, grid| {
             let all = self.observed(index, grid);
             for note in notes::cpu::shared(&all) {

@@ -5,6 +5,7 @@
 
 use ceiling_core::internal::ServerLimit;
 use ceiling_core::metrics::{MetricKey, ResourceKind, ResourceLoad};
+use ceiling_scenario::Model;
 
 use super::Sample;
 use crate::analysis::DemandCurve;
@@ -186,16 +187,24 @@ fn own_demand(queue: &QueueLoad, bottleneck: Option<&ResourceLoad>) -> Option<Re
 
 /// Whether the utilization of `resource` follows from the mean throughput.
 ///
-/// The replicas of a self-hosted model slow down as they fill. The worst period of a fault has another throughput than the
-/// mean, and the CPU time of an imported table only stands in for an unknown resource.
+/// The replicas of a self-hosted model slow down as they fill, and a `slowdown` bounds the throughput at any concurrency. The
+/// worst period of a fault has another throughput than the mean, and the CPU time of an imported table only stands in for an
+/// unknown resource.
 fn has_curve(sample: Sample<'_>, resource: &ResourceLoad) -> bool {
     let scenario = sample.scenario;
     scenario.faults.is_empty()
+        && !has_slowdown(scenario)
         && resource.is_limit()
         && resource.busy_ratio > 0.0
         && resource.hosting_server().is_none()
         && (scenario.origin.written.table.is_none()
             || scenario.curves_at(&scenario.topologies[sample.topology], resource).is_empty())
+}
+
+/// Whether the calls of any model take longer if more run at once.
+pub(crate) fn has_slowdown(scenario: &Model) -> bool {
+    let all = scenario.step_model.iter().chain(&scenario.behavior.models);
+    all.flat_map(|models| &models.servers).any(|server| server.slowdown > 0.0)
 }
 
 /// The runs of a search at several values, for one resource. Together they measure its demand more precisely than one value.

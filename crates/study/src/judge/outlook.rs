@@ -143,27 +143,6 @@ impl Outlook {
         })
     }
 
-    /// The outlook at `throughput_hz` of a caller that has measured the `curves` of the next limits itself.
-    #[must_use]
-    pub fn with_curves(
-        self,
-        scenario: &Model,
-        throughput_hz: f64,
-        curves: impl Iterator<Item = (ResourceLoad, DemandCurve)>,
-    ) -> Outlook {
-        let resources = curves.map(|(resource, curve)| Projected {
-            level: allowed_utilization(scenario, &resource),
-            grounds: match may_fall(scenario, &resource, true) || waits_for_lock(&self.usage, &resource) {
-                true => Grounds::LowerBound,
-                false => Grounds::Projected,
-            },
-            resource,
-            grows_with_agents: false,
-            curve,
-        });
-        Outlook { throughput_hz, resources: resources.collect(), ..self }
-    }
-
     /// Takes the needs from the runs at the load that the answer is about, which complete `throughput_hz` there.
     pub fn take_needs(&mut self, measured: &Outlook, throughput_hz: f64) {
         let factor = throughput_hz / self.throughput_hz;
@@ -171,7 +150,7 @@ impl Outlook {
     }
 
     /// Removes `resource` from the next limits, because the answer names it as the bottleneck.
-    pub(crate) fn set_reached(&mut self, resource: &ResourceLoad) {
+    pub fn set_reached(&mut self, resource: &ResourceLoad) {
         self.exclude(|one| one.id == resource.id);
     }
 
@@ -238,13 +217,9 @@ impl Outlook {
 impl Projected {
     fn of(sample: Sample<'_>, usage: &Usage, resource: &ResourceLoad) -> Projected {
         let has_bottleneck = usage.resources.iter().any(|other| other.busy_ratio > resource.busy_ratio);
-        // The calls of more agents take longer, which fills even agents that each bring their own arrivals.
-        let is_slowed =
-            resource.is_of_agents() && grows_with_agents(sample, resource) && has_slowdown(sample.scenario);
         let level = allowed_utilization(sample.scenario, resource);
         let grounds = match () {
-            () if is_slowed
-                || may_fall(sample.scenario, resource, has_bottleneck)
+            () if may_fall(sample.scenario, resource, has_bottleneck)
                 || has_constant_part(sample, resource)
                 || waits_for_lock(usage, resource) =>
             {
@@ -262,7 +237,7 @@ impl Projected {
                 false => resource.clone(),
             },
             level,
-            grows_with_agents: grows_with_agents(sample, resource) && !is_slowed,
+            grows_with_agents: grows_with_agents(sample, resource),
             grounds,
             curve: usage.proportional(resource),
         }
@@ -325,11 +300,6 @@ fn has_constant_part(sample: Sample<'_>, resource: &ResourceLoad) -> bool {
     resource.kind == ResourceKind::Coordinator
         && !sample.scenario.grows_with_agents()
         && sample.scenario.topologies[sample.topology].coordination.is_asked_by_idle_agents()
-}
-
-fn has_slowdown(scenario: &Model) -> bool {
-    let all = scenario.step_model.iter().chain(&scenario.behavior.models);
-    all.flat_map(|models| &models.servers).any(|server| server.slowdown > 0.0)
 }
 
 /// A core of a coordinator also counts as busy while it waits for the serial part.

@@ -26,25 +26,33 @@ impl Sample<'_> {
         if !graph.has_nested_parents && self.has_spare_agent() {
             graph.edges.remove(&(Supply::Role(0), Supply::Role(0)));
         }
+        if let Some(request_count) = self.request_count_max().filter(|_| !graph.has_forks) {
+            graph.remove_ample_pools(request_count * own_steps(self.scenario).count() as u64);
+        }
         graph.has_cycle()
+    }
+
+    /// The most requests that can be in progress, if the clients or admission control bound them.
+    fn request_count_max(&self) -> Option<u64> {
+        let workload = &self.scenario.workload;
+        let is_closed = matches!(workload.arrivals, ArrivalPlan::Closed { .. }) && workload.backlog.is_none();
+        let client_count = is_closed.then(|| workload.arrivals.client_count(self.agent_count));
+        let admitted_count = self.scenario.behavior.admission.map(|one| u64::from(one.in_progress_max));
+        client_count.into_iter().chain(admitted_count).min()
     }
 
     /// Whether the steps of all requests in progress leave an agent that any subagent can take.
     fn has_spare_agent(&self) -> bool {
         let (scenario, topology) = (self.scenario, &self.scenario.topologies[self.topology]);
         let Some(bodies) = &scenario.behavior.bodies else { return false };
-        let (workload, description) = (&scenario.workload, topology.coordination.description());
-        let is_closed = matches!(workload.arrivals, ArrivalPlan::Closed { .. }) && workload.backlog.is_none();
-        let client_count = is_closed.then(|| workload.arrivals.client_count(self.agent_count));
-        let admitted_count = scenario.behavior.admission.map(|one| u64::from(one.in_progress_max));
+        let description = topology.coordination.description();
         let step_count = own_steps(scenario).count() as u64;
         let has_one_dispatcher = topology.assignment == Assignment::AnyIdle
             && topology.coordination.coordinator_count(self.agent_count) == 1
             && !(description.has_shards || topology.has_consumer_groups())
             && description.poll_kinds.is_empty()
             && description.duplicate_jobs == DuplicateJobs::Impossible;
-        let mut request_counts = client_count.into_iter().chain(admitted_count);
-        request_counts.any(|count| count * step_count < self.agent_count.into())
+        self.request_count_max().is_some_and(|count| count * step_count < self.agent_count.into())
             && (description.is_baseline || has_one_dispatcher)
             && !scenario.queues_subagents_behind_parents(self.topology)
             && scenario.roles.len() == 1
@@ -93,6 +101,10 @@ struct WaitGraph<'a> {
     depths: BTreeMap<(u16, Option<Supply>), u8>,
     /// Whether a subagent starts others that need an agent.
     has_nested_parents: bool,
+    /// Whether a step can hold units in several places at once: in branches, subagents, turns or a recording.
+    has_forks: bool,
+    /// The number of places at which a request takes a unit of each resource.
+    place_counts: BTreeMap<u16, u64>,
 }
 
 impl<'a> WaitGraph<'a> {
@@ -104,6 +116,8 @@ impl<'a> WaitGraph<'a> {
             edges: BTreeSet::new(),
             depths: BTreeMap::new(),
             has_nested_parents: false,
+            has_forks: false,
+            place_counts: BTreeMap::new(),
         };
         let of_workflow = graph.acquire_all(None, &scenario.workload.held.of_workflows);
         own_steps(scenario).for_each(|step| graph.add_step(step, of_workflow));
@@ -134,6 +148,8 @@ impl<'a> WaitGraph<'a> {
     }
 
     fn add_action(&mut self, bodies: &'a Bodies, action: &'a Action, frame: Frame<'a>) {
+        self.has_forks |=
+            matches!(action, Action::Parallel(..) | Action::Spawn(..) | Action::Post(_) | Action::Replay(_));
         match action {
             Action::Call(_) | Action::Tool(_) => {}
             Action::Sequence(all) => all.iter().for_each(|inner| self.add_action(bodies, inner, frame)),
@@ -211,6 +227,7 @@ impl<'a> WaitGraph<'a> {
     /// Like [`WaitGraph::wait`], unless the resource cannot be on a cycle.
     fn acquire(&mut self, held: Option<Supply>, resource: u16) -> Option<Supply> {
         let index = usize::from(resource);
+        *self.place_counts.entry(resource).or_default() += 1;
         let is_timed = self.scenario.behavior.unit_waits_max.get(index).is_some_and(Option::is_some);
         if self.scenario.workload.held.laws[index].kills || is_timed && self.is_of_endless_waits {
             return held;
@@ -223,6 +240,16 @@ impl<'a> WaitGraph<'a> {
     fn wait(&mut self, held: Option<Supply>, awaited: Supply) -> Option<Supply> {
         self.edges.extend(held.map(|held| (held, awaited)));
         Some(awaited)
+    }
+
+    /// Removes the wait of a pool for itself, if a unit is left although each of `step_count` steps waits for its last one.
+    fn remove_ample_pools(&mut self, step_count: u64) {
+        for (&resource, place_count) in &self.place_counts {
+            let unit_count = self.scenario.workload.held.laws[usize::from(resource)].units;
+            if step_count.saturating_mul(place_count - 1) < unit_count.into() {
+                self.edges.remove(&(Supply::Resource(resource), Supply::Resource(resource)));
+            }
+        }
     }
 
     /// Removes the waits for supplies whose holders wait for nothing, until only cycles and the waits for them remain.

@@ -3,8 +3,9 @@
 use ceiling_core::kernel::SimDuration;
 use ceiling_numbers::{rough_percent, rounded, significant};
 use ceiling_study::analysis::Estimate;
-use ceiling_study::answer::{Rival, SAME_RATIO, Saved};
+use ceiling_study::answer::{Load, Rival, SAME_RATIO, Saved};
 
+use crate::loads;
 use crate::notation::{Notation, money};
 use crate::phrases::integer;
 use crate::terms::Terms;
@@ -88,14 +89,14 @@ pub(super) fn details(saved: &Saved, rival: Option<&Rival>) -> String {
     format!("Mean latency {latency}.{causes}{}", rival.unwrap_or_default())
 }
 
-pub(super) fn at_count(load: &str, ratio: f64, wrong_ratio: Option<f64>) -> String {
+pub(super) fn at_load(load: &str, ratio: f64, wrong_ratio: Option<f64>) -> String {
     let wrong = wrong_ratio.map(|wrong| format!(", which makes {} of all answers wrong", percent(wrong)));
     format!("With {load}, {} of the steps reuse an outcome{}.", percent(ratio), wrong.unwrap_or_default())
 }
 
-pub(super) fn full_buckets(evictions: &[(f64, String, u32)], at: &str, terms: &Terms) -> String {
-    let all = evictions.iter().map(|(ratio, name, count)| {
-        format!("{} of the steps in `{name}` with {}", rough_percent(*ratio), terms.count(*count))
+pub(super) fn full_buckets(evictions: &[(f64, String, Load)], at: &str, terms: &Terms) -> String {
+    let all = evictions.iter().map(|(ratio, name, load)| {
+        format!("{} of the steps in `{name}` with {}", rough_percent(*ratio), loads::load(load, terms))
     });
     format!(
         "Full buckets limit reuse{at}: they have evicted the match of {}. Increase `bucket_packets`.",

@@ -203,11 +203,9 @@ fn of_result(note: &Note) -> Option<Vec<Entry>> {
         Note::QuotaOfBacklog { agent_count, time_s, .. } => {
             vec![load(*agent_count), number("backlog_done_s_max", *time_s)]
         }
-        Note::Reuse { agent_count, ratio, wrong_ratio, .. } => vec![
-            load(*agent_count),
-            number("reuse_ratio", *ratio),
-            number("wrong_by_reuse_ratio", *wrong_ratio),
-        ],
+        Note::Reuse { load: own, ratio, wrong_ratio, .. } => {
+            vec![load(own.value), number("reuse_ratio", *ratio), number("wrong_by_reuse_ratio", *wrong_ratio)]
+        }
         Note::SavingDetails { saved, .. } => vec![number("task_latency_s_mean", saved.latencies_s[1])],
         Note::ReuseForecast { agent_count, sample_count, .. } => vec![
             number("forecast_from_load", Some(*agent_count).filter(|count| *count > 0.0)),
@@ -254,9 +252,9 @@ fn of_comparison(note: &Note) -> Option<Vec<Entry>> {
             vec![name("topology", Some(topology)), load, number("busy_cores", *count)]
         }
         Note::FullBuckets { evictions, .. } => {
-            let (ratio, topology, agent_count) = evictions.first()?;
+            let (ratio, topology, own) = evictions.first()?;
             let ratio = number("evicted_matches_ratio", *ratio);
-            vec![name("topology", Some(topology)), load(*agent_count), ratio]
+            vec![name("topology", Some(topology)), load(own.value), ratio]
         }
         _ => return None,
     })

@@ -24,7 +24,8 @@ pub(super) fn line(deadline: Option<Deadline>, outcomes: &[BacklogOutcome], term
 
 fn outcome(BacklogOutcome { judged, progress }: &BacklogOutcome, terms: &Terms) -> Line {
     let Some((progress, time_s)) = progress else { return on_load(judged, terms) };
-    let (count, after) = (loads::load(&judged.load, terms), Notation::Seconds.number(*time_s, 3));
+    let count = loads::load(&judged.load, terms);
+    let after = Notation::Seconds.number(*time_s, 3);
     let time = match progress {
         Progress::Done => format!("with {count}, the backlog is done after {after}"),
         Progress::NotDone => format!("with {count}, the backlog is not done after {after}"),

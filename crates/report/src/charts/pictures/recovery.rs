@@ -5,6 +5,7 @@ use ceiling_numbers::RateUnit;
 use ceiling_scenario::Model;
 use ceiling_study::judge::{Basis, Course};
 use ceiling_wording::recovery::{change, finding, load};
+use ceiling_wording::terms::Terms;
 
 use super::heading_of_search;
 use crate::charts::rate_unit::convert_panel;
@@ -34,7 +35,8 @@ pub(crate) fn recovery_chart<'a>(
         let y = Axis::linear("successes", Unit::Named("tasks/s".to_owned()));
         convert_panel(
             rate_unit,
-            Panel::new(load(recovery.unit, course.load) + &outcome, y).with_series([series]),
+            Panel::new(load(recovery.unit, course.load, &Terms::default()) + &outcome, y)
+                .with_series([series]),
         )
     };
     let x = Axis::linear(format!("{unit} since the start of the stall"), Unit::Count);
@@ -43,7 +45,7 @@ pub(crate) fn recovery_chart<'a>(
         regions: vec![Region { lower: 0.0, upper: stall_s / unit_s, label: "stall".into() }],
         ..LineChart::new(x).with_panels(collapse.courses.iter().map(panel))
     };
-    let mut heading = heading_of_search(scenario, &finding(recovery));
+    let mut heading = heading_of_search(scenario, &finding(recovery, &Terms::default()));
     heading.subtitle =
         format!("Successful tasks of \"{}\", in one run for each panel", scenario.topologies[topology].name);
     Some(Chart::lines(heading, lines))

@@ -59,7 +59,8 @@ pub(super) fn table(swept: &SweepStudy<'_>) -> Option<Table> {
             swept.loaded.axes().iter().map(|axis| heading(&axis.label())).chain(["topology".to_owned()]);
         let headings =
             [first.size_noun()].into_iter().chain(columns.iter().map(|column| column.0)).chain([""]);
-        let mut rows = vec![names.chain(headings.map(str::to_owned)).collect::<Vec<String>>()];
+        let mut rows =
+            vec![names.chain(headings.map(|heading| first.label(heading))).collect::<Vec<String>>()];
         swept.visit(|values, study| {
             for topology in study.topologies() {
                 let sizes = study.supported_sizes(topology);
@@ -87,7 +88,7 @@ fn legend(study: &RunStudy<'_>) -> String {
         "reuse: of all answers, those taken from an earlier, similar task (shown for designs that share)\nwrong: {}\n",
         if study.has_values(WRONG.1) { wrong_by_reuse_note(study) } else { "unknown for these queries" }
     );
-    wrapped(&text, WIDTH)
+    wrapped(&study.label(&text), WIDTH)
 }
 
 /// The columns that have values, in order of importance.

@@ -85,7 +85,7 @@ const WRONG_OF_OTHERS: Column = Column::new("others wrong", |study, cell| {
 })
 .noted("others wrong: wrong answers of the agents that are not misleading");
 const TOKENS: Column = Column::new("tokens/task", tokens);
-const COST: Column = Column::new("cost/task", |_, cell| mean(cell, MetricKey::Cost).map(price));
+const COST: Column = Column::new("cost/completed task", |_, cell| mean(cell, MetricKey::Cost).map(price));
 
 const BINDING: Column = Column::new("binding delay", binding)
     .noted("binding delay: extra wait for an agent, compared with assigning the same work to any idle agent");

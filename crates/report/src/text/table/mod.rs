@@ -63,7 +63,7 @@ pub(super) fn table_in(study: &RunStudy<'_>, rate_unit: RateUnit) -> String {
 fn heading(study: &RunStudy<'_>, columns: &[Column]) -> Vec<String> {
     let names =
         ["topology", study.size_noun()].into_iter().chain(columns.iter().map(|column| column.heading));
-    names.chain(["status"]).map(str::to_owned).collect()
+    names.chain(["status"]).map(|name| study.label(name)).collect()
 }
 
 fn row(study: &RunStudy<'_>, cell: &CellResult, columns: &[Column]) -> Vec<String> {
@@ -83,8 +83,12 @@ type MetricColumn = (MetricKey, &'static str, Notation);
 /// Formats a row per cell, with `title` above the topologies. A trailing empty column keeps the numbers right-aligned.
 fn metric_table(study: &RunStudy<'_>, title: &str, columns: &[MetricColumn]) -> String {
     let headings = columns.iter().map(|(_, heading, _)| *heading);
-    let heading =
-        [title, study.size_noun()].into_iter().chain(headings).chain([""]).map(str::to_owned).collect();
+    let heading = [title, study.size_noun()]
+        .into_iter()
+        .chain(headings)
+        .chain([""])
+        .map(|name| study.label(name))
+        .collect();
     let rows = study.cells.iter().map(|cell| {
         let field = |(metric, _, notation): &MetricColumn| {
             let missing = if *metric == MetricKey::Recovery && cell.has_not_recovered() {
@@ -143,7 +147,7 @@ fn footnotes(study: &RunStudy<'_>, columns: &[Column]) -> String {
     let line = |note: &str| format!("{note}\n");
     let column_lines = column_notes.map(line).chain(has_paths.then(|| windows.note()));
     let text: String = column_lines.chain(status_notes.chain(deadlock_note).map(line)).collect();
-    if text.is_empty() { text } else { format!("\n{text}") }
+    if text.is_empty() { text } else { format!("\n{}", study.label(&text)) }
 }
 
 #[cfg(test)]

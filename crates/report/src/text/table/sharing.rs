@@ -30,7 +30,7 @@ pub(super) fn sharing(study: &RunStudy<'_>) -> Option<String> {
     let notes =
         columns.iter().zip(meanings).map(|((_, heading, _), meaning)| format!("{heading}: {meaning}\n"));
     (study.has_problems() && !columns.is_empty())
-        .then(|| metric_table(study, "sharing", &columns) + "\n" + &notes.collect::<String>())
+        .then(|| metric_table(study, "sharing", &columns) + "\n" + &study.label(&notes.collect::<String>()))
 }
 
 /// Explains the wrong answers caused by reuse, and what they rest on.

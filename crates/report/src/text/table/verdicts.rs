@@ -220,7 +220,7 @@ fn footnotes(judged: &[Judged<'_>]) -> String {
         ),
         (
             is_bounded(false, &[Side::AtLeast, Side::AtMost, Side::Unknown]),
-            "≥ lower bound: some tasks were unfinished at the end of the drain period, so the true \
+            "≥ lower bound: some work was unfinished at the end of the drain period, so the true \
                  value may be higher.",
         ),
         (

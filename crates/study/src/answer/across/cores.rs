@@ -36,7 +36,8 @@ impl UnequalCores {
             let topology = observed.topology;
             let found = observed.found().filter(|_| observed.is_ranked_by_search());
             let ceiling = found.and_then(|found| found.estimate).map(|ceiling| (ceiling.mean as u32).max(1));
-            let Some(cores) = cores_for_results(loaded, topology, ceiling.unwrap_or(largest)) else {
+            let supported = ceiling.or_else(|| Some((found?.holds_at? as u32).max(1)));
+            let Some(cores) = cores_for_results(loaded, topology, supported.unwrap_or(largest)) else {
                 continue;
             };
             if cores_for_results(loaded, topology, largest) != Some(cores) {

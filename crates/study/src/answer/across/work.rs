@@ -20,7 +20,8 @@ const VARYING_FACTOR: f64 = 1.06;
 
 pub(in crate::answer) fn notes(all: &[Observed<'_>]) -> Vec<Note> {
     let [first, _, ..] = all else { return Vec::new() };
-    let (loaded, at) = (first.loaded, || first.combination.clone());
+    let loaded = first.loaded;
+    let at = || first.combination.clone();
     let agent_count = compared_count(all);
     let compared: Vec<(Side<'_>, bool)> = all.iter().filter_map(|one| side(one, agent_count)).collect();
     let sides: Vec<Side<'_>> = compared.iter().map(|(side, _)| *side).collect();

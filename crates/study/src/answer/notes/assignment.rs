@@ -35,7 +35,8 @@ pub(in crate::answer) fn of_teams(loaded: &Loaded, topology: usize, teams: &[&[R
 
 /// Whether a backlog or admitted work is bound to its agents in advance, although the scenario does not ask for that.
 fn binds_shared_work(loaded: &Loaded, topology: usize) -> bool {
-    let (workload, own) = (&loaded.scenario.workload, &loaded.scenario.topologies[topology]);
+    let workload = &loaded.scenario.workload;
+    let own = &loaded.scenario.topologies[topology];
     let is_single_step = workload.blueprint.is_a_task_alone();
     let has_own_agents =
         matches!(workload.arrivals, ArrivalPlan::Closed { clients_per_agent: 1, .. }) && is_single_step;

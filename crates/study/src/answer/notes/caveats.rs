@@ -45,7 +45,13 @@ fn of_answer<'a>(observed: &'a Observed<'_>) -> Vec<&'a Caveat> {
     let Some(judgement) = &observed.answer.judgement else { return Vec::new() };
     let is_refuted =
         observed.answer.verdict == Support::Unsupported || judgement.doubt == Some(Doubt::BeyondMeasured);
-    judgement.caveats.iter().filter(|caveat| !is_refuted || caveat.qualifies_no()).collect()
+    // A search lengthens its runs, so the length of the others does not qualify a ceiling.
+    let is_of_length = |caveat: &Caveat| matches!(caveat, Caveat::ShortRuns(_) | Caveat::YoungSessions);
+    let has_other_runs = observed.asks_for_ceiling() && !observed.stated.is_empty();
+    let applies = |caveat: &&Caveat| {
+        (!is_refuted || caveat.qualifies_no()) && !(has_other_runs && is_of_length(caveat))
+    };
+    judgement.caveats.iter().filter(applies).collect()
 }
 
 /// What the largest team of one job loses or repeats, because its speed-up rests on that.

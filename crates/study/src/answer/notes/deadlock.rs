@@ -1,13 +1,16 @@
 //! The note on a deadlock, with its remedy, or on one that is possible but did not occur.
 
 use super::caveats;
+use crate::answer::observed::Question;
 use crate::answer::{DeadlockRemedy, Note, Observed, VerdictLine};
 use crate::judge::{Caveat, DeadlockedRuns, Violation};
 use crate::search::{FoundCeiling, Remedy};
 
 pub(in crate::answer) fn notes(observed: &Observed<'_>, line: &VerdictLine) -> Vec<Note> {
     let of_search = observed.found().and_then(|found| of_search(observed, found, line));
-    Vec::from_iter(of_search.or_else(|| of_stated_loads(observed, line)).or_else(|| unseen(observed)))
+    let note = of_search.or_else(|| of_stated_loads(observed, line));
+    // The verdict may have said all that is known.
+    Vec::from_iter(note.filter(|note| !matches!(note, Note::Deadlock { place: None, remedy: None, .. })))
 }
 
 /// The deadlock of the scenario as written with what the search has found to avoid it, or else the one that sets the ceiling.
@@ -20,7 +23,7 @@ fn of_search(observed: &Observed<'_>, found: &FoundCeiling, line: &VerdictLine) 
     let Some(remedy) = found.remedy().filter(|remedy| !is_answered(remedy)) else {
         let runs =
             found.deadlocked().filter(|_| is_near).or(found.remedy().map(|one| one.deadlocked.clone()))?;
-        let remedy = if is_lasting { DeadlockRemedy::Limit } else { advice(observed) };
+        let remedy = if is_lasting { Some(DeadlockRemedy::Limit) } else { advice(observed) };
         return observed.leads_with_search().then_some(Note::Deadlock { runs, place: None, remedy });
     };
 
@@ -30,7 +33,7 @@ fn of_search(observed: &Observed<'_>, found: &FoundCeiling, line: &VerdictLine) 
     Some(Note::Deadlock {
         runs: remedy.deadlocked.clone(),
         place: (!is_stated).then(|| observed.place(observed.count(remedy.agent_count))),
-        remedy: found_remedy(remedy, is_lasting),
+        remedy: Some(found_remedy(remedy, is_lasting)),
     })
 }
 
@@ -59,16 +62,21 @@ pub(in crate::answer) fn of_stated_loads(observed: &Observed<'_>, line: &Verdict
     Some(Note::Deadlock { runs, place, remedy: advice(observed) })
 }
 
-fn advice(observed: &Observed<'_>) -> DeadlockRemedy {
-    DeadlockRemedy::Untried { is_closed: observed.is_closed(), is_searched: observed.asks_for_ceiling() }
+/// A target gets no untried advice, because its changes are tested.
+fn advice(observed: &Observed<'_>) -> Option<DeadlockRemedy> {
+    let is_searched = observed.asks_for_ceiling();
+    (!matches!(observed.question, Question::Target(_)))
+        .then_some(DeadlockRemedy::Untried { is_closed: observed.is_closed(), is_searched })
 }
 
 fn is_deadlock(violation: &Violation) -> bool {
     matches!(violation, Violation::Deadlock(_))
 }
 
-fn unseen(observed: &Observed<'_>) -> Option<Note> {
-    let mut all = caveats::placed(observed).into_iter().filter(|_| !observed.answer.basis.has_deadlocked());
-    let (caveat, place) = all.find(|(caveat, _)| matches!(caveat, Caveat::NoDeadlockSeen(_)))?;
-    Some(Note::Caveat { caveat: caveat.clone(), place })
+/// The warning that a deadlock is possible, unless the `seen` notes or a test of recovery have one.
+pub(super) fn unseen(observed: &Observed<'_>, seen: &[Note]) -> Vec<Note> {
+    let is_unseen = seen.is_empty() && !observed.answer.basis.has_deadlocked();
+    let mut all = caveats::placed(observed).into_iter().filter(|_| is_unseen);
+    let possible = all.find(|(caveat, _)| matches!(caveat, Caveat::NoDeadlockSeen(_)));
+    Vec::from_iter(possible.map(|(caveat, place)| Note::Caveat { caveat: caveat.clone(), place }))
 }

@@ -23,7 +23,10 @@ pub(super) fn notes(observed: &Observed<'_>) -> Vec<Note> {
     }
     let of_search = observed.search.as_ref().and_then(|search| of_search(observed, search));
     let is_located = matches!(of_search, Some(Note::Peak { .. }));
-    let mut notes = Vec::from_iter(of_search.or_else(|| of_counts(observed)));
+    let of_counts = of_counts(observed);
+    // Any peak says more than an overflow without one.
+    let is_seen_by_counts = !is_located && matches!(of_counts, Some(Note::Peak { .. }));
+    let mut notes = Vec::from_iter(of_search.filter(|_| !is_seen_by_counts).or(of_counts));
     notes.extend(blind_router(observed));
     let heaviest =
         if observed.asks_for_ceiling() { observed.at_ceiling() } else { observed.stated.last().cloned() };
@@ -37,7 +40,8 @@ pub(super) fn notes(observed: &Observed<'_>) -> Vec<Note> {
 
 /// The peak that the search has located, or else the first load at which the KV cache overflows.
 fn of_search(observed: &Observed<'_>, search: &Search<'_>) -> Option<Note> {
-    let (scenario, found) = (observed.scenario(), search.found);
+    let scenario = observed.scenario();
+    let found = search.found;
     let axis = search.axis.clone();
     let scaled = |mut level: Level| {
         level.value = search.load(level.value).value;

@@ -29,7 +29,10 @@ pub(super) fn notes(observed: &Observed<'_>, line: &VerdictLine) -> Vec<Note> {
         return Vec::new();
     }
     let mut notes = observed.counts().map(|counts| of_counts(scenario, &counts.sizes)).unwrap_or_default();
-    notes.retain(|note| !matches!(note, Note::FailsWithMore { agent_count } if line.says_fails(&observed.count(*agent_count))));
+    notes.retain(|note| match note {
+        Note::FailsWithMore { agent_count } => !line.says_fails(&observed.count(*agent_count)),
+        _ => true,
+    });
     notes.extend(quota(observed));
     notes
 }

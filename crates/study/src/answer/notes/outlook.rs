@@ -14,7 +14,8 @@ const CORE_COUNT_MIN: f64 = 1.0;
 
 /// A plateau without a known cause, or else the next limit.
 pub(super) fn notes(observed: &Observed<'_>) -> Vec<Note> {
-    let (scenario, answer) = (observed.scenario(), &observed.answer);
+    let scenario = observed.scenario();
+    let answer = &observed.answer;
     let plateau =
         answer.outlook.as_ref().and_then(|one| one.plateau).filter(|_| scenario.workload.backlog.is_none());
     let next = next_limit(scenario, answer).map(|next| Note::NextLimit { next });

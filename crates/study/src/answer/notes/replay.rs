@@ -7,6 +7,7 @@ use ceiling_scenario::Model;
 
 use crate::answer::{Axis, Gap, Load, Note, Observed, Place, Simulated, WayToLimit};
 use crate::judge::Caveat;
+use crate::judge::demand::has_slowdown;
 use crate::run::fullest_resource;
 use crate::search::FoundCeiling;
 
@@ -68,7 +69,9 @@ fn at_load(observed: &Observed<'_>, focus: &Simulated<'_>) -> Option<Vec<Note>> 
         (Axis::Requests { .. } | Axis::Rate, _) => (focus.load.clone(), 1.0),
         _ => (Load::of_count(scenario, focus.agent_count), 1.0),
     };
-    let rate_hz = factor * focus.mean(MetricKey::Throughput);
+    // A saturated system completes less than a stated rate.
+    let is_rate = matches!(load.axis, Axis::Rate);
+    let rate_hz = if is_rate { load.value } else { factor * focus.mean(MetricKey::Throughput) };
     let origin = &scenario.origin.written;
     let is_beyond =
         scenario.exceeds_recorded_calls(rate_hz) && !origin.no_other_limits && origin.reached.is_none();
@@ -81,9 +84,9 @@ fn at_load(observed: &Observed<'_>, focus: &Simulated<'_>) -> Option<Vec<Note>> 
 fn demand(scenario: &Model, replay: &Replay, load: Load, rate_hz: f64) -> Option<Note> {
     let calls_per_minute = 60.0 * (rate_hz * per_request(replay, |_, _| 1.0));
     let tokens_per_minute = 60.0 * (rate_hz * per_request(replay, |_, tokens| tokens));
-    // The calls of a self-hosted model do not take their recorded time.
-    let calls_at_once =
-        scenario.hosted().next().is_none().then(|| rate_hz * per_request(replay, |time_s, _| time_s));
+    // The calls of a self-hosted model, or of one that slows down, do not take their recorded time.
+    let is_as_recorded = scenario.hosted().next().is_none() && !has_slowdown(scenario);
+    let calls_at_once = is_as_recorded.then(|| rate_hz * per_request(replay, |time_s, _| time_s));
     (calls_per_minute != 0.0).then_some(Note::ModelDemand {
         load,
         calls_at_once,

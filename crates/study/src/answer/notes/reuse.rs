@@ -28,7 +28,7 @@ pub(super) fn of_saving(observed: &Observed<'_>) -> Vec<Note> {
 pub(super) fn notes(observed: &Observed<'_>) -> Vec<Note> {
     let of_runs = |focus: Simulated<'_>| {
         Some(Note::Reuse {
-            agent_count: focus.agent_count,
+            load: focus.load.clone(),
             ratio: focus.estimate(MetricKey::Reuse)?.mean,
             wrong_ratio: focus.estimate(MetricKey::WrongByReuse).map(|wrong| wrong.mean),
         })
@@ -42,7 +42,8 @@ pub(super) fn notes(observed: &Observed<'_>) -> Vec<Note> {
 /// What the results on reuse rest on.
 pub(in crate::answer) fn shared(all: &[Observed<'_>]) -> Vec<Note> {
     let Some(first) = all.first() else { return Vec::new() };
-    let (loaded, at) = (first.loaded, || first.combination.clone());
+    let loaded = first.loaded;
+    let at = || first.combination.clone();
     let reuse = loaded.scenario.behavior.reuse;
     let has_labels = reuse.knows_wrong_answers();
     let forecast = |(agent_count, sample_count)| Note::ReuseForecast { agent_count, sample_count, at: at() };
@@ -78,9 +79,9 @@ fn adapting_cache(Loaded { scenario, file, .. }: &Loaded) -> Option<Note> {
 fn full_buckets(all: &[Observed<'_>], at: Option<String>) -> Option<Note> {
     let worst = |observed: &Observed<'_>| {
         let evictions =
-            observed.asked().into_iter().map(|one| (one.mean(MetricKey::EvictedMatches), one.agent_count));
-        let (ratio, agent_count) = evictions.max_by(|one, other| one.0.total_cmp(&other.0))?;
-        (ratio >= EVICTED_RATIO_MIN).then(|| (ratio, observed.name().to_owned(), agent_count))
+            observed.asked().into_iter().map(|one| (one.mean(MetricKey::EvictedMatches), one.load));
+        let (ratio, load) = evictions.max_by(|one, other| one.0.total_cmp(&other.0))?;
+        (ratio >= EVICTED_RATIO_MIN).then(|| (ratio, observed.name().to_owned(), load))
     };
     let evictions: Vec<_> = all.iter().filter_map(worst).collect();
     (!evictions.is_empty()).then_some(Note::FullBuckets { evictions, at })

@@ -10,7 +10,8 @@ use crate::judge::{Support, Violation};
 use crate::search::{SizeJudgement, SupportedSizes};
 
 pub(super) fn line(observed: &Observed<'_>, counts: &Counts<'_>) -> Option<VerdictLine> {
-    let (scenario, sizes) = (observed.scenario(), &counts.sizes);
+    let scenario = observed.scenario();
+    let sizes = &counts.sizes;
     if scenario.recording.is_some() {
         let next = sizes.beyond().map(|size| JudgedLoad::of(scenario, size));
         return Some(VerdictLine::new(Verdict::AtLoad {

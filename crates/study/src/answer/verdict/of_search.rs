@@ -17,7 +17,8 @@ use crate::search::{Criterion, Ending, FoundCeiling};
 const UTILIZATION_MIN: f64 = 0.8;
 
 pub(super) fn line(observed: &Observed<'_>, search: &Search<'_>, limits_all_resources: bool) -> VerdictLine {
-    let (scenario, found) = (observed.scenario(), search.found);
+    let scenario = observed.scenario();
+    let found = search.found;
     if found.is_unknown() {
         return VerdictLine::new(Verdict::NoLimitSeen { peak_call_count: peak_call_count(scenario) });
     }
@@ -49,7 +50,8 @@ pub(super) fn line(observed: &Observed<'_>, search: &Search<'_>, limits_all_reso
 
 /// The ceiling or the need, if the search has an estimate.
 pub(super) fn estimate(observed: &Observed<'_>, search: &Search<'_>) -> Option<Verdict> {
-    let (scenario, found) = (observed.scenario(), search.found);
+    let scenario = observed.scenario();
+    let found = search.found;
     let amount = Amount::of_search(&search.axis, found, Some(&observed.answer.basis))?;
     let is_need = match search.axis {
         Axis::Key { .. } => found.breaks_at < found.holds_at,

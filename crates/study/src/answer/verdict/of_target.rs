@@ -85,7 +85,8 @@ fn by_failed_check(target: &Target<'_>, found: &FoundCeiling) -> Option<TargetRe
 
 /// The ceiling, if it explains the verdict.
 fn by_ceiling(observed: &Observed<'_>, target: &Target<'_>, found: &FoundCeiling) -> Option<TargetReason> {
-    let (answer, load) = (&observed.answer, target.load.value);
+    let answer = &observed.answer;
+    let load = target.load.value;
     let ceiling = target.ceiling?;
     let is_doubted =
         answer.judgement.as_ref().is_some_and(|one| one.doubt.is_some() && one.exceeded().is_none());
@@ -113,7 +114,8 @@ fn by_ceiling(observed: &Observed<'_>, target: &Target<'_>, found: &FoundCeiling
 
 /// What the runs at the target show.
 fn by_runs(observed: &Observed<'_>, target: &Target<'_>, found: &FoundCeiling) -> TargetReason {
-    let (scenario, answer) = (observed.scenario(), &observed.answer);
+    let scenario = observed.scenario();
+    let answer = &observed.answer;
     let no_limit = TargetReason::NoLimitSeen { peak_call_count: peak_call_count(scenario) };
     let Some(judgement) = &answer.judgement else {
         return if found.is_unknown() { no_limit } else { TargetReason::TooLarge };

@@ -11,7 +11,7 @@ use super::found::{Criterion, FoundCeiling};
 use super::outlook::LIGHT_RATIO;
 use crate::analysis::utilization::SATURATED_RATIO;
 use crate::analysis::{DemandCurve, log_log_slope};
-use crate::judge::demand::PooledUsage;
+use crate::judge::demand::{PooledUsage, RISE_FACTOR_MIN};
 use crate::judge::{Trend, Usage};
 use crate::run::{QueueLoad, pooled_estimate, queue_loads};
 
@@ -110,9 +110,9 @@ impl FoundCeiling {
         let lasting =
             self.nearest_evaluation().and_then(|one| Some(self.bottleneck_in(one)?.lasting_ratio()));
         let is_light = |one: &ResourceLoad| lasting.unwrap_or(1.0).min(one.busy_ratio) < HOSTED_RATIO_MIN;
-        let is_slowing =
-            self.bottleneck.as_ref().is_some_and(|one| one.hosting_server().is_some() && is_light(one))
-                && self.evaluations.iter().all(is_closed);
+        let has_batches =
+            self.bottleneck.as_ref().is_some_and(|one| one.hosting_server().is_some() && is_light(one));
+        let is_slowing = (has_batches || self.has_slowing_calls()) && self.evaluations.iter().all(is_closed);
         if is_filling || is_slowing || self.is_over_agents() && self.evaluations.iter().any(has_posts) {
             return None;
         }
@@ -122,6 +122,19 @@ impl FoundCeiling {
             () if self.has_reuse() => self.capacity_with_reuse(mean),
             () => self.capacity_of_agents(mean),
         }
+    }
+
+    /// Whether the bottleneck is a limit on the calls at once, and these take longer at the ceiling than at the lightest load.
+    #[doc(hidden)]
+    pub fn has_slowing_calls(&self) -> bool {
+        let demand = |one: &Evaluation| {
+            let calls =
+                self.bottleneck_in(one).filter(|queue| queue.resource.kind == ResourceKind::ProviderCalls)?;
+            Some(calls.resource.busy_ratio / pooled_estimate(&one.runs, MetricKey::Throughput)?.mean)
+        };
+        let lightest = self.evaluations.iter().min_by(|one, other| one.value.total_cmp(&other.value));
+        let demands = lightest.and_then(demand).zip(self.nearest_evaluation().and_then(demand));
+        self.is_over_agents() && demands.is_some_and(|(light, near)| near > RISE_FACTOR_MIN * light)
     }
 
     /// The size that a fixed load saturates.

@@ -8,11 +8,11 @@ use ceiling_study::answer::{Observed, agents_at_end_of_data, is_reuse_growing};
 use ceiling_study::judge::{AnswerRange, Reuse, Sharing};
 use ceiling_study::run::{CellResult, queue_loads};
 use ceiling_wording::notation::Notation;
-use ceiling_wording::outlook::tasks;
 use ceiling_wording::phrases::{agents, integer};
 use ceiling_wording::terms::Terms;
 
 use super::texts::statement;
+use super::texts::tasks;
 use crate::studies::RunStudy;
 use crate::text::finding::Finding;
 

@@ -1,11 +1,13 @@
 //! The headings of the overview chart: its finding, what it rests on, and the meaning of its dots.
 
 use ceiling_charts::OverviewLine;
+use ceiling_numbers::RateUnit;
 use ceiling_numbers::counted;
 use ceiling_study::answer::{Observed, UnequalCores};
 use ceiling_wording::notation::Notation;
-use ceiling_wording::outlook::tasks;
+use ceiling_wording::outlook::throughput;
 use ceiling_wording::phrases::{integer, limit_label};
+use ceiling_wording::terms::Terms;
 
 use crate::studies::RunStudy;
 use crate::text::finding::Finding;
@@ -104,4 +106,9 @@ pub(super) fn subtitle(study: &RunStudy<'_>, lines: &[OverviewLine]) -> String {
     let question = result.is_none().then_some(study.loaded.scenario.question.as_str());
     let parts = [question, Some("Simulated."), result.as_deref(), reuse, cores.as_deref(), quota];
     parts.into_iter().flatten().collect::<Vec<_>>().join(" ")
+}
+
+/// A throughput in the unit of the chart's axis.
+pub(super) fn tasks(hz: f64, rate_unit: RateUnit) -> String {
+    throughput(hz, &Terms { rate_unit, ..Terms::default() })
 }
