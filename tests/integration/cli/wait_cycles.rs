@@ -48,6 +48,14 @@ fn a_second_unit_of_a_pool_can_deadlock_unless_the_wait_ends() {
 }
 
 #[test]
+fn a_second_unit_of_a_pool_can_deadlock_only_if_the_requests_can_hold_all_units() {
+    let twice = holding("a", &holding("a", WORK));
+    assert!(!warns(&format!("{POOL}admission.max_in_progress = 4"), &twice, None));
+    assert!(warns(&format!("{POOL}admission.max_in_progress = 5"), &twice, None));
+    assert!(warns(&format!("{POOL}admission.max_in_progress = 4"), &holding("a", &twice), None));
+}
+
+#[test]
 fn a_subagent_in_its_parents_process_can_deadlock_only_on_what_that_holds() {
     let spawn = "{ spawn = 'helper', count = 1, in_process = true }";
     assert!(!warns(POOL, spawn, Some(&holding("a", WORK))));
