@@ -30,8 +30,8 @@ if TYPE_CHECKING:
 USAGE_CODE = 2
 SECONDS_MAX = 1800
 
-SEARCH, GRID, TARGET = ("find", "plan"), ("run",), ("plan",)
-"""The commands that observe each of these."""
+SEARCH, GRID, TARGET, LOAD = ("find", "plan"), ("run",), ("plan",), ("run", "plan")
+"""The commands that observe each of these. `find` examines its ceiling more closely than the stated load."""
 
 NEEDS: dict[str, tuple[tuple[str, ...], str]] = {
     "too_little_throughput": (SEARCH, "the search has ended at its fewest agents"),
@@ -42,10 +42,22 @@ NEEDS: dict[str, tuple[tuple[str, ...], str]] = {
     "thrashing": (SEARCH, "it is about a load beyond the ceiling"),
     "blind_router": (SEARCH, "it states the cache hits at the ceiling"),
     "quota_of_backlog": (SEARCH, "it is about the needed agent count"),
+    "next_limit": (SEARCH, "it is the one after the ceiling"),
+    "deciding_defaults": (SEARCH, "a default decides if it moves the ceiling"),
+    "ranged_keys": (SEARCH, "the range is that of the ceiling"),
+    "ranged_presets": (SEARCH, "the range is that of the ceiling"),
+    "range_of_cost_and_time": (SEARCH, "the range of the ceiling replaces that of the latency"),
+    "opposite_verdict": (GRID, "the range of a ceiling shows where the verdict changes"),
+    "cost": (SEARCH, "it is the cost at the ceiling, unless the load holds"),
+    "recovery": (LOAD, "the stall is tested at the load that the answer starts with"),
+    "after_collapse": (LOAD, "it continues the test of recovery"),
+    "cure_options": (LOAD, "it continues the test of recovery"),
+    "extrapolated_server": (LOAD, "the distance from the measured load is that of the runs"),
     "speedup": (GRID, "it compares two agent counts"),
     "further_speedup": (GRID, "it compares two agent counts"),
+    "time_use": (GRID, "it is about the listed agent count that the speed-up names"),
     "fails_with_more": (GRID, "it is about the next agent count"),
-    "after_faults_at": (GRID, "it names a combination of a sweep, or another agent count"),
+    "after_faults_at": (GRID, "it names a combination of a sweep"),
     "swept_preset": (GRID, "it is about a sweep"),
     "ranking_of_sweep": (GRID, "it counts the cases of a sweep"),
     "unseen_collapse": (GRID, "it says that no search has looked for a collapse"),
@@ -59,6 +71,7 @@ NEEDS: dict[str, tuple[tuple[str, ...], str]] = {
     "too_close": (TARGET, "the target lies within the interval of the ceiling"),
     "extrapolated_cpu": (TARGET, "the target lies beyond the measured loads"),
     "assumed_count": (TARGET, "only a target is relative to today's agents"),
+    "no_prices": (TARGET, "the cost at the target is always asked for"),
     "next_step": (TARGET, "it names what would settle the verdict on the target"),
 }
 """The kinds of notes that need a search, a grid or a target, with the reason. Only those commands must agree."""
@@ -102,14 +115,26 @@ def differences(answers: dict[str, Json]) -> Iterator[str]:
     for field, values in fields.items():
         if len(set(values.values())) > 1:
             yield f"the {field} is " + ", ".join(f"{own} in `{command}`" for command, own in values.items())
-    kinds = {command: {note["kind"] for note in one["notes"]} for command, one in answers.items()}
+    kinds = {command: {note["kind"] for note in [*one["notes"], *one["caveats"]]} for command, one in answers.items()}
     at_ceiling = (kinds["find"] & CAVEATS) - {caveat["kind"] for caveat in answers["find"]["caveats"]}
     for kind in sorted(set().union(*kinds.values())):
         asked = [one for one in answers if kind not in NEEDS or one in NEEDS[kind][0]]
+        if kind in NEEDS and NEEDS[kind][0] == SEARCH:
+            asked = with_search_of_find(answers)
         asked = [one for one in asked if one != "find" or kind not in at_ceiling]
         having = [one for one in asked if kind in kinds[one]]
         if having and (lacking := [one for one in asked if one not in having]):
             yield f"the note {kind} is in `{'`, `'.join(having)}`, but not in `{'`, `'.join(lacking)}`"
+
+
+def with_search_of_find(answers: dict[str, Json]) -> list[str]:
+    """The commands that have searched what `find` has. For a fixed load, it sizes the agents and `plan` the rate."""
+    is_same = {
+        "run": answers["run"]["half_width"] is not None,
+        "find": True,
+        "plan": not answers["find"]["is_needed"],
+    }
+    return [command for command in answers if is_same[command]]
 
 
 def disagreements(binary: str, keep: Path | None, subject: str | int) -> list[str]:

@@ -101,7 +101,7 @@ fn a_deadlock_is_reported_with_what_is_held_and_a_remedy() {
         "every run deadlocks, because waiting parents hold the agents that their subagents need",
     );
     assert_has(&text, "`in_process = true`");
-    assert_has(&text, "model calls/task subagents/task");
+    assert_has(&text, "model calls/request subagents/request");
     assert!(!text.contains("budget") && !text.contains("unstable"), "{text}");
 }
 

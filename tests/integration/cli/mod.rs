@@ -48,6 +48,7 @@ mod list_search;
 mod memory;
 mod names;
 mod notes;
+mod one_answer;
 mod one_judge;
 mod output_directory;
 mod overwriting;

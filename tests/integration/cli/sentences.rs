@@ -185,7 +185,7 @@ fn a_pool_that_deadlocks_after_a_stall_has_a_recovery_ceiling() {
     // 30 waiting tasks take one of the 30 connections each.
     assert_says(
         &brief("stall_deadlocks_pool", "run"),
-        "only up to about 29 agents, because the waiting tasks hold all units",
+        "only up to about 29 agents, because the waiting requests hold all units",
     );
 }
 
@@ -214,6 +214,28 @@ fn a_range_follows_the_pace_of_closed_loop_clients() {
 #[test]
 fn a_plan_has_the_capacity_of_clients_that_slow_down() {
     assert_within(&json("slowdown_and_pool", &["plan", "--users", "48"])["capacity"]["value"], 38.0..=42.0);
+}
+
+#[test]
+fn calls_that_slow_down_have_no_projected_limit() {
+    // With calls of 2 s and a slowdown of 0.1, no concurrency completes 5 requests/s. The hub would reach 80 % at 16.
+    let sandbox = Sandbox::with(
+        r#"
+agents = [20]
+replicates = 2
+duration = "10 min"
+warm_up = "2 min"
+ceiling.precision = "10 %"
+workload.arrivals.closed.think.exponential.mean = "10 s"
+provider = { concurrency = 40, slowdown = 0.1 }
+body = [{ name = "chat", do = [{ call = "provider", time = "2 s" }] }]
+topology = [{ name = "app", coordination.hub = { cores = 1, result = "50 ms" } }]
+"#,
+    );
+    let output = sandbox.ceiling(&["find", "scenario.toml", "--quiet", "--format", "json"]);
+    let answer = &serde_json::from_str::<Value>(&output.stdout).unwrap()["answers"][0];
+    assert_eq!(answer["next_limits"], serde_json::json!([]), "{answer}");
+    assert!(answer["ceiling"].is_number() && answer["capacity"].is_null(), "{answer}");
 }
 
 #[test]

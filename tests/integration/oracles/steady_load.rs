@@ -71,7 +71,7 @@ fn a_permanent_fault_applies_from_the_start_of_the_run() {
 fn a_transient_outage_keeps_the_ceiling_and_is_a_caveat() {
     let answer = with_fault("of = 'hub', at = '57 min', lasts = '5 min'");
     assert_bottleneck(&answer, "hub", 800.0);
-    assert!(answer.sentence.contains("Faults reduce availability to 95"), "{}", answer.sentence);
+    assert!(answer.sentence.contains("availability is 95"), "{}", answer.sentence);
 }
 
 /// A cycle takes 100 s + 10 s, plus 0.3 s at the hub. All clients start together, so the scenario's own duration of 330
