@@ -11,6 +11,7 @@ import sys
 import tempfile
 import tomllib
 from concurrent.futures import ThreadPoolExecutor
+from enum import Enum, auto
 from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING
@@ -30,10 +31,26 @@ if TYPE_CHECKING:
 USAGE_CODE = 2
 SECONDS_MAX = 1800
 
-SEARCH, GRID, TARGET, LOAD = ("find", "plan"), ("run",), ("plan",), ("run", "plan")
-"""The commands that observe each of these. `find` examines its ceiling more closely than the stated load."""
+DEADLINE = "1 h"
+"""That of a backlog without one, because `find` needs it."""
 
-NEEDS: dict[str, tuple[tuple[str, ...], str]] = {
+
+class Need(Enum):
+    """What a command must have observed to make a note."""
+
+    SEARCH = auto()
+    GRID = auto()
+    NO_GRID = auto()
+    TARGET = auto()
+    LOAD = auto()
+
+
+SEARCH, GRID, NO_GRID, TARGET, LOAD = Need
+
+COMMANDS = {GRID: ("run",), NO_GRID: ("find", "plan"), TARGET: ("plan",), LOAD: ("run", "plan")}
+"""The commands that meet each need but a search. `find` examines its ceiling more closely than the stated load."""
+
+NEEDS: dict[str, tuple[Need, str]] = {
     "too_little_throughput": (SEARCH, "the search has ended at its fewest agents"),
     "too_few": (SEARCH, "it is about a smaller team than the needed one"),
     "unknown_cause": (SEARCH, "a plateau lies between two loads"),
@@ -61,6 +78,9 @@ NEEDS: dict[str, tuple[tuple[str, ...], str]] = {
     "swept_preset": (GRID, "it is about a sweep"),
     "ranking_of_sweep": (GRID, "it counts the cases of a sweep"),
     "unseen_collapse": (GRID, "it says that no search has looked for a collapse"),
+    "saving_details": (GRID, "a saving compares the paired runs of two topologies"),
+    "rest_of_verdict": (GRID, "it has the verdict of a line that starts with a saving"),
+    "saving_needs_run": (NO_GRID, "it says that only a grid shows the saving"),
     "change": (TARGET, "a change is sought to reach the target"),
     "slower_change": (TARGET, "it qualifies a change"),
     "insufficient_changes": (TARGET, "these changes miss the target"),
@@ -118,13 +138,18 @@ def differences(answers: dict[str, Json]) -> Iterator[str]:
     kinds = {command: {note["kind"] for note in [*one["notes"], *one["caveats"]]} for command, one in answers.items()}
     at_ceiling = (kinds["find"] & CAVEATS) - {caveat["kind"] for caveat in answers["find"]["caveats"]}
     for kind in sorted(set().union(*kinds.values())):
-        asked = [one for one in answers if kind not in NEEDS or one in NEEDS[kind][0]]
-        if kind in NEEDS and NEEDS[kind][0] == SEARCH:
-            asked = with_search_of_find(answers)
-        asked = [one for one in asked if one != "find" or kind not in at_ceiling]
+        asked = [one for one in able_to_say(kind, answers) if one != "find" or kind not in at_ceiling]
         having = [one for one in asked if kind in kinds[one]]
         if having and (lacking := [one for one in asked if one not in having]):
             yield f"the note {kind} is in `{'`, `'.join(having)}`, but not in `{'`, `'.join(lacking)}`"
+
+
+def able_to_say(kind: str, answers: dict[str, Json]) -> list[str]:
+    """The commands that have observed what a note of this kind needs."""
+    if kind not in NEEDS:
+        return list(answers)
+    need, _ = NEEDS[kind]
+    return with_search_of_find(answers) if need is SEARCH else [one for one in answers if one in COMMANDS[need]]
 
 
 def with_search_of_find(answers: dict[str, Json]) -> list[str]:
@@ -198,9 +223,10 @@ def of_template(binary: str, name: str) -> Scenario:
 def at_one_load(scenario: Scenario) -> Scenario:
     """The scenario at its middle agent count, without a sweep, and without the checks that may name other loads."""
     counts = scenario.get("agents")
-    return scenario.changed(
-        {"agents": [counts[len(counts) // 2]], "sweep": None, "expect": None, "claim": None}
-    )
+    changes = {"agents": [counts[len(counts) // 2]], "sweep": None, "expect": None, "claim": None}
+    if scenario.get("workload.backlog") and not scenario.get("workload.backlog.deadline"):
+        changes["workload.backlog.deadline"] = DEADLINE
+    return scenario.changed(changes)
 
 
 def main() -> int:
