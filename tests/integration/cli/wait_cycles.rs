@@ -56,6 +56,21 @@ fn a_second_unit_of_a_pool_can_deadlock_only_if_the_requests_can_hold_all_units(
 }
 
 #[test]
+fn pools_without_a_common_order_are_safe_inside_one_lock() {
+    let resources = |unit_count: u32| {
+        format!(
+            "resource = [{{ name = 'a', units = 1 }}, {{ name = 'b', units = 1 }}, {{ name = 'outer', units = {unit_count} }}]"
+        )
+    };
+    let [forward, backward] =
+        [["a", "b"], ["b", "a"]].map(|[first, second]| holding(first, &holding(second, WORK)));
+    let inside = holding("outer", &format!("{forward}, {backward}"));
+    assert!(!warns(&resources(1), &inside, None));
+    assert!(warns(&resources(2), &inside, None));
+    assert!(warns(&resources(1), &format!("{}, {backward}", holding("outer", &forward)), None));
+}
+
+#[test]
 fn a_subagent_in_its_parents_process_can_deadlock_only_on_what_that_holds() {
     let spawn = "{ spawn = 'helper', count = 1, in_process = true }";
     assert!(!warns(POOL, spawn, Some(&holding("a", WORK))));

@@ -26,10 +26,28 @@ impl Sample<'_> {
         if !graph.has_nested_parents && self.has_spare_agent() {
             graph.edges.remove(&(Supply::Role(0), Supply::Role(0)));
         }
-        if let Some(request_count) = self.request_count_max().filter(|_| !graph.has_forks) {
-            graph.remove_ample_pools(request_count * own_steps(self.scenario).count() as u64);
+        if !graph.has_forks {
+            for (resource, uses) in std::mem::take(&mut graph.uses) {
+                let Some(step_count) = self.step_count_max(&uses) else { continue };
+                let unit_count = u64::from(self.scenario.workload.held.laws[usize::from(resource)].units);
+                let supply = Supply::Resource(resource);
+                if step_count.saturating_mul(uses.nested_count) <= unit_count {
+                    graph.bypass(supply);
+                } else if step_count.saturating_mul(uses.nested_count - 1) < unit_count {
+                    // A unit is left although each step waits for its last one.
+                    graph.edges.remove(&(supply, supply));
+                }
+            }
         }
         graph.has_cycle()
+    }
+
+    /// The most steps that can use a resource at once. The work of a failed agent may run twice, also inside a lock.
+    fn step_count_max(&self, uses: &Uses) -> Option<u64> {
+        let laws = &self.scenario.workload.held.laws;
+        let outer = uses.outer.iter().filter(|_| self.scenario.faults.is_empty());
+        let unit_counts = outer.map(|resource| u64::from(laws[usize::from(*resource)].units));
+        Some(unit_counts.chain(self.request_count_max()).min()? * own_steps(self.scenario).count() as u64)
     }
 
     /// The most requests that can be in progress, if the clients or admission control bound them.
@@ -90,6 +108,14 @@ struct Frame<'a> {
     depth: u8,
 }
 
+/// What all places that take a unit of one resource have in common.
+struct Uses {
+    /// The most units of it that one step holds at once.
+    nested_count: u64,
+    /// The other resources that are held at each of the places.
+    outer: BTreeSet<u16>,
+}
+
 struct WaitGraph<'a> {
     scenario: &'a Model,
     /// Whether recorded subagents need agents of their own.
@@ -103,8 +129,9 @@ struct WaitGraph<'a> {
     has_nested_parents: bool,
     /// Whether a step can hold units in several places at once: in branches, subagents, turns or a recording.
     has_forks: bool,
-    /// The number of places at which a request takes a unit of each resource.
-    place_counts: BTreeMap<u16, u64>,
+    /// The resources that are held at the place that is being added. This and `uses` are valid only without forks.
+    holding: Vec<u16>,
+    uses: BTreeMap<u16, Uses>,
 }
 
 impl<'a> WaitGraph<'a> {
@@ -117,10 +144,15 @@ impl<'a> WaitGraph<'a> {
             depths: BTreeMap::new(),
             has_nested_parents: false,
             has_forks: false,
-            place_counts: BTreeMap::new(),
+            holding: Vec::new(),
+            uses: BTreeMap::new(),
         };
         let of_workflow = graph.acquire_all(None, &scenario.workload.held.of_workflows);
-        own_steps(scenario).for_each(|step| graph.add_step(step, of_workflow));
+        for step in own_steps(scenario) {
+            graph.holding.clone_from(&scenario.workload.held.of_workflows);
+            graph.depths.clear();
+            graph.add_step(step, of_workflow);
+        }
         graph
     }
 
@@ -131,6 +163,7 @@ impl<'a> WaitGraph<'a> {
             held = self.acquire_all(held, &needs.throughout);
             for (resource, _) in &needs.for_parts {
                 self.acquire(held, *resource);
+                self.holding.pop();
             }
         }
         let Some(bodies) = &scenario.behavior.bodies else { return };
@@ -158,6 +191,7 @@ impl<'a> WaitGraph<'a> {
             Action::Holding(resource, inner) => {
                 let held = self.acquire(frame.held, *resource);
                 self.add_action(bodies, inner, Frame { held, ..frame });
+                self.holding.pop();
             }
             Action::Parallel(fork, _) | Action::Spawn(fork, _) => {
                 let held = frame.held.filter(|_| !fork.is_background);
@@ -207,7 +241,10 @@ impl<'a> WaitGraph<'a> {
             let held = scopes.last().copied().unwrap_or(of_step);
             match *op {
                 ReplayOp::Acquire { resource, .. } => scopes.push(self.acquire(held, resource)),
-                ReplayOp::Release => _ = scopes.pop(),
+                ReplayOp::Release => {
+                    scopes.pop();
+                    self.holding.pop();
+                }
                 ReplayOp::Subagent { .. } if self.is_coordinated || held != of_step => {
                     self.wait(held, Supply::Role(0));
                 }
@@ -227,7 +264,7 @@ impl<'a> WaitGraph<'a> {
     /// Like [`WaitGraph::wait`], unless the resource cannot be on a cycle.
     fn acquire(&mut self, held: Option<Supply>, resource: u16) -> Option<Supply> {
         let index = usize::from(resource);
-        *self.place_counts.entry(resource).or_default() += 1;
+        self.record_use(resource);
         let is_timed = self.scenario.behavior.unit_waits_max.get(index).is_some_and(Option::is_some);
         if self.scenario.workload.held.laws[index].kills || is_timed && self.is_of_endless_waits {
             return held;
@@ -242,13 +279,23 @@ impl<'a> WaitGraph<'a> {
         Some(awaited)
     }
 
-    /// Removes the wait of a pool for itself, if a unit is left although each of `step_count` steps waits for its last one.
-    fn remove_ample_pools(&mut self, step_count: u64) {
-        for (&resource, place_count) in &self.place_counts {
-            let unit_count = self.scenario.workload.held.laws[usize::from(resource)].units;
-            if step_count.saturating_mul(place_count - 1) < unit_count.into() {
-                self.edges.remove(&(Supply::Resource(resource), Supply::Resource(resource)));
-            }
+    fn record_use(&mut self, resource: u16) {
+        let outer: BTreeSet<u16> = self.holding.iter().copied().filter(|one| *one != resource).collect();
+        self.holding.push(resource);
+        let nested_count = self.holding.iter().filter(|one| **one == resource).count() as u64;
+        let uses = self.uses.entry(resource).or_insert_with(|| Uses { nested_count, outer: outer.clone() });
+        uses.nested_count = uses.nested_count.max(nested_count);
+        uses.outer.retain(|one| outer.contains(one));
+    }
+
+    /// Removes a supply for which no work waits. What was held before it then leads to what is awaited after it.
+    fn bypass(&mut self, supply: Supply) {
+        let (own, others): (BTreeSet<_>, _) =
+            self.edges.iter().partition(|(held, awaited)| *held == supply || *awaited == supply);
+        self.edges = others;
+        for (before, _) in own.iter().filter(|(held, _)| *held != supply) {
+            let later = own.iter().filter(|(_, awaited)| *awaited != supply);
+            self.edges.extend(later.map(|(_, after)| (*before, *after)));
         }
     }
 
