@@ -7,7 +7,7 @@ use ceiling_import::summary::ImportSummary;
 use ceiling_study::analysis::utilization::CONGESTED_RATIO;
 use ceiling_study::answer::Answer;
 use ceiling_study::answer::Interval;
-use ceiling_study::judge::{Doubt, Support};
+use ceiling_study::judge::{Doubt, Standing, Support};
 use ceiling_study::run::{QueueLoad, StudyError};
 use ceiling_study::search::what_if::{Budget, Part};
 use ceiling_study::search::{Ending, FoundCeiling};
@@ -134,18 +134,27 @@ impl<'a> Survey<'a> {
         // Far beyond the capacity, calls may be retried very often, and two runs suffice to show the overload.
         let is_hopeless = !runner.is_closed()
             && self.sustained(load) * self.pace.hz_per_load > HOPELESS_RATIO * self.pace.capacity_hz;
+        // The shorter runs have a steady load, so they do not show what a fault does.
         let is_cheap = !is_hopeless
-            || !self.is_limited_by_quota()
+            || (!self.is_limited_by_quota() || !runner.scenario().faults.is_empty())
                 && runner.event_count(load, self.pace) <= Budget::INITIAL.of(Part::HopelessRun);
-        match is_cheap
-            .then(|| runner.run_as_written(&Proposal::default(), load, self.pace))
-            .transpose()?
-            .flatten()
-        {
-            Some(point) => self.insert(point),
-            None => self.add(load, if is_hopeless { 2 } else { runner.replicate_count })?,
+        if is_cheap && self.try_as_written(load, self.pace)? {
+            return Ok(());
+        }
+        self.add(load, if is_hopeless { 2 } else { runner.replicate_count })?;
+        // At a light load, idle work such as polls makes each request seem costly, so the budget may have cut too much.
+        if let Some(point) = self.at(load).filter(|one| one.judgement.first(Standing::Borderline).is_some()) {
+            let counts = point.runs[0].summary.counts;
+            let events_per_request = counts.events as f64 / counts.released.max(1) as f64;
+            self.try_as_written(load, Pace { events_per_request, ..self.pace })?;
         }
         Ok(())
+    }
+
+    /// Returns whether the budget has allowed the runs.
+    fn try_as_written(&mut self, load: f64, pace: Pace) -> Result<bool, StudyError> {
+        let point = self.runner.run_as_written(&Proposal::default(), load, pace)?;
+        Ok(point.map(|point| self.insert(point)).is_some())
     }
 
     fn insert(&mut self, point: Point) {

@@ -8,6 +8,7 @@ use ceiling_model::swarm::Headcount;
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::Model;
 
+use super::demand::has_slowdown;
 use super::{Plateau, Sample, Trend, Usage};
 use crate::analysis::DemandCurve;
 use crate::analysis::utilization::{CONGESTED_RATIO, SATURATED_RATIO};
@@ -33,6 +34,10 @@ pub struct Outlook {
     pub plateau: Option<Plateau>,
     /// The next limits, if runs without the bottleneck have looked for them.
     pub simulated_limits: Option<Vec<NextLimit>>,
+    /// Whether the bottleneck is a limit on the calls at once, and each further call slows the others down.
+    pub(crate) has_slowing_calls: bool,
+    /// Whether the work for a task grows with the agents, and no lighter load has shown by how much.
+    lacks_trend: bool,
     /// The utilizations at the simulated throughput.
     usage: Usage,
     /// The simulated agents, if the throughput is proportional to their number.
@@ -132,6 +137,9 @@ impl Outlook {
             cpu_fractions: bottleneck.map_or_else(Vec::new, |resource| cpu_fractions(sample, resource)),
             plateau: None,
             simulated_limits: None,
+            has_slowing_calls: has_slowdown(sample.scenario)
+                && bottleneck.is_some_and(|one| one.kind == ResourceKind::ProviderCalls),
+            lacks_trend: sample.scenario.has_growing_posts() && sample.scenario.grows_with_agents(),
             agent_count: is_proportional.then_some(sample.agent_count.into()),
             resources: usage
                 .resources
@@ -180,18 +188,27 @@ impl Outlook {
 
     /// Lets each demand per task follow its `trend` since the runs of a `lighter` load.
     pub(crate) fn follow_trend(&mut self, lighter: &Outlook, trend: Trend) {
+        self.lacks_trend = false;
         for one in &mut self.resources {
             one.grows_with_agents &= self.usage.is_spread(&one.resource, &lighter.usage) != Some(false);
             one.curve = self.usage.curve(&one.resource, &lighter.usage, trend);
         }
     }
 
-    /// The limits other than the one that is reached, the nearest first. A plateau leaves them without a basis.
+    /// Takes the trend from the runs of a `lighter` load, if the limits need one and have none.
+    pub fn supply_trend(&mut self, lighter: &Outlook) {
+        if self.lacks_trend && lighter.usage.load < self.usage.load {
+            self.follow_trend(lighter, Trend::Rising);
+        }
+    }
+
+    /// The limits other than the one that is reached, the nearest first. A plateau or a missing trend leaves them without a basis.
     pub fn next_limits(&self) -> Vec<NextLimit> {
         if let Some(simulated) = self.simulated_limits.as_ref().filter(|_| self.plateau.is_none()) {
             return simulated.clone();
         }
-        let limiting = self.resources.iter().filter(|one| !one.grows_with_agents && self.plateau.is_none());
+        let has_basis = self.plateau.is_none() && !self.lacks_trend;
+        let limiting = self.resources.iter().filter(|one| !one.grows_with_agents && has_basis);
         let mut all: Vec<NextLimit> = limiting.filter_map(|one| self.limit_of(one)).collect();
         all.sort_by(|one, other| one.throughput_hz.total_cmp(&other.throughput_hz));
         all

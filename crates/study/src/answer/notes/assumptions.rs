@@ -5,8 +5,8 @@ use crate::answer::observed::Question;
 use crate::answer::{Assumption, Note, Observed};
 use crate::judge::{AnswerRange, DecidingDefault, Headline, RangedInput, Support};
 
-/// A range of the latency is stated from this factor upward.
-const LATENCY_FACTOR_MIN: f64 = 1.1;
+/// A range of the latency or the cost is stated from this factor upward.
+const WIDE_FACTOR_MIN: f64 = 1.1;
 
 /// What the ranges of the inputs, and constant durations, do to the answer on one topology.
 pub(super) fn notes(observed: &Observed<'_>) -> Vec<Note> {
@@ -55,22 +55,20 @@ fn cost_and_time(range: &AnswerRange, is_one_job: bool) -> Option<Note> {
     let is_only_result = range.central.ceiling.is_none() && !range.changes_verdict();
     let time_s = range.of(|headline| headline.time_s);
     let time_s = time_s.filter(|ends| is_one_job || (is_only_result && is_wide(*ends)));
-    // Ends that round to the same price are no range.
-    let cost = range.of(|headline| headline.cost);
-    let cost =
-        cost.filter(|[lowest, highest]| ceiling_numbers::price(*lowest) != ceiling_numbers::price(*highest));
+    let cost = range.of(|headline| headline.cost).filter(|ends| is_wide(*ends));
     let job_agent_count = is_one_job.then_some(range.agent_count);
     cost.or(time_s).map(|_| Note::RangeOfCostAndTime { job_agent_count, cost, time_s })
 }
 
-fn is_wide([lowest_s, highest_s]: [f64; 2]) -> bool {
-    highest_s > LATENCY_FACTOR_MIN * lowest_s
+fn is_wide([lowest, highest]: [f64; 2]) -> bool {
+    highest > WIDE_FACTOR_MIN * lowest
 }
 
 /// Whether the answer states any number or verdict with this range.
 fn is_shown(range: &AnswerRange) -> bool {
     let has_time = range.of(|headline| headline.time_s).is_some_and(is_wide);
-    range.ceilings().or(range.of(|headline| headline.cost)).is_some()
+    range.ceilings().is_some()
+        || range.of(|headline| headline.cost).is_some_and(is_wide)
         || (range.central.ceiling.is_none() && (has_time || range.changes_verdict()))
 }
 

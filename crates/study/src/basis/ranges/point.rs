@@ -8,7 +8,7 @@ use super::RangedTopology;
 use crate::basis::pace;
 use crate::basis::subject::Subject;
 use crate::judge::basis::Position;
-use crate::judge::{Headline, RangedInput, Sample, Support, Usage, allowed_utilization, judge};
+use crate::judge::{Headline, RangedInput, Sample, Support, Usage, Violation, allowed_utilization, judge};
 use crate::run::{ExperimentError, RunResult, pooled_estimate};
 use crate::search::what_if::{Effort, Part, SearchEffort, Searched};
 use crate::search::{Criterion, Ending, FoundCeiling};
@@ -52,7 +52,9 @@ impl Point {
             support: judgement.support(),
             ceiling: None,
             throughput_hz: None,
-            cost: first([total, MetricKey::Cost]),
+            // An overloaded system pays for work that it does not complete.
+            cost: first([total, MetricKey::Cost])
+                .filter(|_| !judgement.violations.iter().any(Violation::is_overload)),
             time_s: first([MetricKey::BacklogDoneMax, MetricKey::TaskLatencyMean]),
             wrong_ratio: mean(sample.runs, MetricKey::WrongByReuse),
         };

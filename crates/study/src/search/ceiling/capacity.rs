@@ -11,7 +11,7 @@ use super::found::{Criterion, FoundCeiling};
 use super::outlook::LIGHT_RATIO;
 use crate::analysis::utilization::SATURATED_RATIO;
 use crate::analysis::{DemandCurve, log_log_slope};
-use crate::judge::demand::{PooledUsage, RISE_FACTOR_MIN};
+use crate::judge::demand::PooledUsage;
 use crate::judge::{Trend, Usage};
 use crate::run::{QueueLoad, pooled_estimate, queue_loads};
 
@@ -124,17 +124,10 @@ impl FoundCeiling {
         }
     }
 
-    /// Whether the bottleneck is a limit on the calls at once, and these take longer at the ceiling than at the lightest load.
+    /// Whether the bottleneck is a limit on the calls at once, and each further call slows the others down.
     #[doc(hidden)]
     pub fn has_slowing_calls(&self) -> bool {
-        let demand = |one: &Evaluation| {
-            let calls =
-                self.bottleneck_in(one).filter(|queue| queue.resource.kind == ResourceKind::ProviderCalls)?;
-            Some(calls.resource.busy_ratio / pooled_estimate(&one.runs, MetricKey::Throughput)?.mean)
-        };
-        let lightest = self.evaluations.iter().min_by(|one, other| one.value.total_cmp(&other.value));
-        let demands = lightest.and_then(demand).zip(self.nearest_evaluation().and_then(demand));
-        self.is_over_agents() && demands.is_some_and(|(light, near)| near > RISE_FACTOR_MIN * light)
+        self.outlook().is_some_and(|outlook| outlook.has_slowing_calls)
     }
 
     /// The size that a fixed load saturates.

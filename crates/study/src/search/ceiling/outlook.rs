@@ -58,7 +58,11 @@ impl FoundCeiling {
                 .and_then(|one| outlook_of(one, &scenario))
                 .inspect(|lighter| outlook.follow_trend(lighter, Trend::Rising));
             let loads: Vec<_> = self.evaluations.iter().map(|one| (one.agent_count, &one.runs[..])).collect();
-            outlook.plateau = Plateau::first(&scenario, &loads);
+            // Beyond a ceiling by utilization, the bottleneck itself ends the growth.
+            let is_by_utilization =
+                matches!(&self.broke_first, Some(Criterion::Limit(limit)) if limit.limited.is_busy_share());
+            outlook.plateau = Plateau::first(&scenario, &loads)
+                .filter(|one| !is_by_utilization || f64::from(one.from) <= value);
             outlook.throughput_hz *= self.throughput_factor(nearest, value);
         } else if let Some((at_value, at_nearest)) =
             model_at(value).and_then(|model| rate_hz(&model, nearest)).zip(rate_hz(&scenario, nearest))
