@@ -35,8 +35,6 @@ pub(crate) fn at_target(survey: &Survey<'_>) -> Option<Outlook> {
     survey.bottleneck().inspect(|bottleneck| outlook.set_reached(bottleneck));
     let exceeded = survey.at(survey.target).and_then(|point| point.judgement.exceeded()?.queue.as_ref());
     exceeded.inspect(|queue| outlook.set_reached(&queue.resource));
-    let lightest = survey.points.iter().find_map(|point| point.judgement.outlook.as_ref());
-    lightest.inspect(|lightest| outlook.supply_trend(lightest));
     // The work for a task can change with the load, and clients that wait send fewer tasks.
     if let Some(point) = survey.steady(survey.target).filter(|point| point.judgement.holds_in_simulation())
         && let Some(measured) = &point.judgement.outlook

@@ -63,3 +63,76 @@ fn every_command_names_the_model_without_prices() {
         assert!(text.contains("`small`") && !text.contains("`large`"), "{text}");
     }
 }
+
+/// The answer of a `command` on the only topology of `scenario`.
+fn answer(scenario: &str, command: &str) -> Value {
+    let output = Sandbox::with(scenario).ceiling(&[command, "scenario.toml", "--quiet", "--format", "json"]);
+    serde_json::from_str::<Value>(&output.stdout).expect("the output is JSON")["answers"][0].take()
+}
+
+fn has_note(answer: &Value, kind: &str) -> bool {
+    answer["notes"].as_array().expect("an answer has notes").iter().any(|note| note["kind"] == kind)
+}
+
+#[test]
+fn a_plan_states_the_effect_of_a_fault_on_an_overloaded_target() {
+    let scenario = r#"
+agents = [20]
+replicates = 2
+duration = "5 min"
+warm_up = "1 min"
+workload = { arrivals.poisson.rate = "3 /s", task.solve = "2 s" }
+provider.requests_per_minute = 120
+fault = [{ of = "agents", mtbf = "200 s", mttr = "2 s", keeps_work = true }]
+ceiling.precision = "20 %"
+topology = [{ name = "app", coordination.independent = {} }]
+"#;
+    for command in ["run", "plan"] {
+        let answer = answer(scenario, command);
+        assert!(answer["verdict"] == "no" && has_note(&answer, "after_faults"), "{command}: {answer}");
+    }
+}
+
+#[test]
+fn posts_to_all_agents_bound_the_next_limit_without_a_lighter_load() {
+    // Each of n agents causes n calls of 1 s in 500 s. So 40 slots are 80 % full with 126 agents, which ask 0.25 times a second.
+    let scenario = r#"
+agents = [18, 20]
+replicates = 2
+duration = "20000 s"
+workload.arrivals.poisson.rate_per_agent = "0.002 /s"
+provider.concurrency = 40
+topology = [{ name = "chat", coordination.independent = {} }]
+body = [
+  { name = "ask", do = [{ call = "provider", time = "1 s" }, { post = "read", to = "all" }] },
+  { name = "read", do = [{ call = "provider", time = "1 s" }] },
+]
+"#;
+    let answer = answer(scenario, "run");
+    let next = &answer["next_limits"][0];
+    assert_eq!(next["grounds"], "lower_bound", "{answer}");
+    assert!((0.22..0.28).contains(&next["throughput_hz"].as_f64().unwrap()), "{answer}");
+}
+
+#[test]
+fn an_overloaded_end_of_a_range_gives_no_range_of_the_cost() {
+    // A request costs the same however long it takes. Those that pile up at 8 s are paid in part, but never complete.
+    let scenario = r#"
+agents = [10]
+replicates = 2
+duration = "20 min"
+warm_up = "2 min"
+ceiling.precision = "20 %"
+range = [{ key = "workload.task.solve", from = "1 s", to = "8 s" }]
+topology = [{ name = "app", coordination.hub = {} }]
+
+[workload]
+arrivals.poisson.rate = "1 /s"
+task.solve = "2 s"
+tokens = { input = 800, output = 300 }
+prices = { input_per_million = 3, output_per_million = 15 }
+workflow.step = [{ name = "draft" }, { name = "check", after = ["draft"] }]
+"#;
+    let answer = answer(scenario, "find");
+    assert!(has_note(&answer, "ranged_keys") && !has_note(&answer, "range_of_cost_and_time"), "{answer}");
+}

@@ -71,6 +71,20 @@ fn pools_without_a_common_order_are_safe_inside_one_lock() {
 }
 
 #[test]
+fn steps_that_outlive_their_request_can_deadlock_despite_admission_control() {
+    let steps = |quorum: &str| {
+        format!(
+            "resource = [{{ name = 'a', units = 5 }}]\nadmission.max_in_progress = 1\nworkload.workflow.step = [\
+             {{ name = 'one', body = 'lead' }}, {{ name = 'two', body = 'lead' }},\
+             {{ name = 'join', body = 'lead', after = ['one', 'two']{quorum} }}]"
+        )
+    };
+    let twice = holding("a", &holding("a", WORK));
+    assert!(!warns(&steps(""), &twice, None));
+    assert!(warns(&steps(", quorum = 1"), &twice, None));
+}
+
+#[test]
 fn a_subagent_in_its_parents_process_can_deadlock_only_on_what_that_holds() {
     let spawn = "{ spawn = 'helper', count = 1, in_process = true }";
     assert!(!warns(POOL, spawn, Some(&holding("a", WORK))));

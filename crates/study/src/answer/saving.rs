@@ -113,10 +113,11 @@ fn shifts_of_saving(own: &AnswerRange, reference: &AnswerRange) -> Option<[f64; 
     let central = reference.central.cost? - own.central.cost?;
     // The first corners move one input each, in the same order for all topologies.
     let shift = |corner: usize| Some(reference.ends[corner].1.cost? - own.ends[corner].1.cost? - central);
-    let [fall, rise] = (0..own.inputs.len()).try_fold([0.0; 2], |[fall, rise], input| {
-        let [one, other] = [shift(2 * input)?, shift(2 * input + 1)?];
-        Some([fall + one.min(other).min(0.0), rise + one.max(other).max(0.0)])
-    })?;
+    let [fall, rise] = (0..own.inputs.len()).fold([0.0; 2], |[fall, rise], input| {
+        // An overloaded corner has no cost.
+        let [one, other] = [2 * input, 2 * input + 1].map(|corner| shift(corner).unwrap_or(0.0));
+        [fall + one.min(other).min(0.0), rise + one.max(other).max(0.0)]
+    });
     (rise - fall > SAME_RATIO * central.abs()).then_some([fall, rise])
 }
 

@@ -137,6 +137,11 @@ impl Usage {
         Some(self.reference(resource).exponent_since(lighter) <= SPREAD_EXPONENT_MAX)
     }
 
+    /// Whether a `lighter` load is far enough from this one to show a rise of the demand.
+    pub(crate) fn shows_trend_since(&self, lighter: &Usage) -> bool {
+        self.load >= RISE_LOAD_FACTOR_MIN * lighter.load
+    }
+
     fn reference(&self, resource: &ResourceLoad) -> Reading {
         Reading { load: self.load, utilization: resource.busy_ratio }
     }

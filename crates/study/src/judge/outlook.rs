@@ -36,8 +36,9 @@ pub struct Outlook {
     pub simulated_limits: Option<Vec<NextLimit>>,
     /// Whether the bottleneck is a limit on the calls at once, and each further call slows the others down.
     pub(crate) has_slowing_calls: bool,
-    /// Whether the work for a task grows with the agents, and no lighter load has shown by how much.
-    lacks_trend: bool,
+    /// Set while no lighter load has shown how posts to all agents raise the work for a task. That work is then taken to be
+    /// proportional to the agents, which gives limits with these grounds.
+    without_trend: Option<Grounds>,
     /// The utilizations at the simulated throughput.
     usage: Usage,
     /// The simulated agents, if the throughput is proportional to their number.
@@ -139,7 +140,7 @@ impl Outlook {
             simulated_limits: None,
             has_slowing_calls: has_slowdown(sample.scenario)
                 && bottleneck.is_some_and(|one| one.kind == ResourceKind::ProviderCalls),
-            lacks_trend: sample.scenario.has_growing_posts() && sample.scenario.grows_with_agents(),
+            without_trend: grounds_without_trend(sample),
             agent_count: is_proportional.then_some(sample.agent_count.into()),
             resources: usage
                 .resources
@@ -188,27 +189,19 @@ impl Outlook {
 
     /// Lets each demand per task follow its `trend` since the runs of a `lighter` load.
     pub(crate) fn follow_trend(&mut self, lighter: &Outlook, trend: Trend) {
-        self.lacks_trend = false;
+        self.without_trend.take_if(|_| self.usage.shows_trend_since(&lighter.usage));
         for one in &mut self.resources {
             one.grows_with_agents &= self.usage.is_spread(&one.resource, &lighter.usage) != Some(false);
             one.curve = self.usage.curve(&one.resource, &lighter.usage, trend);
         }
     }
 
-    /// Takes the trend from the runs of a `lighter` load, if the limits need one and have none.
-    pub fn supply_trend(&mut self, lighter: &Outlook) {
-        if self.lacks_trend && lighter.usage.load < self.usage.load {
-            self.follow_trend(lighter, Trend::Rising);
-        }
-    }
-
-    /// The limits other than the one that is reached, the nearest first. A plateau or a missing trend leaves them without a basis.
+    /// The limits other than the one that is reached, the nearest first. A plateau leaves them without a basis.
     pub fn next_limits(&self) -> Vec<NextLimit> {
         if let Some(simulated) = self.simulated_limits.as_ref().filter(|_| self.plateau.is_none()) {
             return simulated.clone();
         }
-        let has_basis = self.plateau.is_none() && !self.lacks_trend;
-        let limiting = self.resources.iter().filter(|one| !one.grows_with_agents && has_basis);
+        let limiting = self.resources.iter().filter(|one| !one.grows_with_agents && self.plateau.is_none());
         let mut all: Vec<NextLimit> = limiting.filter_map(|one| self.limit_of(one)).collect();
         all.sort_by(|one, other| one.throughput_hz.total_cmp(&other.throughput_hz));
         all
@@ -217,11 +210,13 @@ impl Outlook {
     fn limit_of(&self, projected: &Projected) -> Option<NextLimit> {
         let throughput_hz = projected.curve.reaches(projected.level).filter(|hz| *hz > 0.0)?;
         let factor = throughput_hz / self.usage.load;
+        let without_trend = self.without_trend.filter(|_| factor > 1.0);
+        let factor = if without_trend.is_some() { factor.sqrt() } else { factor };
         Some(NextLimit {
             resource: projected.resource.clone(),
-            throughput_hz,
+            throughput_hz: without_trend.map_or(throughput_hz, |_| factor * self.usage.load),
             agent_count: self.agent_count.filter(|_| factor <= AGENTS_FACTOR_MAX).map(|count| factor * count),
-            grounds: projected.grounds,
+            grounds: without_trend.unwrap_or(projected.grounds),
         })
     }
 
@@ -304,6 +299,16 @@ pub(crate) fn is_near(resource: &ResourceLoad, factor: f64) -> bool {
 /// Whether the runs extrapolate a CPU time of `resource` that was measured by load.
 pub(crate) fn is_measured(sample: Sample<'_>, resource: &ResourceLoad) -> bool {
     !sample.scenario.curves_at(&sample.scenario.topologies[sample.topology], resource).is_empty()
+}
+
+/// Posts to all agents at most square the load on a resource, unless their turns post again.
+fn grounds_without_trend(Sample { scenario, agent_count, .. }: Sample<'_>) -> Option<Grounds> {
+    let has_cascades = scenario.branching_factor(agent_count) > Some(0.0);
+    (scenario.has_growing_posts() && scenario.grows_with_agents()).then_some(if has_cascades {
+        Grounds::Projected
+    } else {
+        Grounds::LowerBound
+    })
 }
 
 /// Work holds agents and units also while it waits for a fuller resource. Reuse spares more model calls as the load grows.

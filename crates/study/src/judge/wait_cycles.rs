@@ -23,6 +23,9 @@ impl Sample<'_> {
     pub(crate) fn can_deadlock(&self) -> bool {
         let is_coordinated = !self.scenario.topologies[self.topology].coordination.description().is_baseline;
         let mut graph = WaitGraph::of(self.scenario, is_coordinated, true);
+        if self.has_stray_steps() {
+            return graph.has_cycle();
+        }
         if !graph.has_nested_parents && self.has_spare_agent() {
             graph.edges.remove(&(Supply::Role(0), Supply::Role(0)));
         }
@@ -42,11 +45,19 @@ impl Sample<'_> {
         graph.has_cycle()
     }
 
-    /// The most steps that can use a resource at once. The work of a failed agent may run twice, also inside a lock.
+    /// Whether a step can run twice, or outlive its request. The number of requests then does not bound that of the steps.
+    fn has_stray_steps(&self) -> bool {
+        let (scenario, topology) = (self.scenario, &self.scenario.topologies[self.topology]);
+        !scenario.faults.is_empty()
+            || topology.failover.has_heartbeats
+            || topology.coordination.description().duplicate_jobs != DuplicateJobs::Impossible
+            || scenario.workload.blueprint.steps.iter().any(|step| step.quorum.is_some())
+    }
+
+    /// The most steps that can use a resource at once.
     fn step_count_max(&self, uses: &Uses) -> Option<u64> {
         let laws = &self.scenario.workload.held.laws;
-        let outer = uses.outer.iter().filter(|_| self.scenario.faults.is_empty());
-        let unit_counts = outer.map(|resource| u64::from(laws[usize::from(*resource)].units));
+        let unit_counts = uses.outer.iter().map(|resource| u64::from(laws[usize::from(*resource)].units));
         Some(unit_counts.chain(self.request_count_max()).min()? * own_steps(self.scenario).count() as u64)
     }
 
@@ -68,13 +79,11 @@ impl Sample<'_> {
         let has_one_dispatcher = topology.assignment == Assignment::AnyIdle
             && topology.coordination.coordinator_count(self.agent_count) == 1
             && !(description.has_shards || topology.has_consumer_groups())
-            && description.poll_kinds.is_empty()
-            && description.duplicate_jobs == DuplicateJobs::Impossible;
+            && description.poll_kinds.is_empty();
         self.request_count_max().is_some_and(|count| count * step_count < self.agent_count.into())
             && (description.is_baseline || has_one_dispatcher)
             && !scenario.queues_subagents_behind_parents(self.topology)
             && scenario.roles.len() == 1
-            && scenario.faults.is_empty()
             && scenario.recording.is_none()
             && !(bodies.have_background() || bodies.have_posts())
     }
