@@ -135,7 +135,10 @@ def differences(answers: dict[str, Json]) -> Iterator[str]:
     for field, values in fields.items():
         if len(set(values.values())) > 1:
             yield f"the {field} is " + ", ".join(f"{own} in `{command}`" for command, own in values.items())
-    kinds = {command: {note["kind"] for note in [*one["notes"], *one["caveats"]]} for command, one in answers.items()}
+    kinds = {
+        command: {note["kind"] for note in [*one["notes"], *one["caveats"]]}
+        for command, one in answers.items()
+    }
     at_ceiling = (kinds["find"] & CAVEATS) - {caveat["kind"] for caveat in answers["find"]["caveats"]}
     for kind in sorted(set().union(*kinds.values())):
         asked = [one for one in able_to_say(kind, answers) if one != "find" or kind not in at_ceiling]
@@ -149,7 +152,9 @@ def able_to_say(kind: str, answers: dict[str, Json]) -> list[str]:
     if kind not in NEEDS:
         return list(answers)
     need, _ = NEEDS[kind]
-    return with_search_of_find(answers) if need is SEARCH else [one for one in answers if one in COMMANDS[need]]
+    return (
+        with_search_of_find(answers) if need is SEARCH else [one for one in answers if one in COMMANDS[need]]
+    )
 
 
 def with_search_of_find(answers: dict[str, Json]) -> list[str]:
@@ -223,7 +228,12 @@ def of_template(binary: str, name: str) -> Scenario:
 def at_one_load(scenario: Scenario) -> Scenario:
     """The scenario at its middle agent count, without a sweep, and without the checks that may name other loads."""
     counts = scenario.get("agents")
-    changes = {"agents": [counts[len(counts) // 2]], "sweep": None, "expect": None, "claim": None}
+    changes: dict[str, object] = {
+        "agents": [counts[len(counts) // 2]],
+        "sweep": None,
+        "expect": None,
+        "claim": None,
+    }
     if scenario.get("workload.backlog") and not scenario.get("workload.backlog.deadline"):
         changes["workload.backlog.deadline"] = DEADLINE
     return scenario.changed(changes)

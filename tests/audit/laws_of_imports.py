@@ -137,7 +137,7 @@ def _false_evidence(plan: Json, recording: Recording, is_probed: bool) -> Violat
 
 
 def _queue_length(busy_count: float, slot_count: int) -> float:
-    """The mean length of an M/M/c queue, which bounds that of the more regular calls. It is 0 without a steady queue."""
+    """The mean length of an M/M/c queue, which bounds that of more regular calls. It is 0 without a steady queue."""
     if busy_count >= slot_count:
         return 0
     blocked = 1.0
