@@ -8,7 +8,6 @@ use ceiling_model::swarm::Headcount;
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::Model;
 
-use super::demand::has_slowdown;
 use super::{Plateau, Sample, Trend, Usage};
 use crate::analysis::DemandCurve;
 use crate::analysis::utilization::{CONGESTED_RATIO, SATURATED_RATIO};
@@ -23,6 +22,9 @@ const REACHED_FACTOR_MAX: f64 = 1.05;
 /// Runs have come close to a limit that they project within this factor of their own throughput.
 const NEAR_FACTOR: f64 = 1.12;
 
+/// If a full server adds more than this fraction to a call, calls take over a tenth longer there than at 80 % utilization.
+const SLOWDOWN_RATIO_MAX: f64 = 0.5;
+
 /// The projections from the runs at one load.
 #[derive(Clone, Debug, Default)]
 pub struct Outlook {
@@ -34,7 +36,7 @@ pub struct Outlook {
     pub plateau: Option<Plateau>,
     /// The next limits, if runs without the bottleneck have looked for them.
     pub simulated_limits: Option<Vec<NextLimit>>,
-    /// Whether the bottleneck is a limit on the calls at once, and each further call slows the others down.
+    /// Whether the bottleneck is a limit on the calls at once, and each further call slows the others down markedly.
     pub(crate) has_slowing_calls: bool,
     /// Set while no lighter load has shown how posts to all agents raise the work for a task. That work is then taken to be
     /// proportional to the agents, which gives limits with these grounds.
@@ -138,7 +140,7 @@ impl Outlook {
             cpu_fractions: bottleneck.map_or_else(Vec::new, |resource| cpu_fractions(sample, resource)),
             plateau: None,
             simulated_limits: None,
-            has_slowing_calls: has_slowdown(sample.scenario)
+            has_slowing_calls: has_strong_slowdown(sample.scenario)
                 && bottleneck.is_some_and(|one| one.kind == ResourceKind::ProviderCalls),
             without_trend: grounds_without_trend(sample),
             agent_count: is_proportional.then_some(sample.agent_count.into()),
@@ -299,6 +301,15 @@ pub(crate) fn is_near(resource: &ResourceLoad, factor: f64) -> bool {
 /// Whether the runs extrapolate a CPU time of `resource` that was measured by load.
 pub(crate) fn is_measured(sample: Sample<'_>, resource: &ResourceLoad) -> bool {
     !sample.scenario.curves_at(&sample.scenario.topologies[sample.topology], resource).is_empty()
+}
+
+fn has_strong_slowdown(scenario: &Model) -> bool {
+    let all = scenario.step_model.iter().chain(&scenario.behavior.models);
+    all.flat_map(|models| &models.servers).any(|server| {
+        server
+            .concurrency
+            .is_some_and(|count| server.slowdown * (f64::from(count) - 1.0) > SLOWDOWN_RATIO_MAX)
+    })
 }
 
 /// Posts to all agents at most square the load on a resource, unless their turns post again.

@@ -124,7 +124,7 @@ impl FoundCeiling {
         }
     }
 
-    /// Whether the bottleneck is a limit on the calls at once, and each further call slows the others down.
+    /// Whether the bottleneck is a limit on the calls at once, and each further call slows the others down markedly.
     #[doc(hidden)]
     pub fn has_slowing_calls(&self) -> bool {
         self.outlook().is_some_and(|outlook| outlook.has_slowing_calls)
