@@ -14,7 +14,7 @@ use crate::phrases::{self, limit_label, violations};
 use crate::reasons::reason;
 use crate::terms::Terms;
 
-/// An [`Answer`] with its texts.
+/// An answer with its texts.
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct AnswerRecord {
     topology: String,
