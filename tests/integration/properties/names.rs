@@ -151,9 +151,12 @@ fn add_numbers(value: &Value, place: &str, numbers: &mut Vec<String>) {
         Value::Object(fields) => fields.iter().for_each(|(key, field)| add_numbers(field, key, numbers)),
         Value::String(text) => {
             let digits = text.split(|character: char| !character.is_ascii_digit());
-            numbers.extend(
-                digits.filter(|digits| !digits.is_empty()).map(|digits| format!("{place}: {digits}")),
-            );
+            let mut digits: Vec<&str> = digits.filter(|digits| !digits.is_empty()).collect();
+            // A plan repeats its scenario, whose tables are sorted by name.
+            if place == "resolved_scenario" {
+                digits.sort_unstable();
+            }
+            numbers.extend(digits.iter().map(|digits| format!("{place}: {digits}")));
         }
         other => numbers.push(other.to_string()),
     }
@@ -183,13 +186,15 @@ fn numbers_of_answers(scenario: &str) -> Vec<String> {
 fn names_that_look_alike_change_no_number_of_any_answer() {
     two_forms!();
     let mut changed_seeds = Vec::new();
-    for seed in 0..sized(1, 300) {
+    for seed in 0..sized(2, 300) {
         let lookalikes = LOOKALIKES[seed % LOOKALIKES.len()];
         let distinct = std::array::from_fn(|index| distinct_name(index, lookalikes[index]));
         let alike = Draft::scenario(seed as u64, &lookalikes.map(str::to_owned));
         let plain = Draft::scenario(seed as u64, &distinct);
-        if numbers_of_answers(&alike) != numbers_of_answers(&plain) {
-            eprintln!("# These two scenarios have different answers.\n{alike}\n\n{plain}\n");
+        let [one, other] = [&alike, &plain].map(|scenario| numbers_of_answers(scenario));
+        if one != other {
+            let first = one.iter().zip(&other).find(|(one, other)| one != other);
+            eprintln!("# These two scenarios have different answers, first {first:?}.\n{alike}\n\n{plain}\n");
             changed_seeds.push(seed);
         }
         // The property holds whatever the answers are, so only new scenarios need the full form again.
