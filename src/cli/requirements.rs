@@ -55,7 +55,7 @@ pub(super) fn with_requirements(
     with_list(&input, "require", all)
 }
 
-/// Whether `text` bounds a metric of every topology.
+/// Whether `text` bounds a metric of all work in every topology.
 pub(super) fn is_common_limit(text: &str) -> bool {
     Limit::from_text(text).is_ok()
 }
@@ -72,9 +72,17 @@ impl Requirements {
         let common: Vec<Limit> = texts.iter().filter_map(|text| Limit::from_text(text).ok()).collect();
         let mut sorted = Requirements::default();
         for text in texts.iter().filter(|text| !is_common_limit(text)) {
-            match input.base().limit_of_topology(text).filter(|(topology, _)| chosen.contains(topology)) {
-                Some((topology, limit)) => {
-                    sorted.own_limits.entry(topology).or_insert_with(|| common.clone()).push(limit);
+            let is_chosen =
+                |(topology, _): &(Option<usize>, Limit)| topology.is_none_or(|one| chosen.contains(&one));
+            match input.base().limit_of_topology(text).filter(is_chosen) {
+                Some((named, limit)) => {
+                    for topology in chosen.iter().filter(|one| named.is_none_or(|named| named == **one)) {
+                        sorted
+                            .own_limits
+                            .entry(*topology)
+                            .or_insert_with(|| common.clone())
+                            .push(limit.clone());
+                    }
                 }
                 None => sorted.checks.extend(entries(input, text, chosen, invalid)?),
             }

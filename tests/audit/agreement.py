@@ -97,8 +97,6 @@ NEEDS: dict[str, tuple[Need, str]] = {
 """The kinds of notes that need a search, a grid or a target, with the reason. Only those commands must agree."""
 
 CAVEATS = {
-    "short_runs",
-    "young_sessions",
     "overloaded",
     "outage",
     "after_faults",

@@ -24,6 +24,7 @@ from draft import Draft, Feature, compose
 from laws_of_ceilings import agree, defaults, edge, next_limit, ranges, run_length, saturation
 from laws_of_changes import effect, monotony, twins
 from laws_of_imports import recordings, tables
+from laws_of_lengths import durations, logs
 from laws_of_notes import needs, notes, ranges_of_cost, short_form
 from laws_of_rankings import rankings, sweeps
 from laws_of_recovery import recovery
@@ -35,7 +36,7 @@ if TYPE_CHECKING:
 RATE_MAX = 0.01
 BASIC_LAWS = (edge, agree, saturation, next_limit, ranges, defaults, run_length, twins, monotony, effect)
 WIDER_LAWS = (recovery, rankings, sweeps, needs, notes, ranges_of_cost, short_form, recordings, tables)
-LAWS: dict[str, Law] = {law.__name__: law for law in (*BASIC_LAWS, *WIDER_LAWS)}
+LAWS: dict[str, Law] = {law.__name__: law for law in (*BASIC_LAWS, *WIDER_LAWS, durations, logs)}
 
 
 def features_among(values: Iterable[object]) -> list[Feature]:

@@ -140,10 +140,6 @@ def _has_few_tasks(facts: Facts) -> bool:
     return facts("throughput_hz") * facts.case.draft.window_s < 4 * facts["load"]
 
 
-def _has_short_warm_up(facts: Facts) -> bool:
-    return facts.case.draft.warm_up_s < 20 * facts(LATENCY)
-
-
 def _includes_measured_time(facts: Facts) -> bool:
     """Beyond the measured loads, a CPU time may stay as it was last measured."""
     last_s = number(facts.case.scenario.get("measured")[0]["cpu"][-1])
@@ -157,7 +153,6 @@ CONDITIONS: dict[str, Callable[[Facts], bool]] = {
     "peak": _keeps_peak,
     "short_contexts": _has_few_tasks,
     "beyond_measured": _includes_measured_time,
-    "short_runs": _has_short_warm_up,
 }
 """The kinds of notes whose number is no metric, each with what must then be true."""
 

@@ -60,10 +60,10 @@ pub(crate) fn are_needed(survey: &Survey<'_>, answer: &Answer) -> bool {
     let can_help = !survey.has_no_limit() && survey.runner.unreachable_limit().is_none();
     let holds =
         answer.judgement.as_ref().is_some_and(Judgement::holds_in_simulation) && survey.peak().is_none();
-    let is_undecidable = answer
-        .judgement
-        .as_ref()
-        .is_some_and(|one| matches!(one.doubt, Some(Doubt::OverBudget(_))) && one.violations.is_empty());
+    let is_undecidable = answer.judgement.as_ref().is_some_and(|one| {
+        matches!(one.doubt, Some(Doubt::OverBudget(_) | Doubt::NoValue(_) | Doubt::NoValueOfGroup(_)))
+            && one.violations.is_empty()
+    });
     can_help
         && !is_undecidable
         && (answer.verdict == Support::Unsupported
@@ -265,7 +265,11 @@ impl<'a> Raises<'a> {
                 (Some(_), true) => 0.9 * needed,
                 (_, false) => 0.97 * needed,
             };
-            let new = if needed > written.value { written.at_least(needed) } else { written.clone() };
+            let new = if needed > written.value && needed.is_finite() {
+                written.at_least(needed)
+            } else {
+                written.clone()
+            };
             Some(Raise { written, new, floor })
         };
         let mut raises: Vec<Option<Raise<'a>>> = rows.iter().zip(&survey.demands).map(raise).collect();

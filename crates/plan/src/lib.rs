@@ -177,6 +177,8 @@ impl CapacityPlan {
         execution: &Execution<'_>,
         on_stage: &dyn Fn(&str),
     ) -> Result<CapacityPlan, RequestError> {
+        let stated = runner::with_stated_users(study, request)?;
+        let study = stated.as_ref().unwrap_or(study);
         let mut plan = match table::plan(study, request)? {
             Some(of_rows) if !table::is_reproduced(study) => of_rows,
             of_rows => {

@@ -4,6 +4,7 @@ use ceiling_import::summary::ImportSummary;
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::{Loaded, VariedKey};
 use ceiling_study::answer::{Axis, Interval};
+use ceiling_study::search::what_if::Searched;
 use ceiling_study::session::RequestError;
 use ceiling_wording::loads;
 use ceiling_wording::terms::Terms;
@@ -97,13 +98,8 @@ impl LoadAxis {
             };
             return Ok(LoadAxis { unit, today: agent_count.into(), agent_count, key: None });
         }
-        let key = match arrivals {
-            ArrivalPlan::Bursts { .. } => "workload.arrivals.bursts.count",
-            ArrivalPlan::Trace(_) => "workload.arrivals.trace.speed",
-            _ => "workload.arrivals.rate",
-        };
         let today = arrivals.rate_hz(agent_count).unwrap_or(0.0) * scenario.peak_load().unwrap_or(1.0);
-        match VariedKey::in_file(&loaded.file, key).filter(|_| today > 0.0 && !scenario.lasts_until_done()) {
+        match Searched::key_of_rate(loaded).filter(|_| today > 0.0 && !scenario.lasts_until_done()) {
             Some(key) => Ok(LoadAxis {
                 unit: Unit::Rate,
                 today: Unit::Rate.nearest(today),

@@ -46,9 +46,8 @@ const NO_LIMIT: &str = "no limit is known";
 
 /// The text and the level of each requirement on the percentiles of latency that a plan shows.
 pub(crate) fn on_latency(scenario: &Model) -> Vec<(String, f64)> {
-    let is_shown = |limit: &&Limit| {
-        matches!(limit.figure(), Some(MetricKey::TaskLatencyP50 | MetricKey::TaskLatencyP95))
-    };
+    let is_shown =
+        |limit: &&Limit| limit.covers(MetricKey::TaskLatencyP50) || limit.covers(MetricKey::TaskLatencyP95);
     scenario.ceiling.limits.iter().filter(is_shown).map(|limit| (limit.text.clone(), limit.level)).collect()
 }
 
@@ -99,7 +98,7 @@ fn observed(survey: &Survey<'_>, answer: &Answer, limit: &Limit, support: Suppor
     let judgement = answer.judgement.as_ref();
     let check = judgement.and_then(|judgement| judgement.check_of(limit));
     let value = match limit.figure() {
-        Some(MetricKey::BusiestResource) => {
+        Some(MetricKey::BusiestResource) if limit.of.is_none() => {
             let by_runs = check.filter(|_| judgement.is_some_and(|one| one.support_of(limit) == support));
             let without_queue = match (survey.has_no_limit(), support) {
                 (true, Support::Supported) => "no limit up to a higher load",

@@ -16,7 +16,7 @@ use ceiling_study::search::what_if::{
 use ceiling_study::session::RequestError;
 
 use crate::PlanRequest;
-use crate::load::LoadAxis;
+use crate::load::{LoadAxis, Target};
 use crate::point::Point;
 
 /// The requests that one run measures, if its length can be chosen.
@@ -48,7 +48,7 @@ pub(crate) struct Runner<'a> {
     pub(crate) replicate_count: u32,
     /// Whether the scenario lists other agent counts than today's.
     pub(crate) has_several_counts: bool,
-    /// The timing of the runs as the scenario has it.
+    /// The timing of the runs as the scenario has it, unless that is too short to judge.
     horizon: Horizon,
     /// The replicates of `ceiling run`.
     written_replicate_count: u32,
@@ -76,6 +76,19 @@ pub(crate) struct Pace {
     pub(crate) events_per_request: f64,
 }
 
+/// A scenario that asks for its users gets those of the target.
+pub(crate) fn with_stated_users(study: &Study, request: &PlanRequest) -> Result<Option<Study>, RequestError> {
+    let scenario = &study.base().scenario;
+    if !scenario.asks_for_count() || scenario.is_one_job() {
+        return Ok(None);
+    }
+    let Target::Users(count) = request.target else {
+        let help = "state them with `--users`, or use `ceiling find` for the most";
+        return Err(RequestError::usage("a plan needs a number of users, but `agents` is missing", help));
+    };
+    Ok(Some(study.with_sources(study.sources().clone().with_override(&format!("agents=[{count}]")))?))
+}
+
 /// The scenario at today's load, without its checks, and with the length and the replicates of a plan's first runs.
 pub(crate) fn prepared(study: &Study, request: &PlanRequest) -> Result<Study, RequestError> {
     if study.loaded.combination_count() > 1 {
@@ -83,8 +96,10 @@ pub(crate) fn prepared(study: &Study, request: &PlanRequest) -> Result<Study, Re
     }
     let scenario = &study.base().scenario;
     let axis = LoadAxis::of(study.base(), request.report.as_ref())?;
-    let today = format!("agents=[{}]", axis.agent_count);
-    let mut sources = study.sources().clone().with_overrides(["expect=[]", "claim=[]", &today]);
+    let mut sources = study.sources().clone().with_overrides(["expect=[]", "claim=[]"]);
+    if !scenario.has_agents_as_needed() {
+        sources = sources.with_override(&format!("agents=[{}]", axis.agent_count));
+    }
 
     // A replay's duration suits its recorded rate, but a search by latency spends its runs near the capacity.
     let is_oversized = scenario.recording.is_some() && !scenario.ceiling.is_of_busy_shares();
@@ -93,8 +108,10 @@ pub(crate) fn prepared(study: &Study, request: &PlanRequest) -> Result<Study, Re
         Some(_) => SEARCH_WINDOW_RATIO,
         None => (SEARCH_USER_COUNT / f64::from(axis.agent_count)).min(1.0),
     };
-    let is_shortened =
-        (request.is_quick || is_oversized) && is_stationary(scenario) && scenario.peak_load().is_none();
+    let is_shortened = (request.is_quick || is_oversized)
+        && is_stationary(scenario)
+        && scenario.peak_load().is_none()
+        && !scenario.chooses_length();
     if let Some(warm_up_s) = scenario.horizon.warm_up.filter(|_| is_shortened).map(SimDuration::as_s) {
         let window_s = scenario.closes_at(axis.agent_count).as_s() - warm_up_s;
         let window_s = (ratio * window_s).max(shortest_window_s(window_s, warm_up_s));
@@ -124,7 +141,7 @@ impl<'a> Runner<'a> {
         let axis = LoadAxis::of(written.base(), request.report.as_ref())?;
         Ok(Runner {
             study,
-            original: study.variant(study.base(), topology, execution),
+            original: study.variant(study.base(), topology, execution).edited(Edit::LongEnough),
             target: axis.load(request.target)?,
             axis,
             topology,
@@ -134,7 +151,7 @@ impl<'a> Runner<'a> {
                 scenario.replicate_count.max(2)
             },
             has_several_counts: scenario.agent_counts.len() > 1,
-            horizon: scenario.horizon,
+            horizon: scenario.long_enough().horizon,
             written_replicate_count: written_replicate_count(scenario),
             is_quick: request.is_quick,
         })
@@ -164,8 +181,8 @@ impl<'a> Runner<'a> {
     /// The highest utilization that the limits allow any resource.
     pub(crate) fn utilization_max(&self) -> Option<f64> {
         let limits = self.scenario().ceiling.limits.iter();
-        let of_all = limits
-            .filter(|limit| limit.figure() == Some(MetricKey::BusiestResource) && limit.relation.is_upper());
+        let of_all =
+            limits.filter(|limit| limit.covers(MetricKey::BusiestResource) && limit.relation.is_upper());
         of_all.map(|limit| limit.level).reduce(f64::min)
     }
 
@@ -230,7 +247,7 @@ impl<'a> Runner<'a> {
 
     /// The expected events of one run of the unchanged scenario.
     pub(crate) fn event_count(&self, load: f64, pace: Pace) -> f64 {
-        self.resize(&mut self.scenario().clone(), &Proposal::default(), load, pace)
+        self.resize(&mut self.scenario().long_enough().into_owned(), &Proposal::default(), load, pace)
     }
 
     /// The first limit that the recorded requests violate even if nothing waits, with their latency in seconds.
@@ -263,7 +280,9 @@ impl<'a> Runner<'a> {
         let offered_hz = load * pace.hz_per_load;
         let hz = if self.is_closed() { offered_hz.min(pace.capacity_hz) } else { offered_hz };
         let written_warm_up_s = model.horizon.warm_up.map_or(0.0, SimDuration::as_s);
-        let written_s = model.closes_at(self.axis.agent_count).as_s() - written_warm_up_s;
+        let is_by_count = model.chooses_length() && self.axis.key.is_none();
+        let agent_count = if is_by_count { load as u32 } else { self.axis.agent_count };
+        let written_s = model.closes_at(agent_count).as_s() - written_warm_up_s;
 
         // Beyond the capacity, each closed-loop client waits for all others.
         let is_saturated = hz < offered_hz;

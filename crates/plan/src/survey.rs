@@ -271,7 +271,7 @@ impl<'a> Survey<'a> {
 
     /// Whether the scenario comes from a real system, and has none of that system's limits.
     pub(crate) fn has_no_limit(&self) -> bool {
-        self.found.is_unknown()
+        self.found.is_unknown() && self.found.doubt_of_requirement().is_none()
     }
 
     /// Whether queues grow without bound. The allowance of a quota can hide that for a whole run.

@@ -2,6 +2,7 @@
 
 use std::borrow::Cow;
 
+use ceiling_core::internal::Renewal;
 use ceiling_model::internal::{AdmissionConfig, Counted, Models, Quota};
 use ceiling_model::workload::ArrivalPlan;
 
@@ -15,6 +16,9 @@ impl Model {
     /// The scenario without admission control and `[provider]`, where these have no effect at `agent_count` agents.
     pub fn without_distant_limits(&self, agent_count: u32) -> Cow<'_, Model> {
         let mut scenario = Cow::Borrowed(self);
+        if self.has_agents_as_needed() {
+            return scenario;
+        }
         if self.behavior.admission.is_some_and(|admission| self.admits_all(admission, agent_count)) {
             scenario.to_mut().behavior.admission = None;
         }
@@ -42,8 +46,15 @@ impl Model {
             && self.quotas_in_reach(agent_count).next().is_none()
     }
 
+    /// Whether a quota is never restored.
+    pub fn has_final_quota(&self) -> bool {
+        let mut quotas = self.behavior.models.iter().flat_map(|models| &models.quotas);
+        quotas.any(|quota| quota.renewal == Renewal::Never)
+    }
+
     /// The quotas, without those of `[provider]` that are distant at `agent_count` agents.
     pub fn quotas_in_reach(&self, agent_count: u32) -> impl Iterator<Item = &Quota> {
+        let agent_count = if self.has_agents_as_needed() { u32::MAX } else { agent_count };
         let calls_hz = DISTANCE_FACTOR * f64::from(agent_count) / self.workload.solve_s_mean();
         let is_in_reach = move |quota: &&Quota| {
             let per_call =

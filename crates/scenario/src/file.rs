@@ -91,14 +91,17 @@ pub struct ScenarioFile {
     #[serde(default = "default_replicates")]
     pub replicates: NonZeroU32,
     /// The agent counts to simulate, such as `[10, 100, 1000]`. By default, each agent serves one user. A run has at most
-    /// 4,000,000 agents.
+    /// 4,000,000 agents. Default: with a rate or a log, no request waits for an agent. With users or the deadline of a
+    /// backlog, their number is searched.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub agents: Vec<NonZeroU32>,
-    /// The simulated time from the start of a run to the end of measurement, including the warm-up. Required, unless
-    /// the workload is a trace (default: its length) or only a backlog (the run ends when the backlog is done).
+    /// The simulated time from the start of a run to the end of measurement, including the warm-up. Default: until
+    /// a log or a backlog is done, and otherwise a length that covers some thousand tasks, the phases and the faults.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub duration: Option<SimDuration>,
-    /// The time at the start of a run that is excluded from measurement: a duration, or `auto` to detect it with
-    /// MSER-5. `auto` excludes nothing with phases, a backlog or a fault that sets `at`. Default: `auto`.
+    /// The time at the start of a run that is excluded from measurement: a duration, or `auto`. Without
+    /// `duration`, `auto` is chosen with the length. With it, MSER-5 detects the warm-up, unless there are phases or a fault
+    /// that sets `at`. `auto` excludes nothing of a log or a backlog. Default: `auto`.
     #[serde(default)]
     pub warm_up: WarmUp,
     /// How long the run continues after the measurement window, so that tasks that arrived in the window can finish.
@@ -184,7 +187,7 @@ pub struct ScenarioFile {
     /// A parameter sweep, which runs the scenario with several values of one or more keys. Default: no sweep.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub sweep: Option<SweepFile>,
-    /// The topologies to compare. At least one is required.
+    /// The topologies to compare. Default: one named `app`, whose independent agents take requests from one queue.
     #[serde(default)]
     pub topology: Vec<TopologyFile>,
     /// Expectations: conditions that the results must meet. Default: none.

@@ -7,12 +7,13 @@ use ceiling_model::workload::ArrivalPlan;
 
 use super::Model;
 use super::file::ceiling::AGENT_COUNT_MAX;
+use super::length::DRAIN_LATENCY_COUNT;
 
 /// The duration, warm-up and drain time of a run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Horizon {
-    /// The time from the start to the end of measurement. `None` means the length of the trace, or until the backlog is
-    /// done.
+    /// The time from the start to the end of measurement. `None` means until a log or a backlog is done, and
+    /// otherwise a length that suits the load.
     pub duration: Option<SimDuration>,
     /// The initial time that is excluded from measurement. `None` means that MSER-5 detects it.
     pub warm_up: Option<SimDuration>,
@@ -28,7 +29,19 @@ const DURATION_MAX: SimDuration = SimDuration::from_ns(100 * 365 * 86_400 * 1_00
 impl Model {
     /// Returns `true` if a run has no fixed length and lasts until its backlog is done.
     pub fn lasts_until_done(&self) -> bool {
-        self.horizon.duration.is_none() && !matches!(self.workload.arrivals, ArrivalPlan::Trace(_))
+        self.horizon.duration.is_none() && self.is_one_job()
+    }
+
+    /// Returns `true` if the window of a run ends only when the last job of its log is done.
+    pub fn measures_whole_log(&self) -> bool {
+        matches!(&self.workload.arrivals, ArrivalPlan::Trace(trace) if !trace.is_repeated)
+            && self.horizon.duration.is_none()
+            && !self.is_one_job()
+    }
+
+    /// The scenario without an end of its window.
+    pub fn endless(&self) -> Model {
+        self.changed(|model| model.horizon.duration = Some(DURATION_MAX))
     }
 
     /// Returns `true` if clients start at random points of their conversations. A run without a warm-up shows a cold start.
@@ -52,11 +65,12 @@ impl Model {
         self.workload.backlog.is_some() && self.workload.arrivals.rate_hz(1) == Some(0.0)
     }
 
-    /// Returns the end of the measurement window for `agent_count` agents.
+    /// Returns the end of the measurement window for `agent_count` agents. That of a log is the earliest.
     pub fn closes_at(&self, agent_count: u32) -> SimTime {
         let duration = self.horizon.duration.unwrap_or_else(|| match &self.workload.arrivals {
+            _ if self.is_one_job() => DURATION_MAX,
             ArrivalPlan::Trace(trace) => trace.period.scaled(1.0 / trace.speedup(agent_count)),
-            _ => DURATION_MAX,
+            _ => self.chosen_duration_at(agent_count),
         });
         SimTime::ZERO + duration
     }
@@ -94,7 +108,7 @@ impl Model {
             ArrivalPlan::Closed { .. } => true,
             ArrivalPlan::Open { rate, .. } => rate.hz(2) > rate.hz(1),
             ArrivalPlan::Bursts { .. } => false,
-            ArrivalPlan::Trace(trace) => trace.speedup(2) > trace.speedup(1),
+            ArrivalPlan::Trace(trace) => !self.is_one_job() && trace.speedup(2) > trace.speedup(1),
         }
     }
 
@@ -103,6 +117,8 @@ impl Model {
     pub fn window(&self, agent_count: u32, opens_at: SimTime) -> (Window, SimTime) {
         let closes_at = self.closes_at(agent_count);
         let window = Window::new(opens_at, closes_at);
-        (window, closes_at + self.horizon.drain.unwrap_or(window.length()))
+        let tail_s =
+            if self.chooses_length() { DRAIN_LATENCY_COUNT * self.unqueued_latency_s() } else { 0.0 };
+        (window, closes_at + self.horizon.drain.unwrap_or(window.length().max(SimDuration::from_s(tail_s))))
     }
 }

@@ -33,6 +33,8 @@ pub enum Ignored {
     ModelLimitsBySupervisor,
     /// A strategy without messages hands work to an agent on the other side of a network partition.
     PartitionByHandOffs,
+    /// Steps that state their own work take only the arrivals of a log.
+    LoggedWorkBySteps,
 }
 
 impl Ignored {
@@ -70,6 +72,7 @@ impl Ignored {
                 Ignored::PlainStepsByCache,
                 file.model.iter().any(|one| one.cache.is_some()) && has_plain_steps(file, bodies),
             ),
+            (Ignored::LoggedWorkBySteps, crate::resolve::logged_work::is_work_of_log_ignored(file)),
             (Ignored::ModelLimitsBySupervisor, has_supervisor && has_model_limits(model)),
             (
                 Ignored::PartitionByHandOffs,

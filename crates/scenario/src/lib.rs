@@ -27,14 +27,18 @@ pub mod document;
 mod feedback;
 mod file;
 mod files;
+mod group;
 mod horizon;
 mod hub_presets;
 mod ignored;
 mod implied;
 mod inputs;
+mod length;
 mod limit;
 mod load;
+mod measurable;
 mod model;
+mod omitted_agents;
 mod origin;
 mod parameters;
 mod presets;
@@ -80,6 +84,7 @@ pub use file::workload::{
 pub use file::{AgentClassFile, AgentFile, BudgetFile, RetryFile, ScenarioFile, TopologyFile, TransportFile};
 pub use files::{CallsFailed, FilesIn, TablesRead};
 pub use files::{NoFiles, ScenarioFiles, TraceOpener};
+pub use group::Group;
 pub use horizon::Horizon;
 pub use limit::{Limit, Limited, Relation};
 pub use load::Loaded;
@@ -115,6 +120,14 @@ pub mod internal {
     pub use crate::hub_presets::{HubPreset, HubPresets};
     pub use crate::ignored::Ignored;
     pub use crate::inputs::{Input, InputKind};
+    pub use crate::length::session_start::SessionStart;
+    pub use crate::length::start_up::Latencies;
+    pub use crate::length::{
+        CYCLE_COUNT_MIN, JUDGED_BIAS_MAX, LONGER_FACTOR_MAX, Shortfall, TASK_COUNT_MIN, WARM_UP_STEP,
+        WINDOW_CYCLE_COUNT, WORKFLOW_COUNT_MIN,
+    };
+    pub use crate::measurable::Lack;
+    pub use crate::omitted_agents::{OmittedAgents, SPARE_COUNT_MAX};
     pub use crate::presets::{Preset, Presets};
     pub use crate::recording::Recording;
     pub use crate::requirement::is_of_recovery;

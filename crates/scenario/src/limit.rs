@@ -5,6 +5,7 @@ use std::fmt;
 use ceiling_core::metrics::MetricKey;
 
 use super::document::Mistake;
+use super::group::Group;
 use super::requirement::Requirement;
 
 /// The quantity that a limit constrains.
@@ -38,6 +39,8 @@ pub struct Limit {
     pub relation: Relation,
     /// The threshold, in the unit of the metric.
     pub level: f64,
+    /// The kind of work or the period that it applies to. `None` means all work.
+    pub of: Option<Group>,
     /// The limit as written.
     pub text: String,
 }
@@ -116,6 +119,18 @@ impl Limit {
         }
     }
 
+    /// Whether it constrains `metric` for all work.
+    #[doc(hidden)]
+    pub fn covers(&self, metric: MetricKey) -> bool {
+        self.of.is_none() && self.figure() == Some(metric)
+    }
+
+    /// Whether it constrains a utilization in every period.
+    #[doc(hidden)]
+    pub fn is_of_utilization(&self) -> bool {
+        self.of.is_none() && self.limited.is_busy_share()
+    }
+
     /// Returns `true` if the value `figure` meets the limit.
     pub fn holds(&self, figure: f64) -> bool {
         self.relation.holds(figure, self.level)
@@ -126,13 +141,14 @@ impl Limit {
     /// # Errors
     /// Fails if the operator is missing, or the metric or threshold is invalid. The error has no source location.
     pub fn from_text(text: &str) -> Result<Limit, Mistake> {
-        Requirement::parse(text, &[])?.into_limit()
+        Requirement::parse(text, &[], &[])?.into_limit()
     }
 
     /// Whether both limits constrain the same quantity in the same direction, at the same level.
     #[doc(hidden)]
     pub fn is_equivalent(&self, other: &Limit) -> bool {
         (self.limited, self.relation.is_upper()) == (other.limited, other.relation.is_upper())
+            && self.of == other.of
             && (self.level - other.level).abs() <= 1e-9 * self.level.abs()
     }
 }

@@ -9,6 +9,7 @@ use super::cpu::TopologyCpu;
 use super::document::{Mistakes, Sources};
 use super::file::recovery::RecoveryQuestion;
 use super::ignored::Ignored;
+use super::omitted_agents::OmittedAgents;
 use super::origin::Origin;
 use super::recording::Recording;
 use super::{CeilingQuestion, Horizon, Loaded, NoFiles, Topology};
@@ -26,6 +27,9 @@ pub struct Model {
     pub replicate_count: u32,
     /// The agent counts to simulate, in ascending order.
     pub agent_counts: Vec<u32>,
+    /// What stands in place of the agent counts, if the file has none. `agent_counts` then has one that names its cells.
+    #[doc(hidden)]
+    pub omitted_agents: Option<OmittedAgents>,
     /// The duration, warm-up and drain time of a run.
     #[doc(hidden)]
     pub horizon: Horizon,

@@ -4,21 +4,19 @@ use std::sync::Arc;
 
 use ceiling_core::internal::ResourceId;
 use ceiling_model::internal::{Replay, ReplayOp, SubagentStep};
-use ceiling_model::swarm::Assignment;
 use ceiling_model::workload::ArrivalPlan;
 
+use crate::omitted_agents::{EARLY_BINDING_SPARE_FACTOR, SPARE_COUNT_MAX};
 use crate::{Model, Topology};
 
 /// A run has this multiple of the agents that are busy on average if nothing waits.
 const SPARE_FACTOR: f64 = 10.0;
-/// The multiple for a topology that may give work to a busy agent, so that this is rare.
-const EARLY_BINDING_SPARE_FACTOR: f64 = 100.0;
 /// A run with open arrivals also has the agents for this many of the largest requests.
 const BURST_REQUEST_COUNT: f64 = 20.0;
 /// A run has the agents for at most this many requests that wait for a worker. More wait for an agent instead.
 const WAITING_COUNT_MAX: f64 = 2_000.0;
 /// The most agents that a run is given.
-const AGENT_COUNT_MAX: f64 = 1e6;
+const AGENT_COUNT_MAX: f64 = SPARE_COUNT_MAX as f64;
 
 /// The validated `[recording]` table.
 #[derive(Clone, Debug)]
@@ -54,11 +52,11 @@ impl Model {
             )
     }
 
-    /// Whether `agent_count` only stands for as many agents as the open arrivals of a replay need.
+    /// Whether `agent_count` only stands for as many agents as open arrivals need.
     #[doc(hidden)]
     pub fn assumes_agents(&self, agent_count: u32) -> bool {
         let assumed = self.recording.as_ref().and_then(|recording| recording.assumed_agent_count);
-        assumed == Some(agent_count) && !self.grows_with_agents()
+        self.has_agents_as_needed() || (assumed == Some(agent_count) && !self.grows_with_agents())
     }
 
     /// Whether the scenario replays requests, and nothing that they use under `topology` has a limit.
@@ -130,7 +128,7 @@ impl Model {
             }
             None => (latency_s, 1.0),
         };
-        let binds_early = topology.assignment != Assignment::AnyIdle || coordination.has_shards;
+        let binds_early = topology.binds_early();
         // A self-hosted model may be much slower than the recorded one.
         let factor = if binds_early || self.hosted().next().is_some() {
             EARLY_BINDING_SPARE_FACTOR

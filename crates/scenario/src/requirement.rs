@@ -1,17 +1,21 @@
 //! Parses a requirement, for every command and for `[ceiling]`.
 //!
 //! ```text
-//! [TOPOLOGY] (ceiling | efficiency | METRIC) OPERATOR (VALUE | [FACTOR *] TOPOLOGY [+ PERCENT]) [at N agents]
+//! [TOPOLOGY] [KIND] METRIC OPERATOR (VALUE | [FACTOR *] TOPOLOGY [+ PERCENT]) [during PERIOD] [at N agents]
+//! [TOPOLOGY] (ceiling | efficiency) OPERATOR (VALUE | [FACTOR *] TOPOLOGY [+ PERCENT]) [at N agents]
 //! [TOPOLOGY] (recovers [at N agents] | recovery ceiling >= N)
 //! ```
 //!
 //! The name of a topology may contain anything, so the parser tries each operator in the text.
+
+mod scope;
 
 use ceiling_core::metrics::MetricKey;
 use ceiling_core::quantities::{closest, listed};
 
 use crate::document::Mistake;
 use crate::file::threshold::{LevelFile, unknown_metric};
+use crate::group::Group;
 use crate::limit::{Limit, Limited, Relation};
 
 const SYNTAX_HELP: &str =
@@ -40,12 +44,35 @@ pub(crate) struct Requirement {
     pub(crate) level: f64,
     pub(crate) other: Option<usize>,
     pub(crate) agent_count: Option<u32>,
+    /// The kind of work or the period. `None` stands for all work.
+    pub(crate) of: Option<Group>,
     pub(crate) text: String,
 }
 
 impl Requirement {
-    /// Parses `text`, which may refer to the topologies with these `names`. The error has no location.
-    pub(crate) fn parse(text: &str, names: &[&str]) -> Result<Requirement, Mistake> {
+    /// Parses `text`, which may refer to the topologies with these `names`, and to one of the `groups`. The error has no
+    /// location.
+    pub(crate) fn parse(text: &str, names: &[&str], groups: &[Group]) -> Result<Requirement, Mistake> {
+        let error = match Requirement::of_all_work(text, names) {
+            Ok(requirement) => return Ok(requirement),
+            Err(error) => error,
+        };
+        let of_group = |(group, rest): (&Group, String)| {
+            let requirement = Requirement::of_all_work(&rest, names)?;
+            match requirement.quantity {
+                Quantity::Limited(Limited::Metric(_)) => {
+                    Ok(Requirement { of: Some(group.clone()), text: text.trim().to_owned(), ..requirement })
+                }
+                _ => Err(Mistake::new("only a metric can have a kind or a period").help(SYNTAX_HELP)),
+            }
+        };
+        let readings = scope::readings(text.trim(), names, groups);
+        let (valid, invalid): (Vec<_>, Vec<_>) = readings.into_iter().map(of_group).partition(Result::is_ok);
+        let of_scope = scope::mistake(text.trim(), names, groups).map(Err);
+        valid.into_iter().chain(of_scope).chain(invalid).next().unwrap_or(Err(error))
+    }
+
+    fn of_all_work(text: &str, names: &[&str]) -> Result<Requirement, Mistake> {
         for (words, count) in [(text.trim(), None), without_agents(text.trim())] {
             if let Some((topology, quantity @ Quantity::Recovers)) = subject(words, names) {
                 let (agent_count, text) = (count.map(whole_count).transpose()?, text.trim().to_owned());
@@ -57,6 +84,7 @@ impl Requirement {
                     level,
                     other: None,
                     agent_count,
+                    of: None,
                     text,
                 });
             }
@@ -86,6 +114,7 @@ impl Requirement {
                                 level,
                                 other,
                                 agent_count,
+                                of: None,
                                 text,
                             });
                         }
@@ -98,22 +127,34 @@ impl Requirement {
         }))
     }
 
-    /// Splits a bound on a metric of one topology into that topology, and the limit without its name.
-    pub(crate) fn limit_of_topology(&self) -> Option<(usize, Limit)> {
-        let words = match (self.quantity, self.other, self.agent_count) {
-            (Quantity::Limited(Limited::Metric(metric)), None, None) => metric.spoken(),
-            (Quantity::Limited(Limited::Efficiency), None, None) => "efficiency".to_owned(),
-            _ => return None,
+    /// Splits a bound on a metric into its topology, if it names one, and the limit without that name.
+    pub(crate) fn limit_of_topology(&self) -> Option<(Option<usize>, Limit)> {
+        let (Quantity::Limited(limited), None, None) = (self.quantity, self.other, self.agent_count) else {
+            return None;
         };
+        if self.topology.is_none() {
+            return Some((None, self.clone().into_limit().ok()?));
+        }
+        let words =
+            if let Limited::Metric(metric) = limited { metric.spoken() } else { "efficiency".to_owned() };
         let (_, sign, _, value) = splits(&self.text).last()?;
-        Some((self.topology?, Limit::from_text(&format!("{words} {sign} {value}")).ok()?))
+        let text = match &self.of {
+            None => format!("{words} {sign} {value}"),
+            Some(group) if group.is_period => {
+                let value = value.split_once(scope::DURING).map_or(value, |(value, _)| value);
+                format!("{words} {sign} {value}{}{}", scope::DURING, group.name)
+            }
+            Some(group) => format!("{} {words} {sign} {value}", group.name),
+        };
+        let limit = Requirement::parse(&text, &[], self.of.as_slice()).and_then(Requirement::into_limit);
+        Some((self.topology, limit.ok()?))
     }
 
     /// Converts a requirement that may define a ceiling.
     pub(crate) fn into_limit(self) -> Result<Limit, Mistake> {
         match self {
             Requirement { topology: None, quantity: Quantity::Limited(limited), other: None, agent_count: None, .. } => {
-                Ok(Limit { limited, relation: self.relation, level: self.level, text: self.text })
+                Ok(Limit { limited, relation: self.relation, level: self.level, of: self.of, text: self.text })
             }
             Requirement { quantity: Quantity::Recovers | Quantity::RecoveryCeiling, .. } => {
                 Err(Mistake::new("recovery cannot define the ceiling, because it has a ceiling of its own")
@@ -304,7 +345,7 @@ mod tests {
     const LATENCY: Quantity = Quantity::Limited(Limited::Metric(MetricKey::TaskLatencyMean));
 
     fn parsed(text: &str) -> Requirement {
-        Requirement::parse(text, &NAMES).unwrap_or_else(|error| panic!("{text}: {}", error.message()))
+        Requirement::parse(text, &NAMES, &[]).unwrap_or_else(|error| panic!("{text}: {}", error.message()))
     }
 
     #[test]
@@ -339,7 +380,7 @@ mod tests {
         assert_eq!(bound("pool with 4"), (1.0, Some(4), None));
         assert_eq!(bound("2 * a <= b, \"c\" at 5 agents"), (2.0, Some(3), Some(5)));
         assert_eq!(bound("30 s at 2,000 agents"), (30.0, None, Some(2_000)));
-        assert!(Requirement::parse("hub latency <= bus p99 latency", &NAMES).is_err());
+        assert!(Requirement::parse("hub latency <= bus p99 latency", &NAMES, &[]).is_err());
     }
 
     #[test]
@@ -347,7 +388,7 @@ mod tests {
         for text in
             ["ceiling >= 12,5", "ceiling >= 2.000", "ceiling > 1,00,000", "latency < 1 s at 1.000 agents"]
         {
-            let error = Requirement::parse(text, &NAMES).expect_err(text);
+            let error = Requirement::parse(text, &NAMES, &[]).expect_err(text);
             assert!(error.message().ends_with("ambiguous separator"), "{text}");
         }
         assert_eq!(["12.5", "2,000", "2_000"].map(|text| count(text).ok()), [12.5, 2e3, 2e3].map(Some));

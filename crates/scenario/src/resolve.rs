@@ -28,6 +28,8 @@ mod gates;
 mod joins;
 mod kinds;
 mod knowledge;
+pub(crate) mod logged_work;
+mod omitted_agents;
 mod provider;
 mod queries;
 mod reads;
@@ -65,7 +67,6 @@ use super::document::{Findings, Mistake};
 use super::file::ScenarioFile;
 use super::file::ceiling::{AGENT_COUNT_MAX, question};
 use super::file::warm_up::WarmUp;
-use super::file::workload::ArrivalsFile;
 use super::files::ScenarioFiles;
 use crate::ignored::Ignored;
 use crate::subagents::with_free_agents;
@@ -87,6 +88,9 @@ pub(super) fn resolve(
     check_horizon(file, findings);
     let roles = roles(file, findings);
     let (mut workload, step_indices) = workload(file, findings, files).unzip();
+    let logged_steps = workload.as_mut().zip(step_indices.as_deref()).and_then(|(plan, step_indices)| {
+        logged_work::logged_steps(file, plan, step_indices, findings, files)
+    });
     let step_model = step_model(file, workload.as_ref().filter(|_| !file.has_own_calls()), findings, files);
     let steps = workload
         .as_mut()
@@ -110,6 +114,7 @@ pub(super) fn resolve(
         seed: file.seed,
         replicate_count: file.replicates.get(),
         agent_counts,
+        omitted_agents: None,
         horizon: horizon(file),
         budget: Budget { events: file.budget.events, in_flight: file.budget.in_flight as usize },
         costs: file.agent.costs(),
@@ -142,12 +147,15 @@ pub(super) fn resolve(
     model.behavior.conflict_retries = records::retries(file, findings);
     model.behavior.unit_waits_max = resources::waits_max(file);
     model.behavior.burst_jitter = arrivals::burst_jitter(file, findings);
-    // Only `duration` ends a backlog whose posts never do.
-    if findings.is_empty()
-        && model.is_one_job()
-        && model.agent_counts.iter().any(|count| model.has_endless_posts(*count))
-    {
-        model.horizon.duration = file.duration;
+    model.behavior.logged_steps = logged_steps;
+    completed(file, model, findings)
+}
+
+/// Adds the parts that depend on the whole model.
+fn completed(file: &ScenarioFile, mut model: Model, findings: &mut Findings) -> Option<Model> {
+    if findings.is_empty() {
+        omitted_agents::resolve(file, &mut model, findings);
+        settle_horizon(file, &mut model, findings);
     }
     queries::check_limits(&model, findings);
     model.with_free_agents = with_free_agents(file, &model);
@@ -161,6 +169,31 @@ fn horizon(file: &ScenarioFile) -> Horizon {
         duration: file.duration.filter(|_| !file.workload.is_backlog_only()),
         warm_up: file.known_warm_up(),
         drain: file.drain,
+    }
+}
+
+/// Sets the duration of a backlog, or the warm-up of a chosen length.
+fn settle_horizon(file: &ScenarioFile, model: &mut Model, findings: &mut Findings) {
+    if model.is_one_job() {
+        // Only `duration` ends a backlog whose posts never do.
+        let is_endless = model.agent_counts.iter().any(|count| model.has_endless_posts(*count));
+        model.horizon.duration = file.duration.filter(|_| is_endless);
+        if model.horizon.warm_up.is_some_and(|warm_up| !warm_up.is_zero()) {
+            let error =
+                Mistake::new("a warm-up would exclude the jobs of the trace, which all arrive at once");
+            findings.report(error.at("warm_up").help("remove `warm_up`"));
+        }
+    }
+    if !model.chooses_length() {
+        return;
+    }
+    if file.warm_up == WarmUp::Auto {
+        model.horizon.warm_up = Some(model.chosen_warm_up());
+    }
+    if model.has_final_quota() {
+        let error = Mistake::new("`duration` is missing, but a quota is never restored");
+        findings
+            .report(error.help("set the time for which the quota must last, such as `duration = \"8 h\"`"));
     }
 }
 
@@ -207,6 +240,9 @@ fn is_forbidden_on_windows(name: &str) -> bool {
 
 /// Validates the agent counts and returns them in ascending order.
 fn agent_counts(file: &ScenarioFile, findings: &mut Findings) -> Vec<u32> {
+    if file.agents.is_empty() && !findings.is_written("agents") {
+        return vec![1];
+    }
     if file.agents.is_empty() {
         let help = "list the agent counts to simulate, such as `agents = [10, 100, 1000]`";
         findings.report(Mistake::new("the `agents` list is empty").at("agents").help(help));
@@ -236,14 +272,7 @@ fn check_horizon(file: &ScenarioFile, findings: &mut Findings) {
         let error = error.at("warm_up").also("workload.backlog", "queued at the start of the run");
         findings.report(error.help("remove `warm_up`"));
     }
-    let Some(duration) = file.duration else {
-        let ends_by_itself = file.workload.is_backlog_only();
-        if !ends_by_itself && !matches!(file.workload.arrivals, ArrivalsFile::Trace(_)) {
-            let help = "set the length of a run, such as `duration = \"600 s\"`";
-            findings.report(Mistake::new("`duration` is missing").at("duration").help(help));
-        }
-        return;
-    };
+    let Some(duration) = file.duration else { return };
     if duration.is_zero() {
         let help = "use a value such as \"600 s\"";
         findings.report(Mistake::new("`duration` must be above zero").at("duration").help(help));
@@ -281,14 +310,14 @@ fn check_clients(scenario: &Model, findings: &mut Findings) {
 /// If the trace sets the length of the run, it must outlast the warm-up at every agent count.
 fn check_trace_length(scenario: &Model, findings: &mut Findings) {
     let (None, Some(warm_up)) = (scenario.horizon.duration, scenario.horizon.warm_up) else { return };
-    if !matches!(scenario.workload.arrivals, ArrivalPlan::Trace(_)) {
+    if !matches!(scenario.workload.arrivals, ArrivalPlan::Trace(_)) || scenario.is_one_job() {
         return;
     }
     let ends = scenario.agent_counts.iter().map(|count| (count, scenario.closes_at(*count) - SimTime::ZERO));
     if let Some((count, end)) = ends.into_iter().find(|(_, end)| *end <= warm_up) {
         let error = Mistake::new("the warm-up is longer than the trace").at("warm_up");
         let error = error.label(format!("with {count} agents the trace ends after {end}"));
-        findings.report(error.help("shorten `warm_up`, or remove it to detect the warm-up automatically"));
+        findings.report(error.help("shorten `warm_up`, or remove it to measure the whole trace"));
     }
 }
 

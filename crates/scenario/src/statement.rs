@@ -4,6 +4,7 @@ use std::fmt;
 
 use ceiling_core::metrics::MetricKey;
 
+use crate::Model;
 use crate::limit::{Limit, Limited, Relation};
 
 /// The key that lists requirements.
@@ -26,7 +27,7 @@ pub struct Statement {
     pub measure: Measure,
     /// The topology, or the pair of topologies, that is checked.
     pub subject: Subject,
-    /// The index of the kind of work or phase, with the kinds first. `None` means all work.
+    /// The index of the kind of work or the period, with the kinds first. `None` means all work.
     pub group: Option<usize>,
     /// The agent counts to check, or the range to search.
     pub sizes: Sizes,
@@ -55,7 +56,7 @@ impl Statement {
 
     /// The limit that it puts on one topology, if it is a requirement of that form.
     #[doc(hidden)]
-    pub fn limit(&self) -> Option<Limit> {
+    pub fn limit(&self, scenario: &Model) -> Option<Limit> {
         let limited = match (self.measure, self.subject) {
             (Measure::Figure(metric), Subject::Topology(_)) => Limited::Metric(metric),
             (Measure::Efficiency, _) => Limited::Efficiency,
@@ -67,7 +68,8 @@ impl Statement {
             }
             (_, bound) => (if bound?.is_strict { Relation::Below } else { Relation::AtMost }, bound?.level),
         };
-        self.is_requirement().then(|| Limit { limited, relation, level, text: self.says.clone() })
+        let of = self.group.and_then(|index| scenario.group(index));
+        self.is_requirement().then(|| Limit { limited, relation, level, of, text: self.says.clone() })
     }
 }
 

@@ -99,7 +99,7 @@ impl Model {
 
     /// Returns how the steady load treats `fault`.
     pub fn persistence(&self, fault: &FaultLaw) -> Persistence {
-        let (FaultSchedule::Once { at, lasts }, Some(duration)) = (&fault.schedule, self.horizon.duration)
+        let (FaultSchedule::Once { at, lasts }, Some(duration)) = (&fault.schedule, self.duration_min())
         else {
             return Persistence::Averaged;
         };
@@ -118,18 +118,27 @@ impl Model {
     }
 
     /// Returns the long-run fraction of a resource's capacity that remains after outages. `share_of` returns the
-    /// fraction of the resource that a fault's target covers. One-time outages count only in the steady load.
+    /// fraction of the resource that a fault's target covers. A one-time outage counts only in the steady load, and only
+    /// if it does not pass.
     pub fn up_ratio(&self, share_of: impl Fn(&FaultTarget) -> f64) -> f64 {
-        let duration_s = self.horizon.duration.map_or(f64::INFINITY, SimDuration::as_s);
+        let duration_s = self.duration_min().map_or(f64::INFINITY, SimDuration::as_s);
         let down_ratio = |fault: &FaultLaw| match &fault.schedule {
             FaultSchedule::Repeated { between, lasts } => 1.0 / (1.0 + between.mean() / lasts.mean()),
-            FaultSchedule::Once { .. } if !self.is_steady_load => 0.0,
-            FaultSchedule::Once { at, lasts } => {
-                let left_ratio = (1.0 - at.as_s() / duration_s).max(0.0);
-                lasts.as_ref().map_or(left_ratio, |lasts| left_ratio.min(lasts.mean() / duration_s))
-            }
+            FaultSchedule::Once { .. } if !self.is_steady_load || self.passes(fault) => 0.0,
+            FaultSchedule::Once { at, .. } => (1.0 - at.as_s() / duration_s).max(0.0),
         };
         self.outages().map(|fault| 1.0 - share_of(&fault.target) * down_ratio(fault)).product()
+    }
+
+    /// The one-time outages that end within a run.
+    pub fn passing_outages(&self) -> impl Iterator<Item = &FaultLaw> {
+        self.outages().filter(|fault| self.passes(fault))
+    }
+
+    /// Whether `fault` occurs once, and ends within a run.
+    pub fn passes(&self, fault: &FaultLaw) -> bool {
+        let FaultSchedule::Once { at, lasts: Some(lasts) } = &fault.schedule else { return false };
+        self.horizon.duration.is_none_or(|duration| at.as_s() + lasts.mean() < duration.as_s())
     }
 
     fn outages(&self) -> impl Iterator<Item = &FaultLaw> {
@@ -154,8 +163,8 @@ impl Model {
 }
 
 impl CeilingQuestion {
-    /// Returns `true` if there is at least one limit and all limits are on utilization.
+    /// Returns `true` if there is at least one limit and all limits are on the utilization in any period.
     pub fn is_of_busy_shares(&self) -> bool {
-        !self.limits.is_empty() && self.limits.iter().all(|limit| limit.limited.is_busy_share())
+        !self.limits.is_empty() && self.limits.iter().all(Limit::is_of_utilization)
     }
 }

@@ -1,6 +1,6 @@
 //! A run without the types of its planes, so that only the event loop is compiled for each pair of types.
 
-use ceiling_core::kernel::SimTime;
+use ceiling_core::kernel::{SimDuration, SimTime};
 use ceiling_core::metrics::RunCounts;
 use ceiling_model::internal::{End, Run, RunTotals, TimeAxis, TraceLog, TraceOrder, WorkAtClose};
 use ceiling_model::swarm::{BooksError, Coordination, Event, Learning, Ports, StationId, WorkloadError};
@@ -11,7 +11,7 @@ use super::recorder::StandardRecorder;
 /// The methods of [`Run`] that this crate calls.
 pub(super) trait AnyRun {
     fn start_trace(&mut self, order: TraceOrder);
-    fn start_meter(&mut self, phases: &Phases, binds_early: bool) -> TimeAxis;
+    fn start_meter(&mut self, phases: &Phases, binds_early: bool, judged_min: SimDuration) -> TimeAxis;
     fn extend_until(&mut self, instant: SimTime);
     fn allow_drain_without_load(&mut self, needs_load: fn(&StandardRecorder, WorkAtClose) -> bool);
     fn finish(&mut self) -> Result<End, WorkloadError>;
@@ -32,8 +32,8 @@ impl<C: Coordination, L: Learning, P: Ports<Recorder = StandardRecorder>> AnyRun
         Run::start_trace(self, order);
     }
 
-    fn start_meter(&mut self, phases: &Phases, binds_early: bool) -> TimeAxis {
-        Run::start_meter(self, phases, binds_early)
+    fn start_meter(&mut self, phases: &Phases, binds_early: bool, judged_min: SimDuration) -> TimeAxis {
+        Run::start_meter(self, phases, binds_early, judged_min)
     }
 
     fn extend_until(&mut self, instant: SimTime) {

@@ -3,8 +3,9 @@
 use ceiling_core::kernel::SimTime;
 use ceiling_core::metrics::{Figures, MetricKey};
 use ceiling_core::stations::Window;
+use ceiling_model::swarm::Task;
 
-use super::delays::TaskEnds;
+use super::delays::{Ending, TaskEnds};
 
 /// The number of equal bins into which the measurement window is divided.
 const BIN_COUNT: usize = 4096;
@@ -27,6 +28,10 @@ pub(super) struct Completions {
     fault_began_at: SimTime,
     fault_ended_at: SimTime,
     pub(super) tasks: TaskEnds,
+    /// The failed tasks, in a sample of their own so that a few are counted exactly.
+    pub(super) failures: TaskEnds,
+    /// The workflows of the window that have arrived while a fault was active, and those of them that have failed.
+    pub(super) arrivals_in_faults: [u64; 2],
 }
 
 impl Completions {
@@ -41,7 +46,20 @@ impl Completions {
             fault_began_at: SimTime::ZERO,
             fault_ended_at: SimTime::ZERO,
             tasks: TaskEnds::default(),
+            failures: TaskEnds::default(),
+            arrivals_in_faults: [0; 2],
         }
+    }
+
+    /// Counts an arrival.
+    pub(super) fn note_released(&mut self, now: SimTime) {
+        self.arrivals_in_faults[0] += u64::from(self.fault_count > 0 && self.window.contains(now));
+    }
+
+    /// Records a workflow that has failed.
+    pub(super) fn note_failed(&mut self, now: SimTime, task: &Task) {
+        self.tasks.note(now, task, Ending::Lost);
+        self.failures.note(now, task, Ending::Lost);
     }
 
     /// Counts a completed workflow.

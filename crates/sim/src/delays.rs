@@ -13,14 +13,19 @@ mod disturbance;
 mod pairs;
 mod task_ends;
 
+use std::collections::BTreeSet;
+use std::ops::RangeInclusive;
+
+use ceiling_core::internal::FaultReport;
 use ceiling_core::kernel::{SimDuration, SimTime};
 use ceiling_core::metrics::{Figures, MetricKey};
 use ceiling_core::stations::Window;
 use ceiling_model::swarm::{FaultLaw, FaultSchedule};
 
 use self::disturbance::time_until_normal;
-use self::pairs::Pairs;
+use self::pairs::{Change, Pair, Pairs, net_delayed_count};
 pub(super) use self::task_ends::{Ending, TaskEnds};
+use crate::availability::Completions;
 
 /// A closed loop that loses this fraction of its throughput is not normal.
 const HALTED_RATIO_MIN: f64 = 0.05;
@@ -56,18 +61,52 @@ impl FaultTimes {
     }
 }
 
-/// Sets the delayed fraction and the time until normal. Without `times`, that time is unknown.
+/// Sets the delayed fraction and the time until normal, and counts the failed and the delayed tasks. Without `times`, that
+/// time is unknown.
 pub(super) fn measure(
-    with_faults: &TaskEnds,
-    without_faults: &TaskEnds,
+    with_faults: &Completions,
+    without_faults: &Completions,
     window: Window,
     times: Option<FaultTimes>,
     metrics: &mut Figures,
-) {
-    let pairs = Pairs::of(with_faults, without_faults);
+) -> FaultReport {
+    let pairs = Pairs::of(&with_faults.tasks, &without_faults.tasks);
     metrics.set(MetricKey::Delayed, pairs.delayed_ratio(window));
-    let normal_after = times.and_then(|times| time_until_normal(pairs, times, window.closes_at()));
+    let normal_after = times.and_then(|times| time_until_normal(pairs.clone(), times, window.closes_at()));
     metrics.set(MetricKey::NormalAfter, normal_after.map(SimDuration::as_s));
+
+    // Once the system is normal, the runs differ only by noise, which would grow with their length.
+    let began_at = times.map_or(window.opens_at(), |times| times.began_at.max(window.opens_at()));
+    let whole = began_at..=window.closes_at();
+    let normal_at = times.zip(normal_after).map(|(times, after)| times.began_at + after);
+    let disturbed = began_at
+        ..=normal_at.map_or(window.closes_at(), |at| at.max(with_faults.faults_ended_at().unwrap_or(at)));
+    let counted = if without_faults.failures.count_in(&whole) > 0.0 { &disturbed } else { &whole };
+    let usual_failed_count = without_faults.failures.count_in(counted);
+    FaultReport {
+        failed_count: with_faults.failures.count_in(counted) - usual_failed_count,
+        usual_failed_count,
+        window_s: window.length().as_s(),
+        exposed_s: window.closes_at().since(began_at).as_s(),
+        ..delays(&pairs, &disturbed, with_faults.tasks.weight().max(without_faults.tasks.weight()))
+    }
+}
+
+/// The tasks that are delayed and end within `span`. Each of the `pairs` stands for `weight` tasks.
+fn delays(pairs: &Pairs, span: &RangeInclusive<SimTime>, weight: f64) -> FaultReport {
+    let ended = pairs.tasks.iter().filter(|task| !task.is_lost() && span.contains(&task.end.ended_at));
+    let net_count = net_delayed_count(ended.clone()).max(0) as usize;
+    // Chance delays as many tasks as it speeds up. Those are taken to be the ones with the shortest delays.
+    let mut delayed: Vec<&Pair> = ended.filter(|task| task.change == Change::Delayed).collect();
+    delayed.sort_by(|one, other| other.delay_s.total_cmp(&one.delay_s));
+    delayed.truncate(net_count);
+    let clients: BTreeSet<u32> = delayed.iter().map(|task| task.end.client).collect();
+    FaultReport {
+        delayed_count: weight * net_count as f64,
+        delay_s: delayed.iter().map(|task| task.delay_s).sum::<f64>() / net_count.max(1) as f64,
+        user_count: weight * clients.len() as f64,
+        ..FaultReport::default()
+    }
 }
 
 /// Lets the disturbance of a closed loop last at least as long as its `outage`, if that costs throughput. A client that waits

@@ -7,15 +7,18 @@ use ceiling_model::internal::{CallTotals, Usage};
 use super::measurements::Measurements;
 
 impl Measurements<'_, '_> {
-    /// Sets the metrics of the self-hosted models, if there are any.
+    /// Sets the times to first token, and the metrics of the self-hosted models if there are any.
     pub(super) fn hosted_models(&mut self, metrics: &mut Figures) {
         use MetricKey::*;
+        if let Some(CallTotals { hosted, first_tokens, .. }) = &mut self.remains.calls {
+            let first_tokens = hosted.as_mut().map_or(first_tokens, |totals| &mut totals.first_tokens);
+            metrics.set(FirstTokenMean, first_tokens.mean_s());
+            metrics.set_distribution(FirstTokenP50, first_tokens);
+        }
         let Some(CallTotals { config, servers, hosted: Some(totals), .. }) = &mut self.remains.calls else {
             return;
         };
         let length_s = self.window.length().as_s();
-        metrics.set(FirstTokenMean, totals.first_tokens.mean_s());
-        metrics.set_distribution(FirstTokenP50, &mut totals.first_tokens);
         metrics.set(OutputTokenMean, totals.output_tokens.mean_s());
         metrics.set_distribution(OutputTokenP50, &mut totals.output_tokens);
         metrics.set(OutputRate, totals.output_token_count as f64 / length_s);

@@ -3,7 +3,7 @@
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::metrics::{Figures, MetricKey, Percentiles};
 use ceiling_core::stations::Window;
-use ceiling_model::swarm::{Part, Task};
+use ceiling_model::swarm::{Fate, Part, Task};
 
 use super::start_record::StartRecord;
 
@@ -15,6 +15,8 @@ pub(super) struct LatencyRecord {
     parts_ns: [u128; Part::COUNT],
     recorded_count: u64,
     late_count: u64,
+    /// The workflows that were abandoned, lost, or overtaken by a newer one.
+    failed_counts: [u64; 3],
     /// The number of workflows completed in the window, regardless of when they arrived.
     pub(super) completed_in_window: u64,
     /// The waits until an agent started each workflow, if the scenario sets `start_within`.
@@ -42,6 +44,7 @@ impl LatencyRecord {
             parts_ns: [0; Part::COUNT],
             recorded_count: 0,
             late_count: 0,
+            failed_counts: [0; 3],
             completed_in_window: 0,
             starts: start_within.map(StartRecord::new),
         }
@@ -68,6 +71,21 @@ impl LatencyRecord {
         self.late_count += u64::from(deadline.is_some_and(|deadline| latency > deadline));
         for (sum, ns) in self.parts_ns.iter_mut().zip(task.parts_ns()) {
             *sum += u128::from(*ns);
+        }
+    }
+
+    /// Records a workflow that has failed.
+    pub(super) fn record_failure(&mut self, fate: Fate) {
+        for (count, own) in self.failed_counts.iter_mut().zip([Fate::GivenUp, Fate::Lost, Fate::Overtaken]) {
+            *count += u64::from(fate == own);
+        }
+    }
+
+    /// Sets the fractions of abandoned and lost workflows, as far as the `whole` run has them.
+    pub(super) fn set_failures(&self, whole: &Figures, metrics: &mut Figures) {
+        let all_count = self.recorded_count + self.failed_counts.iter().sum::<u64>();
+        for (metric, count) in [MetricKey::GivenUp, MetricKey::Lost].into_iter().zip(self.failed_counts) {
+            metrics.set(metric, whole.value(metric).map(|_| count as f64 / all_count as f64));
         }
     }
 

@@ -20,6 +20,9 @@ mod delays;
 mod difference;
 mod drain;
 mod election_record;
+mod enough_agents;
+mod fault_period;
+mod groups;
 mod hosting_metrics;
 mod latency_record;
 mod learning_recorder;
@@ -46,6 +49,7 @@ mod trace;
 mod unshared;
 mod until_done;
 mod watch;
+mod without_faults;
 
 pub use difference::{Difference, first_difference};
 pub use pilot::run_pilot;

@@ -7,7 +7,6 @@ use ceiling_core::stations::Window;
 use ceiling_model::internal::{Bodies, BusyStation, Growth, Models, RunTotals};
 use ceiling_model::swarm::{FaultEffect, FaultLaw, Kind};
 
-use super::latency_record::LatencyRecord;
 use super::recorder::StandardRecorder;
 use super::request::RunRequest;
 use super::unshared::unshared_resources;
@@ -83,23 +82,6 @@ impl Measurements<'_, '_> {
         let totals = self.remains.bodies.unwrap_or_default();
         let [at_open, at_close] = totals.background_backlogs.map(|count| count as f64);
         Growth { increase: at_close - at_open, started: totals.background_count as f64 }
-    }
-
-    /// Computes the latency metrics for each kind of work and each arrival phase.
-    pub(super) fn groups(&mut self) -> Vec<Figures> {
-        let recorder = &mut self.remains.recorder;
-        let has_deadline = recorder.deadline.is_some();
-        let group_metrics = |(index, group): (usize, &mut LatencyRecord)| {
-            let mut metrics = Figures::default();
-            group.set_metrics(self.window, has_deadline, &mut metrics);
-            if let Some(phase) = index.checked_sub(recorder.kind_count) {
-                let time_s = |until| recorder.phases.time_in(phase, until).as_s();
-                let length_s = time_s(self.window.closes_at()) - time_s(self.window.opens_at());
-                metrics.set(MetricKey::Throughput, group.completed_in_window as f64 / length_s);
-            }
-            metrics
-        };
-        recorder.groups.iter_mut().enumerate().map(group_metrics).collect()
     }
 
     /// Returns the station with the highest utilization, excluding model slots and gates. The first one wins a tie.

@@ -47,14 +47,28 @@ impl PeriodLatencies {
             let mut metrics = Figures::default();
             record.set_metrics(window, false, &mut metrics);
             metrics.set(MetricKey::Throughput, None);
-            (period(scenario, phase.and_then(name), &self.axis.states()[state]), metrics)
+            (
+                period(
+                    scenario,
+                    phase.and_then(name),
+                    &self.axis.states()[state],
+                    self.axis.is_pooled(state),
+                ),
+                metrics,
+            )
         };
         self.records.into_iter().map(of_period).collect()
     }
 }
 
-/// Describes the period with this phase and the faults with these indices.
-pub(super) fn period(scenario: &Model, phase: Option<String>, faults: &[u16]) -> Period {
+/// Describes the period with this phase and the faults with these indices. If it `is_pooled`, they are active in turn.
+pub(super) fn period(scenario: &Model, phase: Option<String>, faults: &[u16], is_pooled: bool) -> Period {
+    if is_pooled {
+        return Period {
+            phase,
+            faults: vec![(faults[0], format!("one of {} faults is active", faults.len()))],
+        };
+    }
     let described = |index: &u16| {
         let fault = &scenario.faults[usize::from(*index)];
         let state = match fault.effect {

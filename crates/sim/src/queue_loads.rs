@@ -178,8 +178,9 @@ impl Measurements<'_, '_> {
                     true => capacity * time_ns / service_ns.min(span.length_ns).min(time_ns),
                     false => queue.service_count as f64 * time_ns / window_ns / mean_ratio,
                 };
+                let phase = span.name.map(str::to_owned);
                 used.periods.push(PeriodUse {
-                    period: period(scenario, span.name.map(str::to_owned), &slowdown.faults),
+                    period: period(scenario, phase, &slowdown.faults, axis.is_pooled(state)),
                     ratios: ratios.into_iter().map(|ratio| ratio.min(ratio_max)).collect(),
                     service_count: service_count as f32,
                     is_expected_peak: is_exposed && is_highest,

@@ -14,6 +14,7 @@ use super::agent_time::AgentTime;
 use super::availability::Completions;
 use super::backlog_record::BacklogRecord;
 use super::counters::{Calls, Fetches, GateVisits, Losses, Visits};
+use super::fault_period::FaultPeriod;
 use super::latency_record::LatencyRecord;
 use super::learning_recorder::LearningRecorder;
 use super::period_latencies::PeriodLatencies;
@@ -24,12 +25,14 @@ pub(super) struct StandardRecorder {
     window: Window,
     /// The latencies of all workflows.
     pub(super) whole: LatencyRecord,
-    /// The latencies by kind of work, followed by the latencies by arrival phase.
+    /// The latencies by kind of work, by arrival phase, and then of the work that arrives during a fault.
     pub(super) groups: Vec<LatencyRecord>,
     /// The latencies by period, if the run has several.
     pub(super) periods: Option<PeriodLatencies>,
     pub(super) kind_count: usize,
     pub(super) phases: Phases,
+    /// Set if the scenario has faults.
+    pub(super) fault_period: Option<FaultPeriod>,
     /// The total barrier wait at joins, over the completed workflows that arrived in the window.
     pub(super) barrier_ns: i128,
     pub(super) joined_count: u64,
@@ -86,6 +89,7 @@ impl StandardRecorder {
             periods: None,
             kind_count: 0,
             phases: Phases::default(),
+            fault_period: None,
             barrier_ns: 0,
             joined_count: 0,
             repetitions: StepSet::EMPTY,

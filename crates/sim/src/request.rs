@@ -11,6 +11,9 @@ use ceiling_model::swarm::{
 use ceiling_model::workload::Generator;
 use ceiling_scenario::{Model, Topology};
 
+use crate::enough_agents::with_enough_agents;
+use crate::summarize::run_with_its_agents;
+
 /// One run of a scenario.
 #[derive(Clone, Copy, Debug)]
 pub struct RunRequest<'a> {
@@ -62,9 +65,17 @@ impl<'a, const IS_PLAIN: bool, R: Recorder> Ports for RunPorts<'a, IS_PLAIN, R> 
 }
 
 impl<'a> RunRequest<'a> {
-    /// Calls `simulate` with the request that is really run: a replay gets the agents that it needs, and measured CPU times
-    /// have their values at this load.
+    /// Calls `simulate` with the request that is really run: it gets the agents that it needs, and measured CPU times have
+    /// their values at this load.
     pub(super) fn as_run<T>(&self, simulate: impl FnOnce(&RunRequest<'_>) -> T) -> T {
+        let enough =
+            self.scenario.has_agents_as_needed().then(|| with_enough_agents(self, run_with_its_agents));
+        let agent_count = enough.and_then(Result::ok).map_or(self.agent_count, |(count, _)| count);
+        RunRequest { agent_count, ..*self }.at_its_load(simulate)
+    }
+
+    /// Like [`RunRequest::as_run`], but only a replay gets other agents.
+    pub(super) fn at_its_load<T>(&self, simulate: impl FnOnce(&RunRequest<'_>) -> T) -> T {
         let spare = self.scenario.with_spare_agents(self.topology, self.agent_count);
         let (scenario, agent_count) =
             spare.as_ref().map_or((self.scenario, self.agent_count), |(model, count)| (model, *count));
@@ -76,7 +87,8 @@ impl<'a> RunRequest<'a> {
 
     /// Whether the run has so many agents that their utilization means nothing.
     pub(super) fn has_spare_agents(&self) -> bool {
-        self.scenario.recording.as_ref().is_some_and(|recording| recording.has_spare_agents)
+        self.scenario.has_agents_as_needed()
+            || self.scenario.recording.as_ref().is_some_and(|recording| recording.has_spare_agents)
     }
 
     pub(super) fn seed(&self) -> u64 {
@@ -183,6 +195,7 @@ impl<'a> RunRequest<'a> {
         let workload = Generator::new(&self.scenario.workload, settings.seed, self.agent_count)?
             .with_sessions(behavior.session_turns_mean())
             .with_burst_jitter(behavior.burst_jitter)
+            .with_logged_steps(behavior.logged_steps)
             .with_queries(behavior.reuse.queries.map(|queries| queries.mix), has_signatures)
             .with_staggered_histories(self.scenario.staggers_clients());
         let behavior = Behavior { failover, ..self.staggered_behavior(workload.topics()) };

@@ -1,15 +1,18 @@
 //! Runs a request to completion and builds its summary.
 
-use ceiling_core::kernel::SimTime;
+use ceiling_core::kernel::{SimDuration, SimTime};
 use ceiling_core::metrics::{ErrorTrails, Figures, Mastery, RunStatus, RunSummary, Timeline};
 use ceiling_model::internal::{End, Growth};
-use ceiling_model::swarm::{Assignment, Coordination, FaultSchedule, Learning, RunSettings, Source};
+use ceiling_model::swarm::{Assignment, Coordination, Learning, Source};
 use ceiling_scenario::Model;
+use ceiling_scenario::internal::TASK_COUNT_MIN;
 
 use super::availability::Completions;
 use super::backlog_record::BacklogRecord;
-use super::delays::{self, FaultTimes};
 use super::drain::needs_load;
+use super::enough_agents::with_enough_agents;
+use super::fault_period::FaultPeriod;
+use super::groups::set_peak_utilizations;
 use super::latency_record::LatencyRecord;
 use super::learning_recorder::LearningRecorder;
 use super::measurements::Measurements;
@@ -18,19 +21,30 @@ use super::planes::{Planes, TypedPlanes, with_fastest_loop};
 use super::record_updates::RecordUpdates;
 use super::recorder::StandardRecorder;
 use super::request::{RunError, RunRequest};
-use super::until_done::{Unfinished, exhausted, until_done};
+use super::until_done::{Unfinished, exhausted, until_done, until_log_is_done};
+use super::without_faults;
 
 /// The largest backlog growth, as a fraction of arrivals, that still counts as steady state in an open system. Larger
 /// growth must also be statistically significant to count. The same threshold applies to polls in flight, as a fraction
 /// of polls sent.
 const GROWTH_RATIO_MAX: f64 = 0.05;
 
+/// A period that lasts this many latencies has a load of its own, however few tasks it has.
+const PERIOD_LATENCY_COUNT: f64 = 10.0;
+
 /// Runs a request to completion.
 ///
 /// # Errors
 /// Returns an error if a conservation check fails or the workload cannot be read.
 pub fn run(request: &RunRequest<'_>) -> Result<RunSummary, RunError> {
-    request.as_run(|request| with_fastest_loop(request, |planes| steady_summary(request, planes)))
+    match request.scenario.has_agents_as_needed() {
+        true => Ok(with_enough_agents(request, run_with_its_agents)?.1),
+        false => run_with_its_agents(request),
+    }
+}
+
+pub(super) fn run_with_its_agents(request: &RunRequest<'_>) -> Result<RunSummary, RunError> {
+    request.at_its_load(|request| with_fastest_loop(request, |planes| steady_summary(request, planes)))
 }
 
 /// Runs a request with custom planes instead of the topology's own. The topology's transport, assignment and context
@@ -57,17 +71,51 @@ fn steady_summary(request: &RunRequest<'_>, planes: &dyn Planes) -> Result<RunSu
 }
 
 pub(super) fn summary(request: &RunRequest<'_>, planes: &dyn Planes) -> Result<RunSummary, RunError> {
-    if request.scenario.lasts_until_done() {
+    let scenario = request.scenario;
+    if scenario.lasts_until_done() {
         return summary_until_done(request, planes);
     }
+    let timeline = request.window().closes_at() - SimTime::ZERO;
+    let whole_log = scenario.measures_whole_log().then(|| until_log_is_done(request, planes)).transpose()?;
+    let request = &RunRequest { scenario: whole_log.as_ref().unwrap_or(scenario), ..*request };
+    let is_compared = !scenario.is_steady_load && !scenario.faults.is_empty();
+    let (mut summary, completions) = measured(request, planes, timeline, is_compared)?;
+    let has_outage = request.scenario.passing_outages().next().is_some();
+    if summary.status != RunStatus::Unstable && (is_compared || has_outage) {
+        let scenario = &without_faults::scenario(request);
+        let calm = RunRequest { scenario, timeline_bin_count: 0, logs_decisions: false, ..*request };
+        let (usual, baseline) = measured(&calm, planes, timeline, is_compared)?;
+        if let Some((completions, baseline)) = completions.zip(baseline) {
+            without_faults::compare(request, completions, (&baseline, &usual.figures), &mut summary.figures);
+        }
+        if has_outage {
+            without_faults::exclude_catching_up(&mut summary.figures, &usual.figures);
+        }
+    }
+    set_peak_utilizations(scenario, &summary.figures, &mut summary.groups);
+    Ok(summary)
+}
+
+/// Runs a request with a fixed window. Its `timeline` has this length. If it `is_compared` with another run, this also
+/// returns its completions.
+fn measured(
+    request: &RunRequest<'_>,
+    planes: &dyn Planes,
+    timeline: SimDuration,
+    is_compared: bool,
+) -> Result<(RunSummary, Option<Completions>), RunError> {
     let settings = request.settings();
     let shapes = planes.coordinators(request.agent_count);
     let cores_count = shapes.iter().map(|shape| shape.cores).sum();
-    let recorder = standard_recorder(request, shapes.len());
+    let mut recorder = standard_recorder(request, shapes.len());
+    recorder.completions = is_compared.then(|| Completions::new(settings.window));
+    let bin_count = request.timeline_bin_count;
+    recorder.timeline = (bin_count > 0).then(|| Timeline::new(timeline, bin_count));
     let mut run = planes.begin(request, recorder, settings)?;
     if needs_meter(request.scenario, shapes.len()) {
         let workload = &request.scenario.workload;
-        let axis = run.start_meter(&workload.phases, request.topology.assignment != Assignment::AnyIdle);
+        let binds_early = request.topology.assignment != Assignment::AnyIdle;
+        let axis = run.start_meter(&workload.phases, binds_early, judged_period_min(request));
         run.recorder().periods = PeriodLatencies::new(axis, &workload.phases, workload.start_within);
     }
     let has_problems = request.scenario.knowledge.is_some();
@@ -93,11 +141,9 @@ pub(super) fn summary(request: &RunRequest<'_>, planes: &dyn Planes) -> Result<R
         paths_potential,
         remains,
     };
-    let (mut figures, status) = metrics_and_status(end, &mut measurements);
-    if let Some(completions) = completions.filter(|_| status != RunStatus::Unstable) {
-        compare_without_faults(request, planes, completions, &mut figures)?;
-    }
-    Ok(RunSummary {
+    let (figures, status) = metrics_and_status(end, &mut measurements);
+    let groups = if status == RunStatus::Unstable { Vec::new() } else { measurements.groups(&figures) };
+    let summary = RunSummary {
         status,
         is_growing: status == RunStatus::NoSteadyState,
         figures,
@@ -109,8 +155,9 @@ pub(super) fn summary(request: &RunRequest<'_>, planes: &dyn Planes) -> Result<R
         spread: measurements.remains.recorder.learning.as_ref().map(LearningRecorder::spread),
         decisions: decisions.unwrap_or_default(),
         timeline: timeline.unwrap_or_default(),
-        groups: if status == RunStatus::Unstable { Vec::new() } else { measurements.groups() },
-    })
+        groups,
+    };
+    Ok((summary, completions))
 }
 
 /// Runs a scenario that lasts until its backlog is done.
@@ -139,42 +186,10 @@ fn needs_meter(scenario: &Model, coordinator_count: usize) -> bool {
         || (scenario.roles.len() > 1 && coordinator_count > 1)
 }
 
-/// Sets the metrics that compare a run, which has these `completions`, with the same run without faults.
-fn compare_without_faults(
-    request: &RunRequest<'_>,
-    planes: &dyn Planes,
-    completions: Completions,
-    figures: &mut Figures,
-) -> Result<(), RunError> {
-    let Model { workload, faults, .. } = request.scenario;
-    let baseline = without_faults(request, planes)?;
-    let times = FaultTimes::of(faults, request.topology.failover.takeover);
-    delays::measure(&completions.tasks, &baseline.tasks, request.window(), times, figures);
-    let all_recur = faults.iter().all(|fault| matches!(fault.schedule, FaultSchedule::Repeated { .. }));
-    let ended_at = completions.faults_ended_at();
-    completions.compare(&baseline, all_recur, figures);
-    let waits_for_agents =
-        request.topology.failover.takeover.is_none() || workload.blueprint.is_a_task_alone();
-    let is_closed = workload.arrivals.source(request.agent_count) != Source::Open;
-    if is_closed && waits_for_agents && faults.iter().any(|fault| fault.target.is_agents()) {
-        let outage = times.zip(ended_at).map(|(times, ended_at)| ended_at.since(times.began_at));
-        delays::include_missing_work(outage, figures);
-    }
-    Ok(())
-}
-
-/// Repeats the run without faults, and returns its completion times.
-fn without_faults(request: &RunRequest<'_>, planes: &dyn Planes) -> Result<Completions, RunError> {
-    let scenario = request.scenario.changed(|model| model.faults.clear());
-    let request = RunRequest { scenario: &scenario, ..*request };
-    let settings = request.settings();
-    let settings = RunSettings { drain_until: settings.window.closes_at(), ..settings };
-    let mut recorder = StandardRecorder::new(settings.window, 0, false);
-    recorder.completions = Some(Completions::new(settings.window));
-    let mut run = planes.begin(&request, recorder, settings)?;
-    run.finish()?;
-    let completions = run.recorder().completions.take();
-    Ok(completions.expect("the recorder was set up to count completions"))
+/// The shortest period of a fault that is judged by itself. It has enough tasks, or lasts for many of them.
+fn judged_period_min(request: &RunRequest<'_>) -> SimDuration {
+    let for_tasks_s = TASK_COUNT_MIN / request.scenario.unqueued_rate_hz(request.agent_count);
+    SimDuration::from_s(for_tasks_s.min(PERIOD_LATENCY_COUNT * request.scenario.unqueued_latency_s()))
 }
 
 fn standard_recorder(request: &RunRequest<'_>, coordinator_count: usize) -> StandardRecorder {
@@ -198,7 +213,7 @@ fn standard_recorder(request: &RunRequest<'_>, coordinator_count: usize) -> Stan
     let workload = &request.scenario.workload;
     let start_within = workload.start_within;
     recorder.whole = LatencyRecord::new(start_within);
-    recorder.groups = LatencyRecord::of_groups(workload.groups().len(), start_within);
+    recorder.groups = LatencyRecord::of_groups(request.scenario.group_names().len(), start_within);
     (recorder.kind_count, recorder.phases) = (workload.kinds.0.len(), workload.phases.clone());
     let backlog = workload.backlog;
     recorder.backlog =
@@ -206,12 +221,7 @@ fn standard_recorder(request: &RunRequest<'_>, coordinator_count: usize) -> Stan
     recorder.agent_time = request.scenario.is_one_job().then(Box::default);
     let has_records = !request.scenario.workload.records.is_empty();
     recorder.records = has_records.then(|| RecordUpdates::new(window));
-    let is_compared = !request.scenario.is_steady_load && !request.scenario.faults.is_empty();
-    recorder.completions = is_compared.then(|| Completions::new(window));
-    if request.timeline_bin_count > 0 {
-        let length = window.closes_at() - SimTime::ZERO;
-        recorder.timeline = Some(Timeline::new(length, request.timeline_bin_count));
-    }
+    recorder.fault_period = (!request.scenario.faults.is_empty()).then(FaultPeriod::default);
     recorder
 }
 

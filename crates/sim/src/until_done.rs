@@ -1,4 +1,4 @@
-//! Uses a preliminary run to find the duration of a scenario that runs until its initial backlog is done.
+//! Uses a preliminary run to find the duration of a scenario that runs until its backlog or its log is done.
 
 use ceiling_core::internal::{Deadlock, Exhausted};
 use ceiling_core::kernel::{SimDuration, SimTime};
@@ -44,6 +44,16 @@ pub(super) fn until_done(
         budget.map_or(Unfinished::Stuck(totals.counts, totals.deadlock), Unfinished::OverBudget)
     });
     Ok((scenario, unfinished))
+}
+
+/// Returns a copy of the scenario whose window lasts until the last job of its log is done, and at least as long as the log.
+/// If some jobs never finish, it ends with the log.
+pub(super) fn until_log_is_done(request: &RunRequest<'_>, planes: &dyn Planes) -> Result<Model, RunError> {
+    let (done, unfinished) =
+        until_done(&RunRequest { scenario: &request.scenario.endless(), ..*request }, planes)?;
+    let own = Some(request.window().closes_at() - SimTime::ZERO);
+    let duration = if unfinished.is_some() { own } else { own.max(done.horizon.duration) };
+    Ok(request.scenario.changed(|model| model.horizon.duration = duration))
 }
 
 /// The budget that has stopped a run with these counts. Returns `None` if it is the lower budget of posts that do not die

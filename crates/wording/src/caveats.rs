@@ -14,17 +14,7 @@ use crate::terms::Terms;
 
 /// States a caveat. A last sentence says what to do, if anything can be done.
 pub fn sentence(caveat: &Caveat, place: &Place, terms: &Terms) -> String {
-    let percent = |ratio: &f64| Notation::Percent.number(*ratio, 2);
     match caveat {
-        Caveat::ShortRuns(bias) => format!(
-            "The runs are short relative to the {}s, so utilization may be off by {} or more. \
-             Increase `duration` and `warm_up`.",
-            terms.work(),
-            percent(bias)
-        ),
-        Caveat::YoungSessions => "The runs are short relative to the sessions, which all start at their first turn, so the \
-                                  load may be too low. Increase `duration` and `warm_up`."
-            .to_owned(),
         Caveat::Overloaded(load) => format!("The requirements allow that {}.", overload(load, terms)),
         Caveat::Faults(impact) => placed(place, &faults::impact(*impact, terms), terms),
         Caveat::FaultAssumption(assumption) => faults::assumption(*assumption).to_owned(),
@@ -109,6 +99,9 @@ fn ignored(pair: Ignored) -> String {
         }
         Ignored::ModelLimitsBySupervisor => {
             "The calls of a hub's `supervisor` ignore the limits of the models, and add no load to them."
+        }
+        Ignored::LoggedWorkBySteps => {
+            "The tokens of the trace are not used, because every step states its own work. It gives only the arrivals."
         }
         Ignored::PartitionByHandOffs => {
             "A strategy without messages ignores `cut_off` when it hands a step to the next agent."

@@ -1,17 +1,15 @@
 //! Words what faults have done, and what the runs assume about them.
 
-use ceiling_numbers::rounded;
-use ceiling_study::judge::{AfterFaults, FaultAssumption, FaultImpact};
+use ceiling_numbers::{counted, rounded, significant};
+use ceiling_study::judge::{AfterFaults, FaultAssumption, FaultImpact, FaultLoss, Tally};
 
 use crate::notation::Notation;
 use crate::phrases::{duration, integer, sentence_case};
 use crate::terms::Terms;
 
-/// Below this fraction, the delayed tasks are too few to tell from the noise of a comparison.
-const DELAYED_RATIO_MIN: f64 = 0.0005;
-
-/// All that faults do, as a clause with its period, and any further sentences.
-pub(crate) fn impact(FaultImpact { after, outage, false_death_count }: FaultImpact, terms: &Terms) -> String {
+/// All that faults do apart from their loss, as a clause with its period, and any further sentences.
+pub(crate) fn impact(impact: FaultImpact, terms: &Terms) -> String {
+    let FaultImpact { after, outage, false_death_count, false_deaths_per_hour, .. } = impact;
     let availability =
         outage.and_then(|outage| outage.availability).map(|ratio| Notation::Percent.number(ratio, 3));
     let first = match (after, availability) {
@@ -21,7 +19,7 @@ pub(crate) fn impact(FaultImpact { after, outage, false_death_count }: FaultImpa
             "utilization does not show how long work waits in an outage. To size for that, require a latency.".to_owned()
         }),
     };
-    let drops = (false_death_count > 0.0).then(|| false_deaths(false_death_count));
+    let drops = (false_death_count > 0.0).then(|| false_deaths(false_death_count, false_deaths_per_hour));
     first
         .into_iter()
         .chain(drops)
@@ -29,9 +27,22 @@ pub(crate) fn impact(FaultImpact { after, outage, false_death_count }: FaultImpa
         .unwrap_or_default()
 }
 
+/// The tasks that faults lose, as a clause with its period.
+pub(crate) fn loss(loss: FaultLoss, terms: &Terms) -> String {
+    let (subject, time) =
+        if loss.is_of_one { ("fault loses", "it lasts") } else { ("faults lose", "one lasts") };
+    let during = loss
+        .ratio_during
+        .map(|ratio| format!(": {} of those that arrive while {time}", Notation::Percent.number(ratio, 2)));
+    format!("the {subject} {}{}.", tasks(loss.count, loss.tally, terms), during.unwrap_or_default())
+}
+
 /// The tasks that faults delay, the `availability` if it is low, and the time until the system is back to normal.
 fn effect(after: AfterFaults, availability: Option<String>, terms: &Terms) -> String {
     let is_one = after.fault_count == 1 && !after.is_recurring;
+    if after.tally == Tally::AtLeast && after.delayed_count == 0.0 {
+        return "the runs end before the system is back to normal, so the delays are unknown.".to_owned();
+    }
     let (subject, start) = if is_one { ("fault delays", "it") } else { ("faults delay", "the first") };
     let availability = availability.map(|ratio| format!(" (availability is {ratio})")).unwrap_or_default();
     let normal = match after.normal_after_s {
@@ -45,22 +56,46 @@ fn effect(after: AfterFaults, availability: Option<String>, terms: &Terms) -> St
             )
         }
     };
-    format!("the {subject} {} of the {}s{availability}{normal}.", delayed(after), terms.work())
+    format!("the {subject} {}{availability}{normal}.", delayed(after, terms))
 }
 
-/// The fraction of the tasks that faults delay.
-pub fn delayed(after: AfterFaults) -> String {
-    match after.delayed_ratio {
-        ..DELAYED_RATIO_MIN => "less than 0.05 %".to_owned(),
-        ratio => Notation::Percent.number(ratio, 2),
+/// The tasks that faults delay, the users who wait for them, and the mean delay.
+fn delayed(after: AfterFaults, terms: &Terms) -> String {
+    if after.delayed_count == 0.0 {
+        return format!("{} {}", if after.delayed_ratio > 0.0 { "hardly any" } else { "no" }, terms.work());
+    }
+    let users = (after.user_count >= 1.0 && after.tally != Tally::PerHour)
+        .then(|| format!(" of {}", counted(rounded(after.user_count, 2).round(), "user")));
+    format!(
+        "{}{} by {}",
+        tasks(after.delayed_count, after.tally, terms),
+        users.unwrap_or_default(),
+        duration(rounded(after.delay_s, 2))
+    )
+}
+
+/// Such as `about 45 tasks`. `count` is the mean over the runs.
+pub fn tasks(count: f64, tally: Tally, terms: &Terms) -> String {
+    let number = match count {
+        0.0 => format!("no {}", terms.work()),
+        ..0.95 => format!("{} {}s", significant(count, 1), terms.work()),
+        _ => counted(rounded(count, 2).round(), terms.work()),
+    };
+    match tally {
+        _ if count == 0.0 => number,
+        Tally::InAll => format!("about {number}"),
+        Tally::AtLeast => format!("at least {number}"),
+        Tally::PerHour => format!("about {number} an hour"),
     }
 }
 
 /// `count` is the mean over the runs.
-fn false_deaths(count: f64) -> String {
-    let times = match count {
-        ..1.5 => "in some runs".to_owned(),
-        _ => format!("about {} times in a run", integer(rounded(count, 2).round())),
+fn false_deaths(count: f64, per_hour: Option<f64>) -> String {
+    let times = match per_hour {
+        _ if count < 1.5 => "in some runs".to_owned(),
+        Some(rate @ ..10.0) => format!("about {} times an hour", significant(rate, 2)),
+        Some(rate) => format!("about {} times an hour", integer(rounded(rate, 2).round())),
+        None => format!("about {} times", integer(rounded(count, 2).round())),
     };
     format!("healthy agents are dropped for their silence {times}, and their steps run again.")
 }

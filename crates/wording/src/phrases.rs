@@ -3,6 +3,8 @@
 use ceiling_core::internal::{Deadlock, Exhausted, Period, ResourceId};
 use ceiling_core::metrics::{MetricKey, ResourceKind, ResourceLoad};
 use ceiling_numbers::{counted, percent, with_separators};
+use ceiling_scenario::internal::{Lack, Shortfall};
+use ceiling_scenario::{Group, Limit};
 use ceiling_study::judge::{DeadlockedRuns, Doubt, LimitCheck, Violation};
 use ceiling_study::run::{FailedWork, QueueLoad};
 
@@ -66,6 +68,15 @@ pub fn period(period: Option<&Period>) -> String {
     if faults.is_empty() { phase } else { format!("{phase} while {}", faults.join(" and ")) }
 }
 
+/// Names a kind or a period after a space: `` for `small` ``. Empty for all work.
+fn group(group: Option<&Group>) -> String {
+    match group {
+        None => String::new(),
+        Some(group) if group.is_period => format!(" during {}", group.name),
+        Some(group) => format!(" for `{}`", group.name),
+    }
+}
+
 /// A queue with its period: `` hub CPU in phase `rush` ``.
 pub fn bottleneck(load: &QueueLoad) -> String {
     queue(load) + &period(load.period.as_ref())
@@ -100,7 +111,11 @@ pub fn failure(failed: FailedWork) -> String {
         true => ", because calls are larger than a quota or a KV cache, or a budget is spent",
         false => "",
     };
-    format!("{} of the work is {}{cause}", Notation::Percent.number(failed.ratio(), 2), ways.join(" or "))
+    let amount = match failed.is_of_faults {
+        true => "more than the allowed 1 %".to_owned(),
+        false => Notation::Percent.number(failed.ratio(), 2),
+    };
+    format!("{amount} of the work is {}{cause}", ways.join(" or "))
 }
 
 /// States how many runs deadlock, and why.
@@ -209,7 +224,7 @@ pub fn measured(check: &LimitCheck, terms: &Terms) -> String {
                 "{} of {}{}",
                 terms.label(&phrase(metric)),
                 value(metric, check.value.mean, rate_unit),
-                period(check.period.as_ref())
+                group(check.limit.of.as_ref()) + &period(check.period.as_ref())
             )
         }
         (None, None) => format!("efficiency of {}", percent(check.value.mean)),
@@ -229,14 +244,7 @@ pub fn doubt(doubt: Doubt) -> String {
         Doubt::SearchBudgetSpent => {
             "the search used up `--events-max` before it could run the scenario as written".to_owned()
         }
-        Doubt::NoArrivals => "no work arrives during a run; increase `duration`".to_owned(),
-        Doubt::TooShort => "the runs end before any work completes; increase `duration`".to_owned(),
-        Doubt::DoneAfterWindow(latency_s) => {
-            format!(
-                "the work takes {}, so none of it completes within `duration`",
-                Notation::Seconds.number(latency_s, 3)
-            )
-        }
+        Doubt::TooShort { cause, is_written } => too_short(cause, is_written),
         Doubt::Censored => {
             "some work is unfinished, so latencies are only lower bounds; increase `drain`".to_owned()
         }
@@ -246,10 +254,9 @@ pub fn doubt(doubt: Doubt) -> String {
         }
         Doubt::Unmeasured => "a run ended without any metrics".to_owned(),
         Doubt::NoValue(metric) => format!("a requirement is on {}, which these runs do not measure", metric.spoken()),
+        Doubt::NoValueOfGroup(metric) => format!("a requirement is on {} of a kind or a period, which these runs do not measure", metric.spoken()),
         Doubt::NoSteadyState => "the runs show no steady state; increase `duration`, or set `warm_up`".to_owned(),
         Doubt::NearSaturation => "the runs cannot rule out that a queue is saturated, and may grow without bound".to_owned(),
-        Doubt::PeakNotReached => "the runs do not include each phase with a high load; increase `duration`".to_owned(),
-        Doubt::FaultNotReached => "the runs do not measure each fault; move it between `warm_up` and `duration`".to_owned(),
         Doubt::Batches => "the work arrives in batches, and the mean utilization does not show how long they take; require a latency".to_owned(),
         Doubt::NoLimitKnown => "no limit seen; capacity unknown".to_owned(),
         Doubt::SignsOfLimit => "the known limits hold, but the recording shows signs of another".to_owned(),
@@ -260,12 +267,50 @@ pub fn doubt(doubt: Doubt) -> String {
         Doubt::BeyondMeasured => "the verdict differs within the range of a measured CPU time".to_owned(),
         Doubt::MayBeHigher => "the scenario violates a requirement, but the real limit may be higher".to_owned(),
         Doubt::DatabaseBeyondHosts => "the database needs more cores than the hosts have, although they run everything".to_owned(),
-        Doubt::YoungSessions => {
-            "the sessions do not reach their steady load within the warm-up; increase `duration` and `warm_up`".to_owned()
-        }
         Doubt::NoPrices => {
             "the cost is unknown; set `prices_per_million` for each model, or `[workload.prices]`".to_owned()
         }
         Doubt::NoDeadline => "the backlog has no `deadline`".to_owned(),
     }
+}
+
+/// States what runs that are too short lack, and what to do about their `duration`, which `is_written` or not.
+fn too_short(cause: Shortfall, is_written: bool) -> String {
+    let (lack, remedy) = match cause {
+        Shortfall::NoArrivals => ("no work arrives during a run", "increase `duration`"),
+        Shortfall::NoCompletions => ("the runs end before any work completes", "increase `duration`"),
+        Shortfall::StartUp => ("the runs are too short for their tasks", "increase `duration` and `warm_up`"),
+        Shortfall::Sessions => (
+            "the sessions do not reach their steady load within the warm-up",
+            "increase `duration` and `warm_up`",
+        ),
+        Shortfall::FewTasks => {
+            ("the runs have too few tasks for a required percentile", "increase `duration`")
+        }
+        Shortfall::Phase => ("the runs do not include each phase with a high load", "increase `duration`"),
+        Shortfall::Fault => {
+            ("the runs do not measure each fault", "move it between `warm_up` and `duration`")
+        }
+        Shortfall::CatchUp => {
+            ("the runs end before the work has caught up with an outage", "increase `duration`")
+        }
+        Shortfall::Log => return "`duration` is not the length of the trace; omit it".to_owned(),
+    };
+    let keys = if remedy.contains("`warm_up`") { "both" } else { "it" };
+    format!("{lack}; {remedy}{}", if is_written { format!(", or omit {keys}") } else { String::new() })
+}
+
+/// States that no run can measure `limit`, as a sentence without its period.
+pub fn unmeasurable(limit: &Limit, lack: Lack) -> String {
+    let reason = match lack {
+        Lack::ValueOfGroup => "a kind or a period has only its latencies, its throughput and its failures",
+        Lack::TimedModel => "it needs a `[[model]]` whose calls take their time from their tokens",
+        Lack::SelfHostedModel => "it needs a model with a `server`",
+        Lack::Backlog => "it needs `workload.backlog`",
+        Lack::StartWithin => "it needs `workload.start_within`",
+        Lack::Problems => "it needs `workload.problems` or `workload.queries`",
+        Lack::Agents => "it needs `agents`",
+        Lack::OpenArrivals => "it needs a rate of arrivals",
+    };
+    format!("no run can measure the requirement \"{}\": {reason}", limit_label(&limit.text))
 }

@@ -50,7 +50,10 @@ pub fn reason(judgement: &Judgement, terms: &Terms) -> String {
         Ground::Doubt(cause) => doubt(cause),
         Ground::Violations(all) => {
             let is_caused = match all[0] {
-                Violation::NoSteadyState => true,
+                // Short runs show an overload by its arrivals, before the bottleneck has filled.
+                Violation::NoSteadyState => {
+                    bottleneck.is_some_and(|load| load.resource.busy_ratio >= CONGESTED_RATIO)
+                }
                 Violation::Failed(_) => bottleneck.is_some_and(is_full_pool),
                 _ => false,
             };
@@ -66,7 +69,7 @@ pub fn reason(judgement: &Judgement, terms: &Terms) -> String {
             format!("{} is within the margin of error of the requirement \"{limit}\"", measured(check, terms))
         }
         Ground::Values => {
-            let is_used = |check: &&LimitCheck| check.queue.is_some() || !check.limit.limited.is_busy_share();
+            let is_used = |check: &&LimitCheck| check.queue.is_some() || !check.limit.is_of_utilization();
             let values: Vec<String> =
                 judgement.checks.iter().filter(is_used).map(|check| measured(check, terms)).collect();
             match values.is_empty() {

@@ -18,6 +18,8 @@ pub struct Terms {
     pub has_requests: bool,
     /// Whether `[provider]` has limits, which an answer names after it.
     pub has_provider: bool,
+    /// Whether there is no agent count, because no request waits for an agent.
+    pub has_agents_as_needed: bool,
     /// The unit of throughputs.
     pub rate_unit: RateUnit,
     /// Names a resource.
@@ -31,6 +33,7 @@ impl Default for Terms {
             has_users: false,
             has_requests: false,
             has_provider: false,
+            has_agents_as_needed: false,
             rate_unit: RateUnit::PerSecond,
             name_of: phrases::resource,
         }
@@ -46,6 +49,7 @@ impl Terms {
             has_users: scenario.agents_are_users() && scenario.recording.is_none(),
             has_requests: has_calls || behavior.admission.is_some() || scenario.has_prices(),
             has_provider: behavior.models.iter().chain(&scenario.step_model).any(has_limits_of_provider),
+            has_agents_as_needed: scenario.has_agents_as_needed(),
             ..Terms::default()
         }
     }
@@ -87,7 +91,11 @@ impl Terms {
 
     /// Formats an agent count: `1 agent`, `100,000 users`.
     pub fn count(&self, count: impl Into<f64>) -> String {
-        counted(count.into(), self.noun())
+        if self.has_agents_as_needed {
+            "agents as needed".to_owned()
+        } else {
+            counted(count.into(), self.noun())
+        }
     }
 
     /// Formats an agent count with its verb: `1 agent is`, `2 agents are`.

@@ -255,7 +255,6 @@ fn on_load(JudgedLoad { load, outcome, judgement }: &JudgedLoad, terms: &Terms) 
             Line::of_topology(format!("does not support the load with {size}")).because(&reason)
         }
         LoadOutcome::Fails => Line::own(work_fails(&size)).because(&reason),
-        LoadOutcome::DoneAfterWindow => Line::own(format!("with {size}, {reason}")),
         LoadOutcome::NoLimitSeen(peak_call_count) => Line::own(no_limit_seen(*peak_call_count)),
         LoadOutcome::Undecided => Line::own(format!("undecided for {size}")).because(&reason),
     }

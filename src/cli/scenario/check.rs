@@ -3,10 +3,11 @@
 use std::path::PathBuf;
 
 use ceiling_numbers::counted_ungrouped;
-use ceiling_scenario::StatementKind;
+use ceiling_scenario::{Loaded, StatementKind};
 use ceiling_study::answer::gap_of_threshold;
 use ceiling_study::run::SweepPlan;
 use ceiling_wording::gaps::warning;
+use ceiling_wording::phrases::unmeasurable;
 use ceiling_wording::terms::Terms;
 use clap::Args;
 
@@ -14,7 +15,7 @@ use crate::cli::files::input::{Input, load_each};
 use crate::cli::files::notes::{note_trace_issues, warn_of_unused_keys};
 use crate::cli::options::Changes;
 use crate::cli::terminal::exit::{Failure, Outcome};
-use crate::cli::terminal::output::{eprint, print};
+use crate::cli::terminal::output::{eprint, eprint_text, print};
 
 /// Options of `check`.
 #[derive(Args, Debug)]
@@ -34,8 +35,19 @@ pub(in crate::cli) fn check(options: &CheckOptions) -> Outcome {
         if let Some(gap) = gap_of_threshold(&input.loaded.base().scenario) {
             eprint(warning(&gap, &Terms::default()));
         }
+        warn_of_unmeasurable_requirements(&input);
         print(&format!("{}: valid, {}\n", path.display(), run_count_text(&input)?))
     })
+}
+
+fn warn_of_unmeasurable_requirements(input: &Input) {
+    let Loaded { scenario, statements, .. } = input.loaded.base();
+    let required = statements.iter().filter_map(|statement| statement.limit(scenario));
+    for limit in scenario.ceiling.limits.iter().cloned().chain(required) {
+        if let Some(lack) = scenario.lack_for(&limit) {
+            eprint_text(format_args!("warning: {}", unmeasurable(&limit, lack)));
+        }
+    }
 }
 
 /// The number of cells, replicates and runs of a scenario, as text.

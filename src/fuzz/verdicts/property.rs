@@ -12,6 +12,10 @@ use super::scenario::Generated;
 
 /// A supported load is run again for this multiple of its duration.
 const LONGER_FACTOR: f64 = 4.0;
+/// Runs that are far too short last for this fraction of a task.
+const SHORT_LATENCY_RATIO: f64 = 0.5;
+/// A violation quotes this many words before a number.
+const CONTEXT_WORD_COUNT: usize = 12;
 /// The loads of periods are stored with single precision.
 const ROUNDING_RATIO: f64 = 1e-6;
 
@@ -25,11 +29,17 @@ pub(crate) enum VerdictProperty {
     Agrees,
     /// A limit that no run reaches changes neither the answer of `run` nor that of `find`.
     IgnoresUnreached,
+    /// No answer has NaN or an infinite number, even if the runs are far too short.
+    IsFinite,
 }
 
 impl VerdictProperty {
-    pub(super) const ALL: [VerdictProperty; 3] =
-        [VerdictProperty::Lasts, VerdictProperty::Agrees, VerdictProperty::IgnoresUnreached];
+    pub(super) const ALL: [VerdictProperty; 4] = [
+        VerdictProperty::Lasts,
+        VerdictProperty::Agrees,
+        VerdictProperty::IgnoresUnreached,
+        VerdictProperty::IsFinite,
+    ];
 
     pub(crate) fn statement(self) -> &'static str {
         match self {
@@ -37,6 +47,7 @@ impl VerdictProperty {
             VerdictProperty::Agrees if cfg!(feature = "traces") => "run, find and plan agree",
             VerdictProperty::Agrees => "run and find agree",
             VerdictProperty::IgnoresUnreached => "a limit that is never reached changes no answer",
+            VerdictProperty::IsFinite => "every number in an answer is finite",
         }
     }
 
@@ -64,6 +75,7 @@ pub(super) fn violations(generated: &Generated) -> Vec<(VerdictProperty, String)
             VerdictProperty::Lasts => Ok(None),
             VerdictProperty::Agrees => answers.disagreement(),
             VerdictProperty::IgnoresUnreached => answers.change_by(generated.unreached_limit),
+            VerdictProperty::IsFinite => answers.first_infinite_number(),
         };
         Some((property, observed.unwrap_or_else(|error| Some(error.to_string()))?))
     };
@@ -91,12 +103,31 @@ impl Answers {
         let others = [
             ("find", &self.find),
             #[cfg(feature = "traces")]
-            ("plan", &of_plan(&self.study)?),
+            ("plan", &about_own_load(plan(&self.study)?.record())),
         ];
         let of_command = |(command, other): (&str, &Value)| {
             Some(format!("{command} against run: {}", difference(&self.run, other, &["verdict", "caveats"])?))
         };
         Ok(others.into_iter().find_map(of_command))
+    }
+
+    fn first_infinite_number(&self) -> Result<Option<String>, Failed> {
+        let scenario = &self.study.base().scenario;
+        let duration_s = SHORT_LATENCY_RATIO * scenario.unqueued_latency_s();
+        let settings = [format!("duration=\"{duration_s:.3} s\""), "warm_up=\"0 s\"".to_owned()];
+        let short = Answers::of(changed(&self.study, settings)?)?;
+        let texts = [
+            json!([self.run, self.find, short.run, short.find]).to_string(),
+            #[cfg(feature = "traces")]
+            ceiling_plan::plan_text(&plan(&short.study)?),
+        ];
+        let with_context = |text: &String| {
+            let words: Vec<&str> =
+                text.split(|one: char| one.is_whitespace() || "\"(),.-".contains(one)).collect();
+            let at = words.iter().position(|word| ["NaN", "inf"].contains(word))?;
+            Some(words[at.saturating_sub(CONTEXT_WORD_COUNT)..=at].join(" "))
+        };
+        Ok(texts.iter().find_map(with_context))
     }
 
     fn change_by(&self, setting: &str) -> Result<Option<String>, Failed> {
@@ -131,16 +162,18 @@ fn of_run(study: &Study) -> Result<Value, Failed> {
 }
 
 #[cfg(feature = "traces")]
-fn of_plan(study: &Study) -> Result<Value, Failed> {
-    use ceiling_plan::{CapacityPlan, PlanRequest};
+fn plan(study: &Study) -> Result<ceiling_plan::CapacityPlan, Failed> {
+    let request = ceiling_plan::PlanRequest { is_quick: true, ..Default::default() };
+    Ok(ceiling_plan::CapacityPlan::of(study, &request, &alone(), &|_| ())?)
+}
 
-    let request = PlanRequest { is_quick: true, ..PlanRequest::default() };
-    Ok(json!(CapacityPlan::of(study, &request, &alone(), &|_| ())?.record()))
+fn record(study: &Study, observed: &Observed<'_>) -> Value {
+    about_own_load(&AnswerRecord::of(&study.base().scenario, &TopologyAnswer::of(observed)))
 }
 
 /// The answer about the scenario's load. A plateau is left out, because a search finds it among other loads.
-fn record(study: &Study, observed: &Observed<'_>) -> Value {
-    let mut record = json!(AnswerRecord::of(&study.base().scenario, &TopologyAnswer::of(observed)));
+fn about_own_load(record: &AnswerRecord) -> Value {
+    let mut record = json!(record);
     if let Some(caveats) = record["caveats"].as_array_mut() {
         caveats.retain(|caveat| caveat["kind"] != "unknown_cause");
     }

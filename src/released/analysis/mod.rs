@@ -57,7 +57,7 @@ pub fn without_sharing(loaded: &Loaded, topology: usize) -> Option<usize> {
 }
 
 pub fn work_bias(scenario: &Scenario, opens_s: f64, closes_s: f64) -> f64 {
-    current::work_bias(&scenario.to_current(), opens_s, closes_s)
+    scenario.to_current().work_bias(opens_s, closes_s)
 }
 
 released_enum! {

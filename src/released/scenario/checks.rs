@@ -66,10 +66,19 @@ impl Released for Limit {
         let written = current::Limit::from_text(&self.text).ok().map(|limit| limit.limited);
         let written = written.filter(|written| as_shown(*written).is_ok_and(|shown| shown == self.limited));
         let limited = written.unwrap_or_else(|| self.limited.to_current());
-        current::Limit { limited, relation: self.relation, level: self.level, text: self.text.clone() }
+        current::Limit {
+            limited,
+            relation: self.relation,
+            level: self.level,
+            of: None,
+            text: self.text.clone(),
+        }
     }
 
     fn try_from_current(current: &current::Limit) -> Result<Limit, TooNew> {
+        if current.of.is_some() {
+            return Err(TooNew("a requirement on a kind or a period".to_owned()));
+        }
         let limited = as_shown(current.limited)?;
         Ok(Limit { limited, relation: current.relation, level: current.level, text: current.text.clone() })
     }

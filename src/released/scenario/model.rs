@@ -51,6 +51,7 @@ macro_rules! scenario {
                     ignored: Vec::new(),
                     with_free_agents: Vec::new(),
                     recording: None,
+                    omitted_agents: None,
                     recovery: None,
                     origin: Default::default(),
                 }
@@ -58,10 +59,10 @@ macro_rules! scenario {
 
             fn try_from_current(model: &Model) -> Result<Scenario, TooNew> {
                 // The patterns name every field, so a new one cannot be dropped unnoticed.
-                let Model { $($same,)* step_model, ceiling, topologies, behavior, cpu, memories, recording, recovery, origin: _, ignored: _, with_free_agents: _ } = model;
+                let Model { $($same,)* step_model, ceiling, topologies, behavior, cpu, memories, recording, recovery, omitted_agents, origin: _, ignored: _, with_free_agents: _ } = model;
                 let Behavior {
                     models, bodies, sessions, admission, reuse, hosts, conflict_retries, burst_jitter, unit_waits_max, results,
-                    failover: _
+                    logged_steps, failover: _
                 } = behavior;
                 if models.is_some() || bodies.is_some() || sessions.is_some() || admission.is_some() || recording.is_some() {
                     return Err(TooNew("models, bodies, recordings, sessions or admission control".to_owned()));
@@ -71,6 +72,9 @@ macro_rules! scenario {
                 }
                 if !conflict_retries.is_empty() || !burst_jitter.is_zero() || !unit_waits_max.is_empty() {
                     return Err(TooNew("`record.retry`, `resource.max_wait` or the `jitter` of bursts".to_owned()));
+                }
+                if omitted_agents.is_some() || logged_steps.is_some() {
+                    return Err(TooNew("a file without `agents`, or a step that takes its work from a trace".to_owned()));
                 }
                 if recovery.is_some() {
                     return Err(TooNew("`[recovery]`".to_owned()));

@@ -168,12 +168,12 @@ fn a_duplicate_agent_count_is_rejected() {
 }
 
 #[test]
-fn the_agents_key_is_required() {
+fn without_agents_a_load_is_required() {
     assert_snapshot!(check_error("agents = [5, 10]\n", ""), @"
     exit code: 65
-    error: `agents` is missing
+    error: `agents` is missing, and the scenario has no users, rate, log or deadline in its place
     --> scenario.toml
-     = help: add a line `agents = …` above the first table, or a table `[agents]`
+     = help: list the agent counts to simulate, such as `agents = [10, 100, 1000]`
     ");
 }
 
@@ -193,25 +193,6 @@ fn duplicate_topology_names_are_rejected() {
        |        ^^^^^
        |
        = help: give each topology a unique name
-    "#);
-}
-
-#[test]
-fn a_missing_topology_is_reported_with_an_example() {
-    let topology = GOOD.find("[[topology]]").expect("the scenario has a topology");
-    let output = Sandbox::with(&GOOD[..topology]).ceiling(&["check", "scenario.toml"]);
-    assert_snapshot!(output.failure(), @r#"
-    exit code: 65
-    error: the scenario has no topology
-    --> scenario.toml
-     = help: add one:
-             [[topology]]
-             name = "hub"
-             [topology.coordination.hub]
-             cores = 8
-             dispatch = "with_result"
-             result = { exponential = { mean = "40 ms" } }
-             coordination strategies: independent, hub, sharded_hub, hierarchy, point_to_point, peer, event_spine, work_queue, shared_list
     "#);
 }
 

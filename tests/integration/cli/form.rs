@@ -63,7 +63,8 @@ fn the_answer_for_a_template_has_two_lines_for_each_topology_and_three_more() {
         &["debate", "model_supervisor", "orchestrator", "orchestrator_dies"],
     ) {
         let scenario: toml::Table = fs::read_to_string(&path).unwrap().parse().unwrap();
-        assert_is_short(&Sandbox::with(""), &[&path], scenario["topology"].as_array().unwrap().len());
+        let topology_count = scenario.get("topology").map_or(1, |all| all.as_array().unwrap().len());
+        assert_is_short(&Sandbox::with(""), &[&path], topology_count);
     }
 }
 

@@ -29,5 +29,5 @@ fn the_answers_of_scenarios_near_a_limit_are_checked() {
     let count = sized("1", "40");
     let output = Sandbox::with("").ceiling(&["fuzz", "--count", "1", "--answers", count, "--quiet"]);
     let lines = output.data().matches(&format!(": violated in 0 of {count} scenarios\n")).count();
-    assert_eq!(lines, 3, "{output:?}");
+    assert_eq!(lines, 4, "{output:?}");
 }

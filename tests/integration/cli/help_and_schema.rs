@@ -215,7 +215,6 @@ fn the_schema_rejects_invalid_scenarios() {
         ("cores = 2", "cores = 2.5"),
         ("loss = 0.01", "loss = 1.5"),
         ("[5, 10]", "[0, 10]"),
-        ("agents = [5, 10]\n", ""),
         ("replicates = 2", "replicates = -2"),
     ];
     for (from, to) in invalid {

@@ -73,6 +73,7 @@ mod run_cache;
 mod semantic_cache;
 mod sentences;
 mod servers;
+mod settings;
 mod settling;
 mod shared;
 mod sharing;

@@ -134,7 +134,7 @@ fn a_failed_expectation_withdraws_the_title() {
         title = "The hub keeps up"
         agents = [5, 20]
         replicates = 2
-        duration = "200 s"
+        duration = "20 min"
         topology = [{ name = "hub", color = "olive", coordination.hub = { cores = 1, result = "10 ms" } }]
         expect = [{ metric = "hub CPU", topology = "hub", below = "50 %" }]
         "#,
@@ -155,7 +155,7 @@ fn a_failed_expectation_withdraws_the_title() {
 
 #[test]
 fn another_requirement_gives_no_warning_of_other_values() {
-    let sandbox = Sandbox::with(super::GOOD);
+    let sandbox = Sandbox::with(super::GOOD.replace("\"60 s\"", "\"10 min\""));
     for requirement in ["hub latency < 1 h", "hub latency < 2 h"] {
         let output = sandbox.ceiling(&["run", "scenario.toml", "--require", requirement]);
         assert!(output.code == Some(0) && !output.stderr.contains("overwriting"), "{output:?}");

@@ -48,7 +48,8 @@ name = "alone"
 
 #[test]
 fn the_table_goes_to_stdout_and_progress_to_stderr() {
-    let output = Sandbox::with(GOOD).ceiling(&["run", "scenario.toml", "--jobs", "1"]);
+    let sandbox = Sandbox::with(GOOD.replace("\"60 s\"", "\"10 min\""));
+    let output = sandbox.ceiling(&["run", "scenario.toml", "--jobs", "1"]);
     assert!(output.data().starts_with("hub: supports 10 agents"), "{}", output.stdout);
     assert!(output.data().contains("\n\ntopology "), "{}", output.stdout);
     let lines: Vec<&str> = output.stderr.lines().collect();

@@ -168,10 +168,10 @@ fn the_effect_of_a_fault_is_that_at_the_ceiling() {
     let delayed = |command| {
         let text = brief("outage_near_the_ceiling", command);
         let [_, rest] = text.split("fault delays ").collect::<Vec<_>>()[..] else { panic!("{text}") };
-        rest.split(' ').next().unwrap().parse::<f64>().unwrap()
+        rest.split(' ').find_map(|word| word.replace(',', "").parse::<f64>().ok()).unwrap()
     };
-    // With the 60 agents of the scenario, it delays 13 % of the tasks.
-    assert!(delayed("run") > 25.0 && delayed("find") > 25.0);
+    // With the 60 agents of the scenario, it delays about 440 tasks.
+    assert!(delayed("run") > 1_000.0 && delayed("find") > 1_000.0);
 }
 
 #[test]
@@ -343,7 +343,7 @@ fn no_agent_reconnects_to_a_hub_that_never_returns() {
 
 #[test]
 fn an_unfinished_search_does_not_rest_on_one_lucky_run() {
-    assert_says(&brief("lucky_run", "find"), "needs between 29 and 40 agents");
+    assert_says(&brief("lucky_run", "find"), "needs between 25 and 40 agents");
 }
 
 #[test]

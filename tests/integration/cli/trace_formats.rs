@@ -144,7 +144,7 @@ fn a_trace_replays_from_its_first_row_regardless_of_its_time_origin() {
     }
     let late = sweep(&replay("csv"), rows(&|second| (50 + second).to_string()).as_bytes());
     let rate_hz = late.expect("the scenario is valid").mean("hub", 10, MetricKey::Throughput);
-    assert!((rate_hz - 0.99).abs() < 0.005, "{rate_hz}");
+    assert!((rate_hz - 1.0).abs() < 0.005, "{rate_hz}");
 }
 
 #[test]

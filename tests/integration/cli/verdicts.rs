@@ -186,9 +186,11 @@ fn rare_long_tasks_and_a_repaired_outage_are_not_violations() {
         "workload.kind = [{ name = 'a', share = 99, solve = '1 s' }, { name = 'b', share = 1, solve = '1000 s' }]",
         "workload.task.solve = '5 s'\nfault = [{ of = 'hub', at = '500 s', duration = '100 s', keeps_work = true }]",
     ];
-    for rest in healthy {
+    // The long tasks outlast the runs.
+    for (rest, start) in healthy.into_iter().zip(["hub: undecided for 20 agents", "hub: supports 20 agents"])
+    {
         let answer = answer(&Sandbox::with(format!("{hub}{rest}")), "run", &[]);
-        assert!(answer.starts_with("hub: supports 20 agents"), "{rest}: {answer}");
+        assert!(answer.starts_with(start), "{rest}: {answer}");
     }
 }
 
@@ -203,7 +205,9 @@ fn a_run_that_is_too_short_gives_no_verdict() {
 fn work_that_completes_after_the_measurement_window_counts_as_done() {
     let scenario = in_repository("scenarios/questions/02_jobs_that_hang.toml");
     let output = Sandbox::with("").ceiling(&["run", &scenario.to_string_lossy(), "--quiet"]);
-    assert!(output.stdout.starts_with("reviews: with 8 agents, the work takes 7.06 h"), "{}", output.stdout);
+    let text = output.data();
+    assert!(text.starts_with("reviews: undecided for 8 agents") && text.contains("`duration`"), "{text}");
+    assert!(text.contains("1 of 1 expectation holds"), "{text}");
 }
 
 #[test]

@@ -44,10 +44,9 @@ fn the_search_lengthens_runs_that_are_short_relative_to_the_tasks() {
 }
 
 #[test]
-fn the_answer_warns_about_short_runs_if_a_latency_limit_fixes_their_length() {
+fn the_search_lengthens_short_runs_for_a_latency_limit_too() {
     let limits = ["--limit", "peak utilization <= 80 %", "--limit", "mean task latency < 1 h"];
-    let sentence = with_task_duration("'100 s'", &limits).sentence;
-    assert!(sentence.contains("utilization may be off by 5."), "{sentence}");
+    assert_bottleneck(&with_task_duration("'100 s'", &limits), "agents", 125.0);
 }
 
 /// Each agent is an M/M/1 queue, which takes about a hundred tasks to reach its steady state.
@@ -71,7 +70,7 @@ fn a_permanent_fault_applies_from_the_start_of_the_run() {
 fn a_transient_outage_keeps_the_ceiling_and_is_a_caveat() {
     let answer = with_fault("of = 'hub', at = '57 min', lasts = '5 min'");
     assert_bottleneck(&answer, "hub", 800.0);
-    assert!(answer.sentence.contains("availability is 95"), "{}", answer.sentence);
+    assert!(answer.sentence.contains("The fault delays about"), "{}", answer.sentence);
 }
 
 /// A cycle takes 100 s + 10 s, plus 0.3 s at the hub. All clients start together, so the scenario's own duration of 330

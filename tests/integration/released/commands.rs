@@ -120,6 +120,20 @@ sections! {
     ]
 }
 
+/// The starts of commands whose only caveat was unfounded: a deadlock with a single pool, and short runs in an overload.
+/// Their list must now be empty, so it shows no fields.
+const WITH_UNFOUNDED_CAVEAT: [&str; 2] = [
+    "ceiling plan open.toml --scale 2 --require \"p95 latency < 60 s\" --format json",
+    "ceiling plan stored/traces.jsonl.gz stored/probe.jsonl.gz --scale 10 --replicates 2 --set duration=100s",
+];
+
+fn has_no_caveat(output: &Output) -> Result<(), String> {
+    let json: serde_json::Value =
+        serde_json::from_slice(&output.stdout).map_err(|error| error.to_string())?;
+    let caveats = &json["answers"][0]["caveats"];
+    if *caveats == serde_json::json!([]) { Ok(()) } else { Err(format!("the caveats are {caveats}")) }
+}
+
 fn repeat(release: &str, section: &str) {
     let sandbox = tempfile::tempdir().expect("a temporary directory");
     let (directory, source) = (sandbox.path(), in_repository(release));
@@ -135,8 +149,11 @@ fn repeat(release: &str, section: &str) {
             None => last = Some((line, run(line, directory))),
             Some(expectation) => {
                 let (command, output) = last.as_ref().expect("a command line comes first");
-                check(expectation, output, directory)
-                    .unwrap_or_else(|message| panic!("{command}\n{message}"));
+                let is_withdrawn = expectation.contains("caveats[]")
+                    && WITH_UNFOUNDED_CAVEAT.iter().any(|start| command.starts_with(start));
+                let result =
+                    if is_withdrawn { has_no_caveat(output) } else { check(expectation, output, directory) };
+                result.unwrap_or_else(|message| panic!("{command}\n{message}"));
             }
         }
     }

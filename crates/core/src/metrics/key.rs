@@ -207,7 +207,7 @@ metrics! {
         Fallbacks Burden "fallback_ratio" "1" "Fraction of the answered model calls that a fallback answers.";
         OversizedCalls Burden "oversized_calls_per_request" "1" "Attempts per request that a quota can never admit, because they are larger than the quota or because it is spent for good.";
         Rejected Loss "rejected_ratio" "1" "Fraction of the requests arriving in the window that admission control rejects. They also count in given_up_ratio.";
-        FirstTokenMean Lower "time_to_first_token_s_mean" "s" "Mean time from sending a call to a self-hosted model until its first token arrives, including queueing.";
+        FirstTokenMean Lower "time_to_first_token_s_mean" "s" "Mean time from sending a call until its first token arrives, including queueing. If any model is self-hosted, only its calls count. A call that states its `time` has none.";
         FirstTokenP50 Lower "time_to_first_token_s_p50" "s" "Median time to first token.";
         FirstTokenP90 Lower "time_to_first_token_s_p90" "s" "90th percentile of the time to first token.";
         FirstTokenP95 Lower "time_to_first_token_s_p95" "s" "95th percentile of the time to first token.";

@@ -11,6 +11,7 @@
 mod better;
 mod decision_record;
 mod error_trails;
+pub(crate) mod fault_report;
 mod hyper_log_log;
 mod intraclass;
 mod key;

@@ -28,18 +28,24 @@ pub struct Percentiles {
     count: u64,
 }
 
-impl Percentiles {
-    /// An empty collection with memory for the exact values. During a run, only the histogram is allocated, if it is
-    /// needed.
-    pub fn with_room() -> Self {
+impl Default for Percentiles {
+    fn default() -> Self {
         Percentiles {
-            exact: Vec::with_capacity(EXACT_COUNT_MAX + 1),
+            exact: Vec::new(),
             exact_count_end: EXACT_COUNT_MAX + 1,
             histogram: None,
             sum_ns: 0,
             max_ns: 0,
             count: 0,
         }
+    }
+}
+
+impl Percentiles {
+    /// An empty collection with memory for the exact values. During a run, only the histogram is allocated, if it is
+    /// needed.
+    pub fn with_room() -> Self {
+        Percentiles { exact: Vec::with_capacity(EXACT_COUNT_MAX + 1), ..Percentiles::default() }
     }
 
     /// Adds a value of `ns` nanoseconds.

@@ -2,6 +2,7 @@
 
 use serde::{Deserialize, Deserializer, Serialize, de};
 
+use super::fault_report::FaultReport;
 use super::ledger::CpuLedger;
 use super::model_use::{Deadlock, ExhaustedQuota, ModelUse};
 use super::queue_use::{Exhausted, QueueReport};
@@ -21,6 +22,8 @@ pub struct Figures {
     deadlock: Option<Deadlock>,
     exhausted: Option<Exhausted>,
     queues: QueueReport,
+    #[serde(default)]
+    faults: Option<Box<FaultReport>>,
     pub(super) observations: [Option<Observations>; Metric::PERCENTILES.len()],
     /// The distributions that version 0.1.0 does not have.
     pub(super) newer_observations: [Option<Observations>; 2],
@@ -38,6 +41,7 @@ impl Default for Figures {
             deadlock: None,
             exhausted: None,
             queues: QueueReport::default(),
+            faults: None,
             observations: Default::default(),
             newer_observations: Default::default(),
         }
@@ -140,6 +144,18 @@ impl Figures {
     #[doc(hidden)]
     pub fn set_queues(&mut self, queues: QueueReport) {
         self.queues = queues;
+    }
+
+    /// What the faults have done, if the run was compared with one without them.
+    #[doc(hidden)]
+    pub fn faults(&self) -> Option<&FaultReport> {
+        self.faults.as_deref()
+    }
+
+    /// Sets what the faults have done.
+    #[doc(hidden)]
+    pub fn set_faults(&mut self, faults: FaultReport) {
+        self.faults = Some(Box::new(faults));
     }
 
     /// Sets the values of several metrics.

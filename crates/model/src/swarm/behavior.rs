@@ -49,6 +49,8 @@ pub struct Behavior {
     pub conflict_retries: Vec<Option<RetryPolicy>>,
     /// The longest random delay of an arrival in a burst.
     pub burst_jitter: SimDuration,
+    /// The steps that take the durations and tokens of a log's rows.
+    pub logged_steps: Option<super::StepSet>,
     /// By lock or pool: the wait after which work is abandoned. Empty if all work waits without limit.
     pub unit_waits_max: Vec<Option<SimDuration>>,
     /// The database and the growth of results. Each run sets those of its topology.

@@ -15,7 +15,9 @@ use super::task_distributions::draw;
 use super::trace::{Spread, TraceRow};
 use super::{ArrivalPlan, Pace, Reading, Round, TaskLaw, TracePlan, WorkloadPlan};
 use crate::swarm::topics::Topics;
-use crate::swarm::{AgentId, Arrival, ClosedTask, Problem, Source, Task, Work, Workload, WorkloadError};
+use crate::swarm::{
+    AgentId, Arrival, ClosedTask, Problem, Source, StepSet, Task, Work, Workload, WorkloadError,
+};
 
 /// The tasks of one run.
 pub struct Generator<'a> {
@@ -39,7 +41,12 @@ pub struct Generator<'a> {
     topics: Topics,
     /// Whether each client starts at a random turn of a history that repeats.
     staggers_histories: bool,
+    /// The steps that take the work of a log's rows, and that work by arrival.
+    logged: Option<(StepSet, Vec<Option<LoggedWork>>)>,
 }
+
+/// The duration and the tokens of a log's row.
+type LoggedWork = (SimDuration, (u32, u32));
 
 impl<'a> Generator<'a> {
     /// Creates the generator of `plan` for a run with `seed` and `agent_count` agents.
@@ -65,6 +72,7 @@ impl<'a> Generator<'a> {
             queries: None,
             topics: Topics::default(),
             staggers_histories: false,
+            logged: None,
         };
         let topics = generator
             .catalogue_of_problems()
@@ -84,6 +92,19 @@ impl<'a> Generator<'a> {
     #[must_use]
     pub fn with_burst_jitter(self, jitter: SimDuration) -> Self {
         Generator { burst_jitter: (jitter, 0.0), ..self }
+    }
+
+    /// Gives these steps of each workflow the duration and the tokens of its row of the log.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with_logged_steps(self, steps: Option<StepSet>) -> Self {
+        Generator { logged: steps.map(|steps| (steps, Vec::new())), ..self }
+    }
+
+    /// The work that the log states for a step of the workflow with this arrival `number`.
+    fn logged_work(&self, number: u32, step: u16) -> Option<LoggedWork> {
+        let (_, rows) = self.logged.as_ref().filter(|(steps, _)| steps.contains(step))?;
+        *rows.get(number as usize)?
     }
 
     /// The delay of the arrival at `position` among the `count` of a burst. It is the least of the remaining delays.
@@ -108,6 +129,9 @@ impl<'a> Generator<'a> {
     }
 
     fn next_in_trace(&mut self, plan: &TracePlan) -> Result<Option<Arrival>, WorkloadError> {
+        if self.plan.backlog.is_some_and(|backlog| self.arrival_count >= backlog.job_count.into()) {
+            return Ok(None);
+        }
         let mut row = self.trace.as_mut().and_then(Iterator::next);
         if row.is_none() && plan.is_repeated {
             let mut trace = open_trace(plan, self.seed, self.arrival_count)?;
@@ -129,13 +153,13 @@ impl<'a> Generator<'a> {
     fn traced_work(&mut self, row: &TraceRow, named: Option<u8>) -> Work {
         let (block, number) = self.next_arrival_block();
         let kind = named.unwrap_or_else(|| self.plan.kinds.of(&block));
-        if row.work.is_none() && row.tokens.is_none() {
+        let by_tokens = row.tokens.map(|(input, output)| self.plan.task.trace_law.duration(input, output));
+        let logged = row.work.or(by_tokens).map(|solve| (solve, row.tokens.unwrap_or((0, 0))));
+        self.logged.iter_mut().for_each(|(_, rows)| rows.push(logged));
+        let Some((solve, (input_tokens, output_tokens))) = logged else {
             let problem = self.arrival_problem(&block, number);
             return Work { problem, ..self.work_of(kind, &block, self.round(number), 0) };
-        }
-        let (input_tokens, output_tokens) = row.tokens.unwrap_or((0, 0));
-        let by_tokens = || self.plan.task.trace_law.duration(input_tokens, output_tokens);
-        let solve = row.work.unwrap_or_else(by_tokens);
+        };
         let (key, round) = (block.draw(draw::KEY), self.round(number));
         let problem = match row.problem {
             // If the trace has no signature, the problem is not similar to any other.
@@ -255,7 +279,13 @@ impl Workload for Generator<'_> {
 
     fn step_work_of(&self, client: u32, number: u32, step_and_kind: (u16, u8)) -> Work {
         let (step, kind) = step_and_kind;
-        self.drawn_step(client, number, kind, step, u32::from(step) + 1)
+        let drawn = self.drawn_step(client, number, kind, step, u32::from(step) + 1);
+        match self.logged_work(number, step) {
+            Some((solve, (input_tokens, output_tokens))) => {
+                Work { solve, input_tokens, output_tokens, ..drawn }
+            }
+            None => drawn,
+        }
     }
 
     fn subagent_work(&self, task: &Task, step: u16) -> Work {
@@ -269,6 +299,7 @@ impl Workload for Generator<'_> {
 
     fn solve_anew(&self, work: &Work, step: Option<u16>, draw: u64) -> SimDuration {
         match step {
+            Some(step) if self.logged.as_ref().is_some_and(|(steps, _)| steps.contains(step)) => work.solve,
             Some(step) => self.plan.step_distributions(work.kind, step).solve_anew(work, draw),
             None if matches!(self.plan.arrivals, ArrivalPlan::Trace(_)) => work.solve,
             None => self.distributions(work.kind).solve_anew(work, draw),

@@ -149,8 +149,8 @@ impl WorkloadPlan {
         self.catalogue.is_some() || matches!(&self.arrivals, ArrivalPlan::Trace(trace) if trace.has_problems)
     }
 
-    /// The trace, if it determines the work of each task. A trace that starts multi-step workflows provides only
-    /// arrival times.
+    /// The trace, if it determines the work of each task. In a workflow, one step has the means of that
+    /// work as its own.
     fn recorded(&self) -> Option<&TracePlan> {
         match &self.arrivals {
             ArrivalPlan::Trace(trace) if trace.has_work && self.blueprint.is_a_task_alone() => Some(trace),

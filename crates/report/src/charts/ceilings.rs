@@ -59,7 +59,7 @@ fn ceilings(study: &CeilingStudy<'_>) -> Option<Chart> {
         Searched::Agents if study.is_of_replayed_load() => {
             (axis("users".to_owned(), Unit::Count), "Users supported by each topology".to_owned())
         }
-        Searched::Load(key) if study.is_of_replayed_load() => (
+        Searched::Load(key) if study.is_of_requests() => (
             axis("requests".to_owned(), Unit::Named(key.unit.clone())),
             "Load supported by each topology".to_owned(),
         ),

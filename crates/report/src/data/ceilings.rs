@@ -235,10 +235,10 @@ pub fn evaluations(study: &CeilingStudy<'_>) -> Dataset {
         .number(
             "duration_s",
             "s",
-            "End of the measurement window, if the scenario sets `duration`.",
+            "End of the measurement window, unless it is that of a log or a backlog.",
             |(_, one)| {
-                let scenario = &study.loaded.scenario;
-                scenario.horizon.duration.is_some().then(|| one.closes_s(scenario))
+                let scenario = &*study.loaded.scenario.long_enough();
+                scenario.duration_min().map(|_| one.closes_s(scenario))
             },
         )
         .newer_metrics(|(_, one), metric| mean(one, metric))

@@ -145,7 +145,11 @@ impl<'a> SweepStudy<'a> {
             let scenario = own.as_ref().map_or(&self.first().loaded.scenario, |own| &own.scenario);
             Ruling::of_cells(&all[index], all, scenario, &self.results[combination])
         };
-        (self.loaded.words(combination), found.map_or_else(read, |found| vec![found]))
+        let mut rulings = found.map_or_else(read, |found| vec![found]);
+        if self.first().loaded.scenario.has_agents_as_needed() {
+            rulings.iter_mut().for_each(|ruling| ruling.agent_counts.clear());
+        }
+        (self.loaded.words(combination), rulings)
     }
 }
 

@@ -73,6 +73,14 @@ fn document(
         HASHED: hashes.collect::<Map<_, _>>(),
         "resolved_scenario": resolved,
     });
+    let scenario = &study.loaded.scenario;
+    if scenario.chooses_length() {
+        let length = |count: &u32| {
+            let warm_up_s = scenario.horizon.warm_up.unwrap_or_default().as_s();
+            json!({ "agents": count, "warm_up_s": warm_up_s, "duration_s": scenario.closes_at(*count).as_s() })
+        };
+        document["run_lengths"] = scenario.agent_counts.iter().map(length).collect();
+    }
     if let Some(precision) = precision {
         document["precision"] = json!({
             "half_width_ratio_max": precision.half_width_ratio_max,

@@ -32,6 +32,7 @@ impl SweepStudy<'_> {
         self.visit(|_, study| {
             for topology in study.topologies() {
                 let sizes = study.supported_sizes(topology);
+                let is_of_load = study.loaded.scenario.has_agents_as_needed();
                 let bounds = sizes.answer().map(|answer| answer.ceiling).unwrap_or_default();
                 let with = |support: Support| {
                     let sizes = sizes.all.iter().filter(|size| {
@@ -44,8 +45,8 @@ impl SweepStudy<'_> {
                     is_projected: false,
                     combination: self.loaded.words(index),
                     topology: study.loaded.scenario.topologies[topology].name.clone(),
-                    unit: study.size_noun().to_owned(),
-                    is_needed: !sizes.grows,
+                    unit: if is_of_load { "times its load" } else { study.size_noun() }.to_owned(),
+                    is_needed: !sizes.grows && !is_of_load,
                     ceiling: bounds.value,
                     is_interpolated: bounds.value.is_some() && sizes.found.is_none(),
                     variable: Variable::Count,

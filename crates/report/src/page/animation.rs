@@ -77,7 +77,10 @@ impl Animation {
     /// Fails if the topology does not exist, if the scenario cannot have `agent_count` agents, if no task completes, or
     /// if the run is too large.
     pub(super) fn of(scenario: &Model, topology: usize, agent_count: u32) -> Result<Animation, String> {
-        let (scenario, seconds) = shortened(scenario);
+        let (mut scenario, seconds) = shortened(scenario);
+        let own = scenario.topologies.get(topology).filter(|_| scenario.has_agents_as_needed());
+        let agent_count = own.map_or(agent_count, |own| scenario.first_spare_count(own));
+        scenario.omitted_agents = None;
         if agent_count == 0 || !scenario.can_hold(agent_count) {
             return Err(format!("this scenario cannot run with {}", agents(agent_count)));
         }
@@ -167,8 +170,8 @@ fn shortened(scenario: &Model) -> (Model, f64) {
     };
     let mut short = scenario.clone();
     let length = failures::bring_forward(&mut short, SimDuration::from_s(STEP_COUNT * step_s.max(0.01)));
-    let length = scenario.horizon.duration.map_or(length, |duration| duration.min(length));
-    short.horizon.duration = scenario.horizon.duration.map(|_| length);
+    let length = scenario.duration_min().map_or(length, |duration| duration.min(length));
+    short.horizon.duration = scenario.duration_min().map(|_| length);
     short.horizon.warm_up = Some(SimDuration::ZERO);
     short.horizon.drain = Some(length.scaled(DRAIN_FACTOR));
     short.budget.events = scenario.budget.events.min(EVENT_COUNT_MAX);

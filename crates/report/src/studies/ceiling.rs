@@ -85,6 +85,11 @@ impl<'a> CeilingStudy<'a> {
         Axis::of_search(&self.loaded.scenario, &self.searched)
     }
 
+    /// Whether the search is over a rate of requests.
+    pub(crate) fn is_of_requests(&self) -> bool {
+        matches!(self.axis(), Axis::Requests { .. })
+    }
+
     /// Whether the search is over the load of a replay: its users, or its arrival rate.
     pub(crate) fn is_of_replayed_load(&self) -> bool {
         self.axis().is_of_recorded_load(&self.loaded.scenario)

@@ -97,7 +97,7 @@ fn value_heading(study: &CeilingStudy<'_>) -> String {
     match &study.searched {
         Searched::Agents if study.ceilings.iter().all(|row| row.found.is_need) => "agents needed".to_owned(),
         Searched::Agents => format!("ceiling ({})", study.size_noun()),
-        Searched::Load(_) if study.is_of_replayed_load() => "ceiling (requests)".to_owned(),
+        Searched::Load(_) if study.is_of_requests() => "ceiling (requests)".to_owned(),
         Searched::Load(key) => format!("ceiling ({})", short_key(&key.key)),
         Searched::Need(key, _) => format!("{} needed", short_key(&key.key)),
     }

@@ -1,4 +1,4 @@
-//! The table of results for each kind of work and each arrival phase.
+//! The table of results for each kind of work and each period.
 
 use ceiling_core::metrics::MetricKey;
 use ceiling_numbers::RateUnit;
@@ -17,7 +17,7 @@ const COLUMNS: [(&str, MetricKey, Notation); 4] = [
 
 /// Formats a row per cell and group. A trailing empty column keeps the numbers right-aligned.
 pub(super) fn groups_table(study: &RunStudy<'_>, rate_unit: RateUnit) -> Option<String> {
-    let names = study.loaded.scenario.workload.groups();
+    let names = study.loaded.scenario.group_names();
     if names.is_empty() {
         return None;
     }
@@ -35,7 +35,7 @@ pub(super) fn groups_table(study: &RunStudy<'_>, rate_unit: RateUnit) -> Option<
                 let estimate = own.estimate_of(metric);
                 estimate.map_or_else(|| "–".to_owned(), |estimate| notation.short_estimate(estimate))
             };
-            let size = cell.cell.agent_count.to_string();
+            let size = study.size_label(cell);
             let first = [study.topology_name(cell).to_owned(), size, name.clone()];
             first.into_iter().chain(columns.map(field)).chain([String::new()]).collect()
         })

@@ -7,7 +7,7 @@ use ceiling_study::answer::{self, Answer, failed_ratio};
 use ceiling_study::judge::{Caveat, Support};
 use ceiling_study::search::{SizeJudgement, SupportedSizes};
 use ceiling_wording::ceiling_value::CeilingValue;
-use ceiling_wording::faults::delayed;
+use ceiling_wording::faults::tasks;
 use ceiling_wording::form::LineRecord;
 use ceiling_wording::notation::Notation;
 use ceiling_wording::outlook::load_at;
@@ -122,7 +122,7 @@ impl Row {
                 cost(study, size),
                 wrong_answers(size),
             ],
-            faults: faults(size),
+            faults: faults(size, terms),
             ceiling: finding.at.filter(|_| finding.is_estimated() && sizes.grows).zip(throughput_hz),
             bottleneck: resource.map(|resource| Bottleneck {
                 name: terms.resource(resource),
@@ -238,9 +238,9 @@ fn wrong_answers(size: &SizeJudgement<'_>) -> Tile {
     }
 }
 
-fn faults(size: &SizeJudgement<'_>) -> Option<Tile> {
-    let after = size.judgement.caveats.iter().find_map(|caveat| match caveat {
-        Caveat::Faults(impact) => impact.after.filter(|after| !after.is_recurring),
+fn faults(size: &SizeJudgement<'_>, terms: &Terms) -> Option<Tile> {
+    let (after, loss) = size.judgement.caveats.iter().find_map(|caveat| match caveat {
+        Caveat::Faults(impact) => Some((impact.after.filter(|after| !after.is_recurring)?, impact.loss)),
         _ => None,
     })?;
     let value = match after.normal_after_s {
@@ -248,13 +248,7 @@ fn faults(size: &SizeJudgement<'_>) -> Option<Tile> {
         Some(0.0) => "stays normal".to_owned(),
         Some(time_s) => format!("normal after {}", duration(rounded(time_s, 2))),
     };
-    let failed_ratio: f64 =
-        [MetricKey::Lost, MetricKey::GivenUp].into_iter().filter_map(|metric| mean(size, metric)).sum();
-    let failed =
-        if failed_ratio > 0.0 { format!(", and {} fail", percent(failed_ratio)) } else { String::new() };
-    let available = mean(size, MetricKey::Availability).filter(|ratio| *ratio < 1.0);
-    let available = available
-        .map(|ratio| format!("{} available; ", Notation::Percent.number(ratio, 3)))
-        .unwrap_or_default();
-    Some(Tile::new("faults", value, format!("{available}{} are delayed{failed}", delayed(after))))
+    let lost = loss.map(|loss| format!(", and loses {}", tasks(loss.count, loss.tally, terms)));
+    let delayed = tasks(after.delayed_count, after.tally, terms);
+    Some(Tile::new("faults", value, format!("delays {delayed}{}", lost.unwrap_or_default())))
 }

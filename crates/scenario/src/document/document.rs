@@ -3,6 +3,7 @@
 use std::cell::{OnceCell, RefCell};
 
 use serde::de::DeserializeOwned;
+use toml::Table;
 
 use super::decode::{self, Draft};
 use super::error::Place;
@@ -27,12 +28,14 @@ pub struct Document {
 impl Document {
     /// Parses the text of `sources` and applies the overrides.
     pub fn read(sources: Sources) -> Self {
-        Self::with_schema(sources, || &serde_json::Value::Null)
+        Self::with_schema(sources, || &serde_json::Value::Null, &Table::new())
     }
 
-    /// Like `read`. With the schema, overrides can create missing tables in the elements of a list.
-    pub(crate) fn with_schema(sources: Sources, schema: SchemaSource) -> Self {
+    /// Like `read`. With the schema, overrides can create missing tables in the elements of a list. The text gets those
+    /// top-level keys of `defaults` that it lacks, so that overrides can change them too.
+    pub(crate) fn with_schema(sources: Sources, schema: SchemaSource, defaults: &Table) -> Self {
         let (mut tree, mut recovery) = syntax::read(sources.text());
+        tree.add_missing_entries(defaults);
         let assignments = overrides::parse_all(&sources, &mut recovery);
         if !recovery.is_unreadable {
             overrides::apply_all(&assignments, &mut tree, &mut recovery, schema);

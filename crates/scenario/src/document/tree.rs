@@ -81,6 +81,13 @@ impl Tree {
         tree
     }
 
+    /// Adds the entries of `table` whose keys the root lacks.
+    pub(super) fn add_missing_entries(&mut self, table: &Table) {
+        let mut missing = table.clone();
+        missing.retain(|key, _| self.entry(Self::ROOT, key).is_none());
+        self.add_entries(Self::ROOT, &missing);
+    }
+
     fn add_entries(&mut self, id: NodeId, table: &Table) {
         for (key, value) in table {
             let node = self.add_entry(id, key, &(0..0));

@@ -21,7 +21,7 @@ pub(crate) const AGENT_COUNT_MAX: u32 = 4_000_000;
 #[schemars(rename = "Ceiling")]
 pub struct CeilingFile {
     /// The requirements (SLOs or SLAs). Each is a metric, an operator (`<`, `<=`, `>` or `>=`) and a value, such as
-    /// `"p99 coordination latency < 30 s"`. In `"efficiency >= 50 %"`, efficiency is the throughput of N agents divided
+    /// `"p99 coordination latency < 30 s"`. It may start with a kind of work, or end with `during` and a phase or `the fault`. In `"efficiency >= 50 %"`, efficiency is the throughput of N agents divided
     /// by N times the throughput per agent at the smallest possible agent count. Default: peak utilization of at most
     /// 80 %, or the deadline of the backlog if it has one.
     #[serde(rename(deserialize = "requirements"), alias = "limits")]
@@ -101,11 +101,13 @@ pub(crate) fn question(scenario: &ScenarioFile, findings: &mut Findings) -> Ceil
         file.limits = vec![format!("{metric} <= {deadline}")];
     }
     let names: Vec<&str> = scenario.topology.iter().map(|topology| topology.name.as_str()).collect();
+    let groups = scenario.groups();
     let mut limits = Vec::new();
     for (index, text) in file.limits.iter().enumerate() {
         // With the names, the error can say that a topology is out of place.
-        let with_names = |error| Requirement::parse(text, &names).map_or(Err(error), Requirement::into_limit);
-        match Limit::from_text(text).or_else(with_names) {
+        let with_names =
+            |error| Requirement::parse(text, &names, &groups).map_or(Err(error), Requirement::into_limit);
+        match Requirement::parse(text, &[], &groups).and_then(Requirement::into_limit).or_else(with_names) {
             Ok(limit) => limits.push(limit),
             Err(error) => findings.report(error.at(format!("ceiling.limits[{index}]"))),
         }

@@ -9,6 +9,7 @@ use serde::de::{self, Visitor};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 use super::ScenarioFile;
+use super::workload::ArrivalsFile;
 
 /// The time at the start of a run that is excluded from measurement.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -23,10 +24,11 @@ pub enum WarmUp {
 impl ScenarioFile {
     /// Returns the warm-up, or `None` if it must be detected.
     ///
-    /// `auto` means zero if the scenario has a backlog, phases or a one-time fault. A backlog is measured from the
-    /// start, and detection would treat the first phase, or the time before the fault, as warm-up.
+    /// `auto` means zero if the scenario has a backlog, a log, phases or a one-time fault. A backlog and a log are
+    /// measured from the start, and detection would treat the first phase, or the time before the fault, as warm-up.
     pub(crate) fn known_warm_up(&self) -> Option<SimDuration> {
         let changes = self.workload.backlog.is_some()
+            || matches!(self.workload.arrivals, ArrivalsFile::Trace(_))
             || !self.workload.phase.is_empty()
             || self.fault.iter().any(|fault| fault.at.is_some());
         match self.warm_up {

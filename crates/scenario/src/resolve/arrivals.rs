@@ -61,6 +61,21 @@ pub(crate) fn backlog(scenario: &ScenarioFile, findings: &mut Findings) -> Optio
     Some(Backlog { job_count: file.jobs.get(), deadline: file.deadline })
 }
 
+/// The backlog that a log is if all its jobs arrive at once.
+pub(crate) fn backlog_of_log(
+    scenario: &ScenarioFile,
+    arrivals: &ArrivalPlan,
+    files: &mut dyn ScenarioFiles,
+) -> Option<Backlog> {
+    let (ArrivalsFile::Trace(file), ArrivalPlan::Trace(trace)) = (&scenario.workload.arrivals, arrivals)
+    else {
+        return None;
+    };
+    let name = file.file.as_ref().filter(|_| trace.period.is_zero())?;
+    let row_count = files.scan(name, file.format, &trace.open).ok()?.row_count;
+    Some(Backlog { job_count: u32::try_from(row_count).unwrap_or(u32::MAX), deadline: None })
+}
+
 /// Validates the phases, which vary the arrival rate.
 pub(crate) fn phases(scenario: &ScenarioFile, findings: &mut Findings) -> Phases {
     const AT: &str = "workload.phase";
@@ -244,9 +259,9 @@ fn trace_arrivals(
     let gap = summary.rate_hz.map_or(SimDuration::ZERO, |hz| SimDuration::from_s(1.0 / hz));
     // It also waits at least one `quantum`, over which the last arrivals are spread.
     let period = summary.span + gap.max(file.quantum);
-    if period.is_zero() {
+    if period.is_zero() && file.repeat {
         let error = Mistake::new("the trace has zero length: all its arrivals are at its start").at(at);
-        findings.report(error.help("use a trace with at least two different timestamps"));
+        findings.report(error.help("remove `repeat`, or use a trace with at least two different timestamps"));
         return None;
     }
     let mut plan = TracePlan {
@@ -254,7 +269,7 @@ fn trace_arrivals(
         recorded_for: file.recorded_for.map(Positive::get),
         speed: file.speed.get(),
         is_repeated: file.repeat,
-        rate_hz: summary.row_count as f64 / period.as_s(),
+        rate_hz: if period.is_zero() { 0.0 } else { summary.row_count as f64 / period.as_s() },
         solve_s_mean: traced_solve_s_mean(&summary, &token_law(&scenario.workload.tokens)),
         has_work: summary.work_s_mean.is_some() || summary.input_tokens_mean.is_some(),
         has_tokens: summary.input_tokens_mean.is_some(),
@@ -262,7 +277,7 @@ fn trace_arrivals(
         quantum: file.quantum,
         period,
     };
-    if summary.begins_at >= first_arrival_limit(scenario, &plan, summary.span) {
+    if period.is_zero() || summary.begins_at >= first_arrival_limit(scenario, &plan, summary.span) {
         plan.open = from_first_row(plan.open);
     }
     Some(ArrivalPlan::Trace(plan))

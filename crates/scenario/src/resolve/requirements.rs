@@ -3,6 +3,7 @@
 use crate::Loaded;
 use crate::document::{Findings, Mistake};
 use crate::file::ScenarioFile;
+use crate::file::workload::ArrivalsFile;
 use crate::limit::{Limit, Limited};
 use crate::requirement::{Quantity, Requirement};
 use crate::statement::{Bound, Bounds, Measure, REQUIRE, Sizes, Statement, StatementKind, Subject};
@@ -15,7 +16,7 @@ pub(super) fn requirements(file: &ScenarioFile, findings: &mut Findings) -> Vec<
     let mut all = Vec::new();
     for (index, text) in file.require.iter().enumerate() {
         let path = format!("{REQUIRE}[{index}]");
-        match checked(text, file) {
+        match checked(text, file, false) {
             Ok(requirement) => all.extend(expectations(&requirement, file, &path, findings.line(&path))),
             Err(error) => findings.report(error.at(path)),
         }
@@ -24,10 +25,10 @@ pub(super) fn requirements(file: &ScenarioFile, findings: &mut Findings) -> Vec<
 }
 
 impl Loaded {
-    /// The topology and the limit of a requirement such as `"hub p95 latency < 60 s"`. Returns `None` for any other form.
+    /// The topology, if any, and the limit of a requirement such as `"hub p95 latency < 60 s"`. Returns `None` for any other form.
     #[doc(hidden)]
-    pub fn limit_of_topology(&self, text: &str) -> Option<(usize, Limit)> {
-        checked(text, &self.file).ok()?.limit_of_topology()
+    pub fn limit_of_topology(&self, text: &str) -> Option<(Option<usize>, Limit)> {
+        checked(text, &self.file, true).ok()?.limit_of_topology()
     }
 
     /// The entries of `require` that apply `text` to the `chosen` topologies, or to all if there are none.
@@ -36,7 +37,7 @@ impl Loaded {
     /// Fails if `text` is no valid requirement on this scenario. The error has no location.
     #[doc(hidden)]
     pub fn requirement_entries(&self, text: &str, chosen: &[&str]) -> Result<Vec<String>, Mistake> {
-        let requirement = checked(text, &self.file)?;
+        let requirement = checked(text, &self.file, false)?;
         if requirement.quantity == Quantity::RecoveryCeiling && !self.scenario.grows_with_agents() {
             return Err(
                 Mistake::new("the load is fixed, so there is no ceiling").help("require \"recovers\"")
@@ -57,9 +58,10 @@ impl Loaded {
     }
 }
 
-fn checked(text: &str, file: &ScenarioFile) -> Result<Requirement, Mistake> {
+/// Parses `text` as a check of the scenario's runs or, if it `is_limit`, as a part of a search.
+fn checked(text: &str, file: &ScenarioFile, is_limit: bool) -> Result<Requirement, Mistake> {
     let names: Vec<&str> = file.topology.iter().map(|topology| topology.name.as_str()).collect();
-    let requirement = Requirement::parse(text, &names)?;
+    let requirement = Requirement::parse(text, &names, &file.groups())?;
     let Requirement { topology, quantity, other, agent_count, .. } = requirement;
     let (message, help) = match agent_count {
         _ if other.is_some() && (topology == other || names.len() == 1) => {
@@ -76,6 +78,15 @@ fn checked(text: &str, file: &ScenarioFile) -> Result<Requirement, Mistake> {
                 "write \"recovery ceiling >= 200\"",
             )
         }
+        None if is_count_searched(file)
+            && matches!(quantity, Quantity::Limited(_) | Quantity::Recovers)
+            && !is_limit =>
+        {
+            (
+                "it needs an agent count, but `agents` is missing".to_owned(),
+                "set `agents`, or move it to `ceiling.requirements`",
+            )
+        }
         _ if quantity == Quantity::Recovers => return Ok(requirement),
         Some(_) if !matches!(quantity, Quantity::Limited(_)) => {
             ("`at` applies only to a metric".to_owned(), "remove the agent count")
@@ -88,13 +99,20 @@ fn checked(text: &str, file: &ScenarioFile) -> Result<Requirement, Mistake> {
     Err(Mistake::new(message).help(help))
 }
 
+/// Whether the file asks for its agent count, so that it has no load at which a metric could be checked.
+fn is_count_searched(file: &ScenarioFile) -> bool {
+    file.agents.is_empty()
+        && (file.workload.is_backlog_only() || matches!(file.workload.arrivals, ArrivalsFile::Closed(_)))
+}
+
 fn expectations(
     requirement: &Requirement,
     file: &ScenarioFile,
     path: &str,
     line: Option<usize>,
 ) -> Vec<Statement> {
-    let Requirement { topology, quantity, relation, level, other, agent_count, ref text } = *requirement;
+    let Requirement { topology, quantity, relation, level, other, agent_count, ref of, ref text } =
+        *requirement;
     let largest_count = file.agents.iter().map(|count| count.get()).max();
     let level =
         agent_count.or(largest_count).filter(|_| quantity == Quantity::Recovers).map_or(level, f64::from);
@@ -117,7 +135,7 @@ fn expectations(
         why: None,
         measure,
         subject: other.map_or(Subject::Topology(own), |other| Subject::Ratio(own, other)),
-        group: None,
+        group: of.as_ref().map(|group| group.index),
         sizes: sizes.clone().unwrap_or(Sizes::Between(1, u32::MAX)),
         at: Vec::new(),
         bounds: Bounds { lower, upper },

@@ -6,7 +6,7 @@ use crate::file::statement::StatementFile;
 use crate::sweep::axes::Axis;
 use crate::sweep::value::SweptValue;
 
-/// Resolves `of` to an index into the kinds, followed by the phases. Returns `Some(None)` if `of` is not set, and
+/// Resolves `of` to the index of a group. Returns `Some(None)` if `of` is not set, and
 /// `None` if the name is unknown.
 pub(super) fn stated_group(
     file: &ScenarioFile,
@@ -15,17 +15,13 @@ pub(super) fn stated_group(
     findings: &mut Findings,
 ) -> Option<Option<usize>> {
     let Some(asked) = &stated.of else { return Some(None) };
-    let workload = &file.workload;
-    let kinds = workload.kind.iter().map(|kind| kind.name.clone());
-    let phases = workload.phase.iter().enumerate();
-    let phases = phases.map(|(index, phase)| phase.name.clone().unwrap_or(format!("phase {}", index + 1)));
-    let names: Vec<String> = kinds.chain(phases).collect();
+    let names: Vec<String> = file.groups().into_iter().map(|group| group.name).collect();
     let index = names.iter().position(|name| name == asked);
     if index.is_none() {
         let names: Vec<&str> = names.iter().map(String::as_str).collect();
         let error = Mistake::new(format!("there is no kind of work or phase named `{asked}`"));
         let help = match names.is_empty() {
-            true => "remove `of`: the workload has no kinds or phases".to_owned(),
+            true => "remove `of`: the scenario has no kinds, phases or faults".to_owned(),
             false => suggest::remedy(asked, &names),
         };
         findings.report(error.at(format!("{path}.of")).help(help));

@@ -9,6 +9,7 @@ use ceiling_model::swarm::{Assignment, ContextFlow, Retry, Transport};
 use super::samplers::with_samplers;
 use crate::Topology;
 use crate::document::{Findings, Mistake};
+use crate::file::workload::ArrivalsFile;
 use crate::file::{ScenarioFile, TopologyFile, TransportFile};
 use crate::files::ScenarioFiles;
 
@@ -84,7 +85,9 @@ fn assignment(file: &ScenarioFile, index: usize, findings: &mut Findings) -> Ass
         let slots = file.admission.and_then(|admission| admission.max_in_progress);
         let has_slots =
             slots.is_some_and(|slots| u64::from(slots.get()) <= SLOTS_PER_AGENT_MAX * agent_count);
-        let binds_late = file.recording.is_some() || (has_slots && !needs_own_agent);
+        let is_as_needed =
+            file.agents.is_empty() && !matches!(file.workload.arrivals, ArrivalsFile::Closed(_));
+        let binds_late = file.recording.is_some() || is_as_needed || (has_slots && !needs_own_agent);
         return if binds_late && supported.contains(&Assignment::AnyIdle) {
             Assignment::AnyIdle
         } else {

@@ -6,7 +6,7 @@ use ceiling_core::random::{Distribution, Sampler};
 use ceiling_model::swarm::HeldResources;
 use ceiling_model::workload::{Epoch, History, Prices, Round, Solve, TaskLaw, TokenLaw, WorkloadPlan};
 
-use super::arrivals::{arrivals, backlog, phases};
+use super::arrivals::{arrivals, backlog, backlog_of_log, phases};
 use super::kinds::kinds;
 use super::knowledge::catalogue;
 use super::records::records;
@@ -61,9 +61,10 @@ pub(crate) fn workload(
     kinds.0.iter_mut().zip(steps_of_kinds).for_each(|(kind, steps)| kind.steps = steps);
     let held = HeldResources { laws: resources(scenario, findings, files), needs, of_workflows };
     let records = records(scenario, findings);
+    let arrivals = arrivals?;
     let plan = WorkloadPlan {
-        arrivals: arrivals?,
-        backlog,
+        backlog: backlog.or_else(|| backlog_of_log(scenario, &arrivals, files)),
+        arrivals,
         phases,
         kinds,
         task,

@@ -259,11 +259,17 @@ pub(crate) fn check(
     check_document(&document(sources), default_name, &mut cached)
 }
 
+/// The topology of a file that has none.
+const DEFAULT_TOPOLOGY: &str =
+    r#"topology = [{ name = "app", coordination.independent = {}, assignment = "any_idle" }]"#;
+
 /// Parses the text of a scenario and applies its overrides.
 pub(super) fn document(sources: Sources) -> Document {
     static SCHEMA: LazyLock<serde_json::Value> =
         LazyLock::new(|| schemars::schema_for!(ScenarioFile).to_value());
-    Document::with_schema(sources, || &SCHEMA)
+    static DEFAULTS: LazyLock<toml::Table> =
+        LazyLock::new(|| DEFAULT_TOPOLOGY.parse().expect("the default is valid TOML"));
+    Document::with_schema(sources, || &SCHEMA, &DEFAULTS)
 }
 
 fn check_document(
@@ -308,7 +314,8 @@ fn check_document(
         draft.finish(|file, findings| {
             super::input_ranges::mistakes(file).into_iter().for_each(|error| findings.report(error));
             let statements = statements(file, findings);
-            let sizes: Vec<u32> = file.agents.iter().map(|count| count.get()).collect();
+            let mut sizes: Vec<u32> = file.agents.iter().map(|count| count.get()).collect();
+            sizes.resize(sizes.len().max(1), 1);
             let mut paths = axes.list.iter().map(Axis::values_path);
             let is_overridden = paths.any(|path| findings.is_from_command_line(&path));
             if !is_overridden && !findings.is_from_command_line("agents") {
@@ -356,8 +363,8 @@ fn has_required_cells(statement: &Statement, axes: &Axes, selected: &[u32], size
     }
 }
 
-/// Returns the combinations that run with at least one of the agent counts in `sizes`. If `sizes` is empty, which is
-/// reported separately, it returns all of them.
+/// Returns the combinations that run with at least one of the agent counts in `sizes`. If `sizes` is empty, it
+/// returns all of them.
 fn selected(axes: &Axes, sizes: &[u32]) -> Vec<u32> {
     let is_selected = |combination: &u32| {
         let indices = axes.indices(*combination as usize);

@@ -25,6 +25,7 @@ impl SweepSize {
                 file.agents.iter().filter(|size| axes.keeps(&indices, size.get())).count() as u64
             };
             let cells_per_topology = match axes.skip.is_empty() && axes.only.is_empty() {
+                _ if file.agents.is_empty() => axes.raw_count() as u64,
                 true => axes.raw_count() as u64 * file.agents.len() as u64,
                 false => (0..axes.raw_count()).map(kept_sizes).sum(),
             };

@@ -8,6 +8,7 @@ use super::task_ends::{Ending, TaskEnd, TaskEnds};
 const DELAY_RATIO_MIN: f64 = 0.1;
 
 /// The tasks that the run without faults completes.
+#[derive(Clone)]
 pub(super) struct Pairs {
     /// In the order of their ends in the run with faults.
     pub(super) tasks: Vec<Pair>,

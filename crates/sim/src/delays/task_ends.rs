@@ -1,5 +1,7 @@
 //! Records when and how the tasks of a run end.
 
+use std::ops::RangeInclusive;
+
 use ceiling_core::kernel::SimTime;
 use ceiling_core::random::mixed;
 use ceiling_model::swarm::Task;
@@ -21,6 +23,7 @@ pub(crate) struct TaskEnds {
 pub(super) struct TaskEnd {
     /// A hash of the task's client and number, which identifies it in both runs.
     pub(super) key: u64,
+    pub(super) client: u32,
     pub(super) arrived_at: SimTime,
     pub(super) ended_at: SimTime,
     pub(super) ending: Ending,
@@ -41,11 +44,27 @@ impl TaskEnds {
         if !is_sampled(key, self.halving_count) {
             return;
         }
-        self.ends.push(TaskEnd { key, arrived_at: task.released_at, ended_at: now, ending });
+        self.ends.push(TaskEnd {
+            key,
+            client: task.client(),
+            arrived_at: task.released_at,
+            ended_at: now,
+            ending,
+        });
         if self.ends.len() > TASK_COUNT_MAX {
             self.halving_count += 1;
             self.ends.retain(|end| is_sampled(end.key, self.halving_count));
         }
+    }
+
+    /// The number of tasks that each sampled one stands for.
+    pub(super) fn weight(&self) -> f64 {
+        (1_u64 << self.halving_count) as f64
+    }
+
+    /// The number of tasks that have ended within `span`.
+    pub(super) fn count_in(&self, span: &RangeInclusive<SimTime>) -> f64 {
+        self.weight() * self.ends.iter().filter(|end| span.contains(&end.ended_at)).count() as f64
     }
 
     /// The sampled tasks, in the order of their ends.

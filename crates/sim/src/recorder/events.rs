@@ -11,12 +11,30 @@ use crate::delays::Ending;
 use crate::latency_record::LatencyRecord;
 
 impl StandardRecorder {
-    /// Returns the latency records for the kind of `task` and for the arrival phase at time `at`.
+    /// Returns the latency records for the kind of `task` and for the periods that include `at`.
     fn groups_of(&mut self, task: &Task, at: SimTime) -> impl Iterator<Item = &mut LatencyRecord> {
         let kind = Some(usize::from(task.work.kind)).filter(|kind| *kind < self.kind_count);
         let phase = self.phases.at(at).map(|phase| self.kind_count + phase);
-        let is_own = move |index: usize| Some(index) == kind || Some(index) == phase;
+        let fault = self.is_in_fault(at).then(|| self.groups.len() - 1);
+        let is_own = move |index: usize| [kind, phase, fault].contains(&Some(index));
         self.groups.iter_mut().enumerate().filter(move |(index, _)| is_own(*index)).map(|(_, group)| group)
+    }
+
+    fn is_in_fault(&self, at: SimTime) -> bool {
+        self.fault_period.as_ref().is_some_and(|period| period.contains(at))
+    }
+
+    /// Records that a task of the window has failed. It also counts for a fault that has interrupted it.
+    fn record_failure(&mut self, task: &Task, fate: Fate) {
+        self.groups_of(task, task.released_at).for_each(|group| group.record_failure(fate));
+        let is_in_fault = self.is_in_fault(task.released_at);
+        if let Some(completions) = self.completions.as_mut().filter(|_| is_in_fault) {
+            completions.arrivals_in_faults[1] += 1;
+        }
+        if !is_in_fault && self.fault_period.as_ref().is_some_and(|one| one.has_begun_since(task.released_at))
+        {
+            self.groups.last_mut().into_iter().for_each(|group| group.record_failure(fate));
+        }
     }
 
     /// Records the latency of a task that arrived in the window and has completed or been censored.
@@ -65,6 +83,9 @@ impl Recorder for StandardRecorder {
         self.released_in_window += u64::from(self.window.contains(now));
         if let Some(backlog) = &mut self.backlog {
             backlog.note_released(now);
+        }
+        if let Some(completions) = &mut self.completions {
+            completions.note_released(now);
         }
         if let Some(timeline) = &mut self.timeline {
             timeline.count_released(now);
@@ -170,12 +191,13 @@ impl Recorder for StandardRecorder {
     }
 
     fn on_lost(&mut self, now: SimTime, task: &Task, fate: Fate) {
-        self.completions.iter_mut().for_each(|all| all.tasks.note(now, task, Ending::Lost));
+        self.completions.iter_mut().for_each(|all| all.note_failed(now, task));
         self.losses.ended_count += u64::from(self.window.contains(now));
         self.backlog.iter_mut().for_each(|backlog| backlog.note_ended(now, task, fate));
         self.agent_time.iter_mut().for_each(|time| time.note_failed_job(task));
         self.timeline.iter_mut().for_each(|timeline| timeline.count_lost(now));
         if self.window.contains(task.released_at) {
+            self.record_failure(task, fate);
             self.losses.given_up_count += u64::from(fate == Fate::GivenUp);
             self.losses.lost_count += u64::from(fate == Fate::Lost);
             self.losses.overtaken_count += u64::from(fate == Fate::Overtaken);
@@ -272,6 +294,7 @@ impl Recorder for StandardRecorder {
     }
 
     fn on_fault(&mut self, now: SimTime, begins: bool) {
+        self.fault_period.iter_mut().for_each(|period| period.note(now, begins));
         if let Some(completions) = &mut self.completions {
             completions.note_fault(now, begins);
         }

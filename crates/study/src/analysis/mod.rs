@@ -63,5 +63,5 @@ pub use scaling_table::{ScalingTable, TableShape};
 pub use sensitivity::{could_be_zero, elasticity, relative_change};
 pub use sharing::without_sharing;
 pub use slope::log_log_slope;
-pub use start_up::{StartUp, start_up_bias, work_bias};
+pub use start_up::{StartUp, start_up_bias};
 pub use verdict::{Judgement, Side, Verdict};

@@ -1,7 +1,6 @@
 //! Estimates the initialization bias: the error in utilization caused by starting a run with an empty system.
 //!
-//! In steady state, a fraction E[(L − t)⁺] ÷ E[L] of the work in progress is older than t, where L is the latency. At
-//! time t of a run, that work is missing (exactly so for M/G/∞). With long-tailed latencies the bias lasts for many
+//! Work is missing from the start of a run, as [`Latencies`] describes. With long-tailed latencies the bias lasts for many
 //! mean latencies, and warm-up detection misses it because the latencies show no trend.
 //!
 //! Two more errors are estimated by rules of thumb. In an open system, queues take several mean waits to fill. In a
@@ -13,6 +12,7 @@ use std::f64::consts::PI;
 use ceiling_core::metrics::{MetricKey, RunSummary};
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::Model;
+use ceiling_scenario::internal::Latencies;
 use libm::exp;
 
 /// The time constant with which a queue fills, in mean waits. This is about the value for M/M/1 at a load of 0.8.
@@ -21,37 +21,20 @@ const FILLING_WAIT_COUNT: f64 = 8.0;
 /// The error in busy time caused by synchronized clients, in cycles. This is half of the idle time at a load of 0.8.
 const IN_STEP_CYCLE_COUNT: f64 = 0.1;
 
-/// A distribution is discretized into `CLASS_COUNT` classes. Each has `CLASS_RATIO` times the probability of the
-/// previous one, which reaches a tail probability of 10⁻⁷.
-const CLASS_COUNT: usize = 45;
-const CLASS_RATIO: f64 = 0.7;
-
 /// Returns the missing fraction of the work in progress, averaged over a run's window up to `closes_s`. The result is a
 /// lower bound if tasks were censored.
 pub fn start_up_bias(run: &RunSummary, closes_s: f64) -> Option<f64> {
     let (latencies, _) = run.figures.distribution(MetricKey::TaskLatencyP50)?;
-    let bias = missing_s(latencies.classes(), run.warm_up_s, closes_s) / (closes_s - run.warm_up_s);
+    let bias = Latencies(latencies.classes().collect()).missing_work_s(run.warm_up_s, closes_s)
+        / (closes_s - run.warm_up_s);
     bias.is_finite().then_some(bias)
-}
-
-/// Returns the missing fraction of the work in progress between `opens_s` and `closes_s`, for the worst step or kind of
-/// work. It uses the scenario's distributions, whose tails are longer than a short run reveals.
-pub fn work_bias(scenario: &Model, opens_s: f64, closes_s: f64) -> f64 {
-    let missing = scenario.workload.decided().map(|config| {
-        let tail_probabilities =
-            std::iter::successors(Some(1.0), |above| Some(above * CLASS_RATIO)).take(CLASS_COUNT);
-        let classes =
-            tail_probabilities.map(|above| (config.solve_s_at(1.0 - above * CLASS_RATIO.sqrt()), above));
-        missing_s(classes, opens_s, closes_s)
-    });
-    missing.fold(0.0, f64::max) / (closes_s - opens_s)
 }
 
 /// The latency statistics of a run, used to predict the initialization bias of similar runs.
 #[derive(Clone, Debug)]
 pub struct StartUp {
-    /// The latency histogram, as pairs of a latency in seconds and a number of workflows.
-    classes: Vec<(f64, f64)>,
+    /// The latency histogram.
+    classes: Latencies,
     /// The mean latency.
     pub latency_s: f64,
     /// The mean time spent in queues.
@@ -64,7 +47,7 @@ impl StartUp {
         let (latencies, _) = run.figures.distribution(MetricKey::TaskLatencyP50)?;
         let waits = [MetricKey::WaitForAgentMean, MetricKey::StationWaitMean, MetricKey::ProviderMean];
         Some(StartUp {
-            classes: latencies.classes().collect(),
+            classes: Latencies(latencies.classes().collect()),
             latency_s: run.figures.value(MetricKey::TaskLatencyMean).filter(|latency_s| *latency_s > 0.0)?,
             wait_s: waits.into_iter().filter_map(|wait| run.figures.value(wait)).sum(),
         })
@@ -82,32 +65,18 @@ impl StartUp {
             }
             _ => 0.0,
         };
-        missing_s(self.classes.iter().copied(), opens_s, closes_s).max(further_s) / (closes_s - opens_s)
+        self.classes.missing_work_s(opens_s, closes_s).max(further_s) / (closes_s - opens_s)
     }
 
     /// Returns the error in busy time after `opens_s` caused by all clients starting their think time together.
     fn synchronization_error_s(&self, think_s: f64, think_cv: f64, opens_s: f64) -> f64 {
         let square = |value: f64| value * value;
-        let count: f64 = self.classes.iter().map(|(_, count)| count).sum();
+        let count: f64 = self.classes.0.iter().map(|(_, count)| count).sum();
         let squares: f64 =
-            self.classes.iter().map(|(own_s, count)| count * square(own_s - self.latency_s)).sum();
+            self.classes.0.iter().map(|(own_s, count)| count * square(own_s - self.latency_s)).sum();
         let cycle_s = self.latency_s + think_s;
         let cv_squared = (squares / count + square(think_s * think_cv)) / square(cycle_s);
         let wave = exp(-2.0 * square(PI) * cv_squared * opens_s / cycle_s);
         wave * (IN_STEP_CYCLE_COUNT * cycle_s + (think_s - opens_s).max(0.0))
     }
-}
-
-/// Returns the missing fraction of the work in progress, integrated over a window.
-fn missing_s(classes: impl Iterator<Item = (f64, f64)>, opens_s: f64, closes_s: f64) -> f64 {
-    let (mut missing, mut total_s) = (0.0, 0.0);
-    for (latency_s, count) in classes {
-        let integral_from = |from_s: f64| {
-            let left_s = (latency_s - from_s).max(0.0);
-            left_s * left_s / 2.0
-        };
-        missing += count * (integral_from(opens_s) - integral_from(closes_s));
-        total_s += count * latency_s;
-    }
-    missing / total_s
 }

@@ -64,7 +64,7 @@ impl TopologyAnswer {
         let line = VerdictLine::of(observed);
         TopologyAnswer {
             name: observed.name().to_owned(),
-            answer: observed.answer.clone(),
+            answer: observed.stated_answer(),
             notes: [notes::own(observed, &line), notes::shared(slice::from_ref(observed))].concat(),
             line,
             saving: observed.saving.clone(),

@@ -93,6 +93,6 @@ impl HeadlineMetric {
 
     /// The name of its kind of work or phase, unless it is about all work.
     pub fn group_name(&self, loaded: &Loaded) -> Option<String> {
-        loaded.scenario.workload.groups().into_iter().nth(self.group?)
+        loaded.scenario.group_names().into_iter().nth(self.group?)
     }
 }

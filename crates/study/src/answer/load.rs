@@ -15,7 +15,7 @@ pub enum Axis {
     Users,
     /// Requests per second.
     Rate,
-    /// The requests of a recording, in the unit that its scenario has.
+    /// The rate of requests, in the unit that its scenario has.
     Requests {
         /// Such as `/min`.
         unit: String,
@@ -70,7 +70,10 @@ impl Axis {
     pub fn of_search(scenario: &Model, searched: &Searched) -> Axis {
         match searched {
             Searched::Agents => Axis::of_count(scenario),
-            Searched::Load(key) if scenario.recording.is_some() && key.is_total_rate() => {
+            Searched::Load(key)
+                if key.is_total_rate()
+                    && (scenario.recording.is_some() || scenario.has_agents_as_needed()) =>
+            {
                 Axis::Requests { unit: key.unit.clone() }
             }
             Searched::Load(key) | Searched::Need(key, _) => {
@@ -86,7 +89,8 @@ impl Axis {
 
     /// Whether it is the load of a replay: its users, or its arrival rate.
     pub fn is_of_recorded_load(&self, scenario: &Model) -> bool {
-        matches!(self, Axis::Requests { .. }) || self.is_count() && scenario.counts_users()
+        matches!(self, Axis::Requests { .. }) && scenario.recording.is_some()
+            || self.is_count() && scenario.counts_users()
     }
 
     /// The load with this value.
@@ -96,9 +100,10 @@ impl Axis {
 }
 
 impl Load {
-    /// The load of a scenario at an agent count. That of a recording with open arrivals is its rate.
+    /// The load of a scenario at an agent count. It is the rate of open arrivals that are recorded, or have no agents.
     pub fn of_count(scenario: &Model, agent_count: u32) -> Load {
-        let is_rate = scenario.recording.is_some() && !scenario.counts_users();
+        let is_rate =
+            scenario.has_agents_as_needed() || scenario.recording.is_some() && !scenario.counts_users();
         match scenario.workload.arrivals.rate_hz(agent_count).filter(|_| is_rate) {
             Some(rate_hz) => Axis::Rate.at(rate_hz).served_by(scenario, agent_count),
             None => Axis::of_count(scenario).at(agent_count),
@@ -109,7 +114,7 @@ impl Load {
     pub(super) fn served_by(self, scenario: &Model, agent_count: u32) -> Load {
         let is_named = match self.axis {
             Axis::Agents | Axis::Users => false,
-            Axis::Key { .. } => true,
+            Axis::Key { .. } => !scenario.has_agents_as_needed(),
             Axis::Rate | Axis::Requests { .. } => {
                 scenario.recording.is_some() && !scenario.assumes_agents(agent_count)
             }

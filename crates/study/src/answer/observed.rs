@@ -77,6 +77,11 @@ impl<'a> Observed<'a> {
     /// What the cells of a grid show of one topology. Returns `None` if it has none.
     pub fn of_counts(grid: Grid<'a>, topology: usize) -> Option<Observed<'a>> {
         let scenario = &grid.loaded.scenario;
+        let own = grid.follow_ups.iter().find(|one| one.topology == topology);
+        if let Some(found) = own.and_then(|one| one.found.as_ref()).filter(|_| scenario.asks_for_count()) {
+            let limits = &scenario.ceiling.limits;
+            return Some(Observed::of_search((grid.loaded, topology), &Searched::Agents, limits, found));
+        }
         let sizes = grid.sizes(topology);
         Some(Observed {
             loaded: grid.loaded,
@@ -88,6 +93,15 @@ impl<'a> Observed<'a> {
             combination: None,
             question: Question::Counts(Counts { grid, sizes }),
         })
+    }
+
+    /// The answer in the unit that a search has. Where agents come as needed, the one cell of a grid stands for the load.
+    pub(super) fn stated_answer(&self) -> Answer {
+        let is_of_load = self.counts().is_some() && self.loaded.scenario.has_agents_as_needed();
+        match Searched::key_of_rate(self.loaded).filter(|_| is_of_load) {
+            Some(key) => Answer { is_need: false, ..self.answer.clone().scaled(key.value) },
+            None => self.answer.clone(),
+        }
     }
 
     /// What a search for the ceiling has `found` within these `limits`.

@@ -100,7 +100,12 @@ impl FoundCeiling {
     /// The answer of a search: about the scenario's own load if it has only one, and otherwise about the reported value.
     #[doc(hidden)]
     pub fn answer(&self) -> Answer {
-        let Some(check) = self.check() else { return self.answer_with(Support::Unknown, None, None) };
+        let Some(check) = self.check() else {
+            let judgement = self
+                .doubt_of_requirement()
+                .map(|doubt| Judgement { doubt: Some(doubt), ..Judgement::default() });
+            return self.answer_with(Support::Unknown, None, judgement);
+        };
         if let Some((load, judgement)) = &check.own {
             return self.answer_at(*load, judgement.clone());
         }

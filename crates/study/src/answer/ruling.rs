@@ -59,12 +59,12 @@ impl Ruling {
         // The requirements replace the scenario's, as they do in `find` and `plan`. So they also set its tolerances.
         let own = all.iter().filter(|one| one.subject == Subject::Topology(topology));
         let mut scenario = scenario.clone();
-        scenario.ceiling.limits = own.filter_map(Statement::limit).collect();
+        scenario.ceiling.limits = own.filter_map(|one| one.limit(&scenario)).collect();
         let (all_cells, is_own) = (cells, |cell: &&CellResult| cell.cell.topology == topology);
         let cells: Vec<&CellResult> = all_cells.iter().filter(is_own).collect();
         let judged = SupportedSizes::of(&scenario, cells.iter().copied()).all;
         let at = |count: u32| judged.iter().find(|size| size.agent_count() == count);
-        match statement.limit() {
+        match statement.limit(&scenario) {
             Some(limit) => {
                 let counts = sizes(&statement.sizes, &cells).unwrap_or_default().into_iter();
                 counts
@@ -117,8 +117,8 @@ impl Ruling {
 
     /// Replaces the ruling on an upper bound of a ratio by that in the period with the highest ratio.
     fn in_worst_period(self, statement: &Statement, cells: &[CellResult]) -> Ruling {
-        let (Subject::Ratio(own, other), Measure::Figure(metric), Some(_)) =
-            (statement.subject, statement.measure, statement.bounds.upper)
+        let (Subject::Ratio(own, other), Measure::Figure(metric), Some(_), None) =
+            (statement.subject, statement.measure, statement.bounds.upper, statement.group)
         else {
             return self;
         };
@@ -236,9 +236,9 @@ impl Ruling {
     pub(crate) fn tolerating_losses(statement: &Statement, loaded: &Loaded) -> Model {
         let own = loaded.statements.iter().filter(|other| other.subject == statement.subject);
         let is_loss = |limit: &Limit| limit.figure().is_some_and(MetricKey::is_loss);
-        loaded
-            .scenario
-            .changed(|model| model.ceiling.limits.extend(own.filter_map(Statement::limit).filter(is_loss)))
+        loaded.scenario.changed(|model| {
+            model.ceiling.limits.extend(own.filter_map(|one| one.limit(&loaded.scenario)).filter(is_loss));
+        })
     }
 
     /// The agent count that decides a requirement on a ceiling, if the scenario can run with it.

@@ -1,7 +1,7 @@
 //! What a topology saves by reuse, against the same topology without any, and the best setting of a sweep.
 
 use ceiling_core::metrics::MetricKey;
-use ceiling_scenario::{Limit, Statement, Subject};
+use ceiling_scenario::{Limit, Subject};
 
 use super::{Grid, Note, Observed, Remark, Rival, Saved, Sweep, Verdict, VerdictLine};
 use crate::analysis::Estimate;
@@ -38,7 +38,7 @@ impl Saving {
         let reference = grid.topologies().into_iter().find(is_reference).filter(|_| reuses(topology))?;
         let mut judged = scenario.clone();
         let required = grid.loaded.statements.iter().filter(|one| one.subject == Subject::Topology(topology));
-        judged.ceiling.limits.extend(required.filter_map(Statement::limit));
+        judged.ceiling.limits.extend(required.filter_map(|one| one.limit(scenario)));
         let [own, other] =
             [topology, reference].map(|one| SupportedSizes::of(&judged, grid.of_topology(one)).all);
         let pairs = own.iter().zip(&other).rev();

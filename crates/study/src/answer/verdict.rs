@@ -133,9 +133,9 @@ impl VerdictLine {
     /// Chooses the verdict.
     pub fn of(observed: &Observed<'_>) -> VerdictLine {
         match observed.saving.as_ref().filter(|_| observed.asks_for_saving()) {
-            Some(saving) => {
-                VerdictLine::new(Verdict::Saves { saved: Box::new(saving.saved) }).with(saving.objection())
-            }
+            Some(saving) => VerdictLine::new(Verdict::Saves { saved: Box::new(saving.saved) })
+                .with(saving.objection())
+                .with(remark::of_loss(observed)),
             None => VerdictLine::on_load(observed),
         }
     }
@@ -153,12 +153,13 @@ impl VerdictLine {
             }
         };
         let line = line.unwrap_or_else(|| VerdictLine::new(Verdict::Undecided { doubt: None }));
-        line.with_remedy().with(remark::of_recovery(observed))
+        line.with_remedy().with(remark::of_loss(observed)).with(remark::of_recovery(observed))
     }
 
     /// The verdict on the only agent count of a grid, whatever else the scenario asks.
     pub(super) fn of_only_count(observed: &Observed<'_>) -> Option<VerdictLine> {
-        of_counts::of_only_count(observed, observed.counts()?).map(VerdictLine::with_remedy)
+        of_counts::of_only_count(observed, observed.counts()?)
+            .map(|line| line.with_remedy().with(remark::of_loss(observed)))
     }
 
     /// How many agents a grid supports or needs. It `awaits_larger` counts while they are still being simulated.
@@ -168,7 +169,10 @@ impl VerdictLine {
             Some(end) => VerdictLine::new(backlog::so_far(counts, end)?),
             None => of_counts::supported(observed, &counts.sizes, awaits_larger)?,
         };
-        Some(VerdictLine { combination: observed.combination.clone(), ..line.with_remedy() })
+        Some(VerdictLine {
+            combination: observed.combination.clone(),
+            ..line.with_remedy().with(remark::of_loss(observed))
+        })
     }
 
     pub(super) fn new(verdict: Verdict) -> VerdictLine {

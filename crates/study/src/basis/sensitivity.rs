@@ -84,10 +84,12 @@ fn try_each<'a>(
     Ok(tried)
 }
 
-/// The searches vary the agent count, which is not the load of an open replay.
+/// The searches vary the agent count, which is not the load of an open replay, or where agents come as needed.
 fn has_ceiling_in_agents(variant: &Variant<'_>) -> bool {
     variant.scenario().is_some_and(|scenario| {
         let is_open_replay = scenario.recording.is_some() && !scenario.grows_with_agents();
-        !is_open_replay && !scenario.replays_without_limit(&scenario.topologies[variant.cell().topology])
+        !is_open_replay
+            && !scenario.has_agents_as_needed()
+            && !scenario.replays_without_limit(&scenario.topologies[variant.cell().topology])
     })
 }

@@ -13,6 +13,7 @@ mod doubt;
 mod faults;
 mod forecast;
 mod lease;
+mod length;
 mod limits;
 mod needs;
 mod shed;
@@ -29,7 +30,7 @@ use crate::run::{QueueLoad, RunResult, queue_loads};
 pub use beyond_measured::BeyondMeasured;
 pub use caveat::Caveat;
 pub use doubt::Doubt;
-pub use faults::{AfterFaults, FaultAssumption, FaultImpact, Outage};
+pub use faults::{AfterFaults, FaultAssumption, FaultImpact, FaultLoss, Outage, Tally};
 pub use forecast::{CheckedLoad, ForecastChecks, Reach, contesting};
 pub use lease::{LeaseEffect, LeaseFinding};
 pub use limits::{LimitCheck, Standing, is_of_cost};
@@ -89,7 +90,10 @@ pub struct Judgement {
 /// Checks the runs at one agent count against the scenario's requirements and limits.
 pub fn judge(sample: Sample<'_>) -> Judgement {
     let queues = queue_loads(sample.runs);
-    let violations = violation::violations(sample, &queues);
+    let mut violations = violation::violations(sample, &queues);
+    if length::is_still_catching_up(sample, &queues) {
+        violations.retain(|one| !matches!(one, Violation::NoSteadyState));
+    }
     if let Some(doubt) = sample.missing_measurement() {
         return Judgement {
             violations,

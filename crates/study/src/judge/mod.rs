@@ -12,7 +12,6 @@ pub(crate) mod outlook;
 mod plateau;
 mod rank;
 mod recovery;
-mod session_start;
 mod stored_caveat;
 mod wait_cycles;
 
@@ -23,9 +22,9 @@ pub use deadlock::{DeadlockedRuns, may_deadlock};
 pub use demand::{Trend, Usage};
 pub use extrapolation::Extrapolation;
 pub use judgement::{
-    AfterFaults, BeyondMeasured, Caveat, CheckedLoad, Doubt, FaultAssumption, FaultImpact, ForecastChecks,
-    Judgement, LeaseEffect, LeaseFinding, LimitCheck, Need, NeedSubject, Outage, Reach, Sample, Shed,
-    ShedCause, Standing, Stretch, Support, Violation, contesting, is_of_cost, judge,
+    AfterFaults, BeyondMeasured, Caveat, CheckedLoad, Doubt, FaultAssumption, FaultImpact, FaultLoss,
+    ForecastChecks, Judgement, LeaseEffect, LeaseFinding, LimitCheck, Need, NeedSubject, Outage, Reach,
+    Sample, Shed, ShedCause, Standing, Stretch, Support, Tally, Violation, contesting, is_of_cost, judge,
 };
 pub use long_quotas::LongQuotas;
 pub use outlook::{Grounds, NextLimit, Outlook, Unlimited, allowed_utilization};
@@ -35,6 +34,5 @@ pub use recovery::{
     Collapse, CollapseCause, Course, Cure, LoadUnit, Obstacle, Recovery, RecoveryOutcome, SilenceAssumption,
     Stall,
 };
-pub use session_start::SessionStart;
 pub use stored_caveat::{INPUT, REQUESTS_FAILED, StoredCaveat, StoredHeading};
 pub(crate) use wait_cycles::has_wait_cycle;

@@ -284,11 +284,8 @@ fn mean(runs: &[RunResult], value: impl Fn(&RunResult) -> Option<f64>) -> Option
 
 /// The lowest requirement on the utilization of `resource`, or else its saturation.
 pub fn allowed_utilization(scenario: &Model, resource: &ResourceLoad) -> f64 {
-    let upper = scenario
-        .ceiling
-        .limits
-        .iter()
-        .filter(|limit| limit.limited.is_busy_share() && limit.relation.is_upper());
+    let upper =
+        scenario.ceiling.limits.iter().filter(|limit| limit.is_of_utilization() && limit.relation.is_upper());
     let own = upper.filter(|limit| limit.figure().is_some_and(|metric| covers(metric, resource)));
     own.map(|limit| limit.level).fold(1.0, f64::min)
 }

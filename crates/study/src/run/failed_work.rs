@@ -19,6 +19,8 @@ pub struct FailedWork {
     pub rejected_ratio: f64,
     /// Whether attempts that a quota can never admit explain most of the abandoned work.
     pub is_oversized: bool,
+    /// Whether one-time faults explain most of the failed work, so that the fractions depend on the length of the runs.
+    pub is_of_faults: bool,
 }
 
 impl FailedWork {
@@ -31,13 +33,14 @@ impl FailedWork {
         let given_up_ratio = (mean(MetricKey::GivenUp) - rejected_ratio).max(0.0);
         let is_oversized =
             given_up_ratio >= RATIO_MIN && mean(MetricKey::OversizedCalls) > given_up_ratio / 2.0;
-        FailedWork { lost_ratio, given_up_ratio, rejected_ratio, is_oversized }.unless_negligible()
+        FailedWork { lost_ratio, given_up_ratio, rejected_ratio, is_oversized, is_of_faults: false }
+            .unless_negligible()
     }
 
     /// Returns the failed work that none of `limits` covers, or `None` if it is negligible.
     pub(crate) fn not_covered_by(self, limits: &[Limit]) -> Option<FailedWork> {
         let unlimited = |metric, ratio| {
-            if limits.iter().any(|limit| limit.figure() == Some(metric)) { 0.0 } else { ratio }
+            if limits.iter().any(|limit| limit.covers(metric)) { 0.0 } else { ratio }
         };
         let (lost_ratio, given_up_ratio) =
             (unlimited(MetricKey::Lost, self.lost_ratio), unlimited(MetricKey::GivenUp, self.given_up_ratio));
@@ -45,7 +48,7 @@ impl FailedWork {
         let rejected_ratio =
             unlimited(MetricKey::GivenUp, unlimited(MetricKey::Rejected, self.rejected_ratio));
         let is_oversized = self.is_oversized && given_up_ratio > 0.0;
-        FailedWork { lost_ratio, given_up_ratio, rejected_ratio, is_oversized }.unless_negligible()
+        FailedWork { lost_ratio, given_up_ratio, rejected_ratio, is_oversized, ..self }.unless_negligible()
     }
 
     /// The fraction that failed in any way.

@@ -297,14 +297,17 @@ pub(crate) fn ratios_by_period(own: &[RunResult], other: &[RunResult], metric: M
     distinct(periods).into_iter().filter_map(of_period).collect()
 }
 
-impl PeriodRuns {
-    /// Spreads `values`, which has one for each of the period's runs, over all `runs`.
-    pub(crate) fn in_all(&self, values: &[f64], runs: &[RunResult]) -> Vec<f64> {
-        filled(
-            runs.iter()
-                .map(|run| Some(values[self.runs.iter().position(|own| own.replicate == run.replicate)?])),
-        )
-    }
+/// The runs in which the group with this index has a value of `metric`, with only that group's metrics.
+pub(crate) fn runs_of_group(runs: &[RunResult], group: usize, metric: MetricKey) -> Vec<RunResult> {
+    let of_run = |run: &RunResult| {
+        Some(with_figures(run, run.summary.groups.get(group).filter(|own| own.value(metric).is_some())?))
+    };
+    runs.iter().filter_map(of_run).collect()
+}
+
+/// Spreads `values`, which has one for each of `some` runs, over all `runs`.
+pub(crate) fn in_all(some: &[RunResult], values: &[f64], runs: &[RunResult]) -> Vec<f64> {
+    filled(runs.iter().map(|run| Some(values[some.iter().position(|own| own.replicate == run.replicate)?])))
 }
 
 fn with_figures(run: &RunResult, figures: &Figures) -> RunResult {

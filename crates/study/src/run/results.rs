@@ -57,8 +57,7 @@ impl CellResult {
         self.runs.iter().map(|run| run.summary.status).max().unwrap_or(RunStatus::Complete)
     }
 
-    /// Returns a copy of the cell that has only the metrics of one kind of work or phase. `group` indexes
-    /// [`ceiling_model::workload::WorkloadPlan::groups`].
+    /// Returns a copy of the cell that has only the metrics of one kind of work or period, by its index among the groups.
     #[doc(hidden)]
     pub fn of_group(&self, group: usize) -> CellResult {
         let mut cell = self.clone();

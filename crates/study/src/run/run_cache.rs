@@ -93,6 +93,7 @@ impl CacheKeys {
         let mut common = Hasher::new();
         add(&mut common, SOURCES_BLAKE3.as_bytes());
         add(&mut common, whole.to_string().as_bytes());
+        add(&mut common, &[loaded.scenario.has_agents_as_needed().into()]);
         for file in files {
             add(&mut common, file.name.as_bytes());
             add(&mut common, &file.blake3);

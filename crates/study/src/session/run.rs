@@ -4,11 +4,13 @@ use std::sync::Once;
 
 use super::{Session, Stage};
 use crate::analysis::Precision;
-use crate::answer::{Bounds, FollowUps};
+use crate::answer::{Bounds, FollowUp, FollowUps};
 use crate::run::{
-    CellResult, Execution, Key, MemoryCache, Observer, OnPreliminary, Piece, PlanError, Portion, StudyError,
-    SweepPlan, execute_cell, execute_portion, execute_sweep_with, missing_portions,
+    CellResult, Execution, ExperimentError, Key, MemoryCache, Observer, OnPreliminary, Piece, PlanError,
+    Portion, StudyError, SweepPlan, execute_cell, execute_portion, execute_sweep_with, missing_portions,
+    search_each,
 };
+use crate::search::what_if::Searched;
 
 /// What to run of a scenario, and what to record.
 #[derive(Clone, Debug, Default)]
@@ -150,7 +152,9 @@ impl<'a> Session<'a> {
         };
         let execution = Execution { observer: &uncounted, keeping: None, ..self.execution };
         let mut searched = self.search_for_checks(plan, &execution)?;
-        if self.study.loaded.axes().is_empty() {
+        if self.study.base().scenario.asks_for_count() {
+            searched.follow_ups = self.search_counts(&cells[0], &execution).map_err(StudyError::Search)?;
+        } else if self.study.loaded.axes().is_empty() {
             let ceilings = self.study.narrow(cells, &execution).map_err(StudyError::Search)?;
             searched.follow_ups =
                 self.study.follow_up(&cells[0], ceilings, &execution).map_err(StudyError::Search)?;
@@ -161,6 +165,20 @@ impl<'a> Session<'a> {
         }
         searched.decide_by_answers(&self.study.loaded, cells);
         Ok(searched)
+    }
+
+    /// Searches for the agent count of each topology among `cells`, as `find` does.
+    fn search_counts(
+        &self,
+        cells: &[CellResult],
+        execution: &Execution<'_>,
+    ) -> Result<Vec<FollowUp>, ExperimentError> {
+        search_each(execution, cells.len(), |index| {
+            let topology = cells[index].cell.topology;
+            let found =
+                self.study.search_topology(self.study.base(), topology, &Searched::Agents, execution)?.found;
+            Ok(FollowUp { topology, basis: found.basis.clone(), found: Some(found) })
+        })
     }
 
     fn search_for_checks(
@@ -176,7 +194,8 @@ impl<'a> Session<'a> {
 
     fn report_preliminary(&self, cells: Vec<Vec<CellResult>>) {
         // The conditions of a sweep can leave a combination without small cells.
-        if let Some(receive) = self.on_preliminary.filter(|_| !cells.iter().any(Vec::is_empty)) {
+        let has_answer = !cells.iter().any(Vec::is_empty) && !self.study.base().scenario.asks_for_count();
+        if let Some(receive) = self.on_preliminary.filter(|_| has_answer) {
             receive(&Runs { cells, searched: None, precision: None });
         }
     }

@@ -29,6 +29,7 @@ impl Study {
         let mut row = CeilingRow { topology, found, own_limits: None };
         self.add_basis((loaded, topology), searched, &mut row.found, execution)?;
         let own_load = match (searched, &loaded.scenario.agent_counts[..]) {
+            _ if loaded.scenario.asks_for_count() => None,
             (Searched::Agents, [agent_count]) => Some(f64::from(*agent_count)),
             (Searched::Load(key), [_]) if *searched == Searched::load_of(loaded) => Some(key.value),
             _ => None,

@@ -8,7 +8,7 @@ use ceiling_core::metrics::MetricKey;
 use ceiling_numbers::rounded;
 use ceiling_scenario::internal::Ignored;
 use ceiling_study::answer::{Cost, Gap, Lead, LoadTest, Narrowing, Note, Place};
-use ceiling_study::judge::{Caveat, FaultImpact, LeaseFinding, Shed, ShedCause};
+use ceiling_study::judge::{Caveat, FaultImpact, LeaseFinding, Shed, ShedCause, Tally};
 use serde::Serialize;
 
 /// The significant digits of a number that is not whole.
@@ -73,8 +73,20 @@ fn of_place(place: &Place) -> Vec<Entry> {
     vec![number("load", place.load.as_ref().map(|load| load.value)), name("at", place.combination.as_deref())]
 }
 
-fn of_faults(FaultImpact { after, outage, false_death_count }: FaultImpact) -> Vec<Entry> {
+fn of_faults(FaultImpact { after, loss, outage, false_death_count, .. }: FaultImpact) -> Vec<Entry> {
+    let is_hourly = after.is_some_and(|after| after.tally == Tally::PerHour);
+    let (lost, delayed) = (loss.map(|loss| loss.count), after.map(|after| after.delayed_count));
     vec![
+        number("lost_count", lost.filter(|_| !is_hourly)),
+        number("lost_per_hour", lost.filter(|_| is_hourly)),
+        number("lost_during_ratio", loss.and_then(|loss| loss.ratio_during)),
+        number("delayed_count", delayed.filter(|_| !is_hourly)),
+        number("delayed_per_hour", delayed.filter(|_| is_hourly)),
+        number("delay_s", after.filter(|after| after.delayed_count > 0.0).map(|after| after.delay_s)),
+        number(
+            "waiting_user_count",
+            after.map(|after| after.user_count).filter(|count| *count > 0.0 && !is_hourly),
+        ),
         number("delayed_ratio", after.map(|after| after.delayed_ratio)),
         number(
             "normal_after_s",

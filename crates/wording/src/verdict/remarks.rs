@@ -6,8 +6,10 @@ use ceiling_study::judge::{Doubt, Support};
 
 use super::{cause, words};
 use crate::ceiling_value::CeilingValue;
+use crate::faults;
 use crate::loads::{self, load_is};
 use crate::notation::Notation;
+use crate::notes::placed;
 use crate::phrases::{doubt, limit_label};
 use crate::reasons::reason;
 use crate::recovery::in_brief;
@@ -77,6 +79,7 @@ pub(super) fn sentence(remark: &Remark, terms: &Terms) -> String {
         Remark::EndPosts { .. } => {
             "To end the posts, set `inbox.max_turns`, or post less often or to fewer agents.".to_owned()
         }
+        Remark::Loss { loss, place, .. } => placed(place, &faults::loss(*loss, terms), terms),
         Remark::Objection { limit, support: Support::Unsupported, .. } => {
             format!("That violates \"{}\".", limit.text)
         }

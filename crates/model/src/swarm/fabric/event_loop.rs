@@ -16,7 +16,7 @@ mod starts;
 mod takeover;
 pub(crate) mod totals;
 
-use ceiling_core::kernel::{Digest, SimTime};
+use ceiling_core::kernel::{Digest, SimDuration, SimTime};
 use ceiling_core::metrics::RunCounts;
 
 use self::drain::NeedsLoad;
@@ -180,17 +180,17 @@ impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
     }
 
     /// Measures the work that is offered to each queue from now on. Returns the periods for latencies, which
-    /// include those of recurring faults.
-    pub fn start_meter(&mut self, phases: &Phases, binds_early: bool) -> TimeAxis {
+    /// include those of recurring faults. Periods of faults that are shorter than `judged_min` are pooled.
+    pub fn start_meter(&mut self, phases: &Phases, binds_early: bool, judged_min: SimDuration) -> TimeAxis {
         let Fabric { engine, faults, teams, .. } = &mut self.fabric;
         let division = Division {
             teams,
             pool_of: &|agent| self.coordination.duties().pool_of_agent(agent),
             binds_early,
         };
-        let meter = Meter::new(engine, faults.get(), division, phases);
+        let meter = Meter::new(engine, faults.get(), division, phases, judged_min);
         let spans = faults.get().map_or_else(Vec::new, |faults| faults.spans(engine, true));
-        let axis = TimeAxis::new(engine.settings.window, phases, &spans);
+        let axis = TimeAxis::new(engine.settings.window, phases, &spans, judged_min);
         engine.simple_inbox_count = 0;
         engine.meter = Optional::new(Some(Box::new(meter)));
         axis

@@ -28,6 +28,7 @@ mod server_faults;
 
 use ceiling_core::internal::{Pool, Stream};
 use ceiling_core::kernel::{SimDuration, SimTime, prefetch_whole};
+use ceiling_core::metrics::Percentiles;
 use ceiling_core::random::mixed;
 use ceiling_core::stations::{JobId, Window};
 
@@ -57,6 +58,8 @@ pub(in crate::swarm) struct CallClient {
     orphan_count: u32,
     /// Exists if any model is self-hosted.
     hosted: Option<HostedTotals>,
+    /// The times to first token of the answers in the window, if no model is self-hosted.
+    first_tokens: Percentiles,
 }
 
 /// What waits for a call.
@@ -98,6 +101,8 @@ pub(in crate::swarm) struct Ended {
 #[derive(Clone, Copy, Debug)]
 struct Call {
     request: CallRequest,
+    /// The start of its first attempt.
+    began_at: SimTime,
     /// The call's own job, at a server or waiting for a retry.
     job: JobId,
     /// The current route, which differs from that of the request after a fallback.
@@ -123,6 +128,7 @@ impl CallClient {
         CallClient {
             balancer: Balancer::new(&config),
             hosted,
+            first_tokens: Percentiles::with_room(),
             providers: Providers::new(config, first_station, body_count, window),
             calls: Pool::default(),
             last_attempt_id: 0,
@@ -173,6 +179,7 @@ impl CallClient {
         let (job, route, attempt) = (JobId::NONE, request.route, Attempt::NONE);
         let call = Call {
             request,
+            began_at: engine.now(),
             job,
             route,
             route_attempt_count: 0,
@@ -229,7 +236,7 @@ impl CallClient {
         engine: &mut Engine<P>,
         job: JobId,
     ) -> Option<Ended> {
-        let Call { request, route, attempt, .. } = &self.calls[engine.message(job).tag.0 as usize];
+        let Call { request, began_at, route, attempt, .. } = &self.calls[engine.message(job).tag.0 as usize];
         let (now, is_answered) = (engine.now(), attempt.response == Response::Answer);
         self.providers.end(engine, attempt, if is_answered { Progress::Finished } else { Progress::Failed });
         if request.caller != Caller::Gone {
@@ -240,6 +247,10 @@ impl CallClient {
             self.balancer.on_outcome(now, attempt.model, attempt.began_at, Outcome::Answered);
             if engine.settings.window.contains(now) {
                 self.providers.count_answer(attempt.model, *route != request.route);
+                if request.time.is_none() && self.hosted.is_none() {
+                    let first = (now - attempt.served_at).scaled(self.providers.first_token_ratio(attempt));
+                    self.first_tokens.record((attempt.served_at + first - *began_at).as_ns());
+                }
             }
         }
         Some(self.finish(engine, job))
@@ -305,7 +316,11 @@ impl CallClient {
     pub(in crate::swarm) fn close<P: Ports>(self, engine: &Engine<P>, is_done: bool) -> CallTotals {
         let jobs = engine.stations.jobs.iter().filter(|(_, job)| job.stage == Stage::Calling);
         let attempts = jobs.map(|(_, job)| &self.calls[job.message.tag.0 as usize].attempt);
-        CallTotals { hosted: self.hosted, ..self.providers.close(engine, attempts, is_done) }
+        CallTotals {
+            hosted: self.hosted,
+            first_tokens: self.first_tokens,
+            ..self.providers.close(engine, attempts, is_done)
+        }
     }
 
     /// Frees a slot of a server, and starts the next call in its queue.

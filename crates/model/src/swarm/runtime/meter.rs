@@ -79,12 +79,13 @@ impl Meter {
         faults: Option<&Faults>,
         division: Division<'_>,
         phases: &Phases,
+        judged_min: SimDuration,
     ) -> Meter {
         let window = engine.settings.window;
         let spans = faults.map_or_else(Vec::new, |faults| faults.spans(engine, false));
         let faults_of = faults.map_or_else(BTreeMap::new, |faults| faults.by_station(engine));
         let mut meter = Meter {
-            axis: TimeAxis::new(window, phases, &spans),
+            axis: TimeAxis::new(window, phases, &spans, judged_min),
             queues: Vec::new(),
             window,
             indices: BTreeMap::new(),

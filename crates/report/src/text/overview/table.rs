@@ -41,9 +41,12 @@ const REUSE: Column = ("reuse", MetricKey::Reuse);
 const WRONG: Column = ("wrong", MetricKey::WrongByReuse);
 const PATHS: Column = ("paths", MetricKey::PathsInWindow);
 
-/// Returns `None` if even one row for each topology and swept value would be too many.
+/// Returns `None` if even one row for each topology and swept value would be too many, or if a search has chosen the counts.
 pub(super) fn table(swept: &SweepStudy<'_>) -> Option<Table> {
     let (first, rate_unit) = (swept.first(), swept.rate_unit());
+    if first.loaded.scenario.asks_for_count() {
+        return None;
+    }
     let line_count = first.topologies().len() * swept.results.len();
     let shown = shown_sizes(&first, ROW_COUNT_MAX.checked_div(line_count).filter(|count| *count > 0)?);
     let mut columns = columns(swept, rate_unit);

@@ -12,7 +12,7 @@ pub(in crate::answer) fn notes(observed: &Observed<'_>) -> Vec<Note> {
 }
 
 /// Each kind of caveat from the first runs that have it, with their load unless the verdict starts with that.
-pub(super) fn placed<'a>(observed: &'a Observed<'_>) -> Vec<(&'a Caveat, Place)> {
+pub(in crate::answer) fn placed<'a>(observed: &'a Observed<'_>) -> Vec<(&'a Caveat, Place)> {
     let is_interpolated = observed.counts().is_some_and(|counts| counts.sizes.ceiling().is_some());
     let is_named = observed.leads_with_search() || is_interpolated;
     let stated_load = is_named.then(|| observed.stated_load().0);
@@ -45,12 +45,7 @@ fn of_answer<'a>(observed: &'a Observed<'_>) -> Vec<&'a Caveat> {
     let Some(judgement) = &observed.answer.judgement else { return Vec::new() };
     let is_refuted =
         observed.answer.verdict == Support::Unsupported || judgement.doubt == Some(Doubt::BeyondMeasured);
-    // A search lengthens its runs, so the length of the others does not qualify a ceiling.
-    let is_of_length = |caveat: &Caveat| matches!(caveat, Caveat::ShortRuns(_) | Caveat::YoungSessions);
-    let has_other_runs = observed.asks_for_ceiling() && !observed.stated.is_empty();
-    let applies = |caveat: &&Caveat| {
-        (!is_refuted || caveat.qualifies_no()) && !(has_other_runs && is_of_length(caveat))
-    };
+    let applies = |caveat: &&Caveat| !is_refuted || caveat.qualifies_no();
     judgement.caveats.iter().filter(applies).collect()
 }
 

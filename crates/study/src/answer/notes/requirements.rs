@@ -1,7 +1,6 @@
 //! The notes on requirements that fail where the verdict does not say so, or that do not decide what the user may expect.
 
 use ceiling_core::metrics::MetricKey;
-use ceiling_scenario::Statement;
 
 use crate::answer::{Note, Observed, Remark, VerdictLine};
 use crate::search::{Criterion, FoundCeiling};
@@ -29,7 +28,8 @@ fn completes_too_little(found: &FoundCeiling) -> bool {
 /// Says that a verdict of "no" by the scenario's own limits does not fail a run that has other requirements.
 pub(in crate::answer) fn shared(all: &[Observed<'_>]) -> Vec<Note> {
     let Some(first) = all.first().filter(|first| first.counts().is_some()) else { return Vec::new() };
-    let required: Vec<_> = first.loaded.statements.iter().filter_map(Statement::limit).collect();
+    let required: Vec<_> =
+        first.loaded.statements.iter().filter_map(|one| one.limit(&first.loaded.scenario)).collect();
     let is_ungated = |observed: &Observed<'_>| {
         let exceeded = observed.answer.judgement.as_ref().and_then(|judgement| judgement.exceeded());
         exceeded.is_some_and(|check| !required.iter().any(|limit| limit.is_equivalent(&check.limit)))

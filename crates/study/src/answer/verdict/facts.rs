@@ -38,8 +38,6 @@ pub enum LoadOutcome {
     LimitedElsewhere,
     /// The work fails, and not by an overload.
     Fails,
-    /// The work takes longer than the runs measure.
-    DoneAfterWindow,
     /// A recording has reached no limit, with at most this many calls at once.
     NoLimitSeen(u32),
     /// The runs do not decide.
@@ -50,7 +48,7 @@ impl JudgedLoad {
     pub(super) fn of(scenario: &Model, size: &SizeJudgement<'_>) -> JudgedLoad {
         let judgement = &size.judgement;
         let is_replay = scenario.recording.is_some();
-        let is_load = is_replay || scenario.grows_with_agents();
+        let is_load = is_replay || scenario.has_agents_as_needed() || scenario.grows_with_agents();
         let fails = judgement.violations.first().is_some_and(|first| !first.is_overload());
         // More agents would relieve neither a coordinator that is overloaded, nor a database or a log's partitions.
         let is_elsewhere = judgement.bottleneck.as_ref().is_some_and(|QueueLoad { resource, .. }| {
@@ -64,7 +62,6 @@ impl JudgedLoad {
             (Support::Unknown, Some(Doubt::NoLimitKnown)) if is_replay => {
                 LoadOutcome::NoLimitSeen(peak_call_count(scenario))
             }
-            (Support::Unknown, Some(Doubt::DoneAfterWindow(_))) if !is_replay => LoadOutcome::DoneAfterWindow,
             (Support::Unknown, _) => LoadOutcome::Undecided,
             (Support::Unsupported, _) if fails && !is_replay => LoadOutcome::Fails,
             (Support::Unsupported, _) if is_load => LoadOutcome::Unsupported,

@@ -19,6 +19,9 @@ const UTILIZATION_MIN: f64 = 0.8;
 pub(super) fn line(observed: &Observed<'_>, search: &Search<'_>, limits_all_resources: bool) -> VerdictLine {
     let scenario = observed.scenario();
     let found = search.found;
+    if let Some(doubt) = found.doubt_of_requirement() {
+        return VerdictLine::new(Verdict::Undecided { doubt: Some(doubt) });
+    }
     if found.is_unknown() {
         return VerdictLine::new(Verdict::NoLimitSeen { peak_call_count: peak_call_count(scenario) });
     }

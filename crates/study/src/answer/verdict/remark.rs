@@ -7,8 +7,9 @@ use ceiling_scenario::Limit;
 use super::Verdict;
 use super::cause::Cause;
 use super::facts::{Amount, JudgedLoad};
-use crate::answer::{Load, Observed};
-use crate::judge::{Judgement, Recovery, Support};
+use crate::answer::notes::caveats::placed;
+use crate::answer::{Load, Observed, Place};
+use crate::judge::{Caveat, FaultLoss, Judgement, Recovery, Support};
 use crate::run::RunResult;
 use crate::search::Criterion;
 
@@ -73,6 +74,9 @@ pub enum Remark {
     EndPosts,
 
     // Further results.
+    /// The faults lose work at this place.
+    #[non_exhaustive]
+    Loss { loss: FaultLoss, place: Place },
     /// A requirement on wrong answers is violated or undecided. No number of agents would mend that.
     #[non_exhaustive]
     Objection { limit: Limit, support: Support },
@@ -109,14 +113,28 @@ pub enum SearchScope {
     SteadyWork,
 }
 
-/// The quota that rejects calls for the longest time, if that time matters.
+/// The quota that rejects calls for the longest time, if that time matters. After a fault, it would depend on the run's length.
 pub(super) fn of_exhausted_quota(runs: &[RunResult], load: Option<Load>) -> Option<Remark> {
+    let is_of_fault = |run: &RunResult| {
+        run.summary.figures.faults().is_some_and(|one| one.failed_count > one.usual_failed_count)
+    };
+    if runs.iter().all(is_of_fault) {
+        return None;
+    }
     let all = || runs.iter().flat_map(|run| run.summary.figures.exhausted_quotas());
     let longest = all().max_by(|one, other| one.time_ratio.total_cmp(&other.time_ratio))?;
     let time_ratio =
         all().filter(|one| one.id == longest.id).map(|one| one.time_ratio).sum::<f64>() / runs.len() as f64;
     let quota = ExhaustedQuota { time_ratio, ..longest.clone() };
     (time_ratio >= SHED_RATIO_MIN).then_some(Remark::ExhaustedQuota { quota, load })
+}
+
+/// The work that faults lose, at the load of the caveat on them.
+pub(super) fn of_loss(observed: &Observed<'_>) -> Option<Remark> {
+    placed(observed).into_iter().find_map(|(caveat, place)| match caveat {
+        Caveat::Faults(impact) => Some(Remark::Loss { loss: impact.loss?, place }),
+        _ => None,
+    })
 }
 
 /// The result of a test of recovery, if a few words suffice. The verdict of a grid may be about another load or a cost.

@@ -6,28 +6,15 @@ use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::Limit;
 use ceiling_scenario::internal::Ignored;
 
-use crate::analysis::{start_up_bias, work_bias};
 use crate::judge::{
     BeyondMeasured, DeadlockedRuns, Effect, FaultAssumption, FaultImpact, LeaseEffect, LimitCheck,
-    LongQuotas, Rank, Sample, SessionStart, Shed, Standing, StoredCaveat, StoredHeading,
+    LongQuotas, Rank, Sample, Shed, Standing, StoredCaveat, StoredHeading,
 };
 use crate::run::QueueLoad;
-
-/// Start-up bias is reported from this fraction of the load upward.
-const BIAS_MIN: f64 = 0.03;
-
-/// The threshold used instead if no resource reaches `BUSY_MIN` utilization, where a small bias cannot change the
-/// answer.
-const IDLE_BIAS_MIN: f64 = 0.5;
-const BUSY_MIN: f64 = 0.1;
 
 /// A qualification of a verdict.
 #[derive(Clone, Debug)]
 pub enum Caveat {
-    /// The runs start empty, which lowers the utilization by this fraction or more.
-    ShortRuns(f64),
-    /// All sessions start at their first turn, which lowers the load.
-    YoungSessions,
     /// The queue is overloaded in a period, which no limit forbids.
     Overloaded(QueueLoad),
     /// What the faults have done to the work.
@@ -81,8 +68,6 @@ macro_rules! names {
 }
 
 names! {
-    ShortRuns => "short_runs",
-    YoungSessions => "young_sessions",
     Overloaded => "overloaded",
     FaultAssumption => "fault_assumption",
     Pooled => "pooled",
@@ -139,9 +124,7 @@ impl Caveat {
     /// How far it may move the answer.
     pub(crate) fn effect(&self) -> Effect {
         match self {
-            Caveat::ShortRuns(ratio) | Caveat::Lease(LeaseEffect { duplicate_ratio: ratio, .. }) => {
-                Effect::Ratio(*ratio)
-            }
+            Caveat::Lease(LeaseEffect { duplicate_ratio: ratio, .. }) => Effect::Ratio(*ratio),
             Caveat::Faults(impact) => impact.effect(),
             Caveat::Shed(shed) => shed.effect(),
             Caveat::NoDeadlockSeen(_) | Caveat::NeverRestored(_) | Caveat::QueuedSubagents => Effect::Verdict,
@@ -153,8 +136,7 @@ impl Caveat {
 /// The caveats of runs that have metrics.
 pub(super) fn all(sample: Sample<'_>, checks: &[LimitCheck], bottleneck: Option<&QueueLoad>) -> Vec<Caveat> {
     let (scenario, closes_s) = (sample.scenario, sample.window_s().1);
-    let limits_utilization = checks.iter().any(|check| check.limit.limited.is_busy_share());
-    let is_young = SessionStart::bias_of_run(scenario, &sample.runs[0].summary, closes_s) >= BIAS_MIN;
+    let limits_utilization = checks.iter().any(|check| check.limit.is_of_utilization());
     let is_overloaded = |queue: &&QueueLoad| queue.period.is_some() && queue.resource.busy_ratio > 1.0;
     let is_unseen =
         !scenario.lasts_until_done() && DeadlockedRuns::of(sample.runs).is_none() && sample.can_deadlock();
@@ -165,8 +147,6 @@ pub(super) fn all(sample: Sample<'_>, checks: &[LimitCheck], bottleneck: Option<
     let is_sustained =
         scenario.has_endless_posts(sample.agent_count) && !scenario.is_runaway(sample.agent_count);
     let of_runs = [
-        short_runs(sample, bottleneck).filter(|_| limits_utilization),
-        is_young.then_some(Caveat::YoungSessions),
         searches_grow(sample),
         bottleneck.filter(is_overloaded).filter(|_| !limits_utilization).cloned().map(Caveat::Overloaded),
         is_unseen.then_some(Caveat::NoDeadlockSeen(closes_s * sample.runs.len() as f64)),
@@ -181,7 +161,10 @@ pub(super) fn all(sample: Sample<'_>, checks: &[LimitCheck], bottleneck: Option<
         let is_of_calls = |metric: &MetricKey| metric.is_percentile() || metric.name().ends_with("_s_mean");
         periods.len() > 1
             && check.standing == Standing::Holds
-            && check.limit.figure().filter(is_of_calls).is_some_and(is_missing)
+            && match &check.limit.of {
+                Some(group) => !group.is_period && check.limit.limited.is_of_latency(),
+                None => check.limit.figure().filter(is_of_calls).is_some_and(is_missing),
+            }
     };
     let pooled = checks.iter().filter(is_pooled).map(|check| Caveat::Pooled(check.limit.clone()));
     let of_runs = of_runs.into_iter().flatten().chain(Shed::of_runs(sample).map(Caveat::Shed));
@@ -227,20 +210,4 @@ fn searches_grow(sample: Sample<'_>) -> Option<Caveat> {
     let stored_count =
         sample.mean(MetricKey::Throughput)? * sample.mean(MetricKey::Solves)? * sample.window_s().0;
     (stored_count < f64::from(count_max) && !scenario.lasts_until_done()).then_some(Caveat::SearchesGrow)
-}
-
-fn short_runs(sample: Sample<'_>, bottleneck: Option<&QueueLoad>) -> Option<Caveat> {
-    let (scenario, (opens_s, closes_s)) = (sample.scenario, sample.window_s());
-    // The duration of a body has no known distribution.
-    let is_known =
-        !matches!(scenario.workload.arrivals, ArrivalPlan::Trace(_)) && scenario.behavior.bodies.is_none();
-    let of_work = if is_known { work_bias(scenario, opens_s, closes_s) } else { 0.0 };
-    // With outages, queued work reflects the outage rather than the start-up transient.
-    let runs = sample.runs.iter().filter(|_| scenario.faults.iter().all(|fault| !fault.effect.is_outage()));
-    let of_runs =
-        runs.filter_map(|run| start_up_bias(&run.summary, closes_s)).sum::<f64>() / sample.runs.len() as f64;
-    let is_busy = bottleneck.is_some_and(|queue| queue.resource.busy_ratio >= BUSY_MIN);
-    let bias = of_work.max(of_runs);
-    (bias >= if is_busy { BIAS_MIN } else { IDLE_BIAS_MIN } && scenario.workload.backlog.is_none())
-        .then_some(Caveat::ShortRuns(bias))
 }

@@ -1,27 +1,23 @@
 //! The reasons why runs cannot show that a load is supported, although they violate no limit.
 
 use ceiling_core::internal::Exhausted;
-use ceiling_core::kernel::{SimDuration, SimTime};
 use ceiling_core::metrics::{MetricKey, ResourceKind, RunStatus};
-use ceiling_model::swarm::{FaultLaw, FaultSchedule};
 use ceiling_model::workload::ArrivalPlan;
-use ceiling_scenario::internal::EvidenceCheck;
+use ceiling_scenario::internal::{EvidenceCheck, Shortfall};
 use ceiling_scenario::{Limit, Limited, Model};
 
 use super::forecast::passes_at;
+use super::length;
 use super::violation::unbounded_queues;
 use crate::analysis::Estimate;
 use crate::analysis::utilization::SATURATED_RATIO;
 use crate::judge::{
-    CheckedLoad, ForecastChecks, LimitCheck, Outlook, Sample, SessionStart, Stretch, Unlimited, is_of_cost,
+    CheckedLoad, ForecastChecks, LimitCheck, Outlook, Sample, Stretch, Unlimited, is_of_cost,
 };
 use crate::run::{QueueLoad, RunResult};
 
 /// If more than this fraction of the workflows did not finish, latencies are only lower bounds.
 const CENSORED_RATIO_MAX: f64 = 0.02;
-
-/// If sessions that are still young lower the load by more than this fraction, the runs cannot show that limits hold.
-const SESSION_BIAS_MAX: f64 = 0.1;
 
 /// The reason why the runs are inconclusive.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -30,34 +26,31 @@ pub enum Doubt {
     OverBudget(Exhausted),
     /// The search has no event budget left to run the original scenario.
     SearchBudgetSpent,
-    /// No work arrived.
-    NoArrivals,
-    /// No work completed, but the run was too short to expect any.
-    TooShort,
-    /// All work completed after the measurement window. Holds the maximum latency in seconds.
-    DoneAfterWindow(f64),
+    /// The runs are too short to judge.
+    TooShort {
+        /// What they lack.
+        cause: Shortfall,
+        /// Whether the user has written their length.
+        is_written: bool,
+    },
     /// A latency limit holds, but unfinished work makes the latency a lower bound.
     Censored,
     /// A limit on efficiency needs a run of the smallest swarm.
     NoSmallestSwarm,
     /// The work is a backlog without a deadline, which any number of agents finishes.
     NoDeadline,
-    /// The sessions are so long that the window has much less than their steady load.
-    YoungSessions,
     /// A limit on cost needs the prices of all models.
     NoPrices,
     /// A run ended without any metrics.
     Unmeasured,
     /// A limit is on this metric, which the runs neither have nor imply.
     NoValue(MetricKey),
+    /// A limit is on this metric of a kind or a period, for which the runs have no value.
+    NoValueOfGroup(MetricKey),
     /// The latencies have not settled after half of a run, or are too few to show that.
     NoSteadyState,
     /// The load on the bottleneck is within the margin of error of its capacity, so its queue may grow.
     NearSaturation,
-    /// The window of the runs lacks a phase, and has none that is as heavy and as long.
-    PeakNotReached,
-    /// A one-time fault lies outside the window of the runs.
-    FaultNotReached,
     /// The work arrives in batches, whose delay no utilization shows.
     Batches,
     /// The scenario comes from a recording in which nothing has a limit.
@@ -81,6 +74,21 @@ pub enum Doubt {
 }
 
 impl Doubt {
+    /// The doubt if the runs have no value for `limit`.
+    pub(crate) fn unmeasured(limit: &Limit) -> Doubt {
+        match limit.figure() {
+            _ if is_of_cost(limit) && limit.of.is_none() => Doubt::NoPrices,
+            Some(metric) if limit.of.is_some() => Doubt::NoValueOfGroup(metric),
+            Some(metric) => Doubt::NoValue(metric),
+            None => Doubt::NoSmallestSwarm,
+        }
+    }
+
+    /// Whether the runs have not reached their steady load.
+    pub(crate) fn is_of_start_up(self) -> bool {
+        matches!(self, Doubt::TooShort { cause: Shortfall::StartUp | Shortfall::Sessions, .. })
+    }
+
     /// Whether the doubt turns a violated requirement into an undecided one.
     pub fn outweighs_violation(self) -> bool {
         matches!(self, Doubt::MayBeHigher | Doubt::BeyondMeasured)
@@ -114,17 +122,20 @@ pub(super) fn first(
 ) -> Option<Doubt> {
     let is_unchecked = |limit: &&&Limit| checks.iter().all(|one| one.limit != ***limit);
     let is_unsteady = |run: &RunResult| run.summary.status == RunStatus::NoSteadyState;
+    let is_log = matches!(sample.scenario.workload.arrivals, ArrivalPlan::Trace(_));
     let is_stability_asked = sample.scenario.ceiling.is_stability_asked;
     Some(match () {
+        () if sample.has_large_backlog() && limits.is_empty() && is_log => Doubt::Batches,
         () if sample.has_large_backlog() && limits.is_empty() => Doubt::NoDeadline,
-        () if limits.iter().filter(is_unchecked).any(|limit| is_of_cost(limit)) => Doubt::NoPrices,
-        () if let Some(metric) = limits.iter().filter(is_unchecked).find_map(|limit| limit.figure()) => {
-            Doubt::NoValue(metric)
+        () if let Some(cause) = sample.uncovered() => sample.too_short(cause),
+        () if limits.iter().filter(is_unchecked).any(|limit| is_of_cost(limit) && limit.of.is_none()) => {
+            Doubt::NoPrices
         }
-        () if sample.has_young_sessions() => Doubt::YoungSessions,
+        () if let Some(limit) = limits.iter().filter(is_unchecked).find(|limit| limit.figure().is_some()) => {
+            Doubt::unmeasured(limit)
+        }
+        () if let Some(cause) = length::shortfall(sample, checks, queues) => sample.too_short(cause),
         () if checks.iter().any(|check| sample.is_lower_bound(&check.limit)) => Doubt::Censored,
-        () if sample.misses_peak() => Doubt::PeakNotReached,
-        () if sample.misses_fault() => Doubt::FaultNotReached,
         () if is_stability_asked && sample.runs.iter().any(is_unsteady) => Doubt::NoSteadyState,
         () if is_stability_asked && sample.has_stuck_parents() => Doubt::NoSteadyState,
         () if is_stability_asked && sample.is_near_saturation(queues) => Doubt::NearSaturation,
@@ -213,12 +224,12 @@ impl Sample<'_> {
         if self.mean(MetricKey::Throughput).is_some_and(|hz| hz > 0.0) {
             return None;
         }
-        if summaries().all(|run| run.counts.released == 0) {
-            return Some(Doubt::NoArrivals);
-        }
-        let is_drained = summaries().all(|run| run.counts.censored == 0 && run.counts.completed > 0);
-        let latency_s = self.mean(MetricKey::TaskLatencyMax).filter(|_| is_drained);
-        Some(latency_s.map_or(Doubt::TooShort, Doubt::DoneAfterWindow))
+        let has_arrivals = summaries().any(|run| run.counts.released > 0);
+        Some(self.too_short(if has_arrivals { Shortfall::NoCompletions } else { Shortfall::NoArrivals }))
+    }
+
+    fn too_short(&self, cause: Shortfall) -> Doubt {
+        Doubt::TooShort { cause, is_written: self.scenario.horizon.duration.is_some() }
     }
 
     /// The requests per second in the peak phase.
@@ -236,12 +247,6 @@ impl Sample<'_> {
         self.scenario.recording.is_some()
             && routes.all(|route| route.retry.is_none())
             && queues.iter().any(is_saturated_quota)
-    }
-
-    fn has_young_sessions(&self) -> bool {
-        let bias =
-            |run: &RunResult| SessionStart::bias_of_run(self.scenario, &run.summary, self.window_s().1);
-        self.runs.first().is_some_and(|run| bias(run) > SESSION_BIAS_MAX)
     }
 
     fn lacks_smallest_swarm(&self) -> bool {
@@ -275,38 +280,6 @@ impl Sample<'_> {
         let counts = || self.runs.iter().map(|run| run.summary.counts);
         let censored: u64 = counts().map(|counts| counts.censored).sum();
         censored as f64 / counts().map(|counts| counts.released).sum::<u64>().max(1) as f64
-    }
-
-    /// Whether the window has some phase, or heavier ones, for less than half of that phase's length.
-    fn misses_peak(&self) -> bool {
-        let (phases, (opens_s, closes_s)) = (&self.scenario.workload.phases, self.window_s());
-        let time_s = |index: usize, until_s: f64| {
-            phases.time_in(index, SimTime::ZERO + SimDuration::from_s(until_s)).as_s()
-        };
-        let mut all: Vec<(f64, f64, f64)> = (phases.spans_ns().enumerate())
-            .map(|(index, (phase, _))| {
-                (phase.load, phase.lasts.as_s(), time_s(index, closes_s) - time_s(index, opens_s))
-            })
-            .collect();
-        all.sort_by(|one, other| other.0.total_cmp(&one.0).then(other.2.total_cmp(&one.2)));
-        let mut heavier_s = 0.0;
-        let is_missed = |(_, lasts_s, measured_s): (f64, f64, f64)| {
-            heavier_s += measured_s.min(lasts_s);
-            heavier_s < lasts_s.min(closes_s - opens_s) / 2.0
-        };
-        !self.scenario.lasts_until_done() && all.into_iter().any(is_missed)
-    }
-
-    pub(super) fn misses_fault(&self) -> bool {
-        let (opens_s, closes_s) = self.window_s();
-        let is_outside = |fault: &FaultLaw| match &fault.schedule {
-            FaultSchedule::Once { at, lasts } => {
-                at.as_s() >= closes_s
-                    || lasts.as_ref().is_some_and(|lasts| at.as_s() + lasts.mean() <= opens_s)
-            }
-            FaultSchedule::Repeated { .. } => false,
-        };
-        !self.scenario.lasts_until_done() && self.scenario.faults.iter().any(is_outside)
     }
 
     fn is_near_saturation(&self, queues: &[QueueLoad]) -> bool {

@@ -1,29 +1,64 @@
 //! What an answer says about faults: what they have done, and what the runs assume about them.
 
+use ceiling_core::internal::FaultReport;
 use ceiling_core::metrics::MetricKey;
 use ceiling_model::internal::Bodies;
 use ceiling_model::swarm::{Coordination, FaultEffect, FaultLaw, FaultSchedule, FaultTarget};
 
 use crate::judge::{Caveat, Effect, LimitCheck, Sample};
+use crate::run::RunResult;
 
 /// Availability is reported if it is below this value.
 const AVAILABILITY_MIN: f64 = 0.99;
+
+/// Where tasks also fail without faults, a loss must exceed this many standard deviations of their number.
+const NOISE_COUNT: f64 = 3.0;
+
+const HOUR_S: f64 = 3_600.0;
 
 /// All that faults, and agents that only seem to have failed, do to the work.
 #[derive(Clone, Copy, Debug)]
 pub struct FaultImpact {
     /// The tasks that the faults have delayed, if the runs measure that.
     pub after: Option<AfterFaults>,
+    /// The tasks that they have lost, if any.
+    pub loss: Option<FaultLoss>,
     /// The outage that a requirement on utilization does not see.
     pub outage: Option<Outage>,
     /// How often a run drops a healthy agent.
     pub false_death_count: f64,
+    /// The drops in an hour, unless one-time faults cause it.
+    pub false_deaths_per_hour: Option<f64>,
+}
+
+/// How the tasks that faults affect are counted.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Tally {
+    /// The faults are over, and so is their effect.
+    InAll,
+    /// The runs end before their effect does.
+    AtLeast,
+    /// They recur, or their effect never ends.
+    PerHour,
+}
+
+/// The tasks that fail because of faults.
+#[derive(Clone, Copy, Debug)]
+pub struct FaultLoss {
+    /// Their number.
+    pub count: f64,
+    /// How it is counted.
+    pub tally: Tally,
+    /// The failing fraction of the tasks that arrive during a fault, if those are most of the loss.
+    pub ratio_during: Option<f64>,
+    /// Whether there is one fault, which occurs once.
+    pub is_of_one: bool,
 }
 
 /// Something is down for a while, and then has no utilization.
 #[derive(Clone, Copy, Debug)]
 pub struct Outage {
-    /// The availability, if it is low.
+    /// The availability, if the outage recurs and makes it low.
     pub availability: Option<f64>,
 }
 
@@ -32,6 +67,14 @@ pub struct Outage {
 pub struct AfterFaults {
     /// The fraction of the tasks that they have delayed.
     pub delayed_ratio: f64,
+    /// The number of those tasks.
+    pub delayed_count: f64,
+    /// How it is counted.
+    pub tally: Tally,
+    /// Their mean delay.
+    pub delay_s: f64,
+    /// The closed-loop clients that have waited for them. It is 0 for open arrivals.
+    pub user_count: f64,
     /// The time from the start of the first until the system is back to normal. `None` if any run is not by its end.
     pub normal_after_s: Option<f64>,
     /// Whether any fault recurs, so that there is no such time.
@@ -111,10 +154,24 @@ pub(super) fn caveats(sample: Sample<'_>, checks: &[LimitCheck]) -> Vec<Caveat> 
     let never_returns = !sample.scenario.topologies[sample.topology].replaces_shards()
         && faults.iter().any(|fault| is_lasting_outage(fault) && fault.target.is_coordinator());
     assumed.retain(|one| !never_returns || *one != FaultAssumption::FreeReconnects);
-    let false_death_count =
-        sample.mean(MetricKey::FalseDeaths).filter(|_| !never_returns).unwrap_or(0.0) * (closes_s - opens_s);
-    let outage = outage(sample, &faults, checks);
-    let impact = Some(FaultImpact { after: after_faults(sample, &faults), outage, false_death_count });
+    let false_deaths_hz = sample.mean(MetricKey::FalseDeaths).filter(|_| !never_returns).unwrap_or(0.0);
+    let of_run = |run: &RunResult| {
+        let figures = &run.summary.figures;
+        figures.value(MetricKey::FalseDeaths).unwrap_or(0.0)
+            * figures.faults().map_or(closes_s - opens_s, |one| one.window_s)
+    };
+    let false_death_count = sample.runs.iter().filter(|_| false_deaths_hz > 0.0).map(of_run).sum::<f64>()
+        / sample.runs.len() as f64;
+    let after = after_faults(sample, &faults);
+    let impact = Some(FaultImpact {
+        after,
+        loss: after.and_then(|after| loss(sample, after)),
+        outage: outage(sample, &faults, checks),
+        false_death_count,
+        false_deaths_per_hour: after
+            .is_none_or(|after| after.tally == Tally::PerHour)
+            .then_some(HOUR_S * false_deaths_hz),
+    });
     let impact = impact.filter(|impact| impact.names().next().is_some()).map(Caveat::Faults);
     impact.into_iter().chain(assumed.into_iter().map(Caveat::FaultAssumption)).collect()
 }
@@ -123,7 +180,9 @@ pub(super) fn caveats(sample: Sample<'_>, checks: &[LimitCheck]) -> Vec<Caveat> 
 fn outage(sample: Sample<'_>, faults: &[&FaultLaw], checks: &[LimitCheck]) -> Option<Outage> {
     let has_outage = faults.iter().any(|fault| fault.effect.is_outage() && !is_lasting_outage(fault));
     let limits_utilization = checks.iter().any(|check| check.limit.limited.is_busy_share());
-    let availability = sample.mean(MetricKey::Availability).filter(|ratio| *ratio < AVAILABILITY_MIN);
+    let availability = sample
+        .mean(MetricKey::Availability)
+        .filter(|ratio| *ratio < AVAILABILITY_MIN && faults.iter().copied().any(recurs));
     // The delayed tasks, or a requirement on a latency, show what the utilization does not.
     let limits_latency = checks.iter().any(|check| check.limit.limited.is_of_latency());
     let is_shown = availability.is_none() && (limits_latency || sample.mean(MetricKey::Delayed).is_some());
@@ -134,17 +193,73 @@ fn is_lasting_outage(fault: &FaultLaw) -> bool {
     fault.effect.is_outage() && matches!(fault.schedule, FaultSchedule::Once { lasts: None, .. })
 }
 
+fn recurs(fault: &FaultLaw) -> bool {
+    matches!(fault.schedule, FaultSchedule::Repeated { .. })
+}
+
+/// Whether each fault occurs once, and ends within the runs.
+pub(super) fn all_pass(sample: Sample<'_>) -> bool {
+    sample.scenario.faults.iter().all(|fault| sample.scenario.passes(fault))
+}
+
+/// The mean of a `value` over the runs, if all were compared with runs without faults.
+pub(super) fn mean_of(sample: Sample<'_>, value: impl Fn(&FaultReport) -> f64) -> Option<f64> {
+    let values = sample.runs.iter().map(|run| run.summary.figures.faults().map(&value));
+    Some(values.sum::<Option<f64>>()? / sample.runs.len() as f64)
+}
+
 fn after_faults(sample: Sample<'_>, faults: &[&FaultLaw]) -> Option<AfterFaults> {
     let has_time = sample.runs.iter().all(|run| run.summary.figures.value(MetricKey::NormalAfter).is_some());
-    let recurs = |fault: &FaultLaw| matches!(fault.schedule, FaultSchedule::Repeated { .. });
+    let is_recurring = sample.scenario.faults.iter().any(recurs);
+    let is_endless = |fault: &&FaultLaw| matches!(fault.schedule, FaultSchedule::Once { lasts: None, .. });
+    let tally = match () {
+        () if sample.scenario.is_one_job() => Tally::InAll,
+        () if is_recurring || (!has_time && faults.iter().any(is_endless)) => Tally::PerHour,
+        () if has_time => Tally::InAll,
+        () => Tally::AtLeast,
+    };
+    let total_delay_s = mean_of(sample, |one| one.delayed_count * one.delay_s)?;
     Some(AfterFaults {
         delayed_ratio: sample
             .mean(MetricKey::Delayed)
             .filter(|_| !faults.is_empty() && !sample.misses_fault())?,
+        delayed_count: mean_of(sample, |one| tally.of(one.delayed_count, one))?,
+        tally,
+        delay_s: total_delay_s / mean_of(sample, |one| one.delayed_count)?.max(f64::MIN_POSITIVE),
+        user_count: mean_of(sample, |one| one.user_count)?,
         normal_after_s: sample.mean(MetricKey::NormalAfter).filter(|_| has_time),
-        is_recurring: sample.scenario.faults.iter().any(recurs),
+        is_recurring,
         fault_count: faults.len(),
     })
+}
+
+fn loss(sample: Sample<'_>, after: AfterFaults) -> Option<FaultLoss> {
+    let failed_count = mean_of(sample, |one| one.failed_count)?;
+    let noise = (mean_of(sample, |one| one.usual_failed_count)? / sample.runs.len() as f64).sqrt();
+    let arrived_count = mean_of(sample, |one| one.arrived_count)?;
+    let during_count = mean_of(sample, |one| one.arrived_failed_count)?;
+    (failed_count > NOISE_COUNT * noise).then_some(FaultLoss {
+        count: mean_of(sample, |one| after.tally.of(one.failed_count, one))?,
+        tally: after.tally,
+        ratio_during: (2.0 * during_count > failed_count).then_some((during_count / arrived_count).min(1.0)),
+        is_of_one: after.fault_count == 1 && !after.is_recurring,
+    })
+}
+
+/// Whether faults that do not recur cause most of the failures.
+pub(super) fn explain_failures(sample: Sample<'_>) -> bool {
+    let failed_count = |run: &RunResult| run.summary.counts.lost as f64;
+    let all_count = sample.runs.iter().map(failed_count).sum::<f64>() / sample.runs.len() as f64;
+    !sample.scenario.is_one_job()
+        && all_pass(sample)
+        && mean_of(sample, |one| one.failed_count).is_some_and(|count| 2.0 * count > all_count)
+}
+
+impl Tally {
+    /// Counts the tasks of one `run`.
+    fn of(self, count: f64, run: &FaultReport) -> f64 {
+        if self == Tally::PerHour { count * HOUR_S / run.exposed_s.max(f64::MIN_POSITIVE) } else { count }
+    }
 }
 
 /// Whether the topology has the part that `fault` affects.

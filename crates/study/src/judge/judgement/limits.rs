@@ -4,8 +4,10 @@ use ceiling_core::internal::Period;
 use ceiling_core::metrics::MetricKey;
 use ceiling_scenario::{Limit, Limited};
 
+use super::length;
 use crate::analysis::{Estimate, SamplingError};
 use crate::judge::{Extrapolation, Sample};
+use crate::run::queues::runs_of_group;
 use crate::run::results::judged_estimate;
 use crate::run::{QueueLoad, RunResult, fullest_resource, utilizations, worst_period};
 
@@ -42,9 +44,12 @@ pub fn is_of_cost(limit: &Limit) -> bool {
 
 /// Returns `None` if the runs neither have nor imply a value for the limit's metric.
 pub(super) fn check(sample: Sample<'_>, limit: &Limit) -> Option<LimitCheck> {
+    if sample.scenario.lack_for(limit).is_some() {
+        return None;
+    }
     let (value, queue, period) =
-        measured(sample, limit).or_else(|| Some((implied(sample, limit.figure()?)?, None, None)))?;
-    let half_width = value.half_width.unwrap_or(0.0);
+        measured(sample, limit).or_else(|| Some((implied(sample, limit)?, None, None)))?;
+    let half_width = value.half_width.unwrap_or(0.0).max(length::error_of_start(sample) * value.mean);
     let standing = match (
         limit.holds(sample.lower_end(limit, value.mean, half_width)),
         limit.holds(value.mean + half_width),
@@ -59,6 +64,10 @@ pub(super) fn check(sample: Sample<'_>, limit: &Limit) -> Option<LimitCheck> {
 /// The value that a limit constrains, with its queue and its period.
 fn measured(sample: Sample<'_>, limit: &Limit) -> Option<(Estimate, Option<QueueLoad>, Option<Period>)> {
     Some(match limit.limited {
+        Limited::Metric(metric) if let Some(group) = &limit.of => {
+            let estimate = judged_estimate(&runs_of_group(sample.runs, group.index, metric), metric)?;
+            (sample.widened(metric, estimate), None, None)
+        }
         Limited::Metric(metric) if !limit.relation.is_upper() => {
             (sample.widened(metric, sample.estimate(metric)?), None, None)
         }
@@ -84,8 +93,15 @@ fn measured(sample: Sample<'_>, limit: &Limit) -> Option<(Estimate, Option<Queue
 }
 
 /// The value of a metric that the runs lack because it cannot occur.
-fn implied(sample: Sample<'_>, metric: MetricKey) -> Option<Estimate> {
-    let of_run = |run: &RunResult| metric.value_or_implied(|own| run.summary.figures.value(own));
+fn implied(sample: Sample<'_>, limit: &Limit) -> Option<Estimate> {
+    let metric = limit.figure()?;
+    // What the whole run has, a group lacks only because it has no work.
+    let of_run = |run: &RunResult| {
+        let figures = &run.summary.figures;
+        metric
+            .value_or_implied(|own| figures.value(own))
+            .filter(|_| limit.of.is_none() || figures.value(metric).is_none())
+    };
     Estimate::of(&sample.runs.iter().map(of_run).collect::<Option<Vec<f64>>>()?)
 }
 

@@ -22,6 +22,8 @@ use ceiling_core::random::Sampler;
 use ceiling_model::internal::{CoordinationDescription, Models, Route};
 use ceiling_model::swarm::{Assignment, FaultEffect, FaultLaw, FaultSchedule, FaultTarget};
 use ceiling_model::workload::ArrivalPlan;
+use ceiling_scenario::Limit;
+use ceiling_scenario::internal::Shortfall;
 use ceiling_sim::internal::is_stuck;
 
 use crate::analysis::Estimate;
@@ -128,7 +130,7 @@ pub(super) fn violations(sample: Sample<'_>, queues: &[QueueLoad]) -> Vec<Violat
     if let Some(runaway) = runaway(sample) {
         return vec![runaway];
     }
-    let is_limited = |metric| limits.iter().any(|limit| limit.figure() == Some(metric));
+    let is_limited = |metric| limits.iter().any(|limit| limit.covers(metric));
     let unlimited = |metric| sample.mean(metric).filter(|_| !is_limited(metric));
     let late = |metric, key, allowed: Option<SimDuration>| {
         let ratio = unlimited(metric).filter(|ratio| *ratio > TOLERANCE)?;
@@ -136,7 +138,8 @@ pub(super) fn violations(sample: Sample<'_>, queues: &[QueueLoad]) -> Vec<Violat
     };
     let is_backlog_timed = is_limited(MetricKey::BacklogDoneMax) || is_limited(MetricKey::CaughtUp);
     let backlog_deadline = scenario.workload.backlog.and_then(|backlog| backlog.deadline);
-    let failed = FailedWork::of(sample.runs);
+    let failed = FailedWork::of(sample.runs)
+        .map(|failed| FailedWork { is_of_faults: super::faults::explain_failures(sample), ..failed });
     let growing_count = sample.runs.iter().filter(|run| run.summary.is_growing).count();
     let is_growing = scenario.ceiling.is_stability_asked && 2 * growing_count > sample.runs.len();
     // The runs do not show which of several outages stops the work, so blame a shared component first as the likelier
@@ -191,7 +194,9 @@ fn stranded(sample: Sample<'_>) -> Option<Violation> {
 }
 
 fn nothing_completes(sample: Sample<'_>) -> Option<Violation> {
-    sample.missing_measurement().filter(|doubt| *doubt == Doubt::TooShort)?;
+    let is_drained = |run: &RunResult| run.summary.counts.censored == 0 && run.summary.counts.completed > 0;
+    let doubt = sample.missing_measurement().filter(|_| !sample.runs.iter().all(is_drained));
+    doubt.filter(|doubt| matches!(doubt, Doubt::TooShort { cause: Shortfall::NoCompletions, .. }))?;
     let workload = &sample.scenario.workload;
     let workflow_s = think_s(sample) + sample.scenario.workflow_s_max();
     let timeout = sample.scenario.step_model.as_ref().and_then(|model| model.list[0].timeout.as_ref());
@@ -327,7 +332,7 @@ fn overload(sample: Sample<'_>, queues: &[QueueLoad]) -> Option<Violation> {
         |all: Vec<QueueLoad>| QueueLoad::fullest(&all).cloned().filter(|_| !sample.has_large_backlog());
     let lasting = unbounded_queues(sample.runs, queues)
         .filter(|queue| question.is_stability_asked && is_above(&queue.lasting));
-    let limits_utilization = question.limits.iter().any(|limit| limit.limited.is_busy_share());
+    let limits_utilization = question.limits.iter().any(Limit::is_of_utilization);
     let temporary =
         queues.iter().filter(|queue| limits_utilization && queue.period.is_some() && is_above(&queue.values));
     let lasting = fullest(lasting.cloned().collect()).map(Violation::LastingOverload);

@@ -11,9 +11,7 @@ use ceiling_scenario::{CeilingQuestion, Model};
 use super::ending::Ending;
 use super::evaluation::Evaluation;
 use super::found::{Check, Criterion, FoundCeiling};
-use crate::judge::{
-    Caveat, DeadlockedRuns, Doubt, Judgement, LimitCheck, Sample, Standing, Violation, judge,
-};
+use crate::judge::{DeadlockedRuns, Doubt, Judgement, LimitCheck, Sample, Standing, Violation, judge};
 use crate::run::execute::runs_of_cell;
 use crate::run::{Cell, Execution, ExperimentError, RunResult};
 use crate::search::what_if::{Budget, Part};
@@ -115,9 +113,7 @@ impl FoundCeiling {
         judgement.violations.retain(|one| !one.is_overload());
         // The bias of the search's own runs is known best where it has the most.
         let most = self.evaluations.iter().max_by_key(|one| one.runs.len()).filter(|one| one.runs.len() > 1);
-        let is_of_length = |caveat: &Caveat| matches!(caveat, Caveat::ShortRuns(_) | Caveat::YoungSessions);
-        let of_length: Vec<Caveat> =
-            most.into_iter().flat_map(|one| of_search(one).caveats).filter(is_of_length).collect();
+        let too_short = most.and_then(|one| of_search(one).doubt).filter(|doubt| doubt.is_of_start_up());
         let replicate_count =
             self.affordable_count(nearest.volume().event_count, question).min(scenario.replicate_count);
         let is_needed = reported.is_some() && needs_check(&scenario, agent_count);
@@ -140,17 +136,11 @@ impl FoundCeiling {
         judgement.doubt = judgement.doubt.filter(|doubt| {
             let is_unconfirmed = matches!(
                 doubt,
-                Doubt::OverBudget(_)
-                    | Doubt::SearchBudgetSpent
-                    | Doubt::TooShort
-                    | Doubt::PeakNotReached
-                    | Doubt::FaultNotReached
-                    | Doubt::Unmeasured
-            );
+                Doubt::OverBudget(_) | Doubt::SearchBudgetSpent | Doubt::TooShort { .. } | Doubt::Unmeasured
+            ) && !doubt.is_of_start_up();
             doubt.is_of_scenario() || *doubt == Doubt::NoPrices || (is_needed && is_unconfirmed)
         });
-        judgement.caveats.retain(|caveat| !is_of_length(caveat));
-        judgement.caveats.splice(..0, of_length);
+        judgement.doubt = judgement.doubt.or(too_short.filter(|_| reported.is_some()));
         // If no value meets the limits, late work is only a consequence of the violated limit.
         judgement.violations.retain(|one| reported.is_some() || !matches!(one, Violation::Late { .. }));
         judgement.outlook = self.outlook_at(value, topology, question, original);
@@ -167,6 +157,7 @@ impl FoundCeiling {
         execution: &Execution<'_>,
     ) -> Result<(), ExperimentError> {
         let Some(nearest) = self.nearest_to(value) else { return Ok(()) };
+        let scenario = &*scenario.long_enough();
         let run_event_count = nearest.volume().event_count * (value / nearest.value).max(1.0);
         let is_affordable = run_event_count * f64::from(scenario.replicate_count)
             <= Budget::after(self.event_count).of(Part::Check);

@@ -245,12 +245,14 @@ impl<'a> Evaluations<'a> {
             let mut new = Evaluation::new(value, agent_count, length);
             new.runs = self.further_runs(scenario, &new, replicate_count)?;
             // The event budget is sized for the scenario's own duration, so a lengthened run can exceed it.
-            let is_too_long = length.duration_ratio > 1.0 && new.first().status == RunStatus::Unstable;
-            let misleads = length.duration_ratio < 1.0 && is_throttled(new.first());
+            let whole = Length::whole(scenario, agent_count, new.volume());
+            let is_too_long =
+                length.duration_ratio > whole.duration_ratio && new.first().status == RunStatus::Unstable;
+            let misleads = length.duration_ratio < whole.duration_ratio && is_throttled(new.first());
             // A short run may miss a deadlock.
             self.chooses_lengths &= !misleads && new.deadlocked().is_none();
             if is_too_long || misleads {
-                new = Evaluation::new(value, agent_count, Length::whole(new.volume()));
+                new = Evaluation::new(value, agent_count, whole);
                 new.runs = self.further_runs(scenario, &new, replicate_count)?;
             }
             self.done.truncate(index);
@@ -327,7 +329,7 @@ impl<'a> Evaluations<'a> {
         let volume =
             self.volume(value, agent_count).unwrap_or_else(|| Volume::guessed(scenario, agent_count));
         if !self.chooses_lengths {
-            return Length::whole(volume);
+            return Length::whole(scenario, agent_count, volume);
         }
         let uncensored = self.not_overloaded().map(Evaluation::first).filter(|run| is_mostly_uncensored(run));
         let nearest = nearest(self.not_overloaded(), value, agent_count).map(Evaluation::first);

@@ -22,7 +22,7 @@ pub(super) fn with_failure_limit(
     search: impl Fn(&CeilingQuestion) -> Result<FoundCeiling, ExperimentError>,
 ) -> Result<FoundCeiling, ExperimentError> {
     let is_of_failures =
-        |limit: &Limit| matches!(limit.figure(), Some(MetricKey::GivenUp | MetricKey::Rejected));
+        |limit: &Limit| limit.covers(MetricKey::GivenUp) || limit.covers(MetricKey::Rejected);
     if !can_abandon(scenario) || question.limits.iter().any(is_of_failures) {
         return search(question);
     }

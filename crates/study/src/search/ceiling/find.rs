@@ -367,7 +367,10 @@ fn is_unmeasured(limit: &Limit, evaluations: &[Evaluation]) -> bool {
         Limited::Efficiency => MetricKey::Throughput,
     };
     let mut runs = evaluations.iter().flat_map(|one| &one.runs);
-    runs.all(|run| run.summary.figures.value(metric).is_none())
+    runs.all(|run| {
+        let of_group = limit.of.as_ref().and_then(|group| run.summary.groups.get(group.index));
+        of_group.unwrap_or(&run.summary.figures).value(metric).is_none()
+    })
 }
 
 /// Returns the evaluation nearest to `target` among those with at least `run_count` runs.

@@ -8,24 +8,26 @@
 
 use std::borrow::Cow;
 
-use ceiling_core::kernel::SimDuration;
+use ceiling_core::kernel::{SimDuration, SimTime};
 use ceiling_core::metrics::{MetricKey, ResourceKind, ResourceLoad, RunSummary};
 use ceiling_model::internal::Estimate;
 use ceiling_model::swarm::{FaultLaw, FaultSchedule};
 use ceiling_model::workload::ArrivalPlan;
+use ceiling_scenario::internal::{
+    CYCLE_COUNT_MIN, LONGER_FACTOR_MAX, SessionStart, WARM_UP_STEP, WORKFLOW_COUNT_MIN,
+};
 use ceiling_scenario::{Horizon, Model, Topology};
 
 use super::replicates::COARSE_PRECISION_MIN;
 use super::steadiness::has_constant_work;
+use crate::analysis::StartUp;
 use crate::analysis::utilization::LEVELING_RATIO;
-use crate::analysis::{StartUp, work_bias};
-use crate::judge::{LongQuotas, SessionStart};
+use crate::judge::LongQuotas;
 
 /// The target number of events in a window, per coordinator.
 const EVENT_COUNT: f64 = 200_000.0;
 
-/// The minimum and maximum target number of workflows in a window, per coordinator.
-const WORKFLOW_COUNT_MIN: f64 = 3_000.0;
+/// The maximum target number of workflows in a window, per coordinator.
 const WORKFLOW_COUNT_MAX: f64 = 15_000.0;
 
 /// The target for the initialization bias of utilization when a length is chosen.
@@ -46,15 +48,6 @@ const SHORTER_RATIO_MAX: f64 = 0.8;
 /// The maximum number of events in a lengthened run.
 const LONGER_EVENT_COUNT_MAX: f64 = 10_000_000.0;
 
-/// The maximum factor by which a warm-up or a window is lengthened.
-const LONGER_FACTOR_MAX: f64 = 200.0;
-
-/// The factor by which a warm-up grows until it is long enough.
-const WARM_UP_STEP: f64 = 1.25;
-
-/// The minimum warm-up and window, in client cycles or latencies.
-pub(super) const CYCLE_COUNT_MIN: f64 = 2.0;
-
 /// Before the first run, the latency is assumed to be this multiple of the longest step.
 const GUESSED_STEP_COUNT: f64 = 4.0;
 
@@ -63,15 +56,6 @@ const GUESSED_EVENTS_PER_STEP: f64 = 8.0;
 
 /// Before the first run, each action of a body is assumed to take this many events.
 const GUESSED_EVENTS_PER_ACTION: f64 = 1.0;
-
-/// The warm-up needed to use up a provider's burst allowance.
-const PROVIDER_WARM_UP_S: f64 = 120.0;
-
-/// The maximum warm-up allowance for long-tailed think times, in mean think times.
-const PAUSE_COUNT_MAX: f64 = 20.0;
-
-/// The number of mean repair times after which the fraction of failed agents is steady.
-const REPAIR_COUNT: f64 = 5.0;
 
 /// A run with more events than this counts as long. It uses one pilot run, and is worth probing first.
 /// With enough workflows, it is [large](RunSize::Large).
@@ -116,7 +100,7 @@ impl Volume {
             }
             arrivals => arrivals.rate_hz(agent_count).unwrap_or(0.0),
         };
-        let workflow_count = rate_hz * scenario.horizon.duration.unwrap_or_default().as_s();
+        let workflow_count = rate_hz * scenario.duration_min().unwrap_or_default().as_s();
         let workflow_count = if workflow_count.is_finite() { workflow_count } else { 0.0 };
         let event_count = workflow_count * step_count * GUESSED_EVENTS_PER_STEP;
         Volume { event_count: event_count + workflow_count * Volume::of_bodies(scenario), workflow_count }
@@ -154,17 +138,30 @@ impl Volume {
 pub(super) struct Length {
     /// The horizon that overrides the scenario's, if any.
     pub(super) horizon: Option<Horizon>,
-    /// The run duration divided by the scenario's duration.
+    /// The run duration divided by the scenario's duration or, if it has none, by the shortest that it may get.
     pub(super) duration_ratio: f64,
     /// The maximum number of pilot runs for warm-up detection.
     pilot_count_max: u32,
 }
 
 impl Length {
-    /// Returns the length of full-length runs with the given volume.
-    pub(super) fn whole(volume: Volume) -> Length {
+    /// Returns the length of the scenario's own runs with `agent_count` agents, if a full-length run has this volume.
+    pub(super) fn whole(scenario: &Model, agent_count: u32, volume: Volume) -> Length {
         let pilot_count_max = ((LONG_EVENT_COUNT / volume.event_count) as u32).max(1);
-        Length { horizon: None, duration_ratio: 1.0, pilot_count_max }
+        let Some(shortest) = scenario.duration_min().filter(|_| scenario.chooses_length()) else {
+            return Length { horizon: None, duration_ratio: 1.0, pilot_count_max };
+        };
+        let (window, drained_at) = scenario.window(agent_count, SimTime::ZERO);
+        let horizon = Horizon {
+            duration: Some(window.length()),
+            drain: Some(drained_at - window.closes_at()),
+            ..scenario.horizon
+        };
+        Length {
+            horizon: Some(horizon),
+            duration_ratio: window.length().as_s() / shortest.as_s(),
+            pilot_count_max,
+        }
     }
 
     /// Returns the length with the given warm-up, window and drain. `whole_s` is the scenario's own duration.
@@ -194,7 +191,7 @@ impl Length {
     /// Returns `true` if a `run` of this length shows too much initialization bias, and `better` is substantially
     /// longer.
     pub(super) fn is_too_short_for(self, scenario: &Model, run: &RunSummary, better: Length) -> bool {
-        let closes_s = self.duration_ratio * scenario.horizon.duration.unwrap_or_default().as_s();
+        let closes_s = self.duration_ratio * scenario.duration_min().unwrap_or_default().as_s();
         let bias = start_up(run).map_or(0.0, |start_up| start_up.bias(scenario, run.warm_up_s, closes_s));
         let bias = bias.max(SessionStart::bias_of_run(scenario, run, closes_s));
         let warm_up_s = better.horizon.unwrap_or(scenario.horizon).warm_up.unwrap_or_default().as_s();
@@ -228,8 +225,14 @@ impl LengthChoice<'_> {
             && self.volume.event_count > CHEAP_EVENT_COUNT_MAX
             && has_constant_work(self.scenario)
             && self.knows_tail();
-        let horizon = Horizon { drain: Some(SimDuration::ZERO), ..self.scenario.horizon };
-        Length { horizon: omits_drain.then_some(horizon), ..Length::whole(self.volume) }
+        let whole = self.whole();
+        let horizon =
+            Horizon { drain: Some(SimDuration::ZERO), ..whole.horizon.unwrap_or(self.scenario.horizon) };
+        Length { horizon: omits_drain.then_some(horizon).or(whole.horizon), ..whole }
+    }
+
+    fn whole(&self) -> Length {
+        Length::whole(self.scenario, self.agent_count, self.volume)
     }
 
     fn knows_tail(&self) -> bool {
@@ -245,7 +248,8 @@ impl LengthChoice<'_> {
     /// Returns a custom length if the scenario's own is either much longer than needed or too short.
     fn custom_length(&self) -> Option<Length> {
         let scenario = self.scenario;
-        let whole_s = scenario.horizon.duration.filter(|_| self.has_steady_state())?.as_s();
+        let whole_s = scenario.duration_min().filter(|_| self.has_steady_state())?.as_s();
+        let own_ratio = self.whole().duration_ratio;
         let given_s = scenario.horizon.warm_up.unwrap_or_default().as_s();
         // After a one-off outage, work may wait for the rest of the run, so earlier latencies are no guide.
         let is_endless = |fault: &FaultLaw| {
@@ -258,21 +262,23 @@ impl LengthChoice<'_> {
             start_ups
                 .iter()
                 .map(|one| one.bias(scenario, opens_s, closes_s))
-                .fold(work_bias(scenario, opens_s, closes_s), f64::max)
+                .fold(scenario.work_bias(opens_s, closes_s), f64::max)
         };
         let step_s = scenario.workload.step_s_max();
         let latency_s = start_ups.iter().map(|one| one.latency_s.max(step_s)).reduce(f64::max);
         let latency_s = latency_s.unwrap_or(GUESSED_STEP_COUNT * step_s);
         let event_count_max = LONGER_EVENT_COUNT_MAX.min(scenario.budget.events as f64 / 2.0);
         let affordable_s = whole_s * event_count_max / self.volume.event_count.max(1.0);
-        let longest_s = affordable_s.max(whole_s);
+        let longest_s = affordable_s.max(own_ratio * whole_s);
         // If the budget does not cover the sessions, the warm-up and the window get what it allows.
         let sessions = SessionStart::of(scenario, latency_s);
         let for_sessions_s =
             |need: fn(SessionStart) -> f64, ratio: f64| sessions.map_or(0.0, need).min(ratio * longest_s);
-        let least_s = self.warm_up_s_min(latency_s).max(for_sessions_s(SessionStart::warm_up_s, 0.3));
+        let least_s = scenario
+            .warm_up_s_min(latency_s, self.agent_count)
+            .max(for_sessions_s(SessionStart::warm_up_s, 0.3));
 
-        let own_s = whole_s - given_s;
+        let own_s = own_ratio * whole_s - given_s;
         let window_s_max = if self.has_equal_stations() {
             own_s.max(longest_s / 2.0).min(LONGER_FACTOR_MAX * own_s)
         } else {
@@ -300,7 +306,7 @@ impl LengthChoice<'_> {
         };
         let is_too_short = precise_s > 2.0 * own_s
             || bias(given_s, own_s) > TOLERATED_BIAS_MAX.max(bias(warm_up_s, window_s));
-        (length.duration_ratio <= SHORTER_RATIO_MAX || is_too_short).then_some(length)
+        (length.duration_ratio <= SHORTER_RATIO_MAX * own_ratio || is_too_short).then_some(length)
     }
 
     /// Returns `true` if utilization is stationary after a warm-up of predictable length.
@@ -340,26 +346,6 @@ impl LengthChoice<'_> {
         let noise_factor = (self.precision / COARSE_PRECISION_MIN).max(1.0);
         station_count as f64
             * (duration_ratio / (noise_factor * noise_factor)).max(WORKFLOW_COUNT_MIN / workflow_count)
-    }
-
-    /// Returns the minimum warm-up for effects that latencies do not reveal: think times, repairs, the provider's burst
-    /// allowance and agent memory.
-    fn warm_up_s_min(&self, latency_s: f64) -> f64 {
-        let scenario = self.scenario;
-        let cycles_s = match &scenario.workload.arrivals {
-            ArrivalPlan::Closed { think, .. } => {
-                let think_s = think.mean() * libm::pow(think.cv(), 4.0).clamp(1.0, PAUSE_COUNT_MAX);
-                CYCLE_COUNT_MIN * (latency_s + think_s)
-            }
-            _ => CYCLE_COUNT_MIN * latency_s,
-        };
-        let repairs_s = scenario.faults.iter().map(|fault| match &fault.schedule {
-            FaultSchedule::Repeated { lasts, .. } => REPAIR_COUNT * lasts.mean(),
-            FaultSchedule::Once { .. } => 0.0,
-        });
-        let provider_s = scenario.quotas_in_reach(self.agent_count).next().map(|_| PROVIDER_WARM_UP_S);
-        let memory_s = scenario.knowledge.as_ref().and(scenario.horizon.warm_up).map(SimDuration::as_s);
-        repairs_s.chain(provider_s).chain(memory_s).fold(cycles_s, f64::max)
     }
 }
 

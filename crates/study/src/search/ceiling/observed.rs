@@ -3,6 +3,7 @@
 use crate::analysis::utilization::{OVERLOADED_RATIO, SATURATED_RATIO};
 use crate::judge::LongQuotas;
 use crate::judge::judgement::unbounded_queues;
+use crate::run::queues::{in_all, runs_of_group};
 use crate::run::results::values_above_zero;
 use crate::run::{RunResult, queue_loads, utilizations, worst_period};
 use ceiling_core::metrics::{MetricKey, ResourceKind, ResourceLoad};
@@ -14,12 +15,12 @@ pub(super) const VALUE_MIN: f64 = 1e-10;
 /// Returns `true` if a limit can apply to the utilization of coordinators.
 pub(super) fn applies_to_coordinators(limit: &Limit) -> bool {
     let metrics = [MetricKey::HubCpu, MetricKey::HottestStation, MetricKey::BusiestResource];
-    matches!(limit.limited, Limited::Metric(metric) if metrics.contains(&metric))
+    metrics.into_iter().any(|metric| limit.covers(metric))
 }
 
 /// Returns the threshold of an upper limit on utilization, or `None` for other limits.
 pub(super) fn utilization_threshold(limit: &Limit) -> Option<f64> {
-    let is_busy_share = limit.limited.is_busy_share() && limit.relation.is_upper() && limit.level > 0.0;
+    let is_busy_share = limit.is_of_utilization() && limit.relation.is_upper() && limit.level > 0.0;
     is_busy_share.then_some(limit.level)
 }
 
@@ -97,12 +98,16 @@ pub(super) fn limited_values(
     growth: f64,
 ) -> Option<Vec<f64>> {
     match limit.limited {
+        Limited::Metric(metric) if let Some(group) = &limit.of => {
+            let own = runs_of_group(runs, group.index, metric);
+            Some(in_all(&own, &values_above_zero(&own, metric)?, runs))
+        }
         Limited::Metric(metric) => {
             let of = |runs: &[RunResult]| {
                 if metric.is_percentile() { values_above_zero(runs, metric) } else { values_of(runs, metric) }
             };
             match worst_period(runs, metric).filter(|_| limit.relation.is_upper()) {
-                Some(worst) => Some(worst.in_all(&of(&worst.runs)?, runs)),
+                Some(worst) => Some(in_all(&worst.runs, &of(&worst.runs)?, runs)),
                 None if limit.limited.unit() == "s" => {
                     of(runs).or_else(|| without_idle_runs(runs, metric, of))
                 }

@@ -2,11 +2,12 @@
 
 use ceiling_core::metrics::{MetricKey, ResourceLoad};
 use ceiling_scenario::Model;
+use ceiling_scenario::internal::CYCLE_COUNT_MIN;
 
 use super::arrivals::are_memoryless;
 use super::evaluation::Evaluation;
 use super::evaluations::{Evaluations, Halt};
-use super::length::{CYCLE_COUNT_MIN, LONG_EVENT_COUNT, Length, is_mostly_uncensored, is_throttled};
+use super::length::{LONG_EVENT_COUNT, Length, is_mostly_uncensored, is_throttled};
 use super::steadiness::has_constant_work;
 use crate::run::RunResult;
 
@@ -70,7 +71,7 @@ impl Evaluations<'_> {
             return None;
         }
         let whole =
-            scenario.horizon.duration.filter(|_| self.chooses_lengths && has_constant_work(scenario))?;
+            scenario.duration_min().filter(|_| self.chooses_lengths && has_constant_work(scenario))?;
         let uncensored = self.done.iter().map(Evaluation::first).filter(|run| is_mostly_uncensored(run));
         let latency_s =
             uncensored.filter_map(|run| run.figures.value(MetricKey::TaskLatencyMean)).reduce(f64::min)?;

@@ -8,6 +8,7 @@ use super::ending::Ending;
 use super::evaluation::Evaluation;
 use super::found::{Criterion, FoundCeiling};
 use crate::analysis::SamplingError;
+use crate::judge::Doubt;
 use crate::judge::{Basis, Extrapolation};
 use crate::run::{fullest_resource, pooled_estimate};
 
@@ -40,6 +41,12 @@ impl FoundCeiling {
             projected_from: None,
             anchor: None,
         }
+    }
+
+    /// The doubt if there was no search, because no run could measure a requirement.
+    #[doc(hidden)]
+    pub fn doubt_of_requirement(&self) -> Option<Doubt> {
+        self.unmeasured.first().filter(|_| self.is_unknown()).map(Doubt::unmeasured)
     }
 
     /// Whether this is [`FoundCeiling::unknown`].

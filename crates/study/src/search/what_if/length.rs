@@ -3,19 +3,16 @@
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::metrics::MetricKey;
 use ceiling_model::workload::ArrivalPlan;
+pub(crate) use ceiling_scenario::internal::TASK_COUNT_MIN;
+pub use ceiling_scenario::internal::WINDOW_CYCLE_COUNT;
 use ceiling_scenario::{Horizon, Model};
 
 use super::run::Effort;
 use super::variant::Variant;
 use crate::run::{RunResult, pooled_estimate};
 
-/// The fewest tasks that show the state of a system. The mean of 200 exponential times has an error of 7 %.
-pub(crate) const TASK_COUNT_MIN: f64 = 200.0;
-
 /// The cycles of a client in the shortest warm-up. Clients that start together need a few to drift apart.
 pub const WARM_UP_CYCLE_COUNT: f64 = 3.0;
-/// The cycles of a client in the shortest window.
-pub const WINDOW_CYCLE_COUNT: f64 = 5.0;
 
 /// A short run has at least this many agents, unless the variant has fewer.
 const AGENT_COUNT_MIN: u32 = 10;

@@ -3,7 +3,7 @@
 use ceiling_scenario::{CeilingQuestion, Limit, Model, VariedKey};
 
 use super::searched::Searched;
-use super::variant::Variant;
+use super::variant::{Edit, Variant};
 use crate::analysis::SamplingError;
 use crate::judge::{is_of_cost, may_deadlock};
 use crate::run::{Cell, CellResult, ExperimentError};
@@ -78,14 +78,23 @@ impl Variant<'_> {
         searched: &Searched,
         effort: SearchEffort,
     ) -> Result<FoundCeiling, ExperimentError> {
-        let Some(mut scenario) = self.scenario().filter(|own| !self.has_nothing_to_find(own, searched))
-        else {
+        let Some(written) = self.scenario().filter(|own| !self.has_nothing_to_find(own, searched)) else {
             return Ok(FoundCeiling::unknown());
         };
+        if let Some((limit, _)) = written.first_unmeasurable(&written.ceiling.limits) {
+            return Ok(FoundCeiling { unmeasured: vec![limit.clone()], ..FoundCeiling::unknown() });
+        }
+        let mut scenario = written.long_enough().into_owned();
+        let grid = if scenario.horizon == written.horizon { grid } else { &[] };
         let question = &effort.question(&scenario);
         let execution = &self.execution;
         let Cell { topology, agent_count } = self.cell;
-        let read = &|value: f64| self.with(searched.setting(value)).scenario();
+        // Agents that come as needed still end at the most that the search may try.
+        let count_max = scenario.unqueued_count().max(question.agent_count_max.into());
+        let is_in_range = |own: &Model| !own.has_agents_as_needed() || own.unqueued_count() <= count_max;
+        let read = &|value: f64| {
+            self.with(searched.setting(value)).edited(Edit::LongEnough).scenario().filter(is_in_range)
+        };
         let varied = |key: &VariedKey| VariedScenario { read, is_whole: key.is_whole, agent_count, topology };
 
         let mut found = match searched {
@@ -117,7 +126,7 @@ impl Variant<'_> {
         known: &FoundCeiling,
         effort: SearchEffort,
     ) -> Result<Option<FoundBeside>, ExperimentError> {
-        let Some(scenario) = self.scenario() else { return Ok(None) };
+        let Some(scenario) = self.edited(Edit::LongEnough).scenario() else { return Ok(None) };
         let question = effort.question(&scenario);
         let mut beside =
             find_ceiling_beside(&scenario, self.cell.topology, &question, known, &self.execution)?;

@@ -1,5 +1,6 @@
 //! The variable of a search.
 
+use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::{Loaded, VariedKey};
 
 /// The variable of a search.
@@ -14,16 +15,24 @@ pub enum Searched {
 }
 
 impl Searched {
-    /// What a search varies by default: the arrival rate of a replay with open arrivals that are no jobs, and otherwise
-    /// the agent count.
+    /// What a search varies by default: the load if the agents come as needed, the arrival rate of a replay with open arrivals
+    /// that are no jobs, and otherwise the agent count.
     pub fn load_of(loaded: &Loaded) -> Searched {
-        let rate = loaded
-            .scenario
-            .recording
-            .as_ref()
-            .filter(|recording| !recording.has_jobs)
-            .and_then(|_| VariedKey::in_file(&loaded.file, "workload.arrivals.rate"));
-        rate.filter(VariedKey::is_total_rate).map_or(Searched::Agents, Searched::Load)
+        let scenario = &loaded.scenario;
+        let is_replay = scenario.recording.as_ref().is_some_and(|recording| !recording.has_jobs);
+        let key =
+            (is_replay || scenario.has_agents_as_needed()).then(|| Searched::key_of_rate(loaded)).flatten();
+        key.filter(|key| key.is_total_rate() || !is_replay).map_or(Searched::Agents, Searched::Load)
+    }
+
+    /// The key to which the rate of open arrivals is proportional.
+    pub fn key_of_rate(loaded: &Loaded) -> Option<VariedKey> {
+        let key = match loaded.scenario.workload.arrivals {
+            ArrivalPlan::Bursts { .. } => "workload.arrivals.bursts.count",
+            ArrivalPlan::Trace(_) => "workload.arrivals.trace.speed",
+            _ => "workload.arrivals.rate",
+        };
+        VariedKey::in_file(&loaded.file, key)
     }
 
     /// The override that gives the variable a `value`. Returns `None` if it is the agent count.

@@ -53,6 +53,8 @@ pub enum Edit {
     WorkPerCall(Vec<CallWork>),
     /// The steady load that a search simulates.
     AsSearched,
+    /// Runs that are long enough to judge.
+    LongEnough,
     /// The lasting load, without the faults that pass.
     BeforeStall,
     /// Another total rate of open arrivals or bursts. Other arrivals have none, so their variant is invalid.
@@ -168,6 +170,7 @@ impl Edit {
             Edit::MeasuredEnd(end) => scenario = scenario.at_measured_end(*end),
             Edit::WorkPerCall(original) => scenario = scenario.with_work_per_call(original),
             Edit::AsSearched => scenario = scenario.as_searched(&scenario.ceiling).into_owned(),
+            Edit::LongEnough => scenario = scenario.long_enough().into_owned(),
             Edit::BeforeStall => scenario = scenario.before_stall(),
             Edit::Rate { from_hz, to_hz } => match &mut scenario.workload.arrivals {
                 ArrivalPlan::Open { rate: OpenRate::Total(hz), .. } => *hz *= to_hz / from_hz,

@@ -23,6 +23,8 @@ pub struct CallTotals {
     pub quotas: Vec<QuotaUse>,
     /// Exists if any model is self-hosted.
     pub hosted: Option<HostedTotals>,
+    /// Otherwise, the time from each answered call to its first token, unless the call states its whole time.
+    pub first_tokens: ceiling_core::metrics::Percentiles,
 }
 
 /// The attempts at one model that ended in the window.

@@ -2,6 +2,7 @@
 
 use ceiling_core::internal::{ByToken, Stream};
 use ceiling_core::kernel::{SimDuration, SimTime};
+use ceiling_core::metrics::Percentiles;
 use ceiling_core::random::mixed;
 use ceiling_core::stations::Window;
 
@@ -187,6 +188,13 @@ impl Providers {
         })
     }
 
+    /// The fraction of an attempt's service time that precedes its first token.
+    pub(super) fn first_token_ratio(&self, attempt: &Attempt) -> f64 {
+        let (latency, tokens) = (self.model(attempt.model).latency, attempt.size.tokens);
+        let first_s = latency.base_s + latency.per_input_s * f64::from(tokens.input + tokens.cache_write);
+        (first_s / (first_s + latency.per_output_s * f64::from(tokens.output))).min(1.0)
+    }
+
     /// Stores the prompt of an attempt whose service starts now and takes `time`.
     #[inline]
     pub(super) fn cache<P: Ports>(
@@ -319,6 +327,7 @@ impl Providers {
             quotas: self.quotas.totals(engine.settings.window),
             config: self.config,
             hosted: None,
+            first_tokens: Percentiles::default(),
         }
     }
 }

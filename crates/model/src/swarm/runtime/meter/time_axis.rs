@@ -1,7 +1,8 @@
 //! Divides the window of a run into periods, and sums work over them in constant time.
 //!
 //! Faults divide the window into *states*. Within a state, time is folded over the cycle of the phases, so that
-//! all repetitions of a phase are measured together.
+//! all repetitions of a phase are measured together. States that are too short to judge are pooled, as those of a
+//! rolling restart are.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
@@ -23,6 +24,8 @@ pub struct TimeAxis {
     parts: Vec<(SimTime, usize)>,
     /// By state: the indices of the active faults.
     states: Vec<Vec<u16>>,
+    /// By state: whether it stands for several, in each of which only some of its faults are active.
+    are_pooled: Vec<bool>,
     /// The ends of the bins within a cycle, from zero to its length.
     edges_ns: Vec<u64>,
 }
@@ -49,11 +52,13 @@ pub struct Cumulative<'a> {
 }
 
 impl TimeAxis {
-    /// `faults` has each time during which a fault is active, with the index of that fault.
+    /// `faults` has each time during which a fault is active, with the index of that fault. A state is too short to judge if
+    /// it lasts less than `judged_min`.
     pub(in crate::swarm) fn new(
         window: Window,
         phases: &Phases,
         faults: &[(u16, Range<SimTime>)],
+        judged_min: SimDuration,
     ) -> TimeAxis {
         let changes = faults.iter().flat_map(|(_, span)| [span.start, span.end]);
         let mut ends: Vec<SimTime> =
@@ -76,7 +81,54 @@ impl TimeAxis {
             })
         };
         let parts = ends.into_iter().map(|end| (end, state_before(end))).collect();
-        TimeAxis { window, parts, states, edges_ns: edges_ns(phases, window) }
+        let are_pooled = vec![false; states.len()];
+        let lasting =
+            faults.iter().filter(|(_, span)| span.end >= window.closes_at()).map(|(index, _)| *index);
+        TimeAxis { window, parts, states, are_pooled, edges_ns: edges_ns(phases, window) }
+            .pooled(&lasting.collect(), judged_min)
+    }
+
+    /// Pools the short states that have the same `lasting` faults. A single short overlap joins the state before it.
+    fn pooled(self, lasting: &BTreeSet<u16>, judged_min: SimDuration) -> TimeAxis {
+        let mut lengths = vec![SimDuration::ZERO; self.states.len()];
+        let mut from = self.window.opens_at();
+        for (end, state) in &self.parts {
+            lengths[*state] += *end - std::mem::replace(&mut from, *end);
+        }
+        let split =
+            |state: usize| self.states[state].iter().partition::<Vec<u16>, _>(|one| lasting.contains(one));
+        let mut pools: BTreeMap<Vec<u16>, Vec<usize>> = BTreeMap::new();
+        for state in (0..self.states.len()).filter(|state| lengths[*state] < judged_min) {
+            let (staying, passing) = split(state);
+            pools.entry(staying).or_default().extend((!passing.is_empty()).then_some(state));
+        }
+        // By state: the earliest state of its pool.
+        let mut firsts: Vec<usize> = (0..self.states.len()).collect();
+        for pool in pools.values() {
+            match pool[..] {
+                [state] if state > 0 && split(state).1.len() > 1 && !split(state - 1).1.is_empty() => {
+                    firsts[state] = firsts[state - 1];
+                }
+                _ => pool.iter().for_each(|state| firsts[*state] = pool[0]),
+            }
+        }
+        let (mut states, mut are_pooled, mut indices) = (Vec::<BTreeSet<u16>>::new(), Vec::new(), Vec::new());
+        for (state, first) in firsts.into_iter().enumerate() {
+            if first == state {
+                states.push(BTreeSet::new());
+                are_pooled.push(false);
+            }
+            indices.push(if first == state { states.len() - 1 } else { indices[first] });
+            states[indices[state]].extend(&self.states[state]);
+            are_pooled[indices[state]] |= first != state;
+        }
+        let parts = self.parts.iter().map(|(end, state)| (*end, indices[*state])).collect();
+        TimeAxis { parts, states: states.into_iter().map(Vec::from_iter).collect(), are_pooled, ..self }
+    }
+
+    /// Whether only some of the faults of a state are active at a time.
+    pub fn is_pooled(&self, state: usize) -> bool {
+        self.are_pooled[state]
     }
 
     /// By state: the indices of the active faults.
@@ -216,11 +268,31 @@ mod tests {
     }
 
     #[test]
+    fn short_states_are_pooled_and_long_ones_are_not() {
+        let states = |faults: &[(u16, Range<SimTime>)]| {
+            let axis =
+                TimeAxis::new(Window::new(at(0), at(1_000)), &Phases::default(), faults, at(60) - at(0));
+            (0..axis.states().len())
+                .map(|state| (axis.states()[state].clone(), axis.is_pooled(state)))
+                .collect::<Vec<_>>()
+        };
+        let rolling = [(0, at(100)..at(130)), (1, at(125)..at(155)), (2, at(500)..at(700))];
+        assert_eq!(states(&rolling), [(vec![], false), (vec![0, 1], true), (vec![2], false)]);
+        let overlapping = [(0, at(100)..at(300)), (1, at(295)..at(500))];
+        assert_eq!(states(&overlapping), [(vec![], false), (vec![0, 1], true), (vec![1], false)]);
+    }
+
+    #[test]
     fn work_is_split_by_fault_and_folded_over_the_phases() {
         let phase =
             |name: &str, seconds| Phase { name: name.to_owned(), lasts: at(seconds) - at(0), load: 1.0 };
         let phases = Phases::of([phase("calm", 90), phase("spike", 10)]);
-        let axis = TimeAxis::new(Window::new(at(50), at(1_000)), &phases, &[(7, at(395)..at(500))]);
+        let axis = TimeAxis::new(
+            Window::new(at(50), at(1_000)),
+            &phases,
+            &[(7, at(395)..at(500))],
+            SimDuration::ZERO,
+        );
         assert_eq!(axis.states(), [vec![], vec![7]]);
         let mut work = Profile::default();
         axis.add(&mut work, at(20)..at(597), 2e-9);

@@ -4,13 +4,11 @@
 //! later turns of older sessions are missing. If the context grows over a session, early calls also use too few tokens.
 //! Unless a run staggers them, closed-loop clients with a fixed number of turns stay in step, so that their token use is a
 //! sawtooth.
-//!
-//! `find` lengthens its runs to cover several sessions, and warns if young sessions still bias the load by 3 %. Above
-//! 10 %, `run` gives "unknown".
 
 use ceiling_core::metrics::{MetricKey, RunSummary};
 use ceiling_model::workload::ArrivalPlan;
-use ceiling_scenario::Model;
+
+use crate::Model;
 
 /// The missing fraction of the requests at which the warm-up ends.
 const MISSING_RATIO_MAX: f64 = 0.002;
@@ -40,7 +38,7 @@ pub struct SessionStart {
 
 impl SessionStart {
     /// Describes the sessions at a mean latency. Returns `None` if their age does not affect the load.
-    pub(crate) fn of(scenario: &Model, latency_s: f64) -> Option<SessionStart> {
+    pub fn of(scenario: &Model, latency_s: f64) -> Option<SessionStart> {
         let sessions = scenario.behavior.sessions.as_ref().filter(|_| !scenario.lasts_until_done())?;
         let mut bodies = scenario.behavior.bodies.iter().flat_map(|bodies| &bodies.list);
         // A staggered session starts with the results of the turns that it skips.
@@ -69,7 +67,7 @@ impl SessionStart {
     }
 
     /// Returns the relative error of a load that is measured between `opens_s` and `closes_s`.
-    pub(crate) fn bias(self, opens_s: f64, closes_s: f64) -> f64 {
+    pub fn bias(self, opens_s: f64, closes_s: f64) -> f64 {
         let step_s = (closes_s - opens_s).min(self.warm_up_s()) / f64::from(POINT_COUNT);
         let points = (0..POINT_COUNT).map(|index| opens_s + (f64::from(index) + 0.5) * step_s);
         let missing_s: f64 = points.map(|at_s| step_s * self.missing_ratio(at_s)).sum();
@@ -85,11 +83,13 @@ impl SessionStart {
         if self.has_context && requests > 0.0 { requests * (1.0 - libm::log(requests)) } else { requests }
     }
 
-    pub(crate) fn warm_up_s(self) -> f64 {
+    /// The warm-up after which the load is steady.
+    pub fn warm_up_s(self) -> f64 {
         self.duration_s * (libm::log(MISSING_RATIO_MAX) / libm::log(self.tail_ratio)).max(SESSION_COUNT_MIN)
     }
 
-    pub(crate) fn window_s(self) -> f64 {
+    /// The shortest window over which the load averages out.
+    pub fn window_s(self) -> f64 {
         if self.is_in_step { IN_STEP_SESSION_COUNT * self.duration_s } else { self.warm_up_s() }
     }
 }

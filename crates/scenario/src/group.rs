@@ -1,0 +1,47 @@
+//! The parts of the work that a run measures separately: each kind, each phase, and the times with an active fault.
+
+use crate::Model;
+use crate::file::ScenarioFile;
+
+/// The name of the group of all times with an active fault.
+pub(crate) const THE_FAULT: &str = "the fault";
+
+/// A kind of work, or a period. A request belongs to the period in which it arrives.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Group {
+    /// Its index among the groups of a run.
+    pub index: usize,
+    /// Its name.
+    pub name: String,
+    /// Whether it is a period.
+    pub is_period: bool,
+}
+
+impl ScenarioFile {
+    /// The groups, in the order of [`Model::group_names`].
+    pub(crate) fn groups(&self) -> Vec<Group> {
+        let kinds = self.workload.kind.iter().map(|kind| (kind.name.clone(), false));
+        let phases = self.workload.phase.iter().enumerate();
+        let phases =
+            phases.map(|(index, phase)| phase.name.clone().unwrap_or(format!("phase {}", index + 1)));
+        let periods = phases.chain((!self.fault.is_empty()).then(|| THE_FAULT.to_owned()));
+        let all = kinds.chain(periods.map(|name| (name, true))).enumerate();
+        all.map(|(index, (name, is_period))| Group { index, name, is_period }).collect()
+    }
+}
+
+impl Model {
+    /// The names of the groups: the kinds, the phases, and then `the fault` if the scenario has any.
+    #[doc(hidden)]
+    pub fn group_names(&self) -> Vec<String> {
+        let mut names = self.workload.groups();
+        names.extend((!self.faults.is_empty()).then(|| THE_FAULT.to_owned()));
+        names
+    }
+
+    pub(crate) fn group(&self, index: usize) -> Option<Group> {
+        let name = self.group_names().into_iter().nth(index)?;
+        Some(Group { index, name, is_period: index >= self.workload.kinds.0.len() })
+    }
+}

@@ -1,0 +1,355 @@
+//! The rule for the length of runs. It applies if a scenario has no `duration`, or one that is too short to judge.
+//!
+//! - The warm-up fills the system, and outlasts think times, sessions, repairs, a quota's allowance and outcomes.
+//! - The window has several cycles of a client and some thousand tasks. It covers whole cycles of the phases, and each
+//!   one-time fault with the time to catch up.
+//!
+//! A search by utilization starts from this length, and adapts it to the latencies that its runs show.
+
+pub(crate) mod session_start;
+pub(crate) mod start_up;
+
+use std::borrow::Cow;
+
+use ceiling_core::kernel::{SimDuration, SimTime};
+use ceiling_model::swarm::{FaultLaw, FaultSchedule};
+use ceiling_model::workload::ArrivalPlan;
+
+use self::session_start::SessionStart;
+use crate::{Horizon, Model};
+
+/// The fewest workflows from which one run measures a utilization to about 2 %.
+pub const WORKFLOW_COUNT_MIN: f64 = 3_000.0;
+
+/// The fewest tasks that show the state of a system. The mean of 200 exponential times has an error of 7 %.
+pub const TASK_COUNT_MIN: f64 = 200.0;
+
+/// The minimum warm-up, in client cycles or latencies.
+pub const CYCLE_COUNT_MIN: f64 = 2.0;
+
+/// The cycles of a client in the shortest window.
+pub const WINDOW_CYCLE_COUNT: f64 = 5.0;
+
+/// The factor by which a warm-up grows until it is long enough.
+pub const WARM_UP_STEP: f64 = 1.25;
+
+/// The maximum factor by which a warm-up or a window is lengthened.
+pub const LONGER_FACTOR_MAX: f64 = 200.0;
+
+/// Runs whose start lowers the load by this fraction are too short to judge.
+pub const JUDGED_BIAS_MAX: f64 = 0.05;
+
+/// The start of a run of a chosen length lowers the load by at most this fraction.
+const CHOSEN_BIAS_MAX: f64 = 0.01;
+
+/// A slow load gets [`WORKFLOW_COUNT_MIN`] only within this time, because idle agents may poll all the while. Rare faults
+/// get no longer window either.
+const DAY_S: f64 = 86_400.0;
+
+/// The longest window that is chosen for the sake of its tasks.
+const YEAR_S: f64 = 365.0 * DAY_S;
+
+/// The warm-up needed to use up a provider's burst allowance.
+const PROVIDER_WARM_UP_S: f64 = 120.0;
+
+/// The maximum warm-up allowance for long-tailed think times, in mean think times.
+const PAUSE_COUNT_MAX: f64 = 20.0;
+
+/// The number of mean repair times after which the fraction of failed agents is steady.
+const REPAIR_COUNT: f64 = 5.0;
+
+/// A window has this many recurring faults, epochs or bursts.
+const RECURRENCE_COUNT: f64 = 10.0;
+
+/// Waiting work is done within this multiple of the time in which it has arrived, up to a utilization of 85 %.
+const CATCH_UP_FACTOR: f64 = 6.0;
+
+/// The drain of a chosen length lasts up to this many mean latencies, for the slowest tasks.
+pub(crate) const DRAIN_LATENCY_COUNT: f64 = 50.0;
+
+/// Why runs are too short to judge.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Shortfall {
+    /// No work arrives.
+    NoArrivals,
+    /// No work completes in the window.
+    NoCompletions,
+    /// The system is still filling up.
+    StartUp,
+    /// The sessions have not reached their steady load.
+    Sessions,
+    /// No task lies beyond a required percentile.
+    FewTasks,
+    /// The window lacks a phase, and has none that is as heavy and as long.
+    Phase,
+    /// A one-time fault lies outside the window.
+    Fault,
+    /// The system has no time to catch up after an outage.
+    CatchUp,
+    /// The window is not that of the log.
+    Log,
+}
+
+#[doc(hidden)]
+impl Model {
+    /// Whether the rule sets the length of the runs. A log and a backlog have their own.
+    pub fn chooses_length(&self) -> bool {
+        self.horizon.duration.is_none()
+            && !self.is_one_job()
+            && !matches!(self.workload.arrivals, ArrivalPlan::Trace(_))
+    }
+
+    /// The written duration or, without one, the shortest that the rule chooses at any load.
+    pub fn duration_min(&self) -> Option<SimDuration> {
+        self.horizon.duration.or_else(|| self.chooses_length().then(|| self.chosen_duration(0.0)))
+    }
+
+    /// The duration that the rule chooses for `agent_count` agents.
+    pub(crate) fn chosen_duration_at(&self, agent_count: u32) -> SimDuration {
+        let rate_hz = self.unqueued_rate_hz(agent_count);
+        let precise_s = (WORKFLOW_COUNT_MIN / rate_hz).min(DAY_S);
+        let backlog = self.workload.backlog.filter(|backlog| backlog.deadline.is_none());
+        let backlog_s =
+            backlog.map_or(0.0, |backlog| CATCH_UP_FACTOR * f64::from(backlog.job_count) / rate_hz);
+        self.chosen_duration(precise_s.max(TASK_COUNT_MIN / rate_hz).max(backlog_s).min(YEAR_S))
+    }
+
+    /// The workflows per second with `agent_count` agents, if nothing waits.
+    pub fn unqueued_rate_hz(&self, agent_count: u32) -> f64 {
+        let arrivals = &self.workload.arrivals;
+        let mean_load =
+            self.workload.phases.peak_ratio().zip(self.peak_load()).map(|(ratio, peak)| peak / ratio);
+        match arrivals.rate_hz(agent_count) {
+            Some(rate_hz) => rate_hz * mean_load.unwrap_or(1.0),
+            None => arrivals.client_count(agent_count) as f64 / self.cycle_s(),
+        }
+    }
+
+    /// The minimum warm-up for effects that latencies do not reveal: think times, repairs, the provider's burst allowance
+    /// and agent memory.
+    pub fn warm_up_s_min(&self, latency_s: f64, agent_count: u32) -> f64 {
+        let cycles_s = match &self.workload.arrivals {
+            ArrivalPlan::Closed { think, .. } => {
+                let think_s = think.mean() * libm::pow(think.cv(), 4.0).clamp(1.0, PAUSE_COUNT_MAX);
+                CYCLE_COUNT_MIN * (latency_s + think_s)
+            }
+            _ => CYCLE_COUNT_MIN * latency_s,
+        };
+        let repairs_s = self.faults.iter().map(|fault| match &fault.schedule {
+            FaultSchedule::Repeated { lasts, .. } => REPAIR_COUNT * lasts.mean(),
+            FaultSchedule::Once { .. } => 0.0,
+        });
+        let provider_s = self.quotas_in_reach(agent_count).next().map(|_| PROVIDER_WARM_UP_S);
+        let memory_s = self.knowledge.as_ref().and(self.horizon.warm_up).map(SimDuration::as_s);
+        repairs_s.chain(provider_s).chain(memory_s).fold(cycles_s, f64::max)
+    }
+
+    /// The warm-up that the rule chooses. It ends before the first fault that a run must measure.
+    pub(crate) fn chosen_warm_up(&self) -> SimDuration {
+        if self.workload.backlog.is_some() {
+            return SimDuration::ZERO;
+        }
+        let latency_s = self.unqueued_latency_s();
+        let sessions_s = SessionStart::of(self, latency_s).map_or(0.0, SessionStart::warm_up_s);
+        // The outcomes that exist after one lifetime come from a time without reuse.
+        let least_s = self.warm_up_s_min(latency_s, u32::MAX).max(sessions_s).max(2.0 * self.lifetime_s());
+        let latencies = self.unqueued_latencies();
+        let is_filled = |at_s: f64| {
+            let missing_s = latencies.iter().map(|one| one.missing_s(at_s, f64::MAX)).fold(0.0, f64::max);
+            missing_s <= CHOSEN_BIAS_MAX * (2.0 * at_s).max(WINDOW_CYCLE_COUNT * self.cycle_s())
+        };
+        let mut warm_up_s = least_s;
+        while !is_filled(warm_up_s) && warm_up_s < LONGER_FACTOR_MAX * least_s {
+            warm_up_s *= WARM_UP_STEP;
+        }
+        // The work that the heaviest phase leaves behind must reach the next one within the window.
+        let phases = self.workload.phases.spans_ns();
+        let heaviest = phases.min_by(|one, other| other.0.load.total_cmp(&one.0.load));
+        let warm_up_s =
+            rounded_up(warm_up_s.min(YEAR_S)).max(heaviest.map_or(0.0, |(_, span)| span.start as f64 / 1e9));
+        let starts = self.faults.iter().filter_map(|fault| match &fault.schedule {
+            FaultSchedule::Once { at, lasts } if !at.is_zero() || lasts.is_some() => Some(*at),
+            _ => None,
+        });
+        starts.fold(SimDuration::from_s(warm_up_s), SimDuration::min)
+    }
+
+    /// The duration after the model's warm-up, with a window of at least `wanted_s`.
+    fn chosen_duration(&self, wanted_s: f64) -> SimDuration {
+        let warm_up = self.horizon.warm_up.unwrap_or_default();
+        let steady_s = self.window_s_min(warm_up.as_s()).max(wanted_s);
+        let until_s = |fault: &FaultLaw| match &fault.schedule {
+            FaultSchedule::Once { at, lasts: None } => at.as_s() + steady_s,
+            _ => self.caught_up_s(fault).unwrap_or(0.0) + WINDOW_CYCLE_COUNT * self.cycle_s(),
+        };
+        let window_s =
+            self.faults.iter().map(|fault| until_s(fault) - warm_up.as_s()).fold(steady_s, f64::max);
+        let period_s = match self.workload.arrivals {
+            ArrivalPlan::Bursts { every, .. } => Some(every.as_s()),
+            _ => self.workload.phases.spans_ns().last().map(|(_, last)| last.end as f64 / 1e9),
+        };
+        let window_s =
+            period_s.map_or(rounded_up(window_s), |period_s| (window_s / period_s).ceil() * period_s);
+        warm_up + SimDuration::from_s(window_s.min(RECURRENCE_COUNT * YEAR_S))
+    }
+
+    /// The shortest window after a warm-up of `warm_up_s`, at any load.
+    fn window_s_min(&self, warm_up_s: f64) -> f64 {
+        let workload = &self.workload;
+        let latency_s = self.unqueued_latency_s();
+        let latencies = self.unqueued_latencies().into_iter().filter(|_| workload.backlog.is_none());
+        let unbiased_s = latencies.map(|one| one.missing_s(warm_up_s, f64::MAX) / CHOSEN_BIAS_MAX);
+        let unbiased_s = unbiased_s.map(|time_s| time_s.min(LONGER_FACTOR_MAX * latency_s.max(warm_up_s)));
+        let sessions_s = SessionStart::of(self, latency_s).map(SessionStart::window_s);
+        let burst =
+            if let ArrivalPlan::Bursts { every, .. } = workload.arrivals { Some(every) } else { None };
+        let faults_s = self.faults.iter().filter_map(|fault| match &fault.schedule {
+            // Agents fail independently, so that a large team sees many faults within a short time.
+            FaultSchedule::Repeated { between, lasts } if fault.target.is_agents() => {
+                Some(lasts.mean() + between.mean() / RECURRENCE_COUNT)
+            }
+            FaultSchedule::Repeated { between, lasts } => Some(lasts.mean() + between.mean()),
+            FaultSchedule::Once { .. } => None,
+        });
+        let faults_s = faults_s.map(|time_s| (RECURRENCE_COUNT * time_s).min(DAY_S));
+        let cycles = burst.into_iter().chain(workload.epoch.map(|epoch| epoch.length));
+        let backlog_s = workload.backlog.and_then(|backlog| Some(2.0 * backlog.deadline?.as_s()));
+        unbiased_s
+            .chain(sessions_s)
+            .chain(cycles.map(|cycle| RECURRENCE_COUNT * cycle.as_s()))
+            .chain(faults_s)
+            .chain(backlog_s)
+            .chain([WINDOW_CYCLE_COUNT * self.cycle_s(), self.lifetime_s()])
+            .fold(1.0, f64::max)
+    }
+
+    /// When the work that has waited during a one-time fault is done. Returns `None` if the fault recurs or never ends.
+    fn caught_up_s(&self, fault: &FaultLaw) -> Option<f64> {
+        let FaultSchedule::Once { at, lasts: Some(lasts) } = &fault.schedule else { return None };
+        Some(at.as_s() + (1.0 + CATCH_UP_FACTOR) * lasts.mean())
+    }
+
+    /// The time from one task of a client to its next, or the latency of open arrivals.
+    fn cycle_s(&self) -> f64 {
+        let think_s = match &self.workload.arrivals {
+            ArrivalPlan::Closed { think, .. } => think.mean(),
+            _ => 0.0,
+        };
+        self.unqueued_latency_s() + think_s
+    }
+
+    /// The lifetime of outcomes, or 0 if it has no limit.
+    fn lifetime_s(&self) -> f64 {
+        self.knowledge.as_ref().and_then(|one| one.policy.time_to_live_ns).map_or(0.0, |ns| ns as f64 / 1e9)
+    }
+
+    /// The fraction of the load that is missing between `opens_s` and `closes_s`, by the durations that the scenario states.
+    pub fn start_up_bias(&self, opens_s: f64, closes_s: f64) -> f64 {
+        if self.workload.backlog.is_some() || matches!(self.workload.arrivals, ArrivalPlan::Trace(_)) {
+            return 0.0;
+        }
+        // The duration of a body has no known distribution.
+        let latencies = self.unqueued_latencies();
+        let known =
+            if self.behavior.bodies.is_some() { &latencies[latencies.len() - 1..] } else { &latencies };
+        known.iter().map(|one| one.missing_s(opens_s, closes_s)).fold(0.0, f64::max) / (closes_s - opens_s)
+    }
+
+    /// Why the window from `opens_s` to `closes_s` does not cover the phases, the faults or the log.
+    pub fn uncovered(&self, opens_s: f64, closes_s: f64) -> Option<Shortfall> {
+        match () {
+            () if self.lasts_until_done() => None,
+            () if self.misses_log(closes_s) => Some(Shortfall::Log),
+            () if self.misses_peak(opens_s, closes_s) => Some(Shortfall::Phase),
+            () => self.misses_fault(opens_s, closes_s).then_some(Shortfall::Fault),
+        }
+    }
+
+    /// Whether the window cuts a log off or, for a requirement on utilization, adds idle time to it.
+    fn misses_log(&self, closes_s: f64) -> bool {
+        let ArrivalPlan::Trace(trace) = &self.workload.arrivals else { return false };
+        let ratio = closes_s / (trace.period.as_s() / trace.speed);
+        let is_diluted = self.ceiling.limits.iter().any(|limit| limit.limited.is_busy_share());
+        self.horizon.duration.is_some()
+            && !trace.is_repeated
+            && trace.recorded_for.is_none()
+            && (ratio < 1.0 - JUDGED_BIAS_MAX || is_diluted && ratio > 1.0 + JUDGED_BIAS_MAX)
+    }
+
+    /// Whether the window has some phase, or heavier ones, for less than half of that phase's length.
+    fn misses_peak(&self, opens_s: f64, closes_s: f64) -> bool {
+        let phases = &self.workload.phases;
+        let time_s = |index: usize, until_s: f64| {
+            phases.time_in(index, SimTime::ZERO + SimDuration::from_s(until_s)).as_s()
+        };
+        let mut all: Vec<(f64, f64, f64)> = (phases.spans_ns().enumerate())
+            .map(|(index, (phase, _))| {
+                (phase.load, phase.lasts.as_s(), time_s(index, closes_s) - time_s(index, opens_s))
+            })
+            .collect();
+        all.sort_by(|one, other| other.0.total_cmp(&one.0).then(other.2.total_cmp(&one.2)));
+        let mut heavier_s = 0.0;
+        let is_missed = |(_, lasts_s, measured_s): (f64, f64, f64)| {
+            heavier_s += measured_s.min(lasts_s);
+            heavier_s < lasts_s.min(closes_s - opens_s) / 2.0
+        };
+        all.into_iter().any(is_missed)
+    }
+
+    /// Whether a one-time fault lies outside the window.
+    pub fn misses_fault(&self, opens_s: f64, closes_s: f64) -> bool {
+        let is_outside = |fault: &FaultLaw| match &fault.schedule {
+            FaultSchedule::Once { at, lasts } => {
+                at.as_s() >= closes_s
+                    || lasts.as_ref().is_some_and(|lasts| at.as_s() + lasts.mean() <= opens_s)
+            }
+            FaultSchedule::Repeated { .. } => false,
+        };
+        !self.lasts_until_done() && self.faults.iter().any(is_outside)
+    }
+
+    /// Whether a run that closes at `closes_s` may end before open arrivals have caught up with an outage.
+    pub fn cuts_catch_up(&self, closes_s: f64) -> bool {
+        // An outage of most of a run stands for a lasting one.
+        let is_brief = |fault: &&FaultLaw| match &fault.schedule {
+            FaultSchedule::Once { lasts: Some(lasts), .. } => {
+                self.passes(fault) || 2.0 * lasts.mean() < closes_s
+            }
+            _ => false,
+        };
+        let mut outages = self.faults.iter().filter(|fault| fault.effect.is_outage()).filter(is_brief);
+        matches!(self.workload.arrivals, ArrivalPlan::Open { .. })
+            && outages.any(|fault| self.caught_up_s(fault) > Some(closes_s))
+    }
+
+    /// The scenario with runs that are long enough to judge. They measure for at least as long as the written ones.
+    pub fn long_enough(&self) -> Cow<'_, Model> {
+        let Some(duration) = self.horizon.duration.filter(|_| !self.is_one_job()) else {
+            return Cow::Borrowed(self);
+        };
+        let (opens_s, closes_s) = (self.horizon.warm_up.unwrap_or_default().as_s(), duration.as_s());
+        let is_short = self.uncovered(opens_s, closes_s).is_some()
+            || self.start_up_bias(opens_s, closes_s) >= JUDGED_BIAS_MAX
+            || self.cuts_catch_up(closes_s);
+        // The allowance of a quota that is never restored is meant for the written time.
+        if !is_short || self.has_final_quota() {
+            return Cow::Borrowed(self);
+        }
+        Cow::Owned(self.changed(|model| {
+            if matches!(self.workload.arrivals, ArrivalPlan::Trace(_)) {
+                model.horizon.duration = self.horizon.duration.filter(|_| !self.misses_log(closes_s));
+                return;
+            }
+            let written = self.horizon.warm_up.filter(|_| !self.misses_fault(opens_s, f64::MAX));
+            model.horizon =
+                Horizon { duration: None, warm_up: written.max(Some(self.chosen_warm_up())), drain: None };
+            model.horizon.duration = Some(model.chosen_duration(closes_s - opens_s));
+        }))
+    }
+}
+
+/// Rounds up to two significant digits.
+fn rounded_up(time_s: f64) -> f64 {
+    let step_s = libm::pow(10.0, libm::floor(libm::log10(time_s.max(1.0))) - 1.0);
+    (time_s / step_s).ceil() * step_s
+}

@@ -1,0 +1,93 @@
+//! Finds the requirements that no run of a scenario can measure.
+
+use ceiling_core::metrics::MetricKey;
+use ceiling_model::internal::{Action, Bodies};
+use ceiling_model::workload::{ArrivalPlan, Solve};
+
+use crate::{Group, Limit, Model};
+
+/// What a scenario lacks to measure a requirement.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Lack {
+    /// The metric is not measured by kind or by period.
+    ValueOfGroup,
+    /// A named model whose time follows from its tokens.
+    TimedModel,
+    /// A self-hosted model.
+    SelfHostedModel,
+    /// A backlog.
+    Backlog,
+    /// `workload.start_within`.
+    StartWithin,
+    /// Problems or queries.
+    Problems,
+    /// An agent count.
+    Agents,
+    /// Open arrivals.
+    OpenArrivals,
+}
+
+#[doc(hidden)]
+impl Model {
+    /// The first of `limits` that no run can measure, with the reason.
+    pub fn first_unmeasurable<'a>(&self, limits: &'a [Limit]) -> Option<(&'a Limit, Lack)> {
+        limits.iter().find_map(|limit| Some((limit, self.lack_for(limit)?)))
+    }
+
+    /// Why no run can measure `limit`. Returns `None` if some may.
+    pub fn lack_for(&self, limit: &Limit) -> Option<Lack> {
+        use MetricKey::*;
+        let Some(metric) = limit.figure() else { return self.has_agents_as_needed().then_some(Lack::Agents) };
+        if limit.of.as_ref().is_some_and(|group| !group.has_value_of(metric)) {
+            return Some(Lack::ValueOfGroup);
+        }
+        let is_self_hosted = self.hosted().next().is_some();
+        let (is_present, lack) = match metric {
+            FirstTokenMean | FirstTokenP50 | FirstTokenP90 | FirstTokenP95 | FirstTokenP99 => {
+                (is_self_hosted || self.has_calls_timed_by_tokens(), Lack::TimedModel)
+            }
+            OutputTokenMean | OutputTokenP50 | OutputTokenP90 | OutputTokenP95 | OutputTokenP99
+            | OutputRate | KvUse | MeasuredLoad => (is_self_hosted, Lack::SelfHostedModel),
+            BacklogDoneP50 | BacklogDoneP90 | BacklogDoneP99 | BacklogDoneMax | CaughtUp | Speedup
+            | RelativeCost | TotalCost | WorkTime | UsefulTime | DuplicatedTime | RedoneTime
+            | ReadingTime | WaitingTime => (self.workload.backlog.is_some(), Lack::Backlog),
+            StartWaitMean | StartWaitP50 | StartWaitP90 | StartWaitP99 => {
+                (self.workload.start_within.is_some(), Lack::StartWithin)
+            }
+            PropagationMean | PropagationP50 | PropagationP90 | PropagationP99 | Coverage | Copies
+            | RoutingHops | PathsPotential | PathsRealised | PathsInWindow | Solves | AvoidableWork
+            | RightPerMind => (self.knowledge.is_some(), Lack::Problems),
+            AgentsBusy => (!self.has_agents_as_needed(), Lack::Agents),
+            OfferedLoad => {
+                (!matches!(self.workload.arrivals, ArrivalPlan::Closed { .. }), Lack::OpenArrivals)
+            }
+            _ => return None,
+        };
+        (!is_present).then_some(lack)
+    }
+
+    fn has_calls_timed_by_tokens(&self) -> bool {
+        let mut actions = self.behavior.bodies.iter().flat_map(Bodies::actions);
+        let is_logged = matches!(&self.workload.arrivals, ArrivalPlan::Trace(trace) if trace.has_tokens);
+        self.behavior.models.is_some()
+            && (is_logged
+                || self.recording.is_some()
+                || self.workload.decided().any(|law| matches!(law.solve, Solve::ByTokens(_)))
+                || actions.any(|action| matches!(action, Action::Call(call) if call.time.is_none())))
+    }
+}
+
+impl Group {
+    /// Whether runs measure `metric` for this group.
+    fn has_value_of(&self, metric: MetricKey) -> bool {
+        use MetricKey::*;
+        let is_of_tasks =
+            ["task_latency_", "coordination_latency_"].iter().any(|name| metric.name().starts_with(name));
+        match metric {
+            Throughput | GivenUp | Lost | LateRatio | LateStarts | StartWaitMean | StartWaitP50
+            | StartWaitP90 | StartWaitP99 => true,
+            BusiestResource => self.is_period,
+            _ => is_of_tasks || MetricKey::PARTS.contains(&metric),
+        }
+    }
+}

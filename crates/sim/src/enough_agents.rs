@@ -1,0 +1,59 @@
+//! Raises the agent count of a run until no request waits for an agent, or the queues grow whatever the count.
+
+use ceiling_core::metrics::{MetricKey, RunSummary};
+use ceiling_scenario::internal::SPARE_COUNT_MAX;
+
+use super::request::{RunError, RunRequest};
+
+/// If work may go to a busy agent, some always waits. The waits may then be this fraction of the latency.
+const EARLY_BINDING_WAIT_RATIO_MAX: f64 = 0.005;
+
+/// More agents have helped if they end this multiple of the work, or shorten the wait to this fraction.
+const ENDED_FACTOR_MIN: f64 = 1.05;
+const WAIT_RATIO_MAX: f64 = 0.9;
+
+/// The largest factor from one count to the next.
+const STEP_FACTOR_MAX: f64 = 16.0;
+
+/// Returns the count that is enough, with its run.
+pub(super) fn with_enough_agents(
+    request: &RunRequest<'_>,
+    run: impl Fn(&RunRequest<'_>) -> Result<RunSummary, RunError>,
+) -> Result<(u32, RunSummary), RunError> {
+    let mut agent_count = request.scenario.first_spare_count(request.topology);
+    let mut summary = run(&RunRequest { agent_count, ..*request })?;
+    while agent_count < SPARE_COUNT_MAX && lacks_agents(request, &summary) {
+        // The longest latency shows how many times the agents had to start over to clear a burst.
+        let round_count = value(&summary, MetricKey::TaskLatencyMax) / request.scenario.unqueued_latency_s();
+        let factor = if summary.is_growing { 2.0 } else { round_count.clamp(2.0, STEP_FACTOR_MAX).max(2.0) };
+        agent_count = ((factor * f64::from(agent_count)) as u32).min(SPARE_COUNT_MAX);
+        let before = std::mem::replace(&mut summary, run(&RunRequest { agent_count, ..*request })?);
+        if !has_helped(&before, &summary) {
+            break;
+        }
+    }
+    Ok((agent_count, summary))
+}
+
+fn lacks_agents(request: &RunRequest<'_>, run: &RunSummary) -> bool {
+    let tolerance = if request.topology.binds_early() { EARLY_BINDING_WAIT_RATIO_MAX } else { 0.0 };
+    run.figures.deadlock().is_some_and(|deadlock| deadlock.resource.is_none())
+        || value(run, MetricKey::WaitForAgentMean) > tolerance * value(run, MetricKey::TaskLatencyMean)
+}
+
+/// The wait for admission also counts as a wait for an agent, and no count shortens it.
+fn has_helped(before: &RunSummary, after: &RunSummary) -> bool {
+    let ended_ratio = |run| 1.0 - value(run, MetricKey::BacklogGrowth);
+    match () {
+        () if before.figures.deadlock().is_some() => true,
+        () if after.is_growing => ended_ratio(after) > ENDED_FACTOR_MIN * ended_ratio(before),
+        () => {
+            value(after, MetricKey::WaitForAgentMean)
+                < WAIT_RATIO_MAX * value(before, MetricKey::WaitForAgentMean)
+        }
+    }
+}
+
+fn value(run: &RunSummary, metric: MetricKey) -> f64 {
+    run.figures.value(metric).unwrap_or(0.0)
+}
