@@ -19,10 +19,11 @@ pub fn this_program() -> Result<Program, String> {
     Ok(Program { sources: *sources.as_bytes(), self_test })
 }
 
-/// Hash of the results of the starter scenario at 10 agents. If it differs between two machines, they compute
+/// Hash of a short run of the starter scenario at 10 agents. If it differs between two machines, they compute
 /// different results.
 fn self_test() -> Result<[u8; 32], String> {
-    let sources = Sources::from_text("starter.toml", STARTER).with_overrides(["agents=[10]", "replicates=1"]);
+    let overrides = ["agents=[10]", "replicates=1", "duration=180 s", "warm_up=60 s"];
+    let sources = Sources::from_text("starter.toml", STARTER).with_overrides(overrides);
     let loaded =
         LoadedSweep::from_sources(sources, "starter", NoFiles).map_err(|errors| errors.render(false))?;
     let plan = Plan::new(&loaded.base().scenario, &[]).map_err(|error| error.to_string())?;
