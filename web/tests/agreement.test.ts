@@ -13,8 +13,8 @@ import { ceiling, directory, edited, failingPlan, formPage, page, PROGRAM, read,
 const SCENARIO = `name = "small"
 agents = [5, 40]
 replicates = 2
-duration = "200 s"
-warm_up = "20 s"
+duration = "400 s"
+warm_up = "100 s"
 ceiling = { agents_max = 100, precision = "10 %" }
 topology = [{ name = "hub", coordination.hub = { cores = 1, result = "300 ms" } }]
 `;
