@@ -87,10 +87,10 @@ def logs(case: Case) -> Violations:
         return case.product.output_for(files, [["run", "scenario.toml"]])
 
     def answer(place: float, changes: Changes) -> Json:
-        """The steady arrivals pause while the burst is served, so that it delays the same work at any place."""
-        before_count, pause_s = round(place * count), burst_count * work_s / agents
+        """The burst finds all agents idle, and the steady arrivals pause for it, so that any place is alike."""
+        before_count, pause_s = round(place * count), work_s + burst_count * work_s / agents
         steady = [index * gap_s + (pause_s if index >= before_count else 0) for index in range(count)]
-        output = run(logged.changed(changes), steady + [before_count * gap_s] * burst_count)
+        output = run(logged.changed(changes), steady + [before_count * gap_s + work_s] * burst_count)
         return dict(output["answers"][0])
 
     step = {"workload.workflow.step": [{"name": "work"}]}
