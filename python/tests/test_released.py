@@ -10,6 +10,8 @@ from types import SimpleNamespace
 
 import pytest
 
+import ceiling
+
 RELEASED = Path(__file__).parents[2] / "tests/released"
 PROGRAMS = {
     "0.1.0": "programs/python_module.py",
@@ -56,6 +58,13 @@ def test_the_released_module_still_works(
     if request.node.callspec.id == "0.3.0-plans":
         monkeypatch.setitem(check.__globals__, "json", SimpleNamespace(loads=without_unfounded_caveat))
     check(tmp_path)
+
+
+def test_the_plan_for_the_probe_of_0_3_0_has_no_caveat() -> None:
+    program = runpy.run_path(str(RELEASED / PROGRAMS["0.3.0"]))
+    files = [program["STORED"] / name for name in ["traces.jsonl.gz", "probe.jsonl.gz"]]
+    plan = ceiling.plan(files, scale=10, changes=program["SHORT"])
+    assert [answer["caveats"] for answer in plan.answers] == [[]]
 
 
 @pytest.mark.parametrize("example", EXAMPLES)
