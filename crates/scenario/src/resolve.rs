@@ -140,7 +140,6 @@ pub(super) fn resolve(
     check_trace_length(&model, findings);
     check_clients(&model, findings);
     model.cpu = cpu::of_topologies(file, &model, findings, files);
-    check_cores(&model, findings);
     let hosts = cpu::hosts(file, findings);
     (model.behavior, model.recording) = behavior?;
     (model.behavior.reuse, model.behavior.hosts) = (reuse, hosts);
@@ -157,6 +156,7 @@ fn completed(file: &ScenarioFile, mut model: Model, findings: &mut Findings) -> 
         omitted_agents::resolve(file, &mut model, findings);
         settle_horizon(file, &mut model, findings);
     }
+    check_cores(&model, findings);
     queries::check_limits(&model, findings);
     model.with_free_agents = with_free_agents(file, &model);
     model.ignored = ignored(file, &model);
@@ -326,7 +326,9 @@ fn check_cores(scenario: &Model, findings: &mut Findings) {
     use ceiling_model::swarm::{Coordination, Learning, StationShape};
 
     let max_cores = |shapes: &[StationShape]| shapes.iter().map(|shape| shape.cores).max().unwrap_or(0);
-    let Some(duration) = scenario.horizon.duration else { return };
+    let chosen = scenario.agent_counts.iter().filter(|_| findings.is_empty() && scenario.chooses_length());
+    let longest = chosen.map(|count| scenario.chosen_duration_at(*count)).max();
+    let Some(duration) = scenario.horizon.duration.or(longest) else { return };
     let mut check = |cores: u32, at: String| {
         if u64::from(cores).checked_mul(duration.as_ns()).is_none() {
             let message = format!("{cores} cores for {duration} would overflow the CPU time counter");

@@ -1,8 +1,8 @@
 //! Finds the kind of work or the period that a requirement names.
 
-use ceiling_core::quantities::listed;
+use ceiling_core::quantities::{closest, did_you_mean, listed};
 
-use super::{after, splits};
+use super::{Requirement, after, splits};
 use crate::document::Mistake;
 use crate::group::{Group, THE_FAULT};
 
@@ -27,9 +27,9 @@ pub(super) fn readings<'g>(text: &str, names: &[&str], groups: &'g [Group]) -> V
     all
 }
 
-/// The error of a `text` whose period is unknown, or comes with a kind.
+/// The error of a `text` whose kind is misspelled, or whose period is unknown or comes with a kind.
 pub(super) fn mistake(text: &str, names: &[&str], groups: &[Group]) -> Option<Mistake> {
-    let (_, named) = text.split_once(DURING)?;
+    let Some((_, named)) = text.split_once(DURING) else { return unknown_kind(text, names, groups) };
     let has = |is_period| readings(text, names, groups).iter().any(|(group, _)| group.is_period == is_period);
     if has(true) {
         let error = Mistake::new("a requirement cannot name both a kind and a period");
@@ -41,6 +41,15 @@ pub(super) fn mistake(text: &str, names: &[&str], groups: &[Group]) -> Option<Mi
         false => format!("write {}", listed(&periods, "or")),
     };
     Some(Mistake::new(format!("there is no period named `{named}`")).help(help))
+}
+
+/// The error of a `text` that is valid without its first word, in a scenario with kinds.
+fn unknown_kind(text: &str, names: &[&str], groups: &[Group]) -> Option<Mistake> {
+    let (word, rest) = text.split_once(' ')?;
+    let kinds: Vec<&str> = groups.iter().filter(|one| !one.is_period).map(|one| one.name.as_str()).collect();
+    let is_near = closest(word, kinds.iter().copied()).is_some() && !kinds.contains(&word);
+    (is_near && Requirement::of_all_work(rest, names).is_ok())
+        .then(|| Mistake::new(format!("there is no kind named `{word}`")).help(did_you_mean(word, &kinds)))
 }
 
 /// A period may stand on either side of the operator.

@@ -84,7 +84,7 @@ fn checked(text: &str, file: &ScenarioFile, is_limit: bool) -> Result<Requiremen
         {
             (
                 "it needs an agent count, but `agents` is missing".to_owned(),
-                "set `agents`, or move it to `ceiling.requirements`",
+                "set `agents`, or search for the count: pass it to `ceiling find`, or move it to `ceiling.requirements`",
             )
         }
         _ if quantity == Quantity::Recovers => return Ok(requirement),
