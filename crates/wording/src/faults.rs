@@ -67,7 +67,7 @@ fn delayed(after: AfterFaults, terms: &Terms) -> String {
     let users = (after.user_count >= 1.0 && after.tally != Tally::PerHour)
         .then(|| format!(" of {}", counted(rounded(after.user_count, 2).round(), "user")));
     format!(
-        "{}{} by {}",
+        "{}{} by {} on average",
         tasks(after.delayed_count, after.tally, terms),
         users.unwrap_or_default(),
         duration(rounded(after.delay_s, 2))

@@ -36,7 +36,8 @@ fn assert_is_tidy(text: &str) {
 }
 
 /// The kinds of notes that may add their lines to a short answer, because they are never omitted.
-const REQUIRED_KINDS: [&str; 4] = ["deciding_defaults", "no_deadlock_seen", "imported", "of_import"];
+const REQUIRED_KINDS: [&str; 5] =
+    ["deciding_defaults", "no_deadlock_seen", "imported", "of_import", "after_faults_at"];
 
 /// Runs a scenario, and asserts that its answer has two lines for each topology and three more.
 #[track_caller]
