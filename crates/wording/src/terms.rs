@@ -9,6 +9,9 @@ use ceiling_study::run::QueueLoad;
 
 use crate::phrases;
 
+/// What stands for an agent count if no request waits for an agent.
+pub const AS_NEEDED: &str = "agents as needed";
+
 /// The nouns and units of one answer.
 #[derive(Clone, Debug)]
 pub struct Terms {
@@ -20,6 +23,8 @@ pub struct Terms {
     pub has_provider: bool,
     /// Whether there is no agent count, because no request waits for an agent.
     pub has_agents_as_needed: bool,
+    /// Whether the stated rate differs from the mean throughput, because phases multiply it.
+    pub has_rate_in_phases: bool,
     /// The unit of throughputs.
     pub rate_unit: RateUnit,
     /// Names a resource.
@@ -34,6 +39,7 @@ impl Default for Terms {
             has_requests: false,
             has_provider: false,
             has_agents_as_needed: false,
+            has_rate_in_phases: false,
             rate_unit: RateUnit::PerSecond,
             name_of: phrases::resource,
         }
@@ -47,9 +53,13 @@ impl Terms {
         let has_calls = behavior.models.is_some() || scenario.recording.is_some();
         Terms {
             has_users: scenario.agents_are_users() && scenario.recording.is_none(),
-            has_requests: has_calls || behavior.admission.is_some() || scenario.has_prices(),
+            has_requests: has_calls
+                || behavior.admission.is_some()
+                || scenario.has_prices()
+                || scenario.has_agents_as_needed(),
             has_provider: behavior.models.iter().chain(&scenario.step_model).any(has_limits_of_provider),
             has_agents_as_needed: scenario.has_agents_as_needed(),
+            has_rate_in_phases: scenario.has_agents_as_needed() && !scenario.workload.phases.is_empty(),
             ..Terms::default()
         }
     }
@@ -91,11 +101,7 @@ impl Terms {
 
     /// Formats an agent count: `1 agent`, `100,000 users`.
     pub fn count(&self, count: impl Into<f64>) -> String {
-        if self.has_agents_as_needed {
-            "agents as needed".to_owned()
-        } else {
-            counted(count.into(), self.noun())
-        }
+        if self.has_agents_as_needed { AS_NEEDED.to_owned() } else { counted(count.into(), self.noun()) }
     }
 
     /// Formats an agent count with its verb: `1 agent is`, `2 agents are`.

@@ -66,7 +66,7 @@ released_struct! {
     #[derive(Clone, Debug)]
     PairedStudy = current::PairedStudy {
         scenario: String, seed: u64, versions: [String; 2], axes: Vec<String>, missing: Vec<Missing>,
-        verdict_of_missing: ComparisonVerdict; cells: Vec<CellComparison>; unknown
+        verdict_of_missing: ComparisonVerdict; cells: Vec<CellComparison>; unknown, has_agents_as_needed
     }
     fn verdict() -> ComparisonVerdict;
 }

@@ -183,15 +183,70 @@ fn runs_without_agents_are_compared_although_their_tasks_differ() {
     answer(&sandbox, "run", &["--out", "new"]);
     let output = sandbox.ceiling(&["compare", "base", "new", "--no-simulate"]);
     assert!(output.code == Some(98) && output.stdout.contains("10.0 s → 20.0 s"), "{output:?}");
+    assert!(!output.stdout.contains("1 agent") && output.stdout.contains("requests/s"), "{output:?}");
     // The run cache must not mistake them for runs with one agent.
     assert_eq!(answer(&sandbox, "run", &["--out", "new", "--agents", "1"])["verdict"], "no");
+}
+
+#[test]
+fn a_rate_that_rises_beyond_the_ceiling_is_a_regression() {
+    let sandbox = Sandbox::with(SERVICE);
+    answer(&sandbox, "run", &["--out", "base"]);
+    sandbox.write("scenario.toml", SERVICE.replace("1 /s", "9 /s"));
+    answer(&sandbox, "run", &["--out", "new"]);
+    let output = sandbox.ceiling(&["compare", "base", "new", "--no-simulate"]);
+    assert!(output.code == Some(98) && output.stdout.contains("9 requests/s"), "{output:?}");
+}
+
+#[test]
+fn a_baseline_without_agents_is_compared_with_the_most_agents_of_the_new_file() {
+    let sandbox = Sandbox::with(SERVICE);
+    answer(&sandbox, "run", &["--out", "base"]);
+    answer(&sandbox, "run", &["--out", "new", "--agents", "5,200"]);
+    let output = sandbox.ceiling(&["compare", "base", "new"]);
+    assert!(output.stderr.contains("with agents as needed (now 200)"), "{output:?}");
+    assert!(!output.stdout.contains("task latency"), "{output:?}");
+}
+
+#[test]
+fn no_chart_or_tile_of_a_scenario_without_agents_names_a_count() {
+    let sandbox = Sandbox::with(SERVICE);
+    answer(&sandbox, "run", &["--out", "out"]);
+    let files = sandbox.contents("out");
+    assert!(files.contains_key("timeline.svg"));
+    for (name, bytes) in files.iter().filter(|(name, _)| name.ends_with(".svg") || name.ends_with(".json")) {
+        let text = String::from_utf8_lossy(bytes);
+        assert!(["1 agent", "fewer agents", "of agents"].iter().all(|words| !text.contains(words)), "{name}");
+    }
+}
+
+/// Four sandboxes at 80 % serve 0.32 jobs of 10 s a second.
+#[test]
+fn the_ceiling_of_a_log_without_agents_is_also_a_rate() {
+    let scenario = LOGGED.replace("agents = [4]", "resource = [{ name = \"sandbox\", units = 4 }]");
+    let scenario = scenario.replace("p95 latency < 60 s", "peak utilization <= 80 %");
+    let scenario = format!("{scenario}workload.task.holds = [\"sandbox\"]\n");
+    let output = with_log(&scenario, (0..2_000).map(|index| 10 * index)).ceiling(&["find", "scenario.toml"]);
+    assert!(output.stdout.contains(", or 0.32"), "{output:?}");
+}
+
+#[test]
+fn a_misspelled_kind_gets_a_suggestion() {
+    let kinds = "workload.kind = [{ name = \"small\", share = 1 }, { name = \"big\", share = 1 }]";
+    let sandbox = Sandbox::with(format!("require = [\"smal p95 latency < 9 s\"]\n{SERVICE}{kinds}"));
+    let output = sandbox.ceiling(&["check", "scenario.toml"]);
+    assert!(output.failure().contains("did you mean `small`?"), "{output:?}");
 }
 
 #[test]
 fn a_sweep_without_agents_takes_a_requirement() {
     let sweep = "sweep.axis = [{ key = \"workload.arrivals.poisson.rate\", values = [\"1 /s\", \"2 /s\"] }]";
     let sandbox = Sandbox::with(format!("replicates = 2\n{SERVICE}{sweep}"));
-    let output = sandbox.ceiling(&["run", "scenario.toml", "--require", "p95 latency < 11 s"]);
+    let output =
+        sandbox.ceiling(&["run", "scenario.toml", "--require", "p95 latency < 11 s", "--out", "out"]);
+    let manifest: Value = serde_json::from_slice(&sandbox.contents("out")["manifest.json"]).unwrap();
+    let [slow, fast] = [0, 1].map(|index| manifest["run_lengths"][index]["duration_s"].as_f64().unwrap());
+    assert!(fast < slow, "{manifest}");
     assert!(
         output.data().contains("✓ app: p95 latency < 11 s") && !output.stdout.contains("1 agent"),
         "{output:?}"

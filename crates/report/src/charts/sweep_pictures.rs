@@ -122,7 +122,12 @@ impl<'a> SweepCharts<'a> {
                     .iter()
                     .map(|sweep_panel| self.panel(measure, sweep_panel, *largest, sweep_panel.title.clone()));
                 let panels: Vec<Panel> = panels.filter(has_values).collect();
-                let title = format!("{}: {}, {}", subject.title, measure.title, agents(*largest));
+                let title = format!(
+                    "{}: {}, {}",
+                    subject.title,
+                    measure.title,
+                    self.studies[0].agents_label(*largest)
+                );
                 Some((subject.file_name(measure), self.chart(&title, panels, true)?))
             };
             return subject.measures.iter().filter_map(of_measure).collect();
@@ -134,7 +139,7 @@ impl<'a> SweepCharts<'a> {
                 .iter()
                 .map(|measure| self.panel(measure, sweep_panel, *largest, subject.panel_title(measure)));
             let panels: Vec<Panel> = panels.filter(has_values).collect();
-            let title = format!("{}, {}", subject.title, agents(*largest));
+            let title = format!("{}, {}", subject.title, self.studies[0].agents_label(*largest));
             let chart = self.chart(&title, panels, subject.shares_y);
             return chart.map(|chart| (subject.name.to_owned(), chart)).into_iter().collect();
         }
@@ -178,7 +183,8 @@ impl<'a> SweepCharts<'a> {
             let marks = self.marks_of_expectations().filter(|_| has_title);
             self.filled(panel, subject.metric, limits.iter().cloned().chain(marks), sweep_panel, largest)
         });
-        let title = format!("{}, {}", headline_chart::caption(subject.metric), agents(largest));
+        let title =
+            format!("{}, {}", headline_chart::caption(subject.metric), self.studies[0].agents_label(largest));
         let chart = self.chart(&title, panels.filter(has_values).collect(), true)?;
         Some(Chart { heading: with_question_as_title(chart.heading), ..chart })
     }

@@ -5,15 +5,18 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
+use ceiling_scenario::Model;
 use ceiling_study::analysis::Precision;
 use ceiling_study::run::TraceRecord;
 use serde_json::{Map, Value, json};
 
 use super::output_folder::OutputFile;
 use super::saved_ceilings::CEILINGS_KEY;
-use crate::studies::RunStudy;
+use crate::studies::{RunStudy, SweepStudy};
 
 pub(crate) const MANIFEST: &str = "manifest.json";
+
+const RUN_LENGTHS: &str = "run_lengths";
 
 /// The key of the tiles in a manifest.
 pub(crate) const TILES: &str = "tiles";
@@ -74,12 +77,11 @@ fn document(
         "resolved_scenario": resolved,
     });
     let scenario = &study.loaded.scenario;
+    if scenario.has_agents_as_needed() {
+        document["agents_as_needed"] = true.into();
+    }
     if scenario.chooses_length() {
-        let length = |count: &u32| {
-            let warm_up_s = scenario.horizon.warm_up.unwrap_or_default().as_s();
-            json!({ "agents": count, "warm_up_s": warm_up_s, "duration_s": scenario.closes_at(*count).as_s() })
-        };
-        document["run_lengths"] = scenario.agent_counts.iter().map(length).collect();
+        document[RUN_LENGTHS] = run_lengths(scenario).collect();
     }
     if let Some(precision) = precision {
         document["precision"] = json!({
@@ -88,6 +90,30 @@ fn document(
         });
     }
     document
+}
+
+/// The length that the rule has chosen for each agent count.
+fn run_lengths(scenario: &Model) -> impl Iterator<Item = Value> {
+    let warm_up_s = scenario.horizon.warm_up.unwrap_or_default().as_s();
+    scenario.agent_counts.iter().filter(|_| scenario.chooses_length()).map(move |count| {
+        json!({ "agents": count, "warm_up_s": warm_up_s, "duration_s": scenario.closes_at(*count).as_s() })
+    })
+}
+
+/// Records the chosen lengths of each combination of a sweep in the manifest among `files`.
+pub(crate) fn with_lengths_of_sweep(files: Vec<OutputFile>, runs: &SweepStudy<'_>) -> Vec<OutputFile> {
+    if !runs.is_swept() || !runs.loaded.base().scenario.chooses_length() {
+        return files;
+    }
+    let (mut all, mut index) = (Vec::new(), 0);
+    runs.visit(|_, study| {
+        for mut length in run_lengths(&study.loaded.scenario) {
+            length["combination"] = runs.loaded.words(index).into();
+            all.push(length);
+        }
+        index += 1;
+    });
+    with_value(files, RUN_LENGTHS, all.into())
 }
 
 fn hash_entry(name: &str, bytes: &[u8]) -> (String, Value) {

@@ -32,27 +32,32 @@ impl SweepStudy<'_> {
         self.visit(|_, study| {
             for topology in study.topologies() {
                 let sizes = study.supported_sizes(topology);
-                let is_of_load = study.loaded.scenario.has_agents_as_needed();
+                // The one cell of a scenario without agents stands for its rate.
+                let rate_hz = Variable::PeakRate
+                    .rate_in(study.loaded)
+                    .filter(|_| study.loaded.scenario.has_agents_as_needed());
+                let load = |count: f64| rate_hz.unwrap_or(count);
+                let unit = if rate_hz.is_some() { Variable::RATE_UNIT } else { study.size_noun() };
                 let bounds = sizes.answer().map(|answer| answer.ceiling).unwrap_or_default();
                 let with = |support: Support| {
                     let sizes = sizes.all.iter().filter(|size| {
                         size.judgement.support() == support
                             && (support != Support::Unknown || size.judgement.leans_to_no())
                     });
-                    sizes.map(|size| f64::from(size.agent_count())).collect()
+                    sizes.map(|size| load(size.agent_count().into())).collect()
                 };
                 all.push(SavedCeiling {
                     is_projected: false,
                     combination: self.loaded.words(index),
                     topology: study.loaded.scenario.topologies[topology].name.clone(),
-                    unit: if is_of_load { "times its load" } else { study.size_noun() }.to_owned(),
-                    is_needed: !sizes.grows && !is_of_load,
+                    unit: unit.to_owned(),
+                    is_needed: !sizes.grows && rate_hz.is_none(),
                     ceiling: bounds.value,
                     is_interpolated: bounds.value.is_some() && sizes.found.is_none(),
-                    variable: Variable::Count,
+                    variable: Variable::of_unit(unit),
                     half_width: bounds.half_width,
-                    holds_at: bounds.holds_at,
-                    breaks_at: bounds.breaks_at,
+                    holds_at: bounds.holds_at.map(load),
+                    breaks_at: bounds.breaks_at.map(load),
                     crossings: sizes.found.map(|found| found.per_replicate.clone()).unwrap_or_default(),
                     supported: with(Support::Supported),
                     unsupported: with(Support::Unsupported),

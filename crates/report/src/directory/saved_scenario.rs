@@ -23,6 +23,8 @@ pub struct SavedScenario {
     trace: Value,
     #[serde(default)]
     tables_blake3: BTreeMap<String, String>,
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub(super) agents_as_needed: bool,
 }
 
 /// The scenario of a result directory, if it has one, and where its input files may lie.
@@ -61,6 +63,7 @@ impl SavedScenario {
             resolved_scenario: study.base().as_toml(),
             trace: trace_record(&study.traces),
             tables_blake3: table_hashes(study),
+            agents_as_needed: study.base().scenario.has_agents_as_needed(),
         }
     }
 

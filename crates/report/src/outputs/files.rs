@@ -25,7 +25,8 @@ use crate::data::records::{propagation, runs, summary, synthesis_paths, timeline
 use crate::data::sensitivity::sensitivity;
 use crate::data::verdicts::verdicts;
 use crate::directory::manifest::{
-    ANSWER_LINES, INPUT_TABLES, SEARCH_LINES, TILES, with_manifest, with_text, with_value,
+    ANSWER_LINES, INPUT_TABLES, SEARCH_LINES, TILES, with_lengths_of_sweep, with_manifest, with_text,
+    with_value,
 };
 use crate::directory::output_folder::OutputFile;
 use crate::directory::saved_ceilings::{CEILINGS_KEY, REQUIREMENTS_KEY, WORK_KEY};
@@ -52,7 +53,7 @@ pub fn run_files(
     let mut files = written(run_tables(runs, memory_bytes));
     let (charts, note) = run_charts(runs, &for_charts(study, runs.loaded.base()))?;
     files.extend(charts);
-    let files = with_manifest(&runs.first(), &study.traces, precision, files);
+    let files = with_lengths_of_sweep(with_manifest(&runs.first(), &study.traces, precision, files), runs);
     let files = with_value(files, CEILINGS_KEY, serde_json::json!(runs.saved_ceilings()));
     let files = with_value(files, REQUIREMENTS_KEY, runs.loaded.base().scenario.question().into());
     let files = with_text(files, "rate_unit", manifest_value(runs.rate_unit()).unwrap_or_default());

@@ -134,6 +134,8 @@ fn contents(study: &Study) -> Value {
     json!({
         "name": scenario.name,
         "agents": scenario.agent_counts,
+        "agents_as_needed": scenario.has_agents_as_needed(),
+        "asks_for_count": scenario.asks_for_count(),
         "replicates": scenario.replicate_count,
         "topologies": topologies,
         "has_hub": (0..topologies.len()).map(|index| file.hub_of(index).is_some()).collect::<Vec<bool>>(),

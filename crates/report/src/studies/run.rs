@@ -142,6 +142,17 @@ impl<'a> RunStudy<'a> {
         size_noun(&self.loaded.scenario)
     }
 
+    /// An agent count in the title of a chart.
+    #[cfg(feature = "charts")]
+    pub(crate) fn agents_label(&self, count: u32) -> String {
+        use ceiling_wording::{phrases, terms};
+
+        match self.loaded.scenario.has_agents_as_needed() {
+            true => terms::AS_NEEDED.to_owned(),
+            false => phrases::agents(count),
+        }
+    }
+
     /// The agent count of a cell in a table.
     pub(crate) fn size_label(&self, cell: &CellResult) -> String {
         let count = cell.cell.agent_count;

@@ -3,12 +3,13 @@
 use ceiling_core::metrics::{MetricKey, ResourceLoad};
 use ceiling_numbers::{price, rounded};
 use ceiling_scenario::internal::Spelling;
-use ceiling_study::answer::{self, Answer, failed_ratio};
+use ceiling_study::answer::{self, Answer, Load, failed_ratio};
 use ceiling_study::judge::{Caveat, Support};
 use ceiling_study::search::{SizeJudgement, SupportedSizes};
 use ceiling_wording::ceiling_value::CeilingValue;
 use ceiling_wording::faults::tasks;
 use ceiling_wording::form::LineRecord;
+use ceiling_wording::loads;
 use ceiling_wording::notation::Notation;
 use ceiling_wording::outlook::load_at;
 use ceiling_wording::phrases::duration;
@@ -110,12 +111,19 @@ impl Row {
         let finding = Finding::of(study, topology);
         let resource = limiting_resource(&sizes, &finding);
         let throughput_hz = answer.outlook.as_ref().map(|outlook| outlook.throughput_hz);
+        let rate = terms
+            .has_agents_as_needed
+            .then(|| loads::load(&Load::of_count(&study.loaded.scenario, size.agent_count()), terms));
+        let first = match &rate {
+            Some(rate) => Tile::new("load", rate, "as the scenario states it"),
+            None => ceiling(&finding, &answer, terms),
+        };
         Some(Row {
-            load: terms.count(size.agent_count()),
+            load: rate.unwrap_or_else(|| terms.count(size.agent_count())),
             is_supported: (answer.verdict != Support::Unknown)
                 .then_some(answer.verdict == Support::Supported),
             tiles: vec![
-                ceiling(&finding, &answer, terms),
+                first,
                 bottleneck(&finding, size, resource, terms),
                 next_limit(study, &finding, &answer, terms),
                 latency(size),

@@ -32,12 +32,10 @@ pub(super) struct CommonLoad {
 /// A load at which both sides run, as the user knows it.
 #[derive(Clone, Copy, Debug)]
 pub struct StatedLoad {
-    /// The agents of the baseline.
-    pub agent_count: u32,
+    /// The agents of each side, unless they come as needed.
+    pub agent_counts: [Option<u32>; 2],
     /// Whether they are called users.
     pub counts_users: bool,
-    /// The agents of the new side, if it has another number.
-    pub new_agent_count: Option<u32>,
     /// The requests per second in the peak phase, if the load is a rate.
     pub peak_hz: Option<f64>,
     /// That rate of the new side, if it keeps a higher one.
@@ -45,17 +43,16 @@ pub struct StatedLoad {
 }
 
 impl CommonLoad {
-    /// The load of both scenarios with `agent_count` agents.
-    pub(super) fn of_count(base: &SavedCeiling, agent_count: u32) -> CommonLoad {
+    /// The load of both scenarios with `agent_count` agents, or with agents `as_needed`.
+    pub(super) fn of_count(base: &SavedCeiling, agent_count: u32, as_needed: [bool; 2]) -> CommonLoad {
         let is_count = base.variable == Variable::Count;
         CommonLoad {
             agent_counts: [agent_count; 2],
             rate_hz: None,
             value: is_count.then_some(agent_count.into()),
             stated: StatedLoad {
-                agent_count,
+                agent_counts: as_needed.map(|is_as_needed| (!is_as_needed).then_some(agent_count)),
                 counts_users: base.unit == "users",
-                new_agent_count: None,
                 peak_hz: None,
                 new_peak_hz: None,
             },
@@ -76,7 +73,8 @@ impl CommonLoad {
             Variable::Count => base.chosen_count(counts[0], target).max(scenario.agent_count_min()),
             _ => counts[0][0],
         };
-        let mut load = CommonLoad::of_count(base, agent_count);
+        let as_needed = sides.map(|side| side.scenario.has_agents_as_needed());
+        let mut load = CommonLoad::of_count(base, agent_count, as_needed);
         if scenario.grows_with_agents() {
             return load;
         }
@@ -97,13 +95,15 @@ impl CommonLoad {
             }
         }
         // The agents of a fixed load are a resource, so a change of their number is under test.
-        if let ([before], [after]) = (counts[0], counts[1])
-            && *before == agent_count
-            && before != after
-        {
+        let after = match counts {
+            [_, after] if as_needed[0] => after.iter().max(),
+            [[before], [after]] if *before == agent_count => Some(after),
+            _ => None,
+        };
+        if let Some(after) = after.filter(|after| **after != agent_count) {
             load.agent_counts[1] = *after;
             load.value = load.value.filter(|_| base.variable != Variable::Count);
-            load.stated.new_agent_count = Some(*after);
+            load.stated.agent_counts[1] = Some(*after).filter(|_| !as_needed[1]);
         }
         load
     }

@@ -156,10 +156,9 @@ impl Findings {
         let mut change = CeilingChange::of(results, [base, new], &self.gate)?;
         let common = pair.loads.get(&indices[0]);
         change.judge_loads(common);
-        // The target of a plan is a question, but the agent counts of a run describe the system.
-        change.judge_other_loads(
-            !pair.has_stored_cells && results.iter().all(|one| one.command == Command::Run),
-        );
+        // The target of a plan is a question, but the agent counts or the rate of a run describe the system.
+        let has_other_loads = !pair.has_stored_cells || results[1].has_agents_as_needed;
+        change.judge_other_loads(has_other_loads && results.iter().all(|one| one.command == Command::Run));
 
         if let Some((load, index)) = common.and_then(|load| Some((load, load.cell?))) {
             let own = AtLoad::of_cell(load.stated, &cells[index], &self.gate);
@@ -168,7 +167,8 @@ impl Findings {
             let worse =
                 failing.filter(|_| own.standing.max(change.standing) < Standing::Unproven).map(|cell| {
                     AtLoad::of_cell(
-                        CommonLoad::of_count(base, cell.key.agent_count as u32).stated,
+                        CommonLoad::of_count(base, cell.key.agent_count as u32, pair.agents_as_needed())
+                            .stated,
                         cell,
                         &self.gate,
                     )

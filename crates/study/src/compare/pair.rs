@@ -42,7 +42,11 @@ impl ResultPair {
         let [base, new] = sides.each_ref().map(|side| side.runs.as_ref());
         let have_ceilings = sides.iter().all(|side| !side.ceilings.all.is_empty());
         let has_stored_cells = if have_ceilings { base.and(new) } else { base.or(new) }.is_some();
-        let runs = has_stored_cells.then(|| StudyComparison::of(&name, base, new, gate).outcome);
+        let has_agents_as_needed = sides.iter().any(|side| side.ceilings.has_agents_as_needed);
+        let runs = has_stored_cells.then(|| {
+            let paired = StudyComparison::of(&name, base, new, gate).outcome?;
+            Ok(PairedStudy { has_agents_as_needed, ..paired })
+        });
         let mut pair = ResultPair {
             name,
             has_same_scenario: has_same_inputs && sides[0].ceilings.selected == sides[1].ceilings.selected,
@@ -113,6 +117,11 @@ impl ResultPair {
         self.sides.each_ref().map(|side| &side.ceilings)
     }
 
+    /// For each side, whether its agents come as needed.
+    pub(super) fn agents_as_needed(&self) -> [bool; 2] {
+        self.ceilings().map(|side| side.has_agents_as_needed)
+    }
+
     /// The indices on each side of the ceilings that both have.
     pub(super) fn subjects(&self) -> Vec<[usize; 2]> {
         let [base, new] = self.ceilings();
@@ -136,7 +145,8 @@ impl ResultPair {
             self.has_stored_cells = false;
             let scenario = &base.base().scenario;
             let axes = self.sides[0].runs.as_ref().map(|runs| runs.axes().to_vec()).unwrap_or_default();
-            PairedStudy { axes, ..PairedStudy::without_cells(&scenario.name, scenario.seed, VERSION, gate) }
+            let paired = PairedStudy::without_cells(&scenario.name, scenario.seed, VERSION, gate);
+            PairedStudy { axes, has_agents_as_needed: scenario.has_agents_as_needed(), ..paired }
         });
         match index {
             Some(index) => paired.cells[index] = cell,
@@ -169,7 +179,7 @@ impl ResultPair {
             cells.iter().map(|index| self.cells()[*index].key.agent_count as u32).collect();
         let count = base.hardest_supported(&counts).or(base.easiest(&counts))?;
         let cell = counts.iter().position(|own| *own == count).map(|position| cells[position]);
-        Some(CommonLoad { cell, ..CommonLoad::of_count(base, count) })
+        Some(CommonLoad { cell, ..CommonLoad::of_count(base, count, self.agents_as_needed()) })
     }
 }
 

@@ -88,6 +88,8 @@ pub struct SavedCeilings {
     pub selected: Option<String>,
     /// Today's agents of a plan.
     pub agent_count: Option<u32>,
+    /// Whether the scenario omits `agents`, so that the count of its runs is a placeholder.
+    pub has_agents_as_needed: bool,
     /// The events of a search or a plan.
     pub event_count: u64,
     /// Whether a plan rests on measurements instead of runs.
@@ -118,8 +120,16 @@ impl SavedCeiling {
 }
 
 impl Variable {
+    /// The unit of [`Variable::PeakRate`].
+    pub const RATE_UNIT: &str = "requests/s";
+
+    /// The variable of a run or a plan whose loads have this `unit`.
+    pub fn of_unit(unit: &str) -> Variable {
+        if unit == Variable::RATE_UNIT { Variable::PeakRate } else { Variable::Count }
+    }
+
     /// The scenario's own value, if the variable is a rate.
-    pub(super) fn rate_in(self, loaded: &Loaded) -> Option<f64> {
+    pub fn rate_in(self, loaded: &Loaded) -> Option<f64> {
         let scenario = &loaded.scenario;
         match self {
             Variable::PeakRate => {

@@ -13,7 +13,7 @@ use ceiling_scenario::Loaded;
 
 use super::common_load::StatedLoad;
 use super::pair::{ResultPair, SavedResult};
-use crate::analysis::{CellKey, Decision, Gate};
+use crate::analysis::{CellKey, Decision, Gate, PairedStudy};
 use crate::run::{Cell, Execution, ExperimentError, Study};
 use crate::search::what_if::{Budget, Part};
 
@@ -36,8 +36,8 @@ pub enum Stage<'a> {
     BaseCeiling(&'a str),
     /// A search for its new ceiling.
     NewCeiling(&'a str),
-    /// More pairs of an undecided cell.
-    MorePairs(&'a CellKey),
+    /// More pairs of an undecided cell of this study.
+    MorePairs(&'a CellKey, &'a PairedStudy),
 }
 
 /// Why a comparison simulates nothing.

@@ -4,7 +4,6 @@ use ceiling_charts::{Axis, Chart, Colour, Guide, Panel, Point, Series, Unit};
 use ceiling_core::metrics::{MetricKey, Observations};
 use ceiling_numbers::with_separators;
 use ceiling_study::run::CellResult;
-use ceiling_wording::phrases::agents;
 
 use super::by_agent_count::{lines_over, marked};
 use super::heading;
@@ -29,7 +28,7 @@ pub(super) fn backlog(study: &RunStudy<'_>) -> Option<Chart> {
     let end_s = end_s.reduce(f64::max)?;
     let line = |(index, cell): (usize, &&CellResult)| {
         let (name, colour) = match has_one_topology {
-            true => (agents(cell.cell.agent_count), index),
+            true => (study.agents_label(cell.cell.agent_count), index),
             false => {
                 (study.topology_name(cell).to_owned(), study.loaded.file.color_index(cell.cell.topology))
             }

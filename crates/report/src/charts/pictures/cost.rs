@@ -3,7 +3,6 @@
 use ceiling_charts::{Bar, BarPanel, Chart, Colour, Measure, Part, Size, StackedBars, Unit};
 use ceiling_core::metrics::{MetricKey, RunStatus};
 use ceiling_study::run::CellResult;
-use ceiling_wording::phrases::agents;
 
 use super::{heading, short_count};
 use crate::data::models::{Cost, ModelSummary, TOKEN_LABELS};
@@ -163,7 +162,7 @@ fn by_model(
         named.chain(has_total.then_some(Some(&total))).map(bar).collect()
     };
     StackedBars {
-        category_label: format!("model, with {}", agents(agent_count)),
+        category_label: format!("model, with {}", study.agents_label(agent_count)),
         categories: names
             .iter()
             .copied()

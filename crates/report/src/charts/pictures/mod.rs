@@ -73,7 +73,7 @@ pub(crate) fn titled_pictures(
         }
         files.push(OutputFile { name: NARROW_CHART.to_owned(), bytes: overview.svg(true)?.into_bytes() });
     } else if study.is_comparison() {
-        files.extend(rendered("ceiling", titled(in_users(study, supported::supported(study)), title))?);
+        files.extend(rendered("ceiling", titled(relabeled(study, supported::supported(study)), title))?);
     }
     for (name, chart) in charts(study).into_iter().filter(|(name, _)| !is_answer || *name != "answer") {
         files.extend(rendered(name, titled(chart, title.filter(|_| name == "answer")))?);
@@ -101,7 +101,7 @@ fn recovery_of_runs(study: &RunStudy<'_>) -> Option<Chart> {
 /// Fails if the chart cannot be drawn.
 pub fn time_parts_pictures(study: &RunStudy<'_>) -> Result<Vec<OutputFile>, ChartError> {
     let files = latency_breakdown::time_parts(study)
-        .map(|chart| rendered("time_parts", in_users(study, chart)))
+        .map(|chart| rendered("time_parts", relabeled(study, chart)))
         .transpose()?;
     Ok(files.into_iter().flatten().collect())
 }
@@ -109,7 +109,7 @@ pub fn time_parts_pictures(study: &RunStudy<'_>) -> Result<Vec<OutputFile>, Char
 /// Renders the cost by model as SVG and PNG. Returns no files if no prices are known.
 #[cfg(feature = "files")]
 pub(crate) fn cost_pictures(study: &RunStudy<'_>) -> Result<Vec<OutputFile>, ChartError> {
-    let files = cost::cost(study).map(|chart| rendered("cost", in_users(study, chart))).transpose()?;
+    let files = cost::cost(study).map(|chart| rendered("cost", relabeled(study, chart))).transpose()?;
     Ok(files.into_iter().flatten().collect())
 }
 
@@ -183,18 +183,16 @@ fn charts(study: &RunStudy<'_>) -> Vec<(&'static str, Chart)> {
         [agent_count] if AS_BARS.contains(&name) => single_agent_count::as_bars(study, chart, agent_count),
         _ => chart,
     };
-    all.filter_map(|(name, picture)| Some((name, in_users(study, fitting(name, picture(study)?))))).collect()
+    all.filter_map(|(name, picture)| Some((name, relabeled(study, fitting(name, picture(study)?))))).collect()
 }
 
-/// An agent count as text, or the load that it stands for in a replay.
+/// An agent count as text, or the load that it stands for in a replay or without agents.
 fn size(study: &RunStudy<'_>, agent_count: u32) -> String {
-    match study.loaded.scenario.recording {
-        Some(_) => loads::load(&Load::of_count(&study.loaded.scenario, agent_count), &Terms::default()),
-        None => ceiling_numbers::counted(
-            agent_count,
-            if study.loaded.scenario.agents_are_users() { "user" } else { "agent" },
-        ),
+    let scenario = &study.loaded.scenario;
+    if scenario.recording.is_some() || scenario.has_agents_as_needed() {
+        return loads::load(&Load::of_count(scenario, agent_count), &Terms::default());
     }
+    ceiling_numbers::counted(agent_count, if scenario.agents_are_users() { "user" } else { "agent" })
 }
 
 /// The end of the title of a chart that has the agent count on its x axis.
@@ -202,15 +200,22 @@ fn by_count(study: &RunStudy<'_>) -> String {
     format!(" by number of {}", study.size_noun())
 }
 
-/// Relabels the agent count of a chart if it is the number of users.
-fn in_users(study: &RunStudy<'_>, mut chart: Chart) -> Chart {
-    if study.loaded.scenario.agents_are_users() {
-        let label = match &mut chart.body {
-            Body::Lines(LineChart { x, .. }) | Body::Intervals(IntervalBars { x, .. }) => Some(&mut x.label),
-            Body::Bars(bars) => Some(&mut bars.category_label),
-            Body::Map(_) => None,
-        };
-        label.into_iter().filter(|label| *label == "agents").for_each(|label| *label = "users".to_owned());
+/// Relabels the agent count of a chart if it is the number of users, or stands for the load.
+fn relabeled(study: &RunStudy<'_>, mut chart: Chart) -> Chart {
+    let scenario = &study.loaded.scenario;
+    let noun =
+        if scenario.has_agents_as_needed() { "multiple of the stated load" } else { study.size_noun() };
+    let label = match &mut chart.body {
+        Body::Lines(LineChart { x, .. }) | Body::Intervals(IntervalBars { x, .. }) => Some(&mut x.label),
+        Body::Bars(bars) => Some(&mut bars.category_label),
+        Body::Map(_) => None,
+    };
+    label.into_iter().filter(|label| *label == "agents").for_each(|label| *label = noun.to_owned());
+    if scenario.has_agents_as_needed() {
+        let Heading { title, subtitle, .. } = &mut chart.heading;
+        for text in [title, subtitle] {
+            *text = text.replace(&by_count(study), &format!(", {}", size(study, 1)));
+        }
     }
     chart
 }

@@ -39,10 +39,7 @@ pub(super) fn timeline(study: &RunStudy<'_>) -> Option<Chart> {
         end_s: study.loaded.scenario.closes_at(largest).as_s(),
         sets_apart: false,
     };
-    Some(Chart::timeline(
-        heading(study, &format!("Timeline with {}", ceiling_wording::phrases::agents(largest))),
-        timeline,
-    ))
+    Some(Chart::timeline(heading(study, &format!("Timeline with {}", study.agents_label(largest))), timeline))
 }
 
 /// Returns `true` for the throughput panel, and for any other panel with a value of at least 0.01.

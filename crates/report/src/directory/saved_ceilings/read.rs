@@ -55,18 +55,22 @@ fn of_folder(folder: &Path) -> Result<Option<(SavedCeilings, ScenarioSource)>, R
         _ if manifest.is_null() && !plan.is_null() => (of_plan(&plan), plan),
         _ => {
             let manifest = if manifest[CEILINGS_KEY].is_null() { json(RUNS_MANIFEST)? } else { manifest };
-            let Ok(all) = Vec::deserialize(&manifest[CEILINGS_KEY]) else { return Ok(None) };
+            let Ok(mut all) = Vec::<SavedCeiling>::deserialize(&manifest[CEILINGS_KEY]) else {
+                return Ok(None);
+            };
+            all.iter_mut().for_each(|one| one.variable = Variable::of_unit(&one.unit));
             (SavedCeilings { all, ..SavedCeilings::default() }, manifest)
         }
     };
     let name = source["scenario"].as_str().unwrap_or_default().to_owned();
+    let scenario = SavedScenario::deserialize(source.get("inputs").unwrap_or(&source)).ok();
     let ceilings = SavedCeilings {
         name: name.clone(),
+        has_agents_as_needed: scenario.as_ref().is_some_and(|scenario| scenario.agents_as_needed),
         seed: source["seed"].as_u64(),
         requirements: Vec::deserialize(&source[REQUIREMENTS_KEY]).ok(),
         ..saved
     };
-    let scenario = SavedScenario::deserialize(source.get("inputs").unwrap_or(&source)).ok();
     Ok(Some((ceilings, ScenarioSource { name, folder: folder.to_owned(), scenario })))
 }
 
@@ -88,7 +92,7 @@ fn ceiling_of_plan(plan: &Value) -> SavedCeiling {
     let saved = SavedCeiling {
         topology: text("topology"),
         unit: text("unit"),
-        variable: if plan["unit"] == "requests/s" { Variable::PeakRate } else { Variable::Count },
+        variable: Variable::of_unit(&text("unit")),
         ceiling: ceiling["value"].as_f64(),
         half_width: ceiling["upper"]
             .as_f64()

@@ -7,6 +7,7 @@ use ceiling_study::compare::{
 };
 use ceiling_wording::notation::Notation;
 use ceiling_wording::phrases::integer;
+use ceiling_wording::terms::AS_NEEDED;
 
 use super::rows;
 use super::sentences::LIKELY;
@@ -130,11 +131,19 @@ pub(super) fn load_name(load: ComparedLoad, own: &CeilingChange) -> String {
 
 /// Such as `500 agents`, or `2 requests/s with 10 agents (now 7)`.
 pub(super) fn stated_load(load: StatedLoad) -> String {
-    let now = |value: Option<f64>| value.map(|value| format!(" (now {})", number(value))).unwrap_or_default();
-    let [peak_hz, new_peak_hz] = [load.peak_hz, load.new_peak_hz].map(|hz| hz.map(|hz| rounded(hz, 3)));
-    let rate = peak_hz.map(|hz| format!("{} requests/s{} with ", number(hz), now(new_peak_hz)));
-    let agents = counted(f64::from(load.agent_count), if load.counts_users { "user" } else { "agent" });
-    format!("{}{agents}{}", rate.unwrap_or_default(), now(load.new_agent_count.map(f64::from)))
+    let now = |value: Option<String>| value.map(|value| format!(" (now {value})")).unwrap_or_default();
+    let [peak, new_peak] = [load.peak_hz, load.new_peak_hz].map(|hz| hz.map(|hz| number(rounded(hz, 3))));
+    let rate = peak.map(|peak| format!("{peak} requests/s{}", now(new_peak)));
+    let [count, new_count] = load.agent_counts.map(|count| count.map(f64::from));
+    let noun = if load.counts_users { "user" } else { "agent" };
+    let agents = count.map_or(AS_NEEDED.to_owned(), |count| counted(count, noun))
+        + &now((new_count != count).then(|| new_count.map_or("as needed".to_owned(), number)));
+    match rate {
+        Some(rate) if count.or(new_count).is_none() => rate,
+        Some(rate) => format!("{rate} with {agents}"),
+        None if count.or(new_count).is_none() => "the stated load".to_owned(),
+        None => agents,
+    }
 }
 
 /// The ceiling, or what bounds it.

@@ -1,6 +1,8 @@
 //! Formats a comparison as JUnit XML, with a suite per topology and a test case per cell.
 
+use ceiling_numbers::counted_ungrouped;
 use ceiling_study::analysis::{CellKey, Comparison, ComparisonVerdict, Incomparable, PairedStudy};
+use ceiling_wording::terms::AS_NEEDED;
 
 use super::rows::regressions;
 use super::sentences::verdict;
@@ -53,7 +55,7 @@ fn study_suites(study: &str, paired: &PairedStudy, allows_missing: bool) -> Vec<
         }
     };
     for cell in &paired.cells {
-        let name = case_name(&cell.key, &paired.axes);
+        let name = case_name(&cell.key, paired);
         let lines = regressions(study, paired, cell);
         let outcome =
             if lines.is_empty() { CaseOutcome::Passed } else { CaseOutcome::Failed("regression", lines) };
@@ -61,7 +63,7 @@ fn study_suites(study: &str, paired: &PairedStudy, allows_missing: bool) -> Vec<
     }
     for missing in &paired.missing {
         let side = if missing.is_in_baseline { "in the baseline" } else { "in the new results" };
-        let name = case_name(&missing.key, &paired.axes);
+        let name = case_name(&missing.key, paired);
         let outcome = if missing.is_in_baseline && !allows_missing {
             missing_cell()
         } else {
@@ -73,9 +75,12 @@ fn study_suites(study: &str, paired: &PairedStudy, allows_missing: bool) -> Vec<
 }
 
 /// The name of a cell's test case. CI servers track history by this name, so it must not change.
-fn case_name(key: &CellKey, axes: &[String]) -> String {
+fn case_name(key: &CellKey, paired: &PairedStudy) -> String {
     let values: String =
-        axes.iter().zip(&key.axes).map(|(axis, value)| format!(", {axis} = {value}")).collect();
-    let noun = if key.agent_count == 1 { "agent" } else { "agents" };
-    format!("{} with {} {noun}{values}", key.topology, key.agent_count)
+        paired.axes.iter().zip(&key.axes).map(|(axis, value)| format!(", {axis} = {value}")).collect();
+    let size = match paired.agent_count_of(key) {
+        None => AS_NEEDED.to_owned(),
+        Some(count) => counted_ungrouped(count as usize, "agent"),
+    };
+    format!("{} with {size}{values}", key.topology)
 }

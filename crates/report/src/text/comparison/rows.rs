@@ -80,7 +80,7 @@ impl Row<'_> {
     }
 
     pub(super) fn cell_label(&self) -> String {
-        cell_label(&self.cell.key, &self.paired.axes)
+        cell_label(&self.cell.key, self.paired)
     }
 
     /// The label of the metric, or `status`.

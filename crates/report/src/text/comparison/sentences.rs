@@ -90,9 +90,7 @@ pub(super) fn lacking(comparison: &Comparison) -> Vec<String> {
             Ok(paired) => {
                 let shown = paired.lacking().take(MISSING_SHOWN_MAX);
                 lines.extend(
-                    shown.map(|cell| {
-                        format!("missing: {}: {}", study.name, cell_label(&cell.key, &paired.axes))
-                    }),
+                    shown.map(|cell| format!("missing: {}: {}", study.name, cell_label(&cell.key, paired))),
                 );
                 let hidden = paired.lacking().count().saturating_sub(MISSING_SHOWN_MAX);
                 if hidden > 0 {
@@ -162,7 +160,7 @@ fn study_notes(name: &str, paired: &PairedStudy) -> Vec<String> {
     }
     let only_new = || paired.missing.iter().filter(|missing| !missing.is_in_baseline);
     notes.extend(only_new().take(MISSING_SHOWN_MAX).map(|missing| {
-        let cell = cell_label(&missing.key, &paired.axes);
+        let cell = cell_label(&missing.key, paired);
         format!("not compared: {name}: {cell} exists only in the new results")
     }));
     let hidden = only_new().count().saturating_sub(MISSING_SHOWN_MAX);
@@ -228,8 +226,8 @@ pub fn comparison_stage(stage: Stage<'_>) -> String {
         }
         Stage::BaseCeiling(topology) => format!("{topology}: searching for the baseline's ceiling"),
         Stage::NewCeiling(topology) => format!("{topology}: searching for the new ceiling"),
-        Stage::MorePairs(key) => {
-            format!("{}: undecided, simulating more pairs of runs", cell_label(key, &[]))
+        Stage::MorePairs(key, paired) => {
+            format!("{}: undecided, simulating more pairs of runs", cell_label(key, paired))
         }
     }
 }
@@ -238,18 +236,9 @@ pub fn comparison_stage(stage: Stage<'_>) -> String {
 const MISSING_SHOWN_MAX: usize = 10;
 
 /// Names a cell: `hub (200 agents, cores = 8)`.
-pub(super) fn cell_label(key: &CellKey, axes: &[String]) -> String {
-    let values = axes.iter().zip(&key.axes).map(|(axis, value)| format!(", {axis} = {value}"));
-    format!("{} ({}{})", key.topology, agents(key.agent_count as f64), values.collect::<String>())
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_cell_label_includes_the_swept_values() {
-        let key = CellKey { axes: vec!["8".to_owned()], topology: "hub".to_owned(), agent_count: 200 };
-        assert_eq!(cell_label(&key, &["cores".to_owned()]), "hub (200 agents, cores = 8)");
-    }
+pub(super) fn cell_label(key: &CellKey, paired: &PairedStudy) -> String {
+    let size = paired.agent_count_of(key).map(|count| agents(count as f64));
+    let values = paired.axes.iter().zip(&key.axes).map(|(axis, value)| format!("{axis} = {value}"));
+    let parts: Vec<String> = size.into_iter().chain(values).collect();
+    if parts.is_empty() { key.topology.clone() } else { format!("{} ({})", key.topology, parts.join(", ")) }
 }

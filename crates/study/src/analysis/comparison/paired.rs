@@ -29,6 +29,8 @@ pub struct PairedStudy {
     pub verdict_of_missing: ComparisonVerdict,
     /// The metrics that one side's release did not have. Of the default ones, only those that the other side has.
     pub unknown: Vec<UnknownMetric>,
+    /// Whether a side omits `agents`, so that its cells have the count 1 as a placeholder.
+    pub has_agents_as_needed: bool,
 }
 
 /// A cell that only one of the two studies has.
@@ -140,6 +142,7 @@ pub(super) fn pair(
         missing: Vec::new(),
         verdict_of_missing: gate.verdict_of_missing(),
         unknown: unknown.filter(is_missed).collect(),
+        has_agents_as_needed: false,
     };
     for cell in &base.cells {
         let other = in_new.get(&cell.key).map(|index| &new.cells[*index]);
@@ -213,7 +216,13 @@ impl PairedStudy {
             missing: Vec::new(),
             verdict_of_missing: gate.verdict_of_missing(),
             unknown: Vec::new(),
+            has_agents_as_needed: false,
         }
+    }
+
+    /// The agents of a cell, unless they come as needed.
+    pub fn agent_count_of(&self, key: &CellKey) -> Option<u64> {
+        Some(key.agent_count).filter(|count| *count > 1 || !self.has_agents_as_needed)
     }
 
     /// Returns the worst verdict over the compared and the missing cells.

@@ -11,6 +11,7 @@ use crate::analysis::Estimate;
 use crate::answer::observed::Search;
 use crate::answer::{Axis, Load, Observed};
 use crate::judge::{Doubt, Support, Violation, is_of_cost, may_deadlock};
+use crate::search::what_if::Searched;
 use crate::search::{Criterion, Ending, FoundCeiling};
 
 /// Agents that are not a bottleneck are mentioned if their utilization reaches this value.
@@ -61,12 +62,22 @@ pub(super) fn estimate(observed: &Observed<'_>, search: &Search<'_>) -> Option<V
         _ => found.is_need,
     };
     let has_rate = search.axis.is_count() && !is_need && !search.axis.is_of_recorded_load(scenario);
+    let of_count = found.outlook().filter(|_| has_rate).map(|outlook| outlook.throughput_hz);
+    let throughput_hz = of_count.or_else(|| rate_hz_at(observed, &amount.load));
     Some(Verdict::Ceiling {
         amount: Amount { load: served(scenario, amount.load), ..amount },
         is_need,
-        throughput_hz: found.outlook().filter(|_| has_rate).map(|outlook| outlook.throughput_hz),
+        throughput_hz,
         cause: Cause::of_search(found, &search.axis),
     })
+}
+
+/// The requests per second that the speed of a log or the size of a burst stands for, in a scenario without agents.
+fn rate_hz_at(observed: &Observed<'_>, load: &Load) -> Option<f64> {
+    let scenario = observed.scenario();
+    let own = Searched::key_of_rate(observed.loaded).filter(|_| scenario.has_agents_as_needed())?;
+    matches!(&load.axis, Axis::Key { key, .. } if *key == own.key)
+        .then_some(scenario.workload.arrivals.rate_hz(1)? * load.value / own.value)
 }
 
 fn served(scenario: &Model, load: Load) -> Load {

@@ -140,7 +140,10 @@ impl Settling<'_> {
         let agent_count_max = largest.map_or(own_count, |count| own_count.max((REACH_FACTOR * count) as u32));
         let Some(execution) = self.execution(&subject, agent_count_max) else { return Ok(None) };
         let effort = SearchEffort {
-            agent_count_max,
+            agent_count_max: match scenario.has_agents_as_needed() {
+                true => scenario.ceiling.agent_count_max,
+                false => agent_count_max,
+            },
             start: base.ceiling.or(base.holds_at).filter(|load| *load >= 1.0 && searched == Searched::Agents),
             ..SearchEffort::within(SEARCH_RATIO * spent.event_count_max)
         };

@@ -149,7 +149,9 @@ impl<'a> Settling<'a> {
             return Ok(false);
         }
         if cell.variants.is_none() {
-            (self.simulator.on_stage)(Stage::MorePairs(&cell.key));
+            if let Some(Ok(paired)) = &self.pair.runs {
+                (self.simulator.on_stage)(Stage::MorePairs(&cell.key, paired));
+            }
             let subjects = self.subjects(&cell.key.topology, &cell.key.axes);
             cell.variants = subjects
                 .and_then(|subjects| self.variants(&subjects, [cell.key.agent_count as u32; 2], None));
