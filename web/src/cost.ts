@@ -2,7 +2,7 @@
 
 import { axis, Chart, namesAxis } from "./chart";
 import { choice, h, legend, section, table } from "./dom";
-import { count, formatValue } from "./notation";
+import { formatValue } from "./notation";
 import { cellKey, type Row, rowsOf, type Study } from "./study";
 import { seriesOf } from "./sweep";
 
@@ -64,8 +64,7 @@ export function cost(study: Study): HTMLElement | undefined {
   const first = xValues.at(-1) ?? "";
   draw(first);
   const keys = legend(kinds.map((kind) => [kind.color, label(kind)]));
-  const isOverAgents = study.axis === "agents";
-  const options = xValues.map((one): [string, string] => [one, isOverAgents ? count(Number(one)) : one]);
-  const size = choice(isOverAgents ? "Agents" : study.axis, options, first, draw);
+  const options = xValues.map((one): [string, string] => [one, study.xLabel(one)]);
+  const size = choice(study.xName, options, first, draw);
   return section("Cost", h("div", { class: "controls" }, size), chart.element, keys, numbers);
 }

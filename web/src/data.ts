@@ -54,6 +54,8 @@ export interface Manifest {
   seed?: number;
   trace?: unknown;
   resolved_scenario?: string;
+  /** Set if the scenario omits `agents`, so that the count in its tables is a placeholder. */
+  agents_as_needed?: boolean;
   /** The answer of `ceiling run`, with one line per topology. Older results have none. */
   answer?: string;
   /** The lines of `answer` that the command prints without `--verbose`. */
@@ -93,6 +95,10 @@ export interface Results {
 export interface Contents {
   name: string;
   agents: number[];
+  /** Whether the scenario omits `agents`, and no request waits for one. */
+  agents_as_needed?: boolean;
+  /** Whether it omits `agents`, and their number is the question. */
+  asks_for_count?: boolean;
   agents_min: number;
   grows_with_agents: boolean;
   topologies: string[];

@@ -3,7 +3,7 @@
 import { axis, axisText, Chart, colorOf, hasOwnColor, intervals } from "./chart";
 import type { Metric } from "./data";
 import { checkbox, choice, h, section, table } from "./dom";
-import { count, isFraction, rateFactor, formatValue } from "./notation";
+import { isFraction, rateFactor, formatValue } from "./notation";
 import { caveat, csvOf, type Study } from "./study";
 
 /** The metrics that the menu has until the user asks for more, in order of preference. */
@@ -35,7 +35,7 @@ export function explore(study: Study, metrics: Metric[], view: View): HTMLElemen
     const [cell, estimate] = [study.at(series, xValue), estimateAt(series, xValue)];
     return (estimate ? formatValue(estimate.mean, estimate.halfWidth, state.metric) : "–") + (cell ? caveat(cell) : "");
   };
-  const xLabel = (xValue: string) => (along === "agents" ? count(Number(xValue)) : xValue);
+  const xLabel = (xValue: string) => study.xLabel(xValue);
 
   const csv = () =>
     csvOf([
@@ -100,7 +100,7 @@ export function explore(study: Study, metrics: Metric[], view: View): HTMLElemen
           name: along,
           nameLocation: "middle",
           nameGap: 26,
-          ...(isOverSizes ? { min: hasLogSizes ? Math.min(...sizes) : 0, max: Math.max(...sizes) } : { data: xValues }),
+          ...(isOverSizes ? { min: hasLogSizes ? Math.min(...sizes) : 0, max: Math.max(...sizes) } : { data: xValues, axisLabel: { color: axisText(), fontSize: 12, hideOverlap: true, formatter: xLabel } }),
         }),
         yAxis: axis({
           type: hasLogValues ? "log" : "value",

@@ -4,7 +4,6 @@ import { utilizationBars } from "./bars";
 import { colorOf } from "./chart";
 import { choice, h, section } from "./dom";
 import { type Line, lineChart } from "./lines";
-import { count } from "./notation";
 import { cellKey, type Row, rowsOf, type Study } from "./study";
 import { seriesOf } from "./sweep";
 
@@ -27,10 +26,9 @@ const TIMELINES = [
 
 /** A selector of the x value, which starts at the last. */
 function xChoice(study: Study, xValues: string[], draw: (xValue: string) => void): HTMLElement {
-  const isOverAgents = study.axis === "agents";
-  const options = xValues.map((one): [string, string] => [one, isOverAgents ? count(Number(one)) : one]);
+  const options = xValues.map((one): [string, string] => [one, study.xLabel(one)]);
   draw(xValues.at(-1) ?? "");
-  return choice(isOverAgents ? "Agents" : study.axis, options, xValues.at(-1) ?? "", draw);
+  return choice(study.xName, options, xValues.at(-1) ?? "", draw);
 }
 
 function line(study: Study, name: string, index: number, rows: Row[], x: string, y: string): Line {

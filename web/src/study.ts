@@ -2,6 +2,7 @@
 
 import { csvFormatRows, csvParseRows } from "d3-dsv";
 import type { Results } from "./data";
+import { count } from "./notation";
 import { seriesOf, type Slice, Sweep } from "./sweep";
 
 export interface Estimate {
@@ -81,6 +82,21 @@ export class Study {
 
   get xValues(): string[] {
     return [...new Set(this.cells.map((cell) => cell.xValue))];
+  }
+
+  /** Whether the scenario has no agent count, because no request waits for an agent. */
+  get hasAgentsAsNeeded(): boolean {
+    return this.results.manifest.agents_as_needed ?? false;
+  }
+
+  /** The name of the x axis beside a control. */
+  get xName(): string {
+    return this.axis === "agents" ? "Agents" : this.axis;
+  }
+
+  xLabel(xValue: string): string {
+    if (this.axis !== "agents") return xValue;
+    return this.hasAgentsAsNeeded ? "as needed" : count(Number(xValue));
   }
 
   /** Whether the x axis is numeric. It is categorical for a single agent count and for a swept key. */

@@ -2,7 +2,7 @@
 
 import { axis, Chart, namesAxis } from "./chart";
 import { choice, h, legend, section } from "./dom";
-import { count, formatValue } from "./notation";
+import { formatValue } from "./notation";
 import { csvOf, type Study } from "./study";
 
 const SECONDS = { name: "", unit: "s" };
@@ -74,9 +74,7 @@ export function timeParts(study: Study, parts: [string, string][]): HTMLElement 
   };
   draw();
   const keys = legend(shown.map(([, label], index) => [COLORS[index % COLORS.length] ?? "", label]));
-  const label = (one: string) => (study.axis === "agents" ? count(Number(one)) : one);
-  const options = xValues.map((one): [string, string] => [one, label(one)]);
-  const name = study.axis === "agents" ? "Agents" : study.axis;
-  const size = choice(name, options, xValue, (chosen) => ((xValue = chosen), draw()));
+  const options = xValues.map((one): [string, string] => [one, study.xLabel(one)]);
+  const size = choice(study.xName, options, xValue, (chosen) => ((xValue = chosen), draw()));
   return section("Task latency breakdown", h("div", { class: "controls" }, size), chart.element, keys);
 }

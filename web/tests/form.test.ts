@@ -7,7 +7,7 @@ import { test } from "node:test";
 import { gzipSync } from "node:zlib";
 import type { Page } from "playwright-core";
 import { answered, assertIsOneScreen, blank, design, enter, numberIn, opened, violations } from "./browser";
-import { ceiling, directory, ROOT } from "./program";
+import { ceiling, directory, formPage, page, ROOT } from "./program";
 
 const INDEX = `file://${join(ROOT, "index.html")}`;
 
@@ -106,7 +106,8 @@ test("a design without a hub is added, and all are sized", async () => {
 });
 
 test("a pasted file fills the form, and keeps all that the form cannot show", async () => {
-  const shown = await opened(INDEX);
+  // Today's starter needs today's simulator.
+  const shown = await opened(page("own.html"));
   ceiling("init", "pasted.toml");
   const text = readFileSync(join(directory, "pasted.toml"), "utf8");
   await shown.getByLabel("Scenario", { exact: true }).fill(text);
@@ -116,6 +117,21 @@ test("a pasted file fills the form, and keeps all that the form cannot show", as
   await enter(shown, /Users/, 50);
   await shown.getByRole("button", { name: "Stall the model" }).click();
   assert.match(await shown.locator(".outcome").innerText(), /normal after/);
+});
+
+test("a file without agents and designs is about its rate, also with a fault and a second design", async () => {
+  const text = `replicates = 2
+workload.arrivals.poisson.rate = "1 /s"
+body = [{ name = "agent", do = [{ call = "llm", time = "10 s" }] }]
+model = [{ name = "llm", requests_per_minute = 500 }]`;
+  const shown = await opened(formPage("service.html", text));
+  assert.equal((await answered(shown))[0]?.[0], "1.00 requests/s");
+  await shown.getByRole("button", { name: "Stall the model" }).click();
+  assert.match(await shown.locator(".outcome").innerText(), /normal after/);
+  await shown.getByRole("button", { name: "Add a design" }).click();
+  await design(shown, 2).waitFor();
+  assert.deepEqual((await answered(shown)).map((row) => row[3]), ["10.0 s", "10.0 s"]);
+  assert.doesNotMatch(await shown.locator("body").innerText(), /\b1 agent/);
 });
 
 test("an overload that outlasts the runs has no cost for a request", async () => {

@@ -21,6 +21,7 @@ test("edits of all shipped scenarios change nothing else", () => {
   assert.ok(files.length > 50);
   for (const file of files) {
     let text = readFileSync(join("../scenarios", file), "utf8");
+    if (!("topology" in parsed(text))) text = withValue(text, ["topology"], [{ name: "app", coordination: { hub: {} } }]);
     const expected = parsed(text);
     const designs = expected["topology"] as unknown[];
     text = withValue(withValue(text, ["topology", String(designs.length)], designs[0]), ["topology", "0"], undefined);

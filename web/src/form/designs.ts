@@ -10,6 +10,9 @@ const NAME_ENDS: Record<string, string> = { none: "", shared_store: " + cache", 
 /** Agents without a hub do its work on these cores. A scenario has one such value. */
 const HOST_CORES = "hosts.cores";
 
+/** The design of a scenario that states none. */
+const IMPLIED_DESIGN = { name: "app", coordination: { independent: {} }, assignment: "any_idle" };
+
 export function designKeys(scenario: ScenarioDocument): string[] {
   return scenario.names("topology").map((index) => `topology[${index}]`);
 }
@@ -88,6 +91,7 @@ function droppingUnusedHosts(scenario: ScenarioDocument, change: () => void): vo
 
 /** Adds a copy of the last design, so that the two differ only in what the user changes. */
 export function addDesign(scenario: ScenarioDocument): void {
+  if (!scenario.has("topology")) scenario.set("topology", [IMPLIED_DESIGN]);
   const keys = designKeys(scenario);
   const design = `topology[${keys.length}]`;
   scenario.set(design, scenario.get(keys.at(-1) ?? design) ?? { coordination: { hub: { cores: 1 } } });

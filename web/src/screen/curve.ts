@@ -35,7 +35,7 @@ export class Curve {
   /** Results with one agent count have no line yet, so it simulates a few more. */
   async show(study: Study, rows: TileRow[]): Promise<void> {
     this.study = study;
-    this.element.hidden = !study.metrics.has("throughput_hz") || !(study.isOverSizes || rows.length > 0);
+    this.element.hidden = study.hasAgentsAsNeeded || !study.metrics.has("throughput_hz") || !(study.isOverSizes || rows.length > 0);
     if (this.element.hidden) return;
     const counts = study.isOverSizes ? [] : furtherCounts(study.cells[0]?.agents ?? 1, rows);
     this.draw(study, rows, settledCells(study), counts.length === 0);

@@ -90,10 +90,10 @@ export class Trials {
   }
 
   private async sized({ text, set }: State, contents: Contents): Promise<Child[]> {
-    const { agents, grows_with_agents } = contents;
-    const users = Math.max(...agents);
-    const line = command(grows_with_agents ? `plan --users ${users}` : "plan", set);
-    const answer = await this.ask(contents, { ask: "plan", text, set, plan: { target: grows_with_agents ? { users } : "today", is_quick: false } }, line);
+    const hasUsers = contents.grows_with_agents && !contents.asks_for_count;
+    const users = Math.max(...contents.agents);
+    const line = command(hasUsers ? `plan --users ${users}` : "plan", set);
+    const answer = await this.ask(contents, { ask: "plan", text, set, plan: { target: hasUsers ? { users } : "today", is_quick: false } }, line);
     if (answer.mistakes) return [errors(answer.mistakes)];
     const view = answer as unknown as PlanView;
     const paragraph = (one: string) => h("p", {}, ...sentence(one));
@@ -116,6 +116,7 @@ export class Trials {
 
   private async withFaults(state: State, trial: Trial, contents: Contents): Promise<Child[]> {
     if (trial.kind === "crash" && !contents.has_coordinator) return [h("p", {}, "No design has a hub that could die.")];
+    if (contents.asks_for_count) return [h("p", {}, "A fault needs a load. Enter the number of users or agents first.")];
     const turn = this.turn;
     const cases: (Pick<Tiles, "rows" | "lines"> & { name: string; line: string })[] = [];
     for (const [index, set] of faultOverrides(state, contents).entries()) {
@@ -166,6 +167,7 @@ export function faultOverrides({ set, trial }: State, contents: Contents): strin
   const { warmUpS, endS } = horizon(trial, contents);
   const checks = /^\[\[(require|expect|claim)\]\]$/m.test(contents.resolved) ? WITHOUT_CHECKS : [];
   const lacksModel = trial.kind === "stall" && !/^\[+(provider|model|body)\b/m.test(contents.resolved);
-  const common = [...set, ...checks, ...(lacksModel ? ["provider={}"] : []), `agents=[${Math.max(...contents.agents)}]`, `warm_up=${warmUpS} s`, `duration=${endS} s`];
+  const agents = contents.agents_as_needed ? [] : [`agents=[${Math.max(...contents.agents)}]`];
+  const common = [...set, ...checks, ...(lacksModel ? ["provider={}"] : []), ...agents, `warm_up=${warmUpS} s`, `duration=${endS} s`];
   return trial.durationsS.map((seconds) => [...common, `fault=[{ ${KINDS[trial.kind].fault}, at = "${2 * warmUpS} s", duration = "${seconds} s" }]`]);
 }
