@@ -32,7 +32,11 @@ pub fn load_at(next: &NextLimit, terms: &Terms) -> String {
     let count =
         next.agent_count.map(|count| format!(" or {}", terms.count(rounded(count, 2).round().max(1.0))));
     let rate = format!("{} {}", integer(rounded(next.throughput_hz * unit.seconds(), 2)), terms.rate_label());
-    let rate = if terms.has_rate_in_phases { rate + " on average over the phases" } else { rate };
+    let rate = match (terms.has_rate_in_phases, next.is_over_phases) {
+        (false, _) => rate,
+        (true, true) => rate + " on average over the phases",
+        (true, false) => rate + " in the peak phase",
+    };
     match next.grounds {
         Grounds::Simulated => format!("about {rate}{}", count.unwrap_or_default()),
         Grounds::Approached | Grounds::Projected => {

@@ -23,7 +23,7 @@ pub struct Terms {
     pub has_provider: bool,
     /// Whether there is no agent count, because no request waits for an agent.
     pub has_agents_as_needed: bool,
-    /// Whether the stated rate differs from the mean throughput, because phases multiply it.
+    /// Whether the stated rate differs from the throughput, because phases multiply it.
     pub has_rate_in_phases: bool,
     /// The unit of throughputs.
     pub rate_unit: RateUnit,

@@ -230,6 +230,27 @@ fn the_ceiling_of_a_log_without_agents_is_also_a_rate() {
     assert!(output.stdout.contains(", or 0.32"), "{output:?}");
 }
 
+/// 80 % of 100 calls of 10 s are 8 requests/s in the peak, which has 1.5 times the mean rate.
+#[test]
+fn a_next_limit_says_which_rate_of_the_phases_it_is() {
+    let phases =
+        "workload.phase = [{ duration = \"20 min\", load = 1 }, { duration = \"10 min\", load = 2 }]";
+    let limits = "concurrency = 100, requests_per_minute = 200";
+    let sandbox = Sandbox::with(SERVICE.replace("requests_per_minute = 500", limits) + phases);
+    let next_limit = |arguments: &[&str]| {
+        let text = sandbox.ceiling(arguments).stdout.replace("\n    ", " ");
+        let (_, rest) = text.split_once("model llm (calls), at about ").unwrap_or_else(|| panic!("{text}"));
+        let (rate, words) = rest.lines().next().unwrap().split_once(' ').unwrap();
+        (Value::from(rate.parse::<f64>().unwrap()), words.to_owned())
+    };
+    let (rate, words) = next_limit(&["find", "scenario.toml"]);
+    assert_near(&rate, 8.0, 0.1);
+    assert!(words.contains("in the peak phase"), "{words}");
+    let (rate, words) = next_limit(&["run", "scenario.toml", "--set", "model.llm.requests_per_minute=5000"]);
+    assert_near(&rate, 8.0 / 1.5, 0.1);
+    assert!(words.contains("on average"), "{words}");
+}
+
 #[test]
 fn a_misspelled_kind_gets_a_suggestion() {
     let kinds = "workload.kind = [{ name = \"small\", share = 1 }, { name = \"big\", share = 1 }]";

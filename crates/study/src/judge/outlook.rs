@@ -41,6 +41,8 @@ pub struct Outlook {
     /// Set while no lighter load has shown how posts to all agents raise the work for a task. That work is then taken to be
     /// proportional to the agents, which gives limits with these grounds.
     without_trend: Option<Grounds>,
+    /// Whether the runs go through phases. A search may simulate only the peak.
+    has_phases: bool,
     /// The utilizations at the simulated throughput.
     usage: Usage,
     /// The simulated agents, if the throughput is proportional to their number.
@@ -71,6 +73,8 @@ pub struct NextLimit {
     pub resource: ResourceLoad,
     /// The projected tasks per second at which it gets there.
     pub throughput_hz: f64,
+    /// Whether that is a mean over phases.
+    pub is_over_phases: bool,
     /// The projected number of agents, if the runs can tell.
     pub agent_count: Option<f64>,
     /// How these numbers are known.
@@ -143,6 +147,7 @@ impl Outlook {
             has_slowing_calls: has_strong_slowdown(sample.scenario)
                 && bottleneck.is_some_and(|one| one.kind == ResourceKind::ProviderCalls),
             without_trend: grounds_without_trend(sample),
+            has_phases: !sample.scenario.workload.phases.is_empty(),
             agent_count: is_proportional.then_some(sample.agent_count.into()),
             resources: usage
                 .resources
@@ -217,6 +222,7 @@ impl Outlook {
         Some(NextLimit {
             resource: projected.resource.clone(),
             throughput_hz: without_trend.map_or(throughput_hz, |_| factor * self.usage.load),
+            is_over_phases: self.has_phases,
             agent_count: self.agent_count.filter(|_| factor <= AGENTS_FACTOR_MAX).map(|count| factor * count),
             grounds: without_trend.unwrap_or(projected.grounds),
         })
