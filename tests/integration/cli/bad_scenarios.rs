@@ -19,6 +19,26 @@ fn an_unknown_key_suggests_a_similar_key() {
 }
 
 #[test]
+fn a_key_in_the_wrong_table_names_the_likely_one() {
+    let rate = "workload.arrivals.poisson.rate = \"1 /s\"\n";
+    let model = "model = [{ name = \"llm\" }]\n";
+    for (text, path) in [
+        (format!("{rate}{model}requests_per_minute = 5"), "model.requests_per_minute"),
+        (
+            format!("{rate}[[topology]]\nname = \"a\"\ncores = 4\ncoordination.hub = {{}}"),
+            "topology.coordination.hub.cores",
+        ),
+        ("[workload]\narrivals.poisson = {}\nrate = \"1 /s\"".to_owned(), "workload.arrivals.poisson.rate"),
+        (format!("{rate}workload.solve = \"5 s\""), "workload.task.solve"),
+    ] {
+        let output = Sandbox::with(text).ceiling(&["check", "scenario.toml"]);
+        let errors = output.failure();
+        let hint = errors.lines().find(|line| line.contains("did you mean"));
+        assert!(hint.is_some_and(|hint| hint.contains(&format!("`{path}`"))), "{output:?}");
+    }
+}
+
+#[test]
 fn an_unknown_coordination_strategy_suggests_a_similar_name() {
     assert_snapshot!(check_error("coordination.hub", "coordination.hubb"), @"
     exit code: 65

@@ -46,12 +46,13 @@ impl Document {
 
     /// Decodes the document into a value of type `T`.
     pub fn decode<T: DeserializeOwned>(self) -> Draft<T> {
-        let Self { sources, tree, mut recovery, .. } = self;
+        let Self { sources, tree, mut recovery, schema } = self;
         let mut value = None;
         if !recovery.is_unreadable {
             let shared = RefCell::new(recovery);
             value = decode::run_passes(&tree, &shared);
             recovery = shared.into_inner();
+            recovery.add_homes_of_keys(&tree, schema);
             recovery.report_misplaced_variants(&tree);
             recovery.add_missing_key_hints();
             recovery.report_duplicates();

@@ -54,6 +54,14 @@ pub(super) fn unknown_key(found: &str, known: &[&str]) -> Mistake {
     Mistake::new(format!("unknown key `{found}`")).help(suggest::remedy(found, known))
 }
 
+/// The hint for a `key` that is valid in the tables `homes`. `valid_here` lists the keys of its own table.
+pub(super) fn homes_help(key: &str, homes: &[&str], valid_here: Option<&str>) -> String {
+    let paths: Vec<String> = homes.iter().map(|home| format!("{home}.{key}")).collect();
+    let paths: Vec<&str> = paths.iter().map(String::as_str).collect();
+    let otherwise = valid_here.map(|list| format!("\nif not: {list}")).unwrap_or_default();
+    format!("did you mean {}?{otherwise}", listed(&paths, "or"))
+}
+
 /// The error for a variant that is written without its key, such as `[topology.hub]`.
 pub(super) fn misplaced_variant(kind: &str, key: &str, header: &str) -> Mistake {
     let above = if header.is_empty() { String::new() } else { format!("{header}.") };

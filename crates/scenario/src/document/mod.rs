@@ -23,6 +23,7 @@ mod encoding;
 mod error;
 mod findings;
 mod hints;
+mod homes;
 mod messages;
 mod other_formats;
 mod overrides;

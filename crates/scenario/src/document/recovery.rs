@@ -1,12 +1,15 @@
 //! Error recovery: the errors that decoding has found, and the nodes that it skips or replaces in order to continue.
 
+use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::error::Mistake;
 use super::hints;
+use super::homes::Homes;
 use super::messages;
 use super::placeholder;
 use super::rejection::Rejection;
+use super::schema::SchemaSource;
 use super::spelling::Spelling;
 use super::suggest;
 use super::tree::{Content, Entry, NodeId, Tree};
@@ -37,6 +40,8 @@ pub(super) struct Recovery {
     mistyped: BTreeSet<(NodeId, &'static str)>,
     /// For each unknown key: its table, its name, and the index of its error.
     unknown: Vec<(NodeId, String, usize)>,
+    /// The indices in `unknown` of the keys whose error only lists the valid ones.
+    unexplained: Vec<usize>,
     /// The variant names of each missing key whose type is an enum.
     variants: BTreeMap<Slot, &'static [&'static str]>,
 }
@@ -142,13 +147,29 @@ impl Recovery {
             _ => messages::unknown_key(&entry.key, known),
         };
         let hint = synonym.map(|key| format!("did you mean `{key}`?"));
-        let error = match hint.or_else(|| hints::for_unknown_key(&header, &entry.key)) {
+        let hint = hint.or_else(|| hints::for_unknown_key(&header, &entry.key));
+        if hint.is_none() && nearest.is_none() && error == messages::unknown_key(&entry.key, known) {
+            self.unexplained.push(self.unknown.len());
+        }
+        let error = match hint {
             Some(hint) => error.help(hint),
             None => error,
         };
         self.unknown.push((table, entry.key.clone(), self.errors.len()));
         self.errors.push(error.at(entry.key_span.clone()));
         self.skip(entry.node);
+    }
+
+    /// Names the tables for which unknown keys are likely meant.
+    pub(super) fn add_homes_of_keys(&mut self, tree: &Tree, schema: SchemaSource) {
+        let all = LazyCell::new(|| Homes::of(schema(), tree));
+        for index in std::mem::take(&mut self.unexplained) {
+            let (table, key, index) = &self.unknown[index];
+            let homes = all.likely(key, &tree.header(*table));
+            if let Some(error) = self.errors.get_mut(*index).filter(|_| !homes.is_empty()) {
+                error.help = Some(messages::homes_help(key, &homes, error.help_text()).into_boxed_str());
+            }
+        }
     }
 
     /// Records the variant names of a missing key whose type is an enum.

@@ -5,7 +5,7 @@ use serde_json::Value;
 use super::path::Step;
 use super::tree::{NodeId, Tree};
 
-/// Returns the JSON Schema of a document. It is called only for an override whose tables are missing.
+/// Returns the JSON Schema of a document. It is called only for an unknown key, or an override whose tables are missing.
 pub(crate) type SchemaSource = fn() -> &'static Value;
 
 /// The kinds of missing tables that an override can create.
@@ -42,12 +42,12 @@ fn schema_of<'s>(root: &'s Value, tree: &Tree, id: NodeId) -> Option<&'s Value> 
     std::iter::once(outer).chain(variants(outer)).find_map(|table| table.get("properties")?.get(&entry.key))
 }
 
-fn variants(schema: &Value) -> impl Iterator<Item = &Value> {
+pub(super) fn variants(schema: &Value) -> impl Iterator<Item = &Value> {
     ["oneOf", "anyOf"].into_iter().filter_map(|key| schema.get(key)?.as_array()).flatten()
 }
 
 /// Follows references, and unwraps optional values.
-fn resolved<'s>(root: &'s Value, schema: &'s Value) -> &'s Value {
+pub(super) fn resolved<'s>(root: &'s Value, schema: &'s Value) -> &'s Value {
     let referenced = schema["$ref"].as_str().and_then(|path| root.pointer(path.strip_prefix('#')?));
     let optional = schema["anyOf"].get(0).filter(|_| schema["anyOf"][1]["type"] == "null");
     referenced.or(optional).map_or(schema, |inner| resolved(root, inner))
