@@ -242,3 +242,20 @@ pub(super) fn cell_label(key: &CellKey, paired: &PairedStudy) -> String {
     let parts: Vec<String> = size.into_iter().chain(values).collect();
     if parts.is_empty() { key.topology.clone() } else { format!("{} ({})", key.topology, parts.join(", ")) }
 }
+
+#[cfg(test)]
+mod tests {
+    use ceiling_study::analysis::Gate;
+
+    use super::*;
+
+    #[test]
+    fn a_cell_label_includes_the_swept_values() {
+        let key = CellKey { axes: vec!["8".to_owned()], topology: "hub".to_owned(), agent_count: 200 };
+        let empty = PairedStudy::without_cells("one", 1, "1", &Gate::default());
+        let paired = PairedStudy { axes: vec!["cores".to_owned()], ..empty };
+        assert_eq!(cell_label(&key, &paired), "hub (200 agents, cores = 8)");
+        let paired = PairedStudy { has_agents_as_needed: true, ..paired };
+        assert_eq!(cell_label(&CellKey { agent_count: 1, ..key }, &paired), "hub (cores = 8)");
+    }
+}
