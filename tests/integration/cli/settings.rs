@@ -252,6 +252,22 @@ fn a_next_limit_says_which_rate_of_the_phases_it_is() {
 }
 
 #[test]
+fn subagents_cannot_deadlock_on_agents_that_come_as_needed() {
+    let warns = |keys: &str| {
+        let run = of_run(&format!(
+            r#"replicates = 2
+workload.arrivals.poisson.rate = "6 /min"
+model = [{{ name = "llm" }}]
+body = [{{ name = "lead", do = [{{ spawn = "child", count = 3 }}] }}, {{ name = "child", do = [{{ call = "llm", time = "4 s" }}] }}]
+{keys}"#
+        ));
+        run["notes"].as_array().unwrap().iter().any(|note| note["kind"] == "no_deadlock_seen")
+    };
+    assert!(!warns(""));
+    assert!(warns("agents = [100]"));
+}
+
+#[test]
 fn a_misspelled_kind_gets_a_suggestion() {
     let kinds = "workload.kind = [{ name = \"small\", share = 1 }, { name = \"big\", share = 1 }]";
     let sandbox = Sandbox::with(format!("require = [\"smal p95 latency < 9 s\"]\n{SERVICE}{kinds}"));
