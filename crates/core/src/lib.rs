@@ -11,6 +11,9 @@ pub mod stations;
 #[doc(hidden)]
 pub mod internal {
     pub use crate::kernel::pool::Pool;
+    pub use crate::metrics::demand_report::{
+        Burst, Delay, DemandReport, Overhead, ResourceUse, Size, SizeUnit, StatedLoad, Tail,
+    };
     pub use crate::metrics::fault_report::FaultReport;
     pub use crate::metrics::ledger::{CpuDemand, CpuLedger, Payer};
     pub use crate::metrics::model_use::{ByToken, Deadlock, ExhaustedQuota, ModelUse};

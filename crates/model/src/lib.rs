@@ -57,7 +57,8 @@ pub mod internal {
     pub use crate::swarm::runtime::meter::{Meter, MeteredQueue};
     pub use crate::swarm::runtime::results::ResultTotals;
     pub use crate::swarm::runtime::workflows::admission::AdmissionTotals;
-    pub use crate::swarm::state::peak_utilization::{BusyStation, StationOwner};
+    pub use crate::swarm::setback::Setback;
+    pub use crate::swarm::state::peak_utilization::{BusyStation, StationOwner, StationSums};
     pub use crate::swarm::topics::Topics;
     pub use crate::swarm::work_event::WorkEvent;
     pub use crate::workload::recorded::{

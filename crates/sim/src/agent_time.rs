@@ -57,6 +57,7 @@ impl AgentTime {
             // A step that was preempted or paused begins again.
             WorkEvent::Begun if attempt.is_open => (),
             WorkEvent::Begun => *attempt = Attempt { is_open: true, ..next },
+            WorkEvent::Conflicted(_) => (),
             WorkEvent::Delegated(time) => attempt.earlier_ns += time.as_ns(),
             WorkEvent::Read(time) => attempt.reading_ns += time.as_ns(),
             WorkEvent::Duplicate => {

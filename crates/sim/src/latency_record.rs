@@ -6,13 +6,14 @@ use ceiling_core::stations::Window;
 use ceiling_model::swarm::{Fate, Part, Task};
 
 use super::start_record::StartRecord;
+use super::tail_record::TailRecord;
 
 /// The latency statistics of all workflows, or of one group of them.
 #[derive(Clone)]
 pub(super) struct LatencyRecord {
     latency: Percentiles,
     coordination: Percentiles,
-    parts_ns: [u128; Part::COUNT],
+    parts: TailRecord,
     recorded_count: u64,
     late_count: u64,
     /// The workflows that were abandoned, lost, or overtaken by a newer one.
@@ -41,7 +42,7 @@ impl LatencyRecord {
         LatencyRecord {
             latency: Percentiles::with_room(),
             coordination: Percentiles::with_room(),
-            parts_ns: [0; Part::COUNT],
+            parts: TailRecord::with_room(),
             recorded_count: 0,
             late_count: 0,
             failed_counts: [0; 3],
@@ -69,9 +70,7 @@ impl LatencyRecord {
         self.coordination.record(task.coordination_ns());
         self.recorded_count += 1;
         self.late_count += u64::from(deadline.is_some_and(|deadline| latency > deadline));
-        for (sum, ns) in self.parts_ns.iter_mut().zip(task.parts_ns()) {
-            *sum += u128::from(*ns);
-        }
+        self.parts.record(latency.as_ns(), task.parts_ns());
     }
 
     /// Records a workflow that has failed.
@@ -91,13 +90,13 @@ impl LatencyRecord {
 
     /// The number of recorded latencies, and their mean.
     pub(super) fn count_and_mean_s(&self) -> (u64, f64) {
-        let total_s = self.parts_ns.iter().sum::<u128>() as f64 / 1e9;
+        let total_s = Part::ALL.into_iter().map(|part| self.total_ns(part)).sum::<u128>() as f64 / 1e9;
         (self.recorded_count, total_s / self.recorded_count.max(1) as f64)
     }
 
     /// The sum of one component over the recorded latencies.
     pub(super) fn total_ns(&self, part: Part) -> u128 {
-        self.parts_ns[part as usize]
+        self.parts.total_ns(part)
     }
 
     /// Sets the throughput and latency metrics.
@@ -116,8 +115,9 @@ impl LatencyRecord {
         if let Some(starts) = &mut self.starts {
             starts.set_metrics(metrics);
         }
+        metrics.set_tails(self.parts.tails());
         for (metric, part) in MetricKey::PARTS.into_iter().zip(Part::ALL) {
-            metrics.set(metric, self.parts_ns[part as usize] as f64 / recorded / 1e9);
+            metrics.set(metric, self.parts.total_ns(part) as f64 / recorded / 1e9);
         }
     }
 }

@@ -13,12 +13,14 @@ use ceiling_model::workload::Phases;
 use super::agent_time::AgentTime;
 use super::availability::Completions;
 use super::backlog_record::BacklogRecord;
+use super::burst_record::BurstRecord;
 use super::counters::{Calls, Fetches, GateVisits, Losses, Visits};
 use super::fault_period::FaultPeriod;
 use super::latency_record::LatencyRecord;
 use super::learning_recorder::LearningRecorder;
 use super::period_latencies::PeriodLatencies;
 use super::record_updates::{ContextAges, RecordUpdates};
+use super::setback_record::SetbackRecord;
 
 /// Collects the raw measurements from which the metrics of a run are computed.
 pub(super) struct StandardRecorder {
@@ -57,6 +59,9 @@ pub(super) struct StandardRecorder {
     /// The waits, by resource index. The vector grows when a resource is first acquired.
     pub(super) units: Vec<GateVisits>,
     pub(super) losses: Losses,
+    pub(super) setbacks: SetbackRecord,
+    /// Set if the arrivals are open.
+    pub(super) bursts: Option<BurstRecord>,
     /// Set if the workload has shared records.
     pub(super) records: Option<RecordUpdates>,
     /// Only used if the context changes during the run.
@@ -106,6 +111,8 @@ impl StandardRecorder {
             gates: Vec::new(),
             units: Vec::new(),
             losses: Losses::default(),
+            setbacks: SetbackRecord::new(window, &[], false),
+            bursts: None,
             records: None,
             contexts: ContextAges::default(),
             completions: None,

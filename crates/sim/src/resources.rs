@@ -227,7 +227,7 @@ fn rescaled(load: ResourceLoad, up_ratio: f64) -> ResourceLoad {
 }
 
 /// Returns `None` for a model server, whose load also counts the calls that it did not serve.
-fn station_load(station: &BusyStation) -> Option<ResourceLoad> {
+pub(super) fn station_load(station: &BusyStation) -> Option<ResourceLoad> {
     let (kind, id) = match station.owner {
         StationOwner::Coordination(name) => {
             (ResourceKind::Coordinator, ResourceId::Coordinator(name.to_owned()))

@@ -2,13 +2,14 @@
 
 use ceiling_core::kernel::{SimDuration, SimTime};
 use ceiling_core::metrics::{ErrorTrails, Figures, Mastery, RunStatus, RunSummary, Timeline};
-use ceiling_model::internal::{End, Growth};
-use ceiling_model::swarm::{Assignment, Coordination, Learning, Source};
+use ceiling_model::internal::{DuplicateJobs, End, Growth};
+use ceiling_model::swarm::{Assignment, Coordination, Learning, Role, Source};
 use ceiling_scenario::Model;
 use ceiling_scenario::internal::TASK_COUNT_MIN;
 
 use super::availability::Completions;
 use super::backlog_record::BacklogRecord;
+use super::burst_record::BurstRecord;
 use super::drain::needs_load;
 use super::enough_agents::with_enough_agents;
 use super::fault_period::FaultPeriod;
@@ -21,6 +22,7 @@ use super::planes::{Planes, TypedPlanes, with_fastest_loop};
 use super::record_updates::RecordUpdates;
 use super::recorder::StandardRecorder;
 use super::request::{RunError, RunRequest};
+use super::setback_record::SetbackRecord;
 use super::until_done::{Unfinished, exhausted, until_done, until_log_is_done};
 use super::without_faults;
 
@@ -221,6 +223,12 @@ fn standard_recorder(request: &RunRequest<'_>, coordinator_count: usize) -> Stan
     recorder.agent_time = request.scenario.is_one_job().then(Box::default);
     let has_records = !request.scenario.workload.records.is_empty();
     recorder.records = has_records.then(|| RecordUpdates::new(window));
+    let has_duplicates =
+        request.topology.coordination.description().duplicate_jobs != DuplicateJobs::Impossible;
+    let teams = Role::divide(&request.scenario.roles, request.agent_count);
+    recorder.setbacks = SetbackRecord::new(window, &teams, has_records || has_duplicates);
+    let is_open = workload.arrivals.source(request.agent_count) == Source::Open;
+    recorder.bursts = is_open.then(|| BurstRecord::new(request.scenario.unqueued_latency_s()));
     recorder.fault_period = (!request.scenario.faults.is_empty()).then(FaultPeriod::default);
     recorder
 }

@@ -10,6 +10,7 @@
 
 mod better;
 mod decision_record;
+pub(crate) mod demand_report;
 mod error_trails;
 pub(crate) mod fault_report;
 mod hyper_log_log;

@@ -2,6 +2,7 @@
 
 use serde::{Deserialize, Deserializer, Serialize, de};
 
+use super::demand_report::{DemandReport, Tail};
 use super::fault_report::FaultReport;
 use super::ledger::CpuLedger;
 use super::model_use::{Deadlock, ExhaustedQuota, ModelUse};
@@ -24,6 +25,10 @@ pub struct Figures {
     queues: QueueReport,
     #[serde(default)]
     faults: Option<Box<FaultReport>>,
+    #[serde(default)]
+    demands: Option<Box<DemandReport>>,
+    #[serde(default)]
+    tails: Vec<Tail>,
     pub(super) observations: [Option<Observations>; Metric::PERCENTILES.len()],
     /// The distributions that version 0.1.0 does not have.
     pub(super) newer_observations: [Option<Observations>; 2],
@@ -42,6 +47,8 @@ impl Default for Figures {
             exhausted: None,
             queues: QueueReport::default(),
             faults: None,
+            demands: None,
+            tails: Vec::new(),
             observations: Default::default(),
             newer_observations: Default::default(),
         }
@@ -156,6 +163,30 @@ impl Figures {
     #[doc(hidden)]
     pub fn set_faults(&mut self, faults: FaultReport) {
         self.faults = Some(Box::new(faults));
+    }
+
+    /// What the requests have demanded of each resource, if any has ended.
+    #[doc(hidden)]
+    pub fn demands(&self) -> Option<&DemandReport> {
+        self.demands.as_deref()
+    }
+
+    /// Sets what the requests have demanded.
+    #[doc(hidden)]
+    pub fn set_demands(&mut self, demands: Option<DemandReport>) {
+        self.demands = demands.map(Box::new);
+    }
+
+    /// The latency components of the slowest requests. Empty without any latency.
+    #[doc(hidden)]
+    pub fn tails(&self) -> &[Tail] {
+        &self.tails
+    }
+
+    /// Sets the latency components of the slowest requests.
+    #[doc(hidden)]
+    pub fn set_tails(&mut self, tails: Vec<Tail>) {
+        self.tails = tails;
     }
 
     /// Sets the values of several metrics.

@@ -67,6 +67,7 @@ mod rework;
 mod role;
 pub(crate) mod runtime;
 mod service_profile;
+pub(crate) mod setback;
 mod settings;
 mod similarity;
 pub(crate) mod state;

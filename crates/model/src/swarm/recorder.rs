@@ -3,6 +3,7 @@
 use ceiling_core::kernel::{SimDuration, SimTime};
 
 use super::runtime::knowledge::Answered;
+use super::setback::Setback;
 use super::work_event::WorkEvent;
 use super::{AgentId, ContextAge, Decision, Event, Fate, Packet, StationId, Task, TaskId, Work};
 
@@ -155,6 +156,18 @@ pub trait Recorder {
 
     /// Called when a crash interrupts a job that must then restart, with the service time that is lost.
     fn on_redone(&mut self, _now: SimTime, _spent: SimDuration) {}
+
+    /// Called with the time that a setback costs a task, which `agent` executes if it has one.
+    #[doc(hidden)]
+    fn on_delayed(&mut self, _now: SimTime, _agent: Option<AgentId>, _cause: Setback, _delay: SimDuration) {}
+
+    /// Called when a setback makes a workflow fail.
+    #[doc(hidden)]
+    fn on_abandoned(&mut self, _now: SimTime, _cause: Setback) {}
+
+    /// Called with [`Recorder::on_minds_changed`], and names the agent.
+    #[doc(hidden)]
+    fn on_agent_changed(&mut self, _now: SimTime, _agent: AgentId, _busy_slots: i64) {}
 
     /// Called when a fault begins or ends.
     fn on_fault(&mut self, _now: SimTime, _begins: bool) {}

@@ -13,6 +13,8 @@ pub enum WorkEvent {
     Read(SimDuration),
     /// The work so far is thrown away.
     Discarded,
+    /// The work that was thrown away is repeated after this backoff, because its write has found a conflict.
+    Conflicted(SimDuration),
     /// The agent has finished the task.
     Finished,
     /// The agent has finished a turn that a post has caused.

@@ -1,7 +1,7 @@
 //! What the recorder does at each event of a run.
 
 use ceiling_core::kernel::{SimDuration, SimTime};
-use ceiling_model::internal::{Answered, WorkEvent};
+use ceiling_model::internal::{Answered, Setback, WorkEvent};
 use ceiling_model::swarm::{AgentId, ContextAge, Decision, Fate, Packet, Recorder, Task, TaskId, Work};
 
 use super::StandardRecorder;
@@ -81,6 +81,9 @@ impl Recorder for StandardRecorder {
     #[inline]
     fn on_released(&mut self, now: SimTime) {
         self.released_in_window += u64::from(self.window.contains(now));
+        if let Some(bursts) = self.bursts.as_mut().filter(|_| self.window.contains(now)) {
+            bursts.note_arrival(now);
+        }
         if let Some(backlog) = &mut self.backlog {
             backlog.note_released(now);
         }
@@ -263,6 +266,7 @@ impl Recorder for StandardRecorder {
 
     #[inline(always)]
     fn on_work(&mut self, now: SimTime, id: TaskId, task: &Task, event: WorkEvent) {
+        self.setbacks.note_work(now, id, task, event);
         if self.agent_time.is_some() {
             self.note_work(now, id, task, event);
         }
@@ -334,5 +338,19 @@ impl Recorder for StandardRecorder {
         if let Some(timeline) = &mut self.timeline {
             timeline.change_minds(now, busy_model_slots);
         }
+    }
+
+    #[inline]
+    fn on_agent_changed(&mut self, now: SimTime, agent: AgentId, busy_slots: i64) {
+        self.setbacks.note_busy(now, agent, busy_slots);
+    }
+
+    #[inline]
+    fn on_delayed(&mut self, now: SimTime, agent: Option<AgentId>, cause: Setback, delay: SimDuration) {
+        self.setbacks.note_delay(now, agent, cause, delay);
+    }
+
+    fn on_abandoned(&mut self, now: SimTime, cause: Setback) {
+        self.setbacks.note_abandoned(now, cause);
     }
 }

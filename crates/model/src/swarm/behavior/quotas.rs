@@ -1,6 +1,6 @@
 //! Quotas, and the rules by which a provider counts a call against them.
 
-use ceiling_core::internal::{ByToken, Renewal, ResourceId};
+use ceiling_core::internal::{ByToken, Renewal, ResourceId, Size, SizeUnit};
 use ceiling_core::kernel::SimDuration;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -137,6 +137,30 @@ impl Quota {
     pub fn long_period(&self) -> Option<SimDuration> {
         let period_s = self.capacity as f64 / self.allowed_in(1.0);
         (period_s > LONG_PERIOD_S_MIN).then(|| SimDuration::from_s(period_s.min(1e9)))
+    }
+
+    /// What the quota allows in the period that its key has. Returns `None` if it is never restored.
+    pub fn size(&self) -> Option<Size> {
+        let period_s = match (&self.id, self.renewal) {
+            (_, Renewal::Never) => return None,
+            (ResourceId::Quota(_, own), _) => {
+                if own.is_daily() {
+                    86_400.0
+                } else {
+                    60.0
+                }
+            }
+            (_, Renewal::Continuous { period, .. } | Renewal::FixedWindow(period)) => period.as_s(),
+        };
+        let unit = match self.counts {
+            Counted::Requests => SizeUnit::Calls,
+            Counted::Tokens => SizeUnit::Tokens,
+            Counted::InputTokens => SizeUnit::InputTokens,
+            Counted::OutputTokens => SizeUnit::OutputTokens,
+            Counted::Cost => SizeUnit::Money,
+        };
+        let scale = if unit == SizeUnit::Money { MONEY_UNITS } else { 1.0 };
+        Some(Size { count: self.allowed_in(period_s) / scale, unit, period_s: Some(period_s) })
     }
 
     /// The amount that the quota allows in `seconds` in the long run. It is 0 if the quota is never restored.

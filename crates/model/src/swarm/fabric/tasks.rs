@@ -6,6 +6,7 @@ use super::Fabric;
 use crate::swarm::runtime::engine::Optional;
 use crate::swarm::runtime::workflows::sessions::Sessions;
 use crate::swarm::runtime::workflows::{self, steps};
+use crate::swarm::setback::Setback;
 use crate::swarm::{AgentId, Assignment, Fate, Ports, Source, Task, TaskId, Team, Workload};
 
 /// Agents and tasks.
@@ -92,11 +93,10 @@ impl<P: Ports> Fabric<P> {
     /// agent during that time, if the plane has called [`Fabric::keep_activities`].
     pub fn assign_waiting(&mut self, task: TaskId, agent: AgentId) {
         steps::assign(&mut self.engine, task, agent);
+        let wait = self.engine.now().since(self.engine.tasks.get(task).accounted_until());
+        self.engine.note_delay(task, Setback::Agent, wait);
         if let Some(meter) = self.engine.meter.get_mut() {
-            meter.note_assigned(
-                agent,
-                self.engine.calendar.now().since(self.engine.tasks.get(task).accounted_until()),
-            );
+            meter.note_assigned(agent, wait);
         }
         self.engine.latency.charge_wait_for(&mut self.engine.tasks, task, agent, self.engine.calendar.now());
     }

@@ -43,6 +43,7 @@ use super::engine::{Engine, Optional};
 use super::resources::Resources;
 use super::workflows::steps;
 use crate::swarm::behavior::actions::{Action, Bodies};
+use crate::swarm::setback::Setback;
 use crate::swarm::{AgentId, Fate, Part, Ports, Recorder, StationId, Tag, TaskId, Team};
 
 /// The bodies of a run.
@@ -285,6 +286,7 @@ impl BodyRunner {
         let (now, station) = (engine.now(), engine.message(unit).to);
         let resource = engine.stations.resource_index(station).expect("a unit belongs to a resource");
         engine.recorder.on_unit_taken(now, resource, now - frame.asked_at);
+        engine.note_delay(frame.account, Setback::Pool(resource), now - frame.asked_at);
         engine.end_wait(unit, Part::StationWait);
         engine.occupy(unit, SimDuration::ZERO);
         // The frame's other waits must not be charged through the unit.

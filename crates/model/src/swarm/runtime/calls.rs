@@ -43,6 +43,7 @@ use self::server::{Response, Server};
 use super::engine::Engine;
 use super::execution::work_time::WorkTime;
 use crate::swarm::behavior::models::Models;
+use crate::swarm::setback::Setback;
 use crate::swarm::state::job::Stage;
 use crate::swarm::{Message, Part, Ports, StationId, Tag, TaskId, Workload};
 
@@ -246,7 +247,13 @@ impl CallClient {
             }
             self.balancer.on_outcome(now, attempt.model, attempt.began_at, Outcome::Answered);
             if engine.settings.window.contains(now) {
-                self.providers.count_answer(attempt.model, *route != request.route);
+                self.providers.count_answer(
+                    attempt.model,
+                    *route != request.route,
+                    now.since(attempt.served_at),
+                );
+                let wait = attempt.served_at.since(attempt.began_at);
+                engine.note_delay(engine.message(job).task, Setback::ModelQueue(attempt.model), wait);
                 if request.time.is_none() && self.hosted.is_none() {
                     let first = (now - attempt.served_at).scaled(self.providers.first_token_ratio(attempt));
                     self.first_tokens.record((attempt.served_at + first - *began_at).as_ns());

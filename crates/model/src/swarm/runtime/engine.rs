@@ -28,6 +28,7 @@ pub(in crate::swarm) use super::optional::Optional;
 use super::workflows::admission::Admission;
 use super::workflows::changes::Changes;
 use super::workflows::sessions::Sessions;
+use crate::swarm::setback::Setback;
 use crate::swarm::state::conversations::Conversations;
 use crate::swarm::state::job::Stage;
 use crate::swarm::state::stations::Stations;
@@ -222,6 +223,29 @@ impl<P: Ports> Engine<P> {
     #[inline(always)]
     pub(in crate::swarm) fn note_work(&mut self, task: TaskId, event: WorkEvent) {
         self.recorder.on_work(self.calendar.now(), task, self.tasks.get(task), event);
+    }
+
+    /// Reports the time that a setback costs `task`.
+    #[inline(always)]
+    pub(in crate::swarm) fn note_delay(&mut self, task: TaskId, cause: Setback, delay: SimDuration) {
+        if !delay.is_zero() {
+            self.recorder.on_delayed(self.calendar.now(), self.tasks.get(task).agent(), cause, delay);
+        }
+    }
+
+    /// Reports that the agent of `model_slot` starts (+1) or stops (−1) executing a step.
+    #[inline(always)]
+    pub(in crate::swarm) fn note_busy(&mut self, model_slot: StationId, change: i64) {
+        self.recorder.on_minds_changed(self.calendar.now(), change);
+        self.recorder.on_agent_changed(self.calendar.now(), AgentId(model_slot.0 / 2), change);
+    }
+
+    /// Abandons the workflow of `task` after a setback.
+    pub(in crate::swarm) fn abandon(&mut self, task: TaskId, cause: Setback) {
+        if !self.is_aborted(task) {
+            self.recorder.on_abandoned(self.calendar.now(), cause);
+        }
+        self.abort(task, Fate::GivenUp);
     }
 
     /// Bills the tokens of an attempt that no step or task ends with.

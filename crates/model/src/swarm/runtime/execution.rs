@@ -27,6 +27,7 @@ use super::engine::{Engine, Optional};
 use super::knowledge::Knowledge;
 use super::resources::Resources;
 use super::resources::records::Records;
+use crate::swarm::setback::Setback;
 use crate::swarm::state::job::Stage;
 use crate::swarm::work_event::WorkEvent;
 use crate::swarm::{AgentId, Message, Part, Ports, Recorder, StationId, Tag, TaskId};
@@ -124,15 +125,16 @@ impl<P: Ports> Executor<P> {
         let Message { task, to: model_slot, .. } = engine.message(execution);
         let is_human = engine.is_at_gate(model_slot);
         engine.charge(task, if is_human { Part::Human } else { Part::WaitForAgent });
+        let wait = engine.now() - engine.stations.jobs.visit(execution).arrived_at;
+        engine.note_delay(task, Setback::Agent, wait);
         if let Some(meter) = engine.meter.get_mut() {
-            let wait = engine.calendar.now() - engine.stations.jobs.visit(execution).arrived_at;
             meter.note_started(AgentId(model_slot.0 / 2), wait);
         }
         let demand =
             match self.priorities.get_mut().and_then(|priorities| priorities.begin(engine, execution)) {
                 Some(remaining) => remaining,
                 None if is_human => self.human_demand(engine, task),
-                None => self.agent_demand(engine, task),
+                None => self.agent_demand(engine, task, model_slot),
             };
         if self.blocks_agent(engine, execution) {
             engine.occupy(execution, demand);
@@ -209,9 +211,9 @@ impl<P: Ports> Executor<P> {
 
     /// The service time of an execution at an agent; zero if a model call or a resource determines its end.
     #[inline]
-    fn agent_demand(&mut self, engine: &mut Engine<P>, task: TaskId) -> SimDuration {
+    fn agent_demand(&mut self, engine: &mut Engine<P>, task: TaskId, model_slot: StationId) -> SimDuration {
         let now = engine.now();
-        engine.recorder.on_minds_changed(now, 1);
+        engine.note_busy(model_slot, 1);
         engine.note_work(task, WorkEvent::Begun);
         if engine.is_aborted(task) {
             engine.tasks.get_mut(task).skip_work();

@@ -20,10 +20,10 @@ use ceiling_core::stations::JobId;
 
 use super::deadlock::{WaitGraph, Waiter};
 use super::engine::Engine;
+use crate::swarm::setback::Setback;
 use crate::swarm::state::job::Stage;
 use crate::swarm::{
-    Fate, HeldResources, Kind, Message, Needs, Part, Party, Ports, Recorder, ResourceLaw, StationId, Tag,
-    TaskId,
+    HeldResources, Kind, Message, Needs, Part, Party, Ports, Recorder, ResourceLaw, StationId, Tag, TaskId,
 };
 
 /// The resources of a run and their holders. A tag names a holder.
@@ -182,7 +182,7 @@ impl Resources {
         let is_exhausted = !engine.stations.has_free_core(station);
         let wait_left = self.wait_left(engine, unit);
         if is_exhausted && (config.kills || wait_left.is_some_and(SimDuration::is_zero)) {
-            engine.abort(task, Fate::GivenUp);
+            engine.abandon(task, Setback::Pool(resource_index(engine, station)));
             engine.stations.jobs.get_mut(unit).stage = Stage::AwaitingUnitRetry;
             engine.retry_after(unit, SimDuration::ZERO);
             return false;
@@ -229,7 +229,7 @@ impl Resources {
             return None;
         }
         engine.withdraw(station, unit);
-        engine.abort(engine.message(unit).task, Fate::GivenUp);
+        engine.abandon(engine.message(unit).task, Setback::Pool(resource_index(engine, station)));
         Some(engine.stations.jobs.relocate(unit))
     }
 
@@ -240,7 +240,9 @@ impl Resources {
         let use_time = self.use_time(engine, tag, task);
         let (ends_at, end) = engine.occupy(unit, use_time.unwrap_or_default())?;
         let (now, holder) = (engine.now(), self.holder(tag));
-        engine.recorder.on_unit_taken(now, resource_index(engine, station), now - holder.asked_at);
+        let resource = resource_index(engine, station);
+        engine.recorder.on_unit_taken(now, resource, now - holder.asked_at);
+        engine.note_delay(task, Setback::Pool(resource), now - holder.asked_at);
         if use_time.is_some() {
             engine.calendar.schedule(ends_at, end);
             return None;

@@ -15,6 +15,19 @@ pub struct BusyStation {
     pub busy_ratio: f64,
     /// The part of the system that the station belongs to.
     pub owner: StationOwner,
+    /// The sums over all stations of that owner.
+    pub all: StationSums,
+}
+
+/// The size and the use of several stations together.
+#[derive(Clone, Copy, Debug, Default, PartialEq)]
+pub struct StationSums {
+    /// Their cores.
+    pub core_count: u64,
+    /// Their service in the window.
+    pub busy_ns: u128,
+    /// The waits of their jobs in the window. Inboxes and hosts do not measure them.
+    pub wait_ns: u128,
 }
 
 /// The part of the system that a station belongs to.
@@ -44,22 +57,29 @@ impl Stations {
             let owner = self.owner(index, account);
             let busy_ratio = totals.utilisation(self.window);
             let station = || self.busy_station(self.coordinator(index), owner, busy_ratio);
-            match busiest.iter_mut().find(|known| known.owner == owner) {
-                Some(known) if busy_ratio > known.busy_ratio => *known = station(),
-                Some(_) => (),
-                None => busiest.push(station()),
+            let known = match busiest.iter_mut().find(|known| known.owner == owner) {
+                Some(known) => known,
+                None => busiest.push_mut(station()),
+            };
+            if busy_ratio > known.busy_ratio {
+                *known = BusyStation { all: known.all, ..station() };
             }
+            known.all.core_count += u64::from(totals.cores);
+            known.all.busy_ns += u128::from(totals.busy_ns);
+            known.all.wait_ns += totals.level_area_ns.saturating_sub(totals.busy_ns.into());
         }
         let window_ns = self.window.length().as_ns() as f64;
         // `max_by_key` returns the last maximum, so reversing makes the first agent win a tie.
         let inboxes = account.inbox_busy_ns.iter().enumerate().rev();
         let (agent, busy_ns) =
             inboxes.max_by_key(|(_, busy_ns)| **busy_ns).expect("a run has at least one agent");
-        let inbox = self.busy_station(
+        let mut inbox = self.busy_station(
             AgentId(agent as u32).inbox(),
             StationOwner::Agent,
             *busy_ns as f64 / window_ns,
         );
+        inbox.all.core_count = self.agent_count.into();
+        inbox.all.busy_ns = account.inbox_busy_ns.iter().copied().map(u128::from).sum();
         let servers = self.model_servers().zip(&account.model_servers);
         let servers = servers.filter(|(_, totals)| totals.cores < u32::MAX).map(|(station, totals)| {
             self.busy_station(station, StationOwner::Provider, totals.utilisation(self.window))
@@ -79,6 +99,12 @@ impl Stations {
     }
 
     fn busy_station(&self, station: StationId, owner: StationOwner, busy_ratio: f64) -> BusyStation {
-        BusyStation { name: self.name(station), instance: self.instance(station), busy_ratio, owner }
+        BusyStation {
+            name: self.name(station),
+            instance: self.instance(station),
+            busy_ratio,
+            owner,
+            all: StationSums::default(),
+        }
     }
 }

@@ -19,8 +19,9 @@ use crate::swarm::behavior::routes::Balancing;
 use crate::swarm::runtime::accounting::trace::Incident;
 use crate::swarm::runtime::accounting::trace_log::log_incident;
 use crate::swarm::runtime::engine::Engine;
+use crate::swarm::setback::Setback;
 use crate::swarm::state::job::Stage;
-use crate::swarm::{Event, Fate, Message, Ports, Recorder};
+use crate::swarm::{Event, Message, Ports, Recorder};
 
 /// The latest attempt of a call.
 #[derive(Clone, Copy, Debug)]
@@ -52,6 +53,17 @@ pub(super) enum Failure {
     Rejected(Rejection),
     /// It failed or timed out.
     Failed,
+}
+
+impl Failure {
+    fn setback(self, model: u16) -> Setback {
+        match self {
+            Failure::Failed => Setback::FailedAttempt(model),
+            Failure::Rejected(Rejection::Down) => Setback::Outage,
+            Failure::Rejected(Rejection::Oversized) => Setback::Oversized(model),
+            Failure::Rejected(Rejection::RateLimited(_)) | Failure::Blocked(_) => Setback::Rejection(model),
+        }
+    }
 }
 
 impl Attempt {
@@ -188,9 +200,12 @@ impl CallClient {
             Failure::Failed => SimDuration::ZERO,
             _ => self.providers.model(call.attempt.model).rejection_time,
         };
+        let setback = failure.setback(call.attempt.model);
+        let spent = engine.now() - call.attempt.began_at;
+        engine.note_delay(task, setback, spent + noticed_after + delay.unwrap_or_default());
         if delay.is_none() && !self.fall_back(engine, index, key) {
             self.providers.divert(engine, &self.calls[index], key, None);
-            engine.abort(task, Fate::GivenUp);
+            engine.abandon(task, setback);
         }
         engine.retry_after(job, noticed_after + delay.unwrap_or_default());
     }

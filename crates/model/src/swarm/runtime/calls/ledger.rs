@@ -32,10 +32,14 @@ pub struct CallTotals {
 pub struct ModelTotals {
     /// The attempts whose answer reached the caller.
     pub answered_count: u64,
+    /// The service time of the answered attempts.
+    pub answered_ns: u128,
     /// The answered attempts that the model took as a fallback.
     pub fallback_count: u64,
     /// All other attempts.
     pub unanswered_count: u64,
+    /// The unanswered attempts that were admitted, and then failed or timed out.
+    pub failed_count: u64,
     /// The rejected attempts that a quota could never admit.
     pub oversized_count: u64,
     /// The billed tokens.

@@ -241,15 +241,18 @@ impl Providers {
 
     /// Counts an attempt in the window whose answer has reached its caller.
     #[inline]
-    pub(super) fn count_answer(&mut self, model: u16, is_fallback: bool) {
+    pub(super) fn count_answer(&mut self, model: u16, is_fallback: bool, service: SimDuration) {
         let totals = &mut self.ledgers[usize::from(model)].window;
         totals.answered_count += 1;
+        totals.answered_ns += u128::from(service.as_ns());
         totals.fallback_count += u64::from(is_fallback);
     }
 
     /// Counts an attempt in the window that has failed or timed out.
     pub(super) fn count_failure(&mut self, model: u16) {
-        self.ledgers[usize::from(model)].window.unanswered_count += 1;
+        let totals = &mut self.ledgers[usize::from(model)].window;
+        totals.unanswered_count += 1;
+        totals.failed_count += 1;
     }
 
     /// Records the load that a call has offered to its model in vain, because it is abandoned or goes to the route

@@ -27,7 +27,7 @@ use super::Engine;
 use crate::swarm::behavior::HostsConfig;
 use crate::swarm::behavior::results::DatabaseConfig;
 use crate::swarm::runtime::meter::layout::Metered;
-use crate::swarm::state::peak_utilization::{BusyStation, StationOwner};
+use crate::swarm::state::peak_utilization::{BusyStation, StationOwner, StationSums};
 use crate::swarm::{AgentId, Ports, StationId};
 
 /// A job of an agent is urgent if it is shorter than this.
@@ -187,6 +187,11 @@ impl Hosts {
             // The time that a crash has returned may be used on the other side of an edge of the window.
             busy_ratio: busy_ratio.min(1.0),
             owner: StationOwner::Host,
+            all: StationSums {
+                core_count: u64::from(self.count) * u64::from(self.config.cores),
+                busy_ns: self.used.iter().map(|host| u128::from(host.busy_ns)).sum(),
+                wait_ns: 0,
+            },
         }
     }
 }

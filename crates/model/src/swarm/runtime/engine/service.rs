@@ -198,7 +198,7 @@ impl<P: Ports> Engine<P> {
         }
         if stage.is_execution() {
             match stage {
-                Stage::Executing => self.recorder.on_minds_changed(now, -1),
+                Stage::Executing => self.note_busy(station, -1),
                 Stage::Calling => self.recorder.on_call_served(now, visit.wait()),
                 _ => (),
             }

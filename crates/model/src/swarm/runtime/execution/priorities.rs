@@ -9,7 +9,7 @@ use ceiling_core::stations::{Admission, JobId, Visit, VisitTable};
 
 use crate::swarm::runtime::engine::Engine;
 use crate::swarm::state::job::{Job, Stage};
-use crate::swarm::{Part, Ports, Recorder, StationId};
+use crate::swarm::{Part, Ports, StationId};
 
 /// The state of priority scheduling.
 #[derive(Clone, Debug)]
@@ -90,7 +90,7 @@ impl Priorities {
             *last = execution;
         }
         let remaining = self.remaining.remove(&execution)?;
-        engine.recorder.on_minds_changed(engine.now(), 1);
+        engine.note_busy(engine.message(execution).to, 1);
         Some(remaining)
     }
 
@@ -119,9 +119,9 @@ impl Priorities {
 
     /// Moves an agent's running execution back into its queue.
     fn preempt<P: Ports>(&mut self, engine: &mut Engine<P>, model_slot: StationId, current: JobId) {
-        let (now, priority) = (engine.now(), priority_of(engine, current));
+        let priority = priority_of(engine, current);
         engine.charge(engine.message(current).task, Part::Decide);
-        engine.recorder.on_minds_changed(now, -1);
+        engine.note_busy(model_slot, -1);
         let remaining = engine.interrupt(model_slot, current);
         let after = last_waiting(engine, model_slot, |other| other > priority);
         let moved = engine.stations.jobs.relocate(current);

@@ -6,9 +6,10 @@ use ceiling_core::stations::JobId;
 
 use super::{Executor, Link};
 use crate::swarm::runtime::engine::Engine;
+use crate::swarm::setback::Setback;
 use crate::swarm::task::Tokens;
 use crate::swarm::work_event::WorkEvent;
-use crate::swarm::{Event, Fate, Message, Part, Ports, TaskId, Workload};
+use crate::swarm::{Event, Message, Part, Ports, TaskId, Workload};
 
 impl<P: Ports> Executor<P> {
     /// Repeats an execution whose write has found a conflict, at once or after a backoff during which it keeps its agent.
@@ -21,10 +22,11 @@ impl<P: Ports> Executor<P> {
         let number = engine.stations.jobs.get(execution).attempt;
         let draw = mixed(Stream::CONFLICT_BACKOFF.draw(engine.tasks.get(task).work.key), number.into());
         let Some(delay) = self.records.present().backoff(engine, task, number, uniform(draw)) else {
-            engine.abort(task, Fate::GivenUp);
+            engine.abandon(task, Setback::Conflict);
             engine.tasks.get_mut(task).skip_work();
             return false;
         };
+        engine.note_work(task, WorkEvent::Conflicted(delay));
         if delay.is_zero() {
             self.repeat(engine, execution);
         } else {

@@ -28,6 +28,8 @@ pub(in crate::swarm) struct Admission {
 pub struct AdmissionTotals {
     /// The mean number of admitted requests in progress in the window ÷ their maximum.
     pub busy_ratio: f64,
+    /// The mean number of requests that wait in the window.
+    pub waiting_count: f64,
     /// The rejected requests that arrived in the window.
     pub rejected_count: u64,
     /// The requests that were rejected in the window.
@@ -121,6 +123,7 @@ impl Admission {
         let wait_s = self.waiting.mean(window) * window.length().as_s() / self.admitted_count.max(1) as f64;
         AdmissionTotals {
             busy_ratio,
+            waiting_count: self.waiting.mean(window),
             session_wait_s: self.config.counts_sessions.then_some(wait_s),
             ..self.totals
         }

@@ -1,0 +1,166 @@
+//! What the requests of a run have demanded of each resource, and what has delayed or ended them.
+
+use serde::{Deserialize, Serialize};
+
+use super::MetricKey;
+use super::resource_id::ResourceId;
+
+/// The measurements from which an answer takes its arithmetic, and the cause of a difference from it.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct DemandReport {
+    /// The load that the scenario of the run states.
+    pub load: StatedLoad,
+    /// The admitted requests per second that have ended, successfully or not.
+    pub ended_hz: f64,
+    /// The requests that have arrived in the window.
+    pub arrived_count: f64,
+    /// The seconds for which a request occupies agents.
+    pub agent_s: f64,
+    /// The use of each resource that has a capacity.
+    pub resources: Vec<ResourceUse>,
+    /// The time that a request spends on anything but its own work.
+    pub delays: Vec<Delay>,
+    /// The fraction of the requests that each cause has made fail.
+    pub losses: Vec<(Overhead, f64)>,
+    /// The densest stretches of open arrivals, from the shortest to the longest.
+    pub bursts: Vec<Burst>,
+}
+
+/// How much work a scenario offers.
+#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
+#[expect(missing_docs, reason = "each variant describes its fields")]
+pub enum StatedLoad {
+    /// Open arrivals, with their rate in the peak phase.
+    Rate { peak_hz: f64 },
+    /// Closed-loop clients, with their mean pause between two requests.
+    Clients { count: f64, think_s: f64 },
+    /// A backlog without further arrivals.
+    Jobs { count: f64 },
+}
+
+/// The size of a resource, summed over its instances.
+#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Size {
+    /// The number of units.
+    pub count: f64,
+    /// What it counts.
+    pub unit: SizeUnit,
+    /// The time in which a quota allows that many. The units of any other resource are occupied for a time instead.
+    pub period_s: Option<f64>,
+}
+
+/// What the size of a resource counts.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[expect(missing_docs, reason = "the names say it")]
+pub enum SizeUnit {
+    Cores,
+    Agents,
+    People,
+    Units,
+    Slots,
+    Calls,
+    Tokens,
+    InputTokens,
+    OutputTokens,
+    Money,
+}
+
+/// The use of one resource over the whole window.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct ResourceUse {
+    /// The resource.
+    pub id: ResourceId,
+    /// Its size.
+    pub size: Size,
+    /// The mean utilization of its instances, including the work that it has rejected.
+    pub offered_ratio: f64,
+    /// The same without that work.
+    pub served_ratio: f64,
+    /// The utilization of its most utilized instance ÷ the mean of all.
+    pub imbalance: f64,
+    /// The fractions of its use that are not the own work of the requests.
+    pub extra: Vec<(Overhead, f64)>,
+}
+
+/// What delays a request, makes it fail, or adds to its work.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Overhead {
+    /// Attempts at the model with this name fail or time out.
+    FailedAttempts(String),
+    /// Calls are larger than a quota or the KV cache of the model with this name.
+    OversizedCalls(String),
+    /// Steps are repeated after a write conflict.
+    Conflicts,
+    /// Several agents do the same job.
+    Duplicates,
+    /// A fault interrupts the work.
+    Fault,
+    /// Work waits for this resource, or is rejected by it.
+    Queue(ResourceId),
+    /// Work waits for an agent while another of its role is idle. This is a part of the wait for those agents.
+    IdleAgents(ResourceId),
+}
+
+/// The delays that one cause adds to a request, on average.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Delay {
+    /// The cause.
+    pub cause: Overhead,
+    /// How often it occurs.
+    pub count: f64,
+    /// The sum of the delays.
+    pub time_s: f64,
+    /// The sum of their squares, in which rare and long delays stand out.
+    pub square_s2: f64,
+}
+
+/// The stretch of a given length in which the most requests have arrived.
+#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Burst {
+    /// Its length.
+    pub length_s: f64,
+    /// Its arrivals.
+    pub count: f64,
+    /// The mean arrivals in a stretch of that length.
+    pub mean_count: f64,
+}
+
+/// The mean latency components of the slowest requests.
+#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Tail {
+    /// Their fraction of all requests.
+    pub ratio: f64,
+    /// In the order of [`MetricKey::PARTS`].
+    pub parts_s: [f64; MetricKey::PARTS.len()],
+}
+
+impl Size {
+    /// What the resource provides in a second: seconds of its units, or the amount of a quota.
+    pub fn per_s(self) -> f64 {
+        self.count / self.period_s.unwrap_or(1.0)
+    }
+}
+
+impl Overhead {
+    /// The latency component that has most of its time.
+    pub fn component(&self) -> MetricKey {
+        match self {
+            Overhead::FailedAttempts(_) | Overhead::Conflicts | Overhead::Duplicates => MetricKey::DecideMean,
+            Overhead::IdleAgents(_) | Overhead::Queue(ResourceId::Agents(_) | ResourceId::Admission) => {
+                MetricKey::WaitForAgentMean
+            }
+            Overhead::OversizedCalls(_)
+            | Overhead::Fault
+            | Overhead::Queue(ResourceId::Server(..) | ResourceId::Quota(..) | ResourceId::SharedQuota(_)) => {
+                MetricKey::ProviderMean
+            }
+            Overhead::Queue(ResourceId::Gate(_)) => MetricKey::HumanMean,
+            Overhead::Queue(_) => MetricKey::StationWaitMean,
+        }
+    }
+}
+
+impl Tail {
+    /// The fractions for which a run has a tail: all requests, and those beyond each percentile that it reports.
+    pub const RATIOS: [f64; 5] = [1.0, 0.5, 0.1, 0.05, 0.01];
+}
