@@ -30,24 +30,24 @@ pub fn stated_load(scenario: &Model, agent_count: u32) -> StatedLoad {
 }
 
 impl Measurements<'_, '_> {
-    /// Returns `None` if no admitted request has ended in the window.
-    pub(super) fn demands(&self, metrics: &Figures) -> Option<DemandReport> {
+    pub(super) fn demands(&self, metrics: &Figures) -> DemandReport {
         let recorder = &self.remains.recorder;
         let length_s = self.window.length().as_s();
-        let ended_count = 1.0 / self.per_request(1.0)?;
+        let ended_count = self.per_request(1.0).map(|share| 1.0 / share);
         let arrived_count = recorder.released_in_window as f64;
+        let request_count = ended_count.unwrap_or(arrived_count.max(1.0));
         let with_extra = |used: ResourceUse| ResourceUse { extra: self.extra_work(&used), ..used };
         let resources = metrics.loads().iter().filter_map(|load| self.resource_use(load));
-        Some(DemandReport {
+        DemandReport {
             load: stated_load(self.request.scenario, self.request.agent_count),
-            ended_hz: ended_count / length_s,
+            ended_hz: ended_count.map_or(0.0, |count| count / length_s),
             arrived_count,
-            agent_s: self.remains.stations.model_slots_busy_ns as f64 / 1e9 / ended_count,
+            agent_s: self.remains.stations.model_slots_busy_ns as f64 / 1e9 / request_count,
             resources: resources.filter(|used| used.offered_ratio.is_normal()).map(with_extra).collect(),
-            delays: self.delays(metrics, ended_count),
+            delays: self.delays(metrics, request_count),
             losses: self.causes_of_losses(metrics),
             bursts: recorder.bursts.iter().flat_map(|all| all.bursts(arrived_count / length_s)).collect(),
-        })
+        }
     }
 
     /// Returns `None` for a resource whose capacity cannot be divided by a demand.
@@ -142,6 +142,7 @@ impl Measurements<'_, '_> {
             served_ratio: used.admitted as f64 / allowed,
             imbalance: 1.0,
             extra: Vec::new(),
+            usual_demand: None,
         })
     }
 
@@ -159,5 +160,6 @@ fn occupied(id: &ResourceId, count: f64, unit: SizeUnit, busy_ratio: f64) -> Res
         served_ratio: busy_ratio,
         imbalance: 1.0,
         extra: Vec::new(),
+        usual_demand: None,
     }
 }

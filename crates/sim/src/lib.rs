@@ -25,6 +25,7 @@ mod election_record;
 mod enough_agents;
 mod fault_period;
 mod groups;
+mod holder_record;
 mod hosting_metrics;
 mod latency_record;
 mod learning_recorder;

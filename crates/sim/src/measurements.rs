@@ -61,7 +61,7 @@ impl Measurements<'_, '_> {
         self.agent_time(&mut metrics);
         self.posts(&mut metrics);
         self.duplicates(&mut metrics);
-        metrics.set_demands(self.demands(&metrics));
+        metrics.set_demands(Some(self.demands(&metrics)));
         let growth = self.growth();
         metrics.set(MetricKey::BacklogGrowth, growth.increase / growth.started);
         let rounds = self.remains.recorder.rounds.as_ref();

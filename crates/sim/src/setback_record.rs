@@ -5,6 +5,8 @@ use ceiling_core::stations::Window;
 use ceiling_model::internal::{Setback, WorkEvent};
 use ceiling_model::swarm::{AgentId, Task, TaskId, Team};
 
+use super::holder_record::HolderRecord;
+
 /// The sums for which memory is preallocated.
 const RESERVED_COUNT: usize = 64;
 
@@ -14,6 +16,7 @@ pub(super) struct SetbackRecord {
     roles: Vec<Occupancy>,
     pub(super) sums: Vec<LostTime>,
     pub(super) abandoned_counts: Vec<(Setback, u64)>,
+    pub(super) holders: HolderRecord,
     /// By task slot. Set if steps can conflict, or be done twice.
     attempts: Option<Vec<Attempt>>,
 }
@@ -62,6 +65,7 @@ impl SetbackRecord {
             roles: teams.iter().map(idle).collect(),
             sums: Vec::with_capacity(RESERVED_COUNT),
             abandoned_counts: Vec::with_capacity(RESERVED_COUNT),
+            holders: HolderRecord::default(),
             attempts: can_repeat_steps.then(Vec::new),
         }
     }
@@ -76,10 +80,12 @@ impl SetbackRecord {
         role.busy_count += change;
     }
 
-    #[inline(never)]
+    /// Each caller has one kind of `cause`, so that inlining removes most comparisons.
+    #[inline(always)]
     pub(super) fn note_delay(
         &mut self,
         now: SimTime,
+        id: TaskId,
         agent: Option<AgentId>,
         cause: Setback,
         delay: SimDuration,
@@ -90,6 +96,8 @@ impl SetbackRecord {
             if own.busy_count < own.team.count.into() {
                 self.add(now, Source::IdleAgent, role, delay.min(now - own.full_until));
             }
+        } else if self.window.contains(now) {
+            self.holders.note_delay(id, cause, delay);
         }
         self.add(now, Source::Setback(cause), role, delay);
     }
@@ -128,17 +136,23 @@ impl SetbackRecord {
         self.roles.iter().position(|role| agent.0.wrapping_sub(role.team.first) < role.team.count)
     }
 
+    #[inline(always)]
     fn add(&mut self, now: SimTime, source: Source, role: Option<usize>, time: SimDuration) {
         if time.is_zero() || !self.window.contains(now) {
             return;
         }
         let sum = match self.sums.iter_mut().find(|sum| sum.source == source && sum.role == role) {
             Some(sum) => sum,
-            None => self.sums.push_mut(LostTime { source, role, count: 0, time_ns: 0, square_ns2: 0 }),
+            None => self.first_of(source, role),
         };
         let time_ns = u128::from(time.as_ns());
         sum.count += 1;
         sum.time_ns += time_ns;
         sum.square_ns2 = sum.square_ns2.saturating_add(time_ns * time_ns);
+    }
+
+    #[cold]
+    fn first_of(&mut self, source: Source, role: Option<usize>) -> &mut LostTime {
+        self.sums.push_mut(LostTime { source, role, count: 0, time_ns: 0, square_ns2: 0 })
     }
 }

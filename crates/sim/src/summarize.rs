@@ -90,6 +90,7 @@ pub(super) fn summary(request: &RunRequest<'_>, planes: &dyn Planes) -> Result<R
         if let Some((completions, baseline)) = completions.zip(baseline) {
             without_faults::compare(request, completions, (&baseline, &usual.figures), &mut summary.figures);
         }
+        without_faults::add_usual_demands(&mut summary.figures, &usual.figures);
         if has_outage {
             without_faults::exclude_catching_up(&mut summary.figures, &usual.figures);
         }

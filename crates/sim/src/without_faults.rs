@@ -51,6 +51,17 @@ pub(super) fn compare(
     }
 }
 
+/// Adds what a request demands of each resource in the `usual` run.
+pub(super) fn add_usual_demands(figures: &mut Figures, usual: &Figures) {
+    let Some((mut report, usual)) = figures.demands().cloned().zip(usual.demands()) else { return };
+    for used in &mut report.resources {
+        let calm = usual.resources.iter().find(|calm| calm.id == used.id);
+        let demand = calm.map(|calm| calm.own_ratio() * calm.per_request(usual.ended_hz));
+        used.usual_demand = demand.filter(|amount| amount.is_normal());
+    }
+    figures.set_demands(Some(report));
+}
+
 /// Lowers the load on each queue outside the faults to its `usual` value.
 ///
 /// The work that has waited during an outage is done afterward. It would raise that load by an amount that depends on how

@@ -10,7 +10,8 @@ use super::resource_id::ResourceId;
 pub struct DemandReport {
     /// The load that the scenario of the run states.
     pub load: StatedLoad,
-    /// The admitted requests per second that have ended, successfully or not.
+    /// The admitted requests per second that have ended, successfully or not. If none has, the times below are for
+    /// each request that has arrived.
     pub ended_hz: f64,
     /// The requests that have arrived in the window.
     pub arrived_count: f64,
@@ -80,6 +81,8 @@ pub struct ResourceUse {
     pub imbalance: f64,
     /// The fractions of its use that are not the own work of the requests.
     pub extra: Vec<(Overhead, f64)>,
+    /// The demand of a request in the same run without faults, if there is one. An outage would dilute it.
+    pub usual_demand: Option<f64>,
 }
 
 /// What delays a request, makes it fail, or adds to its work.
@@ -138,6 +141,18 @@ impl Size {
     /// What the resource provides in a second: seconds of its units, or the amount of a quota.
     pub fn per_s(self) -> f64 {
         self.count / self.period_s.unwrap_or(1.0)
+    }
+}
+
+impl ResourceUse {
+    /// The fraction of the use that is the own work of the requests.
+    pub fn own_ratio(&self) -> f64 {
+        1.0 - self.extra.iter().map(|(_, ratio)| ratio).sum::<f64>()
+    }
+
+    /// The seconds of one unit, or the amount of a quota, for each of `rate_hz` requests per second. It includes extra work.
+    pub fn per_request(&self, rate_hz: f64) -> f64 {
+        self.offered_ratio * self.size.per_s() / rate_hz
     }
 }
 

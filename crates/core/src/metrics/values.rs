@@ -165,7 +165,7 @@ impl Figures {
         self.faults = Some(Box::new(faults));
     }
 
-    /// What the requests have demanded of each resource, if any has ended.
+    /// What the requests have demanded of each resource.
     #[doc(hidden)]
     pub fn demands(&self) -> Option<&DemandReport> {
         self.demands.as_deref()

@@ -157,9 +157,14 @@ pub trait Recorder {
     /// Called when a crash interrupts a job that must then restart, with the service time that is lost.
     fn on_redone(&mut self, _now: SimTime, _spent: SimDuration) {}
 
-    /// Called with the time that a setback costs a task, which `agent` executes if it has one.
+    /// Called with the time that a setback costs a task.
     #[doc(hidden)]
-    fn on_delayed(&mut self, _now: SimTime, _agent: Option<AgentId>, _cause: Setback, _delay: SimDuration) {}
+    fn on_delayed(&mut self, _now: SimTime, _id: TaskId, _task: &Task, _cause: Setback, _delay: SimDuration) {
+    }
+
+    /// Called when the actions that are charged to `account` take or release a unit of the resource with this index.
+    #[doc(hidden)]
+    fn on_holding(&mut self, _account: TaskId, _resource: usize, _is_held: bool) {}
 
     /// Called when a setback makes a workflow fail.
     #[doc(hidden)]

@@ -50,7 +50,8 @@ impl Measurements<'_, '_> {
         [repeated, scaled(waits, kept_ratio / overlap)].concat()
     }
 
-    /// What agents lose while they hold a resource for `held_ns`. It is at least what does not fit into their other time.
+    /// What agents lose while they hold a resource for `held_ns`. Only the actions of a body measure that. For other
+    /// holders, it is at least what does not fit into the agents' other time.
     fn while_held(&self, id: &ResourceId, held_ns: f64) -> ByCause {
         let (own, others): (ByCause, ByCause) = self
             .lost_by_agents(None)
@@ -63,7 +64,17 @@ impl Measurements<'_, '_> {
         // A duplicate is not admitted again.
         let duplicates =
             if *id == ResourceId::Admission { Vec::new() } else { scaled(duplicates, 1.0 / busy_ns) };
-        [duplicates, scaled(others, within_ratio / held_ns)].concat()
+        let bound = scaled(others, within_ratio);
+        let measured = self.lost_by_holders(id);
+        let lost = if total(&measured) > total(&bound) { measured } else { bound };
+        [duplicates, scaled(lost, 1.0 / held_ns)].concat()
+    }
+
+    fn lost_by_holders(&self, id: &ResourceId) -> ByCause {
+        let all = self.remains.recorder.setbacks.holders.all();
+        all.filter(|(resource, ..)| self.request.scenario.pool_id(*resource) == *id)
+            .filter_map(|(_, cause, time_ns)| Some((self.overhead(Source::Setback(cause), None)?, time_ns)))
+            .collect()
     }
 
     /// The failed attempts at a server or a quota, and the calls of the steps that are repeated.

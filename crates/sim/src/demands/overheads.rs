@@ -3,6 +3,7 @@
 use ceiling_core::internal::{Delay, Overhead, ResourceId, ServerLimit};
 use ceiling_core::metrics::{Figures, MetricKey};
 use ceiling_model::internal::Setback;
+use ceiling_model::swarm::FaultLaw;
 
 use crate::measurements::Measurements;
 use crate::resources::station_load;
@@ -79,15 +80,15 @@ impl Measurements<'_, '_> {
     fn cause_of_rejections(&self, model: u16) -> Option<Overhead> {
         let calls = self.remains.calls.as_ref()?;
         let config = &calls.config.list[usize::from(model)];
+        let server = &calls.config.servers[usize::from(config.server)];
+        let is_of_server = |fault: &FaultLaw| fault.target.covers_server(&server.id.to_string());
         let exhausted_ns = |index: &usize| calls.quotas[*index].exhausted_ns;
         let quota = config.quotas.iter().map(|index| usize::from(*index)).max_by_key(exhausted_ns);
         Some(match quota.filter(|index| exhausted_ns(index) > 0) {
             Some(index) => Overhead::Queue(calls.config.quotas[index].id.clone()),
-            None if calls.config.servers[usize::from(config.server)].queue_capacity.is_some() => {
-                Overhead::Queue(self.slots_of(model)?)
-            }
-            None if self.request.scenario.faults.is_empty() => Overhead::FailedAttempts(config.name.clone()),
-            None => Overhead::Fault,
+            None if server.queue_capacity.is_some() => Overhead::Queue(self.slots_of(model)?),
+            None if self.request.scenario.faults.iter().any(is_of_server) => Overhead::Fault,
+            None => Overhead::FailedAttempts(config.name.clone()),
         })
     }
 
@@ -107,7 +108,8 @@ fn mean_wait(id: ResourceId, time_s: f64) -> Delay {
     Delay { cause: Overhead::Queue(id), count: 1.0, time_s, square_s2: 2.0 * time_s * time_s }
 }
 
-/// The queueing at stations that the `measured` delays leave. It belongs to the fullest resource that does not measure its own.
+/// The queueing at stations that the `measured` delays leave. It has a cause if only one resource that does not measure its
+/// own wait is in use.
 fn unmeasured_wait(metrics: &Figures, measured: &[Delay]) -> Option<Delay> {
     let at_stations = measured.iter().filter(|delay| delay.cause.component() == MetricKey::StationWaitMean);
     let rest_s =
@@ -118,6 +120,7 @@ fn unmeasured_wait(metrics: &Figures, measured: &[Delay]) -> Option<Delay> {
             ResourceId::Inbox | ResourceId::Host | ResourceId::SerialPart | ResourceId::Record(_)
         )
     });
-    let fullest = others.max_by(|one, other| one.busy_ratio.total_cmp(&other.busy_ratio))?;
-    (fullest.busy_ratio >= QUEUED_RATIO_MIN).then(|| mean_wait(fullest.id.clone(), rest_s))
+    let mut used = others.filter(|load| load.busy_ratio >= QUEUED_RATIO_MIN);
+    let only = used.next()?;
+    used.next().is_none().then(|| mean_wait(only.id.clone(), rest_s))
 }

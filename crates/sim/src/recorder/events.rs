@@ -345,9 +345,13 @@ impl Recorder for StandardRecorder {
         self.setbacks.note_busy(now, agent, busy_slots);
     }
 
-    #[inline]
-    fn on_delayed(&mut self, now: SimTime, agent: Option<AgentId>, cause: Setback, delay: SimDuration) {
-        self.setbacks.note_delay(now, agent, cause, delay);
+    #[inline(always)]
+    fn on_delayed(&mut self, now: SimTime, id: TaskId, task: &Task, cause: Setback, delay: SimDuration) {
+        self.setbacks.note_delay(now, id, task.agent(), cause, delay);
+    }
+
+    fn on_holding(&mut self, account: TaskId, resource: usize, is_held: bool) {
+        self.setbacks.holders.note_holding(account, resource, is_held);
     }
 
     fn on_abandoned(&mut self, now: SimTime, cause: Setback) {

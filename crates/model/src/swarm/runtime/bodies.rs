@@ -287,6 +287,7 @@ impl BodyRunner {
         let resource = engine.stations.resource_index(station).expect("a unit belongs to a resource");
         engine.recorder.on_unit_taken(now, resource, now - frame.asked_at);
         engine.note_delay(frame.account, Setback::Pool(resource), now - frame.asked_at);
+        engine.recorder.on_holding(frame.account, resource, true);
         engine.end_wait(unit, Part::StationWait);
         engine.occupy(unit, SimDuration::ZERO);
         // The frame's other waits must not be charged through the unit.

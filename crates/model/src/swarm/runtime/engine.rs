@@ -229,7 +229,7 @@ impl<P: Ports> Engine<P> {
     #[inline(always)]
     pub(in crate::swarm) fn note_delay(&mut self, task: TaskId, cause: Setback, delay: SimDuration) {
         if !delay.is_zero() {
-            self.recorder.on_delayed(self.calendar.now(), self.tasks.get(task).agent(), cause, delay);
+            self.recorder.on_delayed(self.calendar.now(), task, self.tasks.get(task), cause, delay);
         }
     }
 

@@ -12,7 +12,7 @@ use crate::swarm::runtime::calls::{CallRequest, Caller, Prompt};
 use crate::swarm::runtime::engine::Engine;
 use crate::swarm::runtime::workflows::steps;
 use crate::swarm::state::job::Stage;
-use crate::swarm::{Event, Fate, Message, Ports, StationId, Workload};
+use crate::swarm::{Event, Fate, Message, Ports, Recorder, StationId, Workload};
 
 /// The counters of an action's draws, under the action's key.
 pub(super) mod draw {
@@ -73,7 +73,7 @@ impl BodyRunner {
                 }
             }
             Op::Acquire(resource) => self.acquire(run, index, *resource),
-            Op::Release => return Some(release(frame)),
+            Op::Release => return Some(release(run.engine, frame)),
             Op::Post(_) => return Some(Yield::Posted),
             Op::Replay => {
                 self.choose_request(run.engine, index);
@@ -140,7 +140,7 @@ impl BodyRunner {
     fn unwind<P: Ports>(&mut self, engine: &mut Engine<P>, index: u32) -> Yield {
         while let Some(scope) = self.table.get(index).scopes.pop() {
             if let Scope::Unit(unit) = scope {
-                return Yield::Released(unit);
+                return released(engine, self.table.get(index), unit);
             }
         }
         self.end(engine, index)
@@ -172,11 +172,17 @@ impl BodyRunner {
 }
 
 /// Gives up the unit that a frame has acquired last.
-pub(super) fn release(frame: &mut Frame) -> Yield {
+pub(super) fn release<P: Ports>(engine: &mut Engine<P>, frame: &mut Frame) -> Yield {
     match frame.scopes.pop() {
-        Some(Scope::Unit(unit)) => Yield::Released(unit),
+        Some(Scope::Unit(unit)) => released(engine, frame, unit),
         scope => unreachable!("a release matches an acquisition, not {scope:?}"),
     }
+}
+
+fn released<P: Ports>(engine: &mut Engine<P>, frame: &Frame, unit: JobId) -> Yield {
+    let resource = engine.stations.resource_index(engine.message(unit).to);
+    engine.recorder.on_holding(frame.account, resource.expect("a unit belongs to a resource"), false);
+    Yield::Released(unit)
 }
 
 /// Executes an instruction that only selects the next one.

@@ -63,7 +63,7 @@ impl BodyRunner {
                 }
             }
             ReplayOp::Acquire { resource, .. } => self.acquire(run, index, resource),
-            ReplayOp::Release => return Some(release(frame)),
+            ReplayOp::Release => return Some(release(run.engine, frame)),
             ReplayOp::Parallel { end, .. } | ReplayOp::Subagent { end } | ReplayOp::Background { end } => {
                 frame.next_op = self.program.position_of_recorded(end);
                 return self.fork(run.engine, index, position).then_some(Yield::Waiting);

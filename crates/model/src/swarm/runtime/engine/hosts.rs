@@ -189,7 +189,7 @@ impl Hosts {
             owner: StationOwner::Host,
             all: StationSums {
                 core_count: u64::from(self.count) * u64::from(self.config.cores),
-                busy_ns: self.used.iter().map(|host| u128::from(host.busy_ns)).sum(),
+                busy_ns: self.used.iter().map(|host| host.busy_ns).sum(),
                 wait_ns: 0,
             },
         }
