@@ -27,6 +27,7 @@ mod failure_limit;
 mod find;
 #[cfg(test)]
 mod fixtures;
+mod flood;
 mod found;
 mod from_known;
 mod larger_teams;

@@ -11,7 +11,10 @@ use ceiling_scenario::{CeilingQuestion, Model};
 use super::ending::Ending;
 use super::evaluation::Evaluation;
 use super::found::{Check, Criterion, FoundCeiling};
-use crate::judge::{DeadlockedRuns, Doubt, Judgement, LimitCheck, Sample, Standing, Violation, judge};
+use super::length::Volume;
+use crate::judge::{
+    DeadlockedRuns, Doubt, Judgement, LimitCheck, Sample, Standing, Support, Violation, judge,
+};
 use crate::run::execute::runs_of_cell;
 use crate::run::{Cell, Execution, ExperimentError, RunResult};
 use crate::search::what_if::{Budget, Part};
@@ -156,15 +159,24 @@ impl FoundCeiling {
         value: f64,
         execution: &Execution<'_>,
     ) -> Result<(), ExperimentError> {
-        let Some(nearest) = self.nearest_to(value) else { return Ok(()) };
         let scenario = &*scenario.long_enough();
-        let run_event_count = nearest.volume().event_count * (value / nearest.value).max(1.0);
+        let run_event_count = match self.nearest_to(value) {
+            Some(nearest) => nearest.volume().event_count * (value / nearest.value).max(1.0),
+            None if self.unmeasured.is_empty() => return Ok(()),
+            None => Volume::guessed(scenario, cell.agent_count).event_count,
+        };
         let is_affordable = run_event_count * f64::from(scenario.replicate_count)
             <= Budget::after(self.event_count).of(Part::Check);
         let runs = is_affordable
             .then(|| runs_of_cell(scenario, cell, 0..scenario.replicate_count, execution))
             .transpose()?;
         let judgement = runs.as_ref().map(|runs| judged(scenario, cell.topology, cell.agent_count, runs));
+        // A requirement that no run can measure allows no search, but the work can still fail.
+        if self.evaluations.is_empty()
+            && judgement.as_ref().is_none_or(|one| one.support() != Support::Unsupported)
+        {
+            return Ok(());
+        }
         let check = self.check.get_or_insert_with(|| Box::new(Check { value, ..Check::default() }));
         check.own = Some((value, judgement));
         check.own_runs = runs.unwrap_or_default();

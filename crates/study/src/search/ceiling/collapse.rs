@@ -84,7 +84,9 @@ impl Level {
             > (FALL_RATIO_MIN * top.hz()).max(libm::hypot(top.error(), beyond.error()));
         let has_cause = top.hit_ratio - beyond.hit_ratio >= CAUSE_MIN
             || beyond.preemption_count - top.preemption_count >= CAUSE_MIN;
-        (thrashing.is_some() || has_fallen && has_cause && beyond.has_evictions).then_some((*top, *beyond))
+        // Retries also change the hits, and a cache with much room also evicts prefixes that no call needs again.
+        let is_short = beyond.has_evictions && beyond.kv_ratio >= THRASHING_USE_RATIO_MIN;
+        (thrashing.is_some() || has_fallen && has_cause && is_short).then_some((*top, *beyond))
     }
 
     /// The index of the lowest of the ascending `levels` at which the cache thrashes.

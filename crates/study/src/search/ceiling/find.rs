@@ -14,6 +14,7 @@ use super::ending::Ending;
 use super::evaluation::Evaluation;
 use super::evaluations::{Evaluations, Halt};
 use super::failure_limit::with_failure_limit;
+use super::flood::most_without_losses;
 use super::found::{Criterion, FoundCeiling};
 use super::larger_teams::LargerTeams;
 use super::length::{BIAS_MAX, RunSize};
@@ -91,19 +92,25 @@ pub(crate) fn find(
     let grid = if matches!(searched, Cow::Borrowed(_)) { grid } else { &[] };
     let peak =
         PeakSearch { variable: &Size { grid, ..Size::of(&searched) }, topology, question, execution, start };
-    let find_in = |range| {
+    let find_from = |scenario: &Model, range| {
         peak.then(range, |range| {
             with_failure_limit(scenario, question, |question| {
                 find_in(scenario, topology, question, range, execution, purpose, grid)
             })
         })
     };
+    let find_in = |range| find_from(scenario, range);
     // From this count upward posts never die out, which takes no run to show.
     let runaway = searched
         .first_runaway_count(range.min as u32..=range.max as u32)
         .filter(|_| question.is_stability_asked);
     let range = Range { max: runaway.map_or(range.max, |count| (count - 1).into()), ..range };
     let mut found = find_in(range)?;
+    if let Some(count) = most_without_losses(&mut found, scenario, topology, execution)? {
+        let second = find_from(&scenario.changed(|model| model.agent_counts = vec![count]), range)?;
+        let event_count = found.event_count + second.event_count;
+        found = FoundCeiling { event_count, ..if second.holds_at.is_some() { second } else { found } };
+    }
     if let Some(larger) = LargerTeams::after(&found, &searched, topology, question, execution) {
         found = larger.searched(range, find_in)?.unwrap_or(found);
     }
