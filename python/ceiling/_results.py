@@ -35,7 +35,7 @@ class Results:
 
     @property
     def answer(self) -> str:
-        """The answer, with one sentence per topology."""
+        """The answer, with a verdict and its rows for each topology."""
         return self._results.answer().rstrip("\n")
 
     @cached_property

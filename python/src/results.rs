@@ -83,7 +83,7 @@ impl Results {
 
 #[pymethods]
 impl Results {
-    /// The answer, with one sentence per topology.
+    /// The answer, with a verdict and its rows for each topology.
     fn answer(&self) -> String {
         match &self.found {
             Found::Runs(runs) => run_answers(&self.runs(runs)),

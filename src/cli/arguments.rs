@@ -125,9 +125,10 @@ pub(super) enum CliCommand {
             Next:\n  ceiling report results --site public\n\
             Writes all results to public/index.html, for a web server.")]
     Report(super::page::report::ReportOptions),
-    /// Validate scenarios without running them.
+    /// Validate scenarios, and show how one is understood.
     #[command(after_help = "Example:\n  ceiling check scenarios/*.toml\n\
-            Prints one line for each valid scenario, and every error with its location and a hint.")]
+            Prints one line for each valid scenario, and every error with its location and a hint. \
+            For a single scenario, it also prints the load, what one request does, and its use of each limit.")]
     Check(CheckOptions),
     /// Print a scenario with all defaults and overrides applied.
     #[command(

@@ -66,6 +66,8 @@ NEEDS: dict[str, tuple[Need, str]] = {
     "range_of_cost_and_time": (SEARCH, "the range of the ceiling replaces that of the latency"),
     "opposite_verdict": (GRID, "the range of a ceiling shows where the verdict changes"),
     "cost": (SEARCH, "it is the cost at the ceiling, unless the load holds"),
+    "why": (LOAD, "a load without a limit in use, or with a deadlock, has no arithmetic"),
+    "fix": (LOAD, "a gap is that of the ceiling, and a plan raises limits by its own changes"),
     "recovery": (LOAD, "the stall is tested at the load that the answer starts with"),
     "after_collapse": (LOAD, "it continues the test of recovery"),
     "cure_options": (LOAD, "it continues the test of recovery"),

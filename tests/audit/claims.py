@@ -146,11 +146,19 @@ def _includes_measured_time(facts: Facts) -> bool:
     return 0.9 * facts["lower_s"] <= last_s <= 1.1 * facts["upper_s"]
 
 
+def _has_worst_part(facts: Facts) -> bool:
+    """Some kind or period does at least as badly as all the work together."""
+    p95_s = value(facts.note, "worst_p95_latency_s")
+    is_as_slow = p95_s is None or p95_s >= 0.85 * facts("task_latency_s_p95")
+    return is_as_slow and 0 <= facts["worst_failed_ratio"] <= 1
+
+
 CONDITIONS: dict[str, Callable[[Facts], bool]] = {
     "too_few": _is_unsupported,
     "fails_with_more": _is_unsupported,
     "deadlock": _fails_if_all_deadlock,
     "peak": _keeps_peak,
+    "groups": _has_worst_part,
     "short_contexts": _has_few_tasks,
     "beyond_measured": _includes_measured_time,
 }

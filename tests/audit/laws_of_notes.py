@@ -82,9 +82,13 @@ def short_form(case: Case) -> Violations:
 
 
 def _is_shown(line: Json, note: Json, output: Json) -> bool:
-    """A line may continue with a further note, which the short answer may omit."""
+    """A line may continue with a further note, which the short answer may omit. Why may state its cause."""
+    causes = [value(why, "cause") for why in of_kind(output["lines"], "why")]
+    if note["kind"] == "random_choice" and "idle_agents" in causes:
+        return True
     text = note["text"] if line["text"].startswith(note["text"]) else line["text"]
-    return not line.get("is_folded") and " ".join(text.split()) in output["brief"]
+    forms = [text, *line.get("row", [])[1:]]
+    return not line.get("is_folded") and any(" ".join(one.split()) in output["brief"] for one in forms)
 
 
 def needs(case: Case) -> Violations:

@@ -34,9 +34,10 @@ function verdictOfSearch(study: Study, row: Row, ofRuns: Line[]): Line {
   const ceiling = row["ceiling"]
     ? `${count(Number(row["ceiling"]))} ${row["unit"] || row["searched"]}. Limited by "${row["broke_first"]}".`
     : `meets all requirements up to ${count(Number(row["holds_at"]))}.`;
-  const text = row["answer"] || `${topology}: ${ceiling}`;
-  const headline = study.results.manifest.search_lines?.find((line) => line.topology === topology)?.headline;
-  return { topology, text, headline: headline ?? storedHeadline(text, topology) };
+  const { search_lines, search_notes } = study.results.manifest;
+  const stored = search_lines?.find((line) => line.topology === topology);
+  const text = (search_notes && stored?.text) || row["answer"] || `${topology}: ${ceiling}`;
+  return { topology, text, headline: stored?.headline ?? storedHeadline(text, topology) };
 }
 
 /** The answers of `find`, or else of `run`. Older results store no answer, so they get metric values without a verdict. */
@@ -47,8 +48,14 @@ export function answers(study: Study, metrics: Metric[]): Line[] {
     // Only the runs state what the resources without a limit need.
     const needs = ofRuns.filter((line) => line.kind === "unlimited");
     const verdicts = study.ceilings.map((row) => verdictOfSearch(study, row, ofRuns));
-    if (manifest.tiles?.rows.length) return [...ofRuns, ...verdicts.map((line) => ({ ...line, text: `By \`find\`, ${line.text}` }))];
-    return [...verdicts, ...needs.map((line) => ({ ...line, is_folded: false }))];
+    const notes = (manifest.search_notes ?? []).filter((line) => line.kind !== "unlimited" || needs.length === 0);
+    const withNotes = (own: Line[], added: Line[]): Line[] => [
+      ...own.flatMap((verdict) => [verdict, ...added.filter((line) => line.topology === verdict.topology)]),
+      ...added.filter((line) => line.topology === undefined),
+    ];
+    if (!manifest.tiles?.rows.length) return [...withNotes(verdicts, notes), ...needs.map((line) => ({ ...line, is_folded: false }))];
+    const isNew = (note: Line): boolean => !ofRuns.some((line) => line.kind === note.kind && line.topology === note.topology);
+    return [...ofRuns, ...withNotes(verdicts.map((line) => ({ ...line, text: `By \`find\`, ${line.text}` })), notes.filter(isNew))];
   }
   if (ofRuns.length > 0) return ofRuns;
   const metric = metrics.find(({ name }) => name === (study.subject ?? "task_latency_s_mean"));

@@ -16,6 +16,8 @@ export interface Line {
   /** The topology that it is about, unless it is about all. */
   topology?: string;
   text: string;
+  /** The label of its row, which is empty for a table, and the lines after that. */
+  row?: [label: string, text: string];
   /** The first clause of a verdict. */
   headline?: string;
   /** Whether a verdict names a supported load. */
@@ -64,6 +66,8 @@ export interface Manifest {
   answer_lines?: Line[];
   /** The verdicts of `ceiling find`. */
   search_lines?: Line[];
+  /** The notes that follow them. Results up to 0.5.0 have them only in the text of each verdict. */
+  search_notes?: Line[];
   /** The `--set` overrides, one per line. */
   overrides?: string;
   /** The unit of the rates in the answer, such as `/h`. Unset means per second. */

@@ -54,7 +54,7 @@ const plan = failingPlan("plan", recording, "--scale", "3", "--replicates", "3",
 
 test("a plan leads with its verdict, and has all its parts", async () => {
   const shown = await opened(plan);
-  assert.match((await shown.locator(".answer").textContent()) ?? "", /^No: the system does not support 18 users/);
+  assert.match((await shown.locator(".answer").first().textContent()) ?? "", /^No: the system does not support 18 users/);
   const titles = await shown.locator("h2").allTextContents();
   const evidence = ["Load", "Requirements at the target", "Checks of the forecast", "Latency against load", "Cost against load", "Limits, by headroom"];
   assert.deepEqual(titles.slice(0, 7), ["What to change", ...evidence]);
@@ -62,7 +62,9 @@ test("a plan leads with its verdict, and has all its parts", async () => {
   const checks = shown.getByRole("region", { name: "Checks of the forecast" });
   assert.equal(await checks.locator(".holds").count(), 4);
   assert.match(await checks.locator(".does_not_hold").innerText(), /reached.*handle only 4\..*To check: Run ceiling probe/s);
-  assert.doesNotMatch(await shown.locator("main").innerText(), /provider \(|\d\.\d+ users/);
+  assert.match(await shown.locator(".labeled", { hasText: /^Why/ }).innerText(), /4 slots × 80 % ÷/);
+  // Only the result of a sum has a fraction of a user.
+  assert.doesNotMatch(await shown.locator("main").innerText(), /provider \(|(?<!= \d*)\d\.\d+ users/);
   assert.match((await shown.locator(".waterfall").first().textContent()) ?? "", /gpt-4o-mini/);
   assert.ok(titles.includes("Backtest"), String(titles));
   for (const chart of await shown.locator(".chart").all()) assert.match((await chart.textContent()) ?? "", /today: 6.*target: 18.*capacity: /);
@@ -166,7 +168,7 @@ test("a sweep is drawn against any of its dimensions", async () => {
 test("a backlog is judged by its deadline, not by agent utilization", async () => {
   ceiling("run", join(ROOT, "scenarios/questions/03_gone_by_nine.toml"), "--out", "backlog");
   const shown = await opened(page("backlog.html", "backlog"));
-  assert.match((await shown.locator(".answer").textContent()) ?? "", /^workers: 90 agents are enough for a deadline of 1 h/);
+  assert.match((await shown.locator(".answer").first().textContent()) ?? "", /^workers: 90 agents are enough for a deadline of 1 h/);
 });
 
 test("the hub's queue is empty below the ceiling and grows above it, while the peers have none", async () => {

@@ -1,9 +1,10 @@
 //! Formats a plan for one screen: the verdict, the notes that matter most, and a small table.
 
 use ceiling_numbers::rough_percent;
+use ceiling_study::answer::Note;
 use ceiling_study::judge::{Rank, StoredCaveat, StoredHeading};
-use ceiling_wording::columns::{aligned, word_count};
-use ceiling_wording::form::{Entry, Form};
+use ceiling_wording::columns::aligned;
+use ceiling_wording::form::{Brief, Entry, Form};
 use ceiling_wording::notation::Notation;
 use ceiling_wording::verdict::Line;
 
@@ -13,10 +14,7 @@ use crate::sections::{cost, or_missing};
 use crate::{CapacityPlan, PlanVerdict, Section};
 
 /// The lines of a plan, with its table and its footer.
-const LINE_COUNT_MAX: usize = 20;
-
-/// In a longer verdict, the reason starts a line of its own.
-const VERDICT_WORD_COUNT_MAX: usize = 30;
+const LINE_COUNT_MAX: usize = 24;
 
 /// The text that `ceiling plan` prints without `--verbose`.
 pub fn plan_brief(plan: &CapacityPlan) -> String {
@@ -25,7 +23,13 @@ pub fn plan_brief(plan: &CapacityPlan) -> String {
         None if plan.evidence.is_contradicted => String::new(),
         None => table(plan),
     };
-    let brief = form(plan).within(LINE_COUNT_MAX - table.lines().count() - 3);
+    let form = form(plan);
+    let fits = |brief: &Brief| brief.text.lines().count() + table.lines().count() + 3 <= LINE_COUNT_MAX;
+    let brief = (0..LINE_COUNT_MAX)
+        .rev()
+        .map(|count| form.within(count))
+        .find(fits)
+        .unwrap_or_else(|| form.within(0));
     let gap = if table.is_empty() { "" } else { "\n" };
     let designs = plan.designs(false).map(|section| designs(&section)).unwrap_or_default();
     format!("{}\n{table}{gap}{designs}{}", brief.text, brief.footer("all limits, checks and assumptions"))
@@ -40,41 +44,60 @@ fn designs(section: &Section) -> String {
 fn form(plan: &CapacityPlan) -> Form {
     let entry = |note: PlanNote| note.entry(&plan.terms);
     let mut form = Form::default();
-    let line = &plan.wording.line;
-    if word_count(&line.text()) > VERDICT_WORD_COUNT_MAX {
-        form.add_verdict(None, Line::new(line.headline.clone(), Vec::new()));
-        form.add([entry(PlanNote::Reason { text: line.sentences.join(" ") })]);
-    } else {
-        form.add_verdict(None, line.clone());
-    }
+    form.add_verdict(None, plan.wording.line.clone());
+    form.add(rows(plan));
     form.add(plan.wording.qualifiers.iter().map(|note| Entry::of(note, &plan.terms)));
-    let (of_recovery, others): (Vec<_>, Vec<_>) = plan.notes.iter().partition(|note| note.is_of_recovery());
-    form.add(
-        of_recovery
-            .into_iter()
-            .filter(|_| !plan.is_decided_by_recovery)
-            .map(|note| Entry::of(note, &plan.terms)),
-    );
     form.add(plan.notes_on_input().into_iter().map(entry));
     let failed = plan.thresholds().iter().filter(|one| one.holds == PlanVerdict::No && !one.is_cited);
     form.add(failed.map(|one| {
         entry(PlanNote::FailedRequirement { limit: one.limit.clone(), observed: one.observed.clone() })
+            .folded_if(one.is_of_utilization)
     }));
 
-    // Only the first change is part of the result.
-    let changes = plan.notes_on_changes();
-    let is_needed = plan.verdict() != PlanVerdict::Yes || changes.len() > 1;
-    for (index, note) in changes.into_iter().enumerate().filter(|_| is_needed) {
-        form.add([entry(note).ranked(if index == 0 || plan.table.is_some() {
-            Rank::Result
-        } else {
-            Rank::Hint
-        })]);
-    }
+    form.add(changes(plan));
     form.add(plan.assumed_today().map(entry));
-    form.add(others.into_iter().map(|note| Entry::of(note, &plan.terms)));
+    let others = plan.notes.iter().filter(|note| note.row().is_none());
+    form.add(others.map(|note| Entry::of(note, &plan.terms).folded_if(note.is_replaced(&plan.notes))));
     form.add(unknowns(plan));
     form
+}
+
+/// The verdict with its whole reason, and its labeled rows. The sections of a plan have all other notes.
+pub(crate) fn head(plan: &CapacityPlan) -> Form {
+    let mut form = Form::default();
+    form.add_verdict(
+        None,
+        Line::new(plan.wording.line.headline.clone(), vec![plan.wording.rest(&plan.terms)]),
+    );
+    form.add(rows(plan));
+    form
+}
+
+/// The notes that stand in a labeled row.
+pub(crate) fn notes_in_rows(plan: &CapacityPlan) -> impl Iterator<Item = &Note> {
+    plan.notes
+        .iter()
+        .filter(|note| note.row().is_some() && !(note.is_of_recovery() && plan.is_decided_by_recovery))
+}
+
+fn rows(plan: &CapacityPlan) -> impl Iterator<Item = Entry> {
+    notes_in_rows(plan).map(|note| Entry::of(note, &plan.terms))
+}
+
+/// Only the first change is part of the result. The first that works is the row `Fix`, beside any that removes a cause.
+fn changes(plan: &CapacityPlan) -> Vec<Entry> {
+    let all = plan.notes_on_changes();
+    if plan.verdict() == PlanVerdict::Yes && all.len() == 1 {
+        return Vec::new();
+    }
+    let new: Vec<&PlanNote> = all.iter().filter(|note| !note.repeats_fix(&plan.notes)).collect();
+    let fix_index = new.iter().position(|note| note.fix(&plan.terms).is_some());
+    let entry = |(index, note): (usize, &&PlanNote)| {
+        let rank = if index == 0 || plan.table.is_some() { Rank::Result } else { Rank::Hint };
+        let fix = note.fix(&plan.terms).filter(|_| fix_index == Some(index));
+        fix.unwrap_or_else(|| note.entry(&plan.terms).ranked(rank))
+    };
+    new.iter().enumerate().map(entry).collect()
 }
 
 /// What is not known, unless an earlier line states it. The way to settle the first is the next step.

@@ -2,7 +2,9 @@
 
 use ceiling_report::internal::{Case, CaseOutcome, Suite, escaped_markdown as escaped, junit_report};
 use ceiling_wording::columns::aligned;
+use ceiling_wording::notes::words;
 
+use crate::brief::{head, notes_in_rows};
 use crate::{CapacityPlan, PlanVerdict, Section, Threshold};
 
 const LOADS: &str = "Load";
@@ -25,7 +27,7 @@ pub fn plan_text(plan: &CapacityPlan) -> String {
     let worded =
         |section: Section| titled(section.title, &(section.aligned() + &section.sentences.join("\n")));
     let requirements: Vec<Vec<String>> = plan.thresholds().iter().map(threshold).collect();
-    let mut text = format!("{}\n{}{}", plan.answer(), plan.input_lines(), worded(plan.what_to_change()));
+    let mut text = format!("{}{}{}", head(plan).full(), plan.input_lines(), worded(plan.what_to_change()));
     text.extend(plan.designs(true).map(worded));
     text += &titled(LOADS, &aligned(&plan.loads().map(Vec::from), &[true, true]));
     text += &titled(REQUIREMENTS, &aligned(&requirements, &[true, true]));
@@ -46,6 +48,7 @@ pub fn plan_markdown(plan: &CapacityPlan) -> String {
         PlanVerdict::Unknown => "⚠️",
     };
     let mut text = format!("### {} ceiling: {}\n", mark(plan.verdict()), escaped(plan.answer()));
+    text.extend(notes_in_rows(plan).map(|note| format!("\n{}\n", escaped(&words(note, &plan.terms)))));
     text += &markdown_section(plan.what_to_change());
     text.extend(plan.designs(true).map(markdown_section));
     text += &format!("\n#### {LOADS}\n");

@@ -237,7 +237,7 @@ impl CapacityPlan {
             answer.basis.recovery = recovery::at_target(survey, &answer)?;
         }
         let terms = names::terms(survey);
-        let common = verdict::at_target(survey, &answer, &evidence);
+        let common = verdict::at_target(survey, &answer, &evidence)?;
         let wording = Wording::of(&common, &terms);
         let (at_today, at_target) = (survey.performance(survey.today), survey.performance(survey.target));
         let unknowns = unknowns::of(survey, &common, &evidence, &at_target);
@@ -357,11 +357,13 @@ impl CapacityPlan {
     }
 }
 
-/// The notes that no other part of a plan states. Unless the answer is yes, a change names the limit that follows it.
+/// The notes that no other part of a plan states. Unless the answer is yes, a change names the limit that follows it,
+/// and only the table has the cost at the target.
 fn further_notes(answer: TopologyAnswer, unknowns: &[Unknown]) -> Vec<Note> {
     let holds = answer.answer.verdict == Support::Supported;
     let is_further = |note: &Note| {
-        (holds || !matches!(note, Note::NextLimit { .. })) && !is_stated_elsewhere(note, unknowns)
+        (holds || !matches!(note, Note::NextLimit { .. } | Note::Cost { cost: Cost::AtLoad { .. }, .. }))
+            && !is_stated_elsewhere(note, unknowns)
     };
     answer.notes.into_iter().filter(is_further).collect()
 }
@@ -370,8 +372,7 @@ fn further_notes(answer: TopologyAnswer, unknowns: &[Unknown]) -> Vec<Note> {
 fn is_stated_elsewhere(note: &Note, unknowns: &[Unknown]) -> bool {
     let has_section = matches!(
         note,
-        Note::Cost { cost: Cost::AtLoad { .. }, .. }
-            | Note::ModelDemand { .. }
+        Note::ModelDemand { .. }
             | Note::WayToLimit { .. }
             | Note::SavingNeedsRun { .. }
             | Note::Caveat { caveat: Caveat::Imported(_), .. }

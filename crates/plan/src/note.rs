@@ -2,13 +2,15 @@
 
 use ceiling_numbers::{rough_percent, rounded};
 use ceiling_study::analysis::ScalingTable;
-use ceiling_study::answer::Gap;
+use ceiling_study::answer::{Gap, Note, Row};
 use ceiling_study::judge::{Effect, ForecastChecks, INPUT, NeedSubject, Rank, Support};
+use ceiling_wording::flags::flags;
 use ceiling_wording::form::Entry;
 use ceiling_wording::gaps::{self, OpenQuestion};
 use ceiling_wording::notes::NoteRecord;
 use ceiling_wording::notes::values::{self, load, number};
 use ceiling_wording::phrases::{integer, sentence_case};
+use ceiling_wording::rows::with_flags;
 use ceiling_wording::terms::Terms;
 use ceiling_wording::{forecast, scaling_table};
 
@@ -16,14 +18,12 @@ ceiling_study::note_table! {
     open
     /// One thing that a plan says besides the answer that every command has.
     pub(crate) enum PlanNote {
-        /// The reason for a verdict that does not fit its line.
-        Reason { text: String } => ["rest_of_verdict"], Rank::Warning, Effect::Verdict;
         /// A failure, a loss or a guess in the input, as the import has stored it.
         Input { clause: String } => "input", Rank::Warning, Effect::Unknown;
         /// A requirement fails at the target.
         FailedRequirement { limit: String, observed: String } => "failed_requirement", Rank::Result, Effect::Verdict;
         /// A change, and whether it reaches the target. A forecast from a recording may meet another limit.
-        Change { what: String, reaches: Support, is_forecast: bool, remark: Option<String> } => "change", Rank::Result, Effect::None;
+        Change { what: String, settings: Vec<String>, reaches: Support, is_forecast: bool, remark: Option<String> } => "change", Rank::Result, Effect::None;
         /// A change meets the requirements only because closed-loop clients complete this fraction less work.
         SlowerChange { ratio: f64 } => "slower_change", Rank::Result, Effect::Ratio(*ratio);
         /// The changes that do not reach the target.
@@ -73,7 +73,34 @@ pub fn note_kinds() -> &'static [&'static str] {
 impl PlanNote {
     /// The note for the short form.
     pub(crate) fn entry(&self, terms: &Terms) -> Entry {
-        Entry::new(self.record(terms), self.rank(), self.effect())
+        let entry = Entry::new(self.record(terms), self.rank(), self.effect());
+        match self {
+            PlanNote::AssumedToday { .. }
+            | PlanNote::Unknown { gap: Gap::AssumedValues { .. } | Gap::AssumedCount { .. } } => {
+                entry.in_row(Row::Assumed, self.words(terms))
+            }
+            PlanNote::NeededQuotas { .. } => entry.in_row(Row::Why, self.words(terms)),
+            _ => entry,
+        }
+    }
+
+    /// The note as the row `Fix`, if it is a change of settings that a run has confirmed.
+    pub(crate) fn fix(&self, terms: &Terms) -> Option<Entry> {
+        let PlanNote::Change { settings, reaches: Support::Supported, .. } = self else { return None };
+        (!settings.is_empty()).then(|| {
+            self.entry(terms).in_row(Row::Fix, with_flags(&flags(settings, None), &self.words(terms)))
+        })
+    }
+
+    /// Whether it is the change of a fix among `notes`, which may address its table by name.
+    pub(crate) fn repeats_fix(&self, notes: &[Note]) -> bool {
+        let PlanNote::Change { settings, .. } = self else { return false };
+        let keys = |all: &[String]| {
+            all.iter().map(|one| one.rsplit('.').next().map(str::to_owned)).collect::<Vec<_>>()
+        };
+        notes
+            .iter()
+            .any(|note| matches!(note, Note::Fix { fix, .. } if keys(&fix.settings) == keys(settings)))
     }
 
     /// The note for JSON.
@@ -83,12 +110,11 @@ impl PlanNote {
 
     pub(crate) fn words(&self, terms: &Terms) -> String {
         match self {
-            PlanNote::Reason { text } => text.clone(),
             PlanNote::Input { clause } => format!("{INPUT}{}.", clause.replace(char::is_control, " ")),
             PlanNote::FailedRequirement { limit, observed } => {
                 format!("The requirement \"{limit}\" fails: {observed}.")
             }
-            PlanNote::Change { what, reaches, is_forecast, remark } => {
+            PlanNote::Change { what, reaches, is_forecast, remark, .. } => {
                 change(what, *reaches, *is_forecast, remark.as_deref())
             }
             PlanNote::SlowerChange { ratio } => {

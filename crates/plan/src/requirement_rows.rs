@@ -29,6 +29,9 @@ pub struct Threshold {
     /// Whether the verdict of the plan gives that value as its reason.
     #[serde(skip)]
     pub(crate) is_cited: bool,
+    /// Whether it follows from the utilization, which the table of the short form has.
+    #[serde(skip)]
+    pub(crate) is_of_utilization: bool,
 }
 
 impl Threshold {
@@ -37,7 +40,13 @@ impl Threshold {
         holds: PlanVerdict,
         observed: impl Into<String>,
     ) -> Threshold {
-        Threshold { limit: limit.into(), holds, observed: observed.into(), is_cited: false }
+        Threshold {
+            limit: limit.into(),
+            holds,
+            observed: observed.into(),
+            is_cited: false,
+            is_of_utilization: false,
+        }
     }
 }
 
@@ -61,14 +70,17 @@ pub(crate) fn at_target(survey: &Survey<'_>, answer: &Answer, ground: Option<Gro
             holds: support.into(),
             observed: observed(survey, answer, limit, support),
             is_cited: ground.is_some_and(|ground| cites(ground, survey, limit, support)),
+            is_of_utilization: limit.covers(MetricKey::BusiestResource),
         }
     });
     // Closed-loop clients wait for their responses, so their queues cannot grow.
     let is_asked =
         question.is_stability_asked && (!survey.runner.is_closed() || survey.is_overloaded(survey.target));
+    let stable =
+        || Threshold { is_of_utilization: survey.is_overloaded(survey.target), ..stability(survey, answer) };
     let failures = failures(survey, answer)
         .map(|one| Threshold { is_cited: matches!(ground, Some(Ground::Violations(_))), ..one });
-    of_limits.chain(is_asked.then(|| stability(survey, answer))).chain(failures).collect()
+    of_limits.chain(is_asked.then(stable)).chain(failures).collect()
 }
 
 /// Whether the reason for a verdict has what is [`observed`] of `limit`. A utilization there is that of other runs.

@@ -260,6 +260,12 @@ impl<'a> Runner<'a> {
         })
     }
 
+    /// The scenario at a load, with its own length and replicates.
+    pub(crate) fn as_written_at(&self, load: f64) -> Variant<'a> {
+        self.at_load(&self.study.variant(self.study.base(), self.topology, self.original.execution()), load)
+            .edited(Edit::LongEnough)
+    }
+
     fn variant(&self, proposal: &Proposal, load: f64) -> Variant<'a> {
         let variant = self.at_load(&self.original.with(&proposal.settings), load);
         variant.in_cell(Cell { topology: proposal.topology.unwrap_or(self.topology), ..variant.cell() })

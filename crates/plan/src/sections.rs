@@ -3,7 +3,7 @@
 use ceiling_import::summary::Compared;
 use ceiling_numbers::rough_percent;
 use ceiling_study::analysis::Estimate;
-use ceiling_study::answer::Interval;
+use ceiling_study::answer::{Interval, Note};
 use ceiling_study::judge::StoredHeading;
 use ceiling_wording::gaps::times;
 use ceiling_wording::notation::{Notation, money};
@@ -160,12 +160,12 @@ impl CapacityPlan {
             .chain(
                 self.recovery
                     .iter()
-                    .filter(|_| !self.is_decided_by_recovery)
+                    .filter(|_| !self.is_decided_by_recovery && !self.notes.iter().any(Note::is_of_recovery))
                     .map(|one| ceiling_wording::recovery::sentences(one, &self.terms)),
             )
             .chain(self.assumed_today().map(|note| note.words(&self.terms)))
             .chain(
-                self.notes.iter().filter(|note| !note.is_of_recovery()).map(|note| words(note, &self.terms)),
+                self.notes.iter().filter(|note| note.row().is_none()).map(|note| words(note, &self.terms)),
             );
         let sentences = sentences.chain(self.evidence.token_rule.clone()).collect();
         Section::new("Limits, by headroom", &header, self.limits.iter().map(row).collect(), sentences)
@@ -256,6 +256,7 @@ impl CapacityPlan {
         });
         let mut notes = Vec::from_iter(listed.into_iter().map(|change| PlanNote::Change {
             what: change.what.clone(),
+            settings: if change.topology.is_none() { change.settings.clone() } else { Vec::new() },
             reaches: change.reaches_target.into(),
             is_forecast: !self.evidence.checks.is_empty(),
             remark: change.remark.clone(),

@@ -2,6 +2,7 @@
 
 use ceiling_core::metrics::ResourceLoad;
 use ceiling_scenario::internal::Spelling;
+use ceiling_study::analysis::round_up;
 use ceiling_wording::phrases::integer;
 
 use crate::runner::Runner;
@@ -52,13 +53,6 @@ impl Setting {
     pub(crate) fn amount(&self) -> String {
         integer(self.value)
     }
-}
-
-/// Rounds up to two significant digits.
-pub(crate) fn round_up(value: f64, is_whole: bool) -> f64 {
-    let step = libm::pow(10.0, libm::log10(value).floor() - 1.0);
-    let step = if is_whole { step.max(1.0) } else { step };
-    ceiling_numbers::rounded((value / step - 1e-9).ceil() * step, 6)
 }
 
 /// Whether an override can use this path of names. It reads a number as an index, and knows no escapes.

@@ -1,9 +1,12 @@
 //! The verdict of a plan: what it has observed about its target, and the words of that verdict.
 
 use ceiling_study::answer::{
-    Answer, Gap, Note, Observed, Simulated, Target, TargetReason, TopologyAnswer, Verdict,
+    Answer, Gap, Load, Note, Observed, Simulated, Target, TargetReason, TopologyAnswer, Verdict,
 };
+use ceiling_study::basis::Workbench;
 use ceiling_study::judge::{Caveat, Doubt, Support};
+use ceiling_study::run::StudyError;
+use ceiling_study::search::what_if::Budget;
 use ceiling_wording::notes::words;
 use ceiling_wording::reasons::Ground;
 use ceiling_wording::terms::Terms;
@@ -57,7 +60,23 @@ pub(crate) struct Wording {
 }
 
 /// Lets the study decide what to say about the target.
-pub(crate) fn at_target(survey: &Survey<'_>, answer: &Answer, evidence: &Evidence) -> TopologyAnswer {
+pub(crate) fn at_target(
+    survey: &Survey<'_>,
+    answer: &Answer,
+    evidence: &Evidence,
+) -> Result<TopologyAnswer, StudyError> {
+    let runner = survey.runner;
+    let mut answer = answer.clone();
+    if !evidence.is_contradicted {
+        let at = |load: &Load| runner.as_written_at(load.value);
+        let workbench =
+            Workbench { at: &at, budget: Budget::after(survey.found.event_count), raises_limits: false };
+        answer.basis = workbench.examine(observed(survey, &answer, evidence)).map_err(StudyError::Search)?;
+    }
+    Ok(TopologyAnswer::of(&observed(survey, &answer, evidence)))
+}
+
+fn observed<'a>(survey: &'a Survey<'_>, answer: &Answer, evidence: &Evidence) -> Observed<'a> {
     let runner = survey.runner;
     let load = runner.axis.unit.axis().at(survey.target);
     let simulated = survey.at(survey.target).filter(|point| !point.is_cut_off).map(|point| Simulated {
@@ -83,7 +102,7 @@ pub(crate) fn at_target(survey: &Survey<'_>, answer: &Answer, evidence: &Evidenc
         open_quotas: evidence.open_quotas,
         is_recovery_required: recovery::is_required(runner.study, runner.topology_name()),
     };
-    TopologyAnswer::of(&Observed::of_target((runner.study.base(), runner.topology), &survey.found, target))
+    Observed::of_target((runner.study.base(), runner.topology), &survey.found, target)
 }
 
 /// Whether a note is part of the verdict's own text. Those of an import are among the unknowns.

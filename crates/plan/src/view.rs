@@ -3,6 +3,7 @@
 use serde_json::{Value, json};
 
 use crate::CapacityPlan;
+use crate::brief::head;
 
 impl CapacityPlan {
     /// The numbers for the charts, and the tables and sentences as the terminal has them.
@@ -12,6 +13,7 @@ impl CapacityPlan {
             "plan": self,
             "heading": self.wording.line.heading(),
             "reason": self.wording.rest(&self.terms),
+            "lines": head(self).lines(),
             "loads": self.loads(),
             "utilization_max": self.utilization_max,
             "latency_limits": self.latency_limits,

@@ -27,6 +27,7 @@ pub mod document;
 mod feedback;
 mod file;
 mod files;
+mod flag_key;
 mod group;
 mod horizon;
 mod hub_presets;
@@ -105,6 +106,7 @@ pub use varied_key::{VariedKey, number_and_unit};
 pub mod internal {
     pub use crate::cost_curve::CostCurve;
     pub use crate::cpu::TopologyCpu;
+    pub use crate::document::records::ErrorRecord;
     pub use crate::document::spelling::Spelling;
     pub use crate::feedback::{FeedbackLoop, Settings, Usual};
     pub use crate::file::body::{ActionFile, BodyFile, CompactFile};

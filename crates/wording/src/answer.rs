@@ -13,6 +13,7 @@ use crate::notes::NoteRecord;
 use crate::phrases::{self, limit_label, violations};
 use crate::reasons::reason;
 use crate::terms::Terms;
+use crate::why::DemandRecord;
 
 /// An answer with its texts.
 #[derive(Clone, Debug, Default, Serialize)]
@@ -41,6 +42,7 @@ pub struct AnswerRecord {
     #[serde(skip_serializing_if = "Option::is_none")]
     recovery: Option<ceiling_study::compare::RecoveryRecord>,
     notes: Vec<NoteRecord>,
+    demands: Vec<DemandRecord>,
 }
 
 /// What a topology saves by reuse, against the same topology without any.
@@ -176,6 +178,7 @@ impl AnswerRecord {
                 .map(|one| DefaultRecord { key: one.key.clone(), value: one.value.clone() })
                 .collect(),
             saving: saving.as_ref().map(|saving| SavingRecord::of(saving.saved)),
+            demands: whole.demands.iter().map(DemandRecord::of).collect(),
             recovery: answer.basis.recovery.as_ref().map(crate::recovery::record),
             notes: whole
                 .notes_and_caveats()
@@ -208,6 +211,7 @@ impl AnswerRecord {
         (self.ceiling, self.half_width, self.holds_at, self.breaks_at) = (None, None, None, None);
         (self.capacity, self.throughput_hz, self.range) = (None, None, None);
         self.next_limits.clear();
+        self.demands.clear();
         self.notes.retain(|note| self.caveats.iter().any(|caveat| caveat.kind == note.kind));
     }
 

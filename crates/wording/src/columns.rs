@@ -1,5 +1,6 @@
 //! Aligns text in columns for the terminal.
 
+use crate::rows::{TEXT_COLUMN, text_of};
 use unicode_width::UnicodeWidthStr;
 
 /// Aligns rows of fields in columns. `is_left` marks the left-aligned columns, and may be shorter than a row. The last
@@ -20,17 +21,21 @@ pub fn aligned(rows: &[Vec<String>], is_left: &[bool]) -> String {
     rows.iter().map(|row| format!("{}\n", line(row).trim_end())).collect()
 }
 
-/// Breaks the lines of `text` at spaces, so that none is wider than `width_max`. A continuation is indented by four spaces.
+/// Breaks the lines of `text` at spaces, so that none is wider than `width_max`. A continuation is indented by four spaces,
+/// or to the text of its row.
 /// A number stays with its unit and its interval.
 pub fn wrapped(text: &str, width_max: usize) -> String {
-    const ATTACHED: [&str; 8] = ["%", "±", "s", "ms", "µs", "min", "h", "/s"];
+    const ATTACHED: [&str; 10] = ["%", "±", "s", "ms", "µs", "min", "h", "/s", "/min", "/h"];
     let mut result = String::new();
     for line in text.lines() {
         let mut groups: Vec<String> = Vec::new();
+        let indent = text_of(line).map_or(4, |_| TEXT_COLUMN);
+        let line_break = format!("\n{}", " ".repeat(indent));
         for word in line.split(' ') {
             let is_attached = |last: &&mut String| {
                 last.is_empty()
-                    || last.ends_with('±')
+                    || last.ends_with(['±', '='])
+                    || *last == "--set"
                     || ATTACHED.contains(&word.trim_end_matches(['.', ',', ';', ':', ')', '"']))
             };
             match groups.last_mut().filter(is_attached) {
@@ -42,20 +47,15 @@ pub fn wrapped(text: &str, width_max: usize) -> String {
         for group in groups {
             let separator = match used {
                 0 => "",
-                _ if used + 1 + width(&group) > width_max => "\n    ",
+                _ if used + 1 + width(&group) > width_max => &line_break,
                 _ => " ",
             };
-            used = if separator.len() > 1 { 4 } else { used + separator.len() } + width(&group);
+            used = if separator.len() > 1 { indent } else { used + separator.len() } + width(&group);
             result.extend([separator, &group]);
         }
         result.push('\n');
     }
     result
-}
-
-/// The length of `text` in words.
-pub fn word_count(text: &str) -> usize {
-    text.split(' ').count()
 }
 
 /// The width of `text` in terminal columns. A CJK character takes two.

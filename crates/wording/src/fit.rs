@@ -3,6 +3,7 @@
 use unicode_width::UnicodeWidthChar;
 
 use crate::columns::{width, wrapped};
+use crate::rows::text_of;
 
 /// The last column of a table is wrapped if that leaves it this many columns.
 const WRAPPED_WIDTH_MIN: usize = 40;
@@ -19,6 +20,7 @@ pub fn fitted(text: &str, width_max: usize) -> String {
         start += block.len();
         result += &match block {
             _ if block.iter().all(|line| width(line) <= width_max) => block.join("\n") + "\n",
+            [line] if text_of(line).is_some() => wrapped(line, width_max),
             [line] => sentence(line, width_max),
             _ => table(&cells(block), width_max),
         };
@@ -28,7 +30,7 @@ pub fn fitted(text: &str, width_max: usize) -> String {
 
 /// Two spaces separate the cells of a row.
 fn is_row(line: &str) -> bool {
-    line.trim().contains("  ") && !is_command(line)
+    line.trim().contains("  ") && !is_command(line) && text_of(line).is_none()
 }
 
 fn is_command(line: &str) -> bool {

@@ -1,27 +1,35 @@
-//! The form of an answer: a verdict for each topology, and as many notes as fit a few lines. It chooses them by
-//! their effects, measures their text, and prints the same text only once.
+//! The form of an answer: a verdict for each topology, its labeled rows, and as many other notes as fit a few lines.
+//! It chooses them by their effects, measures their text, and prints the same text only once.
 
 use std::cmp::Ordering;
+use std::collections::BTreeSet;
 
-use ceiling_study::answer::{Answers, Note};
+use ceiling_study::answer::{Answers, Note, Row};
 use ceiling_study::judge::{Effect, Rank};
 use serde::Serialize;
 
 use crate::columns::wrapped;
 use crate::notes::NoteRecord;
 use crate::notes::values::Values;
+use crate::rows;
 use crate::terms::Terms;
 use crate::verdict::Line;
 
 /// The most columns of a line.
 pub const WIDTH: usize = 100;
 
+/// With more verdicts, the short form has only their `Why` and the rows that it must not omit.
+const DETAILED_COUNT_MAX: usize = 2;
+
+/// The line before the rows that several topologies share.
+const SHARED_HEADING: &str = "All topologies:\n";
+
 /// Words the answer of a command.
 pub fn sentences(answers: &Answers, terms: &Terms) -> Form {
     let mut form = Form::default();
     for (name, line, notes) in &answers.topologies {
         form.add_verdict(Some(name), Line::of(line, terms));
-        form.add(notes.iter().map(|note| Entry::of(note, terms)));
+        form.add(notes.iter().map(|note| Entry::of(note, terms).folded_if(note.is_replaced(notes))));
     }
     answers.common.iter().for_each(|note| form.push(Entry::of(note, terms)));
     form
@@ -35,6 +43,8 @@ pub struct Entry {
     rank: Rank,
     effect: Effect,
     record: NoteRecord,
+    /// Its row, with the text after the label.
+    row: Option<(Row, String)>,
     /// Whether it continues the line of the note before it.
     is_sequel: bool,
     /// Whether the short form has it even if it does not fit.
@@ -58,6 +68,9 @@ pub struct LineRecord {
     #[serde(skip_serializing_if = "Option::is_none")]
     topology: Option<String>,
     text: String,
+    /// The label of its row, which may be empty, and the lines after that.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    row: Option<(&'static str, String)>,
     /// The numbers of a note.
     #[serde(skip_serializing_if = "Values::is_empty")]
     values: Values,
@@ -68,7 +81,6 @@ pub struct LineRecord {
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     is_support: bool,
     /// Whether the short form omits it.
-    #[serde(skip_serializing_if = "std::ops::Not::not")]
     is_folded: bool,
 }
 
@@ -77,13 +89,13 @@ pub struct LineRecord {
 pub struct Brief {
     /// Its lines, within [`WIDTH`].
     pub text: String,
-    /// The same, with one line for each verdict and note.
+    /// The same, without a limit on the width.
     pub lines: String,
     /// The omitted notes, apart from details.
     pub omitted_count: usize,
     has_omitted_warning: bool,
     /// The indices of the notes that fit.
-    shown: Vec<usize>,
+    shown: BTreeSet<usize>,
 }
 
 impl Form {
@@ -119,6 +131,7 @@ impl Form {
                 kind: "verdict",
                 topology: topology.clone(),
                 text: line_of(verdict),
+                row: None,
                 values: Values::new(),
                 headline: Some(statement.headline.clone()),
                 is_support: statement.is_support(),
@@ -126,11 +139,15 @@ impl Form {
             }));
             for (index, note) in notes.iter().enumerate().filter(|(_, note)| note.owner == owner) {
                 match lines.last_mut().filter(|_| note.is_sequel) {
-                    Some(line) => line.text.extend([" ", &note.record.text]),
+                    Some(line) => {
+                        line.text.extend([" ", &note.record.text]);
+                        line.row.iter_mut().for_each(|(_, text)| text.extend([" ", &note.record.text]));
+                    }
                     None => lines.push(LineRecord {
                         kind: note.record.kind,
                         topology: topology.clone(),
                         text: note.record.text.clone(),
+                        row: note.row.clone().map(|(row, text)| (rows::label(row), text)),
                         values: note.record.values.clone(),
                         headline: None,
                         is_support: false,
@@ -142,54 +159,46 @@ impl Form {
         lines
     }
 
-    /// All verdicts and notes, each on one line.
+    /// All verdicts and notes, without a limit on the width.
     pub fn full(&self) -> String {
-        let notes = self.merged();
-        self.text(&notes.iter().collect::<Vec<_>>(), ["\n  ", "\n"])
+        self.text(&self.merged().iter().collect::<Vec<_>>())
     }
 
-    /// The verdicts, and the notes that fit into two lines for each and three more.
+    /// The verdicts, their rows, and the other notes that fit into one line for each verdict and two more.
     pub fn brief(&self) -> Brief {
-        self.within(2 * self.verdicts.len() + 3)
+        self.within(self.verdicts.len() + 2)
     }
 
-    /// The verdicts, and the notes that fit into `line_count` lines. Notes share lines only if they must, and not for a hint.
-    /// A [required](Note::is_required) note stays even if it does not fit.
+    /// The verdicts, their rows, and the other notes that fit into `line_count` lines. A [required](Note::is_required) note
+    /// stays even if it does not fit.
     pub fn within(&self, line_count: usize) -> Brief {
-        const SEPARATORS: [[&str; 2]; 3] = [["\n  ", "\n"], [" ", "\n"], [" ", " "]];
         let notes = self.merged();
         let mut ranked: Vec<usize> =
             (0..notes.len()).filter(|index| notes[*index].rank != Rank::Detail).collect();
         ranked.sort_by(|one, other| notes[*one].order(&notes[*other]));
-        // An alarm with a sequel keeps its own line against all but warnings.
-        let sharing_below = if notes.iter().any(|note| note.is_sequel) { Rank::Result } else { Rank::Hint };
-        let fitting = |shown: &[usize], last: Rank| {
-            let shown: Vec<&Entry> = shown.iter().map(|index| &notes[*index]).collect();
-            let mut texts = SEPARATORS
-                .into_iter()
-                .take(if last < sharing_below { SEPARATORS.len() } else { 1 })
-                .map(|separators| wrapped(&self.text(&shown, separators), WIDTH));
-            texts.find(|text| text.lines().count() <= line_count)
-        };
-        let mut shown = Vec::new();
+        let is_detailed = self.verdicts.len() <= DETAILED_COUNT_MAX;
+        let mut shown = BTreeSet::new();
         let mut omitted = Vec::new();
+        let mut used_count = 0;
         for index in ranked {
-            let mut more = [&shown[..], &[index]].concat();
-            more.sort_unstable();
-            // With very many topologies, trying every note would take quadratic time.
-            let is_tried = omitted.len() < line_count.min(20) && shown.len() < 100;
-            let has_start = !notes[index].is_sequel || shown.contains(&(index - 1));
-            if has_start
-                && (notes[index].is_required || is_tried && fitting(&more, notes[index].rank).is_some())
-            {
-                shown = more;
+            let note = &notes[index];
+            let own_count =
+                if note.row.is_some() { 0 } else { wrapped(&note.record.text, WIDTH - 2).lines().count() };
+            let fits = match note.row {
+                Some((row, _)) => is_detailed || row == Row::Why || note.owner.is_none(),
+                None => used_count + own_count <= line_count,
+            };
+            let has_start = !note.is_sequel || shown.contains(&(index - 1));
+            if has_start && (note.is_required || fits) {
+                shown.insert(index);
+                used_count += own_count;
             } else {
-                omitted.push(notes[index].rank);
+                omitted.push(note.rank);
             }
         }
-        let lines = self.text(&shown.iter().map(|index| &notes[*index]).collect::<Vec<_>>(), SEPARATORS[0]);
+        let lines = self.text(&shown.iter().map(|index| &notes[*index]).collect::<Vec<_>>());
         Brief {
-            text: fitting(&shown, Rank::Warning).unwrap_or_else(|| wrapped(&lines, WIDTH)),
+            text: wrapped(&lines, WIDTH),
             lines,
             omitted_count: omitted.len(),
             has_omitted_warning: omitted.iter().any(|rank| *rank <= Rank::Warning),
@@ -197,14 +206,15 @@ impl Form {
         }
     }
 
-    /// The notes, in which one that every verdict has stands once, for all.
+    /// The notes in the order of the answer. One that every verdict has stands once, for all.
     fn merged(&self) -> Vec<Entry> {
         let count = |text: &str| {
             self.notes.iter().filter(|note| note.owner.is_some() && note.record.text == text).count()
         };
         let is_general = |note: &&Entry| {
             note.owner == Some(0)
-                && matches!(note.rank, Rank::Alarm | Rank::Warning | Rank::Hint | Rank::Detail)
+                && (note.row.is_some()
+                    || matches!(note.rank, Rank::Alarm | Rank::Warning | Rank::Hint | Rank::Detail))
         };
         let has_sequel = |index: usize| self.notes[index..].iter().take(2).any(|note| note.is_sequel);
         let single = self.notes.iter().enumerate().filter(|(index, _)| !has_sequel(*index));
@@ -215,26 +225,37 @@ impl Form {
             Some(index) if general.contains(&note.record.text.as_str()) => {
                 (index == 0).then(|| Entry { owner: None, ..note.clone() })
             }
+            None if self.verdicts.len() == 1 && note.row.is_some() => {
+                Some(Entry { owner: Some(0), ..note.clone() })
+            }
             _ => Some(note.clone()),
         };
-        self.notes.iter().filter_map(merge).collect()
+        let mut merged: Vec<Entry> = self.notes.iter().filter_map(merge).collect();
+        merged.sort_by_key(|note| (note.row.is_none(), note.row.as_ref().map(|(row, _)| *row)));
+        merged
     }
 
-    /// `separators` precede the notes of a verdict, and stand between the common ones.
-    fn text(&self, notes: &[&Entry], separators: [&str; 2]) -> String {
-        let mut lines: Vec<String> = self.verdicts.iter().map(line_of).collect();
-        let mut common = Vec::new();
+    fn text(&self, notes: &[&Entry]) -> String {
+        let of_verdicts = self.verdicts.iter().map(|verdict| line_of(verdict) + "\n");
+        // Each block has the row of its last note. The common notes are the last block.
+        let mut blocks: Vec<(String, Option<Row>)> =
+            of_verdicts.chain([String::new()]).map(|text| (text, None)).collect();
         for note in notes {
-            match note.owner {
-                Some(index) => {
-                    lines[index]
-                        .extend([if note.is_sequel { " " } else { separators[0] }, &note.record.text]);
+            let (block, last_row) = &mut blocks[note.owner.unwrap_or(self.verdicts.len())];
+            if block.is_empty() && note.row.is_some() {
+                block.push_str(SHARED_HEADING);
+            }
+            match &note.row {
+                _ if note.is_sequel => block.insert_str(block.len() - 1, &format!(" {}", note.record.text)),
+                Some((Row::Groups, text)) => text.lines().for_each(|line| block.extend(["  ", line, "\n"])),
+                Some((row, text)) => {
+                    let is_first = last_row.replace(*row) != Some(*row);
+                    block.push_str(&rows::labeled(if is_first { rows::label(*row) } else { "" }, text));
                 }
-                None => common.push(note.record.text.as_str()),
+                None => block.extend([if note.owner.is_some() { "  " } else { "" }, &note.record.text, "\n"]),
             }
         }
-        lines.extend((!common.is_empty()).then(|| common.join(separators[1])));
-        lines.into_iter().map(|line| line + "\n").collect()
+        blocks.into_iter().map(|(text, _)| text).collect()
     }
 }
 
@@ -246,6 +267,7 @@ impl Entry {
             rank: note.rank(),
             effect: note.effect(),
             record: NoteRecord::of(note, terms),
+            row: note.row().map(|row| (row, rows::text(note, terms))),
             is_sequel: note.is_sequel(),
             is_required: note.is_required(),
         }
@@ -258,6 +280,7 @@ impl Entry {
             rank,
             effect,
             record,
+            row: None,
             is_sequel: false,
             is_required: effect.may_be_decisive(rank),
         }
@@ -267,6 +290,18 @@ impl Entry {
     #[must_use]
     pub fn ranked(self, rank: Rank) -> Entry {
         Entry { rank, ..self }
+    }
+
+    /// Puts the note into a row, where it has this `text`.
+    #[must_use]
+    pub fn in_row(self, row: Row, text: String) -> Entry {
+        Entry { row: Some((row, text)), ..self }
+    }
+
+    /// Leaves the note to the full form, if a row says the same.
+    #[must_use]
+    pub fn folded_if(self, is_replaced: bool) -> Entry {
+        if is_replaced { self.ranked(Rank::Detail) } else { self }
     }
 
     /// Alarms, warnings and results come first by rank, then the other required notes, and then the rest. Within each group,
@@ -328,7 +363,7 @@ mod tests {
         [entry(vec![word; count].join(" ") + ".", rank, Effect::None)]
     }
 
-    /// Two warnings, of which only one fits a line with a long verdict.
+    /// Two warnings, of one line each.
     fn warnings(ratios: [f64; 2]) -> [Entry; 2] {
         let warning = |text: &str, ratio| entry(text.to_owned(), Rank::Warning, Effect::Ratio(ratio));
         [
@@ -341,7 +376,7 @@ mod tests {
     fn notes_of_a_later_rank_yield_and_the_footer_counts_them() {
         let mut form = form_of(&["a"], &[]);
         form.add(repeated(Rank::Hint, "hint", 50));
-        form.add(repeated(Rank::Warning, "warn", 60));
+        form.add(repeated(Rank::Warning, "warn", 50));
         repeated(Rank::Detail, "detail", 1).into_iter().for_each(|note| form.push(note));
         let brief = form.brief();
         assert!(
@@ -363,7 +398,7 @@ mod tests {
         assert_eq!(shown([0.02, 0.2], 2), [true, true]);
         assert_eq!(shown([0.02, 0.3], 0), [false, true]);
         assert_eq!(shown([0.9, 0.3], 0), [true, true]);
-        let mut form = form_of(&[&"a".repeat(40)], &[]);
+        let mut form = form_of(&["a"], &[]);
         form.add(warnings([0.02, 0.2]));
         let text = form.within(1).text;
         assert!(text.contains("fallback") && !text.contains("rejects"), "{text}");
@@ -373,9 +408,9 @@ mod tests {
     fn an_alarm_stays_if_its_sequel_does_not_fit() {
         let mut form = form_of(&["a"], &[]);
         form.add(repeated(Rank::Alarm, "alarm", 1));
-        form.add(repeated(Rank::Warning, "cure", 40));
+        form.add(repeated(Rank::Warning, "cure", 30));
         form.notes[1].is_sequel = true;
-        assert_eq!(form.within(2).text, "a: yes.\n  alarm.\n");
+        assert_eq!(form.within(1).text, "a: yes.\n  alarm.\n");
         assert!(form.brief().text.contains("alarm. cure"));
     }
 

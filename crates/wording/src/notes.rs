@@ -13,12 +13,13 @@ use ceiling_study::judge::Effect;
 use serde::Serialize;
 
 use self::values::{Values, values};
+use crate::flags::flags;
 use crate::notation::Notation;
 use crate::phrases::{self, integer, sentence_case};
 use crate::reasons::reason;
 use crate::terms::Terms;
 use crate::verdict::Line;
-use crate::{basis, caveats, gaps, hosting, loads, outlook, recovery, replay};
+use crate::{basis, caveats, gaps, groups, hosting, loads, outlook, recovery, replay, why};
 
 /// A [`Note`] in JSON.
 #[derive(Clone, Debug, Serialize)]
@@ -60,6 +61,11 @@ impl NoteRecord {
 #[expect(clippy::too_many_lines, reason = "one arm for each kind of note")]
 pub fn words(note: &Note, terms: &Terms) -> String {
     match note {
+        // The arithmetic.
+        Note::Why { why, .. } => why::lines(why, terms).join(" ").replace('\n', " "),
+        Note::Fix { fix, load, .. } => format!("Try `{}`. {}", flags(&fix.settings, fix.agent_count), why::outcome(fix, load, terms)),
+        Note::Groups { load, rows, .. } => groups::sentences(load, rows, terms),
+
         // What qualifies a verdict.
         Note::Caveat { caveat, place, .. } => caveats::sentence(caveat, place, terms),
         Note::Gap { gap, .. } => gaps::warning(gap, terms),

@@ -1,11 +1,13 @@
 //! The sentences on an answer's rate, its next limit, and the resources without a limit.
 
+use ceiling_core::metrics::ResourceKind;
 use ceiling_numbers::{rounded, significant};
-use ceiling_study::answer::NamedLoad;
+use ceiling_study::answer::{Demand, NamedLoad};
 use ceiling_study::judge::{Grounds, NextLimit, Plateau, Unlimited};
 
-use crate::phrases::integer;
+use crate::phrases::{integer, sentence_case};
 use crate::terms::Terms;
+use crate::why::sum::capacity;
 
 /// Formats a throughput with three significant digits: `22.8 tasks/s`.
 pub fn throughput(hz: f64, terms: &Terms) -> String {
@@ -26,11 +28,26 @@ pub(crate) fn next_limit(next: &NextLimit, terms: &Terms) -> String {
     format!("Next limit: {}, at {}.", terms.resource(&next.resource), load_at(next, terms))
 }
 
+/// The text of the row `Next`, with the demand and the allowed utilization if they give its load.
+pub(crate) fn next_row(next: &NextLimit, sum: Option<&(Box<Demand>, f64)>, terms: &Terms) -> String {
+    let name = terms.resource(&next.resource);
+    let name = if next.resource.kind == ResourceKind::Held { name } else { sentence_case(&name) };
+    let Some((demand, level)) = sum.filter(|_| !terms.has_rate_in_phases) else {
+        return format!("{name}, at {}.", load_at(next, terms));
+    };
+    let count = next.agent_count.map(|count| format!(", or about {}", rough_count(count, terms)));
+    let estimate = if next.grounds == Grounds::Simulated { "" } else { " (an estimate)" };
+    format!("{name}: {}{}{estimate}.", capacity(demand, *level, terms), count.unwrap_or_default())
+}
+
+fn rough_count(count: f64, terms: &Terms) -> String {
+    terms.count(rounded(count, 2).round().max(1.0))
+}
+
 /// The load at a next limit: `about 54 tasks/s or 590 agents`.
 pub fn load_at(next: &NextLimit, terms: &Terms) -> String {
     let unit = terms.rate_unit;
-    let count =
-        next.agent_count.map(|count| format!(" or {}", terms.count(rounded(count, 2).round().max(1.0))));
+    let count = next.agent_count.map(|count| format!(" or {}", rough_count(count, terms)));
     let rate = format!("{} {}", integer(rounded(next.throughput_hz * unit.seconds(), 2)), terms.rate_label());
     let rate = match (terms.has_rate_in_phases, next.is_over_phases) {
         (false, _) => rate,

@@ -37,20 +37,6 @@ pub fn record(recovery: &Recovery) -> RecoveryRecord {
     }
 }
 
-/// The result of a test without a collapse that the user has not asked for, in a sentence that can end a verdict.
-pub(crate) fn in_brief(recovery: &Recovery) -> &'static str {
-    match (&recovery.outcome, recovery.assumption) {
-        (RecoveryOutcome::Recovers, Some(SilenceAssumption::NoDrops)) => {
-            "Recovers from stalls, if no agent is dropped."
-        }
-        (RecoveryOutcome::Recovers, Some(SilenceAssumption::FreeReconnects)) => {
-            "Recovers from stalls, if reconnecting is free."
-        }
-        (RecoveryOutcome::Recovers, _) => "Recovers from stalls.",
-        _ => "Recovery is untested.",
-    }
-}
-
 /// The result of the test, with the cause and the cure of a collapse.
 pub fn sentences(recovery: &Recovery, terms: &Terms) -> String {
     [result(recovery, terms)].into_iter().chain(after_collapse(recovery, terms)).collect::<Vec<_>>().join(" ")

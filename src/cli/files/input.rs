@@ -150,8 +150,6 @@ fn overrides_with(
 
 /// Reports an I/O error if the file cannot be opened, and an invalid scenario otherwise.
 fn unreadable(path: &Path, errors: &Mistakes) -> Failure {
-    let text = errors.render(true);
-    let failure =
-        if File::open(path).is_err() { Failure::input_output(text) } else { Failure::invalid(text) };
-    failure.rendered()
+    let failure = if File::open(path).is_err() { Failure::input_output("") } else { Failure::invalid("") };
+    failure.with_errors(errors)
 }

@@ -1,4 +1,4 @@
-//! `ceiling check`: validates scenarios without running them.
+//! `ceiling check`: validates scenarios, and says back what it has understood of a single one.
 
 use std::path::PathBuf;
 
@@ -6,16 +6,20 @@ use ceiling_numbers::counted_ungrouped;
 use ceiling_scenario::{Loaded, StatementKind};
 use ceiling_study::answer::gap_of_threshold;
 use ceiling_study::run::SweepPlan;
+use ceiling_study::session::ReadBack;
+use ceiling_wording::basis::without_effect;
 use ceiling_wording::gaps::warning;
 use ceiling_wording::phrases::unmeasurable;
+use ceiling_wording::read_back::{ReadBackRecord, rows};
 use ceiling_wording::terms::Terms;
-use clap::Args;
+use clap::{Args, ValueEnum};
+use serde_json::{Value, json};
 
-use crate::cli::files::input::{Input, load_each};
+use crate::cli::files::input::{Input, load_each, load_to_run};
 use crate::cli::files::notes::{note_trace_issues, warn_of_unused_keys};
 use crate::cli::options::Changes;
 use crate::cli::terminal::exit::{Failure, Outcome};
-use crate::cli::terminal::output::{eprint, eprint_text, print};
+use crate::cli::terminal::output::{eprint, eprint_text, print, print_text};
 
 /// Options of `check`.
 #[derive(Args, Debug)]
@@ -25,29 +29,98 @@ pub(in crate::cli) struct CheckOptions {
     pub(in crate::cli) scenarios: Vec<PathBuf>,
     #[command(flatten)]
     pub(in crate::cli) changes: Changes,
+    /// The format of stdout. `json` also has the errors and warnings.
+    #[arg(long, value_enum, default_value = "table")]
+    format: CheckFormat,
+    /// Only validate, and do not simulate a request.
+    #[arg(short, long)]
+    quiet: bool,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
+enum CheckFormat {
+    Table,
+    Json,
 }
 
 /// Validates every scenario, and reports the errors in all of them.
 pub(in crate::cli) fn check(options: &CheckOptions) -> Outcome {
+    if options.format == CheckFormat::Json {
+        return check_as_json(options);
+    }
     load_each(&options.scenarios, &options.changes, &[], |path, input| {
         note_trace_issues(&input);
         warn_of_unused_keys(input.unread_keys());
-        if let Some(gap) = gap_of_threshold(&input.loaded.base().scenario) {
-            eprint(warning(&gap, &Terms::default()));
+        threshold_warning(&input).into_iter().for_each(eprint);
+        for text in unmeasurable_requirements(&input) {
+            eprint_text(format_args!("warning: {text}"));
         }
-        warn_of_unmeasurable_requirements(&input);
-        print(&format!("{}: valid, {}\n", path.display(), run_count_text(&input)?))
+        print(&format!("{}: valid, {}\n", path.display(), run_count_text(&input)?))?;
+        let Some(all) = read_back(options, &input) else { return Ok(()) };
+        let of_sweep = combination(&input).map(|values| format!("  This describes the sweep at {values}.\n"));
+        print_text(&(rows(&input.base().scenario, &all) + &of_sweep.unwrap_or_default()))
     })
 }
 
-fn warn_of_unmeasurable_requirements(input: &Input) {
-    let Loaded { scenario, statements, .. } = input.loaded.base();
-    let required = statements.iter().filter_map(|statement| statement.limit(scenario));
-    for limit in scenario.ceiling.limits.iter().cloned().chain(required) {
-        if let Some(lack) = scenario.lack_for(&limit) {
-            eprint_text(format_args!("warning: {}", unmeasurable(&limit, lack)));
+/// Has the exit code of the last scenario that is invalid.
+fn check_as_json(options: &CheckOptions) -> Outcome {
+    let mut outcome = Ok(());
+    let mut records = Vec::new();
+    for path in &options.scenarios {
+        let mut record = json!({
+            "file": path.display().to_string(),
+            "valid": false,
+            "errors": [],
+            "warnings": [],
+            "runs": null,
+            "combination": null,
+            "topologies": [],
+        });
+        let described =
+            load_to_run(path, &options.changes, &[]).and_then(|input| describe(options, &input, &mut record));
+        if let Err(failure) = described {
+            let (errors, silent) = failure.into_records();
+            record["errors"] = json!(errors);
+            outcome = Err(silent);
         }
+        records.push(record);
     }
+    print(&format!("{:#}\n", json!({ "valid": outcome.is_ok(), "scenarios": records })))?;
+    outcome
+}
+
+fn describe(options: &CheckOptions, input: &Input, record: &mut Value) -> Outcome {
+    let scenario = &input.base().scenario;
+    note_trace_issues(input);
+    record["runs"] =
+        (SweepPlan::new(&input.loaded, &[])?.cell_count() * scenario.replicate_count as usize).into();
+    record["valid"] = true.into();
+    let unused = input.unread_keys().into_iter().map(|key| without_effect(&key));
+    record["warnings"] =
+        unused.chain(threshold_warning(input)).chain(unmeasurable_requirements(input)).collect();
+    record["combination"] = combination(input).into();
+    let all = read_back(options, input).unwrap_or_default();
+    record["topologies"] = all.iter().map(|one| json!(ReadBackRecord::of(scenario, one))).collect();
+    Ok(())
+}
+
+fn read_back(options: &CheckOptions, input: &Input) -> Option<Vec<ReadBack>> {
+    (options.scenarios.len() == 1 && !options.quiet).then(|| ReadBack::all(input))
+}
+
+fn combination(input: &Input) -> Option<String> {
+    (!input.loaded.axes().is_empty()).then(|| input.loaded.short_words(0))
+}
+
+fn threshold_warning(input: &Input) -> Option<String> {
+    Some(warning(&gap_of_threshold(&input.base().scenario)?, &Terms::default()))
+}
+
+fn unmeasurable_requirements(input: &Input) -> Vec<String> {
+    let Loaded { scenario, statements, .. } = input.base();
+    let required = statements.iter().filter_map(|statement| statement.limit(scenario));
+    let all = scenario.ceiling.limits.iter().cloned().chain(required);
+    all.filter_map(|limit| Some(unmeasurable(&limit, scenario.lack_for(&limit)?))).collect()
 }
 
 /// The number of cells, replicates and runs of a scenario, as text.

@@ -4,6 +4,8 @@ use std::fmt::Display;
 use std::io::IsTerminal;
 
 use anstyle::{AnsiColor, Style};
+use ceiling_scenario::document::Mistakes;
+use ceiling_scenario::internal::ErrorRecord;
 use ceiling_wording::columns::width;
 
 use super::output::{column_count, eprint, eprint_text};
@@ -38,6 +40,8 @@ pub(in crate::cli) struct Failure {
     is_rendered: bool,
     /// Whether a user's change may be the cause. Suppresses the note about a bug that this exit code normally gets.
     may_be_intended: bool,
+    /// The errors of a scenario that the message renders.
+    records: Vec<ErrorRecord>,
 }
 
 /// The kinds of failure. Each discriminant is an exit code.
@@ -119,6 +123,19 @@ impl Failure {
         Failure { is_rendered: true, ..self }
     }
 
+    /// Replaces the message with the errors of a scenario.
+    pub(in crate::cli) fn with_errors(self, errors: &Mistakes) -> Self {
+        Failure { message: errors.render(true), records: errors.records(), ..self.rendered() }
+    }
+
+    /// The errors for JSON, and the failure without a message.
+    pub(in crate::cli) fn into_records(mut self) -> (Vec<ErrorRecord>, Failure) {
+        let plain = anstream::adapter::strip_str(&std::mem::take(&mut self.message)).to_string();
+        let whole = ErrorRecord::new(plain, self.help.take());
+        let records = std::mem::take(&mut self.records);
+        (if records.is_empty() { vec![whole] } else { records }, self.rendered())
+    }
+
     /// Adds a hint that says what to do.
     pub(in crate::cli) fn help(self, help: impl Display) -> Self {
         Failure { help: Some(help.to_string()), ..self }
@@ -131,7 +148,15 @@ impl Failure {
 
     fn new(kind: FailureKind, message: impl Display) -> Self {
         let (code, message) = (kind as u8, message.to_string());
-        Failure { kind, code, message, help: None, is_rendered: false, may_be_intended: false }
+        Failure {
+            kind,
+            code,
+            message,
+            help: None,
+            is_rendered: false,
+            may_be_intended: false,
+            records: Vec::new(),
+        }
     }
 
     /// Prints the message on stderr and returns the exit code.

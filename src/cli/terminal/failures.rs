@@ -12,7 +12,7 @@ use super::exit::Failure;
 impl From<StudyError> for Failure {
     fn from(error: StudyError) -> Failure {
         match error {
-            StudyError::Mistakes(errors) => Failure::invalid(errors.render(true)).rendered(),
+            StudyError::Mistakes(errors) => Failure::invalid("").with_errors(&errors),
             StudyError::Plan(error) => unknown_topology(&error),
             StudyError::Search(error) => failed(&error, ""),
             error => Failure::input_output(error),

@@ -8,12 +8,7 @@ use crate::cli::machine::system::{QUOTED_APOSTROPHE, with_forward_slashes};
 
 /// Quotes an argument if a shell would split or expand it.
 pub(in crate::cli) fn argument(text: impl Display) -> String {
-    let text = text.to_string();
-    let is_plain = |character: char| character.is_alphanumeric() || "_-+./:,=@%".contains(character);
-    if !text.is_empty() && text.chars().all(is_plain) {
-        return text;
-    }
-    format!("'{}'", text.replace('\'', QUOTED_APOSTROPHE))
+    ceiling_wording::flags::quoted(text, QUOTED_APOSTROPHE)
 }
 
 /// Formats a path as one argument. Prefixes `./` if it starts with `-` and would look like an option.

@@ -110,6 +110,6 @@ fn an_html_file_is_rejected_at_its_first_line() {
 #[test]
 fn windows_line_endings_and_byte_order_marks_are_accepted() {
     let sandbox = Sandbox::with(format!("\u{feff}{}", GOOD.replace('\n', "\r\n")));
-    let output = sandbox.ceiling(&["check", "scenario.toml"]);
+    let output = sandbox.ceiling(&["check", "scenario.toml", "--quiet"]);
     assert_snapshot!(output.data(), @"scenario.toml: valid, 1 topology × 2 agent counts × 2 replicates = 4 runs");
 }

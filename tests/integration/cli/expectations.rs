@@ -42,7 +42,7 @@ fn verdicts(sandbox: &Sandbox) -> Vec<String> {
 fn check_counts_expectations_and_claims() {
     let claim = FAILS.replace("[[expect]]", "[[claim]]\nsource = \"somebody\"");
     let sandbox = Sandbox::with(format!("{GOOD}{HOLDS}{FAILS}{claim}"));
-    let output = sandbox.ceiling(&["check", "scenario.toml"]);
+    let output = sandbox.ceiling(&["check", "scenario.toml", "--quiet"]);
     assert_eq!(
         output.data(),
         "scenario.toml: valid, 1 topology × 2 agent counts × 2 replicates = 4 runs, 2 expectations, 1 claim\n"

@@ -215,7 +215,8 @@ fn a_search_ends_once_a_backlog_exhausts_its_quota() {
     );
     let output = sandbox.ceiling(&["find", "scenario.toml"]);
     assert!(
-        output.data().contains("no number of agents") && output.stdout.contains("With 10 agents"),
+        output.data().contains("no number of agents")
+            && output.stdout.contains("1,200 jobs × 1,000 ÷ 10,000 /min = 120 min"),
         "{output:?}"
     );
 }

@@ -39,7 +39,15 @@ fn assert_is_tidy(text: &str) {
 const REQUIRED_KINDS: [&str; 5] =
     ["deciding_defaults", "no_deadlock_seen", "imported", "of_import", "after_faults_at"];
 
-/// Runs a scenario, and asserts that its answer has two lines for each topology and three more.
+/// The lines of a terminal.
+const SCREEN_LINE_COUNT: usize = 24;
+
+/// Whether a line belongs to a labeled row, or to the table of kinds and periods.
+pub(super) fn is_row(line: &str) -> bool {
+    line.starts_with(&" ".repeat(11)) || line.trim().contains("  ") || line == "All topologies:"
+}
+
+/// Runs a scenario, and asserts that its answer fits one screen. Besides its rows, it has two lines for each topology and three more.
 #[track_caller]
 fn assert_is_short(sandbox: &Sandbox, arguments: &[&str], topology_count: usize) {
     let output = sandbox.narrow(&[&["run", "--quiet", "--out", "short"], arguments].concat());
@@ -51,12 +59,14 @@ fn assert_is_short(sandbox: &Sandbox, arguments: &[&str], topology_count: usize)
     let lines = manifest["answer_lines"].as_array().unwrap().iter();
     let required = lines.filter(|line| REQUIRED_KINDS.iter().any(|kind| line["kind"] == *kind));
     let added_count: usize = required.map(|line| line["text"].as_str().unwrap().len().div_ceil(100)).sum();
-    let line_count = text.lines().take_while(|line| !line.is_empty()).count();
+    let answer = text.lines().take_while(|line| !line.is_empty());
+    assert!(answer.clone().count() < SCREEN_LINE_COUNT, "{text}");
+    let line_count = answer.filter(|line| !is_row(line)).count();
     assert!((topology_count..=2 * topology_count + 3 + added_count).contains(&line_count), "{text}");
 }
 
 #[test]
-fn the_answer_for_a_template_has_two_lines_for_each_topology_and_three_more() {
+fn the_answer_for_a_template_fits_one_screen() {
     two_forms!();
     for path in files(
         "scenarios/templates",
@@ -70,7 +80,7 @@ fn the_answer_for_a_template_has_two_lines_for_each_topology_and_three_more() {
 }
 
 #[test]
-fn the_plan_for_a_recording_fits_twenty_lines() {
+fn the_plan_for_a_recording_fits_one_screen() {
     two_forms!();
     for path in files("tests/data/recordings", ".jsonl.gz", &["langgraph_openinference_3users"]) {
         let sandbox = Sandbox::with("");
@@ -78,7 +88,7 @@ fn the_plan_for_a_recording_fits_twenty_lines() {
             .narrow(&[&["plan", &path, "--scale", "3", "--quiet", "--out", "out"], brief()].concat())
             .stdout;
         assert_is_tidy(&plan);
-        assert!((4..=20).contains(&plan.lines().count()), "{plan}");
+        assert!((4..=SCREEN_LINE_COUNT).contains(&plan.lines().count()), "{plan}");
         assert!(plan.lines().next().is_some_and(|line| line.split(' ').count() <= 30), "{plan}");
         sandbox.narrow(&["import", &path, "--out", "mine.toml", "--holdout", "0"]);
         assert_is_short(&sandbox, &[&["mine.toml"], brief()].concat(), 1);
@@ -107,7 +117,7 @@ fn every_command_keeps_to_100_columns() {
         "import RECORDING --out imported.toml --holdout 0",
         "plan RECORDING --scale 3 --verbose --out plan",
     ]
-    // `the_plan_for_a_recording_fits_twenty_lines` checks the width of a plan in the quick form.
+    // `the_plan_for_a_recording_fits_one_screen` checks the width of a plan in the quick form.
     .into_iter()
     .take(sized(10, usize::MAX))
     {

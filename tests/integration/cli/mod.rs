@@ -61,6 +61,7 @@ mod population;
 mod precision;
 #[cfg(unix)]
 mod probe;
+mod read_back;
 mod readme_command;
 #[cfg(unix)]
 mod record;
@@ -88,6 +89,7 @@ mod trace_formats;
 mod verdicts;
 mod wait_cycles;
 mod watch;
+mod why;
 
 use std::collections::BTreeMap;
 use std::fs;

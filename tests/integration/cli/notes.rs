@@ -33,9 +33,13 @@ fn a_note_has_its_kind_and_effect_in_the_json_and_its_line_in_the_manifest() {
     let lines = manifest["answer_lines"].as_array().expect("the manifest has the lines of the answer");
     assert!(lines[0]["kind"] == "verdict" && lines[0]["topology"] == "hub" && lines[0]["is_support"] == true);
     assert!(lines.iter().any(|line| line["kind"] == note["kind"] && line["text"] == note["text"]));
-    let printed: Vec<&str> =
-        manifest["answer"].as_str().expect("it has the answer").lines().map(str::trim_start).collect();
-    assert_eq!(lines.iter().filter_map(|line| line["text"].as_str()).collect::<Vec<_>>(), printed);
+    let printed = manifest["answer"].as_str().expect("it has the answer").split_whitespace();
+    let texts = lines.iter().flat_map(|line| match line["row"].as_array() {
+        Some(row) => row.iter().collect(),
+        None => vec![&line["text"]],
+    });
+    let words = texts.filter_map(Value::as_str).flat_map(str::split_whitespace);
+    assert_eq!(words.collect::<Vec<_>>(), printed.collect::<Vec<_>>());
 }
 
 #[test]

@@ -135,7 +135,7 @@ fn an_answer_names_the_outage_of_a_database_of_either_durability() {
         let settings = ["agents=[20]", &database, "fault=[{ of = 'database', at = '100 s' }]"];
         let text = output(WORKERS, &["run"], &settings);
         assert_says(&text, "database is down from 100 s onward");
-        assert!(!text.contains("Next limit"), "{text}");
+        assert!(!text.contains("  Next  "), "{text}");
     }
 }
 

@@ -239,7 +239,7 @@ fn a_next_limit_says_which_rate_of_the_phases_it_is() {
     let sandbox = Sandbox::with(SERVICE.replace("requests_per_minute = 500", limits) + phases);
     let next_limit = |arguments: &[&str]| {
         let text = sandbox.ceiling(arguments).stdout.replace("\n    ", " ");
-        let (_, rest) = text.split_once("model llm (calls), at about ").unwrap_or_else(|| panic!("{text}"));
+        let (_, rest) = text.split_once("Model llm (calls), at about ").unwrap_or_else(|| panic!("{text}"));
         let (rate, words) = rest.lines().next().unwrap().split_once(' ').unwrap();
         (Value::from(rate.parse::<f64>().unwrap()), words.to_owned())
     };

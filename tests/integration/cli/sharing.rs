@@ -4,6 +4,7 @@ use ceiling_testing::{sized, two_forms};
 use serde_json::Value;
 
 use super::Sandbox;
+use super::form::is_row;
 
 const SWARM: &str = r#"
 agents = [20]
@@ -64,8 +65,7 @@ fn the_limits_of_a_fit_are_stated() {
     two_forms!();
     let plain = answer(&["workload.queries.preset=support_desk", "knowledge.time_to_live=100 s"]);
     assert!(
-        plain.lines().filter(|line| !line.starts_with("This rests on")).count() == 2
-            && plain.contains("of all answers wrong"),
+        plain.lines().filter(|line| !is_row(line)).count() == 2 && plain.contains("of all answers wrong"),
         "{plain}"
     );
     if sized(true, false) {

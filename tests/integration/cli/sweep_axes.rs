@@ -77,7 +77,7 @@ fn list_cells_prints_csv_and_json_and_writes_no_files() {
 
 #[test]
 fn check_counts_combinations_and_skipped_cells() {
-    let output = with_axes(AXES).ceiling(&["check", "scenario.toml"]);
+    let output = with_axes(AXES).ceiling(&["check", "scenario.toml", "--quiet"]);
     assert_snapshot!(output.data(), @"scenario.toml: valid, (12 combinations × 1 topology × 2 agent counts − 7 skipped cells) × 2 replicates = 34 runs");
 }
 

@@ -85,7 +85,7 @@ fn verify_covers_every_value_and_matches_the_output_of_run() {
 
 #[test]
 fn check_counts_every_value() {
-    let output = Sandbox::with(swept()).ceiling(&["check", "scenario.toml"]);
+    let output = Sandbox::with(swept()).ceiling(&["check", "scenario.toml", "--quiet"]);
     assert_snapshot!(output.data(), @"scenario.toml: valid, 3 values × 1 topology × 2 agent counts × 2 replicates = 12 runs");
 }
 
@@ -254,7 +254,7 @@ fn an_axis_with_several_keys_names_all_of_them_in_the_output() {
 fn a_sweep_can_be_given_on_the_command_line() {
     let sandbox = Sandbox::with(GOOD);
     let sweep = ["--set", "sweep.axis=[{ key = 'duration', values = ['30 s', '60 s'] }]"];
-    let output = sandbox.ceiling(&[&["check", "scenario.toml"], &sweep as &[&str]].concat());
+    let output = sandbox.ceiling(&[&["check", "scenario.toml", "--quiet"], &sweep as &[&str]].concat());
     assert_snapshot!(output.data(), @"scenario.toml: valid, 2 values × 1 topology × 2 agent counts × 2 replicates = 8 runs");
     let mistyped = ["--set", "sweep.axis=[{ key = 'duratoin', values = ['30 s', '60 s'] }]"];
     let output = sandbox.ceiling(&[&["check", "scenario.toml"], &mistyped as &[&str]].concat());

@@ -1,5 +1,7 @@
 /** The data of a plan, as `crates/plan/src/view.rs` writes it. The page computes no verdicts of its own. */
 
+import type { Line } from "../data";
+
 export type Verdict = "yes" | "no" | "unknown";
 
 export interface Interval {
@@ -99,6 +101,8 @@ export interface PlanView {
   /** The first sentence of the plan's answer, and the others. */
   heading: string;
   reason: string;
+  /** The verdict and its rows. A simulator up to 0.5.0 has none. */
+  lines?: Line[];
   /** Today's load, the target, the ceiling and the capacity. */
   loads: [name: string, value: string, remark: string][];
   utilization_max: number | null;

@@ -2,6 +2,7 @@
 
 import { utilizationBars } from "../bars";
 import { type Child, h, section, sentence, table } from "../dom";
+import { labeledRow } from "../rows";
 import { threshold } from "../verdicts";
 import { curves, designCurves, measuredCurve } from "./curves";
 import type { Check, PlanView, Section, Verdict } from "./data";
@@ -20,8 +21,9 @@ function worded({ title, table: rows, text_column_count, sentences }: Section, .
   return section(title, ...before, ...(isText ? [...paragraphs, cells] : [cells, ...paragraphs]));
 }
 
-export function verdict({ plan, heading, reason }: PlanView): HTMLElement {
-  return h("div", { class: `banner ${plan.verdict}` }, h("p", { class: "answer" }, h("strong", {}, heading)), h("p", {}, ...sentence(reason)));
+export function verdict({ plan, heading, reason, lines = [] }: PlanView): HTMLElement {
+  const rows = lines.flatMap((line) => labeledRow(line) ?? []);
+  return h("div", { class: `banner ${plan.verdict}` }, h("p", { class: "answer" }, h("strong", {}, heading)), h("p", {}, ...sentence(reason)), ...rows);
 }
 
 function loads({ loads: all }: PlanView): HTMLElement {

@@ -4,6 +4,7 @@ import { isDetail } from "../answer";
 import { colorOf } from "../chart";
 import type { Line, Manifest, Tile, TileRow } from "../data";
 import { h, sentence } from "../dom";
+import { labeledRow } from "../rows";
 
 /** The tiles from this index on are about one load, and not about the ceiling. */
 const AT_LOAD_INDEX = 3;
@@ -33,13 +34,14 @@ export function tileRows(rows: TileRow[], { resolved_scenario }: Manifest): HTML
   );
 }
 
-/** The notes that the command leaves to `--verbose` stay folded. Beside tiles, the verdicts repeat them, and so come last. */
+/** The notes that the command leaves to `--verbose` stay folded. */
 export function sentences(lines: Line[], hasTiles: boolean): HTMLElement {
-  const paragraph = (line: Line) => h("p", { class: isDetail(line) ? "answer detail" : "answer" }, ...sentence(line.text));
+  const paragraph = (line: Line) => labeledRow(line) ?? h("p", { class: isDetail(line) ? "answer detail" : "answer" }, ...sentence(line.text));
   const withOwner = (line: Line) => h("p", { class: "answer detail" }, line.topology && `${line.topology}: `, ...sentence(line.text));
   const shown = lines.filter((line) => !line.is_folded);
-  if (hasTiles) shown.sort((one, other) => Number(one.topology !== undefined) - Number(other.topology !== undefined));
+  const firstShared = shown.find((line) => line.row && line.topology === undefined);
+  const paragraphs = shown.flatMap((line) => [line === firstShared && h("p", { class: "answer" }, "All topologies:"), paragraph(line)]);
   const notes = lines.filter((line) => line.is_folded);
   const folded = notes.length > 0 && h("details", {}, h("summary", {}, "More notes"), ...notes.map(withOwner));
-  return h("div", { class: hasTiles ? "sentences" : "banner" }, ...shown.map(paragraph), folded);
+  return h("div", { class: hasTiles ? "sentences" : "banner" }, ...paragraphs, folded);
 }

@@ -4,11 +4,11 @@ use ceiling_core::internal::ResourceId;
 use ceiling_core::metrics::ResourceLoad;
 use ceiling_scenario::Loaded;
 use ceiling_scenario::internal::Spelling;
+use ceiling_study::analysis::round_up;
 use ceiling_study::judge::{Outlook, Unlimited, allowed_utilization};
 use ceiling_study::search::what_if::Size;
 
 use crate::point::Point;
-use crate::setting::round_up;
 
 /// The key of the agent count.
 pub(super) const AGENTS: &str = "agents";

@@ -1,6 +1,7 @@
 //! One design: what it needs at the target, and how it performs then.
 
 use ceiling_core::metrics::MetricKey;
+use ceiling_study::analysis::round_up;
 use ceiling_study::answer::Interval;
 use ceiling_study::basis::{RecoveryBudget, RecoveryRequest};
 use ceiling_study::judge::Support;
@@ -60,8 +61,7 @@ pub(super) struct SizedKey {
 impl SizedKey {
     fn of((dimension, value): &(Dimension, f64)) -> SizedKey {
         let is_kept = dimension.kind == Kind::Quota && dimension.written == Some(*value);
-        let needed =
-            if is_kept { crate::setting::round_up(dimension.needed(), true).min(*value) } else { *value };
+        let needed = if is_kept { round_up(dimension.needed(), true).min(*value) } else { *value };
         SizedKey { key: dimension.key.clone(), written: dimension.written, needed, kind: dimension.kind }
     }
 

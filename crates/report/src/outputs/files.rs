@@ -25,8 +25,8 @@ use crate::data::records::{propagation, runs, summary, synthesis_paths, timeline
 use crate::data::sensitivity::sensitivity;
 use crate::data::verdicts::verdicts;
 use crate::directory::manifest::{
-    ANSWER_LINES, INPUT_TABLES, SEARCH_LINES, TILES, with_lengths_of_sweep, with_manifest, with_text,
-    with_value,
+    ANSWER_LINES, INPUT_TABLES, SEARCH_LINES, SEARCH_NOTES, TILES, with_lengths_of_sweep, with_manifest,
+    with_text, with_value,
 };
 use crate::directory::output_folder::OutputFile;
 use crate::directory::saved_ceilings::{CEILINGS_KEY, REQUIREMENTS_KEY, WORK_KEY};
@@ -83,6 +83,7 @@ pub fn ceiling_files(study: &Study, found: &CeilingStudy<'_>) -> Result<Vec<Outp
     });
     let files = with_value(files, WORK_KEY, work.collect());
     let files = with_value(files, SEARCH_LINES, serde_json::json!(found.verdict_lines()));
+    let files = with_value(files, SEARCH_NOTES, serde_json::json!(found.note_lines()));
     Ok(with_inputs(study, with_value(files, REQUIREMENTS_KEY, found.requirements().into())))
 }
 

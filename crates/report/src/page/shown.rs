@@ -11,7 +11,9 @@ use toml::Table;
 use crate::data::ceilings::{ceilings_csv, evaluations_csv};
 use crate::data::models::MODELS;
 use crate::data::records::timeline;
-use crate::directory::manifest::{ANSWER_LINES, SEARCH_LINES, TILES, differ_only_in_checks, manifest};
+use crate::directory::manifest::{
+    ANSWER_LINES, SEARCH_LINES, SEARCH_NOTES, TILES, differ_only_in_checks, manifest,
+};
 use crate::directory::result_folder::ResultFolder;
 use crate::outputs::Results;
 use crate::studies::rate_unit::manifest_value;
@@ -104,7 +106,7 @@ impl Shown {
         self.figure = self.figure.take().or(other.figure);
         self.narrow_figure = self.narrow_figure.take().or(other.narrow_figure);
         self.recovery_figure = other.recovery_figure.or(self.recovery_figure.take());
-        for key in ["answer", "brief_answer", ANSWER_LINES, SEARCH_LINES, TILES, "rate_unit"] {
+        for key in ["answer", "brief_answer", ANSWER_LINES, SEARCH_LINES, SEARCH_NOTES, TILES, "rate_unit"] {
             if let Some(value) = other.manifest.get(key) {
                 self.manifest[key] = value.clone();
             }
@@ -160,6 +162,7 @@ impl Shown {
             [("ceilings.csv", ceilings_csv(study)), ("evaluations.csv", evaluations_csv(study))],
         );
         shown.manifest[SEARCH_LINES] = json!(study.verdict_lines());
+        shown.manifest[SEARCH_NOTES] = json!(study.note_lines());
         shown
     }
 

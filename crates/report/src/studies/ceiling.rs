@@ -68,6 +68,11 @@ impl<'a> CeilingStudy<'a> {
         self.form(&self.ceilings).lines().into_iter().filter(LineRecord::is_verdict).collect()
     }
 
+    /// The notes of the answer, for the page.
+    pub(crate) fn note_lines(&self) -> Vec<LineRecord> {
+        self.form(&self.ceilings).lines().into_iter().filter(|line| !line.is_verdict()).collect()
+    }
+
     /// The answer for a topology if the work does not succeed at the reported value.
     #[cfg(feature = "files")]
     pub fn failure(&self, row: &CeilingRow) -> Option<String> {

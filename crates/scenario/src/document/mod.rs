@@ -32,6 +32,7 @@ mod placeholder;
 mod quotes;
 mod reader;
 mod readings;
+pub(crate) mod records;
 mod recovery;
 mod rejection;
 mod render;

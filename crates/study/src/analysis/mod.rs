@@ -24,6 +24,7 @@ mod pooled;
 mod precision;
 mod prediction;
 mod recorded;
+mod round_size;
 #[cfg(feature = "experiment")]
 pub(crate) mod sampling;
 mod scalability_law;
@@ -56,6 +57,7 @@ pub use pooled::{Part, Pooled};
 pub use precision::Precision;
 pub use prediction::{Excess, KnownLoad, Prediction, excess_of_placement, known_loads, predict, saturation};
 pub use recorded::{CellKey, RecordedCell, RecordedRun, RecordedStudy};
+pub use round_size::round_up;
 #[cfg(feature = "experiment")]
 pub use sampling::SamplingError;
 pub use scalability_law::{Fitted, ScalabilityLaw};

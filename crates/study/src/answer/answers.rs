@@ -2,7 +2,8 @@
 
 use std::slice;
 
-use super::{Answer, Grid, Note, Observed, Saving, VerdictLine, across, notes};
+use super::why::focus::Focus;
+use super::{Answer, Demand, Grid, Note, Observed, Saving, VerdictLine, across, notes};
 use crate::run::CellResult;
 
 /// The answer of a command.
@@ -29,6 +30,8 @@ pub struct TopologyAnswer {
     pub notes: Vec<Note>,
     /// What it saves by reuse.
     pub saving: Option<Saving>,
+    /// What one request demands of each limit, the tightest first.
+    pub demands: Vec<Demand>,
 }
 
 impl Answers {
@@ -68,6 +71,7 @@ impl TopologyAnswer {
             notes: [notes::own(observed, &line), notes::shared(slice::from_ref(observed))].concat(),
             line,
             saving: observed.saving.clone(),
+            demands: Focus::of(observed).map(|focus| Demand::all(&focus)).unwrap_or_default(),
         }
     }
 

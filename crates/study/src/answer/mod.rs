@@ -25,6 +25,7 @@ mod saving;
 mod sweep;
 mod target;
 mod verdict;
+pub(crate) mod why;
 
 pub use across::{Side, UnequalCores, busy_cores, notes_on_designs};
 pub use answers::{Answers, TopologyAnswer};
@@ -41,7 +42,9 @@ pub use note::facts::{
     DeadlockRemedy, Difference, Lead, NamedLoad, Rival, Saved, Slower, Speedup, UnequalWork, WayToLimit,
 };
 pub use note::gap::{Gap, LoadTest, Narrowing, OpenQuotas, Unreached};
+pub use note::row::Row;
 pub use notes::cost::{failed_ratio, unpriced_models};
+pub use notes::groups::{GroupRow, WorkPart};
 pub use notes::hosting::{gap_of_extrapolation, gaps_of_parameters};
 pub use notes::one_job::helpful_count_max;
 pub use notes::outlook::next_limit;
@@ -62,3 +65,8 @@ pub use verdict::facts::{
 pub use verdict::of_target::TargetReason;
 pub use verdict::remark::{OwnLoad, Remark, SearchScope};
 pub use verdict::{Verdict, VerdictLine};
+pub use why::Why;
+pub use why::cause::GapCause;
+pub use why::demand::Demand;
+pub use why::discrepancy::{Discrepancy, Shown};
+pub use why::sum::{Calls, Clients, Sum};

@@ -6,6 +6,7 @@ pub(crate) mod assumption;
 pub(crate) mod cost;
 pub(crate) mod facts;
 pub(crate) mod gap;
+pub(crate) mod row;
 mod table;
 
 use ceiling_core::metrics::{MetricKey, ResourceLoad};
@@ -15,10 +16,10 @@ use self::assumption::Assumption;
 use self::cost::Cost;
 use self::facts::{DeadlockRemedy, Lead, Rival, Saved, Slower, Speedup, UnequalWork, WayToLimit};
 use self::gap::Gap;
-use super::{Answer, Axis, Load, Place, VerdictLine};
+use super::{Answer, Axis, Demand, GroupRow, Load, Place, VerdictLine, Why};
 use crate::analysis::Estimate;
 use crate::judge::{
-    Caveat, DeadlockedRuns, Effect, Judgement, NextLimit, Plateau, Rank, Recovery, Unlimited,
+    Caveat, DeadlockedRuns, Effect, Fix, Judgement, NextLimit, Plateau, Rank, Recovery, Unlimited,
 };
 use crate::search::Level;
 
@@ -26,6 +27,15 @@ crate::note_table! {
     closed
     /// One thing that an answer says besides its verdict. A field `at` names the combination of a sweep.
     pub enum Note {
+        // The arithmetic.
+
+        /// The sum behind the verdict, and the cause of a gap between it and the runs.
+        Why { why: Box<Why> } => "why", Rank::Result, Effect::None;
+        /// A change that has worked in runs at this load.
+        Fix { fix: Fix, load: Load } => "fix", Rank::Result, Effect::None;
+        /// The results of each kind and period at a load, without `omitted_count` better ones.
+        Groups { load: Load, rows: Vec<GroupRow>, omitted_count: usize } => "groups", Rank::Result, Effect::None;
+
         // What qualifies a verdict.
 
         /// A caveat of the runs, or of the import. Its number is that of its `place`, if it has one.
@@ -59,8 +69,8 @@ crate::note_table! {
 
         // What comes next.
 
-        /// The resource that reaches its requirement next.
-        NextLimit { next: NextLimit } => "next_limit", Rank::Outlook, Effect::None;
+        /// The resource that reaches its requirement next, with its demand and that utilization if they give its load.
+        NextLimit { next: NextLimit, sum: Option<(Box<Demand>, f64)> } => "next_limit", Rank::Outlook, Effect::None;
         /// The cores that a resource without a limit needs, the most first. Several topologies have their names.
         Unlimited { resource: Unlimited, cores: Vec<(f64, Option<String>)>, load: facts::NamedLoad, at: Option<String> }
             => "unlimited", Rank::Outlook, Effect::Unknown;
@@ -69,7 +79,7 @@ crate::note_table! {
 
         /// The result of a test of recovery, and the cause of a collapse.
         Recovery { recovery: Recovery, is_asked: bool } => "recovery",
-            if *is_asked || recovery.collapse().is_some() { Rank::Alarm } else { Rank::Detail }, facts::effect_of_recovery(recovery);
+            if *is_asked || recovery.collapse().is_some() { Rank::Alarm } else { Rank::Outlook }, facts::effect_of_recovery(recovery);
         /// What else is known about a collapse. It continues the line of [`Note::Recovery`].
         AfterCollapse { recovery: Recovery } => "after_collapse", Rank::Warning, Effect::Unknown;
         /// The overrides of the cure of a collapse.

@@ -1,11 +1,13 @@
 //! Finds the notes of an answer. Each module has one subject, and gives every command the same notes for what it has observed.
 
+pub(super) mod arithmetic;
 pub(super) mod assignment;
 pub(super) mod assumptions;
 pub(super) mod caveats;
 pub(super) mod cost;
 pub(super) mod cpu;
 pub(super) mod deadlock;
+pub(super) mod groups;
 pub(super) mod hosting;
 pub(super) mod one_job;
 pub(super) mod outlook;
@@ -25,6 +27,7 @@ pub(super) fn own(observed: &Observed<'_>, line: &VerdictLine) -> Vec<Note> {
     let deadlocks = deadlock::notes(observed, line);
     let possible_deadlock = deadlock::unseen(observed, &deadlocks);
     [
+        arithmetic::notes(observed),
         reuse::of_saving(observed),
         caveats,
         deadlocks,
@@ -40,6 +43,7 @@ pub(super) fn own(observed: &Observed<'_>, line: &VerdictLine) -> Vec<Note> {
         cost::notes(observed),
         assumptions::notes(observed),
         assignment::notes(observed),
+        groups::notes(observed),
     ]
     .concat()
 }

@@ -14,10 +14,10 @@ use crate::search::{Evaluation, FoundCeiling, SupportedSizes};
 
 /// What a command has observed of one topology.
 pub struct Observed<'a> {
-    pub(super) loaded: &'a Loaded,
-    pub(super) topology: usize,
+    pub(crate) loaded: &'a Loaded,
+    pub(crate) topology: usize,
     pub(super) question: Question<'a>,
-    pub(super) answer: Answer,
+    pub(crate) answer: Answer,
     /// The runs at the loads that the user has stated, in ascending order.
     pub(super) stated: Vec<Simulated<'a>>,
     pub(super) search: Option<Search<'a>>,
@@ -188,6 +188,12 @@ impl<'a> Observed<'a> {
             }
             None => self.asks_for_ceiling(),
         }
+    }
+
+    /// Whether an axis is the agent count or the rate of arrivals, and no other key.
+    pub(super) fn is_load(&self, axis: &Axis) -> bool {
+        let Axis::Key { key, .. } = axis else { return true };
+        Searched::key_of_rate(self.loaded).is_some_and(|own| own.key == *key)
     }
 
     /// Whether each client waits for its answer.

@@ -5,6 +5,7 @@ use ceiling_scenario::{LoadedSweep, SweptValue};
 
 use super::verdict::end_of_backlog;
 use super::verdict::values::{self, Point};
+use super::why::focus::Focus;
 use super::{
     Answers, FollowUp, Grid, HeadlineMetric, Note, Observed, Place, VerdictLine, across, gaps_of_parameters,
     notes,
@@ -37,6 +38,7 @@ impl<'a> Sweep<'a> {
             let (line, mut notes) =
                 self.line_on_cache(observed.topology).unwrap_or_else(|| self.line(observed));
             notes.extend(self.notes(observed, &line));
+            notes.extend(self.arithmetic(observed));
             (observed.name().to_owned(), line, notes)
         };
         Answers { topologies: first.iter().map(of_topology).collect(), common: self.common(&first) }
@@ -163,6 +165,20 @@ impl<'a> Sweep<'a> {
         let gaps = gaps_of_parameters(first.scenario()).map(|gap| Note::Gap { gap }).collect();
         let of_import = notes::replay::of_import(first.scenario(), None);
         [failures, of_import, gaps, impacts, assumed, notes::assignment::notes(first)].concat()
+    }
+
+    /// The arithmetic of the first combination that fails, or else of the `first`.
+    fn arithmetic(self, first: &Observed<'_>) -> Vec<Note> {
+        let mut of_failure = None;
+        self.visit(|index, grid| {
+            if of_failure.is_none() {
+                let failing = self
+                    .observed_of(index, grid, first.topology)
+                    .filter(|one| Focus::of_failure(one).is_some());
+                of_failure = failing.as_ref().map(notes::arithmetic::notes);
+            }
+        });
+        of_failure.unwrap_or_else(|| notes::arithmetic::notes(first))
     }
 
     /// The notes on all topologies. They describe the `first` combination, or else the first that has such a note.

@@ -1,8 +1,9 @@
 //! Finds what an answer rests on, with variants of its scenario: the ranges of its inputs, the defaults that decide it,
-//! the runs that confirm its next limit, the keys without an effect, its sensitivity to each parameter, and its recovery from a stall.
+//! the runs that confirm its next limit and its fix, the keys without an effect, its sensitivity to each parameter, and its recovery from a stall.
 
 mod defaults;
 mod effect;
+mod fix;
 mod pace;
 mod plausible;
 mod projections;
@@ -14,6 +15,8 @@ mod sharing;
 mod subject;
 mod unused;
 
+pub use fix::Workbench;
 pub use ranges::{RangedTopology, ranged_inputs};
 pub use recovery::{RecoveryBudget, RecoveryRequest};
 pub use sensitivity::{Sensitivity, Tried, sensitivity};
+pub(crate) use subject::TOPOLOGY_COUNT_MAX;

@@ -14,8 +14,8 @@ use crate::run::{CellResult, Execution, ExperimentError, RunResult, Study, searc
 use crate::search::what_if::{Budget, Searched, Variant};
 use crate::search::{FoundCeiling, SupportedSizes};
 
-/// With more topologies, no defaults and no keys without an effect are sought. Loading the scenario would take too long.
-pub(super) const TOPOLOGY_COUNT_MAX: usize = 20;
+/// With more topologies, no defaults, fixes or keys without an effect are sought. Loading the scenario would take too long.
+pub(crate) const TOPOLOGY_COUNT_MAX: usize = 20;
 
 /// The answer whose basis is sought.
 #[derive(Clone, Copy)]

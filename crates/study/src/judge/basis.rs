@@ -1,6 +1,7 @@
 //! What an answer rests on: the ranges of its inputs, the defaults that decide it, and the absence of stalls.
 
-use super::{CollapseCause, Effect, Recovery, Support};
+use super::{CollapseCause, Effect, Fix, Recovery, Support};
+use crate::run::RunResult;
 
 /// An answer names this many defaults, and every further one with a large effect.
 const DEFAULT_COUNT: usize = 2;
@@ -24,6 +25,10 @@ pub struct Basis {
     pub recovery: Option<Recovery>,
     /// The reuse at the ceiling, after a run of a topology that shares outcomes.
     pub sharing: Option<Sharing>,
+    /// Runs at a tenth of the load, if work fails or queues grow in all others. They show what a request demands.
+    pub light_runs: Vec<RunResult>,
+    /// A change that mends a load that fails, or the gap between the arithmetic and the runs.
+    pub fix: Option<Fix>,
 }
 
 /// What sharing does at the simulated load that is nearest to the ceiling.

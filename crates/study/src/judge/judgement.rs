@@ -201,6 +201,11 @@ impl Judgement {
             && self.doubt.is_none_or(Doubt::is_of_scenario)
     }
 
+    /// Whether a backlog is done, and has no deadline by which to judge that.
+    pub(crate) fn only_lacks_deadline(&self) -> bool {
+        self.violations.is_empty() && self.exceeded().is_none() && self.doubt == Some(Doubt::NoDeadline)
+    }
+
     /// The first limit with this standing.
     pub fn first(&self, standing: Standing) -> Option<&LimitCheck> {
         self.checks.iter().find(|check| check.standing == standing)

@@ -6,6 +6,7 @@ pub(crate) mod basis;
 mod deadlock;
 pub(crate) mod demand;
 mod extrapolation;
+mod fix;
 pub(crate) mod judgement;
 mod long_quotas;
 pub(crate) mod outlook;
@@ -21,6 +22,7 @@ pub use basis::{
 pub use deadlock::{DeadlockedRuns, may_deadlock};
 pub use demand::{Trend, Usage};
 pub use extrapolation::Extrapolation;
+pub use fix::{Fix, FixOutcome};
 pub use judgement::{
     AfterFaults, BeyondMeasured, Caveat, CheckedLoad, Doubt, FaultAssumption, FaultImpact, FaultLoss,
     ForecastChecks, Judgement, LeaseEffect, LeaseFinding, LimitCheck, Need, NeedSubject, Outage, Reach,

@@ -77,6 +77,7 @@ impl Session<'_> {
                 &row.found,
                 &self.execution,
             )?;
+            self.study.examine_search((loaded, row.topology), searched, &mut row.found, &self.execution)?;
             let done_count = done.fetch_add(1, Ordering::Relaxed) + 1;
             self.watcher.on_stage(Stage::SearchDone { topology, done_count, count });
             Ok(row)

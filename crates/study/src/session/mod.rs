@@ -7,8 +7,10 @@
 mod context;
 mod explain;
 mod find;
+mod fixes;
 mod knobs;
 mod narrow;
+mod read_back;
 mod run;
 mod search;
 mod searched;
@@ -17,6 +19,7 @@ mod variable;
 pub use context::{Session, Stage, Watcher};
 pub use find::{FindRequest, FoundCeilings};
 pub use knobs::PricedKnob;
+pub use read_back::{LoneRequest, Omitted, ReadBack};
 pub use run::{RunSettings, Runs};
 pub use search::crossovers;
 pub use searched::{CeilingRow, CrossoverRow};

@@ -163,6 +163,9 @@ impl<'a> Session<'a> {
                 .keys_without_effect(&cells[0], &searched.follow_ups, &execution)
                 .map_err(StudyError::Search)?;
         }
+        self.study
+            .examine_grid(&cells[0], &mut searched.follow_ups, &execution)
+            .map_err(StudyError::Search)?;
         searched.decide_by_answers(&self.study.loaded, cells);
         Ok(searched)
     }

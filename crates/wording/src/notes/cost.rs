@@ -14,9 +14,19 @@ use crate::terms::Terms;
 const NAME_COUNT_MAX: usize = 3;
 
 pub(super) fn words(cost: &Cost, terms: &Terms) -> String {
+    sentences(cost, "Cost with", terms)
+}
+
+/// The text after the label `Cost`.
+pub(crate) fn row(cost: &Cost, terms: &Terms) -> String {
+    sentences(cost, "With", terms)
+}
+
+/// `lead` precedes the load of a cost per request.
+fn sentences(cost: &Cost, lead: &str, terms: &Terms) -> String {
     match cost {
         Cost::AtLoad { load, each, daily, expired, failed_ratio, .. } => {
-            at_load(&named(load, terms), *each, *daily, *expired, *failed_ratio)
+            at_load(&format!("{lead} {}", named(load, terms)), *each, *daily, *expired, *failed_ratio)
         }
         Cost::OfJob { agent_count, total, failing_count, .. } => {
             one_job::cost(*agent_count, *total, *failing_count, terms)
@@ -60,7 +70,7 @@ fn at_load(
     let failed = failed_ratio
         .map(|ratio| format!(" At this load, {} of the requests fail.", Notation::Percent.number(ratio, 2)));
     let [daily, expired, failed] = [daily, expired, failed].map(Option::unwrap_or_default);
-    format!("Cost with {load}: {} per request{daily}.{expired}{failed}", money(each))
+    format!("{load}: {} per request{daily}.{expired}{failed}", money(each))
 }
 
 /// Why a cost is unknown or incomplete, and what to set, as two clauses.

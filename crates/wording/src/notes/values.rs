@@ -7,9 +7,13 @@ use std::collections::BTreeMap;
 use ceiling_core::metrics::MetricKey;
 use ceiling_numbers::rounded;
 use ceiling_scenario::internal::Ignored;
-use ceiling_study::answer::{Cost, Gap, Lead, LoadTest, Narrowing, Note, Place};
+use ceiling_study::answer::{Cost, Gap, Lead, LoadTest, Narrowing, Note, Place, Why};
 use ceiling_study::judge::{Caveat, FaultImpact, LeaseFinding, Shed, ShedCause, Tally};
 use serde::Serialize;
+
+use crate::flags::flags;
+use crate::phrases;
+use crate::why::cause;
 
 /// The significant digits of a number that is not whole.
 const DIGIT_COUNT: usize = 4;
@@ -37,6 +41,15 @@ pub(crate) fn values(note: &Note) -> Values {
     let entries = match note {
         Note::Caveat { caveat, place, .. } => of_caveat(caveat, place),
         Note::Gap { gap, .. } => of_gap(gap),
+        Note::Why { why, .. } => of_why(why),
+        Note::Fix { fix, load: own, .. } => {
+            vec![load(own.value), name("flags", Some(&flags(&fix.settings, fix.agent_count)))]
+        }
+        Note::Groups { load: own, rows, .. } => vec![
+            load(own.value),
+            number("worst_failed_ratio", rows.iter().map(|row| row.failed_ratio).reduce(f64::max)),
+            number("worst_p95_latency_s", rows.iter().filter_map(|row| row.p95_s).reduce(f64::max)),
+        ],
         Note::Cost { cost, .. } => of_cost(cost),
         _ => of_failure(note)
             .or_else(|| of_result(note))
@@ -45,6 +58,16 @@ pub(crate) fn values(note: &Note) -> Values {
             .unwrap_or_default(),
     };
     entries.into_iter().collect()
+}
+
+fn of_why(why: &Why) -> Vec<Entry> {
+    let resource = why.sum.demand().map(|demand| phrases::resource(&demand.resource));
+    vec![
+        name("resource", resource.as_deref()),
+        number("gap_factor", why.discrepancy.map(|gap| gap.factor).filter(|factor| factor.is_finite())),
+        name("cause", why.cause.as_ref().map(cause::name).or(why.discrepancy.map(|_| "unknown"))),
+        name("key", why.key.as_deref()),
+    ]
 }
 
 fn of_caveat(caveat: &Caveat, place: &Place) -> Vec<Entry> {

@@ -6,14 +6,13 @@ use ceiling_study::judge::{Doubt, Support};
 
 use super::{cause, words};
 use crate::ceiling_value::CeilingValue;
-use crate::faults;
 use crate::loads::{self, load_is};
 use crate::notation::Notation;
 use crate::notes::placed;
 use crate::phrases::{doubt, limit_label};
 use crate::reasons::reason;
-use crate::recovery::in_brief;
 use crate::terms::Terms;
+use crate::{faults, groups};
 
 pub(super) fn sentence(remark: &Remark, terms: &Terms) -> String {
     match remark {
@@ -84,7 +83,7 @@ pub(super) fn sentence(remark: &Remark, terms: &Terms) -> String {
             format!("That violates \"{}\".", limit.text)
         }
         Remark::Objection { limit, .. } => format!("\"{}\" is undecided; add replicates.", limit.text),
-        Remark::Recovery { recovery, .. } => in_brief(recovery).to_owned(),
+        Remark::GroupLoss { part, ratio, load, .. } => groups::loss(part, *ratio, load, terms),
     }
 }
 

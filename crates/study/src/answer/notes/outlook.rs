@@ -1,14 +1,18 @@
 //! The notes on what comes next: the next limit, and the resources without a limit.
 
+use ceiling_core::metrics::MetricKey;
 use ceiling_scenario::Model;
 
 use crate::answer::observed::Question;
-use crate::answer::{Answer, NamedLoad, Note, Observed};
-use crate::judge::{NextLimit, Unlimited};
+use crate::answer::why::focus::Focus;
+use crate::answer::{Answer, Demand, NamedLoad, Note, Observed};
+use crate::judge::{Grounds, NextLimit, Unlimited, allowed_utilization};
 
 /// An answer names the next limit if it lies within this multiple of the throughput.
 const NEXT_FACTOR_MAX: f64 = 30.0;
 
+/// A next limit has a sum if that comes within this fraction of it.
+const SUM_ERROR_RATIO_MAX: f64 = 0.03;
 /// An answer names the needs of the agents and of a local model from this many cores upward.
 const CORE_COUNT_MIN: f64 = 1.0;
 
@@ -18,8 +22,25 @@ pub(super) fn notes(observed: &Observed<'_>) -> Vec<Note> {
     let answer = &observed.answer;
     let plateau =
         answer.outlook.as_ref().and_then(|one| one.plateau).filter(|_| scenario.workload.backlog.is_none());
-    let next = next_limit(scenario, answer).map(|next| Note::NextLimit { next });
+    let next = next_limit(scenario, answer).filter(|next| !gets_overflow(observed, next));
+    let next = next.map(|next| Note::NextLimit { sum: sum_of(observed, &next), next });
     Vec::from_iter(plateau.map(|plateau| Note::Plateau { plateau }).or(next))
+}
+
+/// Whether a model may get the calls that a saturated one rejects. Their number does not follow the load.
+fn gets_overflow(observed: &Observed<'_>, next: &NextLimit) -> bool {
+    let Some(runs) = Focus::of(observed).map(|focus| focus.measured) else { return false };
+    let has_spare_models = !observed.loaded.file.route.is_empty() || runs.mean(MetricKey::Fallbacks) > 0.0;
+    next.resource.id.server().is_some() && has_spare_models && runs.has_saturated_model()
+}
+
+/// The demand on a next limit, and its allowed utilization. Work that changes with the load has no such sum.
+fn sum_of(observed: &Observed<'_>, next: &NextLimit) -> Option<(Box<Demand>, f64)> {
+    let demand =
+        Demand::all(&Focus::of(observed)?).into_iter().find(|one| one.resource.id == next.resource.id)?;
+    let level = allowed_utilization(observed.scenario(), &next.resource);
+    let is_same = (level * demand.capacity_hz() / next.throughput_hz - 1.0).abs() <= SUM_ERROR_RATIO_MAX;
+    (is_same && next.grounds != Grounds::LowerBound).then(|| (Box::new(demand), level))
 }
 
 /// The next limit that an answer names. A backlog has no rate to project, and a plateau reaches no further limit.

@@ -21,18 +21,9 @@ pub(super) fn notes(observed: &Observed<'_>) -> Vec<Note> {
 }
 
 impl Observed<'_> {
-    /// Whether the result of the test needs its whole sentence.
-    pub(in crate::answer) fn asks_for_recovery(&self) -> bool {
-        let recovers =
-            self.answer.basis.recovery.as_ref().is_some_and(|one| one.support() == Support::Supported);
+    /// Whether the user has asked for the test.
+    fn asks_for_recovery(&self) -> bool {
         self.scenario().recovery.is_some()
-            || match &self.question {
-                Question::Counts(_) => false,
-                // Three words would seem to be about the projected load, which no run has tested.
-                Question::Ceiling { .. } => {
-                    recovers && self.found().is_some_and(|one| one.projected_from().is_some())
-                }
-                Question::Target(target) => target.is_recovery_required,
-            }
+            || matches!(&self.question, Question::Target(target) if target.is_recovery_required)
     }
 }

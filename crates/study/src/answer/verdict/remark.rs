@@ -8,8 +8,8 @@ use super::Verdict;
 use super::cause::Cause;
 use super::facts::{Amount, JudgedLoad};
 use crate::answer::notes::caveats::placed;
-use crate::answer::{Load, Observed, Place};
-use crate::judge::{Caveat, FaultLoss, Judgement, Recovery, Support};
+use crate::answer::{Load, Observed, Place, WorkPart};
+use crate::judge::{Caveat, FaultLoss, Judgement, Support};
 use crate::run::RunResult;
 use crate::search::Criterion;
 
@@ -80,9 +80,9 @@ pub enum Remark {
     /// A requirement on wrong answers is violated or undecided. No number of agents would mend that.
     #[non_exhaustive]
     Objection { limit: Limit, support: Support },
-    /// The load does not collapse in a test of recovery that nobody has asked for.
+    /// A kind or a phase loses this fraction of its requests at a load.
     #[non_exhaustive]
-    Recovery { recovery: Box<Recovery> },
+    GroupLoss { part: WorkPart, ratio: f64, load: Load },
 }
 
 /// What a search says about the scenario's only load.
@@ -135,11 +135,4 @@ pub(super) fn of_loss(observed: &Observed<'_>) -> Option<Remark> {
         Caveat::Faults(impact) => Some(Remark::Loss { loss: impact.loss?, place }),
         _ => None,
     })
-}
-
-/// The result of a test of recovery, if a few words suffice. The verdict of a grid may be about another load or a cost.
-pub(super) fn of_recovery(observed: &Observed<'_>) -> Option<Remark> {
-    let recovery = observed.answer.basis.recovery.as_ref().filter(|_| observed.counts().is_none())?;
-    (recovery.is_suspected && recovery.collapse().is_none() && !observed.asks_for_recovery())
-        .then(|| Remark::Recovery { recovery: Box::new(recovery.clone()) })
 }

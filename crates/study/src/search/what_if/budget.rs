@@ -26,6 +26,10 @@ pub enum Part {
     LargerTeam,
     /// All runs that confirm a next limit.
     NextLimit,
+    /// One run of a change that may fix a load, or one at a tenth of that load.
+    Fix,
+    /// The run in which `check` measures a request alone.
+    ReadBack,
     /// The search at one corner of the inputs' ranges.
     RangeEnd,
     /// The search with one variation of a parameter, in `explain`.
@@ -100,6 +104,8 @@ impl Part {
             Part::SmallNarrowing => (40.0, 1e6, 4e6),
             Part::LargerTeam => (0.5, 2e6, ANY),
             Part::NextLimit => (0.08, 1.5e6, ANY),
+            Part::Fix => (0.25, 3e6, ANY),
+            Part::ReadBack => (0.0, 300e3, ANY),
             Part::RangeEnd => (2.0, 4e6, ANY),
             Part::Sensitivity => (6.0, 0.0, ANY),
             Part::Screening => (1.0 / 300.0, 10e3, ANY),

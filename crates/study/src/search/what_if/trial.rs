@@ -66,6 +66,26 @@ impl Variant<'_> {
         }
         Ok(last)
     }
+
+    /// Runs the replicates of `effort`, but stops at a clear verdict. Returns `None` if the variant is invalid.
+    pub(crate) fn run_as_written(
+        &self,
+        effort: &Effort,
+    ) -> Result<Option<(VariantRuns, Judgement)>, ExperimentError> {
+        let all_count = effort.replicates.end;
+        for count in REPLICATE_COUNTS.into_iter().filter(|count| *count < all_count).chain([all_count]) {
+            let Some(done) = self.run(&Effort { replicates: 0..count, ..effort.clone() })? else { break };
+            let judgement = judge(done.sample());
+            // Whether rare failures exceed their tolerance shows only in all replicates.
+            let is_calm = done.runs.iter().all(|run| run.summary.counts.lost == 0)
+                && done.scenario.ceiling.is_of_busy_shares();
+            let is_decided = is_clear(&done, &judgement) && (is_calm || !judgement.holds_in_simulation());
+            if count == all_count || is_decided || !judgement.violations.is_empty() {
+                return Ok(Some((done, judgement)));
+            }
+        }
+        Ok(None)
+    }
 }
 
 fn is_clear(done: &VariantRuns, judgement: &Judgement) -> bool {

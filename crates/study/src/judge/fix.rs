@@ -1,0 +1,31 @@
+//! A change that runs have shown to work.
+
+use ceiling_scenario::internal::Settings;
+
+use super::LimitCheck;
+
+/// The flags of a change, and what its runs have shown.
+#[derive(Clone, Debug)]
+pub struct Fix {
+    /// The overrides, in the syntax of `--set`.
+    pub settings: Settings,
+    /// The agent count, if the change sets it.
+    pub agent_count: Option<u32>,
+    /// The load of the runs, on the axis of the answer.
+    pub load: f64,
+    /// What they have shown.
+    pub outcome: FixOutcome,
+}
+
+/// What a [`Fix`] achieves.
+#[derive(Clone, Debug)]
+pub enum FixOutcome {
+    /// All requirements hold. This is the check of the one that failed without the change.
+    Holds(Option<Box<LimitCheck>>),
+    /// The requests per second that complete.
+    Throughput(f64),
+    /// The utilization of the bottleneck.
+    Utilization(f64),
+    /// The seconds until the backlog is done.
+    Done(f64),
+}

@@ -1,0 +1,318 @@
+//! Words what `ceiling check` has understood, as rows and as JSON. A short run gives only two digits.
+
+use ceiling_core::internal::{ResourceId, SizeUnit, StatedLoad};
+use ceiling_model::swarm::Assignment;
+use ceiling_model::workload::ArrivalPlan;
+use ceiling_numbers::{RateUnit, counted, rough_percent, rounded};
+use ceiling_scenario::Model;
+use ceiling_study::answer::{Calls, Demand};
+use ceiling_study::session::{LoneRequest, Omitted, ReadBack};
+use serde::Serialize;
+
+use crate::phrases::{integer, sentence_case};
+use crate::rows::{OF_CHECKS, labeled};
+use crate::terms::Terms;
+use crate::why::DemandRecord;
+use crate::why::quantities::{number, precise, rough, size, time, time_with};
+
+/// The row `Uses` has this many limits, the tightest ones.
+const LIMIT_COUNT_MAX: usize = 6;
+/// It omits CPUs below this utilization.
+const CPU_RATIO_MIN: f64 = 0.001;
+/// A smaller sample may be off by over a tenth.
+const SAMPLE_COUNT_MIN: f64 = 200.0;
+
+/// A [`ReadBack`] in JSON.
+#[derive(Debug, Serialize)]
+pub struct ReadBackRecord {
+    topology: String,
+    load: LoadRecord,
+    request: Option<RequestRecord>,
+    uses: Vec<UseRecord>,
+    omitted: Vec<&'static str>,
+}
+
+#[derive(Debug, Serialize)]
+struct LoadRecord {
+    text: String,
+    agents: Option<u32>,
+    rate_hz: Option<f64>,
+    clients: Option<f64>,
+    jobs: Option<u32>,
+    waits_for_busy_agents: bool,
+}
+
+#[derive(Debug, Serialize)]
+struct RequestRecord {
+    sample_count: u64,
+    latency_s: Option<f64>,
+    subagents: f64,
+    tool_calls: f64,
+    models: Vec<CallsRecord>,
+    failed_attempts: f64,
+    cost: Option<f64>,
+    failed_ratio: f64,
+}
+
+#[derive(Debug, Serialize)]
+struct CallsRecord {
+    name: String,
+    calls: Option<f64>,
+    input_tokens: f64,
+    output_tokens: f64,
+}
+
+#[derive(Debug, Serialize)]
+struct UseRecord {
+    #[serde(flatten)]
+    demand: DemandRecord,
+    utilization: Option<f64>,
+}
+
+/// The rows for `all` topologies of a scenario. A row that they share stands once.
+pub fn rows(scenario: &Model, all: &[ReadBack]) -> String {
+    let terms = &Terms::of(scenario);
+    let texts: Vec<[String; 4]> = all
+        .iter()
+        .map(|one| [load(scenario, one, terms), request(one, terms), uses(one, terms), omitted(one)])
+        .collect();
+    let mut result = String::new();
+    for (index, label) in OF_CHECKS.into_iter().enumerate() {
+        let is_shared = texts.iter().all(|own| own[index] == texts[0][index]);
+        let own = all.iter().zip(&texts).filter(|(_, own)| !own[index].is_empty());
+        let named: String = own
+            .map(|(one, own)| format!("In `{}`: {}\n", one.topology, own[index].replace('\n', " ")))
+            .collect();
+        result += &labeled(label, if is_shared { &texts[0][index] } else { &named });
+    }
+    if all.len() < scenario.topologies.len() {
+        result += &format!("  This describes the first {} topologies.\n", all.len());
+    }
+    result
+}
+
+fn load(scenario: &Model, read: &ReadBack, terms: &Terms) -> String {
+    let workload = &scenario.workload;
+    let work = terms.work();
+    let listed = match scenario.agent_counts.len() {
+        ..=1 => String::new(),
+        count => format!(" (one of {count} counts)"),
+    };
+    let agents = read.agent_count.map(|count| format!(", for {}{listed}", counted(count, "agent")));
+    let agents = agents.unwrap_or_default();
+    let mut sentences = vec![match read.load {
+        StatedLoad::Rate { peak_hz } => {
+            let shape = match &workload.arrivals {
+                ArrivalPlan::Bursts { count, every } => {
+                    format!(", in bursts of {} every {}", integer(*count), time(every.as_s()))
+                }
+                ArrivalPlan::Trace(_) => " on average in the log".to_owned(),
+                _ => workload
+                    .phases
+                    .peak()
+                    .map(|(phase, _)| format!(" in the peak phase `{}`", phase.name))
+                    .unwrap_or_default(),
+            };
+            format!("{}{shape}{agents}", rate(peak_hz, 3, work))
+        }
+        StatedLoad::Clients { count, think_s } => {
+            let has_own_agents = read.agent_count.is_none_or(|own| f64::from(own) == count);
+            let clients = if has_own_agents {
+                counted(count, terms.noun()) + &listed
+            } else {
+                counted(count, "client") + &agents
+            };
+            let pause = if think_s > 0.0 {
+                format!("after a pause of {}", time(think_s))
+            } else {
+                "without a pause".to_owned()
+            };
+            let rate = read
+                .request
+                .as_ref()
+                .and_then(|one| one.rate_hz)
+                .map(|hz| format!(": {} if none waits", rate(hz, 2, work)));
+            let each = if count == 1.0 { "It" } else { "Each" };
+            format!("{clients}. {each} starts its next {work} {pause}{}", rate.unwrap_or_default())
+        }
+        StatedLoad::Jobs { count } => format!("{} at once{agents}", counted(count, "job")),
+    }];
+    if let Some(backlog) = workload.backlog {
+        sentences.extend(
+            (!scenario.is_one_job())
+                .then(|| format!("A backlog of {} waits at the start", counted(backlog.job_count, "job"))),
+        );
+        sentences
+            .extend(backlog.deadline.map(|deadline| format!("The deadline is {}", time(deadline.as_s()))));
+    }
+    sentences.extend(
+        scenario.asks_for_count().then(|| format!("A run searches for the number of {}s", terms.noun())),
+    );
+    sentences.extend(read.early_binding.map(|rule| {
+        let agent =
+            if rule == Assignment::Fixed { "a random agent" } else { "an agent that is chosen in advance" };
+        format!(
+            "Each {} waits for {agent}, even if others are idle",
+            if workload.blueprint.is_a_task_alone() { work } else { "step" }
+        )
+    }));
+    sentences.join(". ") + "."
+}
+
+fn request(read: &ReadBack, terms: &Terms) -> String {
+    let Some(request) = &read.request else {
+        return format!("No {} has ended in a short run. `ceiling run` shows why.", terms.work());
+    };
+    let some = |count: f64, noun| (count > 0.0).then(|| counted(rounded(count, 2), noun));
+    let parts: Vec<String> =
+        [some(request.subagent_count, "subagent"), some(request.tool_call_count, "tool call")]
+            .into_iter()
+            .flatten()
+            .collect();
+    let with = if parts.is_empty() { String::new() } else { format!(", with {}", parts.join(" and ")) };
+    let mut first = match request.latency_s {
+        0.0 => "Alone, none completes.".to_owned(),
+        time_s => format!("Alone, about {}{with}.", time_with(time_s, 2)),
+    };
+    first.extend(request.cost.map(|cost| format!(" It costs {}.", rough(cost))));
+    if request.failed_attempt_count > 0.0 {
+        let count = rough(request.failed_attempt_count);
+        first +=
+            &format!(" On average, {count} failed attempts add {}.", time_with(request.failed_attempts_s, 2));
+    }
+    if request.failed_ratio >= 0.005 {
+        first += &format!(" {} fail.", rough_percent(request.failed_ratio));
+    }
+    if request.sample_count < SAMPLE_COUNT_MIN {
+        first += &format!(" The sample has only {}.", number(request.sample_count));
+    }
+    [first].into_iter().chain(request.calls.iter().map(calls)).collect::<Vec<_>>().join("\n")
+}
+
+fn calls(Calls { model, count, input_tokens, output_tokens, .. }: &Calls) -> String {
+    let tokens = (input_tokens + output_tokens > 0.0)
+        .then(|| format!("{} input and {} output tokens", rough(*input_tokens), rough(*output_tokens)));
+    let parts: Vec<String> =
+        count.map(|count| counted(rounded(count, 2), "call")).into_iter().chain(tokens).collect();
+    format!("`{model}`: {}.", if parts.is_empty() { "no tokens".to_owned() } else { parts.join(", with ") })
+}
+
+fn uses(read: &ReadBack, terms: &Terms) -> String {
+    let Some(request) = &read.request else { return String::new() };
+    let of_limit = |demand: &Demand| {
+        let used = match (request.rate_hz, read.load) {
+            (_, StatedLoad::Jobs { count }) => format!(
+                "all jobs take at least {} with {}",
+                time_with((count / demand.capacity_hz()).max(request.latency_s), 2),
+                size(demand.size)
+            ),
+            (rate_hz, _) => {
+                let ratio = utilization(demand, rate_hz?);
+                let percent =
+                    if ratio < 1.0 { rough(100.0 * ratio) } else { integer((100.0 * ratio).round()) };
+                format!("{} of {}, or {percent} %", rough(ratio * demand.size.count), size(demand.size))
+            }
+        };
+        let name = terms.resource(&demand.resource);
+        Some(format!(
+            "{}: {used}.",
+            if matches!(demand.resource.id, ResourceId::Pool { .. }) {
+                format!("`{name}`")
+            } else {
+                sentence_case(&name)
+            }
+        ))
+    };
+    let matters = |demand: &&Demand| {
+        demand.size.unit != SizeUnit::Cores
+            || request.rate_hz.is_none_or(|hz| hz / demand.capacity_hz() >= CPU_RATIO_MIN)
+    };
+    request
+        .demands
+        .iter()
+        .filter(matters)
+        .take(LIMIT_COUNT_MAX)
+        .filter_map(of_limit)
+        .collect::<Vec<_>>()
+        .join("\n")
+}
+
+fn omitted(read: &ReadBack) -> String {
+    let parts: Vec<&str> = read.omitted.iter().map(|part| names(*part).1).collect();
+    if parts.is_empty() { String::new() } else { format!("These numbers leave out {}.", parts.join("; ")) }
+}
+
+/// The name in JSON, and the words.
+fn names(part: Omitted) -> (&'static str, &'static str) {
+    match part {
+        Omitted::Faults => ("faults", "faults, and what a fallback takes over"),
+        Omitted::Duplicates => ("duplicates", "jobs that several agents do"),
+        Omitted::Reuse => ("reuse", "reuse"),
+        Omitted::SharedPrompts => ("shared_prompts", "cache hits on the `shared_prompt` of other requests"),
+        Omitted::Posts => ("posts", "the posts of other requests"),
+        Omitted::Heartbeats => ("heartbeats", "CPU time, because heartbeats or polls add to it"),
+        Omitted::CpuOfLargeSwarm => ("cpu", "CPU time, because only a run simulates so many agents"),
+        Omitted::SelfHosted => ("self_hosted", "the limits of self-hosted models"),
+        Omitted::SpentQuota => ("spent_quota", "quotas that are never restored"),
+    }
+}
+
+fn utilization(demand: &Demand, peak_hz: f64) -> f64 {
+    demand.peak_ratio * peak_hz / demand.capacity_hz()
+}
+
+fn rate(rate_hz: f64, digit_count: usize, work: &str) -> String {
+    let unit = RateUnit::fitting(rate_hz);
+    counted(rounded(rate_hz * unit.seconds(), digit_count), work) + unit.symbol()
+}
+
+impl ReadBackRecord {
+    /// The record of one topology of `scenario`.
+    pub fn of(scenario: &Model, read: &ReadBack) -> ReadBackRecord {
+        let (stated_hz, clients) = match read.load {
+            StatedLoad::Rate { peak_hz } => (Some(peak_hz), None),
+            StatedLoad::Clients { count, .. } => (None, Some(count)),
+            StatedLoad::Jobs { .. } => (None, None),
+        };
+        let rate_hz = stated_hz.or(read.request.as_ref().and_then(|request| request.rate_hz));
+        let of_demand = |demand: &Demand| UseRecord {
+            demand: DemandRecord::of(demand),
+            utilization: rate_hz.map(|hz| precise(utilization(demand, hz))),
+        };
+        ReadBackRecord {
+            topology: read.topology.clone(),
+            load: LoadRecord {
+                text: load(scenario, read, &Terms::of(scenario)),
+                agents: read.agent_count,
+                rate_hz,
+                clients,
+                jobs: scenario.workload.backlog.map(|backlog| backlog.job_count),
+                waits_for_busy_agents: read.early_binding.is_some(),
+            },
+            request: read.request.as_ref().map(RequestRecord::of),
+            uses: read.request.iter().flat_map(|request| &request.demands).map(of_demand).collect(),
+            omitted: read.omitted.iter().map(|part| names(*part).0).collect(),
+        }
+    }
+}
+
+impl RequestRecord {
+    fn of(request: &LoneRequest) -> RequestRecord {
+        let of_model = |one: &Calls| CallsRecord {
+            name: one.model.clone(),
+            calls: one.count,
+            input_tokens: one.input_tokens,
+            output_tokens: one.output_tokens,
+        };
+        RequestRecord {
+            sample_count: request.sample_count as u64,
+            latency_s: Some(request.latency_s).filter(|time_s| *time_s > 0.0),
+            subagents: request.subagent_count,
+            tool_calls: request.tool_call_count,
+            models: request.calls.iter().map(of_model).collect(),
+            failed_attempts: request.failed_attempt_count,
+            cost: request.cost,
+            failed_ratio: request.failed_ratio,
+        }
+    }
+}

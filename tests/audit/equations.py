@@ -1,0 +1,39 @@
+"""Multiplies out the equations that an answer prints."""
+
+from __future__ import annotations
+
+import re
+
+TOLERANCE = 0.03
+SECONDS = {"µs": 1e-6, "ms": 1e-3, "s": 1, "min": 60, "h": 3600, "day": 86400, "d": 86400}
+TIME = "(?:" + "|".join(SECONDS) + r")\b"
+NUMBER = r"\d(?:[\d,]*\d)?(?:\.\d+)?"
+QUANTITY = rf"({NUMBER})(?: (%)| per ({NUMBER}) ({TIME})| [a-z]*/({TIME})| ({TIME})| [a-z]+)?"
+TIMES = "\N{MULTIPLICATION SIGN}"
+EQUATION = re.compile(rf"{QUANTITY}(?: [{TIMES}÷] {QUANTITY})+(?: = {QUANTITY})+")
+
+
+def equations(text: str) -> list[str]:
+    return [match[0] for match in EQUATION.finditer(" ".join(text.split()))]
+
+
+def false_equations(text: str) -> list[str]:
+    """The equations whose sides differ. The whole text is one if it has an operator outside any equation."""
+    text = " ".join(text.split())
+    unread = [text] if re.search(f"[{TIMES}÷]", EQUATION.sub("", text)) else []
+    return unread + [equation for equation in equations(text) if not _holds(equation)]
+
+
+def _holds(equation: str) -> bool:
+    left, *results = map(_product, equation.split(" = "))
+    return all(abs(left - result) <= TOLERANCE * result for result in results)
+
+
+def _product(side: str) -> float:
+    """The value in seconds and plain numbers."""
+    product = 1.0
+    for divides, number, percent, count, period, rate, time in re.findall(rf"(÷ )?{QUANTITY}", side):
+        value = float(number.replace(",", "")) * SECONDS.get(time, 1) / (100 if percent else 1)
+        value /= SECONDS.get(rate or period, 1) * float(count.replace(",", "") or 1)
+        product *= 1 / value if divides else value
+    return product
