@@ -9,10 +9,12 @@ import math
 import random
 from collections.abc import Callable
 from dataclasses import dataclass
-from typing import Any
+from typing import Any, TypeVar
 
 Table = dict[str, Any]
+Value = TypeVar("Value")
 REQUESTS = 2500
+DISTRACTOR_CHANCE = 0.5
 
 
 @dataclass(frozen=True)
@@ -42,7 +44,7 @@ def _seconds(time: float) -> str:
 class _Draft:
     """A healthy system, into which a cause can be planted."""
 
-    def __init__(self, seed: int, planted: bool) -> None:
+    def __init__(self, seed: int, *, planted: bool) -> None:
         self.rng = rng = random.Random(seed)
         self.planted = planted
         self.command = rng.choice(["run", "find"])
@@ -56,7 +58,9 @@ class _Draft:
         self.keys: Table = {"seed": seed, "replicates": 3, "ceiling.precision": "5 %"}
         self.model: Table = {"name": rng.choice(["large", "small", "chat", "coder", "reasoner"])}
         self.models = [self.model]
-        self.pool, self.spare = rng.sample(["sandbox", "browser", "connections", "repo", "index", "workspace"], 2)
+        self.pool, self.spare = rng.sample(
+            ["sandbox", "browser", "connections", "repo", "index", "workspace"], 2
+        )
         self.resources: list[Table] = []
         self.topology: Table = {}
         strategy = rng.choice(["hub", "work_queue", "independent", "event_spine"])
@@ -64,7 +68,7 @@ class _Draft:
         if strategy == "independent":
             self.topology["assignment"] = "any_idle"
 
-    def either(self, faulty: Any, healthy: Any) -> Any:
+    def either(self, faulty: Value, healthy: Value) -> Value:
         """Choose the value for the planted system or for its control."""
         return faulty if self.planted else healthy
 
@@ -142,9 +146,11 @@ class _Draft:
     def finish(self, cause: str) -> Planted:
         """Add harmless limits, and write the scenario."""
         rng = random.Random(f"distractors {self.keys['seed']}")
-        if rng.random() < 0.5:
-            self.model.setdefault("requests_per_minute", math.ceil(self.rate * self.calls * 60 * rng.uniform(25, 50)))
-        if rng.random() < 0.5 and not self.files:
+        if rng.random() < DISTRACTOR_CHANCE:
+            self.model.setdefault(
+                "requests_per_minute", math.ceil(self.rate * self.calls * 60 * rng.uniform(25, 50))
+            )
+        if rng.random() < DISTRACTOR_CHANCE and not self.files:
             self.resources.append({"name": self.spare, "units": rng.randint(20, 60)})
             brief = f"{rng.randint(5, 30)} ms"
             if "body" in self.keys:
@@ -159,36 +165,42 @@ class _Draft:
         return Planted(cause, text, self.files, self.command, self.culprit)
 
 
-def _random_assignment(d: _Draft, form: int) -> None:
+def _random_assignment(d: _Draft, form: str) -> None:
     """Work waits for an agent drawn at random while others are idle."""
-    if form == 0:
+    if form == "peers":
         d.coordinate("peer", d.either({}, {"forwards": 50}))
-    elif form == 1:
-        d.coordinate("independent", **d.either({}, {"assignment": "any_idle"}))
+    elif form == "independent":
+        d.coordinate("independent", None, **d.either({}, {"assignment": "any_idle"}))
     else:
         d.coordinate(d.rng.choice(["hub", "hub", "independent"]), assignment=d.either("fixed", "any_idle"))
-    d.limit("agents", *(["steps"] if form >= 2 else []))
-    if form == 3:
+    d.limit("agents", *(["steps"] if form in ("steps", "fan-out") else []))
+    if form == "fan-out":
         d.keys["workload.workflow.step"][1].update(count=2, solve=d.lasting(0.4))
     d.open(d.size * d.rng.uniform(0.58, 0.7))
     statistic, factor = d.rng.choice([("mean", 1.25), ("p95", 2.3)])
-    d.require(statistic, factor * (0.75 if form == 3 else 1))
+    d.require(statistic, factor * (0.75 if form == "fan-out" else 1))
 
 
-def _retries(d: _Draft, form: int) -> None:
-    """Calls fail or hang, and their further attempts use up a limit."""
+def _retries(d: _Draft, form: str) -> None:
+    """Let calls fail or hang, so that their further attempts use up a limit."""
     d.culprit = d.model["name"]
     d.model["retry"] = {"wait": _seconds(d.time * 0.01), "factor": 1}
     busy = d.size * d.rng.uniform(0.62, 0.7)
-    if form == 0:
+    if form == "quota":
         d.work()
         d.model["requests_per_minute"] = round(d.size / d.time * d.calls * 60)
         d.open(busy)
     else:
-        kind = d.rng.choice(["model", "model", "agents"]) if form == 1 else "agents" if form == 2 else "pool"
+        kind = (
+            d.rng.choice(["model", "model", "agents"])
+            if form == "failures"
+            else "agents"
+            if form == "hangs"
+            else "pool"
+        )
         d.limit(kind)
         (d.open if kind == "agents" else d.load)(busy)
-    if form < 2:
+    if form in ("quota", "failures"):
         d.model["failures"] = d.either(d.rng.uniform(0.36, 0.46), 0)
     else:
         hangs = d.rng.uniform(0.05, 0.12)
@@ -196,36 +208,41 @@ def _retries(d: _Draft, form: int) -> None:
         d.model["timeout"] = _seconds(round(d.time / d.calls * d.rng.uniform(0.6, 0.8) / hangs))
 
 
-def _short_lease(d: _Draft, form: int) -> None:
+def _short_lease(d: _Draft, form: str) -> None:
     """Claims expire while their jobs still run, so other agents repeat the jobs."""
     lease = d.time * d.rng.uniform(0.6, 0.8)
-    d.limit("agents", *(["steps"] if form == 1 else ["plain"] if form == 2 else ["plain", "body"]))
+    d.limit(
+        "agents", *(["steps"] if form == "steps" else ["plain"] if form == "kinds" else ["plain", "body"])
+    )
     d.open(d.size * d.rng.uniform(0.58, 0.7))
-    if form == 1:
+    if form == "steps":
         lease *= 0.7
-    elif form == 2:
+    elif form == "kinds":
         lease *= 2
         d.keys["workload.kind"] = [
             {"name": "question", "share": 4, "solve": d.lasting(0.5)},
             {"name": "report", "share": 1, "solve": d.lasting(3)},
         ]
-    elif form == 3:
+    elif form == "model":
         d.model["concurrency"] = d.size
         d.keys["agents"] = [2 * d.size]
         d.command = "run"
     d.coordinate("work_queue", {"lease": _seconds(d.either(lease, 50 * d.time))})
 
 
-def _held_lock(d: _Draft, form: int) -> None:
+def _held_lock(d: _Draft, form: str) -> None:
     """Agents are plentiful, but they take turns at a lock that is held during slow work."""
     d.culprit = d.pool
     d.resources.append({"name": d.pool, **d.either({}, {"units": 100})})
     share = d.rng.uniform(0.12, 0.3)
-    if form == 0:
-        d.keys["workload.task"] = {"solve": d.lasting(1 - share), "holds_for": {d.pool: _seconds(d.time * share)}}
-    elif form == 1:
+    if form == "task":
+        d.keys["workload.task"] = {
+            "solve": d.lasting(1 - share),
+            "holds_for": {d.pool: _seconds(d.time * share)},
+        }
+    elif form == "body":
         d.body(d.call(1 - share), {**d.call(share), "holds": [d.pool]})
-    elif form == 2:
+    elif form == "steps":
         d.keys["workload.workflow.step"] = [
             {"name": "draft", "solve": d.lasting(1 - share)},
             {"name": "merge", "after": ["draft"], "solve": d.lasting(share), "holds": [d.pool]},
@@ -240,10 +257,14 @@ def _held_lock(d: _Draft, form: int) -> None:
         d.keys.setdefault("agents", [math.ceil(busy * 1.8)])
 
 
-def _burst(d: _Draft, form: int) -> None:
-    """The mean load fits, but requests come together."""
-    kind = d.rng.choice(["agents", "pool", "model"]) if form in (1, 2) or d.command == "run" else "agents"
-    d.limit(kind, *(["plain"] if form == 3 else []))
+def _burst(d: _Draft, form: str) -> None:
+    """Let requests come together, although the mean load fits."""
+    kind = (
+        d.rng.choice(["agents", "pool", "model"])
+        if form in ("phase", "gamma") or d.command == "run"
+        else "agents"
+    )
+    d.limit(kind, *(["plain"] if form == "log" else []))
     d.open(d.size * d.rng.uniform(0.4, 0.55))
     d.require("p95", d.rng.uniform(2.2, 2.5))
     if not d.planted:
@@ -251,16 +272,16 @@ def _burst(d: _Draft, form: int) -> None:
     count = d.size * d.rng.randint(5, 8)
     cycle = round(count / d.rate)
     rate = d.keys.pop("workload.arrivals.poisson.rate")
-    if form == 0:
+    if form == "periodic":
         d.keys["workload.arrivals.bursts"] = {"count": count, "every": _seconds(cycle)}
-    elif form == 1:
+    elif form == "phase":
         d.keys["workload.arrivals.poisson.rate"] = f"{d.rate * 30:.2f} /min"
         d.keys["workload.phase"] = [
             {"duration": _seconds(cycle * 2.7), "load": 1},
             {"duration": _seconds(cycle * 0.3), "load": 11},
         ]
         d.keys.update(warm_up="0 s", duration=_seconds(cycle * 12))
-    elif form == 2:
+    elif form == "gamma":
         d.keys["workload.arrivals.gamma"] = {"rate": rate, "cv": round(math.sqrt(d.size) * 1.6, 1)}
     else:
         span = REQUESTS / d.rate
@@ -274,9 +295,9 @@ def _burst(d: _Draft, form: int) -> None:
         del d.keys["duration"], d.keys["warm_up"], d.keys["workload.task"]["solve"]
 
 
-def _hot_shard(d: _Draft, form: int) -> None:
+def _hot_shard(d: _Draft, form: str) -> None:
     """One of several equal servers gets far more than its share."""
-    if form == 3:
+    if form == "route":
         names = d.rng.sample(["east", "west", "north", "south"], d.rng.randint(3, 4))
         d.culprit = d.rng.choice(names)
         d.models = [{"name": name, "concurrency": d.size // 2} for name in names]
@@ -287,24 +308,24 @@ def _hot_shard(d: _Draft, form: int) -> None:
         return
     shards = d.rng.randint(8, 12)
     busy = d.rng.uniform(90, 120)
-    d.work(*(["steps"] if form == 2 else ["plain", "body"]))
-    if form == 1:
+    d.work(*(["steps"] if form == "steps" else ["plain", "body"]))
+    if form == "rate":
         d.open(busy)
         d.keys["agents"] = [round(busy * 6)]
         d.command = "run"
     else:
         d.closed(busy)
-    cpu = shards * d.rng.uniform(0.54, 0.6) / d.rate / (2 if form == 2 else 1)
+    cpu = shards * d.rng.uniform(0.54, 0.6) / d.rate / (2 if form == "steps" else 1)
     hub = {"cores": 1, "result": _seconds(cpu)}
     d.coordinate("sharded_hub", {"shards": shards, "points": d.either(1, 500), "hub": hub})
 
 
-def _rare_wait(d: _Draft, form: int) -> None:
+def _rare_wait(d: _Draft, form: str) -> None:
     """Few requests wait, but enough to break a p99. The control limits only the median."""
     units = d.rng.randint(2, 4)
     d.size = units
     d.cv = 0.05
-    if form == 3:
+    if form == "long holder":
         d.culprit = d.pool
         d.resources.append({"name": d.pool})
         d.command = "run"
@@ -314,77 +335,84 @@ def _rare_wait(d: _Draft, form: int) -> None:
         d.open(d.rng.uniform(3.5, 5))
         d.require(d.either("p99", "p50"), d.rng.uniform(1.8, 2.5))
         return
-    d.limit(["agents", "pool", "model"][form], *(["plain"] if form == 2 else ["plain", "body"]))
-    d.culprit = ["", d.pool, d.model["name"]][form]
+    d.limit(form, *(["plain"] if form == "model" else ["plain", "body"]))
+    d.culprit = {"agents": "", "pool": d.pool, "model": d.model["name"]}[form]
     d.open({2: 0.45, 3: 1.0, 4: 1.6}[units] * d.rng.uniform(0.95, 1.1))
     d.require(d.either("p99", "p50"), d.rng.uniform(1.2, 1.3))
 
 
-def _write_conflicts(d: _Draft, form: int) -> None:
+def _write_conflicts(d: _Draft, form: str) -> None:
     """Concurrent updates of a few records are rejected, and their work is repeated or given up."""
     d.culprit = d.rng.choice(["booking", "ticket", "account", "document"])
     busy = d.size * d.rng.uniform(0.64, 0.72)
-    count = round(busy * d.rng.uniform(1.7, 2.0) * (0.75 if form == 1 else 1))
+    count = round(busy * d.rng.uniform(1.7, 2.0) * (0.75 if form == "steps" else 1))
     record = {"name": d.culprit, "count": d.either(count, 100_000), "on_conflict": "retry"}
     d.keys["record"] = [record]
-    d.work("steps" if form == 1 else "plain", updates=d.culprit)
-    if form == 2:
+    d.work("steps" if form == "steps" else "plain", updates=d.culprit)
+    if form == "users":
         d.model["concurrency"] = d.size
         record["count"] = d.either(round(count * 0.6), 100_000)
         d.closed(busy)
         return
     d.open(busy)
     d.keys["agents"] = [d.size]
-    if form == 3:
+    if form == "few attempts":
         record["retry"] = {"max_attempts": d.rng.randint(2, 3), "wait": "100 ms"}
         d.command = "run"
 
 
-def _quota_losses(d: _Draft, form: int) -> None:
-    """The mean load fits a quota, but chance clusters are rejected and their callers give up."""
+def _quota_losses(d: _Draft, form: str) -> None:
+    """Let a quota reject chance clusters until their callers give up, although the mean load fits."""
     d.culprit = d.model["name"]
-    d.work(*(["plain"] if form == 2 else []))
+    d.work(*(["plain"] if form == "tokens" else []))
     d.load(d.size * 0.5)
     limit = math.ceil(d.rate * d.calls * 60 / d.rng.uniform(0.58, 0.7))
     bucket = d.rng.randint(2, 3)
     retry: Table = {"max_attempts": 1}
-    if form in (0, 3):
+    if form in ("window", "hasty retry"):
         d.model["requests_per_minute"] = limit
         d.model["accounting.request_window"] = _seconds(60.5 * bucket / limit)
-        if form == 3:
+        if form == "hasty retry":
             retry = {"max_attempts": 2, "wait": _seconds(3 / limit), "heeds_retry_after": False}
             d.model["rejection_time"] = "5 ms"
     else:
         each = 1
-        if form == 2:
+        if form == "tokens":
             each = d.rng.randrange(2000, 20_000, 500)
             d.keys["workload.tokens"] = {"input": each - 400, "output": 400}
         name = f"{d.culprit}_tier"
-        counts = "tokens" if form == 2 else "requests"
-        quota = {"name": name, "counts": counts, "limit": limit * each, "per": "1 min", "burst": bucket * each}
+        counts = "tokens" if form == "tokens" else "requests"
+        quota = {
+            "name": name,
+            "counts": counts,
+            "limit": limit * each,
+            "per": "1 min",
+            "burst": bucket * each,
+        }
         d.keys["quota"] = [quota]
         d.model["quotas"] = [name]
     d.model["retry"] = d.either(retry, {"wait": "0.5 s"})
 
 
-_PLANTERS: dict[str, Callable[[_Draft, int], None]] = {
-    "random assignment": _random_assignment,
-    "retries": _retries,
-    "short lease": _short_lease,
-    "held lock": _held_lock,
-    "burst": _burst,
-    "hot shard": _hot_shard,
-    "rare wait": _rare_wait,
-    "write conflicts": _write_conflicts,
-    "quota losses": _quota_losses,
+_PLANTERS: dict[str, tuple[Callable[[_Draft, str], None], tuple[str, ...]]] = {
+    "random assignment": (_random_assignment, ("peers", "independent", "steps", "fan-out")),
+    "retries": (_retries, ("quota", "failures", "hangs", "hangs in a pool")),
+    "short lease": (_short_lease, ("jobs", "steps", "kinds", "model")),
+    "held lock": (_held_lock, ("task", "body", "steps", "nested")),
+    "burst": (_burst, ("periodic", "phase", "gamma", "log")),
+    "hot shard": (_hot_shard, ("users", "rate", "steps", "route")),
+    "rare wait": (_rare_wait, ("agents", "pool", "model", "long holder")),
+    "write conflicts": (_write_conflicts, ("task", "steps", "users", "few attempts")),
+    "quota losses": (_quota_losses, ("window", "bucket", "tokens", "hasty retry")),
 }
 CAUSES = tuple(_PLANTERS)
 
 
-def _build(seed: int, planted: bool) -> Planted:
+def _build(seed: int, *, planted: bool) -> Planted:
     turn, index = divmod(seed - 1, len(CAUSES))
-    draft = _Draft(seed, planted)
-    _PLANTERS[CAUSES[index]](draft, turn % 4)
+    draft = _Draft(seed, planted=planted)
+    plant, forms = _PLANTERS[CAUSES[index]]
+    plant(draft, forms[turn % len(forms)])
     return draft.finish(CAUSES[index])
 
 
