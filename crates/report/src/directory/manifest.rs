@@ -187,14 +187,14 @@ fn chart_of_version(svg: &str, _version: &str) -> String {
     svg.to_owned()
 }
 
-/// Returns `files` without those parts of the manifest that an older `saved` one lacks: the lines and tiles of the answer, the
+/// Returns `files` without those parts of the manifest that an older `saved` one lacks: the answer with its lines and tiles, the
 /// hashes of the input tables, and interpolated ceilings.
 pub fn with_keys_of(mut files: Vec<OutputFile>, saved: &Value) -> Vec<OutputFile> {
     if let Some(file) = files.iter_mut().find(|file| file.name == MANIFEST)
         && let Ok(mut document) = serde_json::from_slice::<Map<String, Value>>(&file.bytes)
     {
         document.retain(|key, _| {
-            ![ANSWER_LINES, SEARCH_LINES, SEARCH_NOTES, TILES, INPUT_TABLES].contains(&key.as_str())
+            !["answer", ANSWER_LINES, SEARCH_LINES, SEARCH_NOTES, TILES, INPUT_TABLES].contains(&key.as_str())
                 || saved.get(key).is_some()
         });
         let ceilings = document.get_mut(CEILINGS_KEY).and_then(Value::as_array_mut).into_iter().flatten();

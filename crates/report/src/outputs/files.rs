@@ -84,6 +84,7 @@ pub fn ceiling_files(study: &Study, found: &CeilingStudy<'_>) -> Result<Vec<Outp
     let files = with_value(files, WORK_KEY, work.collect());
     let files = with_value(files, SEARCH_LINES, serde_json::json!(found.verdict_lines()));
     let files = with_value(files, SEARCH_NOTES, serde_json::json!(found.note_lines()));
+    let files = with_text(files, "answer", found.form(&found.ceilings).full().trim_end());
     Ok(with_inputs(study, with_value(files, REQUIREMENTS_KEY, found.requirements().into())))
 }
 

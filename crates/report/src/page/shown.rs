@@ -114,7 +114,11 @@ impl Shown {
     }
 
     /// Uses the results that a command wrote to a directory.
-    pub fn of_folder(folder: ResultFolder) -> Shown {
+    pub fn of_folder(mut folder: ResultFolder) -> Shown {
+        // The page takes `answer` for that of runs, and has the lines of a search.
+        if let Some(keys) = folder.manifest.as_object_mut().filter(|keys| keys.contains_key(SEARCH_LINES)) {
+            keys.remove("answer");
+        }
         Shown {
             figure: folder.figure,
             narrow_figure: folder.narrow_figure,
