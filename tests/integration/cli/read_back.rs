@@ -70,7 +70,7 @@ fn an_error_in_json_has_its_place_its_hint_and_the_exit_code_of_the_text() {
     let (code, json) = checked(&sandbox, &["missing.toml"]);
     assert_eq!(code, sandbox.ceiling(&["check", "missing.toml"]).code);
     assert!(
-        json["scenarios"][0]["errors"][0]["message"].as_str().unwrap().contains("missing.toml"),
+        json["scenarios"][0]["errors"][0]["message"].as_str().unwrap().contains("no such file"),
         "{json}"
     );
 }
