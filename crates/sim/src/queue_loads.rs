@@ -19,6 +19,9 @@ const WINDOW_COUNT_MAX: f64 = 256.0;
 /// A queue with less than this many units up is down, and has no utilization.
 const UP_UNIT_COUNT_MIN: f64 = 0.02;
 
+/// With more queues than this, the fault of one agent moves too little work to the queue of another to show in its noise.
+const QUEUE_COUNT_MAX: usize = 64;
+
 /// A phase, or the whole cycle of a scenario without phases.
 struct Span<'a> {
     name: Option<&'a str>,
@@ -148,7 +151,7 @@ impl Measurements<'_, '_> {
         };
         let (spans, mut lasting_fault_count) = (spans(scenario, axis.cycle().as_ns()), None);
         let is_closed = matches!(scenario.workload.arrivals, ArrivalPlan::Closed { .. });
-        for (state, faults) in axis.states().iter().enumerate() {
+        for (state, faults) in judged_states(scenario, meter, queue) {
             let time = axis.cumulative(&time, state);
             let Some(capacity) = up_units(axis.cumulative(&queue.downtime, state).total(), time.total())
             else {
@@ -242,6 +245,27 @@ fn members(scenario: &Model, queue: &MeteredQueue) -> Option<String> {
         Metered::Inboxes | Metered::Stations(_) if !queue.faults.is_empty() => Some(queue.name.clone()),
         _ => None,
     }
+}
+
+/// The states of the faults in which `queue` may have its peak, each with its index.
+fn judged_states<'a>(
+    scenario: &'a Model,
+    meter: &'a Meter,
+    queue: &'a MeteredQueue,
+) -> impl Iterator<Item = (usize, &'a Vec<u16>)> {
+    let is_one_of_many = meter.queues.len() > QUEUE_COUNT_MAX && members(scenario, queue).is_some();
+    let states = meter.axis.states().iter().enumerate();
+    states.filter(move |(_, faults)| !(is_one_of_many && is_of_others(scenario, queue, faults)))
+}
+
+/// Whether there are `faults`, and all are passing ones of single agents that are not in `queue`.
+fn is_of_others(scenario: &Model, queue: &MeteredQueue, faults: &[u16]) -> bool {
+    let is_foreign = |fault: &u16| {
+        matches!(scenario.faults[usize::from(*fault)].target, FaultTarget::Agent(_))
+            && !queue.faults.contains(fault)
+            && !is_endless(scenario, *fault)
+    };
+    !faults.is_empty() && faults.iter().all(is_foreign)
 }
 
 fn is_endless(scenario: &Model, fault: u16) -> bool {

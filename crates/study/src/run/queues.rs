@@ -5,6 +5,8 @@
 //! Agents that fail independently have no common period, so their latencies are pooled. The load on a queue covers only
 //! the time that the queue is up. A resource that only one agent uses has no requirement on utilization.
 
+use std::collections::BTreeMap;
+
 use ceiling_core::internal::{Period, PeriodUse, QueueUse};
 use ceiling_core::metrics::{Figures, MetricKey, ResourceKind, ResourceLoad, RunSummary};
 
@@ -91,12 +93,13 @@ impl QueueLoad {
             self.lasting = lasting;
         }
         let whole = (None, filled(uses.iter().map(|used| Some((*used)?.resource.busy_ratio))), 0.0);
-        let periods = distinct(uses.iter().flatten().flat_map(|used| &used.periods).map(|one| &one.period));
-        let of_period = |period: &Period| {
-            let own: Vec<_> =
-                uses.iter().map(|used| (*used)?.periods.iter().find(|one| one.period == *period)).collect();
+        let periods = by_key(uses.iter().map(|used| used.iter().flat_map(|used| &used.periods)), |one| {
+            key_of(&one.period)
+        });
+        let of_period = |own: Vec<Option<&PeriodUse>>| {
             let (values, lead) = worst_window(&own);
-            (Some(period.clone()).filter(|period| *period != Period::default()), values, lead)
+            let period = own.iter().flatten().map(|one| &one.period).next();
+            (period.filter(|period| **period != Period::default()).cloned(), values, lead)
         };
         for (period, values, lead) in std::iter::once(whole).chain(periods.into_iter().map(of_period)) {
             // The only period of a run has the load of the whole window, apart from rounding.
@@ -120,16 +123,14 @@ pub fn queue_loads(runs: &[RunResult]) -> Vec<QueueLoad> {
         let resource = ResourceLoad { instance, busy_ratio: mean(&values), wait_s: None, ..first.clone() };
         let is_own = |used: &&QueueUse| used.resource.id == first.id;
         let members =
-            distinct(all().flat_map(|run| &run.queues().queues).filter(is_own).map(|used| &used.members));
+            by_key(all().map(|run| run.queues().queues.iter().filter(is_own)), |used| &used.members);
         let lasting = if members.is_empty() { values.clone() } else { vec![0.0] };
         let fractions = all().flat_map(|run| &run.queues().own_fractions).filter(|(id, _)| *id == first.id);
         let fractions: Vec<f64> = fractions.map(|(_, fraction)| *fraction).collect();
         let own_fraction = (!fractions.is_empty()).then(|| mean(&fractions));
         let mut load = QueueLoad { resource, members: None, period: None, values, lasting, own_fraction };
-        for members in members {
-            let uses = all()
-                .map(|run| run.queues().queues.iter().filter(is_own).find(|used| used.members == *members));
-            load.raise_to(&uses.collect::<Vec<_>>());
+        for uses in members {
+            load.raise_to(&uses);
         }
         load
     };
@@ -248,53 +249,41 @@ pub struct PeriodRuns {
 
 /// Returns the period in which a latency is highest, if it is higher there than over the whole window.
 pub fn worst_period(runs: &[RunResult], metric: MetricKey) -> Option<PeriodRuns> {
-    let all = || {
-        runs.iter().flat_map(|run| {
-            run.summary.figures.queues().latencies.iter().map(move |(period, figures)| (run, period, figures))
-        })
-    };
-    let of_period = |period: &Period| {
-        all()
-            .filter(|(_, own, figures)| *own == period && figures.value(metric).is_some())
-            .collect::<Vec<_>>()
-    };
-    let score = |period: &Period| {
-        let own = of_period(period);
-        let estimate = Estimate::of(
-            &own.iter().filter_map(|(.., figures)| figures.value(metric)).collect::<Vec<f64>>(),
-        )?;
-        let latencies =
-            own.iter().filter_map(|(.., figures)| figures.distribution(MetricKey::TaskLatencyP50));
+    let score = |own: &[Option<&(Period, Figures)>]| {
+        let measured = || own.iter().flatten().filter(|(_, figures)| figures.value(metric).is_some());
+        let (period, _) = measured().next()?;
+        let estimate =
+            Estimate::of(&measured().filter_map(|(_, figures)| figures.value(metric)).collect::<Vec<f64>>())?;
+        let latencies = measured().filter_map(|(_, figures)| figures.distribution(MetricKey::TaskLatencyP50));
         let count: f64 =
             latencies.flat_map(|(latencies, _)| latencies.classes()).map(|(_, count)| count).sum();
         // A few tasks of a phase may be slow by chance. Those of a fault are slow for a reason.
         let is_by_chance = count < OBSERVATION_COUNT_MIN && period.faults.is_empty();
-        Some(estimate.mean - if is_by_chance { estimate.half_width? } else { 0.0 })
+        Some((period.clone(), estimate.mean - if is_by_chance { estimate.half_width? } else { 0.0 }))
     };
-    let scored = distinct(all().map(|(_, period, _)| period))
-        .into_iter()
-        .filter_map(|period| Some((period, score(period)?)));
-    let (period, _) = scored.max_by(|one, other| one.1.total_cmp(&other.1))?;
-    let own: Vec<RunResult> =
-        of_period(period).into_iter().map(|(run, _, figures)| with_figures(run, figures)).collect();
+    let periods =
+        by_key(runs.iter().map(|run| &run.summary.figures.queues().latencies), |(period, _)| key_of(period));
+    let scored = periods.iter().filter_map(|own| Some((own, score(own)?)));
+    let (worst, (period, _)) = scored.max_by(|(_, one), (_, other)| one.1.total_cmp(&other.1))?;
+    let of_run = |(run, own): (&RunResult, &Option<&(Period, Figures)>)| {
+        own.filter(|(_, figures)| figures.value(metric).is_some())
+            .map(|(_, figures)| with_figures(run, figures))
+    };
+    let own: Vec<RunResult> = runs.iter().zip(worst).filter_map(of_run).collect();
     (pooled_estimate(&own, metric)?.mean > pooled_estimate(runs, metric)?.mean)
-        .then(|| PeriodRuns { period: period.clone(), runs: own })
+        .then_some(PeriodRuns { period, runs: own })
 }
 
 /// The ratio of a latency between the runs of two topologies, in each period that both have.
 pub(crate) fn ratios_by_period(own: &[RunResult], other: &[RunResult], metric: MetricKey) -> Vec<Estimate> {
-    let value = |run: &RunResult, period: &Period| {
-        let latencies = &run.summary.figures.queues().latencies;
-        latencies.iter().find(|(one, _)| one == period)?.1.value(metric)
-    };
-    let of_period = |period: &Period| {
-        let pairs =
-            own.iter().zip(other).filter_map(|(one, other)| value(one, period).zip(value(other, period)));
+    let of_period = |all: Vec<Option<&(Period, Figures)>>| {
+        let value = |one: &Option<&(Period, Figures)>| (*one)?.1.value(metric);
+        let (ours, theirs) = all.split_at(own.len());
+        let pairs = ours.iter().zip(theirs).filter_map(|(one, other)| value(one).zip(value(other)));
         Estimate::of_ratio(&pairs.collect::<Vec<(f64, f64)>>())
     };
-    let periods =
-        own.iter().flat_map(|run| &run.summary.figures.queues().latencies).map(|(period, _)| period);
-    distinct(periods).into_iter().filter_map(of_period).collect()
+    let latencies = own.iter().chain(other).map(|run| &run.summary.figures.queues().latencies);
+    by_key(latencies, |(period, _)| key_of(period)).into_iter().filter_map(of_period).collect()
 }
 
 /// The runs in which the group with this index has a value of `metric`, with only that group's metrics.
@@ -330,13 +319,26 @@ fn filled(values: impl Iterator<Item = Option<f64>> + Clone) -> Vec<f64> {
     values.map(|value| value.unwrap_or(of_others)).collect()
 }
 
-fn distinct<T: PartialEq>(all: impl Iterator<Item = T>) -> Vec<T> {
-    all.fold(Vec::new(), |mut distinct, one| {
-        if !distinct.contains(&one) {
-            distinct.push(one);
+/// For each key, in the order of its first item: the first item with that key in each run.
+fn by_key<'a, T: 'a, K: Ord>(
+    runs: impl Iterator<Item = impl IntoIterator<Item = &'a T>> + Clone,
+    key: impl Fn(&'a T) -> K,
+) -> Vec<Vec<Option<&'a T>>> {
+    let run_count = runs.clone().count();
+    let mut indices = BTreeMap::new();
+    let mut all: Vec<Vec<Option<&T>>> = Vec::new();
+    for (run, items) in runs.enumerate() {
+        for item in items {
+            let index = *indices.entry(key(item)).or_insert(all.len());
+            all.resize_with(all.len().max(index + 1), || vec![None; run_count]);
+            all[index][run].get_or_insert(item);
         }
-        distinct
-    })
+    }
+    all
+}
+
+fn key_of(period: &Period) -> (&[(u16, String)], Option<&str>) {
+    (&period.faults, period.phase.as_deref())
 }
 
 fn mean(values: &[f64]) -> f64 {
