@@ -73,7 +73,8 @@ pub(crate) fn contradicts(study: &Study, of_rows: &CapacityPlan, of_runs: &Capac
     let is_refuted = measured().any(|one| one.holds == PlanVerdict::No) && of_runs.verdict != PlanVerdict::No;
     let is_extended = of_runs.verdict == PlanVerdict::Yes && of_runs.target > table.last_size();
     let is_too_fast = is_refuted || is_extended && table.last_to_best() < KEPT_RATIO_MIN;
-    let holds_at = bounds(&table, |size| overall(&thresholds(study, &table, size)).0)[0];
+    let thresholds_at = thresholds(study, &table);
+    let holds_at = bounds(&table, |size| overall(&thresholds_at(size)).0)[0];
     let is_too_slow = of_rows.verdict == PlanVerdict::Yes && of_runs.verdict != PlanVerdict::Yes
         || of_runs.ceiling.zip(holds_at).is_some_and(|(ceiling, size)| ceiling.upper < size);
     is_too_fast && is_unchanged(study, &QUOTA_KEYS) || is_measured && is_too_slow && is_unchanged(study, &[])
@@ -101,7 +102,7 @@ pub(crate) fn plan(study: &Study, request: &PlanRequest) -> Result<Option<Capaci
     let assumed = PlanNote::AssumedToday { user_count: today, has_failed: table.fails_from.is_some() };
     let axis = LoadAxis { unit: Unit::Users, today, agent_count: today as u32, key: None };
     let target = axis.load(request.target)?;
-    let thresholds_at = |size: f64| thresholds(study, table, size);
+    let thresholds_at = thresholds(study, table);
     let thresholds = thresholds_at(target);
     let (verdict, deciding) = overall(&thresholds);
     let bounds @ [holds_at, breaks_at] = bounds(table, |size| overall(&thresholds_at(size)).0);
@@ -176,12 +177,12 @@ fn stated_users(study: &Study) -> Option<f64> {
     is_stated.then(|| study.base().scenario.agent_counts[0].into())
 }
 
-/// The verdict on each requirement with `size` users. The rows do not decide it for a changed system.
-fn thresholds(study: &Study, table: &ScalingTable, size: f64) -> Vec<Threshold> {
-    let unless_changed = |own: Threshold| {
-        if own.holds == PlanVerdict::Unknown
-            || is_unchanged(study, if own.holds == PlanVerdict::No { &QUOTA_KEYS } else { &[] })
-        {
+/// The verdict on each requirement, as a function of the users. The rows do not decide it for a changed system.
+fn thresholds<'a>(study: &'a Study, table: &'a ScalingTable) -> impl Fn(f64) -> Vec<Threshold> + 'a {
+    let [is_same, is_no_faster] = [&[][..], &QUOTA_KEYS].map(|keys| is_unchanged(study, keys));
+    let unless_changed = move |own: Threshold| {
+        let is_decided = if own.holds == PlanVerdict::No { is_no_faster } else { is_same };
+        if own.holds == PlanVerdict::Unknown || is_decided {
             return own;
         }
         Threshold {
@@ -191,8 +192,10 @@ fn thresholds(study: &Study, table: &ScalingTable, size: f64) -> Vec<Threshold> 
         }
     };
     let limits = &study.base().scenario.ceiling.limits;
-    let of_limits = limits.iter().map(|limit| judge(table, limit, size));
-    failures(table, limits, size).into_iter().chain(of_limits).map(unless_changed).collect()
+    move |size| {
+        let of_limits = limits.iter().map(|limit| judge(table, limit, size));
+        failures(table, limits, size).into_iter().chain(of_limits).map(unless_changed).collect()
+    }
 }
 
 /// The verdict on all requirements, and the first that has it.

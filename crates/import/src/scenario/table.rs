@@ -11,6 +11,8 @@ use crate::common::ascending;
 
 /// This many counts in each doubling keep the simulator's interpolation close.
 const SIZES_PER_DOUBLING: f64 = 4.0;
+/// A run simulates at most this many of the counts, so that its time does not grow with the square of the rows.
+const RUN_SIZE_COUNT_MAX: usize = 24;
 /// Without their number, a makespan is of this many jobs for each agent of the largest count.
 const JOBS_PER_AGENT: f64 = 10.0;
 
@@ -60,7 +62,7 @@ impl Writer<'_> {
             "# Counts above {} are forecasts. Times are constant, so percentiles are not modeled.",
             table.last_size()
         ));
-        self.line(format!("agents = {:?}\nreplicates = 1", counts(&stated)));
+        self.line(format!("agents = {:?}\nreplicates = 1", counts(&run_sizes(&stated))));
         if is_backlog {
             self.line(format!(
                 "workload.backlog.jobs = {job_count}{}",
@@ -85,6 +87,14 @@ impl Writer<'_> {
             self.line(format!("\n[[measured]]\n{key}\nagents = {:?}\ncpu = {times:?}", counts(&sizes)));
         }
     }
+}
+
+/// Evenly spaced ones among the `stated` counts, with the first, the last row and the two forecasts.
+fn run_sizes(stated: &[f64]) -> Vec<f64> {
+    let (rows, forecasts) = stated.split_at(stated.len() - 2);
+    let count = rows.len().min(RUN_SIZE_COUNT_MAX - forecasts.len());
+    let chosen = (0..count).map(|step| rows[step * (rows.len() - 1) / (count - 1).max(1)]);
+    chosen.chain(forecasts.iter().copied()).collect()
 }
 
 /// The `stated` counts, and others between them at equal ratios.

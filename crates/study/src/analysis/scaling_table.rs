@@ -5,6 +5,7 @@
 //! weighted mean, and the range spans them with a margin. The models fit alike, so they do not show a cause.
 
 use std::collections::BTreeMap;
+use std::sync::OnceLock;
 
 use ceiling_scenario::internal::{MeasuredTableFile, TableColumn};
 use libm::{exp, log};
@@ -30,6 +31,10 @@ pub struct ScalingTable {
     sizes: Vec<f64>,
     columns: BTreeMap<TableColumn, Vec<f64>>,
     cycles: Vec<f64>,
+    /// The shortest of them.
+    cycle_min: f64,
+    /// The models of the forecast, which are fitted when it is first needed.
+    models: OnceLock<Option<[CycleModel; 3]>>,
     job_count: f64,
     /// The smallest count at which requests failed.
     pub fails_from: Option<f64>,
@@ -51,7 +56,24 @@ pub enum TableShape {
 }
 
 /// A model of the cycle, of which only ratios are used, and its weighted mean squared error in logarithms.
-type CycleModel = (Box<dyn Fn(f64) -> f64>, f64);
+type CycleModel = (Cycle, f64);
+
+/// The time per task and agent, as a function of the agents.
+#[derive(Clone, Debug)]
+enum Cycle {
+    /// It is constant up to this count, and then grows in proportion.
+    FullQueue(f64),
+    Law(ScalabilityLaw),
+}
+
+impl Cycle {
+    fn at(&self, size: f64) -> f64 {
+        match self {
+            Cycle::FullQueue(knee) => (size / knee).max(1.0),
+            Cycle::Law(law) => size / law.throughput(size),
+        }
+    }
+}
 
 impl ScalingTable {
     /// Returns `None` unless the counts ascend, and each column has a known name and a positive value for each count.
@@ -70,12 +92,22 @@ impl ScalingTable {
             TableColumn::Makespan => size * value,
             _ => *value,
         };
-        let cycles = sizes.iter().zip(values).map(cycle).collect();
+        let cycles: Vec<f64> = sizes.iter().zip(values).map(cycle).collect();
+        let cycle_min = cycles.iter().copied().fold(f64::INFINITY, f64::min);
         let job_count = file.jobs.map_or(f64::INFINITY, |count| count.get().into());
         let is_ordered = !sizes.is_empty() && sizes.is_sorted_by(|one, next| one < next);
         let [fails_from, unclear_from] =
             [file.fails_from, file.unclear_from].map(|size| Some(size?.get().into()));
-        is_ordered.then_some(ScalingTable { sizes, columns, cycles, job_count, fails_from, unclear_from })
+        is_ordered.then_some(ScalingTable {
+            sizes,
+            columns,
+            cycles,
+            cycle_min,
+            models: OnceLock::new(),
+            job_count,
+            fails_from,
+            unclear_from,
+        })
     }
 
     /// Whether requests have failed in some row, or may have.
@@ -124,10 +156,8 @@ impl ScalingTable {
 
     /// The indices of the rows on both sides of `size`, which are equal at a row.
     pub fn neighbors(&self, size: f64) -> Option<[usize; 2]> {
-        Some([
-            self.sizes.iter().rposition(|own| *own <= size)?,
-            self.sizes.iter().position(|own| *own >= size)?,
-        ])
+        let above = self.sizes.partition_point(|own| *own < size);
+        Some([if *self.sizes.get(above)? == size { above } else { above.checked_sub(1)? }, above])
     }
 
     /// Interpolates in logarithms. `size` must be within the table.
@@ -151,8 +181,8 @@ impl ScalingTable {
             let at = |size: f64| cycle(size.min(self.job_count)) * size / size.min(self.job_count);
             log(at(size) / at(last_size))
         };
-        let models = [self.full_queue(), self.law(false)?, self.law(true)?];
-        let rises = models.each_ref().map(|(cycle, _)| rise(cycle));
+        let models = self.models.get_or_init(|| self.fitted_models()).as_ref()?;
+        let rises = models.each_ref().map(|(cycle, _)| rise(&|size| cycle.at(size)));
         let weights = models.each_ref().map(|(_, misfit)| 1.0 / (misfit + NOISE_RATIO * NOISE_RATIO));
         let middle = ceiling_numbers::dot(rises, weights) / weights.iter().sum::<f64>();
         let (straight, flat) = (rise(&|_| 1.0), log(size / last_size));
@@ -161,6 +191,11 @@ impl ScalingTable {
         let high = middle.max(rises[1]).max(rises[2]) + margin;
         let all = if self.bends() { [low, middle, high] } else { [straight, middle, high.max(flat)] };
         Some(all.map(|rise| self.cycles[self.cycles.len() - 1] * exp(rise)))
+    }
+
+    fn fitted_models(&self) -> Option<[CycleModel; 3]> {
+        let weights = &self.weights();
+        Some([self.full_queue(weights), self.law(weights, false)?, self.law(weights, true)?])
     }
 
     /// The weights of the rows. Large counts matter more, and counts that lie close together share their weight.
@@ -174,32 +209,33 @@ impl ScalingTable {
     }
 
     /// The weighted mean of `term` over the logarithms of the errors of a model.
-    fn mean_error(&self, cycle: impl Fn(f64) -> f64, term: impl Fn(f64) -> f64) -> f64 {
-        let rows = self.sizes.iter().zip(&self.cycles).zip(self.weights());
-        rows.map(|((size, own), weight)| weight * term(log(own / cycle(*size)))).sum()
+    fn mean_error(&self, weights: &[f64], cycle: &Cycle, term: impl Fn(f64) -> f64) -> f64 {
+        let rows = self.sizes.iter().zip(&self.cycles).zip(weights);
+        rows.map(|((size, own), weight)| weight * term(log(own / cycle.at(*size)))).sum()
     }
 
-    /// The cycle is constant up to a knee within the table, if it has one, and then grows in proportion.
-    fn full_queue(&self) -> CycleModel {
+    /// The knee is within the table, or else infinite.
+    fn full_queue(&self, weights: &[f64]) -> CycleModel {
         let span = self.sizes[0] / self.last_size();
         let knees = (1..=KNEE_COUNT)
             .map(|step| self.last_size() * libm::pow(span, f64::from(step) / f64::from(KNEE_COUNT)));
         let with_misfit = |knee: f64| {
-            let cycle = |size: f64| (size / knee).max(1.0);
-            let offset = self.mean_error(cycle, |error| error);
-            (knee, self.mean_error(cycle, |error| (error - offset) * (error - offset)))
+            let cycle = &Cycle::FullQueue(knee);
+            let offset = self.mean_error(weights, cycle, |error| error);
+            (knee, self.mean_error(weights, cycle, |error| (error - offset) * (error - offset)))
         };
         let better = |best: (f64, f64), next: (f64, f64)| if next.1 < best.1 - 1e-12 { next } else { best };
         let (knee, misfit) = knees.map(with_misfit).fold(with_misfit(f64::INFINITY), better);
-        (Box::new(move |size| (size / knee).max(1.0)), misfit)
+        (Cycle::FullQueue(knee), misfit)
     }
 
-    fn law(&self, has_coherency: bool) -> Option<CycleModel> {
-        let rows = self.sizes.iter().zip(self.rates()).zip(self.weights());
-        let points: Vec<(f64, f64, f64)> = rows.map(|((size, rate), weight)| (*size, rate, weight)).collect();
-        let law = ScalabilityLaw::fit_relative(&points, has_coherency)?;
-        let cycle = move |size: f64| size / law.throughput(size);
-        Some((Box::new(cycle), self.mean_error(cycle, |error| error * error)))
+    fn law(&self, weights: &[f64], has_coherency: bool) -> Option<CycleModel> {
+        let rows = self.sizes.iter().zip(self.rates()).zip(weights);
+        let points: Vec<(f64, f64, f64)> =
+            rows.map(|((size, rate), weight)| (*size, rate, *weight)).collect();
+        let cycle = Cycle::Law(ScalabilityLaw::fit_relative(&points, has_coherency)?);
+        let misfit = self.mean_error(weights, &cycle, |error| error * error);
+        Some((cycle, misfit))
     }
 
     /// The throughput of each row, or what is proportional to it.
@@ -209,7 +245,7 @@ impl ScalingTable {
 
     /// The cycle at `size` as a multiple of the shortest in the table.
     pub fn slowdown_at(&self, size: f64) -> Option<f64> {
-        Some(self.cycle_at(size)?[1] / self.cycles.iter().copied().fold(f64::INFINITY, f64::min))
+        Some(self.cycle_at(size)?[1] / self.cycle_min)
     }
 
     /// Whether the last row shows that something limits the agents.
