@@ -50,7 +50,7 @@ impl Plan {
             report,
             queries,
             core_price,
-            is_quick: false,
+            ..PlanRequest::default()
         };
         let planned = run_in_background(py, progress.as_ref(), move |watch| {
             let plan = CapacityPlan::of(&study, &request, &watch.session(&study, jobs).execution(), &|_| ())?;

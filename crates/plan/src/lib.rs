@@ -221,14 +221,14 @@ impl CapacityPlan {
         let limits = headroom::rows(survey);
         let mut answer = survey.answer();
         let evidence = Evidence::new(survey, &answer);
-        let sizing = match request.is_quick || evidence.is_contradicted {
+        let sizing = match request.is_brief() || evidence.is_contradicted {
             true => None,
             false => Sizing::of(survey, request.core_price, on_stage).map_err(StudyError::Search)?,
         };
         let sharing =
-            if request.is_quick { None } else { Sharing::of(survey, request.queries.clone(), on_stage)? };
+            if request.is_brief() { None } else { Sharing::of(survey, request.queries.clone(), on_stage)? };
         let mut changes = Vec::new();
-        if !request.is_quick && changes::are_needed(survey, &answer) {
+        if !request.is_brief() && changes::are_needed(survey, &answer) {
             on_stage("confirming changes");
             changes.extend(changes::raised_limits(survey, &limits)?);
             changes.extend(alternatives::tried(survey, sharing.as_ref(), sizing.as_ref())?);

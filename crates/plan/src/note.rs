@@ -59,6 +59,8 @@ pub(crate) enum Unchanged {
     HoldsWithoutStall,
     /// The target holds.
     Holds,
+    /// The user has asked only for the verdict.
+    NotSought,
     /// No setting that was tried reaches the target.
     Unreached,
     /// The known limits hold.
@@ -192,6 +194,7 @@ fn no_change(cause: Unchanged) -> &'static str {
         Unchanged::Contradicted => "The plan gives no numbers, because its scenario fails a check.",
         Unchanged::HoldsWithoutStall => "Without a stall, no known limit needs to change.",
         Unchanged::Holds => "Nothing needs to change.",
+        Unchanged::NotSought => "No change was tried, because of `--no-sizing`.",
         Unchanged::Unreached => "No setting that was tried reaches the target.",
         Unchanged::KnownLimitsHold => "No known limit needs to change.",
     }

@@ -20,6 +20,16 @@ pub struct PlanRequest {
     /// The price of one core for a month, in the currency of the models' prices.
     #[serde(skip)]
     pub core_price: Option<f64>,
-    /// Whether to make fewer runs, and omit the changes, the designs and the sharing of outcomes.
+    /// Whether to omit the changes, the designs and the sharing of outcomes, none of which affects the verdict.
+    #[serde(skip)]
+    pub skips_sizing: bool,
+    /// Whether to make fewer runs, and omit those parts too.
     pub is_quick: bool,
+}
+
+impl PlanRequest {
+    /// Whether the plan has no changes, designs or sharing.
+    pub(crate) fn is_brief(&self) -> bool {
+        self.skips_sizing || self.is_quick
+    }
 }

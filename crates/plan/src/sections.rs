@@ -280,6 +280,7 @@ impl CapacityPlan {
                 Unchanged::HoldsWithoutStall
             }
             PlanVerdict::Yes => Unchanged::Holds,
+            _ if self.request.skips_sizing => Unchanged::NotSought,
             PlanVerdict::No => Unchanged::Unreached,
             PlanVerdict::Unknown => {
                 match self.needed_quotas().filter(|_| self.limits.is_empty() && !self.evidence.is_mocked) {

@@ -64,6 +64,10 @@ pub(in crate::cli) struct PlanOptions {
     /// on similar requests, and how many answers it makes wrong.
     #[arg(long, value_name = "FILE")]
     queries: Option<PathBuf>,
+    /// Give only the verdict on the topology in use, as CI needs it. Skips the sizes of all topologies, and the changes that
+    /// would reach the target.
+    #[arg(long, conflicts_with_all = ["core_price", "queries"])]
+    no_sizing: bool,
     #[command(flatten)]
     changes: Changes,
     #[command(flatten)]
@@ -258,6 +262,7 @@ fn planned(
         report: system.report.clone(),
         queries,
         core_price: options.core_price,
+        skips_sizing: options.no_sizing,
         is_quick: false,
     };
     let mut plan =
