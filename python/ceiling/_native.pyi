@@ -73,6 +73,7 @@ class Study:
         over: str | None = None,
         knob: str | None = None,
         crossover: Sequence[str] = (),
+        law: bool = False,
     ) -> Results: ...
     def explain(
         self,

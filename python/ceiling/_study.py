@@ -150,6 +150,7 @@ class Study:
         agents: int | None = None,
         jobs: int | None = None,
         progress: Progress | None = None,
+        law: bool = False,
     ) -> Results:
         """Find how many agents each topology supports, and its bottleneck, as `ceiling find` does.
 
@@ -157,6 +158,7 @@ class Study:
         largest value of a key, such as "workload.arrivals.rate". `knob` searches a range for the value that
         is needed, such as "provider.concurrency=1..256". Both keep the number of `agents` fixed. `crossover`
         also finds the agent count at which topologies swap rank in a metric, such as "p99 latency".
+        `law` adds the agent counts for a fit of the Universal Scalability Law.
         """
         if over is not None and knob is not None:
             raise ValueError("`over` cannot be combined with `knob`; pass one of them")
@@ -171,7 +173,7 @@ class Study:
                 "{label: one.find() for label, one in study.combinations().items()}"
             )
         return Results(
-            study.find(_names(topologies), _threads(jobs), progress, over, knob, _names(crossover))
+            study.find(_names(topologies), _threads(jobs), progress, over, knob, _names(crossover), law)
         )
 
     def explain(

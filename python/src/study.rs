@@ -251,7 +251,7 @@ impl Study {
     }
 
     /// Finds how many agents each topology supports, or the value of the key `over` or `knob`.
-    #[pyo3(signature = (topologies, jobs=None, progress=None, over=None, knob=None, crossover=Vec::new()))]
+    #[pyo3(signature = (topologies, jobs=None, progress=None, over=None, knob=None, crossover=Vec::new(), law=false))]
     fn find(
         &self,
         py: Python<'_>,
@@ -261,6 +261,7 @@ impl Study {
         over: Option<&str>,
         knob: Option<&str>,
         crossover: Vec<String>,
+        law: bool,
     ) -> PyResult<Results> {
         let study = Arc::clone(&self.0);
         let metrics: Vec<_> = crossover
@@ -271,8 +272,13 @@ impl Study {
         let searched = study.search_variable(over, knob, !metrics.is_empty()).map_err(request_error)?;
         let found = run_in_background(py, progress.as_ref(), move |watch| -> Result<Found, CallError> {
             let topologies = topologies_named(&study.base().scenario, &topologies)?;
-            let request =
-                FindRequest { topologies, searched, crossovers: metrics, own_limits: Default::default() };
+            let request = FindRequest {
+                topologies,
+                searched,
+                crossovers: metrics,
+                own_limits: Default::default(),
+                fits_law: law,
+            };
             Ok(Found::Ceilings(watch.session(&study, jobs).find(study.base(), &request).map_err(failed)?))
         })??;
         Ok(Results::new(Arc::clone(&self.0), found))

@@ -83,6 +83,7 @@ impl Study {
         let base = self.current.base();
         let request = current::FindRequest {
             topologies: topologies.into_iter().collect(),
+            fits_law: true,
             ..current::FindRequest::all(base)
         };
         let found = self.current.session().with_execution(*execution).find(base, &request)?;

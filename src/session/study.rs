@@ -77,7 +77,8 @@ impl Study {
     /// Fails if a run fails.
     pub fn find_ceilings(&self) -> Result<Ceilings<'_>, StudyError> {
         let loaded = self.current.base();
-        let found = self.current.session().find(loaded, &current::FindRequest::all(loaded));
+        let request = current::FindRequest { fits_law: true, ..current::FindRequest::all(loaded) };
+        let found = self.current.session().find(loaded, &request);
         Ok(Ceilings(CeilingStudy::new(loaded, found.map_err(StudyError::Search)?)))
     }
 }

@@ -18,7 +18,9 @@ pub mod internal {
 
     #[cfg(feature = "charts")]
     pub use crate::charts::pictures::rendered;
-    pub use crate::directory::manifest::{differ_only_in_checks, file_hashes, with_keys_of, with_version};
+    pub use crate::directory::manifest::{
+        FITS_LAW, differ_only_in_checks, file_hashes, with_keys_of, with_version,
+    };
     pub use crate::directory::recorded::is_hash_of;
     pub use crate::directory::result_folder::{FolderScan, scan_result_folders};
     pub use crate::directory::saved_ceilings::saved_ceilings;

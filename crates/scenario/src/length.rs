@@ -12,6 +12,7 @@ pub(crate) mod start_up;
 use std::borrow::Cow;
 
 use ceiling_core::kernel::{SimDuration, SimTime};
+use ceiling_core::metrics::MetricKey;
 use ceiling_model::swarm::{FaultLaw, FaultSchedule};
 use ceiling_model::workload::ArrivalPlan;
 
@@ -328,9 +329,13 @@ impl Model {
             return Cow::Borrowed(self);
         };
         let (opens_s, closes_s) = (self.horizon.warm_up.unwrap_or_default().as_s(), duration.as_s());
+        // A longer run would dilute the failures of a one-time fault.
+        let limits_failures = [MetricKey::GivenUp, MetricKey::Lost, MetricKey::Rejected]
+            .into_iter()
+            .any(|metric| self.ceiling.limits.iter().any(|limit| limit.covers(metric)));
         let is_short = self.uncovered(opens_s, closes_s).is_some()
             || self.start_up_bias(opens_s, closes_s) >= JUDGED_BIAS_MAX
-            || self.cuts_catch_up(closes_s);
+            || self.cuts_catch_up(closes_s) && !limits_failures;
         // The allowance of a quota that is never restored is meant for the written time.
         if !is_short || self.has_final_quota() {
             return Cow::Borrowed(self);

@@ -4,7 +4,7 @@ use ceiling_core::internal::Period;
 use ceiling_scenario::Model;
 use ceiling_study::answer::{Note, Saved, TopologyAnswer};
 use ceiling_study::judge::{
-    AnswerRange, Judgement, LimitCheck, NextLimit, Outlook, RangedInput, Standing, Support, Unlimited,
+    AnswerRange, Basis, Judgement, LimitCheck, NextLimit, Outlook, RangedInput, Standing, Support, Unlimited,
 };
 use ceiling_study::run::QueueLoad;
 use serde::Serialize;
@@ -27,6 +27,7 @@ pub struct AnswerRecord {
     half_width: Option<f64>,
     holds_at: Option<f64>,
     breaks_at: Option<f64>,
+    estimated_ceiling: Option<EstimateRecord>,
     capacity: Option<f64>,
     bottleneck: Option<QueueRecord>,
     checks: Vec<CheckRecord>,
@@ -43,6 +44,19 @@ pub struct AnswerRecord {
     recovery: Option<ceiling_study::compare::RecoveryRecord>,
     notes: Vec<NoteRecord>,
     demands: Vec<DemandRecord>,
+}
+
+/// A ceiling that follows from the measured demands, and that no search has confirmed.
+#[derive(Clone, Debug, Serialize)]
+struct EstimateRecord {
+    agents: f64,
+    throughput_hz: f64,
+    is_lower_bound: bool,
+    bottleneck: String,
+    /// The agent count at which the demands were measured.
+    measured_agents: u32,
+    /// The lowest and the highest `agents` within the ranges of the inputs.
+    range: Option<[f64; 2]>,
 }
 
 /// What a topology saves by reuse, against the same topology without any.
@@ -160,8 +174,9 @@ impl AnswerRecord {
             is_needed: answer.is_need,
             ceiling: answer.ceiling.value,
             half_width: answer.ceiling.half_width,
-            holds_at: answer.ceiling.holds_at,
+            holds_at: answer.seen_count.or(answer.ceiling.holds_at),
             breaks_at: answer.ceiling.breaks_at,
+            estimated_ceiling: EstimateRecord::of(&answer.basis),
             capacity: answer.capacity,
             bottleneck: judgement.and_then(|one| one.bottleneck.as_ref()).map(of_queue),
             checks: judgement.map_or_else(Vec::new, checks),
@@ -223,6 +238,20 @@ impl AnswerRecord {
     /// Adds notes that only one command has.
     pub fn add_notes(&mut self, notes: impl IntoIterator<Item = NoteRecord>) {
         self.notes.extend(notes);
+    }
+}
+
+impl EstimateRecord {
+    fn of(basis: &Basis) -> Option<EstimateRecord> {
+        let estimate = basis.estimate.as_ref()?;
+        Some(EstimateRecord {
+            agents: estimate.agent_count,
+            throughput_hz: estimate.throughput_hz,
+            is_lower_bound: estimate.is_lower_bound,
+            bottleneck: phrases::queue(&estimate.bottleneck),
+            measured_agents: estimate.measured_count,
+            range: basis.ends_of_estimate(),
+        })
     }
 }
 

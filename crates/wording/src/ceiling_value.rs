@@ -3,6 +3,7 @@
 use ceiling_numbers::{RateUnit, rounded};
 use ceiling_study::analysis::Estimate;
 use ceiling_study::answer::{Amount, Axis, Counting};
+use ceiling_study::judge::EstimatedCeiling;
 
 use crate::basis::Ranged;
 use crate::notation::ceiling_estimate;
@@ -71,6 +72,35 @@ impl CeilingValue {
     pub(crate) fn is_ranged(&self) -> bool {
         matches!(self, Self::Ranged(_))
     }
+}
+
+/// An estimate from the demands: `about 5,090 users`, or `at least 2,100 users (1,000 to 4,400)` with the `ends` of the inputs'
+/// ranges. `unit` starts with a space.
+pub fn estimated(estimate: &EstimatedCeiling, ends: Option<[f64; 2]>, unit: &str) -> String {
+    let count = estimate.agent_count.floor();
+    let (word, mean) = match estimate.is_lower_bound {
+        true => ("at least", rounded_down(count)),
+        false => ("about", rounded(count, 3)),
+    };
+    let range = ends.and_then(|ends| range_of_estimate(estimate, ends)).map(|ends| format!(" ({ends})"));
+    format!("{word} {}{unit}{}", integer(mean), range.unwrap_or_default())
+}
+
+/// Such as `1,000 to 4,400`, unless the `ends` are about equal.
+pub fn range_of_estimate(estimate: &EstimatedCeiling, ends: [f64; 2]) -> Option<String> {
+    Some(Ranged::of(Estimate { mean: estimate.agent_count, half_width: None, count: 1 }, ends, true)?.ends)
+}
+
+/// The throughput of an estimate, rounded as its agents are.
+pub(crate) fn estimated_rate_hz(estimate: &EstimatedCeiling, unit: RateUnit) -> f64 {
+    let rate = estimate.throughput_hz * unit.seconds();
+    (if estimate.is_lower_bound { rounded_down(rate) } else { rate }) / unit.seconds()
+}
+
+/// Keeps two significant digits.
+fn rounded_down(value: f64) -> f64 {
+    let step = libm::pow(10.0, libm::floor(libm::log10(value)) - 1.0);
+    rounded((value / step + 1e-9).floor() * step, 2)
 }
 
 /// The whole number of agents that are needed: `76`, or `76 ± 1` if the interval includes another.

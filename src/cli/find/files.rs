@@ -23,7 +23,9 @@ pub(super) fn write_results(
     interrupt: &Interrupt,
 ) -> Outcome {
     let file_count = write_files(study, input, folder, combination, interrupt)?;
-    let table = || if options.verbose { verbose_ceiling_table(study) } else { brief_ceiling_table(study) };
+    let table = || {
+        if options.verbose || options.law { verbose_ceiling_table(study) } else { brief_ceiling_table(study) }
+    };
     print_as(
         matches!(options.format, Format::Table),
         &match options.format {

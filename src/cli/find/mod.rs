@@ -56,6 +56,10 @@ pub(super) struct FindOptions {
     /// be repeated.
     #[arg(long, value_name = "METRIC")]
     crossover: Vec<String>,
+    /// Also simulate agent counts far below and above each ceiling, and print a fit of the Universal Scalability Law. Implies
+    /// --verbose.
+    #[arg(long, conflicts_with_all = ["over", "knob"])]
+    law: bool,
     #[command(flatten)]
     pub(super) changes: Changes,
     /// Number of threads. Does not affect the results. [default: one per core]
@@ -68,8 +72,8 @@ pub(super) struct FindOptions {
     /// Format of the results on stdout.
     #[arg(long, value_enum, default_value_t = Format::Table)]
     pub(super) format: Format,
-    /// Also print every note, details of each search, the predictions of queueing theory, and the Universal Scalability Law fitted
-    /// to each topology's throughput.
+    /// Also print every note, details of each search, the predictions of queueing theory, and the fit of the Universal
+    /// Scalability Law, if there is one.
     #[arg(long)]
     verbose: bool,
     /// Ignore cached runs, and simulate everything again.
@@ -97,7 +101,7 @@ pub(super) struct QuestionOptions {
     /// Do not try more than N agents.
     #[arg(long, value_name = "N", value_parser = whole)]
     agents_max: Option<u64>,
-    /// Stop searching a topology after N simulation events.
+    /// Stop searching a topology after N simulation events. An estimate of the ceiling then takes a few million more at most.
     #[arg(long, value_name = "N", value_parser = whole)]
     events_max: Option<u64>,
 }
@@ -148,6 +152,7 @@ fn search(
         searched,
         crossovers: metrics,
         own_limits: requirements.own_limits.clone(),
+        fits_law: options.law,
     };
     for asked in request.topologies.iter().map(|topology| request.asked_of(loaded, *topology)) {
         check_no_speedup(&asked.scenario)?;

@@ -86,7 +86,7 @@ pub(super) fn check(
             Kind::Runs if is_hashed => runs(input, &single()?, &events, progress)?
                 .and_then(|(new, indices)| Some((run_hashes::of(&new)?, indices))),
             Kind::Runs => runs(input, &single()?, &events, progress)?,
-            Kind::Ceilings => ceilings(input, &before, progress)?,
+            Kind::Ceilings => ceilings(saved, input, &before, progress)?,
             Kind::Coverage => coverage(input, &before, progress)?,
         };
         match rows {
@@ -210,12 +210,17 @@ fn sample(plan: &SweepPlan, events: impl Fn(usize) -> u64) -> Vec<usize> {
 }
 
 /// Repeats the search of the topology that needed the fewest events.
-fn ceilings(input: &Input, before: &Table, progress: &Progress) -> Result<Rows, Failure> {
+fn ceilings(
+    saved: &SavedResults,
+    input: &Input,
+    before: &Table,
+    progress: &Progress,
+) -> Result<Rows, Failure> {
     let quickest = (0..before.rows().len())
         .min_by_key(|index| before.row(*index).map(|row| events(Kind::Ceilings, row)))
         .filter(|_| before.rows().len() == input.base().scenario.topologies.len());
     let Some(index) = quickest else { return Ok(None) };
-    let request = FindRequest { topologies: vec![index], ..FindRequest::all(input.base()) };
+    let request = FindRequest { topologies: vec![index], ..saved.find_request(input) };
     let found = progress.session(input).find(input.base(), &request).map_err(|error| failed(&error, ""))?;
     let study = CeilingStudy::new(input.base(), found);
     Ok(table(&ceilings_csv(&study)).map(|table| (table, vec![index])))

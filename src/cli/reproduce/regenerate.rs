@@ -4,7 +4,7 @@ use ceiling_report::internal::overview;
 use ceiling_report::outputs;
 use ceiling_report::report::{CeilingStudy, OutputFile, SweepStudy, ceiling_table, coverage_table};
 use ceiling_study::run::RunCache;
-use ceiling_study::session::{FindRequest, RunSettings};
+use ceiling_study::session::RunSettings;
 
 use super::run_hashes::{self, RUN_HASHES};
 use super::saved::{Kind, SavedResults};
@@ -43,7 +43,7 @@ pub(super) fn files(
             (files.0, overview.unwrap_or_default() + &study.table())
         }
         Kind::Ceilings => {
-            let found = session.find(input.base(), &FindRequest::all(input.base()));
+            let found = session.find(input.base(), &saved.find_request(input));
             let study = CeilingStudy::new(input.base(), found.map_err(|error| failed(&error, ""))?);
             (outputs::ceiling_files(input, &study).map_err(Failure::internal)?, ceiling_table(&study))
         }

@@ -4,8 +4,9 @@ use std::fs;
 use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 
-use ceiling_report::internal::{file_hashes, is_hash_of, with_keys_of, with_version};
+use ceiling_report::internal::{FITS_LAW, file_hashes, is_hash_of, with_keys_of, with_version};
 use ceiling_report::report::OutputFile;
+use ceiling_study::session::FindRequest;
 use serde_json::Value;
 
 use super::run_hashes::RUN_HASHES;
@@ -27,6 +28,11 @@ impl SavedResults {
     /// The file name of the trace that was replayed, if any.
     pub(super) fn trace(&self) -> Option<&str> {
         self.manifest["trace"]["file"].as_str()
+    }
+
+    /// The request that repeats the searches of `find`.
+    pub(super) fn find_request(&self, input: &Input) -> FindRequest {
+        FindRequest { fits_law: self.manifest[FITS_LAW] != false, ..FindRequest::all(input.base()) }
     }
 
     /// The hash that the manifest has for a file.

@@ -97,7 +97,11 @@ fn an_answer_says_if_its_verdict_or_its_ranking_differs_within_the_range() {
     let pair = "topology=[{ name = 'a', coordination.hub = { cores = 1, result = '40 ms' } }, \
                 { name = 'b', coordination.hub = { cores = 1, result = '50 ms' } }]";
     assert_says(&text(HUB, "run", &[pair, range]), "The order differs within the range.");
-    let slow = ["agents=[2]", "range=[{ key = 'workload.result.cpu', from = '1 ms', to = '60 s' }]"];
+    let slow = [
+        "agents=[2]",
+        "ceiling.events_max=1",
+        "range=[{ key = 'workload.result.cpu', from = '1 ms', to = '60 s' }]",
+    ];
     assert_says(&text(HUB, "run", &slow), "At one end of the inputs' range, this load is not supported.");
 }
 

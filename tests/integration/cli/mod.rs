@@ -27,6 +27,7 @@ mod defaults;
 mod designs;
 mod dry_run;
 mod effort;
+mod estimates;
 mod evidence;
 mod expectations;
 mod explain;

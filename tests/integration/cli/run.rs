@@ -50,7 +50,7 @@ name = "alone"
 fn the_table_goes_to_stdout_and_progress_to_stderr() {
     let sandbox = Sandbox::with(GOOD.replace("\"60 s\"", "\"10 min\""));
     let output = sandbox.ceiling(&["run", "scenario.toml", "--jobs", "1"]);
-    assert!(output.data().starts_with("hub: supports 10 agents"), "{}", output.stdout);
+    assert!(output.data().starts_with("hub: supports 108 ± 2 agents"), "{}", output.stdout);
     assert!(output.data().contains("\n\ntopology "), "{}", output.stdout);
     let lines: Vec<&str> = output.stderr.lines().collect();
     assert!(lines[0].starts_with("1 of 4 runs done, "), "{}", output.stderr);

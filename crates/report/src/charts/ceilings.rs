@@ -166,6 +166,9 @@ fn scalability_chart(study: &CeilingStudy<'_>) -> Option<Chart> {
         .with_panels([convert_panel(study.rate_unit(), Panel::new("", y).with_series(series))]);
     let (title, lines) = match study.ceilings.iter().all(|row| row.found.peak().is_some()) {
         true => ("Throughput peaks, and falls when the KV cache overflows", lines),
+        false if study.ceilings.iter().all(|row| study.scalability_fit(row).is_none()) => {
+            ("Throughput at the counts that the search tried", lines)
+        }
         false => (
             "Throughput and the fitted Universal Scalability Law",
             lines.with_keys([Key::new("fitted Universal Scalability Law", Sample::Line(Stroke::Dashed))]),

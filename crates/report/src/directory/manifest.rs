@@ -32,6 +32,8 @@ pub(crate) const ANSWER_LINES: &str = "answer_lines";
 pub(crate) const SEARCH_LINES: &str = "search_lines";
 /// The key of the notes that follow those verdicts.
 pub(crate) const SEARCH_NOTES: &str = "search_notes";
+/// The key that says whether `find` was asked for the scalability law. Up to version 0.5.0 it always was.
+pub const FITS_LAW: &str = "fits_law";
 /// The key for the hashes of the tables that the scenario reads.
 pub(crate) const INPUT_TABLES: &str = "tables_blake3";
 /// The key for the tables and their hashes.
@@ -194,7 +196,8 @@ pub fn with_keys_of(mut files: Vec<OutputFile>, saved: &Value) -> Vec<OutputFile
         && let Ok(mut document) = serde_json::from_slice::<Map<String, Value>>(&file.bytes)
     {
         document.retain(|key, _| {
-            !["answer", ANSWER_LINES, SEARCH_LINES, SEARCH_NOTES, TILES, INPUT_TABLES].contains(&key.as_str())
+            !["answer", ANSWER_LINES, SEARCH_LINES, SEARCH_NOTES, TILES, INPUT_TABLES, FITS_LAW]
+                .contains(&key.as_str())
                 || saved.get(key).is_some()
         });
         let ceilings = document.get_mut(CEILINGS_KEY).and_then(Value::as_array_mut).into_iter().flatten();

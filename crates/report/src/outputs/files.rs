@@ -25,8 +25,8 @@ use crate::data::records::{propagation, runs, summary, synthesis_paths, timeline
 use crate::data::sensitivity::sensitivity;
 use crate::data::verdicts::verdicts;
 use crate::directory::manifest::{
-    ANSWER_LINES, INPUT_TABLES, SEARCH_LINES, SEARCH_NOTES, TILES, with_lengths_of_sweep, with_manifest,
-    with_text, with_value,
+    ANSWER_LINES, FITS_LAW, INPUT_TABLES, SEARCH_LINES, SEARCH_NOTES, TILES, with_lengths_of_sweep,
+    with_manifest, with_text, with_value,
 };
 use crate::directory::output_folder::OutputFile;
 use crate::directory::saved_ceilings::{CEILINGS_KEY, REQUIREMENTS_KEY, WORK_KEY};
@@ -82,6 +82,7 @@ pub fn ceiling_files(study: &Study, found: &CeilingStudy<'_>) -> Result<Vec<Outp
         )
     });
     let files = with_value(files, WORK_KEY, work.collect());
+    let files = with_value(files, FITS_LAW, found.ceilings.iter().any(|row| row.found.is_for_law).into());
     let files = with_value(files, SEARCH_LINES, serde_json::json!(found.verdict_lines()));
     let files = with_value(files, SEARCH_NOTES, serde_json::json!(found.note_lines()));
     let files = with_text(files, "answer", found.form(&found.ceilings).full().trim_end());

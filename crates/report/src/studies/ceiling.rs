@@ -14,6 +14,9 @@ use ceiling_wording::form::{Form, LineRecord};
 use ceiling_wording::sentences;
 use ceiling_wording::terms::Terms;
 
+/// The scalability law is fitted only if the simulated agent counts span this factor.
+const LAW_SPAN_MIN: f64 = 4.0;
+
 /// A scenario, and the ceilings of its topologies.
 #[derive(Clone, Debug)]
 pub struct CeilingStudy<'a> {
@@ -132,10 +135,13 @@ impl<'a> CeilingStudy<'a> {
         Some(CeilingValue::of(&Amount::of_search(&self.axis(), found, found.basis())?))
     }
 
-    /// The fitted Universal Scalability Law, if the search was for the largest agent count. It cannot describe a collapse.
+    /// The fitted Universal Scalability Law, if the search was for the largest agent count. It cannot describe a collapse, and
+    /// needs counts that are far apart.
     pub(crate) fn scalability_fit(&self, row: &CeilingRow) -> Option<ScalabilityLaw> {
         let applies = self.searched == Searched::Agents && !row.found.is_need && row.found.peak().is_none();
-        applies.then(|| row.found.law()).flatten()
+        let counts = row.found.throughputs();
+        let is_wide = counts.last()?.0 >= LAW_SPAN_MIN * counts[0].0;
+        (applies && is_wide).then(|| row.found.law()).flatten()
     }
 
     /// The ceiling predicted by theory, if the search was over the agent count.

@@ -4,7 +4,7 @@ use ceiling_scenario::Limit;
 use ceiling_study::answer::{Amount, Axis, Bounds};
 use ceiling_study::judge::{Support, Violation};
 use ceiling_study::search::{Criterion, FoundCeiling, SizeJudgement};
-use ceiling_wording::ceiling_value::CeilingValue;
+use ceiling_wording::ceiling_value::{CeilingValue, estimated};
 use ceiling_wording::phrases::{integer, limit_label, queue};
 
 use crate::studies::RunStudy;
@@ -28,6 +28,8 @@ pub(crate) struct Finding {
     pub(crate) with_noun: String,
     /// The estimate with its interval or its range.
     pub(crate) value: Option<CeilingValue>,
+    /// The estimate from the demands, if the runs give no `value`: `about 5,090 users`.
+    pub(crate) by_demands: Option<String>,
     /// Whether no count is supported, and some is undecided.
     pub(crate) is_undecided: bool,
     /// The bottleneck, or the limit that is violated first.
@@ -86,6 +88,13 @@ impl Finding {
             summary,
             with_noun,
             value,
+            by_demands: sizes.basis.and_then(|basis| {
+                Some(estimated(
+                    basis.estimate.as_ref()?,
+                    basis.ends_of_estimate(),
+                    &format!(" {}", study.size_noun()),
+                ))
+            }),
             is_undecided: is_unknown && estimate.or(last).is_none(),
             limit: limit.filter(|_| estimate.is_some()).cloned(),
             range: sizes

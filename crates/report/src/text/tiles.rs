@@ -6,7 +6,7 @@ use ceiling_scenario::internal::Spelling;
 use ceiling_study::answer::{self, Answer, Load, failed_ratio};
 use ceiling_study::judge::{Caveat, Support};
 use ceiling_study::search::{SizeJudgement, SupportedSizes};
-use ceiling_wording::ceiling_value::CeilingValue;
+use ceiling_wording::ceiling_value::{CeilingValue, estimated, range_of_estimate};
 use ceiling_wording::faults::tasks;
 use ceiling_wording::form::LineRecord;
 use ceiling_wording::loads;
@@ -154,13 +154,24 @@ fn limiting_resource<'a>(sizes: &'a SupportedSizes<'_>, finding: &Finding) -> Op
             .as_ref()
             .filter(|_| found.violation().is_none() && found.deadlocked().is_none());
     }
+    if let Some(estimate) = sizes.basis.and_then(|basis| basis.estimate.as_ref()) {
+        return Some(&estimate.bottleneck.resource);
+    }
     let size = sizes.beyond().or(sizes.reported()).filter(|_| finding.is_bounded)?;
     Some(&size.judgement.exceeded()?.queue.as_ref()?.resource)
 }
 
 fn ceiling(finding: &Finding, answer: &Answer, terms: &Terms) -> Tile {
     let label = if answer.is_need { "needs" } else { "ceiling" };
+    if let Some(estimate) = &answer.basis.estimate {
+        let ends = answer.basis.ends_of_estimate().and_then(|ends| range_of_estimate(estimate, ends));
+        let range = ends.map(|ends| format!("; range: {ends}")).unwrap_or_default();
+        return Tile::new(label, estimated(estimate, None, terms.unit()), format!("an estimate{range}"));
+    }
     match &finding.value {
+        None if let Some(count) = answer.seen_count => {
+            Tile::new(label, format!("at least {}", terms.count(count)), "the most that was seen to hold")
+        }
         Some(CeilingValue::Ranged(ranged)) => {
             Tile::new(label, format!("≈ {}{}", ranged.value, terms.unit()), format!("range: {}", ranged.ends))
         }
@@ -181,7 +192,9 @@ fn bottleneck(
     resource: Option<&ResourceLoad>,
     terms: &Terms,
 ) -> Tile {
-    if let Some(queue) = size.judgement.bottleneck.as_ref().filter(|_| finding.is_undecided) {
+    if let Some(queue) =
+        size.judgement.bottleneck.as_ref().filter(|_| finding.is_undecided && resource.is_none())
+    {
         return Tile::new("bottleneck", "undecided", format!("most utilized: {}", terms.queue(queue)));
     }
     let name = resource.map(|resource| terms.resource(resource));
@@ -190,14 +203,20 @@ fn bottleneck(
     let without = if finding.is_bounded || finding.at.is_none() { "unknown" } else { "none reached" };
     Tile::new(
         "bottleneck",
-        finding.cause.as_deref().or(name.as_deref()).unwrap_or(without),
+        finding
+            .cause
+            .as_deref()
+            .filter(|_| finding.by_demands.is_none())
+            .or(name.as_deref())
+            .unwrap_or(without),
         remark.unwrap_or_default(),
     )
 }
 
 /// Without a ceiling, no limit has been reached, so the next is the first.
 fn next_limit(study: &RunStudy<'_>, finding: &Finding, answer: &Answer, terms: &Terms) -> Tile {
-    let label = if finding.at.is_some() && !finding.is_bounded { "first limit" } else { "next limit" };
+    let is_first = finding.at.is_some() && !finding.is_bounded && finding.by_demands.is_none();
+    let label = if is_first { "first limit" } else { "next limit" };
     let next = answer::next_limit(&study.loaded.scenario, answer);
     let next = next.map(|next| Tile::new(label, terms.resource(&next.resource), load_at(&next, terms)));
     next.unwrap_or_else(|| Tile::new(label, "unknown", "the runs show none nearby"))

@@ -178,6 +178,21 @@ impl DemandCurve {
         Some(factor * self.reference.load)
     }
 
+    /// The load at which rising `parts` together have the utilization `level`. Returns `None` if none of them gets there.
+    pub(crate) fn sum_reaches(parts: &[DemandCurve], level: f64) -> Option<f64> {
+        let mut beyond = parts.iter().filter_map(|part| part.reaches(level)).reduce(f64::min)?;
+        let mut before = 0.0;
+        for _ in 0..STEP_COUNT {
+            let middle = f64::midpoint(before, beyond);
+            if parts.iter().map(|part| part.at(middle)).sum::<f64>() >= level {
+                beyond = middle;
+            } else {
+                before = middle;
+            }
+        }
+        Some(beyond)
+    }
+
     /// The utilization at `factor` times the reference load, as a multiple of that at the reference load.
     fn multiple_at(&self, factor: f64) -> f64 {
         let proportional = if self.fraction == 1.0 { 0.0 } else { (1.0 - self.fraction) * factor };
@@ -274,6 +289,15 @@ mod tests {
         assert_follows(fitted(law, Growth::QUADRATIC), law);
         let only_scan = fitted(|count| count * count * 1e-4, Growth::QUADRATIC);
         assert_near(only_scan.reaches(1.0).expect("it grows"), 100.0);
+    }
+
+    #[test]
+    fn parts_reach_a_level_together() {
+        let parts = [
+            fitted(|count| count * 2e-3, Growth::QUADRATIC),
+            fitted(|count| count * count * 6e-5, Growth::QUADRATIC),
+        ];
+        assert_near(DemandCurve::sum_reaches(&parts, 0.8).expect("they grow"), 100.0);
     }
 
     #[test]

@@ -54,9 +54,10 @@ crate::note_table! {
         TooFew { agent_count: u32, judgement: Box<Judgement> } => "too_few", Rank::Alarm, Effect::Verdict;
         /// A "no" by the scenario's own limits does not fail a run that has other requirements.
         UngatedVerdict => "ungated_verdict", Rank::Warning, Effect::None;
-        /// The verdict on the load, if the question of what a cache saves has displaced it.
-        Displaced { line: Box<VerdictLine>, is_supported: bool } => "rest_of_verdict",
-            if *is_supported { Rank::Detail } else { Rank::Warning }, Effect::Verdict;
+        /// The verdict on the load, if the question of what a cache saves has displaced it. It `is_minor` if it only says that
+        /// the load is supported.
+        Displaced { line: Box<VerdictLine>, is_minor: bool } => "rest_of_verdict",
+            if *is_minor { Rank::Detail } else { Rank::Warning }, Effect::Verdict;
 
         // What an answer rests on.
 

@@ -14,6 +14,8 @@ pub struct Answer {
     pub load: Option<f64>,
     /// The largest load within all limits or, if `is_need`, the fewest agents.
     pub ceiling: Bounds,
+    /// The largest agent count that has held in the short search of a run. It rests on few runs, so it is none of the bounds.
+    pub seen_count: Option<f64>,
     /// Whether the work is fixed, so that the question is how few agents are enough.
     pub is_need: bool,
     /// The load at which the bottleneck saturates.
@@ -87,6 +89,7 @@ impl SupportedSizes<'_> {
                 holds_at: self.last().map(count),
                 breaks_at,
             },
+            seen_count: self.seen_count,
             is_need: !self.grows,
             capacity: self.found.and_then(FoundCeiling::capacity),
             judgement: Some(reported.judgement.clone()),
@@ -197,6 +200,16 @@ impl FoundCeiling {
         };
         let (capacity, outlook) = (self.capacity(), self.outlook().cloned());
         let basis = self.basis.clone();
-        Answer { verdict, load, ceiling, is_need: self.is_need, capacity, judgement, outlook, basis }
+        Answer {
+            verdict,
+            load,
+            ceiling,
+            seen_count: None,
+            is_need: self.is_need,
+            capacity,
+            judgement,
+            outlook,
+            basis,
+        }
     }
 }

@@ -78,7 +78,7 @@ impl Headlines {
             resources: queues.map(of_resource).collect(),
             limited: limited.collect(),
             printed: printed.into_iter().flatten().collect(),
-            has_ceiling,
+            has_ceiling: has_ceiling || subject.estimate.is_some(),
             is_need: subject.found.is_some_and(|found| found.is_need),
             grows: scenario.grows_with_agents(),
             is_open,

@@ -9,7 +9,7 @@ use ceiling_scenario::Loaded;
 
 use super::projections;
 use crate::answer::FollowUp;
-use crate::judge::{Basis, Sample};
+use crate::judge::{Basis, EstimatedCeiling, Sample};
 use crate::run::{CellResult, Execution, ExperimentError, RunResult, Study, search_each};
 use crate::search::what_if::{Budget, Searched, Variant};
 use crate::search::{FoundCeiling, SupportedSizes};
@@ -32,6 +32,8 @@ pub(super) struct Subject<'a> {
     pub(super) ceiling: Option<f64>,
     /// The tasks per second there.
     pub(super) throughput_hz: Option<f64>,
+    /// The estimate that it states instead.
+    pub(super) estimate: Option<&'a EstimatedCeiling>,
     /// The search for it.
     pub(super) found: Option<&'a FoundCeiling>,
     /// The budget after the events that the answer has taken.
@@ -69,39 +71,29 @@ impl Study {
         Ok(())
     }
 
-    /// Joins the searches that have narrowed the ceilings of `cells` with the basis of each answer.
-    pub(crate) fn follow_up(
+    /// Adds its basis to the answer on each topology among `cells`. `follow_ups` has one entry for each.
+    pub(crate) fn add_bases(
         &self,
         cells: &[CellResult],
-        mut ceilings: Vec<(usize, FoundCeiling)>,
+        follow_ups: &mut [FollowUp],
         execution: &Execution<'_>,
-    ) -> Result<Vec<FollowUp>, ExperimentError> {
+    ) -> Result<(), ExperimentError> {
         let all: Vec<&[CellResult]> =
             cells.chunk_by(|one, other| one.cell.topology == other.cell.topology).collect();
-        let position = |ceilings: &[(usize, FoundCeiling)], topology| {
-            ceilings.iter().position(|(own, _)| *own == topology)
-        };
         let bases = search_each(execution, all.len(), |index| {
-            let found = position(&ceilings, all[index][0].cell.topology).map(|at| &ceilings[at].1);
-            self.basis_of_cells(all[index], found, execution)
+            self.basis_of_cells(all[index], &follow_ups[index], execution)
         })?;
-        let joined = all.iter().zip(bases).map(|(cells, basis)| {
-            let topology = cells[0].cell.topology;
-            FollowUp {
-                topology,
-                found: position(&ceilings, topology).map(|at| ceilings.swap_remove(at).1),
-                basis,
-            }
-        });
-        Ok(joined.collect())
+        follow_ups.iter_mut().zip(bases).for_each(|(own, basis)| own.basis = basis);
+        Ok(())
     }
 
     fn basis_of_cells(
         &self,
         cells: &[CellResult],
-        found: Option<&FoundCeiling>,
+        follow_up: &FollowUp,
         execution: &Execution<'_>,
     ) -> Result<Basis, ExperimentError> {
+        let found = follow_up.found.as_ref();
         let sizes = SupportedSizes::of(&self.base().scenario, cells).narrowed(found);
         let size = if self.base().scenario.is_one_job() && sizes.last().is_none() {
             sizes.all.last()
@@ -126,6 +118,7 @@ impl Study {
             nearest: narrowed.and_then(Load::nearest).unwrap_or(reported),
             ceiling: answer.ceiling.value.filter(|_| states_ceiling),
             throughput_hz: answer.outlook.map(|outlook| outlook.throughput_hz),
+            estimate: follow_up.basis.estimate.as_ref(),
             found: narrowed,
             budget: Budget::after(event_count),
             original: &self.variant(self.base(), topology, execution),
@@ -167,6 +160,7 @@ impl<'a> Subject<'a> {
             nearest,
             ceiling: found.answer().ceiling.value.or(enough),
             throughput_hz: found.outlook().map(|outlook| outlook.throughput_hz),
+            estimate: found.basis.estimate.as_ref(),
             found: Some(found),
             budget: Budget::after(found.event_count),
             original,
@@ -179,7 +173,7 @@ impl<'a> Subject<'a> {
             true => self.deciding_values()?,
             false => (Vec::new(), None),
         };
-        Ok(Basis { defaults, constant, range, ..Basis::default() })
+        Ok(Basis { defaults, constant, range, estimate: self.estimate.cloned(), ..Basis::default() })
     }
 
     /// The scenario at `load`, with further overrides.

@@ -1,15 +1,27 @@
 //! Finds the keys that a scenario sets without an effect.
 
+use std::collections::{BTreeMap, BTreeSet};
+
 use ceiling_core::metrics::MetricKey;
 use ceiling_scenario::internal::Input;
 
-use super::subject::{Load, TOPOLOGY_COUNT_MAX};
+use super::subject::TOPOLOGY_COUNT_MAX;
 use crate::answer::FollowUp;
 use crate::run::{Cell, CellResult, Execution, ExperimentError, RunResult, Study, execution};
 use crate::search::what_if::{Budget, Effort, Part, Variant};
+use crate::search::{Evaluation, FoundCeiling};
 
 /// The keys are tested if their number times the length of the scenario is at most this, because each needs a load.
 const BYTES_MAX: usize = 2_000_000;
+
+/// Of a long list such as `[[fault]]`, the keys of only this many entries are tested, for the same reason.
+const ENTRY_COUNT_MAX: usize = 10;
+
+/// The first runs have this many agents, if the agents bring their own work.
+const FEW_AGENT_COUNT: u32 = 10;
+
+/// A short run is only worth its own unchanged run if it has at most this fraction of the events of a run of the grid.
+const SHORT_RATIO_MAX: f64 = 0.5;
 
 /// A key has no effect if runs of the scenario's own size are the same with each of these multiples of its value.
 const FACTORS: [f64; 2] = [0.5, 2.0];
@@ -49,10 +61,7 @@ impl Study {
     ) -> Result<Vec<String>, ExperimentError> {
         let scenario = &self.base().scenario;
         let inputs = self.stated_inputs();
-        let largest: Vec<&CellResult> = cells
-            .chunk_by(|one, other| one.cell.topology == other.cell.topology)
-            .filter_map(<[_]>::last)
-            .collect();
+        let largest: Vec<&CellResult> = by_topology(cells).filter_map(<[_]>::last).collect();
         let has_work =
             |cell: &&CellResult| cell.estimate_of(MetricKey::Throughput).is_some_and(|hz| hz.mean > 0.0);
         if inputs.is_empty() || largest.len() < scenario.topologies.len() || !largest.iter().all(has_work) {
@@ -61,15 +70,8 @@ impl Study {
 
         let original = self.variant(self.base(), 0, execution);
         let budget = Budget::after(cells.iter().map(event_count).sum());
-        // Most keys show their effect with the fewest agents, where runs are cheapest.
-        let smallest =
-            cells.chunk_by(|one, other| one.cell.topology == other.cell.topology).map(|own| &own[0]);
-        let short = smallest.chain(largest).filter_map(|cell| {
-            let short = original.in_cell(cell.cell).shortened(&cell.runs, budget.of(Part::FirstEffect), 0)?;
-            Some((cell.cell, short.effort))
-        });
         let mut comparisons = Comparisons {
-            short: short.collect(),
+            short: short_runs(&original, cells, budget),
             described: description(&original),
             original,
             cells,
@@ -109,8 +111,16 @@ impl Study {
         {
             return all;
         }
+        let mut paths = BTreeSet::new();
+        let mut entries = BTreeMap::<String, BTreeSet<String>>::new();
         for input in (0..topology_count).flat_map(|topology| self.loaded.stated(base, topology)) {
-            all.extend(all.iter().all(|known| known.path != input.path).then_some(input));
+            let alike = entries.entry(input.path.replace(|one: char| one.is_ascii_digit(), "")).or_default();
+            if (alike.len() < ENTRY_COUNT_MAX || alike.contains(&input.key))
+                && paths.insert(input.path.clone())
+            {
+                alike.insert(input.key.clone());
+                all.push(input);
+            }
         }
         if all.len() * self.sources().text().len() <= BYTES_MAX { all } else { Vec::new() }
     }
@@ -134,9 +144,12 @@ impl Comparisons<'_> {
     /// Whether every run of each cell is the same with every variation of `input`. It is `false` if that would take
     /// more events than are left.
     fn changes_no_cell(&mut self, input: &Input) -> Result<bool, ExperimentError> {
+        let mut runs: Vec<_> =
+            self.cells.iter().flat_map(|cell| cell.runs.iter().map(move |run| (cell, run))).collect();
+        // An effect shows sooner in another cell than in another replicate.
+        runs.sort_by_key(|(_, run)| run.replicate);
         for varied in variations(&self.original, input) {
-            for (cell, run) in self.cells.iter().flat_map(|cell| cell.runs.iter().map(move |run| (cell, run)))
-            {
+            for &(cell, run) in &runs {
                 let run_event_count = (event_count(cell) / cell.runs.len() as u64) as f64;
                 self.left_count -= run_event_count;
                 let effort = Effort::paired(run.replicate, run_event_count);
@@ -152,14 +165,23 @@ impl Comparisons<'_> {
 
     /// Whether `varied` has the same run at each ceiling that a search has found, where no cell may lie.
     fn changes_no_ceiling(&self, varied: &Variant<'_>) -> Result<bool, ExperimentError> {
+        let written = self.original.scenario();
+        // Pilot runs detect a warm-up, and a search may have had fewer.
+        let is_as_written = |one: &Evaluation| {
+            written.as_ref().is_some_and(|own| own.horizon.warm_up.is_some() && one.is_as_written(own))
+        };
         for FollowUp { topology, found, .. } in self.follow_ups {
-            let Some(nearest) =
-                found.as_ref().filter(|found| found.estimate.is_some()).and_then(Load::nearest)
-            else {
-                continue;
-            };
+            let found = found.as_ref().filter(|found| found.estimate.is_some());
+            let Some(nearest) = found.and_then(FoundCeiling::nearest_evaluation) else { continue };
             let cell = Cell { topology: *topology, agent_count: nearest.agent_count };
-            if !self.has_same_run(varied, cell, &Effort::of_replicates(0..1))? {
+            let is_same = match is_as_written(nearest) {
+                true => are_same(
+                    nearest.runs.first(),
+                    varied.in_cell(cell).run_once(&Effort::of_replicates(0..1))?.as_ref(),
+                ),
+                false => self.has_same_run(varied, cell, &Effort::of_replicates(0..1))?,
+            };
+            if !is_same {
                 return Ok(false);
             }
         }
@@ -175,6 +197,33 @@ impl Comparisons<'_> {
         let unchanged = self.original.in_cell(cell).run_once(effort)?;
         Ok(are_same(unchanged.as_ref(), varied.in_cell(cell).run_once(effort)?.as_ref()))
     }
+}
+
+fn by_topology(cells: &[CellResult]) -> impl Iterator<Item = &[CellResult]> {
+    cells.chunk_by(|one, other| one.cell.topology == other.cell.topology)
+}
+
+/// The runs in which most keys show their effect: with a few agents, and then with the fewest and the most of each topology.
+fn short_runs(original: &Variant<'_>, cells: &[CellResult], budget: Budget) -> Vec<(Cell, Effort)> {
+    let shortened = |cell: &CellResult| {
+        original.in_cell(cell.cell).shortened(&cell.runs, budget.of(Part::FirstEffect), 0)
+    };
+    let scenario = original.scenario();
+    let with_few = |cell: &CellResult| {
+        let scenario = scenario.as_ref().filter(|own| own.grows_with_agents() && own.faults.is_empty())?;
+        let count = FEW_AGENT_COUNT.max(scenario.agent_count_min()).min(cell.cell.agent_count);
+        Some((cell.cell, Effort { agent_count: Some(count), ..shortened(cell)?.effort }))
+    };
+    let with_own = |cell: &CellResult| {
+        let run_event_count = event_count(cell) as f64 / cell.runs.len() as f64;
+        Some((
+            cell.cell,
+            shortened(cell).filter(|short| short.event_count <= SHORT_RATIO_MAX * run_event_count)?.effort,
+        ))
+    };
+    let smallest = || by_topology(cells).map(|own| &own[0]);
+    let ends = smallest().chain(by_topology(cells).filter_map(<[_]>::last));
+    smallest().filter_map(with_few).chain(ends.filter_map(with_own)).collect()
 }
 
 /// The valid variants with the [`FACTORS`] of `input`.

@@ -1,6 +1,6 @@
 //! What an answer rests on: the ranges of its inputs, the defaults that decide it, and the absence of stalls.
 
-use super::{CollapseCause, Effect, Fix, Recovery, Support};
+use super::{CollapseCause, Effect, EstimatedCeiling, Fix, Recovery, Support};
 use crate::run::RunResult;
 
 /// An answer names this many defaults, and every further one with a large effect.
@@ -21,6 +21,8 @@ pub struct Basis {
     pub constant: Option<String>,
     /// The answer within the ranges of the inputs, if any has a range.
     pub range: Option<AnswerRange>,
+    /// The estimate of the ceiling from the demands, if no search has found it.
+    pub estimate: Option<EstimatedCeiling>,
     /// Whether the answer outlasts a stall, if that is in question.
     pub recovery: Option<Recovery>,
     /// The reuse at the ceiling, after a run of a topology that shares outcomes.
@@ -63,6 +65,11 @@ pub struct DecidingDefault {
 }
 
 impl Basis {
+    /// The lowest and the highest estimate of the ceiling, within the ranges of the inputs.
+    pub fn ends_of_estimate(&self) -> Option<[f64; 2]> {
+        self.range.as_ref()?.of(|headline| headline.estimate)
+    }
+
     /// Whether a stall has led to a deadlock.
     pub fn has_deadlocked(&self) -> bool {
         let collapse = self.recovery.as_ref().and_then(Recovery::collapse);
@@ -156,6 +163,8 @@ pub struct Headline {
     pub ceiling: Option<f64>,
     /// The tasks per second at the ceiling.
     pub throughput_hz: Option<f64>,
+    /// The agents of an [`EstimatedCeiling`].
+    pub estimate: Option<f64>,
     /// The cost of a request, or of the whole job.
     pub cost: Option<f64>,
     /// The time for the backlog, or else the mean latency.
@@ -252,6 +261,10 @@ impl AnswerRange {
 
 impl Headline {
     /// The numbers that have a range.
-    pub(crate) const NUMBERS: [fn(&Headline) -> Option<f64>; 3] =
-        [|headline| headline.ceiling, |headline| headline.cost, |headline| headline.time_s];
+    pub(crate) const NUMBERS: [fn(&Headline) -> Option<f64>; 4] = [
+        |headline| headline.ceiling,
+        |headline| headline.estimate,
+        |headline| headline.cost,
+        |headline| headline.time_s,
+    ];
 }

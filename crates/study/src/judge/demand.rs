@@ -39,7 +39,7 @@ const REUSE_EXPONENT_MIN: f64 = 0.5;
 
 /// A utilization that grows with a lower power of the load is spread over more instances as the load grows, as that of
 /// inboxes is. This lies halfway between a proportional growth and that of a square root.
-const SPREAD_EXPONENT_MAX: f64 = 0.75;
+pub(super) const SPREAD_EXPONENT_MAX: f64 = 0.75;
 
 /// Clients have slowed down if a resource has spare capacity at this multiple of the load that should saturate it. At the
 /// capacity itself, their queueing leaves some.

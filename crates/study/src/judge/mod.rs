@@ -5,6 +5,7 @@
 pub(crate) mod basis;
 mod deadlock;
 pub(crate) mod demand;
+pub(crate) mod estimate;
 mod extrapolation;
 mod fix;
 pub(crate) mod judgement;
@@ -21,6 +22,7 @@ pub use basis::{
 };
 pub use deadlock::{DeadlockedRuns, may_deadlock};
 pub use demand::{Trend, Usage};
+pub use estimate::EstimatedCeiling;
 pub use extrapolation::Extrapolation;
 pub use fix::{Fix, FixOutcome};
 pub use judgement::{

@@ -5,6 +5,8 @@
 //! - **A search** finds a ceiling, a load, a required value or a crossover. With only utilization limits it may use
 //!   the steady load (`steady.rs` in `scenario`), and chooses its run length (`ceiling/length.rs`). Sensitivity searches
 //!   start from the known ceiling, and are skipped if the events are identical.
+//! - **An estimate from the demands** (`demands.rs`) takes the place of a search that the budget does not allow. It is part of the
+//!   answer's basis and never of its bounds, so that no requirement and no comparison can read it.
 //! - **A scan for a peak of the throughput** (`ceiling/peak.rs`) precedes that search if a KV cache can fill, and
 //!   narrows its range.
 //! - **The searches of several topologies share one pool.** A search executes runs early if it can foresee them, and
@@ -12,6 +14,7 @@
 //! - **[`what_if`] varies the scenario** for every question that needs other settings or another load.
 
 pub(crate) mod ceiling;
+pub(crate) mod demands;
 mod sizes;
 pub mod what_if;
 

@@ -41,6 +41,8 @@ pub struct SupportedSizes<'a> {
     pub grows: bool,
     /// The search that has narrowed the ceiling, if its result agrees with these runs.
     pub found: Option<&'a FoundCeiling>,
+    /// The largest count that held in a search without a result, if it is beyond the supported ones.
+    pub seen_count: Option<f64>,
     /// What the answer rests on.
     pub basis: Option<&'a Basis>,
     plateau: Option<Plateau>,
@@ -82,6 +84,7 @@ impl<'a> SupportedSizes<'a> {
             range,
             grows: scenario.grows_with_agents(),
             found: None,
+            seen_count: None,
             basis: None,
             plateau,
         };
@@ -123,7 +126,18 @@ impl<'a> SupportedSizes<'a> {
                 && check.judgement.doubt.is_none()
                 && self.reported().into_iter().chain(self.beyond()).all(is_on_its_side)
         };
-        SupportedSizes { found: found.filter(agrees), ..self }
+        SupportedSizes {
+            seen_count: found.and_then(|found| self.seen_in(found)),
+            found: found.filter(agrees),
+            ..self
+        }
+    }
+
+    fn seen_in(&self, found: &FoundCeiling) -> Option<f64> {
+        let count = found.largest_seen().filter(|_| self.grows && self.ceiling().is_none())?;
+        let next = if self.last().is_some() { self.beyond() } else { self.all.first() };
+        let is_beyond = self.last().is_none_or(|last| count > last.agent_count().into());
+        (is_beyond && next.is_none_or(|next| count < next.agent_count().into())).then_some(count)
     }
 
     /// Adds what the answer rests on. A count that a measured CPU time may support within its range becomes undecided.

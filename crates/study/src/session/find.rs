@@ -9,6 +9,7 @@ use ceiling_scenario::{Limit, Loaded};
 
 use super::{CeilingRow, CrossoverRow, Session, Stage, crossovers};
 use crate::run::{ExperimentError, search_each};
+use crate::search::Purpose;
 use crate::search::what_if::Searched;
 
 /// What to search for.
@@ -22,6 +23,8 @@ pub struct FindRequest {
     pub crossovers: Vec<MetricKey>,
     /// The requirements of the topologies that do not have the scenario's.
     pub own_limits: BTreeMap<usize, Vec<Limit>>,
+    /// Whether to simulate the further agent counts to which the scalability law is fitted.
+    pub fits_law: bool,
 }
 
 impl FindRequest {
@@ -32,6 +35,7 @@ impl FindRequest {
             searched: Searched::load_of(loaded),
             crossovers: Vec::new(),
             own_limits: BTreeMap::new(),
+            fits_law: false,
         }
     }
 
@@ -62,14 +66,16 @@ impl Session<'_> {
     /// # Errors
     /// Fails if a run fails.
     pub fn find(&self, loaded: &Loaded, request: &FindRequest) -> Result<FoundCeilings, ExperimentError> {
-        let FindRequest { topologies, searched, crossovers: metrics, own_limits } = request;
+        let FindRequest { topologies, searched, crossovers: metrics, own_limits, fits_law } = request;
+        let purpose = if *fits_law { Purpose::Law } else { Purpose::Answer };
         let count = topologies.len();
         let done = AtomicUsize::new(0);
         let ceilings = search_each(&self.execution, count, |index| {
             let loaded = &*request.asked_of(loaded, topologies[index]);
             let topology = &loaded.scenario.topologies[topologies[index]].name;
             self.watcher.on_stage(Stage::SearchStarted { topology, number: index + 1, count });
-            let mut row = self.study.search_topology(loaded, topologies[index], searched, &self.execution)?;
+            let mut row =
+                self.study.search_for(purpose, (loaded, topologies[index]), searched, &self.execution)?;
             row.own_limits = own_limits.get(&row.topology).cloned();
             row.found.basis.recovery = self.study.recovery_at_ceiling(
                 (loaded, row.topology),

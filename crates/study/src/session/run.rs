@@ -10,6 +10,7 @@ use crate::run::{
     Portion, StudyError, SweepPlan, execute_cell, execute_portion, execute_sweep_with, missing_portions,
     search_each,
 };
+use crate::search::Purpose;
 use crate::search::what_if::Searched;
 
 /// What to run of a scenario, and what to record.
@@ -155,9 +156,10 @@ impl<'a> Session<'a> {
         if self.study.base().scenario.asks_for_count() {
             searched.follow_ups = self.search_counts(&cells[0], &execution).map_err(StudyError::Search)?;
         } else if self.study.loaded.axes().is_empty() {
-            let ceilings = self.study.narrow(cells, &execution).map_err(StudyError::Search)?;
-            searched.follow_ups =
-                self.study.follow_up(&cells[0], ceilings, &execution).map_err(StudyError::Search)?;
+            searched.follow_ups = self.study.narrow(&cells[0], &execution).map_err(StudyError::Search)?;
+            self.study
+                .add_bases(&cells[0], &mut searched.follow_ups, &execution)
+                .map_err(StudyError::Search)?;
             searched.unused_keys = self
                 .study
                 .keys_without_effect(&cells[0], &searched.follow_ups, &execution)
@@ -178,8 +180,8 @@ impl<'a> Session<'a> {
     ) -> Result<Vec<FollowUp>, ExperimentError> {
         search_each(execution, cells.len(), |index| {
             let topology = cells[index].cell.topology;
-            let found =
-                self.study.search_topology(self.study.base(), topology, &Searched::Agents, execution)?.found;
+            let subject = (self.study.base(), topology);
+            let found = self.study.search_for(Purpose::Answer, subject, &Searched::Agents, execution)?.found;
             Ok(FollowUp { topology, basis: found.basis.clone(), found: Some(found) })
         })
     }

@@ -4,12 +4,15 @@ use ceiling_core::metrics::MetricKey;
 use ceiling_scenario::{Loaded, Model};
 
 use super::{CeilingRow, CrossoverRow};
+use crate::judge::EstimatedCeiling;
 use crate::run::{Cell, Execution, ExperimentError, Study};
-use crate::search::what_if::{SearchEffort, Searched, Variant};
-use crate::search::{FoundCeiling, Purpose, find_crossover};
+use crate::search::demands::Demands;
+use crate::search::what_if::{Budget, SearchEffort, Searched, Variant};
+use crate::search::{Ending, FoundCeiling, Purpose, find_crossover};
 
 impl Study {
-    /// Searches one topology for the value at which a limit is reached. `loaded` must be a combination of this study.
+    /// Searches one topology for the value at which a limit is reached, with the counts for the scalability law. `loaded` must be a
+    /// combination of this study.
     ///
     /// # Errors
     /// Fails if a run fails.
@@ -23,9 +26,23 @@ impl Study {
         searched: &Searched,
         execution: &Execution<'_>,
     ) -> Result<CeilingRow, ExperimentError> {
+        self.search_for(Purpose::Law, (loaded, topology), searched, execution)
+    }
+
+    /// Like [`Study::search_topology`], with the runs that `purpose` needs.
+    pub(super) fn search_for(
+        &self,
+        purpose: Purpose,
+        (loaded, topology): (&Loaded, usize),
+        searched: &Searched,
+        execution: &Execution<'_>,
+    ) -> Result<CeilingRow, ExperimentError> {
         let original = self.variant(loaded, topology, execution);
-        let found =
-            original.search(searched, SearchEffort { purpose: Purpose::Answer, ..SearchEffort::FULL })?;
+        let mut found = original.search(searched, SearchEffort { purpose, ..SearchEffort::FULL })?;
+        found.is_for_law = purpose == Purpose::Law;
+        if *searched == Searched::Agents {
+            found.basis.estimate = estimate(&original, &found)?;
+        }
         let mut row = CeilingRow { topology, found, own_limits: None };
         self.add_basis((loaded, topology), searched, &mut row.found, execution)?;
         let own_load = match (searched, &loaded.scenario.agent_counts[..]) {
@@ -46,6 +63,23 @@ impl Study {
         }
         Ok(row)
     }
+}
+
+/// The estimate from the demands, if a search has ended below the ceiling.
+fn estimate(
+    original: &Variant<'_>,
+    found: &FoundCeiling,
+) -> Result<Option<EstimatedCeiling>, ExperimentError> {
+    let has_limit = found.outlook().is_some_and(|outlook| !outlook.next_limits().is_empty());
+    let is_open = found.estimate.is_none()
+        && found.violation().is_none()
+        && (found.ending == Ending::BudgetSpent || found.ending == Ending::HoldsThroughout && has_limit);
+    let demands =
+        is_open.then(|| Demands::of(original, &[], Budget::after(found.event_count))).transpose()?;
+    let Some(mut demands) = demands.flatten() else { return Ok(None) };
+    demands.refine()?;
+    let estimate = demands.estimate();
+    Ok(estimate.and_then(|estimate| estimate.between(found.holds_at, found.breaks_at)))
 }
 
 /// Searches the agent count with all subagents in their parent's process. Returns `None` unless the work then succeeds.

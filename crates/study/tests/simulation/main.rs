@@ -10,6 +10,7 @@ mod event_order;
 mod exact;
 mod fairness;
 mod inbox_path;
+mod intervals;
 mod learning;
 mod ledger;
 mod models;

@@ -5,19 +5,31 @@ use ceiling_study::answer::{OwnLoad, Remark, SearchScope};
 use ceiling_study::judge::{Doubt, Support};
 
 use super::{cause, words};
-use crate::ceiling_value::CeilingValue;
+use crate::ceiling_value::{CeilingValue, estimated, estimated_rate_hz};
 use crate::loads::{self, load_is};
 use crate::notation::Notation;
 use crate::notes::placed;
+use crate::outlook::throughput;
 use crate::phrases::{doubt, limit_label};
 use crate::reasons::reason;
 use crate::terms::Terms;
 use crate::{faults, groups};
 
+#[expect(clippy::too_many_lines, reason = "one arm for each kind of remark")]
 pub(super) fn sentence(remark: &Remark, terms: &Terms) -> String {
     match remark {
         Remark::Ceiling { verdict, is_at_most, .. } => {
             format!("{} {}", if *is_at_most { "At most, it" } else { "It" }, words(verdict, terms).text())
+        }
+        Remark::Estimate { estimate, ends, .. } => format!(
+            "By an estimate from the demand on {} with {}, its ceiling is {}, or {}.",
+            terms.queue(&estimate.bottleneck),
+            terms.count(estimate.measured_count),
+            estimated(estimate, *ends, terms.unit()),
+            throughput(estimated_rate_hz(estimate, terms.rate_unit), terms),
+        ),
+        Remark::Seen { load, .. } => {
+            format!("A short search saw {} hold, and found no ceiling.", loads::load(load, terms))
         }
         Remark::OtherSide { judged, is_too_few, .. } => {
             let side = if *is_too_few { "few" } else { "many" };

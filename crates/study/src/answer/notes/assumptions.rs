@@ -67,7 +67,7 @@ fn is_wide([lowest, highest]: [f64; 2]) -> bool {
 /// Whether the answer states any number or verdict with this range.
 fn is_shown(range: &AnswerRange) -> bool {
     let has_time = range.of(|headline| headline.time_s).is_some_and(is_wide);
-    range.ceilings().is_some()
+    range.ceilings().or(range.of(|headline| headline.estimate)).is_some()
         || range.of(|headline| headline.cost).is_some_and(is_wide)
         || (range.central.ceiling.is_none() && (has_time || range.changes_verdict()))
 }

@@ -47,7 +47,8 @@ fn sum_of(observed: &Observed<'_>, next: &NextLimit) -> Option<(Box<Demand>, f64
 pub fn next_limit(scenario: &Model, answer: &Answer) -> Option<NextLimit> {
     let outlook =
         answer.outlook.as_ref().filter(|one| scenario.workload.backlog.is_none() && one.plateau.is_none())?;
-    let next = outlook.next_limits().into_iter().next()?;
+    let named = answer.basis.estimate.as_ref().map(|estimate| &estimate.bottleneck.resource.id);
+    let next = outlook.next_limits().into_iter().find(|next| Some(&next.resource.id) != named)?;
     (next.throughput_hz <= NEXT_FACTOR_MAX * outlook.throughput_hz).then_some(next)
 }
 

@@ -5,7 +5,7 @@ use ceiling_core::metrics::{MetricKey, ResourceKind};
 use ceiling_scenario::Loaded;
 
 use super::threshold::gap_of_threshold;
-use crate::answer::{Note, Observed, Simulated, VerdictLine};
+use crate::answer::{Note, Observed, Remark, Simulated, VerdictLine};
 use crate::judge::Support;
 
 /// Full buckets are named if they cost this fraction of the steps their reuse.
@@ -17,10 +17,9 @@ pub(super) fn of_saving(observed: &Observed<'_>) -> Vec<Note> {
     if !observed.asks_for_saving() {
         return vec![Note::Saving { agent_count: saving.agent_count, saved: Box::new(saving.saved) }];
     }
-    let displaced = saving.objection().is_none().then(|| Note::Displaced {
-        line: Box::new(VerdictLine::on_load(observed)),
-        is_supported: saving.support == Support::Supported,
-    });
+    let line = VerdictLine::on_load(observed);
+    let is_minor = saving.support == Support::Supported && !line.remarks.iter().any(Remark::is_of_ceiling);
+    let displaced = saving.objection().is_none().then(|| Note::Displaced { line: Box::new(line), is_minor });
     [saving.details(None)].into_iter().chain(displaced).collect()
 }
 

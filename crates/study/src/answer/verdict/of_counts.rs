@@ -2,7 +2,7 @@
 
 use super::cause::{Cause, Reached};
 use super::facts::{Amount, JudgedLoad};
-use super::remark::{Remark, of_exhausted_quota};
+use super::remark::{Remark, of_estimate, of_exhausted_quota};
 use super::{Verdict, VerdictLine, backlog, of_search, values};
 use crate::answer::observed::Counts;
 use crate::answer::{Axis, Observed};
@@ -75,9 +75,11 @@ pub(super) fn supported(
     Some(VerdictLine::new(verdict).with(remarks.into_iter().flatten()))
 }
 
-/// The result of the search, as a sentence of its own.
+/// The result of the search, as a sentence of its own. Without one, it is the estimate or the largest count that has held.
 fn ceiling(observed: &Observed<'_>, is_at_most: bool) -> Option<Remark> {
-    let verdict = of_search::estimate(observed, observed.search.as_ref()?)?;
+    let seen = || Some(Remark::Seen { load: observed.count(observed.counts()?.sizes.seen_count?) });
+    let Some(search) = &observed.search else { return of_estimate(observed).or_else(seen) };
+    let verdict = of_search::estimate(observed, search)?;
     Some(Remark::Ceiling { verdict: Box::new(verdict), is_at_most })
 }
 

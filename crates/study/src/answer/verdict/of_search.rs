@@ -5,7 +5,7 @@ use ceiling_scenario::Model;
 
 use super::cause::Cause;
 use super::facts::{Amount, Counting, SearchEnd, Setting, SettingOutcome, peak_call_count};
-use super::remark::{OwnLoad, Remark, SearchScope, of_exhausted_quota};
+use super::remark::{OwnLoad, Remark, SearchScope, of_estimate, of_exhausted_quota};
 use super::{Verdict, VerdictLine};
 use crate::analysis::Estimate;
 use crate::answer::observed::Search;
@@ -47,8 +47,13 @@ pub(super) fn line(observed: &Observed<'_>, search: &Search<'_>, limits_all_reso
         None => result,
     };
     let of_team = [too_many(search), own_load(observed, found), constant_utilization(found)];
-    let of_search =
-        [congested(search), unconfirmed(found), cut_off(found), scope(scenario), exhausted_quota(found)];
+    let of_search = [
+        congested(search),
+        unconfirmed(found),
+        of_estimate(observed).or_else(|| cut_off(found)),
+        scope(scenario),
+        exhausted_quota(found),
+    ];
     VerdictLine::new(verdict).with(of_team.into_iter().filter(|_| is_of_team).chain(of_search).flatten())
 }
 

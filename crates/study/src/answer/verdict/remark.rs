@@ -9,7 +9,7 @@ use super::cause::Cause;
 use super::facts::{Amount, JudgedLoad};
 use crate::answer::notes::caveats::placed;
 use crate::answer::{Load, Observed, Place, WorkPart};
-use crate::judge::{Caveat, FaultLoss, Judgement, Support};
+use crate::judge::{Caveat, EstimatedCeiling, FaultLoss, Judgement, Support};
 use crate::run::RunResult;
 use crate::search::Criterion;
 
@@ -24,6 +24,12 @@ pub enum Remark {
     /// The result of the search, which is `at_most` if the verdict has named a supported load.
     #[non_exhaustive]
     Ceiling { verdict: Box<Verdict>, is_at_most: bool },
+    /// The estimate of a ceiling that no search has found, with its `ends` within the ranges of the inputs.
+    #[non_exhaustive]
+    Estimate { estimate: Box<EstimatedCeiling>, ends: Option<[f64; 2]> },
+    /// The largest load that a search without a result has seen to hold.
+    #[non_exhaustive]
+    Seen { load: Load },
     /// A stated load on the other side of the supported ones fails, with too few agents or too many.
     #[non_exhaustive]
     OtherSide { judged: JudgedLoad, is_too_few: bool },
@@ -85,6 +91,13 @@ pub enum Remark {
     GroupLoss { part: WorkPart, ratio: f64, load: Load },
 }
 
+impl Remark {
+    /// Whether it states a ceiling, or a bound on one.
+    pub(in crate::answer) fn is_of_ceiling(&self) -> bool {
+        matches!(self, Remark::Ceiling { .. } | Remark::Estimate { .. } | Remark::Seen { .. })
+    }
+}
+
 /// What a search says about the scenario's only load.
 #[derive(Clone, Debug)]
 pub enum OwnLoad {
@@ -127,6 +140,12 @@ pub(super) fn of_exhausted_quota(runs: &[RunResult], load: Option<Load>) -> Opti
         all().filter(|one| one.id == longest.id).map(|one| one.time_ratio).sum::<f64>() / runs.len() as f64;
     let quota = ExhaustedQuota { time_ratio, ..longest.clone() };
     (time_ratio >= SHED_RATIO_MIN).then_some(Remark::ExhaustedQuota { quota, load })
+}
+
+/// The estimate from the demands.
+pub(super) fn of_estimate(observed: &Observed<'_>) -> Option<Remark> {
+    let basis = &observed.answer.basis;
+    Some(Remark::Estimate { estimate: Box::new(basis.estimate.clone()?), ends: basis.ends_of_estimate() })
 }
 
 /// The work that faults lose, at the load of the caveat on them.

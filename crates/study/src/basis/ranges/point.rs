@@ -52,6 +52,7 @@ impl Point {
             support: judgement.support(),
             ceiling: None,
             throughput_hz: None,
+            estimate: None,
             // An overloaded system pays for work that it does not complete.
             cost: first([total, MetricKey::Cost])
                 .filter(|_| !judgement.violations.iter().any(Violation::is_overload)),
@@ -80,6 +81,7 @@ impl Point {
             support: Support::Unknown,
             ceiling: None,
             throughput_hz: None,
+            estimate: None,
             cost: None,
             time_s: None,
             wrong_ratio: None,
@@ -96,6 +98,7 @@ impl Subject<'_> {
     pub(super) fn central_point(&self) -> Point {
         let mut point = Point::of(self.sample(self.reported));
         point.headline.ceiling = self.ceiling;
+        point.headline.estimate = self.estimate.map(|estimate| estimate.agent_count);
         point.headline.throughput_hz = self.throughput_hz.filter(|_| self.ceiling.is_some());
         point
     }
@@ -114,7 +117,13 @@ impl Subject<'_> {
             }
             _ => None,
         };
-        projected.map_or_else(|| self.simulated(central, &moved), Ok)
+        let mut point = projected.map_or_else(|| self.simulated(central, &moved), Ok)?;
+        let factor = |id: &ResourceId| {
+            let own = Constraint::Resource(id.clone());
+            Some(point.pressure(&own)? / central.pressure(&own)?).filter(|factor| factor.is_normal())
+        };
+        point.headline.estimate = self.estimate.and_then(|estimate| estimate.with_demands(factor));
+        Ok(point)
     }
 
     fn projected(&self, central: &Point, end: usize) -> Option<Point> {

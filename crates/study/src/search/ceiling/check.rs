@@ -1,10 +1,11 @@
 //! Confirms the value that a search reports.
 //!
 //! A search may find its candidate with shorter runs and a steady load. The scenario as written is therefore run once
-//! more at the reported value, and judged as `ceiling run` would judge it.
+//! more at the reported value, and judged as `ceiling run` would judge it. That is skipped if only the length of the runs would differ.
 
 use std::borrow::Cow;
 
+use ceiling_model::internal::Models;
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::{CeilingQuestion, Model};
 
@@ -12,8 +13,9 @@ use super::ending::Ending;
 use super::evaluation::Evaluation;
 use super::found::{Check, Criterion, FoundCeiling};
 use super::length::Volume;
+use super::steadiness::follows_demands;
 use crate::judge::{
-    DeadlockedRuns, Doubt, Judgement, LimitCheck, Sample, Standing, Support, Violation, judge,
+    DeadlockedRuns, Doubt, Judgement, LimitCheck, LongQuotas, Sample, Standing, Support, Violation, judge,
 };
 use crate::run::execute::runs_of_cell;
 use crate::run::{Cell, Execution, ExperimentError, RunResult};
@@ -62,6 +64,16 @@ impl FoundCeiling {
         self.breaks_at = if is_refuted { self.holds_at } else { self.breaks_at };
         self.holds_at = Some(smaller.value);
         true
+    }
+
+    /// The largest value that was simulated and has held, if the search has no estimate.
+    pub(crate) fn largest_seen(&self) -> Option<f64> {
+        let Check { value, judgement, .. } =
+            self.check().filter(|_| self.estimate.is_none() && self.holds_at.is_some())?;
+        let runs = &self.evaluations.iter().find(|one| one.value == *value)?.runs;
+        let task_count: u64 = runs.iter().map(|run| run.summary.counts.completed).sum();
+        let holds = judgement.violations.is_empty() && !judgement.leans_to_no();
+        (holds && task_count >= TASK_COUNT_MIN).then_some(*value)
     }
 
     /// The deadlocks at the nearest value that violates a criterion, if they are that violation.
@@ -119,7 +131,9 @@ impl FoundCeiling {
         let too_short = most.and_then(|one| of_search(one).doubt).filter(|doubt| doubt.is_of_start_up());
         let replicate_count =
             self.affordable_count(nearest.volume().event_count, question).min(scenario.replicate_count);
-        let is_needed = reported.is_some() && needs_check(&scenario, agent_count);
+        let is_as_written = nearest.value == value && nearest.is_as_written(&scenario);
+        let is_known = self.differs_only_by_length(&scenario, value) || is_as_written && replicate_count == 0;
+        let is_needed = reported.is_some() && needs_check(&scenario, agent_count) && !is_known;
         if is_needed && replicate_count > 0 {
             scenario.replicate_count = replicate_count;
             let runs =
@@ -149,6 +163,22 @@ impl FoundCeiling {
         judgement.outlook = self.outlook_at(value, topology, question, original);
         self.check = Some(Box::new(Check { value, judgement, ..Check::default() }));
         Ok(self)
+    }
+
+    /// Whether longer runs at `value` would show nothing else than those of the search. They would if something fills slowly, if calls
+    /// can hang, or if any work has failed, whose rate short runs underestimate.
+    fn differs_only_by_length(&self, scenario: &Model, value: f64) -> bool {
+        let behavior = &scenario.behavior;
+        let fills_slowly = behavior.sessions.is_some()
+            || scenario.workload.history.is_some()
+            || !LongQuotas::of(scenario).is_empty();
+        let may_hang = scenario.step_model.iter().chain(&behavior.models).any(Models::have_failures);
+        let has_no_losses = |one: &Evaluation| one.runs.iter().all(|run| run.summary.counts.lost == 0);
+        self.is_over_agents()
+            && follows_demands(scenario)
+            && !fills_slowly
+            && !may_hang
+            && self.best_near(value).is_some_and(has_no_losses)
     }
 
     /// Judges the scenario as written at its own load, which is `value` of the searched variable.

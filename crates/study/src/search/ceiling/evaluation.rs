@@ -1,5 +1,7 @@
 //! The runs of a search at one value.
 
+use std::borrow::Cow;
+
 use ceiling_core::internal::Exhausted;
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::metrics::{MetricKey, RunSummary};
@@ -40,6 +42,14 @@ impl Evaluation {
     pub fn closes_s(&self, scenario: &Model) -> f64 {
         let chosen = self.length.horizon.and_then(|horizon| horizon.duration);
         chosen.map_or_else(|| scenario.closes_at(self.agent_count).as_s(), SimDuration::as_s)
+    }
+
+    /// Whether these are runs of the `written` scenario, with its own load and length.
+    pub(crate) fn is_as_written(&self, written: &Model) -> bool {
+        let any = Volume { event_count: 1.0, workflow_count: 1.0 };
+        matches!(written.as_searched(&written.ceiling), Cow::Borrowed(_))
+            && matches!(written.long_enough(), Cow::Borrowed(_))
+            && self.length.horizon == Length::whole(written, self.agent_count, any).horizon
     }
 
     /// Further runs of the same length.

@@ -63,7 +63,7 @@ pub fn find_ceiling_and_law(
     question: &CeilingQuestion,
     execution: &Execution<'_>,
 ) -> Result<FoundCeiling, ExperimentError> {
-    find(scenario, topology, question, execution, Purpose::Answer, &[])
+    find(scenario, topology, question, execution, Purpose::Law, &[])
 }
 
 /// What a search is for.
@@ -73,8 +73,10 @@ pub enum Purpose {
     Comparison,
     /// It is a part of the answer of `ceiling run` or `ceiling plan`.
     Part,
-    /// It is the answer of `ceiling find`. See [`find_ceiling_and_law`].
+    /// It is the answer of `ceiling find`.
     Answer,
+    /// It is that answer, with a fit of the scalability law. See [`find_ceiling_and_law`].
+    Law,
 }
 
 /// Searches over the agent count and, if the scenario deadlocks, for the changes that avoid it. `grid` has finished
@@ -163,7 +165,8 @@ fn find_in(
     // Once a budget is spent, closed-loop clients fail and resubmit at once, which takes very many events.
     let stays_below = !is_need && !LongQuotas::of(scenario).never_restored.is_empty();
     let start = if stays_below { range.min } else { first_count(scenario, range) };
-    let is_answer = purpose == Purpose::Answer && !is_need && !stays_below;
+    let is_of_find = matches!(purpose, Purpose::Answer | Purpose::Law);
+    let is_answer = is_of_find && !is_need && !stays_below;
     let mut whole = None;
     let mut found = search(&variable, topology, question, range, execution, |search| {
         search.is_rounded = purpose != Purpose::Comparison && is_need && question.has_default_precision();
@@ -181,7 +184,7 @@ fn find_in(
             None => search.bracket_by_load(start, is_need),
         };
         if is_answer {
-            search.measure_around();
+            search.measure_around(purpose == Purpose::Law);
         }
         if is_need && has_jumps(scenario) && !matches!(ending, Err(Halt::Failed(_))) {
             whole = match search.smallest_whole() {
@@ -196,7 +199,7 @@ fn find_in(
         found.estimate = found.estimate.map(|estimate| Estimate { mean, half_width: None, ..estimate });
     }
     if let Some(enough) = found.holds_at.filter(|_| is_need && found.estimate.is_some()) {
-        let max = range.max.min(too_many_max(scenario, topology, enough, purpose == Purpose::Answer));
+        let max = range.max.min(too_many_max(scenario, topology, enough, is_of_find));
         let above = Range { min: enough.max(range.min), max, ..range };
         let too_many = search(&variable, topology, question, above, execution, |search| {
             let bracket = search.bracket(|objective, range, _| bracket_from_above(objective, range))?;

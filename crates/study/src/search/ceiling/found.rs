@@ -86,6 +86,8 @@ pub struct FoundCeiling {
     pub projected_from: Option<f64>,
     /// The scores near the crossing, from which a search in a modified scenario can start.
     pub anchor: Option<Box<Anchor>>,
+    /// Whether a session was asked for the further counts of the scalability law.
+    pub is_for_law: bool,
 }
 
 /// The result of verifying the value that a search reports.

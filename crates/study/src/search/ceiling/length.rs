@@ -30,6 +30,9 @@ const EVENT_COUNT: f64 = 200_000.0;
 /// The maximum target number of workflows in a window, per coordinator.
 const WORKFLOW_COUNT_MAX: f64 = 15_000.0;
 
+/// The workflows for which a window is lengthened, if the user has not written its length.
+const SLOW_WORKFLOW_COUNT: f64 = 1.1 * WORKFLOW_COUNT_MIN;
+
 /// The target for the initialization bias of utilization when a length is chosen.
 pub(super) const BIAS_MAX: f64 = 0.001;
 
@@ -281,6 +284,9 @@ impl LengthChoice<'_> {
         let own_s = own_ratio * whole_s - given_s;
         let window_s_max = if self.has_equal_stations() {
             own_s.max(longest_s / 2.0).min(LONGER_FACTOR_MAX * own_s)
+        } else if scenario.chooses_length() {
+            // A slow load has few tasks in its own window, and the queue that builds up in it would hide a part of their work.
+            (whole_s * SLOW_WORKFLOW_COUNT / self.volume.workflow_count).min(longest_s / 2.0).max(own_s)
         } else {
             own_s
         };

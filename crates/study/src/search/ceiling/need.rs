@@ -1,5 +1,6 @@
 //! The steps that only a search for the fewest sufficient agents has.
 
+use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::Model;
 
 use super::bracket::holds_at;
@@ -18,9 +19,12 @@ const IDLE_SEARCH_FACTOR: f64 = 20.0;
 const ANSWER_SEARCH_FACTOR: f64 = 1_000.0;
 
 /// Whether results change in jumps, so that an interpolation is meaningless. They do when a few agents are divided among roles,
-/// or work through a backlog in rounds.
+/// or work through a backlog or a burst in rounds.
 pub(super) fn has_jumps(scenario: &Model) -> bool {
-    scenario.roles.len() > 1 || scenario.workload.backlog.is_some()
+    let workload = &scenario.workload;
+    scenario.roles.len() > 1
+        || workload.backlog.is_some()
+        || matches!(workload.arrivals, ArrivalPlan::Bursts { .. })
 }
 
 /// The most agents at which to look for a requirement that fails again, if `enough` suffice.

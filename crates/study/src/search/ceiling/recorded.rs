@@ -40,6 +40,7 @@ impl FoundCeiling {
             remedy: None,
             projected_from: None,
             anchor: None,
+            is_for_law: false,
         }
     }
 

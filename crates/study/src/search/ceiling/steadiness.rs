@@ -4,7 +4,31 @@ use ceiling_model::swarm::{FaultLaw, FaultSchedule, FaultTarget};
 use ceiling_model::workload::{ArrivalPlan, WorkloadPlan};
 use ceiling_scenario::Model;
 
-use crate::judge::may_deadlock;
+use super::observed::utilization_threshold;
+use crate::judge::demand::has_slowdown;
+use crate::judge::{LongQuotas, may_deadlock};
+
+/// Whether the ceiling is where a steady demand, which grows with the agents, reaches a limit on utilization. Nothing else may
+/// limit the load, and nothing may collapse.
+pub(crate) fn follows_demands(scenario: &Model) -> bool {
+    let Model { workload, ceiling, origin, .. } = scenario;
+    let has_other_limits = ceiling.limits.iter().any(|limit| utilization_threshold(limit).is_none())
+        || workload.blueprint.deadline.is_some()
+        || workload.start_within.is_some()
+        || !workload.records.is_empty()
+        || !LongQuotas::of(scenario).never_restored.is_empty();
+    let may_collapse = scenario.hosted().next().is_some()
+        || has_slowdown(scenario)
+        || may_deadlock(scenario)
+        || scenario.branching_factor(ceiling.agent_count_max) > Some(0.0);
+    // A forecast from a recording has its own checks at each load.
+    let is_imported = scenario.recording.is_some() || origin.load.is_some() || origin.written.table.is_some();
+    scenario.grows_with_agents()
+        && !ceiling.limits.is_empty()
+        && scenario.faults.is_empty()
+        && has_constant_work(scenario)
+        && !(has_other_limits || may_collapse || is_imported)
+}
 
 /// Returns `true` if the arrival rate and the processing speed are constant over time.
 pub(super) fn has_constant_work(scenario: &Model) -> bool {

@@ -18,10 +18,10 @@ pub struct Budget {
 pub enum Part {
     /// The runs that confirm the value that a search reports.
     Check,
-    /// The search that narrows the ceiling after `run`.
+    /// The search that narrows the ceiling after `run`. It may always take as many events as the grid.
     Narrowing,
-    /// That search after few events, if this part is larger.
-    SmallNarrowing,
+    /// All runs that measure the demands for the estimate of a ceiling.
+    Demands,
     /// All runs that look for a larger team, after a failure that the load does not explain.
     LargerTeam,
     /// All runs that confirm a next limit.
@@ -100,8 +100,8 @@ impl Part {
         const ANY: f64 = f64::INFINITY;
         match self {
             Part::Check => (1.0, 30e6, ANY),
-            Part::Narrowing => (1.0, 1e6, ANY),
-            Part::SmallNarrowing => (40.0, 1e6, 4e6),
+            Part::Narrowing => (40.0, 1e6, 4e6),
+            Part::Demands => (0.25, 3e6, ANY),
             Part::LargerTeam => (0.5, 2e6, ANY),
             Part::NextLimit => (0.08, 1.5e6, ANY),
             Part::Fix => (0.25, 3e6, ANY),
@@ -151,7 +151,9 @@ impl Budget {
     /// The events for `part`.
     pub fn of(self, part: Part) -> f64 {
         let (factor, min, max) = part.row();
-        (factor * self.answer_event_count as f64).clamp(min, max)
+        let answer_count = self.answer_event_count as f64;
+        let max = if part == Part::Narrowing { max.max(answer_count) } else { max };
+        (factor * answer_count).clamp(min, max)
     }
 
     /// The events after which a run stops if `expected_count` were expected. The part `beyond` covers the start of a small run.

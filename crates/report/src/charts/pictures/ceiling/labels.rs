@@ -26,7 +26,12 @@ pub(super) fn notes(study: &RunStudy<'_>, topology: usize, finding: &Finding) ->
         _ if scenario.is_one_job() && !finding.is_bounded => {
             Vec::from_iter(study.of_topology(topology).last().and_then(time_of_job))
         }
-        Some(count) if !finding.is_bounded => without_ceiling(study, topology, count),
+        Some(count) if !finding.is_bounded => match &finding.by_demands {
+            Some(estimate) => {
+                vec![completed(study, topology, count), format!("estimated ceiling: {estimate}")]
+            }
+            None => without_ceiling(study, topology, count),
+        },
         Some(count) if !finding.is_estimated() => {
             let next = finding.until.map(|next| format!("does not support {}", integer(next)));
             [completed(study, topology, count)].into_iter().chain(next).collect()
