@@ -116,7 +116,7 @@ def _by_ceiling(case: Case, scenario: Scenario, output: Json, note: Json) -> Vio
 
 def _slower(case: Case, output: Json) -> Violations:
     loads = [
-        (one["ceiling"] or one["holds_at"], one["throughput_hz"], one["topology"])
+        (one["ceiling"] or (one["verdict"] == "yes" and one["load"]), one["throughput_hz"], one["topology"])
         for one in output["answers"]
     ]
     if case.draft.arrivals != "closed" or not all(agents and hz for agents, hz, _ in loads):
