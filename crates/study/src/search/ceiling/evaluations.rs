@@ -336,8 +336,8 @@ impl<'a> Evaluations<'a> {
         let references =
             nearest.into_iter().chain(uncensored.max_by_key(|run| run.counts.completed)).collect();
         let topology = &scenario.topologies[self.topology];
-        LengthChoice { scenario, topology, agent_count, volume, references, precision: self.precision }
-            .length()
+        let (precision, is_need) = (self.precision, self.variable.is_need());
+        LengthChoice { scenario, topology, agent_count, volume, references, precision, is_need }.length()
     }
 
     fn not_overloaded(&self) -> impl Iterator<Item = &Evaluation> {

@@ -160,7 +160,7 @@ fn find_in(
 ) -> Result<FoundCeiling, ExperimentError> {
     let (original, scenario) = (scenario, &*scenario.as_searched(question));
     let variable = Size { grid, ..Size::of(scenario) };
-    let is_need = !scenario.grows_with_agents();
+    let is_need = variable.is_need();
     let theory = closed_form_ceiling(scenario, &scenario.topologies[topology], question);
     // Once a budget is spent, closed-loop clients fail and resubmit at once, which takes very many events.
     let stays_below = !is_need && !LongQuotas::of(scenario).never_restored.is_empty();

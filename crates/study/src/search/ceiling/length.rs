@@ -18,6 +18,7 @@ use ceiling_scenario::internal::{
 };
 use ceiling_scenario::{Horizon, Model, Topology};
 
+use super::observed::utilization_threshold;
 use super::replicates::COARSE_PRECISION_MIN;
 use super::steadiness::has_constant_work;
 use crate::analysis::StartUp;
@@ -30,8 +31,8 @@ const EVENT_COUNT: f64 = 200_000.0;
 /// The maximum target number of workflows in a window, per coordinator.
 const WORKFLOW_COUNT_MAX: f64 = 15_000.0;
 
-/// The workflows for which a window is lengthened, if the user has not written its length.
-const SLOW_WORKFLOW_COUNT: f64 = 1.1 * WORKFLOW_COUNT_MIN;
+/// The most workflows for which the window of a slow load is lengthened. Its runs are then [medium](RunSize::Medium).
+const SLOW_WORKFLOW_COUNT_MAX: f64 = 1.1 * WORKFLOW_COUNT_MIN;
 
 /// The target for the initialization bias of utilization when a length is chosen.
 pub(super) const BIAS_MAX: f64 = 0.001;
@@ -215,6 +216,8 @@ pub(super) struct LengthChoice<'a> {
     pub(super) references: Vec<&'a RunSummary>,
     /// The precision of the search.
     pub(super) precision: f64,
+    /// Whether the result is rounded up to the agents that suffice, so that a small bias rarely changes it.
+    pub(super) is_need: bool,
 }
 
 impl LengthChoice<'_> {
@@ -285,8 +288,7 @@ impl LengthChoice<'_> {
         let window_s_max = if self.has_equal_stations() {
             own_s.max(longest_s / 2.0).min(LONGER_FACTOR_MAX * own_s)
         } else if scenario.chooses_length() {
-            // A slow load has few tasks in its own window, and the queue that builds up in it would hide a part of their work.
-            (whole_s * SLOW_WORKFLOW_COUNT / self.volume.workflow_count).min(longest_s / 2.0).max(own_s)
+            (whole_s * self.queue_window_ratio()).min(longest_s / 2.0).max(own_s)
         } else {
             own_s
         };
@@ -335,6 +337,16 @@ impl LengthChoice<'_> {
         let is_divided_evenly =
             plane.coordinator_count(self.agent_count) > 1 && plane.draws_of_placement(self.agent_count) == 0;
         is_divided_evenly && self.scenario.knowledge.is_none()
+    }
+
+    /// Returns the window in which the queue at the ceiling hides little work, as a fraction of the scenario's duration.
+    /// At a utilization u, about u² ÷ (1 − u) tasks still wait when the window closes, and a slow load has few others.
+    fn queue_window_ratio(&self) -> f64 {
+        let limits = self.scenario.ceiling.limits.iter().filter_map(utilization_threshold);
+        let busy_ratio = limits.fold(0.0, f64::max).min(LEVELING_RATIO);
+        let waiting_count = busy_ratio * busy_ratio / (1.0 - busy_ratio);
+        let bias_max = if self.is_need { TOLERATED_BIAS_MAX } else { BIAS_MAX };
+        (waiting_count / bias_max).min(SLOW_WORKFLOW_COUNT_MAX) / self.volume.workflow_count
     }
 
     /// Returns the window needed for precise utilization, as a fraction of the scenario's duration. Each station needs

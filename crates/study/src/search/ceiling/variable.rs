@@ -28,6 +28,11 @@ pub(super) trait Variable {
         false
     }
 
+    /// Returns `true` if the value is the number of agents that a fixed load needs.
+    fn is_need(&self) -> bool {
+        false
+    }
+
     /// Returns the required run length, if the runs are compared with those of another search.
     fn length(&self) -> Option<Length> {
         None
@@ -97,6 +102,10 @@ impl Variable for Size<'_> {
     fn has_constant_agent_utilization(&self) -> bool {
         let all_grow = self.scenario.roles.iter().all(|role| matches!(role.headcount, Headcount::Share(_)));
         all_grow && self.scenario.grows_with_agents() && !self.scenario.has_growing_posts()
+    }
+
+    fn is_need(&self) -> bool {
+        !self.scenario.grows_with_agents()
     }
 
     fn length(&self) -> Option<Length> {
