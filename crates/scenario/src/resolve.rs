@@ -326,8 +326,10 @@ fn check_cores(scenario: &Model, findings: &mut Findings) {
     use ceiling_model::swarm::{Coordination, Learning, StationShape};
 
     let max_cores = |shapes: &[StationShape]| shapes.iter().map(|shape| shape.cores).max().unwrap_or(0);
-    let chosen = scenario.agent_counts.iter().filter(|_| findings.is_empty() && scenario.chooses_length());
-    let longest = chosen.map(|count| scenario.chosen_duration_at(*count)).max();
+    // The fewest agents have the slowest load, and so the longest runs.
+    let fewest =
+        scenario.agent_counts.iter().min().filter(|_| findings.is_empty() && scenario.chooses_length());
+    let longest = fewest.map(|count| scenario.chosen_duration_at(*count));
     let Some(duration) = scenario.horizon.duration.or(longest) else { return };
     let mut check = |cores: u32, at: String| {
         if u64::from(cores).checked_mul(duration.as_ns()).is_none() {

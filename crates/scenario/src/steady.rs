@@ -121,11 +121,11 @@ impl Model {
     /// fraction of the resource that a fault's target covers. A one-time outage counts only in the steady load, and only
     /// if it does not pass.
     pub fn up_ratio(&self, share_of: impl Fn(&FaultTarget) -> f64) -> f64 {
-        let duration_s = self.duration_min().map_or(f64::INFINITY, SimDuration::as_s);
+        let duration_s = || self.duration_min().map_or(f64::INFINITY, SimDuration::as_s);
         let down_ratio = |fault: &FaultLaw| match &fault.schedule {
             FaultSchedule::Repeated { between, lasts } => 1.0 / (1.0 + between.mean() / lasts.mean()),
             FaultSchedule::Once { .. } if !self.is_steady_load || self.passes(fault) => 0.0,
-            FaultSchedule::Once { at, .. } => (1.0 - at.as_s() / duration_s).max(0.0),
+            FaultSchedule::Once { at, .. } => (1.0 - at.as_s() / duration_s()).max(0.0),
         };
         self.outages().map(|fault| 1.0 - share_of(&fault.target) * down_ratio(fault)).product()
     }

@@ -135,7 +135,7 @@ impl Caveat {
 
 /// The caveats of runs that have metrics.
 pub(super) fn all(sample: Sample<'_>, checks: &[LimitCheck], bottleneck: Option<&QueueLoad>) -> Vec<Caveat> {
-    let (scenario, closes_s) = (sample.scenario, sample.window_s().1);
+    let scenario = sample.scenario;
     let limits_utilization = checks.iter().any(|check| check.limit.is_of_utilization());
     let is_overloaded = |queue: &&QueueLoad| queue.period.is_some() && queue.resource.busy_ratio > 1.0;
     let is_unseen =
@@ -149,7 +149,7 @@ pub(super) fn all(sample: Sample<'_>, checks: &[LimitCheck], bottleneck: Option<
     let of_runs = [
         searches_grow(sample),
         bottleneck.filter(is_overloaded).filter(|_| !limits_utilization).cloned().map(Caveat::Overloaded),
-        is_unseen.then_some(Caveat::NoDeadlockSeen(closes_s * sample.runs.len() as f64)),
+        is_unseen.then(|| Caveat::NoDeadlockSeen(sample.window_s().1 * sample.runs.len() as f64)),
         (is_unseen && can_fill_with_parents).then_some(Caveat::QueuedSubagents),
         LeaseEffect::of(sample).map(Caveat::Lease),
         sample.mean(MetricKey::BranchingFactor).filter(|_| is_sustained).map(Caveat::SustainedPosts),

@@ -149,14 +149,13 @@ pub(super) fn caveats(sample: Sample<'_>, checks: &[LimitCheck]) -> Vec<Caveat> 
     if faults.is_empty() && !sample.scenario.faults.is_empty() {
         assumed.push(FaultAssumption::NoTarget);
     }
-    let (opens_s, closes_s) = sample.window_s();
     // No agent reconnects to a coordinator that never returns, and no step runs again.
     let never_returns = !sample.scenario.topologies[sample.topology].replaces_shards()
         && faults.iter().any(|fault| is_lasting_outage(fault) && fault.target.is_coordinator());
     assumed.retain(|one| !never_returns || *one != FaultAssumption::FreeReconnects);
     let false_deaths_hz = sample.mean(MetricKey::FalseDeaths).filter(|_| !never_returns).unwrap_or(0.0);
     let of_run = |run: &RunResult| {
-        let figures = &run.summary.figures;
+        let (figures, (opens_s, closes_s)) = (&run.summary.figures, sample.window_s());
         figures.value(MetricKey::FalseDeaths).unwrap_or(0.0)
             * figures.faults().map_or(closes_s - opens_s, |one| one.window_s)
     };

@@ -28,14 +28,14 @@ pub(super) fn shortfall(
     checks: &[LimitCheck],
     queues: &[QueueLoad],
 ) -> Option<Shortfall> {
-    let (scenario, closes_s) = (sample.scenario, sample.window_s().1);
+    let (scenario, (opens_s, closes_s)) = (sample.scenario, sample.window_s());
     let is_finite =
         scenario.workload.backlog.is_some() || matches!(scenario.workload.arrivals, ArrivalPlan::Trace(_));
     let of_sessions = SessionStart::bias_of_run(scenario, &sample.runs[0].summary, closes_s);
     Some(match () {
         () if is_finite => return None,
         () if of_sessions >= JUDGED_BIAS_MAX => Shortfall::Sessions,
-        () if start_up_bias(sample) >= JUDGED_BIAS_MAX => Shortfall::StartUp,
+        () if start_up_bias(sample, opens_s, closes_s) >= JUDGED_BIAS_MAX => Shortfall::StartUp,
         () if is_still_catching_up(sample, queues) => Shortfall::CatchUp,
         () if checks.iter().any(|check| lacks_tail(sample, &check.limit)) => Shortfall::FewTasks,
         () => return None,
@@ -57,8 +57,8 @@ pub(super) fn is_still_catching_up(sample: Sample<'_>, queues: &[QueueLoad]) -> 
 }
 
 /// The fraction of the load that is missing because the runs start empty.
-fn start_up_bias(sample: Sample<'_>) -> f64 {
-    let (scenario, (opens_s, closes_s)) = (sample.scenario, sample.window_s());
+fn start_up_bias(sample: Sample<'_>, opens_s: f64, closes_s: f64) -> f64 {
+    let scenario = sample.scenario;
     let of_run = |run: &RunResult| {
         let (latencies, _) = run.summary.figures.distribution(MetricKey::TaskLatencyP50)?;
         Some(Latencies(latencies.classes().collect()).missing_s(opens_s, closes_s) / (closes_s - opens_s))
