@@ -34,7 +34,9 @@ pub(super) fn notes(study: &RunStudy<'_>, topology: usize, finding: &Finding) ->
         },
         Some(count) if !finding.is_estimated() => {
             let next = finding.until.map(|next| format!("does not support {}", integer(next)));
-            [completed(study, topology, count)].into_iter().chain(next).collect()
+            let estimate =
+                finding.by_demands.as_ref().map(|estimate| format!("estimated ceiling: {estimate}"));
+            [completed(study, topology, count)].into_iter().chain(next).chain(estimate).collect()
         }
         _ => vec![at_ceiling(study, topology, finding).unwrap_or_else(|| statement(study, finding))],
     };
