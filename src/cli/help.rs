@@ -32,7 +32,7 @@ pub(super) fn matches(args: &[OsString]) -> ArgMatches {
         true => with_groups(&GROUPS).get_matches_from([&args[0], &"--help".into()]),
         false => command().try_get_matches_from(args).unwrap_or_else(|error| {
             if error.use_stderr() {
-                super::files::junit::fail_unparsed(args);
+                super::files::reports::fail_unparsed(args);
             }
             error.exit()
         }),

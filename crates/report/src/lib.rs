@@ -28,6 +28,7 @@ pub mod internal {
     pub use crate::page::question::respond;
     pub use crate::text::answer::preliminary_answers;
     pub use crate::text::ceilings::{brief_ceiling_table, verbose_ceiling_table};
+    pub use crate::text::comparison::failure_markdown;
     pub use crate::text::comparison::report::ComparisonReport;
     pub use crate::text::comparison::sentences::comparison_stage;
     pub use crate::text::expectation_report::ExpectationReport;

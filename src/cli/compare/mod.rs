@@ -1,7 +1,7 @@
 //! `ceiling compare`: compares results with a baseline, and fails on a regression.
 //!
 //! Runs are paired. What the results lack or leave undecided is simulated. A change that stays undecided passes as
-//! *inconclusive*, unless a harm is likely and matters. A utilization may rise with the throughput. Coordination
+//! *inconclusive*, unless a harm is likely and matters. A utilization may rise with the throughput, or below 40 %. Coordination
 //! latency and redundant solves count only if task latency or cost rises by a fifth of the threshold. A small loss of
 //! availability counts only if throughput or latency worsens too.
 
@@ -19,14 +19,16 @@ use ceiling_study::run::whole_names;
 pub(super) use options::CompareOptions;
 
 use self::side::{Side, pairs};
-use crate::cli::files::junit;
+use crate::cli::files::reports::Report;
 use crate::cli::terminal::exit::{Failure, Outcome};
 use crate::cli::terminal::output::{eprint_text, print_as, print_text};
 
 /// Compares two sets of results and prints the comparison. Fails on a regression, or if there is no comparable
 /// baseline.
 pub(super) fn compare(options: &CompareOptions) -> Outcome {
-    junit::guarded(options.junit.as_deref(), || compare_and_report(options))
+    let with_markdown =
+        || Report::Markdown.guard(options.markdown.as_deref(), || compare_and_report(options));
+    Report::Junit.guard(options.junit.as_deref(), with_markdown)
 }
 
 fn compare_and_report(options: &CompareOptions) -> Outcome {

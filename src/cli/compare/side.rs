@@ -91,8 +91,9 @@ pub(super) fn pairs(base: Side, new: Side, gate: &Gate) -> (Vec<ResultPair>, Vec
     }
     let names: BTreeSet<String> = base.keys().chain(new.keys()).cloned().collect();
     let pair = |name: String| {
-        let [(before, of_base), (after, of_new)] =
+        let [(mut before, of_base), (after, of_new)] =
             [&mut base, &mut new].map(|side| side.remove(&name).unwrap_or_default());
+        before.follow_rename(&after);
         (ResultPair::new(name, [before, after], of_base.is_same(&of_new), gate), [of_base, of_new])
     };
     names.into_iter().map(pair).unzip()

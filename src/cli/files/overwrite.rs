@@ -59,10 +59,7 @@ impl FileType {
         let is_object_with = |key: &str| head.starts_with('{') && head.contains(key);
         match self {
             FileType::Html => matches!(extension, "html" | "htm") || head.starts_with("<!doctype html"),
-            FileType::Markdown => {
-                matches!(extension, "md" | "markdown")
-                    || head.starts_with("### ") && head.contains(" ceiling: ")
-            }
+            FileType::Markdown => matches!(extension, "md" | "markdown") || is_summary(head),
             FileType::Junit => head.starts_with('<') && head.contains("<testsuite"),
             FileType::Perfetto => is_object_with("\"traceEvents\""),
             FileType::Spans => is_object_with("\"resourceSpans\""),
@@ -82,6 +79,11 @@ impl FileType {
         Err(Failure::input_output(message)
             .help(format!("choose another path with `{flag}`, or remove the file")))
     }
+}
+
+/// Whether `text` is the Markdown of one of our commands.
+pub(super) fn is_summary(text: &str) -> bool {
+    text.starts_with("### ") && text.contains(" ceiling: ")
 }
 
 /// The first 64 KiB of a regular file. `None` for pipes and devices, and for `/dev/stdout` even if it is redirected to

@@ -4,6 +4,7 @@ mod check;
 mod regenerate;
 mod run_hashes;
 mod saved;
+mod scenario_change;
 mod table;
 
 use std::collections::BTreeSet;

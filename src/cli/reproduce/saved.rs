@@ -10,7 +10,7 @@ use ceiling_study::session::FindRequest;
 use serde_json::Value;
 
 use super::run_hashes::RUN_HASHES;
-use super::{VERDICTS, unreadable};
+use super::{VERDICTS, scenario_change, unreadable};
 use crate::cli::files::input::Input;
 use crate::cli::terminal::exit::Failure;
 use crate::cli::terminal::output::eprint_text;
@@ -69,15 +69,14 @@ impl SavedResults {
         if as_saved.iter().any(is_saved_manifest) { as_saved } else { files }
     }
 
-    /// Describes the first file that does not match the manifest, or the manifest itself if the scenario has changed.
+    /// Describes the first file that does not match the manifest, or the manifest itself if the scenario or a default has changed.
     ///
     /// Only the verdicts must exist, and the main table or the hashes of its runs. A repository may keep just the
     /// manifest's hashes of the other files.
     pub(super) fn stale(&self, input: &Input) -> Option<String> {
-        if self.manifest["resolved_scenario"] != input.base().as_toml() {
-            return Some(
-                "manifest.json: the scenario has changed since these results were written".to_owned(),
-            );
+        let resolved = self.manifest["resolved_scenario"].as_str().unwrap_or_default();
+        if let Some(cause) = scenario_change::cause(resolved, input, self.other_version().is_some()) {
+            return Some(format!("manifest.json: {cause}"));
         }
         let is_required =
             |name: &str| name == VERDICTS || (name == self.kind.table() && !self.has_run_hashes());

@@ -20,10 +20,10 @@ use self::expectations::Expectations;
 pub(super) use self::options::RunOptions;
 use self::results::{Target, write_results};
 use crate::cli::files::input::{Input, load_all};
-use crate::cli::files::junit;
 use crate::cli::files::notes::note_trace_issues;
 use crate::cli::files::overwrite::{FileType, check_folder};
 use crate::cli::files::replacement_warning::warn_of_replacement;
+use crate::cli::files::reports::Report;
 use crate::cli::files::run_cache::{ResultsCache, opening};
 use crate::cli::machine::clock::default_job_count;
 use crate::cli::machine::interrupt::Interrupt;
@@ -38,7 +38,7 @@ use crate::cli::terminal::progress::Progress;
 /// Runs every scenario. All are validated before the first starts.
 pub(super) fn run(options: &RunOptions, cluster: Option<&dyn Cluster>) -> Outcome {
     let report = options.junit.as_deref().filter(|_| !options.list_cells && !options.dry_run);
-    junit::guarded(report, || run_all(options, cluster))
+    Report::Junit.guard(report, || run_all(options, cluster))
 }
 
 fn run_all(options: &RunOptions, cluster: Option<&dyn Cluster>) -> Outcome {

@@ -74,7 +74,7 @@ fn a_slower_hub_is_a_regression_and_a_different_thread_count_is_identical() {
     shared_run(&sandbox, "slower", &["--set", HIGHER_DEMAND]);
     let output = compare(&sandbox, "slower", &["--max-increase", "3%"]);
     assert_eq!(output.code, Some(98), "{}", output.stdout);
-    insta::assert_snapshot!(verdict_line(&output), @"regressed: 8 changes worse than the 3 % threshold in 4 cells (20 pairs of runs)");
+    insta::assert_snapshot!(verdict_line(&output), @"regressed: 5 changes worse than the 3 % threshold in 4 cells (20 pairs of runs)");
     assert!(
         !output.stdout.contains("independent ("),
         "the independent topology is unchanged: {}",

@@ -39,6 +39,7 @@ mod forecast_checks;
 mod form;
 mod fuzz;
 mod gates;
+mod harmless_changes;
 mod help_and_schema;
 mod import_queries;
 #[cfg(target_os = "linux")]

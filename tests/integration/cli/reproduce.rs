@@ -150,6 +150,21 @@ fn a_missing_scenario_is_reported() {
 }
 
 #[test]
+fn check_names_a_default_that_has_changed() {
+    let sandbox = with_results();
+    let manifest = fs::read_to_string(sandbox.path("results/small/manifest.json")).unwrap();
+    sandbox
+        .write("results/small/manifest.json", manifest.replacen("in_flight = 8000000", "in_flight = 5", 1));
+    let output = sandbox.ceiling(&["reproduce", "results/small", "--check"]);
+    assert!(
+        output.stderr.contains("`budget.in_flight` is 8000000 by default, but was 5"),
+        "{}",
+        output.stderr
+    );
+    assert!(!output.stderr.contains("the scenario has changed"), "{}", output.stderr);
+}
+
+#[test]
 fn check_detects_a_run_with_different_results() {
     let sandbox = with_results();
     // Change the seed in the scenario, and then in the manifest too. After that, only a rerun reveals the difference.

@@ -223,6 +223,12 @@ impl LoadedSweep {
         self.document.has(key)
     }
 
+    /// Whether they set `key`, or a single value in place of one of its tables.
+    #[doc(hidden)]
+    pub fn states(&self, key: &str) -> bool {
+        self.document.states(key)
+    }
+
     /// Returns the `--set` overrides, such as `agent.send=1ms`. It omits agent counts, seed and replicates, which
     /// charts already show, and file paths, on which results must not depend.
     pub fn overrides(&self) -> Vec<&str> {

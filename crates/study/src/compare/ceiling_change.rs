@@ -28,7 +28,9 @@ pub struct CeilingChange {
     pub base: SavedCeiling,
     /// The new ceiling.
     pub new: SavedCeiling,
-    /// The relative change, if both sides have an estimate.
+    /// The factor by which the load and its agents have grown, if the baseline's need is judged as that many times larger.
+    pub growth_factor: Option<f64>,
+    /// The relative change beyond that growth, if both sides have an estimate.
     pub change: Option<Estimate>,
     /// The loss, if it has an interval.
     pub harm: Option<Harm>,
@@ -65,6 +67,10 @@ impl CeilingChange {
         }
         let is_needed = sides.iter().any(|side| side.is_needed);
         let [base, new] = sides.map(|side| SavedCeiling { is_needed, ..side.clone() });
+        let states_counts = !results[1].has_agents_as_needed;
+        let grown = results[1].growth_factor.and_then(|factor| base.grown(factor, states_counts));
+        let growth_factor = results[1].growth_factor.filter(|_| grown.is_some());
+        let base = grown.unwrap_or(base);
         let threshold = gate.increase_max;
         let change = relative_change(&base, &new, results[0].seed == results[1].seed);
         let harm = change
@@ -91,6 +97,7 @@ impl CeilingChange {
                 || recovery.as_ref().is_some_and(|one| one.is_open),
             base,
             new,
+            growth_factor,
             change,
             harm,
             flipped: None,

@@ -7,6 +7,7 @@ use ceiling_model::workload::{ArrivalPlan, OpenRate};
 use ceiling_numbers::rounded;
 use ceiling_scenario::{Loaded, Model};
 
+use super::growth;
 use super::saved_ceilings::{SavedCeiling, Variable};
 use crate::judge::Support;
 
@@ -18,8 +19,8 @@ const CEILING_RATIO: f64 = 0.8;
 pub(super) struct CommonLoad {
     /// The agents of each side. They differ only if they serve a fixed load.
     pub(super) agent_counts: [u32; 2],
-    /// The total arrival rate of both sides, unless each keeps its own.
-    pub(super) rate_hz: Option<f64>,
+    /// The total arrival rate of each side, unless it keeps its own.
+    pub(super) rates_hz: Option<[f64; 2]>,
     /// The load in the unit of the ceiling, if that has one for both sides.
     pub(super) value: Option<f64>,
     pub(super) stated: StatedLoad,
@@ -48,7 +49,7 @@ impl CommonLoad {
         let is_count = base.variable == Variable::Count;
         CommonLoad {
             agent_counts: [agent_count; 2],
-            rate_hz: None,
+            rates_hz: None,
             value: is_count.then_some(agent_count.into()),
             stated: StatedLoad {
                 agent_counts: as_needed.map(|is_as_needed| (!is_as_needed).then_some(agent_count)),
@@ -79,17 +80,19 @@ impl CommonLoad {
             return load;
         }
 
+        let has_grown = growth::factor(sides.map(|side| &side.scenario)).is_some();
         if let Some((rate_hz, new_hz)) = total_rate_hz(scenario).zip(total_rate_hz(&sides[1].scenario)) {
             let own = base.variable.rate_in(sides[0]);
             let value = own.map(|own| base.chosen_rate(own, target));
             let factor = value.zip(own).map_or(1.0, |(value, own)| rounded(value / own, 5));
             let peak_hz = factor * rate_hz * scenario.peak_load().unwrap_or(1.0);
-            load.rate_hz = Some(factor * rate_hz);
             load.value = load.value.or(value);
             load.stated.peak_hz = Some(peak_hz);
             // A rate that the user has raised is under test. That of a recording only says when it was made.
-            if factor == 1.0 && new_hz > rate_hz && scenario.recording.is_none() {
-                load.rate_hz = None;
+            let is_tested = (factor == 1.0 || has_grown) && new_hz > rate_hz && scenario.recording.is_none();
+            let rates_hz = [rate_hz, if is_tested { new_hz } else { rate_hz }];
+            load.rates_hz = (!is_tested || factor != 1.0).then(|| rates_hz.map(|hz| factor * hz));
+            if is_tested {
                 load.value = load.value.filter(|_| value.is_none());
                 load.stated.new_peak_hz = Some(peak_hz * new_hz / rate_hz);
             }
@@ -98,6 +101,13 @@ impl CommonLoad {
         let after = match counts {
             [_, after] if as_needed[0] => after.iter().max(),
             [[before], [after]] if *before == agent_count => Some(after),
+            [before, after] if has_grown => {
+                let index = before.iter().position(|count| *count == agent_count);
+                index
+                    .filter(|_| before.len() == after.len())
+                    .map(|index| &after[index])
+                    .or(after.iter().max())
+            }
             _ => None,
         };
         if let Some(after) = after.filter(|after| **after != agent_count) {

@@ -188,6 +188,10 @@ impl Findings {
             let latency = self.gate.judged(MetricKey::TaskLatencyMean, [&[before_s], &[after_s]], false);
             change.at_load = Some(AtLoad::of_changes(ComparedLoad::Ceiling, latency.as_slice(), &self.gate));
         }
+        if change.growth_factor.is_some() {
+            change.base = base.clone();
+            change.standing = change.standing.max(Standing::Within);
+        }
         Some(change)
     }
 }

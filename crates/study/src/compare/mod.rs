@@ -7,6 +7,7 @@ mod at_load;
 mod ceiling_change;
 mod common_load;
 mod findings;
+mod growth;
 mod pair;
 mod question;
 mod recovery_change;

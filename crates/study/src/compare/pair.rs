@@ -2,7 +2,10 @@
 
 use std::collections::BTreeMap;
 
+use ceiling_scenario::Model;
+
 use super::common_load::CommonLoad;
+use super::growth;
 use super::saved_ceilings::{SavedCeiling, SavedCeilings};
 use super::settling::{Obstacle, Settling, Simulator, Spent, Stop};
 use crate::analysis::{CellComparison, Gate, Incomparable, PairedStudy, RecordedStudy, StudyComparison};
@@ -91,8 +94,24 @@ impl ResultPair {
         simulator: Option<&Simulator<'_>>,
         open: impl FnOnce() -> Result<[Study; 2], Obstacle>,
     ) -> Result<(), Stop> {
+        let studies = open();
+        if let Ok(studies) = &studies {
+            self.note_growth(studies.each_ref().map(|study| &study.base().scenario));
+        }
         let simulator = simulator.ok_or(Obstacle::Forbidden)?;
-        Settling::new(self, open()?, gate, simulator).settle()
+        Settling::new(self, studies?, gate, simulator).settle()
+    }
+
+    /// If a system has grown, the counts that both sides have stored are the same only by chance.
+    fn note_growth(&mut self, scenarios: [&Model; 2]) {
+        let factor = growth::factor(scenarios);
+        self.sides[1].ceilings.growth_factor = factor;
+        let has_other_counts = scenarios[0].agent_counts != scenarios[1].agent_counts;
+        let has_grown = factor.is_some() && has_other_counts || growth::scales_counts(scenarios);
+        if has_grown && matches!(self.runs, Some(Ok(_))) {
+            self.runs = Some(Err(Incomparable::NoCommonRuns));
+            self.loads.clear();
+        }
     }
 
     /// Two commands estimate the ceilings of the same scenario differently, which is no change.
@@ -184,6 +203,23 @@ impl ResultPair {
 }
 
 impl SavedResult {
+    /// Gives the only topology of this baseline the name of the only one in the `new` result.
+    pub fn follow_rename(&mut self, new: &SavedResult) {
+        let names = self.only_topology().zip(new.only_topology()).filter(|(old, new)| old != new);
+        let Some((old, name)) = names else { return };
+        for cell in self.runs.iter_mut().flat_map(|runs| &mut runs.cells) {
+            cell.key.topology.clone_from(&name);
+        }
+        self.ceilings = std::mem::take(&mut self.ceilings).of_topology(&old, &name);
+    }
+
+    fn only_topology(&self) -> Option<String> {
+        let cells = self.runs.iter().flat_map(|runs| &runs.cells);
+        let mut names = cells.map(|cell| cell.key.topology.as_str()).chain(self.ceilings.topologies());
+        let first = names.next()?;
+        names.all(|name| name == first).then(|| first.to_owned())
+    }
+
     /// The swept values of each combination that has runs, in the order of the sweep.
     pub(super) fn combinations(&self) -> impl Iterator<Item = &Vec<String>> {
         let chunks = self

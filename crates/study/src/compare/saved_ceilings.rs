@@ -90,6 +90,8 @@ pub struct SavedCeilings {
     pub agent_count: Option<u32>,
     /// Whether the scenario omits `agents`, so that the count of its runs is a placeholder.
     pub has_agents_as_needed: bool,
+    /// The factor by which a fixed load and its agents have both grown since the baseline, if they have.
+    pub growth_factor: Option<f64>,
     /// The events of a search or a plan.
     pub event_count: u64,
     /// Whether a plan rests on measurements instead of runs.

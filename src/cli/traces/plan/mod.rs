@@ -26,8 +26,8 @@ use clap::{Args, ValueEnum};
 use self::system::System;
 use super::recordings::{ReadingOptions, StatedOptions};
 use crate::cli::files::input::load;
-use crate::cli::files::junit;
 use crate::cli::files::overwrite::FileType;
+use crate::cli::files::reports::Report;
 use crate::cli::machine::interrupt::Interrupt;
 use crate::cli::options::Changes;
 use crate::cli::options::values::{job_count, one_or_more};
@@ -175,7 +175,8 @@ impl PlanOptions {
 
 /// Plans the capacity, prints the plan and writes its page. Fails unless the verdict is yes.
 pub(in crate::cli) fn plan(options: &PlanOptions) -> Outcome {
-    junit::guarded(options.junit.as_deref(), || plan_and_report(options))
+    let with_markdown = || Report::Markdown.guard(options.markdown.as_deref(), || plan_and_report(options));
+    Report::Junit.guard(options.junit.as_deref(), with_markdown)
 }
 
 fn plan_and_report(options: &PlanOptions) -> Outcome {

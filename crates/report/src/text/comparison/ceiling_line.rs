@@ -57,6 +57,17 @@ fn ceiling_clause(own: &CeilingChange) -> String {
         format!(" ({}{})", Notation::Percent.signed(change.mean), interval.unwrap_or_default())
     });
     let values = match change {
+        _ if let Some(factor) = own.growth_factor => {
+            let growth = Notation::Percent.number(factor - 1.0, 2);
+            let rest = own
+                .change
+                .filter(|change| change.mean != 0.0)
+                .map(|change| format!(", and otherwise {}", Notation::Percent.signed(change.mean)));
+            format!(
+                "{before} → {after} {unit} (the system has grown by {growth}{})",
+                rest.unwrap_or_default()
+            )
+        }
         None if before == after && own.new.searched().is_none() => format!("{after} {unit} in both"),
         None if before == after => format!("{after} {unit}, unchanged"),
         change => format!("{before} → {after} {unit}{}", change.unwrap_or_default()),

@@ -13,6 +13,12 @@ pub fn comparison_markdown(comparison: &Comparison, bytes_max: usize) -> String 
     heading(comparison) + &changes_markdown(comparison, bytes_max)
 }
 
+/// The summary of a command that has failed for another reason than its verdict.
+pub fn failure_markdown(message: &str) -> String {
+    let line = message.split_whitespace().collect::<Vec<_>>().join(" ");
+    format!("### {} ceiling: {}\n", mark(ComparisonVerdict::NoBaseline), escaped(&line))
+}
+
 fn heading(comparison: &Comparison) -> String {
     format!("### {} ceiling: {}\n", mark(comparison.verdict()), escaped(&verdict(comparison)))
 }

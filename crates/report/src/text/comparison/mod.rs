@@ -13,6 +13,6 @@ mod table;
 pub use annotations::comparison_annotations;
 pub use json::comparison_json;
 pub use junit::comparison_junit;
-pub use markdown::comparison_markdown;
+pub use markdown::{comparison_markdown, failure_markdown};
 pub use sentences::comparison_lacking;
 pub use table::comparison_table;

@@ -186,6 +186,7 @@ impl ComparisonReport {
                 "regressed": change.worst_standing() >= Standing::Unproven,
                 "change": change.change.map(|change| change.mean),
                 "half_width": change.change.and_then(|change| change.half_width),
+                "growth_factor": change.growth_factor,
                 "no_longer_supported": change.flipped,
                 "baseline": change.base,
                 "new": change.new,

@@ -30,7 +30,7 @@ pub(super) fn verdict(comparison: &Comparison) -> String {
     let no_regression = || match open_count {
         0 if comparison.changes().any(|change| change.worsening() > Some(comparison.gate.increase_max)) => {
             format!(
-                "in {extent}, each change beyond {threshold} is a gain, is tiny, or follows from a harmless one"
+                "in {extent}, each change beyond {threshold} is a gain, is tiny, leaves ample headroom, or follows from a harmless one"
             )
         }
         0 => format!("no metric worsened by more than {threshold} in {extent}"),

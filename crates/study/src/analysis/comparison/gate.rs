@@ -15,6 +15,9 @@ const UNDECIDED_FACTOR: f64 = 10.0;
 /// An undecided change of a latency matters from this size.
 const UNDECIDED_LATENCY_S: f64 = 0.1;
 
+/// A resource that stays below this utilization has ample headroom, so its change is only reported.
+const IDLE_RATIO_MAX: f64 = 0.4;
+
 /// A part of the latency counts if the whole worsens by this fraction of the threshold.
 const NOTICED_RATIO: f64 = 0.2;
 
@@ -117,8 +120,8 @@ impl Gate {
         if factor.is_finite() { by_reuse.base * (factor - 1.0).max(0.0) } else { 0.0 }
     }
 
-    /// Whether `all` changes of a cell show that `change` harms nobody: a utilization has only followed the throughput,
-    /// a part of the work has grown without an effect on the whole, or slow tasks replace failed ones.
+    /// Whether `all` changes of a cell show that `change` harms nobody: a utilization is low or has only followed the
+    /// throughput, a part of the work has grown without an effect on the whole, or slow tasks replace failed ones.
     pub(super) fn excuses(&self, change: &Change, all: &[Change]) -> bool {
         let of = |metric| all.iter().find(|one| one.metric == metric);
         let noticed = NOTICED_RATIO * self.increase_max;
@@ -149,9 +152,12 @@ impl Gate {
                     && of(MetricKey::Cost).is_none_or(is_unharmed)
             }
             metric if Limited::Metric(metric).is_busy_share() => {
-                of(MetricKey::Throughput).is_some_and(|hz| {
-                    hz.ratio() > 0.0 && (1.0 + change.ratio()) / (1.0 + hz.ratio()) <= 1.0 + self.increase_max
-                })
+                let is_idle = self.has_default_metrics() && change.base.max(change.new) < IDLE_RATIO_MAX;
+                is_idle
+                    || of(MetricKey::Throughput).is_some_and(|hz| {
+                        hz.ratio() > 0.0
+                            && (1.0 + change.ratio()) / (1.0 + hz.ratio()) <= 1.0 + self.increase_max
+                    })
             }
             _ => false,
         }

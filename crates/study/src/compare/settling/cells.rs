@@ -79,7 +79,7 @@ impl<'a> Settling<'a> {
         let key = CellKey { axes, topology: base.topology.clone(), agent_count: load.agent_counts[0].into() };
         let is_stored = self.pair.cells().iter().any(|cell| cell.key == key);
         let variants =
-            Some(self.variants(&subjects, load.agent_counts, load.rate_hz).filter(|_| !is_stored)?);
+            Some(self.variants(&subjects, load.agent_counts, load.rates_hz).filter(|_| !is_stored)?);
         let cell = OpenCell {
             key,
             index: None,
@@ -108,7 +108,7 @@ impl<'a> Settling<'a> {
 
     /// Returns `None` for a cell that is not stored, or that has not changed and is no common load.
     fn stored_cell(&self, index: usize) -> Option<OpenCell<'a>> {
-        let cell = &self.pair.cells()[index];
+        let cell = self.pair.cells().get(index).filter(|_| self.pair.has_stored_cells)?;
         let load = self.pair.loads.iter().find(|(_, load)| load.cell == Some(index)).map(|(index, _)| *index);
         let sides = [self.sides[0].cells.get(&cell.key)?, self.sides[1].cells.get(&cell.key)?];
         let pair_event_count: f64 = sides.iter().map(|side| side.event_count / side.run_count as f64).sum();
@@ -207,9 +207,10 @@ impl<'a> Settling<'a> {
         &self,
         subjects: &[Subject; 2],
         agent_counts: [u32; 2],
-        rate_hz: Option<f64>,
+        rates_hz: Option<[f64; 2]>,
     ) -> Option<VariantPair<'a>> {
-        let [base, new] = [0, 1].map(|side| self.variant(&subjects[side], agent_counts[side], rate_hz));
+        let [base, new] = [0, 1]
+            .map(|side| self.variant(&subjects[side], agent_counts[side], rates_hz.map(|all| all[side])));
         Some(VariantPair {
             sides: [base?, new?],
             event_count_max: (self.pair.spent.event_count_max / 2.0) as u64,
