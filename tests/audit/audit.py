@@ -24,6 +24,7 @@ from draft import Draft, Feature, compose
 from laws_of_arithmetic import fixes, sums
 from laws_of_ceilings import agree, defaults, edge, next_limit, ranges, run_length, saturation
 from laws_of_changes import effect, monotony, twins
+from laws_of_choices import choices, growth
 from laws_of_imports import recordings, tables
 from laws_of_lengths import durations, logs
 from laws_of_notes import needs, notes, ranges_of_cost, short_form
@@ -37,7 +38,8 @@ if TYPE_CHECKING:
 RATE_MAX = 0.01
 BASIC_LAWS = (edge, agree, saturation, next_limit, ranges, defaults, run_length, twins, monotony, effect)
 WIDER_LAWS = (recovery, rankings, sweeps, needs, notes, ranges_of_cost, short_form, recordings, tables)
-LAWS: dict[str, Law] = {law.__name__: law for law in (*BASIC_LAWS, *WIDER_LAWS, durations, logs, sums, fixes)}
+FURTHER_LAWS = (durations, logs, sums, fixes, choices, growth)
+LAWS: dict[str, Law] = {law.__name__: law for law in (*BASIC_LAWS, *WIDER_LAWS, *FURTHER_LAWS)}
 
 
 def features_among(values: Iterable[object]) -> list[Feature]:

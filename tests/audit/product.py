@@ -130,6 +130,20 @@ class Product:
     def plan(self, scenario: Scenario, users: int) -> Json:
         return self._json(scenario, "plan", "--users", str(users))
 
+    def sizing(self, scenario: Scenario, *options: str) -> Json | None:
+        """The designs of a plan, unless it has none."""
+        sizing: Json | None = self._json(scenario, "plan", *options).get("sizing")
+        return sizing
+
+    def compared(self, command: str, old: Scenario, new: Scenario) -> subprocess.CompletedProcess[str]:
+        """The comparison of the results that a command gives for two scenarios."""
+        with tempfile.TemporaryDirectory() as directory:
+            for side, scenario in (("old", old), ("new", new)):
+                Path(directory, "scenario.toml").write_text(scenario.text())
+                options = ("--jobs", "1", "--quiet", "--out", side)
+                _answered(self._execute([command, "scenario.toml", *options], directory))
+            return self._execute(["compare", "old", "new", "--jobs", "1", "--quiet"], directory)
+
     def output_for(self, files: Mapping[str, str], commands: Sequence[Sequence[str]]) -> Json:
         """The output of the last of some commands in a directory with these files, with all its `notes`."""
         with tempfile.TemporaryDirectory() as directory:

@@ -24,6 +24,7 @@ sys.path.insert(0, str(Path(__file__).parents[1] / "audit"))
 import features
 from audit import draw, features_among, wider_features
 from command import binary, ceiling
+from laws_of_choices import grown
 from product import Product
 from scenario import scaled
 from seeds import seed_list
@@ -41,6 +42,8 @@ NEUTRAL_RATIO = 0.02
 ERROR_RATIO_MAX = 0.01
 DISAGREEMENT_RATIO_MAX = 0.02
 TRUE_REPLICATE_COUNT = 40
+GROWTH_RATIO = 0.25
+"""In this fraction of the improvements, the system grows with its load."""
 SCENARIO_COUNT_MAX = 30
 CHANGE_COUNT_MAX = 3
 """After this many changes of another kind, a seed draws another scenario."""
@@ -91,6 +94,7 @@ def changes_of(draft: Draft, kind: str, rng: random.Random) -> list[Changes]:
     elif kind == "improvement":
         changes += draft.harms.values()
     else:
+        changes.append({"topology.name": "renamed"})
         changes.append({"topology.transport.latency": "1.3 ms"})
         changes.append({"replicates": scenario.get("replicates") + 1})
     return [one for one in changes if scenario.changed(one).text() != scenario.text()]
@@ -155,6 +159,8 @@ def random_pair(seed: int, directory: Path) -> Pair:
         base, verdict = truth(directory, draft.scenario)
         if verdict != "yes" or not base.get("throughput_hz"):
             continue
+        if kind == "improvement" and rng.random() < GROWTH_RATIO and (larger := grown(draft, draft.scenario)):
+            changes = [{key: value for key, value in larger.tables.items() if value != draft.scenario.get(key)}]
         for change in rng.sample(changes, min(len(changes), CHANGE_COUNT_MAX)):
             changed = draft.scenario.changed(change)
             new, _ = truth(directory, changed)

@@ -1,4 +1,6 @@
-//! Tries the changes that raise no limit: a cap or a place for subagents, a longer cache lifetime or lease, a router, a fallback, or another topology.
+//! Tries the changes that raise no limit: a place for subagents, a longer cache lifetime or lease, a router, a fallback, or another topology.
+//!
+//! None of them skips any work.
 
 use ceiling_core::internal::Server;
 use ceiling_core::metrics::ResourceKind;
@@ -15,7 +17,6 @@ use crate::sharing::Sharing;
 use crate::survey::Survey;
 use crate::verdict::PlanVerdict;
 
-const SUBAGENT_CAPS: [u32; 9] = [64, 32, 16, 8, 6, 4, 3, 2, 1];
 const LIFETIMES_MIN: [u32; 5] = [10, 15, 30, 60, 1_440];
 /// The most other topologies, and the most fallbacks, that are tried.
 const OTHER_COUNT_MAX: usize = 12;
@@ -41,7 +42,7 @@ pub(crate) fn tried(
         .map(|step| vec![step]);
     let trial = TriedChange::of(survey);
     let mut changes = Vec::new();
-    for mut ladder in [subagent_caps(survey), lifetimes(survey), leases(survey)].into_iter().chain(singles) {
+    for mut ladder in [lifetimes(survey), leases(survey)].into_iter().chain(singles) {
         let Some(largest) = ladder.last() else { continue };
         let topology = largest.1.topology.and_then(|index| survey.runner.scenario().topologies.get(index));
         let is_hopeless = largest.1.settings.is_empty()
@@ -72,18 +73,6 @@ fn smallest_enough(trial: &TriedChange<'_>, ladder: &Ladder) -> Result<usize, St
 
 fn with(settings: Vec<String>) -> Proposal {
     Proposal { settings, ..Proposal::default() }
-}
-
-fn subagent_caps(survey: &Survey<'_>) -> Ladder {
-    let spawns = survey.runner.study.base().file.spawns();
-    let step = |cap: u32| {
-        let above =
-            spawns.iter().filter(|(_, spawn)| spawn.max_running.is_none_or(|written| written.get() > cap));
-        let settings: Vec<String> = above.map(|(path, _)| format!("{path}.max_running={cap}")).collect();
-        let what = format!("cap the subagents of a step at {cap}, which skips the work of the others");
-        (!settings.is_empty()).then(|| (what, with(settings)))
-    };
-    SUBAGENT_CAPS.into_iter().filter_map(step).collect()
 }
 
 /// Keeps all subagents with their parents, if these have waited for agents in a deadlock.

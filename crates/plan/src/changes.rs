@@ -1,5 +1,7 @@
 //! Finds the smallest limits with which the system reaches the target.
 
+use std::cmp::Ordering;
+
 use ceiling_core::metrics::ResourceKind;
 use ceiling_study::analysis::utilization::SATURATED_RATIO;
 use ceiling_study::answer::{Answer, Place};
@@ -8,9 +10,11 @@ use ceiling_study::run::StudyError;
 use ceiling_study::search::what_if::{Bisection, Bracket, Scale};
 use ceiling_wording::caveats::sentence;
 use ceiling_wording::outlook::load_at;
+use ceiling_wording::phrases::integer;
 use ceiling_wording::reasons::reason;
 use serde::Serialize;
 
+use crate::designs::Sizing;
 use crate::headroom::{Demand, LimitRow};
 use crate::load::Unit;
 use crate::names;
@@ -117,6 +121,17 @@ impl<'a> TriedChange<'a> {
         Ok(point.is_none_or(|point| point.judgement.exceeded().is_none()))
     }
 
+    /// Whether a plan of the variant would say yes.
+    fn supports_target(&self, proposal: &Proposal) -> Result<bool, StudyError> {
+        let target = self.survey.target;
+        let point = match self.survey.runner.run_as_written(proposal, target, self.pace())? {
+            None => self.run_at(proposal, target)?,
+            written => written,
+        };
+        Ok(point.is_some_and(|point| point.judgement.holds_in_simulation())
+            && self.is_before_peak(proposal)?)
+    }
+
     /// Whether throughput still rises at the load of which a requirement on utilization allows this one.
     fn is_before_peak(&self, proposal: &Proposal) -> Result<bool, StudyError> {
         let Some(level) = self.survey.peak().and(self.survey.runner.utilization_max()) else {
@@ -196,12 +211,17 @@ struct Raise<'a> {
 struct Raises<'a>(Vec<Option<Raise<'a>>>);
 
 /// Raises the limits that the target exceeds. Returns `None` if no key sets any of them.
-pub(crate) fn raised_limits(survey: &Survey<'_>, rows: &[LimitRow]) -> Result<Option<Change>, StudyError> {
+pub(crate) fn raised_limits(
+    survey: &Survey<'_>,
+    rows: &[LimitRow],
+    sizing: Option<&Sizing>,
+) -> Result<Option<Change>, StudyError> {
     let trial = TriedChange::of(survey);
     let mut raises = Raises::estimated(&trial, rows);
     let (reaches_target, obstacle) = raises.raise_until_enough(&trial, rows)?;
     if reaches_target == PlanVerdict::Yes {
         raises.lower(&trial)?;
+        raises.drop_unneeded(&trial)?;
     }
     if let Some(obstacle) = obstacle {
         let change = trial.change(
@@ -230,9 +250,9 @@ pub(crate) fn raised_limits(survey: &Survey<'_>, rows: &[LimitRow]) -> Result<Op
     let unchanged: Vec<_> = rows.iter().zip(&survey.demands).filter(|(row, _)| !is_raised(row)).collect();
     let next = next_limit(survey, &unchanged);
     let change = trial.change(what, raises.proposal(), reaches_target)?;
-    let remark =
-        change.remark.clone().into_iter().chain(next).reduce(|first, next| format!("{first} {next}"));
-    Ok(Some(Change { remark, ..change }))
+    let on_sizes = sizing.into_iter().flat_map(|sizing| raises.against_sizes(survey, sizing));
+    let remarks = on_sizes.chain(change.remark.clone()).chain(next);
+    Ok(Some(Change { remark: remarks.reduce(|first, next| format!("{first} {next}")), ..change }))
 }
 
 /// The sentence on the first of the search's next limits that is among the `unchanged` ones.
@@ -349,6 +369,38 @@ impl<'a> Raises<'a> {
             self.set(index, found.passes);
         }
         Ok(())
+    }
+
+    /// Takes back each raise without which the target itself is still supported. Only the margin of a trial has needed it.
+    fn drop_unneeded(&mut self, trial: &TriedChange<'_>) -> Result<(), StudyError> {
+        for index in (0..self.0.len()).rev() {
+            let raised = self.0[index].as_ref().filter(|raise| raise.new != *raise.written);
+            let Some((value, written)) = raised.map(|raise| (raise.new.value, raise.written.value)) else {
+                continue;
+            };
+            self.set(index, written);
+            if self.changed().next().is_none() || !trial.supports_target(&self.proposal())? {
+                self.set(index, value);
+            }
+        }
+        Ok(())
+    }
+
+    /// The sentences on the raised limits for which the table of designs has other values.
+    fn against_sizes(&self, survey: &Survey<'_>, sizing: &Sizing) -> impl Iterator<Item = String> {
+        let list = |order: Ordering| {
+            let setting = |raise: &Raise<'_>| {
+                let least = sizing.least(survey.runner.topology_name(), &raise.new.path)?;
+                (least.total_cmp(&raise.new.value) == order)
+                    .then(|| format!("`{}` = {}", raise.new.key, integer(least)))
+            };
+            self.changed().filter_map(setting).reduce(|list, next| format!("{list}, {next}"))
+        };
+        let lower =
+            list(Ordering::Less).map(|list| format!("That includes headroom: without any, {list} would do."));
+        let higher = list(Ordering::Greater)
+            .map(|list| format!("With its other sizes at their least, it needs {list}."));
+        lower.into_iter().chain(higher)
     }
 
     fn set(&mut self, index: usize, value: f64) {

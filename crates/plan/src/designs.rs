@@ -5,8 +5,11 @@
 
 mod choice;
 mod cores;
+mod cpu_need;
 mod demands;
 mod dimension;
+mod model_cost;
+mod recommendation;
 mod row;
 mod search;
 mod section;
@@ -18,7 +21,7 @@ use ceiling_study::judge::RangedInput;
 use ceiling_study::run::{ExperimentError, search_each};
 use serde::Serialize;
 
-use self::choice::{Choice, Prices};
+use self::choice::{Basis, Choice};
 use self::dimension::Kind;
 use self::row::Design;
 use self::sizer::{Care, Outcome, Sizer};
@@ -40,8 +43,10 @@ const FAR_FACTOR: f64 = 2.0;
 #[derive(Clone, Debug, Serialize)]
 pub(crate) struct Sizing {
     designs: Vec<Design>,
-    /// The names of the cheapest designs. Several are a tie.
+    /// The names of the cheapest designs. Several are a tie, with the fastest first.
     recommended: Vec<String>,
+    /// Whether other seeds or a slightly different load may change them.
+    is_close: bool,
     /// The choice and its reason, as one sentence.
     recommendation: String,
     /// Whether the choice holds at the ends of the inputs' ranges. It is unset without ranges, or if the runs cannot tell.
@@ -88,11 +93,14 @@ impl Sizing {
             search_each(runner.execution(), topologies.len(), |index| sized(survey, topologies[index]))?;
         let (sizers, mut designs): (Vec<_>, Vec<_>) = sized.into_iter().unzip();
 
-        let prices = Prices::of(&designs, core_price);
-        for (index, cost) in prices.monthly_costs(&designs).into_iter().enumerate() {
-            designs[index].monthly_cost = cost.filter(|_| core_price.is_some());
+        let basis = Basis::of(&designs, core_price);
+        model_cost::settle(survey, &sizers, &mut designs, basis)?;
+        for (index, cost) in basis.monthly_costs(&designs).into_iter().enumerate() {
+            let design = &mut designs[index];
+            design.monthly_cost = cost;
+            design.needed_cpu_cores = design.cores.map(|_| basis.cpu(design).cores);
         }
-        let choice = Choice::among(&designs, prices);
+        let choice = Choice::among(&designs, basis);
         let within_ranges = within_ranges(survey, &sizers, &designs, &choice)?;
         let runs = designs
             .iter()
@@ -103,6 +111,7 @@ impl Sizing {
         let notes = notes.map(|(topology, note)| (topology.map(name), note)).collect();
         Ok(Some(Sizing {
             recommended: choice.cheapest.iter().map(|index| designs[*index].topology.clone()).collect(),
+            is_close: choice.is_close(),
             recommendation: choice.sentence(
                 &designs,
                 &runner.axis.unit.format(survey.target),
@@ -123,6 +132,11 @@ impl Sizing {
 
     pub(crate) fn has(&self, name: &str) -> bool {
         self.designs.iter().any(|design| design.topology == name)
+    }
+
+    /// The least value of a `key` in the topology with this name, if it is known.
+    pub(crate) fn least(&self, name: &str, key: &str) -> Option<f64> {
+        self.designs.iter().find(|design| design.topology == name && design.is_least)?.needed(key)
     }
 
     /// Whether the topology with this name needs so much more than its written sizes that it cannot reach the target with them.
@@ -168,7 +182,7 @@ fn within_ranges(
     }
     let mut found = WithinRanges::Same;
     for corner in corners(&inputs) {
-        let choice_among = |moved: &[Design]| Choice::among(moved, Prices::of(moved, choice.prices.core));
+        let choice_among = |moved: &[Design]| Choice::among(moved, Basis::of(moved, choice.basis.core_price));
         let mut moved = at_corner(survey, sizers, designs, &corner, Care::Rough)?;
         if !choice_among(&moved).includes(choice) {
             moved = at_corner(survey, sizers, designs, &corner, Care::Confirmed)?;

@@ -230,7 +230,7 @@ impl CapacityPlan {
         let mut changes = Vec::new();
         if !request.is_brief() && changes::are_needed(survey, &answer) {
             on_stage("confirming changes");
-            changes.extend(changes::raised_limits(survey, &limits)?);
+            changes.extend(changes::raised_limits(survey, &limits, sizing.as_ref())?);
             changes.extend(alternatives::tried(survey, sharing.as_ref(), sizing.as_ref())?);
         }
         if !evidence.is_contradicted {

@@ -12,6 +12,8 @@ use crate::runner::Runner;
 pub(crate) struct Setting {
     /// The key, in the form that `--set` accepts.
     pub(crate) key: String,
+    /// The same key with indices in place of names, as the sizes of a design have it.
+    pub(crate) path: String,
     pub(crate) value: f64,
     /// Whether the key takes only whole numbers. Otherwise it is an amount of money.
     is_whole: bool,
@@ -23,7 +25,12 @@ impl Setting {
         let Some(parameter) = loaded.file.size_of(runner.topology, &resource.id) else {
             let is_free = resource.is_of_agents() && runner.axis.key.is_some();
             let value = runner.axis.agent_count.into();
-            return is_free.then(|| Setting { key: "agents".to_owned(), value, is_whole: true });
+            return is_free.then(|| Setting {
+                key: "agents".to_owned(),
+                path: "agents".to_owned(),
+                value,
+                is_whole: true,
+            });
         };
         let is_by_name = is_addressable(&parameter.label);
         let label = Spelling::standard_path(if is_by_name { &parameter.label } else { &parameter.path });
@@ -33,7 +40,8 @@ impl Setting {
             (true, [_]) if is_by_name => format!("topology.{label}"),
             (true, _) => Spelling::standard_path(&parameter.path),
         };
-        Some(Setting { is_whole: value.fract() == 0.0 && !key.ends_with("budget_per_day"), key, value })
+        let is_whole = value.fract() == 0.0 && !key.ends_with("budget_per_day");
+        Some(Setting { key, path: Spelling::standard_path(&parameter.path), value, is_whole })
     }
 
     /// The setting with the least round value that is at least `value`.
@@ -66,7 +74,7 @@ mod tests {
 
     #[test]
     fn values_are_rounded_up_to_two_digits() {
-        let setting = Setting { key: "agents".to_owned(), value: 1.0, is_whole: true };
+        let setting = Setting { key: String::new(), path: String::new(), value: 1.0, is_whole: true };
         let rounded =
             [0.2, 4.0, 4.01, 99.5, 101.0, 2_300.0, 2_301.0].map(|value| setting.at_least(value).value);
         assert_eq!(rounded, [1.0, 4.0, 5.0, 100.0, 110.0, 2_300.0, 2_400.0]);

@@ -32,6 +32,13 @@ fn sizing(more: &str, options: &[&str]) -> Value {
     planned(more, options)["sizing"].take()
 }
 
+fn recommended_in_any_order(sizing: &Value) -> Vec<&str> {
+    let mut names: Vec<&str> =
+        sizing["recommended"].as_array().unwrap().iter().filter_map(Value::as_str).collect();
+    names.sort_unstable();
+    names
+}
+
 #[track_caller]
 fn assert_says(text: &Value, part: &str) {
     assert!(text.as_str().is_some_and(|text| text.contains(part)), "{text}");
@@ -50,10 +57,13 @@ fn every_design_gets_the_cores_of_the_utilization_law() {
         json!({ "coordinators": 0.0, "stores": 0.0, "databases": 3.0, "agents": 4.0 })
     );
     assert_eq!(designs[1]["recovers"], "yes");
-    assert_says(
-        &plan["sizing"]["recommendation"],
-        "pick `peers`: it costs 210 a month, against 240 for `hub`",
-    );
+    assert_eq!([&designs[0]["monthly_cost"], &designs[1]["monthly_cost"]], [240.0, 210.0]);
+    // (2.9 + 1.9) ÷ 80 %, in both
+    for design in designs.as_array().unwrap() {
+        assert!((design["needed_cpu_cores"].as_f64().unwrap() - 6.0).abs() < 0.3, "{design}");
+    }
+    assert_says(&plan["sizing"]["recommendation"], "so only rounding makes their whole cores differ");
+    assert_eq!(recommended_in_any_order(&plan["sizing"]), ["hub", "peers"]);
     assert_eq!(plan["verdict"], "no");
 }
 
@@ -67,7 +77,7 @@ fn a_single_topology_is_not_sized() {
 fn the_written_sizes_do_not_decide() {
     let sizing = sizing("[[topology]]\nname = 'large'\ncoordination.hub.cores = 64\n", &[]);
     assert_eq!(sizing["recommended"], json!(["hub", "large"]));
-    assert_says(&sizing["recommendation"], "tie: each needs 8 cores");
+    assert_says(&sizing["recommendation"], "tie: each needs 6.0 cores");
 }
 
 #[test]
@@ -89,11 +99,104 @@ fn a_design_that_no_size_saves_says_why() {
 }
 
 #[test]
-fn a_design_that_is_cheap_because_it_is_slow_says_so() {
+fn a_slow_design_is_not_cheaper_and_comes_last_in_a_tie() {
     let sizing = sizing(&format!("transport.latency = '4 s'\n{PEERS}"), &[]);
-    for part in ["pick `hub`", "but it has a p95 latency of", "completes only"] {
+    assert!(sizing["designs"][0]["cores"].as_f64() < sizing["designs"][1]["cores"].as_f64());
+    assert_eq!(sizing["recommended"], json!(["peers", "hub"]));
+    for part in ["but `hub` has a p95 latency of", "completes only"] {
         assert_says(&sizing["recommendation"], part);
     }
+}
+
+#[test]
+fn the_cpu_decides_from_one_core_on_and_a_small_lead_is_called_close() {
+    // Each 80 ms less saves a core: 10 /s × 80 ms ÷ 80 %.
+    let cases =
+        [("230 ms", &["hub", "peers"][..], true), ("185 ms", &["peers"], true), ("90 ms", &["peers"], false)];
+    for (cpu, names, is_close) in cases {
+        let result = format!("result = {{ cpu = '{cpu}', database_cpu = '190 ms' }}\n");
+        let sizing = sizing(&format!("{PEERS}{result}"), &["--core-price=30"]);
+        assert_eq!(recommended_in_any_order(&sizing), names, "{cpu}");
+        assert_eq!(sizing["is_close"], is_close, "{cpu}");
+    }
+}
+
+const PRICES: [&str; 2] = [
+    "--set=workload.tokens={ input = 2000, output.lognormal = { mean = 300, cv = 1 } }",
+    "--set=workload.prices={ input_per_million = 3, output_per_million = 15 }",
+];
+
+#[test]
+fn the_noise_of_equal_model_costs_does_not_outweigh_the_cores() {
+    let result = "result = { cpu = '500 ms', database_cpu = '190 ms' }\n";
+    for seed in ["--seed=1", "--seed=2", "--seed=3"] {
+        let sizing = sizing(&format!("{PEERS}{result}"), &[&PRICES[..], &["--core-price=30", seed]].concat());
+        assert_eq!(sizing["recommended"], json!(["hub"]), "{}", sizing["recommendation"]);
+    }
+}
+
+/// Routing pays its model 1.4 to 2.1 % more, which is about 1,000 a month. It needs one whole core less, for 30.
+#[test]
+fn paired_runs_settle_model_costs_that_are_close() {
+    let sandbox = Sandbox::with(
+        r#"agents = [30]
+        duration = "30 min"
+        warm_up = "10 min"
+        ceiling.precision = "10 %"
+        knowledge = { time_to_live = "5 min", hit = "return" }
+        topology = [
+          { name = "routing", coordination.hub = {}, learning.outcome_routing = { route = "topic", mode = "pull" } },
+          { name = "cache", coordination.hub = {}, learning.shared_store = {} },
+        ]
+        [workload]
+        arrivals.poisson.rate = "3 /s"
+        queries.preset = "support_desk"
+        tokens = { input = 2000, output = 300 }
+        prices = { input_per_million = 3, output_per_million = 15 }
+        result.cpu = "40 ms""#,
+    );
+    let output = sandbox.ceiling(&["plan", "scenario.toml", "--core-price=30", "--quiet", "--format=json"]);
+    let sizing = &serde_json::from_str::<Value>(&output.stdout).unwrap()["sizing"];
+    assert_eq!(sizing["recommended"], json!(["cache"]));
+    let [routing, cache] = [0, 1].map(|index| sizing["designs"][index]["monthly_cost"].as_f64().unwrap());
+    assert!((700.0..1_400.0).contains(&(routing - cache)), "{routing} {cache}");
+}
+
+/// 4 /s × 20.1 s ÷ 80 % = 101 agents, although the queues of random peers take hours to fill.
+#[test]
+fn queues_that_only_fill_raise_no_size_and_a_change_names_its_headroom() {
+    let load = [
+        "--agents=40",
+        "--set=workload.arrivals.poisson.rate=4/s",
+        "--set=workload.task.solve={ lognormal = { mean = '20 s', cv = 1 } }",
+        "--set=workload.result={ cpu = '50 ms', database_cpu = '50 ms' }",
+        "--set=duration=20min",
+        "--set=warm_up=4min",
+    ];
+    let plan = planned(PEERS, &load);
+    let [hub, peers] = [0, 1].map(|index| &plan["sizing"]["designs"][index]);
+    assert!((100.0..=106.0).contains(&peers["sizes"][0]["needed"].as_f64().unwrap()), "{peers}");
+    assert_eq!(peers["is_least"], true);
+    let least = hub["sizes"][0]["needed"].as_f64().unwrap();
+    assert_says(
+        &plan["changes"][0]["remark"],
+        &format!("includes headroom: without any, `agents` = {least}"),
+    );
+}
+
+/// The hub is 77 % busy at the target, so only the margin of a trial needs a second core.
+#[test]
+fn a_limit_that_the_target_does_not_exceed_is_not_raised() {
+    let load = [
+        "--agents=20",
+        "--set=workload.arrivals.poisson.rate=10/s",
+        "--set=workload.result={ cpu = '77 ms', database_cpu = '1 ms' }",
+        "--set=replicates=10",
+        "--set=duration=20min",
+    ];
+    let settings = planned("", &load)["changes"][0]["settings"].take();
+    assert_eq!(settings.as_array().unwrap().len(), 1, "{settings}");
+    assert_says(&settings[0], "agents=");
 }
 
 #[test]

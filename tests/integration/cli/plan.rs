@@ -147,7 +147,7 @@ fn a_load_test_confirms_neither_an_unseen_load_nor_failed_requests() {
 }
 
 #[test]
-fn a_cap_a_lifetime_and_a_fallback_are_proposed_where_they_help() {
+fn a_higher_limit_a_lifetime_and_a_fallback_are_proposed_but_no_cap_on_the_work() {
     two_forms!();
     let head = "agents = [200]\nreplicates = 5\nduration = \"2 h\"\nwarm_up = \"20 min\"\n\
         workload.arrivals.poisson.rate = \"0.1 /s\"\n\
@@ -160,7 +160,7 @@ fn a_cap_a_lifetime_and_a_fallback_are_proposed_where_they_help() {
         ceiling.limits = ["p95 latency < 30 s"]
         body = [{ name = "lead", do = [{ call = "m", time = "20 s" }] }]"#;
     let cases = [
-        (cap, "body[0].do[0].max_running=4"),
+        (cap, "model.m.concurrency="),
         (lifetime, "model[0].cache.lifetime=10min"),
         (fallback, "model[0].fallback=\"other\""),
     ];
@@ -169,10 +169,11 @@ fn a_cap_a_lifetime_and_a_fallback_are_proposed_where_they_help() {
             &Sandbox::with(format!("{head}{tables}")),
             &["scenario.toml", "--set", sized("duration=50 min", "duration=2 h")],
         );
+        assert!(!planned["changes"].to_string().contains("max_running"), "{}", planned["changes"]);
         let mut confirmed =
             planned["changes"].as_array().into_iter().flatten().filter(|one| one["reaches_target"] == "yes");
         assert!(
-            confirmed.any(|change| settings(change).contains(&expected)),
+            confirmed.any(|change| settings(change).iter().any(|setting| setting.starts_with(expected))),
             "{expected}: {}",
             planned["changes"]
         );

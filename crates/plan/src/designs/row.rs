@@ -11,7 +11,9 @@ use ceiling_wording::reasons::reason;
 use serde::Serialize;
 
 use super::cores::Cores;
+use super::cpu_need::CpuNeed;
 use super::dimension::{Dimension, Kind, settings};
+use super::model_cost;
 use super::sizer::{Found, Outcome};
 use crate::performance::Performance;
 use crate::point::Point;
@@ -29,7 +31,9 @@ pub(super) struct Design {
     pub(super) reason: Option<String>,
     pub(super) cores: Option<f64>,
     pub(super) cores_by_use: Option<Cores>,
-    /// Whether the budget has sufficed to try all smaller sizes.
+    /// The cores without rounding, for the most work that any design completes.
+    pub(super) needed_cpu_cores: Option<f64>,
+    /// Whether all smaller sizes are known to be too small.
     pub(super) is_least: bool,
     /// The cores and pools.
     pub(super) sizes: Vec<SizedKey>,
@@ -43,6 +47,11 @@ pub(super) struct Design {
     pub(super) monthly_cost: Option<f64>,
     /// The cores at growing loads. Only the last, at the target, is confirmed.
     pub(super) curve: Vec<(f64, f64)>,
+    #[serde(skip)]
+    pub(super) cpu: CpuNeed,
+    /// The model cost per request in each replicate, if the models have prices.
+    #[serde(skip)]
+    pub(super) model_costs: Vec<f64>,
     /// The runs with these sizes.
     #[serde(skip)]
     pub(super) point: Option<Point>,
@@ -102,6 +111,7 @@ impl Design {
             reason,
             cores: None,
             cores_by_use: None,
+            needed_cpu_cores: None,
             is_least: false,
             sizes: Vec::new(),
             quotas: Vec::new(),
@@ -111,6 +121,8 @@ impl Design {
             recovers: PlanVerdict::Unknown,
             monthly_cost: None,
             curve,
+            cpu: CpuNeed::default(),
+            model_costs: Vec::new(),
             point: None,
         };
         if let Outcome::Sized(found) = outcome {
@@ -119,12 +131,14 @@ impl Design {
         design
     }
 
-    fn set_sizes(&mut self, survey: &Survey<'_>, Found { values, cores, point, is_least }: Found) {
+    fn set_sizes(&mut self, survey: &Survey<'_>, Found { values, cores, cpu, point, is_least }: Found) {
         let keys = |is_quota| {
             values.iter().filter(|(one, _)| (one.kind == Kind::Quota) == is_quota).map(SizedKey::of).collect()
         };
         self.cores = Some(cores.total());
         self.cores_by_use = Some(cores);
+        self.cpu = cpu;
+        self.model_costs = model_cost::of_runs(&point.runs);
         self.is_least = is_least;
         self.sizes = keys(false);
         self.quotas = keys(true);
@@ -171,6 +185,11 @@ impl Design {
 
     pub(super) fn is_unknown(&self) -> bool {
         self.verdict == PlanVerdict::Unknown
+    }
+
+    pub(super) fn shares_outcomes(&self) -> bool {
+        let topology = self.point.as_ref().map(|point| &point.model.topologies[point.cell.topology]);
+        topology.is_some_and(|topology| !topology.learning.description().is_baseline)
     }
 
     pub(super) fn needed(&self, key: &str) -> Option<f64> {

@@ -1,7 +1,11 @@
 //! Corrects guessed sizes with runs: first the quotas, then the cores, and then the pools.
 
+use ceiling_core::kernel::SimDuration;
 use ceiling_core::metrics::MetricKey;
-use ceiling_study::judge::{Doubt, Judgement};
+use ceiling_model::swarm::FaultSchedule;
+use ceiling_model::workload::ArrivalPlan;
+use ceiling_scenario::{Horizon, Model};
+use ceiling_study::judge::{Doubt, Judgement, LongQuotas, Violation};
 use ceiling_study::run::{ExperimentError, pooled_estimate};
 use ceiling_study::search::what_if::{Budget, Effort, Part, Size, Trial, VariantRuns, cheapest_sizes};
 
@@ -19,6 +23,13 @@ const HELP_MIN: f64 = 0.002;
 /// that if the agents wait for their hub, and short runs are not judged as overloaded.
 const GROWTH_RATIO_MAX: f64 = 0.01;
 
+/// Queues that only fill grow less in longer runs. Runs are lengthened by the first factor, up to the second in all.
+const LENGTH_FACTOR: f64 = 4.0;
+const LENGTH_FACTOR_MAX: f64 = 64.0;
+
+/// Queues are only filling if such a run has at most this fraction of the growth.
+const FALL_RATIO_MAX: f64 = 0.7;
+
 /// The search for the sizes at one load.
 pub(super) struct Search<'a> {
     sizer: &'a Sizer<'a>,
@@ -29,6 +40,10 @@ pub(super) struct Search<'a> {
     spent_max: u64,
     /// Whether it has not stopped for that reason.
     is_complete: bool,
+    /// Whether no sizes have failed only because their queues may still have been filling.
+    is_sure: bool,
+    /// The multiple of their first length that the runs now have.
+    length_factor: f64,
 }
 
 impl<'a> Search<'a> {
@@ -36,7 +51,16 @@ impl<'a> Search<'a> {
     pub(super) fn new(sizer: &'a Sizer<'a>, sizes: Vec<Size>, care: Care) -> Option<Self> {
         let spent_max = sizer.original.spent_event_count() + Budget::INITIAL.of(Part::Design) as u64;
         let effort = sizer.affordable_run(sizer.demands.load)?.effort;
-        Some(Search { sizer, sizes, care, effort, spent_max, is_complete: true })
+        Some(Search {
+            sizer,
+            sizes,
+            care,
+            effort,
+            spent_max,
+            is_complete: true,
+            is_sure: true,
+            length_factor: 1.0,
+        })
     }
 
     pub(super) fn outcome(mut self) -> Result<Outcome, ExperimentError> {
@@ -54,7 +78,7 @@ impl<'a> Search<'a> {
         }
         Ok(match (self.run(found.as_ref().unwrap_or(&self.ample()))?, found) {
             (Some((done, _)), Some(values)) => {
-                self.sizer.found(&values, self.sizer.point(done), self.is_complete)
+                self.sizer.confirmed(&values, self.sizer.point(done), self.is_complete && self.is_sure)
             }
             (Some((_, judgement)), None) => Outcome::Unmet(Box::new(judgement)),
             (None, _) => Outcome::Invalid,
@@ -105,21 +129,53 @@ impl<'a> Search<'a> {
         let done = if self.is_complete { self.run(values)? } else { None };
         let Some((done, judgement)) = done else { return Ok(Trial::FAILED) };
         let trial = Trial::of(&judgement);
+        let excess_growth = self.excess_growth(&done)?;
+        let only_grows = judgement.violations.iter().all(Violation::is_overload)
+            && judgement.checks.iter().all(|check| check.limit.holds(check.value.mean));
+        if excess_growth > 0.0
+            && only_grows
+            && self.care == Care::Confirmed
+            && self.lengthen(values, &done)?
+        {
+            return self.trial(values);
+        }
         // A rough trial has few runs, so their wide margin of error would make every size too large.
         let holds = trial.passes || self.care == Care::Rough && holds_on_average(&judgement);
-        Ok(Trial { passes: holds && self.keeps_up(&done)?, ..trial })
+        Ok(Trial { passes: holds && excess_growth <= 0.0, ..trial })
     }
 
-    fn keeps_up(&self, done: &VariantRuns) -> Result<bool, ExperimentError> {
-        let growth = |done: &VariantRuns| {
-            pooled_estimate(&done.runs, MetricKey::BacklogGrowth).map_or(0.0, |one| one.mean)
-        };
-        if growth(done) <= GROWTH_RATIO_MAX || !done.scenario.ceiling.is_stability_asked {
-            return Ok(true);
+    /// Gives all further trials longer runs, if the queues of `done` are only filling. Returns whether they are.
+    fn lengthen(&mut self, values: &[f64], done: &VariantRuns) -> Result<bool, ExperimentError> {
+        let run_event_count = LENGTH_FACTOR * done.event_count() as f64 / done.runs.len() as f64;
+        let can_lengthen = has_repeating_load(&done.scenario)
+            && self.length_factor < LENGTH_FACTOR_MAX
+            && run_event_count <= Budget::INITIAL.of(Part::SizeRun);
+        if !can_lengthen {
+            self.is_sure = false;
+            return Ok(false);
+        }
+        let times_s = [done.runs[0].summary.warm_up_s, done.scenario.closes_at(done.cell.agent_count).as_s()];
+        let [warm_up, duration] = times_s.map(|time_s| Some(SimDuration::from_s(LENGTH_FACTOR * time_s)));
+        let horizon = Some(Horizon { warm_up, duration, ..done.scenario.horizon });
+        let effort = Effort { horizon, ..self.effort.clone() };
+        let longer = self.sizer.variant(values).run(&effort)?;
+        let is_filling = longer.is_some_and(|longer| growth(&longer) <= FALL_RATIO_MAX * growth(done));
+        if is_filling {
+            self.effort = effort;
+            self.length_factor *= LENGTH_FACTOR;
+        }
+        Ok(is_filling)
+    }
+
+    /// The growth of the backlog beyond what is tolerated. By chance alone, a longer run has less.
+    fn excess_growth(&self, done: &VariantRuns) -> Result<f64, ExperimentError> {
+        let excess = growth(done) - GROWTH_RATIO_MAX / self.length_factor.sqrt();
+        if excess <= 0.0 || !done.scenario.ceiling.is_stability_asked {
+            return Ok(0.0);
         }
         let effort = Effort { replicates: 0..done.runs.len() as u32, ..self.effort.clone() };
         let ample = self.sizer.variant(&self.ample()).run(&effort)?;
-        Ok(ample.is_none_or(|ample| growth(done) <= growth(&ample) + GROWTH_RATIO_MAX))
+        Ok(ample.map_or(0.0, |ample| excess - growth(&ample)))
     }
 
     fn run(&self, values: &[f64]) -> Result<Option<(VariantRuns, Judgement)>, ExperimentError> {
@@ -130,6 +186,18 @@ impl<'a> Search<'a> {
     fn ample(&self) -> Vec<f64> {
         self.sizes.iter().map(|size| size.ample).collect()
     }
+}
+
+fn growth(done: &VariantRuns) -> f64 {
+    pooled_estimate(&done.runs, MetricKey::BacklogGrowth).map_or(0.0, |one| one.mean)
+}
+
+/// Whether a longer run has more of the same arrivals, and dilutes no fault or quota.
+fn has_repeating_load(scenario: &Model) -> bool {
+    !matches!(scenario.workload.arrivals, ArrivalPlan::Trace(_))
+        && scenario.workload.backlog.is_none()
+        && scenario.faults.iter().all(|fault| matches!(fault.schedule, FaultSchedule::Repeated { .. }))
+        && LongQuotas::of(scenario).never_restored.is_empty()
 }
 
 fn holds_on_average(judgement: &Judgement) -> bool {

@@ -8,9 +8,11 @@ use ceiling_wording::phrases::integer;
 use ceiling_wording::replay::amount;
 use ceiling_wording::terms::Terms;
 
-use super::choice::{model_costs, names};
 use super::cores::Cores;
+use super::cpu_need::fractional;
 use super::dimension::AGENTS;
+use super::model_cost::model_costs;
+use super::recommendation::{grouped, names};
 use super::row::{Design, SizedKey};
 use super::{Sizing, WithinRanges};
 use crate::load::Unit;
@@ -19,8 +21,9 @@ use crate::{PlanVerdict, Section};
 
 const TITLE: &str = "Which design needs the least";
 
-const HEADER: [&str; 9] = [
+const HEADER: [&str; 10] = [
     "design",
+    "CPU need",
     "cores",
     "cores by use",
     "agents",
@@ -67,8 +70,13 @@ impl Sizing {
             sentences.push(format!("{verdict} {names}: {reason}."));
         }
         let is_detailed = |design: &Design| is_full || self.recommended.first() == Some(&design.topology);
-        for (names, sizes) in self.grouped(|design| sizes(design).filter(|_| is_detailed(design))) {
-            sentences.push(format!("The least sizes for {names}, without headroom, are {sizes}."));
+        let detailed =
+            |design: &Design| Some((sizes(design).filter(|_| is_detailed(design))?, design.is_least));
+        for (names, (sizes, is_least)) in self.grouped(detailed) {
+            sentences.push(match is_least {
+                true => format!("The least sizes for {names}, without headroom, are {sizes}."),
+                false => format!("For {names}, {sizes} suffice, and smaller sizes may too."),
+            });
         }
         for (names, quotas) in self.grouped(|design| quotas(design, is_detailed(design))) {
             sentences.push(format!("For {names}, {quotas}."));
@@ -118,28 +126,21 @@ impl Sizing {
 
     /// Each distinct `fact`, after the names of the designs that have it.
     fn grouped<T: PartialEq>(&self, fact: impl Fn(&Design) -> Option<T>) -> Vec<(String, T)> {
-        let mut groups: Vec<(Vec<usize>, T)> = Vec::new();
-        for (index, design) in self.designs.iter().enumerate() {
-            let Some(own) = fact(design) else { continue };
-            match groups.iter_mut().find(|(_, known)| *known == own) {
-                Some((indices, _)) => indices.push(index),
-                None => groups.push((vec![index], own)),
-            }
-        }
+        let groups = grouped(0..self.designs.len(), |index| fact(&self.designs[index]));
         groups.into_iter().map(|(indices, fact)| (names(&self.designs, &indices), fact)).collect()
     }
 
     fn on_prices(&self) -> Option<String> {
         self.choice.cheapest.first()?;
-        Some(match (self.choice.prices.core, self.choice.prices.request_hz) {
+        Some(match (self.choice.basis.core_price, self.choice.basis.priced_hz()) {
             (Some(_), Some(hz)) => {
                 format!(
-                    "The monthly costs include the cores, and the model calls for {}.",
+                    "The monthly costs include whole cores, and the model calls for {}.",
                     Unit::Rate.format(hz)
                 )
             }
             (Some(_), None) => {
-                "The monthly costs include only the cores, because the cost of model calls is unknown."
+                "The monthly costs include only whole cores, because the cost of model calls is unknown."
                     .to_owned()
             }
             (None, Some(_)) => {
@@ -160,6 +161,7 @@ fn fields(design: &Design, model_cost: Option<f64>) -> [Option<String>; HEADER.l
     let bound = if design.is_least { "" } else { "at most " };
     [
         Some(design.topology.clone()),
+        design.needed_cpu_cores.map(fractional),
         design.cores.map(|cores| bound.to_owned() + &integer(cores)),
         design.cores_by_use.and_then(uses),
         design.needed(AGENTS).map(integer),

@@ -11,6 +11,7 @@ use ceiling_study::run::ExperimentError;
 use ceiling_study::search::what_if::{Budget, Effort, Part, Size, Variant, VariantRuns};
 
 use super::cores::Cores;
+use super::cpu_need::CpuNeed;
 use super::demands::{Demands, are_ample};
 use super::dimension::{Dimension, Kind, settings};
 use super::search::Search;
@@ -54,9 +55,10 @@ pub(super) enum Outcome {
 pub(super) struct Found {
     pub(super) values: Vec<(Dimension, f64)>,
     pub(super) cores: Cores,
+    pub(super) cpu: CpuNeed,
     /// The runs with these sizes or, if they are rough, with ample ones.
     pub(super) point: Point,
-    /// Whether the budget has sufficed to try all smaller sizes.
+    /// Whether all smaller sizes are known to be too small.
     pub(super) is_least: bool,
 }
 
@@ -117,7 +119,7 @@ impl<'a> Sizer<'a> {
             ample.model.ceiling.is_of_busy_shares() && ample.judgement.holds_in_simulation();
         if care == Care::Rough && follows_utilization_law {
             let guesses: Vec<f64> = sizes.iter().map(|size| size.guess).collect();
-            return Ok(self.found(&guesses, ample, true));
+            return Ok(self.found(&guesses, ample, &self.demands, true));
         }
         match Search::new(self, sizes, care) {
             Some(search) => search.outcome(),
@@ -172,23 +174,23 @@ impl<'a> Sizer<'a> {
         let completed_count = ample.runs[0].summary.counts.completed as f64;
         let error_ratio = ERROR_COUNT / completed_count.sqrt();
         let values = self.demands.ample_values();
-        let core_count = self.cores(&values).total();
         let mut sizes = Vec::new();
         for (index, dimension) in self.demands.dimensions.iter().enumerate() {
             let least_ratio = self.lasting_ratio(dimension) - error_ratio;
             sizes.push(match dimension.kind {
                 Kind::Quota => dimension.quota_size(),
                 Kind::Pool => dimension.size(0.0, least_ratio),
-                Kind::Cores => {
-                    // One more unit can add several cores, such as one to each shard.
-                    let mut larger = values.clone();
-                    larger[index] += 1.0;
-                    let price = self.cores(&larger).total() - core_count;
-                    dimension.size(price, least_ratio)
-                }
+                Kind::Cores => dimension.size(self.unit_core_count(&values, index), least_ratio),
             });
         }
         sizes
+    }
+
+    /// The cores that one more unit of a dimension adds. There can be several, such as one for each shard.
+    fn unit_core_count(&self, values: &[f64], index: usize) -> f64 {
+        let mut larger = values.to_vec();
+        larger[index] += 1.0;
+        self.cores(&larger).total() - self.cores(values).total()
     }
 
     /// The fraction of a demand that is sure to remain with smaller sizes.
@@ -211,10 +213,27 @@ impl<'a> Sizer<'a> {
     }
 
     /// The outcome in which `values` are the sizes, and `point` has their runs.
-    pub(super) fn found(&self, values: &[f64], point: Point, is_least: bool) -> Outcome {
+    pub(super) fn confirmed(&self, values: &[f64], point: Point, is_least: bool) -> Outcome {
+        let mut measured = self.demands.clone();
+        if let Some(loaded) = self.variant(values).loaded() {
+            let mut seen = Dimension::all(loaded, &point, self.are_agents_free());
+            seen.retain(|one| measured.dimensions.iter().any(|known| known.key == one.key));
+            measured.update(seen);
+        }
+        self.found(values, point, &measured, is_least)
+    }
+
+    /// `measured` has the demands in the runs of `point`.
+    fn found(&self, values: &[f64], point: Point, measured: &Demands, is_least: bool) -> Outcome {
         let cores = self.cores(values);
+        let mut cpu = CpuNeed { cores: cores.total(), error_cores: 0.0 };
+        for (index, dimension) in measured.dimensions.iter().enumerate() {
+            if dimension.kind == Kind::Cores {
+                cpu.undo_rounding(dimension, values[index], self.unit_core_count(values, index));
+            }
+        }
         let values = self.demands.dimensions.iter().cloned().zip(values.iter().copied()).collect();
-        Outcome::Sized(Box::new(Found { values, cores, point, is_least }))
+        Outcome::Sized(Box::new(Found { values, cores, cpu, point, is_least }))
     }
 
     fn cores(&self, values: &[f64]) -> Cores {

@@ -86,6 +86,8 @@ pub enum Part {
     SizeRun,
     /// All runs that size one design at one load.
     Design,
+    /// The further replicates of a sized design that settle its model cost.
+    ModelCost,
     /// One stalled run of a sized design that shows no collapse.
     StalledDesign,
     /// What a paired run may take beyond its [overrun](Budget::overrun).
@@ -133,6 +135,7 @@ impl Part {
             Part::RoughSizeTrial => (0.0, 100e3, ANY),
             Part::SizeRun => (0.0, 25e6, ANY),
             Part::Design => (0.0, 150e6, ANY),
+            Part::ModelCost => (0.0, 15e6, ANY),
             Part::StalledDesign => (15.0, 2e6, 25e6),
             Part::PairedOverrun => (0.0, 100e3, ANY),
         }

@@ -1,0 +1,45 @@
+//! The CPU that a design needs, in fractions of a core.
+
+use ceiling_numbers::{significant, trimmed, with_separators};
+
+use super::dimension::Dimension;
+
+/// The margin of error of a trial can raise a size above what the utilization law asks for, by up to this factor.
+const MARGIN_FACTOR: f64 = 1.05;
+
+/// The cores of a design, if each size could be any fraction.
+#[derive(Clone, Copy, Debug, Default)]
+pub(super) struct CpuNeed {
+    pub(super) cores: f64,
+    /// How far the rounding that remains can put that off.
+    pub(super) error_cores: f64,
+}
+
+impl CpuNeed {
+    /// Replaces the whole `size` of a dimension, each unit of which has `unit_core_count` cores.
+    pub(super) fn undo_rounding(&mut self, dimension: &Dimension, size: f64, unit_core_count: f64) {
+        let by_utilization = dimension.demand / dimension.level.min(1.0);
+        if MARGIN_FACTOR * by_utilization >= size - 1.0 {
+            self.cores -= unit_core_count * (size - by_utilization).max(0.0);
+        } else {
+            // Another requirement, such as a latency, needs a size between this one and the next lower.
+            self.cores -= unit_core_count / 2.0;
+            self.error_cores += unit_core_count / 2.0;
+        }
+    }
+
+    /// The need for `factor` times the work.
+    pub(super) fn scaled(self, factor: f64) -> CpuNeed {
+        CpuNeed { cores: factor * self.cores.max(0.0), error_cores: factor * self.error_cores }
+    }
+}
+
+/// A number of cores, to a tenth if there are few.
+pub(super) fn fractional(cores: f64) -> String {
+    match cores {
+        0.0 => "0".to_owned(),
+        ..0.095 => significant(cores, 1),
+        ..99.95 => format!("{cores:.1}"),
+        _ => with_separators(&trimmed(cores, 0)),
+    }
+}

@@ -1,0 +1,153 @@
+//! Compares the model costs of designs by paired runs, and adds runs while noise hides a difference.
+//!
+//! Models can cost far more than cores, so their noise would otherwise decide. Replicates with the same number get the same requests.
+
+use ceiling_core::metrics::MetricKey;
+use ceiling_study::analysis::Estimate;
+use ceiling_study::run::{ExperimentError, RunResult, search_each};
+use ceiling_study::search::what_if::{Budget, Effort, Part};
+
+use super::choice::{Basis, CLEAR_FACTOR, Choice};
+use super::row::Design;
+use super::sizer::Sizer;
+use crate::survey::Survey;
+
+/// The replicates after which the costs are compared again.
+const REPLICATE_COUNTS: [u32; 5] = [5, 10, 20, 40, 80];
+
+/// Each look is a chance of an error, so the noise is this many half-widths.
+const WIDTH_COUNT: f64 = 1.5;
+
+/// Fewer pairs agree too easily by chance. Their noise is at least two standard errors of a Poisson count.
+const PAIR_COUNT_MIN: usize = 5;
+
+/// The least noise, as a fraction of the cost. The ends of a window cut off different calls in each design.
+const NOISE_RATIO_MIN: f64 = 0.002;
+
+/// Designs that reuse nothing make the same calls, unless runs with at most this noise show otherwise.
+const SAME_NOISE_RATIO_MAX: f64 = 0.02;
+
+/// The difference between the model costs per request of two designs.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct CostDifference {
+    /// What the first design pays less.
+    pub(super) saving: f64,
+    pub(super) noise: f64,
+    cost: f64,
+    may_differ_by_reuse: bool,
+}
+
+impl CostDifference {
+    /// Compares the replicates that both designs have. Returns `None` if one has no cost.
+    pub(super) fn of(design: &Design, other: &Design) -> Option<CostDifference> {
+        let count = design.model_costs.len().min(other.model_costs.len());
+        let [own, others] = [design, other].map(|one| &one.model_costs[..count]);
+        let difference = Estimate::of_differences(others, own)?;
+        let cost = (own.iter().chain(others).sum::<f64>()) / (2 * count) as f64;
+        let completed = |one: &Design| Some(one.point.as_ref()?.runs[0].summary.counts.completed);
+        let task_count = count as f64 * completed(design)?.min(completed(other)?).max(1) as f64;
+        let least_ratio = if count < PAIR_COUNT_MIN { 2.0 / task_count.sqrt() } else { 0.0 };
+        Some(CostDifference {
+            saving: difference.mean,
+            noise: (WIDTH_COUNT * difference.half_width.unwrap_or(0.0))
+                .max(least_ratio.max(NOISE_RATIO_MIN) * cost),
+            cost,
+            may_differ_by_reuse: (design.shares_outcomes() || other.shares_outcomes()) && own != others,
+        })
+    }
+
+    /// Whether both designs count as paying the same.
+    pub(super) fn is_none(self) -> bool {
+        !self.may_differ_by_reuse
+            && self.saving.abs() <= self.noise
+            && self.noise <= SAME_NOISE_RATIO_MAX * self.cost
+    }
+
+    pub(super) fn noise_ratio(self) -> f64 {
+        self.noise / self.cost
+    }
+
+    /// Whether more pairs would change nothing.
+    fn is_settled(self) -> bool {
+        self.saving.abs() >= CLEAR_FACTOR * self.noise || self.noise <= NOISE_RATIO_MIN * self.cost
+    }
+}
+
+/// The model cost per request in each run. It is empty unless all have one.
+pub(super) fn of_runs(runs: &[RunResult]) -> Vec<f64> {
+    let costs = runs.iter().map(|run| run.summary.figures.value(MetricKey::CostPerRequest));
+    costs.collect::<Option<_>>().unwrap_or_default()
+}
+
+/// The model cost per request of each design. All rest on the design with the most replicates, so that they differ as the pairs do.
+pub(super) fn model_costs(designs: &[Design]) -> Vec<Option<f64>> {
+    let reference = designs.iter().max_by_key(|design| design.model_costs.len());
+    let mut costs: Vec<Option<f64>> = Vec::new();
+    for design in designs {
+        let is_same = |known: &Design| CostDifference::of(known, design).is_some_and(CostDifference::is_none);
+        let same = designs[..costs.len()].iter().position(is_same).and_then(|index| costs[index]);
+        let own = reference.and_then(|reference| {
+            Some(Estimate::of(&reference.model_costs)?.mean + CostDifference::of(reference, design)?.saving)
+        });
+        costs.push(same.or(own).map(|cost| cost.max(0.0)));
+    }
+    costs
+}
+
+/// Adds replicates to the designs whose model costs could change the choice, as far as the budget allows.
+pub(super) fn settle(
+    survey: &Survey<'_>,
+    sizers: &[Sizer<'_>],
+    designs: &mut [Design],
+    basis: Basis,
+) -> Result<(), ExperimentError> {
+    for count in REPLICATE_COUNTS.into_iter().filter(|_| basis.priced_hz().is_some()) {
+        let open = unsettled(designs, basis);
+        let added = search_each(survey.runner.execution(), open.len(), |index| {
+            further_costs(survey, &sizers[open[index]], &designs[open[index]], count)
+        })?;
+        for (index, costs) in open.into_iter().zip(added) {
+            designs[index].model_costs.extend(costs);
+        }
+    }
+    Ok(())
+}
+
+/// The indices of the designs whose cost is not yet told from that of one of the cheapest.
+fn unsettled(designs: &[Design], basis: Basis) -> Vec<usize> {
+    let cheapest = Choice::among(designs, basis).cheapest;
+    let is_open = |one: usize, other: usize| {
+        let [design, rival] = [&designs[one], &designs[other]];
+        let is_decided = basis.core_price.is_some() && basis.lead(design, rival).factor.abs() >= CLEAR_FACTOR;
+        let is_unclear = |difference: CostDifference| {
+            let has_few = design.model_costs.len().min(rival.model_costs.len()) < PAIR_COUNT_MIN;
+            !difference.is_settled() && if difference.is_none() { has_few } else { !is_decided }
+        };
+        one != other
+            && (cheapest.contains(&one) || cheapest.contains(&other))
+            && design.is_candidate()
+            && rival.is_candidate()
+            && CostDifference::of(design, rival).is_some_and(is_unclear)
+    };
+    (0..designs.len()).filter(|one| (0..designs.len()).any(|other| is_open(*one, other))).collect()
+}
+
+/// The costs of those among the first `count` replicates that `design` lacks, if the budget covers them.
+fn further_costs(
+    survey: &Survey<'_>,
+    sizer: &Sizer<'_>,
+    design: &Design,
+    count: u32,
+) -> Result<Vec<f64>, ExperimentError> {
+    let Some(point) = &design.point else { return Ok(Vec::new()) };
+    let added_count = f64::from(count) - point.runs.len() as f64;
+    let replicates = design.model_costs.len() as u32..count;
+    if replicates.is_empty()
+        || added_count * point.runs[0].summary.counts.events as f64 > Budget::INITIAL.of(Part::ModelCost)
+    {
+        return Ok(Vec::new());
+    }
+    let effort = Effort { replicates, horizon: Some(point.model.horizon), ..Effort::of_count(1) };
+    let variant = survey.runner.at_load(&sizer.original.with(&design.settings), survey.target);
+    Ok(variant.run(&effort)?.map_or_else(Vec::new, |done| of_runs(&done.runs)))
+}
