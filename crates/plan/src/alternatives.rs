@@ -1,4 +1,4 @@
-//! Tries the changes that raise no limit: a place for subagents, a longer cache lifetime or lease, a router, a fallback, or another topology.
+//! Tries the changes that raise no limit: the placement of subagents, a longer cache lifetime or lease, a router, a fallback, or another topology.
 //!
 //! None of them skips any work.
 

@@ -38,6 +38,8 @@ const BISECTION_COUNT_MAX: usize = 5;
 const NEXT_FACTOR_MAX: f64 = 100.0;
 /// The slope of the throughput near a peak is measured over this fraction of the load.
 const PEAK_STEP_RATIO: f64 = 0.15;
+/// Two sizes within this factor may differ only by noise.
+const SAME_SIZE_FACTOR: f64 = 1.1;
 /// A change costs throughput from this fraction upward.
 const LOST_RATIO_MIN: f64 = 0.1;
 /// Raising a resource whose utilization is below this does not help.
@@ -222,6 +224,9 @@ pub(crate) fn raised_limits(
     if reaches_target == PlanVerdict::Yes {
         raises.lower(&trial)?;
         raises.drop_unneeded(&trial)?;
+        if let Some(sizing) = sizing {
+            raises.match_sizes(survey, sizing);
+        }
     }
     if let Some(obstacle) = obstacle {
         let change = trial.change(
@@ -258,7 +263,12 @@ pub(crate) fn raised_limits(
 /// The sentence on the first of the search's next limits that is among the `unchanged` ones.
 fn next_limit(survey: &Survey<'_>, unchanged: &[(&LimitRow, &Demand)]) -> Option<String> {
     let hz_max = NEXT_FACTOR_MAX * survey.target * survey.pace.hz_per_load;
-    let limits = survey.found.outlook()?.next_limits();
+    // It follows from utilizations, so another requirement may fail before it.
+    let limits = survey
+        .found
+        .outlook()
+        .filter(|_| survey.runner.scenario().ceiling.is_of_busy_shares())?
+        .next_limits();
     limits.iter().filter(|next| next.throughput_hz <= hz_max).find_map(|next| {
         let (row, _) = unchanged.iter().find(|(_, demand)| demand.resource.id == next.resource.id)?;
         Some(format!("The next limit, {}, comes at {}.", row.label, load_at(next, &names::terms(survey))))
@@ -386,11 +396,20 @@ impl<'a> Raises<'a> {
         Ok(())
     }
 
+    /// Takes the value from the table of designs where only noise makes that higher, so that the plan has one size.
+    fn match_sizes(&mut self, survey: &Survey<'_>, sizing: &Sizing) {
+        for raise in self.0.iter_mut().flatten().filter(|raise| raise.new != *raise.written) {
+            let needed = sizing.needed(survey.runner.topology_name(), &raise.new.path);
+            let near = needed.filter(|needed| *needed <= SAME_SIZE_FACTOR * raise.new.value);
+            raise.new.value = raise.new.value.max(near.unwrap_or(0.0));
+        }
+    }
+
     /// The sentences on the raised limits for which the table of designs has other values.
     fn against_sizes(&self, survey: &Survey<'_>, sizing: &Sizing) -> impl Iterator<Item = String> {
         let list = |order: Ordering| {
             let setting = |raise: &Raise<'_>| {
-                let least = sizing.least(survey.runner.topology_name(), &raise.new.path)?;
+                let least = sizing.needed(survey.runner.topology_name(), &raise.new.path)?;
                 (least.total_cmp(&raise.new.value) == order)
                     .then(|| format!("`{}` = {}", raise.new.key, integer(least)))
             };
@@ -399,7 +418,7 @@ impl<'a> Raises<'a> {
         let lower =
             list(Ordering::Less).map(|list| format!("That includes headroom: without any, {list} would do."));
         let higher = list(Ordering::Greater)
-            .map(|list| format!("With its other sizes at their least, it needs {list}."));
+            .map(|list| format!("The table of designs has {list}, to go with its other sizes."));
         lower.into_iter().chain(higher)
     }
 

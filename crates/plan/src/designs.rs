@@ -134,9 +134,9 @@ impl Sizing {
         self.designs.iter().any(|design| design.topology == name)
     }
 
-    /// The least value of a `key` in the topology with this name, if it is known.
-    pub(crate) fn least(&self, name: &str, key: &str) -> Option<f64> {
-        self.designs.iter().find(|design| design.topology == name && design.is_least)?.needed(key)
+    /// The value that the topology with this name has for a `key` in the table.
+    pub(crate) fn needed(&self, name: &str, key: &str) -> Option<f64> {
+        self.designs.iter().find(|design| design.topology == name)?.needed(key)
     }
 
     /// Whether the topology with this name needs so much more than its written sizes that it cannot reach the target with them.

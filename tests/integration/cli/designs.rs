@@ -103,7 +103,7 @@ fn a_slow_design_is_not_cheaper_and_comes_last_in_a_tie() {
     let sizing = sizing(&format!("transport.latency = '4 s'\n{PEERS}"), &[]);
     assert!(sizing["designs"][0]["cores"].as_f64() < sizing["designs"][1]["cores"].as_f64());
     assert_eq!(sizing["recommended"], json!(["peers", "hub"]));
-    for part in ["but `hub` has a p95 latency of", "completes only"] {
+    for part in ["However, `hub` has a p95 latency of", "completes only"] {
         assert_says(&sizing["recommendation"], part);
     }
 }

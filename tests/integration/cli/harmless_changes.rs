@@ -48,6 +48,19 @@ fn workers_that_grow_with_their_load_pass_unless_each_task_needs_more() {
 }
 
 #[test]
+fn a_load_that_outgrows_a_limit_fails_after_every_command() {
+    let quota = "--set=provider.requests_per_minute=190";
+    let users = ["--set=workload.arrivals={ closed = {} }", "--set=topology.coordination.hub.cores=1"];
+    for command in ["find", "plan"] {
+        assert_exits(&results(command, &[quota], &[quota, MORE_LOAD, "--set=agents=[45]"]), &[], 98);
+        // The hub supports 51 of them.
+        for (count, code) in [("--set=agents=[45]", 0), ("--set=agents=[60]", 98)] {
+            assert_exits(&results(command, &users, &[&users[..], &[count]].concat()), &[], code);
+        }
+    }
+}
+
+#[test]
 fn the_only_topology_may_get_a_new_name() {
     let renamed = "--set=topology[0].name=workers";
     assert_exits(&results("run", &[], &[renamed]), &[], 0);

@@ -34,6 +34,8 @@ pub(super) struct Basis {
 pub(super) struct Lead {
     /// The saving as a multiple of the least that decides. It is negative if the other design is cheaper.
     pub(super) factor: f64,
+    /// Whether a little other noise would let the model costs decide otherwise.
+    is_fragile: bool,
     pub(super) saves_cpu: bool,
     pub(super) saves_on_models: bool,
     /// It needs a price of the cores.
@@ -111,7 +113,17 @@ impl Basis {
             (Some(_), None) => of_cpu,
         };
         let saves_on_models = of_models > 1.0;
-        Lead { factor, saves_cpu: of_cpu > 1.0, saves_on_models, monthly_saving, model_noise_ratio }
+        let is_near_limit =
+            of_models < -1.0 / CLEAR_FACTOR || CLEAR_FACTOR * model_noise_ratio > SAME_COST_RATIO;
+        let is_fragile = monthly_saving.is_none() && !saves_on_models && is_near_limit;
+        Lead {
+            factor,
+            is_fragile,
+            saves_cpu: of_cpu > 1.0,
+            saves_on_models,
+            monthly_saving,
+            model_noise_ratio,
+        }
     }
 }
 
@@ -139,7 +151,8 @@ impl Choice {
 
     /// Whether several designs tie, or the lead is small.
     pub(super) fn is_close(&self) -> bool {
-        self.cheapest.len() > 1 || self.next.is_some_and(|(_, lead)| lead.factor < CLEAR_FACTOR)
+        self.cheapest.len() > 1
+            || self.next.is_some_and(|(_, lead)| lead.factor < CLEAR_FACTOR || lead.is_fragile)
     }
 
     /// Whether all designs of another choice are among these.

@@ -113,7 +113,7 @@ pub(super) fn settle(
     Ok(())
 }
 
-/// The indices of the designs whose cost is not yet told from that of one of the cheapest.
+/// The indices of the designs whose cost is not yet distinguished from that of one of the cheapest.
 fn unsettled(designs: &[Design], basis: Basis) -> Vec<usize> {
     let cheapest = Choice::among(designs, basis).cheapest;
     let is_open = |one: usize, other: usize| {

@@ -32,11 +32,15 @@ impl Choice {
             _ => (format!("{names} tie"), self.likeness(designs)),
         };
         let against = self.objections(designs);
-        let but = if against.is_empty() { "" } else { ", but " };
+        let but = match self.cheapest.len() {
+            _ if against.is_empty() => "",
+            1 => ", but ",
+            _ => ". However, ",
+        };
         let rival = self.next.filter(|_| self.is_close() && self.cheapest.len() == 1);
         let close = rival.map(|(next, _)| {
             format!(
-                " The choice is close: with a slightly different load, `{}` may tie.",
+                " The choice is close: with another seed or a slightly different load, `{}` may do as well.",
                 designs[next].topology
             )
         });

@@ -30,6 +30,9 @@ const LENGTH_FACTOR_MAX: f64 = 64.0;
 /// Queues are only filling if such a run has at most this fraction of the growth.
 const FALL_RATIO_MAX: f64 = 0.7;
 
+/// From this utilization on, a queue takes thousands of tasks to reach its mean length.
+const SLOW_FILL_RATIO: f64 = 0.85;
+
 /// The search for the sizes at one load.
 pub(super) struct Search<'a> {
     sizer: &'a Sizer<'a>,
@@ -71,7 +74,7 @@ impl<'a> Search<'a> {
             if !is_guessed {
                 self.fix_quotas()?;
             }
-            found = cheapest_sizes(&self.sizes.clone(), &mut |values| self.trial(values))?;
+            found = self.cheapest()?;
         }
         if found.is_none() && !self.is_complete {
             return Ok(Outcome::TooLarge);
@@ -83,6 +86,31 @@ impl<'a> Search<'a> {
             (Some((_, judgement)), None) => Outcome::Unmet(Box::new(judgement)),
             (None, _) => Outcome::Invalid,
         })
+    }
+
+    /// Searches again if the runs have become longer meanwhile, so that the sizes pass at their final length.
+    fn cheapest(&mut self) -> Result<Option<Vec<f64>>, ExperimentError> {
+        let length_factor = self.length_factor;
+        let found = cheapest_sizes(&self.sizes.clone(), &mut |values| self.trial(values))?;
+        let Some(values) = &found else { return Ok(None) };
+        if let Some((done, judgement)) = self.run(values)?
+            && self.may_understate_waits(&done, &judgement)
+            && let Some(effort) = self.longer(&done)
+        {
+            self.adopt(effort);
+        }
+        let is_outdated =
+            self.length_factor > length_factor && self.is_complete && !self.trial(values)?.passes;
+        if is_outdated { self.cheapest() } else { Ok(found) }
+    }
+
+    /// Whether a requirement depends on waits, and the first runs of open arrivals may end before a long queue has built up.
+    fn may_understate_waits(&self, done: &VariantRuns, judgement: &Judgement) -> bool {
+        self.care == Care::Confirmed
+            && self.length_factor == 1.0
+            && !done.scenario.ceiling.is_of_busy_shares()
+            && !matches!(done.scenario.workload.arrivals, ArrivalPlan::Closed { .. })
+            && judgement.bottleneck.as_ref().is_some_and(|queue| queue.resource.busy_ratio >= SLOW_FILL_RATIO)
     }
 
     /// Raises the ample sizes until they pass. Returns whether they do.
@@ -146,25 +174,33 @@ impl<'a> Search<'a> {
 
     /// Gives all further trials longer runs, if the queues of `done` are only filling. Returns whether they are.
     fn lengthen(&mut self, values: &[f64], done: &VariantRuns) -> Result<bool, ExperimentError> {
-        let run_event_count = LENGTH_FACTOR * done.event_count() as f64 / done.runs.len() as f64;
-        let can_lengthen = has_repeating_load(&done.scenario)
-            && self.length_factor < LENGTH_FACTOR_MAX
-            && run_event_count <= Budget::INITIAL.of(Part::SizeRun);
-        if !can_lengthen {
+        let Some(effort) = self.longer(done) else {
             self.is_sure = false;
             return Ok(false);
-        }
-        let times_s = [done.runs[0].summary.warm_up_s, done.scenario.closes_at(done.cell.agent_count).as_s()];
-        let [warm_up, duration] = times_s.map(|time_s| Some(SimDuration::from_s(LENGTH_FACTOR * time_s)));
-        let horizon = Some(Horizon { warm_up, duration, ..done.scenario.horizon });
-        let effort = Effort { horizon, ..self.effort.clone() };
+        };
         let longer = self.sizer.variant(values).run(&effort)?;
         let is_filling = longer.is_some_and(|longer| growth(&longer) <= FALL_RATIO_MAX * growth(done));
         if is_filling {
-            self.effort = effort;
-            self.length_factor *= LENGTH_FACTOR;
+            self.adopt(effort);
         }
         Ok(is_filling)
+    }
+
+    /// One run that is longer than those of `done`, if the scenario and the budget allow it.
+    fn longer(&self, done: &VariantRuns) -> Option<Effort> {
+        let run_event_count = LENGTH_FACTOR * done.event_count() as f64 / done.runs.len() as f64;
+        let is_allowed = has_repeating_load(&done.scenario)
+            && self.length_factor < LENGTH_FACTOR_MAX
+            && run_event_count <= Budget::INITIAL.of(Part::SizeRun);
+        let times_s = [done.runs[0].summary.warm_up_s, done.scenario.closes_at(done.cell.agent_count).as_s()];
+        let [warm_up, duration] = times_s.map(|time_s| Some(SimDuration::from_s(LENGTH_FACTOR * time_s)));
+        let horizon = Some(Horizon { warm_up, duration, ..done.scenario.horizon });
+        is_allowed.then(|| Effort { horizon, ..self.effort.clone() })
+    }
+
+    fn adopt(&mut self, longer: Effort) {
+        self.effort = longer;
+        self.length_factor *= LENGTH_FACTOR;
     }
 
     /// The growth of the backlog beyond what is tolerated. By chance alone, a longer run has less.

@@ -21,6 +21,9 @@ use crate::{PlanVerdict, Section};
 
 const TITLE: &str = "Which design needs the least";
 
+/// A design completes less than the fastest below this fraction of its work.
+const SAME_WORK_RATIO: f64 = 0.95;
+
 const HEADER: [&str; 10] = [
     "design",
     "CPU need",
@@ -75,7 +78,7 @@ impl Sizing {
         for (names, (sizes, is_least)) in self.grouped(detailed) {
             sentences.push(match is_least {
                 true => format!("The least sizes for {names}, without headroom, are {sizes}."),
-                false => format!("For {names}, {sizes} suffice, and smaller sizes may too."),
+                false => format!("Sufficient sizes for {names} are {sizes}. Smaller ones may do."),
             });
         }
         for (names, quotas) in self.grouped(|design| quotas(design, is_detailed(design))) {
@@ -134,8 +137,15 @@ impl Sizing {
         self.choice.cheapest.first()?;
         Some(match (self.choice.basis.core_price, self.choice.basis.priced_hz()) {
             (Some(_), Some(hz)) => {
+                let is_slower =
+                    |design: &Design| design.mean_hz().is_some_and(|own| own < SAME_WORK_RATIO * hz);
+                let scope = if self.designs.iter().any(is_slower) {
+                    ", although some designs complete less"
+                } else {
+                    ""
+                };
                 format!(
-                    "The monthly costs include whole cores, and the model calls for {}.",
+                    "The monthly costs include whole cores, and the model calls for {}{scope}.",
                     Unit::Rate.format(hz)
                 )
             }
@@ -212,7 +222,7 @@ fn quotas(design: &Design, is_detailed: bool) -> Option<String> {
     let clause = |quota: &SizedKey| {
         let [written, needed] = [quota.written.unwrap_or(0.0), quota.needed].map(integer);
         match quota.is_raised() {
-            true => format!("`{}` must rise from {written} to {needed}", quota.key),
+            true => format!("`{}` must rise from {written} to about {needed}", quota.key),
             false => format!("`{}` = {written} covers a need of about {needed}", quota.key),
         }
     };

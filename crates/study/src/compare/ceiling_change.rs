@@ -40,6 +40,8 @@ pub struct CeilingChange {
     pub is_refuted: bool,
     /// A load of only the new results, which they do not support.
     pub other_load: Option<f64>,
+    /// Whether the requirements no longer hold, with a higher rate or other agents than in the baseline.
+    pub fails_as_changed: bool,
     /// The common load.
     pub load: Option<ComparedLoad>,
     /// The changes there, or at a load where they are worse.
@@ -103,6 +105,7 @@ impl CeilingChange {
             flipped: None,
             is_refuted: false,
             other_load: None,
+            fails_as_changed: false,
             load: None,
             at_load: None,
             recovery,
@@ -125,6 +128,11 @@ impl CeilingChange {
         let refuted = of_stored.or(of_common.map(|(value, _)| value));
         self.flipped = refuted.or(lost.next());
         self.is_refuted = refuted.is_some();
+        let is_lost = |load: &CommonLoad| load.supports == Some([Support::Supported, Support::Unsupported]);
+        self.fails_as_changed = common.is_some_and(|load| load.value.is_none() && is_lost(load));
+        if self.fails_as_changed {
+            self.standing = Standing::Regressed;
+        }
         // Faster agents are more load, so that count is not the load that the baseline has supported.
         if self.flipped.is_some() && !self.has_fewer_but_faster_agents() {
             self.is_open = true;
@@ -143,6 +151,18 @@ impl CeilingChange {
         if self.other_load.is_some() {
             self.is_open = true;
             self.standing = self.standing.max(if fails { Standing::Regressed } else { Standing::Within });
+        }
+    }
+
+    /// Judges agents that are the load, and have grown from the first of `counts` to the second.
+    pub(super) fn judge_own_counts(&mut self, counts: [u32; 2]) {
+        let [before, after] = counts.map(f64::from);
+        let upper = self.new.searched().map(|ceiling| ceiling + self.new.half_width.unwrap_or(0.0));
+        let has_outgrown = self.base.searched().or(self.base.holds_at) >= Some(before)
+            && upper.is_some_and(|end| end < after);
+        if has_outgrown && !self.new.is_needed && self.new.variable == Variable::Count {
+            self.other_load = Some(after);
+            self.standing = Standing::Regressed;
         }
     }
 

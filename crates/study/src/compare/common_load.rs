@@ -80,7 +80,7 @@ impl CommonLoad {
             return load;
         }
 
-        let has_grown = growth::factor(sides.map(|side| &side.scenario)).is_some();
+        let growth_factor = growth::factor(sides.map(|side| &side.scenario));
         if let Some((rate_hz, new_hz)) = total_rate_hz(scenario).zip(total_rate_hz(&sides[1].scenario)) {
             let own = base.variable.rate_in(sides[0]);
             let value = own.map(|own| base.chosen_rate(own, target));
@@ -89,7 +89,8 @@ impl CommonLoad {
             load.value = load.value.or(value);
             load.stated.peak_hz = Some(peak_hz);
             // A rate that the user has raised is under test. That of a recording only says when it was made.
-            let is_tested = (factor == 1.0 || has_grown) && new_hz > rate_hz && scenario.recording.is_none();
+            let is_tested = new_hz > rate_hz
+                && (growth_factor.is_some() || factor == 1.0 && scenario.recording.is_none());
             let rates_hz = [rate_hz, if is_tested { new_hz } else { rate_hz }];
             load.rates_hz = (!is_tested || factor != 1.0).then(|| rates_hz.map(|hz| factor * hz));
             if is_tested {
@@ -98,22 +99,19 @@ impl CommonLoad {
             }
         }
         // The agents of a fixed load are a resource, so a change of their number is under test.
-        let after = match counts {
-            [_, after] if as_needed[0] => after.iter().max(),
-            [[before], [after]] if *before == agent_count => Some(after),
-            [before, after] if has_grown => {
-                let index = before.iter().position(|count| *count == agent_count);
-                index
-                    .filter(|_| before.len() == after.len())
-                    .map(|index| &after[index])
-                    .or(after.iter().max())
+        let after = match (counts, growth_factor) {
+            ([_, after], _) if as_needed[0] => after.iter().max().copied(),
+            ([[before], [after]], _) if *before == agent_count => Some(*after),
+            ([_, after], Some(factor)) if !as_needed[1] => {
+                let grown = growth::grown_count(agent_count.into(), factor) as u32;
+                after.iter().max().map(|most| grown.min(*most))
             }
             _ => None,
         };
-        if let Some(after) = after.filter(|after| **after != agent_count) {
-            load.agent_counts[1] = *after;
+        if let Some(after) = after.filter(|after| *after != agent_count) {
+            load.agent_counts[1] = after;
             load.value = load.value.filter(|_| base.variable != Variable::Count);
-            load.stated.agent_counts[1] = Some(*after).filter(|_| !as_needed[1]);
+            load.stated.agent_counts[1] = Some(after).filter(|_| !as_needed[1]);
         }
         load
     }

@@ -159,6 +159,9 @@ impl Findings {
         // The target of a plan is a question, but the agent counts or the rate of a run describe the system.
         let has_other_loads = !pair.has_stored_cells || results[1].has_agents_as_needed;
         change.judge_other_loads(has_other_loads && results.iter().all(|one| one.command == Command::Run));
+        if let Some(counts) = pair.grown_counts {
+            change.judge_own_counts(counts);
+        }
 
         if let Some((load, index)) = common.and_then(|load| Some((load, load.cell?))) {
             let own = AtLoad::of_cell(load.stated, &cells[index], &self.gate);

@@ -4,12 +4,14 @@ use ceiling_scenario::Model;
 
 use super::saved_ceilings::{SavedCeiling, Variable};
 
-/// The factor by which both a fixed load and its agents have grown, if they have. The headroom is then at least the same.
+/// The factor by which both a fixed load and its agents have grown, if they have.
 pub(super) fn factor([before, after]: [&Model; 2]) -> Option<f64> {
     if before.grows_with_agents() || after.grows_with_agents() {
         return None;
     }
     let of_agents = match [before, after].map(Model::has_agents_as_needed) {
+        // The rate of a recording only says when it was made.
+        [_, true] if before.recording.is_some() => return None,
         [_, true] => f64::INFINITY,
         [true, false] => return None,
         [false, false] => most_agents(after) / most_agents(before),
@@ -29,6 +31,11 @@ pub(super) fn scales_counts([before, after]: [&Model; 2]) -> bool {
         && counts.iter().zip(new_counts).all(is_scaled)
 }
 
+/// The whole number of agents that is at least `factor` times `count`, apart from a rounding error.
+pub(super) fn grown_count(count: f64, factor: f64) -> f64 {
+    (factor * count - 1e-9).ceil()
+}
+
 fn most_agents(scenario: &Model) -> f64 {
     scenario.agent_counts.iter().max().map_or(1.0, |count| f64::from(*count))
 }
@@ -46,8 +53,7 @@ impl SavedCeiling {
         if !self.is_needed || self.variable != Variable::Count {
             return None;
         }
-        // The product may exceed a whole number by a rounding error.
-        let enough = |count: f64| (factor * count - 1e-9).ceil();
+        let enough = |count: f64| grown_count(count, factor);
         let counts = |all: &[f64]| {
             all.iter().map(|count| if states_counts { enough(*count) } else { *count }).collect()
         };

@@ -1,6 +1,6 @@
 //! Compares one result with its baseline: first what both have stored, and then what the simulator adds.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use ceiling_scenario::Model;
 
@@ -35,6 +35,8 @@ pub struct ResultPair {
     pub(super) has_stored_cells: bool,
     /// The common loads, by the index of the baseline's ceiling.
     pub(super) loads: BTreeMap<usize, CommonLoad>,
+    /// The only agent count of each side, if the agents are the load and have become more.
+    pub(super) grown_counts: Option<[u32; 2]>,
     pub(super) spent: Spent,
     pub(super) obstacle: Option<Obstacle>,
 }
@@ -57,6 +59,7 @@ impl ResultPair {
             runs,
             has_stored_cells,
             loads: BTreeMap::new(),
+            grown_counts: None,
             spent: Spent::default(),
             obstacle: None,
         };
@@ -102,13 +105,21 @@ impl ResultPair {
         Settling::new(self, studies?, gate, simulator).settle()
     }
 
-    /// If a system has grown, the counts that both sides have stored are the same only by chance.
+    /// A system that has grown has other agent counts, so its stored cells do not match those of the baseline.
     fn note_growth(&mut self, scenarios: [&Model; 2]) {
         let factor = growth::factor(scenarios);
         self.sides[1].ceilings.growth_factor = factor;
-        let has_other_counts = scenarios[0].agent_counts != scenarios[1].agent_counts;
-        let has_grown = factor.is_some() && has_other_counts || growth::scales_counts(scenarios);
-        if has_grown && matches!(self.runs, Some(Ok(_))) {
+        if let [[before], [after]] = scenarios.map(|scenario| &scenario.agent_counts[..]) {
+            let are_stated = !scenarios.iter().any(|scenario| scenario.asks_for_count());
+            self.grown_counts = (are_stated && growth::scales_counts(scenarios)).then_some([*before, *after]);
+        }
+        let Some(Ok(paired)) = &mut self.runs else { return };
+        if growth::scales_counts(scenarios) {
+            let compared: BTreeSet<_> =
+                paired.cells.iter().map(|cell| (&cell.key.topology, &cell.key.axes)).collect();
+            paired.missing.retain(|one| !compared.contains(&(&one.key.topology, &one.key.axes)));
+        } else if factor.is_some() && scenarios[0].agent_counts != scenarios[1].agent_counts {
+            // A count that both sides have now gets more load.
             self.runs = Some(Err(Incomparable::NoCommonRuns));
             self.loads.clear();
         }

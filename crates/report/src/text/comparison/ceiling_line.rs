@@ -78,7 +78,8 @@ fn ceiling_clause(own: &CeilingChange) -> String {
     });
     let other =
         own.other_load.map(|load| format!("; the new load of {} {unit} is not supported", number(load)));
-    let flipped = other.unwrap_or(flipped);
+    let as_changed = own.fails_as_changed.then(|| "; the requirements no longer hold".to_owned());
+    let flipped = other.or(as_changed).unwrap_or(flipped);
     let recovery = recovery_clause(own).map(|clause| format!("; {clause}")).unwrap_or_default();
     format!("{verb}{values}{}{flipped}{recovery}", work(own).unwrap_or_default())
 }
