@@ -36,17 +36,19 @@ def choices(case: Case) -> Violations:
         raise UntestedError
     rng = random.Random(case.scenario.text())
     scenario = _with_designs(case, rng)
-    scale = rng.choice([1, 2, 4])
+    scale = rng.choice([2, 4, 8])
     options = ["--core-price", "30"] if rng.random() < 0.5 else []
     own = case.product.sizing(scenario, f"--scale={scale}", *options)
-    if not own or not own["recommended"]:
+    if not own or not own["recommended"] or own["is_close"]:
         raise UntestedError
     others = {"another seed": (scenario.changed({"seed": 7 + case.is_repeat}), 1.0)}
     others |= {f"{factor} times the load": (scenario, factor) for factor in LOAD_FACTORS}
-    for label, (other, factor) in () if own["is_close"] else others.items():
+    for label, (other, factor) in others.items():
         sizing = case.product.sizing(other, f"--scale={factor * scale:g}", *options)
         if sizing and sizing["recommended"] != own["recommended"]:
-            yield Violation(label, f'"{own["recommendation"]}", but with {label}: "{sizing["recommendation"]}"')
+            yield Violation(
+                label, f'"{own["recommendation"]}", but with {label}: "{sizing["recommendation"]}"'
+            )
 
 
 def growth(case: Case) -> Violations:
@@ -72,8 +74,13 @@ def grown(draft: Draft, scenario: Scenario) -> Scenario | None:
     if GROWING_WORK & set(draft.features):
         return None
     sizes = {key: scenario.get(key) for key in (*draft.sizes.values(), *LOAD_KEYS) if scenario.get(key)}
-    changes = {key: math.ceil(GROWTH * size) if isinstance(size, int) else scaled(size, GROWTH) for key, size in sizes.items()}
-    return scenario.changed({**changes, "agents": [math.ceil(GROWTH * count) for count in scenario.get("agents")]})
+    changes = {
+        key: math.ceil(GROWTH * size) if isinstance(size, int) else scaled(size, GROWTH)
+        for key, size in sizes.items()
+    }
+    return scenario.changed(
+        {**changes, "agents": [math.ceil(GROWTH * count) for count in scenario.get("agents")]}
+    )
 
 
 def _with_designs(case: Case, rng: random.Random) -> Scenario:
@@ -85,9 +92,12 @@ def _with_designs(case: Case, rng: random.Random) -> Scenario:
         design = {**own, "name": strategy, "coordination": {strategy: {}}}
         if scenario.get("workload.queries") and rng.random() < 0.7:
             design["learning"] = rng.choice(SHARINGS)
-        if scenario.get("workload.result.cpu") and rng.random() < 0.6:
+        if scenario.get("workload.result.cpu") and rng.random() < 0.8:
             factor = rng.uniform(0.3, 2.5)
-            design["result"] = {**scenario.get("workload.result"), "cpu": scaled(scenario.get("workload.result.cpu"), factor)}
+            design["result"] = {
+                **scenario.get("workload.result"),
+                "cpu": scaled(scenario.get("workload.result.cpu"), factor),
+            }
         designs.append(design)
     is_plain = not any(scenario.get(key) for key in ("body", "workload.tokens", "workload.prices"))
     prices = PRICES if is_plain and rng.random() < 0.5 else {}

@@ -160,7 +160,9 @@ def random_pair(seed: int, directory: Path) -> Pair:
         if verdict != "yes" or not base.get("throughput_hz"):
             continue
         if kind == "improvement" and rng.random() < GROWTH_RATIO and (larger := grown(draft, draft.scenario)):
-            changes = [{key: value for key, value in larger.tables.items() if value != draft.scenario.get(key)}]
+            changes = [
+                {key: value for key, value in larger.tables.items() if value != draft.scenario.get(key)}
+            ]
         for change in rng.sample(changes, min(len(changes), CHANGE_COUNT_MAX)):
             changed = draft.scenario.changed(change)
             new, _ = truth(directory, changed)
