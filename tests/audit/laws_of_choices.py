@@ -70,7 +70,7 @@ def growth(case: Case) -> Violations:
 
 
 def grown(draft: Draft, scenario: Scenario) -> Scenario | None:
-    """The scenario with half as much load again, and as much more of each resource. `None` if a task's work would grow too."""
+    """The scenario with its load and its resources grown by half. `None` if a task's work would grow too."""
     if GROWING_WORK & set(draft.features):
         return None
     sizes = {key: scenario.get(key) for key in (*draft.sizes.values(), *LOAD_KEYS) if scenario.get(key)}

@@ -7,11 +7,14 @@ use super::dimension::Dimension;
 /// The margin of error of a trial can raise a size above what the utilization law asks for, by up to this factor.
 const MARGIN_FACTOR: f64 = 1.05;
 
+/// The most utilized of several shards or hosts varies by about this fraction with the seed and the load.
+const IMBALANCE_ERROR_RATIO: f64 = 0.05;
+
 /// The cores of a design, if each size could be any fraction.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct CpuNeed {
     pub(super) cores: f64,
-    /// How far the rounding that remains can put that off.
+    /// How far the rounding that remains, and a chance imbalance, can put that off.
     pub(super) error_cores: f64,
 }
 
@@ -19,6 +22,9 @@ impl CpuNeed {
     /// Replaces the whole `size` of a dimension, each unit of which has `unit_core_count` cores.
     pub(super) fn undo_rounding(&mut self, dimension: &Dimension, size: f64, unit_core_count: f64) {
         let by_utilization = dimension.demand / dimension.level.min(1.0);
+        if unit_core_count > 1.0 {
+            self.error_cores += IMBALANCE_ERROR_RATIO * unit_core_count * by_utilization;
+        }
         if MARGIN_FACTOR * by_utilization >= size - 1.0 {
             self.cores -= unit_core_count * (size - by_utilization).max(0.0);
         } else {

@@ -2,7 +2,7 @@
 
 use ceiling_core::metrics::MetricKey;
 use ceiling_core::quantities::listed;
-use ceiling_numbers::{rough_percent, rounded};
+use ceiling_numbers::{rough_percent, rounded, trimmed, with_separators};
 use ceiling_wording::notation::Notation;
 use ceiling_wording::phrases::integer;
 
@@ -89,8 +89,9 @@ impl Choice {
                 )
             }),
         ];
-        let saving =
-            monthly_saving.map(|saving| format!(", which saves about {} a month", cost(rounded(saving, 2))));
+        let saving = monthly_saving.map(|saving| {
+            format!(", which saves about {} a month", with_separators(&trimmed(rounded(saving, 2), 2)))
+        });
         let grounds: Vec<String> = grounds.into_iter().flatten().collect();
         format!("it {}{}", grounds.join(", and "), saving.unwrap_or_default())
     }
