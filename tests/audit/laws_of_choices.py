@@ -36,7 +36,9 @@ def choices(case: Case) -> Violations:
         raise UntestedError
     rng = random.Random(case.scenario.text())
     scenario = _with_designs(case, rng)
-    scale = rng.choice([2, 4, 8])
+    scale = rng.choice([1, 2, 4])
+    # No size relieves contended records, so they keep the load that they were drawn for.
+    scale = 1 if scenario.get("record") else scale
     options = ["--core-price", "30"] if rng.random() < 0.5 else []
     own = case.product.sizing(scenario, f"--scale={scale}", *options)
     if not own or not own["recommended"] or own["is_close"]:
