@@ -56,7 +56,7 @@ pub mod internal {
     pub use crate::swarm::runtime::meter::time_axis::{Cumulative, TimeAxis};
     pub use crate::swarm::runtime::meter::{Meter, MeteredQueue};
     pub use crate::swarm::runtime::results::ResultTotals;
-    pub use crate::swarm::runtime::workflows::admission::AdmissionTotals;
+    pub use crate::swarm::runtime::workflows::admission::{AdmissionTotals, LimitTotals};
     pub use crate::swarm::setback::Setback;
     pub use crate::swarm::state::peak_utilization::{BusyStation, StationOwner, StationSums};
     pub use crate::swarm::topics::Topics;

@@ -19,7 +19,7 @@ impl Model {
         if self.has_agents_as_needed() {
             return scenario;
         }
-        if self.behavior.admission.is_some_and(|admission| self.admits_all(admission, agent_count)) {
+        if self.behavior.admission.as_ref().is_some_and(|admission| self.admits_all(admission, agent_count)) {
             scenario.to_mut().behavior.admission = None;
         }
         if self.step_model.as_ref().is_some_and(|provider| self.serves_all(provider, agent_count)) {
@@ -29,11 +29,12 @@ impl Model {
     }
 
     /// Open arrivals reach any limit in an overload, which then differs if requests are rejected.
-    fn admits_all(&self, admission: AdmissionConfig, agent_count: u32) -> bool {
+    fn admits_all(&self, admission: &AdmissionConfig, agent_count: u32) -> bool {
         let arrivals = &self.workload.arrivals;
+        let maxima = admission.kind_maxima.iter().chain([&admission.in_progress_max]);
+        let distant_count = DISTANCE_FACTOR * arrivals.client_count(agent_count) as f64;
         (matches!(arrivals, ArrivalPlan::Closed { .. }) || !admission.can_reject())
-            && f64::from(admission.in_progress_max)
-                >= DISTANCE_FACTOR * arrivals.client_count(agent_count) as f64
+            && maxima.flatten().all(|count| f64::from(*count) >= distant_count)
     }
 
     fn serves_all(&self, provider: &Models, agent_count: u32) -> bool {

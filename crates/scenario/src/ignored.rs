@@ -10,12 +10,12 @@ use crate::subagents::is_plain_baseline;
 /// A feature that ignores another.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Ignored {
-    /// A log delivers work of any priority in order.
-    PriorityByLog,
-    /// A lock or a pool serves work of any priority in order.
-    PriorityByResource,
-    /// The queue and the quotas of a model treat calls of any priority alike.
-    PriorityByModel,
+    /// A log delivers work of any kind in order. Holds the key that it ignores: `priority` or `fair`.
+    OrderByLog(&'static str),
+    /// A lock or a pool serves work of any kind in order. Holds that key.
+    OrderByResource(&'static str),
+    /// The quotas and the queue of a model treat calls of any kind alike. Holds that key.
+    OrderByModel(&'static str),
     /// A subagent takes a free agent under any assignment, because a busy one may wait for a resource of its parent.
     AssignmentByHeldResource,
     /// A `cpu` that replaces a preset's is spent for each step, whatever calls its body makes. Holds the calls in a result of
@@ -43,7 +43,8 @@ impl Ignored {
         let topology = &file.topology[index];
         let effects = topology.coordination.effects();
         let kinds = &model.workload.kinds.0;
-        let has_priorities = kinds.iter().any(|kind| kind.priority != kinds[0].priority);
+        let has_order = file.workload.fair || kinds.iter().any(|kind| kind.priority != kinds[0].priority);
+        let order_key = if file.workload.fair { "fair" } else { "priority" };
         let bodies = model.behavior.bodies.as_ref();
         let has_posts = bodies.is_some_and(Bodies::have_posts);
         let has_calls = bodies
@@ -58,9 +59,9 @@ impl Ignored {
             model.topologies[index].assignment != Assignment::AnyIdle && !is_plain_baseline(topology);
         let pairs = [
             (Ignored::AssignmentByHeldResource, has_rule && model.holds_resources_across_spawns()),
-            (Ignored::PriorityByLog, has_priorities && effects.ignores_priority),
-            (Ignored::PriorityByResource, has_priorities && !file.resource.is_empty()),
-            (Ignored::PriorityByModel, has_priorities && has_model_limits(model)),
+            (Ignored::OrderByLog(order_key), has_order && effects.ignores_priority),
+            (Ignored::OrderByResource(order_key), has_order && !file.resource.is_empty()),
+            (Ignored::OrderByModel(order_key), has_order && has_model_limits(model)),
             (
                 Ignored::CallsByOwnCpu(replaced.map_or(0, |preset| preset.calls)),
                 has_calls && replaced.is_some(),

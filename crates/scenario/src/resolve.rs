@@ -147,6 +147,7 @@ pub(super) fn resolve(
     model.behavior.unit_waits_max = resources::waits_max(file);
     model.behavior.burst_jitter = arrivals::burst_jitter(file, findings);
     model.behavior.logged_steps = logged_steps;
+    model.behavior.is_fair = kinds::is_fair(file, findings);
     completed(file, model, findings)
 }
 

@@ -5,6 +5,12 @@ use ceiling_core::internal::{ResourceId, Server, ServerLimit};
 use crate::{Model, Parameter, ScenarioFile};
 
 impl Model {
+    /// The overall limit of admission control, or that of the kind of work with this index.
+    pub fn admission_id(&self, kind: Option<u8>) -> ResourceId {
+        let name = |index: u8| self.workload.kinds.0[usize::from(index)].name.clone();
+        kind.map(name).map_or(ResourceId::Admission, ResourceId::AdmissionOf)
+    }
+
     /// The identity of the lock or pool at `index`.
     #[doc(hidden)]
     pub fn pool_id(&self, index: usize) -> ResourceId {
@@ -61,6 +67,10 @@ impl ScenarioFile {
         let gates = self.workload.workflow.iter().flat_map(|workflow| &workflow.gate);
         Some(match id {
             ResourceId::Database => format!("topology[{topology}].database.cores"),
+            ResourceId::AdmissionOf(name) => {
+                let index = self.workload.kind.iter().position(|kind| kind.name == *name)?;
+                format!("workload.kind[{index}].max_in_progress")
+            }
             ResourceId::Host => "hosts.cores".to_owned(),
             ResourceId::Agents(Some(name)) => {
                 format!("role[{}].count", self.role.iter().position(|role| role.name == *name)?)

@@ -79,9 +79,9 @@ impl Measurements<'_, '_> {
             // Only the fullest lock is measured.
             ResourceId::SerialPart if stations.coordinators.len() > 1 => return None,
             ResourceId::SerialPart => occupied(id, 1.0, SizeUnit::Cores, load.busy_ratio),
-            ResourceId::Admission => {
-                let count = scenario.behavior.admission?.in_progress_max.into();
-                occupied(id, count, SizeUnit::Slots, self.remains.admission?.busy_ratio)
+            ResourceId::Admission | ResourceId::AdmissionOf(_) => {
+                let (_, limit) = self.admission_limits().find(|(own, _)| own == id)?;
+                occupied(id, limit.slot_count.into(), SizeUnit::Slots, limit.busy_ratio)
             }
             ResourceId::Server(_, ServerLimit::Calls) => self.use_of_server(id)?,
             ResourceId::Quota(..) | ResourceId::SharedQuota(_) => self.use_of_quota(id)?,

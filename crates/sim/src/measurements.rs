@@ -199,8 +199,8 @@ impl Measurements<'_, '_> {
             metrics.set(CallFailures, self.per_task(recorder.calls.failed_count as f64));
             metrics.set(WastedMind, self.per_task(recorder.calls.wasted_ns as f64 / 1e9));
         }
-        let admission = self.remains.admission;
-        metrics.set(Rejected, admission.map(|admission| admission.rejected_count as f64 / released));
+        let admission = self.remains.admission.as_ref();
+        metrics.set(Rejected, admission.map(|admission| admission.rejected_count() as f64 / released));
         let kills = scenario.workload.held.laws.iter().any(|config| config.kills);
         metrics.set(AdmissionWaitMean, admission.and_then(|admission| admission.session_wait_s));
         let can_abandon = scenario.behavior.can_abandon();

@@ -231,7 +231,8 @@ impl Measurements<'_, '_> {
 
     /// Divides a total for the window by the admitted requests that ended in it, successfully or not.
     pub(super) fn per_request(&self, total: f64) -> Option<f64> {
-        let rejected_count = self.remains.admission.map_or(0, |admission| admission.rejected_in_window_count);
+        let rejected_count =
+            self.remains.admission.as_ref().map_or(0, |admission| admission.rejected_in_window_count);
         let count = self.remains.recorder.ended_in_window() - rejected_count;
         (count > 0).then(|| total / count as f64)
     }

@@ -26,11 +26,13 @@ impl Measurements<'_, '_> {
 
     /// An admitted session also pauses, and a rejected request has no latency, so only requests that all wait their turn count.
     fn of_admission(&self, load: &ResourceLoad, metrics: &Figures) -> Option<f64> {
-        let config = self.request.scenario.behavior.admission.filter(|config| !config.counts_sessions)?;
-        self.remains.admission.filter(|totals| load.is_admission() && totals.rejected_count == 0)?;
+        let config =
+            self.request.scenario.behavior.admission.as_ref().filter(|config| !config.counts_sessions)?;
+        let is_overall = load.id == ResourceId::Admission;
+        self.remains.admission.as_ref().filter(|totals| is_overall && totals.rejected_count() == 0)?;
         let waits_s = WAITS.iter().map(|key| metrics.value(*key)).sum::<Option<f64>>()?;
         let own_s = metrics.value(MetricKey::TaskLatencyMean)? - waits_s;
-        Some(own_s * metrics.value(MetricKey::Throughput)? / f64::from(config.in_progress_max))
+        Some(own_s * metrics.value(MetricKey::Throughput)? / f64::from(config.in_progress_max?))
     }
 
     /// Each step makes one model call and waits equally long for it, unless it has a body.

@@ -95,7 +95,7 @@ impl Measurements<'_, '_> {
             Metered::Quota(_) => {
                 self.quota(of).is_some_and(|quota| *id == quota.id && quota.allowed_in(1.0) > 0.0)
             }
-            Metered::Admission => *id == ResourceId::Admission,
+            Metered::Admission(kind) => *id == scenario.admission_id(kind),
             Metered::Serial => *id == ResourceId::SerialPart,
             Metered::Record(index) => {
                 *id == ResourceId::Record(scenario.workload.records[index].name.clone())

@@ -14,7 +14,7 @@
 
 use ceiling_core::internal::{Renewal, ResourceId, Server, ServerLimit};
 use ceiling_core::metrics::{Figures, MetricKey, ResourceKind, ResourceLoad};
-use ceiling_model::internal::{BusyStation, CallTotals, Counted, StationOwner};
+use ceiling_model::internal::{BusyStation, CallTotals, Counted, LimitTotals, StationOwner};
 use ceiling_model::swarm::{FaultTarget, Source};
 
 use super::counters::GateVisits;
@@ -196,14 +196,20 @@ impl Measurements<'_, '_> {
         loads.collect()
     }
 
-    /// Returns the utilization of admission control by the load offered to it, so that rejected requests count.
-    fn admission(&self) -> Option<ResourceLoad> {
-        let admission = self.remains.admission?;
-        let released = self.remains.recorder.released_in_window as f64;
-        let admitted_ratio = 1.0 - admission.rejected_count as f64 / released.max(1.0);
-        let busy_ratio =
-            if admitted_ratio > 0.0 { admission.busy_ratio / admitted_ratio } else { admission.busy_ratio };
-        Some(ResourceLoad::new(ResourceKind::Agents, ResourceId::Admission, busy_ratio))
+    /// Returns the utilization of each limit of admission control by the load offered to it, so that rejected requests count.
+    fn admission(&self) -> impl Iterator<Item = ResourceLoad> {
+        self.admission_limits().map(|(id, limit)| {
+            let admitted_ratio = 1.0 - limit.rejected_count as f64 / (limit.arrived_count as f64).max(1.0);
+            let busy_ratio =
+                if admitted_ratio > 0.0 { limit.busy_ratio / admitted_ratio } else { limit.busy_ratio };
+            ResourceLoad::new(ResourceKind::Agents, id, busy_ratio)
+        })
+    }
+
+    /// The limits of admission control, with their use.
+    pub(super) fn admission_limits(&self) -> impl Iterator<Item = (ResourceId, LimitTotals)> {
+        let limits = self.remains.admission.iter().flat_map(|totals| &totals.limits);
+        limits.map(|limit| (self.request.scenario.admission_id(limit.kind), *limit))
     }
 
     /// Sets the utilization of each resource, the longest mean waits at gates and resources, and the offered load.

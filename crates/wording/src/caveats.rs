@@ -68,13 +68,13 @@ fn lease(effect: &LeaseEffect, terms: &Terms) -> String {
 
 fn ignored(pair: Ignored) -> String {
     let sentence = match pair {
-        Ignored::PriorityByLog => {
-            "An `event_spine` ignores `priority`: it delivers work in the order of its log."
+        Ignored::OrderByLog(key) => {
+            return format!("An `event_spine` ignores `{key}`: it delivers work in the order of its log.");
         }
-        Ignored::PriorityByResource => {
-            "A `[[resource]]` ignores `priority`: it serves work in the order of arrival."
+        Ignored::OrderByResource(key) => {
+            return format!("A `[[resource]]` ignores `{key}`: it serves work in the order of arrival.");
         }
-        Ignored::PriorityByModel => "The queue and the quotas of a model ignore `priority`.",
+        Ignored::OrderByModel(key) => return format!("Quotas and the queue of a model ignore `{key}`."),
         Ignored::AssignmentByHeldResource => {
             "Subagents ignore `assignment` and take free agents, because a busy one could wait for a resource that their parent holds."
         }

@@ -150,9 +150,8 @@ impl Run<'_> {
     /// the coordination plane.
     fn body_bytes(&self, task_count: f64, per_task: f64) -> f64 {
         let Some(bodies) = &self.scenario.behavior.bodies else { return 0.0 };
-        let admitted =
-            self.scenario.behavior.admission.map_or(u32::MAX, |admission| admission.in_progress_max);
-        let running = task_count.min(self.agent_count.min(admitted).into());
+        let admitted_count = self.scenario.behavior.admitted_count_max().unwrap_or(u64::MAX);
+        let running = task_count.min(admitted_count.min(self.agent_count.into()) as f64);
         let mut branches = Branches { bodies, known: BTreeMap::new() };
         let of_steps = bodies.of_steps.iter().flatten().flatten();
         let per_body = of_steps.map(|body| branches.of_body(*body, 0)).fold(0.0, f64::max);

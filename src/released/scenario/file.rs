@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::num::NonZeroU32;
 
 use ceiling_core::kernel::SimDuration;
-use ceiling_core::quantities::{Bytes, Number, Rate, Share};
+use ceiling_core::quantities::{Bytes, Number, Positive, Rate, Share};
 use ceiling_core::random::Distribution;
 use ceiling_model::swarm::{Assignment, ContextFlow, LookBack};
 use ceiling_scenario as current;
@@ -41,9 +41,19 @@ released_table! {
 released_table! {
     #[derive(Clone, Debug, PartialEq)]
     WorkloadFile = "" {
-        backlog: Option<BacklogFile>, phase: Vec<PhaseFile>, kind: Vec<WorkKindFile>,
+        backlog: Option<BacklogFile>, phase: Vec<PhaseFile>,
         start_within: Option<SimDuration>, task: TaskFile, tokens: TokensFile, prices: Option<PricesFile>,
-        correlation: CorrelationFile; arrivals: ArrivalsFile, workflow: Option<WorkflowFile>, problems: Option<ProblemsFile>
+        correlation: CorrelationFile; arrivals: ArrivalsFile, kind: Vec<WorkKindFile>,
+        workflow: Option<WorkflowFile>, problems: Option<ProblemsFile>
+    }
+}
+
+released_table! {
+    #[derive(Clone, Debug, PartialEq)]
+    WorkKindFile = "name = ''\nshare = 1" {
+        name: String, share: Positive, priority: u8, preempts: bool, begins_with: Vec<String>,
+        solve: Option<Distribution<SimDuration>>, input: Option<Distribution<Number>>,
+        output: Option<Distribution<Number>>;
     }
 }
 

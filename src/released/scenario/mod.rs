@@ -14,12 +14,13 @@ pub use ceiling_scenario::{
     Relation, RetryFile, ReworkFile, RoleFile, ScenarioFiles, SimilarityFile, SizeRange, Sizes, StatedSizes,
     StatementFile, StatementKind, Subject, SweptKeys, SweptValue, TablesRead, TaskFile, TokensFile,
     TopologyLines, TraceFile, TraceOpener, TransportFile, VARIATION_RATIO, Variation, VerifyFile, WarmUp,
-    WorkKindFile, number_and_unit,
+    number_and_unit,
 };
 pub use checks::{CeilingQuestion, Limit, Limited, Measure, Statement, SweepMap};
 pub use file::{
     ArrivalsFile, BurstsFile, KnowledgeFile, OnConflict, ProblemsFile, RecordFile, ResourceFile,
-    ScenarioFile, StepFile, SweepFile, SweepMapFile, TopologyFile, VariedKey, WorkflowFile, WorkloadFile,
+    ScenarioFile, StepFile, SweepFile, SweepMapFile, TopologyFile, VariedKey, WorkKindFile, WorkflowFile,
+    WorkloadFile,
 };
 pub use loaded::{Loaded, LoadedSweep};
 pub use model::{Scenario, Topology};

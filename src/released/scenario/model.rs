@@ -62,7 +62,7 @@ macro_rules! scenario {
                 let Model { $($same,)* step_model, ceiling, topologies, behavior, cpu, memories, recording, recovery, omitted_agents, origin: _, ignored: _, with_free_agents: _ } = model;
                 let Behavior {
                     models, bodies, sessions, admission, reuse, hosts, conflict_retries, burst_jitter, unit_waits_max, results,
-                    logged_steps, failover: _
+                    logged_steps, is_fair, failover: _
                 } = behavior;
                 if models.is_some() || bodies.is_some() || sessions.is_some() || admission.is_some() || recording.is_some() {
                     return Err(TooNew("models, bodies, recordings, sessions or admission control".to_owned()));
@@ -75,6 +75,9 @@ macro_rules! scenario {
                 }
                 if omitted_agents.is_some() || logged_steps.is_some() {
                     return Err(TooNew("a file without `agents`, or a step that takes its work from a trace".to_owned()));
+                }
+                if *is_fair {
+                    return Err(TooNew("`workload.fair`".to_owned()));
                 }
                 if recovery.is_some() {
                     return Err(TooNew("`[recovery]`".to_owned()));

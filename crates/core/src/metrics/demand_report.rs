@@ -161,7 +161,8 @@ impl Overhead {
     pub fn component(&self) -> MetricKey {
         match self {
             Overhead::FailedAttempts(_) | Overhead::Conflicts | Overhead::Duplicates => MetricKey::DecideMean,
-            Overhead::IdleAgents(_) | Overhead::Queue(ResourceId::Agents(_) | ResourceId::Admission) => {
+            Overhead::IdleAgents(_)
+            | Overhead::Queue(ResourceId::Agents(_) | ResourceId::Admission | ResourceId::AdmissionOf(_)) => {
                 MetricKey::WaitForAgentMean
             }
             Overhead::OversizedCalls(_)

@@ -75,7 +75,7 @@ impl ResourceLoad {
 
     /// Whether the resource is admission control.
     pub fn is_admission(&self) -> bool {
-        self.id == ResourceId::Admission
+        self.id.is_admission()
     }
 
     /// Whether the resource is a host.

@@ -30,6 +30,8 @@ pub enum ResourceId {
     Workers,
     /// Admission control.
     Admission,
+    /// The limit of admission control for the kind of work with this name.
+    AdmissionOf(String),
     /// The people at a gate.
     Gate(String),
     /// A `[[resource]]`: a lock or a pool.
@@ -98,6 +100,11 @@ impl ResourceId {
         ResourceId::Pool { name: name.to_owned(), replica: None }
     }
 
+    /// Whether this is a limit of admission control.
+    pub fn is_admission(&self) -> bool {
+        matches!(self, ResourceId::Admission | ResourceId::AdmissionOf(_))
+    }
+
     /// The model server whose limit or own quota this is.
     pub fn server(&self) -> Option<&Server> {
         match self {
@@ -127,7 +134,7 @@ impl ResourceId {
             ResourceId::Inbox => "inbox".to_owned(),
             ResourceId::Host => "host".to_owned(),
             ResourceId::Workers => "agents".to_owned(),
-            ResourceId::Admission => "admission".to_owned(),
+            ResourceId::Admission | ResourceId::AdmissionOf(_) => "admission".to_owned(),
             ResourceId::Server(server, _) | ResourceId::Quota(server, _) => server.to_string(),
             ResourceId::SharedQuota(name) => format!("quota {name}"),
             ResourceId::Coordinator(name)
@@ -143,7 +150,9 @@ impl ResourceId {
             ResourceId::SerialPart => Some("serial part".to_owned()),
             ResourceId::Agents(role) => role.clone(),
             ResourceId::Consumers(_) => Some("one per partition".to_owned()),
-            ResourceId::Gate(name) | ResourceId::Record(name) => Some(name.clone()),
+            ResourceId::AdmissionOf(name) | ResourceId::Gate(name) | ResourceId::Record(name) => {
+                Some(name.clone())
+            }
             ResourceId::Pool { replica, .. } => replica.map(|number| format!("replica {number}")),
             ResourceId::Server(_, limit) => Some(limit.label().to_owned()),
             ResourceId::Quota(_, quota) => Some(quota.label().to_owned()),

@@ -14,6 +14,7 @@ use ceiling_core::internal::Stream;
 
 use self::loads::LoadTree;
 pub(super) use self::partners::{Partners, partner};
+use crate::swarm::lanes::Rank;
 use crate::swarm::waiting_list::WaitingList;
 use crate::swarm::{AgentId, Assignment, Fabric, Ports, TaskId, Team};
 
@@ -220,7 +221,7 @@ impl Dispatcher {
     pub(super) fn wait<P: Ports>(
         &mut self,
         task: TaskId,
-        priority: u8,
+        rank: Rank,
         group: usize,
         partner: Option<AgentId>,
         fabric: &mut Fabric<P>,
@@ -229,7 +230,7 @@ impl Dispatcher {
         if list.is_empty() {
             fabric.set_awaited(role, agent_count, true);
         }
-        list.push(task, priority);
+        list.push(task, rank);
     }
 
     /// The queue of `partner`, or else of `group`, with the number and the role of the agents that serve it.
@@ -257,7 +258,7 @@ impl Dispatcher {
         let partner = self.bind(task, group, fabric);
         let agent = self.reserve(group, partner, fabric);
         if agent.is_none() {
-            self.wait(task, fabric.task(task).work.priority, group, partner, fabric);
+            self.wait(task, fabric.rank(task), group, partner, fabric);
         }
         agent
     }

@@ -120,7 +120,7 @@ impl SharedList {
             fabric.assign(task, first);
             return fabric.decide(task);
         }
-        self.jobs.add(task, role, fabric.task(task).work.priority);
+        self.jobs.add(task, role, fabric.rank(task));
         self.announce(role, fabric);
     }
 

@@ -41,6 +41,8 @@ pub struct Behavior {
     pub sessions: Option<SessionConfig>,
     /// The limits on the requests that enter the system.
     pub admission: Option<AdmissionConfig>,
+    /// Whether kinds of equal priority take turns.
+    pub is_fair: bool,
     /// The settings of reuse that the released [`KnowledgeLaw`](super::KnowledgeLaw) cannot hold.
     pub reuse: ReuseConfig,
     /// The hosts whose cores the agents share. With `None`, each agent has a core of its own.
@@ -164,10 +166,12 @@ impl SessionConfig {
 }
 
 /// The limits on the requests that enter the system.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Debug)]
 pub struct AdmissionConfig {
     /// The maximum number of admitted requests, or sessions, that have not ended.
-    pub in_progress_max: u32,
+    pub in_progress_max: Option<u32>,
+    /// By kind of work: the maximum number of its admitted requests that have not ended. Empty if no kind has one.
+    pub kind_maxima: Vec<Option<u32>>,
     /// Whether a session keeps its admission from its first request to the end of its last.
     pub counts_sessions: bool,
     /// The maximum number of requests that wait for admission. `None` means unlimited.
@@ -188,6 +192,14 @@ impl Behavior {
     pub fn is_empty(&self) -> bool {
         let Behavior { models, bodies, sessions, admission, .. } = self;
         models.is_none() && bodies.is_none() && sessions.is_none() && admission.is_none()
+    }
+
+    /// The most requests that admission control lets be in progress, if it limits those of every kind.
+    pub fn admitted_count_max(&self) -> Option<u64> {
+        let admission = self.admission.as_ref()?;
+        let maxima = admission.kind_maxima.iter().map(|count| count.map(u64::from));
+        let of_kinds = maxima.sum::<Option<u64>>().filter(|count| *count > 0);
+        of_kinds.into_iter().chain(admission.in_progress_max.map(u64::from)).min()
     }
 
     /// Whether a write can be abandoned after its last conflict.

@@ -1,63 +1,59 @@
-//! A priority queue of tasks: highest priority first, and FIFO within a priority.
+//! A queue of tasks: the highest priority first, its lanes in turn, and FIFO within a lane.
 
 use std::collections::VecDeque;
 
 use crate::swarm::TaskId;
+use crate::swarm::lanes::{Lanes, Rank};
 
-/// One queue for each priority seen so far, in descending order of priority.
+/// One queue for each rank seen so far.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct WaitingList(Vec<(u8, VecDeque<TaskId>)>);
+pub(crate) struct WaitingList(Lanes<VecDeque<TaskId>>);
 
 impl WaitingList {
     pub(crate) fn len(&self) -> usize {
-        self.0.iter().map(|(_, queue)| queue.len()).sum()
+        self.0.iter().map(VecDeque::len).sum()
     }
 
     pub(crate) fn is_empty(&self) -> bool {
-        self.0.iter().all(|(_, queue)| queue.is_empty())
+        self.0.iter().all(VecDeque::is_empty)
     }
 
-    pub(crate) fn push(&mut self, task: TaskId, priority: u8) {
-        self.queue(priority).push_back(task);
+    pub(crate) fn push(&mut self, task: TaskId, rank: Rank) {
+        self.0.get(rank).push_back(task);
     }
 
-    /// Adds `task` ahead of those with the same priority.
-    pub(crate) fn push_front(&mut self, task: TaskId, priority: u8) {
-        self.queue(priority).push_front(task);
-    }
-
-    #[inline]
-    fn queue(&mut self, priority: u8) -> &mut VecDeque<TaskId> {
-        let index = self.0.partition_point(|(other, _)| *other > priority);
-        if self.0.get(index).is_none_or(|(other, _)| *other != priority) {
-            self.0.insert(index, (priority, VecDeque::new()));
-        }
-        &mut self.0[index].1
+    /// Adds `task` ahead of those with the same rank.
+    pub(crate) fn push_front(&mut self, task: TaskId, rank: Rank) {
+        self.0.get(rank).push_front(task);
     }
 
     pub(crate) fn pop(&mut self) -> Option<TaskId> {
-        self.0.iter_mut().find_map(|(_, queue)| queue.pop_front())
+        self.0.take_turn(VecDeque::pop_front)
     }
 
-    /// Removes a task for which `condition` holds, and that is the oldest of its priority.
+    /// Like [`WaitingList::pop`], but skips the lanes for whose oldest task `condition` does not hold.
     pub(crate) fn pop_if(&mut self, condition: impl Fn(TaskId) -> bool) -> Option<TaskId> {
-        self.0.iter_mut().find_map(|(_, queue)| queue.pop_front_if(|task| condition(*task)))
+        self.0.take_turn(|queue| queue.pop_front_if(|task| condition(*task)))
     }
 
-    /// All tasks, in the order in which they leave.
+    /// Like [`WaitingList::pop_if`], but the lane keeps its turn.
+    pub(crate) fn remove_first_if(&mut self, condition: impl Fn(TaskId) -> bool) -> Option<TaskId> {
+        self.0.iter_mut().find_map(|queue| queue.pop_front_if(|task| condition(*task)))
+    }
+
+    /// All tasks, lane by lane.
     pub(crate) fn tasks(&self) -> impl Iterator<Item = TaskId> {
-        self.0.iter().flat_map(|(_, queue)| queue).copied()
+        self.0.iter().flatten().copied()
     }
 
-    /// The oldest task of each priority.
+    /// The oldest task of each lane, in the order of their turns.
     pub(crate) fn firsts(&self) -> impl Iterator<Item = TaskId> {
-        self.0.iter().filter_map(|(_, queue)| queue.front().copied())
+        self.0.iter().filter_map(|queue| queue.front().copied())
     }
 
     /// Removes `task`. Returns whether it was queued.
     pub(crate) fn remove(&mut self, task: TaskId) -> bool {
-        let mut queues = self.0.iter_mut().map(|(_, queue)| queue);
-        queues.any(|queue| match queue.iter().position(|waiting| *waiting == task) {
+        self.0.iter_mut().any(|queue| match queue.iter().position(|waiting| *waiting == task) {
             Some(index) => queue.remove(index).is_some(),
             None => false,
         })
@@ -68,14 +64,29 @@ impl WaitingList {
 mod tests {
     use super::*;
 
+    /// Takes each task with its priority and its lane.
+    fn list_of(tasks: &[(u32, u8, u8)]) -> WaitingList {
+        let mut list = WaitingList::default();
+        for &(task, priority, lane) in tasks {
+            list.push(TaskId(task), Rank { priority, lane });
+        }
+        list
+    }
+
+    fn order(mut list: WaitingList) -> Vec<u32> {
+        std::iter::from_fn(|| list.pop()).map(|task| task.0).collect()
+    }
+
     #[test]
     fn pops_by_priority_then_in_fifo_order() {
-        let mut list = WaitingList::default();
-        for (task, priority) in [(1, 0), (2, 5), (3, 0), (4, 5), (5, 1)] {
-            list.push(TaskId(task), priority);
-        }
+        let mut list = list_of(&[(1, 0, 0), (2, 5, 0), (3, 0, 0), (4, 5, 0), (5, 1, 0)]);
         assert!(list.remove(TaskId(4)) && !list.remove(TaskId(9)));
-        let order: Vec<u32> = std::iter::from_fn(|| list.pop()).map(|task| task.0).collect();
-        assert_eq!((order, list.len()), (vec![2, 5, 1, 3], 0));
+        assert_eq!((list.len(), order(list)), (4, vec![2, 5, 1, 3]));
+    }
+
+    #[test]
+    fn lanes_of_equal_priority_take_turns() {
+        let list = list_of(&[(1, 0, 0), (2, 0, 0), (3, 0, 0), (4, 0, 1), (5, 0, 1), (6, 0, 2), (7, 1, 3)]);
+        assert_eq!(order(list), [7, 1, 4, 6, 2, 5, 3]);
     }
 }

@@ -1,12 +1,14 @@
 //! The `[[workload.kind]]` table.
 
+use std::num::NonZeroU32;
+
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::quantities::{Number, Positive};
 use ceiling_core::random::Distribution;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-/// A kind of work. Results are reported separately for each kind.
+/// A kind of work, such as a tenant. Results are reported separately for each kind.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "WorkKind")]
@@ -24,6 +26,10 @@ pub struct WorkKindFile {
     /// strategies that assign work to busy agents: `independent`, `peer` and `point_to_point`. Default: false.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub preempts: bool,
+    /// The maximum number of admitted requests of this kind that have not ended. Others wait without an agent, as in
+    /// `[admission]`, whose `queue_capacity` and `max_wait` apply to them too. Default: unlimited.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub max_in_progress: Option<NonZeroU32>,
     /// The steps at which workflows of this kind start. Default: all steps without `after`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub begins_with: Vec<String>,

@@ -25,11 +25,12 @@ pub struct SessionFile {
 
 /// Admission control: a limit on the requests or sessions in progress. Other requests wait or are rejected, and put no load on any
 /// coordinator or model.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "Admission")]
 pub struct AdmissionFile {
-    /// The maximum number of admitted requests that have not ended. Set either this or `max_sessions`.
+    /// The maximum number of admitted requests that have not ended. Set either this or `max_sessions`, unless a kind of work
+    /// has its own `max_in_progress`.
     pub max_in_progress: Option<NonZeroU32>,
     /// The maximum number of admitted sessions that have not ended. Only the first request of a session waits, so the
     /// admitted sessions keep their cached contexts. Set either this or `max_in_progress`.

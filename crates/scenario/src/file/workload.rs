@@ -40,6 +40,10 @@ pub struct WorkloadFile {
     /// Kinds of work, which are reported separately. Default: one kind.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub kind: Vec<WorkKindFile>,
+    /// If true, kinds of equal priority take turns, one task each, at every queue that knows `priority`. Default: false (they
+    /// are served in the order of arrival).
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub fair: bool,
     /// The time from arrival within which an agent should start a task. Later starts are counted in
     /// `late_starts_ratio`. Default: no limit.
     #[serde(skip_serializing_if = "Option::is_none")]

@@ -31,9 +31,9 @@ impl Measurements<'_, '_> {
         let of_gates = gates.map(|(gate, visits)| (ResourceId::Gate(gate.name.clone()), visits.wait_ns));
         let waits_s =
             of_stations.chain(of_gates).map(|(id, wait_ns)| (id, wait_ns as f64 / 1e9 / ended_count));
-        let of_admission = self.remains.admission.map(|totals| {
-            (ResourceId::Admission, totals.waiting_count * self.window.length().as_s() / ended_count)
-        });
+        let of_admission = self
+            .admission_limits()
+            .map(|(id, limit)| (id, limit.waiting_count * self.window.length().as_s() / ended_count));
         all.extend(waits_s.chain(of_admission).map(|(id, wait_s)| mean_wait(id, wait_s)));
         all.extend(unmeasured_wait(metrics, &all));
         all.retain(|delay| delay.time_s > 0.0);
@@ -52,11 +52,11 @@ impl Measurements<'_, '_> {
         let abandoned = counts.iter().filter_map(|(setback, count)| {
             Some((self.overhead(Source::Setback(*setback), None)?, each_ratio * *count as f64))
         });
-        let others = [
-            (Overhead::Queue(ResourceId::Admission), value(MetricKey::Rejected)),
-            (Overhead::Fault, value(MetricKey::Lost)),
-        ];
-        abandoned.chain(others).filter(|(_, ratio)| *ratio > 0.0).collect()
+        let rejected = self.admission_limits().map(|(id, limit)| {
+            (Overhead::Queue(id), limit.rejected_count as f64 / recorder.released_in_window as f64)
+        });
+        let lost = (Overhead::Fault, value(MetricKey::Lost));
+        abandoned.chain(rejected).chain([lost]).filter(|(_, ratio)| *ratio > 0.0).collect()
     }
 
     pub(super) fn overhead(&self, source: Source, role: Option<usize>) -> Option<Overhead> {

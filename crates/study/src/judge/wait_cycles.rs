@@ -69,7 +69,7 @@ impl Sample<'_> {
         let workload = &self.scenario.workload;
         let is_closed = matches!(workload.arrivals, ArrivalPlan::Closed { .. }) && workload.backlog.is_none();
         let client_count = is_closed.then(|| workload.arrivals.client_count(self.agent_count));
-        let admitted_count = self.scenario.behavior.admission.map(|one| u64::from(one.in_progress_max));
+        let admitted_count = self.scenario.behavior.admitted_count_max();
         client_count.into_iter().chain(admitted_count).min()
     }
 

@@ -131,6 +131,9 @@ fn loss(cause: &Overhead, work: &str) -> String {
         Overhead::Conflicts => "writes conflict until their attempts are used up".to_owned(),
         Overhead::Fault => "a fault ends the work".to_owned(),
         Overhead::Queue(ResourceId::Admission) => format!("admission control rejects {work}s"),
+        Overhead::Queue(ResourceId::AdmissionOf(kind)) => {
+            format!("admission control rejects {work}s of `{kind}`")
+        }
         Overhead::Queue(ResourceId::Server(server, _)) => {
             format!("the full queue of {server} rejects calls until their attempts are used up")
         }

@@ -94,6 +94,7 @@ pub(crate) fn one_of(id: &ResourceId) -> String {
         ResourceId::Agents(Some(role)) => format!("an agent of `{role}`"),
         ResourceId::Consumers(_) => "a partition's consumer".to_owned(),
         ResourceId::Admission => "a slot of admission control".to_owned(),
+        ResourceId::AdmissionOf(kind) => format!("a slot of `{kind}`"),
         ResourceId::Gate(name) => format!("a person at `{name}`"),
         ResourceId::Pool { name, replica: None } => format!("`{name}`"),
         ResourceId::Record(name) => format!("a record of `{name}`"),

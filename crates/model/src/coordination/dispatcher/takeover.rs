@@ -1,6 +1,7 @@
 //! How a dispatcher works around dropped agents, and moves the agents of a replaced hub.
 
 use super::{Dispatcher, Group};
+use crate::swarm::lanes::Rank;
 use crate::swarm::{AgentId, Fabric, Ports, TaskId};
 
 impl Dispatcher {
@@ -66,7 +67,7 @@ impl Dispatcher {
     pub(in crate::coordination) fn restart<P: Ports>(
         &mut self,
         task: TaskId,
-        priority: u8,
+        rank: Rank,
         group: usize,
         fabric: &mut Fabric<P>,
     ) -> Option<AgentId> {
@@ -76,7 +77,7 @@ impl Dispatcher {
             if list.is_empty() {
                 fabric.set_awaited(role, agent_count, true);
             }
-            list.push_front(task, priority);
+            list.push_front(task, rank);
         }
         agent
     }

@@ -3,6 +3,7 @@
 use super::delivery_order::Delivery;
 use super::log::Binding;
 use super::{DELIVER, EventSpine, FINAL};
+use crate::swarm::lanes::Rank;
 use crate::swarm::{AgentId, Fabric, Message, Party, Ports, StationId, TaskId};
 
 impl EventSpine {
@@ -45,7 +46,7 @@ impl EventSpine {
                         self.queue_delivery(task, fabric);
                     }
                     // A log is consumed in order, so priorities are ignored.
-                    None => self.dispatcher.wait(task, 0, group, None, fabric),
+                    None => self.dispatcher.wait(task, Rank::default(), group, None, fabric),
                 }
             }
         }

@@ -1,6 +1,7 @@
 //! Delivers the events of a dropped member to another.
 
 use super::EventSpine;
+use crate::swarm::lanes::Rank;
 use crate::swarm::{AgentId, Fabric, Ports, TaskId, Team};
 
 impl EventSpine {
@@ -8,7 +9,12 @@ impl EventSpine {
     pub(super) fn redeliver<P: Ports>(&mut self, task: TaskId, former: AgentId, fabric: &mut Fabric<P>) {
         self.events.insert(task, None);
         let member = if self.binds_late {
-            self.dispatcher.restart(task, 0, self.dispatcher.group(0, fabric.role(task)), fabric)
+            self.dispatcher.restart(
+                task,
+                Rank::default(),
+                self.dispatcher.group(0, fabric.role(task)),
+                fabric,
+            )
         } else if let Some(partition) = self.consumed_partition(task, fabric) {
             let member = self.live_consumer(task, partition, fabric);
             if member.is_none() {

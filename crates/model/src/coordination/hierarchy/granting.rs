@@ -243,8 +243,8 @@ impl Hierarchy {
             return self.send_grant(request, fabric);
         }
         fabric.retain(self.hubs.length(SUBMIT));
-        let priority = fabric.task(message.task).work.priority;
-        self.hubs.queues[0].waiting.push(message.task, priority);
+        let rank = fabric.rank(message.task);
+        self.hubs.queues[0].waiting.push(message.task, rank);
         self.match_unanswered(fabric);
     }
 
@@ -306,7 +306,7 @@ impl Hierarchy {
                 self.hubs.instruct(task, fabric);
             } else {
                 fabric.retain(self.hubs.length(SUBMIT));
-                self.hubs.queues[leaf].waiting.push(task, fabric.task(task).work.priority);
+                self.hubs.queues[leaf].waiting.push(task, fabric.rank(task));
             }
         }
         request.trace.clear();

@@ -56,7 +56,7 @@ impl<L: Layout> Hubs<L> {
             hub
         };
         fabric.retain(self.length(SUBMIT));
-        self.queues[hub].waiting.push(submit.task, fabric.task(submit.task).work.priority);
+        self.queues[hub].waiting.push(submit.task, fabric.rank(submit.task));
         self.match_waiting(hub, fabric);
     }
 

@@ -43,19 +43,15 @@ impl<L: Layout> Hubs<L> {
         fabric: &mut Fabric<P>,
     ) -> usize {
         let hub = if self.has_steps { self.owner(task, fabric) } else { self.hub_of_member(former) };
-        let priority = fabric.task(task).work.priority;
+        let rank = fabric.rank(task);
         let agent = if self.has_steps {
-            let agent = self.dispatcher.restart(
-                task,
-                priority,
-                self.dispatcher.group(hub, fabric.role(task)),
-                fabric,
-            );
+            let agent =
+                self.dispatcher.restart(task, rank, self.dispatcher.group(hub, fabric.role(task)), fabric);
             fabric.retain(if agent.is_none() { self.length(RESULT) } else { 0 });
             agent
         } else if self.is_open {
             fabric.retain(self.length(SUBMIT));
-            self.queues[hub].waiting.push_front(task, priority);
+            self.queues[hub].waiting.push_front(task, rank);
             self.match_waiting(hub, fabric);
             None
         } else {

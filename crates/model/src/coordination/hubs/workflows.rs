@@ -262,7 +262,7 @@ impl<L: Layout> Hubs<L> {
             self.instruct_if_permitted(task, fabric);
         } else {
             fabric.retain(self.length(RESULT));
-            self.dispatcher.wait(task, fabric.task(task).work.priority, group, partner, fabric);
+            self.dispatcher.wait(task, fabric.rank(task), group, partner, fabric);
         }
     }
 

@@ -53,7 +53,7 @@ impl Failover for Independent {
     fn restart<P: Ports>(&mut self, task: TaskId, former: AgentId, fabric: &mut Fabric<P>) {
         let agent = if fabric.has_steps() || self.dispatches_tasks {
             let group = self.dispatcher.group(0, fabric.role(task));
-            self.dispatcher.restart(task, fabric.task(task).work.priority, group, fabric)
+            self.dispatcher.restart(task, fabric.rank(task), group, fabric)
         } else {
             fabric.agent_for_restart(task, former)
         };

@@ -46,7 +46,7 @@ impl Failover for SharedList {
     }
 
     fn restart<P: Ports>(&mut self, task: TaskId, _former: AgentId, fabric: &mut Fabric<P>) {
-        self.jobs.add_first(task, fabric.role(task), fabric.task(task).work.priority);
+        self.jobs.add_first(task, fabric.role(task), fabric.rank(task));
         self.announce(fabric.role(task), fabric);
     }
 

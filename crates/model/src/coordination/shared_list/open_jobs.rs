@@ -5,13 +5,14 @@ use std::collections::VecDeque;
 use ceiling_core::kernel::SimTime;
 
 use crate::swarm::TaskId;
+use crate::swarm::lanes::{Lanes, Rank};
 
 /// The open jobs of all roles.
 #[derive(Clone, Debug, Default)]
 pub(super) struct OpenJobs {
     choice_count: usize,
-    /// By role: a list for each priority seen so far, in descending order of priority.
-    lists: Vec<Vec<List>>,
+    /// By role.
+    lists: Vec<Lanes<List>>,
     /// By task slot: where a job is among the choices.
     entries: Vec<Option<Entry>>,
     /// The claimed jobs, each with the time at which other agents see its claim.
@@ -20,7 +21,6 @@ pub(super) struct OpenJobs {
 
 #[derive(Clone, Debug, Default)]
 struct List {
-    priority: u8,
     /// The oldest jobs, in any order. Agents choose among these.
     choices: Vec<TaskId>,
     later: VecDeque<TaskId>,
@@ -29,7 +29,7 @@ struct List {
 #[derive(Clone, Copy, Debug)]
 struct Entry {
     role: u16,
-    priority: u8,
+    rank: Rank,
     position: u32,
     /// When other agents see the first claim, if there is one.
     seen_at: Option<SimTime>,
@@ -37,25 +37,25 @@ struct Entry {
 
 impl OpenJobs {
     pub(super) fn new(role_count: usize, choice_count: usize) -> OpenJobs {
-        OpenJobs { choice_count, lists: vec![Vec::new(); role_count], ..OpenJobs::default() }
+        OpenJobs { choice_count, lists: vec![Lanes::default(); role_count], ..OpenJobs::default() }
     }
 
-    pub(super) fn add(&mut self, task: TaskId, role: u16, priority: u8) {
+    pub(super) fn add(&mut self, task: TaskId, role: u16, rank: Rank) {
         let choice_count = self.choice_count;
-        let list = self.list(role, priority);
+        let list = self.list(role, rank);
         if list.choices.len() >= choice_count {
             return list.later.push_back(task);
         }
         let position = list.choices.len() as u32;
         list.choices.push(task);
         self.entries.resize(self.entries.len().max(task.index() + 1), None);
-        self.entries[task.index()] = Some(Entry { role, priority, position, seen_at: None });
+        self.entries[task.index()] = Some(Entry { role, rank, position, seen_at: None });
     }
 
     /// Like [`OpenJobs::add`], but ahead of the jobs that are no choice yet.
-    pub(super) fn add_first(&mut self, task: TaskId, role: u16, priority: u8) {
-        self.add(task, role, priority);
-        let later = &mut self.list(role, priority).later;
+    pub(super) fn add_first(&mut self, task: TaskId, role: u16, rank: Rank) {
+        self.add(task, role, rank);
+        let later = &mut self.list(role, rank).later;
         later.rotate_right(later.len().min(1));
     }
 
@@ -82,25 +82,21 @@ impl OpenJobs {
         is_first
     }
 
-    /// Removes a job if it is among the choices, and moves the next one up.
+    /// Removes a job if it is among the choices, moves the next one up, and ends the turn of its lane.
     pub(super) fn remove(&mut self, task: TaskId) {
         let entry = self.entries.get_mut(task.index()).and_then(Option::take);
-        let Some(Entry { role, priority, position, .. }) = entry else { return };
-        let list = self.list(role, priority);
+        let Some(Entry { role, rank, position, .. }) = entry else { return };
+        self.lists[usize::from(role)].end_turn(rank);
+        let list = self.list(role, rank);
         list.choices.swap_remove(position as usize);
         let (moved, next) = (list.choices.get(position as usize).copied(), list.later.pop_front());
         if let Some(entry) = moved.and_then(|moved| self.entries[moved.index()].as_mut()) {
             entry.position = position;
         }
-        next.into_iter().for_each(|next| self.add(next, role, priority));
+        next.into_iter().for_each(|next| self.add(next, role, rank));
     }
 
-    fn list(&mut self, role: u16, priority: u8) -> &mut List {
-        let lists = &mut self.lists[usize::from(role)];
-        let index = lists.partition_point(|list| list.priority > priority);
-        if lists.get(index).is_none_or(|list| list.priority != priority) {
-            lists.insert(index, List { priority, ..List::default() });
-        }
-        &mut lists[index]
+    fn list(&mut self, role: u16, rank: Rank) -> &mut List {
+        self.lists[usize::from(role)].get(rank)
     }
 }

@@ -8,6 +8,7 @@ use ceiling_core::kernel::SimDuration;
 
 use super::{DELIVER, DONE, EMPTY, FINAL, PUT, WorkQueue};
 use crate::coordination::claims::Finish;
+use crate::swarm::lanes::Rank;
 use crate::swarm::waiting_list::WaitingList;
 use crate::swarm::{AgentId, Fabric, Message, Party, Ports, StationId, Tag, TaskId};
 
@@ -155,11 +156,11 @@ impl WorkQueue {
         self.offer_by(WaitingList::push, task, fabric);
     }
 
-    /// Like [`WorkQueue::offer`]. `enqueue` adds the job with its priority to the queue.
+    /// Like [`WorkQueue::offer`]. `enqueue` adds the job with its rank to the queue.
     #[inline]
     pub(super) fn offer_by<P: Ports>(
         &mut self,
-        enqueue: fn(&mut WaitingList, TaskId, u8),
+        enqueue: fn(&mut WaitingList, TaskId, Rank),
         task: TaskId,
         fabric: &mut Fabric<P>,
     ) {
@@ -169,7 +170,7 @@ impl WorkQueue {
             fabric.retain(bytes);
             let queue = &mut self.queues[usize::from(role)];
             queue.note_put(task, bytes, fabric.now());
-            enqueue(&mut queue.waiting, task, fabric.task(task).work.priority);
+            enqueue(&mut queue.waiting, task, fabric.rank(task));
             return self.report_queue(role.into(), fabric);
         };
         fabric.assign(task, agent);

@@ -136,7 +136,7 @@ impl<P: Ports> Fabric<P> {
         let knowledge = |config| Knowledge::new(config, reuse, agent_count as usize, settings.seed);
         let calls = |config| CallClient::new(config, stations.model_server(0), body_count, settings.window);
         let executor = Executor {
-            priorities: Optional::new(Priorities::new(&parts.kinds, agent_count)),
+            priorities: Optional::new(Priorities::new(&parts.kinds, behavior.is_fair, agent_count)),
             records: Optional::new(Records::new(parts.records, behavior.conflict_retries, &parts.held)),
             resources: Optional::new(Resources::new(parts.held, behavior.unit_waits_max)),
             knowledge: Optional::new(parts.knowledge.map(knowledge)),
@@ -156,6 +156,7 @@ impl<P: Ports> Fabric<P> {
             latency: LatencyAccounts::new(),
             counters: Counters::new(settings.window),
             simple_inbox_count: if has_simple_inboxes { agent_count } else { 0 },
+            is_fair: behavior.is_fair,
             locks: None,
             hosts: Optional::new(hosts.map(Box::new)),
             partial_cores: Optional::new(partial_cores(&results, &stations)),
@@ -166,7 +167,7 @@ impl<P: Ports> Fabric<P> {
             workflows: Workflows::new(parts.blueprint),
             conversations,
             sessions: Optional::new(has_sessions.then(|| Sessions::new(sessions))),
-            admission: Optional::new(admission.map(Admission::new)),
+            admission: Optional::new(admission.map(|config| Admission::new(config, behavior.is_fair))),
             inboxes: Optional::new(inboxes.map(Box::new)),
             stations,
         };

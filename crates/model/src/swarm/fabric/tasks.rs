@@ -3,6 +3,7 @@
 use ceiling_core::kernel::SimTime;
 
 use super::Fabric;
+use crate::swarm::lanes::Rank;
 use crate::swarm::runtime::engine::Optional;
 use crate::swarm::runtime::workflows::sessions::Sessions;
 use crate::swarm::runtime::workflows::{self, steps};
@@ -147,6 +148,12 @@ impl<P: Ports> Fabric<P> {
     /// The length of a supervisor's history of the session of `task`, if it is in one.
     pub(crate) fn supervisor_tokens(&mut self, task: TaskId) -> Option<&mut u32> {
         self.engine.sessions.get_mut()?.supervisor_tokens(task)
+    }
+
+    /// The lane of a queue that `task` joins.
+    #[inline]
+    pub(crate) fn rank(&self, task: TaskId) -> Rank {
+        self.engine.rank(task)
     }
 
     /// Whether `task` has arrived, and does not wait for admission.

@@ -28,6 +28,7 @@ pub(in crate::swarm) use super::optional::Optional;
 use super::workflows::admission::Admission;
 use super::workflows::changes::Changes;
 use super::workflows::sessions::Sessions;
+use crate::swarm::lanes::Rank;
 use crate::swarm::setback::Setback;
 use crate::swarm::state::conversations::Conversations;
 use crate::swarm::state::job::Stage;
@@ -55,6 +56,8 @@ pub(in crate::swarm) struct Engine<P: Ports> {
     /// The number of agents, or 0 if the run has faults, hosts, serial locks, a meter or a trace log: see
     /// [`Engine::is_simple_inbox`].
     pub(in crate::swarm) simple_inbox_count: u32,
+    /// Whether kinds of equal priority take turns.
+    pub(in crate::swarm) is_fair: bool,
     /// Exists once a plane has asked for serial work.
     pub(in crate::swarm) locks: Option<Box<SerialLocks>>,
     /// Exists if the run measures its queues by period.
@@ -156,6 +159,13 @@ impl<P: Ports> Engine<P> {
     #[inline]
     pub(in crate::swarm) fn stage(&self, job: JobId) -> Stage {
         self.stations.jobs.get(job).stage
+    }
+
+    /// The lane of a queue that `task` joins.
+    #[inline]
+    pub(in crate::swarm) fn rank(&self, task: TaskId) -> Rank {
+        let work = &self.tasks.get(task).work;
+        Rank { priority: work.priority, lane: if !P::IS_PLAIN && self.is_fair { work.kind } else { 0 } }
     }
 
     /// Whether a member is a human gate and not an agent.

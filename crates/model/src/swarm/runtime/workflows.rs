@@ -8,7 +8,7 @@ pub(in crate::swarm) mod steps;
 
 use ceiling_core::kernel::SimTime;
 
-use self::admission::{Admission, Verdict};
+use self::admission::{Admission, Request, Verdict};
 use self::sessions::{SessionRef, Sessions};
 use super::engine::Engine;
 use super::execution::Executor;
@@ -97,13 +97,16 @@ pub(in crate::swarm) fn release<P: Ports>(
             inboxes.cascades.begin(task, state.workflow);
         }
     }
-    let window = engine.settings.window;
-    let priority = engine.tasks.get(task).work.priority;
-    let is_admitted = is_of_capped_sessions(engine, |sessions| sessions.is_admitted(task));
+    (!engine.admission.is_some() || pass_admission(engine, executor, task)) && admit(engine, executor, task)
+}
+
+/// Returns whether admission control admits a new request at once. Otherwise the request waits, or is rejected.
+#[inline(never)]
+fn pass_admission<P: Ports>(engine: &mut Engine<P>, executor: &mut Executor<P>, task: TaskId) -> bool {
+    let request = request_of(engine, task, Sessions::is_admitted);
     meter_admission(engine);
-    let admission = engine.admission.get_mut().filter(|_| !is_admitted);
-    match admission.map_or(Verdict::Admitted, |admission| admission.arrive(now, window, task, priority)) {
-        Verdict::Admitted => return admit(engine, executor, task),
+    match engine.admission.present().arrive(engine.calendar.now(), engine.settings.window, request) {
+        Verdict::Admitted => return true,
         Verdict::Queued(None) => (),
         Verdict::Queued(Some(deadline)) => {
             let timer = Message::call(TaskId::NONE, StationId::CLIENT, Tag::NONE);
@@ -115,11 +118,37 @@ pub(in crate::swarm) fn release<P: Ports>(
     false
 }
 
-/// Whether admission control counts sessions, and `condition` holds for them.
-#[inline(always)]
-fn is_of_capped_sessions<P: Ports>(engine: &Engine<P>, condition: impl FnOnce(&Sessions) -> bool) -> bool {
-    engine.admission.get().is_some_and(Admission::counts_sessions)
-        && engine.sessions.get().is_some_and(condition)
+/// Describes `task` to admission control. If that counts sessions, `has_slot` says whether the session has its slot.
+fn request_of<P: Ports>(
+    engine: &Engine<P>,
+    task: TaskId,
+    has_slot: fn(&Sessions, TaskId) -> bool,
+) -> Request {
+    let Work { priority, kind, .. } = engine.tasks.get(task).work;
+    let is_in_session = engine.admission.get().is_some_and(Admission::counts_sessions)
+        && engine.sessions.get().is_some_and(|sessions| has_slot(sessions, task));
+    Request { task, priority, kind, is_in_session }
+}
+
+/// Frees the slots of a request that ends, and admits the requests that have waited for them.
+#[inline(never)]
+fn leave_admission<P: Ports>(engine: &mut Engine<P>, executor: &mut Executor<P>, task: TaskId) {
+    let request = request_of(engine, task, Sessions::continues);
+    meter_admission(engine);
+    engine.admission.present().depart(engine.calendar.now(), engine.settings.window, request);
+    admit_waiting(engine, executor);
+}
+
+fn admit_waiting<P: Ports>(engine: &mut Engine<P>, executor: &mut Executor<P>) {
+    while let Some(next) =
+        engine.admission.present().admit_next(engine.calendar.now(), engine.settings.window)
+    {
+        engine.charge(next, Part::WaitForAgent);
+        log_incident(engine, next, Incident::Admitted);
+        if admit(engine, executor, next) {
+            engine.pending.releases.push_back(next);
+        }
+    }
 }
 
 /// Rejects the request that has waited too long for admission, unless it has been admitted.
@@ -131,8 +160,13 @@ pub(in crate::swarm) fn expire_admission<P: Ports>(engine: &mut Engine<P>, execu
 }
 
 fn reject<P: Ports>(engine: &mut Engine<P>, executor: &mut Executor<P>, task: TaskId) {
-    let (now, arrived_at) = (engine.now(), engine.tasks.get(task).released_at);
-    engine.admission.present().count_rejection(now, engine.settings.window, arrived_at);
+    let is_last_of_admitted =
+        |sessions: &Sessions, task| sessions.is_admitted(task) && !sessions.continues(task);
+    if request_of(engine, task, is_last_of_admitted).is_in_session {
+        meter_admission(engine);
+        engine.admission.present().end_session(engine.calendar.now(), engine.settings.window);
+        admit_waiting(engine, executor);
+    }
     engine.charge(task, Part::WaitForAgent);
     log_incident(engine, task, Incident::Rejected);
     engine.abort(task, Fate::GivenUp);
@@ -217,15 +251,8 @@ pub(in crate::swarm) fn complete<P: Ports>(
     if engine.inboxes.get_mut().is_some_and(|inboxes| !inboxes.end_request(task, window.contains(now))) {
         return None;
     }
-    let stays_admitted = is_of_capped_sessions(engine, |sessions| sessions.continues(task));
-    meter_admission(engine);
-    let admission = engine.admission.get_mut().filter(|_| !stays_admitted);
-    if let Some(next) = admission.and_then(|admission| admission.depart(now, window)) {
-        engine.charge(next, Part::WaitForAgent);
-        log_incident(engine, next, Incident::Admitted);
-        if admit(engine, executor, next) {
-            engine.pending.releases.push_back(next);
-        }
+    if engine.admission.is_some() {
+        leave_admission(engine, executor, task);
     }
     end(engine, executor, task)
 }
@@ -322,6 +349,8 @@ fn join_session<P: Ports>(engine: &mut Engine<P>, task: TaskId, session: Option<
 #[inline]
 fn meter_admission<P: Ports>(engine: &mut Engine<P>) {
     if let Some((meter, admission)) = engine.meter.get_mut().zip(engine.admission.get()) {
-        meter.read_level(Metered::Admission, engine.calendar.now(), admission.admitted_now() as f64);
+        for (kind, count) in admission.admitted_now() {
+            meter.read_level(Metered::Admission(kind), engine.calendar.now(), count as f64);
+        }
     }
 }

@@ -4,14 +4,13 @@ use ceiling_core::kernel::{SimDuration, SimTime};
 use ceiling_core::stations::{Admission, JobId, VisitTable};
 
 use super::stations::{Server, ServerMut, Stations};
-use crate::swarm::{Message, StationId};
+use crate::swarm::StationId;
 
 impl Stations {
     /// The jobs in a station's queue, in order. A processor-sharing station has no queue.
     pub(in crate::swarm) fn waiting(&mut self, station: StationId) -> Vec<JobId> {
-        let (ServerMut::Fifo(server), jobs) = self.server(station) else { return Vec::new() };
-        let waiting = std::iter::successors(server.first_waiting(), |job| jobs.visit(*job).behind());
-        waiting.filter(|job| !jobs.visit(*job).has_left()).collect()
+        let first = self.next_waiting(station, None);
+        self.waiting_from(first).collect()
     }
 
     /// The job at the head of a station's queue.
@@ -21,16 +20,20 @@ impl Stations {
         server.first_waiting()
     }
 
-    /// The last job of the longest prefix of a station's queue in which all jobs satisfy `is_ahead`.
-    pub(in crate::swarm) fn last_waiting(
+    /// The job in a station's queue that follows the job `after`, or the first if that is `None`. It may have left.
+    pub(in crate::swarm) fn next_waiting(
         &mut self,
         station: StationId,
-        is_ahead: impl Fn(&Message) -> bool,
+        after: Option<JobId>,
     ) -> Option<JobId> {
         let (ServerMut::Fifo(server), jobs) = self.server(station) else { return None };
-        let waiting = std::iter::successors(server.first_waiting(), |job| jobs.visit(*job).behind());
-        let waiting = waiting.filter(|job| !jobs.visit(*job).has_left());
-        waiting.take_while(|job| is_ahead(&jobs.get(*job).message)).last()
+        after.map_or_else(|| server.first_waiting(), |job| jobs.visit(job).behind())
+    }
+
+    /// The jobs of a queue from `start` on, without those that have left.
+    pub(in crate::swarm) fn waiting_from(&self, start: Option<JobId>) -> impl Iterator<Item = JobId> {
+        let waiting = std::iter::successors(start, |job| self.jobs.visit(*job).behind());
+        waiting.filter(|job| !self.jobs.visit(*job).has_left())
     }
 
     /// Adds an arriving job to the queue after the job `after`, or at the front if that is `None`.

@@ -1,5 +1,7 @@
 //! Validates sessions and admission control against the arrival process.
 
+use std::num::NonZeroU32;
+
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::random::Distribution;
 use ceiling_model::internal::{AdmissionConfig, SessionConfig};
@@ -89,7 +91,9 @@ pub(super) fn check_continued(context: &mut Context<'_>) {
 }
 
 pub(super) fn admission(context: &mut Context<'_>, plan: &WorkloadPlan) -> Option<AdmissionConfig> {
-    let file = context.file.admission?;
+    let kinds = &context.file.workload.kind;
+    let has_kind_limit = kinds.iter().any(|kind| kind.max_in_progress.is_some());
+    let file = context.file.admission.or(has_kind_limit.then(Default::default))?;
     if file.max_wait.is_some_and(SimDuration::is_zero) {
         let help = "set `queue_capacity = 0` to reject requests at once";
         context.reject("admission.max_wait", "`max_wait` must be above zero", help);
@@ -103,15 +107,17 @@ pub(super) fn admission(context: &mut Context<'_>, plan: &WorkloadPlan) -> Optio
             "set a think time, such as `workload.arrivals.closed.think = \"1 s\"`, or use `max_wait`",
         );
     }
-    let ((Some(in_progress_max), None) | (None, Some(in_progress_max))) =
-        (file.max_in_progress, file.max_sessions)
-    else {
+    let in_progress_max = file.max_in_progress.or(file.max_sessions).map(NonZeroU32::get);
+    if file.max_in_progress.and(file.max_sessions).is_some() || !(in_progress_max.is_some() || has_kind_limit)
+    {
         let help = "set `max_in_progress` to limit requests, or `max_sessions` to limit whole sessions";
         context.reject("admission", "admission control needs exactly one limit", help);
         return None;
-    };
+    }
+    let limited = kinds.iter().filter(|_| has_kind_limit);
     Some(AdmissionConfig {
-        in_progress_max: in_progress_max.get(),
+        in_progress_max,
+        kind_maxima: limited.map(|kind| kind.max_in_progress.map(NonZeroU32::get)).collect(),
         counts_sessions: file.max_sessions.is_some(),
         queue_capacity: file.queue_capacity,
         wait_max: file.max_wait,

@@ -3,7 +3,7 @@
 //! Failed work leaves the queues, and quotas cap the cost. Limits on latency or cost therefore hold at any load.
 
 use ceiling_core::metrics::MetricKey;
-use ceiling_model::internal::{Behavior, Models};
+use ceiling_model::internal::{AdmissionConfig, Behavior, Models};
 use ceiling_scenario::{CeilingQuestion, Limit, Model};
 
 use super::found::FoundCeiling;
@@ -48,7 +48,7 @@ pub(super) fn with_failure_limit(
 /// Whether load can make the work fail. A limit on failures that cannot occur would change the steps of a search.
 fn can_abandon(scenario: &Model) -> bool {
     let Behavior { models, bodies, sessions, admission, .. } = &scenario.behavior;
-    let can_reject = admission.is_some_and(|admission| admission.can_reject());
+    let can_reject = admission.as_ref().is_some_and(AdmissionConfig::can_reject);
     let can_fail = models.iter().chain(&scenario.step_model).any(Models::can_abandon)
         || scenario.workload.held.laws.iter().any(|resource| resource.kills);
     can_reject

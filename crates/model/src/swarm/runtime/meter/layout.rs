@@ -32,8 +32,8 @@ pub enum Metered {
     Replicas { server: usize, amount: usize },
     /// The quota with this index.
     Quota(usize),
-    /// Admission control.
-    Admission,
+    /// The overall limit of admission control, or that of the kind of work with this index.
+    Admission(Option<u8>),
     /// The serial parts of the hubs.
     Serial,
     /// The shared records of the kind with this index.
