@@ -19,7 +19,8 @@ pub mod internal {
     pub use crate::key_roles::KeyRoles;
     pub use crate::learning::description::{LearningDescription, LearningEffects, LearningMemory};
     pub use crate::swarm::behavior::actions::{
-        Action, Bodies, Body, CallAction, Compaction, Fork, LOCAL_CPU, Spawn, SubagentStep, ToolAction,
+        Action, Bodies, Body, CallAction, Compaction, Fork, LOCAL_CPU, Spawn, SubagentStep, Timeout,
+        ToolAction,
     };
     pub use crate::swarm::behavior::count::DrawnCount;
     pub use crate::swarm::behavior::estimate::Estimate;

@@ -49,7 +49,7 @@ impl Model {
             OutputTokenMean | OutputTokenP50 | OutputTokenP90 | OutputTokenP95 | OutputTokenP99
             | OutputRate | KvUse | MeasuredLoad => (is_self_hosted, Lack::SelfHostedModel),
             BacklogDoneP50 | BacklogDoneP90 | BacklogDoneP99 | BacklogDoneMax | CaughtUp | Speedup
-            | RelativeCost | TotalCost | WorkTime | UsefulTime | DuplicatedTime | RedoneTime
+            | RelativeCost | TotalCost | WorkTime | UsefulTime | DuplicatedTime | RedoneTime | WastedTime
             | ReadingTime | WaitingTime => (self.workload.backlog.is_some(), Lack::Backlog),
             StartWaitMean | StartWaitP50 | StartWaitP90 | StartWaitP99 => {
                 (self.workload.start_within.is_some(), Lack::StartWithin)

@@ -15,6 +15,7 @@ pub(super) struct AgentTime {
 
     duplicated_ns: u128,
     redone_ns: u128,
+    canceled_ns: u128,
     reading_ns: u128,
     /// The service of failed model calls, which is a part of the other sums.
     failed_ns: u128,
@@ -78,6 +79,10 @@ impl AgentTime {
                 self.duplicated_ns += u128::from(redundant_ns);
                 self.useful_ns[job] = self.useful_ns[job].saturating_add(attempt.useful_ns);
             }
+            WorkEvent::Canceled => {
+                self.canceled_ns += u128::from(work_ns);
+                *attempt = next;
+            }
             WorkEvent::Finished | WorkEvent::Discarded => {
                 (self.redone_ns, *attempt) = (self.redone_ns + u128::from(work_ns), next);
             }
@@ -95,10 +100,11 @@ impl AgentTime {
     }
 
     /// Sets the metrics of a job that has taken `agent_count` agents `done_s` seconds.
-    pub(super) fn set_metrics(&self, agent_count: u32, done_s: f64, metrics: &mut Figures) {
+    pub(super) fn set_metrics(&self, agent_count: u32, done_s: f64, can_cancel: bool, metrics: &mut Figures) {
         use MetricKey::*;
         let useful_ns: u128 = self.useful_ns.iter().copied().map(u128::from).sum();
-        let kept_s = [useful_ns, self.duplicated_ns, self.reading_ns].map(|ns| ns as f64 / 1e9);
+        let kept_s =
+            [useful_ns, self.duplicated_ns, self.reading_ns, self.canceled_ns].map(|ns| ns as f64 / 1e9);
         let work_s = kept_s.iter().sum::<f64>() + self.redone_ns as f64 / 1e9;
         // Calls fail alike in every kind of work.
         let failed_ratio = (self.failed_ns as f64 / 1e9 / work_s).min(1.0);
@@ -107,7 +113,9 @@ impl AgentTime {
         // Rounding must not make the waiting time negative.
         let all_s = (f64::from(agent_count) * done_s).max(work_s);
         metrics.set(WorkTime, work_s);
-        metrics.set_all([UsefulTime, DuplicatedTime, ReadingTime], kept_s.map(|time_s| Some(time_s / all_s)));
+        let [useful, duplicated, reading, wasted] = kept_s.map(|time_s| Some(time_s / all_s));
+        metrics.set_all([UsefulTime, DuplicatedTime, ReadingTime], [useful, duplicated, reading]);
+        metrics.set(WastedTime, wasted.filter(|_| can_cancel));
         metrics.set_all(
             [RedoneTime, WaitingTime],
             [redone_s, all_s - work_s].map(|time_s| Some(time_s / all_s)),

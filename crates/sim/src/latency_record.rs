@@ -88,6 +88,12 @@ impl LatencyRecord {
         }
     }
 
+    /// The growth of the workflows in progress over the window, as a fraction of the arrivals.
+    pub(super) fn growth_ratio(&self) -> f64 {
+        let all_count = self.recorded_count + self.failed_counts.iter().sum::<u64>();
+        (self.recorded_count as f64 - self.completed_in_window as f64) / all_count as f64
+    }
+
     /// The number of recorded latencies, and their mean.
     pub(super) fn count_and_mean_s(&self) -> (u64, f64) {
         let total_s = Part::ALL.into_iter().map(|part| self.total_ns(part)).sum::<u128>() as f64 / 1e9;

@@ -195,8 +195,11 @@ impl Measurements<'_, '_> {
         let recorder = &self.remains.recorder;
         let released = recorder.released_in_window as f64;
         let models = self.remains.calls.as_ref().map(|calls| &calls.config);
-        if models.is_some_and(Models::have_failures) {
+        let can_calls_fail = models.is_some_and(Models::have_failures);
+        if can_calls_fail {
             metrics.set(CallFailures, self.per_task(recorder.calls.failed_count as f64));
+        }
+        if can_calls_fail || scenario.behavior.can_cancel() {
             metrics.set(WastedMind, self.per_task(recorder.calls.wasted_ns as f64 / 1e9));
         }
         let admission = self.remains.admission.as_ref();

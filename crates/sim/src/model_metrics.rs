@@ -41,9 +41,11 @@ impl Measurements<'_, '_> {
             .set(ProviderBusy, limited.map(|(account, _)| account.utilisation(self.window)).reduce(f64::max));
         let length_s = self.window.length().as_s();
         let highest = |is_counted: fn(Counted) -> bool| {
-            let quotas =
-                calls.config.quotas.iter().zip(&calls.quotas).filter(|(quota, _)| is_counted(quota.counts));
-            let ratios = quotas.map(|(quota, used)| used.admitted as f64 / quota.allowed_in(length_s));
+            let is_of_model =
+                |index: &u16| calls.config.list.iter().any(|model| model.quotas.contains(index));
+            let quotas = (0..).zip(calls.config.quotas.iter().zip(&calls.quotas));
+            let quotas = quotas.filter(|(index, (quota, _))| is_counted(quota.counts) && is_of_model(index));
+            let ratios = quotas.map(|(_, (quota, used))| used.admitted as f64 / quota.allowed_in(length_s));
             ratios.filter(|ratio| ratio.is_finite()).reduce(f64::max)
         };
         metrics.set(ProviderTokens, highest(|counts| !matches!(counts, Counted::Requests | Counted::Cost)));

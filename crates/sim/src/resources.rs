@@ -191,7 +191,10 @@ impl Measurements<'_, '_> {
             let users = config.list.iter().filter(|model| model.quotas.contains(&index));
             let servers: Vec<&Server> =
                 users.map(|model| &config.servers[usize::from(model.server)].id).collect();
-            self.while_served(ResourceLoad::new(kind, quota.id.clone(), busy_ratio), &servers)
+            let load = ResourceLoad::new(kind, quota.id.clone(), busy_ratio);
+            let is_of_tool =
+                self.request.scenario.behavior.bodies.as_ref().is_some_and(|all| all.use_quota(index));
+            if is_of_tool { load } else { self.while_served(load, &servers) }
         });
         loads.collect()
     }

@@ -46,7 +46,12 @@ impl Measurements<'_, '_> {
         let is_done = self.remains.counts.in_progress == 0 && !self.request.has_spare_agents();
         let done_s = metrics.value(MetricKey::BacklogDoneMax).filter(|_| is_done);
         if let Some((time, done_s)) = self.remains.recorder.agent_time.as_ref().zip(done_s) {
-            time.set_metrics(self.request.agent_count, done_s, metrics);
+            time.set_metrics(
+                self.request.agent_count,
+                done_s,
+                self.request.scenario.behavior.can_cancel(),
+                metrics,
+            );
         }
     }
 }

@@ -22,10 +22,11 @@ pub const PARTS: [(MetricKey, &str); 10] = [
 ];
 
 /// The uses of the agents' time on one job in display order, with their labels.
-pub const TIME_USES: [(MetricKey, &str); 5] = [
+pub const TIME_USES: [(MetricKey, &str); 6] = [
     (MetricKey::UsefulTime, "useful"),
     (MetricKey::DuplicatedTime, "duplicated"),
     (MetricKey::RedoneTime, "redone"),
+    (MetricKey::WastedTime, "wasted"),
     (MetricKey::ReadingTime, "reading"),
     (MetricKey::WaitingTime, "waiting"),
 ];

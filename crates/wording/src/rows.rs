@@ -29,6 +29,9 @@ pub(crate) fn text(note: &Note, terms: &Terms) -> String {
         Note::Fix { fix, load, .. } => {
             with_flags(&flags(&fix.settings, fix.agent_count), &why::outcome(fix, load, terms))
         }
+        Note::Protection { protection, .. } => {
+            with_flags(&flags(std::slice::from_ref(&protection.setting), None), &why::protection(protection))
+        }
         Note::NextLimit { next, sum, .. } => outlook::next_row(next, sum.as_ref(), terms),
         Note::Cost { cost: own, .. } => cost::row(own, terms),
         Note::Groups { load, rows, omitted_count, .. } => groups::table(load, rows, *omitted_count, terms),

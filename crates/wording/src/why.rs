@@ -6,7 +6,7 @@ pub(crate) mod sum;
 
 use ceiling_numbers::rough_percent;
 use ceiling_study::answer::{Demand, Discrepancy, Load, Place, Shown, Sum, Why};
-use ceiling_study::judge::{Fix, FixOutcome};
+use ceiling_study::judge::{Fix, FixOutcome, Protection};
 use serde::Serialize;
 
 use self::quantities::{counted, noun, precise, rate, rough, time};
@@ -116,4 +116,14 @@ pub(crate) fn outcome(fix: &Fix, load: &Load, terms: &Terms) -> String {
         FixOutcome::Done(time_s) => format!("done after {} with {load}", time(*time_s)),
     };
     format!("Simulated: {result}.")
+}
+
+/// The sentence on what the runs of a change against a flood have shown.
+pub(crate) fn protection(Protection { kind, before_s, after_s, still_fails, .. }: &Protection) -> String {
+    let rest = if *still_fails { ", but the whole load still fails" } else { "" };
+    format!(
+        "Simulated: the p95 latency of `{kind}` falls from {} to {}{rest}.",
+        time(*before_s),
+        time(*after_s)
+    )
 }

@@ -107,7 +107,9 @@ impl Branches<'_> {
                 let total: f64 = options.iter().map(|(weight, _)| weight).sum();
                 options.iter().map(|(weight, one)| weight / total * self.of_action(one, depth)).sum()
             }
-            Action::Loop(_, inner) | Action::Holding(_, inner) => self.of_action(inner, depth),
+            Action::Loop(_, inner) | Action::Holding(_, inner) | Action::Timed(_, inner) => {
+                self.of_action(inner, depth)
+            }
             Action::Parallel(fork, inner) => {
                 width(fork) * inner.iter().map(|one| 1.0 + self.of_action(one, depth)).sum::<f64>()
             }

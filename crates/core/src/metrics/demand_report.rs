@@ -92,6 +92,19 @@ pub enum Overhead {
     FailedAttempts(String),
     /// Calls are larger than a quota or the KV cache of the model with this name.
     OversizedCalls(String),
+    /// A timeout or a quorum cancels calls to the model with this name.
+    CanceledCalls(String),
+    /// An action exceeds its timeout.
+    Timeout {
+        /// What answers call the action.
+        action: String,
+        /// The scenario key of the timeout.
+        key: String,
+        /// Its length.
+        time_ns: u64,
+    },
+    /// A tool finds this quota used up, which is never restored.
+    SpentQuota(ResourceId),
     /// Steps are repeated after a write conflict.
     Conflicts,
     /// Several agents do the same job.
@@ -160,12 +173,17 @@ impl Overhead {
     /// The latency component that has most of its time.
     pub fn component(&self) -> MetricKey {
         match self {
-            Overhead::FailedAttempts(_) | Overhead::Conflicts | Overhead::Duplicates => MetricKey::DecideMean,
+            Overhead::FailedAttempts(_)
+            | Overhead::CanceledCalls(_)
+            | Overhead::Timeout { .. }
+            | Overhead::Conflicts
+            | Overhead::Duplicates => MetricKey::DecideMean,
             Overhead::IdleAgents(_)
             | Overhead::Queue(ResourceId::Agents(_) | ResourceId::Admission | ResourceId::AdmissionOf(_)) => {
                 MetricKey::WaitForAgentMean
             }
             Overhead::OversizedCalls(_)
+            | Overhead::SpentQuota(_)
             | Overhead::Fault
             | Overhead::Queue(ResourceId::Server(..) | ResourceId::Quota(..) | ResourceId::SharedQuota(_)) => {
                 MetricKey::ProviderMean

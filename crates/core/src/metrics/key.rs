@@ -84,7 +84,7 @@ metrics! {
         PollGapMean Lower "poll_gap_s_mean" "s" "Latency component: a result or a queued job waits for the next poll.";
         RetryMean Lower "retry_s_mean" "s" "Latency component: a lost or rejected message waits to be resent.";
         HumanMean Neither "human_s_mean" "s" "Latency component: waiting and service at a human gate.";
-        ProviderMean Lower "provider_s_mean" "s" "Latency component: model calls queue at the provider, or back off after a rejection.";
+        ProviderMean Lower "provider_s_mean" "s" "Latency component: model calls queue at the provider or back off after a rejection, or tool calls wait for their quota.";
         JoinBarrierMean Lower "join_barrier_s_mean" "s" "The part of decide_s_mean that stragglers add: at each join on the critical path, the execution time of the last branch minus the mean of all branches. Negative if queueing made a short branch finish last.";
         HubCpu Burden "hub_cpu_ratio" "1" "CPU utilization of the most utilized coordinator: busy core time ÷ (cores × window).";
         Coordinators Neither "coordinators_count" "1" "Number of coordinating stations; 0 without a hub.";
@@ -146,8 +146,8 @@ metrics! {
         BacklogGrowth Lower "backlog_growth_ratio" "1" "Increase in the tasks in progress over the window ÷ the tasks that arrive in it. Near 0 in a steady state.";
         ProviderRequests Burden "provider_requests_ratio" "1" "Calls admitted ÷ calls that the provider's request limit allows in the window. Above 1 while the burst allowance drains.";
         CallFailures Burden "provider_failures_per_task" "1" "Attempts of model calls that failed, hung or timed out, per completed task.";
-        WastedMind Burden "wasted_mind_s_per_task" "s" "Agent time per completed task spent on calls that returned no answer, including their queueing at the provider.";
-        GivenUp Loss "given_up_ratio" "1" "Fraction of the workflows arriving in the window that are abandoned: a model call or a write used up its attempts, a resource had no free unit, an inbox was full, or admission control rejected them.";
+        WastedMind Burden "wasted_mind_s_per_task" "s" "Agent time per completed task spent on calls that returned no answer, including their queueing at the provider, and on the actions, branches and subagents that a `timeout` or a `quorum` canceled. Parallel ones each count.";
+        GivenUp Loss "given_up_ratio" "1" "Fraction of the workflows arriving in the window that are abandoned: a model call or a write used up its attempts, an action exceeded its `timeout`, a resource had no free unit, an inbox was full, or admission control rejected them.";
         Lost Loss "lost_ratio" "1" "Fraction of the workflows arriving in the window that are lost because a failed component held their state.";
         Redone Burden "redone_s_per_task" "s" "Service time per completed task that is repeated because a station failed during the job.";
         Availability Higher "availability_ratio" "1" "Fraction of the window in which throughput is at least half that of the same run without faults. Measured in intervals in which that run completes at least 30 workflows.";
@@ -247,6 +247,7 @@ metrics! {
         FalseDeaths Burden "false_deaths_hz" "1/s" "With `takeover`: the agents per second that are dropped although they have no fault.";
         Delayed Burden "delayed_ratio" "1" "Fraction of the tasks that faults delay by more than a tenth of the mean latency, compared with the same task in the same run without faults. Tasks that get faster by as much are subtracted, and lost tasks do not count.";
         NormalAfter Burden "normal_after_s" "s" "Time from the start of the first fault until the last tasks that faults delay or lose have ended. Empty if a fault recurs, or if that takes until the end of the run.";
+        WastedTime Lower "wasted_time_ratio" "1" "For a backlog without arrivals: the fraction of all agents' time that goes into steps and subagents that a `timeout` or a `quorum` cancels.";
     }
 }
 

@@ -194,6 +194,11 @@ impl Behavior {
         models.is_none() && bodies.is_none() && sessions.is_none() && admission.is_none()
     }
 
+    /// Whether fair turns or a limit can keep one kind of work from the overload of another.
+    pub fn separates_kinds(&self) -> bool {
+        self.is_fair || self.admission.as_ref().is_some_and(|admission| !admission.kind_maxima.is_empty())
+    }
+
     /// The most requests that admission control lets be in progress, if it limits those of every kind.
     pub fn admitted_count_max(&self) -> Option<u64> {
         let admission = self.admission.as_ref()?;
@@ -207,9 +212,16 @@ impl Behavior {
         self.conflict_retries.iter().flatten().any(|retry| retry.attempt_count_max.is_some())
     }
 
-    /// Whether work can be abandoned after its last conflict, at a full inbox, or after a long wait for a lock or a pool.
+    /// Whether work can be abandoned after its last conflict, at a full inbox, after a long wait for a lock or a pool, or
+    /// at the timeout of an action.
     pub fn can_abandon(&self) -> bool {
-        self.abandons_writes() || self.cancels_senders() || !self.unit_waits_max.is_empty()
+        let has_timeouts = self.bodies.as_ref().is_some_and(|bodies| !bodies.timeouts.is_empty());
+        self.abandons_writes() || self.cancels_senders() || !self.unit_waits_max.is_empty() || has_timeouts
+    }
+
+    /// Whether a timeout or a quorum can cancel work.
+    pub fn can_cancel(&self) -> bool {
+        self.bodies.as_ref().is_some_and(Bodies::can_cancel)
     }
 
     /// The inboxes of the agents, if any body posts.

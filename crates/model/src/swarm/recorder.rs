@@ -154,6 +154,10 @@ pub trait Recorder {
     #[doc(hidden)]
     fn on_service_wasted(&mut self, _now: SimTime, _spent: SimDuration) {}
 
+    /// Called with the time for which an action, a branch or a subagent had run when it was canceled.
+    #[doc(hidden)]
+    fn on_canceled(&mut self, _now: SimTime, _spent: SimDuration) {}
+
     /// Called when a crash interrupts a job that must then restart, with the service time that is lost.
     fn on_redone(&mut self, _now: SimTime, _spent: SimDuration) {}
 

@@ -19,4 +19,10 @@ pub enum Setback {
     Outage,
     /// Its write finds a conflict.
     Conflict,
+    /// Its tool call waits for the quota with this index.
+    Quota(u16),
+    /// Its tool call finds that the quota with this index is used up for good.
+    SpentQuota(u16),
+    /// An action exceeds the timeout with this index.
+    Timeout(u16),
 }

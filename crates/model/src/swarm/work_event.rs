@@ -13,6 +13,8 @@ pub enum WorkEvent {
     Read(SimDuration),
     /// The work so far is thrown away.
     Discarded,
+    /// The work so far is wasted, because a timeout or a quorum has canceled it.
+    Canceled,
     /// The work that was thrown away is repeated after this backoff, because its write has found a conflict.
     Conflicted(SimDuration),
     /// The agent has finished the task.

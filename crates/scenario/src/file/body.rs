@@ -117,6 +117,12 @@ pub struct ActionFile {
     /// For `parallel` and `spawn`: if true, the agent continues without waiting. Work that no `join` waits for can
     /// outlast the request. If it fails while the agent runs, the agent fails too. Default: false.
     pub background: Option<bool>,
+    /// For `parallel` and `spawn`: the action ends when this many branches or subagents have succeeded, and cancels the
+    /// others. It fails when too few are left. A hedge is a quorum of 1, with a branch that waits first. Default: all.
+    pub quorum: Option<NonZeroU32>,
+    /// For `tool`: the name of a `[[quota]]` of requests. Each call takes one, and waits for it in the order of arrival.
+    /// Default: none.
+    pub quota: Option<String>,
     /// For `spawn`: no subagent starts deeper than this, where a step's own agent has the depth 0. Required for
     /// recursion; at most 100.
     pub max_depth: Option<u8>,
@@ -129,6 +135,9 @@ pub struct ActionFile {
     /// The resources of which the agent holds one unit during the action, acquired in this order. Default: none.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub holds: Vec<String>,
+    /// The time after which the action is canceled, including its waits for `holds` and quotas. Its request is then
+    /// abandoned, unless a `quorum` above it can still be reached. Default: unlimited.
+    pub timeout: Option<SimDuration>,
     /// The probability that the action happens. Default: 1.
     pub probability: Option<Share>,
     /// Directly inside `one_of`: the relative weight of the action. Default: 1.
@@ -156,6 +165,11 @@ impl ActionFile {
 }
 
 impl super::ScenarioFile {
+    /// Whether a tool counts against the quota with this name.
+    pub(crate) fn has_tool_with_quota(&self, name: &str) -> bool {
+        self.body.iter().flat_map(BodyFile::all_actions).any(|action| action.quota.as_deref() == Some(name))
+    }
+
     /// Each action that posts.
     pub(crate) fn posts(&self) -> impl Iterator<Item = &ActionFile> {
         self.body.iter().flat_map(BodyFile::all_actions).filter(|action| action.post.is_some())

@@ -15,7 +15,9 @@ use serde::{Deserialize, Serialize};
 pub struct WorkKindFile {
     /// The name shown in results.
     pub name: String,
-    /// The weight of this kind. Arrivals are divided among the kinds in proportion to their weights.
+    /// The weight of this kind. Arrivals are divided among the kinds in proportion to their weights, unless a log
+    /// has a `kind` column. Default: 1.
+    #[serde(default = "default_share")]
     pub share: Positive,
     /// The priority, from 0 to 255. An agent takes the queued task with the highest priority, and so does `[admission]`. An
     /// `event_spine`, a `[[resource]]` and a model ignore it, as do the idle agents that take the first jobs of a burst or backlog.
@@ -43,4 +45,8 @@ pub struct WorkKindFile {
     /// The distribution of output tokens per model call. Default: `workload.tokens.output`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub output: Option<Distribution<Number>>,
+}
+
+fn default_share() -> Positive {
+    super::positive(1.0)
 }

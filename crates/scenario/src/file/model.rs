@@ -163,7 +163,7 @@ pub struct AccountingFile {
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "Quota")]
 pub struct QuotaFile {
-    /// The name that the `quotas` of a model refer to.
+    /// The name that the `quotas` of a model, or the `quota` of a tool, refer to.
     pub name: String,
     /// What the quota counts. Each model applies its own `accounting`.
     pub counts: Counted,

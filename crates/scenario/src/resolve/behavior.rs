@@ -1,5 +1,6 @@
 //! Validates the models, bodies, sessions and admission control, and fits the workload to them.
 
+mod action_limits;
 mod actions;
 mod bodies;
 mod call_sizes;

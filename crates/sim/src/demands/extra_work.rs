@@ -77,7 +77,7 @@ impl Measurements<'_, '_> {
             .collect()
     }
 
-    /// The failed attempts at a server or a quota, and the calls of the steps that are repeated.
+    /// The failed and canceled attempts at a server or a quota, and the calls of the steps that are repeated.
     fn of_calls(&self, id: &ResourceId) -> ByCause {
         let failed = Vec::from_iter(self.failed_attempts(id));
         let mut repeated = self.lost_by_agents(None);
@@ -95,8 +95,8 @@ impl Measurements<'_, '_> {
         let sum = |value: fn(&ModelTotals) -> f64| {
             self.models_of(uses).map(|(_, totals)| value(totals)).sum::<f64>()
         };
-        let failing = self.models_of(uses).filter(|(_, totals)| totals.failed_count > 0);
-        let (worst, _) = failing.max_by_key(|(_, totals)| totals.failed_count)?;
+        let failing = self.models_of(uses).filter(|(_, totals)| wasted_count(totals) > 0);
+        let (worst, of_worst) = failing.max_by_key(|(_, totals)| wasted_count(totals))?;
         let is_budget = config.quotas.iter().any(|quota| quota.id == *id && quota.counts == Counted::Cost);
         let useful_ratio = match id {
             ResourceId::Server(..) => {
@@ -107,10 +107,12 @@ impl Measurements<'_, '_> {
             _ if is_budget => return None,
             _ => {
                 sum(|totals| totals.answered_count as f64)
-                    / sum(|totals| (totals.answered_count + totals.failed_count) as f64)
+                    / sum(|totals| (totals.answered_count + wasted_count(totals)) as f64)
             }
         };
-        Some((Overhead::FailedAttempts(worst.name.clone()), 1.0 - useful_ratio))
+        let are_canceled = of_worst.canceled_count > of_worst.failed_count;
+        let cause = if are_canceled { Overhead::CanceledCalls } else { Overhead::FailedAttempts };
+        Some((cause(worst.name.clone()), 1.0 - useful_ratio))
     }
 
     fn models_of(
@@ -120,6 +122,11 @@ impl Measurements<'_, '_> {
         let all = self.remains.calls.iter().flat_map(|calls| calls.config.list.iter().zip(&calls.models));
         all.filter(move |(model, _)| is_wanted(model))
     }
+}
+
+/// The admitted attempts whose answer no caller has received.
+fn wasted_count(totals: &ModelTotals) -> u64 {
+    totals.failed_count + totals.canceled_count
 }
 
 fn is_repetition(cause: &Overhead) -> bool {

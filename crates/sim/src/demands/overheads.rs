@@ -2,7 +2,7 @@
 
 use ceiling_core::internal::{Delay, Overhead, ResourceId, ServerLimit};
 use ceiling_core::metrics::{Figures, MetricKey};
-use ceiling_model::internal::Setback;
+use ceiling_model::internal::{Setback, Timeout};
 use ceiling_model::swarm::FaultLaw;
 
 use crate::measurements::Measurements;
@@ -73,6 +73,13 @@ impl Measurements<'_, '_> {
             Source::Setback(Setback::FailedAttempt(model)) => Overhead::FailedAttempts(self.name_of(model)?),
             Source::Setback(Setback::Outage) => Overhead::Fault,
             Source::Setback(Setback::Conflict) => Overhead::Conflicts,
+            Source::Setback(Setback::Quota(index)) => Overhead::Queue(self.quota_id(index)?),
+            Source::Setback(Setback::SpentQuota(index)) => Overhead::SpentQuota(self.quota_id(index)?),
+            Source::Setback(Setback::Timeout(index)) => {
+                let Timeout { time, key, action } =
+                    scenario.behavior.bodies.as_ref()?.timeouts[usize::from(index)].clone();
+                Overhead::Timeout { action, key, time_ns: time.as_ns() }
+            }
         })
     }
 
@@ -90,6 +97,10 @@ impl Measurements<'_, '_> {
             None if self.request.scenario.faults.iter().any(is_of_server) => Overhead::Fault,
             None => Overhead::FailedAttempts(config.name.clone()),
         })
+    }
+
+    fn quota_id(&self, index: u16) -> Option<ResourceId> {
+        Some(self.remains.calls.as_ref()?.config.quotas[usize::from(index)].id.clone())
     }
 
     fn name_of(&self, model: u16) -> Option<String> {

@@ -283,6 +283,12 @@ impl Recorder for StandardRecorder {
         self.agent_time.iter_mut().for_each(|time| time.note_failed_service(spent));
     }
 
+    fn on_canceled(&mut self, now: SimTime, spent: SimDuration) {
+        if self.window.contains(now) {
+            self.calls.wasted_ns += u128::from(spent.as_ns());
+        }
+    }
+
     fn on_redone(&mut self, now: SimTime, spent: SimDuration) {
         if self.window.contains(now) {
             self.losses.redone_ns += u128::from(spent.as_ns());

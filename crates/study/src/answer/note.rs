@@ -19,7 +19,7 @@ use self::gap::Gap;
 use super::{Answer, Axis, Demand, GroupRow, Load, Place, VerdictLine, Why};
 use crate::analysis::Estimate;
 use crate::judge::{
-    Caveat, DeadlockedRuns, Effect, Fix, Judgement, NextLimit, Plateau, Rank, Recovery, Unlimited,
+    Caveat, DeadlockedRuns, Effect, Fix, Judgement, NextLimit, Plateau, Protection, Rank, Recovery, Unlimited,
 };
 use crate::search::Level;
 
@@ -33,6 +33,8 @@ crate::note_table! {
         Why { why: Box<Why> } => "why", Rank::Result, Effect::None;
         /// A change that has worked in runs at this load.
         Fix { fix: Fix, load: Load } => "fix", Rank::Result, Effect::None;
+        /// A change that has protected a kind of work from a flood.
+        Protection { protection: Protection } => "protection", Rank::Result, Effect::None;
         /// The results of each kind and period at a load, without `omitted_count` better ones.
         Groups { load: Load, rows: Vec<GroupRow>, omitted_count: usize } => "groups", Rank::Result, Effect::None;
 

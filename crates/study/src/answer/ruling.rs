@@ -83,10 +83,10 @@ impl Ruling {
 
     fn of_limit(statement: &Statement, limit: &Limit, scenario: &Model, size: &SizeJudgement<'_>) -> Ruling {
         let (Cell { topology, agent_count }, mut load) = (size.cell.cell, size.judgement.clone());
-        load.insist_on(
-            Sample { scenario, topology, agent_count, runs: &size.cell.runs, solo_throughput_hz: None },
-            limit,
-        );
+        let sample =
+            Sample { scenario, topology, agent_count, runs: &size.cell.runs, solo_throughput_hz: None };
+        load.insist_on(sample, limit);
+        load.spare_kind(sample, limit);
         load.checks.retain(|check| check.limit == *limit);
         let value = load.check_of(limit).map(|check| check.value);
         let by_value = analysis::Judgement::of_estimate(value, Side::Exact, &statement.bounds);

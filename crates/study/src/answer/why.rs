@@ -10,6 +10,7 @@
 pub(super) mod cause;
 pub(super) mod demand;
 pub(super) mod discrepancy;
+pub(crate) mod flood;
 pub(crate) mod focus;
 pub(crate) mod levers;
 pub(crate) mod measured;
@@ -71,6 +72,7 @@ impl Why {
             Some(discrepancy) => GapCause::of(focus, &sum, discrepancy),
             None => GapCause::beside(focus, &sum),
         };
+        let cause = flood::behind(focus, cause);
         let runs = focus.measured;
         let is_log = matches!(&scenario.workload.arrivals, ArrivalPlan::Trace(log) if !log.is_repeated);
         let in_progress = in_progress(focus, &sum);

@@ -1,7 +1,8 @@
-//! The runs behind the rows `Why` and `Fix`: those at a light load, and those of up to three changes.
+//! The runs behind the rows `Why` and `Fix`: those at a light load, and those of up to three changes, or five after a flood.
 //!
 //! A change runs at the stated load that fails. If none does, it has to close half of the gap between the sum and the runs.
 
+mod protection;
 mod sizes;
 
 use ceiling_core::internal::StatedLoad;
@@ -15,7 +16,7 @@ use self::sizes::Sizes;
 use crate::answer::why::focus::{Focus, Standing, shows_demands};
 use crate::answer::why::levers::Lever;
 use crate::answer::why::measured::Measured;
-use crate::answer::{Discrepancy, Load, Observed, Shown, Why};
+use crate::answer::{Discrepancy, GapCause, Load, Observed, Shown, Why};
 use crate::judge::{Basis, Fix, FixOutcome, Judgement};
 use crate::run::{ExperimentError, RunResult};
 use crate::search::what_if::{Budget, Effort, Part, Searched, Variant, VariantRuns};
@@ -59,7 +60,18 @@ impl Workbench<'_> {
         if let Some(focus) = Focus::of(&observed).filter(|focus| !shows_demands(&observed, focus.source)) {
             observed.answer.basis.light_runs = self.light_runs(&focus)?;
         }
-        observed.answer.basis.fix = self.fix(&observed)?;
+        let Some(focus) = Focus::of(&observed) else { return Ok(observed.answer.basis) };
+        let why = Why::at(&focus);
+        let goal = Goal::of(&focus, why.as_ref());
+        let cause = why.and_then(|why| why.cause);
+        let (fix, protection) = match self.against_flood(&focus, cause.as_ref(), goal.as_ref())? {
+            (None, protection) if let Some(goal) = &goal => {
+                (self.fix(&focus, cause.as_ref(), goal)?, protection)
+            }
+            found => found,
+        };
+        observed.answer.basis.fix = fix;
+        observed.answer.basis.protection = protection;
         Ok(observed.answer.basis)
     }
 
@@ -86,19 +98,21 @@ impl Workbench<'_> {
         Ok(light.run(&effort)?.map(|done| done.runs).unwrap_or_default())
     }
 
-    fn fix(&self, observed: &Observed<'_>) -> Result<Option<Fix>, ExperimentError> {
-        let Some(focus) = Focus::of(observed) else { return Ok(None) };
-        let why = Why::at(&focus);
-        let Some(goal) = Goal::of(&focus, why.as_ref()) else { return Ok(None) };
-        let cause = why.and_then(|why| why.cause);
-        let lever = cause.as_ref().and_then(|cause| Lever::of(&focus, cause));
+    fn fix(
+        &self,
+        focus: &Focus<'_>,
+        cause: Option<&GapCause>,
+        goal: &Goal<'_>,
+    ) -> Result<Option<Fix>, ExperimentError> {
+        let untried = cause.filter(|cause| !matches!(cause, GapCause::Flood { .. }));
+        let lever = untried.and_then(|cause| Lever::of(focus, cause));
         let mut cures = lever.into_iter().flat_map(|lever| lever.cures);
-        let mut sizes = Sizes::of(&goal.focus, cause.as_ref()).filter(|_| self.raises_limits);
+        let mut sizes = Sizes::of(&goal.focus, cause).filter(|_| self.raises_limits);
         let mut last = None;
         for _ in 0..CHANGE_COUNT_MAX {
             let cure = cures.next().map(|setting| Change { settings: vec![setting], agent_count: None });
             let Some(change) = cure.or_else(|| sizes.as_mut()?.next_change(last.as_ref())) else { break };
-            last = self.run(&goal, &change)?;
+            last = self.run(goal, &change)?;
             if let Some(outcome) = last.as_ref().and_then(|(done, judgement)| goal.outcome(done, judgement)) {
                 let Change { settings, agent_count } = change;
                 return Ok(Some(Fix { settings, agent_count, load: goal.load.value, outcome }));

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ceiling_core::metrics::MetricKey;
+use ceiling_core::metrics::{Figures, MetricKey};
 use ceiling_scenario::internal::Input;
 
 use super::subject::TOPOLOGY_COUNT_MAX;
@@ -252,14 +252,15 @@ fn keys(inputs: &[Input], unused: impl Iterator<Item = bool>) -> Vec<String> {
     keys
 }
 
-/// Whether two runs have the same results. A speed-up is set after the run.
+/// Whether two runs have the same results, also for each kind and period. A speed-up is set after the run.
 fn are_same(one: Option<&RunResult>, other: Option<&RunResult>) -> bool {
-    one.zip(other).is_some_and(|(one, other)| {
-        let one = &one.summary.figures;
-        let other = &other.summary.figures;
+    let are_equal = |(one, other): (&Figures, &Figures)| {
         let mut own = MetricKey::ALL
             .iter()
             .filter(|metric| !matches!(metric, MetricKey::Speedup | MetricKey::RelativeCost));
         own.all(|metric| one.value(*metric) == other.value(*metric)) && one.loads() == other.loads()
+    };
+    one.map(|run| &run.summary).zip(other.map(|run| &run.summary)).is_some_and(|(one, other)| {
+        are_equal((&one.figures, &other.figures)) && one.groups.iter().zip(&other.groups).all(are_equal)
     })
 }

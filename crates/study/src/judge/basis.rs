@@ -1,6 +1,6 @@
 //! What an answer rests on: the ranges of its inputs, the defaults that decide it, and the absence of stalls.
 
-use super::{CollapseCause, Effect, EstimatedCeiling, Fix, Recovery, Support};
+use super::{CollapseCause, Effect, EstimatedCeiling, Fix, Protection, Recovery, Support};
 use crate::run::RunResult;
 
 /// An answer names this many defaults, and every further one with a large effect.
@@ -31,6 +31,8 @@ pub struct Basis {
     pub light_runs: Vec<RunResult>,
     /// A change that mends a load that fails, or the gap between the arithmetic and the runs.
     pub fix: Option<Fix>,
+    /// A change that protects a kind of work from a flood.
+    pub protection: Option<Protection>,
 }
 
 /// What sharing does at the simulated load that is nearest to the ceiling.

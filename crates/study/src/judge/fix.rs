@@ -29,3 +29,18 @@ pub enum FixOutcome {
     /// The seconds until the backlog is done.
     Done(f64),
 }
+
+/// A change that protects a kind of work from the flood of another, and is no [`Fix`].
+#[derive(Clone, Debug)]
+pub struct Protection {
+    /// The override, in the syntax of `--set`.
+    pub setting: String,
+    /// The name of the kind.
+    pub kind: String,
+    /// The 95th percentile of its latency without the change.
+    pub before_s: f64,
+    /// That percentile with the change.
+    pub after_s: f64,
+    /// Whether the load fails a requirement with the change.
+    pub still_fails: bool,
+}

@@ -17,6 +17,7 @@ mod length;
 mod limits;
 mod needs;
 mod shed;
+mod spared_kind;
 mod violation;
 
 use ceiling_core::metrics::{MetricKey, ResourceKind};

@@ -12,7 +12,7 @@ use ceiling_scenario::Model;
 
 use super::Sample;
 
-/// Whether work can wait in a cycle under any topology, even if only until a `max_wait`.
+/// Whether work can wait in a cycle under any topology, even if only until a `max_wait` or a `timeout`.
 pub(crate) fn has_wait_cycle(scenario: &Model) -> bool {
     let is_coordinated = scenario.topologies.iter().any(|one| !one.coordination.description().is_baseline);
     WaitGraph::of(scenario, is_coordinated, false).has_cycle()
@@ -200,6 +200,15 @@ impl<'a> WaitGraph<'a> {
             Action::Sequence(all) => all.iter().for_each(|inner| self.add_action(bodies, inner, frame)),
             Action::Choice(all) => all.iter().for_each(|(_, inner)| self.add_action(bodies, inner, frame)),
             Action::Loop(_, inner) => self.add_action(bodies, inner, frame),
+            // A timeout ends all waits and frees all units, except those of the work that outlives the action.
+            Action::Timed(_, inner) if self.is_of_endless_waits => {
+                for one in
+                    inner.flattened().filter(|one| is_background(one) || matches!(one, Action::Post(_)))
+                {
+                    self.add_action(bodies, one, frame);
+                }
+            }
+            Action::Timed(_, inner) => self.add_action(bodies, inner, frame),
             Action::Holding(resource, inner) => {
                 let held = self.acquire(frame.held, *resource);
                 self.add_action(bodies, inner, Frame { held, ..frame });
@@ -228,6 +237,7 @@ impl<'a> WaitGraph<'a> {
     /// Adds the branches or the subagents that `fork` starts.
     fn add_members(&mut self, bodies: &'a Bodies, fork: &'a Action, frame: Frame<'a>) {
         match fork {
+            _ if self.is_of_endless_waits && fork.fork().is_some_and(|fork| fork.timeout.is_some()) => {}
             Action::Parallel(_, branches) => {
                 for action in branches {
                     self.add_action(bodies, action, Frame { action, ..frame });
@@ -325,5 +335,5 @@ impl<'a> WaitGraph<'a> {
 }
 
 fn is_background(action: &Action) -> bool {
-    matches!(action, Action::Parallel(fork, _) | Action::Spawn(fork, _) if fork.is_background)
+    action.fork().is_some_and(|fork| fork.is_background)
 }

@@ -45,6 +45,11 @@ pub(crate) fn values(note: &Note) -> Values {
         Note::Fix { fix, load: own, .. } => {
             vec![load(own.value), name("flags", Some(&flags(&fix.settings, fix.agent_count)))]
         }
+        Note::Protection { protection, .. } => vec![
+            name("flags", Some(&flags(std::slice::from_ref(&protection.setting), None))),
+            name("kind", Some(&protection.kind)),
+            number("p95_latency_s", Some(protection.after_s)),
+        ],
         Note::Groups { load: own, rows, .. } => vec![
             load(own.value),
             number("worst_failed_ratio", rows.iter().map(|row| row.failed_ratio).reduce(f64::max)),

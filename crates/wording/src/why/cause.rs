@@ -6,14 +6,17 @@ use ceiling_numbers::{counted, exact_percent, rough_percent};
 use ceiling_study::answer::GapCause;
 
 use super::quantities::{one_of, rough, time_with, use_of};
-use crate::phrases;
 use crate::terms::Terms;
+use crate::{loads, phrases};
 
 /// `work` is what the sum calls a request.
 pub(super) fn clause(cause: &GapCause, work: &str, terms: &Terms) -> String {
     match cause {
-        GapCause::Lost { causes, wasted_ratio, burst, .. } => {
-            of_burst(*burst, work) + &losses(causes, *wasted_ratio, work)
+        GapCause::Lost { causes, wasted_ratio, burst, wait, .. } => {
+            let wait = wait
+                .as_ref()
+                .map(|(id, time_s)| format!("waits for {} take {}, so ", one_of(id), time_with(*time_s, 2)));
+            of_burst(*burst, work) + &wait.unwrap_or_default() + &losses(causes, *wasted_ratio, work)
         }
         GapCause::Extra { cause, resource, ratio, other_count, .. } => {
             let others =
@@ -41,14 +44,15 @@ pub(super) fn clause(cause: &GapCause, work: &str, terms: &Terms) -> String {
             format!("{} rejects calls {} of the time{reason}", one_of(quota), rough_percent(*time_ratio))
         }
         GapCause::Delay { cause, time_s, slowest_ratio, burst, .. } => {
-            let time = time_with(*time_s, 2);
-            let delay = match cause {
-                Overhead::Queue(id) => format!("wait {time} for {}", one_of(id)),
-                Overhead::IdleAgents(_) => format!("wait {time} for an agent while others are idle"),
-                _ => format!("lose {time} to {}", activity(cause)),
-            };
-            format!("{}{} {delay}", of_burst(*burst, work), slowest(*slowest_ratio, work))
+            format!("{}{} {}", of_burst(*burst, work), slowest(*slowest_ratio, work), delay(cause, *time_s))
         }
+        GapCause::Flood { kind, ratio, victim, cause, time_s, slowest_ratio, load, .. } => format!(
+            "{}`{kind}` floods the queue with {} of the waiting work, so {} of `{victim}` {}",
+            load.as_ref().map(|load| format!("with {}, ", loads::load(load, terms))).unwrap_or_default(),
+            rough_percent(*ratio),
+            slowest(*slowest_ratio, work),
+            delay(cause, *time_s)
+        ),
         GapCause::Component { component, time_s, slowest_ratio, .. } => {
             format!("{} spend {} {}", slowest(*slowest_ratio, work), time_with(*time_s, 2), spent(*component))
         }
@@ -71,6 +75,9 @@ pub(crate) fn name(cause: &GapCause) -> &'static str {
     let of_overhead = |of_queue| match cause.overhead() {
         Some(Overhead::FailedAttempts(_)) => "failed_attempts",
         Some(Overhead::OversizedCalls(_)) => "oversized_calls",
+        Some(Overhead::CanceledCalls(_)) => "canceled_calls",
+        Some(Overhead::Timeout { .. }) => "timeout",
+        Some(Overhead::SpentQuota(_)) => "rejections",
         Some(Overhead::Conflicts) => "conflicts",
         Some(Overhead::Duplicates) => "duplicates",
         Some(Overhead::Fault) => "fault",
@@ -83,6 +90,7 @@ pub(crate) fn name(cause: &GapCause) -> &'static str {
         GapCause::Delay { burst: Some(_), .. } => "burst",
         GapCause::Delay { .. } | GapCause::Standstill { .. } => of_overhead("queue"),
         GapCause::Imbalance { .. } | GapCause::UnevenRoute { .. } => "imbalance",
+        GapCause::Flood { .. } => "flood",
         GapCause::Fault { .. } => "fault",
         GapCause::Shortage { .. } => "rejections",
         GapCause::Component { component: MetricKey::PollGapMean, .. } => "polling",
@@ -92,6 +100,15 @@ pub(crate) fn name(cause: &GapCause) -> &'static str {
         GapCause::ShortPeak { .. } => "short_peak",
         GapCause::Overrun { .. } => "overrun",
         GapCause::Allowance { .. } => "unused_quota",
+    }
+}
+
+fn delay(cause: &Overhead, time_s: f64) -> String {
+    let time = time_with(time_s, 2);
+    match cause {
+        Overhead::Queue(id) => format!("wait {time} for {}", one_of(id)),
+        Overhead::IdleAgents(_) => format!("wait {time} for an agent while others are idle"),
+        _ => format!("lose {time} to {}", activity(cause)),
     }
 }
 
@@ -128,6 +145,10 @@ fn loss(cause: &Overhead, work: &str) -> String {
             format!("calls to `{model}` fail or time out until their attempts are used up")
         }
         Overhead::OversizedCalls(model) => format!("calls are larger than a limit of `{model}`"),
+        Overhead::Timeout { action, time_ns, .. } => {
+            format!("{action} exceeds its timeout of {}", time_with(*time_ns as f64 / 1e9, 3))
+        }
+        Overhead::SpentQuota(id) => format!("{} is used up", one_of(id)),
         Overhead::Conflicts => "writes conflict until their attempts are used up".to_owned(),
         Overhead::Fault => "a fault ends the work".to_owned(),
         Overhead::Queue(ResourceId::Admission) => format!("admission control rejects {work}s"),
@@ -148,10 +169,14 @@ fn activity(cause: &Overhead) -> String {
     match cause {
         Overhead::FailedAttempts(model) => format!("calls to `{model}` that fail or time out"),
         Overhead::OversizedCalls(model) => format!("calls that are too large for `{model}`"),
+        Overhead::CanceledCalls(model) => format!("calls to `{model}` that a timeout or a quorum cancels"),
+        Overhead::Timeout { action, .. } => format!("{action}, which times out"),
         Overhead::Conflicts => "steps that are repeated after a write conflict".to_owned(),
         Overhead::Duplicates => "duplicates of jobs that another agent does too".to_owned(),
         Overhead::Fault => "work that a fault holds up or undoes".to_owned(),
-        Overhead::Queue(id) | Overhead::IdleAgents(id) => format!("waiting for {}", one_of(id)),
+        Overhead::Queue(id) | Overhead::IdleAgents(id) | Overhead::SpentQuota(id) => {
+            format!("waiting for {}", one_of(id))
+        }
     }
 }
 

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use ceiling_core::kernel::SimDuration;
 use ceiling_core::random::Sampler;
 
 use super::count::DrawnCount;
@@ -20,6 +21,8 @@ pub struct Bodies {
     pub tools: Vec<String>,
     /// By kind of work, then by step: the index of the step's body, if it has one. A single task is step 0.
     pub of_steps: Vec<Vec<Option<u16>>>,
+    /// The timeouts of the actions.
+    pub timeouts: Vec<Timeout>,
     /// The inboxes in which posts wait.
     pub inbox: InboxConfig,
     /// Whether subagents take free agents under early binding, instead of following the assignment. Each run sets it.
@@ -47,6 +50,17 @@ pub struct Body {
     pub turn: Option<SubagentStep>,
     /// What the agent does.
     pub action: Action,
+}
+
+/// The time after which an action is canceled.
+#[derive(Clone, Debug)]
+pub struct Timeout {
+    /// That time.
+    pub time: SimDuration,
+    /// The scenario key that sets it.
+    pub key: String,
+    /// What answers call the action.
+    pub action: String,
 }
 
 /// The position of a subagent or a turn in the workflow graph. Each is a workflow with this one step.
@@ -84,6 +98,8 @@ pub enum Action {
     Choice(Vec<(f64, Action)>),
     /// An action during which the agent holds one unit of the resource with this index.
     Holding(u16, Box<Action>),
+    /// An action that is canceled after the timeout with this index.
+    Timed(u16, Box<Action>),
     /// Actions that the agent runs at the same time.
     Parallel(Fork, Vec<Action>),
     /// The start of subagents.
@@ -123,6 +139,8 @@ pub struct ToolAction {
     pub time: Sampler,
     /// The tokens that the result adds to the context.
     pub result: Option<Sampler>,
+    /// The index of the quota of requests for which each call waits.
+    pub quota: Option<u16>,
 }
 
 /// How many branches or subagents an action starts, and when.
@@ -134,6 +152,10 @@ pub struct Fork {
     pub parallel_max: u32,
     /// Whether the agent continues without waiting.
     pub is_background: bool,
+    /// The number that must succeed, after which the others are canceled. With `None` all must.
+    pub quorum: Option<u32>,
+    /// In the background: the index of the timeout after which all are canceled.
+    pub timeout: Option<u16>,
 }
 
 /// The subagents that an action starts.
@@ -175,9 +197,19 @@ impl Bodies {
             || self.replay().is_some_and(|replay| replay.has(|op| matches!(op, ReplayOp::Acquire { .. })))
     }
 
+    /// Whether a timeout or a quorum can cancel work.
+    pub fn can_cancel(&self) -> bool {
+        !self.timeouts.is_empty() || self.actions().filter_map(Action::fork).any(|fork| fork.quorum.is_some())
+    }
+
+    /// Whether any tool counts against the quota with this index.
+    pub fn use_quota(&self, index: u16) -> bool {
+        self.actions().any(|action| matches!(action, Action::Tool(tool) if tool.quota == Some(index)))
+    }
+
     /// Whether any body starts work in the background.
     pub fn have_background(&self) -> bool {
-        self.actions().any(|action| matches!(action, Action::Parallel(fork, _) | Action::Spawn(fork, _) if fork.is_background))
+        self.actions().filter_map(Action::fork).any(|fork| fork.is_background)
             || self.replay().is_some_and(|replay| replay.has(|op| matches!(op, ReplayOp::Background { .. })))
     }
 
@@ -193,6 +225,11 @@ impl Bodies {
 }
 
 impl Action {
+    /// The fork of a `parallel` or a `spawn`.
+    pub fn fork(&self) -> Option<&Fork> {
+        if let Action::Parallel(fork, _) | Action::Spawn(fork, _) = self { Some(fork) } else { None }
+    }
+
     /// The action and all actions inside it, in the order in which they are written.
     pub fn flattened(&self) -> impl Iterator<Item = &Action> {
         let mut pending = vec![self];
@@ -200,7 +237,9 @@ impl Action {
             let action = pending.pop()?;
             match action {
                 Action::Sequence(inner) | Action::Parallel(_, inner) => pending.extend(inner.iter().rev()),
-                Action::Loop(_, inner) | Action::Holding(_, inner) => pending.push(inner),
+                Action::Loop(_, inner) | Action::Holding(_, inner) | Action::Timed(_, inner) => {
+                    pending.push(inner)
+                }
                 Action::Choice(options) => pending.extend(options.iter().rev().map(|(_, inner)| inner)),
                 Action::Call(_)
                 | Action::Tool(_)

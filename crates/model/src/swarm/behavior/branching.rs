@@ -119,7 +119,7 @@ impl<'a> Counter<'a> {
                 inner.iter().for_each(|one| self.add(one, depth, times, counts));
             }
             Action::Loop(count, inner) => self.add(inner, depth, times * count.mean(), counts),
-            Action::Holding(_, inner) => self.add(inner, depth, times, counts),
+            Action::Holding(_, inner) | Action::Timed(_, inner) => self.add(inner, depth, times, counts),
             Action::Choice(options) => {
                 let total: f64 = options.iter().map(|(weight, _)| weight).sum();
                 options.iter().for_each(|(weight, one)| self.add(one, depth, times * weight / total, counts));

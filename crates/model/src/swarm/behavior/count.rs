@@ -64,6 +64,16 @@ impl DrawnCount {
         count.clamp(self.min, self.max)
     }
 
+    /// The largest number that it can draw, or an upper bound on that.
+    pub fn largest(&self) -> u32 {
+        let count = match &self.shape {
+            Shape::Uniform { upper, .. } => *upper,
+            Shape::Rounded(sampler) if sampler.is_constant() => sampler.mean().ceil() as u32,
+            Shape::Geometric(_) | Shape::Rounded(_) => u32::MAX,
+        };
+        count.clamp(self.min, self.max)
+    }
+
     /// The mean, with the effect of the bounds.
     pub fn mean(&self) -> f64 {
         let (min, max) = (f64::from(self.min), f64::from(self.max));

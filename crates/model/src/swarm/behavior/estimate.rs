@@ -100,14 +100,12 @@ impl Estimator<'_> {
                 options.iter().map(weighted).fold(none, Estimate::plus)
             }
             Action::Holding(_, inner) => self.action(inner, body, depth),
-            Action::Parallel(fork, inner) => {
-                let together = |all: Estimate, one: Estimate| Estimate {
-                    duration_s: all.duration_s.max(one.duration_s),
-                    ..all.plus(one)
-                };
-                let once = inner.iter().map(|action| self.action(action, body, depth)).fold(none, together);
-                once.forked(fork)
+            Action::Timed(index, inner) => {
+                let (whole, timeout) =
+                    (self.action(inner, body, depth), &self.bodies.timeouts[usize::from(*index)]);
+                whole.times((timeout.time.as_s() / whole.duration_s).min(1.0))
             }
+            Action::Parallel(fork, inner) => self.branches(fork, inner, body, depth).forked(fork),
             Action::Spawn(fork, spawn) if depth < spawn.depth_max => {
                 let child = self.body(spawn.body, depth + 1).plus(Estimate { subagent_count: 1.0, ..none });
                 let all = child.forked(fork);
@@ -122,6 +120,17 @@ impl Estimator<'_> {
             },
         };
         own.plus(Estimate { action_count: 1.0, ..none })
+    }
+
+    /// One copy of each parallel action. They last as long as the slowest that the fork waits for.
+    fn branches(&mut self, fork: &Fork, actions: &[Action], body: &Body, depth: u8) -> Estimate {
+        let all: Vec<Estimate> = actions.iter().map(|action| self.action(action, body, depth)).collect();
+        let mut durations_s: Vec<f64> = all.iter().map(|one| one.duration_s).collect();
+        durations_s.sort_by(f64::total_cmp);
+        let awaited_count =
+            fork.quorum.map_or(f64::INFINITY, |count| (f64::from(count) / fork.count.mean()).ceil());
+        let duration_s = durations_s[(awaited_count as usize).clamp(1, all.len()) - 1];
+        Estimate { duration_s, ..all.into_iter().fold(Estimate::default(), Estimate::plus) }
     }
 
     fn call_s(&self, call: &CallAction, body: &Body) -> f64 {

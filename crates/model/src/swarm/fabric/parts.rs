@@ -118,6 +118,7 @@ impl<P: Ports> Fabric<P> {
     ) -> Self {
         let features = parts.features(step_model.as_ref()).with_behavior(&behavior);
         let Behavior { models, bodies, sessions, admission, reuse, hosts, results, failover, .. } = behavior;
+        let frame_setbacks = bodies.as_ref().is_some_and(Bodies::can_cancel).then(Box::default);
         let can_drop = failover.has_effect(!parts.faults.is_empty());
         let has_simple_inboxes = parts.faults.is_empty() && hosts.is_none() && !can_drop;
         let inboxes = bodies.as_ref().and_then(|bodies| Inboxes::new(bodies, parts.agent_count));
@@ -169,6 +170,7 @@ impl<P: Ports> Fabric<P> {
             sessions: Optional::new(has_sessions.then(|| Sessions::new(sessions))),
             admission: Optional::new(admission.map(|config| Admission::new(config, behavior.is_fair))),
             inboxes: Optional::new(inboxes.map(Box::new)),
+            frame_setbacks: Optional::new(frame_setbacks),
             stations,
         };
         Fabric {

@@ -5,14 +5,17 @@
 //! gets the same work.
 //!
 //! A body that fails, or whose agent crashes, starts no further action. The calls and tools that it has started run to
-//! their end, as they do on a real server, and it releases its units then.
+//! their end, as they do on a real server, and it releases its units then. Only a timeout or a quorum
+//! [cancels](canceling) them.
 //!
 //! - A subagent is a one-step workflow, assigned like any other, but never to an agent that waits for it.
 //! - A waiting parent holds its agent and its resources. Its inbox sends its subagents' tasks, and handles their results.
 //! - A failed subagent fails a parent that still runs, without a retry.
 //! - A redone step starts its body again.
 
+mod canceling;
 mod closing;
+mod ending;
 mod forks;
 mod frames;
 mod free_agents;
@@ -20,10 +23,14 @@ mod interpreter;
 mod placement;
 mod posting;
 mod program;
+mod quorums;
 mod replay;
 mod starting;
+mod timeouts;
+mod tool_quotas;
+mod watches;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, VecDeque};
 
 use ceiling_core::internal::Pool;
 use ceiling_core::kernel::{SimDuration, prefetch_whole};
@@ -38,6 +45,7 @@ pub(in crate::swarm) use self::placement::SubagentBinding;
 pub(in crate::swarm) use self::posting::Posting;
 use self::program::{Op, Program};
 pub(in crate::swarm) use self::starting::{Opening, Reuse};
+use self::watches::Watches;
 use super::calls::CallClient;
 use super::engine::{Engine, Optional};
 use super::resources::Resources;
@@ -62,6 +70,10 @@ pub(in crate::swarm) struct BodyRunner {
     placement: Option<Placement>,
     /// Exists with [`SubagentBinding::Free`].
     free_agents: Option<FreeAgents>,
+    /// Exists if a timeout or a quorum can cancel work.
+    watches: Option<Box<Watches>>,
+    /// By quota: the tool calls that wait for it.
+    quota_queues: BTreeMap<u16, VecDeque<JobId>>,
     /// Whether a frame stops after each model call, because that causes work.
     reports_calls: bool,
     /// The frames that wait for the repair of an agent that keeps its work.
@@ -171,6 +183,8 @@ impl BodyRunner {
             groups: Pool::default(),
             placement: (binding == SubagentBinding::Assigned).then(|| Placement::new(teams, agent_count)),
             free_agents: (binding == SubagentBinding::Free).then(|| FreeAgents::new(teams, agent_count)),
+            watches: config.can_cancel().then(Box::default),
+            quota_queues: BTreeMap::new(),
             reports_calls,
             paused: BTreeMap::new(),
             totals: BodyTotals::default(),
@@ -194,6 +208,11 @@ impl BodyRunner {
     #[inline]
     pub(in crate::swarm) fn is_tool(&self, station: StationId) -> bool {
         (station.0.wrapping_sub(self.first_tool.0) as usize) < self.config.tools.len()
+    }
+
+    /// The station of the agents' own computation, which is the last tool.
+    fn cpu_station(&self) -> StationId {
+        StationId(self.first_tool.0 + self.config.tools.len() as u32 - 1)
     }
 
     /// Hints that the frame with this index will run soon.
@@ -314,7 +333,7 @@ impl BodyRunner {
     }
 
     /// Detaches a body from its execution, because its agent has crashed.
-    pub(in crate::swarm) fn cancel<P: Ports>(&mut self, engine: &mut Engine<P>, index: u32) {
+    pub(in crate::swarm) fn detach<P: Ports>(&mut self, engine: &mut Engine<P>, index: u32) {
         let account = self.table.get(index).account;
         let activation = self.table.activation(index);
         activation.fate = Fate::Lost;

@@ -18,6 +18,7 @@ mod attempts;
 mod balancer;
 mod batch;
 mod breaker;
+mod canceled;
 pub(crate) mod hosted;
 pub(crate) mod ledger;
 mod prompt_cache;
@@ -42,6 +43,7 @@ use self::providers::{Progress, Providers};
 use self::server::{Response, Server};
 use super::engine::Engine;
 use super::execution::work_time::WorkTime;
+use super::meter::layout::Metered;
 use crate::swarm::behavior::models::Models;
 use crate::swarm::setback::Setback;
 use crate::swarm::state::job::Stage;
@@ -167,6 +169,29 @@ impl CallClient {
     /// The time until all quotas are unused.
     pub(in crate::swarm) fn refill_time(&self, now: SimTime) -> SimDuration {
         self.providers.refill_time(now)
+    }
+
+    /// Takes a request from a quota for a tool call. Returns the time until it has one instead, or `None` if it never will.
+    pub(in crate::swarm) fn take_request<P: Ports>(
+        &mut self,
+        engine: &mut Engine<P>,
+        quota: u16,
+    ) -> Option<SimDuration> {
+        let wait = self.providers.quotas().take_request(engine.now(), engine.settings.window, quota)?;
+        if let Some(meter) = engine.meter.get_mut().filter(|_| wait.is_zero()) {
+            meter.add_amount(Metered::Quota(quota.into()), engine.calendar.now(), 1.0);
+        }
+        Some(wait)
+    }
+
+    /// Records the load of a tool call that is abandoned before its quota has a request for it.
+    pub(in crate::swarm) fn divert_request<P: Ports>(&mut self, engine: &mut Engine<P>, quota: u16) {
+        if engine.is_measuring() {
+            self.providers.quotas().divert_request(quota);
+            if let Some(meter) = engine.meter.get_mut() {
+                meter.add_amount(Metered::Quota(quota.into()), engine.calendar.now(), 1.0);
+            }
+        }
     }
 
     /// Makes a call whose waits are charged to `task`. Returns its tag, with which it can be canceled.

@@ -2,7 +2,7 @@
 //!
 //! A *supply* is a resource, a set of interchangeable agents, or one agent. Work can continue if everything that it waits for can,
 //! and a supply can serve if it has a free unit or a holder that can continue. What is left when no more can be marked
-//! is deadlocked. A deadlock never resolves, so one check at the end finds any that has occurred.
+//! is deadlocked. Work with a timeout continues, and a quorum needs only some members; both then cancel the rest. A deadlock never resolves, so one check at the end finds any that has occurred.
 //!
 //! The check misses two deadlocks. One is due to a work queue's `scaling` or `batch`, so `find` can report a size that
 //! hangs, and says so. In the other, a workflow holds a resource and waits for an agent, while subagents hold all
@@ -57,6 +57,10 @@ struct Node {
     held: Vec<Supply>,
     /// The waiter that waits for this one.
     parent: Option<Waiter>,
+    /// The waiters that it waits for.
+    members: Vec<Waiter>,
+    times_out: bool,
+    continues: bool,
 }
 
 #[derive(Debug, Default)]
@@ -165,8 +169,21 @@ impl WaitGraph {
     pub(in crate::swarm) fn blocks(&mut self, waiter: Waiter, parent: Option<Waiter>) {
         if let Some(parent) = parent {
             self.waiters.entry(waiter).or_default().parent = Some(parent);
-            self.waiters.entry(parent).or_default().obstacle_count += 1;
+            let parent = self.waiters.entry(parent).or_default();
+            parent.obstacle_count += 1;
+            parent.members.push(waiter);
         }
+    }
+
+    /// Records that `waiter` does not need `count` of the waiters that block it.
+    pub(in crate::swarm) fn does_without(&mut self, waiter: Waiter, count: u32) {
+        let node = self.waiters.entry(waiter).or_default();
+        node.obstacle_count = node.obstacle_count.saturating_sub(count);
+    }
+
+    /// Records that a timeout will end the waits of `waiter`.
+    pub(in crate::swarm) fn times_out(&mut self, waiter: Waiter) {
+        self.waiters.entry(waiter).or_default().times_out = true;
     }
 
     pub(in crate::swarm) fn holds_unit<P: Ports>(&mut self, engine: &Engine<P>, waiter: Waiter, unit: JobId) {
@@ -193,25 +210,27 @@ impl WaitGraph {
         let has_free_unit = |(supply, queue): &(&Supply, &Queue)| queue.held_count < capacity(**supply);
         let mut serving: Vec<Supply> =
             self.supplies.iter().filter(has_free_unit).map(|(one, _)| *one).collect();
-        let unobstructed = self.waiters.iter().filter(|(_, node)| node.obstacle_count == 0);
+        let unobstructed = self.waiters.iter().filter(|(_, node)| node.obstacle_count == 0 || node.times_out);
         let mut continuing: Vec<Waiter> = unobstructed.map(|(waiter, _)| *waiter).collect();
         loop {
             let relieved = if let Some(waiter) = continuing.pop() {
-                let node = &self.waiters[&waiter];
+                let node = self.waiters.entry(waiter).or_default();
+                if std::mem::replace(&mut node.continues, true) {
+                    continue;
+                }
                 serving.extend(&node.held);
+                continuing.extend(&node.members);
                 Vec::from_iter(node.parent)
             } else if let Some(supply) = serving.pop() {
                 std::mem::take(&mut self.supplies.entry(supply).or_default().waiting)
             } else {
-                return self
-                    .supplies
-                    .iter()
-                    .find(|(_, queue)| !queue.waiting.is_empty())
-                    .map(|(one, _)| *one);
+                let is_stuck =
+                    |queue: &Queue| queue.waiting.iter().any(|waiter| !self.waiters[waiter].continues);
+                return self.supplies.iter().find(|(_, queue)| is_stuck(queue)).map(|(one, _)| *one);
             };
             for waiter in relieved {
                 let node = self.waiters.entry(waiter).or_default();
-                node.obstacle_count -= 1;
+                node.obstacle_count = node.obstacle_count.saturating_sub(1);
                 continuing.extend((node.obstacle_count == 0).then_some(waiter));
             }
         }

@@ -1,6 +1,7 @@
 //! The tables that all subsystems share: the event queue, stations, tasks and workflows.
 
 pub(in crate::swarm) mod duties;
+pub(in crate::swarm) mod frame_setbacks;
 pub(in crate::swarm) mod hosts;
 mod inbox;
 pub(in crate::swarm) mod locks;
@@ -16,6 +17,7 @@ use ceiling_core::metrics::TimeWeightedLevel;
 use ceiling_core::random::below;
 use ceiling_core::stations::JobId;
 
+use self::frame_setbacks::FrameSetbacks;
 use self::hosts::Hosts;
 use self::locks::SerialLocks;
 use self::outages::Outages;
@@ -72,6 +74,8 @@ pub(in crate::swarm) struct Engine<P: Ports> {
     pub(in crate::swarm) sessions: Optional<P, Sessions>,
     pub(in crate::swarm) admission: Optional<P, Admission>,
     pub(in crate::swarm) inboxes: Optional<P, Box<Inboxes>>,
+    /// Exists if a timeout or a quorum can cancel work.
+    pub(in crate::swarm) frame_setbacks: Optional<P, Box<FrameSetbacks>>,
 }
 
 /// Work that is due at the current instant. The event loop does it when the plane's handler has returned, which
@@ -252,7 +256,8 @@ impl<P: Ports> Engine<P> {
 
     /// Abandons the workflow of `task` after a setback.
     pub(in crate::swarm) fn abandon(&mut self, task: TaskId, cause: Setback) {
-        if !self.is_aborted(task) {
+        if !self.is_aborted(task) && !self.frame_setbacks.get_mut().is_some_and(|all| all.blame(task, cause))
+        {
             self.recorder.on_abandoned(self.calendar.now(), cause);
         }
         self.abort(task, Fate::GivenUp);

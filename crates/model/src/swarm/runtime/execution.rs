@@ -365,8 +365,7 @@ impl<P: Ports> Executor<P> {
         if let Some(unit) = awaited.unit {
             let station = engine.message(unit).to;
             let was_in_use = engine.stage(unit) == Stage::Holding && engine.withdraw(station, unit);
-            let moved = engine.stations.jobs.relocate(unit);
-            engine.stations.jobs.remove(moved);
+            engine.stations.jobs.bury(unit);
             if was_in_use {
                 self.grant_next_unit(engine, station);
             }

@@ -242,7 +242,7 @@ pub(in crate::swarm) fn complete<P: Ports>(
 ) -> Option<TaskId> {
     engine.close_duty(task);
     if engine.is_subagent(task) {
-        executor.bodies.present().end_subagent(engine, task);
+        executor.end_subagent(engine, task);
         engine.workflows.complete(engine.tasks.get(task).workflow);
         steps::retire(engine, task);
         return None;

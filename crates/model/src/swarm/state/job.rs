@@ -33,6 +33,10 @@ pub(crate) enum Stage {
     AwaitingUnitRetry,
     /// A tool call or a computation in a body.
     Working,
+    /// A tool call that waits for its quota.
+    AwaitingQuota,
+    /// The timeout of an action.
+    Deadline,
     /// A timer: of a wait for admission or a resource, of the next invalidation, or of the replication of a post.
     Timer,
     /// The former slot of a job that has moved. It is freed when the event or the queue that still refers to it reaches
@@ -56,6 +60,7 @@ impl Stage {
             Stage::Executing | Stage::Calling | Stage::Holding | Stage::Working => true,
             Stage::Free | Stage::OnWire | Stage::AwaitingResend | Stage::Timer => false,
             Stage::AwaitingCallRetry | Stage::AwaitingUnitRetry | Stage::Tombstone => false,
+            Stage::AwaitingQuota | Stage::Deadline => false,
         }
     }
 
@@ -144,9 +149,15 @@ impl Jobs {
     #[inline]
     pub(in crate::swarm) fn relocate(&mut self, job: JobId) -> JobId {
         let entry = self.table[job.index()];
+        self.bury(job);
+        self.insert_job(entry)
+    }
+
+    /// Removes a job and leaves a tombstone, because an event or a queue still refers to its slot.
+    #[inline]
+    pub(in crate::swarm) fn bury(&mut self, job: JobId) {
         self.table[job.index()].stage = Stage::Tombstone;
         self.tombstone_count += 1;
-        self.insert_job(entry)
     }
 
     #[inline]

@@ -15,7 +15,7 @@ use crate::studies::RunStudy;
 use crate::studies::status::status_label;
 
 /// The index of the color of each use of time, in the order of [`TIME_USES`].
-const USE_COLORS: [usize; 5] = [6, 1, 2, 5, 0];
+const USE_COLORS: [usize; 6] = [6, 1, 2, 3, 5, 0];
 
 pub(super) fn speedup(study: &RunStudy<'_>) -> Option<Chart> {
     let scenario = &study.loaded.scenario;

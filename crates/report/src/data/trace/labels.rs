@@ -124,10 +124,12 @@ pub(crate) fn incident_label(incident: Incident) -> &'static str {
         Incident::AttemptRejected(_) => "attempt rejected",
         Incident::AttemptFailed(_) => "attempt failed or timed out",
         Incident::BreakerOpen(_) => "breaker open",
+        Incident::TimedOut => "action timed out",
     }
 }
 
-/// The name of the model's station, or `admission`.
+/// The name of the model's station, `admission` or `agent`.
 pub(crate) fn incident_place(trace: &Trace, incident: Incident) -> &str {
-    incident.station().map_or("admission", |station| trace.station(station))
+    let other = if incident == Incident::TimedOut { "agent" } else { "admission" };
+    incident.station().map_or(other, |station| trace.station(station))
 }

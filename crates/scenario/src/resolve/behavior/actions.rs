@@ -3,7 +3,7 @@
 use std::num::NonZeroU32;
 
 use ceiling_core::quantities::{Positive, listed};
-use ceiling_model::internal::{Action, CallAction, DrawnCount, Fork, Spawn, ToolAction};
+use ceiling_model::internal::{Action, CallAction, DrawnCount, Fork, Quota, Spawn, Timeout, ToolAction};
 
 use super::Context;
 use super::counts::WrittenCount;
@@ -20,9 +20,12 @@ pub(super) struct ActionBuilder<'a, 'c> {
     pub(super) context: &'a mut Context<'c>,
     /// The names of the routes; `None` if the models are invalid.
     pub(super) routes: Option<Vec<&'a str>>,
+    pub(super) quotas: &'a [Quota],
     pub(super) bodies: &'a [&'a str],
     /// The names of all tools, in alphabetical order.
     pub(super) tools: &'a [&'a str],
+    /// The timeouts of the actions so far.
+    pub(super) timeouts: Vec<Timeout>,
 }
 
 impl ActionBuilder<'_, '_> {
@@ -49,11 +52,19 @@ impl ActionBuilder<'_, '_> {
         let key = self.type_of(path, file)?;
         self.check_options(path, file, key, allows_weight);
         let resources = held(self.context.file, &file.holds, &format!("{path}.holds"), self.context.findings);
-        let action = self.bare_action(path, file)?;
+        let timeout = self.timeout(path, file, key);
+        let mut action = self.bare_action(path, file)?;
+        self.set_quorum(path, file, &mut action);
+        // The agent does not wait for work in the background, so its group has the timeout.
+        if let Action::Parallel(fork, _) | Action::Spawn(fork, _) = &mut action {
+            fork.timeout = timeout.filter(|_| fork.is_background);
+        }
         let action = resources
             .iter()
             .rev()
             .fold(action, |inner, resource| Action::Holding(*resource, Box::new(inner)));
+        let action =
+            timeout.into_iter().fold(action, |inner, timeout| Action::Timed(timeout, Box::new(inner)));
         Some(match file.probability.map(ceiling_core::quantities::Share::get) {
             Some(chance) => {
                 Action::Choice(vec![(chance, action), (1.0 - chance, Action::Sequence(Vec::new()))])
@@ -93,7 +104,7 @@ impl ActionBuilder<'_, '_> {
     /// Reports the keys that do not apply to an action of the type `key`.
     fn check_options(&mut self, path: &str, file: &ActionFile, key: &str, allows_weight: bool) {
         let (counted, forks): (&[&str], &[&str]) = (&["loop", "parallel", "spawn"], &["parallel", "spawn"]);
-        let options: [(&str, bool, &[&str]); 16] = [
+        let options: [(&str, bool, &[&str]); 18] = [
             ("input", file.input.is_some(), &["call"]),
             ("output", file.output.is_some(), &["call"]),
             ("max_tokens", file.max_tokens.is_some(), &["call"]),
@@ -105,6 +116,8 @@ impl ActionBuilder<'_, '_> {
             ("max", file.max.is_some(), counted),
             ("max_parallel", file.max_parallel.is_some(), forks),
             ("background", file.background.is_some(), forks),
+            ("quorum", file.quorum.is_some(), forks),
+            ("quota", file.quota.is_some(), &["tool"]),
             ("max_depth", file.max_depth.is_some(), &["spawn"]),
             ("max_running", file.max_running.is_some(), &["spawn"]),
             ("in_process", file.in_process.is_some(), &["spawn"]),
@@ -130,7 +143,7 @@ impl ActionBuilder<'_, '_> {
         }
     }
 
-    /// Builds an action without its `holds` and `probability`.
+    /// Builds an action without its `holds`, `timeout`, `quorum` and `probability`.
     fn bare_action(&mut self, path: &str, file: &ActionFile) -> Option<Action> {
         Some(if let Some(name) = &file.call {
             self.call(path, file, name)?
@@ -203,6 +216,7 @@ impl ActionBuilder<'_, '_> {
         }
         let result = context.optional(path, "result", file.result.as_ref());
         Some(Action::Tool(ToolAction {
+            quota: file.quota.as_ref().and_then(|name| self.quota_of_tool(path, name)),
             tool: tool.unwrap_or(self.tools.len()) as u16,
             is_cpu,
             time: time?,
@@ -238,6 +252,8 @@ impl ActionBuilder<'_, '_> {
             count: count.unwrap_or(DrawnCount::constant(1)),
             parallel_max: file.max_parallel.map_or(u32::MAX, NonZeroU32::get),
             is_background: file.background == Some(true),
+            quorum: None,
+            timeout: None,
         }
     }
 

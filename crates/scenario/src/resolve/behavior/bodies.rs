@@ -23,15 +23,19 @@ pub(super) fn bodies(context: &mut Context<'_>, models: Option<&Option<Models>>)
     let routes = models
         .and_then(Option::as_ref)
         .map(|models| models.routes.iter().map(|route| route.name.as_str()).collect());
-    let mut builder = ActionBuilder { context, routes, bodies: &names, tools: &tools };
+    let quotas = models.and_then(Option::as_ref).map_or(&[][..], |models| &models.quotas);
+    let mut builder =
+        ActionBuilder { context, routes, quotas, bodies: &names, tools: &tools, timeouts: Vec::new() };
     let list: Vec<Option<Body>> =
         files.iter().enumerate().map(|(index, file)| body(&mut builder, index, file)).collect();
+    let timeouts = builder.timeouts;
     check_recursion(context, &names)?;
     let tools = tools.iter().map(|name| format!("tool {name}")).chain([LOCAL_CPU.to_owned()]).collect();
     Some(Some(Bodies {
         take_free_agents: false,
         list: list.into_iter().collect::<Option<_>>()?,
         tools,
+        timeouts,
         of_steps: Vec::new(),
         inbox: Default::default(),
     }))

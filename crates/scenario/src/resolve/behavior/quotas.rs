@@ -44,11 +44,15 @@ impl AccountingFile {
 /// Validates a `[[quota]]` table.
 pub(super) fn shared(context: &mut Context<'_>, index: usize, file: &QuotaFile) -> Quota {
     let path = format!("quota[{index}]");
-    if !context.file.model.iter().any(|model| model.quotas.contains(&file.name)) {
-        let help = format!("set `quotas = [{:?}]` in a `[[model]]`, or remove the quota", file.name);
+    let is_of_model = context.file.model.iter().any(|model| model.quotas.contains(&file.name));
+    if !is_of_model && !context.file.has_tool_with_quota(&file.name) {
+        let help = format!(
+            "set `quotas = [{0:?}]` in a `[[model]]` or `quota = {0:?}` in a tool, or remove the quota",
+            file.name
+        );
         context.reject(
             format!("{path}.name"),
-            format!("no model counts against the quota `{}`", file.name),
+            format!("no model or tool counts against the quota `{}`", file.name),
             help,
         );
     }

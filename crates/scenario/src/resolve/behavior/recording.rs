@@ -97,6 +97,7 @@ pub(super) fn bodies(
         list: vec![body],
         tools,
         of_steps: Vec::new(),
+        timeouts: Vec::new(),
         inbox: Default::default(),
         take_free_agents: false,
     })

@@ -29,7 +29,7 @@ impl Note {
     pub fn row(&self) -> Option<Row> {
         Some(match self {
             Note::Why { .. } | Note::ModelDemand { .. } => Row::Why,
-            Note::Fix { .. } => Row::Fix,
+            Note::Fix { .. } | Note::Protection { .. } => Row::Fix,
             Note::NextLimit { .. } => Row::Next,
             Note::Cost { .. } => Row::Cost,
             Note::Recovery { .. } | Note::AfterCollapse { .. } | Note::CureOptions { .. } => Row::Stall,

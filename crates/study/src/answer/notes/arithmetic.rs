@@ -4,7 +4,10 @@ use crate::answer::why::focus::Focus;
 use crate::answer::{Load, Note, Observed, Why};
 
 pub(in crate::answer) fn notes(observed: &Observed<'_>) -> Vec<Note> {
-    Why::of(observed).map(|why| Note::Why { why: Box::new(why) }).into_iter().chain(fix(observed)).collect()
+    let why = Why::of(observed).map(|why| Note::Why { why: Box::new(why) });
+    let protection =
+        observed.answer.basis.protection.clone().map(|protection| Note::Protection { protection });
+    [why, fix(observed), protection].into_iter().flatten().collect()
 }
 
 fn fix(observed: &Observed<'_>) -> Option<Note> {

@@ -14,10 +14,11 @@ const GAIN_MIN: f64 = 0.1;
 const IDEAL_GAIN_RATIO_MIN: f64 = 0.25;
 /// A use of time is named from this fraction upward.
 const NAMED_RATIO_MIN: f64 = 0.005;
-const TIME_USES: [MetricKey; 5] = [
+const TIME_USES: [MetricKey; 6] = [
     MetricKey::UsefulTime,
     MetricKey::DuplicatedTime,
     MetricKey::RedoneTime,
+    MetricKey::WastedTime,
     MetricKey::ReadingTime,
     MetricKey::WaitingTime,
 ];

@@ -10,10 +10,13 @@ use super::measured::{Measured, mean};
 use super::sum::Sum;
 use super::waits;
 use crate::analysis::utilization::CONGESTED_RATIO;
+use crate::answer::Load;
 use crate::run::queue_loads;
 
 /// A smaller part of the losses or of a resource is not stated.
 const PART_RATIO_MIN: f64 = 0.1;
+/// A queue explains a timeout if its waits take this fraction of that time.
+const WAITING_RATIO_MIN: f64 = 0.25;
 /// A peak is short if it lasts less than this many latencies, or periods of a quota.
 const SHORT_PEAK_FACTOR: f64 = 10.0;
 
@@ -22,8 +25,14 @@ const SHORT_PEAK_FACTOR: f64 = 10.0;
 #[expect(missing_docs, reason = "each variant describes its fields")]
 pub enum GapCause {
     /// Requests fail by these causes, the most frequent first. They have used `wasted_ratio` of the resource of the sum.
+    /// If they time out, `wait` is a queue that takes much of that time, with the usual seconds in it.
     #[non_exhaustive]
-    Lost { causes: Vec<Overhead>, wasted_ratio: Option<f64>, burst: Option<Burst> },
+    Lost {
+        causes: Vec<Overhead>,
+        wasted_ratio: Option<f64>,
+        burst: Option<Burst>,
+        wait: Option<(ResourceId, f64)>,
+    },
     /// This `ratio` of the use of a resource is extra work. A wait includes those for `other_count` further resources.
     #[non_exhaustive]
     Extra { cause: Overhead, resource: ResourceLoad, ratio: f64, other_count: usize },
@@ -45,6 +54,18 @@ pub enum GapCause {
     /// The longest delay of the requests that violate the requirement.
     #[non_exhaustive]
     Delay { cause: Overhead, time_s: f64, slowest_ratio: f64, burst: Option<Burst> },
+    /// A `kind` has this `ratio` of the work that waits, and so delays the requests of the `victim`. This is so at
+    /// the stated `load`, if the sum is about another.
+    #[non_exhaustive]
+    Flood {
+        kind: String,
+        ratio: f64,
+        victim: String,
+        cause: Overhead,
+        time_s: f64,
+        slowest_ratio: f64,
+        load: Option<Load>,
+    },
     /// Their longest delay is a latency component without a queue, such as the wait for a poll, or their own work.
     #[non_exhaustive]
     Component { component: MetricKey, time_s: f64, slowest_ratio: f64 },
@@ -78,7 +99,9 @@ impl GapCause {
         let of_losses = |focus: &Focus<'_>| lost(focus, sum.demand()).filter(|_| focus.is_of_losses());
         match sum.demand() {
             Some(demand) => uneven_route(focus, &demand.resource.id).or_else(|| {
-                of_losses(focus).filter(|cause| matches!(cause, GapCause::Lost { wasted_ratio: Some(_), .. }))
+                let is_hidden =
+                    |cause: &GapCause| matches!(cause, GapCause::Lost { wasted_ratio: Some(_), .. });
+                of_losses(focus).filter(|cause| is_hidden(cause) || focus.measured.has_timeouts())
             }),
             None => of_losses(focus).or_else(|| of_losses(&Focus::of_failure(focus.observed)?)),
         }
@@ -90,6 +113,7 @@ impl GapCause {
             GapCause::Lost { causes, .. } => causes.first(),
             GapCause::Extra { cause, .. }
             | GapCause::Delay { cause, .. }
+            | GapCause::Flood { cause, .. }
             | GapCause::Standstill { cause } => Some(cause),
             _ => None,
         }
@@ -161,7 +185,24 @@ fn lost(focus: &Focus<'_>, demand: Option<&Demand>) -> Option<GapCause> {
     let wasted_ratio = demand
         .filter(|demand| site == Some(&demand.resource.id))
         .and_then(|demand| wasted_ratio(focus, demand));
-    Some(GapCause::Lost { burst: site.and_then(|id| waits::burst(focus, id)), wasted_ratio, causes })
+    let wait = wait_before_timeout(focus, causes.first()?);
+    Some(GapCause::Lost { burst: site.and_then(|id| waits::burst(focus, id)), wasted_ratio, causes, wait })
+}
+
+/// The queue inside a body whose waits are long and frequent enough to account for the requests that time out.
+fn wait_before_timeout(focus: &Focus<'_>, cause: &Overhead) -> Option<(ResourceId, f64)> {
+    let Overhead::Timeout { time_ns, .. } = cause else { return None };
+    let least_s = WAITING_RATIO_MIN * *time_ns as f64 / 1e9;
+    let has_subagents = focus.scenario().behavior.bodies.as_ref()?.has_subagents();
+    focus.measured.delays().into_iter().find_map(|delay| {
+        let Overhead::Queue(id) = delay.cause else { return None };
+        let is_in_body = id.server().is_some()
+            || matches!(id, ResourceId::Pool { .. } | ResourceId::SharedQuota(_))
+            || (has_subagents && matches!(id, ResourceId::Agents(Some(_))));
+        let usual_s = delay.time_s / delay.count;
+        let is_frequent = delay.time_s >= focus.measured.failed_ratio(None) * least_s;
+        (is_in_body && usual_s >= least_s && is_frequent).then_some((id, usual_s))
+    })
 }
 
 /// The fraction of what a resource has served that the completed requests do not account for.

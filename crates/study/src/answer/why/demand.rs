@@ -121,7 +121,10 @@ fn call_count(runs: Measured<'_>, id: &ResourceId) -> Option<f64> {
     // A demand includes the calls that go to a fallback, but the answered calls do not.
     let used = runs.resource(id).filter(|used| used.served_ratio > 0.99 * used.offered_ratio)?;
     // Those include the calls of the steps that are repeated.
-    let repeats = used.extra.iter().filter(|(cause, _)| !matches!(cause, Overhead::FailedAttempts(_)));
+    let repeats = used
+        .extra
+        .iter()
+        .filter(|(cause, _)| !matches!(cause, Overhead::FailedAttempts(_) | Overhead::CanceledCalls(_)));
     let own_ratio = 1.0 - repeats.map(|(_, ratio)| ratio).sum::<f64>();
     Some(mean(uses.filter_map(|model| model.calls))).filter(|count| *count > 0.0 && own_ratio > 0.99)
 }

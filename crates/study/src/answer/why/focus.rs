@@ -91,7 +91,7 @@ impl<'a> Focus<'a> {
         focus.filter(|focus| focus.standing == Standing::Fails)
     }
 
-    fn of_stated_load(observed: &'a Observed<'a>) -> Option<Focus<'a>> {
+    pub(super) fn of_stated_load(observed: &'a Observed<'a>) -> Option<Focus<'a>> {
         Focus::judged(observed, observed.at_stated_load()?, observed.answer.judgement.as_ref()?)
     }
 

@@ -9,6 +9,7 @@ use ceiling_numbers::rounded;
 use ceiling_scenario::{Parameter, ScenarioFile, number_and_unit};
 
 use super::cause::GapCause;
+use super::flood;
 use super::focus::Focus;
 use super::measured::mean;
 use crate::analysis::round_up;
@@ -27,6 +28,11 @@ impl Lever {
             GapCause::Lost { burst: Some(_), .. } | GapCause::Delay { burst: Some(_), .. } => {
                 Some(keys.of_arrivals())
             }
+            GapCause::Lost { wait: Some((queue, _)), .. } => keys.of_size(queue),
+            GapCause::Flood { kind, cause: Overhead::Queue(queue), .. } => {
+                flood::lever(&flood::focus_of(focus, cause)?, kind, queue)
+            }
+            GapCause::Flood { .. } => None,
             GapCause::Lost { causes, .. } => keys.of_loss(causes.first()?),
             GapCause::Extra { cause, .. }
             | GapCause::Delay { cause, .. }
@@ -94,7 +100,11 @@ impl Keys<'_> {
     fn of_overhead(&self, cause: &Overhead) -> Option<Lever> {
         match cause {
             Overhead::FailedAttempts(model) => self.of_failed_attempts(model),
-            Overhead::OversizedCalls(_) => None,
+            Overhead::OversizedCalls(_) | Overhead::CanceledCalls(_) => None,
+            Overhead::Timeout { key, time_ns, .. } => {
+                let longer = |factor: f64| format!("{}s", rounded(factor * *time_ns as f64 / 1e9, 2));
+                Some(self.with_values(key, &[&longer(2.0), &longer(5.0)]))
+            }
             Overhead::Conflicts => {
                 Some(self.scaled(&self.file_parameter(&format!("{}.count", self.contested_record()?))?, &[]))
             }
@@ -111,7 +121,7 @@ impl Keys<'_> {
                 )
             }
             Overhead::Fault => Some(self.of_faults()),
-            Overhead::Queue(id) => self.of_size(id),
+            Overhead::Queue(id) | Overhead::SpentQuota(id) => self.of_size(id),
             Overhead::IdleAgents(_) => Lever::of_idle_agents(self.0),
         }
     }

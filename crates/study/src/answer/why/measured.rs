@@ -10,7 +10,7 @@ use crate::run::RunResult;
 pub(super) const FAILED_RATIO_MAX: f64 = 0.02;
 
 /// The latency components in which a request waits for a resource.
-const WAITS: [MetricKey; 3] =
+pub(super) const WAITS: [MetricKey; 3] =
     [MetricKey::WaitForAgentMean, MetricKey::StationWaitMean, MetricKey::ProviderMean];
 
 /// The runs at one load.
@@ -79,15 +79,23 @@ impl<'a> Measured<'a> {
         summaries.filter_map(move |run| group.map_or(Some(&run.figures), |index| run.groups.get(index)))
     }
 
-    /// The mean latency. Runs that end without a drain cut the slowest requests off, but their clients' rate shows them.
+    /// The mean latency. Runs that end without a drain cut the slowest requests off, and so do timeouts. Their clients'
+    /// rate still shows them.
     pub(crate) fn latency_s(self) -> f64 {
         let recorded_s = self.mean(MetricKey::TaskLatencyMean);
-        match self.load().filter(|_| self.0.iter().any(|run| run.summary.counts.censored > 0)) {
+        let is_cut_off = self.0.iter().any(|run| run.summary.counts.censored > 0) || self.has_timeouts();
+        match self.load().filter(|_| is_cut_off) {
             Some(StatedLoad::Clients { count, think_s }) => {
                 recorded_s.max(count / self.mean_of(|report| report.ended_hz) - think_s)
             }
             _ => recorded_s,
         }
+    }
+
+    /// Whether a notable part of the requests fails at the timeout of an action.
+    pub(crate) fn has_timeouts(self) -> bool {
+        let is_timeout = |cause: &Overhead| matches!(cause, Overhead::Timeout { .. });
+        self.losses().iter().any(|(cause, ratio)| is_timeout(cause) && *ratio > FAILED_RATIO_MAX)
     }
 
     /// The mean latency without waits and extra work.

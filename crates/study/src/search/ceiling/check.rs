@@ -172,7 +172,8 @@ impl FoundCeiling {
         let fills_slowly = behavior.sessions.is_some()
             || scenario.workload.history.is_some()
             || !LongQuotas::of(scenario).is_empty();
-        let may_hang = scenario.step_model.iter().chain(&behavior.models).any(Models::have_failures);
+        let may_hang = scenario.step_model.iter().chain(&behavior.models).any(Models::have_failures)
+            || behavior.can_cancel();
         let has_no_losses = |one: &Evaluation| one.runs.iter().all(|run| run.summary.counts.lost == 0);
         self.is_over_agents()
             && follows_demands(scenario)

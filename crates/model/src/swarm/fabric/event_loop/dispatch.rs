@@ -223,6 +223,9 @@ impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
                 }
                 Message { to: resource, .. } => executor.expire_wait(engine, resource),
             },
+            Stage::Deadline | Stage::AwaitingQuota if !P::IS_PLAIN => {
+                return executor.on_due_in_body(engine, job);
+            }
             Stage::AwaitingUnitRetry => executor.retry_unit(engine, job),
             _ => return messaging.resend(engine, job),
         };

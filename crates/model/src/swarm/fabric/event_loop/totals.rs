@@ -182,7 +182,9 @@ fn charge_jobs<P: Ports>(engine: &mut Engine<P>, until: SimTime, agents_may_bloc
         (Stage::Executing, true) if agents_may_block => None,
         (Stage::Executing | Stage::Calling | Stage::Holding | Stage::Working, true) => Some(Part::Decide),
         (Stage::Executing, false) => Some(Part::WaitForAgent),
-        (Stage::Calling, false) | (Stage::AwaitingCallRetry, _) => Some(Part::Provider),
+        (Stage::Calling, false) | (Stage::AwaitingCallRetry | Stage::AwaitingQuota, _) => {
+            Some(Part::Provider)
+        }
         (Stage::Timer, _) => Some(Part::Replication),
         (Stage::OnWire, _) => Some(Part::Wire),
         (Stage::AwaitingResend, _) => Some(Part::Retry),

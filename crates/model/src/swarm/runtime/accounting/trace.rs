@@ -79,13 +79,15 @@ pub enum Incident {
     AttemptFailed(StationId),
     /// No attempt was sent, because the breaker of the model at this station was open.
     BreakerOpen(StationId),
+    /// An action of a body exceeded its timeout.
+    TimedOut,
 }
 
 impl Incident {
     /// The station of the model, if the incident is about one.
     pub fn station(self) -> Option<StationId> {
         match self {
-            Incident::Admitted | Incident::Rejected => None,
+            Incident::Admitted | Incident::Rejected | Incident::TimedOut => None,
             Incident::AttemptRejected(at) | Incident::AttemptFailed(at) | Incident::BreakerOpen(at) => {
                 Some(at)
             }

@@ -82,7 +82,9 @@ impl Occupation {
     fn of(job: &Job) -> Occupation {
         match job.stage {
             Stage::Executing => Occupation::Decision,
-            Stage::Calling | Stage::AwaitingCallRetry | Stage::Working => Occupation::Call,
+            Stage::Calling | Stage::AwaitingCallRetry | Stage::Working | Stage::AwaitingQuota => {
+                Occupation::Call
+            }
             Stage::Sending => Occupation::Sending(job.message.kind),
             _ => Occupation::Handling(job.message.kind),
         }
@@ -228,7 +230,7 @@ pub(in crate::swarm) fn log_event<P: Ports>(engine: &mut Engine<P>, event: &Even
     let current_subject = match *event {
         Event::Served { station, job } => Some(subject(station, Some(job))),
         Event::ShareServed { station, .. } => Some(subject(station, None)),
-        Event::Resent { job } if engine.stage(job) == Stage::Timer => None,
+        Event::Resent { job } if matches!(engine.stage(job), Stage::Timer | Stage::Deadline) => None,
         Event::Arrived { job } | Event::Resent { job } => Some(subject(engine.message(job).to, Some(job))),
         _ => None,
     };

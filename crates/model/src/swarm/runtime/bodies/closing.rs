@@ -12,7 +12,9 @@ impl BodyRunner {
     /// have been charged. It is unknown which member of a group would end last, so any is used.
     pub(in crate::swarm) fn charge_executions<P: Ports>(&self, engine: &mut Engine<P>) {
         let is_leaf = |state| !matches!(state, State::AwaitingGroup(_) | State::Joining | State::Ended);
-        for (_, leaf) in self.table.frames.entries().filter(|(_, frame)| is_leaf(frame.state)) {
+        for (_, leaf) in
+            self.table.frames.entries().filter(|(_, frame)| is_leaf(frame.state) && !frame.is_canceled)
+        {
             let account = *engine.tasks.get(leaf.account);
             let mut frame = Some(leaf);
             while let Some(current) = frame.take() {
@@ -34,25 +36,43 @@ impl BodyRunner {
         for (index, frame) in self.table.frames.entries() {
             let waiter = Waiter::Frame(index);
             for scope in &frame.scopes {
-                if let Scope::Unit(unit) = scope {
-                    graph.holds_unit(engine, waiter, *unit);
+                match scope {
+                    Scope::Unit(unit) => graph.holds_unit(engine, waiter, *unit),
+                    Scope::Timer(_) => graph.times_out(waiter),
+                    Scope::Loop(_) => (),
                 }
             }
             if let State::Acquiring(unit) = frame.state {
                 graph.requests_unit(engine, waiter, unit);
             }
             let execution = self.table.activations[frame.start.activation as usize].execution;
-            let parent = match frame.start.group {
-                _ if frame.state == State::Ended => None,
-                Some(group) => self.awaiting(group).map(Waiter::Frame),
-                None => execution.map(|(job, _)| Waiter::Execution(job)),
-            };
-            graph.blocks(waiter, parent);
+            match frame.start.group {
+                _ if frame.state == State::Ended => (),
+                Some(_) if frame.is_canceled => (),
+                Some(group) => self.describe_member(graph, waiter, group),
+                None => graph.blocks(waiter, execution.map(|(job, _)| Waiter::Execution(job))),
+            }
         }
         for workflow in engine.workflows.ids() {
-            let Some(parentage) = engine.workflows.parentage(workflow) else { continue };
-            let waiter = Waiter::Workflow(workflow);
-            graph.blocks(waiter, parentage.group.and_then(|group| self.awaiting(group)).map(Waiter::Frame));
+            if let Some(group) = engine.workflows.parentage(workflow).and_then(|parentage| parentage.group) {
+                self.describe_member(graph, Waiter::Workflow(workflow), group);
+            }
+        }
+        for (index, group) in self.groups.entries() {
+            let quorum = self.program.fork_at(group.op).0.quorum.zip(self.watches.as_ref());
+            if let Some(((quorum, watches), frame)) = quorum.zip(self.awaiting(index)) {
+                let (done_count, _) = watches.progress(index);
+                // A member that ends lets another start, so one is enough while some have not started.
+                let needed_count = if group.started_count < group.count { 1 } else { quorum - done_count };
+                graph.does_without(Waiter::Frame(frame), group.running_count.saturating_sub(needed_count));
+            }
+        }
+    }
+
+    fn describe_member(&self, graph: &mut WaitGraph, member: Waiter, group: u32) {
+        graph.blocks(member, self.awaiting(group).map(Waiter::Frame));
+        if self.watches.as_ref().is_some_and(|watches| watches.progress(group).1) {
+            graph.times_out(member);
         }
     }
 

@@ -12,7 +12,7 @@ use ceiling_core::stations::JobId;
 use crate::swarm::runtime::engine::Engine;
 use crate::swarm::runtime::workflows::steps;
 use crate::swarm::state::conversations::ConversationId;
-use crate::swarm::{AgentId, Fate, Ports, TaskId};
+use crate::swarm::{AgentId, Fate, Ports, Tag, TaskId};
 
 /// A sequence of actions in progress.
 #[derive(Debug)]
@@ -21,14 +21,18 @@ pub(super) struct Frame {
     /// A copy of the step's task, to which the frame's waits are charged.
     pub(super) account: TaskId,
     pub(super) next_op: u32,
-    /// When the frame last requested a unit.
+    /// When its wait for a unit, a quota or a group began, or when its computation begins.
     pub(super) asked_at: SimTime,
     pub(super) state: State,
+    /// Its latest model call or tool call.
+    pub(super) action: Running,
+    /// Whether it was canceled together with its group, which no longer exists.
+    pub(super) is_canceled: bool,
     /// Whether the work for its last model call has yet to start.
     pub(super) has_unreported_call: bool,
     /// The number of its groups that have not ended.
     pub(super) group_count: u32,
-    /// The loops that the frame is in and the units that it holds, innermost last.
+    /// The loops and the timeouts that the frame is in and the units that it holds, innermost last.
     pub(super) scopes: Vec<Scope>,
     draw_count: u64,
 }
@@ -44,6 +48,15 @@ pub(super) struct FrameStart {
     pub(super) body: u16,
     /// The number of agents above the frame's agent.
     pub(super) depth: u8,
+    /// Whether the frame is within a branch of a quorum, so that its failure does not stop its activation.
+    pub(super) is_below_quorum: bool,
+}
+
+/// A call by its tag, or a tool call or a computation by its job.
+#[derive(Clone, Copy, Debug)]
+pub(super) enum Running {
+    Call(Tag),
+    Work(JobId),
 }
 
 /// What a frame waits for.
@@ -61,6 +74,8 @@ pub(super) enum State {
     UsingTool(u32),
     /// This request for a unit of a resource.
     Acquiring(JobId),
+    /// A request of a quota, in whose queue it has this job.
+    AwaitingQuota(JobId),
     /// The end of this group.
     AwaitingGroup(u32),
     /// The end of all its groups.
@@ -71,12 +86,13 @@ pub(super) enum State {
     Ended,
 }
 
-/// A loop or a held unit.
+/// A loop, a held unit or a timeout.
 #[derive(Clone, Copy, Debug)]
 pub(super) enum Scope {
     /// The number of iterations that remain, including the current one.
     Loop(u32),
     Unit(JobId),
+    Timer(JobId),
 }
 
 /// One execution of a body by an agent.
@@ -123,6 +139,16 @@ impl Frame {
     pub(super) fn next_key(&mut self) -> u64 {
         self.draw_count += 1;
         mixed(self.start.key, self.draw_count)
+    }
+
+    /// Whether the frame waits for something from which it can be withdrawn.
+    pub(super) fn is_waiting(&self) -> bool {
+        !matches!(self.state, State::Ready | State::Paused | State::Ended)
+    }
+
+    /// Whether the frame waits for any of its groups.
+    pub(super) fn awaits_members(&self) -> bool {
+        matches!(self.state, State::AwaitingGroup(_) | State::Joining)
     }
 
     /// Whether the frame cannot continue before `group` has ended.
@@ -172,6 +198,9 @@ impl Frames {
         template: TaskId,
     ) -> u32 {
         let account = steps::open_account(engine, template);
+        if let Some(setbacks) = engine.frame_setbacks.get_mut() {
+            setbacks.open(account, engine.calendar.now());
+        }
         self.activations[start.activation as usize].user_count += 1;
         let new = |scopes| Frame {
             start,
@@ -179,6 +208,8 @@ impl Frames {
             next_op: entry,
             asked_at: SimTime::ZERO,
             state: State::Ready,
+            action: Running::Work(JobId::NONE),
+            is_canceled: false,
             has_unreported_call: false,
             group_count: 0,
             scopes,
@@ -214,19 +245,22 @@ impl Frames {
         }
     }
 
-    /// Whether a frame may start no further action, and why. A failure of the frame also stops its activation.
+    /// Whether a frame may start no further action, and why. A failure of the frame also stops its activation,
+    /// unless a quorum judges it.
     #[inline(always)]
     pub(super) fn fate<P: Ports>(&mut self, engine: &Engine<P>, frame: u32) -> Fate {
         if engine.workflows.has_aborts { self.fate_after_aborts(engine, frame) } else { Fate::Open }
     }
 
     fn fate_after_aborts<P: Ports>(&mut self, engine: &Engine<P>, frame: u32) -> Fate {
-        let own = engine.status(self.frames[frame as usize].account);
+        let Frame { account, start, .. } = self.frames[frame as usize];
+        let own = engine.status(account);
+        let shared = if start.is_below_quorum { Fate::Open } else { own };
         let Activation { execution, fate, top, .. } = *self.activation(frame);
         let of_task = execution.map_or(Fate::Open, |(_, task)| engine.status(task));
-        let causes = [fate, own, of_task, self.activations[top as usize].fate];
+        let causes = [fate, shared, of_task, self.activations[top as usize].fate];
         let cause = causes.into_iter().find(|cause| *cause != Fate::Open).unwrap_or(Fate::Open);
         self.activation(frame).fate = cause;
-        cause
+        if cause == Fate::Open { own } else { cause }
     }
 }

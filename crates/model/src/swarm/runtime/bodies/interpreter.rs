@@ -4,13 +4,13 @@ use ceiling_core::kernel::SimDuration;
 use ceiling_core::random::{Sampler, mixed, uniform};
 use ceiling_core::stations::JobId;
 
-use super::frames::{Activation, Frame, Scope, State};
+use super::frames::{Activation, Frame, Running, Scope, State};
 use super::program::{Members, Op};
+use super::timeouts::stop_timer_of_frame;
 use super::{BodyRunner, Services, Yield, frame_tag};
 use crate::swarm::behavior::actions::{Body, CallAction, ToolAction};
 use crate::swarm::runtime::calls::{CallRequest, Caller, Prompt};
 use crate::swarm::runtime::engine::Engine;
-use crate::swarm::runtime::workflows::steps;
 use crate::swarm::state::job::Stage;
 use crate::swarm::{Event, Fate, Message, Ports, Recorder, StationId, Workload};
 
@@ -35,7 +35,7 @@ impl BodyRunner {
             return Yield::Waiting;
         }
         if self.table.fate(run.engine, index) != Fate::Open {
-            return self.unwind(run.engine, index);
+            return self.unwind(run, index);
         }
         if std::mem::take(&mut self.table.get(index).has_unreported_call) {
             return Yield::Called;
@@ -74,6 +74,17 @@ impl BodyRunner {
             }
             Op::Acquire(resource) => self.acquire(run, index, *resource),
             Op::Release => return Some(release(run.engine, frame)),
+            Op::StartTimer(timeout) => {
+                self.start_timer_of_frame(run.engine, index, *timeout);
+                return None;
+            }
+            Op::StopTimer => {
+                stop_timer_of_frame(run.engine, frame);
+                return None;
+            }
+            Op::AwaitQuota { quota, tool } => {
+                return self.await_quota(run, index, *quota, *tool).then_some(Yield::Waiting);
+            }
             Op::Post(_) => return Some(Yield::Posted),
             Op::Replay => {
                 self.choose_request(run.engine, index);
@@ -87,8 +98,11 @@ impl BodyRunner {
                 return self.start_compaction(run, index, route);
             }
             Op::Fork(..) => return self.fork(run.engine, index, position).then_some(Yield::Waiting),
-            Op::Join if frame.group_count > 0 => frame.state = State::Joining,
-            Op::End => return Some(self.end(run.engine, index)),
+            Op::Join if frame.group_count > 0 => {
+                frame.state = State::Joining;
+                frame.asked_at = run.engine.now();
+            }
+            Op::End => return Some(self.end(run, index)),
             control => {
                 branch(frame, control);
                 return None;
@@ -135,40 +149,6 @@ impl BodyRunner {
         send(run, frame, key, request);
         Some(Yield::Waiting)
     }
-
-    /// Releases the next unit of a frame that is stopped, or ends the frame after the last.
-    fn unwind<P: Ports>(&mut self, engine: &mut Engine<P>, index: u32) -> Yield {
-        while let Some(scope) = self.table.get(index).scopes.pop() {
-            if let Scope::Unit(unit) = scope {
-                return released(engine, self.table.get(index), unit);
-            }
-        }
-        self.end(engine, index)
-    }
-
-    pub(super) fn end<P: Ports>(&mut self, engine: &mut Engine<P>, index: u32) -> Yield {
-        let Frame { start, account, .. } = *self.table.get(index);
-        let mut outcome = Yield::Waiting;
-        if let Some(group) = start.group {
-            self.end_member(engine, group, account);
-        } else if let Some((execution, task)) = self.table.activation(index).execution.take() {
-            let activation = *self.table.activation(index);
-            steps::copy_account(engine, account, task);
-            self.end_waits(engine, index);
-            if activation.fate != Fate::Open {
-                engine.abort(task, activation.fate);
-            }
-            // A letter that has nothing to do must not let simultaneous events overtake the next.
-            let is_skipped = || engine.inboxes.get().is_some_and(|inboxes| inboxes.is_skipped(task));
-            outcome = Yield::Finished {
-                execution,
-                is_instant: activation.began_at == engine.now() && !is_skipped(),
-            };
-        }
-        self.table.get(index).state = State::Ended;
-        self.table.close_if_unused(engine, index);
-        outcome
-    }
 }
 
 /// Gives up the unit that a frame has acquired last.
@@ -179,7 +159,7 @@ pub(super) fn release<P: Ports>(engine: &mut Engine<P>, frame: &mut Frame) -> Yi
     }
 }
 
-fn released<P: Ports>(engine: &mut Engine<P>, frame: &Frame, unit: JobId) -> Yield {
+pub(super) fn released<P: Ports>(engine: &mut Engine<P>, frame: &Frame, unit: JobId) -> Yield {
     let resource = engine.stations.resource_index(engine.message(unit).to);
     engine.recorder.on_holding(frame.account, resource.expect("a unit belongs to a resource"), false);
     Yield::Released(unit)
@@ -269,9 +249,9 @@ pub(super) fn request<P: Ports>(
 
 /// Makes a call. The client takes the key of the attempts' draws from the frame's account.
 #[inline]
-pub(super) fn send<P: Ports>(run: &mut Services<'_, P>, frame: &Frame, key: u64, request: CallRequest) {
+pub(super) fn send<P: Ports>(run: &mut Services<'_, P>, frame: &mut Frame, key: u64, request: CallRequest) {
     run.engine.tasks.get_mut(frame.account).work.key = key;
-    run.calls.present().call(run.engine, frame.account, request);
+    frame.action = Running::Call(run.calls.present().call(run.engine, frame.account, request));
 }
 
 #[inline]
@@ -305,7 +285,7 @@ fn start_tool<P: Ports>(
 #[inline]
 pub(super) fn use_tool<P: Ports>(
     engine: &mut Engine<P>,
-    frame: &Frame,
+    frame: &mut Frame,
     index: u32,
     station: StationId,
     time: SimDuration,
@@ -318,8 +298,8 @@ pub(super) fn use_tool<P: Ports>(
         engine.workload.slowdown(engine.now()) / engine.agents.speed(agent) / fault_speed.unwrap_or(1.0);
     let time = if factor == 1.0 { time } else { time.scaled(factor) };
     let begins_at = agent.filter(|_| is_cpu).map(|agent| engine.start_computation(agent, time));
-    let wait = begins_at.map_or(SimDuration::ZERO, |begins_at| begins_at - engine.now());
-    work(engine, frame, index, station, wait + time);
+    frame.asked_at = begins_at.unwrap_or(engine.now());
+    work(engine, frame, index, station, (frame.asked_at - engine.now()) + time);
     time
 }
 
@@ -327,13 +307,14 @@ pub(super) fn use_tool<P: Ports>(
 #[inline]
 pub(super) fn work<P: Ports>(
     engine: &mut Engine<P>,
-    frame: &Frame,
+    frame: &mut Frame,
     index: u32,
     station: StationId,
     time: SimDuration,
 ) {
     let job =
         engine.stations.jobs.insert(Message::call(frame.account, station, frame_tag(index)), Stage::Working);
+    frame.action = Running::Work(job);
     engine.arrive(station, job, time);
     engine.stations.begin(engine.now(), station, job, time);
     engine.calendar.schedule(engine.now() + time, Event::Served { station, job });

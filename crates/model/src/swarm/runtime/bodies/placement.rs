@@ -16,6 +16,7 @@ use super::BodyRunner;
 use super::frames::Group;
 use crate::swarm::behavior::actions::Bodies;
 use crate::swarm::runtime::engine::Engine;
+use crate::swarm::state::workflow::WorkflowId;
 use crate::swarm::{AgentId, Assignment, Part, Ports, TaskId, Team};
 
 /// The most waits that the placement of one subagent follows. After them, it avoids every agent that waits at all.
@@ -196,11 +197,18 @@ impl BodyRunner {
 
     /// Records that the subagent `task` has ended.
     pub(super) fn end_wait_for<P: Ports>(&mut self, engine: &mut Engine<P>, task: TaskId) {
-        let agent = engine.workflows.parentage(engine.tasks.get(task).workflow).and_then(|one| one.agent);
+        let workflow = engine.tasks.get(task).workflow;
+        let agent = engine.workflows.parentage(workflow).and_then(|one| one.agent);
         if let Some((agents, agent)) = self.free_agents.as_mut().zip(agent) {
             agents.vacate(engine, agent);
         }
-        let wait = self.running_parent(engine, task).zip(agent);
+        self.end_wait_of_parent(engine, workflow);
+    }
+
+    /// Records that the parent of a subagent no longer waits for it.
+    pub(super) fn end_wait_of_parent<P: Ports>(&mut self, engine: &mut Engine<P>, subagent: WorkflowId) {
+        let agent = engine.workflows.parentage(subagent).and_then(|one| one.agent);
+        let wait = self.running_parent_of(engine, subagent).zip(agent);
         if let Some(((parent, agent), placement)) = wait.zip(self.placement.as_mut()) {
             placement.remove_wait(parent, agent);
             if placement.awaited_counts[parent.index()] == 0 {
@@ -253,7 +261,11 @@ impl BodyRunner {
 
     /// The agent of the parent of the subagent `task`, unless the parent's execution has ended.
     fn running_parent<P: Ports>(&mut self, engine: &Engine<P>, task: TaskId) -> Option<AgentId> {
-        let group = engine.workflows.parentage(engine.tasks.get(task).workflow)?.group?;
+        self.running_parent_of(engine, engine.tasks.get(task).workflow)
+    }
+
+    fn running_parent_of<P: Ports>(&mut self, engine: &Engine<P>, subagent: WorkflowId) -> Option<AgentId> {
+        let group = engine.workflows.parentage(subagent)?.group?;
         let parent = self.table.activation(self.groups[group as usize].frame);
         parent.execution.map(|_| parent.agent)
     }

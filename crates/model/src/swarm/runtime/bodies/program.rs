@@ -12,7 +12,7 @@ pub(super) struct Program {
     pub(super) ops: Vec<Op>,
     /// By body: its first instruction.
     pub(super) entries: Vec<u32>,
-    /// The maximum number of loops and held units that a frame can be in at once.
+    /// The maximum number of loops, held units and timeouts that a frame can be in at once.
     pub(super) nesting_max: usize,
     /// The instructions of recorded requests, whose positions follow those of `ops`.
     pub(super) replay: Arc<Replay>,
@@ -40,6 +40,15 @@ pub(super) enum Op {
     Acquire(u16),
     /// Releases the unit that was acquired last.
     Release,
+    /// Starts the timeout with this index.
+    StartTimer(u16),
+    /// Stops the timeout that was started last.
+    StopTimer,
+    /// Waits until `quota` has a request for `tool`.
+    AwaitQuota {
+        quota: u16,
+        tool: u16,
+    },
     Fork(Fork, Members),
     Post(Post),
     Join,
@@ -57,7 +66,13 @@ pub(super) enum Members {
 
 impl Program {
     pub(super) fn compile(bodies: &Bodies) -> Program {
-        let once = Fork { count: DrawnCount::constant(1), parallel_max: u32::MAX, is_background: false };
+        let once = Fork {
+            count: DrawnCount::constant(1),
+            parallel_max: u32::MAX,
+            is_background: false,
+            quorum: None,
+            timeout: None,
+        };
         let is_in_process = !bodies.has_subagents();
         let spawn = Spawn { body: 0, depth_max: u8::MAX, running_max: u32::MAX, is_in_process, result: None };
         let mut program = Program {
@@ -127,7 +142,10 @@ impl Program {
         self.nesting_max = self.nesting_max.max(nesting);
         match action {
             Action::Call(call) => self.ops.push(Op::Call(call.clone())),
-            Action::Tool(tool) => self.ops.push(Op::Tool(tool.clone())),
+            Action::Tool(tool) => {
+                self.ops.extend(tool.quota.map(|quota| Op::AwaitQuota { quota, tool: tool.tool }));
+                self.ops.push(Op::Tool(tool.clone()));
+            }
             Action::Sequence(inner) => inner.iter().for_each(|action| self.add(action, nesting)),
             Action::Loop(count, inner) => {
                 let head = self.reserve();
@@ -140,6 +158,11 @@ impl Program {
                 self.ops.push(Op::Acquire(*resource));
                 self.add(inner, nesting + 1);
                 self.ops.push(Op::Release);
+            }
+            Action::Timed(timeout, inner) => {
+                self.ops.push(Op::StartTimer(*timeout));
+                self.add(inner, nesting + 1);
+                self.ops.push(Op::StopTimer);
             }
             Action::Parallel(fork, inner) => {
                 let skip = self.reserve();

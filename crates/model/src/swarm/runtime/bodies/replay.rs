@@ -72,7 +72,7 @@ impl BodyRunner {
                 frame.next_op = self.program.position_of_recorded(target);
                 return None;
             }
-            ReplayOp::End => return Some(self.end(run.engine, index)),
+            ReplayOp::End => return Some(self.end(run, index)),
         }
         Some(Yield::Waiting)
     }

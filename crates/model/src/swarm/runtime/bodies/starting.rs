@@ -7,12 +7,13 @@ use ceiling_core::stations::JobId;
 
 use super::frames::{Activation, FrameStart, State};
 use super::interpreter::{self, draw, request, send, tokens};
+use super::watches::Member;
 use super::{BodyRunner, Services};
 use crate::swarm::runtime::calls::CallRequest;
 use crate::swarm::runtime::engine::Engine;
 use crate::swarm::runtime::execution::work_time::WorkTime;
 use crate::swarm::state::conversations::ConversationId;
-use crate::swarm::{Fate, Message, Ports, StationId, TaskId};
+use crate::swarm::{Fate, Message, Ports, TaskId};
 
 /// How a body starts.
 #[derive(Clone, Copy, Debug)]
@@ -79,6 +80,7 @@ impl BodyRunner {
             key,
             body,
             depth: parentage.map_or(0, |parentage| parentage.depth),
+            is_below_quorum: false,
         };
         let Opening::Reads { tokens, reuse } = opening else {
             let index = self.table.open(engine, start, self.program.ops.len() as u32 - 1, task);
@@ -87,6 +89,9 @@ impl BodyRunner {
         };
         engine.conversations.append(start.conversation, tokens);
         let index = self.table.open(engine, start, first_op, task);
+        if let Some(group) = parentage.and_then(|parentage| parentage.group) {
+            self.watch_member(group, Member::BodyOfSubagent(index));
+        }
         match reuse {
             Some(reuse) => self.start_reuse(run, index, reuse),
             None => engine.pending.frames.push_back(index),
@@ -96,6 +101,7 @@ impl BodyRunner {
 
     /// Tries an outcome in a call with the model and the input of the body's first. If the outcome works, the frame then ends.
     fn start_reuse<P: Ports>(&mut self, run: &mut Services<'_, P>, index: u32, reuse: Reuse) {
+        let station = self.cpu_station();
         let frame = self.table.get(index);
         let body = usize::from(frame.start.body);
         frame.state = State::Reusing;
@@ -103,8 +109,6 @@ impl BodyRunner {
             frame.next_op = self.program.ops.len() as u32 - 1;
         }
         let Some((route, output_tokens)) = self.first_routes[body].zip(reuse.output_tokens) else {
-            // The last tool is the agent's own computation.
-            let station = StationId(self.first_tool.0 + self.config.tools.len() as u32 - 1);
             let time =
                 WorkTime { reuse: reuse.time, solve: SimDuration::ZERO }.begin(run.engine, frame.account);
             return interpreter::work(run.engine, frame, index, station, time);

@@ -230,6 +230,11 @@ impl CallClient {
             }
             Failure::Failed => {
                 engine.recorder.on_call_failed(now, &engine.tasks.get(task).work, now - began_at);
+                engine
+                    .frame_setbacks
+                    .get_mut()
+                    .into_iter()
+                    .for_each(|all| all.add_failed_attempt(task, now - began_at));
                 engine.recorder.on_service_wasted(now, now.since(served_at));
                 self.balancer.on_outcome(now, model, began_at, Outcome::Failed);
                 if engine.settings.window.contains(now) {

@@ -40,6 +40,8 @@ pub struct ModelTotals {
     pub unanswered_count: u64,
     /// The unanswered attempts that were admitted, and then failed or timed out.
     pub failed_count: u64,
+    /// The unanswered attempts that were admitted, and that a timeout or a quorum of their body then canceled.
+    pub canceled_count: u64,
     /// The rejected attempts that a quota could never admit.
     pub oversized_count: u64,
     /// The billed tokens.

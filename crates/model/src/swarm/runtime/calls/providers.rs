@@ -98,6 +98,10 @@ impl Providers {
         &mut self.servers[(station.0 - self.first_station.0) as usize]
     }
 
+    pub(super) fn quotas(&mut self) -> &mut Quotas {
+        &mut self.quotas
+    }
+
     /// Sets the tokens of an attempt, which depend on its model's cache and limit on the output.
     #[inline]
     pub(super) fn measure<P: Ports>(&self, engine: &Engine<P>, request: &CallRequest, attempt: &mut Attempt) {
@@ -253,6 +257,13 @@ impl Providers {
         let totals = &mut self.ledgers[usize::from(model)].window;
         totals.unanswered_count += 1;
         totals.failed_count += 1;
+    }
+
+    /// Counts an attempt in the window that a timeout or a quorum of its body has canceled.
+    pub(super) fn count_canceled(&mut self, model: u16) {
+        let totals = &mut self.ledgers[usize::from(model)].window;
+        totals.unanswered_count += 1;
+        totals.canceled_count += 1;
     }
 
     /// Records the load that a call has offered to its model in vain, because it is abandoned or goes to the route

@@ -6,7 +6,7 @@
 //!   providers count later or estimate.
 //! - Quotas start unused, so judge a daily quota by its utilization, which compares rates. For a quota that is never
 //!   restored, it is the fraction used.
-//! - Quotas have no queue. At saturation, small calls overtake large ones, and callers without jitter retry in
+//! - Only tool calls queue for a quota, and model calls retry. At saturation, small calls overtake large ones, and callers without jitter retry in
 //!   lockstep. Work can starve, and the metrics per task describe only the rest.
 //! - A `supervisor`'s calls are billed, but count against no quota.
 
@@ -127,6 +127,22 @@ impl Quotas {
             state.allowance.take(reserved);
             state.used.admitted += if state.is_measured(window, now) { settled } else { 0 };
         }
+    }
+
+    /// Charges a tool call to the quota with this index, if the wait that this returns is zero.
+    pub(super) fn take_request(&mut self, now: SimTime, window: Window, index: u16) -> Option<SimDuration> {
+        let state = &mut self.0[usize::from(index)];
+        let wait = state.allowance.wait(now, 1)?;
+        if wait.is_zero() {
+            state.allowance.take(1);
+            state.used.admitted += u128::from(state.is_measured(window, now));
+        }
+        Some(wait)
+    }
+
+    /// Records the load of a tool call that leaves unadmitted.
+    pub(super) fn divert_request(&mut self, index: u16) {
+        self.0[usize::from(index)].used.diverted += 1;
     }
 
     /// Replaces what an attempt that has taken `span` was charged as `admitted` with its `actual` use, in the budgets and in the

@@ -11,7 +11,7 @@
 //! operating system also runs a process that wakes up at once. In a single queue, messages would bunch up behind long
 //! jobs, and the agents would move in convoys.
 //!
-//! A crash returns the unused part of an agent's reservations to its host. The jobs that already wait keep their start
+//! A crash or a timeout returns the unused part of an agent's reservations to its host. The jobs that already wait keep their start
 //! times, and later jobs gain the time. So the host completes the right amount of work, in a slightly different order.
 //!
 //! A job is short below 1 ms. An urgent job overtakes at most 1 s of other work.
@@ -147,12 +147,16 @@ impl Hosts {
     pub(in crate::swarm) fn cancel(&mut self, agent: AgentId, now: SimTime, window: Window) {
         let all = self.reservations.get_mut(agent.index()).map(std::mem::take).unwrap_or_default();
         for Reservation { span, is_counted } in all.into_iter().rev().filter(|one| one.span.end > now) {
-            let (host, unused) =
-                (&mut self.used[(agent.0 % self.count) as usize], span.start.max(now)..span.end);
-            host.all.shorten(&unused);
-            host.busy_ns -= u128::from(window.overlap_ns(unused.start, unused.end));
+            let unused = span.start.max(now)..span.end;
             self.unspent_ns += if is_counted { (unused.end - unused.start).as_ns().into() } else { 0 };
+            self.give_back(agent, &unused, window);
         }
+    }
+
+    fn give_back(&mut self, agent: AgentId, unused: &Range<SimTime>, window: Window) {
+        let host = &mut self.used[(agent.0 % self.count) as usize];
+        host.all.shorten(unused);
+        host.busy_ns -= u128::from(window.overlap_ns(unused.start, unused.end));
     }
 
     /// Reserves a core for the agent or server with this `number`. Returns when its work starts.
@@ -215,6 +219,20 @@ impl<P: Ports> Engine<P> {
         } else {
             self.now()
         }
+    }
+
+    /// Stops a computation of `agent` that was to take `span`. Returns the CPU time that this saves, unless a crash has saved it.
+    pub(in crate::swarm) fn stop_computation(&mut self, agent: AgentId, span: Range<SimTime>) -> SimDuration {
+        let unused = span.start.max(self.now())..span.end;
+        let Some(hosts) = self.hosts.get_mut() else { return unused.end - unused.start };
+        let own = hosts.reservations.get_mut(agent.index());
+        let was_remembered =
+            own.is_some_and(|own| own.extract_if(.., |one| one.span == span).next().is_some());
+        if span.end - span.start < SHORT || (self.outages.is_some() && !was_remembered) {
+            return SimDuration::ZERO;
+        }
+        hosts.give_back(agent, &unused, self.settings.window);
+        unused.end - unused.start
     }
 
     #[inline(never)]

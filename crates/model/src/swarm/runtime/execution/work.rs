@@ -8,6 +8,7 @@ use super::{Executor, Link};
 use crate::swarm::runtime::bodies::{Opening, Reuse, Services, Yield, frame_of_tag, frame_tag};
 use crate::swarm::runtime::calls::{CallRequest, Caller, Ended, Prompt};
 use crate::swarm::runtime::engine::Engine;
+use crate::swarm::state::job::Stage;
 use crate::swarm::task::Tokens;
 use crate::swarm::work_event::WorkEvent;
 use crate::swarm::{Event, Message, Ports, Tag, TaskId, Workload};
@@ -177,6 +178,22 @@ impl<P: Ports> Executor<P> {
         }
     }
 
+    /// Handles the timeout of an action, or the end of a wait for a tool's quota.
+    pub(in crate::swarm) fn on_due_in_body(&mut self, engine: &mut Engine<P>, job: JobId) {
+        let is_timeout = engine.stage(job) == Stage::Deadline;
+        let mut run = Services { engine, calls: &mut self.calls, resources: &mut self.resources };
+        match is_timeout {
+            true => self.bodies.present().on_timed_out(&mut run, job),
+            false => self.bodies.present().on_quota_refilled(&mut run, job),
+        }
+    }
+
+    /// Ends a subagent whose reply has reached its parent.
+    pub(in crate::swarm) fn end_subagent(&mut self, engine: &mut Engine<P>, task: TaskId) {
+        let mut run = Services { engine, calls: &mut self.calls, resources: &mut self.resources };
+        self.bodies.present().end_subagent(&mut run, task);
+    }
+
     /// Whether an execution is in its body.
     pub(in crate::swarm) fn runs_body(&self, engine: &Engine<P>, execution: JobId) -> bool {
         self.delegated(engine, execution).and_then(frame_of_tag).is_some()
@@ -222,7 +239,7 @@ impl<P: Ports> Executor<P> {
 
     pub(super) fn cancel_delegated(&mut self, engine: &mut Engine<P>, work: Tag) {
         match frame_of_tag(work) {
-            Some(frame) => self.bodies.present().cancel(engine, frame),
+            Some(frame) => self.bodies.present().detach(engine, frame),
             None => self.calls.present().cancel(engine, work),
         }
     }
