@@ -13,6 +13,8 @@ pub enum LoopKind {
     CountedRejections,
     /// A task that fails at a limit wastes its earlier work.
     AbandonedTasks,
+    /// The slower the work is, the more of it a quorum starts and cancels.
+    Hedges,
     /// Leases expire, so that jobs run again.
     Leases,
     /// Several agents claim the same job.

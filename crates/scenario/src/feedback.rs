@@ -129,6 +129,13 @@ impl Loaded {
                 resource.max_wait.map(|wait| FeedbackLoop::of_timer(LoopKind::AbandonedTasks, &key, wait)),
             );
         }
+        for (path, action) in self.file.actions() {
+            let of_timeout =
+                |time| FeedbackLoop::of_timer(LoopKind::AbandonedTasks, &format!("{path}.timeout"), time);
+            let of_quorum =
+                |count| FeedbackLoop::new(LoopKind::Hedges, format!("{path}.max_parallel={count}"));
+            loops.extend(action.timeout.map(of_timeout).into_iter().chain(action.quorum.map(of_quorum)));
+        }
         // Closed-loop clients start every run together and without outcomes, so the ceiling already covers that state.
         let is_open = !matches!(scenario.workload.arrivals, ArrivalPlan::Closed { .. });
         let own = &scenario.topologies[topology];

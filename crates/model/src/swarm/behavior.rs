@@ -215,8 +215,15 @@ impl Behavior {
     /// Whether work can be abandoned after its last conflict, at a full inbox, after a long wait for a lock or a pool, or
     /// at the timeout of an action.
     pub fn can_abandon(&self) -> bool {
-        let has_timeouts = self.bodies.as_ref().is_some_and(|bodies| !bodies.timeouts.is_empty());
-        self.abandons_writes() || self.cancels_senders() || !self.unit_waits_max.is_empty() || has_timeouts
+        self.abandons_writes()
+            || self.cancels_senders()
+            || !self.unit_waits_max.is_empty()
+            || self.has_timeouts()
+    }
+
+    /// Whether any action has a timeout.
+    pub fn has_timeouts(&self) -> bool {
+        self.bodies.as_ref().is_some_and(|bodies| !bodies.timeouts.is_empty())
     }
 
     /// Whether a timeout or a quorum can cancel work.

@@ -118,7 +118,7 @@ pub struct ActionFile {
     /// outlast the request. If it fails while the agent runs, the agent fails too. Default: false.
     pub background: Option<bool>,
     /// For `parallel` and `spawn`: the action ends when this many branches or subagents have succeeded, and cancels the
-    /// others. It fails when too few are left. A hedge is a quorum of 1, with a branch that waits first. Default: all.
+    /// others. It fails when too few are left. A branch that its `probability` skips does not count. A hedge is a quorum of 1, with a branch that waits first. Default: all.
     pub quorum: Option<NonZeroU32>,
     /// For `tool`: the name of a `[[quota]]` of requests. Each call takes one, and waits for it in the order of arrival.
     /// Default: none.
@@ -177,24 +177,27 @@ impl super::ScenarioFile {
 
     /// Each action that starts subagents, with its path in the syntax of `--set`.
     pub fn spawns(&self) -> Vec<(String, &ActionFile)> {
-        let mut spawns = Vec::new();
+        self.actions().into_iter().filter(|(_, action)| action.spawn.is_some()).collect()
+    }
+
+    /// Each action with its path, after the actions inside it.
+    pub(crate) fn actions(&self) -> Vec<(String, &ActionFile)> {
+        let mut all = Vec::new();
         for (index, body) in self.body.iter().enumerate() {
-            find_spawns(&format!("body[{index}].do"), &body.actions, &mut spawns);
+            add_actions(&format!("body[{index}].do"), &body.actions, &mut all);
         }
-        spawns
+        all
     }
 }
 
-fn find_spawns<'a>(path: &str, actions: &'a [ActionFile], spawns: &mut Vec<(String, &'a ActionFile)>) {
+fn add_actions<'a>(path: &str, actions: &'a [ActionFile], all: &mut Vec<(String, &'a ActionFile)>) {
     for (index, action) in actions.iter().enumerate() {
         let path = format!("{path}[{index}]");
         let ActionFile { repeated, one_of, parallel, sequence, .. } = action;
         for (key, inner) in [("loop", repeated), ("one_of", one_of), ("parallel", parallel), ("do", sequence)]
         {
-            find_spawns(&format!("{path}.{key}"), inner.as_deref().unwrap_or_default(), spawns);
+            add_actions(&format!("{path}.{key}"), inner.as_deref().unwrap_or_default(), all);
         }
-        if action.spawn.is_some() {
-            spawns.push((path, action));
-        }
+        all.push((path, action));
     }
 }

@@ -197,6 +197,12 @@ impl Bodies {
             || self.replay().is_some_and(|replay| replay.has(|op| matches!(op, ReplayOp::Acquire { .. })))
     }
 
+    /// Whether any body calls a model, or any step has no body.
+    pub fn may_call_models(&self) -> bool {
+        self.actions().any(|action| matches!(action, Action::Call(_) | Action::Replay(_)))
+            || self.of_steps.iter().flatten().any(Option::is_none)
+    }
+
     /// Whether a timeout or a quorum can cancel work.
     pub fn can_cancel(&self) -> bool {
         !self.timeouts.is_empty() || self.actions().filter_map(Action::fork).any(|fork| fork.quorum.is_some())
@@ -228,6 +234,12 @@ impl Action {
     /// The fork of a `parallel` or a `spawn`.
     pub fn fork(&self) -> Option<&Fork> {
         if let Action::Parallel(fork, _) | Action::Spawn(fork, _) = self { Some(fork) } else { None }
+    }
+
+    /// Whether the action has a `probability`. Only that gives a choice an empty option, which is its last.
+    pub(crate) fn is_optional(&self) -> bool {
+        let Action::Choice(options) = self else { return false };
+        matches!(options.last(), Some((_, Action::Sequence(inner))) if inner.is_empty())
     }
 
     /// The action and all actions inside it, in the order in which they are written.

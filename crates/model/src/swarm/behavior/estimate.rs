@@ -125,11 +125,14 @@ impl Estimator<'_> {
     /// One copy of each parallel action. They last as long as the slowest that the fork waits for.
     fn branches(&mut self, fork: &Fork, actions: &[Action], body: &Body, depth: u8) -> Estimate {
         let all: Vec<Estimate> = actions.iter().map(|action| self.action(action, body, depth)).collect();
-        let mut durations_s: Vec<f64> = all.iter().map(|one| one.duration_s).collect();
-        durations_s.sort_by(f64::total_cmp);
+        // A branch that may be skipped does not help a quorum.
+        let is_spare = actions.iter().map(|action| fork.quorum.is_some() && action.is_optional());
+        let mut branches: Vec<(bool, f64)> = is_spare.zip(all.iter().map(|one| one.duration_s)).collect();
+        branches.sort_by(|one, other| one.0.cmp(&other.0).then(one.1.total_cmp(&other.1)));
         let awaited_count =
             fork.quorum.map_or(f64::INFINITY, |count| (f64::from(count) / fork.count.mean()).ceil());
-        let duration_s = durations_s[(awaited_count as usize).clamp(1, all.len()) - 1];
+        let awaited = branches.iter().take((awaited_count as usize).max(1));
+        let duration_s = awaited.map(|(_, duration_s)| *duration_s).fold(0.0, f64::max);
         Estimate { duration_s, ..all.into_iter().fold(Estimate::default(), Estimate::plus) }
     }
 

@@ -2,7 +2,9 @@
 //!
 //! A *supply* is a resource, a set of interchangeable agents, or one agent. Work can continue if everything that it waits for can,
 //! and a supply can serve if it has a free unit or a holder that can continue. What is left when no more can be marked
-//! is deadlocked. Work with a timeout continues, and a quorum needs only some members; both then cancel the rest. A deadlock never resolves, so one check at the end finds any that has occurred.
+//! is deadlocked. A deadlock never resolves, so one check at the end finds any that has occurred.
+//!
+//! A wait with a timeout is no deadlock, and a quorum needs only some of its members. Both cancel the others.
 //!
 //! The check misses two deadlocks. One is due to a work queue's `scaling` or `batch`, so `find` can report a size that
 //! hangs, and says so. In the other, a workflow holds a resource and waits for an agent, while subagents hold all
@@ -39,6 +41,7 @@ pub(in crate::swarm) enum Waiter {
     Workflow(WorkflowId),
     Execution(JobId),
     Frame(u32),
+    Group(u32),
 }
 
 /// The supplies that each waiter holds and requests.

@@ -15,6 +15,7 @@ impl ActionBuilder<'_, '_> {
         let (time, at) = (file.timeout?, format!("{path}.timeout"));
         if time.is_zero() {
             self.context.reject(&at, "`timeout` must be above zero", "use a duration such as \"60 s\"");
+            return None;
         }
         if self.timeouts.len() == TIMEOUTS_MAX {
             self.context.reject(
@@ -45,7 +46,7 @@ impl ActionBuilder<'_, '_> {
         if quorum > count_max {
             let message =
                 format!("a quorum of {quorum} is never reached: the action starts at most {count_max}");
-            self.context.reject(format!("{path}.quorum"), message, "lower `quorum`, or raise `count`");
+            self.context.reject(format!("{path}.quorum"), message, "lower `quorum`, or start more");
         }
         fork.quorum = (quorum < count_max).then_some(quorum);
     }

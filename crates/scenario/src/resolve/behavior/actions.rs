@@ -126,7 +126,10 @@ impl ActionBuilder<'_, '_> {
         ];
         for (option, _, types) in options.iter().filter(|(_, is_set, types)| *is_set && !types.contains(&key))
         {
-            let help = format!("remove it; it applies to {}", listed(types, "and"));
+            let help = match (*option, key) {
+                ("quota", "call") => "name the quota in the `quotas` of the `[[model]]`".to_owned(),
+                _ => format!("remove it; it applies to {}", listed(types, "and")),
+            };
             self.context.reject(
                 format!("{path}.{option}"),
                 format!("`{option}` does not apply to `{key}`"),

@@ -46,9 +46,12 @@ pub(super) fn shared(context: &mut Context<'_>, index: usize, file: &QuotaFile) 
     let path = format!("quota[{index}]");
     let is_of_model = context.file.model.iter().any(|model| model.quotas.contains(&file.name));
     if !is_of_model && !context.file.has_tool_with_quota(&file.name) {
+        let of_tool =
+            (file.counts == Counted::Requests).then(|| format!(" or `quota = {:?}` in a tool", file.name));
         let help = format!(
-            "set `quotas = [{0:?}]` in a `[[model]]` or `quota = {0:?}` in a tool, or remove the quota",
-            file.name
+            "set `quotas = [{:?}]` in a `[[model]]`{}, or remove the quota",
+            file.name,
+            of_tool.unwrap_or_default()
         );
         context.reject(
             format!("{path}.name"),
@@ -79,7 +82,17 @@ pub(super) fn shared(context: &mut Context<'_>, index: usize, file: &QuotaFile) 
         period: file.per.map(|period| period.clamp(SimDuration::from_ns(1), PERIOD_MAX)),
         resets: file.resets,
     };
-    quota(context, written)
+    quota(context, with_whole_limit(written))
+}
+
+/// Requests and tokens are whole numbers, so a fractional limit gets the period in which a whole number has the same rate.
+fn with_whole_limit(quota: Written) -> Written {
+    let limit = quota.limit.round().max(1.0);
+    let period = quota.period.map(|period| period.scaled(limit / quota.limit).max(SimDuration::from_ns(1)));
+    let is_adjusted = quota.counts != Counted::Cost
+        && limit != quota.limit
+        && period.is_some_and(|time| time <= PERIOD_MAX);
+    if is_adjusted { Written { limit, period, ..quota } } else { quota }
 }
 
 /// Validates the quotas that the model at `path` sets itself.

@@ -13,10 +13,11 @@ use super::frames::{Frame, Running, State};
 use super::program::Members;
 use super::watches::{Member, Victim};
 use super::{BodyRunner, Services};
+use crate::swarm::runtime::accounting::trace_log::log_event;
 use crate::swarm::runtime::engine::Engine;
 use crate::swarm::setback::Setback;
 use crate::swarm::state::job::{Job, Stage};
-use crate::swarm::{Fate, Part, Ports, Recorder};
+use crate::swarm::{Event, Fate, Part, Ports, Recorder};
 
 /// What is canceled.
 #[derive(Clone, Copy, Debug)]
@@ -123,12 +124,12 @@ impl BodyRunner {
             Member::Frame(index) | Member::BodyOfSubagent(index) => index,
         };
         let Frame { state, is_canceled, start, .. } = *self.table.get(index);
-        let is_own = match start.group {
+        let execution = match start.group {
             _ if state == State::Ended || is_canceled => return false,
             Some(own) => return own == group,
             None => self.table.activation(index).execution,
         };
-        is_own.is_some_and(|(_, task)| is_of_group(engine.tasks.get(task).workflow))
+        execution.is_some_and(|(_, task)| is_of_group(engine.tasks.get(task).workflow))
     }
 
     /// Reports the time of a frame as wasted, without the `earlier` part. Members report the time of a group themselves.
@@ -190,7 +191,7 @@ impl BodyRunner {
 
     /// Stops a tool call or a computation.
     fn stop_work<P: Ports>(&mut self, engine: &mut Engine<P>, index: u32, job: JobId) {
-        let Frame { account, asked_at, state, .. } = *self.table.get(index);
+        let Frame { asked_at, state, .. } = *self.table.get(index);
         let Job { message, visit, .. } = *engine.stations.jobs.get(job);
         if message.to == self.cpu_station() && state != State::Reusing {
             let span = asked_at..visit.began_at + visit.demand;
@@ -198,8 +199,10 @@ impl BodyRunner {
             self.totals.cpu_ns -=
                 if engine.settings.window.contains(visit.began_at) { saved.as_ns().into() } else { 0 };
         }
-        engine.charge(account, Part::Decide);
-        engine.withdraw(message.to, job);
+        if engine.latency.is_traced() {
+            log_event(engine, &Event::Served { station: message.to, job });
+        }
+        engine.depart(message.to, job);
         engine.free_core(message.to);
         engine.stations.jobs.bury(job);
     }

@@ -1,7 +1,7 @@
 //! The bodies that are in progress at the end of a run: their latency so far, and what they wait for.
 
 use super::BodyRunner;
-use super::frames::{Scope, State};
+use super::frames::{Group, Scope, State};
 use crate::swarm::runtime::deadlock::{WaitGraph, Waiter};
 use crate::swarm::runtime::engine::Engine;
 
@@ -49,30 +49,33 @@ impl BodyRunner {
             match frame.start.group {
                 _ if frame.state == State::Ended => (),
                 Some(_) if frame.is_canceled => (),
-                Some(group) => self.describe_member(graph, waiter, group),
+                Some(group) => graph.blocks(waiter, Some(Waiter::Group(group))),
                 None => graph.blocks(waiter, execution.map(|(job, _)| Waiter::Execution(job))),
             }
         }
         for workflow in engine.workflows.ids() {
             if let Some(group) = engine.workflows.parentage(workflow).and_then(|parentage| parentage.group) {
-                self.describe_member(graph, Waiter::Workflow(workflow), group);
+                graph.blocks(Waiter::Workflow(workflow), Some(Waiter::Group(group)));
             }
         }
-        for (index, group) in self.groups.entries() {
-            let quorum = self.program.fork_at(group.op).0.quorum.zip(self.watches.as_ref());
-            if let Some(((quorum, watches), frame)) = quorum.zip(self.awaiting(index)) {
-                let (done_count, _) = watches.progress(index);
-                // A member that ends lets another start, so one is enough while some have not started.
-                let needed_count = if group.started_count < group.count { 1 } else { quorum - done_count };
-                graph.does_without(Waiter::Frame(frame), group.running_count.saturating_sub(needed_count));
-            }
-        }
+        self.groups.entries().for_each(|(index, group)| self.describe_group(graph, index, group));
     }
 
-    fn describe_member(&self, graph: &mut WaitGraph, member: Waiter, group: u32) {
-        graph.blocks(member, self.awaiting(group).map(Waiter::Frame));
-        if self.watches.as_ref().is_some_and(|watches| watches.progress(group).1) {
-            graph.times_out(member);
+    /// Adds a group, whose members are in the graph.
+    fn describe_group(&self, graph: &mut WaitGraph, index: u32, group: &Group) {
+        let waiter = Waiter::Group(index);
+        graph.blocks(waiter, self.awaiting(index).map(Waiter::Frame));
+        let Some((done_count, has_timeout)) = self.watches.as_ref().map(|watches| watches.progress(index))
+        else {
+            return;
+        };
+        if has_timeout {
+            graph.times_out(waiter);
+        }
+        if let Some(quorum) = self.program.fork_at(group.op).0.quorum {
+            // A member that ends lets another start, so one is enough while some have not started.
+            let needed_count = if group.started_count < group.count { 1 } else { quorum - done_count };
+            graph.does_without(waiter, group.running_count.saturating_sub(needed_count));
         }
     }
 

@@ -194,9 +194,13 @@ impl BodyRunner {
             let conversation = self.table.get(frame).start.conversation;
             run.engine.conversations.append(conversation, tokens(result, key, draw::OUTPUT));
         }
-        let ruling = self.rule(run.engine, index, failure);
-        match ruling {
+        let ruling = match self.rule(run.engine, index, failure) {
             Ruling::GoesOn if self.start_members(run.engine, index, account) => return,
+            // The members that a quorum has counted on may have been refused or skipped.
+            Ruling::GoesOn => self.missed_quorum(index).map_or(Ruling::GoesOn, Ruling::Fails),
+            ruling => ruling,
+        };
+        match ruling {
             Ruling::GoesOn => self.remove_group(run.engine, index),
             Ruling::HasQuorum => self.cancel(run, Canceled::Group(index), Reason::Quorum),
             Ruling::Fails(_) => self.cancel(run, Canceled::Group(index), Reason::Failure),

@@ -100,6 +100,8 @@ pub(super) enum Scope {
 pub(super) struct Activation {
     /// The job and the task of the execution, until it ends or is canceled.
     pub(super) execution: Option<(JobId, TaskId)>,
+    /// The frame with which it has started.
+    pub(super) first_frame: u32,
     pub(super) agent: AgentId,
     pub(super) began_at: SimTime,
     /// Unless this is `Open`, the frames start no further action.
@@ -170,6 +172,12 @@ impl Frames {
     #[inline]
     pub(super) fn activation(&mut self, frame: u32) -> &mut Activation {
         &mut self.activations[self.frames[frame as usize].start.activation as usize]
+    }
+
+    /// The first frame of the activation of `frame`, unless its execution has ended.
+    pub(super) fn first_frame(&mut self, frame: u32) -> Option<u32> {
+        let activation = self.activation(frame);
+        activation.execution.map(|_| activation.first_frame)
     }
 
     /// The top activation of the tree that a frame belongs to.

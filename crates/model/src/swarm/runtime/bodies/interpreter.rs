@@ -85,6 +85,10 @@ impl BodyRunner {
             Op::AwaitQuota { quota, tool } => {
                 return self.await_quota(run, index, *quota, *tool).then_some(Yield::Waiting);
             }
+            Op::Skip => {
+                self.skip_branch(index);
+                return None;
+            }
             Op::Post(_) => return Some(Yield::Posted),
             Op::Replay => {
                 self.choose_request(run.engine, index);

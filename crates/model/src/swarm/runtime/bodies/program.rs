@@ -50,6 +50,8 @@ pub(super) enum Op {
         tool: u16,
     },
     Fork(Fork, Members),
+    /// Tells the quorum of the frame that its `probability` has skipped it.
+    Skip,
     Post(Post),
     Join,
     /// Jumps to a recorded request.
@@ -138,6 +140,21 @@ impl Program {
         entry
     }
 
+    /// Like [`Program::add_frame`]. A branch that is skipped does not count toward a quorum.
+    fn add_branch(&mut self, action: &Action, fork: &Fork) -> u32 {
+        let entry = self.add_frame(action);
+        if action.is_optional() && fork.quorum.is_some() {
+            let skip = self.next();
+            self.ops.extend([Op::Skip, Op::End]);
+            if let Op::Choose(targets) = &mut self.ops[entry as usize]
+                && let Some((_, target)) = targets.last_mut()
+            {
+                *target = skip;
+            }
+        }
+        entry
+    }
+
     fn add(&mut self, action: &Action, nesting: usize) {
         self.nesting_max = self.nesting_max.max(nesting);
         match action {
@@ -166,7 +183,7 @@ impl Program {
             }
             Action::Parallel(fork, inner) => {
                 let skip = self.reserve();
-                let entries = inner.iter().map(|action| self.add_frame(action)).collect();
+                let entries = inner.iter().map(|action| self.add_branch(action, fork)).collect();
                 self.ops[skip] = Op::Jump(self.next());
                 self.ops.push(Op::Fork(fork.clone(), Members::Branches(entries)));
             }

@@ -45,8 +45,8 @@ impl BodyRunner {
             None if self.watches.is_some() => {
                 let quorum = self.program.fork_at(self.groups[index as usize].op).0.quorum;
                 let watch = self.watches().of_group(index);
-                watch.done_count += 1;
-                if Some(watch.done_count) == quorum { Ruling::HasQuorum } else { Ruling::GoesOn }
+                watch.ended_count += 1;
+                if Some(watch.done_count()) == quorum { Ruling::HasQuorum } else { Ruling::GoesOn }
             }
             None => Ruling::GoesOn,
         }
@@ -55,30 +55,54 @@ impl BodyRunner {
     #[inline(never)]
     fn rule_on_failure<P: Ports>(&mut self, engine: &mut Engine<P>, index: u32, failure: Failure) -> Ruling {
         let group = self.groups[index as usize];
-        if let Some(quorum) = self.program.fork_at(group.op).0.quorum {
-            let left_count = group.running_count + group.count - group.started_count;
-            let can_be_reached =
-                self.watches().of_group(index).done_count + left_count >= quorum.min(group.count);
-            return if can_be_reached { Ruling::GoesOn } else { Ruling::Fails(failure) };
+        if self.program.fork_at(group.op).0.quorum.is_some() {
+            self.watches().of_group(index).failure = Some(failure);
+            return self.missed_quorum(index).map_or(Ruling::GoesOn, Ruling::Fails);
         }
-        let parent = self.table.get(group.frame);
-        if parent.start.is_below_quorum || matches!(failure.cause, Some(Setback::Timeout(_))) {
+        if self.table.get(group.frame).start.is_below_quorum
+            || matches!(failure.cause, Some(Setback::Timeout(_)))
+        {
             return Ruling::Fails(failure);
         }
         // The other members finish their current actions.
         if let Some((setbacks, cause)) = engine.frame_setbacks.get_mut().zip(failure.cause) {
-            setbacks.blame(parent.account, cause);
+            self.table
+                .first_frame(group.frame)
+                .inspect(|first| _ = setbacks.blame(self.table.get(*first).account, cause));
         }
-        self.stop_activation(group.frame, failure.fate);
+        let activation = self.table.activation(group.frame);
+        if activation.execution.is_some() && activation.fate == Fate::Open {
+            activation.fate = failure.fate;
+        }
         Ruling::GoesOn
+    }
+
+    /// The latest failure in a group, if too few members are left for its quorum.
+    pub(super) fn missed_quorum(&mut self, index: u32) -> Option<Failure> {
+        let group = self.groups[index as usize];
+        let quorum = self.program.fork_at(group.op).0.quorum?;
+        let watch = self.watches().of_group(index);
+        let left_count = group.running_count + group.count - group.started_count;
+        watch
+            .failure
+            .filter(|_| watch.done_count() + left_count < quorum.min(group.count - watch.skipped_count))
+    }
+
+    /// Records that its `probability` skips a branch of a quorum, which ends next.
+    pub(super) fn skip_branch(&mut self, frame: u32) {
+        let group = self.table.get(frame).start.group.expect("a branch is a member of a group");
+        self.watches().of_group(group).skipped_count += 1;
     }
 
     /// Lets a frame fail at once, and cancels all that it has started.
     pub(super) fn fail<P: Ports>(&mut self, run: &mut Services<'_, P>, index: u32, failure: Failure) {
         let frame = self.table.get(index);
         if frame.state == State::Ended {
-            if !frame.start.is_below_quorum {
-                self.stop_activation(index, failure.fate);
+            // Its background work has failed, which counts for the agent unless a quorum has taken the branch's result.
+            if !frame.start.is_below_quorum
+                && let Some(first) = self.table.first_frame(index)
+            {
+                self.fail(run, first, failure);
             }
             return;
         }
@@ -87,13 +111,5 @@ impl BodyRunner {
         }
         run.engine.abort(frame.account, failure.fate);
         self.cancel(run, Canceled::Frame(index), Reason::Failure);
-    }
-
-    /// Lets the activation of `frame` start no further action, unless its execution has ended.
-    fn stop_activation(&mut self, frame: u32, fate: Fate) {
-        let activation = self.table.activation(frame);
-        if activation.execution.is_some() && activation.fate == Fate::Open {
-            activation.fate = fate;
-        }
     }
 }

@@ -60,6 +60,7 @@ impl BodyRunner {
         };
         let activation = Activation {
             execution: Some((execution, task)),
+            first_frame: 0,
             agent,
             began_at: now,
             fate: Fate::Open,
@@ -89,6 +90,7 @@ impl BodyRunner {
         };
         engine.conversations.append(start.conversation, tokens);
         let index = self.table.open(engine, start, first_op, task);
+        self.table.activation(index).first_frame = index;
         if let Some(group) = parentage.and_then(|parentage| parentage.group) {
             self.watch_member(group, Member::BodyOfSubagent(index));
         }

@@ -2,7 +2,7 @@
 //!
 //! A timeout covers all that its action waits for, including the units that it `holds` and a tool's quota.
 
-use ceiling_core::kernel::{SimDuration, SimTime};
+use ceiling_core::kernel::SimDuration;
 use ceiling_core::stations::{JobId, Visit};
 
 use super::canceling::{Canceled, Reason};
@@ -29,29 +29,32 @@ impl BodyRunner {
     ) {
         let spent =
             engine.frame_setbacks.present().spent(self.table.get(index).account, engine.calendar.now());
-        let timer = self.start_timer(engine, frame_tag(index), timeout);
+        let timer = start_timer(
+            engine,
+            frame_tag(index),
+            timeout,
+            self.config.timeouts[usize::from(timeout)].time + GRACE,
+        );
         // The job's demand holds the frame's time before the action, which is not wasted.
-        engine.stations.jobs.get_mut(timer).visit = Visit::arriving(SimTime::ZERO, spent);
+        engine.stations.jobs.get_mut(timer).visit = Visit::arriving(engine.now(), spent);
         self.table.get(index).scopes.push(Scope::Timer(timer));
     }
 
+    /// Gives a group in the background the rest of the timeout of the action that starts it.
     pub(super) fn start_timer_of_group<P: Ports>(
-        &self,
+        &mut self,
         engine: &mut Engine<P>,
         group: u32,
         timeout: u16,
     ) -> JobId {
-        self.start_timer(engine, Tag(group), timeout)
-    }
-
-    fn start_timer<P: Ports>(&self, engine: &mut Engine<P>, owner: Tag, timeout: u16) -> JobId {
-        let timer = engine
-            .stations
-            .jobs
-            .insert(Message::call(TaskId::NONE, StationId::CLIENT, owner), Stage::Deadline);
-        engine.stations.jobs.get_mut(timer).attempt = timeout;
-        engine.retry_after(timer, self.config.timeouts[usize::from(timeout)].time + GRACE);
-        timer
+        let scopes = &self.table.get(self.groups[group as usize].frame).scopes;
+        let began_at = scopes.iter().rev().find_map(|scope| match scope {
+            Scope::Timer(timer) => Some(engine.stations.jobs.get(*timer).visit.arrived_at),
+            _ => None,
+        });
+        let elapsed = began_at.map_or(SimDuration::ZERO, |began_at| engine.now() - began_at);
+        let time = self.config.timeouts[usize::from(timeout)].time + GRACE;
+        start_timer(engine, Tag(group), timeout, time.saturating_sub(elapsed))
     }
 
     /// Cancels the action of a timeout and lets its frame fail, unless the action has ended.
@@ -76,6 +79,14 @@ impl BodyRunner {
             self.table.close_if_unused(run.engine, parent);
         }
     }
+}
+
+fn start_timer<P: Ports>(engine: &mut Engine<P>, owner: Tag, timeout: u16, time: SimDuration) -> JobId {
+    let timer =
+        engine.stations.jobs.insert(Message::call(TaskId::NONE, StationId::CLIENT, owner), Stage::Deadline);
+    engine.stations.jobs.get_mut(timer).attempt = timeout;
+    engine.retry_after(timer, time);
+    timer
 }
 
 /// Stops the timeout that a frame has started last.

@@ -5,6 +5,7 @@
 use ceiling_core::stations::JobId;
 
 use super::BodyRunner;
+use super::quorums::Failure;
 use crate::swarm::Ports;
 use crate::swarm::runtime::engine::Engine;
 use crate::swarm::setback::Setback;
@@ -28,8 +29,12 @@ pub(super) struct Watches {
 pub(super) struct Watch {
     /// All that it has started, in that order.
     pub(super) members: Vec<Member>,
-    /// The number of its members that have succeeded.
-    pub(super) done_count: u32,
+    /// The number of its members that have ended without a failure.
+    pub(super) ended_count: u32,
+    /// The number of those that their `probability` has skipped. They count as if they had not started.
+    pub(super) skipped_count: u32,
+    /// The latest failure of a member that its quorum has done without.
+    pub(super) failure: Option<Failure>,
     /// The timeout of a group in the background.
     pub(super) timer: Option<JobId>,
 }
@@ -52,6 +57,13 @@ pub(super) struct Victim {
     pub(super) parent: Option<u32>,
 }
 
+impl Watch {
+    /// The number of its members that have succeeded.
+    pub(super) fn done_count(&self) -> u32 {
+        self.ended_count - self.skipped_count
+    }
+}
+
 impl Watches {
     pub(super) fn of_group(&mut self, group: u32) -> &mut Watch {
         slot(&mut self.groups, group as usize)
@@ -68,7 +80,7 @@ impl Watches {
     /// The number of members of a running group that have succeeded, and whether it has a timeout.
     pub(super) fn progress(&self, group: u32) -> (u32, bool) {
         let watch = &self.groups[group as usize];
-        (watch.done_count, watch.timer.is_some())
+        (watch.done_count(), watch.timer.is_some())
     }
 }
 
@@ -93,8 +105,7 @@ impl BodyRunner {
         forks.push(index);
         let watch = self.watches().of_group(index);
         watch.members.clear();
-        watch.done_count = 0;
-        watch.timer = timer;
+        *watch = Watch { members: std::mem::take(&mut watch.members), timer, ..Watch::default() };
     }
 
     #[inline]

@@ -202,8 +202,12 @@ impl CallClient {
         };
         let setback = failure.setback(call.attempt.model);
         let spent = engine.now() - call.attempt.began_at;
-        engine.note_delay(task, setback, spent + noticed_after + delay.unwrap_or_default());
-        if delay.is_none() && !self.fall_back(engine, index, key) {
+        let is_last = delay.is_none() && !self.fall_back(engine, index, key);
+        // A quorum may do without the call, which then has delayed nothing.
+        if !(is_last && engine.frame_setbacks.is_some()) {
+            engine.note_delay(task, setback, spent + noticed_after + delay.unwrap_or_default());
+        }
+        if is_last {
             self.providers.divert(engine, &self.calls[index], key, None);
             engine.abandon(task, setback);
         }

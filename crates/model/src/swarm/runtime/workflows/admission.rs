@@ -129,16 +129,8 @@ impl Admission {
             return Verdict::Rejected;
         }
         // All requests of a lane need the same slots, so none waits behind one that another limit holds back.
-        let lane = match self.config.kind_maxima.is_empty() {
-            true => {
-                if self.is_fair {
-                    request.kind
-                } else {
-                    0
-                }
-            }
-            false => 2 * request.kind + u8::from(request.is_in_session),
-        };
+        let has_own_lane = self.is_fair || !self.config.kind_maxima.is_empty();
+        let lane = if has_own_lane { 2 * request.kind + u8::from(request.is_in_session) } else { 0 };
         self.queue.push(request.task, Rank { priority: request.priority, lane });
         self.queued_count += 1;
         self.waits.resize(self.waits.len().max(request.task.index() + 1), None);
