@@ -187,6 +187,7 @@ fn causes(collapse: &Collapse) -> Vec<(&'static str, &'static str)> {
         LoopKind::Retries => ("retries", "calls that time out are retried"),
         LoopKind::Timeouts => ("timeouts", "the model works on calls that time out"),
         LoopKind::CountedRejections => ("counted_rejections", "rejected attempts use up the quota"),
+        LoopKind::Hedges => ("hedges", "slow work starts the hedges of its quorums"),
         LoopKind::AbandonedTasks => {
             ("abandoned_tasks", "tasks that fail at a limit waste their earlier work")
         }

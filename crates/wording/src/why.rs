@@ -4,9 +4,10 @@ pub(crate) mod cause;
 pub(crate) mod quantities;
 pub(crate) mod sum;
 
+use ceiling_core::internal::ResourceId;
 use ceiling_numbers::rough_percent;
 use ceiling_study::answer::{Demand, Discrepancy, Load, Place, Shown, Sum, Why};
-use ceiling_study::judge::{Fix, FixOutcome, Protection};
+use ceiling_study::judge::{Fix, FixOutcome, LatencyChange, Protection};
 use serde::Serialize;
 
 use self::quantities::{counted, noun, precise, rate, rough, time};
@@ -14,6 +15,9 @@ use crate::loads;
 use crate::outlook::throughput;
 use crate::phrases::{self, integer, sentence_case};
 use crate::terms::Terms;
+
+/// A protection states its cost if it multiplies the latency of the flood by more than this.
+const SLOWER_FACTOR_MIN: f64 = 1.25;
 
 /// A [`Demand`] in JSON.
 #[derive(Clone, Debug, Serialize)]
@@ -51,9 +55,12 @@ pub(crate) fn lines(why: &Why, terms: &Terms) -> Vec<String> {
             rate(rate_hz, terms.rate_unit)
         )
     }));
+    let is_of_one_kind =
+        why.sum.demand().is_some_and(|one| matches!(one.resource.id, ResourceId::AdmissionOf(_)));
     let conditions = [
         loads::place(&Place { load: why.load.clone(), combination: why.combination.clone() }, terms),
         why.row_count.map(|count| format!("over the {} measured rows of the log", integer(count.round()))),
+        is_of_one_kind.then(|| "on average over all kinds".to_owned()),
         why.reuse_ratio.map(|ratio| format!("after {} reuse", rough_percent(ratio))),
         why.failed_ratio.map(|ratio| format!("while {} fail", rough_percent(ratio))),
     ];
@@ -119,11 +126,15 @@ pub(crate) fn outcome(fix: &Fix, load: &Load, terms: &Terms) -> String {
 }
 
 /// The sentence on what the runs of a change against a flood have shown.
-pub(crate) fn protection(Protection { kind, before_s, after_s, still_fails, .. }: &Protection) -> String {
-    let rest = if *still_fails { ", but the whole load still fails" } else { "" };
+pub(crate) fn protection(Protection { victim, flood, still_fails, .. }: &Protection) -> String {
+    let times = |one: &LatencyChange| format!("from {} to {}", time(one.before_s), time(one.after_s));
+    let slower = flood.as_ref().filter(|one| one.after_s > SLOWER_FACTOR_MIN * one.before_s);
+    let cost = slower.map(|one| format!(", and that of `{}` rises {}", one.kind, times(one)));
+    let rest = if *still_fails { " The whole load still fails." } else { "" };
     format!(
-        "Simulated: the p95 latency of `{kind}` falls from {} to {}{rest}.",
-        time(*before_s),
-        time(*after_s)
+        "Simulated: the p95 latency of `{}` falls {}{}.{rest}",
+        victim.kind,
+        times(victim),
+        cost.unwrap_or_default()
     )
 }

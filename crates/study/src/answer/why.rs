@@ -72,7 +72,7 @@ impl Why {
             Some(discrepancy) => GapCause::of(focus, &sum, discrepancy),
             None => GapCause::beside(focus, &sum),
         };
-        let cause = flood::behind(focus, cause);
+        let cause = flood::explaining(focus, cause);
         let runs = focus.measured;
         let is_log = matches!(&scenario.workload.arrivals, ArrivalPlan::Trace(log) if !log.is_repeated);
         let in_progress = in_progress(focus, &sum);

@@ -46,9 +46,7 @@ impl Study {
         let original = self.variant(self.base(), 0, &execution());
         let described = description(&original);
         let inputs = self.stated_inputs();
-        let unread = inputs.iter().map(|input| {
-            variations(&original, input).next().is_some_and(|varied| description(&varied) == described)
-        });
+        let unread = inputs.iter().map(|input| is_unread(&original, input, described.as_ref()));
         self.with_unread_sharing_keys(keys(&inputs, unread))
     }
 
@@ -130,7 +128,7 @@ impl Comparisons<'_> {
     fn is_unused(&mut self, input: &Input) -> Result<bool, ExperimentError> {
         let Some(varied) = variations(&self.original, input).next() else { return Ok(false) };
         if input.is_limit() {
-            return Ok(description(&varied) == self.described);
+            return Ok(is_unread(&self.original, input, self.described.as_ref()));
         }
         for (cell, effort) in &self.short {
             if !self.has_same_run(&varied, *cell, effort)? {
@@ -230,6 +228,12 @@ fn short_runs(original: &Variant<'_>, cells: &[CellResult], budget: Budget) -> V
 fn variations<'a>(original: &Variant<'a>, input: &Input) -> impl Iterator<Item = Variant<'a>> {
     let all = FACTORS.into_iter().filter_map(|factor| Some(original.with([input.scaled(factor)?])));
     all.filter(|varied| varied.loaded().is_some())
+}
+
+/// Whether `input` has variations, and all of them leave the scenario as it is `described`. One alone may round to the same.
+fn is_unread(original: &Variant<'_>, input: &Input, described: Option<&String>) -> bool {
+    let mut are_same = variations(original, input).map(|varied| description(&varied).as_ref() == described);
+    are_same.next() == Some(true) && are_same.all(|is_same| is_same)
 }
 
 /// All that reaches the simulation of a variant.

@@ -35,12 +35,21 @@ pub enum FixOutcome {
 pub struct Protection {
     /// The override, in the syntax of `--set`.
     pub setting: String,
-    /// The name of the kind.
-    pub kind: String,
-    /// The 95th percentile of its latency without the change.
-    pub before_s: f64,
-    /// That percentile with the change.
-    pub after_s: f64,
+    /// What it does to the kind that it protects.
+    pub victim: LatencyChange,
+    /// What it does to the kind that floods, if that completes any work.
+    pub flood: Option<LatencyChange>,
     /// Whether the load fails a requirement with the change.
     pub still_fails: bool,
+}
+
+/// The 95th percentile of the latency of a kind of work, without and with a change.
+#[derive(Clone, Debug)]
+pub struct LatencyChange {
+    /// The name of the kind.
+    pub kind: String,
+    /// The seconds without the change.
+    pub before_s: f64,
+    /// The seconds with it.
+    pub after_s: f64,
 }

@@ -24,7 +24,7 @@ pub use deadlock::{DeadlockedRuns, may_deadlock};
 pub use demand::{Trend, Usage};
 pub use estimate::EstimatedCeiling;
 pub use extrapolation::Extrapolation;
-pub use fix::{Fix, FixOutcome, Protection};
+pub use fix::{Fix, FixOutcome, LatencyChange, Protection};
 pub use judgement::{
     AfterFaults, BeyondMeasured, Caveat, CheckedLoad, Doubt, FaultAssumption, FaultImpact, FaultLoss,
     ForecastChecks, Judgement, LeaseEffect, LeaseFinding, LimitCheck, Need, NeedSubject, Outage, Reach,

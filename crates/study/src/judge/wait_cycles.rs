@@ -200,10 +200,12 @@ impl<'a> WaitGraph<'a> {
             Action::Sequence(all) => all.iter().for_each(|inner| self.add_action(bodies, inner, frame)),
             Action::Choice(all) => all.iter().for_each(|(_, inner)| self.add_action(bodies, inner, frame)),
             Action::Loop(_, inner) => self.add_action(bodies, inner, frame),
-            // A timeout ends all waits and frees all units, except those of the work that outlives the action.
-            Action::Timed(_, inner) if self.is_of_endless_waits => {
-                for one in
-                    inner.flattened().filter(|one| is_background(one) || matches!(one, Action::Post(_)))
+            // Canceling ends all waits and frees all units, except those of the work that outlives the action.
+            Action::Timed(..) | Action::Parallel(..) if self.is_of_endless_waits && always_ends(action) => {
+                for one in action
+                    .flattened()
+                    .skip(1)
+                    .filter(|one| is_background(one) || matches!(one, Action::Post(_)))
                 {
                     self.add_action(bodies, one, frame);
                 }
@@ -331,6 +333,18 @@ impl<'a> WaitGraph<'a> {
                 return count > 0;
             }
         }
+    }
+}
+
+/// Whether an action has a timeout, or reaches its quorum with branches that wait for no supply.
+fn always_ends(action: &Action) -> bool {
+    let may_wait = |one: &Action| matches!(one, Action::Holding(..) | Action::Spawn(..) | Action::Choice(_));
+    match action {
+        Action::Parallel(fork, branches) if fork.parallel_max == u32::MAX => {
+            let free_count = branches.iter().filter(|branch| !branch.flattened().any(may_wait)).count();
+            fork.quorum.is_some_and(|quorum| quorum as usize <= free_count)
+        }
+        _ => matches!(action, Action::Timed(..)),
     }
 }
 

@@ -131,6 +131,11 @@ impl LoneRequest {
     fn of(scenario: &Model, agent_count: u32, run: &LoneRun, has_cpu: bool) -> LoneRequest {
         let runs = run.measured();
         let latency_s = runs.mean(MetricKey::TaskLatencyMean);
+        let cycle_s = if runs.has_timeouts() {
+            runs.mean_of(|report| report.agent_s).max(latency_s)
+        } else {
+            latency_s
+        };
         let loads = runs.figures(None).flat_map(Figures::loads).filter(|load| load.id != ResourceId::Inbox);
         let of_limits = loads.filter_map(|load| demand(scenario, agent_count, runs, load));
         let mut demands: Vec<Demand> =
@@ -141,11 +146,13 @@ impl LoneRequest {
         demands.sort_by(|one, other| one.capacity_hz().total_cmp(&other.capacity_hz()));
         let mut failures = runs.delays();
         failures.retain(|delay| matches!(delay.cause, Overhead::FailedAttempts(_)));
+        // The metrics count the actions of all requests for each one that completes.
+        let completed_ratio = 1.0 - runs.failed_ratio(None);
         LoneRequest {
             sample_count: runs.mean_of(|report| report.arrived_count),
             latency_s,
-            subagent_count: runs.mean(MetricKey::Subagents),
-            tool_call_count: runs.mean(MetricKey::ToolCalls),
+            subagent_count: completed_ratio * runs.mean(MetricKey::Subagents),
+            tool_call_count: completed_ratio * runs.mean(MetricKey::ToolCalls),
             calls: Calls::all(runs),
             failed_attempt_count: failures.iter().fold(0.0, |sum, delay| sum + delay.count),
             failed_attempts_s: failures.iter().fold(0.0, |sum, delay| sum + delay.time_s),
@@ -154,7 +161,7 @@ impl LoneRequest {
             rate_hz: match stated_load(scenario, agent_count) {
                 StatedLoad::Rate { peak_hz } => Some(peak_hz),
                 StatedLoad::Clients { count, think_s } => {
-                    Some(count / (latency_s + think_s)).filter(|hz| hz.is_finite())
+                    Some(count / (cycle_s + think_s)).filter(|hz| hz.is_finite())
                 }
                 StatedLoad::Jobs { .. } => None,
             },

@@ -47,8 +47,8 @@ pub(crate) fn values(note: &Note) -> Values {
         }
         Note::Protection { protection, .. } => vec![
             name("flags", Some(&flags(std::slice::from_ref(&protection.setting), None))),
-            name("kind", Some(&protection.kind)),
-            number("p95_latency_s", Some(protection.after_s)),
+            name("kind", Some(&protection.victim.kind)),
+            number("p95_latency_s", Some(protection.victim.after_s)),
         ],
         Note::Groups { load: own, rows, .. } => vec![
             load(own.value),

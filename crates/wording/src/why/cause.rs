@@ -133,6 +133,7 @@ fn losses(causes: &[Overhead], wasted_ratio: Option<f64>, work: &str) -> String 
         }
         _ => causes.iter().map(|cause| loss(cause, work)).collect(),
     };
+    clauses.dedup();
     let wasted =
         |ratio| format!("{} of what it serves goes to {work}s that fail later", rough_percent(ratio));
     clauses.extend(wasted_ratio.map(wasted));

@@ -54,8 +54,8 @@ pub enum GapCause {
     /// The longest delay of the requests that violate the requirement.
     #[non_exhaustive]
     Delay { cause: Overhead, time_s: f64, slowest_ratio: f64, burst: Option<Burst> },
-    /// A `kind` has this `ratio` of the work that waits, and so delays the requests of the `victim`. This is so at
-    /// the stated `load`, if the sum is about another.
+    /// A `kind` has this `ratio` of the work that waits, and so delays the requests of the `victim`. It has its
+    /// `load` if the sum is about a ceiling or a need.
     #[non_exhaustive]
     Flood {
         kind: String,

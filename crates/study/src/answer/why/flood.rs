@@ -15,7 +15,7 @@ const VICTIM_FACTOR_MIN: f64 = 2.0;
 /// A kind without a requirement is starved if it waits for this multiple of its own work.
 const STARVED_FACTOR_MIN: f64 = 5.0;
 /// A cap leaves the other kinds their mean use of a resource, and this many standard deviations of it.
-const RESERVED_DEVIATION_COUNT: f64 = 3.0;
+const RESERVED_DEVIATION_COUNT: f64 = 2.0;
 /// A cap leaves this fraction of a quota unused.
 const SPARE_QUOTA_RATIO: f64 = 0.2;
 
@@ -30,16 +30,18 @@ struct Kind<'a> {
     wait_s: f64,
 }
 
-/// Replaces a `cause` that is only a queue, or none, with the flood behind it.
-pub(super) fn behind(focus: &Focus<'_>, cause: Option<GapCause>) -> Option<GapCause> {
+/// Replaces a `cause` that is only a queue, or none, with the flood that explains it.
+pub(super) fn explaining(focus: &Focus<'_>, cause: Option<GapCause>) -> Option<GapCause> {
+    let edge = matches!(focus.standing, Standing::Edge { .. }).then(|| focus.at.load.clone());
     match cause {
         Some(GapCause::Delay { cause: Overhead::Queue(_), .. }) => {
-            flood(focus, cause.as_ref(), None).or(cause)
+            flood(focus, cause.as_ref(), edge).or(cause)
         }
-        None => flood(focus, None, None).or_else(|| {
+        None if edge.is_none() => flood(focus, None, None),
+        None => {
             let stated = Focus::of_stated_load(focus.observed)?;
             flood(&stated, None, Some(stated.at.load.clone()))
-        }),
+        }
         _ => cause,
     }
 }
@@ -85,7 +87,8 @@ fn flood(focus: &Focus<'_>, cause: Option<&GapCause>, load: Option<Load>) -> Opt
 /// The runs in which `cause` has found a flood, if it has.
 pub(crate) fn focus_of<'a>(focus: &Focus<'a>, cause: &GapCause) -> Option<Focus<'a>> {
     let GapCause::Flood { load, .. } = cause else { return None };
-    if load.is_some() { Focus::of_stated_load(focus.observed) } else { Some(focus.clone()) }
+    let is_elsewhere = load.as_ref().is_some_and(|load| load.value != focus.at.load.value);
+    if is_elsewhere { Focus::of_stated_load(focus.observed) } else { Some(focus.clone()) }
 }
 
 /// Fair turns, if the `queue` knows them, and then a cap on the kind that floods it.
@@ -104,7 +107,7 @@ pub(super) fn lever(focus: &Focus<'_>, name: &str, queue: &ResourceId) -> Option
     })
 }
 
-/// The requests of the `flood` in progress that leave the other kinds room in `queue`.
+/// The requests of the `flood` in progress that leave the other kinds capacity in `queue`.
 fn cap(focus: &Focus<'_>, kinds: &[Kind<'_>], flood: &Kind<'_>, queue: &ResourceId) -> Option<u32> {
     let used = focus.measured.resource(queue)?;
     let in_progress_count: f64 = kinds.iter().map(Kind::working_count).sum();

@@ -150,6 +150,10 @@ impl<'a> Focus<'a> {
     fn new(observed: &'a Observed<'a>, at: Simulated<'a>, standing: Standing) -> Option<Focus<'a>> {
         let measured = Some(Measured(at.runs)).filter(|runs| runs.load().is_some())?;
         let light = Some(Measured(&observed.answer.basis.light_runs)).filter(|runs| runs.has_ended());
+        // Timeouts that do not depend on the load show better in the larger sample.
+        let light = light.filter(|runs| {
+            !runs.has_timeouts() || 2.0 * runs.failed_ratio(None) < measured.failed_ratio(None)
+        });
         let source = Some(measured)
             .filter(|runs| shows_demands(observed, *runs))
             .or_else(|| heaviest_typical(observed))

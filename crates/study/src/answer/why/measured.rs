@@ -101,6 +101,10 @@ impl<'a> Measured<'a> {
     /// The mean latency without waits and extra work.
     pub(crate) fn own_latency_s(self) -> f64 {
         let delays = self.delays();
+        if self.has_timeouts() && self.mean(MetricKey::Throughput) == 0.0 {
+            let waits = delays.iter().filter(|one| matches!(one.cause, Overhead::Queue(_)));
+            return (self.latency_s() - waits.map(|one| one.time_s).sum::<f64>()).max(0.0);
+        }
         let within = |component| {
             delays
                 .iter()

@@ -5,9 +5,9 @@ use ceiling_core::metrics::MetricKey;
 use super::{Change, Goal, Workbench};
 use crate::answer::GapCause;
 use crate::answer::why::flood;
-use crate::answer::why::focus::Focus;
+use crate::answer::why::focus::{Focus, Standing};
 use crate::answer::why::levers::Lever;
-use crate::judge::{Fix, Protection};
+use crate::judge::{Fix, LatencyChange, Protection};
 use crate::run::queues::runs_of_group;
 use crate::run::{ExperimentError, RunResult, pooled_estimate};
 
@@ -22,18 +22,22 @@ impl Workbench<'_> {
         cause: Option<&GapCause>,
         goal: Option<&Goal<'_>>,
     ) -> Result<(Option<Fix>, Option<Protection>), ExperimentError> {
-        let Some(cause @ GapCause::Flood { victim, .. }) = cause else { return Ok((None, None)) };
+        let Some(cause @ GapCause::Flood { kind, victim, .. }) = cause else { return Ok((None, None)) };
         let Some((flooded, lever)) = flood::focus_of(focus, cause).zip(Lever::of(focus, cause)) else {
             return Ok((None, None));
         };
-        let index = focus.scenario().workload.kinds.0.iter().position(|kind| kind.name == *victim);
-        let p95_s = |runs: &[RunResult]| {
-            let metric = MetricKey::TaskLatencyP95;
-            Some(pooled_estimate(&runs_of_group(runs, index?, metric), metric)?.mean)
+        let p95_s = |runs: &[RunResult], name: &String| {
+            let (kinds, metric) = (&focus.scenario().workload.kinds.0, MetricKey::TaskLatencyP95);
+            let index = kinds.iter().position(|kind| kind.name == *name)?;
+            Some(pooled_estimate(&runs_of_group(runs, index, metric), metric)?.mean)
         };
         let at_flood = Goal { load: flooded.at.load.clone(), focus: flooded, gap: None };
         let tried = goal.unwrap_or(&at_flood);
-        let before_s = p95_s(tried.focus.at.runs).filter(|_| tried.load.value == tried.focus.at.load.value);
+        let is_stated = !matches!(tried.focus.standing, Standing::Edge { .. });
+        let change_of = |runs: &[RunResult], name: &String| {
+            let before_s = p95_s(tried.focus.at.runs, name).filter(|_| is_stated)?;
+            Some(LatencyChange { kind: name.clone(), before_s, after_s: p95_s(runs, name)? })
+        };
         let mut best: Option<Protection> = None;
         for setting in lever.cures {
             let change = Change { settings: vec![setting.clone()], agent_count: None };
@@ -43,10 +47,12 @@ impl Workbench<'_> {
                     Fix { settings: change.settings, agent_count: None, load: tried.load.value, outcome };
                 return Ok((Some(fix), None));
             }
-            let Some((before_s, after_s)) = before_s.zip(p95_s(&done.runs)) else { continue };
-            if after_s <= LATENCY_RATIO_MAX * best.as_ref().map_or(before_s, |best| best.after_s) {
+            let Some(victim) = change_of(&done.runs, victim) else { continue };
+            if victim.after_s
+                <= LATENCY_RATIO_MAX * best.as_ref().map_or(victim.before_s, |best| best.victim.after_s)
+            {
                 let still_fails = !judgement.violations.is_empty() || judgement.exceeded().is_some();
-                best = Some(Protection { setting, kind: victim.clone(), before_s, after_s, still_fails });
+                best = Some(Protection { setting, victim, flood: change_of(&done.runs, kind), still_fails });
             }
         }
         Ok((None, best))

@@ -4,7 +4,7 @@ use ceiling_core::internal::Renewal;
 use ceiling_core::internal::{ResourceId, Server};
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::metrics::{ResourceKind, ResourceLoad};
-use ceiling_model::internal::{LoopKind, Models};
+use ceiling_model::internal::{Bodies, LoopKind, Models};
 use ceiling_model::swarm::FaultTarget;
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_numbers::rounded;
@@ -123,6 +123,8 @@ fn station_of(scenario: &Model, resource: &ResourceLoad) -> Option<FaultTarget> 
     }
 }
 
+/// The models, unless no step calls any.
 fn models(scenario: &Model) -> Option<&Models> {
-    scenario.behavior.models.as_ref().or(scenario.step_model.as_ref())
+    let are_called = scenario.behavior.bodies.as_ref().is_none_or(Bodies::may_call_models);
+    scenario.behavior.models.as_ref().or(scenario.step_model.as_ref()).filter(|_| are_called)
 }

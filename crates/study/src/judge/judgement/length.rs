@@ -70,7 +70,7 @@ fn start_up_bias(sample: Sample<'_>, opens_s: f64, closes_s: f64) -> f64 {
 }
 
 /// Whether `limit` is on a percentile of a latency, and all runs together have no task beyond it.
-fn lacks_tail(sample: Sample<'_>, limit: &Limit) -> bool {
+pub(super) fn lacks_tail(sample: Sample<'_>, limit: &Limit) -> bool {
     let Some(metric) = limit.figure().filter(|_| limit.relation.is_upper() && limit.limited.is_of_latency())
     else {
         return false;

@@ -2,14 +2,15 @@
 
 use ceiling_core::metrics::MetricKey;
 use ceiling_scenario::Limit;
+use ceiling_scenario::internal::Shortfall;
 
-use super::{Judgement, Sample, Violation};
+use super::{Doubt, Judgement, Sample, Violation, length};
 
 /// The work in progress of a spared kind grows, and its requests fail, by at most this fraction of its arrivals.
 const SPARED_RATIO_MAX: f64 = 0.01;
 
 impl Judgement {
-    /// Removes the overload and the failed work that the kind of `limit` does not share.
+    /// Removes the overload, the failed work and the doubts that the kind of `limit` does not share.
     pub(crate) fn spare_kind(&mut self, sample: Sample<'_>, limit: &Limit) {
         let Some(group) = &limit.of else { return };
         // Only a kind that can be spared has its own growth.
@@ -20,6 +21,11 @@ impl Judgement {
         let failed_ratio: f64 = [MetricKey::GivenUp, MetricKey::Lost].into_iter().filter_map(own).sum();
         if own(MetricKey::BacklogGrowth).is_some_and(|ratio| ratio.max(failed_ratio) <= SPARED_RATIO_MAX) {
             self.violations.retain(|one| !one.is_overload() && !matches!(one, Violation::Failed(_)));
+            let is_of_others = |doubt: &mut Doubt| match doubt {
+                Doubt::TooShort { cause: Shortfall::StartUp, .. } => length::error_of_start(sample) == 0.0,
+                _ => matches!(doubt, Doubt::Censored | Doubt::NoSteadyState | Doubt::NearSaturation),
+            };
+            self.doubt.take_if(|doubt| is_of_others(doubt) && !length::lacks_tail(sample, limit));
         }
     }
 }

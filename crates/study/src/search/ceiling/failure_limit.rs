@@ -16,6 +16,7 @@ const DEFAULT_LIMIT: &str = "abandoned <= 1 %";
 /// Runs `search`, with a limit on abandoned work if the scenario needs one.
 ///
 /// A search by utilization is much faster without it, and so gets it only after the work has failed at its result.
+/// A timeout can make the work fail at any load, so it gets the limit at once.
 pub(super) fn with_failure_limit(
     scenario: &Model,
     question: &CeilingQuestion,
@@ -33,7 +34,7 @@ pub(super) fn with_failure_limit(
         found.unmeasured.retain(|unmeasured| *unmeasured != limit);
         Ok(found)
     };
-    if !question.is_of_busy_shares() {
+    if !question.is_of_busy_shares() || scenario.behavior.has_timeouts() {
         return limited();
     }
     let first = search(question)?;
