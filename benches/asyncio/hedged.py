@@ -20,7 +20,7 @@ SIGMA = math.sqrt(math.log(1 + CV**2))
 
 
 async def serve(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
-    """The mock: it sleeps for a lognormal time, and then answers."""
+    """Answer as the mock does, after a lognormal time."""
     await reader.readline()
     await asyncio.sleep(random.lognormvariate(math.log(MEAN_S) - SIGMA**2 / 2, SIGMA))
     writer.write(b"answer\n")
@@ -31,10 +31,12 @@ class Client:
     """A service whose calls to the mock share a semaphore."""
 
     def __init__(self, port: int) -> None:
+        """Call the mock at `port`."""
         self.port = port
         self.semaphore = asyncio.Semaphore(SEMAPHORE_COUNT)
 
     async def call(self, delay_s: float) -> bytes:
+        """Wait for `delay_s` and for the semaphore, and call the mock."""
         await asyncio.sleep(delay_s)
         async with self.semaphore:
             reader, writer = await asyncio.open_connection("127.0.0.1", self.port)
@@ -45,6 +47,7 @@ class Client:
                 writer.close()
 
     async def hedged(self) -> bytes:
+        """Return the first of two answers, and cancel the other call."""
         calls = [asyncio.create_task(self.call(delay_s)) for delay_s in (0, HEDGE_S)]
         try:
             done, _ = await asyncio.wait(calls, return_when=asyncio.FIRST_COMPLETED)
@@ -54,7 +57,7 @@ class Client:
                 call.cancel()
 
     async def request(self) -> float | None:
-        """The latency of one request, or `None` if it times out."""
+        """Return the latency of one request, or `None` if it times out."""
         began_at = time.monotonic()
         try:
             await asyncio.wait_for(self.hedged(), TIMEOUT_S)
@@ -64,7 +67,7 @@ class Client:
 
 
 async def measure(port: int, rate_hz: float, duration_s: float) -> str:
-    """Sends Poisson arrivals, and returns a row of CSV about those after the warm-up."""
+    """Send Poisson arrivals, and return a row of CSV about those after the warm-up."""
     client, began_at, due_s = Client(port), time.monotonic(), 0.0
     requests = []
     while (due_s := due_s + random.expovariate(rate_hz)) < duration_s:
@@ -77,6 +80,7 @@ async def measure(port: int, rate_hz: float, duration_s: float) -> str:
 
 
 async def main() -> None:
+    """Measure the rates of the command line."""
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("rates", type=float, nargs="+")
     parser.add_argument("--seconds", type=float, default=3600, help="the length of the run")

@@ -19,9 +19,10 @@ import features
 import features_of_failures
 import features_of_limits
 import features_of_templates
+import features_of_tenants
 from case import Case, Law, UntestedError, Violation
 from draft import Draft, Feature, compose
-from laws_of_arithmetic import fixes, sums
+from laws_of_arithmetic import fixes, protections, sums
 from laws_of_ceilings import agree, defaults, edge, next_limit, ranges, run_length, saturation
 from laws_of_changes import effect, monotony, twins
 from laws_of_choices import choices, growth
@@ -38,7 +39,7 @@ if TYPE_CHECKING:
 RATE_MAX = 0.01
 BASIC_LAWS = (edge, agree, saturation, next_limit, ranges, defaults, run_length, twins, monotony, effect)
 WIDER_LAWS = (recovery, rankings, sweeps, needs, notes, ranges_of_cost, short_form, recordings, tables)
-FURTHER_LAWS = (durations, logs, sums, fixes, choices, growth)
+FURTHER_LAWS = (durations, logs, sums, fixes, protections, choices, growth)
 LAWS: dict[str, Law] = {law.__name__: law for law in (*BASIC_LAWS, *WIDER_LAWS, *FURTHER_LAWS)}
 
 
@@ -47,7 +48,7 @@ def features_among(values: Iterable[object]) -> list[Feature]:
 
 
 def wider_features() -> list[Feature]:
-    modules = (features_of_templates, features_of_failures, features_of_limits)
+    modules = (features_of_templates, features_of_failures, features_of_limits, features_of_tenants)
     return features_among(value for module in modules for value in vars(module).values())
 
 

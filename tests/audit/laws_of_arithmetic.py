@@ -39,6 +39,22 @@ def fixes(case: Case) -> Violations:
         yield Violation("fix", f'with `{flags}`, the verdict is still "no" ({fixed["reason"]})')
 
 
+def protections(case: Case) -> Violations:
+    """With the flags of a protection, `run` gives the protected kind a latency within a quarter of the stated one."""
+    if not case.scenario.get("workload.kind"):
+        raise UntestedError
+    scenario = _beyond_ceiling(case).changed({"workload.fair": None})
+    notes = of_kind(case.product.run(scenario)["answers"][0]["notes"], "protection")
+    if not notes:
+        raise UntestedError
+    flags, kind, stated_s = (value(notes[0], name) for name in ("flags", "kind", "p95_latency_s"))
+    requirement = f"{kind} p95 latency <= {1.25 * stated_s} s"
+    command = ["run", "scenario.toml", *shlex.split(flags), "--require", requirement]
+    checks = case.product.output_for({"scenario.toml": scenario.text()}, [command])["statements"]
+    if any(check["says"].endswith(requirement) and check["value"] > 1.25 * stated_s for check in checks):
+        yield Violation("protection", f"with `{flags}`, `{kind}` is slower than the stated {stated_s} s")
+
+
 def _beyond_ceiling(case: Case) -> Scenario:
     agents = case.outside(case.ceiling, 0.4) if case.found["ceiling"] else case.load
     return case.searched.changed({"agents": [max(1, round(agents))]})

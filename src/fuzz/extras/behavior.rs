@@ -40,6 +40,8 @@ const CAVEAT: &str = concat!(
 
 const SANDBOX: &str = r#"resource += { name = "sandbox", units = $(1..12)$(|||, asks_again = $(time 100)) }"#;
 
+const TIMEOUT: &str = r#"timeout = "$($(20..900) ms|$(1..20) s)""#;
+
 /// A body that starts with the keys in `$head` and makes one model call.
 macro_rules! body {
     ($head:literal) => {
@@ -167,6 +169,17 @@ pub(super) const BEHAVIOR: &[Extra] = &[
     extra("", "do.holds", &[SANDBOX]),
     extra("", "loop.holds !do.holds", &[SANDBOX]),
     extra("do", "1/5 resource !.holds", &[r#"holds = ["@resource"]"#]),
+    // Quorums, timeouts and the quota of a tool.
+    extra("do", "1/2 .parallel", &["quorum = $(1..2)"]),
+    extra("do", "1/3 .spawn .result -mean", &["count = $(2..4)", "quorum = $(1..2)"]),
+    extra("do", "1/3", &[TIMEOUT]),
+    extra("do", "1/4 .spawn", &[TIMEOUT]),
+    extra("parallel", "1/3", &[TIMEOUT]),
+    extra("loop", "1/6", &[TIMEOUT]),
+    extra("body", "1/4", &[r#"do += { tool = "search", time = $(time 100), quota = "searches"$(||, timeout = "2 s") }"#]),
+    extra("", "do.quota", &[
+        r#"quota += { name = "searches", counts = "requests", limit = $(1..60), per = "$(1..20) s"$(|, resets = true|, burst = 1) }"#,
+    ]),
     extra("body", "2/3", &["prompt = $(number 1000)"]),
     extra("body", "1/3", &["shared_prompt = $(0..1200)"]),
     extra("body", "1/3", &["continues_session = true"]),
@@ -194,6 +207,8 @@ pub(super) const BEHAVIOR: &[Extra] = &[
         "session = { $(turns = $(number 10)|mean_turns = $(1..9))$(|, think = $(time 1000)) }",
     ]),
     extra("", "1/4", &["admission.max_in_progress = $(1..30)"]),
+    extra("workload.kind", "1/2", &["max_in_progress = $(1..9)"]),
+    extra("workload", "1/2 .kind", &["fair = true"]),
     extra("admission", "1/2 session -max_in_progress", &["max_sessions = $(1..30)"]),
     extra("admission", "1/2", &["queue_capacity = $(0..9)"]),
     extra("admission", "1/2", &[r#"max_wait = "$(10..9000) ms""#]),

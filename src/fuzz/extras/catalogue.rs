@@ -63,6 +63,8 @@ pub(super) const EXTRAS: &[Extra] = &[
     ]),
     extra("workload.kind", "-solve", &["input = $(number 1000)", "output = $(number 10)"]),
     extra("workload.kind", "step", &[r#"begins_with = ["s0"]"#]),
+    extra("workload.kind", "", &["max_in_progress = $(1..9)"]),
+    extra("workload", ".kind", &["fair = true"]),
     extra("workload", "", &[r#"start_within = "$(1..5000) ms""#]),
     // Workflows.
     extra("role", "-share", &["count = $(1..3)"]),

@@ -226,3 +226,47 @@ do = [{ count = 2, loop = [{ call = 'small', output = { uniform = { lower = 4, u
     let text = output.data();
     assert!(text.contains("makes 2 calls to `small`") && !text.contains("KV cache overflows"), "{text}");
 }
+
+const TENANTS: &str = "agents = [10]\ntopology = [{ name = 'q', coordination.work_queue = {} }]
+workload.task.solve = { exponential = { mean = '5 s' } }
+workload.kind = [{ name = 'bulk', share = 9 }, { name = 'chat' }]\n";
+
+#[test]
+fn a_flood_is_named_and_fair_turns_fix_it() {
+    let rest = "ceiling.requirements = ['chat p95 latency <= 30 s']
+workload.phase = [{ duration = '5 min', load = 4 }, { duration = '25 min', load = 1 }]";
+    let answer = Answer::of(&[RATE, TENANTS, rest]);
+    answer.assert_cause("flood", "`bulk` floods the queue");
+    answer.assert_fix_works("--set workload.fair=true");
+}
+
+#[test]
+fn a_tenant_can_be_protected_in_an_overload() {
+    let answer = Answer::of(&["workload.arrivals.poisson.rate = '3 /s'\nduration = '1 h'\n", TENANTS]);
+    assert_eq!(answer.note("protection").unwrap()["values"]["flags"], "--set workload.fair=true");
+    let holds = |kind: &str, fair: &str| {
+        let requirement = format!("{kind} p95 latency <= 30 s");
+        let output =
+            answer.sandbox.ceiling(&["run", "scenario.toml", "--set", fair, "--require", &requirement]);
+        output.stdout.contains(&format!("✓ q: {requirement}"))
+    };
+    assert!(holds("chat", "workload.fair=true"));
+    assert!(!holds("bulk", "workload.fair=true") && !holds("chat", "workload.fair=false"));
+}
+
+#[test]
+fn a_timeout_is_named_even_if_it_ends_every_request() {
+    let body =
+        "agents = [5]\nbody = [{ name = 'a', do = [{ tool = 'build', time = '8 s', timeout = '5 s' }] }]";
+    let answer = Answer::of(&[body]);
+    answer.assert_cause("timeout", "the tool `build` exceeds its timeout of 5 s");
+    answer.assert_fix_works("--set body.a.do.0.timeout=10s");
+}
+
+#[test]
+fn the_wait_for_the_quota_of_a_tool_is_named() {
+    let rest = "ceiling.requirements = ['p95 latency <= 3 s']
+quota = [{ name = 'search', counts = 'requests', limit = 100, per = '1 min', burst = 1 }]
+body = [{ name = 'a', do = [{ tool = 'search', time = '2 s', quota = 'search' }] }]";
+    Answer::of(&[RATE, rest]).assert_cause("queue", "for quota search");
+}

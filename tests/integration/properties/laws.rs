@@ -123,10 +123,11 @@ fn a_policy_holds_at_every_queue_that_it_names() {
     two_forms!();
     check(4, |drawn| {
         let mut base = drawn.keeping(&[]).without(&["lease", "scaling", "learning"]);
-        if base.random.random() {
-            subagents_follow_a_fixed_assignment(&base)
-        } else {
-            admission_follows_priority(&base)
+        match base.random.random_range(0..4) {
+            0 => subagents_follow_a_fixed_assignment(&base),
+            1 => admission_follows_priority(&base),
+            2 => kinds_take_turns(&base.with("admission.max_in_progress = 1")),
+            _ => kinds_take_turns(&Some(base).filter(Drawn::knows_priority)?),
         }
     });
 }
@@ -155,6 +156,41 @@ fn admission_follows_priority(base: &Drawn) -> Verdict {
         .run()?;
     let [batch_s, chat_s] = [0, 1].map(|kind| run.groups[kind].value(MetricKey::TaskLatencyMean));
     require(chat_s? < 0.6 * batch_s?, format!("a chat takes {chat_s:?} s, and a batch job {batch_s:?} s"))
+}
+
+/// A tenth of a backlog has every other turn, so it is done after a fifth of the time. In order, it would wait as long as the rest.
+fn kinds_take_turns(base: &Drawn) -> Verdict {
+    let run = base
+        .without(&["batch", "quota", "supervisor"])
+        .with(
+            "agents = [2]\nworkload.backlog.jobs = 200\nworkload.task.solve = '20 s'\nworkload.fair = true\n\
+             workload.kind = [{ name = 'bulk', share = 9 }, { name = 'chat', share = 1 }]",
+        )
+        .run()?;
+    let [bulk_s, chat_s] = [0, 1].map(|kind| run.groups[kind].value(MetricKey::TaskLatencyMean));
+    require(chat_s? < 0.5 * bulk_s?, format!("a chat takes {chat_s:?} s, and a bulk job {bulk_s:?} s"))
+}
+
+/// Each round races a tool against subagents that would hold the only unit of a pool for an hour, and then needs that unit.
+#[test]
+fn canceled_work_frees_its_agents_and_units() {
+    two_forms!();
+    check(7, |drawn| {
+        let mut base =
+            drawn.keeping(&[]).without(&["lease", "scaling", "takeover", "claim_delay", "claim_gap"]);
+        let slow = if base.random.random() { "spawn = 'slow'" } else { "spawn = 'slow', in_process = true" };
+        let run = base
+            .with(&format!(
+                "agents = [8]\nworkload.backlog.jobs = 1\nresource = [{{ name = 'pool', units = 1 }}]\n\
+                 body = [{{ name = 'ask', do = [{{ count = 3, loop = [\
+                   {{ quorum = 1, parallel = [{{ tool = 't', time = '60 s' }}, {{ {slow}, count = 2 }}] }}, \
+                   {{ tool = 't', time = '1 s', holds = ['pool'] }}] }}] }}, \
+                   {{ name = 'slow', do = [{{ tool = 't', time = '1 h', holds = ['pool'] }}] }}]"
+            ))
+            .run()?;
+        let latency_s = value(&run, MetricKey::DecideMean)? + value(&run, MetricKey::StationWaitMean)?;
+        require((183.0..240.0).contains(&latency_s), format!("with {slow}, three rounds take {latency_s} s"))
+    });
 }
 
 #[test]

@@ -13,6 +13,7 @@ mod inbox_path;
 mod intervals;
 mod learning;
 mod ledger;
+mod limits;
 mod models;
 mod oracles;
 mod replay;

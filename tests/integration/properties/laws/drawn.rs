@@ -146,6 +146,10 @@ impl Drawn {
             .all(|name| strategy.is_none_or(|table| table.get(name).is_none()))
     }
 
+    pub(super) fn knows_priority(&self) -> bool {
+        self.table["topology"].get("coordination").is_none_or(|table| table.get("event_spine").is_none())
+    }
+
     fn load(&self) -> Option<Loaded> {
         let mut table = self.with("replicates = 1\nbudget.events = 300_000").table;
         table["topology"] = Value::Array(vec![table["topology"].clone()]);

@@ -36,6 +36,7 @@ mod looping_agents;
 mod measured_hub;
 mod model_server;
 mod open_hub;
+mod order_statistics;
 mod overload;
 mod phases;
 mod polling;
