@@ -58,6 +58,7 @@ scenarios! {
     subagents = "templates/subagents"
     supervisor = "templates/supervisor"
     task_queue = "templates/task_queue"
+    tenants = "templates/tenants"
 }
 
 /// Even two replicates of these scenarios take about a second or more.

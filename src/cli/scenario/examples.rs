@@ -25,10 +25,10 @@ macro_rules! examples {
 }
 
 /// Templates of common systems, with placeholder numbers. Each runs in a few seconds.
-const TEMPLATES: [Example; 16] = examples![
+const TEMPLATES: [Example; 17] = examples![
     "scenarios/templates":
     "react_agent" "supervisor" "subagents" "coding_agent" "self_hosted" "semantic_cache" "provider_stall"
-    "orchestrator" "orchestrator_dies" "task_queue" "debate" "group_chat" "coding_swarm"
+    "orchestrator" "orchestrator_dies" "task_queue" "tenants" "debate" "group_chat" "coding_swarm"
     "merge_queue" "model_supervisor" "log_pipeline"
 ];
 
