@@ -143,7 +143,7 @@ pub(super) fn rename(file: &mut ScenarioFile, maps: Maps) {
 
 /// Renames the models, routes and quotas. Returns the names that calls refer to.
 fn rename_models(file: &mut ScenarioFile) -> Names {
-    let ScenarioFile { model, route, quota, .. } = file;
+    let ScenarioFile { model, route, quota, body, .. } = file;
     let names =
         model.iter_mut().map(|model| &mut model.name).chain(route.iter_mut().map(|route| &mut route.name));
     let callees = Names::replace(names, false);
@@ -151,6 +151,9 @@ fn rename_models(file: &mut ScenarioFile) -> Names {
     for model in model {
         callees.update(&mut model.fallback);
         quotas.update(&mut model.quotas);
+    }
+    for body in body {
+        visit_actions(&mut body.actions, &|action| quotas.update(&mut action.quota));
     }
     for route in route {
         callees.update(route.models.iter_mut().chain(&mut route.fallback));

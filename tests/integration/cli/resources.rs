@@ -147,7 +147,7 @@ fn an_answer_names_the_features_that_ignore_each_other() {
     };
     assert_says(
         &text(&[kinds, "provider.concurrency=50"]),
-        "The queue and the quotas of a model ignore `priority`.",
+        "Quotas and the queue of a model ignore `priority`.",
     );
     assert!(!text(&[kinds]).contains("ignore"));
     let body = "body=[{ name = 'agent', do = [{ call = 'provider', time = '1 s' }] }]";

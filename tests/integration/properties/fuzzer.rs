@@ -87,9 +87,9 @@ fn no_message_is_lost(trial: &Trial<'_>) -> Result<(), String> {
 fn a_violated_property_is_found_and_minimized() {
     two_forms!();
     let injected = [Property { name: "no message is lost", check: no_message_is_lost }];
-    let found = fuzzed(3, 12, 2, &injected);
+    let found = fuzzed(4, 12, 2, &injected);
     if sized(false, true) {
-        assert_eq!(found, fuzzed(3, 12, 1, &injected), "the result must not depend on the number of threads");
+        assert_eq!(found, fuzzed(4, 12, 1, &injected), "the result must not depend on the number of threads");
     }
     let is_injected = |finding: &&Finding| finding.complaint.property == injected[0].name;
     let finding = found.findings.iter().find(is_injected).expect("some scenario loses a message");
