@@ -74,7 +74,8 @@ pub mod internal {
     pub use crate::read::input::{BoundedError, decode_bounded, has_more_values};
     pub use crate::read::record::{PROBE_SERVICE, is_rate_limit};
     pub use crate::read::vocabulary::{
-        SIGNATURE_ATTRIBUTE, has_read_members, input_signature, is_model_call, is_read_attribute,
+        RECORDED_ATTRIBUTE, SIGNATURE_ATTRIBUTE, has_read_members, input_signature, is_model_call,
+        is_read_attribute,
     };
     pub use crate::read::{repaired_json, without_credentials, without_free_text};
     pub use crate::system::{LATENCY_COUNT_MIN, REQUEST_COUNT_MIN};

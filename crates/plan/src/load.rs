@@ -2,8 +2,10 @@
 
 use ceiling_import::summary::ImportSummary;
 use ceiling_model::workload::ArrivalPlan;
+use ceiling_scenario::document::{Mistake, Mistakes};
 use ceiling_scenario::{Loaded, VariedKey};
 use ceiling_study::answer::{Axis, Interval};
+use ceiling_study::run::StudyError;
 use ceiling_study::search::what_if::Searched;
 use ceiling_study::session::RequestError;
 use ceiling_wording::loads;
@@ -106,6 +108,11 @@ impl LoadAxis {
                 agent_count,
                 key: Some(key),
             }),
+            None if scenario.recording.is_some() && scenario.lasts_until_done() => {
+                let error = Mistake::new("the recorded requests were started together, so they are a backlog without an arrival rate")
+                    .help("use `ceiling import`, and set a `workload.backlog.deadline`; or record real traffic");
+                Err(StudyError::Mistakes(Mistakes::of_file("the recording", error)).into())
+            }
             None => Err(RequestError::usage(
                 "a plan needs a load that keeps arriving, but this scenario has none",
                 "use `ceiling find` to size a system for a backlog",

@@ -233,8 +233,8 @@ fn gap(study: &Study, table: &ScalingTable, deciding: Option<&Threshold>, target
         return Some(Gap::ChangedSystem);
     }
     let deciding = deciding?;
-    let column = table.columns().keys().next_back().copied().unwrap_or(table.basis());
-    let is_row = table.sizes().contains(&target);
+    let column = table.by_column().into_keys().next_back().unwrap_or(table.basis());
+    let is_row = table.by_column().values().all(|own| own.sizes().contains(&target));
     match deciding.holds {
         _ if deciding.limit == SUCCEEDS && (is_row || table.unclear_from.is_some()) => None,
         PlanVerdict::Unknown if !is_row && deciding.observed != NOT_MEASURED => {
@@ -261,12 +261,14 @@ fn work(table: &ScalingTable, target: f64) -> SavedWork {
 fn view(table: &ScalingTable, axis: &LoadAxis, target: f64) -> TableView {
     let (basis, last) = (table.basis(), table.last_size());
     let values_at = |size: f64| {
-        table.columns().keys().filter_map(move |column| Some((*column, table.value_at(*column, size)?)))
+        table.by_column().into_keys().filter_map(move |column| Some((column, table.value_at(column, size)?)))
     };
     let row = |(name, size): (&str, f64)| {
+        let is_row = |own: &&ScalingTable| own.sizes().contains(&size);
         let source = match table.neighbors(size) {
             _ if table.fails_from == Some(size) => "failed",
-            Some([below, above]) if below == above => "measured",
+            _ if table.by_column().values().all(is_row) => "measured",
+            _ if table.by_column().values().any(is_row) => "partly measured",
             Some(_) => "between rows",
             None if size < last || !table.has_trend() => "not measured",
             None if table.is_trusted(size) => "forecast",
@@ -281,13 +283,13 @@ fn view(table: &ScalingTable, axis: &LoadAxis, target: f64) -> TableView {
         };
         [format!("{name} ({source})"), axis.unit.format(size)]
             .into_iter()
-            .chain(table.columns().keys().map(cell))
+            .chain(table.by_column().keys().map(cell))
             .collect()
     };
     let loads =
         (axis.today != target).then_some(("today", axis.today)).into_iter().chain([("target", target)]);
     let header: Vec<&str> =
-        ["", "load"].into_iter().chain(table.columns().keys().copied().map(label)).collect();
+        ["", "load"].into_iter().chain(table.by_column().into_keys().map(label)).collect();
     let step = |index: u32| {
         last * libm::pow((target / last).max(2.0), f64::from(index) / f64::from(FORECAST_POINT_COUNT))
     };

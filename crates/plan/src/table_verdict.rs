@@ -142,13 +142,14 @@ fn latency(
     column: TableColumn,
     size: f64,
 ) -> Option<(PlanVerdict, String)> {
-    if let Some(values) = table.columns().get(&column) {
-        return Some(latency_by_rows(table, limit, (column, values), size));
+    let tables = table.by_column();
+    if let Some(own) = tables.get(&column) {
+        return Some(latency_by_rows(own, limit, column, size));
     }
     let is_percentile = |column: TableColumn| column > TableColumn::LatencyMean;
-    let others = table.columns().iter().filter(|(other, _)| is_percentile(**other) && is_percentile(column));
-    others.into_iter().find_map(|(other, values)| {
-        let (holds, observed) = latency_by_rows(table, limit, (*other, values), size);
+    let others = tables.iter().filter(|(other, _)| is_percentile(**other) && is_percentile(column));
+    others.into_iter().find_map(|(other, own)| {
+        let (holds, observed) = latency_by_rows(own, limit, *other, size);
         let is_higher = (*other > column) == limit.relation.is_upper();
         (holds == if is_higher { PlanVerdict::Yes } else { PlanVerdict::No }).then_some((holds, observed))
     })
@@ -158,9 +159,10 @@ fn latency(
 fn latency_by_rows(
     table: &ScalingTable,
     limit: &Limit,
-    (column, values): (TableColumn, &[f64]),
+    column: TableColumn,
     size: f64,
 ) -> (PlanVerdict, String) {
+    let values = &table.columns()[&column];
     let row = |index: usize| {
         let (value, size) = (formatted(column, values[index]), users(table.sizes()[index]));
         format!("{} was {value} with {size}", label(column))

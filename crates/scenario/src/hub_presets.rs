@@ -7,6 +7,7 @@ use ceiling_core::kernel::SimDuration;
 use ceiling_core::random::Distribution;
 use serde::Deserialize;
 
+use crate::default_limits::PresetLimit;
 use crate::file::cpu::ResultFile;
 
 /// The default of `history`.
@@ -52,6 +53,9 @@ pub struct HubPreset {
     /// Whether its database has each step, so that a crash of its process loses no work.
     #[serde(default)]
     pub(crate) saves_steps: bool,
+    /// The limits that it has by default.
+    #[serde(default)]
+    pub(crate) limit: Vec<PresetLimit>,
     /// Its own factors, if its machine is known to differ from that of the others.
     cpu_factors: Option<[f64; 2]>,
 }

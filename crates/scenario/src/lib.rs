@@ -20,6 +20,7 @@
 mod cascades;
 mod cost_curve;
 mod cpu;
+mod default_limits;
 mod defaults;
 mod differences;
 mod distant;
@@ -106,6 +107,7 @@ pub use varied_key::{VariedKey, number_and_unit};
 pub mod internal {
     pub use crate::cost_curve::CostCurve;
     pub use crate::cpu::TopologyCpu;
+    pub use crate::default_limits::{DefaultLimit, LimitedByDefault};
     pub use crate::document::records::ErrorRecord;
     pub use crate::document::spelling::Spelling;
     pub use crate::feedback::{FeedbackLoop, Settings, Usual};

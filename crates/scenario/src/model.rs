@@ -6,6 +6,7 @@ use ceiling_model::swarm::{AgentClass, Budget, Costs, FaultLaw, KnowledgeLaw, Ro
 use ceiling_model::workload::WorkloadPlan;
 
 use super::cpu::TopologyCpu;
+use super::default_limits::DefaultLimit;
 use super::document::{Mistakes, Sources};
 use super::file::recovery::RecoveryQuestion;
 use super::ignored::Ignored;
@@ -48,6 +49,8 @@ pub struct Model {
     /// The features that ignore each other, each after the name of its topology.
     #[doc(hidden)]
     pub ignored: Vec<(String, Ignored)>,
+    /// The default limits of the named systems, each with the name of its topology.
+    pub default_limits: Vec<(String, DefaultLimit)>,
     /// The names of the topologies whose subagents take free agents under any assignment.
     #[doc(hidden)]
     pub with_free_agents: Vec<String>,

@@ -68,6 +68,7 @@ use super::file::ScenarioFile;
 use super::file::ceiling::{AGENT_COUNT_MAX, question};
 use super::file::warm_up::WarmUp;
 use super::files::ScenarioFiles;
+use crate::default_limits::DefaultLimit;
 use crate::ignored::Ignored;
 use crate::subagents::with_free_agents;
 use crate::{Horizon, Model, Topology};
@@ -121,6 +122,7 @@ pub(super) fn resolve(
         cpu: Vec::new(),
         memories: memories(file),
         ignored: Vec::new(),
+        default_limits: Vec::new(),
         with_free_agents: Vec::new(),
         mind_cpu_ratio: file.agent.mind_cpu_ratio.get(),
         classes: classes(file),
@@ -160,7 +162,8 @@ fn completed(file: &ScenarioFile, mut model: Model, findings: &mut Findings) -> 
     check_cores(&model, findings);
     queries::check_limits(&model, findings);
     model.with_free_agents = with_free_agents(file, &model);
-    model.ignored = ignored(file, &model);
+    model.ignored = by_topology(file, |index| Ignored::all(file, &model, index));
+    model.default_limits = by_topology(file, |index| DefaultLimit::all(file, &model, index));
     findings.is_empty().then_some(model)
 }
 
@@ -198,12 +201,10 @@ fn settle_horizon(file: &ScenarioFile, model: &mut Model, findings: &mut Finding
     }
 }
 
-fn ignored(file: &ScenarioFile, model: &Model) -> Vec<(String, Ignored)> {
-    let of_topology = |index: usize| {
-        Ignored::all(file, model, index)
-            .into_iter()
-            .map(move |pair| (file.topology[index].name.clone(), pair))
-    };
+/// The items of all topologies, each with the name of its own.
+fn by_topology<Item>(file: &ScenarioFile, items: impl Fn(usize) -> Vec<Item>) -> Vec<(String, Item)> {
+    let of_topology =
+        |index: usize| items(index).into_iter().map(move |item| (file.topology[index].name.clone(), item));
     (0..file.topology.len()).flat_map(of_topology).collect()
 }
 

@@ -27,7 +27,7 @@ pub mod internal {
     pub use crate::mutation::mutations;
     pub use crate::pipe_cache::{Seekable, reopen, reopen_seekable};
     pub use crate::table::{
-        DecimalMark, Decimals, Notation, SeenMarks, Table, TableDefect, is_same_name, readings,
+        DecimalMark, Decimals, Notation, SeenMarks, Table, TableDefect, is_rule, is_same_name, readings,
     };
     pub use crate::text::{text_of, utf_16};
 }

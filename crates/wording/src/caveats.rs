@@ -33,6 +33,8 @@ pub fn sentence(caveat: &Caveat, place: &Place, terms: &Terms) -> String {
             "Each turn would cause {} more, so only batches or full inboxes limit the turns. Set `inbox.max_turns` to end them.",
             Notation::Plain.level(*factor)
         ),
+        Caveat::CrossedDefault(rule) => format!("By default, {rule}. This answer assumes that you raise that limit."),
+        Caveat::Unsampled => "This assumes that no trace was dropped by sampling; state a rate with `--sampled`.".to_owned(),
         Caveat::OwnLimits(name) => format!("The model `{name}` has its own server or quota, in place of that of `[provider]`."),
         Caveat::BeyondMeasured(beyond) => beyond_measured(beyond, terms),
         Caveat::SearchesGrow => "Searches still get slower during these runs, because their memory is not yet full, so the ceiling \

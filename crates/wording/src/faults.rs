@@ -110,6 +110,10 @@ pub(crate) fn assumption(assumption: FaultAssumption) -> &'static str {
         FaultAssumption::KeepsPartitions => {
             "A failed consumer keeps its partitions until its repair: none is reassigned (no `takeover`)."
         }
+        FaultAssumption::NoRebalance => {
+            "This assumes that only the failed consumer's partitions wait. By default, a rebalance in Kafka pauses all of \
+             them until the busiest consumer polls."
+        }
         FaultAssumption::LosesWorkOfAgent => {
             "A crashed agent's work is lost, and new work waits for its repair (no `takeover`)."
         }
@@ -124,10 +128,10 @@ pub(crate) fn assumption(assumption: FaultAssumption) -> &'static str {
             "This assumes that reconnecting is free (no `connect`, a key of hubs)."
         }
         FaultAssumption::StateInMemory => {
-            "This assumes state in memory. A synchronous `database` would save the lost work."
+            "This assumes state in memory. A `database` would save the lost work."
         }
         FaultAssumption::NoLosses => {
-            "This assumes that a crashed hub keeps its work. A real one loses it without a synchronous `database`."
+            "This assumes that a crashed hub keeps its work. A real one loses it without a `database`."
         }
         FaultAssumption::MissesAtStore => "Lookups miss while the store is down.",
         FaultAssumption::MissesAtHolder => {

@@ -49,6 +49,7 @@ macro_rules! scenario {
                     cpu: Vec::new(),
                     memories: Vec::new(),
                     ignored: Vec::new(),
+                    default_limits: Vec::new(),
                     with_free_agents: Vec::new(),
                     recording: None,
                     omitted_agents: None,
@@ -59,7 +60,7 @@ macro_rules! scenario {
 
             fn try_from_current(model: &Model) -> Result<Scenario, TooNew> {
                 // The patterns name every field, so a new one cannot be dropped unnoticed.
-                let Model { $($same,)* step_model, ceiling, topologies, behavior, cpu, memories, recording, recovery, omitted_agents, origin: _, ignored: _, with_free_agents: _ } = model;
+                let Model { $($same,)* step_model, ceiling, topologies, behavior, cpu, memories, recording, recovery, omitted_agents, origin: _, ignored: _, default_limits: _, with_free_agents: _ } = model;
                 let Behavior {
                     models, bodies, sessions, admission, reuse, hosts, conflict_retries, burst_jitter, unit_waits_max, results,
                     logged_steps, is_fair, failover: _

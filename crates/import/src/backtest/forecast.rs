@@ -27,6 +27,8 @@ pub(super) const ABANDONED: &str = "abandoned requests";
 pub(super) const REJECTED: &str = "rejected calls per request";
 /// A run warms up for this many mean latencies.
 const WARM_UP_LATENCIES: f64 = 10.0;
+/// The budget of an import: no run of a check simulates more spans than this.
+const SPAN_COUNT_MAX: f64 = 1e6;
 /// A sample determines the tail of a distribution less precisely than the mean, by this factor.
 const TAIL_ERROR_FACTOR: f64 = 1.5;
 /// The least relative uncertainty of the rate of a load test.
@@ -42,16 +44,24 @@ struct Metric {
 }
 
 impl BacktestRun<'_> {
-    /// Replays the requests of `table`, which has one window, in `run_count` runs.
+    /// Replays the requests of `table`, which has one window, in `run_count` runs. Returns `None` beyond the budget.
     pub(super) fn forecast(
         &self,
         measured: &HoldoutMetrics,
         table: &str,
         run_count: usize,
-    ) -> Result<Backtest, ImportError> {
+    ) -> Result<Option<Backtest>, ImportError> {
         let system = &self.system;
         let latency_s = measured.latency_s.max(system.structure.latency.mean);
         let warm_up_s = (latency_s * WARM_UP_LATENCIES).max(1.0);
+        let requests = &self.workload.requests;
+        let spans_per_request = requests.nodes.len() as f64 / requests.list.len() as f64;
+        let rate_hz = system.scenario_rate_hz().filter(|_| measured.change.is_none()).unwrap_or(0.0);
+        let request_count =
+            warm_up_s * rate_hz.max(measured.throughput_hz) + measured.length_s * measured.throughput_hz;
+        if system.backlog().is_some() || request_count * spans_per_request > SPAN_COUNT_MAX {
+            return Ok(None);
+        }
         let mut changes = vec![
             format!("agents=[{}]", measured.agent_count),
             format!("replicates={run_count}"),
@@ -75,7 +85,7 @@ impl BacktestRun<'_> {
         let HoldoutMetrics { agent_count, work_count, length_s, .. } = *measured;
         let likely_cause = likely_cause(&comparisons, system).map(str::to_owned);
         let is_load_given = measured.is_load_given();
-        Ok(Backtest { agent_count, work_count, length_s, is_load_given, comparisons, likely_cause })
+        Ok(Some(Backtest { agent_count, work_count, length_s, is_load_given, comparisons, likely_cause }))
     }
 }
 

@@ -1,6 +1,6 @@
 //! The sixth stage: simulates an imported scenario at a recorded load, and compares the results with the recording.
 //!
-//! A backtest needs 30 requests. Load tests need a separate holdout with the same pacing. Each `±` is a 99 % prediction
+//! A backtest needs 30 requests, and simulates at most a million spans in a run. Load tests need a separate holdout with the same pacing. Each `±` is a 99 % prediction
 //! interval, but an error above 25 % never counts as a match.
 
 mod forecast;
@@ -49,6 +49,7 @@ impl<'a> BacktestRun<'a> {
         if record.known_server != KnownServer::default() && limits.servers.is_empty() {
             record.warn("no model server was fitted, so the `server` keys of `--set` have no effect");
         }
+        record.is_unsampled |= given.sampled_ratio.is_some();
         let (mut system, deck) = System::new(workload, load, limits, record);
         system.origin.timeline = timeline;
         let scenario = ImportedScenario::of(&system, &record.source(), table_name);
@@ -117,7 +118,7 @@ impl<'a> BacktestRun<'a> {
     }
 
     fn tested(&self, measured: Option<HoldoutMetrics>, deck: &Deck) -> Result<Option<Backtest>, ImportError> {
-        measured.map(|measured| self.forecast(&measured, &self.table_of(deck), RUN_COUNT)).transpose()
+        measured.map_or(Ok(None), |measured| self.forecast(&measured, &self.table_of(deck), RUN_COUNT))
     }
 
     /// The table of a part of the deck. That may lack a span that a limit names, so it gets one request with each name.
@@ -130,7 +131,7 @@ impl<'a> BacktestRun<'a> {
     /// Tests the scenario on the highest load of `holdout` that it can state.
     fn against_load_tests(&self, holdout: &[LoadTest]) -> Result<Option<Backtest>, ImportError> {
         let tested = highest(self.comparable_loads(holdout), |load| load.pressure());
-        tested.map(|load| self.forecast(&self.metrics_of(load), &self.scenario.table, RUN_COUNT)).transpose()
+        tested.map_or(Ok(None), |load| self.forecast(&self.metrics_of(load), &self.scenario.table, RUN_COUNT))
     }
 
     /// The loads of `tests` that the scenario can state.

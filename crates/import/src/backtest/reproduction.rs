@@ -8,7 +8,7 @@ use ceiling_scenario::internal::EvidenceCheck;
 use super::forecast::{ABANDONED, REJECTED};
 use super::load::HoldoutLoad;
 use super::metrics::HoldoutMetrics;
-use super::{BacktestRun, Comparison};
+use super::{Backtest, BacktestRun, Comparison};
 use crate::common::{ImportCaveat, duration, highest, rate};
 use crate::error::ImportError;
 use crate::limits::{Evidence, Limit, Supply, thresholds};
@@ -50,7 +50,14 @@ impl BacktestRun<'_> {
             measured.rejections_per_request = Some(count as f64 / period.workflows.len() as f64);
         }
         let deck = self.deck.of_period(&period).sampled(requests, SPAN_COUNT_MAX);
-        let comparisons = self.forecast(&measured, &self.table_of(&deck), RUN_COUNT)?.comparisons;
+        let Some(Backtest { comparisons, .. }) =
+            self.forecast(&measured, &self.table_of(&deck), RUN_COUNT)?
+        else {
+            let what = "the replay is not checked against the recording, because a run would have over a million spans";
+            return Ok(Some(
+                ImportCaveat::warning(what, "import a period with a lower load too").overestimating(),
+            ));
+        };
         let is_overloaded = comparisons.is_empty() && !system.limits.is_empty();
         let overload =
             is_overloaded.then(|| ("the replay cannot keep up with the recorded load".to_owned(), true));
@@ -100,7 +107,11 @@ impl BacktestRun<'_> {
         for load in loads.iter().rev().step_by(stride).rev().filter(|_| loads.len() > 1) {
             let mut measured = self.metrics_of(load);
             measured.length_s = measured.length_s.min(REQUEST_COUNT_MAX / measured.throughput_hz);
-            let comparisons = self.forecast(&measured, &self.scenario.table, RUN_COUNT)?.comparisons;
+            let Some(Backtest { comparisons, .. }) =
+                self.forecast(&measured, &self.scenario.table, RUN_COUNT)?
+            else {
+                break;
+            };
             // Without a limit, every request takes as long as under the highest load.
             let matters = |(_, is_too_slow): &(String, bool)| !is_too_slow || !system.limits.is_empty();
             if let Some((what, is_too_slow)) = comparisons.iter().find_map(difference_of_test).filter(matters)

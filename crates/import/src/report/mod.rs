@@ -80,7 +80,9 @@ pub fn told(imported: &Imported) -> String {
 }
 
 fn why_no_backtest(system: &System) -> String {
-    if system.batches().is_some() {
+    if system.backlog().is_some() {
+        "a backlog cannot be split".to_owned()
+    } else if system.batches().is_some() {
         "a log of batches cannot be split. Pass a second log with `--holdout-file`".to_owned()
     } else if system.kind == WorkKind::Requests {
         "pass another load test with `--holdout-file`".to_owned()

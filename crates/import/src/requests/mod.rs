@@ -16,6 +16,7 @@ pub(crate) mod load;
 pub(crate) mod load_tests;
 mod model_use;
 mod nodes;
+mod own_clocks;
 mod probe;
 mod recording;
 mod request;

@@ -6,7 +6,7 @@ use ceiling_numbers::upper_quantile;
 use serde::{Deserialize, Serialize};
 
 use super::{Requests, Workflow};
-use crate::common::{most_within, quantile_of, sorted};
+use crate::common::{mean_of, most_within, quantile_of, sorted};
 
 /// The margin at each end is at most the length of the recording divided by this.
 const MARGIN_DIVISOR: i64 = 4;
@@ -54,6 +54,11 @@ const SILENT_RATIO_MIN: f64 = 0.1;
 const PERIOD_COUNT_MAX: usize = 400;
 /// A smaller weight is too near 1 to hide a limit.
 const SAMPLED_WEIGHT_MIN: f64 = 1.02;
+/// A backlog has this many workflows, and this percentage of them starts before the first one ends.
+const BACKLOG_COUNT_MIN: usize = 3;
+const BACKLOG_PCT_MIN: usize = 90;
+/// Workflows are a backlog too if their rate would put this many times their number in progress.
+const BACKLOG_FACTOR: f64 = 3.0;
 /// The end of a recording is checked for truncated work in a window of at most 1 ÷ this of its length.
 const END_WINDOW_DIVISOR: i64 = 1_000;
 
@@ -77,6 +82,18 @@ impl Recording {
     /// Whether it has enough workflows for a holdout.
     pub(crate) fn is_long(&self) -> bool {
         self.workflows.len() >= HOLDOUT_WORKFLOWS_MIN
+    }
+
+    /// Whether its workflows were started together, so that their starts show no arrival rate.
+    pub(crate) fn is_backlog(&self) -> bool {
+        let count = self.workflows.len();
+        let first_end_ns = self.workflows.iter().map(|one| one.end_ns).min().unwrap_or(0);
+        let early_count = self.workflows.partition_point(|one| one.start_ns < first_end_ns);
+        // One quick failure may end before the others have started.
+        let in_progress =
+            self.rate_hz() / self.weight * mean_of(self.workflows.iter().map(Workflow::latency_s));
+        count >= BACKLOG_COUNT_MIN
+            && (100 * early_count >= BACKLOG_PCT_MIN * count || in_progress > BACKLOG_FACTOR * count as f64)
     }
 
     /// The indices of the nodes of its requests.

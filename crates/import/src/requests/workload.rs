@@ -9,9 +9,9 @@ use super::load::{Arrivals, Schedule};
 use super::recording::Recording;
 use super::request::Requests;
 use super::tree::TreeBuilder;
-use super::{cached_answers, probe, runs, sampling, unlike, users, workflow};
+use super::{cached_answers, own_clocks, probe, runs, sampling, unlike, users, workflow};
 use crate::error::ImportError;
-use crate::read::record::{LeftOut, LoadTest, Record, SpanKind};
+use crate::read::record::{LeftOut, LoadTest, Record, Span, SpanKind};
 
 /// The ends of a recording cut off fewer spans than this fraction.
 const LOST_RATIO_MAX: f64 = 0.25;
@@ -65,6 +65,10 @@ impl Workload {
         if !record.loads.is_empty() {
             record.warn("the load tests are skipped, because the input also has jobs or spans; import them separately");
         }
+        let is_own = |span: &Span| {
+            record.recorded_files.contains(&span.file) || record.probe_clients.contains_key(&span.file)
+        };
+        record.is_unsampled = record.has_whole_sessions || record.spans.iter().all(is_own);
         let are_jobs = record.spans.iter().all(|span| span.kind == SpanKind::Job);
         let mut workload = Workload {
             kind: if are_jobs { WorkKind::Jobs } else { WorkKind::Workflows },
@@ -101,6 +105,7 @@ impl Workload {
         record.sort_details();
         probe::remove_own_spans(&mut spans, record);
         cached_answers::remove(&mut spans, record);
+        own_clocks::line_up(&mut spans, record);
         let weight = sampling::equalize(&mut spans, record);
         let details = std::mem::take(&mut record.details);
         let is_multiple =

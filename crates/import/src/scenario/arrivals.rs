@@ -17,6 +17,7 @@ impl Writer<'_> {
         match &self.system.arrivals {
             Arrivals::Closed { think, how, .. } => self.closed(think, how),
             Arrivals::Open { rate_hz, gap_cv, .. } => match self.system.schedule {
+                Some(schedule) if schedule.is_backlog() => self.backlog(schedule.job_count),
                 Some(schedule) => self.bursts(schedule),
                 None => self.open(*rate_hz, *gap_cv),
             },
@@ -41,6 +42,12 @@ impl Writer<'_> {
             _ => mean,
         };
         self.line(format!("think = {think}"));
+    }
+
+    fn backlog(&mut self, job_count: usize) {
+        self.line("[workload.backlog]");
+        self.comment("workload.backlog.jobs", exactly(job_count as f64, job_count), "1", "started together");
+        self.line(format!("jobs = {job_count}\n# Add a `deadline` to find the workers that it needs."));
     }
 
     fn bursts(&mut self, Schedule { job_count, every_s, burst_count, batch_sizes }: Schedule) {

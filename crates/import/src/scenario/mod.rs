@@ -185,8 +185,11 @@ impl Writer<'_> {
         }
         let (warm_up_s, measured_s) = self.horizon_s();
         self.line(format!("agents = {:?}\nreplicates = 10", system.compared_counts()));
-        self.string("duration", &duration(warm_up_s + measured_s));
-        self.string("warm_up", &duration(warm_up_s));
+        // A backlog runs until it is done.
+        if system.backlog().is_none() {
+            self.string("duration", &duration(warm_up_s + measured_s));
+            self.string("warm_up", &duration(warm_up_s));
+        }
         self.line("");
     }
 

@@ -1,6 +1,6 @@
 //! Writes what the import has seen and assumed, so that it survives a copy of the scenario.
 
-use ceiling_study::judge::INPUT;
+use ceiling_study::judge::{INPUT, SAMPLING, StoredCaveat};
 
 use super::Writer;
 use crate::common::{ImportCaveat, quoted};
@@ -42,6 +42,12 @@ impl Writer<'_> {
             self.line(format!("table = {table}"));
         }
         system.caveats.iter().for_each(|caveat| self.caveat(caveat));
+        if origin.may_be_sampled {
+            let text =
+                StoredCaveat::text(true, "no trace was dropped by sampling", "state a rate with `--sampled`");
+            self.line(format!("\n[[origin.caveat]]\ntext = {}", quoted(&text)));
+            self.string("about", SAMPLING);
+        }
         for clause in &origin.warnings {
             self.line(format!("\n[[origin.caveat]]\ntext = {}", quoted(&format!("{INPUT}{clause}."))));
         }
@@ -77,11 +83,11 @@ impl Writer<'_> {
                 "state a sampling rate with `--sampled`, and check for other clients of the provider";
             self.assume("the recording has all requests that share its limits", measure);
         }
-        if are_spans && system.is_open() {
+        if are_spans && system.is_open() && system.backlog().is_none() {
             let measure = "record `gen_ai.conversation.id` or `user.id`, so that the import can detect users who wait for responses";
             self.assume("the workload is open: requests arrive regardless of those in progress", measure);
         }
-        if system.is_queue() && !system.origin.has_queue_times {
+        if system.is_queue() && !system.origin.has_queue_times && system.backlog().is_none() {
             let measure = "log the time at which each job was queued, in a column named `queued`";
             self.assume("each job arrived at its start time, because the log has no queue times", measure);
         }

@@ -15,7 +15,7 @@ impl Writer<'_> {
         self.durations();
         self.line(format!("file = {}\npeak_calls = {}", quoted(self.table_name), structure.peak_call_count));
         let load = system.scenario_rate_hz().or(system.agent_counts().last().copied().map(f64::from));
-        if let Some(load) = load.filter(|load| *load > 0.0) {
+        if let Some(load) = load.filter(|load| *load > 0.0 && system.backlog().is_none()) {
             self.line(format!("load = {}", ceiling_numbers::rounded(load, 4)));
         }
         if let Some(Ok(repetition)) = system.replay.repetition.map(toml::Value::try_from) {

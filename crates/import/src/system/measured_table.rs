@@ -27,7 +27,7 @@ impl System {
         let (concurrency, warnings) =
             (table.last_size(), record.losses().into_iter().chain(record.warnings.clone()));
         let warnings = warnings.collect();
-        let rate_hz = table.rates()[file.agents.len() - 1];
+        let rate_hz = table.rates()[table.sizes().len() - 1];
         let mean_s = concurrency / rate_hz;
         let answers = MeasuredLoad {
             concurrency,

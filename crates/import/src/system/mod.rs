@@ -92,6 +92,8 @@ pub(crate) struct Origin {
     pub(crate) has_overload: bool,
     /// The number of requests for which each recorded one stands.
     pub(crate) weight: f64,
+    /// Whether a sampler may have dropped traces without a sign.
+    pub(crate) may_be_sampled: bool,
     pub(crate) reached: ReachedFile,
     pub(crate) frameworks: Vec<String>,
     /// The failures, losses and guesses in the input, as clauses.
@@ -139,6 +141,9 @@ impl System {
             has_queue_times: workload.has_queue_times,
             has_overload: deck.strains.iter().any(|strain| strain.is_overloaded),
             weight: workload.recordings[load.peak_index].weight,
+            may_be_sampled: workload.kind == WorkKind::Workflows
+                && !record.is_unsampled
+                && !workload.recordings[load.peak_index].is_sampled(),
             reached: reached::measure(workload, &load, &limits, &structure, &caveats),
             frameworks: record.frameworks.iter().map(|name| (*name).to_owned()).collect(),
             warnings: losses.chain(record.warnings.iter().cloned()).collect(),
@@ -179,6 +184,12 @@ impl System {
     /// Returns the schedule if it approximates irregular batches.
     pub(crate) fn batches(&self) -> Option<Schedule> {
         self.schedule.filter(|schedule| schedule.batch_sizes.is_some())
+    }
+
+    /// Returns the number of requests, if they were all started together and so have no arrival rate.
+    #[doc(hidden)]
+    pub fn backlog(&self) -> Option<usize> {
+        Some(self.schedule.filter(|schedule| schedule.is_backlog())?.job_count)
     }
 
     /// Returns the observed durations, each sample with its name: that of a job, or `request`.
@@ -230,7 +241,8 @@ impl System {
     /// Returns the `--set` override that multiplies the load by `times`, or `None` for a closed workload.
     pub fn more_work_setting(&self, times: f64) -> Option<String> {
         if let Some(schedule) = self.schedule {
-            return Some(format!("workload.arrivals.bursts.count={:.0}", times * schedule.job_count as f64));
+            let key = if schedule.is_backlog() { "backlog.jobs" } else { "arrivals.bursts.count" };
+            return Some(format!("workload.{key}={:.0}", times * schedule.job_count as f64));
         }
         let hz = self.scenario_rate_hz()?;
         // Keep the unit of the report, unless a reduced rate would lose digits in it.

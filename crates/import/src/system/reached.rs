@@ -47,6 +47,7 @@ pub(super) fn measure(
         let level = level_of(&roots, recording);
         let rate_hz = match &load.arrivals {
             Arrivals::Open { busiest_hz: Some(hz), .. } if index == load.peak_index => *hz,
+            _ if recording.is_backlog() => recording.workflows.len() as f64 / recording.seconds(),
             _ => recording.rate_hz(),
         };
         most = most.max(level);

@@ -68,7 +68,7 @@ pub enum Durability {
     /// The work goes on when the result is saved.
     #[default]
     Sync,
-    /// Steps go on at once, but a request ends only when its last write is saved.
+    /// Steps go on at once, but a request ends only when its last write is saved. A crash of the hub loses no workflow.
     Async,
 }
 

@@ -15,7 +15,7 @@ pub struct MeasuredTableFile {
     /// The numbers of agents or users, in ascending order.
     pub agents: Vec<NonZeroU32>,
     /// A value for each of `agents`, by column: `throughput_per_s`, `makespan_s`, `latency_mean_s`, `latency_p50_s`,
-    /// `latency_p95_s` or `latency_p99_s`.
+    /// `latency_p95_s` or `latency_p99_s`. A 0 stands for a value that was not measured.
     pub columns: BTreeMap<String, Vec<Number>>,
     /// The number of jobs to which a makespan refers. Default: unknown.
     #[serde(default, skip_serializing_if = "Option::is_none")]

@@ -90,8 +90,8 @@ pub struct RepetitionFile {
 pub struct CaveatFile {
     /// The sentences that are repeated.
     pub text: String,
-    /// The name of a resource, such as `provider`. The text is repeated only if that is the bottleneck. Default: the
-    /// text is always repeated.
+    /// The name of a resource, such as `provider`. The text is repeated only if that is the bottleneck. With
+    /// `sampling`, each yes says that it assumes that no trace was dropped. Default: the text is always repeated.
     pub about: Option<String>,
     /// Whether the scenario may overestimate the capacity by an unknown amount. No load above the recorded one is then
     /// confirmed. Default: false.

@@ -7,7 +7,7 @@ use ceiling_model::swarm::Message;
 
 use crate::document::{Findings, Mistake};
 use crate::file::ScenarioFile;
-use crate::file::cpu::{Durability, ResultFile};
+use crate::file::cpu::ResultFile;
 
 /// The longest `takeover` or `grace`: ten years. More could pass the end of the simulated clock.
 const TIME_MAX: SimDuration = SimDuration::from_ms(3_650 * 86_400_000);
@@ -62,12 +62,10 @@ pub(super) fn of_topology(
     }
 }
 
-/// Whether each step is saved before the work goes on: by a synchronous database, or else by that of a preset.
+/// Whether each step is saved: by a database of either durability, or else by that of a preset.
 fn saves_work(file: &ScenarioFile, index: usize) -> bool {
     let result =
         file.result_of(index).filter(|result| result.database_cpu.is_some() && file.uses_database(index));
-    match file.topology[index].database {
-        Some(database) => database.durability == Durability::Sync,
-        None => result.and_then(ResultFile::named_preset).is_some_and(|preset| preset.saves_steps),
-    }
+    file.topology[index].database.is_some()
+        || result.and_then(ResultFile::named_preset).is_some_and(|preset| preset.saves_steps)
 }

@@ -30,6 +30,8 @@ const KNEE_COUNT: u32 = 200;
 pub struct ScalingTable {
     sizes: Vec<f64>,
     columns: BTreeMap<TableColumn, Vec<f64>>,
+    /// A table for each column whose rows differ from those of the first, because values are missing.
+    others: BTreeMap<TableColumn, ScalingTable>,
     cycles: Vec<f64>,
     /// The shortest of them.
     cycle_min: f64,
@@ -76,16 +78,40 @@ impl Cycle {
 }
 
 impl ScalingTable {
-    /// Returns `None` unless the counts ascend, and each column has a known name and a positive value for each count.
+    /// Returns `None` unless the counts ascend, and each column has a known name, a value or 0 for each count, and a positive value.
     pub fn new(file: &MeasuredTableFile) -> Option<ScalingTable> {
         let sizes: Vec<f64> = file.agents.iter().map(|count| count.get().into()).collect();
         let column = |(name, values): (&String, &Vec<ceiling_core::quantities::Number>)| {
             let values: Vec<f64> = values.iter().map(|value| value.get()).collect();
-            let is_valid = values.len() == sizes.len() && values.iter().all(|value| *value > 0.0);
+            let is_valid = values.len() == sizes.len() && values.iter().all(|value| *value >= 0.0);
             Some((TableColumn::ALL.into_iter().find(|column| is_valid && column.name() == name)?, values))
         };
         let columns: BTreeMap<TableColumn, Vec<f64>> =
             file.columns.iter().map(column).collect::<Option<_>>()?;
+        sizes
+            .is_sorted_by(|one, next| one < next)
+            .then(|| ScalingTable::of_columns(file, &sizes, &columns))?
+    }
+
+    /// The table of the rows in which the first of `all` columns has a value.
+    fn of_columns(
+        file: &MeasuredTableFile,
+        all_sizes: &[f64],
+        all: &BTreeMap<TableColumn, Vec<f64>>,
+    ) -> Option<ScalingTable> {
+        let measured = |values: &[f64], kept: &[f64]| -> Vec<f64> {
+            values.iter().zip(kept).filter(|(value, _)| **value > 0.0).map(|(_, kept)| *kept).collect()
+        };
+        let sizes = measured(all.values().next()?, all_sizes);
+        let (mut columns, mut others) = (BTreeMap::new(), BTreeMap::new());
+        for (column, values) in all {
+            if measured(values, all_sizes) == sizes {
+                columns.insert(*column, measured(values, values));
+            } else {
+                let alone = BTreeMap::from([(*column, values.clone())]);
+                others.insert(*column, ScalingTable::of_columns(file, all_sizes, &alone)?);
+            }
+        }
         let (basis, values) = columns.first_key_value()?;
         let cycle = |(size, value): (&f64, &f64)| match basis {
             TableColumn::Throughput => size / value,
@@ -95,12 +121,12 @@ impl ScalingTable {
         let cycles: Vec<f64> = sizes.iter().zip(values).map(cycle).collect();
         let cycle_min = cycles.iter().copied().fold(f64::INFINITY, f64::min);
         let job_count = file.jobs.map_or(f64::INFINITY, |count| count.get().into());
-        let is_ordered = !sizes.is_empty() && sizes.is_sorted_by(|one, next| one < next);
         let [fails_from, unclear_from] =
             [file.fails_from, file.unclear_from].map(|size| Some(size?.get().into()));
-        is_ordered.then_some(ScalingTable {
+        (!sizes.is_empty()).then_some(ScalingTable {
             sizes,
             columns,
+            others,
             cycles,
             cycle_min,
             models: OnceLock::new(),
@@ -125,7 +151,13 @@ impl ScalingTable {
         self.sizes[self.sizes.len() - 1]
     }
 
-    /// The values of each column.
+    /// All columns, each with the table of the rows that have a value in it.
+    pub fn by_column(&self) -> BTreeMap<TableColumn, &ScalingTable> {
+        let own = self.columns.keys().map(|column| (*column, self));
+        own.chain(self.others.iter().map(|(column, table)| (*column, table))).collect()
+    }
+
+    /// The values of each column that has one for each of the counts.
     pub fn columns(&self) -> &BTreeMap<TableColumn, Vec<f64>> {
         &self.columns
     }
@@ -143,7 +175,9 @@ impl ScalingTable {
     /// The low end, the estimate and the high end of a column. Between two rows, the ends are their values. There is
     /// none below the first row, and beyond the last for a latency.
     pub fn value_at(&self, column: TableColumn, size: f64) -> Option<[f64; 3]> {
-        let values = self.columns.get(&column)?;
+        let Some(values) = self.columns.get(&column) else {
+            return self.others.get(&column)?.value_at(column, size);
+        };
         let mut all = match (self.neighbors(size), column) {
             (Some([below, above]), _) => [values[below], self.between(values, size), values[above]],
             (None, TableColumn::Throughput) => self.cycle_at(size)?.map(|cycle| size / cycle),

@@ -9,6 +9,7 @@
 
 mod beyond_measured;
 mod caveat;
+mod crossed_defaults;
 mod doubt;
 mod faults;
 mod forecast;

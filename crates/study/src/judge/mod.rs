@@ -8,6 +8,7 @@ pub(crate) mod demand;
 pub(crate) mod estimate;
 mod extrapolation;
 mod fix;
+mod hubs;
 pub(crate) mod judgement;
 mod long_quotas;
 pub(crate) mod outlook;
@@ -25,6 +26,7 @@ pub use demand::{Trend, Usage};
 pub use estimate::EstimatedCeiling;
 pub use extrapolation::Extrapolation;
 pub use fix::{Fix, FixOutcome, LatencyChange, Protection};
+pub(crate) use hubs::working_hub_count;
 pub use judgement::{
     AfterFaults, BeyondMeasured, Caveat, CheckedLoad, Doubt, FaultAssumption, FaultImpact, FaultLoss,
     ForecastChecks, Judgement, LeaseEffect, LeaseFinding, LimitCheck, Need, NeedSubject, Outage, Reach,
@@ -38,5 +40,5 @@ pub use recovery::{
     Collapse, CollapseCause, Course, Cure, LoadUnit, Obstacle, Recovery, RecoveryOutcome, SilenceAssumption,
     Stall,
 };
-pub use stored_caveat::{INPUT, REQUESTS_FAILED, StoredCaveat, StoredHeading};
+pub use stored_caveat::{INPUT, REQUESTS_FAILED, SAMPLING, StoredCaveat, StoredHeading};
 pub(crate) use wait_cycles::has_wait_cycle;

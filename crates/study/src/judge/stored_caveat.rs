@@ -11,6 +11,9 @@ const ASSUMED: &str = "Assumed: ";
 /// The words that mark a caveat about failed requests.
 pub const REQUESTS_FAILED: &str = " requests failed";
 
+/// The `about` of the assumption that no trace was dropped. It is repeated with each yes.
+pub const SAMPLING: &str = "sampling";
+
 /// The heading of a stored caveat.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum StoredHeading {

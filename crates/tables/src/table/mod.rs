@@ -1,7 +1,7 @@
 //! Reads CSV files exported by programs and spreadsheets.
 //!
-//! Fields are separated by commas, semicolons, tabs or vertical bars, and may be quoted. Title rows above the header
-//! and empty rows are skipped. The layout is detected from the start of the file, and the rows are then streamed.
+//! Fields are separated by commas, semicolons, tabs or vertical bars, and may be quoted. Title rows above the header,
+//! empty rows and rules are skipped. The layout is detected from the start of the file, and the rows are then streamed.
 
 mod decimals;
 mod rows;
@@ -10,6 +10,7 @@ use std::io::Cursor;
 
 pub use decimals::{DecimalMark, Decimals, Notation, NumberDoubt, SeenMarks};
 use rows::Rows;
+pub use rows::is_rule;
 
 use super::lines::{LineError, Lines};
 

@@ -28,6 +28,9 @@ impl Rows {
     /// Advances to the next row that has a non-empty field. Returns `false` at the end of the file.
     pub(super) fn advance(&mut self, lines: &mut Lines<'_>) -> Result<bool, TableDefect> {
         while lines.advance()? {
+            if matches!(lines.bytes().first(), Some(b'+' | b'-' | b'|' | b'=')) && is_rule(&lines.text()) {
+                continue;
+            }
             (self.text_size, self.field_count) = (0, 0);
             while !self.take(lines.text().as_bytes()) {
                 // The line ended within quotes, so its field continues on the next line.
@@ -81,6 +84,12 @@ impl Rows {
             }
         }
     }
+}
+
+/// Whether a line only draws a border or underlines a header, such as `+----+----+` or `├────┼────┤`.
+pub fn is_rule(line: &str) -> bool {
+    let is_drawn = |one: char| "+-=|: ".contains(one) || ('─'..='╿').contains(&one);
+    line.chars().all(is_drawn) && (line.contains("--") || line.contains(['=', '─', '━', '═', '╌']))
 }
 
 /// Trims `field` and removes its quotes, which the CSV parser keeps if a space precedes them.

@@ -199,6 +199,14 @@ fn next_commands(options: &ImportOptions, system: &System) -> String {
     if system.is_plain_table() {
         return format!("\nnext:\n  ceiling plan {path} --scale 2\n");
     }
+    if system.backlog().is_some() {
+        let deadline = shell_quote::argument("workload.backlog.deadline=10 min");
+        let sized = match system.is_queue() || system.can_be_full() {
+            true => format!("find {path}"),
+            false => format!("run {path} --agents 10"),
+        };
+        return format!("\nnext:\n  ceiling run {path}\n  ceiling {sized} --set {deadline}\n");
+    }
     let size = system.agent_counts().last().copied().unwrap_or(1);
     let has_external_arrivals = system.is_open() && !system.is_queue();
     let limit = if system.can_be_full() || system.is_queue() {

@@ -12,13 +12,15 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError, mpsc};
 use std::time::Duration;
 use std::{io, thread};
 
+use ceiling_import::internal::RECORDED_ATTRIBUTE;
 use ceiling_tables::internal::reason;
+use opentelemetry_proto::tonic::common::v1::any_value::Value as Typed;
 use opentelemetry_proto::tonic::trace::v1::ResourceSpans;
 
 use super::batch::Batch;
 use super::budget::Budget;
 use super::otlp::Encoding;
-use super::redaction::{Privacy, redact};
+use super::redaction::{Privacy, attribute, redact};
 use super::tally::Tally;
 use super::trace_file::TraceFile;
 use super::{POLL_INTERVAL, otlp};
@@ -213,6 +215,7 @@ impl Receiver {
         }
         if !resources.is_empty() {
             redact(&mut resources, self.privacy);
+            mark_as_recorded(&mut resources);
             self.store(&mut resources)?;
         }
         if invalid_count > 0 {
@@ -237,6 +240,14 @@ impl Receiver {
                 Err(Rejection::new(503, format!("cannot write the spans: {}", reason(&error))))
             }
         }
+    }
+}
+
+/// Lets an import know that no backend has sampled these spans.
+fn mark_as_recorded(resources: &mut [ResourceSpans]) {
+    for attributes in resources.iter_mut().map(|one| &mut one.resource.get_or_insert_default().attributes) {
+        attributes.retain(|one| one.key != RECORDED_ATTRIBUTE);
+        attributes.push(attribute(RECORDED_ATTRIBUTE.to_owned(), Typed::StringValue("true".to_owned())));
     }
 }
 

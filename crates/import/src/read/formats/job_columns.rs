@@ -197,6 +197,14 @@ pub(super) fn report_guesses(columns: &Columns, table: &Table, named: &[NamedCol
     }
 }
 
+/// Whether a header has a usual name of a time in a job log.
+pub(crate) fn is_job_column(name: &str) -> bool {
+    let header = without_unit(name);
+    let is_usual =
+        |column: JobColumn| column.usual_names().any(|usual| header_matches(&header, column, usual));
+    [Queued, Started, Ended, Duration].into_iter().any(is_usual)
+}
+
 pub(super) fn is_named(named: &[NamedColumn], column: JobColumn) -> bool {
     named.iter().any(|(other, _)| *other == column)
 }

@@ -38,6 +38,7 @@ mod weka;
 mod zipkin;
 
 pub use self::format::Format;
+pub(crate) use self::job_columns::is_job_column;
 pub(crate) use self::job_names::{NamedColumn, job_column, job_column_names};
 pub(crate) use self::job_numbers::{DecimalMarks, decimal_marks};
 pub(crate) use self::jobs::{Dates, is_job_log, read_jobs};

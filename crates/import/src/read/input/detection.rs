@@ -6,6 +6,7 @@ use ceiling_numbers::counted_ungrouped;
 use ceiling_tables::internal::{Lines, Table, excerpt};
 use serde_json::Value;
 
+use super::cells;
 use super::containers::{self, Content};
 use super::definitions;
 use super::documents::{Broken, Documents, Flaw, Next};
@@ -14,8 +15,8 @@ use super::protobuf;
 use super::rows::nested;
 use crate::read::fields::{at, entries};
 use crate::read::formats::{
-    Layout, OTLP, READERS, ReadLines, ReadOptions, Reader, Tables, is_job_log, job_column_names,
-    scaling_table,
+    Layout, OTLP, READERS, ReadLines, ReadOptions, Reader, Tables, is_job_column, is_job_log,
+    job_column_names, scaling_table,
 };
 
 /// The search gives up after this many documents or lines that fit no format.
@@ -32,6 +33,27 @@ pub(super) enum Syntax {
 }
 
 pub(super) type Detected = (Syntax, &'static Reader);
+
+/// Like [`content_format`]. If the content is a table without a separator, also returns it as CSV.
+pub(super) fn format_and_cells(
+    content: &mut dyn Content,
+    options: &ReadOptions,
+) -> FileResult<(Detected, Option<Vec<u8>>)> {
+    let own = content_format(content, options);
+    // The rows of a table of measurements may also have the fields of a job.
+    let is_open = match &own {
+        Ok((syntax, reader)) => matches!(syntax, Syntax::Json) && reader.is_generic,
+        Err(error) => error.is_skippable,
+    };
+    let Some(mut csv) = is_open.then(|| cells::as_csv(content)).flatten() else { return Ok((own?, None)) };
+    let is_json = matches!(first_byte(content.lines()?)?, b'{' | b'[');
+    match content_format(&mut csv, options) {
+        Ok(format) if !is_json || matches!(format.1.tables, Tables::Measurements) => Ok((format, Some(csv))),
+        Err(error) if own.is_err() && error.help == scaling_table::COLUMN_HELP => Err(error),
+        Err(error) if !is_json && own.as_ref().is_err_and(|own| own.help == error.help) => Err(error),
+        _ => Ok((own?, None)),
+    }
+}
 
 /// Detects the format of a content. JSON and tables may follow other lines, such as a title or a program's messages.
 pub(super) fn content_format(content: &mut dyn Content, options: &ReadOptions) -> FileResult<Detected> {
@@ -253,7 +275,10 @@ fn unknown_table(names: &[String], line: u64, options: &ReadOptions) -> FileErro
         return FileError::foreign(message, "spell the name as in the header of the file");
     }
     if let Some(lack) = scaling_table::lack(names, &options.table) {
-        return FileError::foreign(format!("line {line}: {lack}"), scaling_table::COLUMN_HELP);
+        return FileError::foreign(
+            format!("line {line}: the closest format is a table of measurements, but {lack}"),
+            scaling_table::COLUMN_HELP,
+        );
     }
     let object = object_of(names);
     let is_candidate =
@@ -263,8 +288,13 @@ fn unknown_table(names: &[String], line: u64, options: &ReadOptions) -> FileErro
         let message = format!("line {line}: a row with {columns} is no header of {}", described(given));
         return FileError::foreign(message, "remove `--as`, so that the format is detected");
     }
-    let expected =
-        "fits no known format; a job log needs a start or queue time, and an end time or a duration";
+    let of_jobs = "a job log needs a start or queue time, and an end time or a duration";
+    let expected = match names.iter().any(|name| is_job_column(name)) {
+        true => format!("fits no known format; the closest is a job log, but {of_jobs}"),
+        false => format!(
+            "fits no known format; a table of measurements needs the users of each test, and {of_jobs}"
+        ),
+    };
     let of_spans = of_spans.map_or_else(String::new, |text| format!("; {text}"));
     let help = "for a job log, map the columns, such as `--column started=BEGAN --column ended=DONE`";
     let of_table = "A table of measurements needs a column such as `users`, and one such as `requests/s` or `p95 (ms)`, which `--column users=NAME` and `--column p95=NAME` can name";

@@ -2,9 +2,10 @@
 //!
 //! ```text
 //! path ──▶ contents ──▶ JSON documents, protobuf messages or rows ──▶ the reader of a format
-//!          (containers) (documents, protobuf, rows)                   (detection, formats/)
+//!          (containers) (documents, protobuf, cells, rows)            (detection, formats/)
 //! ```
 
+mod cells;
 mod containers;
 mod definitions;
 mod detection;
@@ -44,12 +45,14 @@ pub(crate) fn read(paths: &[PathBuf], options: &ReadOptions, record: &mut Record
     let mut skipped = Vec::new();
     containers::each_content_below(paths, &mut |name, content, is_part| {
         let detected = definitions::check_name(name).and_then(|()| {
-            let format = detection::content_format(content, options);
+            let format = detection::format_and_cells(content, options);
             format.map_err(|error| query_syntax::explained(error, content, options))
         });
         match detected {
             Err(error) if error.is_skippable && is_part => skipped.push((name.to_owned(), error)),
-            detected => reading.read(name, detected.map_err(|error| error.at(name))?, content)?,
+            Err(error) => return Err(error.at(name)),
+            Ok((format, Some(mut csv))) => reading.read(name, format, &mut csv)?,
+            Ok((format, None)) => reading.read(name, format, content)?,
         }
         Ok(())
     })?;

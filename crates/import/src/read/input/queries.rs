@@ -24,7 +24,7 @@ use crate::read::formats::ReadOptions;
 const NUMBER_PART_COUNT_MAX: usize = 2;
 
 /// The separators after an index, and the rows that show whether there is one.
-const BARE_SEPARATORS: [char; 2] = [',', '\t'];
+const BARE_SEPARATORS: [char; 3] = [',', '\t', ' '];
 const INDEX_ROW_COUNT: usize = 8;
 
 /// The start of a file with queries that is checked for another format.
@@ -133,8 +133,11 @@ impl QueryRows {
         let mut lines = content.lines()?;
         while lines.advance()? {
             let text = lines.text();
-            let values =
-                text.split_once(BARE_SEPARATORS).filter(|_| has_index).map_or(&*text, |(_, rest)| rest);
+            let values = text
+                .trim_start()
+                .split_once(BARE_SEPARATORS)
+                .filter(|_| has_index)
+                .map_or(&*text, |(_, rest)| rest);
             if !text.starts_with('#') {
                 self.count(&fields, &|| vec![Value::from(values)], lines.line())?;
             }
@@ -220,16 +223,20 @@ impl QueryRows {
     }
 }
 
-/// Whether the first column of a table without a header numbers its rows, as pandas writes it.
+/// Whether the first column of a table without a header numbers its rows, as pandas or `np.savetxt` writes it.
 fn has_index(content: &mut dyn Content) -> FileResult<bool> {
     let mut lines = content.lines()?;
     let mut indices = Vec::new();
     let mut has_fractions = false;
     while indices.len() < INDEX_ROW_COUNT && lines.advance()? {
         let text = lines.text();
-        if let Some((first, rest)) = text.split_once(BARE_SEPARATORS).filter(|_| !text.starts_with('#')) {
-            indices.push(first.parse::<u64>().ok());
-            has_fractions |= rest.contains('.');
+        if let Some((first, rest)) =
+            text.trim_start().split_once(BARE_SEPARATORS).filter(|_| !text.starts_with('#'))
+        {
+            let index = first.parse::<f64>().ok().filter(|index| index.fract() == 0.0 && *index >= 0.0);
+            indices.push(index.map(|index| index as u64));
+            has_fractions |=
+                parse_embedding(rest).is_ok_and(|values| values.iter().any(|value| value.fract() != 0.0));
         }
     }
     let Some(indices) = indices.into_iter().collect::<Option<Vec<u64>>>() else { return Ok(false) };

@@ -250,6 +250,10 @@ pub struct Record {
     pub(crate) unbegun_count: usize,
     /// Whether the spans show that traces were sampled, but not at which rate.
     pub(crate) has_unstated_sampling: bool,
+    /// The files that `ceiling record` has written.
+    pub(crate) recorded_files: BTreeSet<u16>,
+    /// Whether no sampler can have dropped traces without a sign, or the user has stated its rate.
+    pub(crate) is_unsampled: bool,
     /// The frameworks that have recorded spans, such as `fastapi`.
     pub(crate) frameworks: BTreeSet<&'static str>,
     /// By file: the most clients of the probe that it has recorded.

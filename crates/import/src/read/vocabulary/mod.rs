@@ -27,7 +27,7 @@ mod usage_names;
 pub(crate) use self::attributes::Attributes;
 pub(crate) use self::facts::Facts;
 pub(crate) use self::names::Field;
-pub use self::names::{SIGNATURE_ATTRIBUTE, has_read_members, is_read_attribute};
+pub use self::names::{RECORDED_ATTRIBUTE, SIGNATURE_ATTRIBUTE, has_read_members, is_read_attribute};
 pub(crate) use self::source_span::{Origin, SourceSpan};
 pub use self::source_span::{input_signature, is_model_call};
 pub(crate) use self::transcript::{Call, Transcript};

@@ -68,6 +68,8 @@ impl Field {
 
 /// The attribute that stands for the input of a span whose text was dropped.
 pub const SIGNATURE_ATTRIBUTE: &str = "ceiling.input.signature";
+/// The attribute of a resource that says that `ceiling record` has received its spans.
+pub const RECORDED_ATTRIBUTE: &str = "ceiling.recorded";
 pub(super) const SERVICE: &str = "service.name";
 /// The attributes of a resource that together identify a process. Only their hash is kept.
 pub(super) const HOST: [&str; 4] = ["service.instance.id", "k8s.pod.name", "host.name", "process.pid"];
@@ -278,7 +280,10 @@ pub fn is_read_attribute(name: &str) -> bool {
     match meaning(name) {
         Meaning::Field(Field::Route, _) => name.ends_with("route"),
         Meaning::Field(field, _) => !matches!(field, Field::UserAgent | Field::TraceState),
-        _ => HOST.contains(&name) || [SERVICE, EXCEPTION_TYPE, PROBE_CLIENTS].contains(&name),
+        _ => {
+            HOST.contains(&name)
+                || [SERVICE, EXCEPTION_TYPE, PROBE_CLIENTS, RECORDED_ATTRIBUTE].contains(&name)
+        }
     }
 }
 

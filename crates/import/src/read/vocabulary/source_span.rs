@@ -8,7 +8,7 @@ use super::attributes::Attributes;
 use super::deployment::{self, FRAMEWORKS};
 use super::facts::Facts;
 use super::input_text;
-use super::names::{Field, HOST, PROBE_CLIENTS, SERVICE, kind_of};
+use super::names::{Field, HOST, PROBE_CLIENTS, RECORDED_ATTRIBUTE, SERVICE, kind_of};
 use crate::read::fields::string;
 use crate::read::record::{Detail, LeftOut, Name, Problem, Record, Span, SpanKind, id_of};
 
@@ -60,6 +60,9 @@ impl Origin {
         if let Some(count) = resource.text(&[PROBE_CLIENTS]).and_then(|count| count.parse().ok()) {
             let most = record.probe_clients.entry(record.file_count).or_default();
             *most = u32::max(*most, count);
+        }
+        if resource.text(&[RECORDED_ATTRIBUTE]).is_some() {
+            record.recorded_files.insert(record.file_count);
         }
         let hash = |text: &str| (id_of(text) >> 16) as u32;
         let host = hash(&host);

@@ -87,32 +87,46 @@ pub(super) fn remove(health_checks: &BTreeSet<u64>, routes: &BTreeMap<u64, u64>,
         record.skip_spans(LeftOut::Aside, &mut |span| strays.contains(&span.trace)) as u64;
 }
 
-/// Removes the traces without a root and without work that start at a fixed interval, if other traces have a root.
+/// Removes the traces without a root and without work whose spans start at a fixed interval. Where callers record no spans,
+/// the requests lack a root too. A loop then differs from them by its many polls in one trace, and by being rare.
 fn remove_polls(working: &BTreeSet<u64>, record: &mut Record) {
-    let rooted: BTreeSet<u64> =
-        record.spans.iter().filter(|span| span.parent == 0).map(|span| span.trace).collect();
-    let orphans = record
-        .spans
-        .iter()
-        .filter(|span| !rooted.is_empty() && !rooted.contains(&span.trace) && !working.contains(&span.trace));
-    let mut polls = BTreeSet::new();
-    for mut starts in
-        grouped(orphans.map(|span| ((span.name, span.instance), (span.start_ns, span.trace)))).into_values()
+    let spans = &record.spans;
+    let rooted: BTreeSet<u64> = spans.iter().filter(|span| span.parent == 0).map(|span| span.trace).collect();
+    let rootless =
+        || spans.iter().filter(|span| !rooted.contains(&span.trace) && !working.contains(&span.trace));
+    let ids: BTreeSet<(u64, u64)> = rootless().map(|span| (span.trace, span.id)).collect();
+    let orphans = rootless().filter(|span| !ids.contains(&(span.trace, span.parent)));
+    let mut polls = periodic(orphans.map(|span| (span.trace, span)));
+    if !polls.is_empty()
+        && 2 * polls.len() >= spans.iter().map(|span| span.trace).collect::<BTreeSet<u64>>().len()
     {
-        starts.sort_unstable();
-        let gaps = ascending(starts.windows(2).map(|pair| (pair[1].0 - pair[0].0) as f64).collect());
-        // The quartiles agree.
-        if gaps.len() >= PAIR_COUNT_MIN
-            && is_near(gaps[gaps.len() / 4], gaps[3 * gaps.len() / 4], TIMER_RATIO_MAX)
-        {
-            polls.extend(starts.into_iter().map(|(_, trace)| trace));
-        }
+        polls.clear();
     }
+    polls.extend(periodic(rootless().filter(|_| !rooted.is_empty()).map(|span| (span.instance, span))));
     if !polls.is_empty() {
         let count = record.skip_spans(LeftOut::Aside, &mut |span| polls.contains(&span.trace));
         record.outside_count += count as u64;
         record.warn(format!("{count} periodic spans whose parent is missing are skipped as polls"));
     }
+}
+
+/// The traces of the spans that start at a fixed interval, among those with the same name and key.
+fn periodic<'s, Key: Ord>(spans: impl Iterator<Item = (Key, &'s Span)>) -> BTreeSet<u64> {
+    let mut traces = BTreeSet::new();
+    for mut starts in
+        grouped(spans.map(|(key, span)| ((span.name, key), (span.start_ns, span.trace)))).into_values()
+    {
+        starts.sort_unstable();
+        let gaps = ascending(starts.windows(2).map(|pair| (pair[1].0 - pair[0].0) as f64).collect());
+        // The quartiles agree.
+        if gaps.len() >= PAIR_COUNT_MIN
+            && gaps[gaps.len() / 4] > 0.0
+            && is_near(gaps[gaps.len() / 4], gaps[3 * gaps.len() / 4], TIMER_RATIO_MAX)
+        {
+            traces.extend(starts.into_iter().map(|(_, trace)| trace));
+        }
+    }
+    traces
 }
 
 /// The parents that the recording lacks, with their traces, whose children count as roots. If most `working` traces have no

@@ -1,8 +1,8 @@
 //! The load of the recordings. Recordings at different loads are never averaged: the scenario has the highest.
 //!
 //! The load has phases if the peak rate is at least 1.2 times the mean, and neither chance nor bursts explain it. If the
-//! requests differ over time, each phase replays those of its own window. Scheduled batches become `bursts`, and other
-//! bursty arrivals `gamma`. A long silence of all users is not think time.
+//! requests differ over time, each phase replays those of its own window. Scheduled batches become `bursts`, other
+//! bursty arrivals `gamma`, and requests that were all started together a backlog. A long silence of all users is not think time.
 
 mod arrivals;
 mod profile;
@@ -38,13 +38,20 @@ impl Load {
         let recordings = workload.real();
         let mut load = Load::steady(Arrivals::infer(recordings, workload.are_queued()));
         let is_closed = load.is_closed();
-        let rank =
-            |one: &Recording| (one.is_long(), one.user_count.filter(|_| is_closed), one.rate_hz().to_bits());
+        let is_backlog = |one: &Recording| !is_closed && one.is_backlog();
+        let rank = |one: &Recording| {
+            let rate_hz = if is_backlog(one) { one.workflows.len() as f64 } else { one.rate_hz() };
+            (one.is_long(), !is_backlog(one), one.user_count.filter(|_| is_closed), rate_hz.to_bits())
+        };
         load.peak_index = (0..recordings.len()).max_by_key(|index| rank(&recordings[*index])).unwrap_or(0);
         let peak = &recordings[load.peak_index];
-        let measured = if peak.is_long() { std::slice::from_ref(peak) } else { recordings };
+        let is_alone = peak.is_long() || recordings.iter().any(is_backlog);
+        let measured = if is_alone { std::slice::from_ref(peak) } else { recordings };
         if !is_closed {
-            load.schedule = Schedule::of_jobs(recordings).filter(|_| workload.kind == WorkKind::Jobs);
+            load.schedule = match is_backlog(peak) {
+                true => Some(Schedule::of_backlog(peak)),
+                false => Schedule::of_jobs(recordings).filter(|_| workload.kind == WorkKind::Jobs),
+            };
             load.profile = Profile::fit(measured).filter(|_| load.schedule.is_none());
             load.arrivals = open(measured, load.profile.as_ref());
         }

@@ -1,4 +1,4 @@
-//! Detects jobs that arrive in bursts at regular intervals, as from cron.
+//! Detects jobs that arrive in bursts at regular intervals, as from cron, in batches, or all at once.
 
 use ceiling_study::analysis::Estimate;
 
@@ -38,6 +38,21 @@ impl Schedule {
     pub(crate) fn of_jobs(recordings: &[Recording]) -> Option<Schedule> {
         let [recording] = recordings else { return None };
         Schedule::detect(recording).or_else(|| Schedule::detect_batches(recording))
+    }
+
+    /// The one batch of a recording that is a backlog.
+    pub(crate) fn of_backlog(recording: &Recording) -> Schedule {
+        let job_count = recording.workflows.len();
+        Schedule {
+            job_count,
+            every_s: recording.seconds(),
+            burst_count: 1,
+            batch_sizes: Some((job_count, job_count)),
+        }
+    }
+
+    pub(crate) fn is_backlog(self) -> bool {
+        self.burst_count == 1
     }
 
     pub(crate) fn rate_hz(self) -> Estimate {

@@ -5,11 +5,10 @@
 use std::collections::BTreeMap;
 
 use ceiling_core::metrics::ResourceKind;
-use ceiling_model::swarm::Source;
-use ceiling_scenario::{Loaded, Model};
+use ceiling_scenario::Loaded;
 
 use crate::answer::{Note, Observed};
-use crate::judge::Support;
+use crate::judge::{Support, working_hub_count};
 use crate::run::{QueueLoad, queue_loads};
 use crate::search::FoundCeiling;
 
@@ -91,19 +90,6 @@ fn cores_for_results(loaded: &Loaded, topology: usize, agent_count: u32) -> Opti
         Some(hosts) => hub.cores.get().min(hosts.cores).saturating_mul(hub_count).min(of_all_hosts),
         None => hub.cores.get().saturating_mul(hub_count),
     })
-}
-
-/// The hubs that get the results of agents. The upper levels of a tree get none, and neither does a shard without agents.
-fn working_hub_count(scenario: &Model, topology: usize, agent_count: u32) -> Option<u32> {
-    let topology = &scenario.topologies[topology];
-    let source = Source::Closed { client_count: agent_count };
-    let stations =
-        topology.coordination.stations(&scenario.costs_of(topology), source, agent_count, scenario.seed);
-    if let Some(nearest_to_agents) = stations.first() {
-        return Some(nearest_to_agents.agent_counts.iter().filter(|count| **count > 0).count() as u32);
-    }
-    let count = topology.coordination.coordinator_count(agent_count) as u32;
-    (count == 1 || topology.coordination.description().has_shards).then(|| count.min(agent_count))
 }
 
 /// Whether a bottleneck of a topology is its cores for results.

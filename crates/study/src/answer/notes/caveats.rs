@@ -1,13 +1,21 @@
 //! Chooses the caveats that qualify a verdict: those of the load that it names first, and then the further ones of others.
 
+use ceiling_scenario::internal::CaveatFile;
+
 use crate::answer::{Load, Note, Observed, Place};
-use crate::judge::{Caveat, Doubt, Support};
+use crate::judge::{Caveat, Doubt, SAMPLING, Support};
 
 /// The caveats apart from those that have a subject of their own.
 pub(in crate::answer) fn notes(observed: &Observed<'_>) -> Vec<Note> {
     let mut all = placed(observed);
     all.retain(|(caveat, _)| !matches!(caveat, Caveat::Imported(_) | Caveat::NoDeadlockSeen(_)));
     all.sort_by_key(|(caveat, _)| matches!(caveat, Caveat::FaultAssumption(_)));
+    let is_of_sampling = |one: &CaveatFile| one.about.as_deref() == Some(SAMPLING);
+    if observed.answer.verdict == Support::Supported
+        && observed.scenario().origin.caveats.iter().any(is_of_sampling)
+    {
+        all.push((&Caveat::Unsampled, Place::default()));
+    }
     all.into_iter().map(|(caveat, place)| Note::Caveat { caveat: caveat.clone(), place }).collect()
 }
 

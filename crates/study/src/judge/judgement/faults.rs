@@ -92,6 +92,8 @@ pub enum FaultAssumption {
     WaitsForLease,
     /// Without `takeover`, a silent consumer keeps its partitions of a log.
     KeepsPartitions,
+    /// The partitions of the other consumers go on while those of a failed one are reassigned.
+    NoRebalance,
     /// Without `takeover` and a coordinator, the work of a crashed agent is lost.
     LosesWorkOfAgent,
     /// A crashed agent misses the posts to all. Any other post waits for its receiver, even with `takeover`.
@@ -293,6 +295,13 @@ fn assumptions(sample: Sample<'_>, fault: &FaultLaw) -> Vec<FaultAssumption> {
     let all = [
         (fault.effect.is_outage() && fault.target.is_agents() && has_posts, FaultAssumption::PostsWait),
         (is_of_agents, of_agents),
+        (
+            fault.effect.is_outage()
+                && fault.target.is_agents()
+                && has_takeover
+                && topology.has_consumer_groups(),
+            FaultAssumption::NoRebalance,
+        ),
         (is_of_agents && is_crash && topology.has_holders(), FaultAssumption::MissesAtHolder),
         (is_crash && fault.target == FaultTarget::Store, FaultAssumption::MissesAtStore),
         (loses_memory && has_losses && !omits_losses, FaultAssumption::StateInMemory),

@@ -1,7 +1,9 @@
-//! Reads cells such as `**1,610**`, `39ms`, `1 agent` and `1.7k/s`.
+//! Reads cells such as `**1,610**`, `39ms`, `1m5s`, `1 agent` and `1.7k/s`.
 
+use ceiling_tables::NumberDoubt;
 use ceiling_tables::internal::Decimals;
 
+use super::super::job_units::parse_duration_s;
 use super::words::{Word, Words};
 
 /// A number, and the words after it.
@@ -11,6 +13,7 @@ pub(super) struct Cell {
 }
 
 /// How the numbers of a table are written.
+#[derive(Clone, Copy)]
 pub(super) struct Numbers {
     decimals: Decimals,
     /// The decimal mark, if a cell or the kind of table shows it.
@@ -20,6 +23,12 @@ pub(super) struct Numbers {
 /// Whether a cell stands for no value.
 pub(super) fn is_missing(text: &str) -> bool {
     text.chars().all(|one| "-–—".contains(one)) || text.eq_ignore_ascii_case("n/a")
+}
+
+/// The seconds of a duration in several units, such as `1m5s` or `0:01:05`. `1:05` may be minutes or hours.
+pub(super) fn compound_s(text: &str) -> Option<f64> {
+    let is_compound = split(text).is_none() && text.matches(':').count() != 1;
+    parse_duration_s(text).filter(|_| is_compound && text.starts_with(|first: char| first.is_ascii_digit()))
 }
 
 /// The digits with their marks, and the rest. Returns `None` unless the text has one number, and only known words after it.
@@ -50,8 +59,24 @@ impl Numbers {
         Numbers { decimals, mark: shown.or(is_markdown.then_some('.')) }
     }
 
+    /// The same numbers with this decimal mark.
+    pub(super) fn with_mark(self, mark: char) -> Numbers {
+        Numbers { mark: Some(mark), ..self }
+    }
+
+    /// Whether the only mark in a cell such as `3,100` may separate either thousands or decimals.
+    pub(super) fn is_ambiguous(&self, text: &str) -> bool {
+        let is_doubtful = |(digits, _): (&str, &str)| {
+            matches!(self.decimals.number(digits), Err(NumberDoubt::Thousands { .. }))
+        };
+        self.mark.is_none() && split(text).is_some_and(is_doubtful)
+    }
+
     /// The value includes a thousand in the cell or in its `header`.
     pub(super) fn cell(&self, text: &str, header: &Words) -> Option<Cell> {
+        if let Some(value) = compound_s(text) {
+            return Some(Cell { value, words: Words::of("s") });
+        }
         let (digits, rest) = split(text)?;
         // `M` is a million, and `m` a minute.
         let after_million =

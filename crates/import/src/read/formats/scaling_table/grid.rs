@@ -12,6 +12,7 @@ use super::{Choices, Refusal, refusal};
 use crate::common::grouped;
 use crate::read::record::is_near;
 
+#[derive(Clone)]
 pub(super) struct Column {
     pub(super) header: String,
     pub(super) words: Words,
@@ -21,6 +22,7 @@ pub(super) struct Column {
     pub(super) cells: Vec<String>,
 }
 
+#[derive(Clone)]
 pub(super) struct Grid {
     pub(super) columns: Vec<Column>,
 }

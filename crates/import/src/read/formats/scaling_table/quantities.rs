@@ -17,7 +17,8 @@ use super::{DIFFERENT_FACTOR, Refusal, refusal};
 const VALUES: std::ops::Range<f64> = 1e-9..1e12;
 
 pub(super) struct Quantity {
-    pub(super) values: Vec<f64>,
+    /// `None` for a row without a value.
+    pub(super) values: Vec<Option<f64>>,
     /// The unit in which the column was read, such as `in ms` or `per hour`.
     pub(super) unit: String,
     /// Whether its header or its cells state that unit.
@@ -26,29 +27,42 @@ pub(super) struct Quantity {
 
 pub(super) type Quantities = BTreeMap<TableColumn, Quantity>;
 
-pub(super) fn cells(column: &Column, numbers: &Numbers) -> Result<Vec<Cell>, Refusal> {
-    let read = |text: &String| match numbers.cell(text, &column.words) {
-        Some(cell) if !cell.words.has(Word::Percent) => Ok(cell),
-        _ => refusal(
-            format!("column {}: `{}` is no clear number", column.name(), excerpt(text)),
-            "write one number with a decimal point in each cell, and keep one table in a file",
-        ),
-    };
-    column.cells.iter().map(read).collect()
+/// The cells of a column, with `None` for each that has no number.
+pub(super) fn cells(column: &Column, numbers: &Numbers) -> Result<Vec<Option<Cell>>, Refusal> {
+    match column.cells.iter().find(|text| numbers.is_ambiguous(text)) {
+        Some(text) => Err(unclear(column, text)),
+        None => Ok(column.cells.iter().map(|text| number(text, column, numbers)).collect()),
+    }
 }
 
-pub(super) fn read(grid: &Grid, numbers: &Numbers, sizes: &[u32]) -> Result<Quantities, Refusal> {
+fn number(text: &str, column: &Column, numbers: &Numbers) -> Option<Cell> {
+    numbers.cell(text, &column.words).filter(|cell| !cell.words.has(Word::Percent))
+}
+
+/// The refusal of the cell `text`.
+pub(super) fn unclear(column: &Column, text: &str) -> Refusal {
+    Refusal {
+        message: format!("column {}: `{}` is no clear number", column.name(), excerpt(text)),
+        help: "write one number with a decimal point in each cell, and keep one table in a file".to_owned(),
+        cell: Some(text.to_owned()),
+    }
+}
+
+/// `sizes` are the users of each row.
+pub(super) fn read(grid: &Grid, numbers: &Numbers, sizes: &[f64]) -> Result<Quantities, Refusal> {
     let mut all = Quantities::new();
     for kind in TableColumn::ALL {
         let Some(column) = grid.column(Role::Measured(kind)) else { continue };
-        let cycle_s = all.get(&TableColumn::Throughput).map(|rates| f64::from(sizes[0]) / rates.values[0]);
+        let cells = cells(column, numbers)?;
         // A bare `throughput` may count tokens, unless the table also counts its requests.
         let is_of_requests = grid.column(THROUGHPUT).is_some_and(|rates| {
             rates.words.has(Word::Requests)
                 || !rates.words.has(Word::Parts) && grid.column(Role::Count).is_some()
         });
-        let quantity = quantity(column, &cells(column, numbers)?, cycle_s.filter(|_| is_of_requests))?;
-        if !quantity.values.iter().all(|value| VALUES.contains(value)) {
+        let rates = all.get(&TableColumn::Throughput).filter(|_| is_of_requests);
+        let per_cycle = |row: usize| Some(cells[row].as_ref()?.value * rates?.values[row]? / sizes[row]);
+        let quantity = quantity(column, &cells, (0..sizes.len()).find_map(per_cycle))?;
+        if !quantity.values.iter().flatten().all(|value| VALUES.contains(value)) {
             return refusal(
                 format!("a value of {} is zero, negative or implausibly large", column.name()),
                 "correct or remove its row",
@@ -61,13 +75,15 @@ pub(super) fn read(grid: &Grid, numbers: &Numbers, sizes: &[u32]) -> Result<Quan
     Ok(all)
 }
 
-/// A latency without a unit gets the one with which it is near the first row's `cycle_s`, the time per request and user.
-fn quantity(column: &Column, cells: &[Cell], cycle_s: Option<f64>) -> Result<Quantity, Refusal> {
+/// A latency without a unit gets the one with which it is near the time per request and user. `per_cycle` is its first
+/// number divided by the seconds of that time.
+fn quantity(column: &Column, rows: &[Option<Cell>], per_cycle: Option<f64>) -> Result<Quantity, Refusal> {
+    let cells: Vec<&Cell> = rows.iter().flatten().collect();
     let is_rate = column.role == Some(THROUGHPUT);
     let stated_s = |cell: &Cell| cell.words.units_s().pop().or(column.words.units_s().pop());
     let is_near = |unit_s: &f64| {
-        cycle_s
-            .map(|cycle_s| unit_s * cells[0].value / cycle_s)
+        per_cycle
+            .map(|per_cycle| unit_s * per_cycle)
             .is_some_and(|ratio| ratio.max(1.0 / ratio) <= 2.0 * DIFFERENT_FACTOR)
     };
     let is_stated = cells.iter().any(|cell| stated_s(cell).is_some());
@@ -97,16 +113,21 @@ fn quantity(column: &Column, cells: &[Cell], cycle_s: Option<f64>) -> Result<Qua
         ),
         None => "in the units of its cells".to_owned(),
     };
-    let value =
-        |(cell, unit_s): (&Cell, &f64)| if is_rate { cell.value / unit_s } else { cell.value * unit_s };
-    Ok(Quantity { values: cells.iter().zip(&units_s).map(value).collect(), unit, is_stated })
+    let mut units_s = units_s.into_iter();
+    let value = |cell: &Option<Cell>| {
+        let (value, unit_s) = (cell.as_ref()?.value, units_s.next()?);
+        Some(if is_rate { value / unit_s } else { value * unit_s })
+    };
+    Ok(Quantity { values: rows.iter().map(value).collect(), unit, is_stated })
 }
 
 /// Fails if a high percentile is clearly below the mean or a lower percentile in every row.
 fn check_order(all: &Quantities) -> Result<(), Refusal> {
     for (high, own) in all.range(TableColumn::LatencyP95..) {
         let is_above = |other: &Quantity| {
-            own.values.iter().zip(&other.values).all(|(own_s, other_s)| *other_s > DIFFERENT_FACTOR * own_s)
+            let mut pairs =
+                own.values.iter().zip(&other.values).filter_map(|(own, other)| own.zip(*other)).peekable();
+            pairs.peek().is_some() && pairs.all(|(own_s, other_s)| other_s > DIFFERENT_FACTOR * own_s)
         };
         if let Some((low, _)) = all.range(TableColumn::LatencyMean..*high).find(|(_, other)| is_above(other))
         {
@@ -122,7 +143,7 @@ fn check_order(all: &Quantities) -> Result<(), Refusal> {
 /// Fails if a row has more requests in progress than users. Fewer mean that the users pause.
 ///
 /// A rate that states its unit, but not what it counts, is then taken to count the parts of requests.
-fn check_little(grid: &Grid, sizes: &[u32], all: &mut Quantities) -> Result<(), Refusal> {
+fn check_little(grid: &Grid, sizes: &[f64], all: &mut Quantities) -> Result<(), Refusal> {
     let Some((rates, users)) = grid.column(THROUGHPUT).zip(grid.column(Role::Size)) else { return Ok(()) };
     let says = |word: Word| rates.words.has(word) || Words::of(&rates.cells[0]).has(word);
     let excess = [TableColumn::LatencyMean, TableColumn::LatencyP50].into_iter().find_map(|kind| {
@@ -130,9 +151,8 @@ fn check_little(grid: &Grid, sizes: &[u32], all: &mut Quantities) -> Result<(), 
             .values
             .iter()
             .zip(&all.get(&kind)?.values)
-            .map(|(hz, time_s)| hz * time_s);
-        let (count, size) =
-            counts.zip(sizes).find(|(count, size)| *count > DIFFERENT_FACTOR * f64::from(**size))?;
+            .map(|(hz, time_s)| hz.zip(*time_s).map_or(0.0, |(hz, time_s)| hz * time_s));
+        let (count, size) = counts.zip(sizes).find(|(count, size)| *count > DIFFERENT_FACTOR * **size)?;
         Some((grid.column(Role::Measured(kind))?, count, *size))
     });
     let excess = excess.filter(|_| !users.words.has(Word::Machines));
@@ -148,7 +168,7 @@ fn check_little(grid: &Grid, sizes: &[u32], all: &mut Quantities) -> Result<(), 
     let Some((latencies, count, size)) = excess else { return Ok(()) };
     let [rates, latencies, users] = [rates, latencies, users].map(Column::name);
     // Each factor is halfway to the next, in logarithms: a few calls, 60 seconds, and 1,000.
-    let cause = match count / f64::from(size) {
+    let cause = match count / size {
         250.0.. => format!("{latencies} is in ms, {users} is in thousands, or {rates} is per hour"),
         15.0.. => format!("{rates} is per minute, or counts tokens"),
         _ => format!("{rates} counts a request several times, or a user makes parallel calls"),

@@ -72,6 +72,11 @@ fn is_no_outcome(header: &str, words: &Words) -> bool {
         || is_duration && !words.units_s().is_empty() && !words.has(Word::Per) && !words.has(Word::Percent)
 }
 
+/// Whether a header names the requests in progress, whose mean may be a fraction.
+pub(super) fn is_concurrency(header: &str) -> bool {
+    split(header).iter().any(|word| ["concurrency", "concurrent", "conc"].contains(&word.as_str()))
+}
+
 fn count(header: &str, words: &Words) -> Option<Role> {
     use Word::{Machines, Offered, Percent, Requests, Thousand, Total, Users};
     let text = split(header).join(" ");
@@ -79,7 +84,8 @@ fn count(header: &str, words: &Words) -> Option<Role> {
     let is_name =
         words.0.len() == 1 && text.len() > 2 && !text.ends_with(['s', 'y', 'm']) && text != "concurrent";
     let is_size = (words.has(Users) || words.has(Machines))
-        && words.has_only(&[Users, Machines, Offered, Thousand, Total, Word::Qualifier]);
+        && words.has_only(&[Users, Machines, Offered, Thousand, Total, Word::Qualifier])
+        || is_concurrency(header) && words.has(MEAN) && words.has_only(&[Users, Requests, MEAN]);
     if !words.units_s().is_empty() || text == "ops" {
         None
     } else if is_size && !is_name

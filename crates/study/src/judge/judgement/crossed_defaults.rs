@@ -1,0 +1,40 @@
+//! The default limits of a named system that the runs cross.
+
+use ceiling_core::metrics::MetricKey;
+use ceiling_scenario::internal::{DefaultLimit, LimitedByDefault};
+
+use crate::judge::{Sample, working_hub_count};
+
+/// A latency stands for the time of a step if at most this fraction of it is the wait for an agent.
+const WAIT_RATIO_MAX: f64 = 0.1;
+
+/// The rules of the limits that are crossed.
+pub(super) fn rules(sample: Sample<'_>) -> impl Iterator<Item = &'static str> {
+    let is_crossed = move |limit: &DefaultLimit| {
+        let measured = match limit.of {
+            LimitedByDefault::Steps | LimitedByDefault::Threads => {
+                steps_per_process(sample, limit.process_count)
+            }
+            LimitedByDefault::StepTime => long_step_s(sample),
+            LimitedByDefault::Calls | LimitedByDefault::Messages => None,
+        };
+        limit.stated.max(measured.unwrap_or(0.0)) > limit.max
+    };
+    sample.scenario.default_limits_in(sample.topology).filter(is_crossed).map(|limit| limit.rule)
+}
+
+/// The mean number of steps in progress for each process of the hubs. Without a hub, each agent is a process.
+fn steps_per_process(sample: Sample<'_>, process_count: u32) -> Option<f64> {
+    let hub_count = working_hub_count(sample.scenario, sample.topology, sample.agent_count)?;
+    let step_count = sample.mean(MetricKey::AgentsBusy)? * f64::from(sample.agent_count);
+    (process_count > 0).then(|| step_count / f64::from(process_count) / f64::from(hub_count.max(1)))
+}
+
+/// The p99 latency of a task that is one body, if tasks hardly wait. The scenario states only the mean time of a body.
+fn long_step_s(sample: Sample<'_>) -> Option<f64> {
+    let wait_s = sample.mean(MetricKey::WaitForAgentMean)?;
+    let is_prompt = wait_s <= WAIT_RATIO_MAX * sample.mean(MetricKey::TaskLatencyMean)?;
+    let is_plain = sample.scenario.faults.is_empty() && sample.scenario.workload.blueprint.is_a_task_alone();
+    let has_bodies = sample.scenario.behavior.bodies.is_some();
+    sample.mean(MetricKey::TaskLatencyP99).filter(|_| is_prompt && is_plain && has_bodies)
+}
