@@ -48,6 +48,7 @@ mod leases;
 mod list_search;
 #[cfg(target_os = "linux")]
 mod memory;
+mod named_systems;
 mod names;
 mod notes;
 mod one_answer;
@@ -61,6 +62,7 @@ mod plan;
 #[path = "../../../crates/queries/tests/queries/population.rs"]
 mod population;
 mod precision;
+mod printed_tables;
 #[cfg(unix)]
 mod probe;
 mod read_back;
@@ -88,6 +90,7 @@ mod table_spellings;
 mod teams;
 mod trace_command;
 mod trace_formats;
+mod unseen_loads;
 mod verdicts;
 mod wait_cycles;
 mod watch;
