@@ -109,8 +109,8 @@ impl LoadAxis {
                 key: Some(key),
             }),
             None if scenario.recording.is_some() && scenario.lasts_until_done() => {
-                let error = Mistake::new("the recorded requests were started together, so they are a backlog without an arrival rate")
-                    .help("use `ceiling import`, and set a `workload.backlog.deadline`; or record real traffic");
+                let error = Mistake::new("nearly all recorded requests were in progress at once, so they are a backlog without an arrival rate")
+                    .help("record for longer, or use `ceiling run` on the imported scenario with a `workload.backlog.deadline`");
                 Err(StudyError::Mistakes(Mistakes::of_file("the recording", error)).into())
             }
             None => Err(RequestError::usage(

@@ -98,7 +98,8 @@ pub(crate) fn plan(study: &Study, request: &PlanRequest) -> Result<Option<Capaci
     let Some(file) = &scenario.origin.written.table else { return Ok(None) };
     let table = &ScalingTable::new(file).ok_or_else(invalid_table)?;
     let stated = stated_users(study);
-    let today = stated.or(table.fails_from).unwrap_or(table.last_size());
+    let largest = table.by_column().values().map(|own| own.last_size()).fold(0.0, f64::max);
+    let today = stated.or(table.fails_from).unwrap_or(largest);
     let assumed = PlanNote::AssumedToday { user_count: today, has_failed: table.fails_from.is_some() };
     let axis = LoadAxis { unit: Unit::Users, today, agent_count: today as u32, key: None };
     let target = axis.load(request.target)?;
@@ -167,7 +168,7 @@ pub(crate) fn plan(study: &Study, request: &PlanRequest) -> Result<Option<Capaci
 
 fn invalid_table() -> RequestError {
     RequestError::usage(
-        "`origin.table` has no positive value for each of its ascending counts",
+        "`origin.table` needs ascending counts, and in each column a value or 0 for each of them",
         "import it again",
     )
 }

@@ -144,7 +144,18 @@ fn latency(
 ) -> Option<(PlanVerdict, String)> {
     let tables = table.by_column();
     if let Some(own) = tables.get(&column) {
-        return Some(latency_by_rows(own, limit, column, size));
+        // A test without this value may have been slower than the one above it.
+        let spans_gap = own.neighbors(size).is_some_and(|[below, above]| {
+            let is_between = |size: &f64| own.sizes()[below] < *size && *size < own.sizes()[above];
+            tables.values().any(|other| other.sizes().iter().any(is_between))
+        });
+        let (holds, observed) = latency_by_rows(own, limit, column, size);
+        return Some(match holds {
+            PlanVerdict::Yes if spans_gap => {
+                (PlanVerdict::Unknown, format!("{observed}, but a smaller test lacks it"))
+            }
+            holds => (holds, observed),
+        });
     }
     let is_percentile = |column: TableColumn| column > TableColumn::LatencyMean;
     let others = tables.iter().filter(|(other, _)| is_percentile(**other) && is_percentile(column));

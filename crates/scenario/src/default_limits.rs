@@ -1,14 +1,14 @@
 //! The limits that a named system has by default. Users can raise them, so they change no run and no verdict.
 
-use ceiling_model::internal::Estimate;
+use ceiling_model::internal::{Action, Estimate};
 use ceiling_model::workload::{Solve, TaskLaw};
 use serde::Deserialize;
 
 use crate::Model;
 use crate::file::ScenarioFile;
 
-/// A step is too long for a limit if this quantile of its durations is.
-const STEP_QUANTILE: f64 = 0.99;
+/// A step or a loop is too long for a limit if this quantile of its lengths is.
+const LONG_QUANTILE: f64 = 0.99;
 /// Python's default pool has a thread for each CPU, and this many more.
 const EXTRA_THREAD_COUNT: f64 = 4.0;
 
@@ -57,7 +57,7 @@ pub struct DefaultLimit {
     pub rule: &'static str,
     /// The value that the scenario states, or 0 if only a run shows it.
     pub stated: f64,
-    /// The processes of each hub: one for each core.
+    /// The processes of each hub: one for each core. It is 0 without a hub.
     pub process_count: u32,
 }
 
@@ -69,7 +69,9 @@ impl DefaultLimit {
         let limit = |of: LimitedByDefault, max: f64, rule: &'static str| {
             let (max, stated) = match of {
                 LimitedByDefault::Steps => (max, 0.0),
-                LimitedByDefault::Threads => (max.min(f64::from(process_count) + EXTRA_THREAD_COUNT), 0.0),
+                LimitedByDefault::Threads => {
+                    (max.min(f64::from(process_count.max(1)) + EXTRA_THREAD_COUNT), 0.0)
+                }
                 LimitedByDefault::Calls => (max, calls_per_agent(model)),
                 LimitedByDefault::Messages => {
                     (max, result.and_then(|result| result.history).map_or(0.0, |count| count.get().into()))
@@ -93,18 +95,25 @@ impl DefaultLimit {
 
 fn long_step_s(law: &TaskLaw) -> f64 {
     match &law.solve {
-        Solve::Drawn(sampler) => sampler.quantile(STEP_QUANTILE),
+        Solve::Drawn(sampler) => sampler.quantile(LONG_QUANTILE),
         Solve::ByTokens(_) => law.solve_s_mean(),
     }
 }
 
-/// The most model calls that a body and its subagents each make, on average.
+/// The most model calls that a body and its subagents each make on average, or that a long loop makes.
 fn calls_per_agent(model: &Model) -> f64 {
     let Some((bodies, models)) = model.behavior.bodies.as_ref().zip(model.behavior.models.as_ref()) else {
         return 0.0;
     };
     let estimates = (0..bodies.list.len() as u16).map(|index| Estimate::of(bodies, models, index));
-    estimates.map(|one| one.call_count / (1.0 + one.subagent_count)).fold(0.0, f64::max)
+    let of_loop = |action: &Action| match action {
+        Action::Loop(count, inner) if inner.flattened().any(|one| matches!(one, Action::Call(_))) => {
+            count.quantile(LONG_QUANTILE).into()
+        }
+        _ => 0.0,
+    };
+    let means = estimates.map(|one| one.call_count / (1.0 + one.subagent_count));
+    means.chain(bodies.actions().map(of_loop)).fold(0.0, f64::max)
 }
 
 impl Model {

@@ -34,7 +34,7 @@ pub fn sentence(caveat: &Caveat, place: &Place, terms: &Terms) -> String {
             Notation::Plain.level(*factor)
         ),
         Caveat::CrossedDefault(rule) => format!("By default, {rule}. This answer assumes that you raise that limit."),
-        Caveat::Unsampled => "This assumes that no trace was dropped by sampling; state a rate with `--sampled`.".to_owned(),
+        Caveat::Unsampled => "This assumes that no trace was dropped by sampling. If any was, use `ceiling record` or `--sampled`.".to_owned(),
         Caveat::OwnLimits(name) => format!("The model `{name}` has its own server or quota, in place of that of `[provider]`."),
         Caveat::BeyondMeasured(beyond) => beyond_measured(beyond, terms),
         Caveat::SearchesGrow => "Searches still get slower during these runs, because their memory is not yet full, so the ceiling \

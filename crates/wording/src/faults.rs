@@ -112,7 +112,7 @@ pub(crate) fn assumption(assumption: FaultAssumption) -> &'static str {
         }
         FaultAssumption::NoRebalance => {
             "This assumes that only the failed consumer's partitions wait. By default, a rebalance in Kafka pauses all of \
-             them until the busiest consumer polls."
+             them until every consumer has polled."
         }
         FaultAssumption::LosesWorkOfAgent => {
             "A crashed agent's work is lost, and new work waits for its repair (no `takeover`)."

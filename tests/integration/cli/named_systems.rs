@@ -48,7 +48,13 @@ fn the_short_answer_names_a_default_limit_only_if_the_scenario_crosses_it() {
             "body=[{{ name = 'agent', do = [{{ count = {count}, loop = [{{ call = 'provider', time = '5 s' }}] }}] }}]"
         )
     };
-    let cases: [(&str, &[&str], &str, &str); 7] = [
+    let cases: [(&str, &[&str], &str, &str); 8] = [
+        (
+            HUB,
+            &[&crewai, "topology=[{ name = 'app', coordination.independent = {} }]"],
+            "agents=[4]",
+            "`kickoff_async`",
+        ),
         (HUB, &[&crewai], "agents=[4]", "`kickoff_async`"),
         (HUB, &[&temporal, "agents=[150]"], "topology.coordination.hub.cores=2", "100 activities"),
         (

@@ -83,7 +83,7 @@ fn a_table_that_cannot_be_used_names_the_cause() {
         ("build,users,rps\nold,1,10\nnew,1,11\nold,4,30\nnew,4,33\n", "--column \"only=build=old\""),
         ("users,rps,mean (s)\n1,60,1\n4,200,1.2\n16,400,2.4\n", "Probably `rps` is per minute"),
         ("users,tasks/fortnight\n1,60\n4,200\n16,400\n", "--column"),
-        ("clients,p95 (s)\n1,1\n4,2\n16,5+\n", "no clear number"),
+        ("clients,p95 (s)\n1,1\n4,2\n16,five\n", "no clear number"),
     ];
     for (table, cause) in cases {
         let error = with_table(table).ceiling(&["plan", "table.csv"]).failure();

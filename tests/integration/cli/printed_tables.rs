@@ -55,6 +55,14 @@ fn every_layout_of_a_table_gives_the_same_verdicts() {
         table(&format!("{rule}\n| users | rps | p95_s |\n{rule}"), |users, hz, p95_s| {
             format!("| {users} | {hz} | {p95_s} |\n{rule}")
         }),
+        table("       req/s  p95 (s)\nusers", |users, hz, p95_s| format!("{users:<5}  {hz:5}  {p95_s:7}"))
+            + "Total time: 12m30s",
+        table("│ users │ rps │ p95_s │\n│ int64 │ double │ double │", |users, hz, p95_s| {
+            format!("│ {users} │ {hz} │ {p95_s} │")
+        }),
+        table("users   req/s   p95 (ms)", |users, hz, p95_s| {
+            format!("{users:<8}{:<8.0}{p95_s:.3}", hz.ceil())
+        }),
         format!("{:#}", json!(objects)),
         json!({ "name": "test", "results": objects }).to_string(),
         table("users,req/s,p95", |users, hz, p95_s| format!("{users},{hz},0m{p95_s}s")),
@@ -73,6 +81,10 @@ fn an_unreadable_cell_costs_only_its_own_value() {
         ("10,4.7,3.2", "10,4.7,#DIV/0!", "yes"),
         ("10,4.7", "?,4.7", "yes"),
         ("11,5.9", "11,", "unknown"),
+        ("11,5.9", "11,>30", "no"),
+        ("11,5.9", "11,>5", "unknown"),
+        ("5.9\n80,11.2,12.4", "\n80,11.2,6", "unknown"),
+        ("80,11.2,12.4", "40,11,hung", "unknown"),
         ("40,11,5.9\n80,11.2,12.4", "40,,", "unknown"),
     ];
     for (old, new, expected) in cases {
@@ -102,6 +114,10 @@ fn a_refusal_names_its_line_and_the_closest_format() {
     for (text, cause) in [
         (&*of_table, "line 2: the closest format is a table of measurements"),
         ("[\n{\"users\": 5, \"speed\": 2}\n]", "line 2: the closest format is a table of measurements"),
+        (
+            "users,rps,p95_s\n1,1,1\n2,2,1\n4,4,1\n30,FAILED\n40,30,1\n",
+            "line 5, read as a table of measurements",
+        ),
         ("job,started\na,1\n", "the closest is a job log"),
     ] {
         let output = plan(text, "40");

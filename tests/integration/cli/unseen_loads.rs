@@ -37,7 +37,7 @@ fn calls_that_start_together_are_a_backlog() {
         assert!(report.contains("they are a backlog"), "{report}");
         let deadline = "workload.backlog.deadline=10 min";
         let done = sandbox.ceiling(&["run", "batch.toml", "--quiet", "--agents", "1", "--set", deadline]);
-        assert!(done.data().contains("not enough"), "{done:?}");
+        assert!(done.data().contains("does not support 1 agent"), "{done:?}");
         assert!(run(&text, "plan", &[]).1.contains("a backlog without an arrival rate"));
     }
 }
@@ -70,7 +70,8 @@ fn time_in_another_protocol_of_k6_is_no_pause() {
     let trend = |ms: f64| json!({ "values": { "avg": ms, "med": ms, "p(95)": 1.2 * ms } });
     let counter = json!({ "values": { "count": 1_000, "rate": 8.79 } });
     let cases = [
-        ("login_time", "Yes"),
+        ("think_time", "Yes"),
+        ("answer_duration", "Unknown"),
         ("ws_session_duration", "Unknown"),
         ("grpc_req_duration", "Unknown"),
         ("http_req_blocked", "Unknown"),

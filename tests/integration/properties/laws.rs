@@ -240,12 +240,16 @@ fn more_capacity_never_slows_a_task_on_an_idle_system() {
             ));
         }
         let (key, larger) = base.with_more_capacity()?;
-        let [before_s, after_s] =
-            [base.run()?, larger.run()?].map(|run| value(&run, MetricKey::TaskLatencyMean));
+        let runs = [base.run()?, larger.run()?];
+        // The copies that an expired lease starts are a load of their own, so that system is not idle.
+        if runs.iter().any(|run| value(run, MetricKey::DuplicateJobs) > Some(0.0)) {
+            return None;
+        }
+        let [before_s, after_s] = runs.map(|run| value(&run, MetricKey::TaskLatencyMean));
         // An earlier message can meet a heartbeat.
         require(
             after_s? <= 1.02 * before_s? + 0.02,
-            format!("more `{key}` turn {before_s:?} s into {after_s:?} s"),
+            format!("more `{key}` turn {before_s:?} s into {after_s:?} s in {}", base.table),
         )
     });
 }

@@ -28,7 +28,7 @@ pub(super) const REJECTED: &str = "rejected calls per request";
 /// A run warms up for this many mean latencies.
 const WARM_UP_LATENCIES: f64 = 10.0;
 /// The budget of an import: no run of a check simulates more spans than this.
-const SPAN_COUNT_MAX: f64 = 1e6;
+const BUDGET_SPAN_COUNT: f64 = 1e6;
 /// A sample determines the tail of a distribution less precisely than the mean, by this factor.
 const TAIL_ERROR_FACTOR: f64 = 1.5;
 /// The least relative uncertainty of the rate of a load test.
@@ -59,7 +59,7 @@ impl BacktestRun<'_> {
         let rate_hz = system.scenario_rate_hz().filter(|_| measured.change.is_none()).unwrap_or(0.0);
         let request_count =
             warm_up_s * rate_hz.max(measured.throughput_hz) + measured.length_s * measured.throughput_hz;
-        if system.backlog().is_some() || request_count * spans_per_request > SPAN_COUNT_MAX {
+        if system.backlog().is_some() || request_count * spans_per_request > BUDGET_SPAN_COUNT {
             return Ok(None);
         }
         let mut changes = vec![

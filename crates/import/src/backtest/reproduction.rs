@@ -53,10 +53,7 @@ impl BacktestRun<'_> {
         let Some(Backtest { comparisons, .. }) =
             self.forecast(&measured, &self.table_of(&deck), RUN_COUNT)?
         else {
-            let what = "the replay is not checked against the recording, because a run would have over a million spans";
-            return Ok(Some(
-                ImportCaveat::warning(what, "import a period with a lower load too").overestimating(),
-            ));
+            return Ok(Some(unchecked()));
         };
         let is_overloaded = comparisons.is_empty() && !system.limits.is_empty();
         let overload =
@@ -110,7 +107,7 @@ impl BacktestRun<'_> {
             let Some(Backtest { comparisons, .. }) =
                 self.forecast(&measured, &self.scenario.table, RUN_COUNT)?
             else {
-                break;
+                return Ok(Some(unchecked()));
             };
             // Without a limit, every request takes as long as under the highest load.
             let matters = |(_, is_too_slow): &(String, bool)| !is_too_slow || !system.limits.is_empty();
@@ -166,6 +163,11 @@ impl BacktestRun<'_> {
             Recording { until_ns: from_ns, ..part(&peak.workflows[first.saturating_sub(count)..first]) };
         Some((earlier, Recording { is_later_part: first > 0, ..part(own) }))
     }
+}
+
+fn unchecked() -> ImportCaveat {
+    let what = "the replay is not checked against the recording, because its runs would exceed the budget of an import";
+    ImportCaveat::warning(what, "import a period with a lower load too").overestimating()
 }
 
 /// Like [`difference`], for the mean latency and the p95 latency of a load test.

@@ -3,20 +3,18 @@
 use super::workflow::traces;
 use crate::read::record::{Record, Span, SpanKind, extent};
 
-/// A trace that starts this soon after time 0 has no calendar time.
-const START_NS_MAX: i64 = 1_000_000_000;
+/// A trace that starts this soon after time 0 may have a clock of its own.
+const START_NS_MAX: i64 = 10_000_000_000;
 /// The fewest traces, and the percentage of them that must start so.
-const TRACE_COUNT_MIN: usize = 2;
+const TRACE_COUNT_MIN: usize = 5;
 const TRACE_PCT_MIN: usize = 90;
 
 /// Moves such traces one after the other, as if one user had run them. `spans` are sorted by trace.
 ///
 /// The jobs of a log are not moved, because those of a backlog all arrive at time 0.
 pub(super) fn line_up(spans: &mut [Span], record: &mut Record) {
-    let first_end_ns = traces(spans).map(|trace| extent(trace).1).filter(|ns| *ns > 0).min().unwrap_or(0);
-    let is_at_zero = |trace: &&[Span]| {
-        trace[0].kind != SpanKind::Job && (0..START_NS_MAX.min(first_end_ns)).contains(&extent(trace).0)
-    };
+    let is_at_zero =
+        |trace: &&[Span]| trace[0].kind != SpanKind::Job && (0..START_NS_MAX).contains(&extent(trace).0);
     let count = traces(spans).filter(is_at_zero).count();
     if count < TRACE_COUNT_MIN || 100 * count < TRACE_PCT_MIN * traces(spans).count() {
         return;
@@ -32,7 +30,7 @@ pub(super) fn line_up(spans: &mut [Span], record: &mut Record) {
         next_ns = moved(end_ns);
     }
     record.leave_open(
-        "every trace starts at time 0, so the file shows no arrival rate and no overlap, and one user is assumed",
+        "nearly every trace starts near time 0, so the file shows no arrival rate and no overlap, and one user is assumed",
         "export the traces with the times of a clock",
     );
 }

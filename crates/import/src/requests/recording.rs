@@ -6,7 +6,7 @@ use ceiling_numbers::upper_quantile;
 use serde::{Deserialize, Serialize};
 
 use super::{Requests, Workflow};
-use crate::common::{mean_of, most_within, quantile_of, sorted};
+use crate::common::{most_within, quantile_of, sorted};
 
 /// The margin at each end is at most the length of the recording divided by this.
 const MARGIN_DIVISOR: i64 = 4;
@@ -58,7 +58,7 @@ const SAMPLED_WEIGHT_MIN: f64 = 1.02;
 const BACKLOG_COUNT_MIN: usize = 3;
 const BACKLOG_PCT_MIN: usize = 90;
 /// Workflows are a backlog too if their rate would put this many times their number in progress.
-const BACKLOG_FACTOR: f64 = 3.0;
+const BACKLOG_FACTOR: f64 = 1.5;
 /// The end of a recording is checked for truncated work in a window of at most 1 ÷ this of its length.
 const END_WINDOW_DIVISOR: i64 = 1_000;
 
@@ -91,7 +91,7 @@ impl Recording {
         let early_count = self.workflows.partition_point(|one| one.start_ns < first_end_ns);
         // One quick failure may end before the others have started.
         let in_progress =
-            self.rate_hz() / self.weight * mean_of(self.workflows.iter().map(Workflow::latency_s));
+            self.rate_hz() / self.weight * quantile_of(self.workflows.iter().map(Workflow::latency_s), 0.5);
         count >= BACKLOG_COUNT_MIN
             && (100 * early_count >= BACKLOG_PCT_MIN * count || in_progress > BACKLOG_FACTOR * count as f64)
     }

@@ -43,8 +43,7 @@ impl Writer<'_> {
         }
         system.caveats.iter().for_each(|caveat| self.caveat(caveat));
         if origin.may_be_sampled {
-            let text =
-                StoredCaveat::text(true, "no trace was dropped by sampling", "state a rate with `--sampled`");
+            let text = StoredCaveat::text(true, "no trace was dropped by sampling", "use `ceiling record`");
             self.line(format!("\n[[origin.caveat]]\ntext = {}", quoted(&text)));
             self.string("about", SAMPLING);
         }

@@ -109,14 +109,15 @@ fn with_steps(stated: &[f64]) -> Vec<f64> {
 
 /// By Little's law at the smallest count: the pause between requests, and the units of throughput in one, such as tokens.
 fn think_and_work(table: &ScalingTable) -> (f64, f64) {
-    let columns = table.columns();
-    let latencies = columns.get(&TableColumn::LatencyMean).or(columns.get(&TableColumn::LatencyP50));
-    let Some(latencies) = latencies.filter(|_| table.basis() == TableColumn::Throughput) else {
+    let tables = table.by_column();
+    let first_s = |column: TableColumn| tables.get(&column)?.value_at(column, table.sizes()[0]);
+    let first_s = first_s(TableColumn::LatencyMean).or(first_s(TableColumn::LatencyP50));
+    let Some([_, latency_s, _]) = first_s.filter(|_| table.basis() == TableColumn::Throughput) else {
         return (0.0, 1.0);
     };
     let cycles: Vec<f64> = table.sizes().iter().zip(table.rates()).map(|(size, rate)| size / rate).collect();
-    let ratio = latencies[0] / cycles[0];
-    let pause_s = cycles.iter().fold(cycles[0] - latencies[0], |pause_s, cycle| pause_s.min(0.999 * cycle));
+    let ratio = latency_s / cycles[0];
+    let pause_s = cycles.iter().fold(cycles[0] - latency_s, |pause_s, cycle| pause_s.min(0.999 * cycle));
     (if ratio < 2.0 / 3.0 { pause_s } else { 0.0 }, if ratio > 1.5 { ratio } else { 1.0 })
 }
 

@@ -50,7 +50,7 @@ pub(super) fn of(
             sign.or_else(|| lag(requests, list)).map(|sign| sign.overestimating().unexplained()),
             super::hedging::caveat(requests, list),
             deck.fall.clone(),
-            shortness(workload.real(), structure),
+            hidden_waits(workload).or_else(|| shortness(workload.real(), structure)),
             heavy_tail(requests, deck, list),
             uncounted_quota(requests, list).or_else(|| missing_tokens(structure)),
         ];
@@ -156,6 +156,15 @@ fn lag(requests: &Requests, limits: &[Limit]) -> Option<ImportCaveat> {
                 for a pool or a rate limiter. The scenario replays them as fixed delays, so it may overestimate the capacity";
     let remedy = "find the cause, and add a span around the work that it limits";
     (!has_cpu && is_lagging(requests, &calls)).then(|| ImportCaveat::warning(what, remedy))
+}
+
+/// Calls that start together often wait for a semaphore inside their recorded time.
+fn hidden_waits(workload: &Workload) -> Option<ImportCaveat> {
+    let what =
+        "the durations of a backlog may include waits for a semaphore or a pool, which then count as work";
+    let remedy = "record when each call was queued, and when it started";
+    (!workload.has_queue_times && workload.real().iter().all(Recording::is_backlog))
+        .then(|| ImportCaveat::warning(what, remedy))
 }
 
 fn shortness(recordings: &[Recording], structure: &Structure) -> Option<ImportCaveat> {

@@ -58,7 +58,8 @@ impl System {
                 format!("{} users send requests in a closed loop", listed(client_counts))
             }
             Arrivals::Open { .. } if self.backlog().is_some() => {
-                "they were started together, so they are a backlog, and show no arrival rate".to_owned()
+                "nearly all were in progress at once, so they are a backlog, and show no arrival rate"
+                    .to_owned()
             }
             Arrivals::Open { .. } if let Some(batches) = self.batches() => {
                 let count = batches.burst_count;

@@ -62,10 +62,10 @@ pub(super) fn of_topology(
     }
 }
 
-/// Whether each step is saved: by a database of either durability, or else by that of a preset.
+/// Whether each step is saved: as the preset with a database says, or else by a database of either durability.
 fn saves_work(file: &ScenarioFile, index: usize) -> bool {
     let result =
         file.result_of(index).filter(|result| result.database_cpu.is_some() && file.uses_database(index));
-    file.topology[index].database.is_some()
-        || result.and_then(ResultFile::named_preset).is_some_and(|preset| preset.saves_steps)
+    let preset = result.and_then(ResultFile::named_preset).filter(|preset| !preset.database_ms.is_empty());
+    preset.map_or(file.topology[index].database.is_some(), |preset| preset.saves_steps)
 }

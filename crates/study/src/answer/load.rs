@@ -104,7 +104,7 @@ impl Load {
     pub fn of_count(scenario: &Model, agent_count: u32) -> Load {
         let is_rate =
             scenario.has_agents_as_needed() || scenario.recording.is_some() && !scenario.counts_users();
-        match scenario.workload.arrivals.rate_hz(agent_count).filter(|_| is_rate) {
+        match scenario.workload.arrivals.rate_hz(agent_count).filter(|hz| is_rate && *hz > 0.0) {
             Some(rate_hz) => Axis::Rate.at(rate_hz).served_by(scenario, agent_count),
             None => Axis::of_count(scenario).at(agent_count),
         }

@@ -67,7 +67,7 @@ pub(super) fn value(run: &RunSummary, metric: MetricKey) -> Option<f64> {
 /// A scenario whose `topology` is its first.
 #[derive(Clone)]
 pub(super) struct Drawn {
-    table: Table,
+    pub(super) table: Table,
     pub(super) random: ChaCha8Rng,
 }
 

@@ -2,15 +2,18 @@
 //!
 //! A failed `check` is not a failed request. The rest of an iteration is think time, unless the test shows other waits.
 
+mod other_waits;
+
 use ceiling_tables::internal::TableDefect;
 use serde_json::Value;
 
+use self::other_waits::OtherWaits;
 use super::load_timeline::Timeline;
 use super::load_totals::{Times, Totals};
 use super::rows::{Rows, column};
 use super::{Parser, ReadOptions, Reader, Tables};
 use crate::read::fields::{field, number, number_of, string, text};
-use crate::read::record::{LeftOut, LoadTest, Outcome, Pacing, Record, Request, refuse_empty};
+use crate::read::record::{LeftOut, LoadTest, Outcome, Pacing, Record, Request};
 
 pub(super) const READER: &Reader = &Reader {
     tables: Tables::Own(is_header, read_table),
@@ -33,16 +36,6 @@ const BUSY_RATIO_MIN: f64 = 0.75;
 const SLOW_QUANTILE: f64 = 0.95;
 /// Users send several requests at once if more than this many per user are in progress.
 const PARALLEL_FACTOR_MIN: f64 = 1.2;
-/// Connecting is a wait of its own from this mean upward, if it also takes this fraction of the response time.
-const BLOCKED_S_MIN: f64 = 0.1;
-const BLOCKED_RATIO_MIN: f64 = 0.2;
-/// The starts of the names of the metrics whose time is not read, each with what they measure.
-const UNREAD: [(&str, &str); 4] = [
-    ("ws_", "WebSocket sessions"),
-    ("grpc_streams", "gRPC streams"),
-    ("browser_", "a browser"),
-    ("sse_", "server-sent events"),
-];
 
 /// One value of a metric, with the tags that describe how a request has ended.
 #[derive(Clone, Copy)]
@@ -95,8 +88,7 @@ struct K6 {
     users: Users,
     is_started: bool,
     has_untimed: bool,
-    /// The total time for which requests have waited for a connection.
-    blocked_s: f64,
+    waits: OtherWaits,
 }
 
 /// What k6 reports about its virtual users.
@@ -118,10 +110,13 @@ impl Parser for K6 {
         if let Some(metrics) = field(document, &["metrics", "results.metrics"]) {
             record.read_count += 1;
             let metrics = Metrics(metrics);
-            metrics.check_unread(record);
+            let waits = metrics.other_waits();
             return match summary(&metrics, number(document, &["config.duration"])) {
-                Some(test) => test.add_to(record),
-                None => refuse_without_requests(record),
+                Some(test) => {
+                    waits.check(record);
+                    test.add_to(record);
+                }
+                None => waits.refuse(record),
             };
         }
         // A line of the type `Metric` only declares a metric.
@@ -140,7 +135,7 @@ impl Parser for K6 {
     }
 
     fn finish(&mut self, record: &mut Record) {
-        let K6 { mut timeline, pending, users, is_started, has_untimed, blocked_s } = std::mem::take(self);
+        let K6 { mut timeline, pending, users, is_started, has_untimed, waits } = std::mem::take(self);
         match pending {
             Some(request) => timeline.add(request, record),
             None if has_untimed => {
@@ -149,12 +144,12 @@ impl Parser for K6 {
                     "import the file as k6 has written it; a spreadsheet may have rounded the timestamps",
                 );
             }
-            None if is_started => return refuse_without_requests(record),
+            None if is_started => return waits.refuse(record),
             None => return,
         }
         let length_s = timeline.length_s();
         let test = timeline.into_test(users.pacing(length_s));
-        check_blocked(blocked_s / test.whole.request_count() as f64, test.whole.mean_s(), record);
+        waits.check(record);
         users.completed(test, length_s).add_to(record);
     }
 }
@@ -171,14 +166,11 @@ impl K6 {
             let is_unreadable = is_timed && value.is_none();
             return record.skip(if is_unreadable { LeftOut::Unreadable } else { LeftOut::Aside });
         };
+        self.waits.add(&metric, value);
         let users = &mut self.users;
         match &*metric {
             "vus_max" => users.allocated = Some(value.max(users.allocated.unwrap_or(0.0))),
             "checks" => users.failed_check_count += f64::from(value == 0.0),
-            "http_req_blocked" => {
-                self.blocked_s += value / 1e3;
-                return record.skip(LeftOut::Aside);
-            }
             "dropped_iterations" => users.dropped_count += value,
             "iteration_duration" => {
                 users.iteration_count += 1.0;
@@ -193,10 +185,7 @@ impl K6 {
                 }
             }
             _ if is_timed => (),
-            _ => {
-                check_metric(&metric, record);
-                return record.skip(LeftOut::Aside);
-            }
+            _ => return record.skip(LeftOut::Aside),
         }
         if !is_timed {
             return;
@@ -222,36 +211,6 @@ impl K6 {
         if let Some(request) = self.pending.replace(Request { end_ns, seconds: value / 1e3, outcome }) {
             self.timeline.add(request, record);
         }
-    }
-}
-
-fn check_metric(name: &str, record: &mut Record) {
-    if let Some((_, what)) = UNREAD.iter().find(|(start, _)| name.starts_with(start)) {
-        leave_unread(what, record);
-    }
-}
-
-/// A server whose queue of connections is full delays a request before its duration starts.
-fn check_blocked(blocked_s: f64, response_s: f64, record: &mut Record) {
-    if blocked_s >= BLOCKED_S_MIN.max(BLOCKED_RATIO_MIN * response_s) {
-        leave_unread("opening connections", record);
-    }
-}
-
-fn leave_unread(what: &str, record: &mut Record) {
-    record.leave_open(
-        format!("the users of a k6 test also spend time on {what}, which their response times leave out"),
-        "time each whole answer in the script, and pass the users and those latencies as a table",
-    );
-}
-
-/// Names the cause if the test has used only another protocol.
-fn refuse_without_requests(record: &mut Record) {
-    match record.open_questions.first_key_value().map(|(what, remedy)| (what.clone(), remedy.clone())) {
-        Some((what, remedy)) => {
-            record.refuse(format!("the test has no response times of HTTP or gRPC; {what}"), remedy)
-        }
-        None => refuse_empty(record),
     }
 }
 
@@ -308,18 +267,13 @@ impl<'v> Metrics<'v> {
         by_key.chain(listed.filter_map(|metric| Some((metric.get("name")?.as_str()?, metric))))
     }
 
-    /// Notes the time of an iteration that is neither a response time nor a pause.
-    fn check_unread(&self, record: &mut Record) {
-        self.all().for_each(|(name, _)| check_metric(name, record));
-        let Some(response) = self.times(&["http_req_duration"]) else { return };
-        if self.values(&["grpc_req_duration"]).is_some() {
-            leave_unread("gRPC calls", record);
+    fn other_waits(&self) -> OtherWaits {
+        let mut waits = OtherWaits::default();
+        for (name, metric) in self.all() {
+            let mean_ms = number(metric.get("values").unwrap_or(metric), &["avg", "med", "p(50)"]);
+            waits.add(&name.to_lowercase(), mean_ms.unwrap_or(0.0));
         }
-        check_blocked(
-            self.times(&["http_req_blocked"]).map_or(0.0, |times| times.mean_s),
-            response.mean_s,
-            record,
-        );
+        waits
     }
 
     /// Returns the values of a metric. `--summary-export` has no `values` object around them.

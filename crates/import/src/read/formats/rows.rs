@@ -13,11 +13,21 @@ pub(crate) struct Rows<'bytes> {
 impl Rows<'_> {
     /// Advances to the next row, skipping rows with too few or too many fields.
     pub(crate) fn advance(&mut self, record: &mut Record) -> Result<bool, TableDefect> {
+        self.advance_with(record, |_, _, _| ())
+    }
+
+    /// Like [`Rows::advance`]. `on_skipped` gets the text and the number of each line that is skipped.
+    pub(super) fn advance_with(
+        &mut self,
+        record: &mut Record,
+        on_skipped: impl Fn(&str, u64, &mut Record),
+    ) -> Result<bool, TableDefect> {
         while record.refusal.is_none() {
             match self.table.advance(&mut self.lines) {
                 Err(TableDefect::WrongFieldCount { .. }) => {
                     record.first_unreadable.get_or_insert_with(|| format!("line {}", self.lines.line()));
                     record.skip_entry(LeftOut::Unreadable);
+                    on_skipped(&self.lines.text(), self.lines.line(), record);
                 }
                 advanced => return advanced,
             }

@@ -1,4 +1,4 @@
-//! Reads a plain table of agents, throughput and latency, as benchmarks publish it in CSV, a spreadsheet or Markdown.
+//! Reads a plain table of agents, throughput and latency, as benchmarks print and publish it.
 //!
 //! A table does not show what the bottleneck is, so the imported scenario assumes a hub that reproduces the rows.
 //! Changing that hub says nothing about the real system.
@@ -150,7 +150,7 @@ pub(crate) fn read(
         vec![rows.table.names().iter().map(|name| plain(name).to_owned()).collect()];
     let mut line_numbers = vec![rows.lines.line()];
     let mut is_joined = false;
-    while lines.len() <= ROW_COUNT_MAX + 1 && rows.advance(record)? {
+    while lines.len() <= ROW_COUNT_MAX + 1 && advance(rows, record)? {
         let line: Vec<String> =
             (0..lines[0].len()).map(|index| plain(rows.table.field(index)).to_owned()).collect();
         is_joined |= line == lines[0];
@@ -185,6 +185,22 @@ pub(crate) fn read(
         }
     }
     Ok(())
+}
+
+/// Like [`Rows::advance`], but refuses to skip a row that may be a failed test, such as `40 out of memory`.
+fn advance(rows: &mut Rows<'_>, record: &mut Record) -> Result<bool, TableDefect> {
+    rows.advance_with(record, |text, line, record| {
+        let words = || text.split(|one: char| !one.is_alphanumeric());
+        let has_count = words().any(|word| word.parse::<u64>().is_ok()) && !words().any(|word| ["0", "no"].contains(&word));
+        let letters = text.replace(|one: char| one.is_ascii_digit(), " ");
+        let is_failure = Words::of(&letters).has(Word::Failure) || letters.to_lowercase().contains("out of memory");
+        if is_failure && has_count {
+            record.refuse(
+                format!("line {line}, read as a table of measurements: the row may be a failed test, but lacks some columns"),
+                "write `failed` in each of its measurements, or remove the line",
+            );
+        }
+    })
 }
 
 fn transposed(lines: &[Vec<String>]) -> Vec<Vec<String>> {

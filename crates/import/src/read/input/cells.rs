@@ -15,6 +15,9 @@ use super::containers::Content;
 const BYTES_MAX: u64 = 16 << 20;
 /// The characters between the cells of a box.
 const BARS: [char; 5] = ['│', '┃', '║', '┆', '┊'];
+/// The names of types, without their sizes.
+const TYPES: [&str; 13] =
+    ["i", "u", "f", "int", "uint", "float", "double", "dbl", "str", "chr", "varchar", "bool", "boolean"];
 
 /// The cells of each line. A line without a row has none.
 type Rows = Vec<Vec<String>>;
@@ -29,7 +32,8 @@ pub(super) fn as_csv(content: &mut dyn Content) -> Option<Vec<u8>> {
     let rows = json_rows::split(&mut bytes).or_else(|| {
         let text = text_of(&bytes).unwrap_or_else(|| String::from_utf8_lossy(&bytes).into_owned());
         let text = without_colors(&text);
-        let lines: Vec<&str> = text.lines().map(|line| if is_rule(line) { "" } else { line }).collect();
+        let lines: Vec<&str> =
+            text.lines().map(|line| if is_rule(line) || has_only_types(line) { "" } else { line }).collect();
         boxed(&lines).or_else(|| aligned::split(&lines))
     })?;
     let quoted = |cell: &String| format!("\"{}\"", cell.trim().replace('"', "\"\""));
@@ -50,7 +54,12 @@ fn boxed(lines: &[&str]) -> Option<Rows> {
     let first = lines.iter().position(|line| line.contains(BARS))?;
     let cells = |line: &&str| line.trim().split(BARS).map(|cell| cell.trim().to_owned()).collect();
     let mut rows: Rows = lines.iter().map(cells).collect();
-    // A narrow box wraps its header.
+    join_header(&mut rows, first);
+    Some(rows)
+}
+
+/// Joins the lines of the header that starts at `first`. A narrow box wraps it, and units may stand below their names.
+fn join_header(rows: &mut Rows, first: usize) {
     for index in first + 1..rows.len() {
         if rows[index].len() != rows[first].len() || rows[index].iter().any(|cell| is_numeric(cell)) {
             break;
@@ -58,7 +67,13 @@ fn boxed(lines: &[&str]) -> Option<Rows> {
         let words = std::mem::take(&mut rows[index]);
         rows[first].iter_mut().zip(words).for_each(|(name, word)| *name += &format!(" {word}"));
     }
-    Some(rows)
+}
+
+/// Whether a line has the types of the columns, as DuckDB, Polars and R print them.
+fn has_only_types(line: &str) -> bool {
+    let words = line.split(|one: char| !one.is_alphanumeric()).filter(|word| !word.is_empty());
+    let mut stems = words.map(|word| word.trim_end_matches(|one: char| one.is_ascii_digit())).peekable();
+    stems.peek().is_some() && stems.all(|stem| TYPES.contains(&stem))
 }
 
 /// Whether a cell starts like a number or a time.

@@ -13,9 +13,7 @@ impl Dispatcher {
         fabric: &mut Fabric<P>,
     ) -> Vec<TaskId> {
         let mut stranded = Vec::new();
-        let Some(group) = self.group_of.get(agent.index()).map(|group| *group as usize) else {
-            return stranded;
-        };
+        let Some(group) = self.own_group(agent) else { return stranded };
         self.groups[group].dropped_count += 1;
         while !self.bound.is_empty()
             && let Some(task) = self.pop(group, Some(agent), fabric)
@@ -31,10 +29,15 @@ impl Dispatcher {
         stranded
     }
 
+    /// The group of `agent`. An agent whose role runs no step has none.
+    fn own_group(&self, agent: AgentId) -> Option<usize> {
+        Some(*self.group_of.get(agent.index())? as usize).filter(|group| *group < self.groups.len())
+    }
+
     /// Counts `agent` as back. Returns whether it is the first of its group.
     pub(in crate::coordination) fn on_readmitted(&mut self, agent: AgentId) -> bool {
-        let Some(group) = self.group_of.get(agent.index()) else { return false };
-        let group = &mut self.groups[*group as usize];
+        let Some(group) = self.own_group(agent) else { return false };
+        let group = &mut self.groups[group];
         group.dropped_count -= 1;
         group.dropped_count + 1 == group.agent_count
     }

@@ -51,6 +51,18 @@ impl DrawnCount {
         DrawnCount { min: min.max(self.min).min(max), max, ..self }
     }
 
+    /// The number that this fraction of the draws does not exceed.
+    pub fn quantile(&self, ratio: f64) -> u32 {
+        let count = match &self.shape {
+            Shape::Uniform { lower, upper } => lower + (ratio * (f64::from(upper - lower) + 1.0)) as u32,
+            Shape::Geometric(log_ratio) => {
+                self.min.saturating_add((libm::log(1.0 - ratio) / log_ratio) as u32)
+            }
+            Shape::Rounded(sampler) => sampler.quantile(ratio).round() as u32,
+        };
+        count.clamp(self.min, self.max)
+    }
+
     /// The number for a random draw of 64 bits.
     #[inline]
     pub(crate) fn draw(&self, draw: u64) -> u32 {

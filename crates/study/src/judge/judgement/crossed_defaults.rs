@@ -23,11 +23,15 @@ pub(super) fn rules(sample: Sample<'_>) -> impl Iterator<Item = &'static str> {
     sample.scenario.default_limits_in(sample.topology).filter(is_crossed).map(|limit| limit.rule)
 }
 
-/// The mean number of steps in progress for each process of the hubs. Without a hub, each agent is a process.
-fn steps_per_process(sample: Sample<'_>, process_count: u32) -> Option<f64> {
-    let hub_count = working_hub_count(sample.scenario, sample.topology, sample.agent_count)?;
-    let step_count = sample.mean(MetricKey::AgentsBusy)? * f64::from(sample.agent_count);
-    (process_count > 0).then(|| step_count / f64::from(process_count) / f64::from(hub_count.max(1)))
+/// The mean number of steps in progress for each process. Without a hub, each core of a host has one, or there is only one.
+fn steps_per_process(sample: Sample<'_>, processes_per_hub: u32) -> Option<f64> {
+    let Sample { scenario, topology, agent_count, .. } = sample;
+    let process_count = match (processes_per_hub, scenario.behavior.hosts) {
+        (0, Some(hosts)) => hosts.cores.saturating_mul(hosts.count(agent_count)),
+        (0, None) => 1,
+        (count, _) => count.saturating_mul(working_hub_count(scenario, topology, agent_count)?),
+    };
+    Some(sample.mean(MetricKey::AgentsBusy)? * f64::from(agent_count) / f64::from(process_count.max(1)))
 }
 
 /// The p99 latency of a task that is one body, if tasks hardly wait. The scenario states only the mean time of a body.

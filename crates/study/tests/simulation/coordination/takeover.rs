@@ -9,7 +9,7 @@ use ceiling_scenario::Model;
 use ceiling_sim::{RunRequest, run};
 use ceiling_testing::{sized, two_forms};
 
-use crate::sweep::{first_request, loaded, record_run};
+use crate::sweep::{Sweep, first_request, loaded, record_run};
 
 /// All faults have ended long before this time.
 const SETTLED_AT: SimTime = SimTime::from_ns(500_000_000_000);
@@ -185,4 +185,16 @@ fn no_task_is_lost_or_ends_twice_and_all_agents_work_again_after_the_repairs() {
     };
     let failures: Vec<String> = (0..sized(15, 400)).filter_map(failure).collect();
     assert!(failures.is_empty(), "{} scenarios fail:\n{}", failures.len(), failures.join("\n"));
+}
+
+#[test]
+fn an_agent_whose_role_runs_no_step_can_be_dropped_and_return() {
+    let text = "agents = [20]\nreplicates = 1\nduration = '20 s'\nwarm_up = '1 s'\n\
+        role = [{ name = 'critic', count = 2 }]\n\
+        workload.workflow.step = [{ name = 'review', role = 'critic', solve = '1 s' }]\n\
+        fault = [{ of = 'agent 13', at = '0 s', duration = '5 s' }]\n\
+        topology = [{ name = 'alone', coordination.independent = {}, takeover = '1 s' }]";
+    let throughput_hz =
+        Sweep::of_text(text, &[]).summaries().find_map(|run| run.figures.value(MetricKey::Throughput));
+    assert!(throughput_hz > Some(1.9), "{throughput_hz:?}");
 }

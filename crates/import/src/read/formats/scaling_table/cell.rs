@@ -1,7 +1,7 @@
 //! Reads cells such as `**1,610**`, `39ms`, `1m5s`, `1 agent` and `1.7k/s`.
 
 use ceiling_tables::NumberDoubt;
-use ceiling_tables::internal::Decimals;
+use ceiling_tables::internal::{Decimals, Notation};
 
 use super::super::job_units::parse_duration_s;
 use super::words::{Word, Words};
@@ -23,6 +23,13 @@ pub(super) struct Numbers {
 /// Whether a cell stands for no value.
 pub(super) fn is_missing(text: &str) -> bool {
     text.chars().all(|one| "-–—".contains(one)) || text.eq_ignore_ascii_case("n/a")
+}
+
+/// Whether a cell says that nothing was noted. Other text may say that a test went badly.
+pub(super) fn is_placeholder(text: &str) -> bool {
+    let letters: String = text.to_lowercase().chars().filter(|one| one.is_alphanumeric()).collect();
+    text.starts_with(['#', '<'])
+        || ["", "na", "nan", "null", "none", "tbd", "todo", "missing"].contains(&&*letters)
 }
 
 /// The seconds of a duration in several units, such as `1m5s` or `0:01:05`. `1:05` may be minutes or hours.
@@ -64,7 +71,13 @@ impl Numbers {
         Numbers { mark: Some(mark), ..self }
     }
 
-    /// Whether the only mark in a cell such as `3,100` may separate either thousands or decimals.
+    /// Whether no cell shows what the mark in a cell such as `3,100` separates.
+    pub(super) fn is_doubtful(&self, text: &str) -> bool {
+        let notation = split(text).map(|(digits, _)| Notation::from_marks(digits));
+        self.mark.is_none() && matches!(notation, Some(Notation::Doubtful(_)))
+    }
+
+    /// Whether the rest of the file does not show that either.
     pub(super) fn is_ambiguous(&self, text: &str) -> bool {
         let is_doubtful = |(digits, _): (&str, &str)| {
             matches!(self.decimals.number(digits), Err(NumberDoubt::Thousands { .. }))
@@ -74,9 +87,6 @@ impl Numbers {
 
     /// The value includes a thousand in the cell or in its `header`.
     pub(super) fn cell(&self, text: &str, header: &Words) -> Option<Cell> {
-        if let Some(value) = compound_s(text) {
-            return Some(Cell { value, words: Words::of("s") });
-        }
         let (digits, rest) = split(text)?;
         // `M` is a million, and `m` a minute.
         let after_million =

@@ -7,7 +7,7 @@ use ceiling_scenario::internal::TableColumn;
 use ceiling_tables::internal::excerpt;
 use ceiling_wording::scaling_table::label;
 
-use super::cell::{Cell, Numbers};
+use super::cell::{Cell, Numbers, compound_s};
 use super::grid::{Column, Grid};
 use super::role::{Role, THROUGHPUT};
 use super::words::{Word, Words};
@@ -35,14 +35,22 @@ pub(super) fn cells(column: &Column, numbers: &Numbers) -> Result<Vec<Option<Cel
     }
 }
 
-fn number(text: &str, column: &Column, numbers: &Numbers) -> Option<Cell> {
-    numbers.cell(text, &column.words).filter(|cell| !cell.words.has(Word::Percent))
+/// A time may also have several units, or be a lower bound such as `>30`.
+pub(super) fn number(text: &str, column: &Column, numbers: &Numbers) -> Option<Cell> {
+    let is_time = matches!(column.role, Some(Role::Measured(kind)) if kind != TableColumn::Throughput);
+    let text =
+        if is_time { text.trim_start_matches(['>', '≥', '=', ' ']).trim_end_matches('+') } else { text };
+    let compound = compound_s(text).filter(|_| is_time).map(|value| Cell { value, words: Words::of("s") });
+    compound.or_else(|| numbers.cell(text, &column.words)).filter(|cell| !cell.words.has(Word::Percent))
 }
 
 /// The refusal of the cell `text`.
 pub(super) fn unclear(column: &Column, text: &str) -> Refusal {
     Refusal {
-        message: format!("column {}: `{}` is no clear number", column.name(), excerpt(text)),
+        message: match text {
+            "" => format!("column {} has too many empty cells", column.name()),
+            text => format!("column {}: `{}` is no clear number", column.name(), excerpt(text)),
+        },
         help: "write one number with a decimal point in each cell, and keep one table in a file".to_owned(),
         cell: Some(text.to_owned()),
     }

@@ -9,11 +9,11 @@ use ceiling_scenario::internal::{MeasuredTableFile, TableColumn};
 use ceiling_tables::internal::excerpt;
 use ceiling_wording::scaling_table::label;
 
-use super::cell::{Numbers, is_missing};
+use super::cell::{Numbers, is_missing, is_placeholder};
 use super::failures::{self, Standing, is_of_failures};
 use super::grid::{Column, Grid};
 use super::quantities::{self, Quantities};
-use super::role::{Role, is_concurrency};
+use super::role::{Role, THROUGHPUT, is_concurrency};
 use super::words::Word;
 use super::{
     COLUMN_HELP, Choices, DIFFERENT_FACTOR, NO_MEASUREMENT, NO_USERS, ROW_COUNT_MAX, Refusal, refusal,
@@ -23,8 +23,8 @@ use crate::common::{ascending, grouped, listed};
 /// Little's law confirms a decimal mark if each latency is this multiple of the time per request and user. With the other
 /// mark, it would be off by a factor of 1,000.
 const CYCLE_RATIOS: std::ops::Range<f64> = 0.03..10.0;
-/// A mean concurrency that is this near to the next whole number, but less than 0.1 below it, counts as that number.
-const WHOLE_RATIO: f64 = 0.02;
+/// A mean concurrency that is this near to the next whole number counts as that number.
+const WHOLE_SLACK: f64 = 0.05;
 
 #[derive(Clone)]
 pub(super) struct Reading {
@@ -46,22 +46,28 @@ impl Reading {
             let table = reading.tests(choices).and_then(|sizes| reading.table(sizes))?;
             Ok((table, reading.warnings))
         };
-        with(self.numbers).or_else(|refusal: Refusal| {
-            let Some(cell) = refusal.cell.as_ref().filter(|cell| self.numbers.is_ambiguous(cell)) else {
-                return Err(refusal);
-            };
-            let confirmed =
-                |mark| with(self.numbers.with_mark(mark)).ok().filter(|(table, _)| obeys_little(table));
-            let (mark, (table, mut warnings)) = match (confirmed('.'), confirmed(',')) {
-                (Some(one), Some(other)) if one.0 == other.0 => return Ok(one),
-                (Some(one), None) => ('.', one),
-                (None, Some(one)) => (',', one),
-                _ => return Err(refusal),
-            };
+        let plain = with(self.numbers);
+        let mut cells =
+            self.grid.columns.iter().filter(|column| column.role.is_some()).flat_map(|column| &column.cells);
+        let Some(cell) = cells.find(|cell| self.numbers.is_doubtful(cell)) else { return plain };
+        // A rate that may count tokens cannot show that a latency is short.
+        let is_of_requests =
+            self.grid.column(THROUGHPUT).is_some_and(|rates| rates.words.has(Word::Requests));
+        let confirmed = |mark: char| {
+            let reading = with(self.numbers.with_mark(mark)).ok().filter(|(table, _)| obeys_little(table));
+            reading.filter(|_| is_of_requests || !cell.contains(mark))
+        };
+        let (mark, (table, mut warnings)) = match (confirmed('.'), confirmed(',')) {
+            (Some(one), Some(other)) if one.0 == other.0 => return Ok(one),
+            (Some(one), None) => ('.', one),
+            (None, Some(one)) => (',', one),
+            _ => return plain,
+        };
+        if !plain.is_ok_and(|(own, _)| own == table) {
             let role = if cell.contains(mark) { "is the decimal mark" } else { "separates thousands" };
             warnings.push(format!("by Little's law, the mark in `{}` {role}", excerpt(cell)));
-            Ok((table, warnings))
-        })
+        }
+        Ok((table, warnings))
     }
 
     /// Keeps the rows that are tests of one system, and returns their users.
@@ -107,7 +113,8 @@ impl Reading {
         let sizes: Vec<Option<f64>> = cells.iter().map(|cell| Some(cell.as_ref()?.value)).collect();
         // Text may be the header of another table, and a row with failures must not be lost.
         let may_fail = self.grid.columns.iter().any(|column| is_of_failures(&column));
-        let is_needed = |row: &usize| sizes[*row].is_none() && (may_fail || !self.is_whole(*row));
+        let is_needed =
+            |row: &usize| sizes[*row].is_none() && (may_fail || !is_placeholder(&column.cells[*row]));
         let is_sparse = 2 * sizes.iter().flatten().count() <= sizes.len();
         if let Some(row) = (0..sizes.len()).find(|row| is_needed(row) || is_sparse && sizes[*row].is_none()) {
             return Err(quantities::unclear(column, &column.cells[row]));
@@ -128,13 +135,6 @@ impl Reading {
             self.warnings.push(format!("{} {what}", column.name()));
         }
         Ok(sizes.into_iter().map(|size| size.filter(|size| whole_users(*size) > 0)).collect())
-    }
-
-    /// Whether a row has all its measurements.
-    fn is_whole(&self, row: usize) -> bool {
-        let mut measured =
-            self.grid.columns.iter().filter(|column| matches!(column.role, Some(Role::Measured(_))));
-        measured.all(|column| self.numbers.cell(&column.cells[row], &column.words).is_some())
     }
 
     /// The measurements end before the first test that has failed, because failed requests are often quick.
@@ -164,10 +164,18 @@ impl Reading {
             table.jobs = counts.first().and_then(|count| whole(*count));
         }
         self.describe(&quantities, &table);
-        // A last test without any measurement may have failed.
-        let beyond = sizes.iter().filter_map(|size| NonZeroU32::new(whole_users(*size)));
-        table.unclear_from =
-            beyond.filter(|count| Some(count) > table.agents.last()).chain(unclear_from).min();
+        // A last test without any measurement may have failed, and so may one whose time is a bound or a remark.
+        let is_doubted = |(row, count): &(usize, u32)| {
+            let mut times =
+                self.grid.columns.iter().filter(
+                    |column| matches!(column.role, Some(role @ Role::Measured(_)) if role != THROUGHPUT),
+                );
+            table.agents.last().is_none_or(|last| *count > last.get())
+                || times.any(|column| self.is_remark(column, *row))
+        };
+        let doubted = sizes.iter().map(|size| whole_users(*size)).enumerate().filter(is_doubted);
+        let doubted = doubted.filter_map(|(_, count)| NonZeroU32::new(count)).min();
+        table.unclear_from = doubted.into_iter().chain(unclear_from).min();
         match &table.agents[..] {
             _ if quantities.is_empty() => refusal(NO_MEASUREMENT, COLUMN_HELP),
             _ if fails_from.is_some() => Ok(table),
@@ -177,6 +185,14 @@ impl Reading {
                 "measure more counts",
             ),
         }
+    }
+
+    /// Whether a time is only a lower bound, or other text than a placeholder.
+    fn is_remark(&self, column: &Column, row: usize) -> bool {
+        let text = &column.cells[row];
+        text.starts_with(['>', '≥'])
+            || text.ends_with('+')
+            || quantities::number(text, column, &self.numbers).is_none() && !is_placeholder(text)
     }
 
     /// Names the cells that have no number. Skips a column that is left without a trend, unless it is the last.
@@ -195,7 +211,8 @@ impl Reading {
             if has_trend(users(true)) {
                 let counts: Vec<u32> = BTreeSet::from_iter(users(false)).into_iter().collect();
                 let rows = match &counts[..] {
-                    [_] | [_, _] | [_, _, _] => format!("the count {}", listed(&counts)),
+                    [count] => format!("the count {count}"),
+                    [_, _] | [_, _, _] => format!("the counts {}", listed(&counts)),
                     _ => counted(counts.len(), "count"),
                 };
                 self.warnings.push(format!("{} has no number for {rows}{example}", column.name()));
@@ -251,7 +268,7 @@ fn whole(value: f64) -> Option<NonZeroU32> {
 
 /// The whole users for a size, which may be a mean. Rounding down never confirms a load that was not measured.
 fn whole_users(size: f64) -> u32 {
-    (size + (WHOLE_RATIO * size).min(0.1)) as u32
+    (size + WHOLE_SLACK) as u32
 }
 
 /// Whether there are three counts, of which the largest is at least twice the smallest.

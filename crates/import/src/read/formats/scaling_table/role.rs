@@ -82,7 +82,7 @@ fn count(header: &str, words: &Words) -> Option<Role> {
     let text = split(header).join(" ");
     // The column `worker` of a job log has names.
     let is_name =
-        words.0.len() == 1 && text.len() > 2 && !text.ends_with(['s', 'y', 'm']) && text != "concurrent";
+        words.0.len() == 1 && text.len() > 2 && !text.ends_with(['s', 'y', 'm']) && !is_concurrency(header);
     let is_size = (words.has(Users) || words.has(Machines))
         && words.has_only(&[Users, Machines, Offered, Thousand, Total, Word::Qualifier])
         || is_concurrency(header) && words.has(MEAN) && words.has_only(&[Users, Requests, MEAN]);

@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use super::{Rows, is_numeric};
+use super::{Rows, is_numeric, join_header};
 
 /// A longer line is no row that was printed for people.
 const WIDTH_MAX: usize = 1_000;
@@ -14,9 +14,14 @@ pub(super) fn split(lines: &[&str]) -> Option<Rows> {
         return None;
     }
     let first = filled.windows(2).position(|pair| has_values(pair[0]) && has_values(pair[1]))?;
-    let last = filled.iter().rposition(|line| has_values(line))?;
+    let is_row =
+        |line: &&str| has_values(line) && (is_numeric(line.trim()) || !is_numeric(filled[first + 1].trim()));
+    let last = filled.iter().rposition(is_row)?;
+    // The second line of a header has units, or the name of an index.
+    let is_second = |line: &str| line.split_whitespace().count() == 1 || line.split_whitespace().all(is_unit);
+    let wrapped = first.checked_sub(2).filter(|top| is_second(filled[top + 1]));
     // The first line with values may be a header with numbers, or a row may lack its values.
-    let tops = [first.checked_sub(1), Some(first), first.checked_sub(2)];
+    let tops = [wrapped, first.checked_sub(1), Some(first), first.checked_sub(2)];
     tops.into_iter().flatten().find_map(|top| {
         let table = &filled[top..=last];
         let is_even = |cells: fn(&str) -> Vec<String>| {
@@ -31,7 +36,9 @@ pub(super) fn split(lines: &[&str]) -> Option<Rows> {
             Some(lines.iter().map(|line| at_spaces(line)).collect())
         } else {
             let columns = columns(table)?;
-            Some(lines.iter().map(|line| at_columns(line, &columns)).collect())
+            let mut rows = lines.iter().map(|line| at_columns(line, &columns)).collect();
+            join_header(&mut rows, lines.iter().position(|line| *line == table[0])?);
+            Some(rows)
         }
     })
 }
@@ -63,7 +70,7 @@ fn is_unit(word: &str) -> bool {
     word.starts_with(['(', '[', '%']) || ["s", "ms"].contains(&word)
 }
 
-/// The positions of the columns, between which every line has a space. Only the first column may lack a name.
+/// The positions of the columns, between which every line has a space. An index and a last column of notes may lack a name.
 fn columns(table: &[&str]) -> Option<Vec<Range<usize>>> {
     let mut is_used = vec![false; WIDTH_MAX];
     let mut has_values = is_used.clone();
@@ -90,9 +97,14 @@ fn columns(table: &[&str]) -> Option<Vec<Range<usize>>> {
             None => columns.push(block),
         }
     }
-    let are_named = columns.iter().skip(1).all(|column| !name(column).is_empty());
+    let named_count = columns.iter().rposition(|column| !name(column).is_empty())? + 1;
+    let (named, notes) = columns.split_at(named_count);
+    let has_numbers = |note: &Range<usize>| table.iter().any(|line| is_numeric(&part(line, note)));
+    let are_named = named_count > 1
+        && named.iter().skip(1).all(|column| !name(column).is_empty())
+        && !notes.iter().any(has_numbers);
     let are_apart = table.iter().skip(1).all(|line| at_gaps(line).len() <= columns.len());
-    (columns.len() > 1 && are_named && are_apart).then_some(columns)
+    (are_named && are_apart).then_some(columns)
 }
 
 /// A line that has text between the columns is one cell.
