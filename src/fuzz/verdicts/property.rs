@@ -2,6 +2,7 @@
 
 use std::error::Error;
 
+use ceiling_scenario::Loaded;
 use ceiling_study::answer::{Grid, Observed, TopologyAnswer};
 use ceiling_study::run::{Execution, Plan, Study, execute, execution};
 use ceiling_study::search::what_if::Searched;
@@ -105,8 +106,13 @@ impl Answers {
             #[cfg(feature = "traces")]
             ("plan", &about_own_load(plan(&self.study)?.record())),
         ];
+        // `run` keeps a written length that is too short to decide. The others lengthen it, so `run` gets their length.
+        let mut loaded = self.study.base().clone();
+        loaded.scenario = loaded.scenario.long_enough().into_owned();
+        let run =
+            if self.run["verdict"] == "unknown" { &of_loaded(&self.study, &loaded)? } else { &self.run };
         let of_command = |(command, other): (&str, &Value)| {
-            Some(format!("{command} against run: {}", difference(&self.run, other, &["verdict", "caveats"])?))
+            Some(format!("{command} against run: {}", difference(run, other, &["verdict", "caveats"])?))
         };
         Ok(others.into_iter().find_map(of_command))
     }
@@ -155,9 +161,12 @@ fn failure_in_longer_runs(study: &Study) -> Result<Option<String>, Failed> {
 }
 
 fn of_run(study: &Study) -> Result<Value, Failed> {
-    let scenario = &study.base().scenario;
-    let cells = execute(&Plan::new(scenario, &[])?, &alone())?;
-    let grid = Grid { loaded: study.base(), cells: &cells, follow_ups: &[] };
+    of_loaded(study, study.base())
+}
+
+fn of_loaded(study: &Study, loaded: &Loaded) -> Result<Value, Failed> {
+    let cells = execute(&Plan::new(&loaded.scenario, &[])?, &alone())?;
+    let grid = Grid { loaded, cells: &cells, follow_ups: &[] };
     Ok(record(study, &Observed::of_counts(grid, 0).ok_or("the scenario has no agent count")?))
 }
 
