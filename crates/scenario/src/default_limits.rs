@@ -6,6 +6,7 @@ use serde::Deserialize;
 
 use crate::Model;
 use crate::file::ScenarioFile;
+use crate::file::cpu::ResultFile;
 
 /// A step or a loop is too long for a limit if this quantile of its lengths is.
 const LONG_QUANTILE: f64 = 0.99;
@@ -83,7 +84,7 @@ impl DefaultLimit {
             DefaultLimit { of, max, rule, stated, process_count }
         };
         let of_preset =
-            result.and_then(|result| result.named_preset()).into_iter().flat_map(|preset| &preset.limit);
+            result.and_then(ResultFile::named_preset).into_iter().flat_map(|preset| &preset.limit);
         let of_kafka = file.topology[index].coordination.effects().has_consumer_groups.then(|| {
             let (max_s, rule) =
                 if model.topologies[index].has_consumer_groups() { POLL_INTERVAL } else { RECORD_LOCK };

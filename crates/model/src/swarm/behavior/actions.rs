@@ -250,7 +250,7 @@ impl Action {
             match action {
                 Action::Sequence(inner) | Action::Parallel(_, inner) => pending.extend(inner.iter().rev()),
                 Action::Loop(_, inner) | Action::Holding(_, inner) | Action::Timed(_, inner) => {
-                    pending.push(inner)
+                    pending.push(inner);
                 }
                 Action::Choice(options) => pending.extend(options.iter().rev().map(|(_, inner)| inner)),
                 Action::Call(_)

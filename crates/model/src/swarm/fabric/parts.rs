@@ -127,11 +127,8 @@ impl<P: Ports> Fabric<P> {
         let body_list = bodies.as_ref().map_or(&[][..], |bodies| &bodies.list);
         let has_sessions = sessions.is_some() || have_conversations(body_list, &results);
         let (body_count, agent_count) = (body_list.len(), parts.agent_count);
-        let servers = models.as_ref().map_or(&[][..], |models| &models.servers);
-        let tools = bodies.as_ref().map_or(&[][..], |bodies| &bodies.tools);
         let hosts = hosts.map(|config| Hosts::new(config, results.database.as_ref(), agent_count));
-        let stations =
-            Stations::new(&parts, &databases(&results, hosts.as_ref()), servers, tools, settings.window);
+        let stations = stations(&parts, &results, hosts.as_ref(), models.as_ref(), bodies.as_ref(), settings);
         let messaging = messaging(&parts, &stations, settings.seed);
         let bodies = bodies.map(|config| body_runner(config, &parts, &stations, &results));
         let knowledge = |config| Knowledge::new(config, reuse, agent_count as usize, settings.seed);
@@ -195,6 +192,19 @@ impl<P: Ports> Fabric<P> {
 /// Whether anything depends on the earlier steps of a session, even if each request is its own session.
 fn have_conversations(bodies: &[Body], results: &ResultConfig) -> bool {
     !results.growth.is_zero() || bodies.iter().any(|body| body.continues_session)
+}
+
+fn stations<P: Ports>(
+    parts: &FabricParts<P>,
+    results: &ResultConfig,
+    hosts: Option<&Hosts>,
+    models: Option<&Models>,
+    bodies: Option<&Bodies>,
+    settings: RunSettings,
+) -> Stations {
+    let servers = models.map_or(&[][..], |models| &models.servers);
+    let tools = bodies.map_or(&[][..], |bodies| &bodies.tools);
+    Stations::new(parts, &databases(results, hosts), servers, tools, settings.window)
 }
 
 /// The network among `stations`, with the costs of its messages.

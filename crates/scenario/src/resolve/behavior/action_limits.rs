@@ -36,7 +36,7 @@ impl ActionBuilder<'_, '_> {
 
     /// Gives a `parallel` or a `spawn` its quorum, unless that always needs all its members.
     pub(super) fn set_quorum(&mut self, path: &str, file: &ActionFile, action: &mut Action) {
-        let Some(quorum) = file.quorum.map(|count| count.get()) else { return };
+        let Some(quorum) = file.quorum.map(std::num::NonZero::get) else { return };
         let (fork, each_count) = match action {
             Action::Parallel(fork, branches) => (fork, branches.len() as u32),
             Action::Spawn(fork, _) => (fork, 1),

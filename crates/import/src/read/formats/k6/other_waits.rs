@@ -53,7 +53,7 @@ impl OtherWaits {
     pub(super) fn refuse(&self, record: &mut Record) {
         match self.protocol() {
             Some(what) => {
-                record.refuse(format!("the test times only {what}, and no request of HTTP or gRPC"), REMEDY)
+                record.refuse(format!("the test times only {what}, and no request of HTTP or gRPC"), REMEDY);
             }
             None => refuse_empty(record),
         }

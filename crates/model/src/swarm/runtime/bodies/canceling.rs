@@ -166,7 +166,7 @@ impl BodyRunner {
             (State::Acquiring(unit), _) => self.withdraw_request(run.engine, index, unit),
             (State::AwaitingQuota(job), _) => self.leave_quota(run, index, job, reason),
             (_, Running::Call(tag)) => {
-                run.calls.present().cancel_action(run.engine, tag, reason == Reason::Failure)
+                run.calls.present().cancel_action(run.engine, tag, reason == Reason::Failure);
             }
             (_, Running::Work(job)) => self.stop_work(run.engine, index, job),
         }
