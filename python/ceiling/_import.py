@@ -104,7 +104,7 @@ def import_traces(
     zone: str | None = None,
     holdout: float = 1 / 3,
     anonymous: bool = False,
-    limits: Mapping[str, int] | None = None,
+    limits: Mapping[str, int | str] | None = None,
     workers: int | None = None,
     pools: Mapping[str, int] | None = None,
     sampled: float | None = None,
@@ -116,15 +116,17 @@ def import_traces(
     `columns` maps standard column names to those of the job log, such as `{"started": "began_at"}`.
     `zone` is the time zone of timestamps that have none. `holdout` is the fraction at the end of the
     recording that is used for the backtest. `anonymous` replaces all recorded names with numbers.
-    `limits` states those of the provider during a recording of traces, such as `{"provider.concurrency": 8}`.
+    `limits` states those of the provider during a recording of traces, such as `{"provider.concurrency": 8}`,
+    and takes the other keys of `ceiling import --set` too, such as `{"model.timeout": "60 s"}`.
     `workers` is the number of workers, each of which runs one request or job at a time. `pools` has the most spans
     of a name that run at once, such as `{"SELECT documents": 10}`; commas separate names that share a pool.
     `sampled` is the fraction of the traces that was recorded, if the spans do not state it.
     `no_other_limits` states that the known limits are all, so that a load that was never seen can be supported.
     """
     statements = stated(workers, pools, sampled)
-    renames, given = list((columns or {}).items()), list((limits or {}).items())
-    if any(value < 1 for _, value in given):
+    renames = list((columns or {}).items())
+    given = [(key, str(value)) for key, value in (limits or {}).items()]
+    if any(not isinstance(value, str) and value < 1 for value in (limits or {}).values()):
         raise ValueError("each value of `limits` must be at least 1")
 
     with TemporaryDirectory(prefix="ceiling-") as folder:

@@ -233,7 +233,7 @@ def import_files(
     holdout: float,
     anonymous: bool,
     table_name: str,
-    limits: Sequence[tuple[str, int]],
+    limits: Sequence[tuple[str, str]],
     stated: Stated,
 ) -> Imported: ...
 def program() -> bytes: ...

@@ -24,6 +24,8 @@ if TYPE_CHECKING:
 
 # The limits whose waits an import removes from a recording.
 _PROVIDER_KEYS = ("provider.concurrency", "provider.requests_per_minute", "provider.tokens_per_minute")
+# The keys that an import writes for each model, with the type of their values.
+_CLIENT_KEYS = {"model.timeout": str, "model.retry.max_attempts": int}
 
 
 class Plan:
@@ -189,8 +191,13 @@ def plan(
         study = _with_later(written, overrides, stated(workers, pools, sampled))
     else:
         given = {key: overrides[key] for key in _PROVIDER_KEYS if isinstance(overrides.get(key), int)}
-        system = import_traces(system, limits=given, workers=workers, pools=pools, sampled=sampled)
-        study = _overridden(system.study, overrides)
+        client = {
+            key: overrides[key] for key, kind in _CLIENT_KEYS.items() if isinstance(overrides.get(key), kind)
+        }
+        system = import_traces(system, limits=given | client, workers=workers, pools=pools, sampled=sampled)
+        study = _overridden(
+            system.study, {key: value for key, value in overrides.items() if key not in client}
+        )
     imported = system._imported if isinstance(system, Imported) else None  # noqa: SLF001
     native = study._study  # noqa: SLF001
     fitted = queries if queries is None or isinstance(queries, Study) else Study(queries)

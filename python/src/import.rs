@@ -75,7 +75,7 @@ pub(crate) fn import_files(
     holdout: f64,
     anonymous: bool,
     table_name: String,
-    limits: Vec<(String, NonZeroU32)>,
+    limits: Vec<(String, String)>,
     stated: Stated,
 ) -> PyResult<Imported> {
     if !(0.0..=HOLDOUT_MAX).contains(&holdout) {
@@ -92,7 +92,7 @@ pub(crate) fn import_files(
         import = import.with_zone(zone).map_err(PyValueError::new_err)?;
     }
     for (key, value) in &limits {
-        import = import.with_limit(key, *value).map_err(value_error)?;
+        import = import.with_setting(key, value).map_err(value_error)?;
     }
     let import = if anonymous { import.anonymous() } else { import };
     let done = run_in_background(py, None, move |_| import.run(&files, &[], &table_name))?;

@@ -3,6 +3,7 @@
 use std::num::NonZeroU32;
 use std::path::PathBuf;
 
+use ceiling_core::kernel::SimDuration;
 use ceiling_serving::REPLICA_COUNT_MAX;
 
 use crate::backtest::BacktestRun;
@@ -134,12 +135,58 @@ impl Import {
             "server.max_running" => &mut self.known_server.running_max,
             _ => {
                 let help = "use `provider.concurrency`, `provider.requests_per_minute`, `provider.tokens_per_minute`, \
-                            `server.replicas`, `server.kv_tokens` or `server.max_running`; set other keys in the scenario";
+                            `server.replicas`, `server.kv_tokens`, `server.max_running`, `model.timeout` or \
+                            `model.retry.max_attempts`; set other keys in the scenario";
                 return Err(ImportError::file(key, "an import cannot set this key", help));
             }
         };
         *limit = Some(value.get());
         Ok(self)
+    }
+
+    /// Like [`Import::with_limit`], for a value as `--set` has it. `model.timeout` is the time after which the client of the
+    /// models repeats a call, such as `8 s`, and `model.retry.max_attempts` is the most attempts that it makes.
+    ///
+    /// # Errors
+    /// If an import cannot set `key`, or the value does not suit it.
+    pub fn with_setting(mut self, key: &str, value: &str) -> Result<Self, ImportError> {
+        let key = key.trim();
+        let key = key.strip_prefix("model.").filter(|rest| rest.starts_with("server.")).unwrap_or(key);
+        let value = value.trim().trim_matches(['"', '\'']);
+        let count = || {
+            let count = value.replace('_', "").parse::<NonZeroU32>();
+            count.map_err(|_| {
+                ImportError::file(key, "expected a whole number above zero", "write it as in `KEY=8`")
+            })
+        };
+        match Import::client_key(key) {
+            Some("timeout") => {
+                let timeout = value.parse::<SimDuration>().ok().filter(|time| !time.is_zero());
+                let error = || {
+                    ImportError::file(
+                        key,
+                        "expected a duration above zero",
+                        "write it with its unit, as in `60s`",
+                    )
+                };
+                self.given.client.timeout_s = Some(timeout.ok_or_else(error)?.as_s());
+            }
+            Some(_) => self.given.client.attempt_count = Some(count()?.get().min(u16::MAX.into())),
+            None => {
+                // An unknown key is the error, whatever its value.
+                self.clone().with_limit(key, NonZeroU32::MIN)?;
+                return self.with_limit(key, count()?);
+            }
+        }
+        Ok(self)
+    }
+
+    /// If `key` describes the client of all models, returns it without its table.
+    #[doc(hidden)]
+    pub fn client_key(key: &str) -> Option<&str> {
+        let (table, rest) = key.trim().split_once('.')?;
+        (["model", "provider"].contains(&table) && ["timeout", "retry.max_attempts"].contains(&rest))
+            .then_some(rest)
     }
 
     /// States the number of workers, each of which runs one request or job at a time.
@@ -204,10 +251,14 @@ impl Import {
         let mut workload = Workload::from_record(&mut record)?;
         let holdout =
             if held_back.is_empty() { None } else { Some(self.holdout_workload(held_back, &mut record)?) };
+        let given = self.given_with_tests(&workload, &mut record);
         // A timeline would lose the open questions.
-        let timeline =
-            if record.open_questions.is_empty() { timeline::encode(&workload, self) } else { Vec::new() };
-        let trial = BacktestRun::fit(&mut workload, &self.given, &mut record, timeline, table_name)?;
+        let timeline = if record.open_questions.is_empty() {
+            timeline::encode(&workload, &given, self.known_server)
+        } else {
+            Vec::new()
+        };
+        let trial = BacktestRun::fit(&mut workload, &given, &mut record, timeline, table_name)?;
         let backtest = match &holdout {
             Some(other) => trial.against(other)?,
             None => trial.against_end(self.holdout)?,
@@ -222,6 +273,11 @@ impl Import {
             system.origin.warnings.push(format!("the holdout is skipped: it needs {need}"));
         }
         Ok(Imported { record, system, scenario, backtest })
+    }
+
+    /// What the user has stated, and the server of the load tests that are left in `record`.
+    fn given_with_tests(&self, workload: &Workload, record: &mut Record) -> Given {
+        Given { tested_server: limits::hosted::tested::server(workload, record), ..self.given.clone() }
     }
 
     fn holdout_workload(&self, files: &[PathBuf], record: &mut Record) -> Result<Workload, ImportError> {
@@ -243,15 +299,15 @@ impl Import {
     pub fn sensitivity(&self, files: &[PathBuf]) -> Result<String, ImportError> {
         let mut record = self.record(files)?;
         let workload = Workload::from_record(&mut record)?;
+        let given = self.given_with_tests(&workload, &mut record);
         let findings = |is_replayed: bool| {
             let mut workload = workload.clone();
             let mut record = record.clone();
             if is_replayed {
-                let trial =
-                    BacktestRun::fit(&mut workload, &self.given, &mut record, Vec::new(), "times.csv")?;
+                let trial = BacktestRun::fit(&mut workload, &given, &mut record, Vec::new(), "times.csv")?;
                 return Ok(trial.system.findings());
             }
-            let (limits, load) = limits::find(&mut workload, &self.given, &mut record)?;
+            let (limits, load) = limits::find(&mut workload, &given, &mut record)?;
             Ok::<_, ImportError>(System::new(&workload, load, limits, &mut record).0.findings())
         };
         let usual_without_replay = findings(false)?;

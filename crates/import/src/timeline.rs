@@ -49,12 +49,14 @@ pub enum Refit {
 }
 
 /// The timeline of `workload`. It is empty for load tests, and for very many spans.
-pub(crate) fn encode(workload: &Workload, import: &Import) -> Vec<u8> {
+pub(crate) fn encode(workload: &Workload, given: &Given, known_server: KnownServer) -> Vec<u8> {
     if !workload.tests.is_empty() || workload.requests.nodes.len() > SPAN_COUNT_MAX {
         return Vec::new();
     }
     // A tuple is encoded like `Contents`, and needs no copy of the workload.
-    let Ok(body) = postcard::to_allocvec(&(workload, &import.given, import.known_server)) else {
+    let Ok(body) =
+        postcard::to_allocvec(&(workload, given, known_server, given.client, &given.tested_server))
+    else {
         return Vec::new();
     };
     [HEADER, &checksum(&body), &body].concat()
@@ -66,7 +68,12 @@ fn checksum(body: &[u8]) -> [u8; 8] {
 
 fn decode(timeline: &[u8]) -> Option<Contents> {
     let (sum, body) = timeline.strip_prefix(HEADER)?.split_first_chunk::<8>()?;
-    postcard::from_bytes(body).ok().filter(|_| *sum == checksum(body))
+    let (mut contents, rest) =
+        postcard::take_from_bytes::<Contents>(body).ok().filter(|_| *sum == checksum(body))?;
+    if !rest.is_empty() {
+        (contents.given.client, contents.given.tested_server) = postcard::from_bytes(rest).ok()?;
+    }
+    Some(contents)
 }
 
 /// Adds to an imported scenario the limits of `later`, and those of the provider that its overrides set. A new value for a
@@ -77,9 +84,8 @@ fn decode(timeline: &[u8]) -> Option<Contents> {
 pub fn refitted(study: &Study, later: &Import) -> Result<Refit, ImportError> {
     let with_override = |import: Import, (_, assignment): (&str, &str)| {
         let (key, value) = assignment.split_once('=').unwrap_or_default();
-        let value =
-            value.trim().replace('_', "").parse().ok().filter(|_| key.trim().starts_with("provider."));
-        value.and_then(|value| import.clone().with_limit(key.trim(), value).ok()).unwrap_or(import)
+        let is_stated = key.trim().starts_with("provider.") || Import::client_key(key) == Some("timeout");
+        import.clone().with_setting(key, value).ok().filter(|_| is_stated).unwrap_or(import)
     };
     let sources = study.sources();
     let file = &study.base().file;
@@ -89,7 +95,15 @@ pub fn refitted(study: &Study, later: &Import) -> Result<Refit, ImportError> {
         let has =
             |key: &str| written.as_ref().and_then(|all| key.split('.').try_fold(all, Value::get)).is_some();
         let has_agents = !has("recording.assumed_agents") && !has("origin.assumed.agents");
-        later.given = later.given.without(|key| if key == "agents" { has_agents } else { has(key) });
+        let models = written.as_ref().and_then(|all| all.get("model")?.as_array());
+        let has_timeout =
+            has("provider.timeout") || models.into_iter().flatten().any(|one| one.get("timeout").is_some());
+        later.given = later.given.without(|key| match key {
+            "agents" => has_agents,
+            // The attempts alone remove no waits.
+            "model.timeout" => has_timeout || later.given.client.timeout_s.is_none(),
+            _ => has(key),
+        });
     }
     let origin = file.origin.as_ref().filter(|_| later.given != Given::default());
     let timeline = origin.and_then(|origin| origin.timeline.as_deref());

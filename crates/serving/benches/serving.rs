@@ -17,7 +17,14 @@ const FLEET: FleetConfig = FleetConfig {
     kv_tokens: Some(461_376),
     running_max: None,
     router: Router::PrefixAffinity,
-    timing: Timing { step_s: 0.0196, batch_s: 0.000_36, context_s: 23e-9, prefill_s: 83.5e-6, delay_s: 0.15 },
+    timing: Timing {
+        step_s: 0.0196,
+        batch_s: 0.000_36,
+        call_s: 0.0,
+        context_s: 23e-9,
+        prefill_s: 83.5e-6,
+        delay_s: 0.15,
+    },
 };
 
 /// The calls of sessions that take turns. Each has a shared system prompt, a context and 500 new tokens.
@@ -40,7 +47,7 @@ fn main() {
         let (calls, mut hit_tokens) = (calls(session_count.into()), 0.0);
         let mut rates_hz = [(); ROUND_COUNT].map(|()| {
             let start = Instant::now();
-            let replayed = replay(&FLEET, &calls, Some(session_count), 1);
+            let replayed = replay(&FLEET, &calls, &[session_count], 1);
             let rate_hz = CALL_COUNT as f64 / start.elapsed().as_secs_f64();
             hit_tokens = replayed.iter().map(|call| f64::from(call.hit_tokens)).sum();
             rate_hz

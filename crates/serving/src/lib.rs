@@ -6,7 +6,7 @@
 //!                         └──────── preempted if the KV cache is full ────┘
 //! ```
 //!
-//! The model has five time parameters, and knows nothing of GPUs or of one engine's scheduler. A call takes about three
+//! The model has six time parameters, and knows nothing of GPUs or of one engine's scheduler. A call takes about three
 //! events, whatever its length. The crate has no event queue: a [`Fleet`] tells its caller when to wake it.
 //!
 //! These items are not public API, and may change in any release.

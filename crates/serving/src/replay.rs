@@ -41,28 +41,26 @@ enum Event {
     Answered,
 }
 
-/// Sends `arrivals`, which are in order of time, and returns their times. With `concurrency`, a call that is due waits in
-/// the client while that many are in progress.
+/// Sends `arrivals`, which are in order of time, and returns their times. A call that is due waits in the client while
+/// as many are in progress as its element of `concurrencies` says. The last element also applies to all later calls.
 ///
 /// # Panics
 /// If a call does not [fit](FleetConfig::fits).
-pub fn replay(
-    config: &FleetConfig,
-    arrivals: &[Arrival],
-    concurrency: Option<u32>,
-    seed: u64,
-) -> Vec<Replayed> {
+pub fn replay(config: &FleetConfig, arrivals: &[Arrival], concurrencies: &[u32], seed: u64) -> Vec<Replayed> {
     let mut fleet = Fleet::new(*config, Window::new(SimTime::ZERO, SimTime::MAX));
     let mut replayed: Vec<Replayed> = Vec::with_capacity(arrivals.len());
     let mut events: BinaryHeap<Reverse<(SimTime, Event)>> = BinaryHeap::new();
-    let (mut now, mut free_count) = (SimTime::ZERO, concurrency.unwrap_or(u32::MAX));
+    let mut now = SimTime::ZERO;
+    let mut open_count = 0;
     loop {
-        let next = arrivals.get(replayed.len()).filter(|_| free_count > 0);
+        let concurrency = concurrencies.get(replayed.len()).or(concurrencies.last());
+        let next = arrivals.get(replayed.len()).filter(|_| concurrency.is_none_or(|most| open_count < *most));
         let next = next.map(|arrival| (arrival, now.max(SimTime::ZERO + SimDuration::from_s(arrival.due_s))));
         if let Some((arrival, at)) =
             next.filter(|(_, at)| events.peek().is_none_or(|Reverse(event)| *at < event.0))
         {
-            (now, free_count) = (at, free_count - 1);
+            now = at;
+            open_count += 1;
             let request = Request {
                 id: replayed.len() as u32,
                 prompt: arrival.prompt,
@@ -74,7 +72,7 @@ pub fn replay(
             now = at;
             match event {
                 Event::Woken(replica) => fleet.wake(now, replica),
-                Event::Answered => free_count += 1,
+                Event::Answered => open_count -= 1,
             }
         } else {
             fleet.close(now);
@@ -88,7 +86,7 @@ pub fn replay(
                     call.first_token_s = served.first_token_at.unwrap_or(served.ends_at).as_s() - call.sent_s;
                     (call.latency_s, call.hit_tokens) =
                         (served.ends_at.as_s() - call.sent_s, served.hit_tokens);
-                    events.extend(concurrency.map(|_| Reverse((served.ends_at, Event::Answered))));
+                    events.extend(concurrencies.first().map(|_| Reverse((served.ends_at, Event::Answered))));
                 }
             }
         }

@@ -319,7 +319,7 @@ impl Replica {
     fn update(&mut self, shared: &Shared, now: SimTime) {
         let since = std::mem::replace(&mut self.updated_at, now);
         let before = (self.pinned(), self.batch.context_tokens());
-        let mut context_s = 0.0;
+        let mut decode_s = 0.0;
         if let Activity::Decode(remaining) = self.activity {
             let timing = &shared.config.timing;
             let steps = match now < self.activity_ends_at {
@@ -330,13 +330,14 @@ impl Replica {
             self.activity = Activity::Decode(remaining - steps);
             self.trim(shared);
             let context_tokens = before.1.midpoint(self.batch.context_tokens());
-            context_s = timing.context_s * context_tokens * steps as f64 / SCALE as f64 / shared.speed;
+            let step_s = timing.context_s * context_tokens + timing.call_s * f64::from(self.batch.len());
+            decode_s = step_s * steps as f64 / SCALE as f64 / shared.speed;
         }
         let measured_s = shared.window.overlap_ns(since, now) as f64 / 1e9;
         if measured_s > 0.0 {
             let pinned_tokens = before.0.midpoint(self.pinned()).min(capacity(shared)) as f64 / SCALE as f64;
             self.usage.prefill_s += if self.is_prefilling() { measured_s } else { 0.0 };
-            self.usage.context_s += context_s * measured_s / (now - since).as_s();
+            self.usage.decode_s += decode_s * measured_s / (now - since).as_s();
             self.usage.running_call_s += measured_s * (self.load() - self.waiting.len() as usize) as f64;
             self.usage.pinned_token_s += measured_s * pinned_tokens;
             let capacity_tokens = shared.config.kv_tokens.filter(|_| self.is_short_of_memory);
@@ -368,8 +369,10 @@ fn capacity(shared: &Shared) -> u64 {
     shared.config.kv_tokens.map_or(u64::MAX / 2, |tokens| u64::from(tokens) * SCALE)
 }
 
-/// When a token that is produced now reaches the client: after the delay outside the engine, and two steps.
+/// When a token that is produced now reaches the client: after the delay outside the engine, and two steps
+/// without the call's own part.
 fn delivery(batch: &Batch, shared: &Shared, now: SimTime) -> SimTime {
     let timing = &shared.config.timing;
-    now + SimDuration::from_s(timing.delay_s + 2.0 * batch.step_s(timing) / shared.speed)
+    let steps_s = 2.0 * (batch.step_s(timing) - timing.call_s);
+    now + SimDuration::from_s(timing.delay_s + steps_s / shared.speed)
 }

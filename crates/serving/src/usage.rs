@@ -5,8 +5,8 @@
 pub struct Usage {
     /// The time spent on prefill.
     pub prefill_s: f64,
-    /// The part of the decode steps that is due to the length of the contexts. Like prefill, batching does not reduce it.
-    pub context_s: f64,
+    /// The part of the decode steps that is due to each call and to its context. Like prefill, batching does not reduce it.
+    pub decode_s: f64,
     /// The number of running calls.
     pub running_call_s: f64,
     /// The KV tokens of the running calls.
@@ -24,6 +24,6 @@ pub struct Usage {
 impl Usage {
     /// The use of the compute, of the slots and of the KV cache, each as an amount times seconds.
     pub fn amounts_s(&self) -> [f64; 3] {
-        [self.prefill_s + self.context_s, self.running_call_s, self.claimed_token_s]
+        [self.prefill_s + self.decode_s, self.running_call_s, self.claimed_token_s]
     }
 }

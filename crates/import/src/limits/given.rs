@@ -2,6 +2,9 @@
 
 use serde::{Deserialize, Serialize};
 
+use super::Client;
+use super::hosted::FittedServer;
+
 /// The limits that a system had while it was recorded, and how it was recorded.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub(crate) struct Given {
@@ -15,6 +18,12 @@ pub(crate) struct Given {
     pub(crate) pools: Vec<(String, u32)>,
     /// The fraction of the traces that were kept.
     pub(crate) sampled_ratio: Option<f64>,
+    /// A timeline stores this and the next field at its end, where older ones lack them.
+    #[serde(skip)]
+    pub(crate) client: Client,
+    /// The server of a load test beside the recording.
+    #[serde(skip)]
+    pub(crate) tested_server: Option<FittedServer>,
 }
 
 impl Given {
@@ -26,6 +35,7 @@ impl Given {
             requests_per_minute: unless_known("provider.requests_per_minute", self.requests_per_minute),
             tokens_per_minute: unless_known("provider.tokens_per_minute", self.tokens_per_minute),
             agent_count: unless_known("agents", self.agent_count),
+            client: if is_known("model.timeout") { Client::default() } else { self.client },
             ..self.clone()
         }
     }
@@ -41,6 +51,11 @@ impl Given {
             agent_count: self.agent_count.or(earlier.agent_count),
             pools: earlier.pools.iter().filter(is_kept).chain(&self.pools).cloned().collect(),
             sampled_ratio: self.sampled_ratio.or(earlier.sampled_ratio),
+            client: Client {
+                timeout_s: self.client.timeout_s.or(earlier.client.timeout_s),
+                attempt_count: self.client.attempt_count.or(earlier.client.attempt_count),
+            },
+            tested_server: earlier.tested_server.clone(),
         }
     }
 }

@@ -1,7 +1,7 @@
 //! Finds the limit of load tests, and chooses the requests that stand for them.
 
 use super::finder::{Finder, saturation};
-use super::hosted::fit_server;
+use super::hosted::ServerTests;
 use super::{Given, Limit, Limits};
 use crate::common::ImportCaveat;
 use crate::error::ImportError;
@@ -30,7 +30,8 @@ pub(super) fn find(
         ImportError::file(record.formats.join(", "), "all requests of the test failed", help)
     })?;
     let mut caveats = Vec::new();
-    let mut limits = match fit_server(&tests, &mut caveats, record) {
+    let mut limits = match ServerTests::of(&tests, record).and_then(|all| all.fit_alone(&mut caveats, record))
+    {
         Some((server, calls)) => {
             let timed = calls.iter().map(|call| (server.idle_latency_s(*call), *call));
             workload.set_durations(&server.name, &Vec::from_iter(timed));

@@ -12,6 +12,7 @@ pub(crate) mod hosted;
 mod limit;
 mod load_tests;
 pub(crate) mod thresholds;
+mod timeouts;
 mod token_fit;
 mod uncertainty;
 
@@ -20,6 +21,7 @@ pub(crate) use self::given::Given;
 pub(crate) use self::hidden_retries::delayed_ratio;
 use self::hosted::FittedServer;
 pub(crate) use self::limit::{Backoff, Evidence, Fallback, Limit, Placement, Subject, Supply};
+pub(crate) use self::timeouts::Client;
 pub(crate) use self::token_fit::{TokenFit, terms};
 use crate::common::ImportCaveat;
 use crate::error::ImportError;
@@ -36,6 +38,8 @@ pub(crate) struct Limits {
     pub(crate) list: Vec<Limit>,
     /// The models that slow down as a self-hosted one does.
     pub(crate) servers: Vec<FittedServer>,
+    /// How the models are called.
+    pub(crate) client: Client,
     /// What the search has left open.
     pub(crate) caveats: Vec<ImportCaveat>,
     /// For load tests: the highest fraction of failed requests that no limit explains.
@@ -55,16 +59,30 @@ pub(crate) fn find(
             workload.set_sampled(ratio);
         }
         let load = Load::measure(workload);
-        (Limits { list: Finder::find_all(workload, &load, given, record)?, ..Limits::default() }, load)
+        let mut caveats = Vec::from_iter(given.client.remove_attempts(&mut workload.requests, record));
+        let list = Finder::find_all(workload, &load, given, record)?;
+        if let Some(server) = &given.tested_server {
+            server.replace_durations(&mut workload.requests);
+            caveats.extend(server.extrapolation(&workload.requests));
+        }
+        let servers = given.tested_server.iter().cloned().collect();
+        (Limits { list, servers, caveats, ..Limits::default() }, load)
     };
+    limits.client = given.client;
     limit::measure(workload, &load, &mut limits.list);
     let peak_hz = load.profile.as_ref().map_or(0.0, |profile| profile.peak().rate_hz());
     let rate_hz = workload.recordings.iter().map(Recording::rate_hz).fold(peak_hz, f64::max);
     limits.list.retain(|limit| !limit.has_idle_cores(rate_hz));
     if workload.kind == WorkKind::Workflows {
-        let unlimited = workload.requests.models.keys().filter(|model| !limits.is_limited(**model));
+        let tested = given.tested_server.as_ref().and_then(|server| server.label(&workload.requests));
+        let unlimited = workload
+            .requests
+            .models
+            .keys()
+            .filter(|model| !limits.is_limited(**model) && Some(**model) != tested);
         let fitted = |model: &Label| hosted::spans::fitted(&workload.requests, *model, record.known_server);
-        limits.servers = unlimited.take(HOSTED_COUNT_MAX).filter_map(fitted).collect();
+        let servers: Vec<FittedServer> = unlimited.take(HOSTED_COUNT_MAX).filter_map(fitted).collect();
+        limits.servers.extend(servers);
     }
     Ok((limits, load))
 }

@@ -238,6 +238,11 @@ impl Requests {
         &self.list[self.node(node).request as usize]
     }
 
+    /// Whether a sampler has dropped requests of any recording.
+    pub(crate) fn is_sampled(&self) -> bool {
+        self.list.iter().any(|request| request.is_sampled)
+    }
+
     pub(crate) fn root(&self, request: u32) -> &Node {
         self.node(self.list[request as usize].nodes.start)
     }

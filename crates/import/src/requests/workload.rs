@@ -62,9 +62,6 @@ impl Workload {
             let message = "a probe cannot be combined with a job log";
             return Err(ImportError::file(record.formats.join(", "), message, help));
         }
-        if !record.loads.is_empty() {
-            record.warn("the load tests are skipped, because the input also has jobs or spans; import them separately");
-        }
         let is_own = |span: &Span| {
             record.recorded_files.contains(&span.file) || record.probe_clients.contains_key(&span.file)
         };
@@ -92,6 +89,7 @@ impl Workload {
             let pct = 100.0 * lost_ratio;
             workload.gap = Some(format!("{pct:.0} % of the spans belong to requests that are incomplete"));
         }
+        workload.requests.rename_unanswered_models();
         unlike::remove(&mut workload, record);
         workload.mark_tests(record);
         workload.requests.assign(&workload.recordings);

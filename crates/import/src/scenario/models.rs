@@ -3,7 +3,7 @@
 use super::{Writer, exactly};
 use crate::common::{distinct, duration, quoted};
 use crate::limits::hosted::FittedServer;
-use crate::limits::{Backoff, Fallback, Limit, Subject, Supply};
+use crate::limits::{Backoff, Client, Fallback, Limit, Subject, Supply};
 use crate::requests::load::Arrivals;
 use crate::requests::{Label, WorkKind};
 use crate::system::Part;
@@ -47,6 +47,7 @@ impl Writer<'_> {
                 }
                 self.line(format!("latency_cv = {cv:.2}"));
             }
+            self.client();
             let is_own = |limit: &&Limit| {
                 !limit.is_of_provider()
                     && matches!(&limit.subject, Subject::Models { labels, .. } if labels[0] == label)
@@ -61,6 +62,21 @@ impl Writer<'_> {
         if !shared.is_empty() && is_provider_used {
             self.line("[provider]");
             self.server(&shared);
+        }
+    }
+
+    /// Writes the timeout of a model, and its retries unless the recording shows them.
+    fn client(&mut self) {
+        let limits = &self.system.limits;
+        if let Some(timeout_s) = limits.client.timeout_s {
+            self.line("# Given to the import.");
+            self.string("timeout", &duration(timeout_s));
+        }
+        if limits.client != Client::default() && limits.list.iter().all(|limit| limit.retry.is_none()) {
+            self.string("client", "openai_sdk");
+            if let Some(count) = limits.client.attempt_count {
+                self.line(format!("retry.max_attempts = {count}"));
+            }
         }
     }
 
@@ -118,7 +134,7 @@ impl Writer<'_> {
         // A caller that makes one attempt and resubmits at once would never let time advance.
         let is_endless =
             matches!(&self.system.arrivals, Arrivals::Closed { think, .. } if think.mean_s() < THINK_S_MIN);
-        let attempts = attempt_count_max.map(|count| {
+        let attempts = self.system.limits.client.attempt_count.or(attempt_count_max).map(|count| {
             format!("max_attempts = {}, ", count.clamp(1 + u32::from(is_endless), u16::MAX.into()))
         });
         let wait = quoted(&duration(first_s / (1.0 + JITTER_RATIO / 2.0)));
@@ -154,6 +170,7 @@ impl Writer<'_> {
         for (key, seconds, how) in [
             ("step", timing.step_s.max(1e-9), "fitted"),
             ("step_per_sqrt_call", timing.batch_s, "fitted"),
+            ("step_per_call", timing.call_s, "fitted"),
             ("step_per_1k_context", 1e3 * timing.context_s, source(server.fit.determines_context)),
             ("prefill_per_1k_tokens", 1e3 * timing.prefill_s, source(server.fit.determines_prefill)),
             ("delay", timing.delay_s, "fitted"),

@@ -9,7 +9,7 @@ use super::structure::Structure;
 use crate::common::{ImportCaveat, Sample, highest, mean_of, sorted};
 use crate::limits::contention::{self, Timed, leaves_and_gaps, without_token_effects};
 use crate::limits::finder::is_lagging;
-use crate::limits::{Evidence, Limit, Limits, Placement, Subject, Supply, delayed_ratio, thresholds};
+use crate::limits::{Client, Evidence, Limit, Limits, Placement, Subject, Supply, delayed_ratio, thresholds};
 use crate::requests::{Label, Node, Outcome, Recording, Requests, WorkKind, Workload};
 
 /// A recording is too short if it has fewer requests.
@@ -56,7 +56,28 @@ pub(super) fn of(
         ];
     }
     let of_limits = list.iter().flat_map(|limit| assumptions(limit, deck, requests.labels.texts()));
+    let of_limits = of_limits.chain(client(workload, limits));
     warnings.into_iter().flatten().chain(limits.caveats.iter().cloned()).chain(of_limits).collect()
+}
+
+/// Asks for the timeout of the calls to each model that slows down under load, or else for their attempts.
+fn client(workload: &Workload, limits: &Limits) -> Vec<ImportCaveat> {
+    let caveat = match limits.client {
+        _ if workload.kind != WorkKind::Workflows => return Vec::new(),
+        Client { timeout_s: None, .. } => ImportCaveat::warning(
+            "no call timed out. The client's timeout decides whether an overload or a stall ends in a collapse",
+            "state it, as in `--set model.timeout=60s`",
+        ),
+        Client { attempt_count: None, .. } => ImportCaveat::warning(
+            "the client makes 3 attempts, like those of OpenAI and Anthropic",
+            "state yours with `--set model.retry.max_attempts=N`",
+        ),
+        _ => return Vec::new(),
+    };
+    let slowing = limits.list.iter().filter(|limit| limit.slowdown > 0.0);
+    let names = slowing.map(|limit| limit.name(workload.requests.labels.texts()));
+    let names = names.chain(limits.servers.iter().map(|server| format!("model {}", server.name)));
+    names.map(|name| ImportCaveat { about: Some(name), ..caveat.clone() }).collect()
 }
 
 fn overload(deck: &Deck) -> Option<ImportCaveat> {

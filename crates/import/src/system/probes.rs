@@ -29,6 +29,10 @@ pub(super) fn misfit(workload: &Workload, limits: &mut Limits) -> Option<ImportC
     let all = by_level(latest(workload)?, requests);
     let light = all.get(..REQUEST_COUNT_MIN)?;
     let light_s = mean_of(light.iter().map(|(_, one)| one.latency_s()));
+    // The server was fitted to this probe, or explains its slowdown.
+    if limits.servers.iter().any(|server| server.has_answered_probe(requests)) {
+        return None;
+    }
     let allowed_hz = |limit: &Limit| {
         1.0 / mean_of(light.iter().map(|(_, one)| limit.demands[one.request as usize].into()))
     };

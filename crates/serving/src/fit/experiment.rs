@@ -21,8 +21,8 @@ const TIME_S_MIN: f64 = 1e-6;
 pub struct Experiment {
     /// The calls, in order of time.
     pub arrivals: Vec<Arrival>,
-    /// The client's limit on the calls in progress.
-    pub concurrency: Option<u32>,
+    /// The client's limits on the calls in progress, as in [`replay`].
+    pub concurrencies: Vec<u32>,
     /// The router, if it differs from that of the fitted server.
     pub router: Option<Router>,
     /// The times of single calls.
@@ -107,7 +107,15 @@ impl Experiment {
     /// Replays the calls, always with the same random choices.
     pub fn replay(&self, config: &FleetConfig) -> Vec<Replayed> {
         let config = FleetConfig { router: self.router.unwrap_or(config.router), ..*config };
-        replay(&config, &self.arrivals, self.concurrency, 1)
+        replay(&config, &self.arrivals, &self.concurrencies, 1)
+    }
+
+    /// The factor by which the server was slower in `stage` than its replay is: in the throughput, or else in the latency.
+    pub fn slowness(&self, config: &FleetConfig, stage: &Stage) -> Option<f64> {
+        let calls = stage.calls.clone();
+        let simulated = Summary::of(&self.arrivals[calls.clone()], &self.replay(config)[calls]);
+        let by_latency = || Some(stage.summary.latency_s? / simulated.latency_s?);
+        stage.summary.output_hz.map_or_else(by_latency, |hz| Some(simulated.output_hz? / hz))
     }
 
     /// The logarithmic errors of a replay, each with its weight. Single calls weigh as much together as one stage.
@@ -170,6 +178,7 @@ impl Experiment {
         Timing {
             step_s: 0.5 * token_s,
             batch_s: 0.03 * token_s,
+            call_s: 0.3 * token_s,
             context_s: 0.003 * token_s / context_tokens,
             prefill_s: fast(prefills_s).map_or(0.002 * token_s, |time_s| 0.5 * time_s),
             delay_s: token_s,

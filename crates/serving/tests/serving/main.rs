@@ -7,8 +7,14 @@ mod theory;
 use ceiling_serving::Timing;
 
 /// Llama-3.1-70B on four H100.
-const TIMING: Timing =
-    Timing { step_s: 0.0196, batch_s: 0.000_36, context_s: 23e-9, prefill_s: 83.5e-6, delay_s: 0.0 };
+const TIMING: Timing = Timing {
+    step_s: 0.0196,
+    batch_s: 0.000_36,
+    call_s: 0.0,
+    context_s: 23e-9,
+    prefill_s: 83.5e-6,
+    delay_s: 0.0,
+};
 
 #[track_caller]
 fn assert_within(what: &str, value: f64, expected: f64, ratio: f64) {

@@ -135,7 +135,7 @@ fn the_highest_concurrency_of_a_curve_is_forecast_from_the_lowest_three_with_pub
             Arrival { due_s: 0.0, prompt: Prompt::unique(input as u32), output_tokens }
         };
         let arrivals: Vec<Arrival> = (0..20 * client_count).map(arrival).collect();
-        let replayed = replay(&fitted.config, &arrivals, Some(client_count as u32), 1);
+        let replayed = replay(&fitted.config, &arrivals, &[client_count as u32], 1);
         let steady = 5 * client_count..15 * client_count;
         let ratio =
             Summary::of(&arrivals[steady.clone()], &replayed[steady]).latency_s.unwrap() / highest.latency_s;

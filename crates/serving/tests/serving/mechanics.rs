@@ -28,13 +28,13 @@ fn call(due_s: f64, shared: u32, key: u64, context: u32, output_tokens: u32) -> 
 }
 
 fn hits(config: &FleetConfig, arrivals: &[Arrival]) -> Vec<u32> {
-    replay(config, arrivals, None, 1).iter().map(|call| call.hit_tokens).collect()
+    replay(config, arrivals, &[], 1).iter().map(|call| call.hit_tokens).collect()
 }
 
 fn times(config: &FleetConfig, arrivals: &[Arrival]) -> Vec<(f64, f64)> {
     let rounded =
         |call: &Replayed| ((call.first_token_s * 1e3).round() / 1e3, (call.latency_s * 1e3).round() / 1e3);
-    replay(config, arrivals, None, 1).iter().map(rounded).collect()
+    replay(config, arrivals, &[], 1).iter().map(rounded).collect()
 }
 
 #[test]
@@ -119,7 +119,7 @@ fn affinity_keeps_a_session_on_its_replica_and_spreads_a_system_prompt() {
     let arrivals: Vec<Arrival> =
         (0..800).map(|index| call(f64::from(index / 8) * 60.0, 1_000, (index % 8) as u64, 400, 11)).collect();
     let run = |router| {
-        replay(&FleetConfig { replica_count: 4, router, ..simple(1_900) }, &arrivals, None, 1).split_off(8)
+        replay(&FleetConfig { replica_count: 4, router, ..simple(1_900) }, &arrivals, &[], 1).split_off(8)
     };
     assert!(
         run(Router::PrefixAffinity).iter().all(|call| call.hit_tokens == 1_400 && call.latency_s < 12.001)

@@ -7,7 +7,7 @@ use crate::{TIMING, assert_within};
 
 /// The summary of the middle half of the calls of closed-loop clients.
 fn closed(config: &FleetConfig, client_count: u32, arrivals: &[Arrival]) -> (Summary, f64) {
-    let replayed = replay(config, arrivals, Some(client_count), 1);
+    let replayed = replay(config, arrivals, &[client_count], 1);
     let middle = arrivals.len() / 4..arrivals.len() * 3 / 4;
     let call_hz = middle.len() as f64 / (replayed[middle.end].sent_s - replayed[middle.start].sent_s);
     (Summary::of(&arrivals[middle.clone()], &replayed[middle]), call_hz)

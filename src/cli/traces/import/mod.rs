@@ -3,7 +3,6 @@
 mod queries;
 
 use std::io::ErrorKind;
-use std::num::NonZeroU32;
 use std::path::{Path, PathBuf};
 
 use ceiling_core::quantities::{HELP_SEPARATOR, Share};
@@ -14,7 +13,7 @@ use ceiling_report::report::OutputFile;
 use ceiling_tables::internal::reason;
 use clap::Args;
 
-use super::recordings::{ReadingOptions, StatedOptions, all_files, failure, limit};
+use super::recordings::{ReadingOptions, StatedOptions, all_files, failure};
 use crate::cli::files::overwrite::{FileType, is_same_file};
 use crate::cli::terminal::exit::{Failure, Outcome};
 use crate::cli::terminal::output::{eprint_text, print_text};
@@ -44,9 +43,10 @@ pub(in crate::cli) struct ImportOptions {
     holdout_file: Vec<PathBuf>,
     /// A limit that the provider had during a recording of spans, so that the waits for it are removed. KEY is
     /// provider.concurrency, provider.requests_per_minute or provider.tokens_per_minute. For a self-hosted model, KEY is
-    /// server.replicas, server.kv_tokens or server.max_running. Can be repeated.
-    #[arg(long, value_name = "KEY=N", value_parser = limit)]
-    set: Vec<(String, NonZeroU32)>,
+    /// server.replicas, server.kv_tokens or server.max_running. The client's are model.timeout, such as 60s, and
+    /// model.retry.max_attempts. Can be repeated.
+    #[arg(long, value_name = "KEY=N", value_parser = setting)]
+    set: Vec<(String, String)>,
     /// Estimate the wrong hits of queries from FILE: the pairs that an earlier import wrote, with your judgements.
     #[arg(long, value_name = "FILE")]
     judged: Option<PathBuf>,
@@ -59,6 +59,12 @@ pub(in crate::cli) struct ImportOptions {
     /// Do not print notes.
     #[arg(long, short)]
     quiet: bool,
+}
+
+fn setting(text: &str) -> Result<(String, String), &'static str> {
+    let (key, value) =
+        text.rsplit_once('=').ok_or("expected a key, `=` and a value, such as provider.concurrency=8")?;
+    Ok((key.to_owned(), value.to_owned()))
 }
 
 fn holdout_fraction(text: &str) -> Result<f64, String> {
@@ -88,8 +94,7 @@ pub(in crate::cli) fn import(options: &ImportOptions) -> Outcome {
     let mut import = options.stated.added_to(options.reading.import()?)?.with_holdout(options.holdout);
     for (key, value) in &options.set {
         let invalid = |error: ImportError| Failure::usage(&error).help(error.help().unwrap_or_default());
-        let key = key.strip_prefix("model.").filter(|rest| rest.starts_with("server.")).unwrap_or(key);
-        import = import.with_limit(key, *value).map_err(invalid)?;
+        import = import.with_setting(key, value).map_err(invalid)?;
     }
     let (files, holdout_files) = (all_files(&options.files)?, all_files(&options.holdout_file)?);
     let table = table_path(&options.out, &[&files[..], &holdout_files].concat());

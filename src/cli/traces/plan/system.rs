@@ -82,9 +82,9 @@ impl System {
         let mut import = stated(options, options.reading.import()?)?;
         // The recording may have met a given limit of the provider, so the import removes the waits for it.
         for (key, value) in changes.set.iter().filter_map(|setting| setting.split_once('=')) {
-            let (key, value) = (key.trim(), value.trim().replace('_', "").parse::<NonZeroU32>().ok());
-            match value.and_then(|value| import.clone().with_limit(key, value).ok()) {
-                Some(limited) => import = limited,
+            let key = key.trim();
+            match import.clone().with_setting(key, value).ok().filter(|_| !key.starts_with("model.server.")) {
+                Some(stated) => import = stated,
                 None if key.starts_with("server.") => {
                     return Err(Failure::usage(format!("`--set {key}` does not describe a measured server")).help(
                         "set `server.replicas`, `server.kv_tokens` or `server.max_running` to a whole number; \
@@ -104,9 +104,15 @@ impl System {
             imported.system.timeline(TABLE).map(|(name, bytes)| OutputFile { name, bytes: bytes.to_vec() });
         let scenario = imported.scenario;
         let sources = Sources::from_text("the imported scenario", &scenario.text);
-        // The keys of `server` describe the measured server, and are no keys of a scenario.
+        // The keys of `server` are no keys of a scenario, and the import has written those of the client for each model.
+        let is_imported = |text: &str| {
+            let (key, value) = text.split_once('=').unwrap_or_default();
+            let is_of_client =
+                Import::client_key(key).is_some() && Import::default().with_setting(key, value).is_ok();
+            key.trim_start().starts_with("server.") || is_of_client && scenario.text.contains("[[model]]")
+        };
         let overrides = overrides(changes)?;
-        let overrides = overrides.iter().filter(|(_, text)| !text.trim_start().starts_with("server."));
+        let overrides = overrides.iter().filter(|(_, text)| !is_imported(text));
         let sources = overrides.fold(sources, |sources, (flag, text)| sources.with_flag(flag, text));
         let tables = FilesIn::new("").with_table(TABLE, scenario.table.as_bytes());
         let study = Study::with_files(sources, Path::new(&format!("{name}.toml")), tables)?;

@@ -97,6 +97,12 @@ impl<'a> Finder<'a> {
         finder.find_plateaus_per_host();
         finder.find_backlogs();
         finder.find_plateaus();
+        // A client's limit on its calls shows above. The waits inside those calls are for the server.
+        if let Some(label) = given.tested_server.as_ref().and_then(|server| server.label(finder.requests)) {
+            let group = finder.groups.group(vec![label]);
+            let limit = Limit::new(group.subject(), Supply::Slots(1), Evidence::Given, 0);
+            finder.groups.explain(finder.requests, &group, &limit);
+        }
         // A job has no tokens that would tell a wait inside it from its size.
         if finder.kind != WorkKind::Jobs {
             finder.find_queues();

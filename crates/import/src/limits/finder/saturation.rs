@@ -58,7 +58,7 @@ pub(crate) fn find(points: &Points<'_>) -> (Limits, Option<f64>) {
     };
     let ratio = points.all.iter().filter(has_failures).map(unexplained).fold(0.0, f64::max);
     let list = Vec::from_iter(limit);
-    (Limits { list, servers: Vec::new(), caveats, unexplained_failure_ratio: Some(ratio) }, service_s)
+    (Limits { list, caveats, unexplained_failure_ratio: Some(ratio), ..Limits::default() }, service_s)
 }
 
 /// The limit of the only model of a load test.

@@ -6,9 +6,11 @@ use ceiling_core::random::{mixed, uniform};
 use ceiling_serving::fit::{Experiment, Fit, MeasuredCall, Stage, Summary, fit};
 use ceiling_serving::{Arrival, FleetConfig, Prompt, Timing};
 
-use crate::common::{Sample, lowest, quantile_of};
+use crate::common::{Sample, lowest, mean_of, quantile_of};
 use crate::limits::thresholds;
-use crate::read::record::{GeneratedCall, Generation, KnownServer, Lengths, LoadTest, Pacing, levels};
+use crate::read::record::{
+    ClosedLoop, GeneratedCall, Generation, KnownServer, Lengths, LoadTest, Pacing, levels,
+};
 
 /// The most calls that are replayed of one test without single calls. A closed loop needs fewer.
 const STAGE_CALL_COUNT_MAX: u64 = 4_000;
@@ -26,6 +28,11 @@ const MARGIN_QUANTILE: f64 = 0.9;
 const START_MARGIN_FACTOR: f64 = 3.0;
 /// At least one in this many calls of a window must lie between its margins.
 const COMPARED_DIVISOR: usize = 4;
+
+/// The fewest calls of each client that are compared in a stage.
+const ROUND_COUNT_MIN: usize = 4;
+/// A closed loop has saturated a server if it has this fraction of the throughput of twice as many clients.
+const SATURATED_RATIO: f64 = 0.9;
 
 /// The measurements of one server.
 #[derive(Debug, Default)]
@@ -49,6 +56,40 @@ impl Evidence {
         let arrivals = calls.iter().map(arrival).collect();
         let timed = measured.clone().filter_map(times).collect();
         self.experiments.push(Experiment { arrivals, calls: timed, ..Experiment::default() });
+        self.note_levels(calls, measured);
+    }
+
+    /// Adds each stage of a closed loop, which is compared in its throughput and its mean times. About `count` calls are compared.
+    pub(crate) fn add_closed_loop(&mut self, closed: &ClosedLoop<'_>, count: usize) {
+        let stages = closed.stages();
+        for stage in &stages {
+            let round_count = ROUND_COUNT_MIN * closed.client_count(stage.clone()) as usize;
+            let stage = stage.start..stage.end.min(stage.start + round_count.max(count / stages.len()));
+            let replayed = closed.with_margins(stage.clone());
+            let measured = stage.start - replayed.start..stage.end - replayed.start;
+            let own = &closed.calls[stage.clone()];
+            let first_tokens_s: Option<Vec<f64>> = own.iter().map(|call| call.first_token_s).collect();
+            let summary = Summary {
+                output_hz: Some(
+                    own.iter().map(|call| call.lengths.output).sum::<f64>() / closed.length_s(stage),
+                ),
+                latency_s: Some(mean_of(own.iter().filter_map(|call| call.latency_s))),
+                first_token_s: first_tokens_s.map(|all| mean_of(all.into_iter())),
+                ..Summary::default()
+            };
+            let calls = &closed.calls[replayed.clone()];
+            self.experiments.push(Experiment {
+                arrivals: calls.iter().map(|call| arrival(0.0, call.lengths)).collect(),
+                concurrencies: closed.concurrencies[replayed].to_vec(),
+                stages: vec![Stage { calls: measured.clone(), summary, weight: 1.0 }],
+                ..Experiment::default()
+            });
+            self.note_levels(calls, measured);
+        }
+    }
+
+    /// Raises the most calls and tokens at once to those that the `measured` calls have met.
+    fn note_levels(&mut self, calls: &[GeneratedCall], measured: Range<usize>) {
         let decoding =
             |call: &GeneratedCall| Some(call.start_s + call.first_token_s?..call.start_s + call.latency_s?);
         let mut counts = Sample::default();
@@ -93,7 +134,12 @@ impl Evidence {
         let summary =
             Summary { latency_s: Some(latency_s), first_token_s: Some(first_token_s), ..Summary::default() };
         let stages = vec![Stage { calls: 0..arrivals.len(), summary, weight: 1.0 }];
-        self.experiments.push(Experiment { arrivals, concurrency, stages, ..Experiment::default() });
+        self.experiments.push(Experiment {
+            arrivals,
+            concurrencies: concurrency.into_iter().collect(),
+            stages,
+            ..Experiment::default()
+        });
         self.running_count = self.running_count.max(answers.rate_hz * (latency_s - first_token_s));
         self.present_count = self.present_count.max(test.whole.pressure());
     }
@@ -124,7 +170,30 @@ impl Evidence {
         let others =
             limited.into_iter().filter(|one| has_waits && *one != base && self.fits_into(one.kv_tokens));
         let candidates: Vec<FleetConfig> = std::iter::once(base).chain(others).collect();
-        self.fits_into(base.kv_tokens).then(|| fit(&candidates, &self.experiments))
+        self.fits_into(base.kv_tokens).then(|| self.anchored(fit(&candidates, &self.experiments)))
+    }
+
+    /// Scales the times of `fit`, so that it has the measured throughput in the closed loops that have saturated the server.
+    /// An error there would be one of the capacity.
+    pub(crate) fn anchored(&self, fit: Fit) -> Fit {
+        let config = fit.config;
+        let closed = self.experiments.iter().filter(|one| one.arrivals.iter().all(|call| call.due_s == 0.0));
+        let stages: Vec<(&Experiment, &Stage)> =
+            closed.filter_map(|one| Some((one, one.stages.first()?))).collect();
+        let saturation = |(one, stage): &(&Experiment, &Stage)| {
+            let calls = &one.arrivals[stage.calls.clone()];
+            let client_count = f64::from(one.concurrencies.iter().copied().max().unwrap_or(1));
+            let input_tokens = mean_of(
+                calls.iter().map(|call| f64::from(call.prompt.tokens - call.prompt.precomputed_tokens)),
+            );
+            let output_tokens = mean_of(calls.iter().map(|call| f64::from(call.output_tokens)));
+            let rate_hz = |count: f64| count / config.closed_latency_s(count, input_tokens, output_tokens);
+            rate_hz(client_count) / rate_hz(2.0 * client_count)
+        };
+        let saturated = stages.iter().filter(|one| saturation(one) >= SATURATED_RATIO);
+        let factors: Sample = saturated.filter_map(|(one, stage)| one.slowness(&config, stage)).collect();
+        let timing = config.timing.scaled(factors.mean().map_or(1.0, |factor| factor.mean));
+        Fit { config: FleetConfig { timing, ..config }, ..fit }
     }
 }
 

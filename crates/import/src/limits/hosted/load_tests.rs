@@ -4,10 +4,11 @@ use ceiling_serving::fit::{CurvePoint, Fit, fit_curve};
 
 use super::FittedServer;
 use super::evidence::{Evidence, spread, window};
-use crate::common::{ImportCaveat, Sample};
+use crate::common::{ImportCaveat, Sample, ascending, quantile_of};
 use crate::limits::load_tests::SERVER;
 use crate::read::record::{
-    FAILURE_RATIO_MIN, Generation, KnownServer, Lengths, LoadTest, Pacing, Record, is_near, levels,
+    ClosedLoop, FAILURE_RATIO_MIN, Generation, KnownServer, Lengths, LoadTest, Pacing, Record, is_near,
+    levels,
 };
 
 /// The fewest different loads that determine a server. Loads differ by at least `LOAD_FACTOR_MIN`.
@@ -21,7 +22,7 @@ const TEST_COUNT_MAX: usize = 12;
 pub(crate) const REPLAYED_COUNT_MAX: usize = 2_400;
 /// The largest errors of a curve and of a replay with which a fit is used.
 const CURVE_ERROR_RATIO_MAX: f64 = 0.1;
-const ERROR_RATIO_MAX: f64 = 0.25;
+pub(super) const ERROR_RATIO_MAX: f64 = 0.25;
 /// The fewest and the most requests in the table of a scenario.
 const ROW_COUNT_MIN: usize = 200;
 const ROW_COUNT_MAX: usize = 2_000;
@@ -46,35 +47,39 @@ const CALLS_PER_USER_MIN: usize = 4;
 /// A test with its tokens.
 type Test<'t> = (&'t LoadTest, &'t Generation);
 
-/// Fits a server to all of `tests`, if they are of a language model. Also returns the calls that its scenario replays.
-pub(crate) fn fit_server(
-    tests: &[LoadTest],
-    caveats: &mut Vec<ImportCaveat>,
-    record: &mut Record,
-) -> Option<(FittedServer, Vec<Lengths>)> {
-    let mut tests: Vec<Test<'_>> =
-        tests.iter().map(|test| Some((test, test.generation.as_ref()?))).collect::<Option<_>>()?;
-    // Rejections show a limit that the server's model does not have.
-    if tests.iter().any(|(test, _)| test.whole.failure_ratio() >= FAILURE_RATIO_MIN) {
-        record.warn("no model server is fitted, because a test has 1 % or more errors or rejections; leave that test out to fit one");
-        return None;
+/// The load tests of a language model, in ascending order of their load.
+pub(crate) struct ServerTests<'t>(Vec<Test<'t>>);
+
+impl<'t> ServerTests<'t> {
+    /// Returns `None` unless there are tests, and all have tokens and hardly a failure.
+    pub(crate) fn of(tests: &'t [LoadTest], record: &mut Record) -> Option<Self> {
+        let mut tests: Vec<Test<'_>> =
+            tests.iter().map(|test| Some((test, test.generation.as_ref()?))).collect::<Option<_>>()?;
+        // Rejections show a limit that the server's model does not have.
+        if tests.iter().any(|(test, _)| test.whole.failure_ratio() >= FAILURE_RATIO_MIN) {
+            record.warn("no model server is fitted, because a test has 1 % or more errors or rejections; leave that test out to fit one");
+            return None;
+        }
+        tests.sort_by(|one, other| level(*one).total_cmp(&level(*other)));
+        (!tests.is_empty()).then_some(ServerTests(tests))
     }
-    tests.sort_by(|one, other| level(*one).total_cmp(&level(*other)));
-    let &(_, heaviest) = tests.last()?;
-    let mut loads: Vec<f64> = tests.iter().map(|test| level(*test)).collect();
-    loads.dedup_by(|load, lower| *load < LOAD_FACTOR_MIN * *lower);
-    // A closed loop has a lower load only while it starts.
-    let open = tests.iter().filter(|(test, _)| matches!(test.pacing, Pacing::Open(_)));
-    let calls: Sample = open.flat_map(|(_, one)| levels(&one.calls, 0.0).values().to_vec()).collect();
-    let does_vary = calls.count() >= CALL_COUNT_MIN
-        && calls.quantile(HIGH_LEVEL_QUANTILE) >= LEVEL_FACTOR_MIN * calls.quantile(LOW_LEVEL_QUANTILE);
-    if loads.len() < LOAD_COUNT_MIN && !does_vary {
+
+    /// Fits a server to these tests alone. Also returns the calls that its scenario replays.
+    pub(crate) fn fit_alone(
+        &self,
+        caveats: &mut Vec<ImportCaveat>,
+        record: &mut Record,
+    ) -> Option<(FittedServer, Vec<Lengths>)> {
+        let heaviest = self.heaviest().1;
+        if self.suffice() {
+            return Some((self.fit(record)?, rows(heaviest)));
+        }
         if record.known_server != KnownServer::default() {
             record.warn(format!(
                 "a model server needs tests at {LOAD_COUNT_MIN} loads, or {CALL_COUNT_MIN} single requests under a varying \
                  load; the input has {} and {}",
-                loads.len(),
-                calls.count()
+                self.load_count(),
+                self.varying_levels().count()
             ));
         }
         let what =
@@ -84,36 +89,109 @@ pub(crate) fn fit_server(
             about: Some(SERVER.to_owned()),
             ..ImportCaveat::warning(what, format!("run: {command}"))
         });
-        return None;
+        None
     }
-    let known = record.known_server;
-    let by_curve = curve(&tests, known)
-        .filter(|fit| loads.len() >= LOAD_COUNT_MIN && fit.error_ratio <= CURVE_ERROR_RATIO_MAX);
-    let evidence = evidence(&tests);
-    let Some(fit) = by_curve.filter(|_| evidence.fits_into(known.kv_tokens)).or_else(|| evidence.fit(known))
-    else {
-        let tokens = evidence.tokens_max();
-        record.warn(format!(
-            "no model server is fitted: a call of {tokens} tokens does not fit into `server.kv_tokens`"
-        ));
-        return None;
-    };
-    if fit.error_ratio > ERROR_RATIO_MAX {
-        let error_pct = 100.0 * fit.error_ratio;
-        record.warn(format!("no model server is fitted: the best misses the times by {error_pct:.0} %; check that all tests are of one server, and pass its `--set server.replicas=N`, `server.kv_tokens` and `server.max_running`"));
-        return None;
+
+    /// Whether their loads differ enough to determine a server.
+    pub(super) fn suffice(&self) -> bool {
+        let levels = self.varying_levels();
+        let does_vary = levels.count() >= CALL_COUNT_MIN
+            && levels.quantile(HIGH_LEVEL_QUANTILE) >= LEVEL_FACTOR_MIN * levels.quantile(LOW_LEVEL_QUANTILE);
+        self.load_count() >= LOAD_COUNT_MIN || does_vary
     }
-    let server = FittedServer {
-        name: MODEL.to_owned(),
-        fit,
-        known,
-        measured_call_count: level(tests[tests.len() - 1]) / f64::from(fit.config.replica_count),
-        lengths: heaviest.lengths,
-        input_tokens_max: tests.iter().map(|test| test.1.lengths.input).fold(0.0, f64::max),
-        call_count: tests.iter().map(|(test, _)| test.whole.answers.count as usize).sum(),
-        tool: heaviest.tool,
-    };
-    Some((server, rows(heaviest)))
+
+    fn load_count(&self) -> usize {
+        let mut loads = ascending(self.0.iter().flat_map(|test| stage_levels(*test)).collect());
+        loads.dedup_by(|load, lower| *load < LOAD_FACTOR_MIN * *lower);
+        loads.len()
+    }
+
+    /// The load that each single call has met. A closed loop without stages has a lower load only while it starts.
+    fn varying_levels(&self) -> Sample {
+        let varying = self.0.iter().filter(|test| {
+            let levels = stage_levels(**test);
+            matches!(test.0.pacing, Pacing::Open(_)) || levels.iter().any(|level| *level != levels[0])
+        });
+        varying.flat_map(|(_, one)| levels(&one.calls, 0.0).values().to_vec()).collect()
+    }
+
+    fn heaviest(&self) -> Test<'t> {
+        self.0[self.0.len() - 1]
+    }
+
+    /// Fits a server to tests that suffice, or warns why there is none.
+    pub(super) fn fit(&self, record: &mut Record) -> Option<FittedServer> {
+        let known = record.known_server;
+        let evidence = self.evidence();
+        let is_usable = |fit: &Fit| {
+            self.load_count() >= LOAD_COUNT_MIN
+                && fit.error_ratio <= CURVE_ERROR_RATIO_MAX
+                && evidence.fits_into(known.kv_tokens)
+        };
+        let by_curve = curve(&self.0, known).filter(is_usable).map(|fit| evidence.anchored(fit));
+        let Some(fit) = by_curve.or_else(|| evidence.fit(known)) else {
+            let tokens = evidence.tokens_max();
+            record.warn(format!(
+                "no model server is fitted: a call of {tokens} tokens does not fit into `server.kv_tokens`"
+            ));
+            return None;
+        };
+        if fit.error_ratio > ERROR_RATIO_MAX {
+            let error_pct = 100.0 * fit.error_ratio;
+            let keys = [
+                ("`server.replicas`", known.replica_count),
+                ("`server.kv_tokens`", known.kv_tokens),
+                ("`server.max_running`", known.running_max),
+            ];
+            let missing: Vec<&str> = keys.iter().filter(|key| key.1.is_none()).map(|key| key.0).collect();
+            let advice =
+                (!missing.is_empty()).then(|| format!(", and state {} with `--set`", missing.join(", ")));
+            record.warn(format!(
+                "no model server is fitted: the best misses the times by {error_pct:.0} %; check that all tests are of one \
+                 server without other load{}",
+                advice.unwrap_or_default()
+            ));
+            return None;
+        }
+        Some(self.server(fit, known))
+    }
+
+    /// Describes a `fit` to these tests.
+    pub(super) fn server(&self, fit: Fit, known: KnownServer) -> FittedServer {
+        let heaviest = self.heaviest();
+        let inputs = self.0.iter().map(|(_, one)| match &one.calls[..] {
+            [] => one.lengths.input,
+            calls => quantile_of(calls.iter().map(|call| call.lengths.input), HIGH_LEVEL_QUANTILE),
+        });
+        FittedServer {
+            name: MODEL.to_owned(),
+            fit,
+            known,
+            measured_call_count: level(heaviest) / f64::from(fit.config.replica_count),
+            lengths: heaviest.1.lengths,
+            input_tokens_max: inputs.fold(0.0, f64::max),
+            call_count: self.0.iter().map(|(test, _)| test.whole.answers.count as usize).sum(),
+            tool: heaviest.1.tool,
+        }
+    }
+
+    pub(super) fn evidence(&self) -> Evidence {
+        let mut evidence = Evidence::default();
+        let chosen = || self.0.iter().rev().step_by(self.0.len().div_ceil(TEST_COUNT_MAX));
+        for (test, generation) in chosen() {
+            let count = (REPLAYED_COUNT_MAX / chosen().count())
+                .max(CALLS_PER_USER_MIN * test.whole.user_count() as usize)
+                .min(REPLAYED_COUNT_MAX);
+            let is_whole = generation.calls.iter().all(|call| call.latency_s.is_some());
+            let closed = ClosedLoop::detect(&generation.calls).filter(|_| test.is_back_to_back() && is_whole);
+            match (closed, window(&generation.calls, count)) {
+                (Some(closed), _) => evidence.add_closed_loop(&closed, count),
+                (None, ([], _)) => evidence.add_summary(test, generation),
+                (None, (calls, measured)) => evidence.add_calls(calls, measured),
+            }
+        }
+        evidence
+    }
 }
 
 /// The calls that a scenario replays. Answers of one length would keep its users in step, so they are spread.
@@ -131,12 +209,18 @@ fn rows(test: &Generation) -> Vec<Lengths> {
     rows
 }
 
-/// The number of calls in progress in a test.
-fn level((test, generation): Test<'_>) -> f64 {
-    match test.pacing {
-        _ if test.is_back_to_back() => test.whole.user_count().into(),
-        _ if generation.calls.is_empty() => test.whole.pressure(),
-        _ => levels(&generation.calls, 0.5).mean_s(),
+/// The number of calls in progress in a test, or in its heaviest stage.
+fn level(test: Test<'_>) -> f64 {
+    stage_levels(test).into_iter().fold(0.0, f64::max)
+}
+
+fn stage_levels((test, generation): Test<'_>) -> Vec<f64> {
+    if test.is_back_to_back() {
+        test.loads().iter().map(|load| load.user_count().into()).collect()
+    } else if generation.calls.is_empty() {
+        vec![test.whole.pressure()]
+    } else {
+        vec![levels(&generation.calls, 0.5).mean_s()]
     }
 }
 
@@ -151,7 +235,11 @@ fn curve(tests: &[Test<'_>], known: KnownServer) -> Option<Fit> {
         let is_alike = is_near(own.input, lengths.input, ALIKE_LENGTH_RATIO)
             && is_near(own.output, lengths.output, ALIKE_LENGTH_RATIO);
         let concurrency = level(*test) / replica_count;
-        (test.0.is_back_to_back() && is_alike && own.cached == 0.0 && concurrency >= 1.0)
+        (test.0.is_back_to_back()
+            && test.0.stages.len() < 2
+            && is_alike
+            && own.cached == 0.0
+            && concurrency >= 1.0)
             .then_some(CurvePoint { concurrency, first_token_s, latency_s })
     };
     let points = tests.iter().map(point).collect::<Option<Vec<_>>>().filter(|points| points.len() > 1)?;
@@ -169,19 +257,5 @@ fn curve(tests: &[Test<'_>], known: KnownServer) -> Option<Fit> {
     }
     let fit = fit_curve(&points, lengths.input, lengths.output);
     let timing = fit.config.timing;
-    (timing.step_s + timing.batch_s > 0.0).then_some(Fit { config: known.config(timing), ..fit })
-}
-
-fn evidence(tests: &[Test<'_>]) -> Evidence {
-    let mut evidence = Evidence::default();
-    let chosen = || tests.iter().rev().step_by(tests.len().div_ceil(TEST_COUNT_MAX));
-    for (test, generation) in chosen() {
-        let count = (REPLAYED_COUNT_MAX / chosen().count())
-            .max(CALLS_PER_USER_MIN * test.whole.user_count() as usize);
-        match window(&generation.calls, count.min(REPLAYED_COUNT_MAX)) {
-            ([], _) => evidence.add_summary(test, generation),
-            (calls, measured) => evidence.add_calls(calls, measured),
-        }
-    }
-    evidence
+    (timing.decode_step_s(1.0, 0.0) > 0.0).then_some(Fit { config: known.config(timing), ..fit })
 }

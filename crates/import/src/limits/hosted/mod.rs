@@ -7,14 +7,15 @@ mod evidence;
 mod load_tests;
 pub(crate) mod spans;
 mod summary;
+pub(crate) mod tested;
 
 use ceiling_serving::fit::Fit;
 
 pub(crate) use self::evidence::{Evidence, window};
-pub(crate) use self::load_tests::{CALL_COUNT_MIN, REPLAYED_COUNT_MAX, fit_server};
+pub(crate) use self::load_tests::{CALL_COUNT_MIN, REPLAYED_COUNT_MAX, ServerTests};
 use crate::read::record::{KnownServer, Lengths, Tool};
 
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone, Debug, PartialEq, serde::Serialize, serde::Deserialize)]
 pub(crate) struct FittedServer {
     /// The name of its model in the scenario.
     pub(crate) name: String,
@@ -24,7 +25,7 @@ pub(crate) struct FittedServer {
     pub(crate) measured_call_count: f64,
     /// The mean tokens of the measured calls.
     pub(crate) lengths: Lengths,
-    /// The mean input tokens of the test with the longest prompts.
+    /// The input tokens of the longest prompts that were tested.
     pub(crate) input_tokens_max: f64,
     /// The number of measured calls.
     pub(crate) call_count: usize,

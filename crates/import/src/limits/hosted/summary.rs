@@ -89,8 +89,8 @@ impl FittedServer {
             );
         }
         if self.fit.config.kv_tokens.is_none() {
-            text += "Warning: the size of the KV cache is unknown, so the scenario cannot collapse. Look up \"GPU KV cache \
-                     size\" in the server's log, and import again with `--set server.kv_tokens=N`.\n";
+            text += "Warning: the size of the KV cache is unknown, so it never fills in the scenario. Look it up in the server's log (vLLM: \"GPU KV cache \
+                     size\"; llama.cpp: `n_ctx`), and import again with `--set server.kv_tokens=N`.\n";
         }
         text
     }
@@ -107,7 +107,7 @@ impl FittedServer {
             if !arrivals.iter().all(|call| config.fits(call.prompt.tokens, call.output_tokens)) {
                 return None;
             }
-            let replayed = replay(config, &arrivals, Some(client_count as u32), 1);
+            let replayed = replay(config, &arrivals, &[client_count as u32], 1);
             let steady = STEADY_FROM_ROUND * client_count..STEADY_UNTIL_ROUND * client_count;
             let latency_s = Summary::of(&arrivals[steady.clone()], &replayed[steady]).latency_s?;
             let text = |ratio: f64| format!("{} s", rounded(ratio * latency_s, 3));

@@ -7,7 +7,8 @@ use super::job_units::parse_duration_s;
 use super::{Parser, ReadOptions, Reader, Tables};
 use crate::read::fields::{id, number, text};
 use crate::read::record::{
-    CALL_COUNT_MAX, GeneratedCall, KnownServer, Lengths, Outcome, Pacing, Record, Tool,
+    CALL_COUNT_MAX, ClosedLoop, FAILURE_RATIO_MIN, GeneratedCall, KnownServer, Lengths, Load, Outcome,
+    Pacing, Record, Tool,
 };
 
 const INPUT: &str = "input_toks|input_tokens|prompt_tokens|input_length";
@@ -107,7 +108,17 @@ impl Parser for Records {
             let answer_hz = (calls.len() - 1) as f64 / (last.start_s - first.start_s).max(1e-3);
             test.offered_hz = answer_hz / (1.0 - test.whole.failure_ratio());
         }
+        let has_failures = test.whole.failure_ratio() >= FAILURE_RATIO_MIN;
         test.pacing = Pacing::Open("the records do not show whether clients wait for their responses");
+        if let Some(closed) = ClosedLoop::detect(calls).filter(|_| !has_failures) {
+            let stages: Vec<Load> = closed.stages().into_iter().map(|stage| closed.load(stage)).collect();
+            let user_count = test.whole.pressure().ceil();
+            test.whole = test.whole.with_users(Some(user_count));
+            test.stages = stages;
+            test.pacing = Pacing::Closed;
+            test.timed_think_s = Some(0.0);
+            test.offered_hz = 0.0;
+        }
         test.add_to(record);
     }
 }

@@ -7,7 +7,7 @@ pub(crate) const CALL_COUNT_MAX: usize = 100_000;
 /// The most tokens of a prompt or an answer. More come from a damaged file.
 const TOKENS_MAX: f64 = 1e8;
 
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub(crate) enum Tool {
     #[default]
     Vllm,
@@ -16,7 +16,7 @@ pub(crate) enum Tool {
 }
 
 /// The tokens of a call, or their means.
-#[derive(Clone, Copy, Debug, Default, PartialEq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, serde::Serialize, serde::Deserialize)]
 pub(crate) struct Lengths {
     pub(crate) input: f64,
     /// The part of the input that is known to have been cached.
@@ -62,6 +62,12 @@ impl KnownServer {
     }
 }
 
+impl GeneratedCall {
+    pub(crate) fn end_s(&self) -> f64 {
+        self.start_s + self.latency_s.unwrap_or(f64::INFINITY)
+    }
+}
+
 impl Lengths {
     /// Returns `None` unless there is an input and an output.
     pub(crate) fn new(input: Option<f64>, cached: Option<f64>, output: Option<f64>) -> Option<Lengths> {
@@ -100,8 +106,7 @@ impl Generation {
 /// For each call that was answered: the number of calls in progress after the fraction `ratio` of it, including itself.
 /// `calls` are in order of their start.
 pub(crate) fn levels(calls: &[GeneratedCall], ratio: f64) -> Sample {
-    let end_s = |call: &GeneratedCall| call.start_s + call.latency_s.unwrap_or(f64::INFINITY);
-    let ends_s = ascending(calls.iter().map(end_s).collect());
+    let ends_s = ascending(calls.iter().map(GeneratedCall::end_s).collect());
     let level = |at_s: f64| {
         let started_count = calls.partition_point(|call| call.start_s <= at_s);
         started_count.saturating_sub(ends_s.partition_point(|end_s| *end_s < at_s)) as f64

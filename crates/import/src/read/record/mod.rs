@@ -2,6 +2,7 @@
 //!
 //! A span takes about 100 bytes. Names are interned, and prompts, responses and paths are not stored.
 
+mod closed_loop;
 mod generation;
 mod load_test;
 mod measured_load;
@@ -17,6 +18,7 @@ use std::ops::RangeInclusive;
 
 use ceiling_scenario::internal::MeasuredTableFile;
 
+pub(crate) use self::closed_loop::ClosedLoop;
 pub(crate) use self::generation::{
     CALL_COUNT_MAX, GeneratedCall, Generation, KnownServer, Lengths, Tool, levels,
 };

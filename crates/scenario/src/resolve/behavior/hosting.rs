@@ -51,7 +51,7 @@ pub(super) fn hosting(context: &mut Context<'_>, path: &str, model: &ModelFile) 
         );
     }
     let timing = timing(&file);
-    if timing.step_s + timing.batch_s == 0.0 {
+    if timing.decode_step_s(1.0, 0.0) == 0.0 {
         let help = "use the time per output token of a single call, such as \"20 ms\"";
         context.reject(format!("{path}.server.step"), "a decode step must take time", help);
     }
@@ -76,6 +76,7 @@ fn timing(file: &ServerFile) -> Timing {
     Timing {
         step_s: file.step.as_s(),
         batch_s: seconds(file.step_per_sqrt_call),
+        call_s: seconds(file.step_per_call),
         context_s: seconds(file.step_per_1k_context) / 1e3,
         prefill_s: file.prefill_per_1k_tokens.as_s() / 1e3,
         delay_s: seconds(file.delay),

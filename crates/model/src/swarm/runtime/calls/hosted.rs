@@ -6,7 +6,8 @@
 //! measurements, and describe no particular GPU or scheduler.
 //!
 //! - Decode gives each of n calls, with C tokens of context in total, one token per step of τ = `step` +
-//!   `step_per_sqrt_call` × √n + `step_per_1k_context` × C ÷ 1,000. Tokens reach the caller after `delay` + 2τ.
+//!   `step_per_sqrt_call` × √n + `step_per_call` × n + `step_per_1k_context` × C ÷ 1,000. Tokens reach the caller after
+//!   `delay` + 2 (τ − `step_per_call`).
 //! - Prefill reads one call's uncached tokens, and has priority, so one cache miss delays all calls. Hits cover the
 //!   shared prompt and the context's previous prompt and, as in vLLM, its answer, unless `caches_answers = false`. Of
 //!   concurrent calls with one context, only the last to finish leaves its answer.
@@ -18,7 +19,7 @@
 //!   have over twice another's load.
 //!
 //! Utilization is reported for `slots`, the `KV cache` (100 % while a call waits for memory), and `compute`. The last
-//! counts only prefill and the context part of decoding, which grow in proportion to the load.
+//! counts only prefill and the parts of decoding that grow in proportion to the load.
 //!
 //! Two closed forms follow for i input and o output tokens, and the time p to prefill a token. With n closed clients,
 //! no pauses or hits, and enough memory, latency is o τ + n p i. After a collapse, the n calls that fit produce about o
