@@ -39,7 +39,9 @@ async def call(client: AsyncOpenAI, model: str, chat: list[dict[str, str]], toke
 
 async def main(options: argparse.Namespace) -> None:
     """Run each stage. A client sends its next call as soon as it has an answer."""
-    client = AsyncOpenAI(base_url=options.url, api_key="none", max_retries=0)
+    # llama.cpp closes a connection after a stream, so a call that reuses it would fail.
+    headers = {"Connection": "close"}
+    client = AsyncOpenAI(base_url=options.url, api_key="none", max_retries=0, default_headers=headers)
     draws = random.Random(options.seed)
 
     async def send(waiting: list[list[dict[str, str]]]) -> None:
