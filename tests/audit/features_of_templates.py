@@ -89,6 +89,7 @@ def self_hosted(draft: Draft) -> None:
     costs = {
         "step": "20 ms",
         "step_per_sqrt_call": "0.4 ms",
+        "step_per_call": "0.05 ms",
         "step_per_1k_context": "50 us",
         "delay": "50 ms",
     }

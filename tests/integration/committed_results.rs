@@ -37,7 +37,6 @@ directories! {
     event_spine_pipeline_llm
     exact_or_similar = "claims/exact_or_similar"
     fan_out_and_join = "claims/fan_out_and_join"
-    first_limit
     hub_ceiling
     hub_ceiling_ceilings = "hub_ceiling"
     hub_cpu = "claims/hub_cpu"
@@ -56,7 +55,6 @@ directories! {
     push_or_pull
     race_on_a_booking = "claims/race_on_a_booking"
     retries_after_a_stall
-    stale_and_stampede
     store_against_routing
     swarm_without_hub
 }

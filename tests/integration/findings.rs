@@ -22,21 +22,20 @@ use ceiling_wording::phrases::integer;
 const PAGE: &str = "results/findings.md";
 
 /// Headings for the metrics whose labels are unclear without their descriptions, and for the keys of sweep axes.
-const HEADINGS: [(&str, &str); 14] = [
+const HEADINGS: [(&str, &str); 13] = [
     ("throughput_hz", "tasks/s"),
     ("reuse_ratio", "answers reused"),
     ("wrong_by_reuse_ratio", "answers made wrong"),
     ("given_up_ratio", "failed requests"),
     ("synthesis_paths_potential_count", "possible pairs"),
     ("synthesis_paths_in_window_count", "pairs used in a minute"),
-    ("knowledge.changes", "changes of a fact"),
-    ("knowledge.coalesce", "waiting for a similar task"),
-    ("knowledge.invalidate_after", "invalidation after"),
+    ("model.accounting.finishes_abandoned_calls", "finishes abandoned calls"),
+    ("workload.arrivals.closed.think.exponential.mean", "think time"),
+    ("workload.problems.families", "fields"),
+    ("workload.problems.specialisation", "tasks in an agent's own field"),
     ("model.queue_capacity", "queue capacity"),
     ("workload.queries.preset", "queries"),
     ("topology", "design"),
-    ("adapt", "if a hit needs a model call"),
-    ("return", "if a hit is returned"),
 ];
 
 /// The table that a marker describes.

@@ -1,11 +1,13 @@
 //! The rule for all that we publish: a finding, a chart's title or a verdict comes from equal work, and survives halving and
-//! doubling each input, and every preset of queries. Otherwise its sentence names the condition.
+//! doubling each input, the agent counts and the run's length, every preset of queries, and every other value of a switch or a
+//! mode. Otherwise its sentence names the condition.
 //!
 //! The long test of a scenario finds the changes that overturn its published statements, and compares them with
 //! `results/conditions`. `UPDATE_RESULTS=1` rewrites those files. Quick tests check the sentences against them.
 
 mod changes;
 mod sentences;
+mod shapes;
 
 use std::fmt::Write;
 use std::fs;
@@ -43,7 +45,6 @@ scenarios! {
     event_spine_pipeline_llm
     exact_or_similar
     fan_out_and_join
-    first_limit
     hub_ceiling
     hub_cpu
     hub_crash
@@ -60,7 +61,6 @@ scenarios! {
     push_or_pull
     race_on_a_booking
     retries_after_a_stall
-    stale_and_stampede
     store_against_routing
     swarm_without_hub
 }
@@ -99,7 +99,7 @@ fn overturning(study: &Study, loaded: &Loaded, statements: &[&Statement]) -> Str
         let published = holds(statement, &original, &full);
         assert!(published.is_some(), "{} has no value", statement.says);
         let brief = brief_effort(loaded, statement);
-        let effort = if holds(statement, &original, &brief) == published { &brief } else { &full };
+        let is_brief = holds(statement, &original, &brief) == published;
         let own: Vec<&Change<'_>> = all.iter().filter(|change| change.concerns(statement)).collect();
         let outcome = |variant: &Variant<'_>| digests(statement, variant, &brief);
         let read = changes::read(&own, &original, outcome);
@@ -108,13 +108,16 @@ fn overturning(study: &Study, loaded: &Loaded, statements: &[&Statement]) -> Str
             "{}",
             statement.says
         );
-        for change in read {
-            let differs = |effort| match holds(statement, &change.variant, effort) {
+        let shapes = shapes::changes(study, &original, statement);
+        for change in read.into_iter().chain(&shapes) {
+            let statement = change.statement.as_ref().unwrap_or(statement);
+            let differs = |effort: &Effort| match holds(statement, &change.variant, effort) {
                 // Some queries have no known answers.
                 None => !(change.is_of_queries() && needs_answers(statement)),
                 varied => varied != published,
             };
-            if differs(effort) && differs(&full) {
+            let brief = brief_effort(change.variant.loaded().unwrap(), statement);
+            if differs(if is_brief { &brief } else { &full }) && differs(&full) {
                 writeln!(rows, "{},{},{}", statement.path, change.key, change.label).unwrap();
             }
         }

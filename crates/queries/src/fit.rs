@@ -66,7 +66,7 @@ pub struct ThresholdFit {
 pub struct Fit {
     /// The parameters, rounded to three digits.
     pub mix: QueryMix,
-    /// Whether the median of the answers is fitted. If not, avoidable work is unknown.
+    /// Whether the median of the answers is fitted. If not, redundant work is unknown.
     pub has_answer_count: bool,
     /// The source of the wrong hits.
     pub evidence: Evidence,

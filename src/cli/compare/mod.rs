@@ -2,7 +2,7 @@
 //!
 //! Runs are paired. What the results lack or leave undecided is simulated. A change that stays undecided passes as
 //! *inconclusive*, unless a harm is likely and matters. A utilization may rise with the throughput, or below 40 %. Coordination
-//! latency and redundant solves count only if task latency or cost rises by a fifth of the threshold. A small loss of
+//! latency and repeated solves count only if task latency or cost rises by a fifth of the threshold. A small loss of
 //! availability counts only if throughput or latency worsens too.
 
 mod ci_output;

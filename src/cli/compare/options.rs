@@ -28,14 +28,14 @@ pub(in crate::cli) struct CompareOptions {
     #[arg(long, alias = "threshold", value_name = "FRACTION", default_value = "5%", value_parser = fraction)]
     pub(super) max_increase: f64,
     /// Ignore absolute changes smaller than CHANGE. "1 ms" applies to all metrics that measure time, and "p99 task
-    /// latency=1 ms" to that metric only. Can be repeated. Without --metric, a loss or a fraction of redundant solves
+    /// latency=1 ms" to that metric only. Can be repeated. Without --metric, a loss or a fraction of repeated solves
     /// counts from 0.1 percentage points, and a utilization from 0.5.
     #[arg(long, value_name = "[METRIC=]CHANGE", value_parser = deltas)]
     pub(super) min_delta: Vec<Deltas>,
     /// Compare only METRIC, and no ceilings. It is given as a column name or in words, such as "p99 task latency". Can be repeated.
     ///
     /// The default metrics are throughput, task and coordination latency (mean and p99), hub CPU, utilization,
-    /// coordination CPU, redundant solves, cost, backlog completion time, availability, and every loss: work, messages
+    /// coordination CPU, repeated solves, cost, backlog completion time, availability, and every loss: work, messages
     /// and answers that are lost, late or wrong.
     #[arg(long, value_name = "METRIC", value_parser = metric)]
     pub(super) metric: Vec<MetricKey>,

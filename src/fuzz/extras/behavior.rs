@@ -28,7 +28,8 @@ const CLIENT: &str = r#"client = "$(openai_sdk|anthropic_sdk|google_sdk|litellm)
 const SERVER: &str = concat!(
     "server = { $(||caches_answers = $(true|false), )",
     r#"replicas = $(1..4), step = "$(100..5000) us", prefill_per_1k_tokens = "$(0..90) ms"$(|, delay = "$(1..90) ms")"#,
-    r#"$(|, step_per_sqrt_call = "$(1..500) us", step_per_1k_context = "$(1..50) us")$(|, max_running = $(1..9))"#,
+    r#"$(|, step_per_sqrt_call = "$(1..500) us", step_per_call = "40 us", step_per_1k_context = "$(1..50) us")"#,
+    "$(|, max_running = $(1..9))",
     r#"$(|, kv_tokens = $(12000..20000))$(|, router = "$(random|least_loaded|prefix_affinity)")"#,
     "$(||, measured_calls = $(1..9), prefill_is_guessed = $(true|false)) }",
 );

@@ -48,6 +48,7 @@ mod leases;
 mod list_search;
 #[cfg(target_os = "linux")]
 mod memory;
+mod model_server;
 mod named_systems;
 mod names;
 mod notes;

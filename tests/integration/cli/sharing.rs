@@ -77,7 +77,7 @@ fn the_limits_of_a_fit_are_stated() {
     );
     let text =
         answer(&["workload.queries={ preset = 'search_log', sample = 100 }", "knowledge.threshold=0.7"]);
-    for part in ["is a forecast", "Wrong answers and avoidable work are unknown", "is an extrapolation"] {
+    for part in ["is a forecast", "Wrong answers and redundant work are unknown", "is an extrapolation"] {
         assert!(text.contains(part), "{text}");
     }
     assert!(answer(&["workload.queries={ preset = 'assistant', texts = 9 }"]).contains("are assumed"));

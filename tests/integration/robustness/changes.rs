@@ -15,16 +15,33 @@ const STRUCTURE: [&str; 5] = ["at", "quorum", "clients_per_agent", "agents_per_c
 /// One key with another value, in all topologies that have it.
 pub(super) struct Change<'a> {
     pub(super) key: String,
-    /// `half`, `double`, or a preset of queries.
+    /// `half`, `double`, or the new value.
     pub(super) label: String,
     pub(super) variant: Variant<'a>,
+    /// The statement, if the change moves it to other agent counts.
+    pub(super) statement: Option<Statement>,
     settings: Vec<String>,
     topologies: BTreeSet<usize>,
     /// Whether it is a size, a limit or a timer that the scenario leaves at its default. Few runs read those.
     may_be_unread: bool,
 }
 
-impl Change<'_> {
+impl<'a> Change<'a> {
+    /// A change for one statement. Returns `None` if it is invalid.
+    pub(super) fn of(original: &Variant<'a>, key: &str, label: &str, settings: Vec<String>) -> Option<Self> {
+        let mut variants =
+            [Text::AsWritten, Text::Resolved].map(|text| original.in_text(text).with(&settings)).into_iter();
+        Some(Change {
+            key: key.to_owned(),
+            label: label.to_owned(),
+            variant: variants.find(|variant| !settings.is_empty() && variant.loaded().is_some())?,
+            statement: None,
+            settings,
+            topologies: BTreeSet::new(),
+            may_be_unread: false,
+        })
+    }
+
     pub(super) fn concerns(&self, statement: &Statement) -> bool {
         statement.subject.topologies().iter().any(|topology| self.topologies.contains(topology))
     }
@@ -66,6 +83,7 @@ pub(super) fn changes<'a>(
                 key: key.clone(),
                 label: label.to_owned(),
                 variant,
+                statement: None,
                 settings,
                 topologies: inputs.iter().map(|(topology, _)| *topology).collect(),
                 may_be_unread: !first.is_set
@@ -82,6 +100,7 @@ pub(super) fn changes<'a>(
         key: QUERIES.to_owned(),
         label: setting.split('\'').nth(1).unwrap().to_owned(),
         variant: original.with([&setting]),
+        statement: None,
         settings: vec![setting],
         topologies: topologies.clone(),
         may_be_unread: false,

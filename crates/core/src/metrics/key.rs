@@ -120,12 +120,12 @@ metrics! {
         Links Neither "links_count" "1" "Distinct pairs of stations that exchange a message between the start of the run and the end of the window. External clients do not count.";
         LinksError Neither "links_error_ratio" "1" "Relative standard error of links_count. It is 0 up to 4 million links, where the count is exact.";
         Solves Neither "solves_per_task" "1" "Steps solved from scratch per completed task, including those after a failed reuse.";
-        RedundantSolves Burden "redundant_solves_per_task" "1" "Steps per completed task that solve a problem from scratch although an agent had already solved it correctly.";
-        RedundantByItself Burden "redundant_by_itself_per_task" "1" "Redundant solves per completed task in which the same agent had solved the problem before. Excludes solves after a failed reuse.";
-        RedundantByOthers Burden "redundant_by_others_per_task" "1" "Redundant solves per completed task in which only other agents had solved the problem before. Excludes solves after a failed reuse.";
-        RedundantAfterFailedReuse Burden "redundant_after_failed_reuse_per_task" "1" "Redundant solves per completed task that follow a reuse that failed or was rejected by verification.";
-        RedundantMind Burden "redundant_mind_s_per_task" "s" "Agent time spent on redundant solves, per completed task.";
-        ConcurrentDuplicates Burden "concurrent_duplicates_per_task" "1" "Solves per completed task that were in progress when the first correct solve of the same problem finished. They do not count as redundant.";
+        RedundantSolves Burden "redundant_solves_per_task" "1" "Repeated solves: steps per completed task that solve a problem from scratch although an agent had already solved the identical one correctly.";
+        RedundantByItself Burden "redundant_by_itself_per_task" "1" "Repeated solves per completed task in which the same agent had solved the problem before. Excludes solves after a failed reuse.";
+        RedundantByOthers Burden "redundant_by_others_per_task" "1" "Repeated solves per completed task in which only other agents had solved the problem before. Excludes solves after a failed reuse.";
+        RedundantAfterFailedReuse Burden "redundant_after_failed_reuse_per_task" "1" "Repeated solves per completed task that follow a reuse that failed or was rejected by verification.";
+        RedundantMind Burden "redundant_mind_s_per_task" "s" "Agent time spent on repeated solves, per completed task.";
+        ConcurrentDuplicates Burden "concurrent_duplicates_per_task" "1" "Solves per completed task that were in progress when the first correct solve of the same problem finished. They do not count as repeated.";
         Reuse Higher "reuse_ratio" "1" "Fraction of steps answered by reusing an outcome.";
         FailedReuse Burden "failed_reuse_per_task" "1" "Reuses that failed or were rejected by verification, per completed task.";
         WrongAnswers Loss "wrong_answers_ratio" "1" "Fraction of answers that are wrong.";
@@ -223,7 +223,7 @@ metrics! {
         Evictions Burden "evicted_tokens_per_call" "1" "Cached tokens that the KV caches evict, per call that a self-hosted model starts.";
         MeasuredLoad Lower "load_to_measured_ratio" "1" "Time-averaged calls in progress per replica ÷ `server.measured_calls`, at the self-hosted model where it is highest.";
         AdmissionWaitMean Burden "admission_wait_s_mean" "s" "With `admission.max_sessions`: the time that sessions wait for admission in the window ÷ the sessions admitted in it.";
-        AvoidableWork Lower "avoidable_work_ratio" "1" "Fraction of all steps that are solved from scratch although an agent had found their answer or was finding it. Expired outcomes do not count. Empty if the answers of the queries are unknown.";
+        AvoidableWork Lower "avoidable_work_ratio" "1" "Redundant work: the fraction of all steps that are solved from scratch although an agent had found their answer or was finding it. Expired outcomes do not count. Empty if the answers of the queries are unknown.";
         WrongByReuse Loss "wrong_by_reuse_ratio" "1" "Fraction of answers that a reuse makes wrong, and that solving from scratch would have got right. Empty if the answers of the queries are unknown.";
         EvictedMatches Lower "evicted_matches_ratio" "1" "With outcome routing: a lower bound on the fraction of steps that find no outcome because a full bucket has evicted one that matches. Empty if there is none.";
         PathsInWindow Higher "synthesis_paths_in_window_count" "1" "Pairs of agents in which one reused an outcome of the other in the window. Tables and charts show this count.";

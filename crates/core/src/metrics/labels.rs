@@ -7,7 +7,7 @@ use super::MetricKey;
 /// The statistics that can end the name of a metric.
 const QUALIFIERS: [&str; 6] = ["mean", "p50", "p90", "p95", "p99", "max"];
 /// Table headings that are accepted as names of metrics, also with `request` for `task`. The first match counts.
-const HEADERS: [(&str, MetricKey); 28] = [
+const HEADERS: [(&str, MetricKey); 29] = [
     ("tasks/s", MetricKey::Throughput),
     ("latency", MetricKey::TaskLatencyMean),
     ("p50", MetricKey::TaskLatencyP50),
@@ -21,6 +21,7 @@ const HEADERS: [(&str, MetricKey); 28] = [
     ("messages/task", MetricKey::Messages),
     ("redundant/task", MetricKey::RedundantSolves),
     ("redundant", MetricKey::RedundantSolves),
+    ("repeated", MetricKey::RedundantSolves),
     ("simultaneous", MetricKey::ConcurrentDuplicates),
     ("simultaneous/task", MetricKey::ConcurrentDuplicates),
     ("avoidable", MetricKey::AvoidableWork),
@@ -38,7 +39,9 @@ const HEADERS: [(&str, MetricKey); 28] = [
     ("too late", MetricKey::BacklogLate),
 ];
 /// Other words for labels.
-const SYNONYMS: [(&str, &str); 21] = [
+const SYNONYMS: [(&str, &str); 23] = [
+    ("redundant agent time per task", "repeated agent time per task"),
+    ("redundant agent time", "repeated agent time per task"),
     ("speed up", "speedup"),
     ("turns", "turns per task"),
     ("latency", "task latency"),
@@ -79,7 +82,12 @@ const LABELS: &[(&str, &str)] = &[
     ("provider tokens", "provider token utilization"),
     ("provider requests", "provider request utilization"),
     ("provider refusals per task", "provider rejections per task"),
-    ("redundant mind per task", "redundant agent time per task"),
+    ("avoidable work", "redundant work"),
+    ("redundant solves per task", "repeated solves per task"),
+    ("redundant by itself per task", "repeated by itself per task"),
+    ("redundant by others per task", "repeated by others per task"),
+    ("redundant after failed reuse per task", "repeated after failed reuse per task"),
+    ("redundant mind per task", "repeated agent time per task"),
     ("wasted mind per task", "wasted agent time per task"),
     ("right answers per second of a mind", "correct answers per agent second"),
     ("synthesis paths realised", "synthesis paths realized"),

@@ -62,8 +62,8 @@ impl FittedQueries {
             format!("{assignment:<17} # {meaning}\n")
         };
         let unknown = match (self.fit.mix.answers, self.fit.has_answer_count) {
-            (None, _) => "# Unknown: wrong answers and avoidable work. They need labels or judged pairs.\n",
-            (Some(_), false) => "# Unknown: avoidable work. It needs labels that the fit can reproduce.\n",
+            (None, _) => "# Unknown: wrong answers and redundant work. They need labels or judged pairs.\n",
+            (Some(_), false) => "# Unknown: redundant work. It needs labels that the fit can reproduce.\n",
             (Some(_), true) => "",
         };
         format!(
@@ -89,7 +89,7 @@ impl FittedQueries {
             add("reach", answers.reach, "the angle over which queries share an answer");
             add("stray", answers.stray, "the fraction of texts with another answer than their neighbors");
             if self.fit.has_answer_count {
-                add("answers", answers.median, "with more answers, less work is avoidable");
+                add("answers", answers.median, "with more answers, less work is redundant");
             }
         }
         all

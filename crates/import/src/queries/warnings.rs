@@ -76,7 +76,7 @@ impl FittedQueries {
             FitWarning::UniqueLabels => "no two different queries have the same label. If the labels are IDs or free text, \
                                     right hits count as wrong; judge pairs instead"
                 .to_owned(),
-            FitWarning::MixedAnswers => "the avoidable work is unknown, because the fit does not repeat answers as the labels do. \
+            FitWarning::MixedAnswers => "the redundant work is unknown, because the fit does not repeat answers as the labels do. \
                                     If the traffic is mixed, import each kind of query separately"
                 .to_owned(),
             FitWarning::ConflictingLabels(count) => format!(

@@ -1,5 +1,6 @@
 //! Tests that an import recovers the known parameters of a recorded system, in every format.
 
+mod calibration;
 mod conformance;
 mod correlation;
 mod daily_load;

@@ -52,10 +52,10 @@ pub(super) const SUBJECTS: [Subject; 8] = [
     },
     Subject {
         name: "redundant_work",
-        title: "Redundant work and reuse",
+        title: "Repeated solves and reuse",
         shares_y: false,
         measures: &[
-            Measure::new("solves", "redundant solves", MetricKey::RedundantSolves, per_task),
+            Measure::new("solves", "repeated solves", MetricKey::RedundantSolves, per_task),
             Measure::new(
                 "simultaneous",
                 "simultaneous duplicates",
@@ -71,7 +71,7 @@ pub(super) const SUBJECTS: [Subject; 8] = [
         shares_y: false,
         measures: &[
             Measure::new("reuse", "reuse", MetricKey::Reuse, of_steps),
-            Measure::new("avoidable", "avoidable work", MetricKey::AvoidableWork, of_steps),
+            Measure::new("avoidable", "redundant work", MetricKey::AvoidableWork, of_steps),
             Measure::new("wrong", "wrong answers caused by reuse", MetricKey::WrongByReuse, of_steps),
         ],
     },

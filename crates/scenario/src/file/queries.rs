@@ -37,7 +37,7 @@ pub struct QueriesFile {
     /// The fraction of the texts whose answer differs from that of their neighbors. Required with `reach`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub stray: Option<Share>,
-    /// The median of the answer numbers. With more answers, less work is avoidable. Default: avoidable work is unknown.
+    /// The median of the answer numbers. With more answers, less work is redundant. Default: redundant work is unknown.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub answers: Option<Number>,
     /// The number of real queries to which these keys were fitted. It affects no run. Default: not stated.

@@ -1,7 +1,7 @@
 //! The two closed forms of the server.
 
 use ceiling_serving::fit::Summary;
-use ceiling_serving::{Arrival, FleetConfig, Prefix, Prompt, replay};
+use ceiling_serving::{Arrival, FleetConfig, Prefix, Prompt, Timing, replay};
 
 use crate::{TIMING, assert_within};
 
@@ -28,6 +28,17 @@ fn closed_clients_with_enough_memory_have_the_latency_of_the_formula() {
         let (summary, _) = closed(&FleetConfig::unlimited(TIMING), clients, &arrivals);
         assert_within("latency", summary.latency_s.unwrap(), expected, 0.01);
     }
+}
+
+#[test]
+fn a_step_that_grows_with_its_batch_limits_the_throughput_to_that_of_the_slots() {
+    let timing = Timing { step_s: 0.02, call_s: 0.03, prefill_s: 0.015, ..Timing::default() };
+    let config = FleetConfig { running_max: Some(4), ..FleetConfig::unlimited(timing) };
+    let arrival =
+        |index: u32| Arrival { due_s: 0.0, prompt: Prompt::unique(20), output_tokens: 6 + index % 11 };
+    let (_, call_hz) = closed(&config, 12, &(0..4_400).map(arrival).collect::<Vec<_>>());
+    // The prefill gives the first of 11 tokens.
+    assert_within("calls/s", call_hz, 1.0 / (20.0 * 0.015 + 10.0 * (0.03 + 0.02 / 4.0)), 0.01);
 }
 
 /// Thirty sessions take turns in a cache for fewer, so each context is evicted before its next call.

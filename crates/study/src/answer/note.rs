@@ -183,7 +183,7 @@ crate::note_table! {
             Effect::Unknown;
         /// Beyond this agent count, an outcome lives for more queries than the fit has seen.
         ReuseForecast { agent_count: f64, sample_count: u32, at: Option<String> } => "reuse_forecast", Rank::Basis, Effect::Unknown;
-        /// The queries do not show the avoidable work. Without labels, they do not show wrong answers either.
+        /// The queries do not show the redundant work. Without labels, they do not show wrong answers either.
         UnknownAnswers { has_labels: bool, at: Option<String> } => "unknown_answers", Rank::Hint, Effect::None;
     }
 }

@@ -130,10 +130,10 @@ pub(super) fn forecast(agent_count: f64, sample_count: u32, at: &str, terms: &Te
 pub(super) fn unknown_answers(has_labels: bool, at: &str) -> String {
     match has_labels {
         true => {
-            format!("Avoidable work is unknown{at}, because the queries have no fitted number of `answers`.")
+            format!("Redundant work is unknown{at}, because the queries have no fitted number of `answers`.")
         }
         false => format!(
-            "Wrong answers and avoidable work are unknown{at}, because the queries have no answer labels."
+            "Wrong answers and redundant work are unknown{at}, because the queries have no answer labels."
         ),
     }
 }

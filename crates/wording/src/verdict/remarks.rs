@@ -114,7 +114,7 @@ fn own_load(outcome: &OwnLoad, terms: &Terms) -> String {
 fn of_scope(scope: SearchScope) -> &'static str {
     match scope {
         SearchScope::OneRange => {
-            "Avoidable work can rise and then fall with the load, so this search can miss other ranges. `run` shows them."
+            "Redundant work can rise and then fall with the load, so this search can miss other ranges. `run` shows them."
         }
         SearchScope::Finishes => {
             "The backlog has no time limit, so the search only requires that it finishes."

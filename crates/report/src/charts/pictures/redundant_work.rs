@@ -14,17 +14,17 @@ pub(super) fn redundant_work(study: &RunStudy<'_>) -> Option<Chart> {
         Panel::new(title, axis).with_series(topology_series(study, metric))
     };
     let panels = [
-        panel("redundant solves", MetricKey::RedundantSolves),
+        panel("repeated solves", MetricKey::RedundantSolves),
         panel("simultaneous duplicates", MetricKey::ConcurrentDuplicates),
         reuse(study),
     ];
-    side_by_side(study, panels, &format!("Redundant work and reuse{}", super::by_count(study)))
+    side_by_side(study, panels, &format!("Repeated solves and reuse{}", super::by_count(study)))
 }
 
 pub(super) fn sharing(study: &RunStudy<'_>) -> Option<Chart> {
     let panels = [
         reuse(study),
-        fraction(study, "avoidable work", MetricKey::AvoidableWork, 1.0),
+        fraction(study, "redundant work", MetricKey::AvoidableWork, 1.0),
         fraction(study, "wrong answers caused by reuse", MetricKey::WrongByReuse, 0.0),
     ];
     let title = match study.loaded.scenario.behavior.reuse.knows_wrong_answers() {

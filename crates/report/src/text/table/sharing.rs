@@ -9,15 +9,15 @@ use crate::studies::RunStudy;
 /// The columns of the work that could be saved, each with its footnote.
 const COLUMNS: [(MetricColumn, &str); 3] = [
     (
-        (MetricKey::RedundantSolves, "redundant", Notation::Plain),
-        "solves per task of a problem that an agent had already solved correctly",
+        (MetricKey::RedundantSolves, "repeated", Notation::Plain),
+        "solves per task of a problem that is identical to one that an agent had solved correctly",
     ),
     (
         (MetricKey::ConcurrentDuplicates, "simultaneous", Notation::Plain),
         "solves per task of a problem that another agent was solving",
     ),
     (
-        (MetricKey::AvoidableWork, "avoidable", Notation::Percent),
+        (MetricKey::AvoidableWork, "redundant work", Notation::Percent),
         "of all steps, those solved from scratch although an agent had found or was finding their answer",
     ),
 ];

@@ -118,7 +118,7 @@ pub enum OwnLoad {
 /// What a search does not cover.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum SearchScope {
-    /// Avoidable work is not monotonic, so there may be other ranges.
+    /// Redundant work is not monotonic, so there may be other ranges.
     OneRange,
     /// It only requires that a backlog finishes.
     Finishes,

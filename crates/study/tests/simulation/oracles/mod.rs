@@ -25,6 +25,7 @@ mod early_binding;
 mod elections;
 mod failed_calls;
 mod faults;
+mod first_limit;
 mod fork_join;
 mod frameworks;
 mod gossip;

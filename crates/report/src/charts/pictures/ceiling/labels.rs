@@ -3,6 +3,7 @@
 use ceiling_core::internal::ResourceId;
 use ceiling_core::metrics::{MetricKey, ResourceKind};
 use ceiling_numbers::rounded;
+use ceiling_study::analysis::closed_loop_latency_s;
 use ceiling_study::analysis::utilization::SATURATED_RATIO;
 use ceiling_study::answer::{Observed, agents_at_end_of_data, is_reuse_growing};
 use ceiling_study::judge::{AnswerRange, Reuse, Sharing};
@@ -43,6 +44,7 @@ pub(super) fn notes(study: &RunStudy<'_>, topology: usize, finding: &Finding) ->
     let cause = finding.cause.as_ref().filter(|_| finding.is_bounded || !scenario.is_one_job());
     notes.extend(cause.map(|cause| format!("cause: {cause}")));
     let sharing = study.supported_sizes(topology).basis.and_then(|basis| basis.sharing.as_ref());
+    notes.extend(sharing.and_then(|_| shorter_task(study, topology)));
     notes.extend(sharing.into_iter().flat_map(|sharing| reuse(study, sharing, finding)));
     notes
 }
@@ -93,6 +95,22 @@ fn is_faster(study: &RunStudy<'_>, topology: usize) -> bool {
     let others = study.topologies().into_iter().filter(|other| !study.shares(*other));
     let paces = pace_hz(topology).zip(others.filter_map(pace_hz).reduce(f64::max));
     paces.is_some_and(|(own_hz, other_hz)| own_hz >= DIFFERENT_FACTOR_MIN * other_hz)
+}
+
+/// Such as `a task takes 5.9 s instead of 9.8 s`: the mean latency at the ceiling, and the best at a ceiling without sharing.
+fn shorter_task(study: &RunStudy<'_>, topology: usize) -> Option<String> {
+    let latency_s = |topology| {
+        let throughput_hz = study.supported_sizes(topology).outlook()?.throughput_hz;
+        let own = Finding::of(study, topology);
+        closed_loop_latency_s(&study.loaded.scenario, own.at.filter(|_| own.is_estimated())?, throughput_hz)
+    };
+    let others = study.topologies().into_iter().filter(|other| !study.shares(*other));
+    let own_s = latency_s(topology).filter(|time_s| *time_s > 0.0)?;
+    let other_s = others.filter_map(latency_s).reduce(f64::min)?;
+    let [own, other] = [own_s, other_s].map(|time_s| Notation::Seconds.number(time_s, 2));
+    // A long think time would magnify the error of a throughput.
+    (is_faster(study, topology) && other_s >= DIFFERENT_FACTOR_MIN * own_s)
+        .then(|| format!("a task takes {own} instead of {other}"))
 }
 
 fn time_of_job(cell: &CellResult) -> Option<String> {

@@ -74,14 +74,13 @@ fn bottleneck(study: &RunStudy<'_>, topology: usize) -> Series {
     Series::new("", study.colour(topology)).with_points(study.supported_sizes(topology).all.iter().map(point))
 }
 
-/// The gap lies between the best topology without sharing and the best with it.
+/// The gap lies between the best topology without sharing and the best with it. If the answers are unknown, so is the
+/// redundant part of the work that is solved from scratch.
 fn redundant_work(study: &RunStudy<'_>) -> SmallPanel {
-    let mut series = lines(study, MetricKey::Reuse);
-    for point in series.iter_mut().flat_map(|line| &mut line.points) {
-        if let Reading::Value(ratio) | Reading::Unsettled(ratio) = &mut point.reading {
-            *ratio = 1.0 - *ratio;
-        }
-    }
+    let (title, label, series) = match study.has_values(MetricKey::AvoidableWork) {
+        true => ("Redundant work", "solved again", lines(study, MetricKey::AvoidableWork)),
+        false => ("Solved from scratch", "without reuse", complements(lines(study, MetricKey::Reuse))),
+    };
     let least = |index: &usize| series[*index].points.iter().filter_map(Point::value).fold(1.0, f64::min);
     let best = |shares: bool| {
         let topologies = study.topologies().into_iter().filter(|topology| study.shares(*topology) == shares);
@@ -91,11 +90,20 @@ fn redundant_work(study: &RunStudy<'_>) -> SmallPanel {
     };
     let pair = best(false).zip(best(true)).filter(|(alone, sharing)| least(sharing) < least(alone));
     let noun = if study.loaded.file.workload.workflow.is_some() { "steps" } else { "tasks" };
-    let axis = Axis::linear(format!("{noun} solved from scratch"), Unit::Ratio).covering(0.0, 1.0);
+    let axis = Axis::linear(format!("{noun} {label}"), Unit::Ratio).covering(0.0, 1.0);
     SmallPanel {
-        panel: Panel::new("Redundant work", axis).with_series(series),
-        gap: pair.map(|pair| (pair.into(), "redundant".to_owned())),
+        panel: Panel::new(title, axis).with_series(series),
+        gap: pair.map(|pair| (pair.into(), "saved".to_owned())),
     }
+}
+
+fn complements(mut series: Vec<Series>) -> Vec<Series> {
+    for point in series.iter_mut().flat_map(|line| &mut line.points) {
+        if let Reading::Value(ratio) | Reading::Unsettled(ratio) = &mut point.reading {
+            *ratio = 1.0 - *ratio;
+        }
+    }
+    series
 }
 
 /// A topology without sharing has no paths, which a log axis cannot show.

@@ -1,6 +1,7 @@
 //! The headings of the overview chart: its finding, what it rests on, and the meaning of its dots.
 
 use ceiling_charts::OverviewLine;
+use ceiling_model::learning::{LearningChoice, Mode};
 use ceiling_numbers::RateUnit;
 use ceiling_numbers::counted;
 use ceiling_study::answer::{Observed, UnequalCores};
@@ -95,7 +96,16 @@ pub(super) fn subtitle(study: &RunStudy<'_>, lines: &[OverviewLine]) -> String {
     // In a body, that time follows each model call, so a reuse saves some of it.
     let shares =
         file.body.is_empty() && study.topologies().into_iter().any(|topology| study.shares(topology));
-    let reuse = (shares && result.is_some()).then_some("A reused answer is assumed to take as much.");
+    let has_hub = |topology: &usize| file.hub_of(*topology).is_some();
+    let is_mixed = study.topologies().iter().any(has_hub) && !study.topologies().iter().all(has_hub);
+    let reuse = result.as_ref().and(match (shares, is_mixed) {
+        (true, true) => {
+            Some("That is assumed for reuse too, and without a hub, so equal cores tie.")
+        }
+        (true, false) => Some("A reused answer is assumed to take as much."),
+        (false, true) => Some("That is assumed without a hub too, so equal cores tie."),
+        (false, false) => None,
+    });
     let cores = UnequalCores::of(&Observed::of_grid(study.grid()))
         .filter(|_| lines.iter().any(|line| line.law.is_none()));
     let cores = cores.map(|cores| cores.range().map(integer).collect::<Vec<_>>().join(" to "));
@@ -104,8 +114,30 @@ pub(super) fn subtitle(study: &RunStudy<'_>, lines: &[OverviewLine]) -> String {
         .then_some("No model quota: a real one often comes first.");
     // The question describes a scenario that has no preset.
     let question = result.is_none().then_some(study.loaded.scenario.question.as_str());
-    let parts = [question, Some("Simulated."), result.as_deref(), reuse, cores.as_deref(), quota];
+    let parts = [
+        question,
+        Some("Simulated."),
+        result.as_deref(),
+        reuse,
+        routing_mode(study),
+        cores.as_deref(),
+        quota,
+    ];
     parts.into_iter().flatten().collect::<Vec<_>>().join(" ")
+}
+
+/// How agents get their outcomes, if all topologies with outcome routing agree in that.
+fn routing_mode(study: &RunStudy<'_>) -> Option<&'static str> {
+    let topologies = study.loaded.file.topology.iter();
+    let mut modes = topologies.filter_map(|one| match &one.learning {
+        LearningChoice::OutcomeRouting(routing) => Some(routing.mode),
+        _ => None,
+    });
+    match modes.next().filter(|first| modes.all(|other| other == *first))? {
+        Mode::Pull => Some("Agents pull outcomes."),
+        Mode::Push => Some("Outcomes are pushed."),
+        Mode::Both => None,
+    }
 }
 
 /// A throughput in the unit of the chart's axis.
