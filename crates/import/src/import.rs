@@ -156,7 +156,11 @@ impl Import {
         let count = || {
             let count = value.replace('_', "").parse::<NonZeroU32>();
             count.map_err(|_| {
-                ImportError::file(key, "expected a whole number above zero", "write it as in `KEY=8`")
+                ImportError::file(
+                    key,
+                    "expected a whole number above zero",
+                    "write only its digits, as in 2048",
+                )
             })
         };
         match Import::client_key(key) {
@@ -165,8 +169,8 @@ impl Import {
                 let error = || {
                     ImportError::file(
                         key,
-                        "expected a duration above zero",
-                        "write it with its unit, as in `60s`",
+                        "expected a duration above zero, with its unit",
+                        "write it as in `model.timeout=60s`",
                     )
                 };
                 self.given.client.timeout_s = Some(timeout.ok_or_else(error)?.as_s());
@@ -184,9 +188,7 @@ impl Import {
     /// If `key` describes the client of all models, returns it without its table.
     #[doc(hidden)]
     pub fn client_key(key: &str) -> Option<&str> {
-        let (table, rest) = key.trim().split_once('.')?;
-        (["model", "provider"].contains(&table) && ["timeout", "retry.max_attempts"].contains(&rest))
-            .then_some(rest)
+        key.trim().strip_prefix("model.").filter(|rest| ["timeout", "retry.max_attempts"].contains(rest))
     }
 
     /// States the number of workers, each of which runs one request or job at a time.
@@ -285,6 +287,9 @@ impl Import {
         let mut workload = Workload::from_record(&mut other)?;
         if let Some(ratio) = self.given.sampled_ratio {
             workload.set_sampled(ratio);
+        }
+        if !other.load_tests.is_empty() {
+            record.warn("the load tests of the holdout are skipped, because it also has jobs or spans");
         }
         record.notes.append(&mut other.notes);
         Ok(workload)

@@ -30,7 +30,8 @@ const SPAN_COUNT_MAX: usize = 250_000;
 /// Neither a timeline nor a table is larger.
 const BYTE_COUNT_MAX: u64 = 1 << 28;
 
-/// What a timeline stores, in this order.
+/// What a timeline stores, in this order. The client and the tested server follow. All fields are stored by their position, so a new
+/// one in any of these types needs a new `HEADER`.
 #[derive(serde::Deserialize)]
 struct Contents {
     workload: Workload,
@@ -84,8 +85,8 @@ fn decode(timeline: &[u8]) -> Option<Contents> {
 pub fn refitted(study: &Study, later: &Import) -> Result<Refit, ImportError> {
     let with_override = |import: Import, (_, assignment): (&str, &str)| {
         let (key, value) = assignment.split_once('=').unwrap_or_default();
-        let is_stated = key.trim().starts_with("provider.") || Import::client_key(key) == Some("timeout");
-        import.clone().with_setting(key, value).ok().filter(|_| is_stated).unwrap_or(import)
+        let is_limit = key.trim().starts_with("provider.");
+        import.clone().with_setting(key, value).ok().filter(|_| is_limit).unwrap_or(import)
     };
     let sources = study.sources();
     let file = &study.base().file;
@@ -95,15 +96,7 @@ pub fn refitted(study: &Study, later: &Import) -> Result<Refit, ImportError> {
         let has =
             |key: &str| written.as_ref().and_then(|all| key.split('.').try_fold(all, Value::get)).is_some();
         let has_agents = !has("recording.assumed_agents") && !has("origin.assumed.agents");
-        let models = written.as_ref().and_then(|all| all.get("model")?.as_array());
-        let has_timeout =
-            has("provider.timeout") || models.into_iter().flatten().any(|one| one.get("timeout").is_some());
-        later.given = later.given.without(|key| match key {
-            "agents" => has_agents,
-            // The attempts alone remove no waits.
-            "model.timeout" => has_timeout || later.given.client.timeout_s.is_none(),
-            _ => has(key),
-        });
+        later.given = later.given.without(|key| if key == "agents" { has_agents } else { has(key) });
     }
     let origin = file.origin.as_ref().filter(|_| later.given != Given::default());
     let timeline = origin.and_then(|origin| origin.timeline.as_deref());

@@ -30,7 +30,7 @@ pub fn failure(check: EvidenceCheck) -> &'static str {
         EvidenceCheck::Consistent => {
             "the recording contradicts a given limit, or shows signs of another limit"
         }
-        EvidenceCheck::Complete => "the recording lacks an unknown part of the requests",
+        EvidenceCheck::Complete => "the input of the import is incomplete",
         EvidenceCheck::AtThePeak => "the scenario misses the recording's peak",
         EvidenceCheck::Reached => {
             "the system was not seen to handle this load, and may have another limit; `ceiling plan` says how to settle that"

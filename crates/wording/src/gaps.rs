@@ -47,7 +47,7 @@ impl OpenQuestion {
                 format!(
                     "the KV cache of {server} has no size, so the scenario cannot collapse and may be too optimistic"
                 ),
-                "set `server.kv_tokens` to the \"GPU KV cache size\" in the server's log",
+                "set `model.server.kv_tokens` to the \"GPU KV cache size\" or the `n_ctx` in the server's log",
             ),
             Gap::ExtrapolatedServer { distance } => {
                 question(extrapolation(*distance), "import a heavier load test too")

@@ -35,7 +35,6 @@ impl Given {
             requests_per_minute: unless_known("provider.requests_per_minute", self.requests_per_minute),
             tokens_per_minute: unless_known("provider.tokens_per_minute", self.tokens_per_minute),
             agent_count: unless_known("agents", self.agent_count),
-            client: if is_known("model.timeout") { Client::default() } else { self.client },
             ..self.clone()
         }
     }
@@ -51,10 +50,7 @@ impl Given {
             agent_count: self.agent_count.or(earlier.agent_count),
             pools: earlier.pools.iter().filter(is_kept).chain(&self.pools).cloned().collect(),
             sampled_ratio: self.sampled_ratio.or(earlier.sampled_ratio),
-            client: Client {
-                timeout_s: self.client.timeout_s.or(earlier.client.timeout_s),
-                attempt_count: self.client.attempt_count.or(earlier.client.attempt_count),
-            },
+            client: earlier.client,
             tested_server: earlier.tested_server.clone(),
         }
     }

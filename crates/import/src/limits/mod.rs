@@ -38,6 +38,8 @@ pub(crate) struct Limits {
     pub(crate) list: Vec<Limit>,
     /// The models that slow down as a self-hosted one does.
     pub(crate) servers: Vec<FittedServer>,
+    /// Whether the first of those was fitted to a load test beside the recording.
+    pub(crate) has_tested_server: bool,
     /// How the models are called.
     pub(crate) client: Client,
     /// What the search has left open.
@@ -63,12 +65,13 @@ pub(crate) fn find(
         let list = Finder::find_all(workload, &load, given, record)?;
         if let Some(server) = &given.tested_server {
             server.replace_durations(&mut workload.requests);
-            caveats.extend(server.extrapolation(&workload.requests));
+            caveats.extend(server.extrapolations(&workload.requests));
         }
         let servers = given.tested_server.iter().cloned().collect();
         (Limits { list, servers, caveats, ..Limits::default() }, load)
     };
     limits.client = given.client;
+    limits.has_tested_server = given.tested_server.is_some();
     limit::measure(workload, &load, &mut limits.list);
     let peak_hz = load.profile.as_ref().map_or(0.0, |profile| profile.peak().rate_hz());
     let rate_hz = workload.recordings.iter().map(Recording::rate_hz).fold(peak_hz, f64::max);

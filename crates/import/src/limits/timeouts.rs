@@ -3,6 +3,7 @@
 use ceiling_numbers::{counted, rounded};
 use serde::{Deserialize, Serialize};
 
+use super::token_fit::{TokenFit, terms};
 use crate::common::{ImportCaveat, duration, quantile_of};
 use crate::read::record::Record;
 use crate::requests::{Node, Requests};
@@ -15,6 +16,8 @@ const BACKOFF_S: f64 = 0.4375;
 const BACKOFF_S_MAX: f64 = 8.0;
 /// No attempt answers in less than this fraction of the time per output token of the fastest tenth of the calls.
 const FASTEST_RATIO: f64 = 0.5;
+/// A call with two attempts takes at least this many times as long as its tokens predict.
+const OVERDUE_FACTOR_MIN: f64 = 1.5;
 /// The timeout has not applied to the recording if no retry explains more than this fraction of the longer calls.
 const UNEXPLAINED_RATIO_MAX: f64 = 0.25;
 
@@ -39,8 +42,12 @@ impl Client {
         let per_token_s = |(_, call): (u32, &Node)| call.recorded_s() / f64::from(call.tokens.output.max(1));
         let token_s = FASTEST_RATIO * quantile_of(answers().map(per_token_s), 0.1);
         let long = answers().filter(|(_, call)| call.recorded_s() > timeout_s);
+        let short = answers().map(|(_, call)| call).filter(|call| call.recorded_s() <= timeout_s);
+        let token_fit = TokenFit::of_calls(short);
         let lost = |(index, call): (u32, &Node)| {
-            (index, self.lost_s(timeout_s, call.recorded_s(), token_s * f64::from(call.tokens.output)))
+            let is_overdue = call.recorded_s() > OVERDUE_FACTOR_MIN * token_fit.seconds(terms(call));
+            let least_s = token_s * f64::from(call.tokens.output);
+            (index, self.lost_s(timeout_s, call.recorded_s(), least_s).filter(|_| is_overdue))
         };
         let calls: Vec<(u32, Option<f64>)> = long.map(lost).collect();
         let unexplained_count = calls.iter().filter(|(_, lost_s)| lost_s.is_none()).count();
@@ -62,7 +69,7 @@ impl Client {
             requests.node_mut(*index).start_ns = until_ns;
         }
         if !calls.is_empty() {
-            record.notes.push(format!("{subject}; only the last attempt of each counts as work"));
+            record.warn(format!("{subject}, so only the last attempt of each counts as work"));
         }
         None
     }

@@ -24,6 +24,7 @@ mod runs;
 pub(crate) mod sampling;
 mod stragglers;
 mod tree;
+mod unanswered;
 mod unlike;
 mod users;
 mod workflow;

@@ -1,11 +1,10 @@
 //! What the calls of a model state about its provider, and how that provider counts them against a quota.
 
-use ceiling_model::internal::{Accounting, Counted, MaxTokensRule, RowKind};
+use ceiling_model::internal::{Accounting, Counted, MaxTokensRule};
 use ceiling_scenario::internal::Presets;
 use serde::{Deserialize, Serialize};
 
-use super::{Node, Outcome, Requests};
-use crate::common::distinct;
+use super::Node;
 use crate::read::record::Detail;
 
 /// The provider and the `max_tokens` of the calls of one model.
@@ -19,23 +18,6 @@ pub(crate) struct ModelUse {
     /// The sum of `max_tokens`, or of the output for a call without it.
     cap_total: u64,
     output_max: u32,
-}
-
-impl Requests {
-    /// A failed call has no response, so it may name its model as the request did, and the answered calls as the server did.
-    /// If only one model ever answers, the few failures of another are its own.
-    pub(super) fn rename_unanswered_models(&mut self) {
-        let calls = || self.nodes.iter().filter(|node| node.kind == RowKind::Model);
-        let answered = calls().filter(|call| call.outcome != Outcome::Failed);
-        let [label] = distinct(answered.map(|call| call.label))[..] else { return };
-        if 2 * calls().filter(|call| call.label != label).count()
-            > calls().filter(|call| call.is_answer()).count()
-        {
-            return;
-        }
-        self.models.retain(|model, _| *model == label);
-        self.nodes.iter_mut().filter(|node| node.kind == RowKind::Model).for_each(|call| call.label = label);
-    }
 }
 
 impl ModelUse {

@@ -9,7 +9,7 @@ use super::load::{Arrivals, Schedule};
 use super::recording::Recording;
 use super::request::Requests;
 use super::tree::TreeBuilder;
-use super::{cached_answers, own_clocks, probe, runs, sampling, unlike, users, workflow};
+use super::{cached_answers, own_clocks, probe, runs, sampling, unanswered, unlike, users, workflow};
 use crate::error::ImportError;
 use crate::read::record::{LeftOut, LoadTest, Record, Span, SpanKind};
 
@@ -89,7 +89,7 @@ impl Workload {
             let pct = 100.0 * lost_ratio;
             workload.gap = Some(format!("{pct:.0} % of the spans belong to requests that are incomplete"));
         }
-        workload.requests.rename_unanswered_models();
+        unanswered::rename(&mut workload.requests, record);
         unlike::remove(&mut workload, record);
         workload.mark_tests(record);
         workload.requests.assign(&workload.recordings);

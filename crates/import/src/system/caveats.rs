@@ -60,17 +60,23 @@ pub(super) fn of(
     warnings.into_iter().flatten().chain(limits.caveats.iter().cloned()).chain(of_limits).collect()
 }
 
-/// Asks for the timeout of the calls to each model that slows down under load, or else for their attempts.
+/// Asks for the timeout of the calls to each model that slows down under load, or else for their attempts. With a tested
+/// server, the timeout is all that is missing for a forecast of overload, so no load is supported without it.
 fn client(workload: &Workload, limits: &Limits) -> Vec<ImportCaveat> {
+    let remedy = "import with your client's timeout, as in `--set model.timeout=60s`";
     let caveat = match limits.client {
         _ if workload.kind != WorkKind::Workflows => return Vec::new(),
+        Client { timeout_s: None, .. } if limits.has_tested_server => {
+            let what = "the import lacks the client's timeout, which can make the server collapse well below its capacity";
+            return vec![ImportCaveat::warning(what, remedy).failing(EvidenceCheck::Complete)];
+        }
         Client { timeout_s: None, .. } => ImportCaveat::warning(
-            "no call timed out. The client's timeout decides whether an overload or a stall ends in a collapse",
-            "state it, as in `--set model.timeout=60s`",
+            "no span contains a retry. The client's timeout would show that, and decides whether an overload collapses",
+            remedy,
         ),
         Client { attempt_count: None, .. } => ImportCaveat::warning(
-            "the client makes 3 attempts, like those of OpenAI and Anthropic",
-            "state yours with `--set model.retry.max_attempts=N`",
+            "the recorded client makes 3 attempts, like those of OpenAI and Anthropic",
+            "import with `--set model.retry.max_attempts=N`",
         ),
         _ => return Vec::new(),
     };

@@ -139,6 +139,38 @@ fn a_test_at_three_loads_or_at_saturation_gives_the_traced_model_its_capacity() 
 }
 
 #[test]
+fn the_loading_of_the_model_in_the_first_call_is_left_out() {
+    let log = load_test(&[1, 3, 8], 1.0);
+    let (header, rows) = log.split_once('\n').unwrap();
+    assert_has_capacity(&crate::helpers::imported(format!("{header}\n-31,30,31,20,20\n{rows}")), "llm");
+}
+
+#[test]
+fn a_constant_rate_and_a_high_one_with_coarse_times_are_no_closed_loops() {
+    let header = "arrival_time,ttft_s,latency_s,input_tokens,output_tokens\n".to_owned();
+    let constant = (0..100).map(|index| format!("{}.5,0.3,1.8,50,20\n", 2 * index));
+    let mut at_s = 0.0;
+    let high = (0..3_000).map(|index| {
+        at_s -= libm::log(uniform(mixed(2, index))) / 150.0;
+        format!("{at_s:.2},0.1,{:.2},50,20\n", 0.5 + uniform(mixed(3, index)))
+    });
+    for rows in [constant.collect::<String>(), high.collect()] {
+        assert!(crate::helpers::imported(header.clone() + &rows).system.is_open());
+    }
+}
+
+#[test]
+fn a_closed_loop_without_first_tokens_gives_the_capacity_of_its_stated_slots() {
+    let without_second = |line: &str| {
+        let (start, rest) = line.split_once(',').unwrap();
+        format!("{start},{}\n", rest.split_once(',').unwrap().1)
+    };
+    let log: String = load_test(&[1, 3, 8], 1.0).lines().map(without_second).collect();
+    let import = Import::default().with_setting("server.max_running", "3").unwrap();
+    assert_has_capacity(&Files::of(&[("test.csv", log.as_bytes())]).imported(import), "llm");
+}
+
+#[test]
 fn the_server_goes_to_the_model_whose_calls_it_explains() {
     let hosted = |call: &Call| Call { times_s: [call.times_s[0], 0.0, call.times_s[0] + 0.2], ..*call };
     let calls = light_calls();

@@ -43,9 +43,9 @@ pub(in crate::cli) struct ImportOptions {
     holdout_file: Vec<PathBuf>,
     /// A limit that the provider had during a recording of spans, so that the waits for it are removed. KEY is
     /// provider.concurrency, provider.requests_per_minute or provider.tokens_per_minute. For a self-hosted model, KEY is
-    /// server.replicas, server.kv_tokens or server.max_running. The client's are model.timeout, such as 60s, and
+    /// server.replicas, server.kv_tokens or server.max_running. For the client, KEY is model.timeout, such as 60s, or
     /// model.retry.max_attempts. Can be repeated.
-    #[arg(long, value_name = "KEY=N", value_parser = setting)]
+    #[arg(long, value_name = "KEY=VALUE", value_parser = setting)]
     set: Vec<(String, String)>,
     /// Estimate the wrong hits of queries from FILE: the pairs that an earlier import wrote, with your judgements.
     #[arg(long, value_name = "FILE")]

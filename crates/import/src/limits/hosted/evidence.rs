@@ -30,9 +30,17 @@ const START_MARGIN_FACTOR: f64 = 3.0;
 const COMPARED_DIVISOR: usize = 4;
 
 /// The fewest calls of each client that are compared in a stage.
-const ROUND_COUNT_MIN: usize = 4;
+const ROUND_COUNT_MIN: usize = 2;
+/// The most stages of a closed loop that are replayed. Of those with equal clients, the first and the last are.
+const STAGE_COUNT_MAX: usize = 12;
 /// A closed loop has saturated a server if it has this fraction of the throughput of twice as many clients.
 const SATURATED_RATIO: f64 = 0.9;
+
+/// Calls seem to run while their last tokens are on their way, so that their number may exceed the slots by this factor.
+const RUNNING_FACTOR_MAX: f64 = 1.25;
+
+/// Calls that wait while fewer tokens are in memory wait for a slot, because KV caches are larger.
+const KV_TOKENS_MIN: u32 = 4_096;
 
 /// The measurements of one server.
 #[derive(Debug, Default)]
@@ -61,8 +69,13 @@ impl Evidence {
 
     /// Adds each stage of a closed loop, which is compared in its throughput and its mean times. About `count` calls are compared.
     pub(crate) fn add_closed_loop(&mut self, closed: &ClosedLoop<'_>, count: usize) {
-        let stages = closed.stages();
-        for stage in &stages {
+        let all = closed.stages();
+        let alike =
+            all.chunk_by(|one, next| closed.client_count(one.clone()) == closed.client_count(next.clone()));
+        let ends = alike.flat_map(|own| own.iter().step_by((own.len() - 1).max(1)).cloned());
+        let mut stages: Vec<Range<usize>> = ends.collect();
+        stages = stages.iter().rev().step_by(stages.len().div_ceil(STAGE_COUNT_MAX)).cloned().collect();
+        for stage in stages.iter().map(|stage| closed.without_stalls(stage.clone())) {
             let round_count = ROUND_COUNT_MIN * closed.client_count(stage.clone()) as usize;
             let stage = stage.start..stage.end.min(stage.start + round_count.max(count / stages.len()));
             let replayed = closed.with_margins(stage.clone());
@@ -78,8 +91,15 @@ impl Evidence {
                 ..Summary::default()
             };
             let calls = &closed.calls[replayed.clone()];
+            // The calls before the stage start at their own times, because a burst would put all clients in step.
+            let due = |(index, call): (usize, &GeneratedCall)| {
+                arrival(
+                    if index < measured.start { call.start_s - calls[0].start_s } else { 0.0 },
+                    call.lengths,
+                )
+            };
             self.experiments.push(Experiment {
-                arrivals: calls.iter().map(|call| arrival(0.0, call.lengths)).collect(),
+                arrivals: calls.iter().enumerate().map(due).collect(),
                 concurrencies: closed.concurrencies[replayed].to_vec(),
                 stages: vec![Stage { calls: measured.clone(), summary, weight: 1.0 }],
                 ..Experiment::default()
@@ -110,8 +130,8 @@ impl Evidence {
         }
     }
 
-    /// Adds a test of which only the means are known.
-    pub(crate) fn add_summary(&mut self, test: &LoadTest, generation: &Generation) {
+    /// Adds a test of which only the means are known. A call also has a slot while it is prefilled, at `prefill_s` for each token.
+    pub(crate) fn add_summary(&mut self, test: &LoadTest, generation: &Generation, prefill_s: f64) {
         let answers = &test.whole.answers;
         let lengths = generation.lengths;
         // Users who pause are replayed at the rate that they have reached.
@@ -140,8 +160,15 @@ impl Evidence {
             stages,
             ..Experiment::default()
         });
-        self.running_count = self.running_count.max(answers.rate_hz * (latency_s - first_token_s));
+        let running_s = latency_s - first_token_s + (prefill_s * lengths.input).min(first_token_s);
+        self.running_count = self.running_count.max(answers.rate_hz * running_s);
         self.present_count = self.present_count.max(test.whole.pressure());
+    }
+
+    /// The calls that have run at once in each replica, if the `known` slots are clearly fewer.
+    pub(crate) fn running_beyond(&self, known: KnownServer) -> Option<f64> {
+        let count = self.running_count / f64::from(known.replica_count.unwrap_or(1));
+        (count > RUNNING_FACTOR_MAX * f64::from(known.running_max?) + 0.5).then_some(count)
     }
 
     pub(crate) fn tokens_max(&self) -> u32 {
@@ -161,9 +188,10 @@ impl Evidence {
         let per_replica = |amount: f64| {
             Some((amount / f64::from(base.replica_count)).round() as u32).filter(|count| *count > 0)
         };
+        let kv_tokens = per_replica(self.running_tokens).filter(|tokens| *tokens >= KV_TOKENS_MIN);
         let limited = [
             FleetConfig { running_max: known.running_max.or(per_replica(self.running_count)), ..base },
-            FleetConfig { kv_tokens: known.kv_tokens.or(per_replica(self.running_tokens)), ..base },
+            FleetConfig { kv_tokens: known.kv_tokens.or(kv_tokens), ..base },
         ];
         let has_waits =
             self.present_count >= thresholds::SERVER_WAITING_FACTOR_MIN.get() * self.running_count;
@@ -177,24 +205,35 @@ impl Evidence {
     /// An error there would be one of the capacity.
     pub(crate) fn anchored(&self, fit: Fit) -> Fit {
         let config = fit.config;
-        let closed = self.experiments.iter().filter(|one| one.arrivals.iter().all(|call| call.due_s == 0.0));
+        let closed =
+            self.experiments.iter().filter(|one| one.arrivals.last().is_some_and(|call| call.due_s == 0.0));
         let stages: Vec<(&Experiment, &Stage)> =
             closed.filter_map(|one| Some((one, one.stages.first()?))).collect();
-        let saturation = |(one, stage): &(&Experiment, &Stage)| {
+        let has_saturated = |(one, stage): &(&Experiment, &Stage)| {
             let calls = &one.arrivals[stage.calls.clone()];
             let client_count = f64::from(one.concurrencies.iter().copied().max().unwrap_or(1));
             let input_tokens = mean_of(
                 calls.iter().map(|call| f64::from(call.prompt.tokens - call.prompt.precomputed_tokens)),
             );
             let output_tokens = mean_of(calls.iter().map(|call| f64::from(call.output_tokens)));
-            let rate_hz = |count: f64| count / config.closed_latency_s(count, input_tokens, output_tokens);
-            rate_hz(client_count) / rate_hz(2.0 * client_count)
+            is_saturated(&config, client_count, input_tokens, output_tokens)
         };
-        let saturated = stages.iter().filter(|one| saturation(one) >= SATURATED_RATIO);
+        let saturated = stages.iter().filter(|one| has_saturated(one));
         let factors: Sample = saturated.filter_map(|(one, stage)| one.slowness(&config, stage)).collect();
         let timing = config.timing.scaled(factors.mean().map_or(1.0, |factor| factor.mean));
         Fit { config: FleetConfig { timing, ..config }, ..fit }
     }
+}
+
+/// Whether twice as many clients would complete hardly more calls.
+pub(super) fn is_saturated(
+    config: &FleetConfig,
+    client_count: f64,
+    input_tokens: f64,
+    output_tokens: f64,
+) -> bool {
+    let rate_hz = |count: f64| count / config.closed_latency_s(count, input_tokens, output_tokens);
+    rate_hz(client_count) >= SATURATED_RATIO * rate_hz(2.0 * client_count)
 }
 
 impl KnownServer {

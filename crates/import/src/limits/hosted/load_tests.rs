@@ -7,8 +7,8 @@ use super::evidence::{Evidence, spread, window};
 use crate::common::{ImportCaveat, Sample, ascending, quantile_of};
 use crate::limits::load_tests::SERVER;
 use crate::read::record::{
-    ClosedLoop, FAILURE_RATIO_MIN, Generation, KnownServer, Lengths, LoadTest, Pacing, Record, is_near,
-    levels,
+    ClosedLoop, FAILURE_RATIO_MIN, GeneratedCall, Generation, KnownServer, Lengths, LoadTest, Pacing, Record,
+    is_near, levels,
 };
 
 /// The fewest different loads that determine a server. Loads differ by at least `LOAD_FACTOR_MIN`.
@@ -123,13 +123,25 @@ impl<'t> ServerTests<'t> {
     pub(super) fn fit(&self, record: &mut Record) -> Option<FittedServer> {
         let known = record.known_server;
         let evidence = self.evidence();
+        if let Some(count) = evidence.running_beyond(known) {
+            record.warn(format!(
+                "{count:.0} calls ran at once in a load test, which `server.max_running` does not allow"
+            ));
+        }
         let is_usable = |fit: &Fit| {
             self.load_count() >= LOAD_COUNT_MIN
                 && fit.error_ratio <= CURVE_ERROR_RATIO_MAX
                 && evidence.fits_into(known.kv_tokens)
         };
         let by_curve = curve(&self.0, known).filter(is_usable).map(|fit| evidence.anchored(fit));
-        let Some(fit) = by_curve.or_else(|| evidence.fit(known)) else {
+        // A server that misses the means of a closed loop may still fit its single calls.
+        let has_loops = self.0.iter().any(|(test, own)| test.is_back_to_back() && !own.calls.is_empty());
+        let by_calls = |fit: Fit| {
+            let other = (has_loops && fit.error_ratio > ERROR_RATIO_MAX)
+                .then(|| self.evidence_with(|_| None).fit(known));
+            other.flatten().unwrap_or(fit)
+        };
+        let Some(fit) = by_curve.or_else(|| evidence.fit(known).map(by_calls)) else {
             let tokens = evidence.tokens_max();
             record.warn(format!(
                 "no model server is fitted: a call of {tokens} tokens does not fit into `server.kv_tokens`"
@@ -176,17 +188,24 @@ impl<'t> ServerTests<'t> {
     }
 
     pub(super) fn evidence(&self) -> Evidence {
+        self.evidence_with(ClosedLoop::detect)
+    }
+
+    /// `as_loop` decides which calls are replayed as a closed loop, and not at their own times.
+    fn evidence_with(&self, as_loop: fn(&'t [GeneratedCall]) -> Option<ClosedLoop<'t>>) -> Evidence {
         let mut evidence = Evidence::default();
+        let (lightest, own) = self.0[0];
+        let is_alone = lightest.whole.user_count() == 1;
+        let prefill_s = if is_alone { own.first_token_s / own.lengths.input } else { 0.0 };
         let chosen = || self.0.iter().rev().step_by(self.0.len().div_ceil(TEST_COUNT_MAX));
         for (test, generation) in chosen() {
             let count = (REPLAYED_COUNT_MAX / chosen().count())
                 .max(CALLS_PER_USER_MIN * test.whole.user_count() as usize)
                 .min(REPLAYED_COUNT_MAX);
-            let is_whole = generation.calls.iter().all(|call| call.latency_s.is_some());
-            let closed = ClosedLoop::detect(&generation.calls).filter(|_| test.is_back_to_back() && is_whole);
+            let closed = as_loop(&generation.calls).filter(|_| test.is_back_to_back());
             match (closed, window(&generation.calls, count)) {
                 (Some(closed), _) => evidence.add_closed_loop(&closed, count),
-                (None, ([], _)) => evidence.add_summary(test, generation),
+                (None, ([], _)) => evidence.add_summary(test, generation, prefill_s),
                 (None, (calls, measured)) => evidence.add_calls(calls, measured),
             }
         }
@@ -237,6 +256,7 @@ fn curve(tests: &[Test<'_>], known: KnownServer) -> Option<Fit> {
         let concurrency = level(*test) / replica_count;
         (test.0.is_back_to_back()
             && test.0.stages.len() < 2
+            && first_token_s > 0.0
             && is_alike
             && own.cached == 0.0
             && concurrency >= 1.0)

@@ -5,6 +5,7 @@
 
 mod evidence;
 mod load_tests;
+mod probed;
 pub(crate) mod spans;
 mod summary;
 pub(crate) mod tested;

@@ -14,7 +14,7 @@ use crate::read::record::{
 const INPUT: &str = "input_toks|input_tokens|prompt_tokens|input_length";
 const OUTPUT: &str = "output_toks|output_tokens|completion_tokens|output_length";
 /// An engine's own timestamps come first, because they share a clock.
-const START: &str = "queued_ts|arrival_ts|arrival_time|start_time|timestamp";
+const START: &str = "queued_ts|arrival_ts|arrival_time|start_time|timestamp|arrival_s|start_s|sent_at|start";
 const START_MS: &str = "arrival_ms|start_ms|timestamp_ms";
 const FIRST_TOKEN: &str = "first_token_ts|first_token_time";
 const LAST_TOKEN: &str = "last_token_ts|last_token_time|finished_time|end_time";
@@ -28,6 +28,8 @@ pub(super) const READER: &Reader = &Reader {
         &[FIRST_TOKEN, INPUT, OUTPUT, START, LAST_TOKEN],
         &[TTFT, INPUT, OUTPUT, START, LATENCY],
         &[TTFT, INPUT, OUTPUT, START_MS, LATENCY],
+        // With any other name for the start, such a table is a job log.
+        &["arrival_time|arrival_ms", INPUT, OUTPUT, LATENCY],
         &["engine_kwargs", "vllm_version"],
     ],
     ..Reader::new("requests", "request records", |_| Box::<Records>::default())
@@ -112,7 +114,8 @@ impl Parser for Records {
         test.pacing = Pacing::Open("the records do not show whether clients wait for their responses");
         if let Some(closed) = ClosedLoop::detect(calls).filter(|_| !has_failures) {
             let stages: Vec<Load> = closed.stages().into_iter().map(|stage| closed.load(stage)).collect();
-            let user_count = test.whole.pressure().ceil();
+            let most = stages.iter().map(Load::user_count).max().unwrap_or(1);
+            let user_count = test.whole.pressure().ceil().min(most.into());
             test.whole = test.whole.with_users(Some(user_count));
             test.stages = stages;
             test.pacing = Pacing::Closed;

@@ -1,6 +1,7 @@
 //! What a test of a language model shows in addition to response times: tokens, the time to the first one, and the
 //! settings of its server.
 
+use super::ClosedLoop;
 use crate::common::{Sample, ascending};
 
 pub(crate) const CALL_COUNT_MAX: usize = 100_000;
@@ -38,6 +39,7 @@ pub(crate) struct GeneratedCall {
 pub(crate) struct Generation {
     pub(crate) tool: Tool,
     pub(crate) lengths: Lengths,
+    /// The mean time to first token, or 0 if the single calls lack it.
     pub(crate) first_token_s: f64,
     /// The calls in order of their start. Empty unless the test has all of them with their times.
     pub(crate) calls: Vec<GeneratedCall>,
@@ -93,7 +95,15 @@ impl Generation {
         let lengths =
             Lengths::new(tokens(|one| one.input), tokens(|one| one.cached), tokens(|one| one.output));
         let first_token_s = mean(answered().filter_map(|call| call.first_token_s).collect());
-        Some(Generation::from_means(tool, lengths, first_token_s)?.with_calls(calls))
+        let means = Generation {
+            tool,
+            lengths: lengths?,
+            first_token_s: first_token_s.unwrap_or(0.0),
+            calls: Vec::new(),
+        };
+        // Without the first token, only a closed loop tells a server that batches from a provider that is slow at times.
+        Some(means.with_calls(calls))
+            .filter(|own| own.first_token_s > 0.0 || ClosedLoop::detect(&own.calls).is_some())
     }
 
     pub(crate) fn with_calls(self, mut calls: Vec<GeneratedCall>) -> Generation {

@@ -99,11 +99,9 @@ pub(super) fn subtitle(study: &RunStudy<'_>, lines: &[OverviewLine]) -> String {
     let has_hub = |topology: &usize| file.hub_of(*topology).is_some();
     let is_mixed = study.topologies().iter().any(has_hub) && !study.topologies().iter().all(has_hub);
     let reuse = result.as_ref().and(match (shares, is_mixed) {
-        (true, true) => {
-            Some("That is assumed for reuse too, and without a hub, so equal cores tie.")
-        }
+        (true, true) => Some("A tie is assumed: it takes as much after a reuse, and without a hub."),
         (true, false) => Some("A reused answer is assumed to take as much."),
-        (false, true) => Some("That is assumed without a hub too, so equal cores tie."),
+        (false, true) => Some("A tie is assumed: it takes as much without a hub."),
         (false, false) => None,
     });
     let cores = UnequalCores::of(&Observed::of_grid(study.grid()))
