@@ -97,7 +97,7 @@ def check_page(page: Path, binary: Path, *, updates: bool) -> None:
     with tempfile.TemporaryDirectory() as directory:
         shell = Shell(Path(directory), binary)
         # Some pages are for a clone of the repository.
-        for name in ("tests", "scenarios"):
+        for name in ("benches", "scenarios", "tests"):
             (shell.directory / name).symlink_to(ROOT / name)
         current = BLOCK.sub(lambda block: run_block(block, shell), written)
     if current != written and updates:

@@ -175,9 +175,11 @@ fn the_title_survives_other_frameworks_hits_and_arrivals() {
         assert!(routing(MetricKey::Solves) <= 0.95 * hub(MetricKey::Solves), "{setting}");
         assert!(routing(MetricKey::WrongByReuse) > 0.0, "{setting}");
     }
-    // Only the tie has a condition, and the title claims none.
+    // The title claims no tie, and the subtitle names the one other condition.
     let conditions = text(&format!("results/conditions/{CHART}.csv"));
-    assert!(conditions.lines().all(|row| !row.starts_with("expect") || row.starts_with("expect[2]")));
+    let others = conditions.lines().filter(|row| row.starts_with("expect") && !row.starts_with("expect[2]"));
+    assert_eq!(Vec::from_iter(others), ["expect[3],topology.learning.outcome_routing.mode,push"]);
+    assert!(labels().join(" ").contains("Agents pull outcomes."));
 }
 
 #[test]

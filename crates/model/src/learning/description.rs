@@ -60,6 +60,8 @@ pub struct LearningEffects {
     pub quorum_error: Option<(&'static str, &'static str)>,
     /// An unset key of a CPU time, with its default, if that depends on other keys and so is not in the resolved file.
     pub implied_time: Option<(&'static str, SimDuration)>,
+    /// How outcomes reach the agents, as a sentence, if a setting chooses one of several ways.
+    pub delivery: Option<&'static str>,
 }
 
 /// The counts that determine the memory of a learning strategy, fitted to the peak memory of release builds.

@@ -84,6 +84,7 @@ impl DescribedLearning for HubMemoryParameters {
 
     fn effects(&self) -> LearningEffects {
         LearningEffects {
+            delivery: None,
             implied_time: None,
             scanned_count_max: Some(self.capacity.get()),
             quorum_error: None,

@@ -44,6 +44,7 @@ impl DescribedLearning for NoneParameters {
 
     fn effects(&self) -> LearningEffects {
         LearningEffects {
+            delivery: Option::None,
             implied_time: Option::None,
             scanned_count_max: Option::None,
             quorum_error: Option::None,

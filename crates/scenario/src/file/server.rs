@@ -31,7 +31,7 @@ pub struct ServerFile {
     pub step: SimDuration,
     /// The part of a decode step that is multiplied by the square root of the number of running calls. Default: 0 s.
     pub step_per_sqrt_call: Option<SimDuration>,
-    /// The part of a decode step for each running call. It dominates on a CPU. Default: 0 s.
+    /// The part of a decode step for each running call. It dominates without a GPU. Default: 0 s.
     pub step_per_call: Option<SimDuration>,
     /// The part of a decode step for each 1,000 tokens in the contexts of the running calls. Default: 0 s.
     pub step_per_1k_context: Option<SimDuration>,

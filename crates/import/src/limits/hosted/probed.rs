@@ -31,9 +31,7 @@ impl FittedServer {
     pub(crate) fn has_answered_probe(&self, requests: &Requests) -> bool {
         let probed = |label| Some(Recorded { label, recordings: calls_of(requests, label, true)? });
         let probed = self.label(requests).and_then(probed);
-        probed.is_some_and(|calls| {
-            has_batches(&calls.recordings[0]) && calls.checked(self.clone(), requests).is_ok()
-        })
+        probed.is_some_and(|calls| has_batches(&calls.recordings[0]) && calls.checked(self, requests).is_ok())
     }
 }
 

@@ -39,7 +39,7 @@ pub(crate) fn server(workload: &Workload, record: &mut Record) -> Option<FittedS
     if tests.is_empty() {
         return models
             .iter()
-            .find_map(|model| model.checked(model.fit_to_probe(requests, known)?, requests).ok());
+            .find_map(|model| model.checked(&model.fit_to_probe(requests, known)?, requests).ok());
     }
     if models.is_empty() || tests.iter().any(|test| test.generation.is_none()) {
         record.warn(
@@ -70,18 +70,18 @@ pub(crate) fn server(workload: &Workload, record: &mut Record) -> Option<FittedS
             "test the server of the recording, and check the units and the cached tokens in both files",
         );
     };
-    model.checked(server, requests).map_err(skip).ok()
+    model.checked(&server, requests).map_err(skip).ok()
 }
 
 impl Recorded {
     /// Names `server` after this model, or returns the factor by which the recorded calls contradict it.
-    pub(super) fn checked(&self, server: FittedServer, requests: &Requests) -> Result<FittedServer, f64> {
+    pub(super) fn checked(&self, server: &FittedServer, requests: &Requests) -> Result<FittedServer, f64> {
         let factor = self.slowness(&server.fit.config);
         // A sample hides the other calls that have slowed its own.
         let is_alike =
             factor >= 1.0 / MISFIT_FACTOR_MAX && (factor <= MISFIT_FACTOR_MAX || requests.is_sampled());
         if is_alike {
-            Ok(FittedServer { name: requests.labels.text(self.label).to_owned(), ..server })
+            Ok(FittedServer { name: requests.labels.text(self.label).to_owned(), ..server.clone() })
         } else {
             Err(factor)
         }

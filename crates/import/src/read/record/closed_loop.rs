@@ -32,6 +32,8 @@ const GROWTH_FACTOR_MIN: f64 = 1.25;
 const ROUND_COUNT_MAX: usize = 16;
 /// Long tests have longer stages, so that they have about this many.
 const STAGE_COUNT: usize = 24;
+/// A replay has this many calls of each client on either side of a stage. With fewer, its long calls would end too soon.
+const MARGIN_ROUND_COUNT: usize = 2;
 
 /// The calls of clients that never pause.
 #[derive(Clone, Debug)]
@@ -126,9 +128,9 @@ impl<'c> ClosedLoop<'c> {
         all[nearest_rank_index(all.len(), 0.75)]
     }
 
-    /// The calls that a replay of `stage` needs: one more of each client on either side, unless the server was idle there.
+    /// The calls that a replay of `stage` needs: some more on either side, unless the server was idle there.
     pub(crate) fn with_margins(&self, stage: Range<usize>) -> Range<usize> {
-        let count = self.client_count(stage.clone()) as usize;
+        let count = MARGIN_ROUND_COUNT * self.client_count(stage.clone()) as usize;
         let is_margin = |index: &usize| self.concurrencies[*index] > 1;
         let before = (1..=stage.start).rev().take(count).take_while(is_margin).count();
         let after = (stage.end..self.calls.len()).take(count).take_while(is_margin).count();

@@ -4,7 +4,7 @@ use ceiling_core::metrics::ResourceKind;
 use ceiling_core::quantities::Share;
 use ceiling_core::random::Distribution;
 
-use super::{OutcomeRoutingParameters, Route};
+use super::{Mode, OutcomeRoutingParameters, Route};
 use crate::key_roles::KeyRoles;
 use crate::learning::description::{DescribedLearning, LearningDescription, LearningEffects, LearningMemory};
 use crate::learning::search_cost::{VECTOR_GROWTH_RATIO, VECTOR_QUERY};
@@ -25,6 +25,11 @@ impl DescribedLearning for OutcomeRoutingParameters {
     fn effects(&self) -> LearningEffects {
         LearningEffects {
             implied_time: None,
+            delivery: match self.mode {
+                Mode::Pull => Some("Agents pull outcomes."),
+                Mode::Push => Some("Outcomes are pushed."),
+                Mode::Both => Some("Outcomes are pushed and pulled."),
+            },
             scanned_count_max: Some(self.bucket_packets.saturating_mul(FULL_BUCKET_COUNT)),
             quorum_error: None,
         }

@@ -20,6 +20,7 @@ impl DescribedLearning for SharedStoreParameters {
         let message = "a cache stores one outcome per problem, so a quorum above 1 can never be reached";
         let help = "set `kind = \"vector_index\"`, or use `profile = \"pgvector\"` instead of `redis`";
         LearningEffects {
+            delivery: None,
             implied_time: (self.query.is_none() && self.profile.is_none())
                 .then(|| ("query", self.default_query())),
             scanned_count_max: (!self.is_cache()).then_some(self.capacity.get()),

@@ -1,7 +1,6 @@
 //! The headings of the overview chart: its finding, what it rests on, and the meaning of its dots.
 
 use ceiling_charts::OverviewLine;
-use ceiling_model::learning::{LearningChoice, Mode};
 use ceiling_numbers::RateUnit;
 use ceiling_numbers::counted;
 use ceiling_study::answer::{Observed, UnequalCores};
@@ -112,30 +111,15 @@ pub(super) fn subtitle(study: &RunStudy<'_>, lines: &[OverviewLine]) -> String {
         .then_some("No model quota: a real one often comes first.");
     // The question describes a scenario that has no preset.
     let question = result.is_none().then_some(study.loaded.scenario.question.as_str());
-    let parts = [
-        question,
-        Some("Simulated."),
-        result.as_deref(),
-        reuse,
-        routing_mode(study),
-        cores.as_deref(),
-        quota,
-    ];
+    let parts =
+        [question, Some("Simulated."), result.as_deref(), reuse, delivery(study), cores.as_deref(), quota];
     parts.into_iter().flatten().collect::<Vec<_>>().join(" ")
 }
 
-/// How agents get their outcomes, if all topologies with outcome routing agree in that.
-fn routing_mode(study: &RunStudy<'_>) -> Option<&'static str> {
-    let topologies = study.loaded.file.topology.iter();
-    let mut modes = topologies.filter_map(|one| match &one.learning {
-        LearningChoice::OutcomeRouting(routing) => Some(routing.mode),
-        _ => None,
-    });
-    match modes.next().filter(|first| modes.all(|other| other == *first))? {
-        Mode::Pull => Some("Agents pull outcomes."),
-        Mode::Push => Some("Outcomes are pushed."),
-        Mode::Both => None,
-    }
+/// How outcomes reach the agents, if all topologies that have a choice agree in it.
+fn delivery(study: &RunStudy<'_>) -> Option<&'static str> {
+    let mut all = study.loaded.file.topology.iter().filter_map(|one| one.learning.effects().delivery);
+    all.next().filter(|first| all.all(|other| other == *first))
 }
 
 /// A throughput in the unit of the chart's axis.
