@@ -195,9 +195,9 @@ def plan(
             key: overrides[key] for key, kind in _CLIENT_KEYS.items() if isinstance(overrides.get(key), kind)
         }
         system = import_traces(system, limits=given | client, workers=workers, pools=pools, sampled=sampled)
-        written = client if "[[model]]" in system.scenario else {}
+        taken = client if "[[model]]" in system.scenario else {}
         study = _overridden(
-            system.study, {key: value for key, value in overrides.items() if key not in written}
+            system.study, {key: value for key, value in overrides.items() if key not in taken}
         )
     imported = system._imported if isinstance(system, Imported) else None  # noqa: SLF001
     native = study._study  # noqa: SLF001
