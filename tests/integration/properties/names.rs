@@ -43,10 +43,12 @@ const LOOKALIKES: [[&str; 10]; 6] = [
     ],
 ];
 
-/// A name that resembles no other, and has the digits of `lookalike`.
+/// A name that resembles no other, and has the digits of `lookalike`. It has a space if that has one, because a fix then
+/// names its table by the index, as in `resource.1.units`. It keeps the first letter, because a fix sorts its keys.
 fn distinct_name(index: usize, lookalike: &str) -> String {
     let digits: String = lookalike.chars().filter(char::is_ascii_digit).collect();
-    format!("{}{digits}x", char::from(b'k' + index as u8))
+    let space = if lookalike.contains(' ') { " " } else { "" };
+    format!("{}{}{space}{digits}x", &lookalike[..1], char::from(b'k' + index as u8))
 }
 
 /// A scenario of 20 agents and about two tasks per second, in which any named resource can be the bottleneck.
