@@ -57,7 +57,7 @@ pub fn decoded_run(bytes: &[u8]) -> Option<RunResult> {
 fn kind_named(name: &str) -> Option<&'static str> {
     let coordination_kinds = CoordinationChoice::PLANES.iter().flat_map(|plane| plane.kinds);
     let learning_kinds = LearningChoice::PLANES.iter().flat_map(|plane| plane.kinds);
-    let context_kinds = Kind::OF_CONTEXT.iter().map(|(name, _)| name);
+    let context_kinds = Kind::OF_CONTEXT.iter().chain(&Kind::OF_FEATURES).map(|(name, _)| name);
     coordination_kinds.chain(context_kinds).chain(learning_kinds).copied().find(|known| *known == name)
 }
 
@@ -141,6 +141,13 @@ mod tests {
             decoded.summary.figures.value(last).is_some_and(f64::is_sign_negative),
             "the sign of zero is preserved"
         );
+    }
+
+    #[test]
+    fn the_messages_of_a_feature_are_read_back() {
+        for (name, _) in Kind::OF_FEATURES {
+            assert_eq!(kind_named(name), Some(name));
+        }
     }
 
     #[test]
