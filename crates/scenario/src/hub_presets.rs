@@ -113,20 +113,16 @@ impl ResultFile {
     pub(crate) fn fill_from_preset(&mut self) {
         let Some(preset) = self.named_preset() else { return };
         let history = self.history.get_or_insert(HISTORY).get();
-        let measured = Distribution::Constant(preset.cpu_at(history));
+        let measured = Distribution::Constant(self.for_calls(preset, preset.cpu_at(history)));
         if *self.cpu.get_or_insert(measured.clone()) == measured && self.database_cpu.is_none() {
-            self.database_cpu = preset.database_at(history).map(Distribution::Constant);
+            self.database_cpu = self.database_of_preset().map(Distribution::Constant);
         }
     }
 
     /// Gives a database that would have no work that of the preset, although `cpu` is another.
     pub(crate) fn keep_preset_database(&mut self) {
-        let own = self
-            .named_preset()
-            .zip(self.history)
-            .and_then(|(preset, history)| preset.database_at(history.get()));
         if self.database_cpu.is_none() && self.database_cpu_growth.is_none() {
-            self.database_cpu = own.map(Distribution::Constant);
+            self.database_cpu = self.database_of_preset().map(Distribution::Constant);
         }
     }
 
@@ -142,22 +138,36 @@ impl ResultFile {
     /// The preset from which `database_cpu` comes, with that time.
     #[doc(hidden)]
     pub fn preset_database(&self) -> Option<(&'static HubPreset, SimDuration)> {
-        let preset = self.measured_database()?;
-        Some((preset, preset.database_at(self.history?.get())?))
+        self.measured_database().zip(self.database_of_preset())
     }
 
     /// The orchestrator from which `database_cpu` comes, unless the scenario has replaced that value.
     pub(crate) fn measured_database(&self) -> Option<&'static HubPreset> {
-        let preset = self.named_preset()?;
-        let own = preset.database_at(self.history?.get())?;
-        (self.database_cpu == Some(Distribution::Constant(own))).then_some(preset)
+        let own = self.database_of_preset()?;
+        self.named_preset().filter(|_| self.database_cpu == Some(Distribution::Constant(own)))
     }
 
     /// The orchestrator and the history from which `cpu` comes, unless the scenario has replaced that value.
     pub fn measured_hub(&self) -> Option<(&'static HubPreset, u32)> {
-        let (preset, history) = (self.named_preset()?, self.history?.get());
-        let is_measured = self.cpu == Some(Distribution::Constant(preset.cpu_at(history)));
-        is_measured.then_some((preset, history))
+        let is_measured = self.cpu == Some(Distribution::Constant(self.cpu_of_preset()?));
+        self.named_preset().zip(self.history.map(NonZeroU32::get)).filter(|_| is_measured)
+    }
+
+    /// The time that the preset gives `cpu`.
+    #[doc(hidden)]
+    pub fn cpu_of_preset(&self) -> Option<SimDuration> {
+        let preset = self.named_preset()?;
+        Some(self.for_calls(preset, preset.cpu_at(self.history?.get())))
+    }
+
+    fn database_of_preset(&self) -> Option<SimDuration> {
+        let preset = self.named_preset()?;
+        Some(self.for_calls(preset, preset.database_at(self.history?.get())?))
+    }
+
+    /// Converts a `time` that was measured with the model calls of `preset` to the stated calls.
+    fn for_calls(&self, preset: &HubPreset, time: SimDuration) -> SimDuration {
+        self.calls.map_or(time, |calls| time.scaled(f64::from(calls.get()) / f64::from(preset.calls)))
     }
 }
 

@@ -111,9 +111,12 @@ fn check_result(file: &ScenarioFile, result: &ResultFile, path: &str, findings: 
         Some(name) if result.named_preset().is_none() => Mistake::new(format!("there is no preset `{name}`"))
             .at(format!("{path}.preset"))
             .help(remedy(name, &names)),
-        None if result.history.is_some() => Mistake::new("`history` has no effect without a `preset`")
-            .at(format!("{path}.history"))
-            .help("remove it, or name a preset"),
+        None if result.history.or(result.calls).is_some() => {
+            let key = if result.history.is_some() { "history" } else { "calls" };
+            Mistake::new(format!("`{key}` has no effect without a `preset`"))
+                .at(format!("{path}.{key}"))
+                .help("remove it, or name a preset")
+        }
         None if result.cpu.is_none() && !findings.is_doubtful(path) => {
             let help = format!("set `cpu`, such as \"40 ms\", or a `preset`: {}", names.join(", "));
             Mistake::new("the work for each result is not stated").at(path).help(help)

@@ -50,9 +50,9 @@ pub(super) fn of_topology(
     ResultConfig { database, growth, per_call: per_call(file, index) }
 }
 
-/// The times of a preset, which a body pays for each of its model calls. A run fills in the time itself.
+/// The times of a preset, which a body pays for each of its model calls, unless the result states them. A run fills in the time itself.
 fn per_call(file: &ScenarioFile, index: usize) -> CallWork {
-    let result = file.result_of(index).filter(|_| file.has_bodies());
+    let result = file.result_of(index).filter(|result| file.has_bodies() && result.calls.is_none());
     CallWork {
         process_call_count: result.and(file.measured_hub(index)).map(|(preset, _)| preset.calls),
         database_call_count: result

@@ -1,5 +1,6 @@
 //! The note that says where the CPU time of a hub comes from.
 
+use ceiling_core::kernel::SimDuration;
 use ceiling_model::internal::CallWork;
 
 use crate::answer::{Note, Observed};
@@ -16,17 +17,19 @@ pub(in crate::answer) fn shared(all: &[Observed<'_>]) -> Vec<Note> {
         }
         named.push((&preset.name, history));
         let CallWork { process_call_count, database_call_count, .. } = cpu.results.per_call;
-        let call_count = f64::from(process_call_count.unwrap_or(1));
+        let stated_count = loaded.file.result_of(*topology).and_then(|result| result.calls).map(u32::from);
+        let call_count = process_call_count.or(stated_count);
+        let per_call = |time: SimDuration| time.as_s() / f64::from(call_count.unwrap_or(1));
         // A database time of the user's own is that of a result, and has no place in a sentence about a call.
         let has_database = !cpu.database.is_zero() && database_call_count == process_call_count;
         notes.push(Note::MeasuredHub {
             label: preset.label.clone(),
             date: preset.date.clone(),
-            cpu_s: preset.cpu_at(history).as_s() / call_count,
-            database_s: has_database.then(|| cpu.database.as_s() / call_count),
+            cpu_s: per_call(cpu.result.unwrap_or(preset.cpu_at(history))),
+            database_s: has_database.then(|| per_call(cpu.database)),
             history,
             is_measured: preset.covers(history),
-            is_per_call: process_call_count.is_some(),
+            is_per_call: call_count.is_some(),
         });
     }
     notes

@@ -26,11 +26,12 @@ impl PresetTimes {
             !ranged.any(|ranged| ranged.starts_with(table) && ranged.ends_with(&format!(".result.{key}")))
         };
         let hub = loaded.measured_hub(topology).filter(|_| is_open("cpu"));
+        let cpu = loaded.file.result_of(topology).and_then(ResultFile::cpu_of_preset);
         let database = loaded.file.result_of(topology).and_then(ResultFile::preset_database);
         let database = database.filter(|_| is_open("database_cpu"));
         Some(PresetTimes {
             name: &hub.map(|(preset, _)| preset).or(database.map(|(preset, _)| preset))?.name,
-            cpu: hub.map(|(preset, history)| (preset.cpu_at(history), preset.cpu_factors())),
+            cpu: cpu.zip(hub.map(|(preset, _)| preset.cpu_factors())),
             database: database.map(|(_, time)| (time, HubPresets::all().database_factors)),
         })
     }

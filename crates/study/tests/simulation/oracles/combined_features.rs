@@ -25,6 +25,8 @@ fn a_loop_under_a_preset_follows_the_utilization_law() {
         body = [{ name = 'agent', do = [{ mean = 20, loop = [{ call = 'provider', time = { exponential.mean = '2 s' } }] }] }]";
     assert_near(mean(text, &[], HubCpu), 40.0 * 0.023_75 / 2.04, 0.03);
     assert_near(mean(text, &["workload.result.cpu=24 ms"], HubCpu), 40.0 * 0.024 / 40.0, 0.1);
+    // A result of five calls costs their time once, although the loop makes twenty.
+    assert_near(mean(text, &["workload.result.calls=5"], HubCpu), 40.0 * 5.0 * 0.023_75 / 40.2, 0.1);
 }
 
 #[test]
