@@ -51,9 +51,15 @@ pub struct Trace {
     pub tasks: Vec<CompletedTask>,
     /// All jobs that were served in the span.
     pub jobs: Vec<ServedJob>,
+    /// The waits of calls for a quota or for their next attempt, as jobs without a service.
+    #[doc(hidden)]
+    pub waits: Vec<ServedJob>,
     /// The failures and connections of agents in the span, in order.
     #[doc(hidden)]
     pub agent_changes: Vec<(SimTime, AgentId, AgentChange)>,
+    /// Each start (`true`) and end of an outage of a station that is no agent, in order.
+    #[doc(hidden)]
+    pub outages: Vec<(SimTime, StationId, bool)>,
     /// The number of jobs that were not logged because of `job_count_max`.
     pub left_out_count: u64,
     /// The start and end of the logged span.
@@ -129,7 +135,9 @@ fn trace_with(traced: &TraceRequest<'_>, planes: &dyn Planes) -> Result<Option<T
         decisions: log.decisions,
         tasks: log.tasks,
         jobs: log.jobs,
+        waits: log.waits,
         agent_changes: log.agent_changes,
+        outages: log.outages,
         left_out_count: log.left_out_count,
         span,
         kinds: kinds(planes),
@@ -139,8 +147,11 @@ fn trace_with(traced: &TraceRequest<'_>, planes: &dyn Planes) -> Result<Option<T
 
 /// Returns the names of the stations that appear in a trace log.
 fn names(log: &TraceLog, name: impl Fn(StationId) -> String) -> BTreeMap<u32, String> {
-    let job_stations =
-        log.jobs.iter().flat_map(|job| [Some(job.station), job.sent.map(|(sender, _)| sender)]);
+    let job_stations = log
+        .jobs
+        .iter()
+        .chain(&log.waits)
+        .flat_map(|job| [Some(job.station), job.sent.map(|(sender, _)| sender)]);
     let of_incidents = log.incidents.iter().map(|traced| traced.incident.station());
     let all = job_stations.chain(log.entries.iter().map(|entry| entry.station)).chain(of_incidents).flatten();
     let mut names = BTreeMap::new();

@@ -24,7 +24,7 @@ use ceiling_core::stations::JobId;
 
 use self::stops::Stops;
 use super::accounting::trace::AgentChange;
-use super::accounting::trace_log::log_agent;
+use super::accounting::trace_log::{log_agent, log_outage};
 use super::engine::Engine;
 use super::execution::Executor;
 use super::messaging::Messaging;
@@ -222,6 +222,8 @@ impl Faults {
         }
         if let Some(agent) = agent.filter(|_| effect.is_outage()) {
             log_agent(run.engine, agent, if begins { AgentChange::Failed } else { AgentChange::Repaired });
+        } else if effect.is_outage() {
+            log_outage(run.engine, stations[0], begins);
         }
         let calls = run.executor.calls.get_mut();
         match *effect {

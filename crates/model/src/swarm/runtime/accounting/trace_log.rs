@@ -38,6 +38,8 @@ pub struct TraceLog {
     accounts: BTreeMap<u32, Account>,
     /// The departure time of each message in flight, by job slot.
     sent_at: BTreeMap<usize, SimTime>,
+    /// The index of the latest wait of each call, by job slot.
+    last_waits: BTreeMap<usize, usize>,
     /// The traced task, or the task that the search found.
     pub completed: Option<CompletedTask>,
     /// The latency components of the traced task.
@@ -50,8 +52,12 @@ pub struct TraceLog {
     pub tasks: Vec<CompletedTask>,
     /// The jobs that were served in the span.
     pub jobs: Vec<ServedJob>,
+    /// The waits of calls for a quota or for their next attempt, as jobs without a service. No queue of a station has them.
+    pub waits: Vec<ServedJob>,
     /// The failures and connections of agents, in order.
     pub agent_changes: Vec<(SimTime, AgentId, AgentChange)>,
+    /// Each start (`true`) and end of an outage of a station that is no agent, in order, also outside the span.
+    pub outages: Vec<(SimTime, StationId, bool)>,
     /// The number of jobs beyond `job_count_max`.
     pub left_out_count: u64,
 }
@@ -98,13 +104,16 @@ impl TraceLog {
             current_subject: None,
             accounts: BTreeMap::new(),
             sent_at: BTreeMap::new(),
+            last_waits: BTreeMap::new(),
             completed: None,
             entries: Vec::new(),
             incidents: Vec::new(),
             decisions: Vec::new(),
             tasks: Vec::new(),
             jobs: Vec::new(),
+            waits: Vec::new(),
             agent_changes: Vec::new(),
+            outages: Vec::new(),
             left_out_count: 0,
         }
     }
@@ -207,6 +216,20 @@ impl TraceLog {
             self.left_out_count += 1;
         }
     }
+
+    /// Extends the latest wait of the call `id` if this one continues it.
+    fn push_wait(&mut self, id: JobId, wait: ServedJob) {
+        let is_continued = |last: &&mut ServedJob| {
+            (last.task, last.station) == (wait.task, wait.station) && last.ended_at >= wait.arrived_at
+        };
+        let last = self.last_waits.get(&id.index()).map(|index| &mut self.waits[*index]);
+        if let Some(last) = last.filter(is_continued) {
+            *last = ServedJob { arrived_at: last.arrived_at, ..wait };
+        } else if wait.ended_at >= self.order.span.0 && self.waits.len() < self.order.job_count_max {
+            self.last_waits.insert(id.index(), self.waits.len());
+            self.waits.push(wait);
+        }
+    }
 }
 
 /// Logs an incident of `task` if the run is traced. Call this after the task's time so far has been charged.
@@ -267,6 +290,30 @@ pub(in crate::swarm) fn log_service<P: Ports>(engine: &mut Engine<P>, station: S
     }
 }
 
+/// Logs that the call `id` waits for its model or tool `from` one time `until` another, if the run is traced.
+#[cold]
+pub(in crate::swarm) fn log_wait<P: Ports>(engine: &mut Engine<P>, id: JobId, from: SimTime, until: SimTime) {
+    if !engine.latency.is_traced() {
+        return;
+    }
+    let job = engine.stations.jobs.get(id);
+    let task = task_of(engine, job);
+    let wait = ServedJob {
+        station: job.message.to,
+        occupation: Occupation::Call,
+        task: task.map(TaskAddress::of),
+        step: task.and_then(Task::step),
+        arrived_at: from,
+        began_at: until,
+        ended_at: until,
+        sent: None,
+        tokens: None,
+    };
+    if let Some(log) = engine.latency.trace() {
+        log.push_wait(id, wait);
+    }
+}
+
 /// The task that a job is about, directly or through a branch.
 fn task_of<'e, P: Ports>(engine: &'e Engine<P>, job: &Job) -> Option<&'e Task> {
     let id = job.message.task;
@@ -281,5 +328,13 @@ pub(in crate::swarm) fn log_agent<P: Ports>(engine: &mut Engine<P>, agent: Agent
     let now = engine.now();
     if let Some(log) = engine.latency.trace().filter(|log| log.is_in_span(now)) {
         log.agent_changes.push((now, agent, change));
+    }
+}
+
+/// Logs that an outage of `station` begins or ends, if the run is traced.
+pub(in crate::swarm) fn log_outage<P: Ports>(engine: &mut Engine<P>, station: StationId, begins: bool) {
+    let now = engine.now();
+    if let Some(log) = engine.latency.trace() {
+        log.outages.push((now, station, begins));
     }
 }

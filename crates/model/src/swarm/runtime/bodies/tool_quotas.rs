@@ -8,6 +8,7 @@ use ceiling_core::stations::JobId;
 use super::canceling::Reason;
 use super::frames::{Frame, State};
 use super::{BodyRunner, Services, frame_of_tag, frame_tag};
+use crate::swarm::runtime::accounting::trace_log::log_wait;
 use crate::swarm::runtime::engine::Engine;
 use crate::swarm::setback::Setback;
 use crate::swarm::state::job::Stage;
@@ -58,7 +59,7 @@ impl BodyRunner {
                     self.quota_queues.entry(quota).or_default().push_front(job);
                     return run.engine.retry_after(job, wait);
                 }
-                self.end_wait_for_quota(run.engine, index, quota);
+                self.end_wait_for_quota(run.engine, index, job);
                 self.progress_count += 1;
                 self.wake(run.engine, index);
             }
@@ -74,17 +75,19 @@ impl BodyRunner {
         job: JobId,
         reason: Reason,
     ) {
+        self.end_wait_for_quota(run.engine, index, job);
         let entry = run.engine.stations.jobs.get_mut(job);
         entry.message = Message::call(TaskId::NONE, entry.message.to, Tag::NONE);
         let quota = entry.attempt;
-        self.end_wait_for_quota(run.engine, index, quota);
         if reason == Reason::Failure {
             run.calls.present().divert_request(run.engine, quota);
         }
     }
 
-    fn end_wait_for_quota<P: Ports>(&mut self, engine: &mut Engine<P>, index: u32, quota: u16) {
+    fn end_wait_for_quota<P: Ports>(&mut self, engine: &mut Engine<P>, index: u32, job: JobId) {
         let Frame { account, asked_at, .. } = *self.table.get(index);
+        let quota = engine.stations.jobs.get(job).attempt;
+        log_wait(engine, job, asked_at, engine.now());
         engine.charge(account, Part::Provider);
         engine.note_delay(account, Setback::Quota(quota), engine.now() - asked_at);
     }

@@ -17,7 +17,7 @@ use super::{Call, CallClient};
 use crate::swarm::behavior::quotas::AttemptSize;
 use crate::swarm::behavior::routes::Balancing;
 use crate::swarm::runtime::accounting::trace::Incident;
-use crate::swarm::runtime::accounting::trace_log::log_incident;
+use crate::swarm::runtime::accounting::trace_log::{log_incident, log_wait};
 use crate::swarm::runtime::engine::Engine;
 use crate::swarm::setback::Setback;
 use crate::swarm::state::job::Stage;
@@ -202,6 +202,9 @@ impl CallClient {
         };
         let setback = failure.setback(call.attempt.model);
         let spent = engine.now() - call.attempt.began_at;
+        let waits_since =
+            if call.attempt.served_at == SimTime::MAX { call.attempt.began_at } else { engine.now() };
+        log_wait(engine, job, waits_since, engine.now() + noticed_after + delay.unwrap_or_default());
         let is_last = delay.is_none() && !self.fall_back(engine, index, key);
         // A quorum may do without the call, which then has delayed nothing.
         if !(is_last && engine.frame_setbacks.is_some()) {
