@@ -61,6 +61,7 @@ impl Finding {
                 (None, Some(last), None) => {
                     format!("{} or {}{noun}", integer(last), if grows { "more" } else { "fewer" })
                 }
+                (None, None, _) if sizes.hopeless.is_some() => "none".to_owned(),
                 (None, None, _) if is_unknown => "undecided".to_owned(),
                 (None, None, _) => none_supported(&sizes.all, grows, noun),
             });
@@ -102,7 +103,9 @@ impl Finding {
                 .and_then(|basis| basis.range.as_ref()?.ceilings())
                 .filter(|ends| ends[0] > 0.0 && ends[1].is_finite()),
             cause: failure
-                .or_else(|| sizes.found.filter(|_| estimate.is_some()).and_then(cause_of_search))
+                .or_else(|| {
+                    sizes.found.filter(|_| estimate.is_some()).or(sizes.hopeless).and_then(cause_of_search)
+                })
                 .or_else(|| easiest.filter(|_| last.is_none()).or(next).and_then(cause)),
         }
     }

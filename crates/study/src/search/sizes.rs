@@ -5,6 +5,7 @@ use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::Model;
 
 use super::ceiling::collapse::fullest_cache;
+use super::{Criterion, Ending};
 use super::{FoundCeiling, Level};
 use crate::analysis::DemandCurve;
 use crate::analysis::demand_curve::Reading;
@@ -43,6 +44,8 @@ pub struct SupportedSizes<'a> {
     pub found: Option<&'a FoundCeiling>,
     /// The largest count that held in a search without a result, if it is beyond the supported ones.
     pub seen_count: Option<f64>,
+    /// The search that has seen even one agent violate a requirement other than a utilization, if no count is supported.
+    pub hopeless: Option<&'a FoundCeiling>,
     /// What the answer rests on.
     pub basis: Option<&'a Basis>,
     plateau: Option<Plateau>,
@@ -85,6 +88,7 @@ impl<'a> SupportedSizes<'a> {
             grows: scenario.grows_with_agents(),
             found: None,
             seen_count: None,
+            hopeless: None,
             basis: None,
             plateau,
         };
@@ -126,7 +130,13 @@ impl<'a> SupportedSizes<'a> {
                 && check.judgement.doubt.is_none()
                 && self.reported().into_iter().chain(self.beyond()).all(is_on_its_side)
         };
+        let is_hopeless = |found: &&FoundCeiling| {
+            let is_of_metric =
+                matches!(&found.broke_first, Some(Criterion::Limit(limit)) if !limit.limited.is_busy_share());
+            found.ending == Ending::NeverHolds && is_of_metric && self.grows && self.last().is_none()
+        };
         SupportedSizes {
+            hopeless: found.filter(is_hopeless),
             seen_count: found.and_then(|found| self.seen_in(found)),
             found: found.filter(agrees),
             ..self

@@ -78,9 +78,22 @@ pub(super) fn supported(
 /// The result of the search, as a sentence of its own. Without one, it is the estimate or the largest count that has held.
 fn ceiling(observed: &Observed<'_>, is_at_most: bool) -> Option<Remark> {
     let seen = || Some(Remark::Seen { load: observed.count(observed.counts()?.sizes.seen_count?) });
-    let Some(search) = &observed.search else { return of_estimate(observed).or_else(seen) };
+    let Some(search) = &observed.search else {
+        return hopeless(observed).or_else(|| of_estimate(observed)).or_else(seen);
+    };
     let verdict = of_search::estimate(observed, search)?;
     Some(Remark::Ceiling { verdict: Box::new(verdict), is_at_most })
+}
+
+/// Says that no load meets a requirement, so that the user does not try fewer agents.
+fn hopeless(observed: &Observed<'_>) -> Option<Remark> {
+    let sizes = &observed.counts()?.sizes;
+    let found = sizes.hopeless?;
+    let load =
+        observed.count(found.breaks_at.filter(|count| *count < f64::from(sizes.all[0].agent_count()))?);
+    let verdict =
+        Verdict::Unsupported { load, cause: Cause::of_search(found, &Axis::of_count(observed.scenario())) };
+    Some(Remark::Ceiling { verdict: Box::new(verdict), is_at_most: false })
 }
 
 fn throughput_hz(observed: &Observed<'_>) -> Option<f64> {
