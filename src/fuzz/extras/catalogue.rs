@@ -200,7 +200,7 @@ pub(super) const EXTRAS: &[Extra] = &[
     // Where CPU time is spent.
     extra("workload", "", &[concat!(
         r#"result = { $(cpu = $(time 5), database_cpu = "$(0..9) ms"|"#,
-        r#"preset = "$(autogen|crewai|openai_agents|langgraph|langgraph_postgres|langgraph_agent|langgraph_agent_postgres|temporal)", history = $(1..90)) }"#,
+        r#"preset = "$(autogen|crewai|openai_agents|langgraph|langgraph_postgres|langgraph_agent|langgraph_agent_postgres|temporal)", history = $(1..90)$(||, calls = $(1..9))) }"#,
     )]),
     extra("topology", "1/3", &[
         r#"color = "$(orange|blue|green|pink|yellow|sky|navy|wine|olive|violet)""#,

@@ -24,8 +24,8 @@ pub struct ResultFile {
     /// The mean number of messages in a conversation, with which the CPU time of a `preset` grows. Default: 50 (assumed).
     #[serde(skip_serializing_if = "Option::is_none")]
     pub history: Option<NonZeroU32>,
-    /// Makes each result cost what the `preset` spends on this many model calls, whatever calls its step makes. A reused answer
-    /// then costs as much as a solved one. Default: a body pays for the calls that it makes, so a reused answer skips their cost.
+    /// Makes each result cost what the `preset` spends on this many model calls, whatever calls its step makes. Set it to the
+    /// mean calls of a step if a reused answer costs as much as a solved one. Default: a body pays for the calls that it makes, so a reused answer skips their cost.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub calls: Option<NonZeroU32>,
     /// The CPU time per result of a step, whatever calls it makes. A hub's own `result` replaces it, and an agent always
