@@ -2,9 +2,9 @@
 
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { exampleScript, loaded, simulatorScript } from "./assets";
+import { exampleScript, simulatorScript } from "./assets";
 
 const [source = "", directory = ""] = process.argv.slice(2);
 const code = readFileSync(source);
-writeFileSync(join(directory, "example.js"), exampleScript(await loaded(code)));
+writeFileSync(join(directory, "example.js"), await exampleScript(code));
 writeFileSync(join(directory, "simulator.js"), simulatorScript(code, "7e"));

@@ -1,35 +1,37 @@
-/** Records the first screen of the page with the form as a GIF: `record PAGE.html OUT.gif`. */
+/** Records the pictures of the page's two designs under a growing load as a GIF: `record PAGE.html OUT.gif`. */
 
 import { writeFileSync } from "node:fs";
 import { pathToFileURL } from "node:url";
 import gifenc from "gifenc";
-import { chromium, type Page } from "playwright-core";
+import type { Page } from "playwright-core";
 import { PNG } from "pngjs";
+import { launched } from "./chromium";
 
-const FRAME_COUNT = 30;
-const FRAME_MS = 130;
-const LAST_FRAME_MS = 2500;
-const COLOR_COUNT = 63;
+const USER_COUNTS = [60, 120, 200, 300, 400, 480, 560, 700];
+const FRAMES_EACH = 9;
+const FRAME_MS = 110;
 
-/** Makes the designs differ only in their processes, at a load between their ceilings. */
-async function fillForm(page: Page): Promise<void> {
-  const second = page.getByRole("group", { name: "Design 2" });
-  await second.getByLabel("Sharing").selectOption("none");
-  for (const [box, value] of [[second.getByLabel("Hub processes"), "8"], [page.getByRole("spinbutton", { name: "Users" }), "1000"]] as const) {
-    await box.fill(value);
-    await box.blur();
-  }
-  for (const part of ['.screen[data-stage="current"]', '.stage[aria-busy="false"]', '.curve[aria-busy="false"]']) {
-    await page.locator(part).waitFor({ timeout: 120_000 });
-  }
-}
+/** The step of the time slider from one frame to the next. */
+const STEP = 5;
+const COLOR_COUNT = 31;
 
-/** Takes a picture at evenly spaced times of the animation. */
-async function frames(page: Page): Promise<PNG[]> {
+/** Only the pictures stay, each with its name and its verdict. */
+const STYLE = `.finding, .figures, .queue .quiet { display: none !important; } .card { border: 0 !important; }
+.card > header { flex-direction: column; align-items: center !important; } .card h2 { color: var(--own); }
+.body { grid-template-columns: 22rem !important; justify-content: center; } .queue { font-size: 1rem; }
+.stage { grid-template-columns: 24rem 24rem !important; }`;
+
+async function frames(page: Page, userCount: number): Promise<PNG[]> {
+  const users = page.getByRole("spinbutton", { name: "Users" });
+  await users.fill(String(userCount));
+  await users.blur();
+  await page.locator('.screen[data-stage="current"]:not(:has(.picture[aria-busy="true"]))').waitFor({ timeout: 120_000 });
+  const [left, right] = await Promise.all((await page.locator(".card").all()).map((card) => card.boundingBox()));
+  if (!left || !right) throw new Error("the page does not have two designs");
   const all: PNG[] = [];
-  for (let frame = 1; frame <= FRAME_COUNT; frame += 1) {
-    await page.getByRole("slider", { name: "Simulated time" }).fill(String(Math.round((1000 * frame) / FRAME_COUNT)));
-    all.push(PNG.sync.read(await page.screenshot({ style: ":focus-visible { outline: none }" })));
+  for (let frame = 0; frame < FRAMES_EACH; frame += 1) {
+    await page.getByRole("slider", { name: "Simulated time" }).fill(String(500 + STEP * frame));
+    all.push(PNG.sync.read(await page.screenshot({ clip: { ...left, width: right.x + right.width - left.x } })));
   }
   return all;
 }
@@ -37,14 +39,13 @@ async function frames(page: Page): Promise<PNG[]> {
 /** A frame stores only the pixels that differ from the one before. */
 function encoded(pictures: PNG[]): Uint8Array {
   const gif = gifenc.GIFEncoder();
-  const palette = gifenc.quantize(Uint8Array.from(pictures.at(-1)?.data ?? []), COLOR_COUNT);
+  const palette = gifenc.quantize(Uint8Array.from(Buffer.concat(pictures.filter((_, frame) => frame % FRAMES_EACH === 0).map(({ data }) => data))), COLOR_COUNT);
   let before: Uint8Array | undefined;
   pictures.forEach(({ data, width, height }, frame) => {
     const pixels = gifenc.applyPalette(Uint8Array.from(data), palette);
     const changed = pixels.map((color, index) => (color === before?.[index] ? palette.length : color));
-    const delay = frame === pictures.length - 1 ? LAST_FRAME_MS : FRAME_MS;
     const first = frame === 0 ? { palette: [...palette, [255, 255, 255]] } : {};
-    gif.writeFrame(changed, width, height, { ...first, delay, transparent: true, transparentIndex: palette.length, dispose: 1 });
+    gif.writeFrame(changed, width, height, { ...first, delay: FRAME_MS, transparent: true, transparentIndex: palette.length, dispose: 1 });
     before = pixels;
   });
   gif.finish();
@@ -52,13 +53,14 @@ function encoded(pictures: PNG[]): Uint8Array {
 }
 
 const [source = "", target = ""] = process.argv.slice(2);
-const quiet = ["gpu", "quic", "background-networking", "component-update", "sync"].map((what) => `--disable-${what}`);
-const browser = await chromium.launch({ executablePath: process.env["CHROMIUM"] ?? "/usr/bin/chromium", args: quiet });
+const browser = await launched();
 try {
   const page = await browser.newPage({ viewport: { width: 1366, height: 768 }, reducedMotion: "reduce" });
   await page.goto(pathToFileURL(source).href);
-  await fillForm(page);
-  writeFileSync(target, encoded(await frames(page)));
+  await page.addStyleTag({ content: STYLE });
+  const pictures: PNG[] = [];
+  for (const userCount of USER_COUNTS) pictures.push(...(await frames(page, userCount)));
+  writeFileSync(target, encoded(pictures));
 } finally {
   await browser.close();
 }

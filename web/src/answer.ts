@@ -1,4 +1,4 @@
-/** The answer lines that the command printed. The page computes no verdicts of its own. */
+/** The answer lines that the command printed. */
 
 import type { Line, Metric, Results } from "./data";
 import { count, formatValue } from "./notation";

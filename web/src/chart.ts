@@ -12,20 +12,31 @@ echarts.use([
   SVGRenderer, TooltipComponent,
 ]);
 
-/** The topology colors of the charts that the CLI draws. */
-const COLORS = [
-  "#D94A0B", "#1668B0", "#0E9B78", "#C966A8", "#E8A60C", "#63B8EC", "#7D1D3F", "#9BA53A", "#9A52F0", "#8FC79A",
-];
+/** The colors that a scenario can name, in the order of the command's charts. The page keeps red, green and yellow for other meanings. */
+const NAMED: Record<string, string> = {
+  orange: "#9457E0", blue: "#1F7AD0", green: "#0B8496", pink: "#D060B0", yellow: "#9A7450",
+  sky: "#63B8EC", wine: "#A85078", olive: "#70809A", violet: "#B08CF0", navy: "#5A50C0",
+};
+const COLORS = Object.values(NAMED);
 
-export function color(index: number): string {
-  return COLORS[index % COLORS.length] ?? "#1668B0";
+/** The same colors in the command's charts. */
+const OF_COMMAND = ["#D94A0B", "#1668B0", "#0E9B78", "#C966A8", "#E8A60C", "#63B8EC", "#7D1D3F", "#9BA53A", "#9A52F0"];
+
+/** The channels of a color, as fractions of its brightest. */
+function hueOf(hex: string): number[] {
+  const channels = [1, 3, 5].map((start) => parseInt(hex.slice(start, start + 2), 16));
+  return channels.map((channel) => channel / Math.max(...channels));
 }
 
-/** The colors that a scenario can name. Navy is too dark for a dark page, so it is lighter. */
-const NAMED: Record<string, string> = {
-  orange: "#D94A0B", blue: "#1668B0", green: "#0E9B78", pink: "#C966A8", yellow: "#E8A60C",
-  sky: "#63B8EC", navy: "#5A50C0", wine: "#7D1D3F", olive: "#9BA53A", violet: "#9A52F0",
-};
+/** A chart of the command, with the page's color for each topology. Its labels have darker shades of its lines. */
+export function recolored(svg: string): string {
+  const isShade = (own: string, other: string) => hueOf(own).every((channel, index) => Math.abs(channel - (hueOf(other)[index] ?? NaN)) < 0.02);
+  return svg.replace(/(?<=(?:fill|stroke)=")#[\dA-F]{6}/g, (own) => COLORS[OF_COMMAND.findIndex((other) => isShade(own, other))] ?? own);
+}
+
+export function color(index: number): string {
+  return COLORS[index % COLORS.length] ?? "#1F7AD0";
+}
 
 /** The color of a line: the one that the resolved `scenario` names for `topology`, or else that of the line's index. */
 export function colorOf(scenario: string | undefined, topology: string, index: number): string {
@@ -34,7 +45,7 @@ export function colorOf(scenario: string | undefined, topology: string, index: n
 }
 
 export function namedColor(name: string | undefined, index: number): string {
-  return NAMED[name ?? ""] ?? color(index);
+  return (name && Object.hasOwn(NAMED, name) && NAMED[name]) || color(index);
 }
 
 /** Whether `index` has a unique color. Colors repeat after the last one. */

@@ -11,6 +11,11 @@ const PIECE_LENGTH = 200_000;
 
 let compiled: Promise<WebAssembly.Module> | undefined;
 
+/** A number that tells simulators apart, also within one version. */
+export function buildId(): number {
+  return CEILING_SIMULATOR.length;
+}
+
 export function code(): Promise<WebAssembly.Module> {
   compiled ??= new Response(new xz.XzReadableStream(pieces())).arrayBuffer().then((bytes) => WebAssembly.compile(bytes));
   return compiled;

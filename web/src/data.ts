@@ -1,5 +1,7 @@
 /** The types of the data embedded in the page, and functions to decode it. */
 
+import type { Runs } from "./instance";
+import type { Parameter } from "./parameters";
 import type { PlanView } from "./plan/data";
 
 export interface Metric {
@@ -22,6 +24,8 @@ export interface Line {
   headline?: string;
   /** Whether a verdict names a supported load. */
   is_support?: boolean;
+  /** Whether it is a note that may change a verdict. Results up to 0.5.0 do not say that. */
+  is_decisive?: boolean;
   /** Whether the command prints it only with `--verbose`. */
   is_folded?: boolean;
 }
@@ -32,6 +36,33 @@ export interface Tile {
   remark: string;
 }
 
+export interface Resource {
+  name: string;
+  /** The name of its stations in an animation. */
+  station: string;
+  /** The key that sets its size. */
+  key: string | null;
+}
+
+/** The utilization of a resource. */
+export interface Bar extends Resource {
+  ratio: number;
+  /** The utilization that the requirements allow. */
+  level: number;
+  /** The keys that cause its CPU time, with their fractions. */
+  cpu_keys?: [key: string, fraction: number][];
+}
+
+/** What a topology does with one agent count, as `crates/report/src/text/tiles/at_load.rs` describes it. */
+export interface AtLoad {
+  agent_count: number;
+  load: string;
+  is_supported: boolean | null;
+  bars: Bar[];
+  measures: Tile[];
+  outage?: { normal_after_s: number | null; lost: string | null };
+}
+
 /** The answer on one topology, as `crates/report/src/text/tiles.rs` describes it. */
 export interface TileRow {
   topology: string;
@@ -40,7 +71,11 @@ export interface TileRow {
   tiles: Tile[];
   faults: Tile | null;
   ceiling: [agents: number, throughputHz: number] | null;
-  bottleneck: { name: string; station: string; key: string | null } | null;
+  bottleneck: Resource | null;
+  /** Whether arithmetic can move the ceiling. */
+  follows_demands?: boolean;
+  /** Results up to 0.5.0 have none. */
+  loads?: AtLoad[];
 }
 
 export interface Tiles {
@@ -93,6 +128,8 @@ export interface Results {
   recovery_figure?: string;
   /** The scenario as its author wrote it. */
   source?: string;
+  /** Its sliders, if they are known without the simulator. */
+  parameters?: Parameter[];
 }
 
 /** The simulator's summary of a valid scenario. */
@@ -106,8 +143,6 @@ export interface Contents {
   agents_min: number;
   grows_with_agents: boolean;
   topologies: string[];
-  /** For each topology, whether it has a hub. */
-  has_hub: boolean[];
   /** Whether any topology has a hub, a queue or a log. */
   has_coordinator: boolean;
   /** It is unset if each run detects its own. */
@@ -124,6 +159,8 @@ export interface PageData {
   results: Results[];
   /** The scenario of a page with a form. It is empty on the page of a result. */
   scenario: string;
+  /** The cached runs of that scenario, with keys and contents in Base64. Its results and those of the templates are this simulator's own. */
+  runs?: [key: string, bytes: string][];
   /** Whether results come from `ceiling watch`. */
   watches: boolean;
   /** The plan of `ceiling plan`, which replaces the results. */
@@ -136,6 +173,10 @@ declare const CEILING_EXAMPLE: string | undefined;
 export async function pageData(): Promise<PageData> {
   const packed = typeof CEILING_EXAMPLE === "string" ? CEILING_EXAMPLE : (document.getElementById("data")?.textContent ?? "");
   return JSON.parse(await unpackedText(packed.trim())) as PageData;
+}
+
+export function runsOf({ runs = [] }: PageData): Runs {
+  return new Map(runs.map(([key, bytes]) => [atob(key), bytesOf(bytes)]));
 }
 
 function bytesOf(base64: string): Uint8Array<ArrayBuffer> {

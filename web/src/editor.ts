@@ -91,8 +91,8 @@ export class Editor {
   }
 
   private async copyLink(): Promise<void> {
-    await this.live.updateAddress();
-    const isCopied = await navigator.clipboard?.writeText(location.href).then(() => true, () => false);
+    const link = await this.live.address.link(this.live.state);
+    const isCopied = await navigator.clipboard?.writeText(link).then(() => true, () => false);
     this.status.textContent = isCopied ? "The link is copied." : "Copy the link from the address bar.";
   }
 }

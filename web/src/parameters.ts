@@ -1,5 +1,6 @@
 /** The sliders for the parameters of a scenario, with labels in plain words. */
 
+import { count } from "./notation";
 import { slider, steps } from "./slider";
 
 /** A parameter, as `crates/report/src/page/sliders.rs` writes it. */
@@ -20,7 +21,7 @@ export interface Parameter {
 const RANGE_FACTOR = 10;
 
 /** The end of the path of a distribution's parameter. */
-const DISTRIBUTION = /\.(?:constant|exponential|lognormal|gamma|normal|uniform|weibull|pareto|geometric|poisson|beta)\.(?!rate$)(\w+)$/;
+const DISTRIBUTION = /\.(?:constant|exponential|lognormal|gamma|normal|uniform|weibull|pareto|geometric|poisson|beta)\.(?!rate(?:_per_agent)?$)(\w+)$/;
 
 /** The labels of paths. The first match applies. */
 const LABELS: [RegExp, string][] = [
@@ -90,7 +91,7 @@ function labelOf({ label, topology, action }: Parameter): string {
  * The slider starts at its override in `set`. `onChange` gets the new one, or nothing at the written value.
  * Returns nothing if the value is not a quantity.
  */
-export function parameterSlider(parameter: Parameter, set: string[], onChange: (assignment: string | undefined) => void): HTMLElement | undefined {
+export function parameterSlider(parameter: Parameter, set: string[], onChange: (assignment: string | undefined, isPreview: boolean) => void): HTMLElement | undefined {
   const [, number, unit = ""] = /^\s*([\d.]+(?:e[+-]?\d+)?)\s*(.*)$/i.exec(parameter.text) ?? [];
   const value = Number(number);
   if (!(value > 0)) return undefined;
@@ -102,8 +103,10 @@ export function parameterSlider(parameter: Parameter, set: string[], onChange: (
   const text = (one: number) => (one === value ? parameter.text : `${one} ${unit}`.trim());
   const assignment = (one: number) => `${parameter.path}=${text(one)}`;
   const start = values.find((one) => set.includes(assignment(one))) ?? value;
-  const settings = { label: labelOf(parameter), title: parameter.key, values, value: start, text };
-  const element = slider(settings, (one) => onChange(one === value ? undefined : assignment(one)));
+  const shown = (one: number) => (one >= 1000 ? `${count(one)} ${unit}`.trim() : text(one));
+  const settings = { label: labelOf(parameter), title: parameter.key, values, value: start, text: shown };
+  const report = (isPreview: boolean) => (one: number) => onChange(one === value ? undefined : assignment(one), isPreview);
+  const element = slider(settings, report(false), report(true));
   element.dataset["key"] = parameter.key;
   return element;
 }

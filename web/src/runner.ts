@@ -2,7 +2,7 @@
 
 import type { Contents } from "./data";
 import { count } from "./notation";
-import { type Answer, NO_FILES, Simulator } from "./simulator";
+import { type Answer, NO_FILES, type Simulator } from "./simulator";
 
 export const AGENT_COUNT_MAX = 20_000;
 const MINUTES_MAX = 5;
@@ -21,7 +21,7 @@ export function tooLarge({ agents }: Contents, command: string): string | undefi
 }
 
 export class Runner {
-  private readonly simulator = new Simulator();
+  constructor(private readonly simulator: Simulator) {}
 
   /** `command` does the same outside the browser. */
   async ask(question: Record<string, unknown>, command: string): Promise<Answer> {

@@ -1,6 +1,7 @@
 /** Runs the simulator in a Web Worker, so that the page stays responsive. */
 
 import { code as compiledCode } from "./code";
+import { type Runs, started } from "./instance";
 
 export type Answer = Record<string, unknown> & {
   mistakes?: string;
@@ -8,34 +9,20 @@ export type Answer = Record<string, unknown> & {
   has_crashed?: boolean;
 };
 
-/** The body of the worker. It is serialized, so it must not refer to anything outside itself. */
-function work(): void {
-  interface Exports {
-    memory: WebAssembly.Memory;
-    allocate(length: number): number;
-    answer(question: number, length: number): number;
-  }
-  let exports: Exports | undefined;
-  onmessage = async (event: MessageEvent<{ code?: WebAssembly.Module; question: string }>) => {
-    const { code, question } = event.data;
-    try {
-      if (code) {
-        const instance = await WebAssembly.instantiate(code, {});
-        exports = instance.exports as unknown as Exports;
-      }
-      if (!exports) throw new Error("the simulator is not loaded");
-      const bytes = new TextEncoder().encode(question);
-      const pointer = exports.allocate(bytes.length);
-      new Uint8Array(exports.memory.buffer, pointer, bytes.length).set(bytes);
-      const answer = exports.answer(pointer, bytes.length) >>> 0;
-      const length = new DataView(exports.memory.buffer).getUint32(answer, true);
-      const text = new TextDecoder().decode(new Uint8Array(exports.memory.buffer, answer + 4, length));
-      postMessage(text);
-    } catch (error) {
-      postMessage(JSON.stringify({ mistakes: `the simulator crashed: ${error}`, has_crashed: true }));
-    }
-  };
+/** How far the running request has come. */
+export interface Activity {
+  runCount: number;
+  /** The purpose of the next runs, if the request states one. */
+  stage: string;
 }
+
+interface Request {
+  question: string;
+  /** Only the first request has it. */
+  start?: { code: WebAssembly.Module; runs: Runs };
+}
+
+type Report = { response: string } | { cached: [key: string, bytes: Uint8Array] } | { stage: string } | "run";
 
 /** The error with which canceled requests resolve. */
 export const STOPPED = "stopped";
@@ -43,11 +30,41 @@ export const STOPPED = "stopped";
 /** The error that the simulator reports if a scenario reads a file. */
 export const NO_FILES = "operation not supported on this platform";
 
+/** The least time between two reports of progress, because each one paints the page. */
+const REPORT_MS = 700;
+
+/** Beyond this many cached runs, the older half is dropped. */
+const RUN_COUNT_MAX = 4000;
+
+/** The body of the worker. It is serialized, so it must not refer to anything outside itself. */
+function work(start: typeof started): void {
+  const report = (one: Report) => postMessage(one);
+  let answer: ((question: string) => string) | undefined;
+  onmessage = async ({ data }: MessageEvent<Request>) => {
+    try {
+      answer ??= data.start && (await start(data.start.code, {
+        runs: data.start.runs,
+        onCached: (key, bytes) => report({ cached: [key, bytes] }),
+        onRun: () => report("run"),
+        onStage: (stage) => report({ stage }),
+      }));
+      if (!answer) throw new Error("the simulator is not loaded");
+      report({ response: answer(data.question) });
+    } catch (error) {
+      report({ response: JSON.stringify({ mistakes: `the simulator crashed: ${error}`, has_crashed: true }) });
+    }
+  };
+}
+
 export class Simulator {
   private worker: Worker | undefined;
-  private stopped: (() => void) | undefined;
+  /** Ends the running request. */
+  private cancel: (() => void) | undefined;
   private last: Promise<unknown> = Promise.resolve();
   private stopCount = 0;
+
+  /** `runs` outlive a canceled request, so that the next one repeats none of them. */
+  constructor(private readonly onActivity: (activity: Activity) => void = () => {}, private runs: Runs = new Map()) {}
 
   /** Queues a request. Requests are handled in order. */
   ask(question: Record<string, unknown>): Promise<Answer> {
@@ -66,27 +83,55 @@ export class Simulator {
   /** Cancels the running request and all queued ones. */
   stop(): void {
     this.stopCount += 1;
+    if (this.cancel) this.endWorker();
+    this.cancel?.();
+  }
+
+  private endWorker(): void {
     this.worker?.terminate();
     this.worker = undefined;
-    this.stopped?.();
   }
 
   private async answer(question: Record<string, unknown>): Promise<Answer> {
-    let code: WebAssembly.Module | undefined;
+    if (this.runs.size > RUN_COUNT_MAX) {
+      this.runs = new Map([...this.runs].slice(-RUN_COUNT_MAX / 2));
+      this.endWorker();
+    }
+    const request: Request = { question: JSON.stringify(question) };
     if (!this.worker) {
       const asked = this.stopCount;
-      code = await compiledCode();
+      request.start = { code: await compiledCode(), runs: this.runs };
       if (asked !== this.stopCount) return { mistakes: STOPPED };
-      const address = URL.createObjectURL(new Blob([`(${work})()`], { type: "text/javascript" }));
+      const address = URL.createObjectURL(new Blob([`(${work})(${started})`], { type: "text/javascript" }));
       this.worker = new Worker(address);
       URL.revokeObjectURL(address);
     }
-    const worker = this.worker;
+    const answer = await this.response(this.worker, request);
+    if (answer.has_crashed) this.endWorker();
+    return answer;
+  }
+
+  private response(worker: Worker, request: Request): Promise<Answer> {
+    const activity: Activity = { runCount: 0, stage: "" };
+    let reportedAt = performance.now();
     return new Promise((resolve) => {
-      this.stopped = () => resolve({ mistakes: STOPPED });
-      worker.onmessage = (event: MessageEvent<string>) => resolve(JSON.parse(event.data) as Answer);
-      worker.onerror = (event) => resolve({ mistakes: `the simulator crashed: ${event.message}`, has_crashed: true });
-      worker.postMessage({ code, question: JSON.stringify(question) });
+      const end = (answer: Answer) => {
+        this.cancel = undefined;
+        worker.onmessage = null;
+        resolve(answer);
+      };
+      this.cancel = () => end({ mistakes: STOPPED });
+      worker.onerror = (event) => end({ mistakes: `the simulator crashed: ${event.message}`, has_crashed: true });
+      worker.onmessage = ({ data }: MessageEvent<Report>) => {
+        if (data === "run") activity.runCount += 1;
+        else if ("stage" in data) activity.stage = data.stage;
+        else if ("cached" in data) return this.runs.set(...data.cached);
+        else return end(JSON.parse(data.response) as Answer);
+        if (performance.now() - reportedAt < REPORT_MS) return undefined;
+        reportedAt = performance.now();
+        return this.onActivity(activity);
+      };
+      worker.postMessage(request);
     });
   }
 }

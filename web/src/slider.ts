@@ -18,7 +18,12 @@ export function steps(min: number, max: number, isWhole: boolean, value?: number
   return [...new Set(value === undefined ? grid : [...grid, value])].sort((one, other) => one - other);
 }
 
-export function slider<Value>({ label, title, values, value, text }: SliderSettings<Value>, onChange: (value: Value) => void): HTMLElement {
+/** `onMove` gets each value on the way, and `onChange` the last. */
+export function slider<Value>(
+  { label, title, values, value, text }: SliderSettings<Value>,
+  onChange: (value: Value) => void,
+  onMove: (value: Value) => void = () => {},
+): HTMLElement {
   const chosen = () => values[Number(input.value)] as Value;
   const output = h("output");
   const show = () => {
@@ -26,7 +31,11 @@ export function slider<Value>({ label, title, values, value, text }: SliderSetti
     input.setAttribute("aria-valuetext", output.textContent);
   };
   const change = () => onChange(chosen());
-  const input = h("input", { type: "range", min: 0, max: values.length - 1, value: values.indexOf(value), "aria-label": label, input: show, change });
+  const move = () => {
+    show();
+    onMove(chosen());
+  };
+  const input = h("input", { type: "range", min: 0, max: values.length - 1, value: values.indexOf(value), "aria-label": label, input: move, change });
   show();
   return h("label", { class: "slider", title }, h("span", {}, label), input, output);
 }

@@ -3,10 +3,13 @@
 import { packedText, unpackedText } from "./data";
 import { quoted } from "./notation";
 
-/** A question beside the ceiling. A fault lasts for each of `durationsS` in turn. */
+/** A question beside the ceiling. */
 export interface Trial {
   kind: "stall" | "crash" | "sizing";
+  /** The duration of a fault in each of its cases. */
   durationsS: number[];
+  /** The index of the case that plays. The default is the last. */
+  caseIndex?: number | undefined;
 }
 
 export interface State {
@@ -18,6 +21,9 @@ export interface State {
   /** The default is `run`. */
   subcommand?: "run" | "find";
 }
+
+/** Receives a change by a control. A preview only gets an estimate, while a slider moves. */
+export type OnChange = (changes: Partial<State>, isPreview: boolean) => void;
 
 /** The name under which the scenario is downloaded. */
 export const FILE = "design.toml";
@@ -38,6 +44,7 @@ export async function fragmentOf({ text, set, trial, subcommand }: State): Promi
   const fields = new URLSearchParams({ scenario: await packedText(text) });
   for (const change of set) fields.append("set", change);
   if (trial) fields.append("trial", [trial.kind, ...trial.durationsS].join("_"));
+  if (trial?.caseIndex !== undefined) fields.append("case", String(trial.caseIndex));
   if (subcommand === "find") fields.append("ask", subcommand);
   return `#${fields}`;
 }
@@ -52,15 +59,15 @@ export async function stateOf(fragment: string): Promise<State | undefined> {
   const set = fields.getAll("set");
   // The page shows them in a command, and not every shell has the same quotes.
   if (!set.every((change) => /^[\p{L}\w.[\] -]+=[\p{L}\d.+ /-]+%?$/u.test(change))) throw new SyntaxError("no slider has this override");
-  return { text, set, trial: trialOf(fields.get("trial") ?? ""), subcommand: fields.get("ask") === "find" ? "find" : "run" };
+  return { text, set, trial: trialOf(fields.get("trial") ?? "", fields.get("case")), subcommand: fields.get("ask") === "find" ? "find" : "run" };
 }
 
-function trialOf(text: string): Trial | undefined {
+function trialOf(text: string, chosen: string | null): Trial | undefined {
   const [kind, ...durations] = text.split("_");
   if (kind !== "stall" && kind !== "crash" && kind !== "sizing") return undefined;
   const durationsS = DURATIONS_S[kind].map((usualS, index) => {
     const statedS = Number(durations[index]);
     return statedS >= 1 && statedS <= DURATION_S_MAX ? statedS : usualS;
   });
-  return { kind, durationsS };
+  return { kind, durationsS, caseIndex: [...durationsS.keys()].find((index) => String(index) === chosen) };
 }

@@ -59,7 +59,7 @@ async function decided(address: string, finding: string): Promise<Page> {
 
 async function assertIsOff(shown: Page, note: RegExp): Promise<void> {
   assert.match(await shown.locator(".agreement.off").innerText(), note);
-  assert.equal(await shown.locator(".sliders:visible, textarea:visible, .animation:visible").count(), 0);
+  assert.equal(await shown.locator(".sliders:visible, textarea:visible, .animation:visible, canvas:visible").count(), 0);
   assert.doesNotMatch(await shown.locator("main").innerText(), /simulated in your browser/);
 }
 
@@ -124,7 +124,7 @@ test("a linked scenario gives way to results that the simulator contradicts", as
   const link = `#scenario=${gzipSync(SCENARIO).toString("base64url")}`;
   const shown = await decided(later("runs.html", withOtherRuns) + link, "differs");
   await assertIsOff(shown, /other numbers/);
-  assert.match(await shown.locator(".results").innerText(), /^hub: supports/m);
+  assert.match((await shown.locator(".sentences").textContent()) ?? "", /^hub: supports/);
 });
 
 test("each of several results has its own decision", async () => {
@@ -135,8 +135,7 @@ test("each of several results has its own decision", async () => {
   });
   const shown = await decided(address, "differs");
   await shown.getByLabel("Results", { exact: true }).selectOption("1");
-  await shown.locator(".animation").scrollIntoViewIfNeeded(WAIT);
-  await shown.locator(".side .completed strong").waitFor(WAIT);
+  await shown.locator(".queue strong").waitFor(WAIT);
   await assertSliderWorks(shown);
 });
 

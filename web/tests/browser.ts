@@ -5,15 +5,12 @@ import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { join } from "node:path";
 import { after, afterEach } from "node:test";
-import { type Browser, chromium, type Locator, type Page } from "playwright-core";
+import type { Locator, Page } from "playwright-core";
+import { launched } from "../scripts/chromium";
 import { ROOT } from "./program";
 
 const axe = readFileSync(createRequire(join(ROOT, "web/")).resolve("axe-core/axe.min.js"), "utf8");
-const quiet = ["gpu", "quic", "background-networking", "component-update", "sync"].map((what) => `--disable-${what}`);
-const browser: Browser = await chromium.launch({
-  executablePath: process.env["CHROMIUM"] ?? "/usr/bin/chromium",
-  args: ["--no-sandbox", "--no-first-run", ...quiet],
-});
+const browser = await launched();
 after(() => browser.close());
 afterEach(() => Promise.all(browser.contexts().map((context) => context.close())));
 
@@ -47,11 +44,25 @@ export async function blank(address: string, settings: Settings = {}): Promise<P
   return shown;
 }
 
-/** Waits until the answer is that of the controls, and returns the values of the tiles by design. */
+/** Waits until the answer is that of the controls. Returns the ceiling, the bottleneck and then the measures of each design. */
 export async function answered(shown: Page): Promise<string[][]> {
   await shown.locator('.screen:is([data-stage="current"], [data-stage="failed"])').waitFor();
   assert.equal(await shown.locator(".screen [role=alert]").textContent(), "");
-  return Promise.all((await shown.locator(".tile-row").all()).map((row) => row.locator("strong").allTextContents()));
+  return values(shown);
+}
+
+/** The same values at once, whether they are confirmed or not. */
+export function values(shown: Page): Promise<string[][]> {
+  return shown.locator(".card").evaluateAll((cards) => cards.map((card) => [...card.querySelectorAll(".headline strong, .measures dd")].map((one) => one.textContent ?? "")));
+}
+
+/** Waits for the pictures that are in view, and returns the length of the queue in each. */
+export async function queues(shown: Page): Promise<number[]> {
+  for (const picture of (await shown.locator(".picture").all()).slice(0, 2)) {
+    await picture.scrollIntoViewIfNeeded();
+    await picture.and(shown.locator('[aria-busy="false"]')).waitFor();
+  }
+  return (await shown.locator(".queue strong").allTextContents()).map(numberIn);
 }
 
 /** Types a value into a number field of the form. */
@@ -71,8 +82,8 @@ export function numberIn(text = ""): number {
 
 /** Asserts that the controls, the answer, the animation and the chart need no scrolling. */
 export async function assertIsOneScreen(shown: Page): Promise<void> {
-  await shown.locator(".side .completed strong").first().waitFor();
-  for (const part of [".panel input", ".tile-row", ".animation", ".curve"]) {
+  await shown.locator(".queue strong").first().waitFor();
+  for (const part of [".panel input", ".card", ".animation", ".curve"]) {
     const box = await shown.locator(part).first().boundingBox();
     assert.ok(box && box.y >= 0 && box.y + box.height <= 768 && box.x + box.width <= 1366, `${part}: ${JSON.stringify(box)}`);
   }

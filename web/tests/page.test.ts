@@ -5,34 +5,22 @@ import { existsSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import type { Page } from "playwright-core";
-import { answered, assertIsOneScreen, numberIn, opened, violations } from "./browser";
+import { answered, assertIsOneScreen, numberIn, opened, queues, values, violations } from "./browser";
 import { ceiling, directory, edited, failingPlan, page, read, ROOT, withOwnSimulator, write } from "./program";
 
 const results = (name: string) => join(ROOT, "results", name);
 
 /** The answer next to the sliders, which must be on the screen. */
-async function answerInView(shown: Page): Promise<string> {
-  const answer = shown.getByRole("group", { name: "Answer" });
+async function answerInView(shown: Page, part = ".pinned"): Promise<string> {
+  const answer = shown.locator(part).first();
   const box = await answer.boundingBox();
   assert.ok(box && box.y >= 0 && box.y + box.height <= (shown.viewportSize()?.height ?? 0), JSON.stringify(box));
   return answer.innerText();
 }
 
-/** Waits for the animation, after setting its agent slider with `key`. */
-async function animate(shown: Page, key?: "Home" | "End"): Promise<void> {
-  await shown.locator(".animation").scrollIntoViewIfNeeded();
-  if (key) await shown.getByRole("slider", { name: "Number of agents" }).press(key, { timeout: 120_000 });
-  await shown.locator('.stage[aria-busy="false"]').waitFor({ timeout: 120_000 });
-}
-
-/** The number that each side of the animation shows. */
-async function counts(shown: Page, of: "queue" | "completed"): Promise<number[]> {
-  return (await shown.locator(`.side .${of} strong`).allTextContents()).map((text) => Number(text.replaceAll(",", "")));
-}
-
 /** The page of the headline scenario, from its cheapest runs. */
 function headline(): string {
-  const few = ["--agents", "10,100,400", "--replicates", "2", "--set", "expect=[]", "--set", "claim=[]"];
+  const few = ["--agents", "10,100,1000", "--replicates", "2", "--set", "expect=[]", "--set", "claim=[]"];
   ceiling("run", join(ROOT, "scenarios/examples/one_process.toml"), ...few, "--out", "headline");
   return page("headline.html", "headline");
 }
@@ -85,7 +73,8 @@ test("the sliders of a plan simulate the imported system", async () => {
 
 test("all charts are drawn, and the answer comes first", async () => {
   const shown = await opened(address);
-  assert.match(await answerInView(shown), /^hub\s+ceiling\s+200 ± \d agents/);
+  assert.match((await answered(shown))[0]?.[0] ?? "", /^200 ± \d agents/);
+  assert.match(await answerInView(shown, ".headline"), /^ceiling\s+200/);
   assert.equal(await shown.locator(".answer", { hasText: /^hub: supports 200/ }).count(), 1);
   const charts = shown.locator(".further .chart");
   assert.equal(await charts.count(), existsSync(join(results("hub_ceiling"), "timeline.csv")) ? 4 : 3);
@@ -105,7 +94,7 @@ topology = [{ name = "hub", coordination.hub = {} }, { name = "peer", coordinati
   assert.ok((await figure.evaluate((image: HTMLImageElement) => image.naturalWidth)) > 0);
   assert.ok(((await figure.boundingBox())?.y ?? 0) > ((await shown.locator(".sliders").boundingBox())?.y ?? Infinity));
   assert.match(await shown.getByLabel("Scenario", { exact: true }).inputValue(), /send = "1 ms"/);
-  assert.match((await shown.locator(".choices .note").textContent()) ?? "", /--set '?agent.send=1ms/);
+  assert.match((await shown.locator(".more .note").textContent()) ?? "", /--set '?agent.send=1ms/);
   await shown.getByLabel("Quantity").selectOption("in_progress_count");
   assert.equal(await shown.getByRole("img", { name: /^tasks in progress against simulated time/ }).count(), 1);
 });
@@ -128,10 +117,10 @@ test("the starter's page has one screen with sliders for its limits, and its edi
 test("a topology can be hidden, and another metric can be selected", async () => {
   const shown = await opened(address);
   const chart = shown.locator(".further .chart").nth(1);
-  const drawn = () => chart.locator('svg path[stroke="#D94A0B"]').count();
+  const drawn = () => chart.locator('svg path[stroke="#9457E0"]').count();
   assert.ok((await drawn()) > 0);
   await shown.getByLabel("hub", { exact: true }).uncheck();
-  await shown.waitForFunction(() => !document.querySelectorAll('.further .chart')[1]?.querySelector('path[stroke="#D94A0B"]'));
+  await shown.waitForFunction(() => !document.querySelectorAll('.further .chart')[1]?.querySelector('path[stroke="#9457E0"]'));
   assert.ok((await shown.getByLabel("Metric", { exact: true }).locator("option").count()) <= 7);
   await shown.getByLabel("More metrics").check();
   await shown.getByLabel("Metric", { exact: true }).selectOption("hub_cpu_ratio");
@@ -141,6 +130,13 @@ test("a topology can be hidden, and another metric can be selected", async () =>
 test("a slider reruns the scenario, and the stored results can be restored", async () => {
   const shown = await opened(small);
   const stored = await answered(shown);
+  await shown.locator(".sliders input").first().evaluate((slider: HTMLInputElement) => {
+    slider.value = "3";
+    slider.dispatchEvent(new Event("input"));
+  });
+  // The hub now has four cores.
+  assert.deepEqual(await shown.locator(".badge").allTextContents(), ["estimate"]);
+  assert.ok(Math.abs(numberIn((await values(shown))[0]?.[0]) / numberIn(stored[0]?.[0]) - 4) < 0.2);
   await shown.locator(".sliders input").first().focus();
   await shown.keyboard.press("PageUp");
   await shown.getByText("These results were simulated in your browser.").waitFor({ timeout: 120_000 });
@@ -176,21 +172,20 @@ test("the hub's queue is empty below the ceiling and grows above it, while the p
   ceiling("report", "headline", "--out", "as_written.html");
   assert.ok(statSync(join(directory, "as_written.html")).size < 4e6);
   const shown = await opened(one, { reducedMotion: "no-preference" });
-  await animate(shown);
-  assert.deepEqual(await shown.locator(".side option:checked").allTextContents(), ["central hub", "outcome routing"]);
-  await shown.waitForFunction(() => Number(document.querySelector(".queue strong")?.textContent) > 400, undefined, { timeout: 5000 });
-  const at = async (progress: string) => {
-    await shown.getByRole("slider", { name: "Simulated time" }).fill(progress);
-    return counts(shown, "queue");
+  const card = (name: string) => shown.locator(".card", { has: shown.getByRole("heading", { name, exact: true }) });
+  const meanQueue = async (name: string) => {
+    await card(name).scrollIntoViewIfNeeded();
+    await card(name).locator('.picture[aria-busy="false"]').waitFor();
+    return numberIn(await card(name).locator(".queue .quiet").innerText());
   };
-  const [[early = NaN], [late = NaN, ofPeers = NaN]] = [await at("50"), await at("1000")];
-  assert.ok(early < late / 2 && late > 600 && ofPeers < 10, `${early}, ${late}, ${ofPeers}`);
-  const [ofHub = NaN, ofRouting = NaN] = await counts(shown, "completed");
-  assert.ok(ofRouting > 3 * ofHub, `${ofHub}, ${ofRouting}`);
-  await animate(shown, "Home");
-  for (const progress of ["250", "500", "750", "1000"]) assert.deepEqual(await at(progress), [0, 0]);
-  await shown.getByLabel("Right").selectOption("shared store");
-  await shown.getByText("waiting for the store").waitFor({ timeout: 120_000 });
+  const load = shown.getByRole("slider", { name: "Number of agents" });
+  await load.press("End");
+  assert.match(await card("central hub").locator(".standing").innerText(), /does not support 1,000 agents/);
+  const [ofHub, ofPeers] = [await meanQueue("central hub"), await meanQueue("outcome routing")];
+  assert.ok(ofHub > 600 && ofPeers < 10, `${ofHub}, ${ofPeers}`);
+  await load.press("Home");
+  assert.match(await card("central hub").locator(".standing").innerText(), /✓ supports 10 agents/);
+  assert.ok((await meanQueue("central hub")) < 0.1);
 });
 
 test("on a phone, the ceiling stays in view and follows the work for each result", async () => {
@@ -212,7 +207,7 @@ test("nothing overflows, and no accessibility rule is violated", async () => {
   for (const one of pages) {
     for (const settings of [{ width: 390 }, { width: 1400, colorScheme: "dark" as const }]) {
       const shown = await opened(one, settings);
-      if (one === address) await animate(shown);
+      if (one === address) await queues(shown);
       const overflow = await shown.evaluate(() => document.documentElement.scrollWidth - innerWidth);
       assert.ok(overflow <= 0, `${one} at ${settings.width}: ${overflow} pixels too wide`);
       assert.deepEqual(await violations(shown), [], `${one} at ${settings.width}`);

@@ -1,7 +1,6 @@
 //! The request with which the page of a plan repeats the plan in its embedded simulator.
 
-use ceiling_report::internal::respond;
-use ceiling_study::run::execution;
+use ceiling_report::internal::{Host, answer_with, respond};
 use serde::Deserialize;
 
 use crate::{CapacityPlan, PlanRequest};
@@ -21,11 +20,17 @@ struct Question {
 
 /// Handles a JSON request of any page: one for a plan here, and all others as [`ceiling_report::page::answer`] does.
 pub fn answer_page(request: &str) -> String {
+    answer_page_with(request, Host::NONE)
+}
+
+/// Handles a request as [`answer_page`] does, with the means of a page.
+pub fn answer_page_with(request: &str, host: Host<'_>) -> String {
     if !serde_json::from_str::<Kind>(request).is_ok_and(|kind| kind.ask == "plan") {
-        return ceiling_report::page::answer(request);
+        return answer_with(request, host);
     }
     respond(request, |question: &Question, study| {
-        let plan = CapacityPlan::of(study, &question.plan, &execution(), &|_| ());
+        let execution = host.session(study).with_cache(None).execution();
+        let plan = CapacityPlan::of(study, &question.plan, &execution, host.on_stage);
         plan.map(|plan| plan.view()).map_err(|error| error.to_string())
     })
 }

@@ -25,7 +25,7 @@ pub mod internal {
     pub use crate::directory::result_folder::{FolderScan, scan_result_folders};
     pub use crate::directory::saved_ceilings::saved_ceilings;
     pub use crate::directory::saved_scenario::{SavedScenario, ScenarioSource};
-    pub use crate::page::question::respond;
+    pub use crate::page::question::{Host, answer_with, respond};
     pub use crate::text::answer::preliminary_answers;
     pub use crate::text::ceilings::{brief_ceiling_table, verbose_ceiling_table};
     pub use crate::text::comparison::failure_markdown;

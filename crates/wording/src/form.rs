@@ -80,6 +80,9 @@ pub struct LineRecord {
     /// Whether a verdict names a supported load.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     is_support: bool,
+    /// Whether it is a note that may change a verdict.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    is_decisive: bool,
     /// Whether the short form omits it.
     is_folded: bool,
 }
@@ -135,6 +138,7 @@ impl Form {
                 values: Values::new(),
                 headline: Some(statement.headline.clone()),
                 is_support: statement.is_support(),
+                is_decisive: false,
                 is_folded: false,
             }));
             for (index, note) in notes.iter().enumerate().filter(|(_, note)| note.owner == owner) {
@@ -151,6 +155,7 @@ impl Form {
                         values: note.record.values.clone(),
                         headline: None,
                         is_support: false,
+                        is_decisive: note.is_required,
                         is_folded: !shown.contains(&index),
                     }),
                 }

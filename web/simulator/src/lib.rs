@@ -1,5 +1,11 @@
 //! The WebAssembly entry points that the HTML page calls. Requests and responses are JSON: see
-//! `coordination_ceiling::page`.
+//! `ceiling_report::page`.
+
+mod page;
+
+use ceiling_report::internal::Host;
+
+use crate::page::Page;
 
 /// Allocates a buffer of `length` bytes for a request.
 #[unsafe(no_mangle)]
@@ -8,7 +14,7 @@ pub extern "C" fn allocate(length: usize) -> *mut u8 {
 }
 
 /// Handles the request of `length` bytes at `question`. The response is a little-endian `u32` length, followed by the
-/// text.
+/// text. The caller passes it to [`release`].
 ///
 /// # Safety
 /// `question` must come from [`allocate`] with exactly this `length`. This function frees it.
@@ -16,8 +22,19 @@ pub extern "C" fn allocate(length: usize) -> *mut u8 {
 pub unsafe extern "C" fn answer(question: *mut u8, length: usize) -> *const u8 {
     // SAFETY: the caller got this buffer from `allocate`.
     let question = unsafe { Box::from_raw(std::ptr::slice_from_raw_parts_mut(question, length)) };
-    let answer = coordination_ceiling::page::answer(&String::from_utf8_lossy(&question));
+    let host = Host { cache: Some(&Page), watcher: &Page, on_stage: &page::report_stage };
+    let answer = ceiling_plan::answer_page_with(&String::from_utf8_lossy(&question), host);
     let mut bytes = (answer.len() as u32).to_le_bytes().to_vec();
     bytes.extend_from_slice(answer.as_bytes());
     Box::leak(bytes.into_boxed_slice()).as_ptr()
+}
+
+/// Frees a response whose text has `length` bytes.
+///
+/// # Safety
+/// `response` must come from [`answer`], with exactly this `length`.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn release(response: *mut u8, length: usize) {
+    // SAFETY: `answer` has leaked this buffer.
+    drop(unsafe { Box::from_raw(std::ptr::slice_from_raw_parts_mut(response, size_of::<u32>() + length)) });
 }

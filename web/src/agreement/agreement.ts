@@ -1,7 +1,7 @@
 /**
  * Decides whether the page may show numbers of its simulator, and tells the reader how that relates to the stored ones.
  *
- * The committed simulator is refreshed only for a release, and stored results may come from any version. A version number
+ * The committed simulator may be that of the last release, and stored results may come from any version. A version number
  * therefore only words the note. The decision comes from repeating the stored results.
  */
 

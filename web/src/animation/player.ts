@@ -3,14 +3,18 @@
 import { button, h } from "../dom";
 import { count } from "../notation";
 
-/** The duration of the animation. */
+/** The duration of the animation, which then starts again. */
 const DURATION_MS = 12_000;
+
+/** The least time between two pictures. */
+const FRAME_MS = 30;
 
 export class Player {
   readonly element: HTMLElement;
-  private readonly toggle = button("Play", () => (this.request === undefined ? this.play() : this.pause()));
+  private readonly toggle = button("Play", () => this.setWanted(this.request === undefined));
   private readonly scrubber = h("input", { type: "range", min: 0, max: 1000, value: 0, "aria-label": "Simulated time", input: () => this.scrub() });
   private readonly clock = h("span", { class: "quiet" });
+  private isWanted = !matchMedia("(prefers-reduced-motion: reduce)").matches;
   private progress = 0;
   private seconds = 0;
   /** The pending animation frame, while it plays. */
@@ -21,25 +25,32 @@ export class Player {
     this.element = h("div", { class: "player" }, this.toggle, this.scrubber, this.clock);
   }
 
-  /** Plays `seconds` of simulated time from the start. If the user prefers reduced motion, shows only the end. */
-  start(seconds: number): void {
+  /** Plays `seconds` of simulated time from the start. If the user has paused or prefers reduced motion, shows the end, or the middle of a story. */
+  start(seconds: number, isStory: boolean): void {
     this.seconds = seconds;
     this.pause();
-    this.seek(1);
-    if (!matchMedia("(prefers-reduced-motion: reduce)").matches) this.play();
+    this.seek(this.isWanted ? 0 : isStory ? 0.5 : 1);
+    if (this.isWanted) this.play();
   }
 
   redraw(): void {
     this.onDraw(this.progress);
   }
 
+  private setWanted(isWanted: boolean): void {
+    this.isWanted = isWanted;
+    if (isWanted) this.play();
+    else this.pause();
+  }
+
   private play(): void {
-    if (this.progress >= 1) this.seek(0);
     const began = performance.now() - this.progress * DURATION_MS;
+    let drawnAt = 0;
     const step = () => {
-      this.seek(Math.min(1, (performance.now() - began) / DURATION_MS));
-      if (this.progress < 1) this.request = requestAnimationFrame(step);
-      else this.pause();
+      this.request = requestAnimationFrame(step);
+      if (performance.now() - drawnAt < FRAME_MS) return;
+      drawnAt = performance.now();
+      this.seek(((drawnAt - began) / DURATION_MS) % 1);
     };
     this.toggle.textContent = "Pause";
     this.request = requestAnimationFrame(step);
@@ -60,7 +71,7 @@ export class Player {
     const now = progress * this.seconds;
     this.progress = progress;
     this.scrubber.value = String(1000 * progress);
-    this.clock.textContent = `${this.seconds >= 20 ? count(Math.round(now)) : now.toFixed(2)} s simulated`;
+    this.clock.textContent = `${this.seconds >= 20 ? count(Math.round(now)) : now.toFixed(2)} s`;
     this.scrubber.setAttribute("aria-valuetext", this.clock.textContent);
     this.redraw();
   }

@@ -1,20 +1,12 @@
 /** Draws a recording: the agents in a ring, the services inside it with their queues around them, and the messages. */
 
-import { frameAt, nameOf, STATES, type Node, type Recording, type Service } from "./data";
+import { frameAt, isStation, mean, nameOf, STATES, type Node, type Recording, type Service } from "./data";
 
 /** A position, as fractions of the canvas from its center. */
 type Point = [x: number, y: number];
 
 /** The CSS variables of the colors. */
-export const COLORS = {
-  working: "--strong",
-  waiting: "--bad",
-  idle: "--line",
-  reconnecting: "--notice",
-  down: "--text",
-  message: "--quiet",
-  outcome: "--good",
-};
+export const COLORS = { waiting: "--bad", idle: "--idle", down: "--text", message: "--quiet", outcome: "--notice" };
 
 /** The most services that are drawn. */
 const SERVICE_COUNT_MAX = 5;
@@ -23,13 +15,16 @@ const SERVICE_COUNT_MAX = 5;
 const FLIGHT_RATIO = 0.04;
 
 /** The radii of the ring of agents, and of the area inside it. */
-const RING = { inner: 0.36, outer: 0.485, inside: 0.33 };
+const RING = { inner: 0.385, outer: 0.485, inside: 0.365 };
 
 /** Up to this many agents fit on one circle. */
 const CIRCLE_COUNT_MAX = 70;
 
-/** The most dots of a queue. In a longer one, a dot stands for several jobs. */
-const QUEUE_DOT_COUNT_MAX = 3000;
+/** The area of a queue has room for at least the first number of dots. Beyond the second, a dot stands for several jobs. */
+const QUEUE_DOT_COUNTS = [70, 2000] as const;
+
+/** From this mean, the tasks that wait for an agent are drawn like the queue of a service. */
+const BACKLOG_COUNT_MIN = 1;
 
 /** The resources for which the ring stands. */
 const AGENT_STATIONS = ["agents", "host", "inbox"];
@@ -56,73 +51,61 @@ function ring(count: number): { points: Point[]; radius: number } {
 export class Scene {
   private readonly agents: { points: Point[]; radius: number };
   private readonly services = new Map<Service, Point>();
-  /** The radius of the area of one service. */
-  private readonly reach: number;
   private readonly serviceRadius: number;
   private readonly queue: { points: Point[]; radius: number };
   private readonly jobsPerDot: number;
 
-  /** `queueMax` is the length of a queue that fills its area. Scenes that are compared have the same. */
-  constructor(private readonly recording: Recording, queueMax: number) {
+  constructor(private readonly recording: Recording) {
     this.agents = ring(recording.agents[0]?.length ?? 0);
     const weight = ({ waiting, served }: Service) => 1000 * Math.max(...waiting) + Math.max(...served);
     // The work on an agent's own CPU has a station, but is no service.
     const services = recording.services.filter(({ name }) => name !== "local CPU");
+    const { waiting_at_agents: waiting } = recording;
+    if (mean(waiting) >= BACKLOG_COUNT_MIN) services.push({ name: "backlog", station_count: 1, waiting, served: [0] });
     const shown = services.sort((one, other) => weight(other) - weight(one)).slice(0, SERVICE_COUNT_MAX);
     shown.sort((one, other) => Number(other.name === "hub") - Number(one.name === "hub") || one.name.localeCompare(other.name));
     const sine = Math.sin(Math.PI / Math.max(2, shown.length));
     const reach = shown.length > 1 ? (RING.inside * sine) / (1 + sine) : RING.inside;
     shown.forEach((service, index) => this.services.set(service, polar(RING.inside - reach, (2 * Math.PI * index) / shown.length)));
-    this.reach = reach;
-    this.serviceRadius = shown.length > 1 ? 0.04 : 0.075;
-    const dotCount = Math.min(queueMax, QUEUE_DOT_COUNT_MAX);
-    this.queue = spiral(dotCount, this.serviceRadius + 0.012, Math.min(reach, 0.1 + 0.025 * Math.sqrt(dotCount)));
+    this.serviceRadius = shown.length > 1 ? Math.min(0.088, 0.55 * reach) : 0.11;
+    const queueMax = Math.max(QUEUE_DOT_COUNTS[0], ...shown.flatMap(({ waiting }) => waiting));
+    const dotCount = Math.min(queueMax, QUEUE_DOT_COUNTS[1]);
+    this.queue = spiral(dotCount, this.serviceRadius + 0.014, Math.min(reach - 0.01, this.serviceRadius + 0.02 + 0.012 * Math.sqrt(dotCount)));
     this.jobsPerDot = queueMax / dotCount;
   }
 
-  /** Draws the state at `progress`, which runs from 0 to 1, and circles the station of the `bottleneck`. */
-  draw(canvas: HTMLCanvasElement, progress: number, bottleneck: string | undefined): void {
-    const [context, size] = [canvas.getContext("2d"), Math.round(canvas.clientWidth * devicePixelRatio)];
+  /** Draws the state at `progress`, which runs from 0 to 1. Work has the design's `color`. The `overloaded` stations are red. */
+  draw(canvas: HTMLCanvasElement, progress: number, color: string, overloaded: string[]): void {
+    const context = canvas.getContext("2d");
+    const size = Math.round(canvas.clientWidth * devicePixelRatio);
     if (!context || size === 0) return;
     if (canvas.width !== size || canvas.height !== size) canvas.width = canvas.height = size;
     context.setTransform(size, 0, 0, size, size / 2, size / 2);
     context.clearRect(-0.5, -0.5, 1, 1);
     const style = getComputedStyle(canvas);
-    const dots = (points: Point[], radius: number, variable: string) => {
-      context.beginPath();
-      for (const [x, y] of points) {
-        context.moveTo(x + radius, y);
-        context.arc(x, y, radius, 0, 2 * Math.PI);
-      }
-      context.fillStyle = style.getPropertyValue(variable);
-      context.fill();
-    };
+    const [waiting = "", idle = "", down = "", page = ""] = [COLORS.waiting, COLORS.idle, COLORS.down, "--page"].map((name) => style.getPropertyValue(name));
     const frame = frameAt(this.recording, progress);
     const states = this.recording.agents[frame] ?? "";
-    const colored: string[] = Object.values(STATES);
-    dots(this.agents.points.filter((_, agent) => !colored.includes(states[agent] ?? "")), this.agents.radius, COLORS.idle);
-    for (const state of ["working", "reconnecting", "down"] as const) {
-      dots(this.agents.points.filter((_, agent) => states[agent] === STATES[state]), this.agents.radius, COLORS[state]);
-    }
+    const fills = { [STATES.idle]: idle, [STATES.working]: color, [STATES.waiting]: waiting, [STATES.reconnecting]: waiting, [STATES.down]: down };
+    for (const [state, fill] of Object.entries(fills)) dots(context, this.agents.points.filter((_, agent) => states[agent] === state), this.agents.radius, fill);
+    if (overloaded.some((station) => AGENT_STATIONS.includes(station))) circle(context, RING.outer + 0.01, waiting);
     this.drawMessages(context, style, progress);
-    for (const [{ waiting, served }, [x, y]] of this.services) {
-      const queued = this.queue.points.slice(0, Math.ceil((waiting[frame] ?? 0) / this.jobsPerDot));
-      dots(queued.map(([dx, dy]): Point => [x + dx, y + dy]), this.queue.radius, COLORS.waiting);
-      dots([[x, y]], this.serviceRadius, served[frame] ? COLORS.working : COLORS.idle);
-      dots([[x, y]], this.serviceRadius - 0.009, "--page");
+    for (const [service, [x, y]] of this.services) {
+      const queued = this.queue.points.slice(0, Math.ceil((service.waiting[frame] ?? 0) / this.jobsPerDot));
+      const isOverloaded = overloaded.some((station) => isStation(service, station));
+      dots(context, queued.map(([dx, dy]): Point => [x + dx, y + dy]), this.queue.radius, waiting);
+      dots(context, [[x, y]], this.serviceRadius, this.isDown(service, frame) ? down : isOverloaded ? waiting : color);
+      // An idle service is hollow, and one that works is tinted.
+      context.globalAlpha = this.isDown(service, frame) ? 0 : service.served[frame] ? 0.82 : 1;
+      dots(context, [[x, y]], this.serviceRadius - (isOverloaded ? 0.012 : 0.006), page);
+      context.globalAlpha = 1;
     }
-    if (bottleneck) this.drawBottleneck(context, style, bottleneck);
-    this.drawNames(context, style, size);
+    this.drawNames(context, style, size, frame);
   }
 
-  private drawBottleneck(context: CanvasRenderingContext2D, style: CSSStyleDeclaration, station: string): void {
-    const center = [...this.services].find(([{ name }]) => name === station || name === `model ${station}`)?.[1];
-    context.beginPath();
-    if (center) context.arc(...center, this.reach, 0, 2 * Math.PI);
-    else if (AGENT_STATIONS.includes(station)) context.arc(0, 0, RING.outer + 0.008, 0, 2 * Math.PI);
-    context.lineWidth = 0.01;
-    context.strokeStyle = style.getPropertyValue(COLORS.waiting);
-    context.stroke();
+  private isDown(service: Service, frame: number): boolean {
+    const { outages, services } = this.recording;
+    return outages.some(({ frames, service: index }) => services[index ?? -1] === service && frame >= frames.start && frame < frames.end);
   }
 
   private position(node: Node): Point | undefined {
@@ -145,23 +128,46 @@ export class Scene {
         context.moveTo(...at(Math.max(0, part - 0.07)));
         context.lineTo(...at(part));
       }
-      context.lineWidth = outcomes ? 0.011 : 0.004;
-      context.globalAlpha = outcomes ? 1 : 0.55;
+      context.lineWidth = outcomes ? 0.011 : 0.003;
+      context.globalAlpha = outcomes ? 1 : 0.4;
       context.strokeStyle = style.getPropertyValue(outcomes ? COLORS.outcome : COLORS.message);
       context.stroke();
     }
+    context.globalAlpha = 1;
   }
 
-  private drawNames(context: CanvasRenderingContext2D, style: CSSStyleDeclaration, size: number): void {
+  /** A name that does not fit into its service stands out from what is behind it. */
+  private drawNames(context: CanvasRenderingContext2D, style: CSSStyleDeclaration, size: number, frame: number): void {
     const width = size / devicePixelRatio;
+    const page = style.getPropertyValue("--page");
     context.setTransform(devicePixelRatio, 0, 0, devicePixelRatio, size / 2, size / 2);
-    context.font = `600 ${width < 260 ? 11 : 14}px ${style.fontFamily}`;
-    [context.textAlign, context.textBaseline, context.lineJoin, context.lineWidth] = ["center", "middle", "round", 4];
-    [context.strokeStyle, context.fillStyle] = [style.getPropertyValue("--page"), style.color];
-    for (const [service, [x, center]] of this.services) {
-      const y = this.services.size > 1 ? center + 0.09 : center;
-      context.strokeText(nameOf(service), x * width, y * width, 1.9 * this.reach * width);
-      context.fillText(nameOf(service), x * width, y * width, 1.9 * this.reach * width);
+    Object.assign(context, { textAlign: "center", textBaseline: "middle", lineJoin: "round", lineWidth: 3 });
+    for (const [service, [x, y]] of this.services) {
+      const isDown = this.isDown(service, frame);
+      const name = isDown ? "down" : nameOf(service);
+      context.font = `600 ${Math.max(9, Math.min(width / 26, (2.7 * this.serviceRadius * width) / name.length))}px ${style.fontFamily}`;
+      context.strokeStyle = isDown ? style.color : page;
+      context.fillStyle = isDown ? page : style.color;
+      if (context.measureText(name).width > 2 * this.serviceRadius * width) context.strokeText(name, x * width, y * width, 0.3 * width);
+      context.fillText(name, x * width, y * width, 0.3 * width);
     }
   }
+}
+
+function dots(context: CanvasRenderingContext2D, points: Point[], radius: number, fill: string): void {
+  context.beginPath();
+  for (const [x, y] of points) {
+    context.moveTo(x + radius, y);
+    context.arc(x, y, radius, 0, 2 * Math.PI);
+  }
+  context.fillStyle = fill;
+  context.fill();
+}
+
+function circle(context: CanvasRenderingContext2D, radius: number, stroke: string): void {
+  context.beginPath();
+  context.arc(0, 0, radius, 0, 2 * Math.PI);
+  context.lineWidth = 0.008;
+  context.strokeStyle = stroke;
+  context.stroke();
 }

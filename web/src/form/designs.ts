@@ -1,10 +1,11 @@
 /** The fields of one design, and the ways to add and remove one. `design` is its key, such as `topology[0]`. */
 
 import type { ScenarioDocument } from "./document";
-import type { ChoiceField, NumberField } from "./field";
+import type { ChoiceField, Field, NumberField } from "./field";
+import { SHARING_TABLES } from "./presets";
 
 const COORDINATIONS: Record<string, string> = { hub: "hub", independent: "no hub" };
-const SHARINGS: Record<string, string> = { none: "none", shared_store: "shared cache", outcome_routing: "outcome routing" };
+const SHARINGS: Record<string, string> = { none: "no sharing", shared_store: "shared cache", outcome_routing: "outcome routing" };
 const NAME_ENDS: Record<string, string> = { none: "", shared_store: " + cache", outcome_routing: " + routing" };
 
 /** Agents without a hub do its work on these cores. A scenario has one such value. */
@@ -21,7 +22,7 @@ function coordinationOf(scenario: ScenarioDocument, design: string): string {
   return scenario.names(`${design}.coordination`)[0] ?? "";
 }
 
-function sharingOf(scenario: ScenarioDocument, design: string): string {
+export function sharingOf(scenario: ScenarioDocument, design: string): string {
   return scenario.names(`${design}.learning`)[0] ?? "none";
 }
 
@@ -32,7 +33,7 @@ function processesKey(scenario: ScenarioDocument, design: string): string | unde
   return coordination === "independent" && hasOneHost ? HOST_CORES : undefined;
 }
 
-export function designFields(design: string): (ChoiceField | NumberField)[] {
+export function designFields(design: string): Field[] {
   const write: NumberField["write"] = (scenario, key, value) => scenario.set(key, value);
   const coordination: ChoiceField = {
     label: "Coordination",
@@ -49,6 +50,7 @@ export function designFields(design: string): (ChoiceField | NumberField)[] {
   const processes: NumberField = {
     label: "Hub processes",
     bounds: [1, 1024],
+    range: [1, 64],
     isWhole: true,
     read(scenario) {
       const key = processesKey(scenario, design);
@@ -59,14 +61,15 @@ export function designFields(design: string): (ChoiceField | NumberField)[] {
   const database: NumberField = {
     label: "Database cores",
     bounds: [1, 1024],
+    range: [1, 64],
     isWhole: true,
     read(scenario) {
       const key = `${design}.database.cores`;
-      return scenario.has(`${design}.database`) ? { key, value: scenario.number(key) } : { placeholder: "none" };
+      return scenario.has(`${design}.database`) ? { key, value: scenario.number(key) } : {};
     },
     write,
   };
-  return [coordination, processes, sharing, database];
+  return [coordination, sharing, processes, database];
 }
 
 /** The design keeps its number of processes, unless the scenario already has hosts. */
@@ -78,7 +81,7 @@ function setCoordination(scenario: ScenarioDocument, design: string, coordinatio
 
 function setSharing(scenario: ScenarioDocument, design: string, sharing: string): void {
   if (sharing === "none") scenario.remove(`${design}.learning`);
-  else scenario.set(`${design}.learning`, { [sharing]: sharing === "outcome_routing" ? { route: "topic", mode: "pull" } : {} });
+  else scenario.set(`${design}.learning`, { [sharing]: SHARING_TABLES[sharing] });
 }
 
 /** Runs `change`. If that leaves only hubs, no field shows the hosts' cores any more, so they must not remain a limit. */

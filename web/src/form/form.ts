@@ -2,28 +2,28 @@
 
 import { namedColor } from "../chart";
 import { button, h } from "../dom";
-import { type State, TEXT_LENGTH_MAX } from "../state";
+import { type OnChange, type State, TEXT_LENGTH_MAX } from "../state";
 import { addDesign, designFields, designKeys, removeDesign } from "./designs";
 import { ScenarioDocument } from "./document";
-import { choiceControl, type ChoiceField, type Control, type Edit, NumberControl, type NumberField } from "./field";
-import { keepingHorizon, WORKLOAD_FIELDS } from "./workload";
+import { type Control, control, type Edit, type Field } from "./field";
+import { LIMIT_FIELDS, PRICE_FIELDS } from "./limits";
+import { keepingHorizon, LOAD_FIELDS, SHARING_FIELDS } from "./workload";
 
 /** Further designs are only in the file. */
 const DESIGN_COUNT_MAX = 10;
 
 export class Form {
   readonly element: HTMLFieldSetElement;
-  private readonly workload: Control[];
+  private readonly workload: Control[] = [];
   private readonly cards: Control[] = [];
   private readonly designs = h("div");
   private readonly adder = button("Add a design", () => this.edit(addDesign));
   private text = "";
 
-  constructor(private readonly onChange: (changes: Partial<State>) => void) {
-    this.workload = WORKLOAD_FIELDS.map((field) => this.control(field));
-    const rest = h("p", { class: "quiet" }, "A request is one task. The scenario file has further assumptions, such as tokens and prices.");
-    const fields = h("div", { class: "workload" }, ...this.workload.map((control) => control.element));
-    this.element = h("fieldset", { class: "form", "aria-label": "Your system" }, fields, this.designs, this.adder, rest);
+  constructor(private readonly onChange: OnChange) {
+    const load = this.group("Your load", LOAD_FIELDS);
+    const further = [this.group("Reuse", SHARING_FIELDS), this.group("Limits", LIMIT_FIELDS), this.group("Tokens and prices", PRICE_FIELDS)];
+    this.element = h("fieldset", { class: "form", "aria-label": "Your system" }, load, this.designs, this.adder, ...further);
   }
 
   show({ text }: State): void {
@@ -39,36 +39,38 @@ export class Form {
       this.designs.append(card.element);
     }
     this.adder.disabled = keys.length >= DESIGN_COUNT_MAX;
-    for (const control of [...this.workload, ...this.cards]) control.show(scenario);
+    for (const one of [...this.workload, ...this.cards]) one.show(scenario);
   }
 
-  private readonly edit: Edit = (change) => {
+  private readonly edit: Edit = (change, isPreview = false) => {
     const scenario = ScenarioDocument.of(this.text);
     if (!scenario) return;
     keepingHorizon(scenario, () => change(scenario));
-    this.onChange({ text: scenario.text });
+    this.onChange({ text: scenario.text }, isPreview || scenario.text === this.text);
   };
 
-  private control(field: ChoiceField | NumberField): Control {
-    return "options" in field ? choiceControl(field, this.edit) : new NumberControl(field, this.edit);
+  private group(name: string, fields: Field[]): HTMLElement {
+    const controls = fields.map((field) => control(field, this.edit));
+    this.workload.push(...controls);
+    return h("div", { class: "workload", role: "group", "aria-label": name }, ...controls.map(({ element }) => element));
   }
 
   private card(design: string, index: number): Control {
-    const controls = designFields(design).map((field) => this.control(field));
+    const controls = designFields(design).map((field) => control(field, this.edit));
     const name = h("strong");
     const remover = button("Remove", () => {
       this.edit((scenario) => removeDesign(scenario, design));
       this.adder.focus();
     });
     const attributes = { class: "design", role: "group", "aria-label": `Design ${index + 1}` };
-    const element = h("div", attributes, h("p", {}, name, remover), ...controls.map((control) => control.element));
+    const element = h("div", attributes, h("p", {}, name, remover), ...controls.map(({ element }) => element));
     return {
       element,
       show(scenario) {
         name.textContent = scenario.string(`${design}.name`) ?? "";
-        element.style.borderLeftColor = namedColor(scenario.string(`${design}.color`), index);
+        element.style.setProperty("--own", namedColor(scenario.string(`${design}.color`), index));
         remover.hidden = designKeys(scenario).length === 1;
-        for (const control of controls) control.show(scenario);
+        for (const one of controls) one.show(scenario);
       },
     };
   }

@@ -1,19 +1,15 @@
 /** The fields of the form that all designs share. */
 
-import { designKeys } from "./designs";
+import { designKeys, sharingOf } from "./designs";
 import type { ScenarioDocument } from "./document";
-import type { ChoiceField, NumberField, Reading } from "./field";
+import type { ChoiceField, NumberField, Reading, SwitchField } from "./field";
+import { FRAMEWORKS, FRAMEWORKS_WITH_DATABASE, QUERIES } from "./presets";
 
 const RESULT = "workload.result";
+const PAID_CALLS = `${RESULT}.calls`;
 const THINK = "workload.arrivals.closed.think";
-const LOOP = "body[0].do[0]";
-const QUOTA = "provider.requests_per_minute";
+export const LOOP = "body[0].do[0]";
 
-const FRAMEWORKS_WITH_DATABASE = {
-  langgraph_postgres: "LangGraph supervisor, Postgres",
-  langgraph_agent_postgres: "LangGraph agent, Postgres",
-  temporal: "Temporal",
-};
 const DATABASE = { cores: 4 };
 
 /** The databases that a change of the framework has removed, by their keys. Arrow keys pass such frameworks on their way. */
@@ -21,7 +17,7 @@ const removedDatabases = new Map<string, unknown>();
 
 const framework: ChoiceField = {
   label: "Framework",
-  options: { ...FRAMEWORKS_WITH_DATABASE, langgraph: "LangGraph, no database", autogen: "AutoGen", crewai: "CrewAI", openai_agents: "OpenAI Agents SDK" },
+  options: FRAMEWORKS,
   read: (scenario) => (scenario.has(`${RESULT}.cpu`) ? undefined : scenario.string(`${RESULT}.preset`)),
   write(scenario, preset) {
     scenario.set(`${RESULT}.preset`, preset);
@@ -36,7 +32,7 @@ const framework: ChoiceField = {
 };
 
 /** Whether a request is one loop around one model call. */
-function isLoop(scenario: ScenarioDocument): boolean {
+export function isLoop(scenario: ScenarioDocument): boolean {
   return ["body", "body[0].do", `${LOOP}.loop`].every((key) => scenario.names(key).length === 1) && scenario.has(`${LOOP}.loop[0].call`);
 }
 
@@ -66,7 +62,10 @@ const calls: NumberField = {
     const value = isLoop(scenario) ? scenario.number(`${LOOP}.count`) : undefined;
     return value ? { key: `${LOOP}.count`, value } : { value: isOneCall(scenario) ? 1 : undefined };
   },
-  write: (scenario, key, value) => scenario.set(key, value),
+  write(scenario, key, value) {
+    scenario.set(key, value);
+    if (scenario.has(PAID_CALLS)) scenario.set(PAID_CALLS, value);
+  },
 };
 
 const callTime: NumberField = {
@@ -104,7 +103,7 @@ const users: NumberField = {
 };
 
 const pause: NumberField = {
-  label: "Their pause, in seconds",
+  label: "Pause between requests, s",
   bounds: [0, 86_400],
   range: [1, 600],
   isWhole: false,
@@ -118,27 +117,9 @@ const pause: NumberField = {
   },
 };
 
-const quota: NumberField = {
-  label: "Model quota, calls/min",
-  bounds: [1, 100_000_000],
-  range: [100, 100_000],
-  isWhole: true,
-  read: (scenario) => (scenario.has("model") ? {} : { key: QUOTA, value: scenario.number(QUOTA), placeholder: "no limit" }),
-  write: (scenario, key, value) => scenario.set(key, value),
-  clear(scenario, key) {
-    for (const one of [key, "provider.burst_requests"]) scenario.remove(one);
-    if (scenario.names("provider").length === 0) scenario.remove("provider");
-  },
-};
-
 const similarity: ChoiceField = {
   label: "Requests are as similar as",
-  options: {
-    factual_questions: "factual questions (rarely alike)",
-    assistant: "requests to a voice assistant",
-    support_desk: "questions to a support desk",
-    search_log: "popular searches (often alike)",
-  },
+  options: QUERIES,
   read: (scenario) => (scenario.names("workload.queries").length === 1 ? scenario.string("workload.queries.preset") : undefined),
   write(scenario, preset) {
     scenario.remove("workload.problems");
@@ -147,7 +128,24 @@ const similarity: ChoiceField = {
   },
 };
 
-export const WORKLOAD_FIELDS = [framework, calls, callTime, users, pause, quota, similarity];
+/** A request without a body always costs one whole result. */
+const skipping: SwitchField = {
+  label: "Assume that a reused answer skips the framework's CPU time",
+  isOn(scenario) {
+    const shares = designKeys(scenario).some((design) => sharingOf(scenario, design) !== "none");
+    return shares && calls.read(scenario).key && framework.read(scenario) ? !scenario.has(PAID_CALLS) : undefined;
+  },
+  write: (scenario, isOn) => (isOn ? scenario.remove(PAID_CALLS) : scenario.set(PAID_CALLS, calls.read(scenario).value)),
+};
+
+export const LOAD_FIELDS = [users, pause, calls, callTime, framework];
+export const SHARING_FIELDS = [skipping, similarity];
+
+/** Whether the form shows the load and the requests of `scenario`. Any other scenario gets sliders. */
+export function fitsForm(scenario: ScenarioDocument): boolean {
+  const isPlain = ["model", "sweep", "fault"].every((key) => !scenario.has(key)) && agentCounts(scenario).length > 0;
+  return isPlain && [pause, callTime].every((field) => field.read(scenario).key);
+}
 
 /** The warm-up and the duration that cover several requests of each user, and two lifetimes of a shared answer. */
 function horizon(scenario: ScenarioDocument): [key: string, seconds: number][] {

@@ -1,15 +1,14 @@
-/** The ceiling chart: the completed work of each topology against its load. */
+/** The chart by load: the throughput and the latency of each design. */
 
 import type { Agreement } from "../agreement/agreement";
-import { axis, axisText, Chart, colorOf, styleOf } from "../chart";
 import type { Results, TileRow } from "../data";
-import { h, legend } from "../dom";
+import { h } from "../dom";
 import { count, rateFactor } from "../notation";
 import { AGENT_COUNT_MAX, WITHOUT_CHECKS } from "../runner";
 import { Simulator } from "../simulator";
-import { type Cell, csvOf, Study } from "../study";
-
-type Point = [agents: number, rate: number];
+import { type Cell, Study } from "../study";
+import { type Design, estimatedCeiling } from "./designs";
+import { Plot, type PlotLine, type Point } from "./plots";
 
 /** A ceiling at 80 % utilization saturates near this multiple. The chart ends at the second. */
 const SATURATION_FACTOR = 1.25;
@@ -21,76 +20,106 @@ const LOG_FACTOR_MIN = 15;
 /** More ceilings than this get no run at their saturation, because each count runs with every topology. */
 const SATURATION_COUNT_MAX = 4;
 
+/** The points of an estimated line. */
+const POINT_COUNT = 40;
+
 export class Curve {
-  private lines: { name: string; color: string; points: Point[]; ceiling: Point | undefined }[] = [];
-  private readonly chart = new Chart("ceiling", 262, () => csvOf([["topology", "agents", "throughput"], ...this.lines.flatMap(({ name, points }) => points.map((point) => [name, ...point]))]));
-  private readonly title = h("h2");
-  private readonly keys = h("div");
-  readonly element = h("section", { class: "curve", "aria-label": "The ceiling chart", hidden: true }, this.title, this.chart.element, this.keys);
+  private readonly throughput = new Plot("throughput");
+  private readonly latency = new Plot("latency");
+  readonly element = h("section", { class: "plots curve", "aria-label": "Throughput and latency by load", hidden: true }, this.throughput.element, this.latency.element);
   private readonly simulator = new Simulator();
   private study: Study | undefined;
+  /** The cells at further counts, with the scenario that they are of. */
+  private further: { scenario: string | undefined; cells: Cell[] } | undefined;
+  private designs: Design[] = [];
 
   constructor(private readonly agreement: Agreement) {}
 
-  /** Results with one agent count have no line yet, so it simulates a few more. */
-  async show(study: Study, rows: TileRow[]): Promise<void> {
+  show(study: Study): void {
     this.study = study;
-    this.element.hidden = study.hasAgentsAsNeeded || !study.metrics.has("throughput_hz") || !(study.isOverSizes || rows.length > 0);
-    if (this.element.hidden) return;
-    const counts = study.isOverSizes ? [] : furtherCounts(study.cells[0]?.agents ?? 1, rows);
-    this.draw(study, rows, settledCells(study), counts.length === 0);
-    this.element.setAttribute("aria-busy", String(counts.length > 0));
-    if (counts.length === 0) return;
-    const set = [`agents=[${counts.join(", ")}]`, "replicates=1", ...WITHOUT_CHECKS];
-    const answer = await this.simulator.askNow({ ask: "run", text: study.results.manifest.resolved_scenario, set });
-    const isUsable = !answer.mistakes && (await this.agreement.permits());
-    if (study !== this.study) return;
-    if (isUsable) this.draw(study, rows, [study, new Study(answer["results"] as Results, { held: new Map() })].flatMap(settledCells), true);
-    this.element.setAttribute("aria-busy", "false");
+    if (this.further?.scenario !== study.results.manifest.resolved_scenario || study.isOverSizes) this.further = undefined;
   }
 
+  /** Results with one agent count have no line yet, so it simulates a few more. */
+  async extend(rows: TileRow[]): Promise<void> {
+    const { study } = this;
+    if (!study || this.further) return;
+    const scenario = study.results.manifest.resolved_scenario;
+    const needsRuns = !study.isOverSizes && !study.hasAgentsAsNeeded && rows.length > 0;
+    this.element.setAttribute("aria-busy", String(needsRuns));
+    if (!needsRuns) return;
+    const further = (this.further = { scenario, cells: [] as Cell[] });
+    const set = [`agents=[${furtherCounts(study.cells[0]?.agents ?? 1, rows).join(", ")}]`, "replicates=1", ...WITHOUT_CHECKS];
+    const answer = await this.simulator.askNow({ ask: "run", text: scenario, set });
+    const isUsable = !answer.mistakes && (await this.agreement.permits());
+    if (further !== this.further) return;
+    if (isUsable) further.cells = settledCells(new Study(answer["results"] as Results, { held: new Map() }));
+    this.element.setAttribute("aria-busy", "false");
+    this.draw(this.designs);
+  }
+
+  /** Cancels the further runs, unless they are done. */
   stop(): void {
+    if (this.further?.cells.length === 0) this.further = undefined;
+    this.element.setAttribute("aria-busy", "false");
     this.simulator.stop();
   }
 
-  private draw(study: Study, rows: TileRow[], cells: Cell[], hasLines: boolean): void {
-    const { resolved_scenario, rate_unit = "/s", tiles } = study.results.manifest;
-    const noun = tiles?.noun ?? "agents";
+  draw(designs: Design[]): void {
+    const { study } = this;
+    const { rate_unit = "/s", tiles } = study?.results.manifest ?? {};
+    const noun = tiles?.noun ?? "users";
+    const load = designs[0]?.agentCount ?? 1;
+    const isOverLoad = study && !study.hasAgentsAsNeeded && study.metrics.has("throughput_hz") && (study.isOverSizes || designs.some((one) => one.row));
+    this.designs = designs;
+    this.element.hidden = !isOverLoad && !designs.some((one) => one.estimate?.at);
+    if (this.element.hidden) return;
+    const ceilings = designs.flatMap((one) => estimatedCeiling(one)?.agentCount ?? one.row?.ceiling?.[0] ?? []);
+    const range: Point = [Math.min(load, ...ceilings) / 8, Math.max(load * SATURATION_FACTOR, END_FACTOR * Math.max(0, ...ceilings))];
+    const all = study?.sweep.spread.length ? this.ofSweep(study, designs) : designs.map((design) => this.lines(design, range));
+    const loads = all.flatMap(([{ points }]) => points.map(([agents]) => agents));
+    const isLog = Math.max(...loads) / Math.min(...loads) > LOG_FACTOR_MIN * (study?.isOverSizes ? 1 : 10);
     const scaled = ([agents, hz]: Point): Point => [agents, hz * rateFactor(`1${rate_unit}`)];
-    this.lines = study.series.map((name, index) => {
-      const ceiling = rows.find((row) => row.topology === name)?.ceiling ?? undefined;
-      const ofCells = cells.filter((cell) => cell.series === name).map((cell): Point => [cell.agents, cell.estimates.get("throughput_hz")?.mean ?? NaN]);
-      const points = [...ofCells, ...(ceiling ? [ceiling] : [])].map(scaled).sort(([one], [other]) => one - other);
-      return { name, color: colorOf(resolved_scenario, name, index), points, ceiling: ceiling && scaled(ceiling) };
-    });
-    const loads = this.lines.flatMap(({ points }) => points.map(([agents]) => agents));
-    const isLog = Math.max(...loads) / Math.min(...loads) > LOG_FACTOR_MIN * (study.isOverSizes ? 1 : 10);
-    const load = study.isOverSizes ? undefined : study.cells[0]?.agents;
-    const axisLabel = { color: axisText(), fontSize: 12, hideOverlap: true, formatter: count };
-    const type = isLog ? "log" : "value";
-    const title = `Completed tasks${rate_unit}${isLog ? ", log scales" : ""}`;
-    this.title.replaceChildren(title, h("span", { class: "quiet" }, this.lines.some((line) => line.ceiling) && " ◆ marks a ceiling"));
-    this.keys.replaceChildren(legend(this.lines.map(({ color, name }) => [color, name])));
-    this.chart.draw(
-      {
-        animation: false,
-        grid: { left: 4, right: 20, top: 22, bottom: 24, outerBoundsMode: "same", outerBoundsContain: "axisLabel" },
-        xAxis: axis({ type, name: noun, nameLocation: "middle", nameGap: 24, axisLabel, splitLine: { show: false } }),
-        yAxis: axis({ type, axisLabel, splitNumber: 4 }),
-        series: [...this.series(hasLines, isLog), ...(load ? [loadMark(load, noun)] : [])],
-      },
-      `${title} against ${noun}`,
-    );
+    const settings = { xName: noun + (isLog ? " (log scales)" : ""), isLog, rule: [load, count(load)] as [number, string] };
+    const remarks = [all.some(([line]) => line.mark) && "◆ ceiling", all.some(([line]) => line.look === "dashed") && "┄ estimate"];
+    const throughputs = all.map(([line]) => ({ ...line, points: line.points.map(scaled), mark: line.mark && scaled(line.mark) }));
+    this.throughput.draw(throughputs, { ...settings, title: `Completed requests${rate_unit}`, remark: remarks.filter(Boolean).join("  ") });
+    this.latency.draw(all.map(([, line]) => line), { ...settings, title: "Mean latency, s" });
   }
 
-  /** Later lines have shorter dashes and smaller marks, so that lines which coincide both show. */
-  private series(hasLines: boolean, isLog: boolean): object[] {
-    return this.lines.flatMap(({ color, points, ceiling }, index) => {
-      const lineStyle = { width: hasLines ? 2.5 : 0, type: ["solid", [9, 5], [3, 6]][index % 3] };
-      const data = points.filter(([, rate]) => (isLog ? rate > 0 : rate >= 0));
-      const mark = { type: "line", color, data: ceiling ? [ceiling] : [], symbol: "diamond", symbolSize: 19 - 4 * (index % 3), z: 5 };
-      return [{ type: "line", color, data, lineStyle, symbol: "circle", showSymbol: !hasLines }, mark];
+  /** A design has several lines if a swept key spreads it. */
+  private ofSweep(study: Study, designs: Design[]): [PlotLine, PlotLine][] {
+    return study.series.flatMap((series) => {
+      const design = designs.find(({ name }) => name === study.of(series)[0]?.topology);
+      return design ? [this.simulated(design, series)] : [];
     });
+  }
+
+  /** An estimate also stands in for runs that are not done yet. */
+  private lines(design: Design, [from, to]: Point): [PlotLine, PlotLine] {
+    const { name, color, isOld, estimate, row } = design;
+    const hasRuns = this.study?.isOverSizes || (this.further?.cells.length ?? 0) > 0;
+    const at = estimate?.at;
+    if (!at || (hasRuns && !isOld)) return this.simulated(design, name);
+    const counts = Array.from({ length: POINT_COUNT + 1 }, (_, index) => from * (to / from) ** (index / POINT_COUNT));
+    const points = counts.map((agents) => ({ agents, ...at(agents) }));
+    const ceiling = estimatedCeiling(design);
+    const mark: Point | undefined = ceiling ? [ceiling.agentCount, ceiling.hz] : (!isOld && row?.ceiling) || undefined;
+    return [
+      { name, color, look: "dashed", mark, points: points.map(({ agents, hz }) => [agents, hz]) },
+      { name, color, look: "dashed", points: points.map(({ agents, latencyS }) => [agents, latencyS]) },
+    ];
+  }
+
+  private simulated({ color, isOld, row, lines }: Design, name: string): [PlotLine, PlotLine] {
+    const cells = [...(this.study ? settledCells(this.study) : []), ...(this.further?.cells ?? [])].filter((cell) => cell.series === name);
+    const line = (metric: string, mark?: Point): PlotLine => {
+      const points = cells.map((cell): Point => [cell.agents, cell.estimates.get(metric)?.mean ?? NaN]).concat(mark ? [mark] : []);
+      return { name, color, look: isOld ? "faint" : undefined, mark, points: points.sort(([one], [other]) => one - other) };
+    };
+    // Near a peak, the throughput at the ceiling is only a projection.
+    const hasPeak = lines.some(({ kind }) => kind === "peak");
+    return [line("throughput_hz", (!hasPeak && row?.ceiling) || undefined), line("task_latency_s_mean")];
   }
 }
 
@@ -99,17 +128,13 @@ function settledCells({ cells, results }: Study): Cell[] {
   return cells.filter((cell) => !unsettled.some(([topology, agents]) => topology === cell.topology && agents === cell.agents));
 }
 
-/** Its point has no value, and only makes the axis include the load. */
-function loadMark(load: number, noun: string): object {
-  const label = { formatter: () => `${count(load)} ${noun}`, color: axisText() };
-  return { type: "line", data: [[load, null]], markLine: { silent: true, symbol: "none", label, lineStyle: { color: styleOf("--quiet") }, data: [{ xAxis: load }] } };
-}
-
-/** A light load, the saturation of each ceiling, and loads beyond the lowest and the highest. */
+/** A light load, the lowest ceiling, the saturation of each, and loads beyond the lowest and the highest. Without a ceiling, loads around the stated one. */
 function furtherCounts(load: number, rows: TileRow[]): number[] {
   const ceilings = rows.flatMap((row) => row.ceiling?.[0] ?? []);
   const saturated = ceilings.length <= SATURATION_COUNT_MAX ? ceilings.map((one) => SATURATION_FACTOR * one) : [];
-  const all = [Math.min(load, ...ceilings) / 8, ...saturated, ...(ceilings.length > 0 ? [Math.min(...ceilings), Math.max(...ceilings)].map((one) => END_FACTOR * one) : [])];
+  const [lowest, highest] = [Math.min(...ceilings), Math.max(...ceilings)];
+  const aroundLoad = [0.5, 0.75, SATURATION_FACTOR, END_FACTOR].map((factor) => factor * load);
+  const all = ceilings.length > 0 ? [Math.min(load, lowest) / 8, ...saturated, lowest, END_FACTOR * lowest, END_FACTOR * highest] : aroundLoad;
   const whole = all.map((one) => Math.min(AGENT_COUNT_MAX, Math.ceil(one)));
   return [...new Set(whole)].filter((one) => one !== load).sort((one, other) => one - other);
 }

@@ -2,7 +2,7 @@
 
 use ceiling_scenario::LoadedSweep;
 use ceiling_study::run::{CellResult, Study, StudyError};
-use ceiling_study::session::{RunSettings, Runs};
+use ceiling_study::session::{RunSettings, Runs, Session};
 
 use crate::data::dataset::Dataset;
 use crate::data::models::{MODELS, models};
@@ -27,9 +27,9 @@ impl<'a> Results<'a> {
         Ok(Results { loaded: &study.loaded, runs: study.session().run(&RunSettings::cells_of(names))? })
     }
 
-    /// Runs all that `ceiling run` does.
-    pub(crate) fn run_with_searches(study: &'a Study) -> Result<Self, StudyError> {
-        Ok(Results { loaded: &study.loaded, runs: study.session().run(&RunSettings::default())? })
+    /// Runs what `ceiling run` does.
+    pub(crate) fn run_with_searches(session: &Session<'a>) -> Result<Self, StudyError> {
+        Ok(Results { loaded: &session.study().loaded, runs: session.run(&RunSettings::default())? })
     }
 
     /// The cells of each combination of a sweep. A scenario without a sweep has one combination.

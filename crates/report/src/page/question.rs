@@ -10,8 +10,9 @@ use std::path::Path;
 use ceiling_core::kernel::SimDuration;
 use ceiling_scenario::FilesIn;
 use ceiling_scenario::document::Sources;
-use ceiling_study::run::{Study, StudyError};
-use ceiling_study::session::FindRequest;
+use ceiling_study::basis::Depth;
+use ceiling_study::run::{RunCache, Study, StudyError, Unobserved};
+use ceiling_study::session::{FindRequest, Session, Watcher};
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
@@ -45,6 +46,11 @@ struct Question {
     topology: usize,
     /// The number of agents to animate. The default is the scenario's first.
     agents: Option<u32>,
+    /// The first and the last second to animate. By default, the animation chooses them.
+    span_s: Option<[f64; 2]>,
+    /// How far to examine an answer.
+    #[serde(default)]
+    depth: Depth,
 }
 
 #[derive(Clone, Copy, Deserialize)]
@@ -62,14 +68,40 @@ enum Ask {
     Vocabulary,
     /// Search for the ceiling of each topology.
     Find,
-    /// Record the start of a run for the animation.
+    /// Record a part of a run for the animation.
     Replay,
 }
 
 /// Handles a JSON request and returns a JSON response. On failure, the field `mistakes` has the errors as the CLI
 /// prints them.
 pub fn answer(question: &str) -> String {
-    respond(question, Question::answer)
+    answer_with(question, Host::NONE)
+}
+
+/// Handles a request as [`answer`] does, with the means of a page.
+pub fn answer_with(question: &str, host: Host<'_>) -> String {
+    respond(question, |question: &Question, study| question.answer(study, host))
+}
+
+/// What a page gives its simulator. No answer depends on it.
+#[derive(Clone, Copy)]
+pub struct Host<'a> {
+    /// The runs of earlier requests.
+    pub cache: Option<&'a dyn RunCache>,
+    /// The receiver of the progress of the runs.
+    pub watcher: &'a dyn Watcher,
+    /// The receiver of the purpose of the next runs.
+    pub on_stage: &'a dyn Fn(&str),
+}
+
+impl<'a> Host<'a> {
+    /// No cache, and no receivers.
+    pub const NONE: Self = Host { cache: None, watcher: &Unobserved, on_stage: &|_| () };
+
+    /// A session of `study` with these means.
+    pub fn session(self, study: &'a Study) -> Session<'a> {
+        study.session().with_cache(self.cache).with_watcher(self.watcher)
+    }
 }
 
 /// Opens the scenario of a JSON request, and returns what `answer` makes of it and of the request's other fields.
@@ -98,7 +130,7 @@ impl ScenarioFields {
 }
 
 impl Question {
-    fn answer(&self, study: &Study) -> Result<Value, String> {
+    fn answer(&self, study: &Study, host: Host<'_>) -> Result<Value, String> {
         match self.ask {
             Ask::Check => Ok(contents(study)),
             Ask::Numbers => Ok(json!({ "numbers": slider_parameters(study) })),
@@ -109,19 +141,22 @@ impl Question {
                 Ok(json!({ "results": Shown::of_runs(&results), "digests": digests }))
             }
             Ask::Answer => {
-                let results = Results::run_with_searches(study).map_err(|error| error.to_string())?;
+                let session = host.session(study).in_stage(self.depth);
+                let results = Results::run_with_searches(&session).map_err(|error| error.to_string())?;
                 Ok(json!({ "results": Shown::of_runs(&results) }))
             }
             Ask::Vocabulary => Ok(vocabulary()),
             Ask::Find => {
-                let found = study.session().find(study.base(), &FindRequest::all(study.base()));
+                let found =
+                    host.session(study).with_cache(None).find(study.base(), &FindRequest::all(study.base()));
                 let found = CeilingStudy::new(study.base(), found.map_err(|error| error.to_string())?);
                 Ok(json!({ "results": Shown::from_search(&found) }))
             }
             Ask::Replay => {
                 let scenario = &study.base().scenario;
                 let agent_count = self.agents.unwrap_or(scenario.agent_counts[0]);
-                Animation::of(scenario, self.topology, agent_count).map(|animation| json!(animation))
+                Animation::of(scenario, self.topology, agent_count, self.span_s)
+                    .map(|animation| json!(animation))
             }
         }
     }
@@ -130,7 +165,6 @@ impl Question {
 fn contents(study: &Study) -> Value {
     let scenario = &study.base().scenario;
     let topologies: Vec<&str> = scenario.topologies.iter().map(|topology| topology.name.as_str()).collect();
-    let file = &study.base().file;
     json!({
         "name": scenario.name,
         "agents": scenario.agent_counts,
@@ -138,7 +172,6 @@ fn contents(study: &Study) -> Value {
         "asks_for_count": scenario.asks_for_count(),
         "replicates": scenario.replicate_count,
         "topologies": topologies,
-        "has_hub": (0..topologies.len()).map(|index| file.hub_of(index).is_some()).collect::<Vec<bool>>(),
         "has_coordinator": scenario.topologies.iter().any(|one| one.coordination.coordinator_count(1) > 0),
         "grows_with_agents": scenario.grows_with_agents() && !scenario.lasts_until_done(),
         "agents_min": scenario.agent_count_min(),
@@ -149,6 +182,10 @@ fn contents(study: &Study) -> Value {
 
 #[cfg(test)]
 mod tests {
+    use std::sync::atomic::{AtomicUsize, Ordering};
+
+    use ceiling_study::run::{MemoryCache, Observer, Piece};
+
     use super::*;
 
     const SUBAGENTS: &str = r#"agents = [12]
@@ -198,6 +235,62 @@ topology = [{ name = "hub", coordination.hub.cores = 1, database.cores = 1 }]
         assert_eq!([&row["tiles"][1]["value"], &row["tiles"][2]["value"]], ["database CPU", "hub CPU"]);
         assert_eq!(row["bottleneck"]["key"], "topology[0].database.cores");
         assert_eq!(sliders["numbers"][0]["key"], row["bottleneck"]["key"]);
+    }
+
+    #[test]
+    fn each_agent_count_has_its_verdict_and_its_bars() {
+        let text = SLOW_DATABASE.replace("[20]", "[20, 80]");
+        let response: Value =
+            serde_json::from_str(&answer(&json!({ "ask": "run", "text": text }).to_string())).unwrap();
+        let loads = &response["results"]["manifest"]["tiles"]["rows"][0]["loads"];
+        assert_eq!([&loads[0]["is_supported"], &loads[1]["is_supported"]], [true, false]);
+        let database = &loads[0]["bars"][1];
+        assert_eq!(database["name"], "database CPU");
+        assert!(
+            database["ratio"].as_f64().is_some_and(|ratio| (ratio - 20.0 * 0.2 / 10.3).abs() < 0.02),
+            "{database}"
+        );
+    }
+
+    #[test]
+    fn a_latency_that_no_load_meets_is_named_before_an_overload() {
+        let set =
+            ["agents=[80]", r#"ceiling.requirements=["peak utilization <= 80 %", "p95 latency <= 5 s"]"#];
+        let response = answer(&json!({ "ask": "answer", "text": SLOW_DATABASE, "set": set }).to_string());
+        let tiles = &serde_json::from_str::<Value>(&response).unwrap()["results"]["manifest"]["tiles"];
+        assert_eq!(
+            [0, 1].map(|index| &tiles["rows"][0]["tiles"][index]["value"]),
+            ["none", "p95 latency <= 5 s"]
+        );
+        assert!(
+            tiles["lines"][0]["text"].to_string().contains("It does not support 1 agent. Limited by"),
+            "{tiles}"
+        );
+    }
+
+    #[derive(Default)]
+    struct RunCounter(AtomicUsize);
+
+    impl Observer for RunCounter {
+        fn on_piece_started(&self, _piece: Piece) {
+            self.0.fetch_add(1, Ordering::Relaxed);
+        }
+    }
+
+    impl Watcher for RunCounter {}
+
+    #[test]
+    fn a_cache_spares_the_runs_of_an_unchanged_design_and_changes_no_answer() {
+        let (cache, counter) = (MemoryCache::default(), RunCounter::default());
+        let host = Host { cache: Some(&cache), watcher: &counter, ..Host::NONE };
+        let request =
+            |depth: &str| json!({ "ask": "answer", "depth": depth, "text": SLOW_DATABASE }).to_string();
+        let run_counts = [(); 2].map(|()| {
+            answer_with(&request("ceilings"), host);
+            counter.0.swap(0, Ordering::Relaxed)
+        });
+        assert!(run_counts[0] > 2 && run_counts[1] == 0, "{run_counts:?}");
+        assert_eq!(answer_with(&request("full"), host), answer(&request("full")));
     }
 
     #[test]

@@ -1,24 +1,21 @@
 //! The answer of a run as a few tiles for each topology, which open its page.
 
-use ceiling_core::metrics::{MetricKey, ResourceLoad};
-use ceiling_numbers::{price, rounded};
+mod at_load;
+
+use ceiling_core::metrics::ResourceLoad;
 use ceiling_scenario::internal::Spelling;
-use ceiling_study::answer::{self, Answer, Load, failed_ratio};
-use ceiling_study::judge::{Caveat, Support};
-use ceiling_study::search::{SizeJudgement, SupportedSizes};
+use ceiling_study::answer::{self, Answer, Load};
+use ceiling_study::search::{SizeJudgement, SupportedSizes, follows_demands};
 use ceiling_wording::ceiling_value::{CeilingValue, estimated, range_of_estimate};
-use ceiling_wording::faults::tasks;
 use ceiling_wording::form::LineRecord;
 use ceiling_wording::loads;
-use ceiling_wording::notation::Notation;
 use ceiling_wording::outlook::load_at;
-use ceiling_wording::phrases::duration;
 use ceiling_wording::terms::Terms;
 use serde::Serialize;
 
+use self::at_load::{AtLoad, cost, faults, is_supported, latency, wrong_answers};
 use super::finding::Finding;
 use super::overview::form_and_table;
-use super::overview::table::is_lower_bound;
 use crate::studies::status::is_in_first_wave;
 use crate::studies::{RunStudy, SweepStudy};
 
@@ -48,7 +45,11 @@ struct Row {
     faults: Option<Tile>,
     /// The agent count at the ceiling, and the tasks per second there.
     ceiling: Option<(f64, f64)>,
-    bottleneck: Option<Bottleneck>,
+    bottleneck: Option<Resource>,
+    /// Whether the ceiling is where a steady demand reaches a limit on utilization, so that arithmetic can move it.
+    follows_demands: bool,
+    /// What happens with each agent count of the scenario.
+    loads: Vec<AtLoad>,
 }
 
 #[derive(Serialize)]
@@ -59,12 +60,23 @@ struct Tile {
 }
 
 #[derive(Serialize)]
-struct Bottleneck {
+struct Resource {
     name: String,
     /// The name of its stations in a trace.
     station: String,
     /// The key that sets its size.
     key: Option<String>,
+}
+
+impl Resource {
+    fn of(study: &RunStudy<'_>, topology: usize, resource: &ResourceLoad, terms: &Terms) -> Resource {
+        let size = study.loaded.file.size_of(topology, &resource.id);
+        Resource {
+            name: terms.resource(resource),
+            station: resource.id.owner(),
+            key: size.map(|size| Spelling::standard_path(&size.path)),
+        }
+    }
 }
 
 impl Tile {
@@ -118,10 +130,20 @@ impl Row {
             Some(rate) => Tile::new("load", rate, "as the scenario states it"),
             None => ceiling(&finding, &answer, terms),
         };
+        let load = |size: &SizeJudgement<'_>| rate.clone().unwrap_or_else(|| terms.count(size.agent_count()));
+        let at_load = |own: &SizeJudgement<'_>| {
+            let support = if own.agent_count() == size.agent_count() {
+                answer.verdict
+            } else {
+                own.judgement.support()
+            };
+            AtLoad::of(study, own, load(own), support, terms)
+        };
         Some(Row {
-            load: rate.unwrap_or_else(|| terms.count(size.agent_count())),
-            is_supported: (answer.verdict != Support::Unknown)
-                .then_some(answer.verdict == Support::Supported),
+            load: load(size),
+            is_supported: is_supported(answer.verdict),
+            follows_demands: follows_demands(&study.loaded.scenario),
+            loads: sizes.all.iter().map(at_load).collect(),
             tiles: vec![
                 first,
                 bottleneck(&finding, size, resource, terms),
@@ -132,15 +154,7 @@ impl Row {
             ],
             faults: faults(size, terms),
             ceiling: finding.at.filter(|_| finding.is_estimated() && sizes.grows).zip(throughput_hz),
-            bottleneck: resource.map(|resource| Bottleneck {
-                name: terms.resource(resource),
-                station: resource.id.owner(),
-                key: study
-                    .loaded
-                    .file
-                    .size_of(topology, &resource.id)
-                    .map(|size| Spelling::standard_path(&size.path)),
-            }),
+            bottleneck: resource.map(|resource| Resource::of(study, topology, resource, terms)),
             topology: finding.name,
         })
     }
@@ -148,6 +162,9 @@ impl Row {
 
 /// The resource that sets the ceiling. There is none if no load has reached a ceiling, or if work fails for another cause.
 fn limiting_resource<'a>(sizes: &'a SupportedSizes<'_>, finding: &Finding) -> Option<&'a ResourceLoad> {
+    if sizes.hopeless.is_some() {
+        return None;
+    }
     if let Some(found) = sizes.found.filter(|found| found.estimate.is_some()) {
         return found
             .bottleneck
@@ -220,62 +237,4 @@ fn next_limit(study: &RunStudy<'_>, finding: &Finding, answer: &Answer, terms: &
     let next = answer::next_limit(&study.loaded.scenario, answer);
     let next = next.map(|next| Tile::new(label, terms.resource(&next.resource), load_at(&next, terms)));
     next.unwrap_or_else(|| Tile::new(label, "unknown", "the runs show none nearby"))
-}
-
-fn mean(size: &SizeJudgement<'_>, metric: MetricKey) -> Option<f64> {
-    Some(size.cell.estimate_of(metric)?.mean)
-}
-
-fn percent(ratio: f64) -> String {
-    Notation::Percent.number(ratio, 2)
-}
-
-fn latency(size: &SizeJudgement<'_>) -> Tile {
-    let bound = if is_lower_bound(size.cell) { "≥ " } else { "" };
-    let text =
-        |metric| mean(size, metric).map(|time_s| format!("{bound}{}", Notation::Seconds.number(time_s, 3)));
-    let failed = failed_ratio(&size.cell.runs).map(|ratio| format!("{} fail", percent(ratio)));
-    let remark = failed.or_else(|| Some(format!("p99: {}", text(MetricKey::TaskLatencyP99)?)));
-    Tile::new(
-        "mean latency",
-        text(MetricKey::TaskLatencyMean).unwrap_or("unknown".to_owned()),
-        remark.unwrap_or_default(),
-    )
-}
-
-fn cost(study: &RunStudy<'_>, size: &SizeJudgement<'_>) -> Tile {
-    const LABEL: &str = "model cost";
-    match size.cell.estimate_of(MetricKey::CostPerRequest).filter(|cost| cost.mean > 0.0) {
-        _ if !study.loaded.scenario.has_prices() => Tile::new(LABEL, "unknown", "no prices are set"),
-        _ if is_in_first_wave(size) => Tile::new(LABEL, "unknown", "the overload outlasts the runs"),
-        Some(cost) => Tile::new(LABEL, price(cost.mean), "per request, at the scenario's prices"),
-        None => Tile::new(LABEL, "unknown", ""),
-    }
-}
-
-fn wrong_answers(size: &SizeJudgement<'_>) -> Tile {
-    const LABEL: &str = "wrong by reuse";
-    let Some(reuse_ratio) = mean(size, MetricKey::Reuse).filter(|ratio| *ratio > 0.0) else {
-        return Tile::new(LABEL, "none", "no answer is reused");
-    };
-    let reused = format!("{} are reused", percent(reuse_ratio));
-    match mean(size, MetricKey::WrongByReuse) {
-        Some(ratio) => Tile::new(LABEL, percent(ratio), format!("of all answers; {reused}")),
-        None => Tile::new(LABEL, "unknown", format!("no labels for these queries; {reused}")),
-    }
-}
-
-fn faults(size: &SizeJudgement<'_>, terms: &Terms) -> Option<Tile> {
-    let (after, loss) = size.judgement.caveats.iter().find_map(|caveat| match caveat {
-        Caveat::Faults(impact) => Some((impact.after.filter(|after| !after.is_recurring)?, impact.loss)),
-        _ => None,
-    })?;
-    let value = match after.normal_after_s {
-        None => "not normal when the runs end".to_owned(),
-        Some(0.0) => "stays normal".to_owned(),
-        Some(time_s) => format!("normal after {}", duration(rounded(time_s, 2))),
-    };
-    let lost = loss.map(|loss| format!(", and loses {}", tasks(loss.count, loss.tally, terms)));
-    let delayed = tasks(after.delayed_count, after.tally, terms);
-    Some(Tile::new("faults", value, format!("delays {delayed}{}", lost.unwrap_or_default())))
 }

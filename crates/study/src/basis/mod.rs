@@ -2,6 +2,7 @@
 //! the runs that confirm its next limit and its fix, the keys without an effect, its sensitivity to each parameter, and its recovery from a stall.
 
 mod defaults;
+mod depth;
 mod effect;
 mod fix;
 mod pace;
@@ -15,6 +16,7 @@ mod sharing;
 mod subject;
 mod unused;
 
+pub use depth::Depth;
 pub use fix::Workbench;
 pub use ranges::{RangedTopology, ranged_inputs};
 pub use recovery::{RecoveryBudget, RecoveryRequest};

@@ -4,6 +4,7 @@ use ceiling_core::kernel::SimDuration;
 use ceiling_core::metrics::MetricKey;
 use ceiling_scenario::Horizon;
 
+use super::Depth;
 use super::subject::Subject;
 use crate::judge::{Reuse, Sharing};
 use crate::run::{ExperimentError, RunResult, pooled_estimate};
@@ -11,13 +12,13 @@ use crate::search::what_if::{Effort, Part};
 
 impl Subject<'_> {
     /// Returns `None` if the topology shares nothing.
-    pub(super) fn sharing(&self) -> Result<Option<Sharing>, ExperimentError> {
+    pub(super) fn sharing(&self, depth: Depth) -> Result<Option<Sharing>, ExperimentError> {
         let scenario = &self.loaded.scenario;
         let shares = !scenario.topologies[self.topology].learning.description().is_baseline;
         let Some(own) = reuse(self.nearest.runs).filter(|_| shares) else { return Ok(None) };
 
         let event_count = self.nearest.runs[0].summary.counts.events as f64;
-        let is_affordable = event_count <= self.budget.of(Part::OtherQueries);
+        let is_affordable = depth == Depth::Full && event_count <= self.budget.of(Part::OtherQueries);
         let preset =
             self.loaded.file.workload.queries.and_then(|queries| queries.preset).filter(|_| is_affordable);
         // Reuse builds up over the lifetime of an outcome, so only the drain can be cut.

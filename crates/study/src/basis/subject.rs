@@ -7,7 +7,7 @@
 
 use ceiling_scenario::Loaded;
 
-use super::projections;
+use super::{Depth, projections};
 use crate::answer::FollowUp;
 use crate::judge::{Basis, EstimatedCeiling, Sample};
 use crate::run::{CellResult, Execution, ExperimentError, RunResult, Study, search_each};
@@ -66,7 +66,7 @@ impl Study {
         let original = &self.variant(loaded, topology, execution);
         projections::settle_next_limits(loaded, original, searched, found)?;
         if let Some(subject) = Subject::of_search(self, loaded, original, searched, found) {
-            found.basis = subject.basis()?;
+            found.basis = subject.basis(Depth::Full)?;
         }
         Ok(())
     }
@@ -76,12 +76,13 @@ impl Study {
         &self,
         cells: &[CellResult],
         follow_ups: &mut [FollowUp],
+        depth: Depth,
         execution: &Execution<'_>,
     ) -> Result<(), ExperimentError> {
         let all: Vec<&[CellResult]> =
             cells.chunk_by(|one, other| one.cell.topology == other.cell.topology).collect();
         let bases = search_each(execution, all.len(), |index| {
-            self.basis_of_cells(all[index], &follow_ups[index], execution)
+            self.basis_of_cells(all[index], &follow_ups[index], depth, execution)
         })?;
         follow_ups.iter_mut().zip(bases).for_each(|(own, basis)| own.basis = basis);
         Ok(())
@@ -91,6 +92,7 @@ impl Study {
         &self,
         cells: &[CellResult],
         follow_up: &FollowUp,
+        depth: Depth,
         execution: &Execution<'_>,
     ) -> Result<Basis, ExperimentError> {
         let found = follow_up.found.as_ref();
@@ -123,8 +125,11 @@ impl Study {
             budget: Budget::after(event_count),
             original: &self.variant(self.base(), topology, execution),
         };
-        let recovery = self.recovery_of_cells(&sizes, subject.budget, execution)?;
-        Ok(Basis { recovery, sharing: subject.sharing()?, ..subject.basis()? })
+        let recovery = match depth {
+            Depth::Ceilings => None,
+            _ => self.recovery_of_cells(&sizes, subject.budget, execution)?,
+        };
+        Ok(Basis { recovery, sharing: subject.sharing(depth)?, ..subject.basis(depth)? })
     }
 }
 
@@ -167,12 +172,13 @@ impl<'a> Subject<'a> {
         })
     }
 
-    fn basis(&self) -> Result<Basis, ExperimentError> {
+    fn basis(&self, depth: Depth) -> Result<Basis, ExperimentError> {
         let range = self.range()?;
-        let (defaults, constant) = match self.loaded.scenario.topologies.len() <= TOPOLOGY_COUNT_MAX {
-            true => self.deciding_values()?,
-            false => (Vec::new(), None),
-        };
+        let (defaults, constant) =
+            match depth == Depth::Full && self.loaded.scenario.topologies.len() <= TOPOLOGY_COUNT_MAX {
+                true => self.deciding_values()?,
+                false => (Vec::new(), None),
+            };
         Ok(Basis { defaults, constant, range, estimate: self.estimate.cloned(), ..Basis::default() })
     }
 

@@ -33,7 +33,7 @@ pub use judgement::{
     Sample, Shed, ShedCause, Standing, Stretch, Support, Tally, Violation, contesting, is_of_cost, judge,
 };
 pub use long_quotas::LongQuotas;
-pub use outlook::{Grounds, NextLimit, Outlook, Unlimited, allowed_utilization};
+pub use outlook::{Grounds, NextLimit, Outlook, Unlimited, allowed_utilization, cpu_fractions};
 pub use plateau::Plateau;
 pub use rank::{Effect, Rank};
 pub use recovery::{

@@ -390,7 +390,7 @@ fn unlimited(sample: Sample<'_>) -> Vec<(Unlimited, f64)> {
 }
 
 /// The keys that cause the CPU time of `bottleneck`, with their fractions. It is empty if that is no CPU.
-pub(crate) fn cpu_fractions(sample: Sample<'_>, bottleneck: &ResourceLoad) -> Vec<(String, f64)> {
+pub fn cpu_fractions(sample: Sample<'_>, bottleneck: &ResourceLoad) -> Vec<(String, f64)> {
     let scenario = sample.scenario;
     let runs_servers = scenario.behavior.hosts.is_some_and(|hosts| hosts.runs_servers);
     let database = scenario.database_of(&scenario.topologies[sample.topology]);

@@ -20,6 +20,7 @@ pub mod what_if;
 
 pub use ceiling::collapse::{Level, Peak};
 pub use ceiling::remedy::{Remedy, Slots};
+pub use ceiling::steadiness::follows_demands;
 pub use ceiling::steadiness::is_steady_replay;
 pub use ceiling::{
     Criterion, Ending, Evaluation, FoundBeside, FoundCeiling, FoundCrossover, Purpose, SPARSE_REPLICATES_MAX,

@@ -1,15 +1,18 @@
 //! What a front end gives a study to work with: threads, a run cache, a clock and a receiver of progress.
 
 use super::Runs;
+use crate::basis::Depth;
 use crate::run::{Clock, Execution, Keeping, Observer, RunCache, Study, Unobserved, execution};
 
-/// A study, with the means to run it. None of them affects the results.
+/// A study, with the means to run it. None of them affects a result, but a stage may omit some.
 #[derive(Clone, Copy)]
 pub struct Session<'a> {
     pub(super) study: &'a Study,
     pub(super) watcher: &'a dyn Watcher,
     pub(super) execution: Execution<'a>,
     pub(super) on_preliminary: Option<&'a (dyn Fn(&Runs) + Sync)>,
+    /// The depth of an answer that is given in stages.
+    pub(super) stage_depth: Option<Depth>,
 }
 
 /// Receives the progress of a session: its runs, and the searches that they belong to.
@@ -55,7 +58,13 @@ pub enum Stage<'a> {
 impl Study {
     /// A session on all cores, without a cache, a clock or a watcher.
     pub fn session(&self) -> Session<'_> {
-        Session { study: self, watcher: &Unobserved, execution: execution(), on_preliminary: None }
+        Session {
+            study: self,
+            watcher: &Unobserved,
+            execution: execution(),
+            on_preliminary: None,
+            stage_depth: None,
+        }
     }
 }
 
@@ -94,6 +103,12 @@ impl<'a> Session<'a> {
     #[must_use]
     pub fn with_preliminary(self, receive: Option<&'a (dyn Fn(&Runs) + Sync)>) -> Self {
         Session { on_preliminary: receive, ..self }
+    }
+
+    /// Lets a run of the scenario end at `depth`. The cache then also keeps the runs of its searches, for the next stage.
+    #[must_use]
+    pub fn in_stage(self, depth: Depth) -> Self {
+        Session { stage_depth: Some(depth), ..self }
     }
 
     /// Replaces all settings of the runs, also those that only a check of the simulator changes, such as their order.

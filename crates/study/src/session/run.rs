@@ -5,6 +5,7 @@ use std::sync::Once;
 use super::{Session, Stage};
 use crate::analysis::Precision;
 use crate::answer::{Bounds, FollowUp, FollowUps};
+use crate::basis::Depth;
 use crate::run::{
     CellResult, Execution, ExperimentError, Key, MemoryCache, Observer, OnPreliminary, Piece, PlanError,
     Portion, StudyError, SweepPlan, execute_cell, execute_portion, execute_sweep_with, missing_portions,
@@ -151,23 +152,29 @@ impl<'a> Session<'a> {
             on_first_run: &on_first_run,
             first_run: Once::new(),
         };
-        let execution = Execution { observer: &uncounted, keeping: None, ..self.execution };
+        let keeping = self.execution.keeping.filter(|_| self.stage_depth.is_some());
+        let execution = Execution { observer: &uncounted, keeping, ..self.execution };
+        let depth = self.stage_depth.unwrap_or(Depth::Full);
         let mut searched = self.search_for_checks(plan, &execution)?;
         if self.study.base().scenario.asks_for_count() {
             searched.follow_ups = self.search_counts(&cells[0], &execution).map_err(StudyError::Search)?;
         } else if self.study.loaded.axes().is_empty() {
             searched.follow_ups = self.study.narrow(&cells[0], &execution).map_err(StudyError::Search)?;
             self.study
-                .add_bases(&cells[0], &mut searched.follow_ups, &execution)
+                .add_bases(&cells[0], &mut searched.follow_ups, depth, &execution)
                 .map_err(StudyError::Search)?;
-            searched.unused_keys = self
-                .study
-                .keys_without_effect(&cells[0], &searched.follow_ups, &execution)
+            if depth == Depth::Full {
+                searched.unused_keys = self
+                    .study
+                    .keys_without_effect(&cells[0], &searched.follow_ups, &execution)
+                    .map_err(StudyError::Search)?;
+            }
+        }
+        if depth > Depth::Ceilings {
+            self.study
+                .examine_grid(&cells[0], &mut searched.follow_ups, &execution)
                 .map_err(StudyError::Search)?;
         }
-        self.study
-            .examine_grid(&cells[0], &mut searched.follow_ups, &execution)
-            .map_err(StudyError::Search)?;
         searched.decide_by_answers(&self.study.loaded, cells);
         Ok(searched)
     }

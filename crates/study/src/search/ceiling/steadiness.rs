@@ -10,7 +10,7 @@ use crate::judge::{LongQuotas, may_deadlock};
 
 /// Whether the ceiling is where a steady demand, which grows with the agents, reaches a limit on utilization. Nothing else may
 /// limit the load, and nothing may collapse.
-pub(crate) fn follows_demands(scenario: &Model) -> bool {
+pub fn follows_demands(scenario: &Model) -> bool {
     let Model { workload, ceiling, origin, .. } = scenario;
     let has_other_limits = ceiling.limits.iter().any(|limit| utilization_threshold(limit).is_none())
         || workload.blueprint.deadline.is_some()
