@@ -9,9 +9,13 @@ use ceiling_report::report::{new_file_in, write_file};
 use ceiling_tables::internal::reason;
 
 use super::examples::{ALL, is_named, listed, named};
+use super::schema::schema_text;
 use crate::cli::terminal::exit::{Failure, Outcome};
 use crate::cli::terminal::output::{eprint, eprint_text, print_text};
 use crate::cli::terminal::shell_quote;
+
+/// The schema next to a scenario. Editors read it offline if the scenario's first line names it.
+const SCHEMA_FILE: &str = ".ceiling.schema.json";
 
 /// Writes the starter scenario or an example to `file`, overwriting it only if `is_forced`. An empty example name lists
 /// the examples.
@@ -30,7 +34,7 @@ pub(in crate::cli) fn init(file: Option<&Path>, example: Option<&str>, is_forced
     write_all(file.unwrap_or(Path::new(&default_name)), example.text, example.table, is_forced)
 }
 
-/// Writes the scenario's data file, if it has one, relative to `file`, and then the scenario.
+/// Writes the scenario's data file, if it has one, relative to `file`, and then the scenario and its schema.
 fn write_all(file: &Path, text: &str, table: Option<(&str, &str)>, is_forced: bool) -> Outcome {
     if let Some((name, rows)) = table {
         let path = file.with_file_name("").join(name);
@@ -41,7 +45,10 @@ fn write_all(file: &Path, text: &str, table: Option<(&str, &str)>, is_forced: bo
             _ => Err(write_error(&path, &error)),
         })?;
     }
-    write(file, text, is_forced).map_err(|error| write_error(file, &error))?;
+    let text = format!("#:schema ./{SCHEMA_FILE}\n{text}");
+    write(file, &text, is_forced).map_err(|error| write_error(file, &error))?;
+    let schema = file.with_file_name(SCHEMA_FILE);
+    write(&schema, &schema_text()?, true).map_err(|error| write_error(&schema, &error))?;
     eprint(format_args!("wrote {}; next: ceiling run {}", file.display(), shell_quote::path(file)));
     Ok(())
 }

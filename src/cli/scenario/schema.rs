@@ -8,12 +8,16 @@ use super::spellings::add_old_spellings;
 use crate::cli::terminal::exit::{Failure, Outcome};
 use crate::cli::terminal::output::print;
 
-/// Prints the schema as draft-07, which all TOML language servers understand.
 pub(in crate::cli) fn schema() -> Outcome {
+    print(&schema_text()?)
+}
+
+/// The schema as draft-07, which all TOML language servers understand.
+pub(super) fn schema_text() -> Result<String, Failure> {
     let mut schema = standard_schema();
     add_old_spellings(&mut schema);
     let text = serde_json::to_string_pretty(&schema);
-    print(&(text.map_err(|error| Failure::internal(format!("cannot serialize the schema: {error}")))? + "\n"))
+    Ok(text.map_err(|error| Failure::internal(format!("cannot serialize the schema: {error}")))? + "\n")
 }
 
 /// The schema with each key in only its standard spelling.

@@ -80,7 +80,18 @@ fn init_with_force_overwrites_the_file_and_leaves_no_temporary_files() {
     let sandbox = Sandbox::with(OLD);
     assert_eq!(sandbox.ceiling(&["init", "--force"]).code, Some(0));
     assert_eq!(sandbox.ceiling(&["check", "scenario.toml"]).code, Some(0));
-    assert_eq!(sandbox.names(""), ["scenario.toml"]);
+    assert_eq!(sandbox.names(""), [".ceiling.schema.json", "scenario.toml"]);
+}
+
+#[test]
+fn the_first_line_of_a_new_scenario_names_a_schema_next_to_it() {
+    let sandbox = Sandbox::with("");
+    fs::create_dir(sandbox.path("inner")).expect("the directory is new");
+    assert_eq!(sandbox.ceiling(&["init", "inner/mine.toml", "--example", "supervisor"]).code, Some(0));
+    let read = |name: &str| fs::read_to_string(sandbox.path("inner").join(name)).expect("the file exists");
+    let text = read("mine.toml");
+    let named = text.lines().next().and_then(|line| line.strip_prefix("#:schema ")).expect("it has the line");
+    assert_eq!(read(named), sandbox.ceiling(&["schema"]).stdout);
 }
 
 #[test]
