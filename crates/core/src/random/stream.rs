@@ -71,8 +71,8 @@ streams! {
     TIMEOUT = 82, 1, 1;
     /// The delay before a model call is retried. The draw is mixed with the attempt number.
     RETRY_DELAY = 83, 1, 1;
-    /// The service time of an attempt after a timeout. The draw is mixed with the attempt number.
-    TIME_AFTER_TIMEOUT = 84, 1, 1;
+    /// The service time of an attempt after an error or a timeout. The draw is mixed with the attempt number.
+    TIME_AFTER_FAILURE = 84, 1, 1;
     /// The deployment that a load balancer picks. The draw is mixed with the attempt number.
     DEPLOYMENT = 85, 1, 1;
     /// The random factor on the latency of a model. The draw is mixed with the attempt number.

@@ -27,13 +27,12 @@ pub(crate) mod quotas;
 mod server;
 mod server_faults;
 
-use ceiling_core::internal::{Pool, Stream};
+use ceiling_core::internal::Pool;
 use ceiling_core::kernel::{SimDuration, SimTime, prefetch_whole};
 use ceiling_core::metrics::Percentiles;
-use ceiling_core::random::mixed;
 use ceiling_core::stations::{JobId, Window};
 
-use self::attempts::{Attempt, Failure};
+use self::attempts::{Attempt, Redraw};
 use self::balancer::{Balancer, Tried};
 use self::breaker::Outcome;
 use self::hosted::HostedTotals;
@@ -47,7 +46,7 @@ use super::meter::layout::Metered;
 use crate::swarm::behavior::models::Models;
 use crate::swarm::setback::Setback;
 use crate::swarm::state::job::Stage;
-use crate::swarm::{Message, Part, Ports, StationId, Tag, TaskId, Workload};
+use crate::swarm::{Message, Part, Ports, StationId, Tag, TaskId};
 
 /// Owns all model calls in progress.
 pub(in crate::swarm) struct CallClient {
@@ -261,13 +260,14 @@ impl CallClient {
         &mut self,
         engine: &mut Engine<P>,
         job: JobId,
+        redraw: impl Redraw,
     ) -> Option<Ended> {
         let Call { request, began_at, route, attempt, .. } = &self.calls[engine.message(job).tag.0 as usize];
         let (now, is_answered) = (engine.now(), attempt.response == Response::Answer);
         self.providers.end(engine, attempt, if is_answered { Progress::Finished } else { Progress::Failed });
         if request.caller != Caller::Gone {
             if !is_answered {
-                self.fail(engine, job, Failure::Failed);
+                self.fail_and_redraw(engine, job, redraw);
                 return None;
             }
             self.balancer.on_outcome(now, attempt.model, attempt.began_at, Outcome::Answered);
@@ -304,30 +304,20 @@ impl CallClient {
         None
     }
 
-    /// Ends an attempt at its timeout, unless it has ended before. The next attempt draws a new service time, which
-    /// `redraw` returns for a frame and a random draw.
+    /// Ends an attempt at its timeout, unless it has ended before.
     pub(in crate::swarm) fn on_timeout<P: Ports>(
         &mut self,
         engine: &mut Engine<P>,
         tag: Tag,
         attempt_id: u32,
-        redraw: impl FnOnce(u32, u64) -> Option<SimDuration>,
+        redraw: impl Redraw,
     ) {
         let index = tag.0 as usize;
         if self.calls[index].attempt.id != attempt_id {
             return;
         }
         let freed = self.leave(engine, tag);
-        let Call { request, job, attempt, .. } = &mut self.calls[index];
-        if let Some(time) = request.time.as_mut().filter(|time| !time.is_zero()) {
-            let task = engine.tasks.get(engine.message(*job).task);
-            let draw = mixed(Stream::TIME_AFTER_TIMEOUT.draw(task.work.key), attempt.number.into());
-            *time = match request.caller {
-                Caller::Frame(frame) => redraw(frame, draw).unwrap_or(*time),
-                _ => engine.workload.solve_anew(&task.work, task.step(), draw),
-            };
-        }
-        self.fail(engine, self.calls[index].job, Failure::Failed);
+        self.fail_and_redraw(engine, self.calls[index].job, redraw);
         self.serve_next(engine, freed);
     }
 

@@ -62,6 +62,20 @@ fn calls_that_time_out_match_a_queue_with_impatient_customers() {
     assert_disagrees(&simulate(text, &["duration=4000 s"]), "only", 100, &claims);
 }
 
+/// An attempt that has ended in an error was faster than the timeout, which says nothing about the next one.
+#[test]
+fn errors_and_timeouts_of_attempts_are_independent() {
+    two_forms!(9);
+    let text = "failures = 0.3\ntimeout = '1.5 s'\nretry = { max_attempts = 3 }";
+    let failed_ratio = 1.0 - 0.7 * (1.0 - libm::exp(-1.5));
+    assert_agrees(
+        &simulate(text, &[]),
+        "only",
+        100,
+        &[(GivenUp, failed_ratio * failed_ratio * failed_ratio)],
+    );
+}
+
 /// If each attempt fails with probability p, a task needs 1 ÷ (1 − p) attempts, with a delay between them.
 #[test]
 fn failed_calls_are_retried() {

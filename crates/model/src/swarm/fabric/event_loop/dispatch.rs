@@ -239,7 +239,8 @@ impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
     fn end_call(&mut self, server: StationId, call: JobId) {
         let Fabric { engine, executor, .. } = &mut self.fabric;
         engine.depart(server, call);
-        let call = executor.calls.present().on_served(engine, call);
+        let redraw = |frame, draw| executor.bodies.get()?.redraw_call_time(frame, draw);
+        let call = executor.calls.present().on_served(engine, call, redraw);
         match call.and_then(|call| executor.on_call_ended(engine, call)) {
             Some(execution) => self.unblock(execution, Some(server)),
             None => self.free_core(server),

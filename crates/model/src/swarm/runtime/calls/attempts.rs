@@ -13,7 +13,7 @@ use super::balancer::{Choice, Tried};
 use super::breaker::Outcome;
 use super::providers::Rejection;
 use super::server::Response;
-use super::{Call, CallClient};
+use super::{Call, CallClient, Caller};
 use crate::swarm::behavior::quotas::AttemptSize;
 use crate::swarm::behavior::routes::Balancing;
 use crate::swarm::runtime::accounting::trace::Incident;
@@ -21,7 +21,7 @@ use crate::swarm::runtime::accounting::trace_log::{log_incident, log_wait};
 use crate::swarm::runtime::engine::Engine;
 use crate::swarm::setback::Setback;
 use crate::swarm::state::job::Stage;
-use crate::swarm::{Event, Message, Ports, Recorder};
+use crate::swarm::{Event, Message, Ports, Recorder, Workload};
 
 /// The latest attempt of a call.
 #[derive(Clone, Copy, Debug)]
@@ -90,6 +90,11 @@ impl Attempt {
         mixed(self.began_at.as_ns(), self.served_at.as_ns())
     }
 }
+
+/// Returns a new service time for the call of a frame and a random draw, if the call's action states one.
+pub(in crate::swarm) trait Redraw: FnOnce(u32, u64) -> Option<SimDuration> {}
+
+impl<F: FnOnce(u32, u64) -> Option<SimDuration>> Redraw for F {}
 
 impl CallClient {
     /// Sends an attempt to a model, which serves, queues or rejects it.
@@ -177,6 +182,27 @@ impl CallClient {
             ..*call
         };
         true
+    }
+
+    /// Ends an attempt that has failed or timed out. The next attempt has a service time of its own.
+    #[cold]
+    pub(super) fn fail_and_redraw<P: Ports>(
+        &mut self,
+        engine: &mut Engine<P>,
+        job: JobId,
+        redraw: impl Redraw,
+    ) {
+        let Message { task, tag, .. } = engine.message(job);
+        let Call { request, attempt, .. } = &mut self.calls[tag.0 as usize];
+        if let Some(time) = request.time.as_mut().filter(|time| !time.is_zero()) {
+            let task = engine.tasks.get(task);
+            let draw = mixed(Stream::TIME_AFTER_FAILURE.draw(task.work.key), attempt.number.into());
+            *time = match request.caller {
+                Caller::Frame(frame) => redraw(frame, draw).unwrap_or(*time),
+                _ => engine.workload.solve_anew(&task.work, task.step(), draw),
+            };
+        }
+        self.fail(engine, job, Failure::Failed);
     }
 
     /// Ends an attempt without an answer, and schedules the next. After the last attempt it aborts the task.
