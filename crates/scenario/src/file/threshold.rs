@@ -158,6 +158,15 @@ fn meant_metrics(text: &str) -> Option<&'static str> {
     }
 }
 
+/// Whether the text is like `p95 wait` or `queue_time_p99`.
+fn is_percentile_of_wait(text: &str) -> bool {
+    let text = text.to_lowercase();
+    let words: Vec<&str> = text.split([' ', '_', '-']).collect();
+    let is_percentile = |word: &&str| word.strip_prefix('p').is_some_and(|rank| rank.parse::<f64>().is_ok());
+    let is_wait = |word: &&str| ["wait", "queu", "pickup"].iter().any(|start| word.starts_with(start));
+    words.iter().any(is_percentile) && words.iter().any(is_wait) && !words.contains(&"hub")
+}
+
 /// Returns the error for an unknown metric, with a suggestion if a name is close.
 pub(crate) fn unknown_metric(text: &str) -> Mistake {
     let words = MetricKey::ALL.iter().flat_map(|metric| {
@@ -173,6 +182,10 @@ pub(crate) fn unknown_metric(text: &str) -> Mistake {
         || suggest::nearest(text, words.iter().map(String::as_str)).map(|words| words.replace('_', " "));
     let nearest = || nearest_column.or_else(nearest_label).map(|name| format!("`{name}`"));
     let help = match meant_metrics(text).map(str::to_owned).or_else(nearest) {
+        _ if is_percentile_of_wait(text) => {
+            "to limit the wait for an agent, set `workload.start_within = \"30 s\"`, and require `late starts <= 5 %` for its p95"
+                .to_owned()
+        }
         Some(names) => format!("did you mean {names}?"),
         None => "run `ceiling list metrics` to see all metrics".to_owned(),
     };

@@ -189,6 +189,8 @@ fn familiar_words_lead_to_the_right_key() {
         edit("model =", "models =", ["unknown key", "models", "did you mean `model`?"]),
         edit("do = [", "do = [{ max = 25, loop = [{ cpu = '1 s' }] }, ", ["only a bound", "{ max", "count = 25"]),
         edit("replicates", "ceiling.limits = ['cost <= 5']\nreplicates", ["unknown metric", "'cost", "cost per day"]),
+        edit("replicates", "ceiling.limits = ['p95 queue wait < 2 s']\nreplicates",
+            ["unknown metric", "'p95", "workload.start_within"]),
         edit("replicates", "ceiling.limits = ['error rate < 1%']\nreplicates",
             ["unknown metric", "'err", "abandoned"]),
     ]);
