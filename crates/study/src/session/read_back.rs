@@ -130,7 +130,10 @@ impl ReadBack {
 impl LoneRequest {
     fn of(scenario: &Model, agent_count: u32, run: &LoneRun, has_cpu: bool) -> LoneRequest {
         let runs = run.measured();
-        let latency_s = runs.mean(MetricKey::TaskLatencyMean);
+        // The rows of a burst in a log stay close together however slowly it is replayed.
+        let is_log = matches!(scenario.workload.arrivals, ArrivalPlan::Trace(_));
+        let queued_s = if is_log { runs.mean(MetricKey::WaitForAgentMean) } else { 0.0 };
+        let latency_s = runs.mean(MetricKey::TaskLatencyMean) - queued_s;
         let cycle_s = if runs.has_timeouts() {
             runs.mean_of(|report| report.agent_s).max(latency_s)
         } else {
