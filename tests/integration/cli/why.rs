@@ -145,6 +145,16 @@ fn more_workers_lose_more_jobs_and_the_fix_has_fewer() {
 }
 
 #[test]
+fn a_no_says_what_a_fallback_answers() {
+    let scenario = "workload.arrivals.poisson.rate = '8 /s'
+model = [{ name = 'llm', requests_per_minute = 300, fallback = 'spare' }, { name = 'spare' }]
+body = [{ name = 'agent', do = [{ call = 'llm', time = '1 s' }] }]";
+    let output = Sandbox::with(scenario).ceiling(&["run", "scenario.toml"]);
+    let text = output.data().split_whitespace().collect::<Vec<_>>().join(" ");
+    assert!(text.contains("does not support") && text.contains("fallback answers 3"), "{output:?}");
+}
+
+#[test]
 fn half_done_requests_waste_the_quota_of_a_fallback() {
     let rest = "duration = '40 min'
 model = [{ name = 'llm', fallback = 'spare' }, { name = 'spare', tokens_per_minute = 170_000, retry.max_attempts = 1 }]

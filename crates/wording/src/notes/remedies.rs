@@ -81,7 +81,9 @@ pub(crate) fn shed(Shed { cause, ratio }: &Shed) -> String {
                 "admission control rejects {part} of the requests. Latency and cost cover only the others."
             )
         }
-        ShedCause::Fallback => format!("a fallback answers {part} of the model calls."),
+        ShedCause::Fallback => format!(
+            "a fallback answers {part} of the model calls. They also count in the utilization of the first model."
+        ),
         ShedCause::RunningLimit => {
             format!("because of `max_running`, {part} of the subagents never start and add no load.")
         }
