@@ -1,4 +1,4 @@
-"""Runs the examples of README and the manual, each page in an empty directory.
+"""Runs the examples of README, llms.txt and the manual, each page in an empty directory.
 
 examples.py CEILING [PAGE...] [--update]
 
@@ -74,7 +74,7 @@ def main() -> None:
     arguments = parser.parse_args()
     manual = [page for page in sorted(ROOT.glob("docs/**/*.md")) if page.name not in GENERATED]
     has_failed = False
-    for page in arguments.pages or [ROOT / "README.md", *manual]:
+    for page in arguments.pages or [ROOT / "README.md", ROOT / "llms.txt", *manual]:
         has_failed |= not passes(page, arguments.ceiling.resolve(), updates=arguments.update)
     sys.exit(has_failed)
 

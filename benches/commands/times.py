@@ -38,12 +38,14 @@ def report(label: str, new_s: float, old_s: float) -> None:
     print(f"{label:40} {new_s:7.1f} s {old_s:7.1f} s {new_s / old_s:6.2f}", flush=True)
 
 
-def write_tutorial_files(binary: Path, directory: Path) -> None:
-    """Write the starter, and `mine.toml` as the tutorial edits it."""
+def write_starter_files(binary: Path, directory: Path) -> None:
+    """Write the starter, and `mine.toml` with a user's own numbers and requirements."""
     subprocess.run([binary, "init"], capture_output=True, check=True, cwd=directory)
-    tutorial = (ROOT / "docs/tutorial.md").read_text()
-    for edit in re.findall(r"^\$ ((?:sed|echo) .*)", tutorial, re.MULTILINE):
-        subprocess.run(["/bin/sh", "-c", edit], check=True, cwd=directory)
+    text = (directory / "scenario.toml").read_text()
+    text = text.replace("cores = 1", "cores = 4").replace("6.08 s", "4 s")
+    text = re.sub(r"(?m)^preset.*\nhistory.*", 'cpu = "80 ms"\ndatabase_cpu = "20 ms"', text)
+    requirements = '["p95 coordination latency < 150 ms", "peak utilization <= 80 %"]'
+    (directory / "mine.toml").write_text(f"{text}[ceiling]\nrequirements = {requirements}\n")
 
 
 def compare_templates(builds: list[Path]) -> None:
@@ -94,7 +96,7 @@ def main() -> None:
     new, old = options.builds
     with tempfile.TemporaryDirectory() as scratch:
         directory = Path(scratch)
-        write_tutorial_files(new, directory)
+        write_starter_files(new, directory)
         if options.only in (None, "templates"):
             compare_templates(options.builds)
         if options.only in (None, "single"):

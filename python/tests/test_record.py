@@ -203,13 +203,10 @@ def test_a_recipe_leads_from_the_application_to_a_plan(
     assert today["tokens_per_minute"] == pytest.approx(120 * today["calls_per_minute"], rel=0.01)
 
 
-@pytest.mark.parametrize("page", ["record-traces.md", "plan-without-traffic.md"])
-def test_the_documented_command_records_ten_runs(
-    page: str, tmp_path: Path, environment: dict[str, str]
-) -> None:
+def test_the_documented_command_records_ten_runs(tmp_path: Path, environment: dict[str, str]) -> None:
     application = SHARED + "del questions[10:]" + LANGGRAPH
     (tmp_path / "app.py").write_text(recipe("Every Python framework") + recipe("LangGraph") + application)
-    block = (ROOT / "docs/how-to" / page).read_text().split("```sh\n")[1].split("```")[0]
+    block = (ROOT / "docs/how-to/record-traces.md").read_text().split("```sh\n")[1].split("```")[0]
     programs = {"ceiling": CEILING, "python": sys.executable}
     command = [programs.get(word, word) for word in block.split()]
     assert "10 requests, 30 model calls to" in run(command, tmp_path, environment).stderr

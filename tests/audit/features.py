@@ -166,7 +166,11 @@ def framework(draft: Draft) -> None:
     if preset != "langgraph" and draft.rng.random() < 0.3:
         draft.set({"workload.result.cpu": "30 ms"})  # The user has measured the hub, but not the database.
         draft.uncertain.append("workload.result.cpu")
-    if "loop_with_tools" not in draft.features and not draft.has("workload.result.cpu") and draft.rng.random() < 0.25:
+    if (
+        "loop_with_tools" not in draft.features
+        and not draft.has("workload.result.cpu")
+        and draft.rng.random() < 0.25
+    ):
         draft.set({"workload.result.calls": 2})
     if "loop_with_tools" in draft.features:
         turn = draft.scenario.get("body.do")[0]

@@ -61,7 +61,7 @@ fn documented_commands_refer_to_existing_files() {
         assert!(in_repository(path).exists(), "{path}");
     }
     assert!(
-        text("docs/how-to/replay-a-request-log.md")
+        text("docs/how-to/import-your-system.md")
             .contains("ceiling run scenarios/examples/azure_replay.toml --trace ")
     );
     assert!(text(".ci/run").contains("\ncargo test\n"));

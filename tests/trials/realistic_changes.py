@@ -1,9 +1,8 @@
-"""Checks the exit code and the time of `compare` for 20 realistic changes to README's scenario and the starter."""
+"""Checks the exit code and the time of `compare` for 20 realistic changes to a LangGraph hub and the starter."""
 
 from __future__ import annotations
 
 import os
-import re
 import sys
 import tempfile
 from pathlib import Path
@@ -55,8 +54,7 @@ def timed(directory: str, *arguments: str) -> tuple[subprocess.CompletedProcess[
 def main() -> int:
     wrong_count = 0
     with tempfile.TemporaryDirectory() as directory:
-        readme = (Path(__file__).parents[2] / "README.md").read_text()
-        Path(directory, "mine.toml").write_text(re.findall(r"```toml\n(.*?)```", readme, re.DOTALL)[0])
+        Path(directory, "mine.toml").write_text(Path(__file__).with_name("realistic_hub.toml").read_text())
         timed(directory, "init")
         for file, changes in CHANGES.items():
             _, old_s = timed(directory, "run", file, "--out", "old")

@@ -27,7 +27,7 @@ fn definitions_point_to_the_guide_unless_their_directory_has_a_recording() {
     };
     let points_to_guide = |path| {
         let error = Import::default().record(&[path]).expect_err("the file is no recording");
-        error.help().is_some_and(|help| help.contains("docs/how-to/plan-without-traffic.md"))
+        error.help().is_some_and(|help| help.contains("docs/how-to/plan-capacity.md"))
     };
     for (name, text) in DEFINITIONS {
         assert!(points_to_guide(write(name, text)), "{name}");

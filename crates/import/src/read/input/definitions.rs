@@ -7,7 +7,7 @@ use serde_json::Value;
 use super::file_error::{FileError, FileResult};
 
 pub(super) const HELP: &str = "record ten runs with `ceiling record`, and plan from them; \
-                               see docs/how-to/plan-without-traffic.md";
+                               see docs/how-to/plan-capacity.md";
 
 /// Rejects source code before the detection, because a line such as `import START, END` looks like the header of a job log.
 pub(super) fn check_name(name: &str) -> FileResult {
