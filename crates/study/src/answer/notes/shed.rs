@@ -1,5 +1,4 @@
-//! The notes on shed work that no verdict has as a caveat: calls that never fit, rejections at another load, and
-//! the fallbacks behind a no.
+//! The notes on shed work that no verdict has as a caveat: calls that never fit, and rejections at another load.
 
 use ceiling_core::internal::{Renewal, Server};
 use ceiling_core::metrics::MetricKey;
@@ -13,25 +12,17 @@ use crate::judge::{Caveat, Shed, ShedCause, Violation};
 pub(in crate::answer) fn notes(observed: &Observed<'_>, line: &VerdictLine, known: &[Note]) -> Vec<Note> {
     let is_rejection =
         |one: &Violation| matches!(one, Violation::Failed(failed) if failed.rejected_ratio > 0.0);
-    let is_noted = |cause: ShedCause| {
-        known.iter().any(
-            |note| matches!(note, Note::Caveat { caveat: Caveat::Shed(shed), .. } if shed.cause == cause),
-        )
+    let is_of_admission = |note: &Note| {
+        matches!(note, Note::Caveat { caveat: Caveat::Shed(Shed { cause: ShedCause::Admission, .. }), .. })
     };
-    let is_known = line.states(is_rejection) || is_noted(ShedCause::Admission);
-    let hides_fallbacks = line.states(|_| true) && !is_noted(ShedCause::Fallback);
+    let is_known = line.states(is_rejection) || known.iter().any(is_of_admission);
     let asked = observed.asked();
     let first = |find: &dyn Fn(&Simulated<'_>) -> Option<Shed>| {
         let (shed, load) = asked.iter().find_map(|one| Some((find(one)?, one.load.clone())))?;
         Some(Note::Caveat { caveat: Caveat::Shed(shed), place: observed.place(load) })
     };
     let rejected = |one: &Simulated<'_>| Shed::material(ShedCause::Admission, one.mean(MetricKey::Rejected));
-    let diverted = |one: &Simulated<'_>| Shed::material(ShedCause::Fallback, one.mean(MetricKey::Fallbacks));
-    let notes = [
-        first(&|one| oversized(observed.loaded, one)),
-        first(&rejected).filter(|_| !is_known),
-        first(&diverted).filter(|_| hides_fallbacks),
-    ];
+    let notes = [first(&|one| oversized(observed.loaded, one)), first(&rejected).filter(|_| !is_known)];
     notes.into_iter().flatten().collect()
 }
 

@@ -8,7 +8,7 @@ use ceiling_scenario::internal::Ignored;
 
 use crate::judge::{
     BeyondMeasured, DeadlockedRuns, Effect, FaultAssumption, FaultImpact, LeaseEffect, LimitCheck,
-    LongQuotas, Rank, Sample, Shed, Standing, StoredCaveat, StoredHeading,
+    LongQuotas, Rank, Sample, Shed, ShedCause, Standing, StoredCaveat, StoredHeading,
 };
 use crate::run::QueueLoad;
 
@@ -92,7 +92,9 @@ names! {
 impl Caveat {
     /// Whether the caveat also matters for a load that is not supported. Most only weaken a "yes".
     pub fn qualifies_no(&self) -> bool {
-        self.is_of_search() || self.is_of_failures() || matches!(self, Caveat::Lease(_))
+        self.is_of_search()
+            || self.is_of_failures()
+            || matches!(self, Caveat::Lease(_) | Caveat::Shed(Shed { cause: ShedCause::Fallback, .. }))
     }
 
     /// What it is about. An answer has one caveat of the runs on each subject.

@@ -19,7 +19,7 @@ pub struct Shed {
 }
 
 /// What sheds work.
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone, Debug)]
 pub enum ShedCause {
     /// Admission control rejects requests.
     Admission,
