@@ -93,7 +93,7 @@ fn a_backlog_takes_at_least_as_long_as_one_job() {
 fn the_queue_behind_a_burst_in_a_log_is_no_part_of_a_request_alone() {
     let sandbox =
         Sandbox::with("agents = [20]\nworkload.arrivals.trace = { file = 'log.csv', format = 'csv' }");
-    sandbox.write("log.csv", &format!("arrival_s,work_s\n0.5,4\n{}600.25,4\n", "10.125,4\n".repeat(100)));
+    sandbox.write("log.csv", format!("arrival_s,work_s\n0.5,4\n{}600.25,4\n", "10.125,4\n".repeat(100)));
     let output = sandbox.ceiling(&["check", "scenario.toml"]);
     assert!(output.data().contains("Alone, about 4 s."), "{output:?}");
 }

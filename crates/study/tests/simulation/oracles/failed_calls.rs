@@ -66,8 +66,8 @@ fn calls_that_time_out_match_a_queue_with_impatient_customers() {
 #[test]
 fn errors_and_timeouts_of_attempts_are_independent() {
     two_forms!(9);
-    let text = "failures = 0.3\ntimeout = '1.5 s'\nretry = { max_attempts = 3 }";
-    let failed_ratio = 1.0 - 0.7 * (1.0 - libm::exp(-1.5));
+    let text = "failures = 0.4\ntimeout = '1 s'\nretry = { max_attempts = 3 }";
+    let failed_ratio = 1.0 - 0.6 * (1.0 - libm::exp(-1.0));
     assert_agrees(
         &simulate(text, &[]),
         "only",
