@@ -163,7 +163,7 @@ def next_limit(case: Case) -> Violations:
     if plain.utilization > 0.75 and plain.resource == named:
         yield Violation("no help", f"with {LIFT_FACTOR} times `{key}`, still {plain}")
         return
-    if case.scenario.get("fault") or case.scenario.get("model.server"):
+    if any(case.scenario.get(key) for key in ("fault", "model.server", "provider.slowdown")):
         return  # These have no projections.
     agents, plain = _approach_limit(case, lifted, plain)
     reached_hz = plain.throughput * LEVEL / max(plain.utilization, 0.01)

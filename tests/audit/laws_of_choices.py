@@ -25,8 +25,15 @@ PRICES: Changes = {
 LOAD_FACTORS = (0.9, 1.1)
 GROWTH = 1.5
 SLOWER_FACTOR = 1.03
-GROWING_WORK = {"per_agent_cost", "posts", "serial_part"}
-"""With these features, more agents or more load add to the CPU time of every task."""
+GROWING_WORK = {
+    "per_agent_cost",
+    "posts",
+    "serial_part",
+    "shared_records",
+    "batching_slowdown",
+    "polling_queue",
+}
+"""With these features, each task of a larger system has more CPU time, conflicts or waits."""
 LOAD_KEYS = ("workload.arrivals.poisson.rate", "workload.arrivals.gamma.rate", "workload.backlog.jobs")
 
 
