@@ -118,6 +118,7 @@ CAVEATS = {
     "beyond_measured",
     "searches_grow",
     "queued_subagents",
+    "unordered_retries",
     "ignored_feature",
     "imported",
 }

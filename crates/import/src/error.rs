@@ -53,7 +53,9 @@ impl ImportError {
     pub fn help(&self) -> Option<&str> {
         Some(match self {
             Self::File { help, .. } => help,
-            Self::NothingUsed { .. } => "make sure that each job or span has a start time and an end time",
+            Self::NothingUsed { .. } => {
+                "make sure that each job or span has a start and an end or a duration; in a table, name their columns, as in `--column started=timestamp --column duration=latency_ms`"
+            }
             Self::HardlyUsed { .. } => {
                 "fix the skipped entries, or select other columns, such as `--column ended=DONE`"
             }

@@ -210,7 +210,11 @@ struct Raise<'a> {
 }
 
 /// The limits of the system, in the order of the survey's demands.
-struct Raises<'a>(Vec<Option<Raise<'a>>>);
+struct Raises<'a> {
+    all: Vec<Option<Raise<'a>>>,
+    /// The agents of the scenario, unless they are its load.
+    agent_count: Option<u32>,
+}
 
 /// Raises the limits that the target exceeds. Returns `None` if no key sets any of them.
 pub(crate) fn raised_limits(
@@ -247,6 +251,7 @@ pub(crate) fn raised_limits(
         format!("the {} from {old} to {new} (`{key}`)", label.unwrap_or(key))
     };
     let mut parts: Vec<String> = raises.changed().map(describe).collect();
+    parts.extend(raises.agents_with_roles().map(|count| format!("all agents to {count} (`agents`)")));
     if let [_, .., last] = &mut parts[..] {
         last.insert_str(0, "and ");
     }
@@ -309,18 +314,31 @@ impl<'a> Raises<'a> {
                 raises[index] = None;
             }
         }
-        Raises(raises)
+        let axis = &survey.runner.axis;
+        Raises { all: raises, agent_count: axis.key.as_ref().map(|_| axis.agent_count) }
     }
 
     fn changed(&self) -> impl Iterator<Item = &Raise<'a>> {
-        self.0.iter().flatten().filter(|raise| raise.new != *raise.written)
+        self.all.iter().flatten().filter(|raise| raise.new != *raise.written)
     }
 
     fn proposal(&self) -> Proposal {
-        Proposal {
-            settings: self.changed().map(|raise| raise.new.assignment()).collect(),
-            ..Proposal::default()
-        }
+        let total = self.agents_with_roles();
+        let own = self.changed().filter(|raise| total.is_none() || raise.new.key != "agents");
+        let settings =
+            own.map(|raise| raise.new.assignment()).chain(total.map(|count| format!("agents={count}")));
+        Proposal { settings: settings.collect(), ..Proposal::default() }
+    }
+
+    /// The agents in all, if a role with a fixed count is raised. The other roles would otherwise lose agents to it.
+    fn agents_with_roles(&self) -> Option<f64> {
+        let is_of_role = |raise: &&Raise<'_>| raise.new.path.starts_with("role");
+        self.changed().find(is_of_role)?;
+        let of_agents = self.changed().filter(|raise| is_of_role(raise) || raise.new.key == "agents");
+        Some(
+            f64::from(self.agent_count?)
+                + of_agents.map(|raise| raise.new.value - raise.written.value).sum::<f64>(),
+        )
     }
 
     /// Raises the busiest resource until a run passes. Otherwise also returns a sentence on what still fails.
@@ -346,7 +364,7 @@ impl<'a> Raises<'a> {
             };
             let key =
                 index.and_then(|index| rows.get(index)?.key.as_ref()).filter(|_| round < RAISE_COUNT_MAX);
-            let raise = self.0.iter_mut().flatten().find(|raise| key == Some(&raise.new.key));
+            let raise = self.all.iter_mut().flatten().find(|raise| key == Some(&raise.new.key));
             let Some(raise) = raise else {
                 let too_near = cache.map(|_| "the target is too near the peak of the throughput".to_owned());
                 let reason =
@@ -361,8 +379,8 @@ impl<'a> Raises<'a> {
 
     /// Lowers each raised limit by bisection, as far as the runs pass.
     fn lower(&mut self, trial: &TriedChange<'_>) -> Result<(), StudyError> {
-        for index in 0..self.0.len() {
-            let Some(raise) = self.0[index].clone() else { continue };
+        for index in 0..self.all.len() {
+            let Some(raise) = self.all[index].clone() else { continue };
             let written = raise.written.value;
             let bisection = Bisection {
                 scale: Scale::LinearFrom(written),
@@ -383,8 +401,8 @@ impl<'a> Raises<'a> {
 
     /// Takes back each raise without which the target itself is still supported. Only the margin of a trial has needed it.
     fn drop_unneeded(&mut self, trial: &TriedChange<'_>) -> Result<(), StudyError> {
-        for index in (0..self.0.len()).rev() {
-            let raised = self.0[index].as_ref().filter(|raise| raise.new != *raise.written);
+        for index in (0..self.all.len()).rev() {
+            let raised = self.all[index].as_ref().filter(|raise| raise.new != *raise.written);
             let Some((value, written)) = raised.map(|raise| (raise.new.value, raise.written.value)) else {
                 continue;
             };
@@ -398,7 +416,7 @@ impl<'a> Raises<'a> {
 
     /// Takes the value from the table of designs where only noise makes that higher, so that the plan has one size.
     fn match_sizes(&mut self, survey: &Survey<'_>, sizing: &Sizing) {
-        for raise in self.0.iter_mut().flatten().filter(|raise| raise.new != *raise.written) {
+        for raise in self.all.iter_mut().flatten().filter(|raise| raise.new != *raise.written) {
             let needed = sizing.needed(survey.runner.topology_name(), &raise.new.path);
             let near = needed.filter(|needed| *needed <= SAME_SIZE_FACTOR * raise.new.value);
             raise.new.value = raise.new.value.max(near.unwrap_or(0.0));
@@ -423,7 +441,7 @@ impl<'a> Raises<'a> {
     }
 
     fn set(&mut self, index: usize, value: f64) {
-        if let Some(raise) = &mut self.0[index] {
+        if let Some(raise) = &mut self.all[index] {
             raise.new.value = value;
         }
     }

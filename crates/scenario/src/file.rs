@@ -87,7 +87,8 @@ pub struct ScenarioFile {
     /// The seed for all random draws. Default: 1.
     #[serde(default = "default_seed")]
     pub seed: u64,
-    /// The number of independent runs of each cell. Default: 5.
+    /// The number of independent runs of each cell. Default: 5. Without `duration`, `run` adds to these 5 while the
+    /// latencies, waits or losses are uncertain.
     #[serde(default = "default_replicates")]
     pub replicates: NonZeroU32,
     /// The agent counts to simulate, such as `[10, 100, 1000]`. By default, each agent serves one user. A run has at most
@@ -219,7 +220,7 @@ fn default_seed() -> u64 {
     1
 }
 
-fn default_replicates() -> NonZeroU32 {
+pub(crate) fn default_replicates() -> NonZeroU32 {
     NonZeroU32::MIN.saturating_add(4)
 }
 

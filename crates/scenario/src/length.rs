@@ -17,6 +17,7 @@ use ceiling_model::swarm::{FaultLaw, FaultSchedule};
 use ceiling_model::workload::ArrivalPlan;
 
 use self::session_start::SessionStart;
+use crate::file::default_replicates;
 use crate::{Horizon, Model};
 
 /// The fewest workflows from which one run measures a utilization to about 2 %.
@@ -98,6 +99,11 @@ impl Model {
         self.horizon.duration.is_none()
             && !self.is_one_job()
             && !matches!(self.workload.arrivals, ArrivalPlan::Trace(_))
+    }
+
+    /// Whether the scenario leaves both the length and the number of its runs open.
+    pub fn chooses_replicates(&self) -> bool {
+        self.chooses_length() && self.replicate_count == default_replicates().get()
     }
 
     /// The written duration or, without one, the shortest that the rule chooses at any load.

@@ -42,6 +42,7 @@ mod measurable;
 mod model;
 mod omitted_agents;
 mod origin;
+mod overflow;
 mod parameters;
 mod presets;
 mod recording;

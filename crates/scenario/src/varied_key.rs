@@ -35,7 +35,7 @@ impl VariedKey {
     /// If the key passes through an array of tables without selecting one, the first table that has the key is used.
     /// `workload.arrivals.rate` is an alias for the rate of the scenario's arrival process.
     pub fn in_file(file: &ScenarioFile, key: &str) -> Option<VariedKey> {
-        let found = VariedKey::in_root(&Value::Table(crate::write::table(file)?), key)?;
+        let found = VariedKey::in_root(&Value::Table(crate::write::table(file)?), key)?.in_short_period();
         // The load of a replay is stated per second, unless that is a tiny number.
         let unit_s = [("/min", 60.0), ("/h", 3_600.0)].into_iter().find(|(unit, _)| *unit == found.unit);
         let rate_hz = unit_s.map(|(_, unit_s)| found.value / unit_s).filter(|rate_hz| *rate_hz >= 0.01);
@@ -43,6 +43,21 @@ impl VariedKey {
             Some(value) => VariedKey { value, unit: "/s".to_owned(), ..found },
             None => found,
         })
+    }
+
+    /// A rate in the shortest period in which it is a whole number. A resolved file has `6000 /h` for `100 /min`.
+    fn in_short_period(self) -> VariedKey {
+        let shorter: &[(&str, f64)] = match self.unit.as_str() {
+            "/d" => &[("/min", 1_440.0), ("/h", 24.0)],
+            "/h" => &[("/min", 60.0)],
+            _ => &[],
+        };
+        match shorter.iter().find(|(_, factor)| self.value % factor == 0.0) {
+            Some((unit, factor)) => {
+                VariedKey { value: self.value / factor, unit: (*unit).to_owned(), ..self }
+            }
+            None => self,
+        }
     }
 
     fn in_root(root: &Value, key: &str) -> Option<VariedKey> {

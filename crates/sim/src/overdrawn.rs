@@ -1,48 +1,73 @@
-//! Finds the quotas whose initial allowance has outlasted the warm-up of closed-loop clients.
+//! Repeats a run in which the initial allowance of a quota has outlasted the warm-up.
 //!
-//! Such clients complete more work than they can keep up. In their steady state, the quota is used up and slows them down.
+//! Such a run completes more work than it can keep up. In the steady state, the quota is used up: it slows closed-loop
+//! clients down, or their calls fail or go to a fallback. Open arrivals that retry without end have no steady state, and
+//! their first run shows that best, by a utilization above 100 %.
 
-use ceiling_core::internal::Renewal;
+use std::borrow::Cow;
+
+use ceiling_core::internal::{Renewal, ResourceUse};
 use ceiling_core::kernel::SimTime;
 use ceiling_core::metrics::RunSummary;
-use ceiling_model::internal::Quota;
+use ceiling_model::internal::{Models, Quota};
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::Model;
 
-use super::RunRequest;
+use super::planes::Planes;
+use super::summarize::summary;
+use super::{RunError, RunRequest};
 
 /// Up to this utilization of a quota, its allowance hardly changes the throughput.
 const UTILIZATION_MAX: f64 = 1.01;
 
-/// The scenario in which the quotas that the run of `request` has overdrawn start used up, if there are any.
-pub(super) fn with_spent_quotas(request: &RunRequest<'_>, summary: &RunSummary) -> Option<Model> {
-    let scenario = request.scenario;
-    let is_overdrawn = |quota: &Quota| {
-        matches!(quota.renewal, Renewal::Continuous { .. })
-            && quota.long_period().is_none()
-            && summary
-                .figures
-                .loads()
-                .iter()
-                .any(|load| load.id == quota.id && load.busy_ratio > UTILIZATION_MAX)
-    };
-    let all = scenario.step_model.iter().chain(&scenario.behavior.models);
-    if !may_overdraw(request) || !all.flat_map(|models| &models.quotas).any(is_overdrawn) {
-        return None;
+/// From this utilization, a quota is used up for most of the time.
+const USED_UP_RATIO_MIN: f64 = 0.99;
+
+/// The run of `request` that overdraws no quota, and its scenario, in which some quotas may start used up.
+pub(super) fn steady_run<'a>(
+    request: &RunRequest<'a>,
+    planes: &dyn Planes,
+) -> Result<(RunSummary, Cow<'a, Model>), RunError> {
+    let mut scenario = Cow::Borrowed(request.scenario);
+    let mut unspent: Vec<&Quota> = spendable(request).collect();
+    // A quota that is used up can pass its overload on to the next.
+    loop {
+        let done = summary(&RunRequest { scenario: &scenario, ..*request }, planes)?;
+        let exceeds = |quota: &Quota, is_above: fn(&ResourceUse) -> bool| {
+            let mut uses = done.figures.demands().into_iter().flat_map(|report| &report.resources);
+            uses.any(|used| used.id == quota.id && is_above(used))
+        };
+        if !unspent.iter().any(|quota| exceeds(quota, |used| used.served_ratio > UTILIZATION_MAX)) {
+            return Ok((done, scenario));
+        }
+        // All full quotas start used up. Otherwise the allowance of one would give another the time to be restored.
+        let spent: Vec<&Quota> = unspent
+            .extract_if(.., |quota| exceeds(quota, |used| used.offered_ratio > USED_UP_RATIO_MIN))
+            .collect();
+        let changed = scenario.to_mut();
+        let all = changed.step_model.iter_mut().chain(&mut changed.behavior.models);
+        for quota in all.flat_map(|models| &mut models.quotas) {
+            quota.starts_spent |= spent.iter().any(|one| one.id == quota.id);
+        }
     }
-    let mut spent = scenario.clone();
-    let all = spent.step_model.iter_mut().chain(&mut spent.behavior.models);
-    for quota in all.flat_map(|models| &mut models.quotas) {
-        quota.starts_spent = is_overdrawn(quota);
-    }
-    Some(spent)
 }
 
-/// Whether `request` measures closed-loop clients under a quota, after a warm-up.
-pub(super) fn may_overdraw(request: &RunRequest<'_>) -> bool {
+/// The quotas that are restored within minutes, and that the load of `request` may have used up in its steady state.
+pub(super) fn spendable<'a>(request: &RunRequest<'a>) -> impl Iterator<Item = &'a Quota> {
     let scenario = request.scenario;
-    matches!(scenario.workload.arrivals, ArrivalPlan::Closed { .. })
-        && request.opens_at > SimTime::ZERO
-        && !scenario.lasts_until_done()
-        && scenario.step_model.iter().chain(&scenario.behavior.models).any(|models| !models.quotas.is_empty())
+    let has_warm_up = request.opens_at > SimTime::ZERO && !scenario.lasts_until_done();
+    let of_models = move |models: &'a Models| {
+        let is_spendable = move |(index, quota): &(u16, &Quota)| {
+            let has_steady_state = match &scenario.workload.arrivals {
+                ArrivalPlan::Closed { .. } => true,
+                ArrivalPlan::Trace(trace) if !trace.is_repeated => false,
+                _ => scenario.sheds_calls_at(models, *index),
+            };
+            let is_brief =
+                matches!(quota.renewal, Renewal::Continuous { .. }) && quota.long_period().is_none();
+            has_warm_up && has_steady_state && is_brief
+        };
+        (0..).zip(&models.quotas).filter(is_spendable).map(|(_, quota)| quota)
+    };
+    scenario.step_model.iter().chain(&scenario.behavior.models).flat_map(of_models)
 }

@@ -14,7 +14,7 @@
 
 use ceiling_core::internal::{Renewal, ResourceId, Server, ServerLimit};
 use ceiling_core::metrics::{Figures, MetricKey, ResourceKind, ResourceLoad};
-use ceiling_model::internal::{BusyStation, CallTotals, Counted, LimitTotals, StationOwner};
+use ceiling_model::internal::{BusyStation, CallTotals, Counted, LimitTotals, ModelConfig, StationOwner};
 use ceiling_model::swarm::{FaultTarget, Source};
 
 use super::counters::GateVisits;
@@ -227,7 +227,28 @@ impl Measurements<'_, '_> {
             self.request.scenario.workload.arrivals.source(self.request.agent_count) == Source::Open;
         let (released, ended) = (self.growth().started, recorder.ended_in_window());
         let busiest = metrics.value(MetricKey::BusiestResource).filter(|_| is_open);
+        let busiest = busiest.map(|busy| self.with_overflow(metrics.loads(), busy));
         metrics.set(MetricKey::OfferedLoad, busiest.map(|busy| busy * released / ended as f64));
+    }
+
+    /// The `busiest` utilization, or a lower one if that is of a quota which passes its overflow on. Such a quota is
+    /// overloaded only if the other models are too.
+    fn with_overflow(&self, loads: &[ResourceLoad], busiest: f64) -> f64 {
+        let Some(CallTotals { config, .. }) = &self.remains.calls else { return busiest };
+        let of_quota = |index: &u16| {
+            let id = &config.quotas[usize::from(*index)].id;
+            loads.iter().find(|load| load.id == *id).map_or(0.0, |load| load.busy_ratio)
+        };
+        let lasting = |load: &ResourceLoad| {
+            let index = config.quotas.iter().position(|quota| quota.id == load.id);
+            let routes = index.map(|index| self.request.scenario.alternatives_to(config, index as u16));
+            let of_model = |model: &&ModelConfig| model.quotas.iter().map(of_quota).fold(0.0, f64::max);
+            let of_route = |others: &Vec<_>| others.iter().map(of_model).fold(load.busy_ratio, f64::min);
+            routes.iter().flatten().map(of_route).reduce(f64::max).unwrap_or(load.busy_ratio)
+        };
+        let limits = || loads.iter().filter(|load| load.is_limit());
+        let passes_on = limits().any(|load| lasting(load) < load.busy_ratio && load.busy_ratio >= busiest);
+        if passes_on { limits().map(lasting).fold(0.0, f64::max) } else { busiest }
     }
 }
 

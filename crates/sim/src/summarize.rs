@@ -65,11 +65,7 @@ pub fn run_planes<C: Coordination + Clone, L: Learning + Clone>(
 }
 
 fn steady_summary(request: &RunRequest<'_>, planes: &dyn Planes) -> Result<RunSummary, RunError> {
-    let first = summary(request, planes)?;
-    match super::overdrawn::with_spent_quotas(request, &first) {
-        Some(scenario) => summary(&RunRequest { scenario: &scenario, ..*request }, planes),
-        None => Ok(first),
-    }
+    Ok(super::overdrawn::steady_run(request, planes)?.0)
 }
 
 pub(super) fn summary(request: &RunRequest<'_>, planes: &dyn Planes) -> Result<RunSummary, RunError> {

@@ -10,11 +10,10 @@ use ceiling_model::swarm::{
     AgentId, CompletedTask, Kind, Occupation, ServedJob, StationId, TaskAddress, TraceEntry, TracedDecision,
 };
 
-use super::overdrawn::{may_overdraw, with_spent_quotas};
+use super::overdrawn::{spendable, steady_run};
 use super::planes::{Planes, with_planes};
 use super::recorder::StandardRecorder;
 use super::request::{RunError, RunRequest};
-use super::summarize::summary;
 use super::until_done::until_done;
 
 /// Selects the task and the time span to trace.
@@ -93,9 +92,9 @@ impl Trace {
 pub fn trace(request: &TraceRequest<'_>) -> Result<Option<Trace>, RunError> {
     request.run.as_run(|run| {
         with_planes(run.topology, |planes| {
-            let first = may_overdraw(run).then(|| summary(run, planes)).transpose()?;
-            let spent = first.and_then(|first| with_spent_quotas(run, &first));
-            let run = RunRequest { scenario: spent.as_ref().unwrap_or(run.scenario), ..*run };
+            let steady = spendable(run).next().map(|_| steady_run(run, planes)).transpose()?;
+            let scenario = steady.as_ref().map_or(run.scenario, |(_, scenario)| scenario);
+            let run = RunRequest { scenario, ..*run };
             trace_with(&TraceRequest { run, ..*request }, planes)
         })
     })

@@ -126,7 +126,7 @@ fn ranged_presets(ends_s: &[[f64; 2]], is_per_call: bool, part: PresetPart, foll
     let also = if follows_keys { "also " } else { "" };
     match is_per_call {
         true => format!(
-            "The range {also}follows from {time} for each model call, and from that of any database. Your own `result.cpu` would be that of a whole step."
+            "The range {also}follows from {time} for each model call, and from that of any database. Your own `result.cpu` would cover all calls of a step or request."
         ),
         // The runs do not tell which of the two times moves the answer.
         false if part == PresetPart::Both && ends_s.len() == 1 => {

@@ -43,6 +43,9 @@ pub fn sentence(caveat: &Caveat, place: &Place, terms: &Terms) -> String {
         Caveat::QueuedSubagents => "With this `assignment`, subagents queue behind waiting parents, so a burst can deadlock the agents. \
             Set `admission.max_in_progress`, or give the subagents a role."
             .to_owned(),
+        Caveat::UnorderedRetries => "Rejected calls are retried in no order, so the slowest wait far longer than in a queue. For a \
+            client's limiter that keeps the order, put a tool with a `[[quota]]` before the call."
+            .to_owned(),
         Caveat::Ignored(pair) => ignored(*pair),
         Caveat::Imported(text) => text.replace(char::is_control, " "),
     }

@@ -44,12 +44,21 @@ fn table_length(lines: &[&str]) -> usize {
     let column_count = column_starts(&lines[..end]).len();
     while end > 0 && lines.get(end) == Some(&"") {
         let next = end_of_group(end + 1);
-        if next == end + 1 || column_starts(&[&lines[..1], &lines[end..next]].concat()).len() < column_count {
+        if next == end + 1
+            || repeats_heading(lines[0], lines[end + 1])
+            || column_starts(&[&lines[..1], &lines[end..next]].concat()).len() < column_count
+        {
             break;
         }
         end = next;
     }
     end
+}
+
+/// Whether `line` has a cell of `heading`, and so is the heading of another table.
+fn repeats_heading(heading: &str, line: &str) -> bool {
+    let is_in_heading = |cell: &str| heading.split("  ").any(|own| own.trim() == cell);
+    line.split("  ").map(str::trim).any(|cell| !cell.is_empty() && is_in_heading(cell))
 }
 
 /// Each character, together with those that modify it, and the terminal column at which it starts.
@@ -189,6 +198,13 @@ mod tests {
         ];
         assert_eq!(fitted(text, 16), parts.join("\n") + "end\n");
         assert_eq!(fitted(text, 22), text);
+    }
+
+    #[test]
+    fn a_narrow_table_after_a_divided_one_stands_once() {
+        let narrow = "\nname  n  third\na     1    5.0\n";
+        let text = fitted(&format!("name  n  first  second\na     1    1.0     2.0\n{narrow}"), 16);
+        assert!(text.ends_with(narrow) && text.matches("third").count() == 1, "{text}");
     }
 
     #[test]

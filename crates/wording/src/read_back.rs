@@ -248,7 +248,9 @@ fn names(part: Omitted) -> (&'static str, &'static str) {
         Omitted::Faults => ("faults", "faults, and what a fallback takes over"),
         Omitted::Duplicates => ("duplicates", "jobs that several agents do"),
         Omitted::Reuse => ("reuse", "reuse"),
-        Omitted::SharedPrompts => ("shared_prompts", "cache hits on the `shared_prompt` of other requests"),
+        Omitted::SharedPrompts => {
+            ("shared_prompts", "how the cache hits on a `shared_prompt` depend on the load")
+        }
         Omitted::Posts => ("posts", "the posts of other requests"),
         Omitted::Heartbeats => ("heartbeats", "CPU time, because heartbeats or polls add to it"),
         Omitted::CpuOfLargeSwarm => ("cpu", "CPU time, because only a run simulates so many agents"),

@@ -62,7 +62,18 @@ pub fn reason(judgement: &Judgement, terms: &Terms) -> String {
         }
         Ground::Broken(check) => {
             let cause = judgement.behind(check).and(peak).map(|peak| format!(" (bottleneck: {peak})"));
-            broken(check, terms) + &cause.unwrap_or_default()
+            // The sum of an answer is about utilization, so a second violation must not stay hidden.
+            let is_overfull = |other: &&LimitCheck| {
+                other.standing == Standing::Broken
+                    && other.limit.is_of_utilization()
+                    && !check.limit.is_of_utilization()
+            };
+            let second = judgement
+                .checks
+                .iter()
+                .find(is_overfull)
+                .map(|other| format!(", and {}", broken(other, terms)));
+            broken(check, terms) + &second.or(cause).unwrap_or_default()
         }
         Ground::Borderline(check) => {
             let limit = limit_label(&check.limit.text);

@@ -18,7 +18,8 @@ pub(super) struct Changes {
     /// Random seed. Overrides the scenario.
     #[arg(long, value_name = "SEED", value_parser = whole, allow_negative_numbers = true)]
     pub(super) seed: Option<u64>,
-    /// Number of independent runs per topology and agent count. Overrides the scenario.
+    /// Number of independent runs per topology and agent count. Overrides the scenario. Without a `duration`, `run`
+    /// adds to the default of 5 while results are uncertain.
     #[arg(long, value_name = "N", value_parser = one_or_more, allow_negative_numbers = true)]
     pub(super) replicates: Option<u64>,
     /// Replay the arrivals in the trace FILE, which may be gzipped.

@@ -79,7 +79,12 @@ pub(super) fn check(
         let difference = Some(format!("{}/{stale}", saved.folder.display()));
         return Ok(Checked { row_count: 0, all_count, difference });
     }
-    let (row_count, difference) = if events.iter().sum::<u64>() <= SMALL_EVENTS {
+    // The rows of a sample are found by their positions, which added replicates shift.
+    let scenario = &input.base().scenario;
+    let planned_count = SweepPlan::new(&input.loaded, &[])?.cell_count() * scenario.replicate_count as usize;
+    let has_added_rows =
+        saved.kind == Kind::Runs && scenario.chooses_replicates() && all_count > planned_count;
+    let (row_count, difference) = if has_added_rows || events.iter().sum::<u64>() <= SMALL_EVENTS {
         (all_count, compare_all_files(saved, input, progress)?)
     } else {
         let rows = match saved.kind {

@@ -57,6 +57,8 @@ pub(in crate::cli) fn dry_run(
     }
     if is_precise {
         text += "plus any replicates that --precision adds, which the estimate does not include\n";
+    } else if scenario.chooses_replicates() {
+        text += "plus any replicates that uncertain results get, which the estimate does not include\n";
     }
     let statements = &input.loaded.base().statements;
     let searches = statements.iter().filter(|statement| statement.measure.is_searched()).count();

@@ -55,7 +55,7 @@ pub(in crate::cli) fn verify(options: &VerifyOptions) -> Outcome {
     };
     let (one_bytes, other_bytes) = (bytes(&one), bytes(&other));
     if one_bytes == other_bytes {
-        let runs = plan.cell_count() * input.loaded.base().scenario.replicate_count as usize;
+        let runs = one.iter().flatten().map(|cell| cell.runs.len()).sum::<usize>();
         return print(&format!(
             "both passes gave identical results for {runs} runs: blake3 {}\n",
             blake3::hash(&one_bytes).to_hex()

@@ -1,7 +1,13 @@
-//! Tests `--precision`, which adds replicates until the confidence intervals are narrow enough. The results must not
-//! depend on scheduling.
+//! Tests the replicates that `run` adds until the confidence intervals are narrow enough, by default or for `--precision`.
+//! The results must not depend on scheduling.
 
-use super::{GOOD, Sandbox, read_results};
+use super::{GOOD, NO_SEARCH, Sandbox, read_results};
+
+/// An M/M/10 queue at 90 % utilization, and an M/M/40 queue in which nothing waits.
+const QUEUES: &str = r#"agents = [10, 40]
+workload.arrivals.poisson.rate = "9 /min"
+workload.task.solve.exponential.mean = "1 min"
+"#;
 
 /// Returns the number of replicates of each cell, identified by topology and agent count.
 fn replicate_counts(sandbox: &Sandbox, directory: &str) -> Vec<(String, usize)> {
@@ -36,6 +42,47 @@ fn replicates_are_added_in_blocks_where_intervals_are_wide() {
     assert!(
         [small, large].into_iter().all(|count| (count - 2) % 4 == 0),
         "expected two replicates plus blocks of four: {replicate_counts:?}"
+    );
+}
+
+#[test]
+fn a_busy_queue_gets_enough_replicates_by_default() {
+    let sandbox = Sandbox::with(QUEUES);
+    let arguments = [&["run", "scenario.toml", "--out", "one", "--format", "json"], &NO_SEARCH[..]].concat();
+    let output: serde_json::Value = serde_json::from_str(&sandbox.ceiling(&arguments).stdout).unwrap();
+    // Erlang's C formula gives 40.1 s.
+    let wait_s = output["cells"][0]["metrics"]["wait_for_agent_s_mean"]["mean"].as_f64().unwrap();
+    assert!((wait_s / 40.1 - 1.0).abs() < 0.1, "{wait_s}");
+    let counts = replicate_counts(&sandbox, "one");
+    assert!(counts[0].1 > 50 && counts[1].1 <= 10, "{counts:?}");
+
+    run(&sandbox, "two", &[&NO_SEARCH[..], &["--jobs", "1"]].concat());
+    assert!(read_results(&sandbox, "one") == read_results(&sandbox, "two"));
+}
+
+#[test]
+fn a_stated_duration_or_count_adds_no_replicates_and_shows_a_wide_interval() {
+    let sandbox = Sandbox::with(QUEUES);
+    for (setting, count) in [("replicates=3", 3), ("duration=2 h", 5)] {
+        let arguments =
+            [&["run", "scenario.toml", "--out", "out", "--set", setting], &NO_SEARCH[..]].concat();
+        let text = sandbox.ceiling(&arguments).stdout;
+        assert!(replicate_counts(&sandbox, "out").iter().all(|cell| cell.1 == count), "{setting}");
+        let row = text.lines().find(|line| line.ends_with("unsupported")).unwrap();
+        assert!(row.contains(" s ± "), "{text}");
+    }
+}
+
+#[test]
+fn results_with_added_replicates_are_reproduced() {
+    let sandbox = Sandbox::with(format!("{QUEUES}ceiling.events_max = 1\n"));
+    sandbox.ceiling(&["run", "scenario.toml", "--quiet"]).data();
+    let row_count: usize = replicate_counts(&sandbox, "results/scenario").iter().map(|cell| cell.1).sum();
+    let checked =
+        sandbox.ceiling(&["reproduce", "results/scenario", "--scenarios", ".", "--check", "--quiet"]);
+    assert!(
+        row_count > 10 && checked.data().contains(&format!("{row_count} of {row_count} rows")),
+        "{checked:?}"
     );
 }
 

@@ -165,7 +165,7 @@ fn a_recovery_time_that_is_only_the_end_of_the_run_is_no_time() {
         let arguments = ["run", "scenario.toml", "--verbose", "--replicates", "1", "--agents", count];
         sandbox.ceiling(&[&arguments[..], &["--set", "duration=10 min"]].concat()).data().to_owned()
     });
-    assert!(light.contains("recovery time") && !light.contains("did not recover"), "{light}");
+    assert!(light.contains("unavailable for") && !light.contains("did not recover"), "{light}");
     assert!(heavy.contains("did not recover"), "{heavy}");
     if sized(false, true) {
         let bounded = ["--require", "recovery_s_mean < 1 h", "--require", "abandoned <= 100 %"];

@@ -322,6 +322,76 @@ fn closed_loop_clients_complete_no_more_than_a_quota_restores() {
 }
 
 #[test]
+fn open_arrivals_lose_all_that_a_quota_and_its_fallback_do_not_restore() {
+    let output = json("allowance_of_a_fallback", &["run"]);
+    assert_within(&output["cells"][0]["metrics"]["given_up_ratio"]["mean"], 0.118..=0.132);
+}
+
+#[test]
+fn models_that_take_each_others_overflow_support_the_sum_of_their_quotas() {
+    let output = json("overflow_of_a_route", &["run"]);
+    assert_within(&output["cells"][0]["metrics"]["given_up_ratio"]["mean"], 0.04..=0.06);
+    // The ceiling has the unit of the file.
+    assert_within(&found("overflow_of_a_route")["ceiling"], 920.0..=980.0);
+    let tolerant = ["find", "--set", "ceiling.requirements=['abandoned <= 1 %']"];
+    assert_within(&json("allowance_of_a_fallback", &tolerant)["answers"][0]["ceiling"], 6.7..=7.2);
+}
+
+#[test]
+fn a_route_that_no_work_calls_takes_no_overflow() {
+    let direct = "body=[{ name = 'chat', do = [{ call = 'small', time = '2 s' }] }]";
+    let output = json(
+        "overflow_of_a_route",
+        &["run", "--set", direct, "--set", "workload.arrivals.poisson.rate=330/min"],
+    );
+    assert_within(&output["cells"][0]["metrics"]["offered_load_ratio"]["mean"], 1.05..=1.15);
+}
+
+#[test]
+fn the_allowance_of_a_fallback_does_not_carry_a_lasting_outage() {
+    assert_eq!(json("small_fallback_in_an_outage", &["run"])["answers"][0]["verdict"], "no");
+    assert_within(&found("small_fallback_in_an_outage")["throughput_hz"], 9.6..=10.3);
+}
+
+#[test]
+fn a_plan_raises_the_agents_with_the_count_of_a_role() {
+    let text = sandbox("roles_in_a_row").ceiling(&["plan", "scenario.toml", "--scale", "2.1"]).stdout;
+    assert_says(&text, "--set role.reviewer.count=5");
+    assert_says(&text, "(`agents`). A run confirms");
+}
+
+#[test]
+fn a_tail_that_retries_cause_is_an_assumption() {
+    assert_says(&brief("peak_over_a_quota", "run"), "Assumed Rejected calls are retried in no order");
+    assert!(!brief("allowance_of_a_fallback", "run").contains("in no order"));
+}
+
+#[test]
+fn the_bottleneck_of_a_far_higher_load_stays_a_next_limit() {
+    let output = json("roles_in_a_row", &["find", "--knob", "workload.arrivals.poisson.rate=50/h..1000/h"]);
+    let next = &output["answers"][0]["next_limits"][0];
+    assert_eq!(next["queue"], "agents (coder)");
+    assert_within(&next["throughput_hz"], 0.059..=0.065);
+}
+
+#[test]
+fn the_fuller_of_two_idle_limits_is_the_bottleneck() {
+    assert_eq!(json("two_idle_limits", &["run"])["answers"][0]["bottleneck"]["queue"], "model llm (calls)");
+}
+
+#[test]
+fn a_verdict_on_latency_also_names_the_utilization_that_its_sum_is_about() {
+    assert_says(&brief("slow_and_overfull", "run"), "\"p95 latency <= 5 s\", and model large (requests) at");
+}
+
+#[test]
+fn a_price_has_an_effect_although_another_is_missing() {
+    let output = sandbox("slow_and_overfull").ceiling(&["run", "scenario.toml"]);
+    assert_says(&output.stdout, "no prices for `small`");
+    assert!(!output.stderr.contains("no effect"), "{}", output.stderr);
+}
+
+#[test]
 fn a_long_wait_after_a_calm_time_is_no_part_of_the_disturbance() {
     assert_within(
         &json("rare_long_wait", &["run"])["cells"][0]["metrics"]["normal_after_s"]["mean"],

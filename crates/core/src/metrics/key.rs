@@ -142,7 +142,7 @@ metrics! {
         PathsRealised Neither "synthesis_paths_realised_count" "1" "Like synthesis_paths_in_window_count, but from the start of the warm-up until coverage is measured.";
         PathsRealisedError Neither "synthesis_paths_realised_error_ratio" "1" "Relative standard error of synthesis_paths_realised_count. It is 0 up to 4 million pairs, where the count is exact.";
         RoundIcc Neither "round_icc_ratio" "1" "Measured intraclass correlation of the step durations within a round.";
-        OfferedLoad Lower "offered_load_ratio" "1" "For open arrivals: workflows that arrive ÷ workflows that end in the window, times the bottleneck's utilization. Above 1, the system is overloaded.";
+        OfferedLoad Lower "offered_load_ratio" "1" "For open arrivals: workflows that arrive ÷ workflows that end in the window, times the bottleneck's utilization. A quota whose overflow other models take counts only as far as those are full. Above 1, the system is overloaded.";
         BacklogGrowth Lower "backlog_growth_ratio" "1" "Increase in the tasks in progress over the window ÷ the tasks that arrive in it. Near 0 in a steady state.";
         ProviderRequests Burden "provider_requests_ratio" "1" "Calls admitted ÷ calls that the provider's request limit allows in the window. Above 1 while the burst allowance drains.";
         CallFailures Burden "provider_failures_per_task" "1" "Attempts of model calls that failed, hung or timed out, per completed task.";

@@ -148,7 +148,7 @@ impl ResourceLoad {
         let busiest = loads.clone().map(own_ratio).fold(0.0, f64::max);
         let rank = |load: &&ResourceLoad| ResourceKind::ALL.iter().position(|kind| *kind == load.kind);
         let is_near_peak = |load: &&ResourceLoad| {
-            load.busy_ratio > 0.0 && own_ratio(load) >= (busiest - 0.01).max(busiest / 2.0)
+            load.busy_ratio > 0.0 && own_ratio(load) >= (busiest - 0.01).max(0.98 * busiest)
         };
         let by_rank_and_ratio = |one: &&ResourceLoad, other: &&ResourceLoad| {
             rank(one).cmp(&rank(other)).then(one.busy_ratio.total_cmp(&other.busy_ratio))

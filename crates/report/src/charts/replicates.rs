@@ -2,7 +2,7 @@
 
 use ceiling_study::run::CellResult;
 
-/// States the number of replicates per `point`. It is a range if `--precision` added replicates to some cells.
+/// States the number of replicates per `point`. It is a range if some cells have added replicates.
 pub(super) fn replicates<'a>(cells: impl IntoIterator<Item = &'a CellResult>, point: &str) -> String {
     let counts: Vec<usize> = cells.into_iter().map(|cell| cell.runs.len()).collect();
     match (counts.iter().min(), counts.iter().max()) {

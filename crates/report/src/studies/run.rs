@@ -181,7 +181,7 @@ impl<'a> RunStudy<'a> {
     /// Pairs the metric in each replicate of a cell with the same replicate of another topology.
     fn paired(&self, cell: &CellResult, topology: usize, metric: MetricKey) -> Option<Vec<(f64, f64)>> {
         let reference = self.cell_of(topology, cell.cell.agent_count)?;
-        // With `--precision`, one cell may have more replicates. The extra ones are ignored.
+        // One cell may have added replicates. The extra ones are ignored.
         Some(cell.values_of(metric).into_iter().zip(reference.values_of(metric)).collect())
     }
 

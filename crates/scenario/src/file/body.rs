@@ -90,8 +90,8 @@ pub struct ActionFile {
     pub to: Option<String>,
     /// For `post`: the distribution of the tokens that the message adds to a receiver's context. Default: 0.
     pub tokens: Option<Distribution<Number>>,
-    /// For `call`: the distribution of the tokens of a prompt that replaces the context. The context then does not
-    /// change. Default: the prompt is the context.
+    /// For `call`: the distribution of the tokens of a prompt that replaces the context, and follows the
+    /// `shared_prompt`. The context then does not change. Default: the prompt is the context.
     pub input: Option<Distribution<Number>>,
     /// For `call`: the distribution of the output tokens. Required if the model bills them and the call has no `time`.
     /// Default: 0.

@@ -183,7 +183,8 @@ pub(crate) fn unknown_metric(text: &str) -> Mistake {
     let nearest = || nearest_column.or_else(nearest_label).map(|name| format!("`{name}`"));
     let help = match meant_metrics(text).map(str::to_owned).or_else(nearest) {
         _ if is_percentile_of_wait(text) => {
-            "to limit the wait for an agent, set `workload.start_within = \"30 s\"`, and require `late starts <= 5 %` for its p95"
+            "to limit the wait for an agent, set `workload.start_within = \"30 s\"`, and require `late starts <= 5 %` for its p95; \
+             a wait at a gate or a resource has no percentiles, so limit its mean, or the `p95 latency`"
                 .to_owned()
         }
         Some(names) => format!("did you mean {names}?"),

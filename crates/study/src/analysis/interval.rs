@@ -22,9 +22,13 @@ impl Estimate {
     /// The mean of paired differences, such as between two topologies with the same seeds; `None` without values, or if
     /// the numbers of values differ.
     pub fn of_differences(values: &[f64], references: &[f64]) -> Option<Estimate> {
+        Self::of_common_replicates(values, references).filter(|_| values.len() == references.len())
+    }
+
+    /// The mean difference in the replicates that two cells have in common. One of them may have added more.
+    pub(crate) fn of_common_replicates(values: &[f64], references: &[f64]) -> Option<Estimate> {
         let pairs = values.iter().zip(references);
-        let differences: Vec<f64> = pairs.map(|(value, reference)| value - reference).collect();
-        if values.len() == references.len() { Self::of(&differences) } else { None }
+        Self::of(&pairs.map(|(value, reference)| value - reference).collect::<Vec<f64>>())
     }
 
     /// Estimates the ratio of the means of paired values. The interval uses the delta method, so individual references
@@ -87,6 +91,7 @@ mod tests {
         assert!((estimate.mean - 2.0).abs() < 1e-12);
         assert!((estimate.half_width.expect("more than one") - 2.484_138).abs() < 1e-5);
         assert_eq!(Estimate::of_differences(&[1.0, 2.0], &[1.0]), None);
+        assert_eq!(Estimate::of_common_replicates(&[3.0, 9.0], &[1.0]).map(|one| one.mean), Some(2.0));
     }
 
     #[test]

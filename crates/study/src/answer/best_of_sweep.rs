@@ -34,7 +34,8 @@ impl Ranking {
         all.sort_by(|one, other| (sign * one.1).total_cmp(&(sign * other.1)));
         let (first, value) = *all.first()?;
         let is_worse = |(cell, mean): &&(&CellResult, f64)| {
-            let difference = Estimate::of_differences(&cell.values_of(metric), &first.values_of(metric));
+            let difference =
+                Estimate::of_common_replicates(&cell.values_of(metric), &first.values_of(metric));
             let noise = difference.and_then(|difference| difference.half_width).unwrap_or(0.0);
             sign * (mean - value) > noise.max(MARGIN_RATIO * value.abs())
         };

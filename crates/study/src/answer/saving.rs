@@ -49,7 +49,7 @@ impl Saving {
         })?;
         let mean = |cell: &CellResult, metric| Some(cell.estimate_of(metric)?.mean);
         let costs = |cell: &CellResult| cell.values_of(MetricKey::CostPerRequest);
-        let each = Estimate::of_differences(&costs(other.cell), &costs(own.cell))?;
+        let each = Estimate::of_common_replicates(&costs(other.cell), &costs(own.cell))?;
         let before = mean(other.cell, MetricKey::CostPerRequest).filter(|cost| *cost > 0.0)?;
         // Faster agents may do more work, so both sides are charged for the requests of the reference.
         let daily = mean(other.cell, MetricKey::CostPerDay).filter(|_| grid.has_daily_cost());

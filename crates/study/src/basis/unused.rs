@@ -6,7 +6,7 @@ use ceiling_core::metrics::{Figures, MetricKey};
 use ceiling_scenario::internal::Input;
 
 use super::subject::TOPOLOGY_COUNT_MAX;
-use crate::answer::FollowUp;
+use crate::answer::{FollowUp, unpriced_models};
 use crate::run::{Cell, CellResult, Execution, ExperimentError, RunResult, Study, execution};
 use crate::search::what_if::{Budget, Effort, Part, Variant};
 use crate::search::{Evaluation, FoundCeiling};
@@ -58,7 +58,11 @@ impl Study {
         execution: &Execution<'_>,
     ) -> Result<Vec<String>, ExperimentError> {
         let scenario = &self.base().scenario;
-        let inputs = self.stated_inputs();
+        let mut inputs = self.stated_inputs();
+        // One model without prices leaves the whole cost unknown, which the answer says.
+        if unpriced_models(self.base(), cells.iter().flat_map(|cell| &cell.runs)).is_some() {
+            inputs.retain(|input| !input.path.contains("prices"));
+        }
         let largest: Vec<&CellResult> = by_topology(cells).filter_map(<[_]>::last).collect();
         let has_work =
             |cell: &&CellResult| cell.estimate_of(MetricKey::Throughput).is_some_and(|hz| hz.mean > 0.0);

@@ -10,7 +10,7 @@ use rayon::prelude::*;
 
 use super::execute::Timelines;
 use super::pool::in_pool;
-use super::precise::execute_to_precision;
+use super::precise::{Enough, execute_to_precision};
 use super::run_cache::CacheKeys;
 use super::speedup::{average_baselines, missing_baselines, set_speedups};
 use super::work::Work;
@@ -144,10 +144,16 @@ fn execute_block(
     };
     let on_small_results = on_preliminary
         .map(|receive| move |cells: Vec<Option<CellResult>>| receive(by_combination(&mut cells.into_iter())));
+    // A large sweep shows a trend, for which its cells need no more replicates.
+    let unasked = if plan.combination_count() <= TIMELINE_COMBINATIONS_MAX {
+        Enough::ByDefault
+    } else {
+        Enough::AsWritten
+    };
     let done = execute_to_precision(
         &work,
         execution,
-        precision,
+        precision.map_or(unasked, Enough::At),
         on_small_results.as_ref().map(|receive| receive as _),
     );
     let done = done.map_err(|(index, error)| SweepError { combination: Some(planned[index].0), error })?;

@@ -1,6 +1,7 @@
 //! Words when a backlog is finished.
 
 use ceiling_study::answer::{BacklogOutcome, Deadline, Progress};
+use ceiling_study::judge::Support;
 
 use super::{Line, on_load};
 use crate::loads::{self, load_is};
@@ -13,6 +14,9 @@ pub(super) fn line(deadline: Option<Deadline>, outcomes: &[BacklogOutcome], term
     let headline = match deadline.zip(outcomes.first()) {
         Some((Deadline { allowed, is_met: true }, first)) => {
             format!("{} enough for a deadline of {allowed}", load_is(&first.judged.load))
+        }
+        Some((Deadline { allowed, .. }, first)) if first.judged.judgement.support() == Support::Unknown => {
+            format!("no simulated agent count is shown to meet the deadline of {allowed}")
         }
         Some((Deadline { allowed, .. }, _)) => {
             format!("none of the simulated agent counts meets the deadline of {allowed}")

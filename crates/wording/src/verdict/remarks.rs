@@ -64,7 +64,7 @@ pub(super) fn sentence(remark: &Remark, terms: &Terms) -> String {
             Notation::Percent.number(resource.busy_ratio, 2)
         ),
         Remark::Unconfirmed { judgement, .. } => {
-            format!("That value is not confirmed: {}.", reason(judgement, terms))
+            format!("The value of the search is not confirmed: {}.", reason(judgement, terms))
         }
         Remark::CutOff { budget: Some(budget), .. } => {
             format!("Nothing more is known, because {}.", doubt(Doubt::OverBudget(*budget)))

@@ -2,6 +2,7 @@
 
 use ceiling_core::metrics::{MetricKey, RunCounts, RunStatus};
 use ceiling_numbers::{RateUnit, price, rounded};
+use ceiling_study::analysis::Estimate;
 use ceiling_study::judge::{Doubt, Support};
 use ceiling_study::run::CellResult;
 use ceiling_study::search::SizeJudgement;
@@ -20,6 +21,9 @@ const ROW_COUNT_MAX: usize = 12;
 
 /// A longer name or swept value is cut.
 const NAME_LENGTH_MAX: usize = 32;
+
+/// A time that is less certain than this shows its interval.
+const HALF_WIDTH_RATIO_MAX: f64 = 0.15;
 
 /// The text of the table.
 pub(super) struct Table {
@@ -158,7 +162,7 @@ fn row(
 fn field(study: &RunStudy<'_>, size: &SizeJudgement<'_>, metric: MetricKey, units: &Units) -> Option<String> {
     let (_, highest) = units.highest.iter().find(|(own, _)| *own == metric)?;
     let applies = study.shares(size.cell.cell.topology) || ![REUSE.1, WRONG.1, PATHS.1].contains(&metric);
-    let mean = study.estimate(size.cell, metric).filter(|_| applies)?.mean;
+    let Estimate { mean, half_width, .. } = study.estimate(size.cell, metric).filter(|_| applies)?;
     Some(match metric {
         // The verdict rests on the worst queue and period.
         MetricKey::BusiestResource => format!(
@@ -172,11 +176,14 @@ fn field(study: &RunStudy<'_>, size: &SizeJudgement<'_>, metric: MetricKey, unit
         MetricKey::CostPerRequest | MetricKey::TotalCost => price(mean),
         MetricKey::Speedup | MetricKey::RelativeCost | MetricKey::Turns => Notation::Plain.number(mean, 3),
         MetricKey::PathsInWindow => integer(rounded(mean, 3).round()),
-        _ if metric.unit() == "s" => format!(
-            "{}{}",
-            if is_lower_bound(size.cell) { "≥ " } else { "" },
-            Notation::Seconds.number_like(mean, *highest, 3)
-        ),
+        _ if metric.unit() == "s" => {
+            let time = Notation::Seconds.number_like(mean, *highest, 3);
+            match half_width.map(|half_width| half_width / mean) {
+                _ if is_lower_bound(size.cell) => format!("≥ {time}"),
+                Some(ratio) if ratio > HALF_WIDTH_RATIO_MAX => format!("{time} ± {:.0} %", 100.0 * ratio),
+                _ => time,
+            }
+        }
         _ => format!("{:.1} %", 100.0 * mean),
     })
 }

@@ -29,12 +29,13 @@ impl Column {
 }
 
 /// The columns for tasks without problems.
-pub(super) const COLUMNS: [Column; 8] = [
+pub(super) const COLUMNS: [Column; 9] = [
     TASKS,
     Column::new("latency", |study, cell| {
         estimate(study, cell, MetricKey::TaskLatencyMean, Notation::Seconds)
     }),
     Column::new("p50", |study, cell| estimate(study, cell, MetricKey::TaskLatencyP50, Notation::Seconds)),
+    Column::new("p95", |study, cell| estimate(study, cell, MetricKey::TaskLatencyP95, Notation::Seconds)),
     Column::new("p99", |study, cell| estimate(study, cell, MetricKey::TaskLatencyP99, Notation::Seconds)),
     Column::new("coordination p99", |study, cell| {
         estimate(study, cell, MetricKey::CoordinationLatencyP99, Notation::Seconds)
@@ -93,7 +94,8 @@ const BINDING: Column = Column::new("binding delay", binding)
 /// The columns for a scenario with a backlog. Backlog columns without data are omitted.
 pub(super) fn columns_of_backlog(study: &RunStudy<'_>) -> Vec<Column> {
     let has_data = |column: &Column| study.cells.iter().any(|cell| (column.field)(study, cell).is_some());
-    let of_coordination = COLUMNS.into_iter().filter(|column| !["p50", "p99"].contains(&column.heading));
+    let of_coordination =
+        COLUMNS.into_iter().filter(|column| !["p50", "p95", "p99"].contains(&column.heading));
     BACKLOG.into_iter().chain([LATE_STARTS]).filter(has_data).chain(of_coordination).collect()
 }
 
@@ -101,8 +103,12 @@ pub(super) fn columns_of_backlog(study: &RunStudy<'_>) -> Vec<Column> {
 pub(super) fn columns_of_coordination(study: &RunStudy<'_>) -> Vec<Column> {
     let is_compared = study.cells.iter().any(|cell| study.wait_due_to_binding(cell).is_some());
     let has_starts = study.cells.iter().any(|cell| mean(cell, MetricKey::LateStarts).is_some());
-    // Drop the median if extra columns would make the table too wide.
-    let fits = |column: &Column| !(is_compared || has_starts) || column.heading != "p50";
+    // Drop percentiles if extra columns would make the table too wide.
+    let fits = |column: &Column| match column.heading {
+        "p50" => !(is_compared || has_starts),
+        "p95" => !is_compared,
+        _ => true,
+    };
     COLUMNS
         .into_iter()
         .filter(fits)

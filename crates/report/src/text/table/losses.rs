@@ -9,7 +9,7 @@ use crate::studies::RunStudy;
 /// The metrics and their headings. A column is shown only if some value is not zero.
 const COLUMNS: [MetricColumn; 15] = [
     (MetricKey::Availability, "availability", Notation::Percent),
-    (MetricKey::Recovery, "recovery time", Notation::Seconds),
+    (MetricKey::Recovery, "unavailable for", Notation::Seconds),
     (MetricKey::Halted, "throughput lost in faults", Notation::Percent),
     (MetricKey::Lost, "work lost", Notation::Percent),
     (MetricKey::GivenUp, "abandoned", Notation::Percent),

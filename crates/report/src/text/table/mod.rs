@@ -164,8 +164,16 @@ mod tests {
     #[test]
     fn learning_columns_appear_only_if_tasks_have_problems() {
         let first = ["topology", "agents", "tasks/s", "latency"];
-        let rest =
-            ["p50", "p99", "coordination p99", "hub CPU", "station utilization", "messages/task", "status"];
+        let rest = [
+            "p50",
+            "p95",
+            "p99",
+            "coordination p99",
+            "hub CPU",
+            "station utilization",
+            "messages/task",
+            "status",
+        ];
         assert_eq!(headings(&Sample::without_problems()), [&first[..], &rest].concat());
         let rest = ["p99", "reuse", "station utilization", "CPU/task", "paths", "status"];
         assert_eq!(headings(&Sample::with_problems()), [&first[..], &rest].concat());

@@ -93,7 +93,9 @@ impl Incomparable {
         match self {
             Incomparable::OnlyNew => "save these results as the study's baseline",
             Incomparable::OnlyBaseline { .. } => "run the study again, or remove it from the baseline",
-            Incomparable::OtherScenario { .. } => "compare two results of the same scenario",
+            Incomparable::OtherScenario { .. } => {
+                "compare two results of the same scenario, or give both files the same `name`"
+            }
             Incomparable::OtherSeed { .. } => {
                 "runs can only be paired if they use the same random numbers; rerun one side with the \
                      `--seed` of the other"

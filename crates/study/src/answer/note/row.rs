@@ -4,6 +4,7 @@ use ceiling_core::internal::Overhead;
 
 use super::Note;
 use crate::answer::{GapCause, Sum};
+use crate::judge::Caveat;
 
 /// The row in which a note stands, in the order of the answer. Other notes follow without a label.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -33,7 +34,7 @@ impl Note {
             Note::NextLimit { .. } => Row::Next,
             Note::Cost { .. } => Row::Cost,
             Note::Recovery { .. } | Note::AfterCollapse { .. } | Note::CureOptions { .. } => Row::Stall,
-            Note::Assumed { .. } => Row::Assumed,
+            Note::Assumed { .. } | Note::Caveat { caveat: Caveat::UnorderedRetries, .. } => Row::Assumed,
             Note::Groups { .. } => Row::Groups,
             _ => return None,
         })

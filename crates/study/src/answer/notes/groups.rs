@@ -4,6 +4,7 @@ use ceiling_core::internal::Period;
 use ceiling_core::metrics::{MetricKey, ResourceLoad};
 use ceiling_scenario::Model;
 
+use crate::analysis::utilization::SATURATED_RATIO;
 use crate::answer::why::discrepancy::FACTOR_MIN;
 use crate::answer::why::measured::{Measured, mean};
 use crate::answer::{Note, Observed, Remark, Simulated};
@@ -55,7 +56,9 @@ pub(super) fn notes(observed: &Observed<'_>) -> Vec<Note> {
     }
     let queues = queue_loads(at.runs);
     for row in &mut rows {
-        row.bottleneck = bottleneck(Measured(at.runs), &queues, &row.part);
+        let is_measured = |load: &ResourceLoad| row.p95_s.is_some() || load.busy_ratio >= SATURATED_RATIO;
+        // If no work of a period completes, its calls may still be queued at the end, and so add no utilization.
+        row.bottleneck = bottleneck(Measured(at.runs), &queues, &row.part).filter(is_measured);
     }
     Vec::from_iter((rows.len() > 1).then_some(Note::Groups { load: at.load, rows, omitted_count }))
 }

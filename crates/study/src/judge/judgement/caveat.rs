@@ -12,6 +12,12 @@ use crate::judge::{
 };
 use crate::run::QueueLoad;
 
+/// Fewer rejections per request do not decide the tail of the latency.
+const REJECTION_COUNT_MIN: f64 = 0.2;
+
+/// A long tail has a p99 latency above this multiple of the median.
+const TAIL_FACTOR_MIN: f64 = 3.0;
+
 /// A qualification of a verdict.
 #[derive(Clone, Debug)]
 pub enum Caveat {
@@ -41,6 +47,8 @@ pub enum Caveat {
     SearchesGrow,
     /// Subagents queue behind waiting parents, which prolongs the waits of their own parents until all agents wait.
     QueuedSubagents,
+    /// Rejected calls are retried in no order, which decides the tail of the latency.
+    UnorderedRetries,
     /// One feature of the scenario ignores another.
     Ignored(Ignored),
     /// A named system would need a higher limit than its default, which this clause states.
@@ -83,6 +91,7 @@ names! {
     BeyondMeasured => "beyond_measured",
     SearchesGrow => "searches_grow",
     QueuedSubagents => "queued_subagents",
+    UnorderedRetries => "unordered_retries",
     Ignored => "ignored_feature",
     CrossedDefault => "crossed_default",
     Unsampled => "unsampled",
@@ -94,6 +103,7 @@ impl Caveat {
     pub fn qualifies_no(&self) -> bool {
         self.is_of_search()
             || self.is_of_failures()
+            || matches!(self, Caveat::UnorderedRetries)
             || matches!(self, Caveat::Lease(_) | Caveat::Shed(Shed { cause: ShedCause::Fallback, .. }))
     }
 
@@ -109,7 +119,7 @@ impl Caveat {
 
     /// Whether its number changes with the load, so that it belongs to the load that the verdict names.
     pub fn depends_on_load(&self) -> bool {
-        matches!(self, Caveat::Faults(_) | Caveat::Shed(_) | Caveat::Lease(_))
+        matches!(self, Caveat::Faults(_) | Caveat::Shed(_) | Caveat::Lease(_) | Caveat::UnorderedRetries)
     }
 
     /// Whether the caveat is part of the answer to a scenario with faults or drops.
@@ -157,6 +167,7 @@ pub(super) fn all(sample: Sample<'_>, checks: &[LimitCheck], bottleneck: Option<
         scenario.has_endless_posts(sample.agent_count) && !scenario.is_runaway(sample.agent_count);
     let of_runs = [
         searches_grow(sample),
+        has_tail_of_retries(sample).then_some(Caveat::UnorderedRetries),
         bottleneck.filter(is_overloaded).filter(|_| !limits_utilization).cloned().map(Caveat::Overloaded),
         is_unseen.then(|| Caveat::NoDeadlockSeen(sample.window_s().1 * sample.runs.len() as f64)),
         (is_unseen && can_fill_with_parents).then_some(Caveat::QueuedSubagents),
@@ -212,6 +223,15 @@ fn is_unused(sample: Sample<'_>, quota: &ResourceId) -> bool {
                 .any(has)
             && figures.loads().iter().any(|load| load.id == *quota && load.busy_ratio == 0.0)
     })
+}
+
+/// Whether many calls are rejected, all are retried until they succeed, and some requests take far longer than most.
+fn has_tail_of_retries(sample: Sample<'_>) -> bool {
+    let mean = |metric| sample.mean(metric).unwrap_or(0.0);
+    mean(MetricKey::ProviderRefusals) > REJECTION_COUNT_MIN
+        && mean(MetricKey::GivenUp) + mean(MetricKey::Fallbacks) == 0.0
+        && mean(MetricKey::TaskLatencyP99) > TAIL_FACTOR_MIN * mean(MetricKey::TaskLatencyP50)
+        && !sample.scenario.is_one_job()
 }
 
 fn searches_grow(sample: Sample<'_>) -> Option<Caveat> {

@@ -16,6 +16,7 @@
 //! `find` searches by the requirements, adds `"abandoned <= 1 %"` where models or admission control can reject work,
 //! and then checks for violations.
 
+use ceiling_core::internal::ResourceId;
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::metrics::{MetricKey, ResourceKind, RunStatus};
 use ceiling_core::random::Sampler;
@@ -344,7 +345,7 @@ fn overload(sample: Sample<'_>, queues: &[QueueLoad]) -> Option<Violation> {
 /// Closed-loop clients only overdraw a quota. Work that is shed leaves its queue, polls and batches adapt to a saturated
 /// station, and a KV cache is full of old prefixes anyway.
 pub(crate) fn unbounded_queues<'q>(
-    runs: &[RunResult],
+    runs: &'q [RunResult],
     queues: &'q [QueueLoad],
 ) -> impl Iterator<Item = &'q QueueLoad> {
     let has = |metric| runs.iter().any(|run| run.summary.figures.value(metric) > Some(0.0));
@@ -356,8 +357,20 @@ pub(crate) fn unbounded_queues<'q>(
         .flat_map(|run| &run.summary.traffic)
         .any(|one| is_poll(one.kind) && one.messages_per_task > Some(0.0));
     let (is_open, is_throttled) = (has(MetricKey::OfferedLoad), has(MetricKey::ProviderRefusals));
+    // The overflow of another model can overdraw a quota that has rejected nothing yet, as after a fault. Only the
+    // quotas of named models record their rejections.
+    let can_overflow = is_open && has(MetricKey::CallsInService);
+    let has_rejected = move |id: &ResourceId| {
+        runs.iter().map(|run| &run.summary.figures).any(|run| {
+            let mut uses = run.demands().into_iter().flat_map(|report| &report.resources);
+            run.exhausted_quotas().iter().any(|quota| quota.id == *id)
+                || uses.any(|used| used.id == *id && used.offered_ratio > used.served_ratio)
+        })
+    };
     queues.iter().filter(move |queue| match queue.resource.kind {
-        ResourceKind::ProviderTokens | ResourceKind::ProviderRequests => !is_throttled || (is_open && !sheds),
+        ResourceKind::ProviderTokens | ResourceKind::ProviderRequests => {
+            !is_throttled || (can_overflow && !has_rejected(&queue.resource.id)) || (is_open && !sheds)
+        }
         ResourceKind::Coordinator | ResourceKind::Inbox if polls => false,
         _ => is_open && !sheds && queue.resource.hosting_server().is_none(),
     })

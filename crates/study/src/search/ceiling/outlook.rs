@@ -76,9 +76,10 @@ impl FoundCeiling {
             Some(Criterion::Limit(limit)) => limit.limited.is_busy_share(),
             criterion => criterion.is_some(),
         };
-        // One step of a parameter can move the bottleneck, and the answer names that of the failing value.
-        let failing = self.breaks_at.filter(|_| !is_of_agents).and_then(|value| self.nearest_to(value));
-        fullest_resource(&failing.unwrap_or(nearest).runs)
+        // One step of a parameter can move the bottleneck, so the answer may name another than that of `nearest`.
+        let named = self.bottleneck.clone().filter(|_| !is_of_agents);
+        named
+            .or_else(|| fullest_resource(&nearest.runs))
             .filter(|_| is_of_bottleneck)
             .inspect(|one| outlook.set_reached(one));
         Some(outlook)

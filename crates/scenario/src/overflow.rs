@@ -1,0 +1,59 @@
+//! Finds what becomes of the calls that a quota rejects.
+
+use std::collections::BTreeSet;
+
+use ceiling_model::internal::{Action, ModelConfig, Models, Route};
+
+use super::Model;
+
+#[doc(hidden)]
+impl Model {
+    /// Whether every call that the quota with this index rejects can run out of attempts, and so fail or go to a fallback.
+    pub fn sheds_calls_at(&self, models: &Models, quota: u16) -> bool {
+        let routes = self.routes_through(models, quota);
+        let is_bounded = |route: &&Route| route.retry.is_some_and(|retry| retry.attempt_count_max.is_some());
+        !routes.is_empty() && routes.iter().all(is_bounded)
+    }
+
+    /// For each route that uses the quota with this index, the models that can take a call which it has rejected: the others
+    /// of that route, and those of its fallback.
+    pub fn alternatives_to<'a>(&self, models: &'a Models, quota: u16) -> Vec<Vec<&'a ModelConfig>> {
+        let of_route = |route: &'a Route| {
+            let is_retried = route.retry.is_none_or(|retry| retry.attempt_count_max != Some(1));
+            let fallback = route.fallback.map(|index| &models.routes[usize::from(index)]);
+            let all = is_retried
+                .then_some(route)
+                .into_iter()
+                .chain(fallback)
+                .flat_map(|one| models_of(models, one));
+            all.filter(|model| !model.quotas.contains(&quota)).collect()
+        };
+        self.routes_through(models, quota).into_iter().map(of_route).collect()
+    }
+
+    /// The routes that work calls, directly or as a fallback, and that have a model with this quota.
+    fn routes_through<'a>(&self, models: &'a Models, quota: u16) -> Vec<&'a Route> {
+        let bodies = self.behavior.bodies.as_ref();
+        let has_plain_step =
+            bodies.is_none_or(|bodies| bodies.of_steps.iter().flatten().any(Option::is_none));
+        let mut unseen = Vec::from_iter(has_plain_step.then_some(models.default_route));
+        for action in bodies.iter().flat_map(|bodies| &bodies.list).flat_map(|body| body.action.flattened()) {
+            match action {
+                Action::Call(call) => unseen.push(call.route),
+                Action::Replay(_) => unseen.extend((0..).take(models.routes.len())),
+                _ => (),
+            }
+        }
+        let mut called = BTreeSet::new();
+        while let Some(index) = unseen.pop() {
+            let route = models.routes.get(usize::from(index)).filter(|_| called.insert(usize::from(index)));
+            unseen.extend(route.and_then(|route| route.fallback));
+        }
+        let routes = called.into_iter().map(|index| &models.routes[index]);
+        routes.filter(|route| models_of(models, route).any(|model| model.quotas.contains(&quota))).collect()
+    }
+}
+
+fn models_of<'a>(models: &'a Models, route: &'a Route) -> impl Iterator<Item = &'a ModelConfig> {
+    route.deployments.iter().map(|one| &models.list[usize::from(one.model)])
+}
