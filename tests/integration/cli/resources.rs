@@ -89,6 +89,31 @@ fn the_next_limit_is_the_ceiling_once_the_first_is_lifted() {
 }
 
 #[test]
+fn runs_that_collapse_beyond_the_ceiling_enter_no_projection() {
+    let scenario = r#"
+        agents = [20]
+        duration = "7 min"
+        warm_up = "2 min"
+        workload.result.cpu = "63 ms"
+        workload.task.solve = { exponential = { mean = "2 s" } }
+        workload.arrivals.poisson.rate_per_agent = "11 /min"
+        hosts = { count = 1, cores = 2 }
+        agent.step_cpu = "250 ms"
+        ceiling = { precision = "5 %", agents_max = 500, requirements = ["p95 task latency <= 9 s"] }
+
+        [[topology]]
+        name = "app"
+        coordination.hub = { discipline = "processor_sharing", submit = "42 ms", per_waiting = "1.1 ms", dispatch = "separate", cores = 1 }
+    "#;
+    for seed in ["seed=1", "seed=2", "seed=3", "seed=4"] {
+        let answer = answer(scenario, "find", &[seed]);
+        assert_near(answer["capacity"].clone(), 2.0 / 0.25 / (11.0 / 60.0), 0.03);
+        let next_hz = answer["next_limits"][0]["throughput_hz"].as_f64().unwrap();
+        assert!(next_hz > answer["throughput_hz"].as_f64().unwrap(), "{answer}");
+    }
+}
+
+#[test]
 fn faster_agents_do_not_rank_lower_for_reaching_the_same_limit_sooner() {
     let both = "topology=[{ name = 'near', coordination.hub.cores = 1 }, { name = 'far', coordination.hub.cores = 1, transport.latency = '1 s' }]";
     assert_says(&output(WORKERS, &["run"], &[both]), "completes about as many tasks as");

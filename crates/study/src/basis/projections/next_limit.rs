@@ -1,6 +1,6 @@
 //! Simulates the next limit: lifts the bottleneck, and steps to the load at which another resource reaches its requirement.
 
-use ceiling_core::metrics::ResourceKind;
+use ceiling_core::metrics::{ResourceKind, RunStatus};
 use ceiling_scenario::VariedKey;
 
 use super::Beyond;
@@ -22,6 +22,9 @@ const RETREAT_FACTOR: f64 = 0.6;
 /// The step after runs in which a lock or a pool was congested.
 const HELD_RETREAT_FACTOR: f64 = 0.8;
 
+/// Overloaded runs have collapsed if they complete less than this fraction of the throughput at the ceiling.
+const COLLAPSED_RATIO: f64 = 0.9;
+
 const ROUND_COUNT_MAX: usize = 4;
 
 impl Beyond<'_> {
@@ -38,6 +41,7 @@ impl Beyond<'_> {
         let mut value = self.nearest(factor * self.ceiling);
         let mut left_count = self.budget(Part::NextLimit);
         let mut known = None;
+        let collapsed_hz = COLLAPSED_RATIO * earlier.throughput_hz;
         for _ in 0..ROUND_COUNT_MAX {
             let Some(done) = self.run(value, std::slice::from_ref(&lift), &mut left_count)? else { break };
             // A congested lock or pool has no curve, so these runs would name a later limit.
@@ -48,6 +52,11 @@ impl Beyond<'_> {
             let Some(mut outlook) = Outlook::with_bottleneck(done.sample(), &queue_loads(&done.runs)) else {
                 break;
             };
+            // What a collapsed system completes says nothing about the load at which it collapses.
+            let is_overloaded = done.runs.iter().any(|run| run.summary.status != RunStatus::Complete);
+            if is_overloaded && outlook.throughput_hz < collapsed_hz {
+                break;
+            }
             outlook.set_reached(self.bottleneck);
             let gain = outlook.throughput_hz / earlier.throughput_hz;
             // Without the bottleneck, tasks hold agents and pools for less time. So only two rounds without it show a trend.

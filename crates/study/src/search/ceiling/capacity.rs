@@ -4,7 +4,7 @@
 //! has no interval, and no further run confirms it.
 
 use ceiling_core::internal::ServerLimit;
-use ceiling_core::metrics::{MetricKey, ResourceKind, ResourceLoad};
+use ceiling_core::metrics::{MetricKey, ResourceKind, ResourceLoad, RunStatus};
 
 use super::evaluation::Evaluation;
 use super::found::{Criterion, FoundCeiling};
@@ -270,8 +270,11 @@ impl FoundCeiling {
         Some(capacity_hz * (near.processing_s * libm::pow(factor, exponent) + other_s))
     }
 
+    /// Runs beyond the ceiling that leave work unfinished may have collapsed, and then complete far less than their load.
     fn is_near(&self, evaluation: &Evaluation, ceiling: f64) -> bool {
+        let is_complete = evaluation.runs.iter().all(|run| run.summary.status == RunStatus::Complete);
         (evaluation.value - ceiling).abs() <= NEAR_RATIO * ceiling
+            && (is_complete || evaluation.value <= ceiling)
             && evaluation.runs.len() >= self.per_replicate.len()
     }
 
