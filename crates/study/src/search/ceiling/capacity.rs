@@ -270,12 +270,16 @@ impl FoundCeiling {
         Some(capacity_hz * (near.processing_s * libm::pow(factor, exponent) + other_s))
     }
 
-    /// Runs beyond the ceiling that leave work unfinished may have collapsed, and then complete far less than their load.
+    /// Whether `evaluation` represents the ceiling. Runs that have collapsed do not: they leave work unfinished, and complete
+    /// less than those of a lighter load.
     fn is_near(&self, evaluation: &Evaluation, ceiling: f64) -> bool {
-        let is_complete = evaluation.runs.iter().all(|run| run.summary.status == RunStatus::Complete);
-        (evaluation.value - ceiling).abs() <= NEAR_RATIO * ceiling
-            && (is_complete || evaluation.value <= ceiling)
-            && evaluation.runs.len() >= self.per_replicate.len()
+        let is_close = |one: &Evaluation| {
+            (one.value - ceiling).abs() <= NEAR_RATIO * ceiling && one.runs.len() >= self.per_replicate.len()
+        };
+        let mut lighter = self.evaluations.iter().filter(|one| one.value < evaluation.value && is_close(one));
+        let has_collapsed = evaluation.runs.iter().any(|run| run.summary.status != RunStatus::Complete)
+            && lighter.any(|one| throughput_hz(one) > throughput_hz(evaluation));
+        is_close(evaluation) && !has_collapsed
     }
 
     /// The bottleneck's usage in the selected evaluations.
