@@ -92,7 +92,8 @@ pub fn sensitivity_table(study: &RunStudy<'_>, sensitivities: &[Sensitivity]) ->
 /// States the ceiling of a topology, or why it has none.
 fn ceiling(study: &RunStudy<'_>, base: &FoundCeiling) -> String {
     if base.is_unknown() {
-        return "no parameter was varied. To see what a limit changes, run `ceiling find` with `--set`."
+        return "no parameter was varied. To see what a limit changes, run `ceiling find` with `--set`, \
+                for example with `provider.concurrency` or a quota of tokens per minute."
             .to_owned();
     }
     let (largest, noun) = (study.loaded.scenario.ceiling.agent_count_max, study.size_noun());
