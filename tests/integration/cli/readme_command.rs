@@ -33,7 +33,9 @@ fn a_comparison_is_short_and_draws_the_ceilings() {
     let is_arithmetic = |line: &&str| line.starts_with("  Why") || line.contains(['×', '÷']);
     let (arithmetic, rest): (Vec<&str>, Vec<&str>) = short.lines().partition(is_arithmetic);
     assert!(arithmetic.len() <= 3 * short.matches("  Why").count(), "{short}");
-    assert!(rest.len() <= 36 + 2 && short.lines().all(|line| line.chars().count() <= 100), "{short}");
+    // A design that supports every count adds a line for the estimate of its ceiling.
+    assert!(rest.len() <= 36 + 2 + short.matches("By an estimate").count(), "{short}");
+    assert!(short.lines().all(|line| line.chars().count() <= 100), "{short}");
     assert!(
         short.starts_with(
             "central hub: supports about 220 agents (87 to 290), or 23 tasks/s. Bottleneck: hub CPU"
