@@ -322,6 +322,21 @@ fn an_agent_that_is_reserved_for_its_hand_offs_is_the_bottleneck() {
     assert_eq!(answer(WORKERS, "run", &admitted)["bottleneck"]["queue"], "agents (reviewer)");
 }
 
+/// An agent works for 2 s, and is then reserved for 3.7 s while the supervisor reads its result. So 12 agents complete 2.1 tasks/s.
+#[test]
+fn agents_that_a_supervisor_holds_up_do_not_support_more_single_tasks_than_they_complete() {
+    let scenario = r#"
+        agents = [12]
+        workload.task.solve = "2 s"
+        topology = [{ name = "app", coordination.hub = { cores = 40, supervisor.output_tokens = 50 } }]
+    "#;
+    let at = |rate| answer(scenario, "run", &[&format!("workload.arrivals.poisson.rate={rate} /s")]);
+    assert_eq!(at("1")["verdict"], "yes");
+    let overloaded = at("2.2");
+    assert_eq!(overloaded["verdict"], "no");
+    assert_eq!(overloaded["bottleneck"]["queue"], "agents");
+}
+
 /// The one reviewer pauses after each job, although others wait.
 #[test]
 fn a_plateau_without_a_saturated_resource_has_no_known_cause() {

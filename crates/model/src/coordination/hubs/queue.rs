@@ -20,9 +20,21 @@ pub(in crate::coordination) struct HubQueue {
     pub(super) agents_cpu: SimDuration,
     /// The length of the supervisor's history of single tasks.
     pub(super) history_tokens: u32,
+    /// The agents for which tasks were last reported to wait.
+    awaited_count: u32,
 }
 
 impl HubQueue {
+    /// Records whether tasks wait for the hub's agents. Call this after `waiting` has changed.
+    #[inline]
+    pub(super) fn report_waiting<P: Ports>(&mut self, fabric: &mut Fabric<P>) {
+        let count = if self.waiting.is_empty() { 0 } else { self.agent_count };
+        if count != self.awaited_count {
+            fabric.set_awaited(0, count.abs_diff(self.awaited_count), count > self.awaited_count);
+            self.awaited_count = count;
+        }
+    }
+
     /// Removes the longest idle agent that is not absent.
     #[inline]
     pub(in crate::coordination) fn take_idle<P: Ports>(&mut self, fabric: &mut Fabric<P>) -> Option<AgentId> {

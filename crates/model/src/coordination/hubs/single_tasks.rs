@@ -27,6 +27,7 @@ impl<L: Layout> Hubs<L> {
         let queue = &mut self.queues[hub];
         let is_combined = self.parameters.dispatch == Dispatch::WithResult;
         let task = if is_combined && !fabric.is_absent(agent) { queue.waiting.pop() } else { None }?;
+        queue.report_waiting(fabric);
         fabric.discard(self.length(SUBMIT));
         fabric.assign_waiting(task, agent);
         Some(task)
@@ -42,6 +43,7 @@ impl<L: Layout> Hubs<L> {
             fabric.assign_waiting(task, agent);
             self.dispatch(task, fabric);
         }
+        self.queues[hub].report_waiting(fabric);
     }
 
     pub(super) fn on_submit_handled<P: Ports>(&mut self, submit: Message, fabric: &mut Fabric<P>) {

@@ -78,6 +78,7 @@ impl<L: Layout> Hubs<L> {
             fabric.charge_stops(task, &[(Part::Retry, fabric.now())]);
             self.on_released(task, fabric);
         }
+        self.queues[hub].report_waiting(fabric);
         if self.has_steps {
             let mut dispatcher = std::mem::take(&mut self.dispatcher);
             let stranded = dispatcher.dissolve(hub, |member| self.hub_of_member(member), fabric);
