@@ -101,6 +101,8 @@ def recordings(case: Case) -> Violations:
     mocked = "origin.reached={requests=999,sustained=999,calls={llm=999},real_calls={llm=1}}"
     ample_count, tight_count = round(2 * at_once), round(at_once / LEVEL)
     ample, tight = f"provider.concurrency={ample_count}", f"provider.concurrency={tight_count}"
+    # The import may fit another law to the arrivals, so this replaces the whole table.
+    poisson = f'workload.arrivals={{poisson={{rate="{rate_hz} /s"}}}}'
     commands = rng.choice(
         [
             [plan],
@@ -109,7 +111,7 @@ def recordings(case: Case) -> Violations:
             [[*plan, "--set", mocked, "--workers", "900"]],
             [
                 ["import", "input.jsonl", "--out", "imported.toml"],
-                ["run", "imported.toml", "--set", f"workload.arrivals.poisson.rate={rate_hz} /s", *OPTIONS],
+                ["run", "imported.toml", "--set", poisson, *OPTIONS],
             ],
         ]
     )
