@@ -159,6 +159,11 @@ impl Outlook {
         })
     }
 
+    /// The completed tasks per second in the runs behind the projections.
+    pub(crate) fn simulated_hz(&self) -> f64 {
+        self.usage.load
+    }
+
     /// Takes the needs from the runs at the load that the answer is about, which complete `throughput_hz` there.
     pub fn take_needs(&mut self, measured: &Outlook, throughput_hz: f64) {
         let factor = throughput_hz / self.throughput_hz;
@@ -201,6 +206,18 @@ impl Outlook {
             one.grows_with_agents &= self.usage.is_spread(&one.resource, &lighter.usage) != Some(false);
             one.curve = self.usage.curve(&one.resource, &lighter.usage, trend);
         }
+    }
+
+    /// A lower bound must also hold if the demand per task stops falling, so it takes that demand as it was last measured.
+    pub(crate) fn without_falling_bounds(&self) -> Outlook {
+        let mut outlook = self.clone();
+        for one in outlook.resources.iter_mut().filter(|one| one.grounds == Grounds::LowerBound) {
+            let constant = self.usage.proportional(&one.resource);
+            if constant.reaches(one.level) < one.curve.reaches(one.level) {
+                one.curve = constant;
+            }
+        }
+        outlook
     }
 
     /// The limits other than the one that is reached, the nearest first. A plateau leaves them without a basis.

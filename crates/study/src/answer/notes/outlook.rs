@@ -8,7 +8,7 @@ use crate::answer::why::focus::Focus;
 use crate::answer::{Answer, Demand, NamedLoad, Note, Observed};
 use crate::judge::{Grounds, NextLimit, Unlimited, allowed_utilization};
 
-/// An answer names the next limit if it lies within this multiple of the throughput.
+/// An answer names the next limit if it lies within this multiple of the throughput from which it is projected.
 const NEXT_FACTOR_MAX: f64 = 30.0;
 
 /// A next limit has a sum if that comes within this fraction of it.
@@ -49,7 +49,7 @@ pub fn next_limit(scenario: &Model, answer: &Answer) -> Option<NextLimit> {
         answer.outlook.as_ref().filter(|one| scenario.workload.backlog.is_none() && one.plateau.is_none())?;
     let named = answer.basis.estimate.as_ref().map(|estimate| &estimate.bottleneck.resource.id);
     let next = outlook.next_limits().into_iter().find(|next| Some(&next.resource.id) != named)?;
-    (next.throughput_hz <= NEXT_FACTOR_MAX * outlook.throughput_hz).then_some(next)
+    (next.throughput_hz <= NEXT_FACTOR_MAX * outlook.simulated_hz()).then_some(next)
 }
 
 /// A note on each resource without a limit, at the load that the answer on each topology is about.

@@ -40,7 +40,7 @@ impl Beyond<'_> {
 
         let mut value = self.nearest(factor * self.ceiling);
         let mut left_count = self.budget(Part::NextLimit);
-        let mut known = None;
+        let (mut known, mut saturated_hz) = (None, f64::INFINITY);
         let collapsed_hz = COLLAPSED_RATIO * earlier.throughput_hz;
         for _ in 0..ROUND_COUNT_MAX {
             let Some(done) = self.run(value, std::slice::from_ref(&lift), &mut left_count)? else { break };
@@ -74,7 +74,12 @@ impl Beyond<'_> {
                 return Ok(Some(limits));
             }
             let next = self.nearest(value * if is_saturated { RETREAT_FACTOR } else { factor });
-            known = Some(limits);
+            let limits = outlook.without_falling_bounds().next_limits();
+            // No estimate lies beyond a throughput at which earlier runs were saturated.
+            if limits.first().is_some_and(|first| first.throughput_hz < saturated_hz) {
+                known = Some(limits);
+            }
+            saturated_hz = if is_saturated { outlook.throughput_hz } else { saturated_hz };
             earlier = outlook;
             if std::mem::replace(&mut value, next) == next {
                 break;
