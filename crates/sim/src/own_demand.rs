@@ -3,6 +3,8 @@
 //! Work occupies them also while it queues for something else. By the utilization law, the bottleneck is the resource with the
 //! highest demand without such waits.
 
+use std::ops::Add;
+
 use ceiling_core::internal::ResourceId;
 use ceiling_core::metrics::{Figures, MetricKey, ResourceLoad};
 
@@ -19,15 +21,23 @@ impl Measurements<'_, '_> {
             let own_ratio = self.of_admission(load, metrics).or_else(|| self.of_role(load, metrics))?;
             Some((load.id.clone(), (own_ratio / load.busy_ratio).clamp(0.0, 1.0)))
         };
-        let has_waits_in_faults = !self.request.scenario.faults.is_empty();
-        let loads = metrics.loads().iter().filter(|load| load.busy_ratio > 0.0 && !has_waits_in_faults);
-        loads.filter_map(of_resource).collect()
+        metrics.loads().iter().filter(|load| load.busy_ratio > 0.0).filter_map(of_resource).collect()
+    }
+
+    /// The components of the latency then include the time in which work waits for a repair.
+    fn has_faults(&self) -> bool {
+        !self.request.scenario.faults.is_empty()
     }
 
     /// An admitted session also pauses, and a rejected request has no latency, so only requests that all wait their turn count.
     fn of_admission(&self, load: &ResourceLoad, metrics: &Figures) -> Option<f64> {
-        let config =
-            self.request.scenario.behavior.admission.as_ref().filter(|config| !config.counts_sessions)?;
+        let config = self
+            .request
+            .scenario
+            .behavior
+            .admission
+            .as_ref()
+            .filter(|config| !config.counts_sessions && !self.has_faults())?;
         let is_overall = load.id == ResourceId::Admission;
         self.remains.admission.as_ref().filter(|totals| is_overall && totals.rejected_count() == 0)?;
         let waits_s = WAITS.iter().map(|key| metrics.value(*key)).sum::<Option<f64>>()?;
@@ -35,7 +45,7 @@ impl Measurements<'_, '_> {
         Some(own_s * metrics.value(MetricKey::Throughput)? / f64::from(config.in_progress_max?))
     }
 
-    /// Each step makes one model call and waits equally long for it, unless it has a body.
+    /// Each step or single task makes one model call and waits equally long for it, unless it has a body.
     fn of_role(&self, load: &ResourceLoad, metrics: &Figures) -> Option<f64> {
         let scenario = self.request.scenario;
         let index = scenario.role_index(&load.id)?;
@@ -43,11 +53,24 @@ impl Measurements<'_, '_> {
             return None;
         }
         let steps = || scenario.workload.blueprint.steps.iter().filter(|step| !step.is_human);
-        let own_count = steps().filter(|step| usize::from(step.role) == index).count();
-        let waiting_count = metrics.value(MetricKey::ProviderMean)? * metrics.value(MetricKey::Throughput)?;
+        let share = match steps().count() {
+            0 => 1.0 / scenario.roles.len() as f64,
+            count => steps().filter(|step| usize::from(step.role) == index).count() as f64 / count as f64,
+        };
+        let at_provider = metrics.value(MetricKey::ProviderMean).zip(metrics.value(MetricKey::Throughput));
+        let at_provider = at_provider.filter(|_| !self.has_faults()).map(|(wait_s, hz)| wait_s * hz);
+        let waiting_count = at_provider.into_iter().chain(self.count_waiting_for_units()).reduce(f64::add)?;
         let agent_count = self.role_totals(index).1.min(self.remains.partition_count.unwrap_or(u32::MAX));
-        let waiting_ratio =
-            waiting_count * own_count as f64 / steps().count().max(1) as f64 / f64::from(agent_count.max(1));
-        Some(load.busy_ratio - waiting_ratio)
+        Some(load.busy_ratio - waiting_count * share / f64::from(agent_count.max(1)))
+    }
+
+    /// The mean number of agents that wait for a lock or a pool, if any do and all have one role. A workflow takes its own
+    /// units before it has an agent.
+    fn count_waiting_for_units(&self) -> Option<f64> {
+        let scenario = self.request.scenario;
+        let is_of_steps = |index: usize| !scenario.workload.held.of_workflows.contains(&(index as u16));
+        let visits = self.remains.recorder.units.iter().enumerate().filter(|(index, _)| is_of_steps(*index));
+        let wait_s = visits.map(|(_, visits)| visits.wait_ns).sum::<u128>() as f64 / 1e9;
+        (scenario.roles.len() == 1 && wait_s > 0.0).then(|| wait_s / self.window.length().as_s())
     }
 }

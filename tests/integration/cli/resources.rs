@@ -113,6 +113,59 @@ fn runs_that_collapse_beyond_the_ceiling_enter_no_projection() {
     }
 }
 
+/// Reuse spares ever more calls up to about 20 tasks per second. Then answers come too late to be reused, and the provider saturates.
+#[test]
+fn a_lower_bound_of_the_next_limit_does_not_count_on_more_reuse() {
+    let scenario = r#"
+        agents = [20]
+        replicates = 3
+        duration = "7 min"
+        warm_up = "2 min"
+        workload.task.solve.lognormal = { mean = "3 s", cv = 0.5 }
+        workload.problems = { count = 300, families = 300 }
+        workload.arrivals.poisson.rate_per_agent = "8 /min"
+        provider = { concurrency = 21, failures = "10 %", retry = { max_attempts = 4, wait = "1 s" } }
+        hosts = { count = 1, cores = 2 }
+        agent.step_cpu = "300 ms"
+        topology = [{ name = "app", coordination.work_queue = {}, learning.shared_store = {}, memory = 0 }]
+        ceiling = { precision = "5 %", agents_max = 500 }
+
+        [knowledge]
+        time_to_live = "60 s"
+        hit = "return"
+        threshold = 0.85
+        changes = "6 /h"
+        embedding = { time = "30 ms", price_per_million = 1 }
+        invalidate_after = "1 s"
+    "#;
+    let next = answer(scenario, "find", &["ceiling.events_max=2000000"])["next_limits"][0].clone();
+    let lifted = answer(scenario, "find", &["hosts.cores=64"]);
+    assert_eq!(next["grounds"], "lower_bound");
+    assert!(
+        next["throughput_hz"].as_f64().unwrap() <= lifted["throughput_hz"].as_f64().unwrap(),
+        "{next} {lifted}"
+    );
+}
+
+/// The load needs 1.5 times the pool, and a quarter of the agents. The outage keeps the pool below 90 % utilization.
+#[test]
+fn agents_that_wait_for_a_pool_are_not_the_bottleneck() {
+    let scenario = r#"
+        agents = [80]
+        replicates = 3
+        duration = "7 min"
+        warm_up = "2 min"
+        workload.task = { updates = "module", holds = ["sandbox"] }
+        workload.result.cpu = "480 ms"
+        workload.arrivals.poisson.rate_per_agent = "1.8 /min"
+        topology = [{ name = "app", coordination.hub.cores = 1 }]
+        record = [{ name = "module", count = 400, retry = { wait = "980 ms", max_delay = "9.8 s", jitter = "50 %" } }]
+        resource = [{ name = "sandbox", units = 15 }]
+        fault = [{ at = "220 s", of = "hub", duration = "30 s", keeps_work = false }]
+    "#;
+    assert_eq!(answer(scenario, "run", &[])["bottleneck"]["queue"], "sandbox");
+}
+
 #[test]
 fn faster_agents_do_not_rank_lower_for_reaching_the_same_limit_sooner() {
     let both = "topology=[{ name = 'near', coordination.hub.cores = 1 }, { name = 'far', coordination.hub.cores = 1, transport.latency = '1 s' }]";

@@ -178,7 +178,7 @@ fn power(reference: Reading, lighter: Reading) -> Option<DemandCurve> {
 }
 
 /// The resource of `queue` without the time in which work holds it and waits for a congested `bottleneck`. Returns `None` if
-/// that time is unknown. For agents, only the waits for a provider are known.
+/// that time is unknown. For agents, only the waits for a provider are always known.
 fn own_demand(queue: &QueueLoad, bottleneck: Option<&ResourceLoad>) -> Option<ResourceLoad> {
     let resource = queue.resource.clone();
     let is_held = matches!(resource.kind, ResourceKind::Agents | ResourceKind::Held);
