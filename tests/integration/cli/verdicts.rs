@@ -144,11 +144,12 @@ fn overload_in_a_phase_is_not_averaged_away() {
 #[test]
 fn utilization_after_a_lasting_fault_is_not_averaged_away() {
     two_forms!();
-    for (case, resource) in
-        first_or_all([("troubled/hub_slows_down", "hub CPU"), ("troubled/agents_die", "agents")])
-    {
+    for (case, verdict) in first_or_all([
+        ("troubled/hub_slows_down", "does not support the load with 1,000 agents: hub CPU"),
+        ("troubled/agents_die", "not enough: agents"),
+    ]) {
         let answer = answer(&sandbox(case), "run", &[]);
-        let (_, after) = answer.split_once(&format!("not enough: {resource} at ")).expect(&answer);
+        let (_, after) = answer.split_once(&format!("{verdict} at ")).expect(&answer);
         let percent: f64 = after.split(' ').next().and_then(|number| number.parse().ok()).expect(&answer);
         assert!((percent - 90.0).abs() < 3.0, "{case}: {answer}");
     }

@@ -63,6 +63,7 @@ pub use find::{Purpose, find_ceiling, find_ceiling_and_law, find_enough_agents};
 pub use found::{Criterion, FoundCeiling, SizeVerdict};
 pub(crate) use from_known::has_same_runs;
 pub use from_known::{FoundBeside, find_ceiling_beside};
+pub(crate) use need::is_overloaded_by_any_more;
 pub(crate) use paired::ANY_PRECISION;
 pub use replicates::SPARSE_REPLICATES_MAX;
 pub use varied::{VariedScenario, find_load, find_need};

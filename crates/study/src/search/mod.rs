@@ -19,6 +19,7 @@ mod sizes;
 pub mod what_if;
 
 pub use ceiling::collapse::{Level, Peak};
+pub(crate) use ceiling::is_overloaded_by_any_more;
 pub use ceiling::remedy::{Remedy, Slots};
 pub use ceiling::steadiness::follows_demands;
 pub use ceiling::steadiness::is_steady_replay;

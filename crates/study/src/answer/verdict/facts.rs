@@ -10,6 +10,7 @@ use crate::analysis::Estimate;
 use crate::answer::{Axis, Load, Place};
 use crate::judge::{Basis, Doubt, Judgement, Support};
 use crate::run::QueueLoad;
+use crate::search::is_overloaded_by_any_more;
 use crate::search::{FoundCeiling, SizeJudgement};
 
 /// A load with the verdict of its runs.
@@ -53,6 +54,7 @@ impl JudgedLoad {
         // More agents would relieve neither a coordinator that is overloaded, nor a database or a log's partitions.
         let is_elsewhere = judgement.bottleneck.as_ref().is_some_and(|QueueLoad { resource, .. }| {
             (resource.kind == ResourceKind::Coordinator && resource.busy_ratio >= 1.0)
+                || is_overloaded_by_any_more(scenario, size.cell.cell, resource)
                 || resource.is_database()
                 || matches!(resource.id, ResourceId::Consumers(_))
         });

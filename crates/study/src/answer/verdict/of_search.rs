@@ -1,6 +1,6 @@
 //! The verdict of a search: the ceiling, the need, or why there is none.
 
-use ceiling_core::metrics::MetricKey;
+use ceiling_core::metrics::{MetricKey, ResourceKind};
 use ceiling_scenario::Model;
 
 use super::cause::Cause;
@@ -191,7 +191,11 @@ fn own_load(observed: &Observed<'_>, found: &FoundCeiling) -> Option<Remark> {
     let (count, holds_at) = answer.load.zip(found.holds_at)?;
     let is_within_most =
         found.too_many.as_ref().is_none_or(|upper| upper.holds_at.is_none_or(|most| count <= most));
-    let is_few = check.too_few.is_some() && count < holds_at || found.is_need && is_within_most;
+    // A search that has run out of events has not looked for the most.
+    let bottleneck = answer.judgement.as_ref().and_then(|own| own.bottleneck.as_ref());
+    let has_spare =
+        count > holds_at && bottleneck.is_some_and(|queue| queue.resource.kind == ResourceKind::Coordinator);
+    let is_few = check.too_few.is_some() && count < holds_at || found.is_need && is_within_most && !has_spare;
     let outcome = match (answer.verdict, answer.judgement.clone().map(Box::new)) {
         (Support::Supported, _) => OwnLoad::Holds,
         (Support::Unsupported, Some(own)) if !own.violations.iter().all(Violation::is_overload) => {

@@ -11,6 +11,9 @@ use super::variable::Range;
 /// Bisection stops when the bracket's width is at most this fraction of its lower end.
 pub(super) const WIDTH_RATIO: f64 = 0.1;
 
+/// A search does not look for sufficient agent counts in a narrower window than this fraction of them.
+const WINDOW_RATIO_MIN: f64 = 0.05;
+
 /// Steps overshoot the predicted crossing by this factor, so that they bracket it.
 const STEP_MARGIN: f64 = 1.15;
 
@@ -114,6 +117,9 @@ pub(super) fn step_by_load(
             Err(halt) => return Err(halt),
         };
         let is_broken = objective.broken(&measurement).is_any();
+        if is_need && is_broken && holds.is_none() && objective.may_be_too_many(value) {
+            return bracket_below(objective, range, breaks, value);
+        }
         *(if is_broken { &mut breaks } else { &mut holds }) = Some(value);
         if let (Some(holds), Some(breaks)) = (holds, breaks) {
             return Ok(Bracket::Between { holds, breaks });
@@ -154,6 +160,38 @@ pub(super) fn step_by_load(
         far_load =
             measurement.load.filter(|load| !is_need && !is_broken && load * affordable / value <= FAR_LOAD);
         value = affordable;
+    }
+}
+
+/// Looks for a sufficient agent count below one that [may be too many](Objective::may_be_too_many), and above `too_few`.
+fn bracket_below(
+    objective: &mut dyn Objective,
+    range: Range,
+    mut too_few: Option<f64>,
+    start: f64,
+) -> Result<Bracket, Halt> {
+    let (mut too_many, mut holds) = (start, None);
+    loop {
+        let upper = holds.unwrap_or(too_many);
+        let value = range.nearest((upper + too_few.unwrap_or(0.0)) / 2.0);
+        if value >= upper || too_few.is_some_and(|lower| is_narrow(range, upper, lower, WINDOW_RATIO_MIN)) {
+            let never = Bracket::Breaks { from: start, is_budget_spent: false };
+            return Ok(holds.map_or(never, |up_to| Bracket::Holds { up_to, is_budget_spent: false }));
+        }
+        let is_broken = match (broken_at(objective, range, value), holds) {
+            (Err(Halt::BudgetSpent), Some(up_to)) => {
+                return Ok(Bracket::Holds { up_to, is_budget_spent: true });
+            }
+            (broken, _) => broken?.is_any(),
+        };
+        match is_broken {
+            false => holds = Some(value),
+            true if holds.is_none() && objective.may_be_too_many(value) => too_many = value,
+            true => too_few = Some(value),
+        }
+        if let Some((holds, breaks)) = holds.zip(too_few) {
+            return Ok(Bracket::Between { holds, breaks });
+        }
     }
 }
 

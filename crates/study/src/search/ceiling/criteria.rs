@@ -6,6 +6,7 @@ use ceiling_scenario::{Limit, Limited};
 use super::evaluation::Evaluation;
 use super::evaluations::{Evaluations, Halt};
 use super::length::{CHEAP_EVENT_COUNT_MAX, RunSize, is_saturated};
+use super::need::is_overloaded_by_any_more;
 use super::objective::{Broken, FAR_LOAD, Measurement, Objective};
 use super::observed::{
     applies_to_coordinators, has_non_agent_bottleneck, limited_values, mean, overloads, scores,
@@ -19,10 +20,13 @@ use super::steadiness::has_common_shocks;
 use crate::analysis::Excess;
 use crate::analysis::utilization::CONGESTED_RATIO;
 use crate::run::queues::IDLE_RATIO;
-use crate::run::{RunResult, fullest_resource, queue_loads};
+use crate::run::{Cell, RunResult, fullest_resource, queue_loads};
 
 /// A value this far from its threshold needs no more replicates. For thresholds above 1, the distance is relative.
 const CONCLUSIVE_DISTANCE: f64 = 0.2;
+
+/// The fraction of that distance which suffices for saturated runs.
+const SATURATED_MARGIN: f64 = 0.9;
 
 /// A utilization this far below its threshold is below it by more than noise.
 const CLEAR_DISTANCE: f64 = 0.05;
@@ -136,6 +140,15 @@ impl Objective for Criteria<'_> {
         self.evaluations.done.iter().any(|one| one.deadlocked().is_some())
     }
 
+    fn may_be_too_many(&self, value: f64) -> bool {
+        let Evaluations { variable, topology, .. } = self.evaluations;
+        let measured = self.evaluations.measured().find(|one| one.value == value && variable.is_need());
+        let fullest = measured.and_then(|one| fullest_resource(&one.runs));
+        fullest.zip(variable.at(value)).is_some_and(|(fullest, (scenario, agent_count))| {
+            is_overloaded_by_any_more(&scenario, Cell { topology, agent_count }, &fullest)
+        })
+    }
+
     fn broken(&mut self, measurement: &Measurement) -> Broken {
         let broken = self.broken_by(measurement);
         *(if broken.is_any() { &mut self.known.1 } else { &mut self.known.0 }) = Some(self.last);
@@ -156,7 +169,9 @@ impl Objective for Criteria<'_> {
             scores.as_deref().map_or(-1.0, |scores| mean(scores) / plain)
         });
         let farthest = margins.fold(f64::MIN, f64::max);
-        farthest >= 1.0 || (farthest <= -1.0 && !measurement.is_unstable.contains(&true))
+        // A utilization rises no further than saturation, which is then as far from its limit as it gets.
+        let far = if measurement.is_saturated && self.is_linear() { SATURATED_MARGIN } else { 1.0 };
+        farthest >= far || (farthest <= -1.0 && !measurement.is_unstable.contains(&true))
     }
 
     fn is_linear(&self) -> bool {

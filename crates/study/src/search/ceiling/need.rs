@@ -1,5 +1,6 @@
 //! The steps that only a search for the fewest sufficient agents has.
 
+use ceiling_core::metrics::{ResourceKind, ResourceLoad};
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::Model;
 
@@ -8,6 +9,9 @@ use super::crossed::Crossed;
 use super::evaluations::Halt;
 use super::replicates::BLOCK_REPLICATES;
 use super::search::Search;
+use crate::analysis::utilization::CONGESTED_RATIO;
+use crate::judge::allowed_utilization;
+use crate::run::Cell;
 
 /// Above this agent count, one agent more or less in a role is negligible.
 const WHOLE_MAX: f64 = 100.0;
@@ -37,6 +41,20 @@ pub(super) fn too_many_max(scenario: &Model, topology: usize, enough: f64, is_an
     }
     let factor = if topology.failover.has_heartbeats { IDLE_SEARCH_FACTOR } else { ANSWER_SEARCH_FACTOR };
     scenario.agent_counts.iter().copied().map(f64::from).fold(factor * enough, f64::max)
+}
+
+/// Whether the `bottleneck` of a `cell` is a coordinator beyond its limit, which more agents would not relieve. They would if
+/// they brought further coordinators, or spread more evenly over shards that they cost nothing while idle.
+pub(crate) fn is_overloaded_by_any_more(scenario: &Model, cell: Cell, bottleneck: &ResourceLoad) -> bool {
+    let topology = &scenario.topologies[cell.topology];
+    let count =
+        |factor: u32| topology.coordination.coordinator_count(cell.agent_count.saturating_mul(factor));
+    bottleneck.kind == ResourceKind::Coordinator
+        && bottleneck.busy_ratio >= allowed_utilization(scenario, bottleneck).min(CONGESTED_RATIO)
+        && count(1) == count(IDLE_SEARCH_FACTOR as u32)
+        && (count(1) == 1
+            || topology.failover.has_heartbeats
+            || topology.coordination.is_asked_by_idle_agents())
 }
 
 impl Search<'_> {

@@ -115,6 +115,12 @@ pub(super) trait Objective {
         false
     }
 
+    /// Whether the runs at a measured agent count overload a coordinator that more agents cannot relieve. Fewer may, because
+    /// each agent can cost it polls, heartbeats or a part of each result.
+    fn may_be_too_many(&self, _value: f64) -> bool {
+        false
+    }
+
     /// Returns the criteria that the mean of the replicates violates.
     fn broken(&mut self, measurement: &Measurement) -> Broken;
 
