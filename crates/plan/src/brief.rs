@@ -126,8 +126,9 @@ fn table(plan: &CapacityPlan) -> String {
     let bottleneck = plan.limits.first();
     let today = (plan.today != plan.target)
         .then(|| ("today", plan.today, &plan.at_today, bottleneck.map(|limit| limit.utilization_today)));
-    let target =
-        ("target", plan.target, &plan.at_target, bottleneck.map(|limit| limit.utilization_at_target));
+    // The utilization of an overloaded system is projected, which takes a capacity.
+    let projected = bottleneck.filter(|_| !plan.at_target.is_overloaded || plan.capacity.is_some());
+    let target = ("target", plan.target, &plan.at_target, projected.map(|limit| limit.utilization_at_target));
     let changed = plan.changes.iter().find_map(|change| change.at_target.as_ref());
     let changed = changed.map(|performance| ("after the change", plan.target, performance, None));
     let rows: Vec<_> = today.into_iter().chain([target]).chain(changed).collect();

@@ -118,7 +118,7 @@ fn at_target(survey: &Survey<'_>, answer: &Answer) -> Option<ForecastChecks> {
         let utilization = (!survey.has_no_limit()).then_some(utilization.min(1.0));
         let of_reference = survey.reference().judgement.forecast.as_ref();
         let load = CheckedLoad {
-            peak_hz: survey.target * survey.pace.hz_per_load,
+            peak_hz: survey.offered_hz(survey.target),
             agent_count: survey.runner.axis.agent_count,
             is_recorded: survey.is_recorded(),
             utilization,

@@ -6,7 +6,7 @@ use ceiling_core::metrics::{MetricKey, ResourceKind, ResourceLoad};
 use ceiling_core::quantities::Number;
 use ceiling_study::analysis::{DemandCurve, Estimate, SamplingError};
 use ceiling_study::answer::Interval;
-use ceiling_study::judge::Trend;
+use ceiling_study::judge::{Trend, Usage};
 use ceiling_wording::phrases;
 use serde::Serialize;
 
@@ -37,6 +37,18 @@ impl Demand {
     /// The demand on one of the resources of `reference`.
     pub(crate) fn of(resource: &ResourceLoad, light: &Point, reference: &Point, hz_per_load: f64) -> Demand {
         let curve = reference.usage().curve(resource, &light.usage(), Trend::Falling);
+        Demand::measured(resource, curve, reference, hz_per_load)
+    }
+
+    /// The demand on one of the resources of `reference`, if more agents bring more posts, but no more requests.
+    pub(crate) fn of_posts(
+        resource: &ResourceLoad,
+        light: &Point,
+        reference: &Point,
+        hz_per_load: f64,
+    ) -> Demand {
+        let usage = |point: &Point| Usage { load: point.load * hz_per_load, ..point.usage() };
+        let curve = usage(reference).curve(resource, &usage(light), Trend::Falling);
         Demand::measured(resource, curve, reference, hz_per_load)
     }
 

@@ -51,6 +51,8 @@ pub(crate) struct LoadAxis {
     pub(crate) agent_count: u32,
     /// The key to which the rate is proportional. Without one, the load is the number of agents.
     pub(crate) key: Option<VariedKey>,
+    /// The requests per second, if they are the same with any number of agents. Only their posts then raise the load.
+    pub(crate) fixed_hz: Option<f64>,
 }
 
 impl Unit {
@@ -89,6 +91,7 @@ impl LoadAxis {
             .filter(|count| scenario.agent_counts.contains(count))
             .unwrap_or(scenario.agent_counts[0]);
         let arrivals = &scenario.workload.arrivals;
+        let peak_hz = |count: u32| Some(arrivals.rate_hz(count)? * scenario.peak_load().unwrap_or(1.0));
         if scenario.grows_with_agents() && !scenario.lasts_until_done() {
             let is_imported = scenario.recording.is_some() || report.is_some();
             let are_users =
@@ -98,15 +101,17 @@ impl LoadAxis {
                 (false, true) => Unit::AgentsOfUsers,
                 (false, false) => Unit::Agents,
             };
-            return Ok(LoadAxis { unit, today: agent_count.into(), agent_count, key: None });
+            let fixed_hz = peak_hz(1).filter(|_| peak_hz(1) == peak_hz(2));
+            return Ok(LoadAxis { unit, today: agent_count.into(), agent_count, key: None, fixed_hz });
         }
-        let today = arrivals.rate_hz(agent_count).unwrap_or(0.0) * scenario.peak_load().unwrap_or(1.0);
+        let today = peak_hz(agent_count).unwrap_or(0.0);
         match Searched::key_of_rate(loaded).filter(|_| today > 0.0 && !scenario.lasts_until_done()) {
             Some(key) => Ok(LoadAxis {
                 unit: Unit::Rate,
                 today: Unit::Rate.nearest(today),
                 agent_count,
                 key: Some(key),
+                fixed_hz: None,
             }),
             None if scenario.recording.is_some() && scenario.lasts_until_done() => {
                 let error = Mistake::new("nearly all recorded requests were in progress at once, so they are a backlog without an arrival rate")

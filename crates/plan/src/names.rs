@@ -67,7 +67,7 @@ pub(crate) fn of_size(resource: &ResourceLoad, key: &str) -> String {
 /// The terms of a plan, in which limits have their plain names.
 pub(crate) fn terms(survey: &Survey<'_>) -> Terms {
     let name_of = if has_workers(survey) { of_limit_with_workers } else { of_limit };
-    let rate_unit = RateUnit::for_throughputs([survey.target * survey.pace.hz_per_load].into_iter());
+    let rate_unit = RateUnit::for_throughputs([survey.offered_hz(survey.target)].into_iter());
     // Those names do not mention a provider.
     Terms {
         name_of,

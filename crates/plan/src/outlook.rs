@@ -28,7 +28,7 @@ pub(crate) fn of_search<'a>(survey: &'a Survey<'_>) -> Option<&'a Outlook> {
 /// The next limits of the search, and the needs at the target or, if it is too high, of the load that it offers.
 pub(crate) fn at_target(survey: &Survey<'_>) -> Option<Outlook> {
     let of_reference = survey.reference().judgement.outlook.as_ref()?;
-    let offered_hz = survey.target * survey.pace.hz_per_load;
+    let offered_hz = survey.offered_hz(survey.target);
     let mut outlook = survey.found.outlook().unwrap_or(of_reference).clone();
     outlook.throughput_hz = offered_hz;
     outlook.take_needs(of_reference, offered_hz);

@@ -31,13 +31,15 @@ pub(crate) struct Performance {
 impl Performance {
     /// `point` has the runs at `load`, if they are steady.
     pub(crate) fn of(survey: &Survey<'_>, load: f64, point: Option<&Point>) -> Performance {
-        let (offered_hz, source) = (load * survey.pace.hz_per_load, point.unwrap_or(survey.reference()));
+        let (offered_hz, source) = (survey.offered_hz(load), point.unwrap_or(survey.reference()));
         let throughput_hz = match (point, survey.runner.is_closed()) {
             (Some(point), true) => point.throughput_hz,
             (None, true) => offered_hz.min(survey.pace.capacity_hz),
             (_, false) => offered_hz * (1.0 - point.map_or(0.0, Point::failure_ratio)),
         };
-        let amount = |metric| mean_per_request(survey, source, metric);
+        // With posts to all agents, a request takes other amounts at another load.
+        let is_known = source.load == load || !survey.runner.scenario().has_growing_posts();
+        let amount = |metric| mean_per_request(survey, source, metric).filter(|_| is_known);
         let per_request = |metrics: &[MetricKey]| {
             Some(metrics.iter().filter_map(|metric| amount(*metric)).sum::<f64>()).filter(|sum| *sum > 0.0)
         };
@@ -61,7 +63,7 @@ impl Performance {
             failure_ratio: point.map(Point::failure_ratio),
             calls_at_once: source
                 .mean(MetricKey::CallsInService)
-                .filter(|calls| *calls > 0.0)
+                .filter(|calls| is_known && *calls > 0.0)
                 .map(|calls| calls * growth),
             calls_per_minute: per_minute(&[MetricKey::ModelCalls]),
             tokens_per_minute: per_minute(&[MetricKey::InputTokens, MetricKey::OutputTokens]),

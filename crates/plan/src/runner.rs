@@ -281,6 +281,12 @@ impl<'a> Runner<'a> {
         variant.with_agents(agent_count)
     }
 
+    /// Whether a fixed number of agents serves the load, and polls for work while it is idle.
+    pub(crate) fn has_polling_agents(&self) -> bool {
+        self.axis.key.is_some()
+            && self.scenario().topologies[self.topology].coordination.is_asked_by_idle_agents()
+    }
+
     /// Fits the length of a run to the load, and returns the expected number of its events.
     pub(crate) fn resize(&self, model: &mut Model, proposal: &Proposal, load: f64, pace: Pace) -> f64 {
         let offered_hz = load * pace.hz_per_load;

@@ -202,7 +202,7 @@ impl Sharing {
         let (runner, loaded) = (survey.runner, survey.runner.study.base());
         let counts = loaded.file.recording.as_ref().and_then(|recording| recording.repetition);
         let hz = |load: f64| survey.performance(load).throughput_hz / peak_to_mean(runner.scenario());
-        let offered_hz = survey.target * survey.pace.hz_per_load / peak_to_mean(runner.scenario());
+        let offered_hz = survey.offered_hz(survey.target) / peak_to_mean(runner.scenario());
         let mut fit = fit.or_else(|| QueryFit::of(loaded)).map(|fit| fit.at_rate(offered_hz));
         if counts.is_none() && fit.is_none() {
             return Ok(None);

@@ -261,6 +261,11 @@ impl<'a> Survey<'a> {
         self.at(load).filter(|point| !point.is_over_budget())
     }
 
+    /// The requests per second that `load` offers if nothing waits.
+    pub(crate) fn offered_hz(&self, load: f64) -> f64 {
+        self.runner.axis.fixed_hz.unwrap_or(load * self.pace.hz_per_load)
+    }
+
     /// The load that the bottleneck must sustain. If the runs have phases, a queue can drain after the peak.
     pub(crate) fn sustained(&self, load: f64) -> f64 {
         let queue = self.first_saturated().and_then(|resource| self.reference().queue(resource));
@@ -322,7 +327,11 @@ impl<'a> Survey<'a> {
     pub(crate) fn saturation(&self, demand: &Demand) -> Option<Interval> {
         // Clients whose calls slow down send fewer of them, by an amount that no curve follows.
         let is_slowed = self.runner.is_closed() && self.found.has_slowing_calls();
-        demand.saturation.filter(|_| !is_slowed && !self.found.has_many_duplicates())
+        // Posts to all agents raise the work for a request without bound, which only the search follows.
+        let is_unbounded = self.runner.scenario().has_growing_posts() && self.found.capacity().is_none();
+        demand.saturation.filter(|_| {
+            !is_slowed && !is_unbounded && !self.is_busy_with_polls() && !self.found.has_many_duplicates()
+        })
     }
 
     /// The bottleneck that the search has found, as `find` names it. Without one, it is the resource that saturates first.
@@ -345,8 +354,11 @@ impl<'a> Survey<'a> {
         let is_supported = self.at(load).is_some_and(|point| point.judgement.support() == Support::Supported);
         let is_served = is_supported || self.capacity().is_none_or(|capacity| load < capacity.value);
         let is_of_peak = self.found.peak().is_some_and(|peak| peak.cache.id == demand.resource.id);
-        // The curve knows neither that clients slow down, nor that idle agents run more duplicates.
-        let is_off_curve = self.runner.is_closed() || self.found.has_many_duplicates();
+        // The curve does not know that clients slow down, that idle agents poll or run more duplicates, or that posts spread.
+        let is_off_curve = self.runner.is_closed()
+            || self.found.has_many_duplicates()
+            || self.is_busy_with_polls()
+            || self.runner.scenario().has_growing_posts() && self.steady(load).is_some();
         let measured = self.measured_at(load).filter(|_| is_served && !is_of_peak && is_off_curve);
         measured.map_or_else(
             || demand.curve.at(load * self.pace.hz_per_load),
@@ -372,6 +384,12 @@ fn light_point(runner: &Runner<'_>, start: f64) -> Result<Point, RequestError> {
             last.is_steady() && utilization < CONGESTED_RATIO && utilization > 0.9 * last.peak_utilization()
         });
         let is_light = point.as_ref().is_some_and(|point| point.is_steady() && utilization <= LIGHT_RATIO);
+        // At a lower load, more agents are idle and poll. Their events would make each request seem costly.
+        if runner.has_polling_agents()
+            && best.as_ref().is_some_and(|last| last.is_steady() && utilization >= last.peak_utilization())
+        {
+            break;
+        }
         best = point.or(best);
         if is_light || is_constant || load <= least {
             break;

@@ -101,7 +101,7 @@ pub(crate) fn plan(study: &Study, request: &PlanRequest) -> Result<Option<Capaci
     let largest = table.by_column().values().map(|own| own.last_size()).fold(0.0, f64::max);
     let today = stated.or(table.fails_from).unwrap_or(largest);
     let assumed = PlanNote::AssumedToday { user_count: today, has_failed: table.fails_from.is_some() };
-    let axis = LoadAxis { unit: Unit::Users, today, agent_count: today as u32, key: None };
+    let axis = LoadAxis { unit: Unit::Users, today, agent_count: today as u32, key: None, fixed_hz: None };
     let target = axis.load(request.target)?;
     let thresholds_at = thresholds(study, table);
     let thresholds = thresholds_at(target);

@@ -151,7 +151,7 @@ fn missing_limit(survey: &Survey<'_>) -> Option<Gap> {
         return Some(Gap::NoLimitSeen);
     }
     let is_missing =
-        survey.has_no_limit() || scenario.exceeds_recorded_calls(survey.target * survey.pace.hz_per_load);
+        survey.has_no_limit() || scenario.exceeds_recorded_calls(survey.offered_hz(survey.target));
     is_missing.then_some(Gap::NoKnownLimit { peak_call_count })
 }
 

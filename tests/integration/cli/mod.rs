@@ -41,6 +41,7 @@ mod fuzz;
 mod gates;
 mod harmless_changes;
 mod help_and_schema;
+mod idle_agents;
 mod import_queries;
 #[cfg(target_os = "linux")]
 mod large_scenarios;

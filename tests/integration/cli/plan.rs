@@ -347,3 +347,18 @@ fn bad_input_gets_a_clear_error_and_writes_nothing() {
     }
     assert_eq!(sandbox.names(""), ["broken.jsonl", "plan.html", "scenario.toml"]);
 }
+
+#[test]
+fn a_change_also_raises_hosts_that_are_far_from_their_limit_today() {
+    // Forty clients send nearly 20 requests per second, which take 4 cores of the hub and 1.2 of the host.
+    let scenario = r#"
+        agents = [2]
+        workload = { task.solve = "2 s", result.cpu = "200 ms" }
+        hosts = { count = 1, cores = 1 }
+        agent.step_cpu = "60 ms"
+        topology = [{ name = "app", coordination.hub.cores = 1 }]
+    "#;
+    let plan = plan(&Sandbox::with(scenario), &["scenario.toml", "--users", "40"]);
+    assert_eq!(plan["changes"][0]["reaches_target"], "yes", "{}", plan["changes"]);
+    assert!(settings(&plan["changes"][0]).contains(&"hosts.cores=2"), "{}", plan["changes"]);
+}

@@ -23,7 +23,11 @@ impl Survey<'_> {
         if self.points.iter().all(|point| point.throughput_hz == 0.0) {
             return;
         }
-        let first_steady = self.points.iter().position(Point::is_steady).unwrap_or(0);
+        let first_steady = match self.is_busy_with_polls() {
+            true => self.points.iter().rposition(Point::is_steady),
+            false => self.points.iter().position(Point::is_steady),
+        };
+        let first_steady = first_steady.unwrap_or(0);
         self.reference = self.points.iter().rposition(is_usable).unwrap_or(first_steady);
         let (light, reference) = (&self.points[first_steady], &self.points[self.reference]);
         if self.runner.is_closed() {
@@ -32,11 +36,17 @@ impl Survey<'_> {
                 self.pace.hz_per_load = paces.iter().sum::<f64>() / paces.len() as f64;
             }
         }
-        // Every agent has an inbox, which matters only if it is among the busiest resources.
+        // Every agent has an inbox, which matters only if it is among the busiest resources. A key can raise a host.
         let matters = |resource: &&ResourceLoad| {
-            resource.kind != ResourceKind::Inbox || resource.busy_ratio >= reference.peak_utilization() / 2.0
+            resource.kind != ResourceKind::Inbox
+                || resource.is_host()
+                || resource.busy_ratio >= reference.peak_utilization() / 2.0
         };
-        let demand_of = if self.runner.is_closed() { Demand::of_clients } else { Demand::of };
+        let demand_of = match self.runner.axis.fixed_hz {
+            Some(_) => Demand::of_posts,
+            None if self.runner.is_closed() => Demand::of_clients,
+            None => Demand::of,
+        };
         let demand = |resource: &ResourceLoad| demand_of(resource, light, reference, self.pace.hz_per_load);
         let mut demands: Vec<Demand> = reference.resources.iter().filter(matters).map(demand).collect();
         // Some queues form only at a higher load, such as that of consumers with more clients than partitions.
@@ -70,6 +80,16 @@ impl Survey<'_> {
         self.add_uncertainty_of_limits();
         self.pace.capacity_hz =
             self.capacity().map_or(f64::INFINITY, |load| load.value * self.pace.hz_per_load);
+    }
+
+    /// Whether the polls of idle agents nearly saturate a coordinator even at the lightest load. A lighter load is then no
+    /// better a reference, and the utilization shows no capacity.
+    pub(super) fn is_busy_with_polls(&self) -> bool {
+        let busiest = self.points.first().filter(|point| point.is_steady()).and_then(Point::busiest);
+        self.runner.has_polling_agents()
+            && busiest.is_some_and(|one| {
+                one.kind == ResourceKind::Coordinator && one.busy_ratio > REFERENCE_RATIO_MAX
+            })
     }
 
     /// Widens the interval of each saturation by the error that the import states for its limit.

@@ -47,7 +47,8 @@ impl<'a> Focus<'a> {
         // The CPU times of an imported table only stand for its rows.
         let is_of_table = scenario.origin.written.table.is_some() && scenario.recording.is_none();
         let never_ends = observed.found().is_some_and(|found| {
-            found.deadlocked().is_some() || found.check().is_some_and(|check| check.beyond.is_some())
+            let ends_in_runaway = found.check().is_some_and(|check| check.beyond.is_some());
+            found.deadlocked().is_some() || ends_in_runaway && observed.asks_for_ceiling()
         });
         let beyond = observed.counts().filter(|counts| counts.sizes.grows && observed.found().is_none());
         let beyond = beyond.and_then(|counts| counts.sizes.beyond()).map(|size| &size.judgement);
