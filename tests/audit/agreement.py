@@ -67,7 +67,7 @@ NEEDS: dict[str, tuple[Need, str]] = {
     "opposite_verdict": (GRID, "the range of a ceiling shows where the verdict changes"),
     "cost": (SEARCH, "it is the cost at the ceiling, unless the load holds"),
     "why": (LOAD, "a load without a limit in use, or with a deadlock, has no arithmetic"),
-    "fix": (LOAD, "a gap is that of the ceiling, and a plan raises limits by its own changes"),
+    "fix": (LOAD, "a gap is that of the ceiling"),
     "recovery": (LOAD, "the stall is tested at the load that the answer starts with"),
     "after_collapse": (LOAD, "it continues the test of recovery"),
     "cure_options": (LOAD, "it continues the test of recovery"),
@@ -140,6 +140,9 @@ def differences(answers: dict[str, Json]) -> Iterator[str]:
         command: {note["kind"] for note in [*one["notes"], *one["caveats"]]}
         for command, one in answers.items()
     }
+    # A plan raises limits by its own changes, which it prints in the row `Fix`.
+    if "fix" in kinds["run"] and "change" in kinds.get("plan", ()):
+        kinds["plan"].add("fix")
     at_ceiling = (kinds["find"] & CAVEATS) - {caveat["kind"] for caveat in answers["find"]["caveats"]}
     for kind in sorted(set().union(*kinds.values())):
         asked = [one for one in able_to_say(kind, answers) if one != "find" or kind not in at_ceiling]
@@ -174,8 +177,8 @@ def disagreements(binary: str, keep: Path | None, subject: str | int) -> list[st
     scenario = at_one_load(
         of_seed(binary, subject) if isinstance(subject, int) else of_template(binary, subject)
     )
-    topologies = [topology["name"] for topology in scenario.get("topology")]
     outputs = {command: ask(binary, scenario, command) for command in ("run", "find")}
+    topologies = topologies_of(outputs["run"])
     outputs |= {f"plan_{one}": ask(binary, scenario, "plan", "--topology", one) for one in topologies}
     lines = [line for topology in topologies for line in about(name, topology, outputs)]
     if lines and keep:
@@ -185,6 +188,13 @@ def disagreements(binary: str, keep: Path | None, subject: str | int) -> list[st
             suffix = "json" if output.returncode in ANSWER_CODES else "txt"
             (keep / name / f"{label}.{suffix}").write_text(output.stdout + output.stderr * (suffix == "txt"))
     return [f"{name}, {line}" for line in lines]
+
+
+def topologies_of(run: subprocess.CompletedProcess[str]) -> list[str]:
+    """The topologies that `run` has answered for. A scenario need not name any."""
+    if run.returncode not in ANSWER_CODES:
+        raise RuntimeError(f"`run` exits with {run.returncode}: {run.stderr.strip()}")
+    return list(dict.fromkeys(answer["topology"] for answer in json.loads(run.stdout)["answers"]))
 
 
 def about(name: str, topology: str, outputs: dict[str, subprocess.CompletedProcess[str]]) -> list[str]:
