@@ -74,6 +74,12 @@ def _factor(metric: str) -> Callable[[Facts], float]:
     return lambda facts: facts(metric, facts["load"]) / facts(metric, facts["other_load"])
 
 
+def _speed_factor(facts: Facts) -> float:
+    """The first speed-up is against agents of average speed, which a run of the smallest team may not have."""
+    before = 1 if facts.note["kind"] == "speedup" else facts("speedup", facts["other_load"])
+    return facts("speedup", facts["load"]) / before
+
+
 def _skipped(facts: Facts) -> float:
     skipped = facts("refused_subagents_per_task")
     return skipped / (skipped + facts("subagents_per_task"))
@@ -208,8 +214,8 @@ OF_RUNS = [
     Claim("reuse", "reuse_ratio"),
     Claim("reuse", "wrong_by_reuse_ratio"),
     Claim("saving_details", "task_latency_s_mean"),
-    Claim("speedup", "speed_factor", _factor("speedup")),
-    Claim("further_speedup", "speed_factor", _factor("speedup")),
+    Claim("speedup", "speed_factor", _speed_factor),
+    Claim("further_speedup", "speed_factor", _speed_factor),
     Claim("cost_of_job", "total_cost"),
     Claim("cost_of_start", "total_cost"),
     Claim("time_use", "useful_time_ratio", slack=PERCENT),
