@@ -22,7 +22,7 @@ function worded({ title, table: rows, text_column_count, sentences }: Section, .
 }
 
 export function verdict({ plan, heading, reason, lines = [] }: PlanView): HTMLElement {
-  const rows = lines.flatMap((line) => labeledRow(line) ?? []);
+  const rows = lines.flatMap((line) => labeledRow(line, lines) ?? []);
   return h("div", { class: `banner ${plan.verdict}` }, h("p", { class: "answer" }, h("strong", {}, heading)), h("p", {}, ...sentence(reason)), ...rows);
 }
 

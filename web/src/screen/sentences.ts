@@ -38,15 +38,15 @@ export function note({ text }: Pick<Line, "text">): HTMLElement {
 export function banner(lines: Line[]): HTMLElement {
   const isAdvice = (line: Line) => ["fix", "protection"].includes(line.kind ?? "");
   const shown = lines.filter((line) => !line.is_folded && !isAdvice(line));
-  const paragraph = (line: Line) => (line.row?.[0] === "" && labeledRow(line)) || h("p", { class: isDetail(line) ? "answer detail" : "answer" }, plain(line.text));
+  const paragraph = (line: Line) => (line.row?.[0] === "" && labeledRow(line, shown)) || h("p", { class: isDetail(line) ? "answer detail" : "answer" }, plain(line.text));
   return h("div", { class: "banner" }, ...shown.map(paragraph));
 }
 
 /** The notes that the command leaves to `--verbose` come last. */
 export function sentences(lines: Line[]): HTMLElement {
-  const paragraph = (line: Line) => labeledRow(line) ?? h("p", { class: isDetail(line) ? "answer detail" : "answer" }, ...sentence(line.text));
-  const withOwner = (line: Line) => h("p", { class: "answer detail" }, line.topology && `${line.topology}: `, ...sentence(line.text));
   const shown = lines.filter((line) => !line.is_folded);
+  const paragraph = (line: Line) => labeledRow(line, shown) ?? h("p", { class: isDetail(line) ? "answer detail" : "answer" }, ...sentence(line.text));
+  const withOwner = (line: Line) => h("p", { class: "answer detail" }, line.topology && `${line.topology}: `, ...sentence(line.text));
   const firstShared = shown.find((line) => line.row && line.topology === undefined);
   const paragraphs = shown.flatMap((line) => [line === firstShared && h("p", { class: "answer" }, "All topologies:"), paragraph(line)]);
   const notes = lines.filter((line) => line.is_folded);
