@@ -129,8 +129,7 @@ class Plan:
     def save(self, folder: str | PathLike[str]) -> None:
         """Write `plan.html` and `plan.json` to the directory `folder`."""
         Path(folder).mkdir(parents=True, exist_ok=True)
-        Path(folder, "plan.json").write_bytes(self._plan.json().encode())
-        Path(folder, "plan.html").write_bytes(self.to_html().encode())
+        self._plan.save(folder)
 
     def __str__(self) -> str:
         """Return the text that `ceiling plan` prints."""

@@ -1,11 +1,13 @@
 //! Plans the capacity of a system.
 
+use std::path::PathBuf;
 use std::sync::Arc;
 
 use ceiling_import::summary::ImportSummary;
 use ceiling_plan::{
     CapacityPlan, PlanRequest, QueryFit, Target, plan_html, plan_json, plan_junit, plan_markdown, plan_text,
 };
+use ceiling_report::report::write_file;
 use ceiling_study::run;
 use pyo3::exceptions::PyValueError;
 use pyo3::prelude::*;
@@ -77,5 +79,13 @@ impl Plan {
 
     fn html(&self) -> String {
         plan_html(&self.plan, &self.study)
+    }
+
+    /// Writes the JSON and the page to an existing directory.
+    fn save(&self, py: Python<'_>, folder: PathBuf) -> std::io::Result<()> {
+        py.detach(move || {
+            write_file(&folder.join("plan.json"), self.json().as_bytes())?;
+            write_file(&folder.join("plan.html"), self.html().as_bytes())
+        })
     }
 }

@@ -38,6 +38,17 @@ def test_a_recording_is_planned(tmp_path: Path) -> None:
     assert (tmp_path / "plan.html").read_text().startswith("<!doctype html>")
 
 
+def test_a_saved_plan_keeps_its_version_until_it_changes(tmp_path: Path) -> None:
+    plan, saved = ceiling.plan(queue(), rate=3, changes=QUICK), tmp_path / "plan.json"
+    plan.save(tmp_path)
+    older = saved.read_text(encoding="utf-8").replace(ceiling.__version__, "0.0.9")
+    saved.write_text(older, encoding="utf-8", newline="\n")
+    plan.save(tmp_path)
+    assert saved.read_text(encoding="utf-8") == older
+    ceiling.plan(queue(), rate=4, changes=QUICK).save(tmp_path)
+    assert ceiling.__version__ in saved.read_text(encoding="utf-8")
+
+
 def test_a_study_is_planned() -> None:
     plan = ceiling.plan(queue(), rate=20)
     assert plan.verdict == plan.answers[0]["verdict"] == "no"

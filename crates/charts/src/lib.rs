@@ -59,6 +59,11 @@ pub fn render_png(chart: &Chart) -> Result<Vec<u8>, ChartError> {
     png_image::render(&lay_out(chart)?)
 }
 
+/// Whether two rendered PNGs differ at most in their source lines.
+pub fn is_same_png_above_source(one: &[u8], other: &[u8]) -> bool {
+    png_image::above_source(one).is_some_and(|one| Some(one) == png_image::above_source(other))
+}
+
 /// Returns the distinct characters of `text` that no embedded font covers. A PNG shows them as boxes, while an SVG
 /// falls back to the viewer's fonts.
 pub fn lacking_letters(text: &str) -> String {

@@ -95,7 +95,7 @@ pub(super) fn reproduce(options: &ReproduceOptions) -> Outcome {
             }
             checked.push(found);
         } else {
-            let files = saved.replacement(regenerate::files(saved, input, cache.runs(), &progress)?);
+            let files = regenerate::files(saved, input, cache.runs(), &progress)?;
             progress.finish();
             let folder = OutputFolder::new(&*saved.folder);
             interrupt.while_writing(|| folder.write(&files)).map_err(|error| unwritable(&error))?;

@@ -59,16 +59,6 @@ impl SavedResults {
         }
     }
 
-    /// Returns the files to write in place of these results. Results that have not changed keep their version number.
-    pub(super) fn replacement(&self, files: Vec<OutputFile>) -> Vec<OutputFile> {
-        let as_saved = self.with_own_version(files.clone());
-        let is_saved_manifest = |file: &OutputFile| {
-            file.name == "manifest.json"
-                && serde_json::from_slice(&file.bytes).is_ok_and(|manifest: Value| manifest == self.manifest)
-        };
-        if as_saved.iter().any(is_saved_manifest) { as_saved } else { files }
-    }
-
     /// Describes the first file that does not match the manifest, or the manifest itself if the scenario or a default has changed.
     ///
     /// Only the verdicts must exist, and the main table or the hashes of its runs. A repository may keep just the

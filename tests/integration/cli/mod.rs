@@ -55,6 +55,7 @@ mod names;
 mod notes;
 mod one_answer;
 mod one_judge;
+mod other_version;
 mod output_directory;
 mod overwriting;
 mod percentiles;

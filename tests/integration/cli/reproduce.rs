@@ -3,9 +3,7 @@
 use std::fs;
 use std::sync::LazyLock;
 
-use ceiling_report::internal::with_version;
-use ceiling_report::report::OutputFile;
-
+use super::other_version::make_older;
 use super::shared::Files;
 use super::{GOOD, Sandbox};
 
@@ -94,19 +92,8 @@ fn another_version_number_alone_is_no_difference() {
     let sandbox = with_results();
     let own = env!("CARGO_PKG_VERSION");
     let read = |name: &str| fs::read_to_string(sandbox.path("results/small").join(name)).expect(name);
-    let mut manifest = read("manifest.json").replace(own, "0.0.9");
-    for name in sandbox.names("results/small").iter().filter(|name| name.ends_with(".svg")) {
-        // The width of the footer changes with its text.
-        let chart = read(name);
-        let file = OutputFile { name: name.clone(), bytes: chart.clone().into_bytes() };
-        let older =
-            String::from_utf8(with_version(vec![file], "0.0.9").remove(0).bytes).expect("SVG is text");
-        let [hash, older_hash] = [&chart, &older].map(|text| blake3::hash(text.as_bytes()).to_hex());
-        assert_ne!(hash, older_hash, "{name} names the version");
-        manifest = manifest.replace(hash.as_str(), &older_hash);
-        sandbox.write(&format!("results/small/{name}"), older);
-    }
-    sandbox.write("results/small/manifest.json", &manifest);
+    make_older(&sandbox, "results/small");
+    let manifest = read("manifest.json");
     sandbox.ceiling(&["reproduce", "results/small", "--check", "--quiet"]).data();
     sandbox.ceiling(&["reproduce", "results/small", "--quiet"]).data();
     assert_eq!(read("manifest.json"), manifest);

@@ -13,6 +13,9 @@ pub(crate) const LABEL_PX: f64 = 15.0;
 pub(crate) const TICK_PX: f64 = 14.5;
 pub(crate) const SOURCE_PX: f64 = 11.5;
 
+/// The distance from the bottom of a chart to the baseline of its source line.
+pub(crate) const SOURCE_BASELINE_PX: f64 = 18.0;
+
 const MARGIN_PX: f64 = 30.0;
 const LINE_HEIGHT: f64 = 1.3;
 /// Takes the place of the program's version while the source line is shortened. Another value would move the cuts in
@@ -23,8 +26,12 @@ const VERSION_STAND_IN: &str = "0.2.0";
 pub(crate) fn new_canvas(heading: &Heading, size: Size) -> (Scene, Area) {
     let (width, height) = (f64::from(size.width_px), f64::from(size.height_px));
     let mut scene = Scene::new(size.width_px, size.height_px);
-    let mut area =
-        Area { left: MARGIN_PX, top: MARGIN_PX - 4.0, right: width - MARGIN_PX, bottom: height - 18.0 };
+    let mut area = Area {
+        left: MARGIN_PX,
+        top: MARGIN_PX - 4.0,
+        right: width - MARGIN_PX,
+        bottom: height - SOURCE_BASELINE_PX,
+    };
     for line in title_lines(&heading.title, area.width()) {
         area.top += TITLE_PX * LINE_HEIGHT;
         let baseline = Position::new(area.left, area.top - 0.3 * TITLE_PX);
@@ -50,8 +57,8 @@ fn title_lines(title: &str, width_px: f64) -> Vec<String> {
     std::cmp::min_by_key(by_sentence, lines(title), Vec::len)
 }
 
-/// Shortens the source line at the same characters for every `version` of the program, because `ceiling reproduce`
-/// compares the charts of two versions by exchanging their numbers. A longer version extends into the margin.
+/// Shortens the source line at the same characters for every `version` of the program, because the charts of two
+/// versions are compared by exchanging their numbers. A longer version extends into the margin.
 fn source_line(source: &str, version: &str, width_px: f64) -> String {
     let shortened = |text: &str| shorten(text, SOURCE_PX, Weight::Regular, width_px);
     if !source.contains(version) {

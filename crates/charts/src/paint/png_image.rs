@@ -1,7 +1,10 @@
 //! Draws a scene as a PNG.
 
+use std::io::Cursor;
+
 use ceiling_raster::{Image, Point, width_px};
 
+use crate::canvas::frame::{SOURCE_BASELINE_PX, SOURCE_PX};
 use crate::canvas::scene::{Anchor, Ink, Mark, Position, Scene, Text};
 use crate::description::{ChartError, Rgb};
 
@@ -49,6 +52,19 @@ fn start_of(label: &Text) -> Point {
         Anchor::End => width,
     };
     (label.at.x - shift, label.at.y)
+}
+
+/// The width of a rendered chart, and its pixels above the source line. Returns `None` if `file` is no such PNG.
+pub(crate) fn above_source(file: &[u8]) -> Option<(u32, Vec<u8>)> {
+    /// A PNG has twice the nominal size.
+    const SOURCE_ROW_COUNT: usize = (2.0 * (SOURCE_BASELINE_PX + SOURCE_PX)) as usize;
+    /// A file with a larger header is damaged, and must not exhaust the memory.
+    const BYTES_MAX: usize = 1 << 28;
+    let mut reader = png::Decoder::new(Cursor::new(file)).read_info().ok()?;
+    let mut pixels = vec![0; reader.output_buffer_size().filter(|size| *size <= BYTES_MAX)?];
+    let frame = reader.next_frame(&mut pixels).ok()?;
+    pixels.truncate((frame.height as usize).checked_sub(SOURCE_ROW_COUNT)? * frame.line_size);
+    Some((frame.width, pixels))
 }
 
 #[cfg(test)]

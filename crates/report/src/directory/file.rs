@@ -7,12 +7,16 @@ use std::path::{Path, PathBuf};
 use tempfile::NamedTempFile;
 
 use super::output_folder::{OutputFile, new_file_in};
+#[cfg(feature = "files")]
+use super::version::Unchanged;
+use super::version::saved_if_same;
 
 /// Paths that refer to stdout.
 const STDOUT: [&str; 3] = ["/dev/stdout", "/dev/fd/1", "/proc/self/fd/1"];
 
 /// Writes `bytes` to `path`, replacing any existing file atomically. Links, pipes, devices and files that are mounted
-/// into a container are written in place instead. A closed pipe counts as success.
+/// into a container are written in place instead. A closed pipe counts as success. A page, plan or chart that differs
+/// from the saved one only in the version keeps that version.
 ///
 /// # Errors
 /// Fails if the file cannot be written. An existing file is then unchanged, unless it was written in place.
@@ -29,14 +33,15 @@ fn write_or_replace(path: &Path, bytes: &[u8]) -> io::Result<()> {
         let mut stdout = io::stdout().lock();
         return stdout.write_all(bytes).and_then(|()| stdout.flush());
     }
-    Staged::of(path.to_owned(), bytes)?.commit()
+    let saved = saved_if_same(path, bytes);
+    Staged::of(path.to_owned(), saved.as_deref().unwrap_or(bytes))?.commit()
 }
 
 impl OutputFile {
     /// Writes the file at `path` and its `companions` in the same directory, and removes the `stale` files.
     ///
     /// All files are staged before any is replaced. The file at `path` is removed first and written last, so it never
-    /// appears together with the companions of another run.
+    /// appears together with the companions of another run. Files that differ only in the version keep it.
     #[cfg(feature = "files")]
     pub fn write_beside(
         companions: &[OutputFile],
@@ -44,8 +49,10 @@ impl OutputFile {
         bytes: &[u8],
         stale: &[PathBuf],
     ) -> Result<(), (PathBuf, io::Error)> {
-        let all = companions.iter().map(|file| (path.with_file_name(&file.name), &file.bytes[..]));
-        let all = all.chain([(path.to_owned(), bytes)]);
+        let unchanged = Unchanged::among(companions, path.parent().unwrap_or(Path::new("")));
+        let saved = saved_if_same(path, bytes);
+        let all = companions.iter().map(|file| (path.with_file_name(&file.name), unchanged.bytes_of(file)));
+        let all = all.chain([(path.to_owned(), saved.as_deref().unwrap_or(bytes))]);
         let staged = all.map(|(path, bytes)| Staged::of(path.clone(), bytes).map_err(|error| (path, error)));
         let staged: Vec<Staged> = staged.collect::<Result<_, _>>()?;
         remove_or_truncate(path).map_err(|error| (path.to_owned(), error))?;

@@ -49,7 +49,7 @@ pub(crate) const OTHERS: &str = "other_files";
 const TIMING: &str = "timing.csv";
 
 /// Text in the footer of every chart, by which generated charts are recognized.
-const CHART_FOOTER: &str = "coordination-ceiling ";
+pub(super) const CHART_FOOTER: &str = "coordination-ceiling ";
 
 /// Returns the contents of `manifest.json`: the version, the resolved scenario and its hash, the seed, and the hashes
 /// of `files`. If a sweep uses several traces, all are listed.
@@ -178,14 +178,14 @@ pub fn with_version(mut files: Vec<OutputFile>, version: &str) -> Vec<OutputFile
 }
 
 #[cfg(feature = "charts")]
-fn chart_of_version(svg: &str, version: &str) -> String {
+pub(super) fn chart_of_version(svg: &str, version: &str) -> String {
     let own = format!("{CHART_FOOTER}{} ", env!("CARGO_PKG_VERSION"));
     ceiling_charts::svg_with_source_start(svg, &own, &format!("{CHART_FOOTER}{version} "))
 }
 
 /// This build draws no charts.
 #[cfg(not(feature = "charts"))]
-fn chart_of_version(svg: &str, _version: &str) -> String {
+pub(super) fn chart_of_version(svg: &str, _version: &str) -> String {
     svg.to_owned()
 }
 

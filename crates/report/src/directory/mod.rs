@@ -7,3 +7,4 @@ pub(crate) mod recorded;
 pub(crate) mod result_folder;
 pub(crate) mod saved_ceilings;
 pub(crate) mod saved_scenario;
+mod version;

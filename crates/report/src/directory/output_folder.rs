@@ -17,6 +17,7 @@ use ceiling_tables::internal::reason;
 use tempfile::NamedTempFile;
 
 use super::manifest::{MANIFEST, displaced_manifest, stale_files};
+use super::version::Unchanged;
 
 /// A file in a result directory.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -118,7 +119,7 @@ impl OutputFolder {
     }
 
     /// Writes `files`, and removes the stale files of an earlier run. Unrelated files are untouched, and the directory
-    /// keeps its owner, mode and inode.
+    /// keeps its owner, mode and inode. Results that differ from the saved ones only in the version keep that version.
     ///
     /// # Errors
     /// Fails if a file cannot be written, which leaves the previous files unchanged. Also fails if a file cannot be
@@ -145,8 +146,9 @@ impl OutputFolder {
         let staging = staging.map_err(|source| self.error("cannot write to the directory", source))?;
         self.remove_abandoned(staging.path());
         let displaced = displaced_manifest(&self.path, files);
+        let unchanged = Unchanged::among(files, &self.path);
         for file in files.iter().chain(&displaced) {
-            write_and_sync(&staging.path().join(&file.name), &file.bytes)
+            write_and_sync(&staging.path().join(&file.name), unchanged.bytes_of(file))
                 .map_err(|source| self.error("cannot write the results", source))?;
         }
         let stale = stale_files(&self.path, files);

@@ -1,0 +1,199 @@
+//! Keeps a new version of the program from changing a file whose results are the same.
+//!
+//! Manifests, plans, pages and the footers of charts name the version that wrote them. Users commit these files, so they
+//! keep that version until their contents change.
+
+use std::collections::BTreeMap;
+use std::fs;
+use std::path::Path;
+
+use serde_json::Value;
+
+use super::manifest::{CHART_FOOTER, MANIFEST, chart_of_version, with_version};
+use super::output_folder::OutputFile;
+
+const PLAN: &str = "plan.json";
+
+/// The contents, by file name, to write in place of new files that differ from the saved ones only in the version.
+pub(super) struct Unchanged(BTreeMap<String, Vec<u8>>);
+
+impl Unchanged {
+    /// Compares `files` with those in `directory`. A manifest and its charts keep their version only together, because
+    /// it has their hashes.
+    pub(super) fn among(files: &[OutputFile], directory: &Path) -> Unchanged {
+        let mut contents = BTreeMap::new();
+        if files.iter().any(|file| file.name == MANIFEST) {
+            let results = results_of_saved_version(files, directory).into_iter().flatten();
+            contents.extend(results.map(|file| (file.name, file.bytes)));
+        } else {
+            let saved = |file: &OutputFile| saved_if_same(&directory.join(&file.name), &file.bytes);
+            contents.extend(files.iter().filter_map(|file| Some((file.name.clone(), saved(file)?))));
+        }
+        for file in files {
+            let has_unchanged_svg = file
+                .name
+                .strip_suffix(".png")
+                .is_some_and(|stem| contents.contains_key(&format!("{stem}.svg")));
+            if has_unchanged_svg
+                && let Some(saved) = read(&directory.join(&file.name))
+                && is_same_image(&saved, &file.bytes)
+            {
+                contents.insert(file.name.clone(), saved);
+            }
+        }
+        Unchanged(contents)
+    }
+
+    /// The contents to write for `file`.
+    pub(super) fn bytes_of<'a>(&'a self, file: &'a OutputFile) -> &'a [u8] {
+        self.0.get(&file.name).unwrap_or(&file.bytes)
+    }
+}
+
+/// Returns the manifest and the SVG charts with the version of the saved manifest, if that is all that differs. The saved
+/// charts need not exist.
+fn results_of_saved_version(files: &[OutputFile], directory: &Path) -> Option<Vec<OutputFile>> {
+    let saved: Value = serde_json::from_slice(&read(&directory.join(MANIFEST))?).ok()?;
+    let version = saved["version"].as_str().filter(|version| *version != env!("CARGO_PKG_VERSION"))?;
+    let versioned = files.iter().filter(|file| file.name == MANIFEST || file.name.ends_with(".svg"));
+    let files = with_version(versioned.cloned().collect(), version);
+    let manifest = files.iter().find(|file| file.name == MANIFEST)?;
+    (serde_json::from_slice::<Value>(&manifest.bytes).ok()? == saved).then_some(files)
+}
+
+/// Returns the SVG chart, plan or page at `path` if it differs from `bytes` only in the version.
+pub(super) fn saved_if_same(path: &Path, bytes: &[u8]) -> Option<Vec<u8>> {
+    let is_same: fn(&str, &str) -> Option<bool> = match path.extension()?.to_str()? {
+        "svg" => is_same_chart,
+        "json" if path.ends_with(PLAN) => is_same_json,
+        #[cfg(feature = "files")]
+        "html" | "htm" => is_same_page,
+        _ => return None,
+    };
+    let saved = read(path).filter(|saved| saved != bytes)?;
+    is_same(str::from_utf8(&saved).ok()?, str::from_utf8(bytes).ok()?)?.then_some(saved)
+}
+
+/// Reads only a regular file, because a pipe would block.
+fn read(path: &Path) -> Option<Vec<u8>> {
+    path.is_file().then(|| fs::read(path).ok())?
+}
+
+fn is_same_chart(saved: &str, new: &str) -> Option<bool> {
+    let (_, footer) = saved.rsplit_once(&format!(">{CHART_FOOTER}"))?;
+    let (version, _) = footer.split_once(' ')?;
+    Some(chart_of_version(new, version) == saved)
+}
+
+fn is_same_json(saved: &str, new: &str) -> Option<bool> {
+    let [saved, new] = [saved, new].map(|text| serde_json::from_str(text).ok().map(without_versions));
+    Some(saved? == new?)
+}
+
+fn without_versions(value: Value) -> Value {
+    match value {
+        Value::Object(fields) => {
+            let others = fields.into_iter().filter(|(key, _)| key != "version");
+            others.map(|(key, value)| (key, without_versions(value))).collect()
+        }
+        Value::Array(values) => values.into_iter().map(without_versions).collect(),
+        _ => value,
+    }
+}
+
+/// A page with other scripts or another simulator is a different page.
+#[cfg(feature = "files")]
+fn is_same_page(saved: &str, new: &str) -> Option<bool> {
+    use base64::Engine;
+
+    /// The text before the data, the compressed data, and the text after it.
+    fn parts(page: &str) -> Option<[&str; 3]> {
+        let (before, rest) = page.split_once("id=\"data\">")?;
+        let (data, after) = rest.split_once('<')?;
+        Some([before, data, after])
+    }
+    fn decompressed(data: &str) -> Option<String> {
+        let bytes = base64::engine::general_purpose::STANDARD.decode(data).ok()?;
+        std::io::read_to_string(flate2::read::GzDecoder::new(&bytes[..])).ok()
+    }
+
+    let [before, saved_data, after] = parts(saved)?;
+    let [new_before, new_data, new_after] = parts(new)?;
+    if [before, after] != [new_before, new_after] {
+        return Some(false);
+    }
+    is_same_json(&decompressed(saved_data)?, &decompressed(new_data)?)
+}
+
+/// No manifest has the hash of a PNG, so the saved one may show other results than its SVG.
+#[cfg(feature = "charts")]
+fn is_same_image(saved: &[u8], new: &[u8]) -> bool {
+    ceiling_charts::is_same_png_above_source(saved, new)
+}
+
+/// This build draws no charts.
+#[cfg(not(feature = "charts"))]
+fn is_same_image(_saved: &[u8], _new: &[u8]) -> bool {
+    false
+}
+
+#[cfg(all(test, feature = "charts"))]
+mod tests {
+    use ceiling_charts::{Axis, BarRow, Chart, Colour, Heading, IntervalBar, IntervalBars, Unit};
+
+    use super::*;
+    use crate::charts::pictures::rendered;
+    use crate::directory::file::write_file;
+    use crate::page::Page;
+
+    const OWN: &str = env!("CARGO_PKG_VERSION");
+
+    fn chart(title: &str, version: &str) -> [OutputFile; 2] {
+        let heading = Heading::new(title, "", format!("{CHART_FOOTER}{version} · shop"));
+        let bars = IntervalBars::new(Axis::linear("ratio", Unit::Ratio))
+            .with_rows([BarRow::new("throughput", [IntervalBar::to(1.0, Colour::Topology(0))])]);
+        rendered("chart", Chart::intervals(heading, bars)).expect("the chart fits")
+    }
+
+    #[test]
+    fn a_chart_keeps_its_version_until_its_contents_change() {
+        let directory = tempfile::tempdir().expect("a temporary directory");
+        let write = |files: &[OutputFile; 2]| {
+            OutputFile::write_beside(files, &directory.path().join("main"), b"", &[])
+                .expect("it is writable");
+            files.each_ref().map(|file| {
+                let bytes = fs::read(directory.path().join(&file.name)).expect("the file exists");
+                OutputFile { name: file.name.clone(), bytes }
+            })
+        };
+        let [old, same, changed] =
+            [("One", "0.0.9"), ("One", OWN), ("Two", OWN)].map(|(title, version)| chart(title, version));
+        write(&old);
+        assert!(write(&same) == old);
+
+        // A PNG of other results is replaced, although its SVG stays.
+        fs::write(directory.path().join("chart.png"), &changed[1].bytes).expect("it is writable");
+        assert!(write(&same) == [old[0].clone(), same[1].clone()]);
+        assert!(write(&changed) == changed);
+    }
+
+    #[test]
+    fn a_page_keeps_its_version_until_its_contents_change() {
+        let directory = tempfile::tempdir().expect("a temporary directory");
+        let path = directory.path().join("plan.html");
+        let write = |page: &str| {
+            write_file(&path, page.as_bytes()).expect("it is writable");
+            fs::read_to_string(&path).expect("the file exists")
+        };
+        let page = |load: u32, version: &str| {
+            Page::of_plan("Plan".to_owned(), serde_json::json!({ "load": load, "version": version }))
+                .to_html()
+        };
+        let old = write(&page(1, "0.0.9"));
+        assert!(write(&page(1, OWN)) == old);
+        let with_other_script = page(1, OWN).replace("</body>", "<script></script></body>");
+        for changed in [with_other_script, page(1, OWN), page(2, OWN)] {
+            assert!(write(&changed) == changed);
+        }
+    }
+}

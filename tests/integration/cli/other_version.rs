@@ -1,0 +1,100 @@
+//! A command that writes the same results as an earlier version changes no file.
+
+use std::collections::BTreeMap;
+use std::fs;
+
+use ceiling_report::internal::with_version;
+use ceiling_report::report::OutputFile;
+
+use super::{GOOD, NO_SEARCH, ROUGH, Sandbox};
+
+const OWN: &str = env!("CARGO_PKG_VERSION");
+const OLDER: &str = "0.0.9";
+
+/// The files of `out`, without the one that depends on the machine.
+fn results(sandbox: &Sandbox) -> BTreeMap<String, Vec<u8>> {
+    let mut files = sandbox.contents("out");
+    files.remove("timing.csv");
+    files
+}
+
+/// Rewrites the manifest and the SVG charts in `directory` as version 0.0.9 would have written them.
+pub(super) fn make_older(sandbox: &Sandbox, directory: &str) {
+    let mut files = sandbox.contents(directory);
+    let manifest = files.remove("manifest.json").expect("there is a manifest");
+    let mut manifest = String::from_utf8(manifest).expect("JSON is text").replace(OWN, OLDER);
+    for (name, bytes) in files.into_iter().filter(|(name, _)| name.ends_with(".svg")) {
+        let hash = blake3::hash(&bytes).to_hex();
+        // The width of the footer changes with its text.
+        let older = with_version(vec![OutputFile { name, bytes }], OLDER).remove(0);
+        let older_hash = blake3::hash(&older.bytes).to_hex();
+        assert_ne!(hash, older_hash, "{} names the version", older.name);
+        manifest = manifest.replace(hash.as_str(), &older_hash);
+        sandbox.write(&format!("{directory}/{}", older.name), older.bytes);
+    }
+    sandbox.write(&format!("{directory}/manifest.json"), manifest);
+}
+
+#[track_caller]
+fn assert_same(before: &BTreeMap<String, Vec<u8>>, after: &BTreeMap<String, Vec<u8>>) {
+    let changed: Vec<&String> = after.keys().filter(|name| before.get(*name) != after.get(*name)).collect();
+    assert!(changed.is_empty() && before.len() == after.len(), "{changed:?}");
+}
+
+#[test]
+fn results_keep_their_version_until_they_change() {
+    for (command, options) in [("run", NO_SEARCH), ("find", ROUGH), ("explain", ["--agents", "5"])] {
+        let sandbox = Sandbox::with(GOOD);
+        let write = |seed: &str| {
+            let arguments = [command, "scenario.toml", "--out", "out", "--seed", seed, "--quiet"];
+            sandbox.ceiling(&[&arguments[..], &options].concat()).data();
+            let mut files = results(&sandbox);
+            // `make_older` leaves the page, which embeds the charts.
+            files.remove("report.html");
+            files
+        };
+        write("1");
+        make_older(&sandbox, "out");
+        let mut older = results(&sandbox);
+        older.remove("report.html");
+        assert_same(&older, &write("1"));
+
+        for (name, bytes) in write("2") {
+            let is_versioned = name == "manifest.json" || name.ends_with(".svg");
+            assert!(!is_versioned || String::from_utf8_lossy(&bytes).contains(OWN), "{command}: {name}");
+        }
+    }
+}
+
+/// A repository may commit only the manifest, which has the hashes of the charts.
+#[test]
+fn missing_charts_get_the_version_of_their_manifest() {
+    let sandbox = Sandbox::with(GOOD);
+    let run = [&["run", "scenario.toml", "--out", "out", "--quiet"][..], &NO_SEARCH].concat();
+    sandbox.ceiling(&run).data();
+    make_older(&sandbox, "out");
+    let mut older = results(&sandbox);
+    for name in older.keys().filter(|name| *name != "manifest.json") {
+        fs::remove_file(sandbox.path("out").join(name)).expect("the sandbox is writable");
+    }
+    sandbox.ceiling(&run).data();
+    let mut files = results(&sandbox);
+    older.insert("report.html".to_owned(), files.entry("report.html".to_owned()).or_default().clone());
+    assert_same(&older, &files);
+}
+
+#[test]
+fn a_plan_keeps_its_version_until_it_changes() {
+    let sandbox = Sandbox::with(GOOD);
+    let plan = |users: &str| {
+        let arguments =
+            ["plan", "scenario.toml", "--agents", "5", "--users", users, "--out", "out", "--quiet"];
+        sandbox.ceiling(&[&arguments[..], &ROUGH].concat());
+        fs::read_to_string(sandbox.path("out/plan.json")).expect("the plan was written")
+    };
+    sandbox.write("out/plan.json", plan("6").replace(OWN, OLDER));
+    let older = results(&sandbox);
+    assert!(plan("6").contains(OLDER));
+    assert_same(&older, &results(&sandbox));
+    assert!(plan("7").contains(OWN));
+}
