@@ -4,6 +4,9 @@
 //! and a later release has a directory for what it added, with the data that it wrote in `stored`. Add files there as
 //! needed, but never change one to make a test pass.
 
+#[path = "../documented/library/mod.rs"]
+mod library;
+
 mod baselines;
 mod commands;
 mod expectations;
