@@ -1,4 +1,4 @@
-//! Tests of the command, the documents, the committed results and the released API.
+//! Tests of the command, the documents, the committed results and compatibility.
 //!
 //! They are one binary, so that the library is linked once.
 
@@ -6,6 +6,7 @@ mod builds;
 mod cli;
 mod committed_files;
 mod committed_results;
+mod compatibility;
 mod docs;
 mod encodings_and_spellings;
 mod examples;
@@ -20,7 +21,6 @@ mod properties;
 mod questions;
 mod readers;
 mod readme;
-mod released;
 mod robustness;
 mod shipped;
 mod shipped_checks;

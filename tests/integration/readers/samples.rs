@@ -62,7 +62,7 @@ pub(crate) fn scenarios(package: &Path) -> Vec<Vec<u8>> {
     let directories = [
         "scenarios",
         "scenarios/oracles",
-        "tests/released/scenarios",
+        "tests/stored/0.1.0/scenarios",
         "crates/study/tests/simulation/systems/known",
         "crates/study/tests/simulation/systems/reported",
     ];
