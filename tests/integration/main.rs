@@ -17,6 +17,7 @@ mod install_commands;
 mod licenses;
 mod oracles;
 mod own_plane;
+mod own_strategies;
 mod properties;
 mod questions;
 mod readers;

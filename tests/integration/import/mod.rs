@@ -6,6 +6,7 @@ mod generator;
 #[expect(dead_code, reason = "the tests of ceiling-import use the rest")]
 #[path = "../../../crates/import/tests/import/helpers.rs"]
 mod helpers;
+mod library;
 #[path = "../../../crates/import/tests/import/office_log.rs"]
 mod office_log;
 mod replays;
