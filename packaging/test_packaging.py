@@ -207,15 +207,13 @@ def test_between_releases_the_action_needs_an_archive(
     expect(bare_job.step(INSTALL, archive=str(small_archive)), 0)
 
 
-def test_the_action_keeps_the_inputs_and_outputs_of_each_release() -> None:
-    releases = [yaml.safe_load(path.read_text()) for path in ROOT.glob("tests/released/*/action.yml")]
-    assert releases
-    for released in releases:
-        assert released.get("outputs", {}).keys() <= ACTION.get("outputs", {}).keys()
-        for name, declared in released["inputs"].items():
-            assert ACTION["inputs"][name].get("default") == declared.get("default"), name
-        for name, declared in ACTION["inputs"].items():
-            assert not declared.get("required") or released["inputs"].get(name, {}).get("required"), name
+def test_the_action_keeps_its_documented_inputs_and_outputs() -> None:
+    documented = yaml.safe_load((ROOT / "tests/documented/action.yml").read_text())
+    assert documented["outputs"].keys() <= ACTION.get("outputs", {}).keys()
+    for name, declared in documented["inputs"].items():
+        assert ACTION["inputs"][name].get("default") == declared.get("default"), name
+    for name, declared in ACTION["inputs"].items():
+        assert not declared.get("required") or documented["inputs"].get(name, {}).get("required"), name
 
 
 def test_an_archive_is_installed_only_with_the_right_checksum(

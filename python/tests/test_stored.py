@@ -1,77 +1,93 @@
-"""Programs written against the released Python modules still work."""
+"""The module opens the files that earlier releases have written."""
 
-import json
-import runpy
-import subprocess
-import sys
-from collections.abc import Callable
 from pathlib import Path
-from types import SimpleNamespace
 
 import pytest
 
 import ceiling
 
-RELEASED = Path(__file__).parents[2] / "tests/released"
-PROGRAMS = {
-    "0.1.0": "programs/python_module.py",
-    "0.2.0": "0.2.0/python_module.py",
-    "0.3.0": "0.3.0/python_module.py",
-    "0.4.0": "0.4.0/python_module.py",
-    "0.5.0": "0.5.0/python_module.py",
-}
-CHECKS = [
-    pytest.param(check, id=f"{version}-{check.__name__}")
-    for version, program in PROGRAMS.items()
-    for check in runpy.run_path(str(RELEASED / program))["CHECKS"]
-]
-# The unedited examples, and a part of their output. A later release has only those that call the module differently.
-# `sweep_plot.py` prints nothing, so only its exit code is checked.
-EXAMPLES = {
-    "python/examples/autogen_agents.py": "Peers have found out: answer: invoice 4711",
-    "python/examples/langgraph_agents.py": "agent 2: 58 after 1 steps",
-    "python/examples/meanings.py": "{'table': 'ledger'}",
-    "python/notebooks/first_ceiling.py": "orchestrator",
-    "python/notebooks/own_traces.py": ": needs ",
-    "python/notebooks/sweep_plot.py": "",
-    "0.3.0/python/examples/meanings.py": "{'table': 'ledger'}",
-}
+STORED = Path(__file__).parents[2] / "tests/stored"
+SHORT = {"replicates": 2, "duration": "100 s", "warm_up": "10 s", "ceiling.precision": 0.2}
+
+# In the scope "shop" of the stored router, "clerk" has solved "refund". In the scope "desk", "guard" has solved
+# "login", whose reuse has failed for [0, 1, 3]. The message and the packet have the outcome of "refund".
+ROUTERS = STORED / "0.3.0/routers"
+VECTORS = {"refund": [3.0, 4.0, 0.0], "money back": [3.0, 4.0, 1.0], "login": [0.0, 0.0, 1.0]}
+ADJUSTMENTS = {"table": "ledger", "limit": 2.5, "is_urgent": True}
 
 
-def without_unfounded_caveat(text: bytes) -> object:
-    """Read the fields of 0.3.0 without those of a caveat that took a probe's overload for short runs."""
-    recorded = json.loads(text)
-    fields = recorded["plans"]["probe"].split(", ")
-    recorded["plans"]["probe"] = ", ".join(
-        one for one in fields if not one.startswith("answers[].caveats[].")
-    )
-    return recorded
+def new_router(model: str = "toy") -> ceiling.VectorRouter:
+    return ceiling.VectorRouter(VECTORS.__getitem__, cosine=0.9, capacity=10, model=model)
 
 
-@pytest.mark.parametrize("check", CHECKS)
-def test_the_released_module_still_works(
-    check: Callable[[Path], None],
-    tmp_path: Path,
-    request: pytest.FixtureRequest,
-    monkeypatch: pytest.MonkeyPatch,
-) -> None:
-    if request.node.callspec.id == "0.3.0-plans":
-        monkeypatch.setitem(check.__globals__, "json", SimpleNamespace(loads=without_unfounded_caveat))
-    check(tmp_path)
+def test_every_stored_scenario_opens() -> None:
+    scenarios = [path for path in STORED.rglob("*.toml") if path.name != "invalid.toml"]
+    assert scenarios
+    for path in scenarios:
+        assert ceiling.Study(path).topologies, path
 
 
-def test_the_plan_for_the_probe_of_0_3_0_has_no_caveat() -> None:
-    program = runpy.run_path(str(RELEASED / PROGRAMS["0.3.0"]))
-    files = [program["STORED"] / name for name in ["traces.jsonl.gz", "probe.jsonl.gz"]]
-    plan = ceiling.plan(files, scale=10, changes=program["SHORT"])
+def test_a_stored_plan_is_repeated() -> None:
+    assert ceiling.plan(STORED / "0.2.0/plan/plan.toml", scale=2, changes=SHORT).ceiling
+
+
+def test_a_stored_probe_gives_its_limit() -> None:
+    files = [STORED / "0.3.0" / name for name in ["traces.jsonl.gz", "probe.jsonl.gz"]]
+    plan = ceiling.plan(files, scale=10, changes=SHORT)
+    assert (4, "measured") in [(limit["value"], limit["source"]) for limit in plan.report["limits"]]
     assert [answer["caveats"] for answer in plan.answers] == [[]]
 
 
-@pytest.mark.parametrize("example", EXAMPLES)
-def test_a_released_example_still_runs(example: str, tmp_path: Path) -> None:
-    args = [sys.executable, str(RELEASED / example)]
-    run = subprocess.run(args, cwd=tmp_path, capture_output=True, text=True, check=False)
-    if example.endswith("meanings.py") and "huggingface_hub.errors" in run.stderr:
-        pytest.skip("the model cannot be downloaded here")
-    assert run.returncode == 0, run.stderr
-    assert EXAMPLES[example] in run.stdout
+def test_a_stored_timeline_takes_later_limits_and_stored_queries() -> None:
+    plan = ceiling.plan(
+        STORED / "0.3.0/imported/shop.toml",
+        scale=2,
+        workers=20,
+        pools={"search": 5},
+        no_other_limits=True,
+        queries=STORED / "0.3.0/queries/fitted.toml",
+        changes=SHORT,
+    )
+    assert {20, 5} <= {limit["value"] for limit in plan.report["limits"]}
+    assert plan.report["sharing"]
+
+
+@pytest.mark.parametrize(
+    "table", ["0.4.0/imported/load.toml", "0.5.0/imported/failed.toml", "0.6.0/imported/load.toml"]
+)
+def test_a_stored_table_is_planned(table: str) -> None:
+    assert ceiling.plan(STORED / table, users=30, limits=["p95 latency < 7 s"]).verdict == "no"
+
+
+def test_stored_judgements_are_read() -> None:
+    fit = ceiling.import_queries(STORED / "0.3.0/scenarios/queries.jsonl.gz")
+    judged = fit.judged(STORED / "0.3.0/queries/fitted_pairs.csv")
+    assert judged.report["evidence"] == "pairs"
+
+
+def test_a_saved_router_has_its_outcomes_scopes_and_feedback() -> None:
+    router = new_router()
+    assert router.load(ROUTERS / "router.bin") == len(router) == 2
+    match = router.lookup("money back", scope="shop")
+    assert match is not None
+    assert (match.key, match.scope, match.agent_id) == ("refund", "shop", "clerk")
+    assert (match.decision_summary, match.confidence) == ("joined on amount", 0.75)
+    assert match.adjustments == ADJUSTMENTS
+    assert match.similarity == pytest.approx(5 / 26**0.5)
+    assert router.lookup("refund", scope="desk") is None
+    assert router.lookup("login", scope="desk") is not None
+    assert router.lookup([0.0, 1.0, 3.0], scope="desk") is None
+    with pytest.raises(ValueError, match="cannot load"):
+        new_router("other").load(ROUTERS / "router.bin")
+
+
+def test_a_saved_message_is_received() -> None:
+    router = new_router()
+    assert router.receive((ROUTERS / "message.bin").read_bytes())
+    assert router.synthesize("refund", scope="shop")["synthesis"] == ADJUSTMENTS
+
+
+def test_a_saved_packet_is_received() -> None:
+    router = ceiling.OutcomeRouter()
+    assert router.receive((ROUTERS / "packet.bin").read_bytes())
+    assert router.synthesize("refund an order")["synthesis"] == ADJUSTMENTS

@@ -1,14 +1,17 @@
-//! Backward compatibility: command lines, scenarios and columns that worked with a released version must still work.
+//! The two promises of compatibility.
 //!
-//! `tests/released` holds small scenarios, and command lines with their recorded results. Those of 0.1.0 are at its top,
-//! and a later release has a directory for what it added, with the data that it wrote in `stored`. Add files there as
-//! needed, but never change one to make a test pass.
+//! 1. A program that follows the documentation of the last release keeps working. `tests/documented` has what it shows.
+//! 2. The data that users have stored with any version still opens. `tests/stored` has files of each.
+//!
+//! Never change a file in these directories to make a test pass.
 
 #[path = "../documented/library/mod.rs"]
 mod library;
 
 mod baselines;
 mod commands;
+mod documented;
 mod expectations;
 mod routers;
+mod stored;
 mod version;

@@ -1,7 +1,7 @@
 //! Compares the results that each release stored with those of today, for the same scenario.
 //!
-//! `tests/released/baselines` has a directory for each release, with its unedited results of `run` and `find`. fdeffc4 is
-//! a commit before 0.1.0, whose results users have kept too.
+//! `tests/stored/baselines` has a directory for each release, with its unedited results of `run` and `find`, and the names
+//! of its metrics. fdeffc4 is a commit before 0.1.0, whose results users have kept too.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -10,24 +10,21 @@ use std::process::Output;
 use ceiling_core::metrics::MetricKey;
 use ceiling_report::report::recorded_studies;
 use ceiling_study::analysis::{Comparison, Gate};
-use ceiling_testing::in_repository;
 use serde_json::{Value, json};
 use tempfile::TempDir;
+
+use super::stored::{names_in, releases};
 
 const BEFORE_RELEASES: &str = "fdeffc4";
 
 fn stored(path: &str) -> PathBuf {
-    in_repository("tests/released/baselines").join(path)
+    super::stored::stored("baselines").join(path)
 }
 
-/// The number of each guarded release, with its `surface.rs`.
-fn releases() -> Vec<(String, PathBuf)> {
-    let root = in_repository("tests/released");
-    let entries = fs::read_dir(&root).expect("the directory exists");
-    let names = entries.map(|entry| entry.expect("an entry").file_name().to_string_lossy().into_owned());
-    let later = names.map(|name| (name.clone(), root.join(name).join("surface.rs")));
-    let first = ("0.1.0".to_owned(), root.join("surface.rs"));
-    later.filter(|(_, surface)| surface.is_file()).chain([first]).collect()
+#[test]
+fn the_baselines_are_those_of_the_releases() {
+    let others = [BEFORE_RELEASES, "hub_ceiling.toml", "outcome_packet.toml"].map(str::to_owned);
+    assert_eq!(names_in(&stored("")), [releases(), others.into()].concat());
 }
 
 /// Runs a command on a stored scenario, and returns the directory of its results.
@@ -61,7 +58,7 @@ fn assert_pass(old: &Path, new: &Path) -> [Value; 2] {
 #[test]
 fn the_runs_of_each_release_agree_with_those_of_today() {
     let (_directory, new) = today("run", "outcome_packet.toml", &[]);
-    for (release, _) in releases() {
+    for release in releases() {
         let lacks_metric = ["0.1.0", "0.2.0"].contains(&release.as_str());
         for document in assert_pass(&stored(&release).join("runs"), &new) {
             let unknown = document["studies"][0]["unknown_metrics"].as_array().expect("a list");
@@ -73,7 +70,7 @@ fn the_runs_of_each_release_agree_with_those_of_today() {
 #[test]
 fn the_ceilings_of_each_release_agree_with_those_of_today() {
     let (_directory, new) = today("find", "hub_ceiling.toml", &["--precision", "5%"]);
-    for release in releases().iter().map(|(release, _)| release.as_str()).chain([BEFORE_RELEASES]) {
+    for release in releases().iter().map(String::as_str).chain([BEFORE_RELEASES]) {
         for document in assert_pass(&stored(release).join("ceilings"), &new) {
             assert!(document["ceilings"][0]["change"].is_number(), "{release}: {document}");
         }
@@ -105,7 +102,7 @@ fn a_metric_that_is_newer_than_one_side_is_named_and_not_compared() {
 fn a_loss_that_a_release_could_measure_regresses_from_zero() {
     let crash = "fault=[{ of = 'agent 0', at = '1000 s', duration = '10 s' }]";
     let (_directory, new) = today("run", "outcome_packet.toml", &["--set", crash, "--set", "expect=[]"]);
-    for (release, _) in releases() {
+    for release in releases() {
         let output = compare(&stored(&release).join("runs"), &new, &["--min-delta", "lost=0.01%"]);
         let text = String::from_utf8_lossy(&output.stdout);
         assert!(output.status.code() == Some(98) && text.contains("from zero"), "{release}: {text}");
@@ -114,13 +111,12 @@ fn a_loss_that_a_release_could_measure_regresses_from_zero() {
 
 /// A new release needs its own case in `crates/study/src/analysis/comparison/releases.rs`.
 #[test]
-fn exactly_the_metrics_outside_the_api_of_a_release_are_unknown_in_its_results() {
-    for (release, surface) in releases() {
-        let surface = fs::read_to_string(surface).expect("the file exists");
-        let is_released = |metric: &MetricKey| {
-            ["Metric", "MetricKey"].iter().any(|name| surface.contains(&format!("::{name}::{metric:?} {{")))
-        };
-        let newer: Vec<MetricKey> = MetricKey::ALL.iter().copied().filter(|one| !is_released(one)).collect();
+fn exactly_the_metrics_that_are_newer_than_a_release_are_unknown_in_its_results() {
+    for release in releases() {
+        let text = fs::read_to_string(stored(&release).join("metrics.txt")).expect("the file exists");
+        let names: Vec<&str> = text.split_whitespace().collect();
+        let (known, newer) = MetricKey::ALL.split_at(names.len());
+        assert_eq!(known.iter().map(|metric| metric.name()).collect::<Vec<_>>(), names, "{release}");
 
         let (name, study) = recorded_studies(&stored(&release).join("runs")).expect("they open").remove(0);
         let gate = Gate { metrics: MetricKey::ALL.to_vec(), ..Gate::default() };

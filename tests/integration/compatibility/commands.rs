@@ -1,6 +1,6 @@
-//! Repeats the command lines of each release, and checks the results against those that the release gave.
+//! Runs the command lines of a `commands.txt`, and checks their results.
 //!
-//! In a `commands.txt`, `[name]` starts a section. Its commands run in order in one new directory, because some read the
+//! `[name]` starts a section. Its commands run in order in one new copy of the input files, because some read the
 //! output of earlier ones. Arguments are separated by whitespace, except inside double quotes. A command may end with
 //! `< FILE`, which is its standard input, or with `<- FILE`, an export of spans that is sent to its recorder. The
 //! indented lines after a command are its [expectations](super::expectations).
@@ -10,168 +10,64 @@ use std::io::{BufRead, BufReader, Read, Write};
 use std::net::{Ipv4Addr, TcpStream};
 use std::path::Path;
 use std::process::{Command, Output, Stdio};
-
-use ceiling_testing::in_repository;
+use std::thread;
 
 use super::expectations::check;
 
-#[test]
-fn command_lines_of_0_1_0_keep_their_exit_codes_and_output_fields() {
-    repeat("tests/released", "");
+/// The contents of a `commands.txt`.
+pub(super) struct Script {
+    sections: Vec<Vec<Step>>,
 }
 
-/// Defines a test for each section of a release, and one that fails if a section has no test.
-macro_rules! sections {
-    ($module:ident, $release:literal, [$($section:ident,)*]) => {
-        mod $module {
-            $(#[test]
-            fn $section() {
-                super::repeat($release, stringify!($section));
-            })*
+struct Step {
+    line: String,
+    expectations: Vec<String>,
+}
 
-            #[test]
-            fn every_section_has_a_test() {
-                let sections = super::sections($release);
-                let names: Vec<&str> = sections.iter().map(|(name, _)| name.as_str()).collect();
-                assert_eq!(names, [$(stringify!($section)),*]);
+impl Script {
+    pub(super) fn read(path: &Path) -> Script {
+        let text = fs::read_to_string(path).unwrap_or_else(|error| panic!("{}: {error}", path.display()));
+        let mut sections: Vec<Vec<Step>> = Vec::new();
+        for line in text.lines().filter(|line| !line.starts_with('#') && !line.is_empty()) {
+            if line.starts_with('[') {
+                sections.push(Vec::new());
+                continue;
+            }
+            let steps = sections.last_mut().expect("a section comes first");
+            match line.strip_prefix("    ") {
+                Some(text) => steps.last_mut().expect("a command comes first").expectations.push(text.into()),
+                None => steps.push(Step { line: line.to_owned(), expectations: Vec::new() }),
             }
         }
-    };
+        Script { sections }
+    }
+
+    /// The arguments of all commands.
+    pub(super) fn arguments(&self) -> Vec<&str> {
+        self.sections.iter().flatten().flat_map(|step| arguments(&step.line)).collect()
+    }
+
+    /// Runs the sections in parallel, each in a copy of `inputs`, and reports the first failure of each.
+    pub(super) fn assert_holds(&self, inputs: &Path) {
+        let failures: Vec<String> = thread::scope(|scope| {
+            let threads: Vec<_> =
+                self.sections.iter().map(|steps| scope.spawn(move || run_section(steps, inputs))).collect();
+            threads.into_iter().filter_map(|thread| thread.join().expect("no section panics").err()).collect()
+        });
+        assert!(failures.is_empty(), "in {}:\n\n{}", inputs.display(), failures.join("\n\n"));
+    }
 }
 
-sections! {
-    v0_2_0, "tests/released/0.2.0", [
-        plan_says_yes,
-        plan_says_no,
-        plan_says_unknown,
-        plan_finds_a_peak,
-        plan_reads_a_job_log,
-        a_replay_counts_users,
-        plan_rejects_bad_input,
-        record_writes_spans,
-        record_reports_failures,
-        scenario_keys_are_read,
-        run_reports_models,
-        find_reports_a_server,
-        explain_and_trace_report_bodies,
-        import_replays_spans,
-        import_fits_a_server,
-        a_stored_import_is_searched,
-        a_stored_plan_is_repeated,
-        stored_cells_are_merged_and_compared,
-        stored_results_are_checked,
-    ]
-}
-
-sections! {
-    v0_3_0, "tests/released/0.3.0", [
-        every_flag_exists,
-        scenario_keys_are_read,
-        run_checks_requirements,
-        run_reports_sharing,
-        run_reports_a_backlog,
-        find_gives_answers,
-        plan_gives_answers,
-        import_takes_statements,
-        import_offers_pairs_to_judge,
-        probe_writes_spans,
-        a_stored_probe_gives_its_limit,
-        a_stored_timeline_takes_later_limits,
-        a_stored_plan_is_repeated,
-        stored_judgements_are_read,
-        stored_queries_are_simulated,
-        stored_results_are_compared,
-    ]
-}
-
-sections! {
-    v0_4_0, "tests/released/0.4.0", [
-        new_flags_exist,
-        scenario_keys_are_read,
-        run_gives_a_range,
-        find_names_deciding_defaults,
-        run_reports_a_cache,
-        run_tests_recovery,
-        a_stored_recovery_is_compared,
-        plan_requires_recovery,
-        plan_reads_a_plain_table,
-        a_stored_table_is_planned,
-        import_maps_columns,
-        stored_results_are_read,
-        stored_runs_are_resumed_or_repeated,
-    ]
-}
-
-sections! {
-    v0_5_0, "tests/released/0.5.0", [
-        list_searches_and_init_has_a_template,
-        scenario_keys_are_read,
-        run_describes_a_fault,
-        run_gives_notes,
-        find_projects_a_ceiling,
-        find_combines_knobs,
-        find_and_plan_take_every_requirement,
-        plan_sizes_designs,
-        a_stored_sized_plan_is_compared,
-        compare_simulates_what_is_missing,
-        columns_of_a_table_are_named,
-        stored_tables_are_planned,
-        stored_results_are_read,
-    ]
-}
-
-/// The starts of commands whose only caveat was unfounded: a deadlock with a single pool, and short runs in an overload.
-/// Their list must now be empty, so it shows no fields.
-const WITH_UNFOUNDED_CAVEAT: [&str; 2] = [
-    "ceiling plan open.toml --scale 2 --require \"p95 latency < 60 s\" --format json",
-    "ceiling plan stored/traces.jsonl.gz stored/probe.jsonl.gz --scale 10 --replicates 2 --set duration=100s",
-];
-
-fn has_no_caveat(output: &Output) -> Result<(), String> {
-    let json: serde_json::Value =
-        serde_json::from_slice(&output.stdout).map_err(|error| error.to_string())?;
-    let caveats = &json["answers"][0]["caveats"];
-    if *caveats == serde_json::json!([]) { Ok(()) } else { Err(format!("the caveats are {caveats}")) }
-}
-
-fn repeat(release: &str, section: &str) {
+fn run_section(steps: &[Step], inputs: &Path) -> Result<(), String> {
     let sandbox = tempfile::tempdir().expect("a temporary directory");
-    let (directory, source) = (sandbox.path(), in_repository(release));
-    copy(&source.join("scenarios"), directory);
-    if source.join("stored").exists() {
-        copy(&source.join("stored"), &directory.join("stored"));
-    }
-    let (_, lines) =
-        sections(release).into_iter().find(|(name, _)| name == section).expect("the section exists");
-    let mut last = None;
-    for line in &lines {
-        match line.strip_prefix("    ") {
-            None => last = Some((line, run(line, directory))),
-            Some(expectation) => {
-                let (command, output) = last.as_ref().expect("a command line comes first");
-                let is_withdrawn = expectation.contains("caveats[]")
-                    && WITH_UNFOUNDED_CAVEAT.iter().any(|start| command.starts_with(start));
-                let result =
-                    if is_withdrawn { has_no_caveat(output) } else { check(expectation, output, directory) };
-                result.unwrap_or_else(|message| panic!("{command}\n{message}"));
-            }
+    copy(inputs, sandbox.path());
+    for Step { line, expectations } in steps {
+        let output = run(line, sandbox.path());
+        for expectation in expectations {
+            check(expectation, &output, sandbox.path()).map_err(|message| format!("{line}\n{message}"))?;
         }
     }
-}
-
-/// Returns the name and the lines of each section. The lines before the first heading have an empty name.
-fn sections(release: &str) -> Vec<(String, Vec<String>)> {
-    let text =
-        fs::read_to_string(in_repository(release).join("commands.txt")).expect("the release has commands");
-    let mut sections = vec![(String::new(), Vec::new())];
-    for line in text.lines().filter(|line| !line.starts_with('#') && !line.is_empty()) {
-        match line.strip_prefix('[').and_then(|line| line.strip_suffix(']')) {
-            Some(name) => sections.push((name.to_owned(), Vec::new())),
-            None => sections.last_mut().expect("there is a section").1.push(line.to_owned()),
-        }
-    }
-    sections.retain(|(_, lines)| !lines.is_empty());
-    sections
+    Ok(())
 }
 
 fn copy(from: &Path, to: &Path) {
@@ -186,16 +82,20 @@ fn copy(from: &Path, to: &Path) {
     }
 }
 
-fn run(line: &str, directory: &Path) -> Output {
+/// The words of a command line after `ceiling`.
+fn arguments(line: &str) -> Vec<&str> {
     let parts = line.split('"').enumerate();
     let words = parts.flat_map(|(index, part)| match index % 2 {
         0 => part.split_whitespace().collect(),
         _ => vec![part],
     });
-    let words: Vec<&str> = words.skip(1).collect();
+    words.skip(1).collect()
+}
+
+fn run(line: &str, directory: &Path) -> Output {
     let mut command = crate::program();
     command.current_dir(directory).env_remove("GITHUB_ACTIONS").env_remove("GITHUB_STEP_SUMMARY");
-    match &words[..] {
+    match &arguments(line)[..] {
         [arguments @ .., "<-", file] => {
             let export = fs::read(directory.join(file)).expect("the export exists");
             return record(command.args(arguments), &export, arguments.contains(&"sh"));

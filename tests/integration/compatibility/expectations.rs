@@ -1,4 +1,4 @@
-//! Checks the result of a command against one line that was recorded from a release.
+//! Checks the result of a command against one line of a `commands.txt`.
 //!
 //! | line | holds if |
 //! | --- | --- |
@@ -7,7 +7,6 @@
 //! | `columns FILE: a,b` | the table starts with these columns |
 //! | `fields FILE: a.{b,c}[].d` | the JSON has each path, with braces as in a shell. `a.b=text` also checks a string or a number |
 //! | `contains FILE: a,b`, `lacks FILE: a,b` | the file has all of these texts, or none |
-//! | `FILE: a,b` | the table has these columns in this order, or the JSON has these keys at any depth |
 //!
 //! The file `stdout` is the standard output. A file may be gzipped, and may have one JSON document per line.
 
@@ -29,7 +28,7 @@ pub(super) fn check(expectation: &str, output: &Output, directory: &Path) -> Res
         };
     }
     let (head, list) = expectation.split_once(": ").expect("the line has a colon");
-    let (kind, name) = head.split_once(' ').unwrap_or(("", head));
+    let (kind, name) = head.split_once(' ').expect("the line names a file");
     let text = match (kind, name) {
         ("files", _) => String::new(),
         (_, "stdout") => lossy(&output.stdout),
@@ -54,11 +53,6 @@ fn violation(kind: &str, list: &str, text: &str, path: &Path) -> Option<String> 
             let found = Json::of(text).paths;
             expand(list).into_iter().find(|path| !found.contains(path))
         }
-        "" if text.starts_with(['{', '[']) => {
-            let found = Json::of(text).keys;
-            items.find(|key| !found.contains(key))
-        }
-        "" => items.find(|column| !columns.any(|found| found == column)),
         _ => panic!("unknown expectation `{kind}`"),
     }
 }
@@ -85,7 +79,6 @@ fn expand(pattern: &str) -> Vec<String> {
 /// The names in a series of JSON documents.
 #[derive(Default)]
 struct Json {
-    keys: BTreeSet<String>,
     /// The path of each value, such as `a.b[].c`, and also `a.b[].c=text` for a string or a number.
     paths: BTreeSet<String>,
 }
@@ -105,7 +98,6 @@ impl Json {
             Value::Object(fields) => {
                 let dot = if path.is_empty() { "" } else { "." };
                 for (key, value) in fields {
-                    self.keys.insert(key.clone());
                     self.add(&format!("{path}{dot}{key}"), value);
                 }
             }
@@ -126,9 +118,6 @@ fn additions_are_allowed_but_removals_and_moves_are_not() {
     for (kind, list, text, expected) in [
         ("columns", "a,b", "a,b,new\n1,2,3", None),
         ("columns", "a,b", "a,new,b", Some("b")),
-        ("", "a,b", "a,new,b", None),
-        ("", "a,b", "b,a", Some("b")),
-        ("", "b,e", json, Some("e")),
         ("fields", "{a[].b,a[].c=yes,d}", json, None),
         ("fields", "a[].{b,d}", json, Some("a[].d")),
         ("fields", "a[].c=no", json, Some("a[].c=no")),

@@ -1,6 +1,6 @@
 //! Opens the router, the message and the packet that the Python module of 0.3.0 saved.
 //!
-//! `store` in `tests/released/0.3.0/python_module.py` has their contents.
+//! `python/tests/test_stored.py` describes their contents. Later releases write the same format.
 
 use std::fs;
 
@@ -8,7 +8,7 @@ use ceiling_testing::in_repository;
 use coordination_ceiling::outcome::{OutcomePacket, Solution, VectorPolicy, VectorRouter};
 
 fn stored(name: &str) -> Vec<u8> {
-    fs::read(in_repository("tests/released/0.3.0/stored/routers").join(name)).expect("the file exists")
+    fs::read(in_repository("tests/stored/0.3.0/routers").join(name)).expect("the file exists")
 }
 
 fn empty_router() -> VectorRouter {

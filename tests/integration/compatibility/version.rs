@@ -7,39 +7,36 @@ use std::fs;
 
 use ceiling_testing::in_repository;
 
+use super::stored::releases;
+
 const UNRELEASED: &str = "Unreleased";
-/// The guard of this release is `tests/released` itself. Later ones have a directory in it.
-const FIRST_RELEASE: &str = "0.1.0";
 
 #[test]
 fn only_a_release_has_the_number_of_a_release() {
     let changelog = fs::read_to_string(in_repository("CHANGELOG.md")).expect("there is a changelog");
     let headings: Vec<&str> = changelog.lines().filter_map(|line| line.strip_prefix("## ")).collect();
-    let entries = fs::read_dir(in_repository("tests/released")).expect("the directory exists");
-    let names: Vec<String> =
-        entries.map(|entry| entry.expect("an entry").file_name().to_string_lossy().into_owned()).collect();
-    let releases = names.iter().map(String::as_str).filter(|name| numbers(name).is_some());
-    let guarded: Vec<&str> = releases.chain([FIRST_RELEASE]).collect();
+    let releases = releases();
+    let stored: Vec<&str> = releases.iter().map(String::as_str).collect();
 
     let output = crate::program().arg("--version").output().expect("the program starts");
     let printed = String::from_utf8_lossy(&output.stdout);
     let version = printed.trim().strip_prefix("ceiling ").expect("the name precedes the version");
-    assert_eq!(check(version, &headings, &guarded), Ok(()), "see \"Release\" in CONTRIBUTING.md");
+    assert_eq!(check(version, &headings, &stored), Ok(()), "see \"Release\" in CONTRIBUTING.md");
 }
 
 /// `headings` are those of the changelog, the newest first. The first one says whether `version` is being released.
-fn check(version: &str, headings: &[&str], guarded: &[&str]) -> Result<(), String> {
+fn check(version: &str, headings: &[&str], stored: &[&str]) -> Result<(), String> {
     let (newest, earlier) = headings.split_first().expect("the changelog has a section");
     let next = match version.strip_suffix("-dev") {
         Some(next) if *newest == UNRELEASED => next,
         None if *newest == version => version,
         _ => return Err(format!("the version is {version}, but the changelog starts with {newest}")),
     };
-    if let Some(release) = earlier.iter().chain(guarded).find(|release| numbers(release) >= numbers(next)) {
+    if let Some(release) = earlier.iter().chain(stored).find(|release| numbers(release) >= numbers(next)) {
         return Err(format!("{version} is not later than the release {release}"));
     }
-    match earlier.iter().find(|release| !guarded.contains(release)) {
-        Some(release) => Err(format!("tests/released has no directory for {release}")),
+    match earlier.iter().find(|release| !stored.contains(release)) {
+        Some(release) => Err(format!("tests/stored has no directory for {release}")),
         None => Ok(()),
     }
 }
@@ -57,7 +54,7 @@ fn a_version_must_agree_with_the_changelog_and_follow_all_releases() {
         ("0.10.0", [UNRELEASED, "0.9.0"], false),
         ("0.9.0-dev", [UNRELEASED, "0.9.0"], false),
         ("0.10.0-dev", ["0.10.0", "0.9.0"], false),
-        // A commit that has the guard of a release comes after that release.
+        // A commit that has the stored files of a release comes after that release.
         ("0.9.0", ["0.9.0", "0.8.0"], false),
         ("0.11.0-dev", [UNRELEASED, "0.10.0"], false),
     ] {

@@ -43,6 +43,8 @@ fn last_metric(study: &RecordedStudy) -> Option<MetricKey> {
         // 0.4.0
         "0.4.0-dev" => Some(MetricKey::StaleAnswers),
         "0.5.0" => Some(MetricKey::NormalAfter),
+        // Results that the release left unchanged have the number of its development version.
+        "0.6.0" | "0.6.0-dev" => Some(MetricKey::WastedTime),
         _ => MetricKey::ALL.last().copied(),
     }
 }
