@@ -43,7 +43,9 @@ fn assert_same(before: &BTreeMap<String, Vec<u8>>, after: &BTreeMap<String, Vec<
 
 #[test]
 fn results_keep_their_version_until_they_change() {
-    for (command, options) in [("run", NO_SEARCH), ("find", ROUGH), ("explain", ["--agents", "5"])] {
+    for (command, options) in
+        [("run", NO_SEARCH), ("find", ROUGH), ("explain", ["--agents=5", "--no-sensitivity"])]
+    {
         let sandbox = Sandbox::with(GOOD);
         let write = |seed: &str| {
             let arguments = [command, "scenario.toml", "--out", "out", "--seed", seed, "--quiet"];

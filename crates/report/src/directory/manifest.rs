@@ -120,7 +120,7 @@ pub(crate) fn with_lengths_of_sweep(files: Vec<OutputFile>, runs: &SweepStudy<'_
     with_value(files, RUN_LENGTHS, all.into())
 }
 
-fn hash_entry(name: &str, bytes: &[u8]) -> (String, Value) {
+pub(super) fn hash_entry(name: &str, bytes: &[u8]) -> (String, Value) {
     (name.to_owned(), json!(blake3::hash(bytes).to_hex().as_str()))
 }
 

@@ -9,7 +9,7 @@ use std::path::Path;
 
 use serde_json::Value;
 
-use super::manifest::{CHART_FOOTER, MANIFEST, chart_of_version, with_version};
+use super::manifest::{CHART_FOOTER, CHARTS, MANIFEST, chart_of_version, hash_entry, with_version};
 use super::output_folder::OutputFile;
 
 const PLAN: &str = "plan.json";
@@ -53,12 +53,17 @@ impl Unchanged {
 /// Returns the manifest and the SVG charts with the version of the saved manifest, if that is all that differs. The saved
 /// charts need not exist.
 fn results_of_saved_version(files: &[OutputFile], directory: &Path) -> Option<Vec<OutputFile>> {
-    let saved: Value = serde_json::from_slice(&read(&directory.join(MANIFEST))?).ok()?;
+    let bytes = read(&directory.join(MANIFEST))?;
+    let saved: Value = serde_json::from_slice(&bytes).ok()?;
     let version = saved["version"].as_str().filter(|version| *version != env!("CARGO_PKG_VERSION"))?;
-    let versioned = files.iter().filter(|file| file.name == MANIFEST || file.name.ends_with(".svg"));
-    let files = with_version(versioned.cloned().collect(), version);
-    let manifest = files.iter().find(|file| file.name == MANIFEST)?;
-    (serde_json::from_slice::<Value>(&manifest.bytes).ok()? == saved).then_some(files)
+    let mut new: Value =
+        serde_json::from_slice(&files.iter().find(|file| file.name == MANIFEST)?.bytes).ok()?;
+    let mut charts =
+        with_version(files.iter().filter(|file| file.name.ends_with(".svg")).cloned().collect(), version);
+    new["version"] = version.into();
+    new[CHARTS] = charts.iter().map(|chart| hash_entry(&chart.name, &chart.bytes)).collect();
+    charts.push(OutputFile { name: MANIFEST.to_owned(), bytes });
+    (new == saved).then_some(charts)
 }
 
 /// Returns the SVG chart, plan or page at `path` if it differs from `bytes` only in the version.
@@ -106,11 +111,12 @@ fn without_versions(value: Value) -> Value {
 fn is_same_page(saved: &str, new: &str) -> Option<bool> {
     use base64::Engine;
 
-    /// The text before the data, the compressed data, and the text after it.
+    /// The text before the data, the compressed data, and the text after it. The list of words is omitted, because it is
+    /// derived from the data and has the version.
     fn parts(page: &str) -> Option<[&str; 3]> {
         let (before, rest) = page.split_once("id=\"data\">")?;
         let (data, after) = rest.split_once('<')?;
-        Some([before, data, after])
+        Some([before.split_once("<p id=\"words\">").map_or(before, |(start, _)| start), data, after])
     }
     fn decompressed(data: &str) -> Option<String> {
         let bytes = base64::engine::general_purpose::STANDARD.decode(data).ok()?;
