@@ -21,8 +21,8 @@ use std::cmp::Reverse;
 use std::collections::BinaryHeap;
 
 use bare::Bare;
+use ceiling_core::kernel::{BucketQueue, Heap, Key};
 use comparison::{Entrant, Plan, print_table, run_rounds};
-use coordination_ceiling::kernel::{BucketQueue, Heap, Key};
 use desque_phold::DesquePhold;
 use ours::Ours;
 use work::DELAY_NS_MEAN;

@@ -13,7 +13,7 @@ use std::sync::Barrier;
 use std::thread;
 
 use coordination_ceiling::outcome::{Adjustment, Policy, SharedRouter, Signature};
-use coordination_ceiling::random::mixed;
+use coordination_ceiling::plane::{Address, Purpose};
 
 const AGENT_COUNT: u64 = 8;
 const ROUND_COUNT: u64 = 60;
@@ -69,7 +69,8 @@ struct Assignment {
 
 /// Picks the problem for `agent` in `round`. Problems earlier in the list are more likely.
 fn assignment(agent: u64, round: u64) -> Assignment {
-    let draw = mixed(2026, round * AGENT_COUNT + agent);
+    let address = Address { seed: 2026, purpose: Purpose::Own, entity: agent, index: round };
+    let draw = address.block().draw(0);
     let [one, other] = [draw % 24, (draw >> 16) % 24];
     let (problem, divisor) = PROBLEMS[one.min(other) as usize];
     Assignment { text: WORDINGS[(draw >> 32) as usize % WORDINGS.len()](problem), divisor }

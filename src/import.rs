@@ -27,14 +27,6 @@
 //! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
 
-#[cfg(feature = "drawing")]
-#[doc(hidden)]
-pub use ceiling_import::backtest_picture;
-#[doc(hidden)]
-pub use ceiling_import::{
-    Arrivals, HOLDOUT_MAX, LeftOut, MeasuredLoad, Name, Names, Record, Sample, Span, SpanKind, System, told,
-    told_to_programs,
-};
 #[doc(inline)]
 pub use ceiling_import::{
     Assumption, Backtest, Comparison, Format, Import, ImportError, Imported, ImportedScenario, Parameter,

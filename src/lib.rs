@@ -27,8 +27,8 @@
 //!
 //! # Stability
 //!
-//! The documented items are the supported API. Every other path of version 0.1.0 still compiles, and is hidden from this
-//! documentation. The crates `ceiling-*` are internal and may change in any release, except `ceiling-outcome`.
+//! A program that follows this documentation keeps working with the next release. The crates `ceiling-*` are internal and
+//! may change in any release, except `ceiling-outcome`.
 
 #[cfg(feature = "command")]
 #[doc(hidden)]
@@ -42,22 +42,9 @@ pub mod cli;
 pub mod fuzz;
 #[cfg(feature = "traces")]
 pub mod import;
-#[cfg(feature = "session")]
-#[doc(hidden)]
-pub mod page;
 pub mod plane;
-#[doc(hidden)]
-mod released;
 #[cfg(feature = "session")]
 pub mod session;
 
 #[doc(inline)]
 pub use ceiling_outcome as outcome;
-#[doc(hidden)]
-pub use released::{
-    analysis, coordination, kernel, learning, metrics, quantities, random, scenario, simulation, stations,
-    swarm, tables, workload,
-};
-#[cfg(feature = "session")]
-#[doc(hidden)]
-pub use released::{experiment, report};

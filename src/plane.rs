@@ -16,7 +16,7 @@ pub use ceiling_core::kernel::{SimDuration, SimTime};
 #[doc(inline)]
 pub use ceiling_core::metrics::{Figures, MetricKey, RunStatus, RunSummary};
 #[doc(inline)]
-pub use ceiling_core::random::{Address, ChaCha8Rng, Purpose};
+pub use ceiling_core::random::{Address, Block, ChaCha8Rng, Purpose};
 #[doc(inline)]
 pub use ceiling_model::learning::None as NoLearning;
 #[doc(inline)]

@@ -1,10 +1,10 @@
 //! Runs the hub benchmark on this crate through the regular code path: scenario, planes, event loop with accounting,
 //! standard recorder, conservation checks and summary.
 
-use coordination_ceiling::kernel::{QueueKind, SimTime, TieOrder};
-use coordination_ceiling::metrics::{Metric, RunSummary};
-use coordination_ceiling::scenario::Loaded;
-use coordination_ceiling::simulation::{RunRequest, run};
+use ceiling_core::kernel::{QueueKind, SimTime, TieOrder};
+use ceiling_core::metrics::{Metric, RunSummary};
+use ceiling_scenario::Loaded;
+use ceiling_sim::{RunRequest, run};
 
 use crate::rounds::Simulator;
 use crate::work::Tally;

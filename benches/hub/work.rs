@@ -7,13 +7,13 @@
 //! addressed by agent and task number, as in all runs of this crate, so all simulators draw the same numbers at the
 //! same cost.
 
-use coordination_ceiling::coordination::CoordinationChoice;
-use coordination_ceiling::kernel::{SimDuration, SimTime};
-use coordination_ceiling::random::{Address, NoTables, Purpose, Sampler, mixed};
-use coordination_ceiling::scenario::document::Sources;
-use coordination_ceiling::scenario::{Loaded, NoFiles};
-use coordination_ceiling::simulation::replicate_seed;
-use coordination_ceiling::workload::TaskLaw;
+use ceiling_core::kernel::{SimDuration, SimTime};
+use ceiling_core::random::{Address, NoTables, Purpose, Sampler, mixed};
+use ceiling_model::coordination::CoordinationChoice;
+use ceiling_model::workload::TaskLaw;
+use ceiling_scenario::document::Sources;
+use ceiling_scenario::{Loaded, NoFiles};
+use ceiling_sim::replicate_seed;
 
 /// The approximate number of tasks that each simulator completes per round.
 const TASK_COUNT: u64 = 1_000_000;

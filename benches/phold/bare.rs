@@ -4,7 +4,7 @@
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
 
-use coordination_ceiling::kernel::{BucketQueue, Heap, Key, SimDuration, SimTime};
+use ceiling_core::kernel::{BucketQueue, Heap, Key, SimDuration, SimTime};
 
 use crate::comparison::{Simulator, Tally};
 use crate::work::{Delays, draw, first_draws};

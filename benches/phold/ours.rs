@@ -1,7 +1,7 @@
 //! PHOLD on this crate's kernel, as a full event loop with payloads, dispatch, agent state, prefetch hints and a
 //! running digest.
 
-use coordination_ceiling::kernel::{Calendar, Digest, SimDuration, SimTime, prefetch_read};
+use ceiling_core::kernel::{Calendar, Digest, SimDuration, SimTime, prefetch_read};
 
 use crate::comparison::{Simulator, Tally};
 use crate::work::{Agent, Delays, Event, first_draws};

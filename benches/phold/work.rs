@@ -4,7 +4,7 @@
 //! Each event contains its own random state, so the results do not depend on how a simulator breaks ties. All
 //! simulators must therefore reach the same event count and checksum.
 
-use coordination_ceiling::kernel::NS_PER_S;
+use ceiling_core::kernel::NS_PER_S;
 use serde::{Deserialize, Serialize};
 
 /// The mean delay between an event and the one that it schedules.

@@ -10,8 +10,10 @@
 use std::error::Error;
 use std::process::Command;
 
+use ceiling_core::kernel::SimDuration;
+use ceiling_scenario::Model;
+use ceiling_sim::Simulation;
 use clap::Parser;
-use coordination_ceiling::plane::{Model, SimDuration, Simulation};
 
 const SCENARIO: &str = include_str!("../../scenarios/hub_against_outcome_routing.toml");
 const TOPOLOGIES: [&str; 2] = ["routing by index", "routing by dht"];

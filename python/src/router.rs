@@ -7,11 +7,11 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, PoisonError, RwLock};
 use std::time::{SystemTime, UNIX_EPOCH};
 
+use ceiling_core::random::mixed;
 use coordination_ceiling::outcome::{
     self, Absorbed, Adjustment, AdjustmentRef, ContextHash, Outcome, OutcomeIndex, PacketError, PacketParts,
     Policy, Ranking, Record, Signature,
 };
-use coordination_ceiling::random::mixed;
 use pyo3::exceptions::PyValueError;
 use pyo3::prelude::*;
 use pyo3::types::{PyBool, PyBytes, PyDict, PyFloat, PyInt, PyString};

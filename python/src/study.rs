@@ -131,7 +131,7 @@ impl Study {
     }
 
     /// Reloads `study` as a Python object.
-    pub(crate) fn reopen(study: &coordination_ceiling::session::Study) -> PyResult<Study> {
+    pub(crate) fn reopen(study: &run::Study) -> PyResult<Study> {
         let reloaded = run::Study::from_sources(study.sources().clone(), study.path()).map_err(load_error)?;
         let reloaded = Study::from(reloaded);
         // A table without the waits for the limits of `--set` is only in memory.

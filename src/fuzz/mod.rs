@@ -15,14 +15,13 @@ mod files;
 mod metamorphic;
 pub mod parts;
 mod property;
-mod released;
 mod scenario;
 mod search;
 mod trial;
 pub(crate) mod verdicts;
 
 pub use files::DrawnFiles;
-pub use released::{Property, Trial};
+pub use property::Property;
 pub use scenario::{DrawnScenario, Extent, drawn_scenario};
 pub use search::{EVENT_COUNT_MIN, Finding, Fuzzed, Fuzzing, fuzz, scenario_texts};
-pub use trial::{Complaint, complaint_about, is_trying};
+pub use trial::{Complaint, Trial, complaint_about, is_trying};

@@ -15,49 +15,39 @@ use ceiling_study::answer::Evidence;
 use ceiling_study::run::{CellResult, Execution, Plan, execute};
 
 use super::files::DrawnFiles;
+use super::metamorphic;
 use super::scenario::DrawnScenario;
 use super::search::EVENT_COUNT_MIN;
-use super::trial::{ModelTrial, ON_ONE_THREAD, has_exhausted_budget};
-use super::{Property, metamorphic};
+use super::trial::{ON_ONE_THREAD, Trial, has_exhausted_budget};
 
-/// Checks an invariant, and describes any violation.
-pub(super) type Check = fn(&ModelTrial<'_>) -> Result<(), String>;
-
-/// Declares each property for both types of trial.
-macro_rules! properties {
-    ($($name:expr => $check:path,)*) => {
-        impl Property {
-            /// All properties, cheapest first.
-            pub const ALL: &'static [Property] =
-                &[$(Property { name: $name, check: |trial| trial.with_current($check) },)*];
-        }
-
-        /// The check of the property in [`Property::ALL`] that has this name.
-        pub(super) fn built_in(name: &str) -> Option<Check> {
-            $(if name == $name {
-                return Some($check);
-            })*
-            None
-        }
-    };
+/// An invariant that every run must satisfy.
+#[derive(Clone, Copy, Debug)]
+pub struct Property {
+    /// The invariant, as a short sentence.
+    pub name: &'static str,
+    /// Checks the invariant, and describes any violation.
+    pub check: fn(&Trial<'_>) -> Result<(), String>,
 }
 
-properties! {
-    "every run terminates" => run_terminates,
-    "work completes unless something blocks it" => work_is_completed,
-    "workflows and messages are conserved" => counts_are_conserved,
-    "latency components sum to the latency" => components_sum_to_latency,
-    "tokens, cost and rejections add up" => model_use_adds_up,
-    "every metric is finite" => metrics_are_finite,
-    "ratios are between 0 and 1" => ratios_are_in_range,
-    "utilization does not exceed 100 %" => utilization_is_in_range,
-    "a task's trace covers its whole latency" => trace_covers_latency,
-    "output is identical for any number of threads" => output_is_deterministic,
-    "sweeps run and checks are evaluated" => checks_are_evaluated,
-    "renaming changes nothing" => metamorphic::renaming::check,
-    metamorphic::WRAPPING => metamorphic::wrapping::check,
-    metamorphic::REORDERING => metamorphic::reordering::check,
-    metamorphic::AGREEMENT => metamorphic::agreement::check,
+impl Property {
+    /// All properties, cheapest first.
+    pub const ALL: &'static [Property] = &[
+        Property { name: "every run terminates", check: run_terminates },
+        Property { name: "work completes unless something blocks it", check: work_is_completed },
+        Property { name: "workflows and messages are conserved", check: counts_are_conserved },
+        Property { name: "latency components sum to the latency", check: components_sum_to_latency },
+        Property { name: "tokens, cost and rejections add up", check: model_use_adds_up },
+        Property { name: "every metric is finite", check: metrics_are_finite },
+        Property { name: "ratios are between 0 and 1", check: ratios_are_in_range },
+        Property { name: "utilization does not exceed 100 %", check: utilization_is_in_range },
+        Property { name: "a task's trace covers its whole latency", check: trace_covers_latency },
+        Property { name: "output is identical for any number of threads", check: output_is_deterministic },
+        Property { name: "sweeps run and checks are evaluated", check: checks_are_evaluated },
+        Property { name: "renaming changes nothing", check: metamorphic::renaming::check },
+        Property { name: metamorphic::WRAPPING, check: metamorphic::wrapping::check },
+        Property { name: metamorphic::REORDERING, check: metamorphic::reordering::check },
+        Property { name: metamorphic::AGREEMENT, check: metamorphic::agreement::check },
+    ];
 }
 
 /// How long to wait for the first workflow to complete, as a multiple of the run duration.
@@ -91,14 +81,14 @@ fn ensure(holds: bool, message: impl FnOnce() -> String) -> Result<(), String> {
     if holds { Ok(()) } else { Err(message()) }
 }
 
-fn run_terminates(trial: &ModelTrial<'_>) -> Result<(), String> {
+fn run_terminates(trial: &Trial<'_>) -> Result<(), String> {
     let events = trial.summary.counts.events;
     ensure(!has_exhausted_budget(trial.summary), || format!("the run has not ended after {events} events"))
 }
 
 /// Skips short runs, which may end before their first workflow completes. Also skips scenarios with faults, resources,
 /// records, a provider or models, where work may never complete.
-fn work_is_completed(trial: &ModelTrial<'_>) -> Result<(), String> {
+fn work_is_completed(trial: &Trial<'_>) -> Result<(), String> {
     let (file, counts) = (&trial.loaded.file, trial.summary.counts);
     let may_be_blocked = !(file.fault.is_empty() && file.resource.is_empty() && file.record.is_empty());
     let is_due = !may_be_blocked
@@ -126,7 +116,7 @@ fn work_is_completed(trial: &ModelTrial<'_>) -> Result<(), String> {
     ensure(is_explained, || "no workflow ever completes".to_owned())
 }
 
-fn counts_are_conserved(trial: &ModelTrial<'_>) -> Result<(), String> {
+fn counts_are_conserved(trial: &Trial<'_>) -> Result<(), String> {
     let counts = trial.summary.counts;
     let tasks = counts.completed + counts.lost + counts.in_progress;
     ensure(counts.released == tasks, || {
@@ -155,7 +145,7 @@ fn counts_are_conserved(trial: &ModelTrial<'_>) -> Result<(), String> {
 }
 
 /// Skips runs with unfinished tasks, which count toward the latency but not toward its components.
-fn components_sum_to_latency(trial: &ModelTrial<'_>) -> Result<(), String> {
+fn components_sum_to_latency(trial: &Trial<'_>) -> Result<(), String> {
     let figures = &trial.summary.figures;
     let Some(latency_s) =
         figures.value(MetricKey::TaskLatencyMean).filter(|_| trial.summary.counts.censored == 0)
@@ -169,7 +159,7 @@ fn components_sum_to_latency(trial: &ModelTrial<'_>) -> Result<(), String> {
 }
 
 /// Compares the totals with the amounts of each model, and each part with its whole.
-fn model_use_adds_up(trial: &ModelTrial<'_>) -> Result<(), String> {
+fn model_use_adds_up(trial: &Trial<'_>) -> Result<(), String> {
     let figures = &trial.summary.figures;
     let configs = || trial.loaded.scenario.behavior.models.iter().flat_map(|models| &models.list);
     for model in figures.models() {
@@ -206,7 +196,7 @@ fn model_use_adds_up(trial: &ModelTrial<'_>) -> Result<(), String> {
     is_within(MetricKey::Rejected, MetricKey::GivenUp)
 }
 
-fn metrics_are_finite(trial: &ModelTrial<'_>) -> Result<(), String> {
+fn metrics_are_finite(trial: &Trial<'_>) -> Result<(), String> {
     let summary = trial.summary;
     let metrics =
         MetricKey::ALL.iter().filter_map(|metric| Some((metric.name(), summary.figures.value(*metric)?)));
@@ -230,7 +220,7 @@ fn metrics_are_finite(trial: &ModelTrial<'_>) -> Result<(), String> {
     }
 }
 
-fn ratios_are_in_range(trial: &ModelTrial<'_>) -> Result<(), String> {
+fn ratios_are_in_range(trial: &Trial<'_>) -> Result<(), String> {
     let is_bounded_ratio =
         |metric: &&MetricKey| metric.name().contains("_ratio") && !UNBOUNDED_RATIOS.contains(metric);
     let values = MetricKey::ALL.iter().filter(is_bounded_ratio).filter_map(|metric| {
@@ -244,7 +234,7 @@ fn ratios_are_in_range(trial: &ModelTrial<'_>) -> Result<(), String> {
 }
 
 /// Skips the limits that report the load offered to them, which includes the work that they turn away.
-fn utilization_is_in_range(trial: &ModelTrial<'_>) -> Result<(), String> {
+fn utilization_is_in_range(trial: &Trial<'_>) -> Result<(), String> {
     let refills = [ResourceKind::ProviderTokens, ResourceKind::ProviderRequests];
     let has_models = trial.loaded.scenario.behavior.models.is_some();
     let is_offered = |load: &ResourceLoad| {
@@ -261,7 +251,7 @@ fn utilization_is_in_range(trial: &ModelTrial<'_>) -> Result<(), String> {
 
 /// The slowest task's trace entries must be contiguous from its arrival to its completion, and its latency must be the
 /// maximum.
-fn trace_covers_latency(trial: &ModelTrial<'_>) -> Result<(), String> {
+fn trace_covers_latency(trial: &Trial<'_>) -> Result<(), String> {
     let request = TraceRequest {
         run: trial.request,
         task: None,
@@ -290,7 +280,7 @@ fn trace_covers_latency(trial: &ModelTrial<'_>) -> Result<(), String> {
 }
 
 /// Compares the sequentially run replicates with a run on two threads in reverse order.
-fn output_is_deterministic(trial: &ModelTrial<'_>) -> Result<(), String> {
+fn output_is_deterministic(trial: &Trial<'_>) -> Result<(), String> {
     let plan = Plan::new(&trial.loaded.scenario, &[]).map_err(|error| error.to_string())?;
     let execution = Execution { job_count: 2, is_reversed: true, ..ON_ONE_THREAD };
     let on_two = execute(&plan, &execution).map_err(|error| error.to_string())?;
@@ -313,7 +303,7 @@ fn output_is_deterministic(trial: &ModelTrial<'_>) -> Result<(), String> {
 
 /// Runs the last combination of a sweep, or else the scenario, and evaluates the expectations and claims that need no
 /// search.
-fn checks_are_evaluated(trial: &ModelTrial<'_>) -> Result<(), String> {
+fn checks_are_evaluated(trial: &Trial<'_>) -> Result<(), String> {
     let statements = &trial.loaded.statements;
     if trial.loaded.file.sweep.is_none() && statements.iter().all(|one| one.measure.is_searched()) {
         return Ok(());

@@ -14,20 +14,18 @@ use ceiling_study::run::{Cell as PlanCell, Execution, ExperimentError, Plan, Uno
 
 use super::Property;
 use super::files::load;
-use super::property::built_in;
-use crate::released::Released;
 
 /// The first run of a scenario.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct ModelTrial<'a> {
+pub struct Trial<'a> {
     /// The scenario.
-    pub(super) loaded: &'a Loaded,
+    pub loaded: &'a Loaded,
     /// The run request, for the first topology and agent count.
-    pub(super) request: RunRequest<'a>,
+    pub request: RunRequest<'a>,
     /// The result of the first replicate.
-    pub(super) summary: &'a RunSummary,
+    pub summary: &'a RunSummary,
     /// The results of all replicates.
-    pub(super) summaries: &'a [RunSummary],
+    pub summaries: &'a [RunSummary],
 }
 
 /// A property violation.
@@ -68,7 +66,7 @@ pub fn complaint_about(text: &str) -> Option<Complaint> {
 }
 
 /// Runs a scenario, and checks `properties` if its event count is in `event_counts`. Returns `None` if the scenario is
-/// invalid, takes too long, or cannot be passed to one of the properties.
+/// invalid or takes too long.
 pub(super) fn tried(
     text: &str,
     properties: &[Property],
@@ -83,10 +81,6 @@ pub(super) fn tried(
         Ok(Err(_)) => return None,
         Err(panic) => return Some(without_result(panic)),
     };
-    let has_own_property = properties.iter().any(|property| built_in(property.name).is_none());
-    if has_own_property && crate::scenario::Loaded::try_from_current(&loaded).is_err() {
-        return None;
-    }
     let budget_max = loaded.scenario.budget.events;
     if *event_counts != ANY_EVENT_COUNT {
         loaded.scenario.budget.events =
@@ -118,12 +112,9 @@ pub(super) fn tried(
         }
     }
     let (summary, event_count) = (&summaries[0], summaries[0].counts.events);
-    let trial = ModelTrial { loaded: &loaded, request, summary, summaries: &summaries };
+    let trial = Trial { loaded: &loaded, request, summary, summaries: &summaries };
     let complaint = properties.iter().find_map(|property| {
-        let check = || match trial.with_released(property.check) {
-            Ok(checked) => checked,
-            Err(_) => built_in(property.name).map_or(Ok(()), |check| check(&trial)),
-        };
+        let check = || (property.check)(&trial);
         let message = caught(check).and_then(|checked| checked).err()?;
         Some(Complaint { property: property.name, message })
     });

@@ -34,7 +34,6 @@
 //! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
 
-mod released;
 mod results;
 mod study;
 
@@ -51,10 +50,5 @@ pub use ceiling_study::run::StudyError;
 #[doc(inline)]
 pub use ceiling_study::run::{Cell, CellResult};
 
-#[cfg(feature = "command")]
-#[doc(hidden)]
-pub use self::released::{NamedTable, STARTER, ceiling_tables, explanation_tables, run_tables, this_program};
-#[doc(hidden)]
-pub use self::released::{crossovers, execution};
 pub use self::results::{Ceilings, Results};
 pub use self::study::Study;

@@ -3,44 +3,42 @@
 use ceiling_report::report::{CeilingStudy, ceiling_table, ceilings};
 
 use super::{CellResult, Dataset};
-use crate::released::scenario::LoadedSweep;
 
 /// The finished cells of a study.
 pub struct Results<'a> {
-    pub(crate) current: ceiling_report::outputs::Results<'a>,
-    pub(super) loaded: &'a LoadedSweep,
+    pub(super) inner: ceiling_report::outputs::Results<'a>,
 }
 
 impl Results<'_> {
     /// The cells of each combination of a sweep. A scenario without a sweep has one combination.
     pub fn cells(&self) -> &[Vec<CellResult>] {
-        self.current.cells()
+        self.inner.cells()
     }
 
     /// One row for each cell and metric: the mean over the replicates, with its 95 % interval.
     pub fn summary(&self) -> Dataset {
-        self.current.summary()
+        self.inner.summary()
     }
 
     /// One row for each expectation and claim, or `None` if the scenario has none.
     pub fn verdicts(&self) -> Option<Dataset> {
-        self.current.verdicts()
+        self.inner.verdicts()
     }
 
     /// One row for each cell and model, with its calls, tokens and cost. `None` if the scenario has neither named
     /// models, bodies nor prices.
     pub fn models(&self) -> Option<Dataset> {
-        self.current.models()
+        self.inner.models()
     }
 
     /// The answer for each topology, as `ceiling run` prints it.
     pub fn answer(&self) -> String {
-        self.current.answer()
+        self.inner.answer()
     }
 
     /// One row for each run.
     pub fn runs(&self) -> Dataset {
-        self.current.runs()
+        self.inner.runs()
     }
 }
 

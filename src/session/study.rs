@@ -1,33 +1,24 @@
 //! A validated scenario, and the calls that run it.
 
 use std::path::Path;
-use std::sync::Arc;
 
 use ceiling_report::outputs;
 use ceiling_report::report::CeilingStudy;
 use ceiling_scenario::document::Sources;
-use ceiling_study::session as current;
+use ceiling_study::session::FindRequest;
 
 use super::{Ceilings, Results, StudyError};
-use crate::released::scenario::LoadedSweep;
 
 /// A loaded scenario that is ready to run.
-pub struct Study {
-    pub(super) current: ceiling_study::run::Study,
-    pub(super) loaded: LoadedSweep,
-}
+pub struct Study(ceiling_study::run::Study);
 
 impl Study {
-    pub(crate) fn new(current: ceiling_study::run::Study) -> Study {
-        Study { loaded: LoadedSweep::new(Arc::clone(&current.loaded)), current }
-    }
-
     /// Opens the scenario at `path`.
     ///
     /// # Errors
     /// Fails if the file cannot be read, or the scenario is invalid.
     pub fn from_path(path: impl AsRef<Path>) -> Result<Study, StudyError> {
-        ceiling_study::run::Study::from_path(path).map(Study::new)
+        ceiling_study::run::Study::from_path(path).map(Study)
     }
 
     /// Opens a scenario from its text. Relative paths in the scenario are resolved against `folder`.
@@ -35,7 +26,7 @@ impl Study {
     /// # Errors
     /// Fails if the scenario is invalid.
     pub fn from_text(text: &str, folder: impl AsRef<Path>) -> Result<Study, StudyError> {
-        ceiling_study::run::Study::from_text(text, folder).map(Study::new)
+        ceiling_study::run::Study::from_text(text, folder).map(Study)
     }
 
     /// Opens a scenario from `sources`, with their overrides, as if it were at `path`.
@@ -43,7 +34,7 @@ impl Study {
     /// # Errors
     /// Fails if the scenario is invalid.
     pub fn from_sources(sources: Sources, path: &Path) -> Result<Study, StudyError> {
-        ceiling_study::run::Study::from_sources(sources, path).map(Study::new)
+        ceiling_study::run::Study::from_sources(sources, path).map(Study)
     }
 
     /// Reloads the study from different `sources`, for example with more overrides.
@@ -51,7 +42,7 @@ impl Study {
     /// # Errors
     /// Fails if the scenario is invalid.
     pub fn with_sources(&self, sources: Sources) -> Result<Study, StudyError> {
-        self.current.with_sources(sources).map(Study::new)
+        self.0.with_sources(sources).map(Study)
     }
 
     /// Runs every topology at every agent count, on all cores. The results do not depend on the number of cores.
@@ -67,7 +58,7 @@ impl Study {
     /// # Errors
     /// Fails if there is no such topology, or a run fails.
     pub fn run_topologies(&self, names: &[String]) -> Result<Results<'_>, StudyError> {
-        Ok(Results { current: outputs::Results::run(&self.current, names)?, loaded: &self.loaded })
+        Ok(Results { inner: outputs::Results::run(&self.0, names)? })
     }
 
     /// Searches for the largest number of agents that each topology supports, as `ceiling find` does. For a sweep, it
@@ -76,9 +67,9 @@ impl Study {
     /// # Errors
     /// Fails if a run fails.
     pub fn find_ceilings(&self) -> Result<Ceilings<'_>, StudyError> {
-        let loaded = self.current.base();
-        let request = current::FindRequest { fits_law: true, ..current::FindRequest::all(loaded) };
-        let found = self.current.session().find(loaded, &request);
+        let loaded = self.0.base();
+        let request = FindRequest { fits_law: true, ..FindRequest::all(loaded) };
+        let found = self.0.session().find(loaded, &request);
         Ok(Ceilings(CeilingStudy::new(loaded, found.map_err(StudyError::Search)?)))
     }
 }

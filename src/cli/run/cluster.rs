@@ -2,15 +2,13 @@
 
 use std::path::Path;
 
-use ceiling_study::run::{Key, Observer, Portion, RunCache, SweepPlan, decoded_run};
+use ceiling_study::run::{Key, Observer, Portion, RunCache, Study, SweepPlan, decoded_run};
 use ceiling_study::session::RunSettings;
 
 use crate::cli::files::input::Input;
 use crate::cli::machine::interrupt::Interrupt;
 use crate::cli::terminal::exit::{Failure, Outcome};
 use crate::cli::terminal::progress::Progress;
-use crate::released::{Released, experiment};
-use crate::session::Study;
 
 /// Computes portions of a study on other machines. The Python package implements it for Dask.
 pub trait Cluster: Sync {
@@ -42,7 +40,7 @@ pub struct ClusterWork<'a> {
     /// Whether decisions are recorded.
     pub logs_decisions: bool,
     /// The portions that are not cached yet.
-    pub portions: &'a [experiment::Portion],
+    pub portions: &'a [Portion],
     /// The relative cost of each portion.
     pub costs: &'a [u64],
 }
@@ -86,12 +84,11 @@ pub(in crate::cli) fn compute(
     let pieces = portions.iter().flat_map(|one| std::iter::repeat_n(piece(one), one.replicates.len()));
     progress.on_started(&pieces.collect::<Vec<_>>());
     let costs: Vec<u64> = portions.iter().map(|one| one.cost(&input.loaded, plan)).collect();
-    let (study, sent) = (&Study::new(input.clone()), Vec::from_current(&portions));
     let work = ClusterWork {
-        study,
+        study: input,
         topologies: &settings.topologies,
         logs_decisions: settings.logs_decisions,
-        portions: &sent,
+        portions: &portions,
         costs: &costs,
     };
     let outcome = cluster.compute(address, &work, &mut |index, entries| {

@@ -7,7 +7,7 @@ use ceiling_study::judge::Support;
 use ceiling_study::search::{Ending, FoundCeiling, SizeVerdict, find_ceiling};
 
 use super::confirmation::is_confirmed;
-use super::{ModelTrial, cell_and_support, reseeded};
+use super::{Trial, cell_and_support, reseeded};
 use crate::fuzz::trial::ON_ONE_THREAD;
 
 /// The event budget of a search, as a multiple of one run's events, unless the scenario's budget is lower.
@@ -29,7 +29,7 @@ enum Disagreement {
     RunSupports,
 }
 
-pub(in crate::fuzz) fn check(trial: &ModelTrial<'_>) -> Result<(), String> {
+pub(in crate::fuzz) fn check(trial: &Trial<'_>) -> Result<(), String> {
     if trial.loaded.file.ceiling.is_none() {
         return Ok(());
     }

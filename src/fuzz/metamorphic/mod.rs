@@ -14,7 +14,7 @@ use ceiling_study::judge::{Sample, Support, judge};
 use ceiling_study::run::{CellResult, execute};
 
 use super::files::load;
-use super::trial::{ModelTrial, ON_ONE_THREAD, plan_at};
+use super::trial::{ON_ONE_THREAD, Trial, plan_at};
 
 pub(super) const REORDERING: &str = "reordering does not change the distribution of results";
 pub(super) const WRAPPING: &str = "a one-step workflow has the status and verdict of its task";
@@ -26,19 +26,19 @@ pub(super) fn is_statistical(name: &str) -> bool {
 }
 
 /// The trial's scenario file without its sweep, expectations and claims, which may refer to names.
-fn file_of(trial: &ModelTrial<'_>) -> ScenarioFile {
+fn file_of(trial: &Trial<'_>) -> ScenarioFile {
     ScenarioFile { sweep: None, expect: Vec::new(), claim: Vec::new(), ..trial.loaded.file.clone() }
 }
 
 /// Loads a modified version of the trial's scenario, with the same event budget.
-fn resolved(file: &ScenarioFile, trial: &ModelTrial<'_>) -> Result<Model, String> {
+fn resolved(file: &ScenarioFile, trial: &Trial<'_>) -> Result<Model, String> {
     let text = file.to_toml();
     let loaded = load(&text).map_err(|errors| format!("the changed scenario is not valid: {errors}"))?;
     Ok(loaded.scenario.changed(|model| model.budget = trial.loaded.scenario.budget))
 }
 
 /// Runs one replicate of `scenario` with the trial's agent count and warm-up.
-fn run_like(trial: &ModelTrial<'_>, scenario: &Model, replicate: u32) -> Result<RunSummary, String> {
+fn run_like(trial: &Trial<'_>, scenario: &Model, replicate: u32) -> Result<RunSummary, String> {
     let request = RunRequest { scenario, topology: &scenario.topologies[0], replicate, ..trial.request };
     run(&request).map_err(|error| error.to_string())
 }

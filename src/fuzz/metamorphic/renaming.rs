@@ -9,7 +9,7 @@ use ceiling_scenario::{Model, ScenarioFile};
 use ceiling_study::judge::{Sample, Support, judge};
 use ceiling_study::run::{RunResult, queue_loads};
 
-use super::{ModelTrial, file_of, resolved, run_like};
+use super::{Trial, file_of, resolved, run_like};
 
 /// How renaming treats the entries of `choose`, which are evaluated in alphabetical order.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -20,7 +20,7 @@ pub(super) enum Maps {
     ReverseOrder,
 }
 
-pub(in crate::fuzz) fn check(trial: &ModelTrial<'_>) -> Result<(), String> {
+pub(in crate::fuzz) fn check(trial: &Trial<'_>) -> Result<(), String> {
     let mut file = file_of(trial);
     let has_names =
         file.workload.workflow.is_some() || !file.workload.kind.is_empty() || !file.resource.is_empty();

@@ -10,7 +10,7 @@ use ceiling_scenario::{ScenarioFile, StepFile};
 
 use super::confirmation::is_confirmed;
 use super::renaming::{Maps, has_choices, rename};
-use super::{ModelTrial, file_of, resolved, run_like};
+use super::{Trial, file_of, resolved, run_like};
 
 const METRICS: [Metric; 4] =
     [Metric::TaskLatencyMean, Metric::Throughput, Metric::Messages, Metric::AgentsBusy];
@@ -22,7 +22,7 @@ const FACTOR_MIN: f64 = 1.2;
 /// The highest probability that one run has a larger value than an independent run of the same distribution.
 const CHANCE: f64 = 0.5;
 
-pub(in crate::fuzz) fn check(trial: &ModelTrial<'_>) -> Result<(), String> {
+pub(in crate::fuzz) fn check(trial: &Trial<'_>) -> Result<(), String> {
     let mut file = file_of(trial);
     let lists = reverse(&mut file, trial);
     if lists.is_empty() {
@@ -63,7 +63,7 @@ fn factor(metric: Metric, rises: bool, before: &RunSummary, after: &RunSummary) 
 }
 
 /// Reverses every list whose order has no meaning in this scenario, and returns their names.
-fn reverse(file: &mut ScenarioFile, trial: &ModelTrial<'_>) -> Vec<&'static str> {
+fn reverse(file: &mut ScenarioFile, trial: &Trial<'_>) -> Vec<&'static str> {
     let mut lists = Vec::new();
     if file.role.len() > 1 && !order_of_roles_matters(trial) {
         file.role.reverse();
@@ -93,7 +93,7 @@ fn reverse(file: &mut ScenarioFile, trial: &ModelTrial<'_>) -> Vec<&'static str>
 
 /// Roles get consecutive agent numbers, the first role wins a tie when shares are rounded, and a role's index selects
 /// its partition of a log.
-fn order_of_roles_matters(trial: &ModelTrial<'_>) -> bool {
+fn order_of_roles_matters(trial: &Trial<'_>) -> bool {
     let (scenario, file) = (&trial.loaded.scenario, &trial.loaded.file);
     let sizes =
         |roles: &[Role]| Role::divide(roles, trial.request.agent_count).into_iter().map(|team| team.count);

@@ -12,7 +12,7 @@ use ceiling_study::run::CellResult;
 use serde_json::json;
 
 use super::confirmation::is_confirmed;
-use super::{ModelTrial, cell_and_support, file_of, reseeded, resolved};
+use super::{Trial, cell_and_support, file_of, reseeded, resolved};
 
 /// The metrics that determine the status and verdict, in addition to those in the limits.
 const METRICS: [MetricKey; 10] = [
@@ -34,7 +34,7 @@ const TOLERANCE: f64 = 0.1;
 /// If both forms are classified by the same rule, each gets the worse result with at most this probability.
 const CHANCE: f64 = 0.5;
 
-pub(in crate::fuzz) fn check(trial: &ModelTrial<'_>) -> Result<(), String> {
+pub(in crate::fuzz) fn check(trial: &Trial<'_>) -> Result<(), String> {
     let task = &trial.loaded.scenario;
     let Some(file) = wrapped(file_of(trial), task) else { return Ok(()) };
     let workflow = resolved(&file, trial)?;
