@@ -2,7 +2,7 @@
 //! standard recorder, conservation checks and summary.
 
 use ceiling_core::kernel::{QueueKind, SimTime, TieOrder};
-use ceiling_core::metrics::{Metric, RunSummary};
+use ceiling_core::metrics::{MetricKey, RunSummary};
 use ceiling_scenario::Loaded;
 use ceiling_sim::{RunRequest, run};
 
@@ -35,7 +35,7 @@ impl Simulator for Ours {
 
     fn simulate(&mut self) -> Tally {
         let RunSummary { counts, figures, .. } = self.summary();
-        let hub_time_s_mean = figures.get(Metric::HubTimeMean).expect("results were handled");
+        let hub_time_s_mean = figures.value(MetricKey::HubTimeMean).expect("results were handled");
         Tally { completed_count: counts.completed, hub_time_s_mean }
     }
 }

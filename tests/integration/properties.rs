@@ -9,8 +9,8 @@ mod metamorphic;
 mod names;
 mod schema_coverage;
 
-use ceiling_core::metrics::Metric::*;
-use ceiling_core::metrics::{Metric, RunStatus, RunSummary};
+use ceiling_core::metrics::MetricKey::*;
+use ceiling_core::metrics::{MetricKey, RunStatus, RunSummary};
 use ceiling_testing::{sized, two_forms};
 use coordination_ceiling::fuzz::parts::{Hub, duration_or_none, hub};
 use proptest::prelude::*;
@@ -178,8 +178,8 @@ fn plain_open() -> impl Strategy<Value = Drawn> {
     })
 }
 
-fn metric_value(summary: &RunSummary, metric: Metric) -> f64 {
-    summary.figures.get(metric).unwrap_or_else(|| panic!("the run has no value for {}", metric.name()))
+fn metric_value(summary: &RunSummary, metric: MetricKey) -> f64 {
+    summary.figures.value(metric).unwrap_or_else(|| panic!("the run has no value for {}", metric.name()))
 }
 
 /// A run only produces a summary if its conservation checks pass, so this also covers the sum of the latency
@@ -200,9 +200,9 @@ fn the_mean_latency_components_add_up_to_the_mean_latency() {
     proptest!(config_of_form(), |(drawn in drawn())| {
         let summary = drawn.run(&[]);
         // An unfinished task contributes its latency so far, but not its components, so only complete runs qualify.
-        prop_assume!(summary.status == RunStatus::Complete && summary.figures.get(TaskLatencyMean).is_some());
+        prop_assume!(summary.status == RunStatus::Complete && summary.figures.value(TaskLatencyMean).is_some());
         let latency_s = metric_value(&summary, TaskLatencyMean);
-        let components_s: f64 = Metric::PARTS.iter().map(|component| metric_value(&summary, *component)).sum();
+        let components_s: f64 = MetricKey::PARTS.iter().map(|component| metric_value(&summary, *component)).sum();
         prop_assert!((components_s - latency_s).abs() <= 1e-9 + 1e-9 * latency_s, "{} is not {}", components_s, latency_s);
         let outside_s = metric_value(&summary, DecideMean) + metric_value(&summary, WaitForAgentMean);
         let coordination_s = metric_value(&summary, CoordinationLatencyMean);
@@ -215,7 +215,7 @@ fn utilizations_are_between_0_and_1_and_quantiles_are_sorted() {
     two_forms!();
     proptest!(config_of_form(), |(drawn in drawn())| {
         let summary = drawn.run(&[]);
-        prop_assume!(summary.status != RunStatus::Unstable && summary.figures.get(TaskLatencyMean).is_some());
+        prop_assume!(summary.status != RunStatus::Unstable && summary.figures.value(TaskLatencyMean).is_some());
         for utilization in [HubCpu, HottestStation, AgentsBusy] {
             prop_assert!((0.0..=1.0).contains(&metric_value(&summary, utilization)), "{}", utilization.name());
         }

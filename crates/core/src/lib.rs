@@ -18,7 +18,6 @@ pub mod internal {
     pub use crate::metrics::ledger::{CpuDemand, CpuLedger, Payer};
     pub use crate::metrics::model_use::{ByToken, Deadlock, ExhaustedQuota, ModelUse};
     pub use crate::metrics::queue_use::{Exhausted, Period, PeriodUse, QueueReport, QueueUse};
-    pub use crate::metrics::released_loads::ResourceLoad as ReleasedResourceLoad;
     pub use crate::metrics::resource_id::{OwnQuota, ResourceId, Server, ServerLimit};
     pub use crate::quantities::respelled::respelled;
     pub use crate::quantities::share::proportion;

@@ -156,8 +156,3 @@ pub use vector::{
     Match, RouterError, Solution, Statistics, Threshold, ThresholdError, VectorOutcome, VectorPolicy,
     VectorRouter, cosine, pick_threshold,
 };
-
-/// The former name of [`LruCache`].
-#[doc(hidden)]
-#[deprecated(note = "renamed to `LruCache`")]
-pub type Shelf<T> = LruCache<T>;

@@ -157,5 +157,5 @@ fn newer_than_baseline(comparison: &Comparison, options: &CompareOptions) -> Opt
         one_sided.any(|one| one.metric == *metric && one.figure_counts[0] == 0)
             && comparison.changes().all(|change| change.metric != *metric)
     };
-    options.metric.iter().copied().filter(|metric| metric.released().is_none()).find(is_only_new)
+    options.metric.iter().copied().filter(|metric| !metric.is_leading()).find(is_only_new)
 }

@@ -4,7 +4,7 @@
 //! Random numbers are addressed by index, so single runs differ. One pair of runs selects the metric that differs most,
 //! and pairs with fresh, independent seeds confirm or dismiss that difference.
 
-use ceiling_core::metrics::{Metric, RunSummary};
+use ceiling_core::metrics::{MetricKey, RunSummary};
 use ceiling_model::swarm::{FaultTarget, Role};
 use ceiling_scenario::{ScenarioFile, StepFile};
 
@@ -12,8 +12,8 @@ use super::confirmation::is_confirmed;
 use super::renaming::{Maps, has_choices, rename};
 use super::{Trial, file_of, resolved, run_like};
 
-const METRICS: [Metric; 4] =
-    [Metric::TaskLatencyMean, Metric::Throughput, Metric::Messages, Metric::AgentsBusy];
+const METRICS: [MetricKey; 4] =
+    [MetricKey::TaskLatencyMean, MetricKey::Throughput, MetricKey::Messages, MetricKey::AgentsBusy];
 
 /// Two values count as different if their ratio is at least this. Order breaks ties among simultaneous messages, which
 /// has small systematic effects.
@@ -49,8 +49,8 @@ pub(in crate::fuzz) fn check(trial: &Trial<'_>) -> Result<(), String> {
 }
 
 /// The factor by which a metric rises (or falls, unless `rises`); 1 if either run lacks the metric.
-fn factor(metric: Metric, rises: bool, before: &RunSummary, after: &RunSummary) -> f64 {
-    match (before.figures.get(metric), after.figures.get(metric)) {
+fn factor(metric: MetricKey, rises: bool, before: &RunSummary, after: &RunSummary) -> f64 {
+    match (before.figures.value(metric), after.figures.value(metric)) {
         (Some(before), Some(after)) if before != after => {
             if rises {
                 after / before

@@ -2,7 +2,7 @@
 //!
 //! The expected values need only the utilization law: utilization = arrival rate × mean demand ÷ number of servers.
 
-use ceiling_core::metrics::Metric;
+use ceiling_core::metrics::MetricKey;
 use ceiling_testing::record;
 
 use crate::sweep::Sweep;
@@ -286,7 +286,7 @@ fn a_low_load_phase_is_not_mistaken_for_warm_up() {
 #[test]
 fn the_throughput_of_a_phase_counts_completions_not_arrivals() {
     for run in Sweep::of_text(NIGHT_AND_DAY, &["agents=[100]", "duration=3 h", "replicates=1"]).summaries() {
-        let found_hz = run.groups[1].get(Metric::Throughput).expect("tasks complete in the phase");
+        let found_hz = run.groups[1].value(MetricKey::Throughput).expect("tasks complete in the phase");
         assert!((found_hz - 1.0).abs() < 0.03, "{found_hz} /s");
     }
 }
@@ -295,7 +295,8 @@ fn the_throughput_of_a_phase_counts_completions_not_arrivals() {
 fn the_throughput_of_a_phase_is_divided_by_the_time_in_that_phase() {
     for run in Sweep::of_text(NIGHT_AND_DAY, &["duration=11 h", "replicates=1"]).summaries() {
         for (phase, expected_hz) in [0.56, 0.84].into_iter().enumerate() {
-            let found_hz = run.groups[phase].get(Metric::Throughput).expect("tasks complete in the phase");
+            let found_hz =
+                run.groups[phase].value(MetricKey::Throughput).expect("tasks complete in the phase");
             assert!((found_hz / expected_hz - 1.0).abs() < 0.03, "{found_hz} /s in phase {phase}");
         }
     }

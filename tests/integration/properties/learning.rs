@@ -1,7 +1,7 @@
 //! Property tests: invariants that must hold for every knowledge model and learning strategy.
 
-use ceiling_core::metrics::Metric::*;
-use ceiling_core::metrics::{Manner, Metric, RunStatus, RunSummary};
+use ceiling_core::metrics::MetricKey::*;
+use ceiling_core::metrics::{Manner, MetricKey, RunStatus, RunSummary};
 use ceiling_study::run::Execution;
 use ceiling_testing::two_forms;
 use coordination_ceiling::fuzz::parts::{
@@ -101,8 +101,8 @@ prop_compose! {
 }
 
 /// Returns the value of a metric, or zero if the run has none.
-fn count(summary: &RunSummary, metric: Metric) -> f64 {
-    summary.figures.get(metric).unwrap_or(0.0)
+fn count(summary: &RunSummary, metric: MetricKey) -> f64 {
+    summary.figures.value(metric).unwrap_or(0.0)
 }
 
 /// Returns how each step in the measurement window was executed: solved from scratch or by reuse.
@@ -168,9 +168,9 @@ fn conservation_checks_hold_with_learning() {
         let counts = summary.counts;
         prop_assert_eq!(counts.released, counts.completed + counts.lost + counts.in_progress);
         prop_assert_eq!(counts.sent, counts.delivered + counts.dropped + counts.in_flight);
-        prop_assume!(summary.status == RunStatus::Complete && summary.figures.get(TaskLatencyMean).is_some());
+        prop_assume!(summary.status == RunStatus::Complete && summary.figures.value(TaskLatencyMean).is_some());
         let latency_s = metric_value(&summary, TaskLatencyMean);
-        let components_s: f64 = Metric::PARTS.iter().map(|component| metric_value(&summary, *component)).sum();
+        let components_s: f64 = MetricKey::PARTS.iter().map(|component| metric_value(&summary, *component)).sum();
         prop_assert!((components_s - latency_s).abs() <= 1e-9 + 1e-9 * latency_s, "{} is not {}", components_s, latency_s);
     });
 }

@@ -5,10 +5,6 @@
 
 use super::entry::Entry;
 
-/// A typical number of keys in a bucket.
-#[deprecated(note = "it depends on the number of pending keys")]
-pub const BUCKET_KEYS: usize = 128;
-
 /// The target bucket size is the number of pending keys divided by this. With wider buckets, more keys arrive for a
 /// bucket that has already been taken, and such keys are slower to handle.
 const BUCKET_KEYS_DIVISOR: usize = 32;

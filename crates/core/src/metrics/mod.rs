@@ -29,8 +29,6 @@ mod pairs;
 mod percentiles;
 mod propagation;
 pub(crate) mod queue_use;
-mod released;
-pub(crate) mod released_loads;
 mod resource;
 pub(crate) mod resource_id;
 mod solved_problems;
@@ -44,7 +42,7 @@ pub use decision_record::{DecisionRecord, Manner};
 pub use error_trails::{ErrorSpread, ErrorTrails};
 pub use hyper_log_log::HyperLogLog;
 pub use intraclass::Intraclass;
-pub use key::{Metric, MetricKey};
+pub use key::MetricKey;
 pub use level::{BinnedLevel, TimeWeightedLevel};
 pub use mastery::Mastery;
 pub use observations::Observations;
@@ -57,7 +55,3 @@ pub use summary::{KindTraffic, OutcomeSpread, PathCount, RunCounts, RunStatus, R
 pub use timeline::{Timeline, TimelineBin};
 pub use values::Figures;
 pub use warm_up::{LatencyBatches, Truncation, truncation_by_mser5};
-
-/// The former name of [`SolvedProblems`].
-#[deprecated(note = "it is called `SolvedProblems`")]
-pub type ProblemLedger = SolvedProblems;

@@ -1,11 +1,11 @@
-//! The metrics that are percentiles of durations, and the distributions that a run stores for them.
+//! The metrics that are percentiles of durations.
 //!
 //! Percentiles across agents are not included: each run covers all agents, so they need no pooling.
 
-use super::{Figures, Metric, MetricKey, Observations, Percentiles};
+use super::MetricKey;
 
 /// The percentiles of each kind of duration. The statistic in the name of a metric gives its rank.
-const PERCENTILES: [&[MetricKey]; Metric::PERCENTILES.len() + 2] = {
+pub(super) const PERCENTILES: [&[MetricKey]; 8] = {
     use MetricKey::*;
     [
         &[TaskLatencyP50, TaskLatencyP90, TaskLatencyP95, TaskLatencyP99],
@@ -25,60 +25,21 @@ impl MetricKey {
         self.duration_index().is_some()
     }
 
-    fn duration_index(self) -> Option<usize> {
+    pub(super) fn duration_index(self) -> Option<usize> {
         PERCENTILES.iter().position(|percentiles| percentiles.contains(&self))
     }
 
     /// The fraction of the durations that do not exceed this percentile.
-    fn rank_ratio(self) -> f64 {
+    pub(super) fn rank_ratio(self) -> f64 {
         let percent = self.name().rsplit_once("_p").and_then(|(_, percent)| percent.parse::<f64>().ok());
         percent.expect("the name of a percentile ends with its rank") / 100.0
-    }
-}
-
-impl Figures {
-    /// Sets all percentiles of the duration that `percentile` belongs to, and stores its distribution.
-    ///
-    /// # Panics
-    /// If the metric is not a percentile of durations.
-    #[doc(hidden)]
-    pub fn set_distribution(&mut self, percentile: MetricKey, durations: &mut Percentiles) {
-        let index = percentile.duration_index().expect("the metric is a percentile of durations");
-        let stored = self.observations.iter_mut().chain(&mut self.newer_observations).nth(index);
-        *stored.expect("each kind of duration has a distribution") = Some(durations.observations());
-        for metric in PERCENTILES[index] {
-            self.set(*metric, durations.quantiles_s([metric.rank_ratio()])[0]);
-        }
-    }
-
-    /// The stored distribution of which `metric` is a percentile, and the rank of that percentile as a fraction.
-    #[doc(hidden)]
-    pub fn distribution(&self, metric: MetricKey) -> Option<(&Observations, f64)> {
-        let stored =
-            self.observations.iter().chain(&self.newer_observations).nth(metric.duration_index()?)?;
-        Some((stored.as_ref()?, metric.rank_ratio()))
-    }
-
-    /// The stored distributions, by the rows of [`Metric::PERCENTILES`].
-    #[doc(hidden)]
-    pub fn observations(&self) -> &[Option<Observations>; Metric::PERCENTILES.len()] {
-        &self.observations
-    }
-
-    /// Replaces the stored distributions, for example with those read from the run cache.
-    #[doc(hidden)]
-    pub fn with_observations(
-        mut self,
-        observations: [Option<Observations>; Metric::PERCENTILES.len()],
-    ) -> Self {
-        self.observations = observations;
-        self
     }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::metrics::{Figures, Percentiles};
 
     #[test]
     fn every_percentile_of_durations_is_known_by_its_name() {

@@ -6,16 +6,16 @@ use super::demand_report::{DemandReport, Tail};
 use super::fault_report::FaultReport;
 use super::ledger::CpuLedger;
 use super::model_use::{Deadlock, ExhaustedQuota, ModelUse};
+use super::observed::PERCENTILES;
 use super::queue_use::{Exhausted, QueueReport};
-use super::released_loads::Loads;
-use super::{Metric, MetricKey, Observations, ResourceLoad};
+use super::{MetricKey, Observations, Percentiles, ResourceLoad};
 
 /// The values of all metrics of a run, the utilization of each resource, and the distributions for pooling runs.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Figures {
     #[serde(deserialize_with = "checked_values")]
     values: Vec<Option<f64>>,
-    pub(super) loads: Loads,
+    loads: Vec<ResourceLoad>,
     #[serde(default)]
     cpu: CpuLedger,
     models: Vec<ModelUse>,
@@ -29,9 +29,8 @@ pub struct Figures {
     demands: Option<Box<DemandReport>>,
     #[serde(default)]
     tails: Vec<Tail>,
-    pub(super) observations: [Option<Observations>; Metric::PERCENTILES.len()],
-    /// The distributions that version 0.1.0 does not have.
-    pub(super) newer_observations: [Option<Observations>; 2],
+    /// The distribution of each kind of duration.
+    observations: [Option<Observations>; PERCENTILES.len()],
 }
 
 impl Default for Figures {
@@ -39,7 +38,7 @@ impl Default for Figures {
         let values = vec![None; MetricKey::ALL.len()];
         Figures {
             values,
-            loads: Loads::default(),
+            loads: Vec::new(),
             cpu: CpuLedger::default(),
             models: Vec::new(),
             exhausted_quotas: Vec::new(),
@@ -50,7 +49,6 @@ impl Default for Figures {
             demands: None,
             tails: Vec::new(),
             observations: Default::default(),
-            newer_observations: Default::default(),
         }
     }
 }
@@ -63,22 +61,22 @@ impl Figures {
 
     /// Sets the value of `metric`. A value that is not finite is treated as `None`.
     #[doc(hidden)]
-    pub fn set(&mut self, metric: impl Into<MetricKey>, value: impl Into<Option<f64>>) {
-        self.values[metric.into() as usize] = value.into().filter(|value| value.is_finite());
+    pub fn set(&mut self, metric: MetricKey, value: impl Into<Option<f64>>) {
+        self.values[metric as usize] = value.into().filter(|value| value.is_finite());
     }
 
     /// The utilization of each resource that work can queue for. Of several instances, only the most utilized is
     /// listed.
     #[doc(hidden)]
     pub fn loads(&self) -> &[ResourceLoad] {
-        &self.loads.current
+        &self.loads
     }
 
     /// Sets the utilization of each resource, and the metric for peak utilization.
     #[doc(hidden)]
     pub fn set_loads(&mut self, loads: Vec<ResourceLoad>) {
         self.set(MetricKey::BusiestResource, loads.iter().map(|load| load.busy_ratio).reduce(f64::max));
-        self.loads = loads.into();
+        self.loads = loads;
     }
 
     /// The CPU time per task, by who spends it and by its cause.
@@ -189,13 +187,28 @@ impl Figures {
         self.tails = tails;
     }
 
+    /// Sets all percentiles of the duration that `percentile` belongs to, and stores its distribution.
+    ///
+    /// # Panics
+    /// If the metric is not a percentile of durations.
+    #[doc(hidden)]
+    pub fn set_distribution(&mut self, percentile: MetricKey, durations: &mut Percentiles) {
+        let index = percentile.duration_index().expect("the metric is a percentile of durations");
+        self.observations[index] = Some(durations.observations());
+        for metric in PERCENTILES[index] {
+            self.set(*metric, durations.quantiles_s([metric.rank_ratio()])[0]);
+        }
+    }
+
+    /// The stored distribution of which `metric` is a percentile, and the rank of that percentile as a fraction.
+    #[doc(hidden)]
+    pub fn distribution(&self, metric: MetricKey) -> Option<(&Observations, f64)> {
+        Some((self.observations[metric.duration_index()?].as_ref()?, metric.rank_ratio()))
+    }
+
     /// Sets the values of several metrics.
     #[doc(hidden)]
-    pub fn set_all<const COUNT: usize>(
-        &mut self,
-        metrics: [impl Into<MetricKey>; COUNT],
-        values: [Option<f64>; COUNT],
-    ) {
+    pub fn set_all<const COUNT: usize>(&mut self, metrics: [MetricKey; COUNT], values: [Option<f64>; COUNT]) {
         for (metric, value) in metrics.into_iter().zip(values) {
             self.set(metric, value);
         }
@@ -217,7 +230,7 @@ mod tests {
     #[test]
     fn nan_is_stored_as_a_missing_value() {
         let mut figures = Figures::default();
-        figures.set(Metric::HubCpu, f64::NAN);
+        figures.set(MetricKey::HubCpu, f64::NAN);
         assert_eq!(figures.value(MetricKey::HubCpu), None);
     }
 }

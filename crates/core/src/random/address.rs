@@ -142,18 +142,6 @@ impl Block {
     pub const fn draws(&self) -> [u64; 8] {
         self.0
     }
-
-    /// The former name of [`Block::draw`].
-    #[deprecated(note = "renamed to `draw`")]
-    pub fn lane(&self, number: usize) -> u64 {
-        self.draw(number)
-    }
-
-    /// The former name of [`Block::draws`].
-    #[deprecated(note = "renamed to `draws`")]
-    pub const fn lanes(&self) -> [u64; 8] {
-        self.0
-    }
 }
 
 #[cfg(test)]

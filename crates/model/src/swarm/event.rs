@@ -82,24 +82,3 @@ pub struct Timer {
 }
 
 const _: () = assert!(size_of::<Event>() <= 16, "an event must fit a payload slot of the event queue");
-
-impl Event {
-    /// Encodes the event as a `u64`, using table indices.
-    #[deprecated(note = "table indices are not stable, and the digest of a run does not use them")]
-    pub fn as_word(self) -> u64 {
-        let (code, high, low) = match self {
-            Event::Served { station, job } => (0, station.0, job.index() as u32),
-            Event::ShareServed { station, epoch } => (1, station.0, epoch),
-            Event::Arrived { job } => (2, 0, job.index() as u32),
-            Event::Resent { job } => (3, 0, job.index() as u32),
-            Event::Released { task } => (4, 0, task.0),
-            Event::OpenReleased => (5, 0, 0),
-            Event::TimerFired(timer) => (6 + timer.owner as u64, u32::from(timer.purpose), timer.entity),
-            Event::CallTimedOut { call, try_number } => (10, call, try_number),
-            Event::FaultTurned { law, entity } => (11, law.into(), entity),
-            Event::WindowOpened => (8, 0, 0),
-            Event::WindowClosed => (9, 0, 0),
-        };
-        (code << 60) ^ (u64::from(high) << 28) ^ u64::from(low)
-    }
-}

@@ -2,7 +2,6 @@
 //!
 //! The methods in this module only delegate. The subsystems in `runtime` hold the state and the rules.
 
-mod deprecated;
 mod draws;
 pub(crate) mod event_loop;
 mod knowledge;

@@ -124,7 +124,3 @@ pub use task::{Part, Task, Work};
 pub use transport::{Retry, Transport};
 pub use workflow_graph::{Blueprint, DrawnParts, STEPS_MAX, Step, StepSet};
 pub use workflow_status::Fate;
-
-/// The former name of [`RateLimit`].
-#[deprecated(note = "renamed to `RateLimit`")]
-pub type TokenLimit = RateLimit;

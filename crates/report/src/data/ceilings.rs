@@ -228,7 +228,7 @@ pub fn evaluations(study: &CeilingStudy<'_>) -> Dataset {
         .count("events", "Events simulated.", |(_, one)| {
             one.runs.iter().map(|run| run.summary.counts.events).sum::<u64>()
         })
-        .released_metrics(|(_, one), metric| mean(one, metric))
+        .leading_metrics(|(_, one), metric| mean(one, metric))
         .number("warm_up_s", "s", "Start of the measurement window.", |(_, one)| {
             Some(one.runs.first()?.summary.warm_up_s)
         })
@@ -241,7 +241,7 @@ pub fn evaluations(study: &CeilingStudy<'_>) -> Dataset {
                 scenario.duration_min().map(|_| one.closes_s(scenario))
             },
         )
-        .newer_metrics(|(_, one), metric| mean(one, metric))
+        .trailing_metrics(|(_, one), metric| mean(one, metric))
         .finish()
 }
 

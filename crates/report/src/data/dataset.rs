@@ -286,18 +286,18 @@ impl<R> Rows<R> {
         )
     }
 
-    /// Adds a column for every metric of version 0.1.0.
-    pub(crate) fn released_metrics(self, of: impl Fn(&R, MetricKey) -> Option<f64>) -> Self {
+    /// Adds a column for every metric that [leads](MetricKey::is_leading).
+    pub(crate) fn leading_metrics(self, of: impl Fn(&R, MetricKey) -> Option<f64>) -> Self {
         self.metrics(true, of)
     }
 
-    /// Adds a column for every newer metric. These go last, so that the older columns keep their positions.
-    pub(crate) fn newer_metrics(self, of: impl Fn(&R, MetricKey) -> Option<f64>) -> Self {
+    /// Adds a column for every other metric. These go last, so that a new metric moves no column.
+    pub(crate) fn trailing_metrics(self, of: impl Fn(&R, MetricKey) -> Option<f64>) -> Self {
         self.metrics(false, of)
     }
 
-    fn metrics(mut self, are_released: bool, of: impl Fn(&R, MetricKey) -> Option<f64>) -> Self {
-        for metric in MetricKey::ALL.iter().filter(|metric| metric.released().is_some() == are_released) {
+    fn metrics(mut self, are_leading: bool, of: impl Fn(&R, MetricKey) -> Option<f64>) -> Self {
+        for metric in MetricKey::ALL.iter().filter(|metric| metric.is_leading() == are_leading) {
             let numbers = self.numbers(|row| of(row, *metric));
             let (name, is_optional) = (metric.name().to_owned(), !metric.is_always_written());
             self = self.column(name, metric.unit(), metric.description(), numbers, is_optional);
@@ -360,7 +360,7 @@ mod tests {
 
     #[test]
     fn a_released_metric_keeps_its_column_even_without_values() {
-        let table = Rows::new([()]).released_metrics(|(), _| None).finish();
+        let table = Rows::new([()]).leading_metrics(|(), _| None).finish();
         let names: Vec<&str> = table.columns().map(Column::name).collect();
         let always = MetricKey::ALL.iter().filter(|metric| metric.is_always_written());
         assert_eq!(names, always.map(|metric| metric.name()).collect::<Vec<_>>());

@@ -3,7 +3,7 @@
 //! Floats round-trip, missing values are empty, and each sweep axis has a column. Latency percentiles pool all runs of
 //! a cell. A maximum latency is the mean of the runs' maxima, or the 99th percentile if that is higher.
 
-use ceiling_core::metrics::{Metric, MetricKey, Propagation, RunCounts, RunStatus, TimelineBin};
+use ceiling_core::metrics::{MetricKey, Propagation, RunCounts, RunStatus, TimelineBin};
 use ceiling_study::analysis::Estimate;
 use ceiling_study::run::{CellResult, RunResult};
 use serde_json::{Value, json};
@@ -90,7 +90,7 @@ pub fn runs(study: &RunStudy<'_>, kinds: &[&'static str]) -> Dataset {
         rows = rows.count(name, meaning, |(_, run)| count(&run.summary.counts));
     }
     let value = |(_, run): &CellRun<'_>, metric| run.summary.figures.value(metric);
-    rows = rows.released_metrics(value).text(
+    rows = rows.leading_metrics(value).text(
         "hottest_station",
         "The station with the highest utilization.",
         |(_, run)| &run.summary.hottest_station,
@@ -118,7 +118,7 @@ pub fn runs(study: &RunStudy<'_>, kinds: &[&'static str]) -> Dataset {
                 |(_, run)| traffic(run)?.cpu_s_per_task,
             );
     }
-    rows.newer_metrics(value).finish()
+    rows.trailing_metrics(value).finish()
 }
 
 /// Returns [`runs`] as the contents of `runs.csv`.
@@ -153,7 +153,8 @@ struct CellMetric {
 
 /// Returns all metrics of a cell, including those derived by comparison with another cell.
 fn cell_metrics(study: &RunStudy<'_>, cell: &CellResult) -> Vec<CellMetric> {
-    let (released, newer) = MetricKey::ALL.split_at(Metric::ALL.len());
+    let (leading, trailing): (Vec<&MetricKey>, Vec<_>) =
+        MetricKey::ALL.iter().partition(|metric| metric.is_leading());
     let of_metric = |metric: &MetricKey| {
         let estimate = study.estimate(cell, *metric);
         let is_written = estimate.is_some() || metric.is_always_written();
@@ -166,7 +167,12 @@ fn cell_metrics(study: &RunStudy<'_>, cell: &CellResult) -> Vec<CellMetric> {
     let derived = derived
         .into_iter()
         .filter_map(|(name, unit, derived)| Some(CellMetric { name, unit, estimate: derived?.estimate }));
-    released.iter().filter_map(of_metric).chain(derived).chain(newer.iter().filter_map(of_metric)).collect()
+    leading
+        .into_iter()
+        .filter_map(of_metric)
+        .chain(derived)
+        .chain(trailing.into_iter().filter_map(of_metric))
+        .collect()
 }
 
 /// Returns the summary as JSON: the cells with their metrics, and the verdicts on any expectations and claims.

@@ -31,12 +31,6 @@ impl JsonSchema for LevelFile {
 }
 
 impl LevelFile {
-    /// [`LevelFile::value_for`] with a metric of version 0.1.0.
-    #[doc(hidden)]
-    pub fn number(&self, metric: ceiling_core::metrics::Metric) -> Result<f64, QuantityError> {
-        self.value_for(metric.into())
-    }
-
     /// Creates a threshold from a bare number, or from a quantity with a unit.
     pub fn from_text(text: &str) -> LevelFile {
         LevelFile(match text.parse() {

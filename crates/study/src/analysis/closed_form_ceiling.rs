@@ -34,7 +34,7 @@ pub fn closed_form_ceiling(scenario: &Model, topology: &Topology, question: &Cei
     // first.
     let covers_all_resources = |limit: &Limit| limit.limited == Limited::Metric(MetricKey::BusiestResource);
     let is_busier = |known: &KnownLoad| {
-        !known.metrics.contains(&ceiling_core::metrics::Metric::HubCpu) && known.load > level
+        !known.metrics.contains(&ceiling_core::metrics::MetricKey::HubCpu) && known.load > level
     };
     let is_first = !question.limits.iter().any(covers_all_resources)
         || !known_loads(scenario, topology, agent_count).iter().any(is_busier);

@@ -1,6 +1,6 @@
 //! Checks whether the confidence interval of a mean is narrow enough.
 
-use ceiling_core::metrics::Metric;
+use ceiling_core::metrics::MetricKey;
 
 use super::Estimate;
 
@@ -15,11 +15,11 @@ pub struct Precision {
 
 impl Precision {
     /// The metrics that must meet the target.
-    pub const METRICS: [Metric; 4] = [
-        Metric::Throughput,
-        Metric::TaskLatencyMean,
-        Metric::CoordinationLatencyMean,
-        Metric::HottestStation,
+    pub const METRICS: [MetricKey; 4] = [
+        MetricKey::Throughput,
+        MetricKey::TaskLatencyMean,
+        MetricKey::CoordinationLatencyMean,
+        MetricKey::HottestStation,
     ];
 
     /// The minimum number of replicates to add at a time. Intervals from two or three replicates are unreliable.

@@ -1,6 +1,6 @@
 //! The results of a study as read from its files, for comparison with another study.
 
-use ceiling_core::metrics::{Metric, MetricKey, RunStatus};
+use ceiling_core::metrics::{MetricKey, RunStatus};
 use csv::StringRecord;
 
 /// The recorded results of one scenario.
@@ -52,11 +52,6 @@ pub struct RecordedRun {
 }
 
 impl RecordedStudy {
-    /// The column of a metric of version 0.1.0.
-    pub fn metric(&self, metric: Metric) -> Option<usize> {
-        self.column(metric.name())
-    }
-
     /// Returns the names of the swept keys.
     pub fn axes(&self) -> &[String] {
         &self.columns[..self.axis_count]

@@ -77,10 +77,11 @@ mod tests {
         figures.set_loads(vec![ResourceLoad { wait_s: Some(0.2), ..gate }]);
         figures.set(MetricKey::ALL[0], 0.1 + 0.2);
         figures.set(MetricKey::ALL[MetricKey::ALL.len() - 1], -0.0);
-        let mut observations = [const { None }; Metric::PERCENTILES.len()];
-        observations[1] = Some(Observations::of(2, |rank| rank as f64 / 3.0));
-        observations[3] = Some(Observations::default());
-        let figures = figures.with_observations(observations);
+        let mut durations = Percentiles::with_room();
+        figures.set_distribution(MetricKey::PropagationP50, &mut durations);
+        durations.record(333_333_333);
+        durations.record(2_000_000_000);
+        figures.set_distribution(MetricKey::CoordinationLatencyP50, &mut durations);
         let kind = LearningChoice::PLANES.iter().find_map(|plane| plane.kinds.first());
         let traffic = KindTraffic {
             kind: kind.expect("some plane sends something"),
@@ -170,7 +171,7 @@ mod tests {
                 }
             }
         }
-        assert_eq!(decoded::<Figures>(&vec![0; 2 + Metric::PERCENTILES.len()]), None);
+        assert_eq!(decoded::<Figures>(&[0; 8]), None);
     }
 
     #[test]

@@ -42,7 +42,7 @@ impl CellResult {
     #[doc(hidden)]
     pub fn meets(&self, precision: &Precision) -> bool {
         self.status() == RunStatus::Unstable
-            || Precision::METRICS.iter().all(|metric| precision.is_met(&self.figures(*metric)))
+            || Precision::METRICS.iter().all(|metric| precision.is_met(&self.values_of(*metric)))
     }
 
     /// Whether more replicates are cheap, and would narrow a wide interval of a latency, a wait or a loss. The latencies

@@ -1,7 +1,7 @@
 //! The results of runs and cells, and estimates over their replicates.
 
 use ceiling_core::internal::ResourceId;
-use ceiling_core::metrics::{Metric, MetricKey, ResourceLoad, RunStatus, RunSummary};
+use ceiling_core::metrics::{MetricKey, ResourceLoad, RunStatus, RunSummary};
 
 use super::Cell;
 use crate::analysis::{Estimate, Part, Pooled};
@@ -24,31 +24,6 @@ pub struct CellResult {
     pub cell: Cell,
     /// Its runs, by replicate.
     pub runs: Vec<RunResult>,
-}
-
-/// The methods of version 0.1.0, which take a [`Metric`] or the name of a resource.
-#[doc(hidden)]
-impl CellResult {
-    pub fn estimate(&self, metric: Metric) -> Option<Estimate> {
-        self.estimate_of(metric.into())
-    }
-
-    pub fn figures(&self, metric: Metric) -> Vec<f64> {
-        self.values_of(metric.into())
-    }
-
-    pub fn busy_share(&self, sort: &str) -> Option<Estimate> {
-        self.utilization_of(self.resource_named(sort)?)
-    }
-
-    pub fn wait_for(&self, sort: &str) -> Option<Estimate> {
-        self.wait_at(self.resource_named(sort)?)
-    }
-
-    fn resource_named(&self, name: &str) -> Option<&ResourceId> {
-        let loads = self.runs.first()?.summary.figures.loads();
-        loads.iter().map(|load| &load.id).find(|id| id.to_string() == name)
-    }
 }
 
 impl CellResult {

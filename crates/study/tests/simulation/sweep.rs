@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use ceiling_core::kernel::{QueueKind, SimTime, TieOrder};
-use ceiling_core::metrics::{Metric, MetricKey, RunSummary};
+use ceiling_core::metrics::{MetricKey, RunSummary};
 use ceiling_scenario::document::Sources;
 use ceiling_scenario::{FilesIn, Loaded, Model, Topology};
 use ceiling_sim::RunRequest;
@@ -175,10 +175,10 @@ pub(crate) fn first_request<'a>(scenario: &'a Model, topology: &'a Topology) -> 
     }
 }
 
-/// Adds a run to the fingerprint of the test. Newer metrics than those of `Metric` count where a test reads them, so
+/// Adds a run to the fingerprint of the test. The metrics that do not lead count where a test reads them, so
 /// that adding a metric changes no fingerprint.
 pub(crate) fn record_run(summary: &RunSummary) {
-    let bits =
-        Metric::ALL.iter().map(|metric| summary.figures.value((*metric).into()).map_or(1, f64::to_bits));
+    let leading = MetricKey::ALL.iter().filter(|metric| metric.is_leading());
+    let bits = leading.map(|metric| summary.figures.value(*metric).map_or(1, f64::to_bits));
     record((summary.status.name(), bits.fold(summary.digest, |all, bits| all.rotate_left(7) ^ bits)));
 }

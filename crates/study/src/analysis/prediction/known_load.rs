@@ -3,7 +3,7 @@
 //! The load depends only on mean service times, so it is known even if the waits are not, or if there is no steady
 //! state.
 
-use ceiling_core::metrics::Metric;
+use ceiling_core::metrics::MetricKey;
 use ceiling_model::internal::Counted;
 use ceiling_model::swarm::{Assignment, Coordination};
 use ceiling_scenario::{Model, Topology};
@@ -19,7 +19,7 @@ pub struct KnownLoad {
     /// (requests)`.
     pub name: &'static str,
     /// The metrics that measure this load in a run, as long as it is below 1.
-    pub metrics: &'static [Metric],
+    pub metrics: &'static [MetricKey],
     /// Offered load ÷ capacity. A value of 1 or more means overload. For closed-loop clients, this is the load without
     /// queueing.
     pub load: f64,
@@ -39,7 +39,7 @@ pub fn known_loads(scenario: &Model, topology: &Topology, agent_count: u32) -> V
             None => load_of_clients(scenario, topology, agent_count)?,
         };
         let name = topology.coordination.coordinators(agent_count).first()?.name;
-        Some(KnownLoad { name, metrics: &[Metric::HubCpu, Metric::HottestStation], load })
+        Some(KnownLoad { name, metrics: &[MetricKey::HubCpu, MetricKey::HottestStation], load })
     };
     let open = scenario.workload.arrivals.rate_hz(agent_count).filter(|_| has_only_simple_tasks(scenario));
     let open_loads = open.map(|rate_hz| {
@@ -56,8 +56,8 @@ pub fn known_loads(scenario: &Model, topology: &Topology, agent_count: u32) -> V
 fn agents(scenario: &Model, topology: &Topology, agent_count: u32, rate_hz: f64) -> Option<KnownLoad> {
     let offered = rate_hz * scenario.workload.solve_s_mean() / f64::from(agent_count);
     let classes = &scenario.classes;
-    let (metrics, speed): (&[Metric], f64) = match topology.assignment {
-        _ if classes.is_empty() => (&[Metric::AgentsBusy], 1.0),
+    let (metrics, speed): (&[MetricKey], f64) = match topology.assignment {
+        _ if classes.is_empty() => (&[MetricKey::AgentsBusy], 1.0),
         Assignment::AnyIdle => {
             let total: f64 = classes.iter().map(|class| class.share).sum();
             (&[], classes.iter().map(|class| class.share * class.speed).sum::<f64>() / total)
@@ -77,7 +77,7 @@ fn provider_calls(scenario: &Model, rate_hz: f64) -> Option<KnownLoad> {
     let has_no_slowdown = server.slowdown == 0.0;
     let is_known = has_no_slowdown && scenario.classes.is_empty() && scenario.workload.epoch.is_none();
     let load = rate_hz * scenario.workload.solve_s_mean() / concurrency;
-    let metrics = &[Metric::ProviderBusy, Metric::HottestStation];
+    let metrics = &[MetricKey::ProviderBusy, MetricKey::HottestStation];
     is_known.then_some(KnownLoad { name: "provider (calls)", metrics, load })
 }
 
@@ -85,12 +85,12 @@ fn provider_calls(scenario: &Model, rate_hz: f64) -> Option<KnownLoad> {
 fn provider_tokens(scenario: &Model, rate_hz: f64) -> Option<KnownLoad> {
     let limit = scenario.step_model.as_ref()?.allowed_per_minute(Counted::Tokens)?;
     let load = rate_hz * scenario.workload.tokens_mean()? * 60.0 / limit;
-    Some(KnownLoad { name: "provider (tokens)", metrics: &[Metric::ProviderTokens], load })
+    Some(KnownLoad { name: "provider (tokens)", metrics: &[MetricKey::ProviderTokens], load })
 }
 
 /// Returns the load on the provider's request rate limit.
 fn provider_requests(scenario: &Model, rate_hz: f64) -> Option<KnownLoad> {
     let limit = scenario.step_model.as_ref()?.allowed_per_minute(Counted::Requests)?;
     let load = rate_hz * 60.0 / limit;
-    Some(KnownLoad { name: "provider (requests)", metrics: &[Metric::ProviderRequests], load })
+    Some(KnownLoad { name: "provider (requests)", metrics: &[MetricKey::ProviderRequests], load })
 }
