@@ -8,8 +8,7 @@ use ceiling_serving::REPLICA_COUNT_MAX;
 
 use crate::backtest::BacktestRun;
 use crate::error::ImportError;
-use crate::limits::thresholds::Threshold;
-use crate::limits::{self, Given, thresholds};
+use crate::limits::{self, Given};
 use crate::read::formats::{self, Format, ReadOptions, Reader};
 use crate::read::record::{KnownServer, Record};
 use crate::read::{self, Clock};
@@ -23,10 +22,6 @@ use crate::timeline;
 pub const HOLDOUT_MAX: f64 = 0.9;
 pub(crate) const HOLDOUT_DEFAULT: f64 = 1.0 / 3.0;
 
-/// The number of groups in which [`Import::sensitivity`] moves the thresholds.
-const SENSITIVITY_GROUP_COUNT: usize = 7;
-/// The factors by which it moves them.
-const SENSITIVITY_FACTORS: [f64; 2] = [0.8, 1.2];
 /// The lowest sampling rate that can be stated.
 const SAMPLED_RATIO_MIN: f64 = 1e-6;
 
@@ -293,54 +288,6 @@ impl Import {
         }
         record.notes.append(&mut other.notes);
         Ok(workload)
-    }
-
-    /// Imports `files` with each threshold 20 % lower and higher. Returns a line for each import with other findings than the usual
-    /// one: the threshold, the factor and those findings. The first line has the usual ones.
-    ///
-    /// # Errors
-    /// As [`Import::run`].
-    #[doc(hidden)]
-    pub fn sensitivity(&self, files: &[PathBuf]) -> Result<String, ImportError> {
-        let mut record = self.record(files)?;
-        let workload = Workload::from_record(&mut record)?;
-        let given = self.given_with_tests(&workload, &mut record);
-        let findings = |is_replayed: bool| {
-            let mut workload = workload.clone();
-            let mut record = record.clone();
-            if is_replayed {
-                let trial = BacktestRun::fit(&mut workload, &given, &mut record, Vec::new(), "times.csv")?;
-                return Ok(trial.system.findings());
-            }
-            let (limits, load) = limits::find(&mut workload, &given, &mut record)?;
-            Ok::<_, ImportError>(System::new(&workload, load, limits, &mut record).0.findings())
-        };
-        let usual_without_replay = findings(false)?;
-        let usual_with_replay = findings(true)?;
-        let mut text = format!("usual\t1\t{usual_with_replay}\n");
-        let (of_replay, others): (Vec<Threshold>, _) =
-            thresholds::ALL.iter().partition(|one| one.name.starts_with("REPRODUCED"));
-        // Thresholds that are far apart in the table belong to different detectors, so they are first moved together.
-        let group = |first| others.iter().copied().skip(first).step_by(SENSITIVITY_GROUP_COUNT).collect();
-        let groups =
-            (0..SENSITIVITY_GROUP_COUNT).map(|first| (group(first), false)).chain([(of_replay, true)]);
-        for (group, is_replayed) in groups {
-            let usual = if is_replayed { &usual_with_replay } else { &usual_without_replay };
-            for factor in SENSITIVITY_FACTORS {
-                let findings_with =
-                    |moved: &[Threshold]| thresholds::moved(moved, factor, || findings(is_replayed));
-                if findings_with(&group)? == *usual {
-                    continue;
-                }
-                for one in &group {
-                    let found = findings_with(&[*one])?;
-                    if found != *usual {
-                        text += &format!("{}\t{factor}\t{found}\n", one.name);
-                    }
-                }
-            }
-        }
-        Ok(text)
     }
 
     /// Reads `files` without fitting a system.

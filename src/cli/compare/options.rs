@@ -22,10 +22,10 @@ pub(in crate::cli) struct CompareOptions {
     new: Option<PathBuf>,
     /// Compare two topologies, of which the first is the baseline. The default metrics are then those that users notice:
     /// throughput, latency, cost and failures.
-    #[arg(long, alias = "topology", value_name = "BASE,NEW", value_delimiter = ',')]
+    #[arg(long, value_name = "BASE,NEW", value_delimiter = ',')]
     pub(super) topologies: Vec<String>,
     /// Fail if a ceiling or a metric gets worse by more than FRACTION of its baseline value.
-    #[arg(long, alias = "threshold", value_name = "FRACTION", default_value = "5%", value_parser = fraction)]
+    #[arg(long, value_name = "FRACTION", default_value = "5%", value_parser = fraction)]
     pub(super) max_increase: f64,
     /// Ignore absolute changes smaller than CHANGE. "1 ms" applies to all metrics that measure time, and "p99 task
     /// latency=1 ms" to that metric only. Can be repeated. Without --metric, a loss or a fraction of repeated solves

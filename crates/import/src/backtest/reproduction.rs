@@ -62,7 +62,7 @@ impl BacktestRun<'_> {
             return Ok(None);
         };
         // A replay that is several times too slow has too little of its tightest limit, which then cannot give a "no".
-        let factor_max = thresholds::REPRODUCED_FAILURE_FACTOR_MAX.get();
+        let factor_max = thresholds::REPRODUCED_FAILURE_FACTOR_MAX;
         let mut p95 = comparisons.iter().filter(|one| one.what == "latency, p95");
         let is_far_off = is_too_slow && p95.all(|one| one.forecast > factor_max * one.measured);
         let demand = |limit: &&Limit| limit.demands.iter().sum::<f32>().to_bits();
@@ -116,7 +116,7 @@ impl BacktestRun<'_> {
                 // A latency is convex in the rate, so the error between two tests is at most linear.
                 let errors = comparisons.iter().filter(|one| difference_of_test(one).is_some());
                 let error = errors.map(|one| one.error().abs()).fold(0.0, f64::max);
-                let ratio = thresholds::REPRODUCED_ERROR_MAX.get() / error;
+                let ratio = thresholds::REPRODUCED_ERROR_MAX / error;
                 let passing_hz =
                     reproduced_hz.map(|from_hz: f64| from_hz + ratio * (load.request_hz - from_hz));
                 let test = match system.is_open() {
@@ -172,7 +172,7 @@ fn unchecked() -> ImportCaveat {
 
 /// Like [`difference`], for the mean latency and the p95 latency of a load test.
 fn difference_of_test(one: &Comparison) -> Option<(String, bool)> {
-    let is_off = !one.is_covered() && one.error().abs() > thresholds::REPRODUCED_ERROR_MAX.get();
+    let is_off = !one.is_covered() && one.error().abs() > thresholds::REPRODUCED_ERROR_MAX;
     let is_too_slow = one.forecast > one.measured;
     // A real queue may serve more evenly than the scenario's, which shortens its tail.
     let statistic = match one.what {
@@ -188,11 +188,10 @@ fn difference_of_test(one: &Comparison) -> Option<(String, bool)> {
 /// How a metric differs by more than chance and its tolerance, and whether the replay is the worse one.
 fn difference(one: &Comparison) -> Option<(String, bool)> {
     let &Comparison { measured, forecast, .. } = one;
-    let error_max = thresholds::REPRODUCED_ERROR_MAX.get();
-    let least = thresholds::REPRODUCED_FAILURE_FACTOR_MAX.get() * measured.min(forecast);
-    let fails_differently = |scale: f64| {
-        measured.max(forecast) > least.max(scale * thresholds::REPRODUCED_FAILURE_RATIO_MIN.get())
-    };
+    let error_max = thresholds::REPRODUCED_ERROR_MAX;
+    let least = thresholds::REPRODUCED_FAILURE_FACTOR_MAX * measured.min(forecast);
+    let fails_differently =
+        |scale: f64| measured.max(forecast) > least.max(scale * thresholds::REPRODUCED_FAILURE_RATIO_MIN);
     let what = match one.what {
         _ if one.is_covered() => return None,
         "latency, p95" if one.error().abs() > error_max => {

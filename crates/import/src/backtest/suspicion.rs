@@ -26,9 +26,7 @@ impl System {
             .comparisons
             .iter()
             .filter(|one| ["latency, mean", "latency, median"].contains(&one.what));
-        if latencies
-            .any(|one| !one.is_covered() && one.error().abs() > thresholds::REPRODUCED_ERROR_MAX.get())
-        {
+        if latencies.any(|one| !one.is_covered() && one.error().abs() > thresholds::REPRODUCED_ERROR_MAX) {
             self.doubt_limits("the backtest misses");
         }
     }

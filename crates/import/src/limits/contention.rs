@@ -94,7 +94,7 @@ fn within_recording(times: &[Timed]) -> Option<f64> {
     };
     let quiet_s = mean_s(false);
     let busy_s = mean_s(true);
-    let chance = thresholds::SLOWDOWN_HALF_WIDTHS_MIN.get() * covariance.half_width?;
+    let chance = thresholds::SLOWDOWN_HALF_WIDTHS_MIN * covariance.half_width?;
     (covariance.mean > chance && max_in_progress(times) > 1).then(|| busy_s / quiet_s)
 }
 
@@ -108,7 +108,7 @@ fn between_recordings(recorded: &[Vec<Timed>]) -> Option<f64> {
     let quiet = mean(least.1)?;
     let busy = mean(most.1)?;
     let is_significant = busy.mean - quiet.mean
-        > thresholds::SLOWDOWN_HALF_WIDTHS_MIN.get() * (quiet.half_width? + busy.half_width?);
+        > thresholds::SLOWDOWN_HALF_WIDTHS_MIN * (quiet.half_width? + busy.half_width?);
     (most.0 / CONCURRENCY_FACTOR_MIN >= least.0 && is_significant).then(|| busy.mean / quiet.mean)
 }
 

@@ -38,12 +38,12 @@ pub(crate) fn delayed_ratio(requests: &Requests, model: Label) -> Option<f64> {
     let usual = levels(&|excess_s| excess_s.abs() <= USUAL_S_MAX);
     let delayed = levels(&|excess_s| excess_s >= BACKOFF_S_MIN);
     let other_count = calls.len() - usual.count() - delayed.count();
-    let least = thresholds::RETRY_COUNT_MIN.count();
+    let least = thresholds::RETRY_COUNT_MIN;
     if delayed.count() < least.max(DELAYED_FACTOR_MIN * other_count) || usual.count() < least {
         return None;
     }
     let error = |levels: &Sample| levels.cv() * levels.mean_s() / (levels.count() as f64).sqrt();
     let is_load_dependent = delayed.mean_s() - usual.mean_s()
-        > thresholds::RETRY_ERRORS_MIN.get() * libm::hypot(error(&usual), error(&delayed));
+        > thresholds::RETRY_ERRORS_MIN * libm::hypot(error(&usual), error(&delayed));
     is_load_dependent.then(|| delayed.count() as f64 / calls.len() as f64)
 }

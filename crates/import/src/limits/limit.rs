@@ -209,7 +209,7 @@ impl Limit {
     /// Whether it is a CPU of several cores that are too idle at `rate_hz` for any work to wait.
     pub(super) fn has_idle_cores(&self, rate_hz: f64) -> bool {
         let has_cores = matches!(self.subject, Subject::Cpu(_)) && self.supply != Supply::Slots(1);
-        has_cores && rate_hz * self.mean_demand_s() < super::thresholds::CORES_UTILIZATION_MIN.get()
+        has_cores && rate_hz * self.mean_demand_s() < super::thresholds::CORES_UTILIZATION_MIN
     }
 
     /// Whether the `[provider]` table states the limit.

@@ -17,7 +17,7 @@ impl Limit {
             _ => 0.0,
         };
         // A larger error would have failed the replay.
-        libm::hypot(of_size.min(thresholds::REPRODUCED_ERROR_MAX.get()), of_waits)
+        libm::hypot(of_size.min(thresholds::REPRODUCED_ERROR_MAX), of_waits)
     }
 }
 

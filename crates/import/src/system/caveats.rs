@@ -152,7 +152,7 @@ fn contention(requests: &Requests, limits: &Limits, structure: &Structure) -> Op
     let slowdowns = of_leaves.chain(of_gaps).filter_map(|(label, times)| {
         let least =
             if is_unlimited_model(label) { thresholds::BATCH_SLOWDOWN_MIN } else { thresholds::SLOWDOWN_MIN };
-        Some((label, contention::slowdown(times, least.get())?))
+        Some((label, contention::slowdown(times, least)?))
     });
     let (label, factor) = highest(slowdowns, |one| one.1)?;
     let name = format!("`{}`", requests.labels.text(label));
@@ -309,7 +309,7 @@ fn assumptions(limit: &Limit, deck: &Deck, names: &[String]) -> Vec<ImportCaveat
         );
         all.push(ImportCaveat::warning(what, "compare with the CPU time of the process at a higher load"));
     }
-    let is_saturated = deck.strains.iter().all(|one| one.utilization >= thresholds::SATURATED_RATIO.get());
+    let is_saturated = deck.strains.iter().all(|one| one.utilization >= thresholds::SATURATED_RATIO);
     if is_saturated && limit.evidence == Evidence::Queue {
         let what = format!(
             "{name} serves in FIFO order. It was saturated throughout, so the capacity is measured, but the latency at a low load is not"

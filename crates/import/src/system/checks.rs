@@ -42,8 +42,8 @@ pub(super) fn backlog(record: &Record, limits: &Limits, structure: &Structure) -
     let has_workers = limits.list.iter().any(|limit| matches!(limit.subject, Subject::Workers { .. }));
     let what = "work piled up in a queue after its requests were answered, and no limit explains that";
     let caveat = ImportCaveat::warning(what, "state how many jobs run at once with `--workers`");
-    let is_long = record.unbegun_count
-        > thresholds::REJECTION_COUNT_MIN.count().max(structure.peak_call_count as usize);
+    let is_long =
+        record.unbegun_count > thresholds::REJECTION_COUNT_MIN.max(structure.peak_call_count as usize);
     (is_long && !has_workers).then(|| caveat.overestimating().unexplained())
 }
 
@@ -68,7 +68,7 @@ pub(super) fn failed(
     });
     let tests = workload.recordings.iter().filter(|one| one.is_test);
     let ratio = tests.map(|one| failure_ratio(requests, one)).fold(0.0, f64::max);
-    let of_probe = (ratio >= thresholds::TEST_FAILURE_RATIO_MAX.get()).then(|| {
+    let of_probe = (ratio >= thresholds::TEST_FAILURE_RATIO_MAX).then(|| {
         let pct = 100.0 * ratio;
         let what =
             format!("{pct:.0} % of the requests of a load test or probe failed, and no limit explains it");
@@ -96,7 +96,7 @@ fn failures(requests: &Requests, peak: &Recording) -> Option<ImportCaveat> {
         let high_width = high.half_width.unwrap_or(f64::MAX);
         let least =
             (LEVEL_HALF_WIDTHS_MIN * libm::hypot(low_width, high_width)).max(LEVEL_RATIO_MIN * low.mean);
-        high.count >= thresholds::REJECTION_COUNT_MIN.count() && high.mean - low.mean > least
+        high.count >= thresholds::REJECTION_COUNT_MIN && high.mean - low.mean > least
     };
     let depends_on_load = succeeded.mean().zip(failed.mean()).is_some_and(is_higher);
     let pct = 100.0 * ratio;
@@ -104,7 +104,7 @@ fn failures(requests: &Requests, peak: &Recording) -> Option<ImportCaveat> {
     let what = format!("{pct:.0} % of the{REQUESTS_FAILED}{when}, and the replay forecasts no such failures");
     let caveat =
         ImportCaveat::warning(what, "find their cause, and record again").failing(EvidenceCheck::Reproduces);
-    (depends_on_load && ratio >= LOAD_FAILURE_RATIO_MIN || ratio >= thresholds::FAILURE_RATIO_MAX.get())
+    (depends_on_load && ratio >= LOAD_FAILURE_RATIO_MIN || ratio >= thresholds::FAILURE_RATIO_MAX)
         .then_some(caveat)
 }
 
@@ -120,8 +120,8 @@ fn missed_peak(peak: &Recording, load: &Load, structure: &Structure) -> Option<I
         let count = most_within(&starts_ns, |ns| (ns as f64) < 1e9 * length_s) as f64;
         let expected = rate_hz * length_s;
         let chance =
-            thresholds::PEAK_DEVIATIONS_MAX.get() * (expected * dispersion).sqrt() + BURST_COUNT * dispersion;
-        if count > thresholds::PEAK_FACTOR_MAX.get() * expected + chance {
+            thresholds::PEAK_DEVIATIONS_MAX * (expected * dispersion).sqrt() + BURST_COUNT * dispersion;
+        if count > thresholds::PEAK_FACTOR_MAX * expected + chance {
             let length = duration(length_s);
             let factor = count / expected;
             let what = format!(
@@ -136,7 +136,7 @@ fn missed_peak(peak: &Recording, load: &Load, structure: &Structure) -> Option<I
 
 /// Fails if a recording with fewer requests per second has a higher load on some limit.
 fn heavier_recording(workload: &Workload, load: &Load, deck: &Deck) -> Option<ImportCaveat> {
-    let least = thresholds::PEAK_FACTOR_MAX.get() * deck.strains[load.peak_index].utilization;
+    let least = thresholds::PEAK_FACTOR_MAX * deck.strains[load.peak_index].utilization;
     let mut others = workload.real().iter().zip(&deck.strains);
     let is_heavier = others.any(|(one, strain)| one.is_long() && strain.utilization > least);
     let what = "a recording with fewer requests has larger ones, and a higher load than the scenario";

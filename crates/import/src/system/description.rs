@@ -1,13 +1,9 @@
 //! Describes a system in sentences.
 
-use std::collections::BTreeSet;
-
 use ceiling_numbers::counted_ungrouped;
-use ceiling_scenario::internal::EvidenceCheck;
 
 use super::System;
 use crate::common::{ImportCaveat, duration, listed};
-use crate::limits::Limit;
 use crate::limits::hosted::FittedServer;
 use crate::requests::WorkKind;
 use crate::requests::load::Arrivals;
@@ -77,22 +73,6 @@ impl System {
             format!(" The traces are {} % of all.", ceiling_numbers::rounded(100.0 / self.origin.weight, 3))
         });
         format!("{work}{remark}; {arrivals}.{}", sampled.unwrap_or_default())
-    }
-
-    /// What decides the verdicts, in one line: the limits with two digits, an overload, and the checks that fail.
-    pub(crate) fn findings(&self) -> String {
-        let limit = |one: &Limit| {
-            format!("{} = {}", one.key(&self.replay.names), ceiling_numbers::rounded(one.supply.amount(), 2))
-        };
-        let mut all: BTreeSet<String> = self.limits.list.iter().map(limit).collect();
-        for caveat in &self.caveats {
-            let check = caveat.fails.or(caveat.overestimates.then_some(EvidenceCheck::Consistent));
-            all.extend(check.map(|check| format!("fails {check:?}")));
-        }
-        if self.origin.has_overload {
-            all.insert("overloaded".to_owned());
-        }
-        Vec::from_iter(all).join("; ")
     }
 
     /// States the limits, one per line, or that the capacity is unknown.

@@ -47,8 +47,8 @@ pub(super) fn misfit(workload: &Workload, limits: &mut Limits) -> Option<ImportC
             let level = mean_of(step.iter().map(|(level, _)| *level));
             let measured_hz = level / mean_of(step.iter().map(|(_, one)| one.latency_s()));
             let expected_hz = capacity_hz.min(level / light_s);
-            let is_off = expected_hz > thresholds::PROBE_SHORTFALL_FACTOR_MAX.get() * measured_hz
-                || is_of_application && measured_hz > thresholds::PROBE_EXCESS_FACTOR_MAX.get() * capacity_hz;
+            let is_off = expected_hz > thresholds::PROBE_SHORTFALL_FACTOR_MAX * measured_hz
+                || is_of_application && measured_hz > thresholds::PROBE_EXCESS_FACTOR_MAX * capacity_hz;
             is_off.then_some((level, measured_hz, expected_hz))
         })?;
     let is_too_slow = measured_hz > expected_hz;

@@ -39,7 +39,7 @@ pub(super) fn measure(
     }
     let is_seen = |one: &&Recording| {
         workload.kind != WorkKind::Requests
-            && (!one.is_test || failure_ratio(requests, one) < thresholds::TEST_FAILURE_RATIO_MAX.get())
+            && (!one.is_test || failure_ratio(requests, one) < thresholds::TEST_FAILURE_RATIO_MAX)
     };
     for (index, recording) in workload.recordings.iter().enumerate().filter(|(_, one)| is_seen(one)) {
         let answered = recording.workflows.iter().filter(|one| !one.is_abandoned);
@@ -121,7 +121,7 @@ fn innermost_spans<'r>(requests: &'r Requests, recording: &Recording) -> BTreeMa
     let done = leaves.map(|node| requests.node(node)).filter(|node| node.outcome == Outcome::Done);
     let mut all = grouped(done.map(|node| ((node.label, node.kind), node)));
     let total_ns = |nodes: &Vec<&Node>| nodes.iter().map(|node| node.recorded_ns() as f64).sum::<f64>();
-    let least_ns = thresholds::REACHED_TIME_RATIO_MIN.get() * all.values().map(total_ns).sum::<f64>();
+    let least_ns = thresholds::REACHED_TIME_RATIO_MIN * all.values().map(total_ns).sum::<f64>();
     all.retain(|(_, kind), nodes| *kind == RowKind::Model || total_ns(nodes) >= least_ns);
     all.into_iter().map(|((label, _), nodes)| (label, nodes)).collect()
 }
@@ -133,7 +133,7 @@ fn level_of(times: &[(i64, i64)], recording: &Recording) -> u32 {
         return (recording.weight * occupancy.total_s() / recording.seconds()).ceil() as u32;
     }
     let levels = sorted(times.iter().map(|(start_ns, _)| occupancy.at(*start_ns)));
-    let count = ((thresholds::REACHED_START_RATIO.get() * levels.len() as f64) as usize).min(START_COUNT_MAX);
+    let count = ((thresholds::REACHED_START_RATIO * levels.len() as f64) as usize).min(START_COUNT_MAX);
     levels.iter().rev().nth(count).copied().unwrap_or(0).max(1).min(unhindered(times, recording))
 }
 
@@ -142,7 +142,6 @@ fn unhindered(times: &[(i64, i64)], recording: &Recording) -> u32 {
     if !recording.is_test {
         return u32::MAX;
     }
-    let slowed =
-        Service::measure(times).filter(|one| one.open > thresholds::SLOWER_FACTOR.get() * one.served);
+    let slowed = Service::measure(times).filter(|one| one.open > thresholds::SLOWER_FACTOR * one.served);
     slowed.map_or(u32::MAX, |one| one.served.ceil() as u32)
 }

@@ -45,10 +45,10 @@ impl Strain {
         let own_ns: f64 =
             recording.settled().map(|one| requests.latency_ns(one.request, lengths_ns) as f64).sum();
         let full = if load.is_closed() { thresholds::SATURATED_RATIO } else { thresholds::OVERLOAD_RATIO };
-        let is_throttled = utilization >= thresholds::THROTTLED_RATIO.get()
-            && recorded_ns / own_ns >= thresholds::THROTTLED_FACTOR.get();
-        let has_signs = abandoned_count as f64 >= thresholds::ABANDONED_RATIO_MIN.get() * count as f64
-            || utilization >= full.get()
+        let is_throttled = utilization >= thresholds::THROTTLED_RATIO
+            && recorded_ns / own_ns >= thresholds::THROTTLED_FACTOR;
+        let has_signs = abandoned_count as f64 >= thresholds::ABANDONED_RATIO_MIN * count as f64
+            || utilization >= full
             || is_throttled
             || !load.is_closed() && has_growing_latency(recording);
         // The queue of a batch grows by design.
@@ -73,7 +73,7 @@ fn has_growing_latency(Recording { workflows, .. }: &Recording) -> bool {
         workflows.chunks(workflows.len().div_ceil(QUARTER_COUNT)).map(median_ns).collect();
     workflows.len() >= QUARTER_COUNT * REQUEST_COUNT_MIN
         && medians.is_sorted()
-        && medians[medians.len() - 1] >= thresholds::GROWTH_FACTOR.get() * medians[0]
+        && medians[medians.len() - 1] >= thresholds::GROWTH_FACTOR * medians[0]
 }
 
 /// Warns if the demand per request on some limit is significantly lower at the highest load than in the lighter recordings.
@@ -97,7 +97,7 @@ pub(super) fn fall(
             // The demand is proportional to the rate to the power of minus this.
             let exponent = libm::log(low.mean / high.mean) / libm::log(peak.rate_hz() / lighter.rate_hz());
             let ratio = 1.0 - high.mean / low.mean;
-            (is_significant && ratio >= thresholds::FALL_RATIO_MIN.get()).then_some((ratio, exponent))
+            (is_significant && ratio >= thresholds::FALL_RATIO_MIN).then_some((ratio, exponent))
         };
         highest(workload.real().iter().filter(is_lighter).filter_map(fall), |one| one.0)
     };

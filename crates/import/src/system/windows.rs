@@ -49,7 +49,7 @@ pub(super) fn phases(workload: &Workload, load: &Load, deck: &mut Deck) -> Vec<P
     cards.sort_by(|one, other| one.0.total_cmp(&other.0));
     let mut properties = Vec::from(properties(&workload.requests, &cards));
     // While a queue grows, the later requests wait for unrecorded ones, so their durations keep some waits. Their tokens do not.
-    if !load.is_closed() && deck.strains[load.peak_index].utilization >= thresholds::OVERLOAD_RATIO.get() {
+    if !load.is_closed() && deck.strains[load.peak_index].utilization >= thresholds::OVERLOAD_RATIO {
         properties.truncate(1);
     }
     let starts = windows(&properties, &cards, &cycle).unwrap_or(vec![(0.0, 0)]);
@@ -96,7 +96,7 @@ fn windows(properties: &[Vec<f64>], cards: &[(f64, u32)], cycle: &Profile) -> Op
     }
     let edges: Vec<usize> = (0..=bin_count).map(|bin| bin * cards.len() / bin_count).collect();
     let (best, gain) = highest(properties.iter().map(|values| partition(values, &edges)), |one| one.1)?;
-    let is_significant = gain >= thresholds::WINDOW_GAIN_MIN.get() / 2.0;
+    let is_significant = gain >= thresholds::WINDOW_GAIN_MIN / 2.0;
     if !is_significant {
         return None;
     }
@@ -120,8 +120,7 @@ fn windows(properties: &[Vec<f64>], cards: &[(f64, u32)], cycle: &Profile) -> Op
     let least_factor = |window: usize| {
         let own = starts.iter().zip(ends_s()).filter(|(start, _)| usize::from(start.1) == window);
         let is_short = own.map(|(start, end_s)| end_s - start.0).sum::<f64>() < PEAK_S_MIN;
-        let threshold = if is_short { thresholds::PEAK_FACTOR_MAX } else { thresholds::WINDOW_FACTOR_MIN };
-        threshold.get()
+        if is_short { thresholds::PEAK_FACTOR_MAX } else { thresholds::WINDOW_FACTOR_MIN }
     };
     let is_larger = |values: &Vec<f64>| {
         let mean = values.iter().sum::<f64>() / values.len() as f64;
@@ -172,7 +171,7 @@ fn partition(values: &[f64], edges: &[usize]) -> (Vec<(usize, u16)>, f64) {
     let of_values = squares.sum::<f64>() / (2 * logs.len()) as f64;
     let variance = of_values.max(part(0, 1).1 * median * median).max(VARIANCE_MIN);
     let likelihood = |(sum, count): (f64, f64)| sum * sum / count / (2.0 * variance);
-    let penalty = thresholds::WINDOW_GAIN_MIN.get() / 2.0;
+    let penalty = thresholds::WINDOW_GAIN_MIN / 2.0;
     // For each edge: the best score up to it, and the edge at which its last part starts.
     let mut best = vec![(penalty, 0), (f64::MIN, 0)];
     for until in 2..edges.len() {

@@ -50,9 +50,6 @@ pub(in crate::cli) struct ImportOptions {
     /// Estimate the wrong hits of queries from FILE: the pairs that an earlier import wrote, with your judgements.
     #[arg(long, value_name = "FILE")]
     judged: Option<PathBuf>,
-    /// Print the findings that differ if a threshold of the import is moved by 20 %. Write no files.
-    #[arg(long, hide = true)]
-    sensitivity: bool,
     /// Overwrite existing output files.
     #[arg(long)]
     force: bool,
@@ -99,9 +96,6 @@ pub(in crate::cli) fn import(options: &ImportOptions) -> Outcome {
     let (files, holdout_files) = (all_files(&options.files)?, all_files(&options.holdout_file)?);
     let table = table_path(&options.out, &[&files[..], &holdout_files].concat());
     let table_name = table.file_name().map_or_else(|| "times.csv".into(), |name| name.to_string_lossy());
-    if options.sensitivity {
-        return print_text(&import.sensitivity(&options.files).map_err(|error| failure(&error))?);
-    }
     let summary = companion_path(&options.out, "import.json");
     for path in [&options.out, &table, &summary] {
         if files.iter().chain(&holdout_files).any(|file| is_same_file(path, file)) {

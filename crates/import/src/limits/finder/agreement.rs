@@ -26,7 +26,7 @@ impl Finder<'_> {
         let attempts = |nodes| Attempts::new(self.requests, self.requests.select(nodes).collect(), i64::MIN);
         let all: Vec<_> = real.map(|(nodes, one)| (attempts(nodes), one.weight)).collect();
         let rejected_count: usize = all.iter().map(|(one, _)| one.rejected_ns.len()).sum();
-        let has_rejections = rejected_count >= thresholds::REJECTION_COUNT_MIN.count();
+        let has_rejections = rejected_count >= thresholds::REJECTION_COUNT_MIN;
         let is_given = |limit: &Limit| {
             limit.evidence == Evidence::Given && matches!(limit.subject, Subject::Models { .. })
         };
@@ -73,7 +73,7 @@ impl Attempts<'_> {
         self.accepted.iter().filter(|call| call.outcome == Outcome::Done).any(|call| {
             let elapsed_ns = (call.start_ns - last_ns) as f64;
             last_ns = call.start_ns;
-            let refill = thresholds::QUOTA_EXCESS_FACTOR_MAX.get() * amount * elapsed_ns / MINUTE_NS as f64;
+            let refill = thresholds::QUOTA_EXCESS_FACTOR_MAX * amount * elapsed_ns / MINUTE_NS as f64;
             available = (available + refill).min(capacity) - weight * charge(call);
             available < 0.0
         })
@@ -82,7 +82,7 @@ impl Attempts<'_> {
     /// The number of rejections at which nearly all of `supply` was in use.
     fn explained_count(&self, supply: Supply, weight: f64) -> usize {
         // In a sample, the use at an instant is too low by chance half of the time.
-        let least = thresholds::EXPLAINING_USE_RATIO.get() * supply.amount()
+        let least = thresholds::EXPLAINING_USE_RATIO * supply.amount()
             / weight
             / weight.min(ALLOWANCE_WEIGHT_MAX).sqrt();
         let Supply::PerMinute(counts, _) = supply else {

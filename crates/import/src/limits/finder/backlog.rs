@@ -120,7 +120,7 @@ fn named_count(requests: &Requests, nodes: &[u32]) -> Option<u32> {
         let shorter_ns = pair.iter().map(Hold::length_ns).min().unwrap_or(0);
         pair[0].lane == pair[1].lane && pair[1].from_ns < pair[0].until_ns - shorter_ns / OVERLAP_DIVISOR
     });
-    let do_stay = holds.len() >= thresholds::WORKER_JOB_COUNT_MIN.count() * lanes(&holds).count();
+    let do_stay = holds.len() >= thresholds::WORKER_JOB_COUNT_MIN * lanes(&holds).count();
     let are_named = holds.first()?.lane != 0;
     let run_one_job = 100 * overlaps.count() <= OVERLAPPING_PCT_MAX * holds.len();
     if !are_named || !do_stay || !run_one_job {
@@ -152,12 +152,12 @@ impl<'a> Backlog<'a> {
         let running = Occupancy::new(jobs.iter().map(|job| job.times()));
         let usual_ns = quantile_of(jobs.iter().map(|job| job.wait_ns as f64), USUAL_WAIT_QUANTILE) as i64;
         let mean_ns = 1e9 * running.total_s() / jobs.len() as f64;
-        let due_ns = usual_ns + ((thresholds::OVERDUE_RATIO.get() * mean_ns) as i64).max(requests.tick_ns);
+        let due_ns = usual_ns + ((thresholds::OVERDUE_RATIO * mean_ns) as i64).max(requests.tick_ns);
         let inner = jobs.iter().filter(|job| requests.list[job.request as usize].is_inner);
         let overdue = inner.filter(|job| job.wait_ns > due_ns);
         let overdue: Vec<_> =
             overdue.map(|job| (job.start_ns - job.wait_ns + due_ns, job.start_ns)).collect();
-        if overdue.len() < thresholds::OVERDUE_COUNT_MIN.count() {
+        if overdue.len() < thresholds::OVERDUE_COUNT_MIN {
             return None;
         }
         let levels = instants(&overdue).map(|at_ns| running.at(at_ns).into()).collect();
@@ -169,8 +169,8 @@ impl<'a> Backlog<'a> {
         let slots = self.levels.quantile(WORKERS_QUANTILE);
         let mean = self.levels.mean_s();
         let cv = self.levels.cv();
-        let is_level = cv * cv * mean <= thresholds::BACKLOG_DISPERSION_MAX.get()
-            && mean >= thresholds::BACKLOG_BUSY_RATIO_MIN.get() * slots
+        let is_level = cv * cv * mean <= thresholds::BACKLOG_DISPERSION_MAX
+            && mean >= thresholds::BACKLOG_BUSY_RATIO_MIN * slots
             && self.running.seconds_from((EXCESS_FACTOR * slots) as u32 + 1)
                 <= EXCESS_TIME_RATIO_MAX * self.running.seconds_from(1);
         (slots >= 1.0 && is_level && self.depends_on_load(slots)).then_some(slots)
@@ -188,8 +188,8 @@ impl<'a> Backlog<'a> {
         let pauses: Sample =
             holds(self.requests, nodes, Shape::PerHost).windows(2).filter_map(pause).collect();
         let occupied = mean * (1.0 + pauses.mean_s() / self.mean_ns);
-        (pauses.count() >= thresholds::WAITED_COUNT_MIN.count()
-            && occupied >= thresholds::PAUSED_RATIO_MIN.get() * count
+        (pauses.count() >= thresholds::WAITED_COUNT_MIN
+            && occupied >= thresholds::PAUSED_RATIO_MIN * count
             && self.depends_on_load(mean))
         .then_some(count)
     }
@@ -209,7 +209,7 @@ impl<'a> Backlog<'a> {
         }
         let free = when_free.mean_s();
         let full = when_full.mean_s();
-        free <= thresholds::FREE_OVERDUE_RATIO_MAX.get() * full && full > 0.0
+        free <= thresholds::FREE_OVERDUE_RATIO_MAX * full && full > 0.0
     }
 
     /// Whether the waits grow with the jobs that arrived before, although `count` workers were not all busy.
@@ -218,15 +218,14 @@ impl<'a> Backlog<'a> {
             |job: &&Node| contention::Timed { arrived_ns: job.start_ns - job.wait_ns, work_ns: job.wait_ns };
         let timed = self.jobs.iter().map(wait).collect();
         let waits_ns: f64 = self.jobs.iter().map(|job| job.wait_ns as f64).sum();
-        let were_idle = self.levels.mean_s() < thresholds::BACKLOG_BUSY_RATIO_MIN.get() * count;
-        let are_waits_long =
-            waits_ns > thresholds::LAG_RATIO_MIN.get() * self.mean_ns * self.jobs.len() as f64;
+        let were_idle = self.levels.mean_s() < thresholds::BACKLOG_BUSY_RATIO_MIN * count;
+        let are_waits_long = waits_ns > thresholds::LAG_RATIO_MIN * self.mean_ns * self.jobs.len() as f64;
         if !were_idle || !are_waits_long {
             return false;
         }
-        let are_many = self.overdue_count >= thresholds::SPAN_COUNT_MIN.count();
+        let are_many = self.overdue_count >= thresholds::SPAN_COUNT_MIN;
         are_many && self.depends_on_load(self.levels.mean_s())
-            || contention::slowdown(vec![timed], thresholds::SLOWDOWN_MIN.get()).is_some()
+            || contention::slowdown(vec![timed], thresholds::SLOWDOWN_MIN).is_some()
     }
 }
 

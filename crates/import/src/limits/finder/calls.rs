@@ -162,14 +162,14 @@ impl Calls {
         let counts = fewest..peak.min(slots_max.saturating_add(1));
         let (mut server, mut score) = self.best_slots(counts.clone(), 0.0)?;
         let mut unlimited = self.score(Server { slots: peak, slowdown: 0.0 });
-        if may_batch && score > unlimited + thresholds::GAIN_MIN.get() {
+        if may_batch && score > unlimited + thresholds::GAIN_MIN {
             let slowdown = self.with_best_slowdown(server.slots).0.slowdown;
             if slowdown > 0.0 {
                 (server, score) = self.with_best_slowdown(self.best_slots(counts, slowdown)?.0.slots);
             }
             unlimited = self.with_best_slowdown(peak).1;
         }
-        let count = self.waited_count(server).filter(|_| score > unlimited + thresholds::GAIN_MIN.get())?;
+        let count = self.waited_count(server).filter(|_| score > unlimited + thresholds::GAIN_MIN)?;
         Some(Finding { supply: Supply::Slots(server.slots), score: score - unlimited, count, detail: server })
     }
 
@@ -199,7 +199,7 @@ impl Calls {
                 .map(|step| (coarse.slowdown * (1.0 + REFINEMENT_STEP_RATIO * f64::from(step))).min(1.0));
             highest(slowdowns.map(scored), |one| one.1)
         };
-        coarse.filter(|one| one.1 > plain.1 + thresholds::GAIN_MIN.get()).and_then(refined).unwrap_or(plain)
+        coarse.filter(|one| one.1 > plain.1 + thresholds::GAIN_MIN).and_then(refined).unwrap_or(plain)
     }
 
     /// For each call, when its service begins with this many slots.
@@ -242,7 +242,7 @@ impl Calls {
             count += 1.0;
             early_count += f64::from(begins_ns > call.start_ns && begins_ns >= call.end_ns);
         }
-        early_count <= thresholds::EARLY_RATIO_MAX.get() * count
+        early_count <= thresholds::EARLY_RATIO_MAX * count
     }
 
     /// How the scored calls were served.
@@ -291,15 +291,15 @@ impl Calls {
         let direct = ratios(false);
         let waited = ratios(true);
         let is_alike =
-            |ratio| waited.quantile(ratio) >= thresholds::SERVICE_RATIO_MIN.get() * direct.quantile(ratio);
+            |ratio| waited.quantile(ratio) >= thresholds::SERVICE_RATIO_MIN * direct.quantile(ratio);
         // Calls of a constant duration end in order, and so fit any queue.
         let durations: Sample = services.iter().map(|one| one.call.seconds()).collect();
-        let is_plausible = if direct.count() < thresholds::WAITED_COUNT_MIN.count() {
-            durations.cv() > thresholds::DURATION_CV_MIN.get()
+        let is_plausible = if direct.count() < thresholds::WAITED_COUNT_MIN {
+            durations.cv() > thresholds::DURATION_CV_MIN
         } else {
             is_alike(SHORT_SERVICE_QUANTILE) && is_alike(0.5)
         };
-        (waited.count() >= thresholds::WAITED_COUNT_MIN.count() && is_plausible).then_some(waited.count())
+        (waited.count() >= thresholds::WAITED_COUNT_MIN && is_plausible).then_some(waited.count())
     }
 }
 

@@ -66,9 +66,9 @@ pub(crate) fn is_lagging(requests: &Requests, nodes: &[u32]) -> bool {
     let gaps_ns: Vec<i64> = nodes.iter().map(|node| waits::before_ns(requests, *node)).collect();
     let recorded_ns: f64 = requests.select(&nodes).map(|node| node.recorded_ns() as f64).sum();
     let products = || normal_scores(&gaps_ns).windows(2).map(|pair| pair[0] * pair[1]).sum::<f64>();
-    nodes.len() >= CORRELATION_SPAN_FACTOR * thresholds::SPAN_COUNT_MIN.count()
-        && gaps_ns.iter().map(|ns| *ns as f64).sum::<f64>() >= thresholds::LAG_RATIO_MIN.get() * recorded_ns
-        && products() >= thresholds::LAG_CORRELATION_MIN.get() * nodes.len() as f64
+    nodes.len() >= CORRELATION_SPAN_FACTOR * thresholds::SPAN_COUNT_MIN
+        && gaps_ns.iter().map(|ns| *ns as f64).sum::<f64>() >= thresholds::LAG_RATIO_MIN * recorded_ns
+        && products() >= thresholds::LAG_CORRELATION_MIN * nodes.len() as f64
 }
 
 /// By process and recording: the gaps in which no wait was found, in the order of their requests.
@@ -128,7 +128,7 @@ fn find(requests: &Requests, process: Label, pieces: &[Piece]) -> Option<Limit> 
     let limit = |cores, count, by| Limit::new(Subject::Cpu(process), Supply::Slots(cores), by, count);
     let is_work = are_work(&holds) && !may_be_paced(requests, pieces);
     holds.retain(|hold| hold.length_ns() >= PLATEAU_GAP_NS_MIN);
-    if holds.len() < thresholds::SPAN_COUNT_MIN.count() {
+    if holds.len() < thresholds::SPAN_COUNT_MIN {
         return None;
     }
     if let Some(plateau) = Plateau::find(&holds, requests.tick_ns) {
@@ -144,7 +144,7 @@ fn find(requests: &Requests, process: Label, pieces: &[Piece]) -> Option<Limit> 
         is_scored: requests.request_of(hold.node).is_inner,
     };
     let largest = lanes(&holds).max_by_key(|lane| lane.len())?;
-    if !is_work || largest.len() < thresholds::SPAN_COUNT_MIN.count() {
+    if !is_work || largest.len() < thresholds::SPAN_COUNT_MIN {
         return None;
     }
     let finding = Calls::new(largest.iter().map(call).collect()).find_server(false, 1)?;
@@ -157,8 +157,8 @@ fn are_work(holds: &[Hold]) -> bool {
     let lane = lanes(holds).max_by_key(|lane| lane.len()).unwrap_or_default();
     let occupancy = occupancy(lane, 0);
     let alone = begun_alone(lane, &occupancy);
-    let least_s = thresholds::CPU_WORK_RATIO_MIN.get() * occupancy.seconds_from(1);
-    alone.count() < thresholds::SPAN_COUNT_MIN.count() || alone.mean_s() * lane.len() as f64 >= least_s
+    let least_s = thresholds::CPU_WORK_RATIO_MIN * occupancy.seconds_from(1);
+    alone.count() < thresholds::SPAN_COUNT_MIN || alone.mean_s() * lane.len() as f64 >= least_s
 }
 
 /// Whether the gaps lie only before model calls, and were not seen to take time on an idle core. A client's rate limiter
@@ -175,7 +175,7 @@ fn may_be_paced(requests: &Requests, pieces: &[Piece]) -> bool {
     holds.sort_unstable_by_key(|hold| (hold.lane, hold.from_ns));
     let lane = lanes(&holds).max_by_key(|lane| lane.len()).unwrap_or_default();
     let alone = begun_alone(lane, &occupancy(lane, 0));
-    alone.count() < thresholds::SPAN_COUNT_MIN.count() || 1e9 * alone.quantile(0.25) < QUEUE_GAP_NS_MIN as f64
+    alone.count() < thresholds::SPAN_COUNT_MIN || 1e9 * alone.quantile(0.25) < QUEUE_GAP_NS_MIN as f64
 }
 
 /// The lengths of the gaps that began while no other was open.

@@ -36,7 +36,7 @@ impl Finder<'_> {
         let count_within = |ns: i64| ends_ns.iter().filter(|end_ns| held.at(*end_ns - ns) > 0).count();
         let count = count_within(0);
         let chance_count = count_within(half_ns);
-        let are_rare = count as f64 <= thresholds::BLOCKING_END_RATIO_MAX.get() * chance_count as f64;
-        Some(chance_count >= thresholds::SPAN_COUNT_MIN.count() && are_rare)
+        let are_rare = count as f64 <= thresholds::BLOCKING_END_RATIO_MAX * chance_count as f64;
+        Some(chance_count >= thresholds::SPAN_COUNT_MIN && are_rare)
     }
 }

@@ -129,7 +129,7 @@ impl Finder<'_> {
             let labels = limit.subject.labels();
             let is_same = own.len() == labels.len() && own.iter().all(|label| labels.contains(label));
             let is_nested = || self.are_inside(own, labels, 0.0) || self.are_inside(labels, own, 0.0);
-            let is_equal = is_near(limit.supply.amount(), count.into(), thresholds::CHANGE_RATIO_MIN.get());
+            let is_equal = is_near(limit.supply.amount(), count.into(), thresholds::CHANGE_RATIO_MIN);
             // The provider's concurrency is that of all replicas together, and does not replace their own.
             let is_of_replicas = limit.replica_count > 1 && are_models(&subject);
             let is_comparable = are_models(&limit.subject) == are_models(&subject);
@@ -161,7 +161,7 @@ impl Finder<'_> {
         let mut limit = Limit::new(subject, supply, Evidence::Given, 0);
         if let Some(found) = found.map(|index| self.limits.remove(index)).filter(Limit::is_measured) {
             let shown = found.supply.amount();
-            let differs = !is_near(shown, supply.amount(), thresholds::CHANGE_RATIO_MIN.get());
+            let differs = !is_near(shown, supply.amount(), thresholds::CHANGE_RATIO_MIN);
             limit.count = found.count;
             if std::mem::discriminant(&found.subject) == std::mem::discriminant(&limit.subject) {
                 limit = Limit { supply, evidence: Evidence::Given, remarks: Vec::new(), ..found };
@@ -199,9 +199,8 @@ impl Finder<'_> {
         let complete = members().filter(|(_, one)| !one.is_sampled()).map(|(nodes, _)| &nodes[..]);
         let calls =
             Calls::peak_period(self.requests, complete.max_by_key(|nodes| nodes.len()).unwrap_or_default());
-        let is_fitted = group.is_of_models
-            && calls.list.len() >= thresholds::SPAN_COUNT_MIN.count()
-            && calls.is_feasible(slots);
+        let is_fitted =
+            group.is_of_models && calls.list.len() >= thresholds::SPAN_COUNT_MIN && calls.is_feasible(slots);
         let server =
             if is_fitted { calls.with_best_slowdown(slots).0 } else { Server { slots, slowdown: 0.0 } };
         let mut has_applied = true;

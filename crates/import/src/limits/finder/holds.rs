@@ -90,12 +90,11 @@ pub(super) fn lane_count(holds: &[Hold]) -> u32 {
         let from_ns = lane[0].from_ns;
         let until_ns = lane[lane.len() - 1].until_ns;
         let last_ns = firsts[firsts.len() - 1].until_ns;
-        let drains =
-            firsts.len() >= thresholds::SPAN_COUNT_MIN.count() && until_ns - last_ns < last_ns - from_ns;
+        let drains = firsts.len() >= thresholds::SPAN_COUNT_MIN && until_ns - last_ns < last_ns - from_ns;
         (from_ns, if drains { last_ns } else { until_ns })
     };
     let present = Occupancy::new(lanes(holds).map(period));
-    let least_s = thresholds::REPLICA_TIME_RATIO_MIN.get() * present.seconds_from(1);
+    let least_s = thresholds::REPLICA_TIME_RATIO_MIN * present.seconds_from(1);
     let counts: Vec<u32> = (1..=present.peak()).collect();
     counts.partition_point(|count| present.seconds_from(*count) >= least_s).max(1) as u32
 }

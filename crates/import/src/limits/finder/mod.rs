@@ -138,8 +138,7 @@ impl<'a> Finder<'a> {
         let of_group = |group: Group| {
             let members = self.groups.members(self.requests, &group);
             let tested = members.iter().zip(self.recordings).map(|(nodes, recording)| {
-                let is_testable =
-                    nodes.len() >= thresholds::SPAN_COUNT_MIN.count() && !recording.is_sampled();
+                let is_testable = nodes.len() >= thresholds::SPAN_COUNT_MIN && !recording.is_sampled();
                 if is_testable { test(&group, nodes, recording) } else { None }
             });
             let mut by_recording: Vec<Option<Finding<T>>> = tested.collect();
@@ -197,7 +196,7 @@ impl<'a> Finder<'a> {
     fn is_lifted(&self, limit: &Limit, members: &[Vec<u32>], recording: usize) -> bool {
         let is_later_probe =
             |one: &Recording| one.is_probe() && one.from_ns > self.recordings[recording].from_ns;
-        let most = (1.0 + thresholds::CHANGE_RATIO_MIN.get()) * limit.supply.amount() + 1.0;
+        let most = (1.0 + thresholds::CHANGE_RATIO_MIN) * limit.supply.amount() + 1.0;
         let exceeds = |nodes: &[u32]| match (limit.evidence, &limit.subject) {
             (_, Subject::Opened(_)) => false,
             (Evidence::Plateau | Evidence::Backlog, _) => {
@@ -222,7 +221,7 @@ fn divergence(ratio: f64, chance: f64) -> f64 {
 
 impl<T> Findings<T> {
     fn score(&self) -> f64 {
-        let preference = if self.group.is_of_models { thresholds::MODEL_PREFERENCE.get() } else { 1.0 };
+        let preference = if self.group.is_of_models { thresholds::MODEL_PREFERENCE } else { 1.0 };
         preference * self.by_recording.iter().flatten().map(|finding| finding.score).sum::<f64>()
     }
 
@@ -232,7 +231,7 @@ impl<T> Findings<T> {
         let found =
             || self.by_recording.iter().enumerate().filter_map(|(index, one)| Some((index, one.as_ref()?)));
         let largest = highest(found(), |one| one.1.supply.amount()).expect("there is a finding");
-        let least = (1.0 - thresholds::CHANGE_RATIO_MIN.get()) * largest.1.supply.amount();
+        let least = (1.0 - thresholds::CHANGE_RATIO_MIN) * largest.1.supply.amount();
         let (latest, finding) = found().max_by_key(|one| recordings[one.0].from_ns).unwrap_or(largest);
         let has_changed = found().any(|(_, one)| one.supply.amount() < least);
         let finding = if has_changed { finding } else { largest.1 };

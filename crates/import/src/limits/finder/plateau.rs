@@ -85,7 +85,7 @@ impl Finder<'_> {
             let shapes = [Shape::Whole, Shape::Children, Shape::RestOfParent].into_iter();
             let shapes = shapes.filter(|shape| has_parts || *shape == Shape::Whole);
             let found = shapes.filter_map(|shape| self.plateau(group, nodes, shape, recording));
-            let factor = thresholds::SHAPE_FACTOR.get();
+            let factor = thresholds::SHAPE_FACTOR;
             found.reduce(|best, next| if next.score > factor * best.score { next } else { best })
         });
         self.accept(all, Evidence::Plateau, remove_waits, describe);
@@ -95,13 +95,13 @@ impl Finder<'_> {
         let middle = (nodes.len() - nodes.len().min(HOLD_COUNT_MAX)) / 2;
         let holds = holds(self.requests, &nodes[middle..nodes.len() - middle], shape);
         let has_lanes = shape != Shape::PerHost || lanes(&holds).count() >= 2;
-        if holds.len() < thresholds::SPAN_COUNT_MIN.count() || !has_lanes {
+        if holds.len() < thresholds::SPAN_COUNT_MIN || !has_lanes {
             return None;
         }
         let plateau = Plateau::find(&holds, self.requests.tick_ns)?;
         // Many combinations of names are tested, and each has the handovers of its members.
         let is_combined = group.labels.len() > 1 && !group.is_of_models && !group.is_queued;
-        if is_combined && plateau.handover_count < thresholds::WAITED_COUNT_MIN.count() {
+        if is_combined && plateau.handover_count < thresholds::WAITED_COUNT_MIN {
             return None;
         }
         let total = plateau.units * plateau.lane_count;
@@ -164,7 +164,7 @@ fn remove_waits(requests: &mut Requests, nodes: &[u32], finding: &Finding<Found>
         |(hold, is_handover): &&(&Hold, bool)| *is_handover || is_saturated && spans_handover(hold);
     let free = starts.iter().filter(|start| !has_waited(start) && is_inner(start.0));
     let free: Vec<(u32, i64)> = free.map(|start| (start.0.node, wait_ns(start.0))).collect();
-    let is_always_full = (free.len() as f64) <= thresholds::FREE_RATIO_MIN.get() * inner_count as f64;
+    let is_always_full = (free.len() as f64) <= thresholds::FREE_RATIO_MIN * inner_count as f64;
     let usual_ns = waits::usual_gaps(requests, if is_always_full { &[] } else { &free });
     let waited = starts.iter().filter(|start| is_always_full || has_waited(start));
     let excess = |hold: &Hold| (hold.node, wait_ns(hold) - usual_ns(requests.node(hold.node).label));
@@ -214,7 +214,7 @@ impl Plateau {
         let below =
             || holds.iter().filter(|hold| !is_high(occupancy.at(hold.from_ns), self.units * self.lane_count));
         let count = below().filter(|hold| ends.precede(hold, self.window)).count();
-        count >= thresholds::WAITED_COUNT_MIN.count() && 2 * count > below().count()
+        count >= thresholds::WAITED_COUNT_MIN && 2 * count > below().count()
     }
 
     /// Each hold, and whether it starts with a handover.
@@ -232,7 +232,7 @@ impl Plateau {
 }
 
 fn is_high(level: u32, units: u32) -> bool {
-    f64::from(level) >= thresholds::HIGH_RATIO.get() * f64::from(units)
+    f64::from(level) >= thresholds::HIGH_RATIO * f64::from(units)
 }
 
 /// The occupancy of each lane, whose maximum has lasted too long to be chance.
@@ -249,7 +249,7 @@ impl Level {
             (lane.len() - 1) as f64 * occupancy.seconds_from(units) / occupancy.seconds_from(0).max(1e-9)
         };
         let blocked_count: f64 = lanes(holds).zip(&all).map(blocked).sum();
-        (blocked_count >= thresholds::BLOCKED_COUNT_MIN.get()).then_some(Level { lanes: all, units })
+        (blocked_count >= thresholds::BLOCKED_COUNT_MIN).then_some(Level { lanes: all, units })
     }
 
     /// Returns the plateau if handovers are more frequent than chance allows.
@@ -276,8 +276,7 @@ impl Level {
         let score = count as f64 * divergence(ratio, chance);
         let plateau =
             Plateau { units: self.units, lane_count: lane_count(holds), score, handover_count, window };
-        (ratio > thresholds::HANDOVER_FACTOR_MIN.get() * chance && score > thresholds::GAIN_MIN.get())
-            .then_some(plateau)
+        (ratio > thresholds::HANDOVER_FACTOR_MIN * chance && score > thresholds::GAIN_MIN).then_some(plateau)
     }
 }
 

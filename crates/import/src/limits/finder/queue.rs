@@ -38,7 +38,7 @@ impl Finder<'_> {
             let own = (replica_count > 1).then(|| calls.per_host().find_server(false, u32::MAX)).flatten();
             let own = own.map(|one| with_replicas(&one, replica_count));
             let finding = highest(shared.into_iter().chain(own), |one| one.score)?;
-            if finding.score < thresholds::LAGGING_GAIN_MIN.get() && is_lagging(self.requests, nodes) {
+            if finding.score < thresholds::LAGGING_GAIN_MIN && is_lagging(self.requests, nodes) {
                 return None;
             }
             // A span around the limited one shows the same queue, plus its own time.

@@ -38,7 +38,7 @@ impl Finder<'_> {
             let quota = || attempts.quota(group.labels.len() == 1).filter(|_| group.is_of_models);
             let (supply, spread) = supply.or_else(quota)?;
             let count = attempts.rejected_ns.len();
-            let score = count as f64 / (spread + thresholds::QUOTA_SPREAD_MAX.get() / SPREAD_FLOOR_DIVISOR);
+            let score = count as f64 / (spread + thresholds::QUOTA_SPREAD_MAX / SPREAD_FLOOR_DIVISOR);
             Some(Finding { supply, score, count, detail: quick_ns })
         });
         let mark = |requests: &mut Requests, nodes: &[u32], finding: &Finding<i64>| {
@@ -77,10 +77,10 @@ impl<'a> Attempts<'a> {
         let calls: Vec<&Node> = nodes.iter().filter(is_own).map(|node| requests.node(*node)).collect();
         let with = |outcome| calls.iter().filter(move |call| call.outcome == outcome);
         let median_ns = quantile_of(with(Outcome::Done).map(|call| call.recorded_ns() as f64), 0.5);
-        let least = thresholds::REJECTION_COUNT_MIN.count();
+        let least = thresholds::REJECTION_COUNT_MIN;
         // If the spans state which calls were rejected, other failures are no rejections.
         let may_hide = are_calls && with(Outcome::Rejected).count() < least;
-        let quick_ns = if may_hide { (thresholds::QUICK_RATIO.get() * median_ns) as i64 } else { 0 };
+        let quick_ns = if may_hide { (thresholds::QUICK_RATIO * median_ns) as i64 } else { 0 };
         let all = Attempts::new(requests, calls, quick_ns);
         (all.rejected_ns.len() >= least && !all.accepted.is_empty()).then_some((all, quick_ns))
     }
@@ -94,10 +94,10 @@ impl<'a> Attempts<'a> {
         let above_count =
             self.accepted.iter().filter(|call| f64::from(occupancy.at(call.start_ns)) > slots).count();
         let is_sharp = at_rejections.quantile(REJECTION_LEVEL_QUANTILE)
-            >= thresholds::REJECTION_LEVEL_RATIO.get() * slots
-            && above_count as f64 <= thresholds::ABOVE_SLOTS_RATIO_MAX.get() * self.accepted.len() as f64;
+            >= thresholds::REJECTION_LEVEL_RATIO * slots
+            && above_count as f64 <= thresholds::ABOVE_SLOTS_RATIO_MAX * self.accepted.len() as f64;
         let is_rare = occupancy.seconds_from(slots as u32)
-            < thresholds::FULL_TIME_RATIO_MAX.get() * occupancy.seconds_from(0);
+            < thresholds::FULL_TIME_RATIO_MAX * occupancy.seconds_from(0);
         (is_sharp && slots >= 1.0 && (is_rare || self.rejected_ns.len() > self.accepted.len()))
             .then_some(slots as u32)
     }
@@ -110,7 +110,7 @@ impl<'a> Attempts<'a> {
             [(Counted::InputTokens, PARTIAL_QUOTA_PENALTY), (Counted::OutputTokens, PARTIAL_QUOTA_PENALTY)];
         WINDOWS_S.into_iter().find_map(|length_s| {
             let windows = self.windows(length_s);
-            if windows.len() < thresholds::QUOTA_WINDOW_COUNT_MIN.count() {
+            if windows.len() < thresholds::QUOTA_WINDOW_COUNT_MIN {
                 return None;
             }
             let fits =
@@ -118,7 +118,7 @@ impl<'a> Attempts<'a> {
                     let fits = self.fits(&windows, *counts, length_s == 60.0);
                     fits.into_iter().map(move |(supply, spread)| (supply, penalty * spread))
                 });
-            lowest(fits.filter(|(_, spread)| *spread < thresholds::QUOTA_SPREAD_MAX.get()), |fit| fit.1)
+            lowest(fits.filter(|(_, spread)| *spread < thresholds::QUOTA_SPREAD_MAX), |fit| fit.1)
         })
     }
 
@@ -138,12 +138,12 @@ impl<'a> Attempts<'a> {
         let chance_cv = ((1.0 + charges.cv() * charges.cv()) * charges.mean_s() / totals.mean_s()).sqrt();
         let fit = |per_minute: Sample| {
             let median = per_minute.quantile(0.5);
-            let close_ratio = thresholds::QUOTA_CLOSE_RATIO.get();
+            let close_ratio = thresholds::QUOTA_CLOSE_RATIO;
             let errors = per_minute.values().iter().map(|amount| (amount / median - 1.0).abs());
             let spread = quantile_of(errors, close_ratio);
             let chance = libm::erf(spread / chance_cv / std::f64::consts::SQRT_2);
             let gain = (windows.len() - 1) as f64 * divergence(close_ratio, chance);
-            (median >= 1.0 && chance < close_ratio && gain >= thresholds::QUOTA_GAIN_MIN.get())
+            (median >= 1.0 && chance < close_ratio && gain >= thresholds::QUOTA_GAIN_MIN)
                 .then_some((Supply::PerMinute(counts, median), spread))
         };
         std::iter::once(refilled).chain(may_reset.then_some(totals)).filter_map(fit).collect()

@@ -39,7 +39,7 @@ pub(crate) fn find(points: &Points<'_>) -> (Limits, Option<f64>) {
     let (limit, service_s) = by_queueing(points).or_else(|| by_rejections(points, &mut caveats)).unzip();
     let light_s = points.light.load.answers.mean_s;
     let heavy_s = points.heavy.load.answers.mean_s;
-    if limit.is_none() && heavy_s > thresholds::SLOWER_FACTOR.get() * points.light.mean_s_max() {
+    if limit.is_none() && heavy_s > thresholds::SLOWER_FACTOR * points.light.mean_s_max() {
         let what = format!(
             "responses took {:.0} % longer at the highest load, but the server was not saturated, so its capacity is unknown",
             100.0 * (heavy_s / light_s - 1.0)
@@ -72,26 +72,25 @@ fn by_queueing(points: &Points<'_>) -> Option<(Limit, f64)> {
     let light_s = points.light.mean_s_max();
     let heavy_s = points.heavy.load.answers.mean_s;
     let is_throttled = if points.open.is_some() {
-        heavy_s > thresholds::SLOWER_FACTOR.get() * light_s && points.heavy.has_fallen_behind(light_s)
+        heavy_s > thresholds::SLOWER_FACTOR * light_s && points.heavy.has_fallen_behind(light_s)
     } else {
         let (think_s, _) = points.think();
-        heavy_s + think_s > thresholds::SLOWER_FACTOR.get() * (light_s + think_s)
+        heavy_s + think_s > thresholds::SLOWER_FACTOR * (light_s + think_s)
     };
-    if !is_throttled && heavy_s <= thresholds::SATURATED_FACTOR.get() * light_s {
+    if !is_throttled && heavy_s <= thresholds::SATURATED_FACTOR * light_s {
         return None;
     }
     let best = points.most_productive();
     let capacity_hz = best.load.answers.rate_hz;
     let slots = (capacity_hz * points.light.load.answers.mean_s).round().clamp(1.0, LOAD_MAX);
-    let is_flat = |point: &&Point<'_>| {
-        is_near(point.load.answers.rate_hz, capacity_hz, thresholds::FLAT_RATIO_MAX.get())
-    };
+    let is_flat =
+        |point: &&Point<'_>| is_near(point.load.answers.rate_hz, capacity_hz, thresholds::FLAT_RATIO_MAX);
     let least =
         points.all.iter().filter(is_flat).map(|point| point.load.pressure()).fold(f64::INFINITY, f64::min);
-    let is_confirmed = points.heavy.load.pressure() > thresholds::SLOWER_FACTOR.get() * least;
+    let is_confirmed = points.heavy.load.pressure() > thresholds::SLOWER_FACTOR * least;
     let may_batch = points.heavy.test.generation.is_some();
     let least_factor = if may_batch { thresholds::SATURATED_FACTOR } else { thresholds::QUEUEING_FACTOR };
-    let is_seen = is_confirmed || heavy_s > least_factor.get() * light_s;
+    let is_seen = is_confirmed || heavy_s > least_factor * light_s;
     let evidence = if is_seen { Evidence::Throughput } else { Evidence::Assumed };
     let mut limit = of_server(slots as u32, best.load.request_count(), evidence);
     if points.light.load.answers.rate_hz > LIGHT_RATIO_MAX * capacity_hz {
@@ -124,7 +123,7 @@ fn by_rejections(points: &Points<'_>, caveats: &mut Vec<ImportCaveat>) -> Option
     let slot_count_max = (losses(offered(points.heavy)).position(is_enough)? as u32).max(1);
     let in_service = points.most_productive().load.answers.rate_hz * service_s;
     // The requests in progress include those in a queue, if the server has one.
-    let has_no_queue = heavy.answers.mean_s < thresholds::SLOWER_FACTOR.get() * service_s;
+    let has_no_queue = heavy.answers.mean_s < thresholds::SLOWER_FACTOR * service_s;
     let observed = heavy.level_at_rejection.filter(|_| has_no_queue);
     let slot_count = ((IN_SERVICE_FACTOR * in_service).ceil().max(observed.unwrap_or(0.0)) as u32)
         .clamp(1, slot_count_max);
@@ -176,7 +175,7 @@ fn rejected_ratio(point: Point<'_>, points: &Points<'_>) -> f64 {
     // A light load that reaches the throughput of the heavy one is at the limit too.
     let is_at_limit = is_near(load.answers.rate_hz, heavy.load.answers.rate_hz, AT_LIMIT_RATIO)
         && is_failing_under_load(heavy, light);
-    let is_fast = load.failure_s < thresholds::TEST_QUICK_RATIO.get() * load.answers.mean_s;
+    let is_fast = load.failure_s < thresholds::TEST_QUICK_RATIO * load.answers.mean_s;
     if is_fast && (is_at_limit || is_failing_under_load(point, light)) {
         return load.failure_ratio();
     }
@@ -189,5 +188,5 @@ fn is_failing_under_load(point: Point<'_>, light: Point<'_>) -> bool {
     let light_ratio = light.load.failure_ratio();
     let error = (ratio * (1.0 - ratio) / light.load.request_count() as f64).sqrt();
     ratio > light_ratio + FAILURE_ERRORS_MIN * error
-        && point.load.pressure() > thresholds::SLOWER_FACTOR.get() * light.load.pressure()
+        && point.load.pressure() > thresholds::SLOWER_FACTOR * light.load.pressure()
 }

@@ -82,9 +82,9 @@ fn find(requests: &Requests, nodes: &[u32]) -> Option<Finding<u32>> {
         let trend = below.value - mean(0..near).map_or(below.value, |far| far.value);
         let score = jump / libm::hypot(above.half_width, below.half_width);
         let finding = Finding { supply: Supply::Slots(*slots), score, count, detail: *slots };
-        (score >= thresholds::STEP_HALF_WIDTHS_MIN.get()
-            && jump >= thresholds::STEP_RATIO_MIN.get()
-            && trend <= thresholds::STEP_TREND_RATIO_MAX.get() * jump)
+        (score >= thresholds::STEP_HALF_WIDTHS_MIN
+            && jump >= thresholds::STEP_RATIO_MIN
+            && trend <= thresholds::STEP_TREND_RATIO_MAX * jump)
             .then_some(finding)
     };
     highest(by_level.keys().filter_map(jump_at), |finding| finding.score)
@@ -110,7 +110,7 @@ impl Sums {
     /// Returns `None` if there are too few values.
     fn mean(self) -> Option<Mean> {
         let Sums { count, sum, squares } = self;
-        if count < thresholds::STEP_CALL_COUNT_MIN.get() {
+        if count < thresholds::STEP_CALL_COUNT_MIN {
             return None;
         }
         let variance = (squares - sum * sum / count).max(0.0) / (count - 1.0);
@@ -131,7 +131,7 @@ pub(super) fn remove_waits(requests: &mut Requests, nodes: &[u32], slots: u32) -
     let recorded_s: f64 = waited.iter().map(|index| calls.list[*index].seconds()).sum();
     let factor = (expected_s / recorded_s).min(1.0);
     let work_s = factor * calls.occupancy.total_s();
-    let margin = 1.0 + thresholds::STEP_RATIO_MIN.get();
+    let margin = 1.0 + thresholds::STEP_RATIO_MIN;
     if factor * margin > 1.0 || work_s > margin * f64::from(slots) * calls.occupancy.seconds_from(0) {
         return false;
     }

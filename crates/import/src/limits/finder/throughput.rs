@@ -128,7 +128,7 @@ impl Finder<'_> {
         let probes = self.recordings.iter().enumerate().filter(|(_, one)| one.is_probe());
         let (index, probe) = probes.max_by_key(|(_, one)| one.from_ns)?;
         let times: Vec<(i64, i64)> = probe.workflows.iter().map(|one| (one.start_ns, one.end_ns)).collect();
-        let is_queued = |all: &Service| all.open >= thresholds::QUEUEING_FACTOR.get() * all.served;
+        let is_queued = |all: &Service| all.open >= thresholds::QUEUEING_FACTOR * all.served;
         let (from_ns, until_ns) = Service::measure(&times).filter(is_queued)?.period_ns;
         let members = |limit: &Limit| {
             self.groups.members(self.requests, &self.groups.group(limit.subject.labels().to_vec()))
@@ -147,7 +147,7 @@ impl Finder<'_> {
             highest(self.limits.iter().map(usage).enumerate(), |one| one.1.0)?;
         let limit = &self.limits[fullest];
         let is_pool = limit.evidence == Evidence::Plateau && matches!(limit.subject, Subject::Spans(_));
-        let ratios = thresholds::OVERHEAD_BUSY_RATIO_MIN.get()..thresholds::SATURATED_RATIO.get();
+        let ratios = thresholds::OVERHEAD_BUSY_RATIO_MIN..thresholds::SATURATED_RATIO;
         if !is_pool || !ratios.contains(&busy_ratio) {
             return None;
         }
@@ -167,7 +167,7 @@ fn find(requests: &Requests, nodes: &[u32]) -> Option<Finding<u32>> {
     let (times, terms): (Vec<_>, Vec<_>) = done.map(|node| (Node::times(node), terms(node))).unzip();
     let Service { open, served, slots, count, .. } = Service::with_tokens(&times, &terms)?;
     let slots = (slots.round() as u32).max(1);
-    let is_queued = open >= thresholds::QUEUEING_FACTOR.get() * served.max(1.0);
+    let is_queued = open >= thresholds::QUEUEING_FACTOR * served.max(1.0);
     is_queued.then_some(Finding { supply: Supply::Slots(slots), score: open - served, count, detail: slots })
 }
 

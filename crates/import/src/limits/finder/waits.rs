@@ -67,7 +67,7 @@ pub(super) fn remove_before(requests: &mut Requests, nodes: &[u32], level: f64) 
     };
     let (waited, free): (Vec<_>, Vec<_>) =
         nodes.iter().map(|node| (*node, before_ns(requests, *node))).partition(has_waited);
-    let is_always_full = free.len() as f64 <= thresholds::FREE_RATIO_MIN.get() * nodes.len() as f64;
+    let is_always_full = free.len() as f64 <= thresholds::FREE_RATIO_MIN * nodes.len() as f64;
     let usual_ns = usual_gaps(requests, &free);
     for (node, wait_ns) in waited.into_iter().chain(free.into_iter().filter(|_| is_always_full)) {
         let kept_ns = if is_always_full { 0 } else { usual_ns(requests.node(node).label) };
@@ -87,7 +87,7 @@ pub(super) fn remove(requests: &mut Requests, nodes: &[u32], server: Server) -> 
         let times: Vec<(i64, i64)> = nodes.iter().map(held).collect();
         let running = Occupancy::new(times.iter().copied());
         let above_count = times.iter().filter(|one| running.at(one.0) > server.slots + 1).count();
-        if above_count as f64 > thresholds::EARLY_RATIO_MAX.get() * nodes.len() as f64 {
+        if above_count as f64 > thresholds::EARLY_RATIO_MAX * nodes.len() as f64 {
             return false;
         }
         for ((node, begins_ns), own) in nodes.iter().zip(calls.service_starts(server.slots)).zip(times) {

@@ -193,8 +193,7 @@ impl Evidence {
             FleetConfig { running_max: known.running_max.or(per_replica(self.running_count)), ..base },
             FleetConfig { kv_tokens: known.kv_tokens.or(kv_tokens), ..base },
         ];
-        let has_waits =
-            self.present_count >= thresholds::SERVER_WAITING_FACTOR_MIN.get() * self.running_count;
+        let has_waits = self.present_count >= thresholds::SERVER_WAITING_FACTOR_MIN * self.running_count;
         let others =
             limited.into_iter().filter(|one| has_waits && *one != base && self.fits_into(one.kv_tokens));
         let candidates: Vec<FleetConfig> = std::iter::once(base).chain(others).collect();

@@ -32,7 +32,7 @@ pub(crate) fn fitted(requests: &Requests, label: Label, known: KnownServer) -> O
     }
     let times = without_token_effects(requests, leaves_and_gaps(requests).0.get(&label)?);
     // Only a model that slows down under load may be self-hosted.
-    slowdown(times, thresholds::BATCH_SLOWDOWN_MIN.get())?;
+    slowdown(times, thresholds::BATCH_SLOWDOWN_MIN)?;
     let recordings = calls_of(requests, label, false)?;
     let mut evidence = Evidence::default();
     add_recordings(&mut evidence, &recordings);
