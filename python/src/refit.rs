@@ -2,8 +2,7 @@
 
 use std::sync::Arc;
 
-use ceiling_import::Import;
-use ceiling_import::internal::{Refit, refitted};
+use ceiling_import::{Import, Refit, refitted};
 use ceiling_study::run;
 use pyo3::prelude::*;
 

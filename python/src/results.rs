@@ -3,11 +3,10 @@
 use std::path::PathBuf;
 use std::sync::Arc;
 
-use ceiling_report::internal::brief_ceiling_table;
 use ceiling_report::outputs::{NamedTable, ceiling_tables, explanation_tables, run_tables};
 use ceiling_report::report::{
-    CeilingStudy, OutputFile, OutputFolder, SweepStudy, ceiling_table, explanation_json, explanation_table,
-    run_answers, sensitivity_table,
+    CeilingStudy, OutputFile, OutputFolder, SweepStudy, brief_ceiling_table, ceiling_table, explanation_json,
+    explanation_table, run_answers, sensitivity_table,
 };
 use ceiling_report::{outputs, report};
 use ceiling_study::basis::Sensitivity;

@@ -4,7 +4,7 @@ use std::io::Cursor;
 use std::sync::Arc;
 
 use ceiling_core::random::{ColumnReader, mixed};
-use ceiling_model::internal::RecordedRequests;
+use ceiling_model::workload::RecordedRequests;
 use ceiling_model::workload::trace::{TraceFormat, TraceReader};
 use ceiling_scenario::document::{Mistakes, Sources};
 use ceiling_scenario::{Loaded, ScenarioFiles, TraceOpener};

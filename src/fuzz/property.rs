@@ -1,9 +1,7 @@
 //! The properties that every run must satisfy, whatever its scenario.
 
-use ceiling_core::internal::ByToken;
-use ceiling_core::internal::Server;
 use ceiling_core::kernel::{SimDuration, SimTime};
-use ceiling_core::metrics::{MetricKey, ResourceKind, ResourceLoad, RunSummary};
+use ceiling_core::metrics::{ByToken, MetricKey, ResourceKind, ResourceLoad, RunSummary, Server};
 use ceiling_model::swarm::Source;
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_report::report::{RunStudy, runs_csv};

@@ -1,6 +1,6 @@
 //! Assembles the generated parts into a scenario.
 
-use ceiling_model::internal::LearningDescription;
+use ceiling_model::learning::LearningDescription;
 use proptest::prelude::*;
 
 use super::parts::{

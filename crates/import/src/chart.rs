@@ -1,10 +1,9 @@
 //! Draws the chart that compares the forecast with the measurements.
 
-use ceiling_report::internal::rendered;
-use ceiling_report::report::OutputFile;
 use ceiling_report::report::charts::{
     Axis, BarRow, Chart, ChartError, Colour, Heading, IntervalBar, IntervalBars, Key, Sample, Unit,
 };
+use ceiling_report::report::{OutputFile, rendered};
 
 use crate::{Backtest, Comparison};
 

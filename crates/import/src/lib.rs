@@ -53,6 +53,21 @@ mod timeline;
 #[cfg(feature = "drawing")]
 pub use self::chart::backtest_picture;
 #[cfg(feature = "pipeline")]
+pub use self::read::input::{BoundedError, decode_bounded, has_more_values};
+#[cfg(feature = "pipeline")]
+pub use self::read::record::{PROBE_SERVICE, is_rate_limit};
+#[cfg(feature = "pipeline")]
+pub use self::read::vocabulary::{
+    RECORDED_ATTRIBUTE, SIGNATURE_ATTRIBUTE, has_read_members, input_signature, is_model_call,
+    is_read_attribute,
+};
+#[cfg(feature = "pipeline")]
+pub use self::read::{repaired_json, without_credentials, without_free_text};
+#[cfg(feature = "pipeline")]
+pub use self::system::{LATENCY_COUNT_MIN, REQUEST_COUNT_MIN};
+#[cfg(feature = "pipeline")]
+pub use self::timeline::{Refit, refitted};
+#[cfg(feature = "pipeline")]
 pub use self::{
     backtest::{Backtest, Comparison},
     common::Sample,
@@ -66,18 +81,3 @@ pub use self::{
     summary::Assumption,
     system::System,
 };
-
-/// For the other crates of the workspace. These items are not public API and may change in any release.
-#[cfg(feature = "pipeline")]
-#[doc(hidden)]
-pub mod internal {
-    pub use crate::read::input::{BoundedError, decode_bounded, has_more_values};
-    pub use crate::read::record::{PROBE_SERVICE, is_rate_limit};
-    pub use crate::read::vocabulary::{
-        RECORDED_ATTRIBUTE, SIGNATURE_ATTRIBUTE, has_read_members, input_signature, is_model_call,
-        is_read_attribute,
-    };
-    pub use crate::read::{repaired_json, without_credentials, without_free_text};
-    pub use crate::system::{LATENCY_COUNT_MIN, REQUEST_COUNT_MIN};
-    pub use crate::timeline::{Refit, refitted};
-}

@@ -4,7 +4,7 @@
 use std::path::{Path, PathBuf};
 
 use ceiling_study::run::Study;
-use ceiling_tables::internal::reopen;
+use ceiling_tables::reopen;
 use serde::{Deserialize, Serialize};
 
 /// The start of an imported scenario.

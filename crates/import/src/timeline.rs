@@ -12,7 +12,7 @@ use std::path::Path;
 use ceiling_scenario::FilesIn;
 use ceiling_scenario::document::Sources;
 use ceiling_study::run::Study;
-use ceiling_tables::internal::reopen;
+use ceiling_tables::reopen;
 use toml::Value;
 
 use crate::backtest::BacktestRun;

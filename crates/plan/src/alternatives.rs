@@ -2,11 +2,10 @@
 //!
 //! None of them skips any work.
 
-use ceiling_core::internal::Server;
-use ceiling_core::metrics::ResourceKind;
-use ceiling_model::internal::LoopKind;
+use ceiling_core::metrics::{ResourceKind, Server};
+use ceiling_model::LoopKind;
 use ceiling_model::swarm::Assignment;
-use ceiling_scenario::internal::RouterFile;
+use ceiling_scenario::RouterFile;
 use ceiling_study::run::StudyError;
 use ceiling_study::search::what_if::{Bisection, Bracket};
 

@@ -1,8 +1,7 @@
 //! The components of the system and the flow of work between them, for the page.
 
-use ceiling_core::internal::ResourceId;
-use ceiling_core::metrics::{MetricKey, ResourceKind, ResourceLoad};
-use ceiling_model::internal::{Activity, ReplayOp};
+use ceiling_core::metrics::{MetricKey, ResourceId, ResourceKind, ResourceLoad};
+use ceiling_model::swarm::{Activity, ReplayOp};
 use ceiling_scenario::Model;
 use ceiling_wording::replay::amount;
 use serde::Serialize;
@@ -130,7 +129,7 @@ fn users_of(survey: &Survey<'_>, resource: &ResourceLoad) -> Vec<String> {
         .filter(|(_, held)| ResourceId::pool(held) == resource.id)
         .map(|(span, _)| format!("tool {span}"));
     let models = loaded.scenario.behavior.models.iter().flat_map(|models| {
-        let uses = |model: &&ceiling_model::internal::ModelConfig| {
+        let uses = |model: &&ceiling_model::swarm::ModelConfig| {
             resource.server() == Some(&models.servers[usize::from(model.server)].id)
                 || model.quotas.iter().any(|quota| models.quotas[usize::from(*quota)].id == resource.id)
         };

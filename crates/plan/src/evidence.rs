@@ -1,7 +1,7 @@
 //! The five checks of a forecast, and what the target needs.
 
-use ceiling_model::internal::Counted;
-use ceiling_scenario::internal::{CaveatFile, EvidenceCheck};
+use ceiling_model::swarm::Counted;
+use ceiling_scenario::{CaveatFile, EvidenceCheck};
 use ceiling_study::answer::{Answer, Gap, LoadTest, OpenQuotas, Unreached};
 use ceiling_study::judge::{
     CheckedLoad, Doubt, ForecastChecks, Need, NeedSubject, Reach, StoredCaveat, StoredHeading, Stretch,

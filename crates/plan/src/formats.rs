@@ -1,6 +1,6 @@
 //! Formats a plan for the terminal, as JSON, as Markdown and as JUnit XML.
 
-use ceiling_report::internal::{Case, CaseOutcome, Suite, escaped_markdown as escaped, junit_report};
+use ceiling_report::report::{Case, CaseOutcome, Suite, escaped_markdown as escaped, junit_report};
 use ceiling_wording::columns::aligned;
 use ceiling_wording::notes::words;
 

@@ -1,7 +1,6 @@
 //! The plain names of limits. Result files have the names of the resources, such as `provider (calls)`.
 
-use ceiling_core::internal::{OwnQuota, ResourceId, Server, ServerLimit};
-use ceiling_core::metrics::ResourceLoad;
+use ceiling_core::metrics::{OwnQuota, ResourceId, ResourceLoad, Server, ServerLimit};
 use ceiling_numbers::RateUnit;
 use ceiling_wording::phrases;
 use ceiling_wording::terms::Terms;

@@ -1,6 +1,6 @@
 //! The request with which the page of a plan repeats the plan in its embedded simulator.
 
-use ceiling_report::internal::{Host, answer_with, respond};
+use ceiling_report::page::{Host, answer_with, respond};
 use serde::Deserialize;
 
 use crate::{CapacityPlan, PlanRequest};

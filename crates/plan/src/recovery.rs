@@ -1,7 +1,6 @@
 //! Tests whether the target recovers from a stall. That changes the verdict only if it is required.
 
-use ceiling_scenario::Measure;
-use ceiling_scenario::internal::is_of_recovery;
+use ceiling_scenario::{Measure, is_of_recovery};
 use ceiling_study::answer::Answer;
 use ceiling_study::basis::{RecoveryBudget, RecoveryRequest};
 use ceiling_study::judge::{Judgement, Recovery, Support};

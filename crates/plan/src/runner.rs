@@ -1,8 +1,7 @@
 //! Runs a scenario at one load, for about as long as a plan needs.
 
-use ceiling_core::internal::Exhausted;
 use ceiling_core::kernel::{SimDuration, SimTime};
-use ceiling_core::metrics::MetricKey;
+use ceiling_core::metrics::{Exhausted, MetricKey};
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::{Horizon, Limit, Model};
 use ceiling_study::analysis::SamplingError;

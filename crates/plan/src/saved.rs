@@ -1,6 +1,6 @@
 //! What a plan saves for `compare`.
 
-use ceiling_report::internal::SavedScenario;
+use ceiling_report::report::SavedScenario;
 use ceiling_study::answer::Answer;
 use ceiling_study::compare::SavedWork;
 use ceiling_study::run::Study;

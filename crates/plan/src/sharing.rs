@@ -9,8 +9,8 @@
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::metrics::MetricKey;
 use ceiling_core::quantities::Number;
-use ceiling_model::internal::ReplayOp;
-use ceiling_scenario::internal::RepetitionFile;
+use ceiling_model::swarm::ReplayOp;
+use ceiling_scenario::RepetitionFile;
 use ceiling_study::run::StudyError;
 use serde::Serialize;
 

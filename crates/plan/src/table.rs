@@ -3,8 +3,7 @@
 use std::collections::BTreeMap;
 
 use ceiling_core::metrics::MetricKey;
-use ceiling_scenario::VariedKey;
-use ceiling_scenario::internal::TableColumn;
+use ceiling_scenario::{TableColumn, VariedKey};
 use ceiling_study::analysis::ScalingTable;
 use ceiling_study::answer::{Axis, Gap, Interval};
 use ceiling_study::compare::SavedWork;

@@ -1,9 +1,9 @@
 //! Traces a typical and a slow request, for the page.
 
-use ceiling_core::internal::Server;
 use ceiling_core::kernel::{QueueKind, SimDuration, SimTime, TieOrder};
-use ceiling_model::internal::{LOCAL_CPU, LearningDescription, PROVIDER};
-use ceiling_model::swarm::{CompletedTask, Fate, Part, TraceEntry};
+use ceiling_core::metrics::Server;
+use ceiling_model::learning::LearningDescription;
+use ceiling_model::swarm::{CompletedTask, Fate, LOCAL_CPU, PROVIDER, Part, TraceEntry};
 use ceiling_numbers::upper_quantile;
 use ceiling_scenario::Model;
 use ceiling_sim::{RunRequest, Trace, TraceRequest, trace};

@@ -1,6 +1,6 @@
 //! Fits `reach` and `stray` to the wrong hits, and `answers` to how soon labels repeat.
 
-use ceiling_core::internal::{AnswerMix, QueryGenerator, QueryMix};
+use ceiling_core::random::{AnswerMix, QueryGenerator, QueryMix};
 use ceiling_numbers::rounded;
 
 use crate::ByThreshold;

@@ -2,7 +2,7 @@
 
 use std::array::from_fn;
 
-use ceiling_core::internal::QueryMix;
+use ceiling_core::random::QueryMix;
 
 use crate::answers::{self, Judged};
 use crate::doubts::{self, FitWarning};

@@ -1,6 +1,6 @@
 //! Replays the queries of the generator, as `replay` does the real ones.
 
-use ceiling_core::internal::{QueryGenerator, QueryMix};
+use ceiling_core::random::{QueryGenerator, QueryMix};
 
 use crate::replay::{Curves, add_run, repeats};
 use crate::{ByThreshold, THRESHOLDS};

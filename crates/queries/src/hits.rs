@@ -5,8 +5,7 @@
 
 use std::array::from_fn;
 
-use ceiling_core::internal::QueryMix;
-use ceiling_core::random::normal_quantile;
+use ceiling_core::random::{QueryMix, normal_quantile};
 use ceiling_numbers::{rounded, solve_normal_equations};
 
 use crate::THRESHOLDS;

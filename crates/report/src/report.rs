@@ -6,6 +6,8 @@ pub use ceiling_charts as charts;
 #[cfg(feature = "charts")]
 pub use crate::charts::ceilings::ceiling_pictures;
 #[cfg(feature = "charts")]
+pub use crate::charts::pictures::rendered;
+#[cfg(feature = "charts")]
 pub use crate::charts::pictures::{pictures, sensitivity_pictures, time_parts_pictures};
 #[cfg(feature = "charts")]
 pub use crate::charts::sweep_pictures::sweep_pictures;
@@ -26,25 +28,34 @@ pub use crate::data::sweep::DatasetOf;
 pub use crate::data::trace::{SpanNames, TraceLabels, perfetto_json, spans_jsonl, trace_entries};
 pub use crate::data::verdicts::{Judged, verdicts, verdicts_csv};
 pub use crate::directory::file::{append_to_file, byte_count, write_file};
-pub use crate::directory::manifest::{manifest, with_combination, with_manifest, with_text};
+pub use crate::directory::manifest::{
+    FITS_LAW, differ_only_in_checks, file_hashes, manifest, with_combination, with_keys_of, with_manifest,
+    with_text, with_version,
+};
 pub use crate::directory::output_folder::{OutputError, OutputFile, OutputFolder, new_file_in};
-pub use crate::directory::recorded::{ResultsError, recorded_studies};
-pub use crate::directory::result_folder::{ResultFolder, result_folders};
-pub use crate::studies::CeilingStudy;
-pub use crate::studies::SweepStudy;
+pub use crate::directory::recorded::{ResultsError, is_hash_of, recorded_studies};
+pub use crate::directory::result_folder::{FolderScan, ResultFolder, result_folders, scan_result_folders};
+pub use crate::directory::saved_ceilings::saved_ceilings;
+pub use crate::directory::saved_scenario::{SCENARIO_FOLDERS, SavedScenario, ScenarioSource};
 pub use crate::studies::latency_components::latency_part_names;
-pub use crate::studies::{Derived, RunStudy};
+pub use crate::studies::{CeilingStudy, Derived, RunStudy, SweepStudy};
 pub use crate::text::annotation::{Annotation, Severity};
-pub use crate::text::answer::run_answers;
-pub use crate::text::ceilings::ceiling_table;
+pub use crate::text::answer::{preliminary_answers, run_answers};
+pub use crate::text::ceilings::{brief_ceiling_table, ceiling_table, verbose_ceiling_table};
 pub use crate::text::cell_list::CellList;
 pub use crate::text::claims::{CLAIMS_TITLE, TestedScenario, claims_markdown};
+pub use crate::text::comparison::report::ComparisonReport;
+pub use crate::text::comparison::sentences::comparison_stage;
 pub use crate::text::comparison::{
     comparison_annotations, comparison_json, comparison_junit, comparison_lacking, comparison_markdown,
-    comparison_table,
+    comparison_table, failure_markdown,
 };
 pub use crate::text::coverage::{Coverage, CoverageSearch, coverage_csv, coverage_table};
+pub use crate::text::expectation_report::ExpectationReport;
 pub use crate::text::explanation::explanation_table;
+pub use crate::text::junit::{Case, CaseOutcome, Suite, report as junit_report};
+pub use crate::text::markdown_text::escaped as escaped_markdown;
+pub use crate::text::overview::overview;
 pub use crate::text::sensitivity::sensitivity_table;
 pub use crate::text::table::table;
 pub use crate::text::trace::trace_table;

@@ -2,8 +2,7 @@
 
 use std::ops::RangeInclusive;
 
-use ceiling_model::internal::{Action, Bodies, Delivery, Receivers};
-use ceiling_model::swarm::{Budget, Headcount, Role};
+use ceiling_model::swarm::{Action, Bodies, Budget, Delivery, Headcount, Receivers, Role};
 
 use super::Model;
 

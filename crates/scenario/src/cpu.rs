@@ -13,8 +13,7 @@ mod tables;
 use std::sync::Arc;
 
 use ceiling_core::kernel::SimDuration;
-use ceiling_model::internal::{CallWork, DatabaseConfig, ResultConfig};
-use ceiling_model::swarm::Costs;
+use ceiling_model::swarm::{CallWork, Costs, DatabaseConfig, ResultConfig};
 
 pub(crate) use self::measured::MeasuredCpu;
 pub(crate) use self::stated::hub_of;

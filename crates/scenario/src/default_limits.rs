@@ -1,6 +1,6 @@
 //! The limits that a named system has by default. Users can raise them, so they change no run and no verdict.
 
-use ceiling_model::internal::{Action, Estimate};
+use ceiling_model::swarm::{Action, Estimate};
 use ceiling_model::workload::{Solve, TaskLaw};
 use serde::Deserialize;
 

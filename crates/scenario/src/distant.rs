@@ -2,8 +2,8 @@
 
 use std::borrow::Cow;
 
-use ceiling_core::internal::Renewal;
-use ceiling_model::internal::{AdmissionConfig, Counted, Models, Quota};
+use ceiling_core::stations::Renewal;
+use ceiling_model::swarm::{AdmissionConfig, Counted, Models, Quota};
 use ceiling_model::workload::ArrivalPlan;
 
 use super::Model;

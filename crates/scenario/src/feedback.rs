@@ -7,8 +7,8 @@ mod calls;
 mod silence;
 
 use ceiling_core::kernel::SimDuration;
-use ceiling_model::internal::{LoopKind, StrategyLoop};
 use ceiling_model::workload::ArrivalPlan;
+use ceiling_model::{LoopKind, StrategyLoop};
 use ceiling_numbers::rounded;
 
 use crate::Loaded;

@@ -5,9 +5,9 @@ use std::sync::Arc;
 
 use ceiling_core::quantities::with_help;
 use ceiling_core::random::{ColumnReader, PreparedTables};
-use ceiling_model::internal::RecordedRequests;
+use ceiling_model::workload::RecordedRequests;
 use ceiling_model::workload::trace::{TraceError, TraceFormat, TraceReader, TraceSummary};
-use ceiling_tables::internal::reopen;
+use ceiling_tables::reopen;
 use ceiling_tables::source::Source;
 
 /// Opens a trace at its start. It can be called any number of times.

@@ -1,7 +1,6 @@
 //! The pairs of features in a scenario of which one ignores the other.
 
-use ceiling_model::internal::{Action, Bodies};
-use ceiling_model::swarm::Assignment;
+use ceiling_model::swarm::{Action, Assignment, Bodies};
 
 use crate::Model;
 use crate::file::ScenarioFile;

@@ -2,7 +2,7 @@
 
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::random::Distribution;
-use ceiling_model::internal::Models;
+use ceiling_model::swarm::Models;
 use ceiling_model::workload::ArrivalPlan;
 
 use crate::Loaded;

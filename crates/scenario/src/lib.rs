@@ -60,17 +60,31 @@ mod unbilled;
 mod varied_key;
 mod write;
 
+pub use cost_curve::CostCurve;
+pub use cpu::TopologyCpu;
+pub use default_limits::{DefaultLimit, LimitedByDefault};
+pub use feedback::{FeedbackLoop, Settings, Usual};
 pub use file::agent_counts::{SizeRange, StatedSizes};
 pub use file::axis::AxisFile;
 pub use file::backlog::{BacklogFile, PhaseFile};
+pub use file::body::{ActionFile, BodyFile, CompactFile};
 pub use file::ceiling::{CeilingFile, CeilingQuestion};
+pub use file::cpu::{HostsFile, MeasuredFile, ResultFile};
 pub use file::fault::FaultFile;
 pub use file::kind::WorkKindFile;
 pub use file::knowledge::{EmitFile, KnowledgeFile, PaceFile, ProblemsFile, VerifyFile};
+pub use file::measured_table::{MeasuredTableFile, TableColumn};
+pub use file::model::{AccountingFile, CacheFile, ModelFile, QuotaFile, TokenPricesFile};
+pub use file::origin::{EvidenceCheck, OriginFile, ReachedFile};
 pub use file::provider::{CallRetryFile, ProviderFile};
 pub use file::range::{RangeFile, RangeScale};
 pub use file::record::{OnConflict, RecordFile};
+pub use file::recording::{CaveatFile, RecordingFile, RepetitionFile};
+pub use file::recovery::RecoveryQuestion;
 pub use file::resource::ResourceFile;
+pub use file::route::{BreakerFile, RetryPolicyFile, RouteFile};
+pub use file::server::{RouterFile, ServerFile};
+pub use file::session::{AdmissionFile, SessionFile};
 pub use file::statement::{Aggregation, StatementFile};
 pub use file::sweep::{Combine, SweepFile};
 pub use file::sweep_map::{SweepMap, SweepMapFile};
@@ -85,57 +99,35 @@ pub use file::workload::{
     PricesFile, TaskFile, TokensFile, TraceFile, WorkloadFile,
 };
 pub use file::{AgentClassFile, AgentFile, BudgetFile, RetryFile, ScenarioFile, TopologyFile, TransportFile};
-pub use files::{CallsFailed, FilesIn, TablesRead};
-pub use files::{NoFiles, ScenarioFiles, TraceOpener};
+pub use files::{CallsFailed, FilesIn, NoFiles, ScenarioFiles, TablesRead, TraceOpener};
 pub use group::Group;
 pub use horizon::Horizon;
+pub use hub_presets::{HubPreset, HubPresets};
+pub use ignored::Ignored;
+pub use inputs::{Input, InputKind};
+pub use length::session_start::SessionStart;
+pub use length::start_up::Latencies;
+pub use length::{
+    CYCLE_COUNT_MIN, JUDGED_BIAS_MAX, LONGER_FACTOR_MAX, Shortfall, TASK_COUNT_MIN, WARM_UP_STEP,
+    WINDOW_CYCLE_COUNT, WORKFLOW_COUNT_MIN,
+};
 pub use limit::{Limit, Limited, Relation};
 pub use load::Loaded;
+pub use measurable::Lack;
 pub use model::Model;
+pub use omitted_agents::{OmittedAgents, SPARE_COUNT_MAX};
 pub use parameters::{Parameter, VARIATION_RATIO, Variation};
+pub use presets::{Preset, Presets};
+pub use recording::Recording;
+pub use requirement::is_of_recovery;
 pub use statement::{Bound, Bounds, Measure, Sizes, Statement, StatementKind, Subject};
 pub use steady::Persistence;
 pub use sweep::axes::Axis;
 pub use sweep::keys::SweptKeys;
 pub use sweep::load::LoadedSweep;
+pub use sweep::size::SweepSize;
 pub use sweep::value::SweptValue;
 pub use topology::Topology;
 pub use topology_lines::TopologyLines;
 pub use varied_key::{VariedKey, number_and_unit};
-
-/// For the other crates of the workspace. These items are not public API and may change in any release.
-#[doc(hidden)]
-pub mod internal {
-    pub use crate::cost_curve::CostCurve;
-    pub use crate::cpu::TopologyCpu;
-    pub use crate::default_limits::{DefaultLimit, LimitedByDefault};
-    pub use crate::document::records::ErrorRecord;
-    pub use crate::document::spelling::Spelling;
-    pub use crate::feedback::{FeedbackLoop, Settings, Usual};
-    pub use crate::file::body::{ActionFile, BodyFile, CompactFile};
-    pub use crate::file::cpu::{HostsFile, MeasuredFile, ResultFile};
-    pub use crate::file::measured_table::{MeasuredTableFile, TableColumn};
-    pub use crate::file::model::{AccountingFile, CacheFile, ModelFile, QuotaFile, TokenPricesFile};
-    pub use crate::file::origin::{EvidenceCheck, OriginFile, ReachedFile};
-    pub use crate::file::recording::{CaveatFile, RecordingFile, RepetitionFile};
-    pub use crate::file::recovery::RecoveryQuestion;
-    pub use crate::file::route::{BreakerFile, RetryPolicyFile, RouteFile};
-    pub use crate::file::server::{RouterFile, ServerFile};
-    pub use crate::file::session::{AdmissionFile, SessionFile};
-    pub use crate::hub_presets::{HubPreset, HubPresets};
-    pub use crate::ignored::Ignored;
-    pub use crate::inputs::{Input, InputKind};
-    pub use crate::length::session_start::SessionStart;
-    pub use crate::length::start_up::Latencies;
-    pub use crate::length::{
-        CYCLE_COUNT_MIN, JUDGED_BIAS_MAX, LONGER_FACTOR_MAX, Shortfall, TASK_COUNT_MIN, WARM_UP_STEP,
-        WINDOW_CYCLE_COUNT, WORKFLOW_COUNT_MIN,
-    };
-    pub use crate::measurable::Lack;
-    pub use crate::omitted_agents::{OmittedAgents, SPARE_COUNT_MAX};
-    pub use crate::presets::{Preset, Presets};
-    pub use crate::recording::Recording;
-    pub use crate::requirement::is_of_recovery;
-    pub use crate::sweep::size::SweepSize;
-    pub use crate::write::table;
-}
+pub use write::table;

@@ -1,7 +1,7 @@
 //! Finds the requirements that no run of a scenario can measure.
 
 use ceiling_core::metrics::MetricKey;
-use ceiling_model::internal::{Action, Bodies};
+use ceiling_model::swarm::{Action, Bodies};
 use ceiling_model::workload::{ArrivalPlan, Solve};
 
 use crate::{Group, Limit, Model};

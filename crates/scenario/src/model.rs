@@ -1,8 +1,10 @@
 //! The validated scenario.
 
-use ceiling_core::internal::Server;
-use ceiling_model::internal::{Behavior, Configuration, Feature, Features, Hosting, ModelConfig, Models};
-use ceiling_model::swarm::{AgentClass, Budget, Costs, FaultLaw, KnowledgeLaw, Role};
+use ceiling_core::metrics::Server;
+use ceiling_model::swarm::{
+    AgentClass, Behavior, Budget, Configuration, Costs, FaultLaw, Feature, Features, Hosting, KnowledgeLaw,
+    ModelConfig, Models, Role,
+};
 use ceiling_model::workload::WorkloadPlan;
 
 use super::cpu::TopologyCpu;

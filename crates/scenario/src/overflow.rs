@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use ceiling_model::internal::{Action, ModelConfig, Models, Route};
+use ceiling_model::swarm::{Action, ModelConfig, Models, Route};
 
 use super::Model;
 

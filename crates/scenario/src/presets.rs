@@ -2,7 +2,7 @@
 
 use std::sync::LazyLock;
 
-use ceiling_model::internal::Accounting;
+use ceiling_model::swarm::Accounting;
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
 use toml::{Table, Value};

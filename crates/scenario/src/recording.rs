@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
-use ceiling_core::internal::ResourceId;
-use ceiling_model::internal::{Replay, ReplayOp, SubagentStep};
+use ceiling_core::metrics::ResourceId;
+use ceiling_model::swarm::{Replay, ReplayOp, SubagentStep};
 use ceiling_model::workload::ArrivalPlan;
 
 use crate::omitted_agents::{EARLY_BINDING_SPARE_FACTOR, SPARE_COUNT_MAX};

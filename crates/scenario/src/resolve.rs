@@ -52,8 +52,7 @@ mod workflow;
 mod workload;
 
 use ceiling_core::kernel::SimTime;
-use ceiling_model::internal::Behavior;
-use ceiling_model::swarm::{AgentClass, Budget};
+use ceiling_model::swarm::{AgentClass, Behavior, Budget};
 use ceiling_model::workload::ArrivalPlan;
 
 use self::behavior::{Workload, behavior};

@@ -1,6 +1,6 @@
 //! Connects the identity of a resource with the scenario: who owns it, and which key sizes it.
 
-use ceiling_core::internal::{ResourceId, Server, ServerLimit};
+use ceiling_core::metrics::{ResourceId, Server, ServerLimit};
 
 use crate::{Model, Parameter, ScenarioFile};
 

@@ -1,8 +1,7 @@
 //! How the agents of one topology remember and reuse outcomes.
 
 use ceiling_core::kernel::SimDuration;
-use ceiling_model::internal::{Facts, ReuseConfig};
-use ceiling_model::swarm::{Emission, KnowledgeLaw};
+use ceiling_model::swarm::{Emission, Facts, KnowledgeLaw, ReuseConfig};
 
 use crate::{Model, Topology};
 

@@ -1,9 +1,10 @@
 //! A validated topology.
 
 use ceiling_model::coordination::CoordinationPlane;
-use ceiling_model::internal::{FailoverConfig, LearningDuties};
 use ceiling_model::learning::LearningPlane;
-use ceiling_model::swarm::{Assignment, ContextFlow, Coordination, Learning, Transport};
+use ceiling_model::swarm::{
+    Assignment, ContextFlow, Coordination, FailoverConfig, Learning, LearningDuties, Transport,
+};
 
 /// A named combination of a coordination strategy, a learning strategy and a network.
 #[derive(Clone, Debug)]

@@ -1,6 +1,6 @@
 //! Finds the work that a scenario's cost omits, because it has no token counts.
 
-use ceiling_model::internal::Action;
+use ceiling_model::swarm::Action;
 use ceiling_model::workload::{ArrivalPlan, TaskLaw};
 
 use super::Model;

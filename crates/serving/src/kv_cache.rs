@@ -3,8 +3,7 @@
 //! An entry is one prefix, however many blocks it has. Running calls *pin* their entries, which count once. The other
 //! entries are in least-recently-used order, and lose tokens from their end when memory is needed.
 
-use ceiling_core::internal::Pool;
-use ceiling_core::kernel::NumberTable;
+use ceiling_core::kernel::{NumberTable, Pool};
 
 use crate::call::{Prefix, Prompt};
 use crate::list::List;

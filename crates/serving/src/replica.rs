@@ -5,8 +5,7 @@
 
 use std::collections::VecDeque;
 
-use ceiling_core::internal::Pool;
-use ceiling_core::kernel::{SimDuration, SimTime};
+use ceiling_core::kernel::{Pool, SimDuration, SimTime};
 use ceiling_core::random::mixed;
 use ceiling_core::stations::Window;
 

@@ -1,7 +1,6 @@
 //! Computes the utilization of the agents of each role.
 
-use ceiling_core::internal::ResourceId;
-use ceiling_core::metrics::{ResourceKind, ResourceLoad};
+use ceiling_core::metrics::{ResourceId, ResourceKind, ResourceLoad};
 use ceiling_model::swarm::{Assignment, Headcount, Role, Source};
 
 use super::measurements::Measurements;

@@ -2,8 +2,7 @@
 
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::metrics::{Figures, MetricKey};
-use ceiling_model::internal::WorkEvent;
-use ceiling_model::swarm::{Part, Task, TaskId};
+use ceiling_model::swarm::{Part, Task, TaskId, WorkEvent};
 
 /// The working time of all agents, by its use.
 #[derive(Default)]

@@ -2,8 +2,10 @@
 
 use ceiling_core::kernel::{SimDuration, SimTime};
 use ceiling_core::metrics::RunCounts;
-use ceiling_model::internal::{End, Run, RunTotals, TimeAxis, TraceLog, TraceOrder, WorkAtClose};
-use ceiling_model::swarm::{BooksError, Coordination, Event, Learning, Ports, StationId, WorkloadError};
+use ceiling_model::swarm::{
+    BooksError, Coordination, End, Event, Learning, Ports, Run, RunTotals, StationId, TimeAxis, TraceLog,
+    TraceOrder, WorkAtClose, WorkloadError,
+};
 use ceiling_model::workload::Phases;
 
 use super::recorder::StandardRecorder;

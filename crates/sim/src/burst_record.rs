@@ -1,7 +1,7 @@
 //! Finds the stretches of a run in which the most requests arrive.
 
-use ceiling_core::internal::Burst;
 use ceiling_core::kernel::{SimDuration, SimTime};
+use ceiling_core::metrics::Burst;
 
 /// The lengths of the stretches, as multiples of the latency without waits.
 const LENGTH_FACTORS: [f64; 3] = [1.0, 6.0, 36.0];

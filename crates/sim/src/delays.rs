@@ -16,9 +16,8 @@ mod task_ends;
 use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
 
-use ceiling_core::internal::FaultReport;
 use ceiling_core::kernel::{SimDuration, SimTime};
-use ceiling_core::metrics::{Figures, MetricKey};
+use ceiling_core::metrics::{FaultReport, Figures, MetricKey};
 use ceiling_core::stations::Window;
 use ceiling_model::swarm::{FaultLaw, FaultSchedule};
 

@@ -3,12 +3,11 @@
 mod extra_work;
 mod overheads;
 
-use ceiling_core::internal::{
-    DemandReport, ResourceId, ResourceUse, ServerLimit, Size, SizeUnit, StatedLoad,
+use ceiling_core::metrics::{
+    DemandReport, Figures, ResourceId, ResourceLoad, ResourceUse, ServerLimit, Size, SizeUnit, StatedLoad,
 };
-use ceiling_core::metrics::{Figures, ResourceLoad};
 use ceiling_core::stations::StationAccount;
-use ceiling_model::internal::BusyStation;
+use ceiling_model::swarm::BusyStation;
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::Model;
 

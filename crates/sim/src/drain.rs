@@ -6,8 +6,7 @@
 
 use ceiling_core::kernel::{SimDuration, SimTime};
 use ceiling_core::stations::Window;
-use ceiling_model::internal::WorkAtClose;
-use ceiling_model::swarm::Part;
+use ceiling_model::swarm::{Part, WorkAtClose};
 
 use super::recorder::StandardRecorder;
 use super::request::RunRequest;

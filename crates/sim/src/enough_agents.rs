@@ -1,7 +1,7 @@
 //! Raises the agent count of a run until no request waits for an agent, or the queues grow whatever the count.
 
 use ceiling_core::metrics::{MetricKey, RunSummary};
-use ceiling_scenario::internal::SPARE_COUNT_MAX;
+use ceiling_scenario::SPARE_COUNT_MAX;
 
 use super::request::{RunError, RunRequest};
 

@@ -1,7 +1,6 @@
 //! Computes the metrics of each kind of work, each phase, and the times with an active fault.
 
-use ceiling_core::internal::Period;
-use ceiling_core::metrics::{Figures, MetricKey};
+use ceiling_core::metrics::{Figures, MetricKey, Period};
 use ceiling_scenario::Model;
 
 use super::latency_record::LatencyRecord;

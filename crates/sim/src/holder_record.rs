@@ -1,8 +1,7 @@
 //! Sums the time that setbacks cost the actions of a body while they hold a unit of a resource.
 
 use ceiling_core::kernel::SimDuration;
-use ceiling_model::internal::Setback;
-use ceiling_model::swarm::TaskId;
+use ceiling_model::swarm::{Setback, TaskId};
 
 /// The setbacks of the holders of the first 64 resources.
 #[derive(Default)]

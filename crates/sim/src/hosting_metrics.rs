@@ -1,8 +1,7 @@
 //! Computes the metrics and the utilizations of self-hosted models.
 
-use ceiling_core::internal::{ResourceId, ServerLimit};
-use ceiling_core::metrics::{Figures, MetricKey, ResourceKind, ResourceLoad};
-use ceiling_model::internal::{CallTotals, Usage};
+use ceiling_core::metrics::{Figures, MetricKey, ResourceId, ResourceKind, ResourceLoad, ServerLimit};
+use ceiling_model::swarm::{CallTotals, Usage};
 
 use super::measurements::Measurements;
 

@@ -6,8 +6,7 @@ use ceiling_core::metrics::{
     Propagation, SolvedProblems,
 };
 use ceiling_core::stations::Window;
-use ceiling_model::internal::{Answered, ReuseConfig};
-use ceiling_model::swarm::{AgentId, Decision, Packet, Task};
+use ceiling_model::swarm::{AgentId, Answered, Decision, Packet, ReuseConfig, Task};
 use ceiling_outcome::Outcome;
 
 use super::agent_time::Waste;

@@ -3,11 +3,10 @@
 //! The totals of each part are measured. Within a part, the work for each result is its mean times the results, or the
 //! model calls that stand for them. The rest belongs to the table whose keys state the costs of messages.
 
-use ceiling_core::internal::{CpuDemand, CpuLedger, Payer};
 use ceiling_core::kernel::SimDuration;
-use ceiling_core::metrics::{Figures, MetricKey};
+use ceiling_core::metrics::{CpuDemand, CpuLedger, Figures, MetricKey, Payer};
 use ceiling_core::stations::StationAccount;
-use ceiling_scenario::internal::TopologyCpu;
+use ceiling_scenario::TopologyCpu;
 
 use super::measurements::Measurements;
 

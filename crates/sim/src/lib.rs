@@ -58,17 +58,11 @@ mod without_faults;
 
 pub use demands::stated_load;
 pub use difference::{Difference, first_difference};
-pub use pilot::run_pilot;
+pub use pilot::{pilot_with_end, run_pilot};
+pub use planes::begin_with_recorder;
 pub use request::{RunError, RunRequest, replicate_seed};
 pub use simulation::Simulation;
 pub use summarize::{run, run_planes};
 pub use trace::{Trace, TraceRequest, trace};
-
-/// For the other crates of the workspace. These items are not public API and may change in any release.
-#[doc(hidden)]
-pub mod internal {
-    pub use crate::pilot::pilot_with_end;
-    pub use crate::planes::begin_with_recorder;
-    pub use crate::until_done::is_stuck;
-    pub use crate::watch::{Watched, WindowTasks, watch};
-}
+pub use until_done::is_stuck;
+pub use watch::{Watched, WindowTasks, watch};

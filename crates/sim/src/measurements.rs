@@ -1,11 +1,9 @@
 //! Computes the metrics of a finished run from its raw measurements.
 
-use ceiling_core::internal::QueueReport;
 use ceiling_core::kernel::SimTime;
-use ceiling_core::metrics::{Figures, KindTraffic, MetricKey, ResourceLoad};
+use ceiling_core::metrics::{Figures, KindTraffic, MetricKey, QueueReport, ResourceLoad};
 use ceiling_core::stations::Window;
-use ceiling_model::internal::{Bodies, BusyStation, Growth, Models, RunTotals};
-use ceiling_model::swarm::{FaultEffect, FaultLaw, Kind};
+use ceiling_model::swarm::{Bodies, BusyStation, FaultEffect, FaultLaw, Growth, Kind, Models, RunTotals};
 
 use super::recorder::StandardRecorder;
 use super::request::RunRequest;

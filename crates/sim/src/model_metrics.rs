@@ -2,9 +2,8 @@
 //!
 //! With several models, each `provider_` utilization is the highest among them, and counts only admitted calls.
 
-use ceiling_core::internal::{ByToken, ExhaustedQuota, ModelUse};
-use ceiling_core::metrics::{Figures, MetricKey};
-use ceiling_model::internal::{
+use ceiling_core::metrics::{ByToken, ExhaustedQuota, Figures, MetricKey, ModelUse};
+use ceiling_model::swarm::{
     CallTotals, Counted, MONEY_UNITS, MaxTokensRule, ModelConfig, ModelTotals, PROVIDER,
 };
 
@@ -93,13 +92,13 @@ impl Measurements<'_, '_> {
 
     /// Sets the metrics of the types of action that the bodies have.
     pub(super) fn bodies(&self, metrics: &mut Figures) {
-        use ceiling_model::internal::Action::{Spawn, Tool};
-        use ceiling_model::internal::ReplayOp;
+        use ceiling_model::swarm::Action::{Spawn, Tool};
+        use ceiling_model::swarm::ReplayOp;
         let Some((config, totals)) = self.request.scenario.behavior.bodies.as_ref().zip(self.remains.bodies)
         else {
             return;
         };
-        let has = |is_wanted: fn(&ceiling_model::internal::Action) -> bool| config.actions().any(is_wanted);
+        let has = |is_wanted: fn(&ceiling_model::swarm::Action) -> bool| config.actions().any(is_wanted);
         let replays =
             |is_wanted: fn(&ReplayOp) -> bool| config.replay().is_some_and(|replay| replay.has(is_wanted));
         let counts = [

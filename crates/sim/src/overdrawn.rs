@@ -6,10 +6,10 @@
 
 use std::borrow::Cow;
 
-use ceiling_core::internal::{Renewal, ResourceUse};
 use ceiling_core::kernel::SimTime;
-use ceiling_core::metrics::RunSummary;
-use ceiling_model::internal::{Models, Quota};
+use ceiling_core::metrics::{ResourceUse, RunSummary};
+use ceiling_core::stations::Renewal;
+use ceiling_model::swarm::{Models, Quota};
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::Model;
 

@@ -5,8 +5,7 @@
 
 use std::ops::Add;
 
-use ceiling_core::internal::ResourceId;
-use ceiling_core::metrics::{Figures, MetricKey, ResourceLoad};
+use ceiling_core::metrics::{Figures, MetricKey, ResourceId, ResourceLoad};
 
 use super::measurements::Measurements;
 

@@ -2,12 +2,10 @@
 
 use std::collections::BTreeMap;
 
-use ceiling_core::internal::Period;
 use ceiling_core::kernel::{SimDuration, SimTime};
-use ceiling_core::metrics::{Figures, MetricKey};
+use ceiling_core::metrics::{Figures, MetricKey, Period};
 use ceiling_core::stations::Window;
-use ceiling_model::internal::TimeAxis;
-use ceiling_model::swarm::FaultEffect;
+use ceiling_model::swarm::{FaultEffect, TimeAxis};
 use ceiling_model::workload::Phases;
 use ceiling_scenario::Model;
 

@@ -1,8 +1,7 @@
 //! Pilot runs, which record only latencies and are used to detect the end of the warm-up.
 
 use ceiling_core::metrics::LatencyBatches;
-use ceiling_model::internal::End;
-use ceiling_model::swarm::RunSettings;
+use ceiling_model::swarm::{End, RunSettings};
 
 use super::planes::{Planes, with_fastest_loop};
 use super::recorder::StandardRecorder;

@@ -1,10 +1,9 @@
 //! Selects the event loop for the planes of a run.
 
 use ceiling_model::coordination::CoordinationPlane;
-use ceiling_model::internal::Run;
 use ceiling_model::learning::{self, LearningPlane};
 use ceiling_model::swarm::{
-    Coordination, Learning, Ports, Recorder, RunSettings, StationShape, WorkloadError,
+    Coordination, Learning, Ports, Recorder, Run, RunSettings, StationShape, WorkloadError,
 };
 use ceiling_scenario::Topology;
 

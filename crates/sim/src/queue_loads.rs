@@ -1,9 +1,9 @@
 //! Computes the load on each queue in each period from the work that the meter of a run has summed.
 
-use ceiling_core::internal::{PeriodUse, QueueUse, ResourceId, ServerLimit};
-use ceiling_core::metrics::ResourceLoad;
-use ceiling_model::internal::{Cumulative, DATABASE, Meter, Metered, MeteredQueue, Quota};
-use ceiling_model::swarm::{FaultSchedule, FaultTarget};
+use ceiling_core::metrics::{PeriodUse, QueueUse, ResourceId, ResourceLoad, ServerLimit};
+use ceiling_model::swarm::{
+    Cumulative, DATABASE, FaultSchedule, FaultTarget, Meter, Metered, MeteredQueue, Quota,
+};
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::{Model, Persistence};
 

@@ -2,9 +2,8 @@
 
 mod events;
 
-use ceiling_core::internal::ByToken;
 use ceiling_core::kernel::SimDuration;
-use ceiling_core::metrics::{Intraclass, LatencyBatches, Percentiles, TimeWeightedLevel, Timeline};
+use ceiling_core::metrics::{ByToken, Intraclass, LatencyBatches, Percentiles, TimeWeightedLevel, Timeline};
 use ceiling_core::stations::Window;
 
 use ceiling_model::swarm::StepSet;

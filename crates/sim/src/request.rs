@@ -3,10 +3,9 @@
 use ceiling_core::kernel::{QueueKind, SimDuration, SimTime, TieOrder};
 use ceiling_core::random::{Address, Purpose};
 use ceiling_core::stations::Window;
-use ceiling_model::internal::{Behavior, FailoverConfig, FirstExpiries, LearningDuties, Run, Topics};
 use ceiling_model::swarm::{
-    AgentClass, BooksError, Coordination, Fabric, FabricParts, Gate, Learning, Ports, Recorder, Role,
-    RunSettings, StationShape, WorkloadError,
+    AgentClass, Behavior, BooksError, Coordination, Fabric, FabricParts, FailoverConfig, FirstExpiries, Gate,
+    Learning, LearningDuties, Ports, Recorder, Role, Run, RunSettings, StationShape, Topics, WorkloadError,
 };
 use ceiling_model::workload::Generator;
 use ceiling_scenario::{Model, Topology};

@@ -12,10 +12,13 @@
 //! throughput with full batches. A record with `on_conflict = "retry"` is busy from the read to the write of each
 //! successful update.
 
-use ceiling_core::internal::{Renewal, ResourceId, Server, ServerLimit};
-use ceiling_core::metrics::{Figures, MetricKey, ResourceKind, ResourceLoad};
-use ceiling_model::internal::{BusyStation, CallTotals, Counted, LimitTotals, ModelConfig, StationOwner};
-use ceiling_model::swarm::{FaultTarget, Source};
+use ceiling_core::metrics::{
+    Figures, MetricKey, ResourceId, ResourceKind, ResourceLoad, Server, ServerLimit,
+};
+use ceiling_core::stations::Renewal;
+use ceiling_model::swarm::{
+    BusyStation, CallTotals, Counted, FaultTarget, LimitTotals, ModelConfig, Source, StationOwner,
+};
 
 use super::counters::GateVisits;
 use super::measurements::Measurements;

@@ -2,8 +2,7 @@
 
 use ceiling_core::kernel::{SimDuration, SimTime};
 use ceiling_core::stations::Window;
-use ceiling_model::internal::{Setback, WorkEvent};
-use ceiling_model::swarm::{AgentId, Task, TaskId, Team};
+use ceiling_model::swarm::{AgentId, Setback, Task, TaskId, Team, WorkEvent};
 
 use super::holder_record::HolderRecord;
 

@@ -1,7 +1,6 @@
 //! The speed of a queue in a period of faults.
 
-use ceiling_model::internal::MeteredQueue;
-use ceiling_model::swarm::{FaultEffect, FaultSchedule};
+use ceiling_model::swarm::{FaultEffect, FaultSchedule, MeteredQueue};
 use ceiling_scenario::Model;
 
 /// How slow a queue is in one state of the faults, and for how long.

@@ -2,10 +2,9 @@
 
 use ceiling_core::kernel::{SimDuration, SimTime};
 use ceiling_core::metrics::{ErrorTrails, Figures, Mastery, RunStatus, RunSummary, Timeline};
-use ceiling_model::internal::{DuplicateJobs, End, Growth};
-use ceiling_model::swarm::{Assignment, Coordination, Learning, Role, Source};
-use ceiling_scenario::Model;
-use ceiling_scenario::internal::TASK_COUNT_MIN;
+use ceiling_model::coordination::DuplicateJobs;
+use ceiling_model::swarm::{Assignment, Coordination, End, Growth, Learning, Role, Source};
+use ceiling_scenario::{Model, TASK_COUNT_MIN};
 
 use super::availability::Completions;
 use super::backlog_record::BacklogRecord;

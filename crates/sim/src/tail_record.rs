@@ -1,6 +1,6 @@
 //! Sums the latency components of requests by their latency, so that those of the slowest can be told from the mean.
 
-use ceiling_core::internal::Tail;
+use ceiling_core::metrics::Tail;
 use ceiling_model::swarm::Part;
 
 /// Each doubling of the latency has two to this power of classes.

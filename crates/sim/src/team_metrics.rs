@@ -1,7 +1,7 @@
 //! Computes the metrics of agents that work together: their posts, their duplicate jobs, and the use of their time.
 
 use ceiling_core::metrics::{Figures, MetricKey};
-use ceiling_model::internal::DuplicateJobs;
+use ceiling_model::coordination::DuplicateJobs;
 
 use super::measurements::Measurements;
 

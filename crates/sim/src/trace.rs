@@ -5,9 +5,9 @@
 use std::collections::BTreeMap;
 
 use ceiling_core::kernel::SimTime;
-use ceiling_model::internal::{AgentChange, TraceLog, TraceOrder, TracedIncident};
 use ceiling_model::swarm::{
-    AgentId, CompletedTask, Kind, Occupation, ServedJob, StationId, TaskAddress, TraceEntry, TracedDecision,
+    AgentChange, AgentId, CompletedTask, Kind, Occupation, ServedJob, StationId, TaskAddress, TraceEntry,
+    TraceLog, TraceOrder, TracedDecision, TracedIncident,
 };
 
 use super::overdrawn::{spendable, steady_run};

@@ -1,6 +1,6 @@
 //! Finds the resources that only one party uses. No work waits for them, so their utilization is no limit.
 
-use ceiling_core::internal::{ResourceId, ServerLimit};
+use ceiling_core::metrics::{ResourceId, ServerLimit};
 use ceiling_model::swarm::{Needs, Role, Source};
 use ceiling_scenario::Model;
 

@@ -1,10 +1,8 @@
 //! Uses a preliminary run to find the duration of a scenario that runs until its backlog or its log is done.
 
-use ceiling_core::internal::{Deadlock, Exhausted};
 use ceiling_core::kernel::{SimDuration, SimTime};
-use ceiling_core::metrics::{RunCounts, RunStatus, RunSummary};
-use ceiling_model::internal::End;
-use ceiling_model::swarm::Budget;
+use ceiling_core::metrics::{Deadlock, Exhausted, RunCounts, RunStatus, RunSummary};
+use ceiling_model::swarm::{Budget, End};
 use ceiling_scenario::Model;
 
 use super::planes::Planes;

@@ -4,7 +4,7 @@ use std::ops::ControlFlow;
 
 use ceiling_core::kernel::{SimDuration, SimTime};
 use ceiling_core::metrics::RunCounts;
-use ceiling_model::internal::End;
+use ceiling_model::swarm::End;
 
 use super::planes::{Planes, with_fastest_loop};
 use super::recorder::StandardRecorder;

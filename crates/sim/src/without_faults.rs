@@ -1,8 +1,7 @@
 //! Compares a run with the same run without faults.
 
-use ceiling_core::internal::{FaultReport, Period, QueueUse};
 use ceiling_core::kernel::{SimDuration, SimTime};
-use ceiling_core::metrics::{Figures, MetricKey};
+use ceiling_core::metrics::{FaultReport, Figures, MetricKey, Period, QueueUse};
 use ceiling_model::swarm::{FaultSchedule, Source};
 use ceiling_scenario::Model;
 

@@ -1,6 +1,6 @@
 //! The JSON form of an answer, which is the same for every command.
 
-use ceiling_core::internal::Period;
+use ceiling_core::metrics::Period;
 use ceiling_scenario::Model;
 use ceiling_study::answer::{Note, Saved, TopologyAnswer};
 use ceiling_study::judge::{

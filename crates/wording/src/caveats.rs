@@ -1,7 +1,7 @@
 //! The sentences of an answer's caveats.
 
 use ceiling_numbers::{RateUnit, counted, rounded};
-use ceiling_scenario::internal::Ignored;
+use ceiling_scenario::Ignored;
 use ceiling_study::answer::Place;
 use ceiling_study::judge::{BeyondMeasured, Caveat, LeaseEffect, LeaseFinding};
 

@@ -1,8 +1,8 @@
 //! The sentences about the five checks of a forecast, and what a load needs.
 
-use ceiling_model::internal::{Accounting, MaxTokensRule};
+use ceiling_model::swarm::{Accounting, MaxTokensRule};
 use ceiling_numbers::counted;
-use ceiling_scenario::internal::EvidenceCheck;
+use ceiling_scenario::EvidenceCheck;
 use ceiling_study::judge::{ForecastChecks, Need, NeedSubject};
 
 use crate::phrases::integer;

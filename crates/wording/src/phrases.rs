@@ -1,10 +1,8 @@
 //! The phrases from which the answers of `run`, `find` and `explain` are assembled.
 
-use ceiling_core::internal::{Deadlock, Exhausted, Period, ResourceId};
-use ceiling_core::metrics::{MetricKey, ResourceKind, ResourceLoad};
+use ceiling_core::metrics::{Deadlock, Exhausted, MetricKey, Period, ResourceId, ResourceKind, ResourceLoad};
 use ceiling_numbers::{counted, percent, with_separators};
-use ceiling_scenario::internal::{Lack, Shortfall};
-use ceiling_scenario::{Group, Limit};
+use ceiling_scenario::{Group, Lack, Limit, Shortfall};
 use ceiling_study::judge::{DeadlockedRuns, Doubt, LimitCheck, Violation};
 use ceiling_study::run::{FailedWork, QueueLoad};
 

@@ -1,6 +1,6 @@
 //! Words what `ceiling check` has understood, as rows and as JSON. A short run gives only two digits.
 
-use ceiling_core::internal::{ResourceId, SizeUnit, StatedLoad};
+use ceiling_core::metrics::{ResourceId, SizeUnit, StatedLoad};
 use ceiling_model::swarm::Assignment;
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_numbers::{RateUnit, counted, rough_percent, rounded};

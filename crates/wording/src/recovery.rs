@@ -1,6 +1,6 @@
 //! Words whether a system recovers from a stall, as sentences and as JSON.
 
-use ceiling_model::internal::LoopKind;
+use ceiling_model::LoopKind;
 use ceiling_model::swarm::FaultTarget;
 use ceiling_numbers::{RateUnit, counted, rounded};
 use ceiling_study::compare::RecoveryRecord;

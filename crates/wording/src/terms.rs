@@ -1,8 +1,7 @@
 //! The nouns and units in which an answer is worded.
 
-use ceiling_core::internal::{ResourceId, Server};
-use ceiling_core::metrics::ResourceLoad;
-use ceiling_model::internal::Models;
+use ceiling_core::metrics::{ResourceId, ResourceLoad, Server};
+use ceiling_model::swarm::Models;
 use ceiling_numbers::{RateUnit, counted};
 use ceiling_scenario::Model;
 use ceiling_study::run::QueueLoad;

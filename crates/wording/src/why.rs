@@ -4,7 +4,7 @@ pub(crate) mod cause;
 pub(crate) mod quantities;
 pub(crate) mod sum;
 
-use ceiling_core::internal::ResourceId;
+use ceiling_core::metrics::ResourceId;
 use ceiling_numbers::rough_percent;
 use ceiling_study::answer::{Demand, Discrepancy, Load, Place, Shown, Sum, Why};
 use ceiling_study::judge::{Fix, FixOutcome, LatencyChange, Protection};

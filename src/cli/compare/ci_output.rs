@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use ceiling_report::internal::ComparisonReport;
+use ceiling_report::report::ComparisonReport;
 use ceiling_scenario::TopologyLines;
 use ceiling_scenario::document::Sources;
 

@@ -11,8 +11,7 @@ mod side;
 mod simulate;
 
 use ceiling_core::metrics::MetricKey;
-use ceiling_report::internal::ComparisonReport;
-use ceiling_report::report::comparison_lacking;
+use ceiling_report::report::{ComparisonReport, comparison_lacking};
 use ceiling_study::analysis::{Comparison, ComparisonVerdict};
 use ceiling_study::compare::Findings;
 use ceiling_study::run::whole_names;

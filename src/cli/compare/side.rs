@@ -4,8 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
 use ceiling_core::quantities::listed;
-use ceiling_report::internal::{ScenarioSource, saved_ceilings};
-use ceiling_report::report::{ResultsError, recorded_studies};
+use ceiling_report::report::{ResultsError, ScenarioSource, recorded_studies, saved_ceilings};
 use ceiling_study::analysis::{Gate, RecordedStudy};
 use ceiling_study::compare::{ResultPair, SavedCeilings, SavedResult};
 

@@ -3,7 +3,7 @@
 use std::io::IsTerminal;
 use std::sync::Arc;
 
-use ceiling_report::internal::{ScenarioSource, comparison_stage};
+use ceiling_report::report::{ScenarioSource, comparison_stage};
 use ceiling_study::analysis::Gate;
 use ceiling_study::compare::{ResultPair, Simulator};
 use ceiling_study::run::{Execution, execution};

@@ -5,8 +5,8 @@
 
 use std::path::PathBuf;
 
-use ceiling_core::internal::Deadlock;
 use ceiling_core::kernel::{QueueKind, SimDuration, SimTime, TieOrder};
+use ceiling_core::metrics::Deadlock;
 use ceiling_core::quantities::Quantity;
 use ceiling_core::random::mixed;
 use ceiling_model::swarm::{Role, Source, TaskAddress};

@@ -2,8 +2,7 @@
 
 use std::fs;
 
-use ceiling_report::internal::differ_only_in_checks;
-use ceiling_report::report::OutputFolder;
+use ceiling_report::report::{OutputFolder, differ_only_in_checks};
 use ceiling_scenario::Loaded;
 use serde_json::Value;
 

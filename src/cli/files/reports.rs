@@ -3,7 +3,7 @@
 use std::ffi::OsString;
 use std::path::Path;
 
-use ceiling_report::internal::{CaseOutcome, Suite, failure_markdown, junit_report};
+use ceiling_report::report::{CaseOutcome, Suite, failure_markdown, junit_report};
 
 use super::overwrite::{FileType, is_stream, is_summary};
 use crate::cli::terminal::exit::{Failure, Outcome};

@@ -1,8 +1,10 @@
 //! Writes and prints the results of a search.
 
-use ceiling_report::internal::{brief_ceiling_table, verbose_ceiling_table};
 use ceiling_report::outputs;
-use ceiling_report::report::{CeilingStudy, OutputFolder, ceilings_csv, ceilings_json, with_combination};
+use ceiling_report::report::{
+    CeilingStudy, OutputFolder, brief_ceiling_table, ceilings_csv, ceilings_json, verbose_ceiling_table,
+    with_combination,
+};
 
 use super::FindOptions;
 use crate::cli::files::input::Input;

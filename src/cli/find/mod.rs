@@ -8,7 +8,7 @@ use std::num::NonZeroUsize;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use ceiling_model::internal::PROVIDER;
+use ceiling_model::swarm::PROVIDER;
 use ceiling_report::report::{CeilingStudy, OutputFolder};
 use ceiling_scenario::Model;
 use ceiling_study::answer::Bounds;

@@ -87,7 +87,7 @@ fn line(reader: &mut impl BufRead) -> Result<Vec<u8>, ReadError> {
 mod tests {
     use std::io;
 
-    use ceiling_tables::internal::mutations;
+    use ceiling_tables::mutations;
 
     use super::*;
 

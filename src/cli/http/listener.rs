@@ -3,7 +3,7 @@
 use std::io::ErrorKind;
 use std::net::{Ipv4Addr, SocketAddr, TcpListener};
 
-use ceiling_tables::internal::reason;
+use ceiling_tables::reason;
 
 use crate::cli::terminal::exit::Failure;
 

@@ -7,7 +7,8 @@
 use std::collections::BTreeMap;
 
 use ceiling_core::kernel::SimTime;
-use ceiling_model::internal::{Action, Bodies, Fork, LearningMemory};
+use ceiling_model::learning::LearningMemory;
+use ceiling_model::swarm::{Action, Bodies, Fork};
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::{Loaded, Model, TopologyFile};
 

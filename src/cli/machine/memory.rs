@@ -2,9 +2,8 @@
 
 use std::num::NonZeroUsize;
 
-use ceiling_scenario::Loaded;
 use ceiling_scenario::document::Sources;
-use ceiling_scenario::internal::SweepSize;
+use ceiling_scenario::{Loaded, SweepSize};
 use ceiling_study::run::{
     Cell, SweepPlan, TIMELINE_COMBINATIONS_MAX, address_space_bytes_max, physical_memory_bytes,
 };

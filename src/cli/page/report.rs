@@ -2,9 +2,8 @@
 
 use std::path::{Path, PathBuf};
 
-use ceiling_report::internal::{FolderScan, scan_result_folders};
 use ceiling_report::page::{Page, Shown};
-use ceiling_report::report::ResultsError;
+use ceiling_report::report::{FolderScan, ResultsError, scan_result_folders};
 use clap::Args;
 
 use crate::cli::files::overwrite::FileType;
@@ -62,7 +61,7 @@ pub(in crate::cli) fn report(options: &ReportOptions) -> Outcome {
 /// The text of the scenario with this name, in the current directory or in `scenarios`.
 fn scenario_text(name: &str) -> Option<String> {
     let file = format!("{}.toml", Path::new(name).file_name()?.to_str()?);
-    let paths = ceiling_report::internal::SCENARIO_FOLDERS.map(|directory| Path::new(directory).join(&file));
+    let paths = ceiling_report::report::SCENARIO_FOLDERS.map(|directory| Path::new(directory).join(&file));
     paths.iter().filter(|path| path.is_file()).find_map(|path| std::fs::read_to_string(path).ok())
 }
 

@@ -13,7 +13,7 @@ use ceiling_report::outputs::Results;
 use ceiling_report::page::{Page, Shown};
 use ceiling_scenario::document::Sources;
 use ceiling_study::run::Study;
-use ceiling_tables::internal::reason;
+use ceiling_tables::reason;
 use clap::Args;
 use serde_json::{Value, json};
 

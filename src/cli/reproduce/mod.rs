@@ -17,7 +17,7 @@ use ceiling_report::report::{
     CLAIMS_TITLE, Judged, OutputFolder, TestedScenario, claims_markdown, write_file,
 };
 use ceiling_study::cache::Opening;
-use ceiling_tables::internal::reason;
+use ceiling_tables::reason;
 use clap::Args;
 
 use crate::cli::files::input::{Input, load};

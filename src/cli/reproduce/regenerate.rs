@@ -1,8 +1,7 @@
 //! Regenerates the files of a result directory, including the printed table and the hashes of the runs if it has them.
 
-use ceiling_report::internal::overview;
 use ceiling_report::outputs;
-use ceiling_report::report::{CeilingStudy, OutputFile, SweepStudy, ceiling_table, coverage_table};
+use ceiling_report::report::{CeilingStudy, OutputFile, SweepStudy, ceiling_table, coverage_table, overview};
 use ceiling_study::run::RunCache;
 use ceiling_study::session::RunSettings;
 

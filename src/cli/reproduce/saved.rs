@@ -4,8 +4,7 @@ use std::fs;
 use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 
-use ceiling_report::internal::{FITS_LAW, file_hashes, is_hash_of, with_keys_of, with_version};
-use ceiling_report::report::OutputFile;
+use ceiling_report::report::{FITS_LAW, OutputFile, file_hashes, is_hash_of, with_keys_of, with_version};
 use ceiling_study::session::FindRequest;
 use serde_json::Value;
 

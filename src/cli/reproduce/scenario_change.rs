@@ -1,6 +1,6 @@
 //! Says why a scenario no longer resolves to the one that saved results hold.
 
-use ceiling_scenario::internal::Spelling;
+use ceiling_scenario::document::Spelling;
 use toml::Value;
 
 use crate::cli::files::input::Input;

@@ -2,8 +2,7 @@
 
 use std::path::Path;
 
-use ceiling_report::internal::ExpectationReport;
-use ceiling_report::report::{Annotation, Judged, Severity, SweepStudy};
+use ceiling_report::report::{Annotation, ExpectationReport, Judged, Severity, SweepStudy};
 use ceiling_scenario::StatementKind;
 use ceiling_study::analysis::Verdict;
 

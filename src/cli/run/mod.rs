@@ -9,8 +9,7 @@ pub(super) mod results;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use ceiling_report::internal::preliminary_answers;
-use ceiling_report::report::{CellList, OutputFolder, SweepStudy};
+use ceiling_report::report::{CellList, OutputFolder, SweepStudy, preliminary_answers};
 use ceiling_study::run::MemoryCache;
 use ceiling_study::session::Runs;
 

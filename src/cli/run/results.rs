@@ -2,10 +2,9 @@
 
 use std::path::{Path, PathBuf};
 
-use ceiling_report::internal::{overview, scan_result_folders};
 use ceiling_report::outputs;
 use ceiling_report::page::{Page, Shown};
-use ceiling_report::report::{OutputFolder, SweepStudy, run_answers, summary};
+use ceiling_report::report::{OutputFolder, SweepStudy, overview, run_answers, scan_result_folders, summary};
 use ceiling_study::analysis::Precision;
 use ceiling_study::run::CellResult;
 use ceiling_study::session::Runs;

@@ -6,7 +6,7 @@ use std::path::Path;
 
 use ceiling_report::outputs::STARTER;
 use ceiling_report::report::{new_file_in, write_file};
-use ceiling_tables::internal::reason;
+use ceiling_tables::reason;
 
 use super::examples::{ALL, is_named, listed, named};
 use super::schema::schema_text;

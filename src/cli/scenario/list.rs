@@ -8,13 +8,11 @@ use ceiling_core::random::distribution::Family;
 use ceiling_model::coordination::CoordinationChoice;
 use ceiling_model::learning::LearningChoice;
 use ceiling_model::workload::trace::TraceFormat;
-use ceiling_scenario::internal::{
-    AccountingFile, ActionFile, AdmissionFile, BodyFile, BreakerFile, CacheFile, CompactFile, HubPreset,
-    HubPresets, ModelFile, Preset, Presets, QuotaFile, RetryPolicyFile, RouteFile, ServerFile, SessionFile,
-    TokenPricesFile,
-};
 use ceiling_scenario::{
-    ClosedFile, GammaFile, GateFile, PoissonFile, ProviderFile, RoleFile, StepFile, TraceFile, WorkflowFile,
+    AccountingFile, ActionFile, AdmissionFile, BodyFile, BreakerFile, CacheFile, ClosedFile, CompactFile,
+    GammaFile, GateFile, HubPreset, HubPresets, ModelFile, PoissonFile, Preset, Presets, ProviderFile,
+    QuotaFile, RetryPolicyFile, RoleFile, RouteFile, ServerFile, SessionFile, StepFile, TokenPricesFile,
+    TraceFile, WorkflowFile,
 };
 use clap::builder::{PossibleValue, StringValueParser, TypedValueParser};
 use clap::{Arg, Command, ValueEnum};

@@ -1,6 +1,6 @@
 //! Shows the two spellings of a scenario key in the output of `schema`, `list` and `show`.
 
-use ceiling_scenario::internal::Spelling;
+use ceiling_scenario::document::Spelling;
 use serde_json::{Map, Value, json};
 
 /// Returns `value`, the value of the key `table`, with every key in its standard spelling.

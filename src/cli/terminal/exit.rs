@@ -4,8 +4,7 @@ use std::fmt::Display;
 use std::io::IsTerminal;
 
 use anstyle::{AnsiColor, Style};
-use ceiling_scenario::document::Mistakes;
-use ceiling_scenario::internal::ErrorRecord;
+use ceiling_scenario::document::{ErrorRecord, Mistakes};
 use ceiling_wording::columns::width;
 
 use super::output::{column_count, eprint, eprint_text};

@@ -4,7 +4,7 @@ use std::env;
 use std::path::{Path, PathBuf};
 
 use ceiling_report::report::{append_to_file, byte_count};
-use ceiling_tables::internal::reason;
+use ceiling_tables::reason;
 
 use super::exit::{Failure, Outcome};
 use super::output::eprint;

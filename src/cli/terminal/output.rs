@@ -7,7 +7,7 @@ use std::io::Write;
 use std::path::Path;
 
 use ceiling_report::report::{Annotation, write_file};
-use ceiling_tables::internal::reason;
+use ceiling_tables::reason;
 use ceiling_wording::fit::fitted;
 use ceiling_wording::form::WIDTH;
 use unicode_width::UnicodeWidthChar;

@@ -2,9 +2,8 @@
 
 use std::path::Path;
 
-use ceiling_import::Import;
-use ceiling_import::internal::{Refit, refitted};
 use ceiling_import::queries::QueryImport;
+use ceiling_import::{Import, Refit, refitted};
 use ceiling_study::run::Study;
 
 use super::recordings::{failure, unfitted_queries};

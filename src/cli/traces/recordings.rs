@@ -7,9 +7,8 @@ use ceiling_core::quantities::{HELP_SEPARATOR, Share};
 
 use ceiling_import::queries::{self, QueryImport};
 use ceiling_import::{Import, ImportError};
-use ceiling_tables::files_below;
-use ceiling_tables::internal::reason;
 use ceiling_tables::source::SourceError;
+use ceiling_tables::{files_below, reason};
 use clap::Args;
 
 use crate::cli::terminal::exit::Failure;

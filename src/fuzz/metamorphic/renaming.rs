@@ -4,8 +4,7 @@
 use std::collections::BTreeMap;
 
 use ceiling_core::metrics::{Figures, MetricKey, RunSummary};
-use ceiling_scenario::internal::ActionFile;
-use ceiling_scenario::{Model, ScenarioFile};
+use ceiling_scenario::{ActionFile, Model, ScenarioFile};
 use ceiling_study::judge::{Sample, Support, judge};
 use ceiling_study::run::{RunResult, queue_loads};
 

@@ -85,7 +85,7 @@ fn list_prints_planes_distributions_and_metrics() {
 #[test]
 fn list_prints_every_preset_with_its_values_and_source() {
     let output = Sandbox::with("").ceiling(&["list", "presets"]);
-    let presets = ceiling_scenario::internal::Presets::all();
+    let presets = ceiling_scenario::Presets::all();
     for preset in presets.provider.iter().chain(&presets.client) {
         let heading = format!("  {}:\n", preset.name);
         let block = output.data().split("\n\n").find_map(|block| block.strip_prefix(&heading));

@@ -5,8 +5,7 @@
 
 mod drawn;
 
-use ceiling_core::internal::Payer;
-use ceiling_core::metrics::{MetricKey, RunSummary};
+use ceiling_core::metrics::{MetricKey, Payer, RunSummary};
 use ceiling_testing::two_forms;
 use rand::RngExt;
 

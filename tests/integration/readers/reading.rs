@@ -9,7 +9,7 @@ use std::path::Path;
 use std::sync::{Arc, LazyLock};
 
 use ceiling_core::random::ColumnReader;
-use ceiling_model::internal::RecordedRequests;
+use ceiling_model::workload::RecordedRequests;
 use ceiling_model::workload::column::{ColumnDefect, read_cells};
 use ceiling_model::workload::trace::{TraceFormat, TraceReader, TraceSummary};
 use ceiling_report::report::{

@@ -2,8 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ceiling_scenario::Statement;
-use ceiling_scenario::internal::{Input, InputKind};
+use ceiling_scenario::{Input, InputKind, Statement};
 use ceiling_study::run::{Study, Text};
 use ceiling_study::search::what_if::Variant;
 

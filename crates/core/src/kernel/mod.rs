@@ -43,7 +43,7 @@ pub use digest::Digest;
 pub use heap::Heap;
 pub use key::{Key, TieOrder};
 pub use number_table::NumberTable;
-pub(crate) use pool::Pool;
+pub use pool::Pool;
 pub use prefetch::{prefetch_read, prefetch_whole};
 pub use queue::QueueKind;
 pub(crate) use time::Nanoseconds;

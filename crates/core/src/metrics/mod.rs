@@ -39,17 +39,25 @@ mod warm_up;
 
 pub use better::Better;
 pub use decision_record::{DecisionRecord, Manner};
+pub use demand_report::{
+    Burst, Delay, DemandReport, Overhead, ResourceUse, Size, SizeUnit, StatedLoad, Tail,
+};
 pub use error_trails::{ErrorSpread, ErrorTrails};
+pub use fault_report::FaultReport;
 pub use hyper_log_log::HyperLogLog;
 pub use intraclass::Intraclass;
 pub use key::MetricKey;
+pub use ledger::{CpuDemand, CpuLedger, Payer};
 pub use level::{BinnedLevel, TimeWeightedLevel};
 pub use mastery::Mastery;
+pub use model_use::{ByToken, Deadlock, ExhaustedQuota, ModelUse};
 pub use observations::Observations;
 pub use pairs::{EXACT_PAIRS_MAX, PairCounter};
 pub use percentiles::Percentiles;
 pub use propagation::Propagation;
+pub use queue_use::{Exhausted, Period, PeriodUse, QueueReport, QueueUse};
 pub use resource::{ResourceKind, ResourceLoad};
+pub use resource_id::{OwnQuota, ResourceId, Server, ServerLimit};
 pub use solved_problems::{Novelty, SolvedProblems};
 pub use summary::{KindTraffic, OutcomeSpread, PathCount, RunCounts, RunStatus, RunSummary};
 pub use timeline::{Timeline, TimelineBin};

@@ -30,8 +30,8 @@ pub use number::{Number, Positive};
 pub use one_of::OneOf;
 pub use quantity::Quantity;
 pub use rate::Rate;
-pub(crate) use respelled::respelled;
-pub use share::Share;
+pub use respelled::respelled;
+pub use share::{Share, proportion};
 pub use spelling::{closest, did_you_mean, listed};
 pub use units::{Unit, unit_scale};
 

@@ -35,7 +35,9 @@ pub use distribution::{
 };
 pub use flips::flips;
 pub use mix::mixed;
+pub use queries::{AnswerMix, QueryGenerator, QueryMix};
 pub use rand_chacha::ChaCha8Rng;
 pub use samplers::Samplers;
 pub use special::{normal_cdf, normal_quantile};
+pub use stream::{Stream, timer_entity};
 pub use uniform::{UNIFORM_MAX, UNIFORM_MIN, uniform};

@@ -16,6 +16,7 @@ mod token_bucket;
 mod visit;
 mod window;
 
+pub use allowance::{Allowance, Renewal};
 pub use integrals::{StationAccount, StationError};
 pub use processor_sharing::ProcessorSharing;
 pub use station::{Admission, Station};

@@ -3,7 +3,7 @@
 //! The p95 latency must match within 15 %, in addition to chance. Up to 12 load tests and the latest probe are checked. If
 //! the check fails, a plan gives no numbers.
 
-use ceiling_scenario::internal::EvidenceCheck;
+use ceiling_scenario::EvidenceCheck;
 
 use super::forecast::{ABANDONED, REJECTED};
 use super::load::HoldoutLoad;

@@ -1,6 +1,6 @@
 //! A found limit counts only if the scenario then explains its recordings. Otherwise it is a suspicion, and gives no capacity.
 
-use ceiling_scenario::internal::EvidenceCheck;
+use ceiling_scenario::EvidenceCheck;
 
 use super::Backtest;
 use crate::common::ImportCaveat;

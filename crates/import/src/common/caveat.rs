@@ -1,6 +1,6 @@
 //! A warning or an assumption of an import.
 
-use ceiling_scenario::internal::EvidenceCheck;
+use ceiling_scenario::EvidenceCheck;
 use ceiling_study::judge::StoredCaveat;
 
 /// A warning or an assumption, which the scenario stores so that every answer can repeat it.

@@ -2,7 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use ceiling_model::internal::{Counted, PROVIDER, RowKind};
+use ceiling_model::swarm::{Counted, PROVIDER};
+use ceiling_model::workload::RowKind;
 
 use super::token_fit::TokenFit;
 use crate::common::{ImportCaveat, quoted, sorted};

@@ -2,7 +2,7 @@
 //!
 //! A date without an offset is in the clock's time zone: UTC, unless `--zone` names another.
 
-use ceiling_tables::internal::Date;
+use ceiling_tables::Date;
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
 

@@ -5,9 +5,9 @@
 
 use std::ops::Range;
 
-use ceiling_core::internal::ByToken;
+use ceiling_core::metrics::ByToken;
 use ceiling_core::random::mixed;
-use ceiling_model::internal::RowKind;
+use ceiling_model::workload::RowKind;
 use ceiling_study::analysis::Estimate;
 
 use super::labels::{Labels, Noun};

@@ -1,7 +1,7 @@
 //! What the calls of a model state about its provider, and how that provider counts them against a quota.
 
-use ceiling_model::internal::{Accounting, Counted, MaxTokensRule};
-use ceiling_scenario::internal::Presets;
+use ceiling_model::swarm::{Accounting, Counted, MaxTokensRule};
+use ceiling_scenario::Presets;
 use serde::{Deserialize, Serialize};
 
 use super::Node;

@@ -3,8 +3,8 @@
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
 
-use ceiling_core::internal::ByToken;
-use ceiling_model::internal::RowKind;
+use ceiling_core::metrics::ByToken;
+use ceiling_model::workload::RowKind;
 
 use super::labels::{Label, Noun};
 use super::request::{Node, Requests};

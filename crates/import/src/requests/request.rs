@@ -3,8 +3,9 @@
 use std::collections::BTreeMap;
 use std::ops::Range;
 
-use ceiling_core::internal::ByToken;
-use ceiling_model::internal::{Counted, RowKind};
+use ceiling_core::metrics::ByToken;
+use ceiling_model::swarm::Counted;
+use ceiling_model::workload::RowKind;
 use serde::{Deserialize, Serialize};
 
 use super::labels::{Label, Labels};

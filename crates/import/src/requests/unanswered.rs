@@ -2,7 +2,7 @@
 //!
 //! A failed call has no response, so it may name its model as the request did, and an answered call as the server did.
 
-use ceiling_model::internal::RowKind;
+use ceiling_model::workload::RowKind;
 
 use super::{Outcome, Requests};
 use crate::common::distinct;

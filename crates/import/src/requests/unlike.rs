@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ceiling_model::internal::RowKind;
+use ceiling_model::workload::RowKind;
 
 use super::{Label, Node, Recording, Requests, Workflow, Workload, workflow};
 use crate::read::record::{LeftOut, Record};

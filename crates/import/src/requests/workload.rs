@@ -1,6 +1,6 @@
 //! The requests of an input, whatever its format.
 
-use ceiling_scenario::internal::RepetitionFile;
+use ceiling_scenario::RepetitionFile;
 use serde::{Deserialize, Serialize};
 
 use super::jobs::Jobs;

@@ -1,7 +1,8 @@
 //! The warnings and assumptions that an imported scenario carries, so that later answers can repeat them.
 
-use ceiling_model::internal::{Counted, RowKind};
-use ceiling_scenario::internal::EvidenceCheck;
+use ceiling_model::swarm::Counted;
+use ceiling_model::workload::RowKind;
+use ceiling_scenario::EvidenceCheck;
 use ceiling_study::judge::REQUESTS_FAILED;
 
 use super::deck::Deck;

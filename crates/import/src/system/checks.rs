@@ -1,6 +1,6 @@
 //! The checks of a forecast that the recordings alone decide.
 
-use ceiling_scenario::internal::EvidenceCheck;
+use ceiling_scenario::EvidenceCheck;
 use ceiling_study::analysis::Estimate;
 use ceiling_study::judge::REQUESTS_FAILED;
 

@@ -6,7 +6,7 @@
 use std::collections::BTreeSet;
 
 use ceiling_core::random::mixed;
-use ceiling_model::internal::RowKind;
+use ceiling_model::workload::RowKind;
 
 use super::strain::{Strain, fall};
 use crate::common::{ImportCaveat, Sample, grouped, sorted};

@@ -2,7 +2,7 @@
 //!
 //! A replay has as many copies at every load. In the real system, waits cause more copies, and those cause more waits.
 
-use ceiling_model::internal::RowKind;
+use ceiling_model::workload::RowKind;
 use ceiling_numbers::{rounded, upper_median};
 
 use crate::common::{ImportCaveat, ascending, duration, sorted};

@@ -4,7 +4,7 @@ use std::num::NonZeroU32;
 
 use ceiling_core::quantities::Number;
 use ceiling_numbers::rounded;
-use ceiling_scenario::internal::{EvidenceCheck, MeasuredTableFile, TableColumn};
+use ceiling_scenario::{EvidenceCheck, MeasuredTableFile, TableColumn};
 use ceiling_study::analysis::ScalingTable;
 
 use super::{AGENTS_MAX, System};

@@ -16,7 +16,7 @@ mod windows;
 use std::collections::{BTreeMap, BTreeSet};
 
 use ceiling_numbers::RateUnit;
-use ceiling_scenario::internal::{MeasuredTableFile, ReachedFile, RepetitionFile};
+use ceiling_scenario::{MeasuredTableFile, ReachedFile, RepetitionFile};
 use ceiling_study::analysis::Estimate;
 
 pub use self::caveats::{LATENCY_COUNT_MIN, REQUEST_COUNT_MIN};

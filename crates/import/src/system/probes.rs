@@ -4,7 +4,7 @@
 //! allows. A step that stays far below both has met a limit that the scenario lacks.
 
 use ceiling_numbers::significant;
-use ceiling_scenario::internal::EvidenceCheck;
+use ceiling_scenario::EvidenceCheck;
 
 use super::reached::failure_ratio;
 use crate::common::{ImportCaveat, Occupancy, highest, mean_of};

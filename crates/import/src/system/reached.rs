@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 
 use ceiling_core::quantities::Number;
-use ceiling_model::internal::RowKind;
-use ceiling_scenario::internal::ReachedFile;
+use ceiling_model::workload::RowKind;
+use ceiling_scenario::ReachedFile;
 
 use super::Structure;
 use crate::common::{ImportCaveat, Occupancy, grouped, sorted};

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use ceiling_core::internal::ByToken;
-use ceiling_model::internal::RowKind;
+use ceiling_core::metrics::ByToken;
+use ceiling_model::workload::RowKind;
 use ceiling_numbers::{dot, nonnegative_least_squares, significant};
 use ceiling_study::analysis::Estimate;
 use serde_json::{Value, json};

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ceiling_model::internal::{OPTIONAL_COLUMNS, RECORDED_COLUMNS};
+use ceiling_model::workload::{OPTIONAL_COLUMNS, RECORDED_COLUMNS};
 
 use super::deck::{Card, Deck};
 use crate::common::sorted;

@@ -10,7 +10,7 @@ mod takeover;
 
 use std::collections::VecDeque;
 
-use ceiling_core::internal::Stream;
+use ceiling_core::random::Stream;
 
 use self::loads::LoadTree;
 pub(super) use self::partners::{Partners, partner};

@@ -52,8 +52,7 @@ mod tree;
 use std::collections::VecDeque;
 use std::num::NonZeroU32;
 
-use ceiling_core::internal::Pool;
-use ceiling_core::kernel::SimDuration;
+use ceiling_core::kernel::{Pool, SimDuration};
 use ceiling_core::quantities::Bytes;
 use ceiling_core::random::{Distribution, Sampler, Samplers};
 use schemars::JsonSchema;

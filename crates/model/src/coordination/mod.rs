@@ -33,6 +33,7 @@ mod shared_list;
 mod work_queue;
 
 pub use bottleneck::Bottleneck;
+pub use description::{CoordinationDescription, CoordinationEffects, CoordinationMemory, DuplicateJobs};
 pub use event_spine::{EventSpine, EventSpineParameters};
 pub use hierarchy::{Hierarchy, HierarchyParameters};
 pub use hub::{Alone, Hub};

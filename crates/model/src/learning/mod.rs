@@ -20,6 +20,7 @@ mod shared_store;
 pub use broadcast::{Broadcast, BroadcastParameters};
 use ceiling_core::kernel::SimDuration;
 pub use delivery::Delivery;
+pub use description::{LearningDescription, LearningEffects, LearningMemory};
 pub use gossip::{Forward, Gossip, GossipParameters};
 pub use hub_memory::{HubMemory, HubMemoryParameters};
 pub use none::{None, NoneParameters};

@@ -3,7 +3,7 @@
 //! A message's tag holds the index of its payload. Once no message refers to a slot, the slot and its allocation are
 //! reused.
 
-use ceiling_core::internal::Pool;
+use ceiling_core::kernel::Pool;
 use ceiling_outcome::Ranking;
 
 use crate::swarm::{Fabric, Packet, Ports, TaskId};

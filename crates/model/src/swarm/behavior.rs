@@ -15,9 +15,8 @@ mod spawning;
 
 use std::sync::Arc;
 
-use ceiling_core::internal::QueryMix;
 use ceiling_core::kernel::SimDuration;
-use ceiling_core::random::Sampler;
+use ceiling_core::random::{QueryMix, Sampler};
 
 use self::actions::Bodies;
 use self::count::DrawnCount;

@@ -1,7 +1,6 @@
 //! Poisson processes whose instants can be looked up in any order, one for each random key.
 
-use ceiling_core::internal::Stream;
-use ceiling_core::random::{mixed, uniform};
+use ceiling_core::random::{Stream, mixed, uniform};
 
 /// The probability that an interval of the mean length contains no change: e⁻¹.
 const NO_CHANGE_RATIO: f64 = 0.367_879_441_171_442_33;

@@ -3,9 +3,8 @@
 //! Every draw is derived from the task's random key. A task that is executed in the same way therefore has the same
 //! result under every topology.
 
-use ceiling_core::internal::Stream;
 use ceiling_core::kernel::SimDuration;
-use ceiling_core::random::{Address, Purpose, Sampler, mixed, uniform};
+use ceiling_core::random::{Address, Purpose, Sampler, Stream, mixed, uniform};
 use ceiling_outcome::{Aggregation, Policy};
 
 use super::networks::NetworksLaw;

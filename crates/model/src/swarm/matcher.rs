@@ -1,6 +1,6 @@
 //! Decides which outcomes apply to a problem: by the bits of their signatures or, for generated queries, by the cosine.
 
-use ceiling_core::internal::QueryMix;
+use ceiling_core::random::QueryMix;
 use ceiling_outcome::{Outcome, Policy, Ranking};
 
 use super::facts::Facts;

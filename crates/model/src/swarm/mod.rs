@@ -84,12 +84,33 @@ mod workflow_status;
 
 pub use agent::AgentClass;
 pub use answer::Answer;
+pub use behavior::actions::{
+    Action, Bodies, Body, CallAction, Compaction, Fork, LOCAL_CPU, Spawn, SubagentStep, Timeout, ToolAction,
+};
+pub use behavior::count::DrawnCount;
+pub use behavior::estimate::Estimate;
+pub use behavior::failover::FailoverConfig;
+pub use behavior::models::{CacheConfig, Hosting, ModelConfig, Models, PROVIDER, ServerConfig};
+pub use behavior::posts::{Delivery, InboxConfig, Post, Receivers, WhenFull};
+pub use behavior::quotas::{Accounting, Counted, MONEY_UNITS, MaxTokensRule, Quota};
+pub use behavior::replay::{Activity, Replay, ReplayOp, ReplayedRequest};
+pub use behavior::results::{CallWork, DATABASE, DatabaseConfig, ResultConfig, ResultGrowth};
+pub use behavior::routes::{Balancing, BreakerConfig, Deployment, RetryPolicy, Route};
+pub use behavior::{AdmissionConfig, Behavior, HostsConfig, Queries, Reach, ReuseConfig, SessionConfig};
+pub use ceiling_serving::{Router, Usage};
 pub use conservation::BooksError;
 pub use costs::Costs;
+pub use duties::{Connections, Duties, Failover, LearningDuties, Pooling, Relaying};
 pub use event::{Event, Owner, Timer};
 pub use fabric::Fabric;
+pub use fabric::event_loop::drain::WorkAtClose;
+pub use fabric::event_loop::totals::RunTotals;
+pub use fabric::event_loop::{End, Run};
 pub use fabric::parts::FabricParts;
+pub use facts::Facts;
 pub use fault_config::{FaultEffect, FaultLaw, FaultSchedule, FaultTarget};
+pub use features::{Configuration, Feature, Features};
+pub use first_expiries::FirstExpiries;
 pub use ids::{AgentId, Party, StationId, TaskId};
 pub use knowledge_config::{Emission, KnowledgeLaw, MisleadingLaw, Verification};
 pub use message::{Kind, Message, Tag};
@@ -105,22 +126,38 @@ pub use recorder::Recorder;
 pub use resource_config::{HeldResources, Needs, ResourceLaw};
 pub use rework::Rework;
 pub use role::{Assignment, Gate, Headcount, Role, Team};
-pub use runtime::accounting::poll_spans::PollEnd;
+pub use runtime::accounting::poll_spans::{Growth, PollEnd};
 pub use runtime::accounting::trace::{
-    CompletedTask, Occupation, ServedJob, TaskAddress, TraceEntry, TracedDecision,
+    AgentChange, CompletedTask, Incident, Occupation, ServedJob, TaskAddress, TraceEntry, TracedDecision,
+    TracedIncident,
 };
-pub use runtime::knowledge::Decision;
+pub use runtime::accounting::trace_log::{TraceLog, TraceOrder};
+pub use runtime::bodies::BodyTotals;
+pub use runtime::calls::hosted::HostedTotals;
+pub use runtime::calls::ledger::{CallTotals, ModelTotals, ServerTotals};
+pub use runtime::calls::quotas::QuotaUse;
+pub use runtime::inboxes::InboxTotals;
 pub use runtime::knowledge::archive::ArchiveShape;
 pub use runtime::knowledge::views::View;
+pub use runtime::knowledge::{Answered, Decision};
+pub use runtime::meter::layout::Metered;
+pub use runtime::meter::time_axis::{Cumulative, TimeAxis};
+pub use runtime::meter::{Meter, MeteredQueue};
 pub use runtime::resources::records::RecordLaw;
+pub use runtime::results::ResultTotals;
+pub use runtime::workflows::admission::{AdmissionTotals, LimitTotals};
 pub use runtime::workflows::changes::ContextAge;
 pub use runtime::workflows::context::{ContextFlow, LookBack};
 pub use service_profile::ServiceProfile;
+pub use setback::Setback;
 pub use settings::{Budget, RunSettings};
 pub use similarity::{Definition, SimilarityLaw};
 pub use state::activity::ActivityLog;
+pub use state::peak_utilization::{BusyStation, StationOwner, StationSums};
 pub use station_config::{Discipline, StationShape};
 pub use task::{Part, Task, Work};
+pub use topics::Topics;
 pub use transport::{Retry, Transport};
+pub use work_event::WorkEvent;
 pub use workflow_graph::{Blueprint, DrawnParts, STEPS_MAX, Step, StepSet};
 pub use workflow_status::Fate;

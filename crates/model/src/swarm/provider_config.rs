@@ -1,9 +1,10 @@
 //! The provider of version 0.1.0, which [`FabricParts`](super::FabricParts) still names, and the model that it stands
 //! for. The simulation knows only that model.
 
-use ceiling_core::internal::{OwnQuota, Renewal, ResourceId, Server};
 use ceiling_core::kernel::SimDuration;
+use ceiling_core::metrics::{OwnQuota, ResourceId, Server};
 use ceiling_core::random::Sampler;
+use ceiling_core::stations::Renewal;
 
 use super::Retry;
 use super::behavior::models::{ModelConfig, Models, PROVIDER, ServerConfig};

@@ -5,8 +5,7 @@
 //! probability the agent picks a random definition instead. It looks up and publishes outcomes under the chosen
 //! definition.
 
-use ceiling_core::internal::Stream;
-use ceiling_core::random::{below, flips, mixed, uniform};
+use ceiling_core::random::{Stream, below, flips, mixed, uniform};
 use ceiling_outcome::Record;
 
 use super::{AgentId, Task};

@@ -1,7 +1,6 @@
 //! A task, which is one step of work, and the exact components of its latency.
 
-use ceiling_core::internal::Pool;
-use ceiling_core::kernel::{SimDuration, SimTime, prefetch_whole};
+use ceiling_core::kernel::{Pool, SimDuration, SimTime, prefetch_whole};
 use ceiling_outcome::Signature;
 
 use super::state::workflow::WorkflowId;

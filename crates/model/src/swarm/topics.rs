@@ -1,6 +1,6 @@
 //! Groups similar problems into topics.
 
-use ceiling_core::internal::QueryMix;
+use ceiling_core::random::QueryMix;
 
 use super::Problem;
 

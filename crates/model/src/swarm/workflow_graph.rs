@@ -3,9 +3,8 @@
 //! A workflow's path through the graph is drawn from its own random key when it arrives. The path is therefore the same
 //! under every topology, and can be computed before the run.
 
-use ceiling_core::internal::Stream;
 use ceiling_core::kernel::SimDuration;
-use ceiling_core::random::uniform;
+use ceiling_core::random::{Stream, uniform};
 
 use super::{LookBack, Rework};
 

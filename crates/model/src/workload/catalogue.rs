@@ -6,9 +6,8 @@
 
 use std::sync::Arc;
 
-use ceiling_core::internal::Stream;
 use ceiling_core::random::distribution::ZipfTable;
-use ceiling_core::random::{Address, Purpose, flips, mixed, uniform};
+use ceiling_core::random::{Address, Purpose, Stream, flips, mixed, uniform};
 use ceiling_outcome::Signature;
 
 use super::Interests;

@@ -25,3 +25,4 @@ pub use prompt_context::{History, Reading};
 pub use task_distributions::{Prices, Solve, TaskLaw};
 
 pub use crate::swarm::token_time::TokenLaw;
+pub use recorded::{Lanes, NameUse, OPTIONAL_COLUMNS, RECORDED_COLUMNS, RecordedRequests, RowKind};

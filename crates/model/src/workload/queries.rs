@@ -16,7 +16,7 @@
 //! Two queries at a distance d have an angle of min(`far`, `step` × ln(1 + d ÷ `near`)) degrees. If their answers are
 //! unknown, a requirement on wrong answers or avoidable work is an error.
 
-use ceiling_core::internal::{QueryGenerator, QueryMix};
+use ceiling_core::random::{QueryGenerator, QueryMix};
 
 use crate::swarm::Problem;
 

@@ -10,8 +10,8 @@
 mod compile;
 mod read;
 
-use ceiling_core::internal::ByToken;
 use ceiling_core::kernel::SimDuration;
+use ceiling_core::metrics::ByToken;
 
 pub use self::compile::{Lanes, NameUse};
 

@@ -1,9 +1,8 @@
 //! The keys that size a design, each with the demand that runs have shown.
 
-use ceiling_core::internal::ResourceId;
-use ceiling_core::metrics::ResourceLoad;
+use ceiling_core::metrics::{ResourceId, ResourceLoad};
 use ceiling_scenario::Loaded;
-use ceiling_scenario::internal::Spelling;
+use ceiling_scenario::document::Spelling;
 use ceiling_study::analysis::round_up;
 use ceiling_study::judge::{Outlook, Unlimited, allowed_utilization};
 use ceiling_study::search::what_if::Size;

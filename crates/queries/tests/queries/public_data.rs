@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::process::Command;
 
-use ceiling_core::internal::QueryGenerator;
+use ceiling_core::random::QueryGenerator;
 use ceiling_queries::FitWarning;
 use ceiling_testing::public_data;
 

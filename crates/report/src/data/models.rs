@@ -1,7 +1,6 @@
 //! The calls, tokens and cost of each model in a cell, and `models.csv`.
 
-use ceiling_core::internal::{ByToken, ModelUse};
-use ceiling_core::metrics::{Figures, MetricKey, RunStatus};
+use ceiling_core::metrics::{ByToken, Figures, MetricKey, ModelUse, RunStatus};
 use ceiling_study::analysis::Estimate;
 use ceiling_study::run::CellResult;
 use serde_json::Value;

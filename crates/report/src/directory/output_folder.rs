@@ -13,7 +13,7 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 use std::{fs, io};
 
-use ceiling_tables::internal::reason;
+use ceiling_tables::reason;
 use tempfile::NamedTempFile;
 
 use super::manifest::{MANIFEST, displaced_manifest, stale_files};

@@ -6,7 +6,7 @@ use std::{fs, io};
 
 use ceiling_core::metrics::{MetricKey, RunStatus};
 use ceiling_study::analysis::{CellKey, RecordedCell, RecordedRun, RecordedStudy};
-use ceiling_tables::internal::{reason, text_of};
+use ceiling_tables::{reason, text_of};
 use csv::{Reader, StringRecord};
 use serde::Deserialize;
 

@@ -12,6 +12,9 @@ use serde_json::Value;
 
 use super::manifest::{differ_only_in_checks, trace_record};
 
+/// Where the scenario of a saved result may be, relative to the working directory.
+pub const SCENARIO_FOLDERS: [&str; 4] = ["", "scenarios", "scenarios/claims", "scenarios/examples"];
+
 pub(crate) const VERSION: &str = env!("CARGO_PKG_VERSION");
 
 /// All that determines a result. A manifest has these fields at its top level, and a plan in `inputs`.
@@ -48,7 +51,7 @@ impl ScenarioSource {
     /// # Errors
     /// Fails if there is no scenario, or if this program cannot repeat its runs.
     pub fn open(&self, scenario_files: &[PathBuf]) -> Result<Study, Obstacle> {
-        let folders = self.folder.ancestors().chain(crate::internal::SCENARIO_FOLDERS.map(Path::new));
+        let folders = self.folder.ancestors().chain(SCENARIO_FOLDERS.map(Path::new));
         let usual = folders.map(|folder| folder.join(format!("{}.toml", self.name)));
         let paths: Vec<PathBuf> = scenario_files.iter().cloned().chain(usual).collect();
         self.scenario.as_ref().ok_or(Obstacle::NoScenario)?.open(&paths)
@@ -112,6 +115,6 @@ pub(crate) fn table_hashes(study: &Study) -> BTreeMap<String, String> {
 }
 
 fn trace_named_in(path: &Path) -> Option<toml::Value> {
-    let scenario: toml::Table = ceiling_tables::internal::text_of(&fs::read(path).ok()?)?.parse().ok()?;
+    let scenario: toml::Table = ceiling_tables::text_of(&fs::read(path).ok()?)?.parse().ok()?;
     scenario.get("workload")?.get("arrivals")?.get("trace")?.get("file").cloned()
 }

@@ -21,5 +21,5 @@ mod vocabulary;
 
 #[cfg(feature = "files")]
 pub use html::Page;
-pub use question::answer;
+pub use question::{Host, answer, answer_with, respond};
 pub use shown::Shown;

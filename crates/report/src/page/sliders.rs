@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use ceiling_core::metrics::MetricKey;
-use ceiling_scenario::internal::Spelling;
+use ceiling_scenario::document::Spelling;
 use ceiling_scenario::{Loaded, Model, Parameter};
 use ceiling_study::run::{Cell, QueueLoad, Study, Text, execution, pooled_estimate, queue_loads};
 use ceiling_study::search::what_if::{Budget, Effort, Part, Variant};

@@ -1,7 +1,6 @@
 //! Selects the types of resource that reports show.
 
-use ceiling_core::internal::ResourceId;
-use ceiling_core::metrics::ResourceKind;
+use ceiling_core::metrics::{ResourceId, ResourceKind};
 
 use super::RunStudy;
 

@@ -1,7 +1,6 @@
 //! A scenario with the results of its cells, which is the input of all reports.
 
-use ceiling_core::internal::ResourceId;
-use ceiling_core::metrics::MetricKey;
+use ceiling_core::metrics::{MetricKey, ResourceId};
 use ceiling_model::coordination::CoordinationChoice;
 use ceiling_model::learning::LearningChoice;
 use ceiling_model::swarm::Kind;

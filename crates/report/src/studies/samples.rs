@@ -1,9 +1,8 @@
 //! Studies with invented results, for testing reports.
 
-use ceiling_core::internal::ResourceId;
 use ceiling_core::metrics::{
-    Figures, KindTraffic, MetricKey, OutcomeSpread, PathCount, Propagation, ResourceKind, ResourceLoad,
-    RunCounts, RunStatus, RunSummary, TimelineBin,
+    Figures, KindTraffic, MetricKey, OutcomeSpread, PathCount, Propagation, ResourceId, ResourceKind,
+    ResourceLoad, RunCounts, RunStatus, RunSummary, TimelineBin,
 };
 use ceiling_scenario::document::Sources;
 use ceiling_scenario::{Loaded, NoFiles};

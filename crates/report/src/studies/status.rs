@@ -1,7 +1,6 @@
 //! How the runs of a cell have ended, for tables and charts.
 
-use ceiling_core::internal::Deadlock;
-use ceiling_core::metrics::{MetricKey, RunStatus};
+use ceiling_core::metrics::{Deadlock, MetricKey, RunStatus};
 use ceiling_study::analysis::utilization::SATURATED_RATIO;
 use ceiling_study::run::{CellResult, pooled_estimate};
 use ceiling_study::search::SizeJudgement;

@@ -1,6 +1,6 @@
 //! Reports how each parameter affects the ceiling, as a table.
 
-use ceiling_scenario::internal::Spelling;
+use ceiling_scenario::document::Spelling;
 use ceiling_study::basis::Sensitivity;
 use ceiling_study::search::{Ending, FoundCeiling};
 use ceiling_wording::ceiling_value::in_agents;

@@ -3,7 +3,7 @@
 mod at_load;
 
 use ceiling_core::metrics::ResourceLoad;
-use ceiling_scenario::internal::Spelling;
+use ceiling_scenario::document::Spelling;
 use ceiling_study::answer::{self, Answer, Load};
 use ceiling_study::search::{SizeJudgement, SupportedSizes, follows_demands};
 use ceiling_wording::ceiling_value::{CeilingValue, estimated, range_of_estimate};

@@ -1,8 +1,7 @@
 //! Lists the segments of one task's latency in chronological order. They add up to the task's latency.
 
 use ceiling_core::kernel::SimTime;
-use ceiling_model::internal::Incident;
-use ceiling_model::swarm::{Fate, Occupation, Part, StationId, TraceEntry};
+use ceiling_model::swarm::{Fate, Incident, Occupation, Part, StationId, TraceEntry};
 use ceiling_sim::Trace;
 use ceiling_wording::columns::aligned;
 use ceiling_wording::metrics::component_label;

@@ -1,7 +1,6 @@
 //! Errors for unquoted values that are not valid TOML. The suggested fix depends on the type that the key expects.
 
-use ceiling_core::internal::respelled;
-use ceiling_core::quantities::{HELP_SEPARATOR, Kind};
+use ceiling_core::quantities::{HELP_SEPARATOR, Kind, respelled};
 
 use super::error::Mistake;
 use super::messages;

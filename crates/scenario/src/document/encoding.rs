@@ -3,7 +3,7 @@
 //! UTF-8, UTF-16 and all common line endings are detected and accepted. Legacy code pages are rejected, because the
 //! bytes do not identify the code page and a guess could change the text.
 
-use ceiling_tables::internal::utf_16;
+use ceiling_tables::utf_16;
 
 use super::error::Mistake;
 

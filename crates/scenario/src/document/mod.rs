@@ -56,5 +56,7 @@ pub use document::Document;
 pub use error::{Mistake, Mistakes, Place};
 pub use findings::Findings;
 pub use readings::Readings;
+pub use records::ErrorRecord;
 pub use setting::{Setting, SettingValue};
 pub use sources::Sources;
+pub use spelling::Spelling;

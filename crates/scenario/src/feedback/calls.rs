@@ -1,8 +1,9 @@
 //! The feedback loops of model calls.
 
-use ceiling_core::internal::Server;
 use ceiling_core::kernel::SimDuration;
-use ceiling_model::internal::{LoopKind, ModelConfig, Models, PROVIDER, Route};
+use ceiling_core::metrics::Server;
+use ceiling_model::LoopKind;
+use ceiling_model::swarm::{ModelConfig, Models, PROVIDER, Route};
 
 use super::{FeedbackLoop, NEVER, Settings};
 use crate::Loaded;

@@ -1,6 +1,6 @@
 //! The feedback loops of `takeover`: agents that reconnect together, and steps that run again.
 
-use ceiling_model::internal::LoopKind;
+use ceiling_model::LoopKind;
 
 use super::{FeedbackLoop, longer};
 use crate::Loaded;

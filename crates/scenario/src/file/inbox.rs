@@ -2,7 +2,7 @@
 
 use std::num::NonZeroU32;
 
-use ceiling_model::internal::{Delivery, WhenFull};
+use ceiling_model::swarm::{Delivery, WhenFull};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 

@@ -5,7 +5,7 @@ use std::num::{NonZeroU32, NonZeroU64};
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::quantities::{Number, Positive, Share};
 use ceiling_core::random::Distribution;
-use ceiling_model::internal::{Counted, MaxTokensRule};
+use ceiling_model::swarm::{Counted, MaxTokensRule};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 

@@ -5,7 +5,7 @@ use std::num::{NonZeroU16, NonZeroU32};
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::quantities::{Positive, Share};
 use ceiling_core::random::Distribution;
-use ceiling_model::internal::Balancing;
+use ceiling_model::swarm::Balancing;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 

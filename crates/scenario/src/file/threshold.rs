@@ -2,10 +2,9 @@
 
 use std::borrow::Cow;
 
-use ceiling_core::internal::proportion;
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::metrics::MetricKey;
-use ceiling_core::quantities::{Bytes, Number, Quantity, QuantityError, Rate, Share};
+use ceiling_core::quantities::{Bytes, Number, Quantity, QuantityError, Rate, Share, proportion};
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde::{Deserialize, Serialize};
 

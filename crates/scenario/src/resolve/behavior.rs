@@ -15,7 +15,7 @@ mod routes;
 mod sessions;
 mod steps;
 
-use ceiling_model::internal::{Behavior, Bodies, Models};
+use ceiling_model::swarm::{Behavior, Bodies, Models};
 use ceiling_model::workload::WorkloadPlan;
 
 use crate::document::suggest::remedy;

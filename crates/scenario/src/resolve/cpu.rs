@@ -5,8 +5,9 @@ use std::sync::Arc;
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::metrics::ResourceKind;
 use ceiling_core::random::{Sampler, Samplers};
-use ceiling_model::internal::{CoordinationDescription, HostsConfig, LearningDescription};
-use ceiling_model::swarm::Discipline;
+use ceiling_model::coordination::CoordinationDescription;
+use ceiling_model::learning::LearningDescription;
+use ceiling_model::swarm::{Discipline, HostsConfig};
 
 use super::results;
 use super::samplers::with_samplers;

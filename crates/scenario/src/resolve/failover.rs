@@ -2,8 +2,8 @@
 
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::random::Distribution;
-use ceiling_model::internal::{FailoverConfig, LoopKind};
-use ceiling_model::swarm::Message;
+use ceiling_model::LoopKind;
+use ceiling_model::swarm::{FailoverConfig, Message};
 
 use crate::document::{Findings, Mistake};
 use crate::file::ScenarioFile;

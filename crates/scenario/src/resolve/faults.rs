@@ -5,8 +5,7 @@ use std::num::NonZeroU32;
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::quantities::{Positive, Share, listed};
 use ceiling_core::random::Distribution;
-use ceiling_model::internal::DATABASE;
-use ceiling_model::swarm::{FaultEffect, FaultLaw, FaultSchedule, FaultTarget};
+use ceiling_model::swarm::{DATABASE, FaultEffect, FaultLaw, FaultSchedule, FaultTarget};
 
 use super::samplers::with_samplers;
 use crate::Topology;

@@ -4,8 +4,7 @@ use std::num::{NonZeroU16, NonZeroU32};
 
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::random::Distribution;
-use ceiling_model::internal::Models;
-use ceiling_model::swarm::{CallMishaps, CallRetry, ProviderLaw, RateLimit, Retry};
+use ceiling_model::swarm::{CallMishaps, CallRetry, Models, ProviderLaw, RateLimit, Retry};
 use ceiling_model::workload::WorkloadPlan;
 
 use super::samplers::with_samplers;

@@ -2,10 +2,10 @@
 
 use std::num::NonZeroU32;
 
-use ceiling_core::internal::{AnswerMix, QueryMix};
 use ceiling_core::metrics::MetricKey;
 use ceiling_core::quantities::{Number, Rate};
-use ceiling_model::internal::{Facts, Queries, Reach, ReuseConfig};
+use ceiling_core::random::{AnswerMix, QueryMix};
+use ceiling_model::swarm::{Facts, Queries, Reach, ReuseConfig};
 use ceiling_model::workload::WorkloadPlan;
 
 use crate::Model;

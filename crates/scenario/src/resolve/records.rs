@@ -2,8 +2,7 @@
 
 use std::num::NonZeroU16;
 
-use ceiling_model::internal::RetryPolicy;
-use ceiling_model::swarm::{RecordLaw, Retry};
+use ceiling_model::swarm::{RecordLaw, Retry, RetryPolicy};
 
 use super::resources::check_exclusive_jobs;
 use crate::document::suggest::remedy;

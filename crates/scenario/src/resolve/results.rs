@@ -4,7 +4,7 @@ use std::num::NonZeroU32;
 
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::random::{Distribution, Sampler};
-use ceiling_model::internal::{CallWork, DatabaseConfig, ResultConfig, ResultGrowth};
+use ceiling_model::swarm::{CallWork, DatabaseConfig, ResultConfig, ResultGrowth};
 
 use crate::document::{Findings, Mistake};
 use crate::file::ScenarioFile;

@@ -1,8 +1,8 @@
 //! Computes the part of a resource's use that is not the own work of the requests: failed attempts, conflicts, duplicates,
 //! work that is redone after a fault, and waiting while holding.
 
-use ceiling_core::internal::{Overhead, ResourceId, ResourceUse};
-use ceiling_model::internal::{Counted, ModelConfig, ModelTotals, Setback};
+use ceiling_core::metrics::{Overhead, ResourceId, ResourceUse};
+use ceiling_model::swarm::{Counted, ModelConfig, ModelTotals, Setback};
 
 use crate::measurements::Measurements;
 use crate::setback_record::Source;

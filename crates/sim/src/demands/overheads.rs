@@ -1,9 +1,7 @@
 //! Names what has delayed the requests of a run, and what has made them fail.
 
-use ceiling_core::internal::{Delay, Overhead, ResourceId, ServerLimit};
-use ceiling_core::metrics::{Figures, MetricKey};
-use ceiling_model::internal::{Setback, Timeout};
-use ceiling_model::swarm::FaultLaw;
+use ceiling_core::metrics::{Delay, Figures, MetricKey, Overhead, ResourceId, ServerLimit};
+use ceiling_model::swarm::{FaultLaw, Setback, Timeout};
 
 use crate::measurements::Measurements;
 use crate::resources::station_load;

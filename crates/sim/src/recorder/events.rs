@@ -1,8 +1,9 @@
 //! What the recorder does at each event of a run.
 
 use ceiling_core::kernel::{SimDuration, SimTime};
-use ceiling_model::internal::{Answered, Setback, WorkEvent};
-use ceiling_model::swarm::{AgentId, ContextAge, Decision, Fate, Packet, Recorder, Task, TaskId, Work};
+use ceiling_model::swarm::{
+    AgentId, Answered, ContextAge, Decision, Fate, Packet, Recorder, Setback, Task, TaskId, Work, WorkEvent,
+};
 
 use super::StandardRecorder;
 use crate::agent_time::Waste;

@@ -4,7 +4,7 @@
 //! method. Sessions are the independent units if there are enough of them, and otherwise requests.
 
 use ceiling_core::metrics::{MetricKey, ResourceKind, ResourceLoad};
-use ceiling_model::internal::{Counted, ModelConfig, Models, Replay, ReplayOp, ReplayedRequest};
+use ceiling_model::swarm::{Counted, ModelConfig, Models, Replay, ReplayOp, ReplayedRequest};
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::Model;
 

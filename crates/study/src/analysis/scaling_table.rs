@@ -7,7 +7,7 @@
 use std::collections::BTreeMap;
 use std::sync::OnceLock;
 
-use ceiling_scenario::internal::{MeasuredTableFile, TableColumn};
+use ceiling_scenario::{MeasuredTableFile, TableColumn};
 use libm::{exp, log};
 
 use super::ScalabilityLaw;

@@ -11,8 +11,7 @@ use std::f64::consts::PI;
 
 use ceiling_core::metrics::{MetricKey, RunSummary};
 use ceiling_model::workload::ArrivalPlan;
-use ceiling_scenario::Model;
-use ceiling_scenario::internal::Latencies;
+use ceiling_scenario::{Latencies, Model};
 use libm::exp;
 
 /// The time constant with which a queue fills, in mean waits. This is about the value for M/M/1 at a load of 0.8.

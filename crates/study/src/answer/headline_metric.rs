@@ -1,7 +1,6 @@
 //! Chooses the headline metric, which the answer and the first chart of a scenario report.
 
-use ceiling_core::internal::Period;
-use ceiling_core::metrics::MetricKey;
+use ceiling_core::metrics::{MetricKey, Period};
 use ceiling_scenario::{Limited, Loaded};
 
 use super::Observed;

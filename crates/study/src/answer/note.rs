@@ -10,7 +10,7 @@ pub(crate) mod row;
 mod table;
 
 use ceiling_core::metrics::{MetricKey, ResourceLoad};
-use ceiling_scenario::internal::Settings;
+use ceiling_scenario::Settings;
 
 use self::assumption::Assumption;
 use self::cost::Cost;

@@ -17,8 +17,7 @@ pub(crate) mod measured;
 pub(super) mod sum;
 mod waits;
 
-use ceiling_core::internal::StatedLoad;
-use ceiling_core::metrics::MetricKey;
+use ceiling_core::metrics::{MetricKey, StatedLoad};
 use ceiling_model::workload::ArrivalPlan;
 
 use self::cause::GapCause;

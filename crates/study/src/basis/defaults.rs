@@ -4,7 +4,7 @@
 
 use ceiling_core::metrics::{MetricKey, ResourceKind};
 use ceiling_numbers::with_separators;
-use ceiling_scenario::internal::{Input, InputKind};
+use ceiling_scenario::{Input, InputKind};
 
 use super::effect::{DECIDING_RATIO, Headlines};
 use super::plausible::{self, Direction};

@@ -5,12 +5,10 @@
 mod protection;
 mod sizes;
 
-use ceiling_core::internal::StatedLoad;
-use ceiling_core::metrics::MetricKey;
+use ceiling_core::metrics::{MetricKey, StatedLoad};
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_numbers::rounded;
-use ceiling_scenario::Horizon;
-use ceiling_scenario::internal::Settings;
+use ceiling_scenario::{Horizon, Settings};
 
 use self::sizes::Sizes;
 use crate::answer::why::focus::{Focus, Standing, shows_demands};

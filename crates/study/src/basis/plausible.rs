@@ -1,7 +1,6 @@
 //! Says for which defaults a user could know a better value, and which other values are plausible.
 
-use ceiling_scenario::ScenarioFile;
-use ceiling_scenario::internal::Input;
+use ceiling_scenario::{Input, ScenarioFile};
 
 /// The ends of the keys whose default of 1 is what the scenario says: a lock, one host, an action that always happens.
 const AS_DESCRIBED: [&str; 7] =

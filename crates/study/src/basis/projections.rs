@@ -2,8 +2,7 @@
 
 mod next_limit;
 
-use ceiling_core::internal::ResourceId;
-use ceiling_core::metrics::ResourceLoad;
+use ceiling_core::metrics::{ResourceId, ResourceLoad};
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::{Loaded, VariedKey};
 

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use ceiling_core::metrics::{Figures, MetricKey};
-use ceiling_scenario::internal::Input;
+use ceiling_scenario::Input;
 
 use super::subject::TOPOLOGY_COUNT_MAX;
 use crate::answer::{FollowUp, unpriced_models};

@@ -3,7 +3,7 @@
 use std::io;
 use std::path::PathBuf;
 
-use ceiling_tables::internal::reason;
+use ceiling_tables::reason;
 
 /// A directory in which runs cannot be cached, or from which they cannot be read.
 #[derive(Debug, thiserror::Error)]

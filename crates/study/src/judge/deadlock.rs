@@ -3,9 +3,8 @@
 //! After a deadlock, `find` searches from the fewest agents or units that avoid it in 20 runs. That cannot rule out a
 //! rarer one.
 
-use ceiling_core::internal::Deadlock;
-use ceiling_model::internal::Bodies;
-use ceiling_model::internal::{Replay, ReplayOp};
+use ceiling_core::metrics::Deadlock;
+use ceiling_model::swarm::{Bodies, Replay, ReplayOp};
 use ceiling_scenario::Model;
 
 use crate::run::RunResult;

@@ -3,8 +3,7 @@
 //!
 //! A curve passes through the utilization at one load. The runs at a lighter load show its [`Trend`].
 
-use ceiling_core::internal::ServerLimit;
-use ceiling_core::metrics::{MetricKey, ResourceKind, ResourceLoad};
+use ceiling_core::metrics::{MetricKey, ResourceKind, ResourceLoad, ServerLimit};
 use ceiling_scenario::Model;
 
 use super::Sample;
@@ -253,7 +252,7 @@ impl PooledUsage {
 
 #[cfg(test)]
 mod tests {
-    use ceiling_core::internal::ResourceId;
+    use ceiling_core::metrics::ResourceId;
 
     use super::*;
 

@@ -3,8 +3,7 @@
 //! The work per task is taken as constant, unless the runs with fewer agents show that it rises, or the scenario has a reason for it to
 //! rise. Each key with a CPU time has its own trend, because a small part here can be the largest at the ceiling.
 
-use ceiling_core::internal::ResourceId;
-use ceiling_core::metrics::{MetricKey, ResourceLoad};
+use ceiling_core::metrics::{MetricKey, ResourceId, ResourceLoad};
 use ceiling_model::workload::ArrivalPlan;
 
 use super::demand::{RISE_FACTOR_MIN, SPREAD_EXPONENT_MAX};

@@ -1,6 +1,6 @@
 //! A change that runs have shown to work.
 
-use ceiling_scenario::internal::Settings;
+use ceiling_scenario::Settings;
 
 use super::LimitCheck;
 

@@ -5,9 +5,9 @@
 //!
 //! With a quota that is never restored, a result holds only for the scenario's `duration`.
 
-use ceiling_core::internal::{Renewal, ResourceId};
-use ceiling_core::metrics::{MetricKey, ResourceLoad, RunSummary};
-use ceiling_model::internal::Quota;
+use ceiling_core::metrics::{MetricKey, ResourceId, ResourceLoad, RunSummary};
+use ceiling_core::stations::Renewal;
+use ceiling_model::swarm::Quota;
 use ceiling_scenario::Model;
 
 /// Above this number of attempts per request that no quota can admit, a budget counts as spent.

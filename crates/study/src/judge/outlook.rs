@@ -2,8 +2,7 @@
 //!
 //! The [curve](DemandCurve) of each resource gives the throughput at which it reaches its requirement, without a further run.
 
-use ceiling_core::internal::{Payer, ResourceId};
-use ceiling_core::metrics::{MetricKey, ResourceKind, ResourceLoad};
+use ceiling_core::metrics::{MetricKey, Payer, ResourceId, ResourceKind, ResourceLoad};
 use ceiling_model::swarm::Headcount;
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::Model;

@@ -1,9 +1,9 @@
 //! The recovery ceiling: the largest load at which nine of ten runs return to normal after a stall.
 
 use ceiling_core::kernel::SimDuration;
-use ceiling_model::internal::LoopKind;
+use ceiling_model::LoopKind;
 use ceiling_model::swarm::FaultTarget;
-use ceiling_scenario::internal::Settings;
+use ceiling_scenario::Settings;
 
 use super::Support;
 

@@ -5,8 +5,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ceiling_model::internal::{Action, Bodies, DuplicateJobs, Replay, ReplayOp};
-use ceiling_model::swarm::Assignment;
+use ceiling_model::coordination::DuplicateJobs;
+use ceiling_model::swarm::{Action, Assignment, Bodies, Replay, ReplayOp};
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::Model;
 

@@ -4,8 +4,7 @@
 //! finished, so that neither their order nor the run cache affects the result.
 
 use ceiling_core::metrics::{RunStatus, RunSummary};
-use ceiling_model::internal::Bodies;
-use ceiling_model::swarm::Source;
+use ceiling_model::swarm::{Bodies, Source};
 use ceiling_scenario::Model;
 
 use super::start::Start;

@@ -63,10 +63,9 @@ fn kind_named(name: &str) -> Option<&'static str> {
 
 #[cfg(test)]
 mod tests {
-    use ceiling_core::internal::ResourceId;
     use ceiling_core::kernel::{SimDuration, SimTime};
-    use ceiling_core::metrics::MetricKey;
     use ceiling_core::metrics::*;
+    use ceiling_core::metrics::{MetricKey, ResourceId};
 
     use super::*;
     use crate::run::start::Start;

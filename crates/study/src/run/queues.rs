@@ -7,8 +7,9 @@
 
 use std::collections::BTreeMap;
 
-use ceiling_core::internal::{Period, PeriodUse, QueueUse};
-use ceiling_core::metrics::{Figures, MetricKey, ResourceKind, ResourceLoad, RunSummary};
+use ceiling_core::metrics::{
+    Figures, MetricKey, Period, PeriodUse, QueueUse, ResourceKind, ResourceLoad, RunSummary,
+};
 
 use super::{RunResult, pooled_estimate};
 use crate::analysis::Estimate;

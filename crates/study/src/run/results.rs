@@ -1,7 +1,6 @@
 //! The results of runs and cells, and estimates over their replicates.
 
-use ceiling_core::internal::ResourceId;
-use ceiling_core::metrics::{MetricKey, ResourceLoad, RunStatus, RunSummary};
+use ceiling_core::metrics::{MetricKey, ResourceId, ResourceLoad, RunStatus, RunSummary};
 
 use super::Cell;
 use crate::analysis::{Estimate, Part, Pooled};

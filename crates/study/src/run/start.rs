@@ -4,8 +4,7 @@ use ceiling_core::kernel::{SimDuration, SimTime};
 use ceiling_core::metrics::{LatencyBatches, RunStatus, RunSummary, Truncation, truncation_by_mser5};
 use ceiling_model::swarm::FaultSchedule;
 use ceiling_scenario::Model;
-use ceiling_sim::RunError;
-use ceiling_sim::internal::pilot_with_end;
+use ceiling_sim::{RunError, pilot_with_end};
 use serde::{Deserialize, Serialize};
 
 use super::memory::within_memory;

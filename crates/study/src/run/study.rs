@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use ceiling_scenario::document::{Mistakes, Sources};
 use ceiling_scenario::{FilesIn, Loaded, LoadedSweep, Model};
-use ceiling_tables::internal::reopen;
+use ceiling_tables::reopen;
 use ceiling_tables::source::SourceError;
 use thiserror::Error;
 

@@ -1,8 +1,7 @@
 //! Flattens the cells of one or more plans into a work list, and executes or looks up a single run.
 
-use ceiling_core::internal::Exhausted;
 use ceiling_core::kernel::{QueueKind, SimTime};
-use ceiling_core::metrics::{Figures, RunSummary};
+use ceiling_core::metrics::{Exhausted, Figures, RunSummary};
 use ceiling_scenario::Model;
 use ceiling_sim::{RunError, RunRequest, run};
 

@@ -1,8 +1,7 @@
 //! The two steps of an explanation: the runs that break down latency, and the sensitivity of the ceilings.
 
 use ceiling_core::kernel::SimDuration;
-use ceiling_scenario::internal::Input;
-use ceiling_scenario::{Loaded, Parameter, VARIATION_RATIO, Variation};
+use ceiling_scenario::{Input, Loaded, Parameter, VARIATION_RATIO, Variation};
 
 use super::{Session, Stage};
 use crate::basis::Sensitivity;

@@ -2,13 +2,13 @@
 
 mod lone_run;
 
-use ceiling_core::internal::{Overhead, ResourceId, Size, SizeUnit, StatedLoad};
-use ceiling_core::metrics::{Figures, MetricKey, ResourceKind, ResourceLoad};
-use ceiling_model::internal::LoopKind;
+use ceiling_core::metrics::{
+    Figures, MetricKey, Overhead, ResourceId, ResourceKind, ResourceLoad, Size, SizeUnit, StatedLoad,
+};
+use ceiling_model::LoopKind;
 use ceiling_model::swarm::{Assignment, Role};
 use ceiling_model::workload::ArrivalPlan;
-use ceiling_scenario::internal::FeedbackLoop;
-use ceiling_scenario::{Loaded, Model};
+use ceiling_scenario::{FeedbackLoop, Loaded, Model};
 use ceiling_sim::stated_load;
 
 use self::lone_run::{AGENT_COUNT_MAX, LoneRun};

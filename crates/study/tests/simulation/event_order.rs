@@ -6,8 +6,7 @@ use ceiling_core::kernel::{QueueKind, SimTime, TieOrder};
 use ceiling_model::swarm::{AgentId, Recorder, StationId, Task};
 use ceiling_scenario::document::Sources;
 use ceiling_scenario::{FilesIn, Loaded};
-use ceiling_sim::RunRequest;
-use ceiling_sim::internal::begin_with_recorder;
+use ceiling_sim::{RunRequest, begin_with_recorder};
 use proptest::prelude::*;
 
 /// Records the order in which sequence numbers are assigned and handled, and which workflows complete.

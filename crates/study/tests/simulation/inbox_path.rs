@@ -1,10 +1,9 @@
 //! Checks that the short path for events at inboxes has the same effect as the general one, which a traced run takes.
 
 use ceiling_core::kernel::{QueueKind, SimTime, TieOrder};
-use ceiling_model::internal::TraceOrder;
+use ceiling_model::swarm::TraceOrder;
 use ceiling_scenario::Model;
-use ceiling_sim::RunRequest;
-use ceiling_sim::internal::begin_with_recorder;
+use ceiling_sim::{RunRequest, begin_with_recorder};
 
 use super::event_order::OrderLog;
 

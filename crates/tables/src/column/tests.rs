@@ -1,7 +1,7 @@
 //! Tests of reading a column from a CSV file.
 
 use super::*;
-use crate::internal::mutations;
+use crate::mutations;
 
 const STEPS: &str = "model,api_time,note\nm,7.34,\"a, b\"\nm,,\"two\nlines\"\nm,2.5e1,\n";
 

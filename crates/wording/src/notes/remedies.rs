@@ -1,6 +1,6 @@
 //! Words work that deadlocks, is shed or waits, and its remedies.
 
-use ceiling_core::internal::Deadlock;
+use ceiling_core::metrics::Deadlock;
 use ceiling_numbers::rounded;
 use ceiling_study::answer::DeadlockRemedy;
 use ceiling_study::judge::{Shed, ShedCause};

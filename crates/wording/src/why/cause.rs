@@ -1,7 +1,6 @@
 //! Words the cause of a gap between a sum and the runs, as a clause.
 
-use ceiling_core::internal::{Burst, Overhead, ResourceId};
-use ceiling_core::metrics::MetricKey;
+use ceiling_core::metrics::{Burst, MetricKey, Overhead, ResourceId};
 use ceiling_numbers::{counted, exact_percent, rough_percent};
 use ceiling_study::answer::GapCause;
 

@@ -1,7 +1,6 @@
 //! Formats the numbers of a sum. Three significant digits let it multiply out within 3 %.
 
-use ceiling_core::internal::{ResourceId, Server, Size, SizeUnit};
-use ceiling_core::metrics::ResourceLoad;
+use ceiling_core::metrics::{ResourceId, ResourceLoad, Server, Size, SizeUnit};
 use ceiling_numbers::{RateUnit, rounded};
 
 use crate::phrases::integer;

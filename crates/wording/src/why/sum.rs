@@ -1,6 +1,6 @@
 //! Words the arithmetic of an answer.
 
-use ceiling_core::internal::{Server, SizeUnit};
+use ceiling_core::metrics::{Server, SizeUnit};
 use ceiling_study::answer::{Calls, Clients, Demand, Sum};
 
 use super::quantities::{counted, noun, number, one_of, per, percent, rate, size, time};

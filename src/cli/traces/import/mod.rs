@@ -10,7 +10,7 @@ use ceiling_import::queries::QueryImport;
 use ceiling_import::summary::companion_path;
 use ceiling_import::{HOLDOUT_MAX, ImportError, Imported, System, told, told_to_programs};
 use ceiling_report::report::OutputFile;
-use ceiling_tables::internal::reason;
+use ceiling_tables::reason;
 use clap::Args;
 
 use super::recordings::{ReadingOptions, StatedOptions, all_files, failure};

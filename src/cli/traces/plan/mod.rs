@@ -18,9 +18,9 @@ use ceiling_plan::{
     plan_markdown, plan_text,
 };
 use ceiling_report::report::{Annotation, OutputFile, OutputFolder, Severity};
-use ceiling_scenario::internal::is_of_recovery;
+use ceiling_scenario::is_of_recovery;
 use ceiling_study::run::topologies_named;
-use ceiling_tables::internal::reason;
+use ceiling_tables::reason;
 use clap::{Args, ValueEnum};
 
 use self::system::System;

@@ -6,9 +6,8 @@ use std::path::{Path, PathBuf};
 use ceiling_import::summary::{GENERATED, ImportSummary};
 use ceiling_import::{Import, told_to_programs};
 use ceiling_report::report::OutputFile;
-use ceiling_scenario::FilesIn;
 use ceiling_scenario::document::Sources;
-use ceiling_scenario::internal::is_of_recovery;
+use ceiling_scenario::{FilesIn, is_of_recovery};
 use ceiling_study::run::Study;
 
 use super::PlanOptions;

@@ -6,7 +6,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::thread;
 use std::time::Duration;
 
-use ceiling_tables::internal::reason;
+use ceiling_tables::reason;
 
 use super::request::{Reply, Request};
 use crate::cli::machine::clock::wall_ns;

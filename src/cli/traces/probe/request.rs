@@ -8,7 +8,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::thread;
 use std::time::Duration;
 
-use ceiling_tables::internal::reason;
+use ceiling_tables::reason;
 use rustix::process::{Pid, Signal, kill_process_group};
 use ureq::http::{self, HeaderName, HeaderValue, Method, Uri};
 

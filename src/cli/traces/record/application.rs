@@ -7,7 +7,7 @@ use std::net::SocketAddr;
 use std::os::unix::process::ExitStatusExt;
 use std::process::Command;
 
-use ceiling_tables::internal::reason;
+use ceiling_tables::reason;
 use rustix::process::{Pid, Signal, kill_process_group, test_kill_process_group};
 use shared_child::SharedChild;
 use shared_child::unix::SharedChildExt;

@@ -2,8 +2,8 @@
 
 use std::io::{self, Write};
 
-use ceiling_import::internal::is_model_call;
-use ceiling_tables::internal::LINE_BYTES_MAX;
+use ceiling_import::is_model_call;
+use ceiling_tables::LINE_BYTES_MAX;
 use opentelemetry_proto::tonic::trace::v1::{ResourceSpans, ScopeSpans, Span};
 use prost::Message;
 use serde_json::{Value, json};

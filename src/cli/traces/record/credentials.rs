@@ -2,7 +2,7 @@
 
 use std::borrow::Cow;
 
-use ceiling_import::internal::without_credentials;
+use ceiling_import::without_credentials;
 use opentelemetry_proto::tonic::common::v1::any_value::Value as Typed;
 use opentelemetry_proto::tonic::common::v1::{AnyValue, KeyValue};
 use opentelemetry_proto::tonic::trace::v1::{ResourceSpans, Span};

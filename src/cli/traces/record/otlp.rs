@@ -2,7 +2,7 @@
 
 use std::io::Read;
 
-use ceiling_import::internal::{BoundedError, decode_bounded, has_more_values, repaired_json};
+use ceiling_import::{BoundedError, decode_bounded, has_more_values, repaired_json};
 use flate2::read::MultiGzDecoder;
 use opentelemetry_proto::tonic::collector::trace::v1::{
     ExportTracePartialSuccess, ExportTraceServiceRequest, ExportTraceServiceResponse,
@@ -190,7 +190,7 @@ fn camel_case(name: String) -> String {
 
 #[cfg(test)]
 mod tests {
-    use ceiling_tables::internal::mutations;
+    use ceiling_tables::mutations;
 
     use super::super::batch::Batch;
     use super::super::redaction::{Privacy, redact};

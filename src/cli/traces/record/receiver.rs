@@ -12,8 +12,8 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError, mpsc};
 use std::time::Duration;
 use std::{io, thread};
 
-use ceiling_import::internal::RECORDED_ATTRIBUTE;
-use ceiling_tables::internal::reason;
+use ceiling_import::RECORDED_ATTRIBUTE;
+use ceiling_tables::reason;
 use opentelemetry_proto::tonic::common::v1::any_value::Value as Typed;
 use opentelemetry_proto::tonic::trace::v1::ResourceSpans;
 

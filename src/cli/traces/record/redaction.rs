@@ -5,7 +5,7 @@
 
 use std::mem::take;
 
-use ceiling_import::internal::{
+use ceiling_import::{
     SIGNATURE_ATTRIBUTE, has_more_values, has_read_members, input_signature, is_rate_limit,
     is_read_attribute, without_free_text,
 };

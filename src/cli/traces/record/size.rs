@@ -1,7 +1,7 @@
 //! The limits that bound the memory of one export. Its length does not: an empty span has two bytes on the wire, and
 //! thousands as a JSON value.
 
-use ceiling_import::internal::{BoundedError, decode_bounded};
+use ceiling_import::{BoundedError, decode_bounded};
 use opentelemetry_proto::tonic::common::v1::any_value::Value as Typed;
 use opentelemetry_proto::tonic::common::v1::{AnyValue, KeyValue};
 use opentelemetry_proto::tonic::resource::v1::Resource;

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ceiling_import::internal::{LATENCY_COUNT_MIN, REQUEST_COUNT_MIN};
+use ceiling_import::{LATENCY_COUNT_MIN, REQUEST_COUNT_MIN};
 use ceiling_numbers::counted;
 use opentelemetry_proto::tonic::trace::v1::{Span, SpanFlags};
 

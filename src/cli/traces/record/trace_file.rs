@@ -5,7 +5,7 @@ use std::io::{ErrorKind, Seek, SeekFrom, Write};
 use std::path::{Path, PathBuf};
 use std::{fs, io};
 
-use ceiling_tables::internal::reason;
+use ceiling_tables::reason;
 use flate2::Compression;
 use flate2::write::GzEncoder;
 

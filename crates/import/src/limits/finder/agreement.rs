@@ -1,6 +1,6 @@
 //! Checks the given limits of the provider against the calls that it has accepted and rejected.
 
-use ceiling_model::internal::Counted;
+use ceiling_model::swarm::Counted;
 
 use super::Finder;
 use super::groups::Group;

@@ -3,7 +3,7 @@
 //! Whenever a job is *overdue*, because it has waited for clearly longer than the usual delay, all workers are busy. This needs
 //! no fine timestamps, and allows a worker some time to fetch its next job.
 
-use ceiling_scenario::internal::EvidenceCheck;
+use ceiling_scenario::EvidenceCheck;
 
 use super::holds::{Hold, Shape, holds, lane_count, lanes, occupancy};
 use super::{Finder, Finding, waits};

@@ -6,7 +6,7 @@
 use std::collections::BTreeMap;
 use std::ops::Range;
 
-use ceiling_model::internal::RowKind;
+use ceiling_model::workload::RowKind;
 
 use super::calls::{Call, Calls};
 use super::holds::{Hold, lane_count, lanes, occupancy, owner};

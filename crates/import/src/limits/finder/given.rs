@@ -1,6 +1,6 @@
 //! Adds the limits that the user has given. One that a detector has found too counts once.
 
-use ceiling_model::internal::Counted;
+use ceiling_model::swarm::Counted;
 
 use super::backlog::workers;
 use super::calls::{Calls, Server};

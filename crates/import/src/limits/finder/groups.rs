@@ -4,7 +4,7 @@ use std::cmp::Reverse;
 use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
 
-use ceiling_model::internal::RowKind;
+use ceiling_model::workload::RowKind;
 
 use crate::common::sorted;
 use crate::limits::{Evidence, Limit, Subject};

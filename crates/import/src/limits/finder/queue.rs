@@ -1,6 +1,6 @@
 //! Finds the limits whose wait lies inside the span, such as the slots of a model server or the connections of a process.
 
-use ceiling_model::internal::RowKind;
+use ceiling_model::workload::RowKind;
 
 use super::calls::{Calls, Server};
 use super::cpu::is_lagging;

@@ -1,6 +1,6 @@
 //! Finds the limits that reject calls: a number of slots without a queue, or a quota per minute.
 
-use ceiling_model::internal::Counted;
+use ceiling_model::swarm::Counted;
 
 use super::{Finder, Finding, divergence};
 use crate::common::{Occupancy, Sample, lowest, quantile_of};

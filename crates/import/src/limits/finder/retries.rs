@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use ceiling_model::internal::RowKind;
+use ceiling_model::workload::RowKind;
 
 use super::waits::first_leaf;
 use crate::common::Sample;

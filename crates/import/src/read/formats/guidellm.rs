@@ -1,6 +1,6 @@
 //! Reads the JSON report of GuideLLM from version 0.2, and its CSV report with three heading rows. Each benchmark is one test.
 
-use ceiling_tables::internal::TableDefect;
+use ceiling_tables::TableDefect;
 use serde_json::{Map, Value, json};
 
 use super::load_totals::{Times, Totals, labels, usual_quantiles};

@@ -4,7 +4,7 @@
 
 use std::collections::BTreeMap;
 
-use ceiling_tables::internal::{LineError, Lines, TableDefect};
+use ceiling_tables::{LineError, Lines, TableDefect};
 use serde_json::Value;
 
 use super::load_timeline::Timeline;

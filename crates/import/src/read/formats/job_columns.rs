@@ -3,7 +3,7 @@
 use std::borrow::Cow;
 use std::collections::BTreeMap;
 
-use ceiling_tables::internal::{Table, excerpt};
+use ceiling_tables::{Table, excerpt};
 
 use super::job_names::JobColumn::{Duration, Ended, Parent, Queued, Started, Wait};
 use super::job_names::{DATE_NAMES, JobColumn, NamedColumn};

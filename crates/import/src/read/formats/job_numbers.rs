@@ -6,7 +6,7 @@
 
 use std::collections::BTreeMap;
 
-use ceiling_tables::internal::{DecimalMark, Notation, SeenMarks, Table, TableDefect};
+use ceiling_tables::{DecimalMark, Notation, SeenMarks, Table, TableDefect};
 
 use super::job_columns::Columns;
 use super::job_names::JobColumn;
@@ -140,7 +140,7 @@ fn number_in(text: &str) -> Option<&str> {
 #[cfg(test)]
 mod tests {
     use DecimalMark::{Comma, Point};
-    use ceiling_tables::internal::Lines;
+    use ceiling_tables::Lines;
 
     use super::*;
 

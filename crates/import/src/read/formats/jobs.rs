@@ -8,7 +8,7 @@
 //! Columns are found by their common names, or mapped with `--column`.
 
 use ceiling_core::random::mixed;
-use ceiling_tables::internal::{Table, TableDefect, excerpt};
+use ceiling_tables::{Table, TableDefect, excerpt};
 
 use super::event_log::EventLog;
 use super::job_columns::{Columns, report_guesses, slurm_id};

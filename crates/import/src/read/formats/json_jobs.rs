@@ -6,7 +6,7 @@ use std::borrow::Cow;
 use std::collections::BTreeMap;
 
 use ceiling_core::random::mixed;
-use ceiling_tables::internal::excerpt;
+use ceiling_tables::excerpt;
 use serde_json::Value;
 
 use super::job_columns::is_named;

@@ -4,7 +4,7 @@
 
 mod other_waits;
 
-use ceiling_tables::internal::TableDefect;
+use ceiling_tables::TableDefect;
 use serde_json::Value;
 
 use self::other_waits::OtherWaits;

@@ -9,7 +9,7 @@
 
 use std::collections::BTreeMap;
 
-use ceiling_tables::internal::Table;
+use ceiling_tables::Table;
 
 use super::jobs::Times;
 use crate::read::clock::Instant;

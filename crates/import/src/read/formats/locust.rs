@@ -3,7 +3,7 @@
 //! Locust's users wait for their responses. Its times include the failed requests.
 
 use ceiling_numbers::nearest_rank;
-use ceiling_tables::internal::TableDefect;
+use ceiling_tables::TableDefect;
 use serde_json::Value;
 
 use super::load_timeline::Timeline;

@@ -1,7 +1,7 @@
 //! What a format consists of: the fields by which it is recognized, and the code that reads it.
 
 use ceiling_core::quantities::did_you_mean;
-use ceiling_tables::internal::{LineError, Lines, TableDefect};
+use ceiling_tables::{LineError, Lines, TableDefect};
 use serde_json::Value;
 
 use super::{NamedColumn, READERS, Rows};

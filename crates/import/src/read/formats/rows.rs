@@ -1,6 +1,6 @@
 //! Reads the rows of a table, and finds the columns and the numbers of a load test in them.
 
-use ceiling_tables::internal::{Lines, Table, TableDefect};
+use ceiling_tables::{Lines, Table, TableDefect};
 
 use crate::read::clock::Clock;
 use crate::read::record::{LeftOut, Record};

@@ -11,8 +11,8 @@ mod reading;
 mod role;
 mod words;
 
-use ceiling_scenario::internal::TableColumn;
-use ceiling_tables::internal::TableDefect;
+use ceiling_scenario::TableColumn;
+use ceiling_tables::TableDefect;
 use serde_json::Value;
 
 use self::cell::{Numbers, compound_s, is_missing};

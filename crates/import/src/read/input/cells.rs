@@ -7,7 +7,7 @@ mod json_rows;
 
 use std::io::Read;
 
-use ceiling_tables::internal::{is_rule, text_of};
+use ceiling_tables::{is_rule, text_of};
 
 use super::containers::Content;
 

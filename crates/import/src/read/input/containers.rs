@@ -3,9 +3,8 @@
 use std::io::{self, BufRead, BufReader, Cursor, Read};
 use std::path::{Path, PathBuf};
 
-use ceiling_tables::files_below;
-use ceiling_tables::internal::{Lines, Seekable, reopen, reopen_seekable, utf_16};
 use ceiling_tables::source::{Source, SourceError, decompressed};
+use ceiling_tables::{Lines, Seekable, files_below, reopen, reopen_seekable, utf_16};
 use ruzstd::decoding::errors::{FrameDecoderError::ReadFrameHeaderError, ReadFrameHeaderError::SkipFrame};
 use ruzstd::decoding::{BlockDecodingStrategy::UptoBlocks, FrameDecoder};
 use zip::ZipArchive;

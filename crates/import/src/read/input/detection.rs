@@ -3,7 +3,7 @@
 //! A message names only fields that a format expects. Any other key or column may be private text.
 
 use ceiling_numbers::counted_ungrouped;
-use ceiling_tables::internal::{Lines, Table, excerpt};
+use ceiling_tables::{Lines, Table, excerpt};
 use serde_json::Value;
 
 use super::cells;

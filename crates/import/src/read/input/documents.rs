@@ -1,7 +1,7 @@
 //! Reads the JSON documents of a file one at a time. A document may be on one line, span several lines, or be an
 //! element of a top-level array.
 
-use ceiling_tables::internal::{LineError, Lines};
+use ceiling_tables::{LineError, Lines};
 use serde::de::IgnoredAny;
 use serde_json::Value;
 

@@ -3,8 +3,8 @@
 use std::fmt::Display;
 use std::io::ErrorKind;
 
-use ceiling_tables::internal::{LINE_BYTES_MAX, LineError, TableDefect};
 use ceiling_tables::source::SourceError;
+use ceiling_tables::{LINE_BYTES_MAX, LineError, TableDefect};
 
 use super::documents::{Broken, DOCUMENT_BYTES_MAX, Flaw, VALUE_COUNT_MAX};
 use crate::error::ImportError;

@@ -5,7 +5,7 @@
 use std::path::Path;
 
 use ceiling_queries::Judgement;
-use ceiling_tables::internal::{Table, TableDefect};
+use ceiling_tables::{Table, TableDefect};
 
 use super::containers::{self, Content};
 use super::file_error::{FileError, FileResult};

@@ -23,8 +23,8 @@ mod workbook;
 use std::path::PathBuf;
 
 use ceiling_numbers::counted_ungrouped;
-use ceiling_tables::internal::{LineError, excerpt};
 use ceiling_tables::source::SourceError;
+use ceiling_tables::{LineError, excerpt};
 
 use self::containers::Content;
 use self::detection::{Detected, Syntax};

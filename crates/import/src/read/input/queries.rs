@@ -8,7 +8,7 @@ use std::io::Read;
 use std::path::{Path, PathBuf};
 
 use ceiling_queries::{EmbeddingError, Query, Sampler, parse_embedding, parse_number};
-use ceiling_tables::internal::{Table, excerpt};
+use ceiling_tables::{Table, excerpt};
 use serde_json::Value;
 
 use super::containers::{Content, each_content_below};

@@ -1,7 +1,7 @@
 //! Detects how a file holds queries, and says why it has none.
 
 use ceiling_queries::parse_embedding;
-use ceiling_tables::internal::{Table, excerpt};
+use ceiling_tables::{Table, excerpt};
 use serde_json::Value;
 
 use super::containers::{self, Content};

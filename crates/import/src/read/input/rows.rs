@@ -2,7 +2,7 @@
 
 use std::io::BufRead;
 
-use ceiling_tables::internal::{Table, TableDefect};
+use ceiling_tables::{Table, TableDefect};
 use serde_json::{Map, Value};
 
 use super::containers::Content;

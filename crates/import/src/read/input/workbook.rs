@@ -1,7 +1,7 @@
 //! Converts the sheets of an xlsx workbook to CSV, so that they are read like any other table.
 
 use calamine::{DataRef, Reader, Xlsx, XlsxError};
-use ceiling_tables::internal::{Seekable, excerpt};
+use ceiling_tables::{Seekable, excerpt};
 
 use super::containers::Visitor;
 use super::file_error::FileError;

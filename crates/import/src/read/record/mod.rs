@@ -16,7 +16,7 @@ mod unlike_tests;
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::RangeInclusive;
 
-use ceiling_scenario::internal::MeasuredTableFile;
+use ceiling_scenario::MeasuredTableFile;
 
 pub(crate) use self::closed_loop::ClosedLoop;
 pub(crate) use self::generation::{

@@ -7,7 +7,7 @@ use std::num::NonZeroU32;
 
 use ceiling_core::quantities::Number;
 use ceiling_outcome::{Policy, Signature};
-use ceiling_scenario::internal::RepetitionFile;
+use ceiling_scenario::RepetitionFile;
 
 use super::{Span, SpanKind, id_of};
 use crate::common::Sample;

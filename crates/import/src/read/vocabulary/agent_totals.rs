@@ -1,6 +1,6 @@
 //! Gives the tokens that only the span of an agent states to the model calls inside it, and adds calls if it has none.
 
-use ceiling_core::internal::ByToken;
+use ceiling_core::metrics::ByToken;
 use std::cmp::Reverse;
 
 use ceiling_core::random::mixed;

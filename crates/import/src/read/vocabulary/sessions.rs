@@ -6,7 +6,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use ceiling_core::random::mixed;
-use ceiling_tables::internal::excerpt;
+use ceiling_tables::excerpt;
 
 use crate::common::{grouped, quantile_of, sorted};
 use crate::read::public_span_name;

@@ -1,7 +1,6 @@
 //! Chooses the agent for each step of a workflow when the assignment is `fixed`.
 
-use ceiling_core::internal::Stream;
-use ceiling_core::random::below;
+use ceiling_core::random::{Stream, below};
 
 use crate::swarm::{AgentId, Fabric, Ports, Step, TaskId, Team};
 

@@ -3,8 +3,8 @@
 //! A request and its grant share one table entry, which traces where they spent their time. The latency of tasks that
 //! wait for the grant is attributed according to that trace.
 
-use ceiling_core::internal::timer_entity;
 use ceiling_core::kernel::{SimDuration, SimTime};
+use ceiling_core::random::timer_entity;
 
 use super::Hierarchy;
 use super::handlers::{GRANT, REQUEST};

@@ -2,8 +2,8 @@
 
 use std::num::NonZeroU32;
 
-use ceiling_core::internal::timer_entity;
 use ceiling_core::kernel::SimDuration;
+use ceiling_core::random::timer_entity;
 
 use super::Hierarchy;
 use super::tree::Tree;

@@ -16,8 +16,7 @@
 //! hub on the route. If different hubs can handle a workflow's final steps, no hub knows when all are done, so each
 //! final step notifies the client.
 
-use ceiling_core::internal::Pool;
-use ceiling_core::kernel::SimDuration;
+use ceiling_core::kernel::{Pool, SimDuration};
 
 use super::{FINAL, Hubs, Layout, RESULT, TRANSFER};
 use crate::coordination::dispatcher::partner;

@@ -3,8 +3,7 @@
 //! Timers and polls refer to a slot in the table. A slot is reused only after its step has started, its timer has fired
 //! for the last time, and all its polls are answered or lost.
 
-use ceiling_core::internal::Pool;
-use ceiling_core::kernel::SimTime;
+use ceiling_core::kernel::{Pool, SimTime};
 
 use super::super::dispatcher::Partners;
 use crate::swarm::{AgentId, Fabric, Ports, StepSet, TaskId};

@@ -3,8 +3,7 @@
 //! A *visit* is the queue's handling of one such message. The messages that a visit sends are chosen when it starts,
 //! and its demand includes their CPU time.
 
-use ceiling_core::internal::Pool;
-use ceiling_core::kernel::SimDuration;
+use ceiling_core::kernel::{Pool, SimDuration};
 
 use super::{DELIVER, DONE, EMPTY, FINAL, PUT, WorkQueue};
 use crate::coordination::claims::Finish;

@@ -2,9 +2,9 @@
 //!
 //! The tag of a pull is its bucket, and the tag of an answer is its index among the answers in flight.
 
-use ceiling_core::internal::Stream;
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::quantities::Share;
+use ceiling_core::random::Stream;
 
 use super::{ANSWER, OutcomeRouting, PULL, agent_at};
 use crate::learning::search_cost;

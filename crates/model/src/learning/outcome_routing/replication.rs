@@ -8,8 +8,8 @@
 //! A new holder receives the bucket's packets, one message each, from the first remaining holder. Subscriptions that
 //! are lost with the owner are restored at their next renewal.
 
-use ceiling_core::internal::Stream;
 use ceiling_core::kernel::SimDuration;
+use ceiling_core::random::Stream;
 use ceiling_outcome::Signature;
 
 use super::directory::HandOver;

@@ -1,8 +1,9 @@
 //! The models that agents call: their servers, latency, prices and prompt caches.
 
-use ceiling_core::internal::{ByToken, Renewal, Server};
 use ceiling_core::kernel::SimDuration;
+use ceiling_core::metrics::{ByToken, Server};
 use ceiling_core::random::Sampler;
+use ceiling_core::stations::Renewal;
 use ceiling_serving::FleetConfig;
 
 use super::quotas::{Accounting, Counted, Quota};

@@ -1,7 +1,8 @@
 //! Quotas, and the rules by which a provider counts a call against them.
 
-use ceiling_core::internal::{ByToken, Renewal, ResourceId, Size, SizeUnit};
 use ceiling_core::kernel::SimDuration;
+use ceiling_core::metrics::{ByToken, ResourceId, Size, SizeUnit};
+use ceiling_core::stations::Renewal;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 

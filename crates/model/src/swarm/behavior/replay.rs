@@ -2,8 +2,8 @@
 
 use std::ops::Range;
 
-use ceiling_core::internal::ByToken;
 use ceiling_core::kernel::{SimDuration, SimTime};
+use ceiling_core::metrics::ByToken;
 use ceiling_core::random::below;
 
 use crate::swarm::phases::Phases;

@@ -1,8 +1,7 @@
 //! The fabric's methods for random draws.
 
-use ceiling_core::internal::Stream;
 use ceiling_core::kernel::SimDuration;
-use ceiling_core::random::{Address, Purpose, Sampler, below, mixed, uniform};
+use ceiling_core::random::{Address, Purpose, Sampler, Stream, below, mixed, uniform};
 
 use super::Fabric;
 use crate::swarm::{AgentId, Kind, Ports, TaskId};

@@ -1,7 +1,6 @@
 //! The fabric's methods for agents that are dropped or have no connection. Without `takeover` and `connect`, none is.
 
-use ceiling_core::internal::Stream;
-use ceiling_core::random::{below, mixed};
+use ceiling_core::random::{Stream, below, mixed};
 
 use super::Fabric;
 use crate::swarm::runtime::engine::roster::Member;

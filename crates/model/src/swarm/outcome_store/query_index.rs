@@ -2,8 +2,7 @@
 //!
 //! The line of the queries is divided into stretches that are wider than a search, so a search reads one or two short lists.
 
-use ceiling_core::internal::Pool;
-use ceiling_core::kernel::{NumberTable, prefetch_whole};
+use ceiling_core::kernel::{NumberTable, Pool, prefetch_whole};
 use ceiling_outcome::{Outcome, Ranking};
 
 use super::use_order::UseOrder;
@@ -165,9 +164,8 @@ fn order(packet: &Packet) -> (u64, u64) {
 
 #[cfg(test)]
 mod tests {
-    use ceiling_core::internal::QueryMix;
     use ceiling_core::kernel::SimTime;
-    use ceiling_core::random::{mixed, uniform};
+    use ceiling_core::random::{QueryMix, mixed, uniform};
     use ceiling_outcome::{Policy, Record};
 
     use super::*;

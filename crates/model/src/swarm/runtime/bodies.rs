@@ -32,8 +32,7 @@ mod watches;
 
 use std::collections::{BTreeMap, VecDeque};
 
-use ceiling_core::internal::Pool;
-use ceiling_core::kernel::{SimDuration, prefetch_whole};
+use ceiling_core::kernel::{Pool, SimDuration, prefetch_whole};
 use ceiling_core::random::Sampler;
 use ceiling_core::stations::JobId;
 

@@ -27,8 +27,7 @@ pub(crate) mod quotas;
 mod server;
 mod server_faults;
 
-use ceiling_core::internal::Pool;
-use ceiling_core::kernel::{SimDuration, SimTime, prefetch_whole};
+use ceiling_core::kernel::{Pool, SimDuration, SimTime, prefetch_whole};
 use ceiling_core::metrics::Percentiles;
 use ceiling_core::stations::{JobId, Window};
 

@@ -12,7 +12,7 @@
 
 use std::collections::BTreeMap;
 
-use ceiling_core::internal::Deadlock;
+use ceiling_core::metrics::Deadlock;
 use ceiling_core::stations::JobId;
 
 use super::bodies::BodyRunner;

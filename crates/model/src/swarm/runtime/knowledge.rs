@@ -15,8 +15,7 @@ mod trials;
 pub(in crate::swarm) mod views;
 mod waiting;
 
-use ceiling_core::internal::Pool;
-use ceiling_core::kernel::{SimDuration, SimTime};
+use ceiling_core::kernel::{Pool, SimDuration, SimTime};
 use ceiling_outcome::{Outcome, Ranking};
 
 use self::archive::Archive;

@@ -10,8 +10,7 @@
 //! where it is sent and handled, and is sent again if it is lost. Its request waits for it. A post of an agent to itself is
 //! no message, and neither is any post under a plane without messages, but a network partition holds that too.
 
-use ceiling_core::internal::Pool;
-use ceiling_core::kernel::SimDuration;
+use ceiling_core::kernel::{Pool, SimDuration};
 
 use super::bodies::Posting;
 use super::engine::Engine;

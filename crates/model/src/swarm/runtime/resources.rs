@@ -13,9 +13,8 @@
 
 pub(in crate::swarm) mod records;
 
-use ceiling_core::internal::{Pool, Stream};
-use ceiling_core::kernel::{SimDuration, SimTime};
-use ceiling_core::random::mixed;
+use ceiling_core::kernel::{Pool, SimDuration, SimTime};
+use ceiling_core::random::{Stream, mixed};
 use ceiling_core::stations::JobId;
 
 use super::deadlock::{WaitGraph, Waiter};

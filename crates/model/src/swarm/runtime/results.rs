@@ -17,9 +17,8 @@ mod unsaved;
 
 use std::collections::VecDeque;
 
-use ceiling_core::internal::{Pool, Stream};
-use ceiling_core::kernel::{SimDuration, SimTime};
-use ceiling_core::random::below;
+use ceiling_core::kernel::{Pool, SimDuration, SimTime};
+use ceiling_core::random::{Stream, below};
 
 pub(in crate::swarm) use self::jobs::Ready;
 use self::jobs::{Waiter, Work};

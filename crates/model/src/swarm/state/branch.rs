@@ -3,8 +3,7 @@
 //! The task waits for all its branches, and each branch has its own latency account. The branch that ends last is on
 //! the critical path, so its account is charged to the task.
 
-use ceiling_core::internal::Pool;
-use ceiling_core::kernel::SimTime;
+use ceiling_core::kernel::{Pool, SimTime};
 
 use crate::swarm::{Part, TaskId};
 

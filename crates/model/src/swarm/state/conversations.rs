@@ -1,7 +1,6 @@
 //! The contexts of agents: their length in tokens, and the part of each that every model has cached.
 
-use ceiling_core::internal::Pool;
-use ceiling_core::kernel::SimTime;
+use ceiling_core::kernel::{Pool, SimTime};
 use ceiling_core::random::mixed;
 
 use crate::swarm::AgentId;

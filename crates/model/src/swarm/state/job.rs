@@ -1,7 +1,6 @@
 //! The table of jobs. A job is a message, a step execution, a model call or a request for a resource unit.
 
-use ceiling_core::internal::Pool;
-use ceiling_core::kernel::{SimDuration, SimTime, prefetch_read};
+use ceiling_core::kernel::{Pool, SimDuration, SimTime, prefetch_read};
 use ceiling_core::stations::{JobId, Visit, VisitTable};
 
 use crate::swarm::{Kind, Message, Party, StationId, Tag, TaskId};

@@ -4,7 +4,7 @@
 //! of its predecessor. At a join, the hand-off that lets the step start is on the critical path, so its account
 //! continues. The latency components of the final task therefore add up to the latency of the workflow.
 
-use ceiling_core::internal::Pool;
+use ceiling_core::kernel::Pool;
 
 use super::parentage::Parentage;
 use crate::swarm::workflow_graph::{Blueprint, StepSet};

@@ -1,8 +1,7 @@
 //! The problems of a run's tasks, and the agents that are interested in them.
 
-use ceiling_core::internal::QueryMix;
 use ceiling_core::metrics::Propagation;
-use ceiling_core::random::{Block, below};
+use ceiling_core::random::{Block, QueryMix, below};
 
 use super::Generator;
 use crate::swarm::topics::Topics;

@@ -3,12 +3,12 @@
 use std::collections::BTreeMap;
 use std::io::BufRead;
 
-use ceiling_core::internal::ByToken;
 use ceiling_core::kernel::SimDuration;
+use ceiling_core::metrics::ByToken;
 use ceiling_core::quantities::with_help;
 use ceiling_tables::column::ColumnDefect;
-use ceiling_tables::internal::{Lines, Table, TableDefect, excerpt, is_same_name};
 use ceiling_tables::source::decompressed;
+use ceiling_tables::{Lines, Table, TableDefect, excerpt, is_same_name};
 
 use super::{OPTIONAL_COLUMNS, RECORDED_COLUMNS, RecordedRequests, RequestRows, Row, RowKind};
 

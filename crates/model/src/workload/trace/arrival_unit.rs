@@ -3,7 +3,7 @@
 //! Logs have dates, or Unix timestamps in seconds or a smaller unit. Users need not convert them, because a trace is
 //! replayed from its first row. The unit is detected from the first arrival and applies to all rows.
 
-use ceiling_tables::internal::Date;
+use ceiling_tables::Date;
 
 use super::columns::Field;
 use super::error::TraceDefect;

@@ -8,8 +8,7 @@
 //! Timestamps are dates in UTC. They have seven decimals in 2023, and six decimals and an offset in 2024. The first row
 //! arrives at time zero. Source: Azure Public Dataset, `AzureLLMInferenceTrace_*.csv`, CC BY 4.0.
 
-use ceiling_tables::internal::Date;
-use ceiling_tables::internal::Lines;
+use ceiling_tables::{Date, Lines};
 
 use super::columns::Columns;
 use super::error::TraceDefect;

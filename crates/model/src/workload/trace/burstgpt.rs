@@ -9,7 +9,7 @@
 //! same second; `quantum = "1 s"` spreads them over it. The extended format also has `Session ID` and `Elapsed time`. A
 //! call without response tokens has failed, and is counted and skipped. Source: HPMLL/BurstGPT on GitHub, CC BY 4.0.
 
-use ceiling_tables::internal::Lines;
+use ceiling_tables::Lines;
 
 use super::columns::Columns;
 use super::error::TraceDefect;

@@ -2,14 +2,7 @@
 
 use std::borrow::Cow;
 
-use ceiling_tables::NumberDoubt;
-use ceiling_tables::internal::Decimals;
-use ceiling_tables::internal::Lines;
-use ceiling_tables::internal::Table;
-use ceiling_tables::internal::TableDefect;
-use ceiling_tables::internal::excerpt;
-use ceiling_tables::internal::is_same_name;
-use ceiling_tables::internal::readings;
+use ceiling_tables::{Decimals, Lines, NumberDoubt, Table, TableDefect, excerpt, is_same_name, readings};
 
 use super::error::TraceDefect;
 use super::number::{digits_of, seconds_ns, tokens, whole};

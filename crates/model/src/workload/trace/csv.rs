@@ -14,11 +14,7 @@
 
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::quantities::closest;
-use ceiling_tables::internal::Lines;
-use ceiling_tables::internal::Table;
-use ceiling_tables::internal::excerpt;
-use ceiling_tables::internal::is_same_name;
-use ceiling_tables::internal::readings;
+use ceiling_tables::{Lines, Table, excerpt, is_same_name, readings};
 
 use super::arrival_unit::ArrivalUnit;
 use super::columns::{Field, open_table};

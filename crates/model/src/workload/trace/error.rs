@@ -1,11 +1,7 @@
 //! Errors in traces, with line numbers and hints.
 
-use ceiling_tables::NumberDoubt;
-use ceiling_tables::internal::LINE_BYTES_MAX;
-use ceiling_tables::internal::LineError;
-use ceiling_tables::internal::TableDefect;
-use ceiling_tables::internal::fields;
 use ceiling_tables::source::SourceError;
+use ceiling_tables::{LINE_BYTES_MAX, LineError, NumberDoubt, TableDefect, fields};
 use thiserror::Error;
 
 use super::TraceFormat;

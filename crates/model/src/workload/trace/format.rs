@@ -4,8 +4,7 @@ use std::sync::Arc;
 
 use ceiling_core::kernel::SimDuration;
 use ceiling_outcome::Signature;
-use ceiling_tables::internal::Lines;
-use ceiling_tables::internal::excerpt;
+use ceiling_tables::{Lines, excerpt};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 

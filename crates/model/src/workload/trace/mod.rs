@@ -27,9 +27,8 @@ use std::sync::Arc;
 
 use ceiling_core::kernel::{SimDuration, SimTime};
 use ceiling_outcome::Signature;
-use ceiling_tables::internal::Lines;
-use ceiling_tables::internal::reopen;
 use ceiling_tables::source::decompressed;
+use ceiling_tables::{Lines, reopen};
 pub use error::{TraceDefect, TraceError};
 pub use format::TraceFormat;
 pub use spread::Spread;

@@ -28,8 +28,7 @@ use std::fmt;
 use std::iter;
 
 use blocks::{BlockList, BlockSummary, Cache};
-use ceiling_tables::internal::Lines;
-use ceiling_tables::internal::excerpt;
+use ceiling_tables::{Lines, excerpt};
 use serde::de::{DeserializeSeed, Deserializer, Error, IgnoredAny, MapAccess, Visitor};
 use whole_number::WholeNumber;
 

@@ -6,7 +6,7 @@
 use std::borrow::Cow;
 
 use ceiling_core::kernel::SimTime;
-use ceiling_tables::internal::excerpt;
+use ceiling_tables::excerpt;
 
 use super::error::TraceDefect;
 

@@ -1,7 +1,7 @@
 //! Checks that arrival times never decrease, and converts them to simulated time.
 
 use ceiling_core::kernel::SimTime;
-use ceiling_tables::internal::excerpt;
+use ceiling_tables::excerpt;
 
 use super::error::TraceDefect;
 use super::format::{Fields, Origin};

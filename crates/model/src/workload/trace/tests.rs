@@ -3,7 +3,7 @@
 use std::fmt::Write as _;
 use std::io::{Cursor, Write as _};
 
-use ceiling_tables::internal::mutations;
+use ceiling_tables::mutations;
 use flate2::{Compression, write::GzEncoder};
 
 use super::*;

@@ -2,8 +2,7 @@
 //! reaches the top first is the bottleneck.
 
 use ceiling_charts::{Axis, Chart, Colour, Guide, Panel, Point, Series, Size, Unit};
-use ceiling_core::internal::ResourceId;
-use ceiling_core::metrics::{MetricKey, ResourceKind, RunStatus};
+use ceiling_core::metrics::{MetricKey, ResourceId, ResourceKind, RunStatus};
 use ceiling_study::run::CellResult;
 use ceiling_wording::phrases::limit_label;
 

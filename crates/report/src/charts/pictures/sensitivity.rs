@@ -4,7 +4,7 @@ use ceiling_charts::{
     Axis, BarRow, Chart, ChartError, Colour, IntervalBar, IntervalBars, Key, Part, Sample, Unit,
 };
 use ceiling_scenario::Variation;
-use ceiling_scenario::internal::Spelling;
+use ceiling_scenario::document::Spelling;
 use ceiling_study::analysis::Estimate;
 use ceiling_study::basis::Sensitivity;
 use ceiling_wording::ceiling_value::in_agents;

@@ -1,7 +1,6 @@
 //! Names the steps and jobs of a trace whose scenario has models, bodies, sessions or admission control.
 
-use ceiling_model::internal::{Incident, LOCAL_CPU};
-use ceiling_model::swarm::{Occupation, StationId};
+use ceiling_model::swarm::{Incident, LOCAL_CPU, Occupation, StationId};
 use ceiling_scenario::Model;
 use ceiling_sim::Trace;
 

@@ -4,8 +4,7 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 
 use ceiling_core::kernel::{SimDuration, SimTime};
-use ceiling_model::internal::AgentChange;
-use ceiling_model::swarm::{AgentId, FaultSchedule, StationId};
+use ceiling_model::swarm::{AgentChange, AgentId, FaultSchedule, StationId};
 use ceiling_scenario::Model;
 use ceiling_sim::Trace;
 use serde::Serialize;

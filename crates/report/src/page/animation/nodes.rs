@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use ceiling_model::internal::LearningDescription;
+use ceiling_model::learning::LearningDescription;
 use ceiling_model::swarm::{Kind, Occupation, ServedJob, StationId};
 use ceiling_sim::Trace;
 use serde::Serialize;

@@ -1,8 +1,7 @@
 //! The utilization table, which is shown if there are resources other than stations: shared agents, human gates, locks,
 //! pools or the model provider.
 
-use ceiling_core::internal::ResourceId;
-use ceiling_core::metrics::{MetricKey, ResourceKind};
+use ceiling_core::metrics::{MetricKey, ResourceId, ResourceKind};
 use ceiling_study::run::queue_loads;
 use ceiling_wording::columns::width;
 use ceiling_wording::notation::Notation;

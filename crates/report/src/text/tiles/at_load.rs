@@ -2,7 +2,7 @@
 
 use ceiling_core::metrics::MetricKey;
 use ceiling_numbers::{price, rounded};
-use ceiling_scenario::internal::Spelling;
+use ceiling_scenario::document::Spelling;
 use ceiling_study::answer::failed_ratio;
 use ceiling_study::judge::{
     AfterFaults, Caveat, FaultLoss, Sample, Support, allowed_utilization, cpu_fractions,

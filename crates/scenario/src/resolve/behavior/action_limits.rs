@@ -1,7 +1,7 @@
 //! Validates the timeout and the quorum of an action, and the quota of a tool.
 
-use ceiling_core::internal::ResourceId;
-use ceiling_model::internal::{Action, Counted, Timeout};
+use ceiling_core::metrics::ResourceId;
+use ceiling_model::swarm::{Action, Counted, Timeout};
 
 use super::actions::ActionBuilder;
 use crate::file::body::ActionFile;

@@ -3,7 +3,7 @@
 use std::num::NonZeroU32;
 
 use ceiling_core::quantities::{Positive, listed};
-use ceiling_model::internal::{Action, CallAction, DrawnCount, Fork, Quota, Spawn, Timeout, ToolAction};
+use ceiling_model::swarm::{Action, CallAction, DrawnCount, Fork, Quota, Spawn, Timeout, ToolAction};
 
 use super::Context;
 use super::counts::WrittenCount;

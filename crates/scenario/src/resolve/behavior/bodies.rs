@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::num::NonZeroU32;
 
-use ceiling_model::internal::{Action, Bodies, Body, Compaction, LOCAL_CPU, Models};
+use ceiling_model::swarm::{Action, Bodies, Body, Compaction, LOCAL_CPU, Models};
 
 use super::Context;
 use super::actions::ActionBuilder;

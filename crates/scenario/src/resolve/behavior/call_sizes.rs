@@ -3,7 +3,7 @@
 //! Only calls of a constant size can be refused here. A run counts the others in `oversized_calls_per_request`.
 
 use ceiling_core::random::Sampler;
-use ceiling_model::internal::{Action, Bodies, CallAction, Counted, ModelConfig, Models, Quota};
+use ceiling_model::swarm::{Action, Bodies, CallAction, Counted, ModelConfig, Models, Quota};
 use ceiling_model::workload::{ArrivalPlan, Solve, TaskLaw, WorkloadPlan};
 
 use super::bodies::path_of;

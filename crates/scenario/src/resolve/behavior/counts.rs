@@ -2,7 +2,7 @@
 
 use ceiling_core::quantities::Number;
 use ceiling_core::random::{Distribution, Measure, Sampler};
-use ceiling_model::internal::DrawnCount;
+use ceiling_model::swarm::DrawnCount;
 
 use super::Context;
 use crate::resolve::samplers::with_samplers;

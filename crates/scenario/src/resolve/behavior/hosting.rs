@@ -4,7 +4,7 @@ use std::num::NonZeroU32;
 
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::quantities::Positive;
-use ceiling_model::internal::{Bodies, Hosting, Models, ReplayOp};
+use ceiling_model::swarm::{Bodies, Hosting, Models, ReplayOp};
 use ceiling_model::workload::TokenLaw;
 use ceiling_serving::{FleetConfig, REPLICA_COUNT_MAX, Router, Timing};
 

@@ -2,15 +2,13 @@
 
 use std::num::NonZeroU32;
 
-use ceiling_core::internal::ByToken;
-use ceiling_core::internal::Server;
 use ceiling_core::kernel::SimDuration;
+use ceiling_core::metrics::{ByToken, Server};
 use ceiling_core::quantities::{Number, Share};
 use ceiling_core::random::{Distribution, Sampler};
-use ceiling_model::internal::{
-    CacheConfig, Counted, MONEY_UNITS, ModelConfig, Models, PROVIDER, ServerConfig,
+use ceiling_model::swarm::{
+    CacheConfig, CallMishaps, Counted, MONEY_UNITS, ModelConfig, Models, PROVIDER, ProviderLaw, ServerConfig,
 };
-use ceiling_model::swarm::{CallMishaps, ProviderLaw};
 use ceiling_model::workload::TokenLaw;
 
 use super::{Context, hosting, quotas, routes};

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::num::NonZeroU32;
 
 use ceiling_core::quantities::listed;
-use ceiling_model::internal::{InboxConfig, Post, Receivers};
+use ceiling_model::swarm::{InboxConfig, Post, Receivers};
 
 use super::Context;
 use super::bodies::path_of;

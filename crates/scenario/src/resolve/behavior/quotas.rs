@@ -2,10 +2,11 @@
 
 use std::num::NonZeroU64;
 
-use ceiling_core::internal::{OwnQuota, Renewal, ResourceId, Server};
 use ceiling_core::kernel::SimDuration;
+use ceiling_core::metrics::{OwnQuota, ResourceId, Server};
 use ceiling_core::quantities::{Number, Positive};
-use ceiling_model::internal::{Accounting, Counted, MONEY_UNITS, Quota};
+use ceiling_core::stations::Renewal;
+use ceiling_model::swarm::{Accounting, Counted, MONEY_UNITS, Quota};
 
 use super::Context;
 use crate::file::model::{AccountingFile, ModelFile, QuotaFile};

@@ -3,15 +3,14 @@
 use std::num::NonZeroU32;
 use std::sync::Arc;
 
-use ceiling_core::internal::ResourceId;
 use ceiling_core::kernel::SimDuration;
+use ceiling_core::metrics::ResourceId;
 use ceiling_core::quantities::{HELP_SEPARATOR, Number};
 use ceiling_core::random::Distribution;
-use ceiling_model::internal::{
-    Action, Bodies, Body, DrawnCount, LOCAL_CPU, Models, NameUse, PROVIDER, Replay, ReplayOp, RowKind,
-    SessionConfig,
+use ceiling_model::swarm::{
+    Action, Bodies, Body, DrawnCount, LOCAL_CPU, Models, PROVIDER, Replay, ReplayOp, SessionConfig,
 };
-use ceiling_model::workload::{ArrivalPlan, Phases, WorkloadPlan};
+use ceiling_model::workload::{ArrivalPlan, NameUse, Phases, RowKind, WorkloadPlan};
 
 use super::recording_limits::Limits;
 use super::{Context, hosting};

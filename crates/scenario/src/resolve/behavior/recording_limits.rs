@@ -2,9 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use ceiling_core::internal::ResourceId;
-use ceiling_model::internal::{Lanes, NameUse, RecordedRequests};
+use ceiling_core::metrics::ResourceId;
 use ceiling_model::swarm::ResourceLaw;
+use ceiling_model::workload::{Lanes, NameUse, RecordedRequests};
 
 use super::Context;
 use crate::document::suggest::remedy;

@@ -4,8 +4,7 @@ use std::num::{NonZeroU16, NonZeroU32};
 
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::quantities::{Positive, Share};
-use ceiling_model::internal::{Balancing, BreakerConfig, Deployment, Models, RetryPolicy, Route};
-use ceiling_model::swarm::Retry;
+use ceiling_model::swarm::{Balancing, BreakerConfig, Deployment, Models, Retry, RetryPolicy, Route};
 
 use super::Context;
 use crate::file::body::BodyFile;

@@ -4,7 +4,7 @@ use std::num::NonZeroU32;
 
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::random::Distribution;
-use ceiling_model::internal::{AdmissionConfig, SessionConfig};
+use ceiling_model::swarm::{AdmissionConfig, SessionConfig};
 use ceiling_model::workload::{ArrivalPlan, WorkloadPlan};
 
 use super::Context;

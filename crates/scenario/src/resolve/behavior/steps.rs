@@ -4,8 +4,9 @@ use std::collections::BTreeSet;
 
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::random::Distribution;
-use ceiling_model::internal::{Action, Bodies, Estimate, Models, SubagentStep};
-use ceiling_model::swarm::{Needs, Rework, STEPS_MAX, Step, StepSet};
+use ceiling_model::swarm::{
+    Action, Bodies, Estimate, Models, Needs, Rework, STEPS_MAX, Step, StepSet, SubagentStep,
+};
 use ceiling_model::workload::{ArrivalPlan, Solve, TaskLaw, WorkloadPlan};
 
 use super::Context;

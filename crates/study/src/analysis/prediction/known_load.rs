@@ -4,8 +4,7 @@
 //! state.
 
 use ceiling_core::metrics::MetricKey;
-use ceiling_model::internal::Counted;
-use ceiling_model::swarm::{Assignment, Coordination};
+use ceiling_model::swarm::{Assignment, Coordination, Counted};
 use ceiling_scenario::{Model, Topology};
 
 use super::open::station_load;

@@ -1,7 +1,7 @@
 //! Predicts capacity: the agent count at which a station would reach 100 % utilization if there were no queueing.
 
 use ceiling_model::coordination::Bottleneck;
-use ceiling_model::internal::Counted;
+use ceiling_model::swarm::Counted;
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::{Model, Topology};
 

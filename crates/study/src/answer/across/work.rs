@@ -1,7 +1,6 @@
 //! The notes on how many cores each topology keeps busy, and on whether all do the same coordination work.
 
-use ceiling_core::internal::Payer;
-use ceiling_core::metrics::MetricKey;
+use ceiling_core::metrics::{MetricKey, Payer};
 use ceiling_scenario::Loaded;
 
 use super::Side;

@@ -1,6 +1,6 @@
 //! The things that an answer does not know, each of which a measurement or a setting would settle.
 
-use ceiling_scenario::internal::TableColumn;
+use ceiling_scenario::TableColumn;
 
 use super::cost::MissingCost;
 use crate::answer::Load;

@@ -1,6 +1,6 @@
 //! The labeled rows that follow a verdict.
 
-use ceiling_core::internal::Overhead;
+use ceiling_core::metrics::Overhead;
 
 use super::Note;
 use crate::answer::{GapCause, Sum};

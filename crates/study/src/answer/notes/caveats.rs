@@ -1,6 +1,6 @@
 //! Chooses the caveats that qualify a verdict: those of the load that it names first, and then the further ones of others.
 
-use ceiling_scenario::internal::CaveatFile;
+use ceiling_scenario::CaveatFile;
 
 use crate::answer::{Load, Note, Observed, Place};
 use crate::judge::{Caveat, Doubt, SAMPLING, Support};

@@ -1,7 +1,7 @@
 //! The note that says where the CPU time of a hub comes from.
 
 use ceiling_core::kernel::SimDuration;
-use ceiling_model::internal::CallWork;
+use ceiling_model::swarm::CallWork;
 
 use crate::answer::{Note, Observed};
 

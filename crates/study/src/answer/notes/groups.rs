@@ -1,7 +1,6 @@
 //! The results of each kind of work and each period.
 
-use ceiling_core::internal::Period;
-use ceiling_core::metrics::{MetricKey, ResourceLoad};
+use ceiling_core::metrics::{MetricKey, Period, ResourceLoad};
 use ceiling_scenario::Model;
 
 use crate::analysis::utilization::SATURATED_RATIO;

@@ -1,7 +1,7 @@
 //! The notes on self-hosted models: the peak of the throughput, and what the servers leave unknown.
 
 use ceiling_core::metrics::MetricKey;
-use ceiling_model::internal::Router;
+use ceiling_model::swarm::Router;
 use ceiling_scenario::Model;
 
 use crate::answer::observed::Search;

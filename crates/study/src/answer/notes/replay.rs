@@ -1,7 +1,7 @@
 //! The notes on an imported scenario: what its load needs of the models, and what its recording leaves unknown.
 
 use ceiling_core::metrics::{MetricKey, ResourceLoad};
-use ceiling_model::internal::{Replay, ReplayOp};
+use ceiling_model::swarm::{Replay, ReplayOp};
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::Model;
 

@@ -1,8 +1,8 @@
 //! The notes on shed work that no verdict has as a caveat: calls that never fit, and rejections at another load.
 
-use ceiling_core::internal::{Renewal, Server};
-use ceiling_core::metrics::MetricKey;
-use ceiling_model::internal::{Counted, Models, Quota};
+use ceiling_core::metrics::{MetricKey, Server};
+use ceiling_core::stations::Renewal;
+use ceiling_model::swarm::{Counted, Models, Quota};
 use ceiling_scenario::Loaded;
 
 use crate::answer::{Note, Observed, Simulated, VerdictLine};

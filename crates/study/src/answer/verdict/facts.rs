@@ -1,8 +1,7 @@
 //! The facts of the verdicts that have more than a few.
 
-use ceiling_core::internal::{Period, ResourceId};
 use ceiling_core::kernel::SimDuration;
-use ceiling_core::metrics::ResourceKind;
+use ceiling_core::metrics::{Period, ResourceId, ResourceKind};
 use ceiling_scenario::Model;
 
 use super::cause::Cause;

@@ -1,7 +1,6 @@
 //! The sentences that continue the line of a verdict.
 
-use ceiling_core::internal::{Exhausted, ExhaustedQuota};
-use ceiling_core::metrics::{MetricKey, ResourceLoad};
+use ceiling_core::metrics::{Exhausted, ExhaustedQuota, MetricKey, ResourceLoad};
 use ceiling_scenario::Limit;
 
 use super::Verdict;

@@ -1,7 +1,8 @@
 //! Names the measured cause of a gap: lost work, or else extra work, or else capacity that stays unused.
 
-use ceiling_core::internal::{Burst, Overhead, Period, ResourceId, ResourceUse, Server, StatedLoad};
-use ceiling_core::metrics::{Figures, MetricKey, ResourceLoad};
+use ceiling_core::metrics::{
+    Burst, Figures, MetricKey, Overhead, Period, ResourceId, ResourceLoad, ResourceUse, Server, StatedLoad,
+};
 
 use super::demand::Demand;
 use super::discrepancy::{Discrepancy, FACTOR_MIN, Shown};

@@ -1,8 +1,9 @@
 //! What one request demands of a resource.
 
-use ceiling_core::internal::{Overhead, Period, ResourceId, Server, Size, StatedLoad};
 use ceiling_core::kernel::SimDuration;
-use ceiling_core::metrics::{Figures, MetricKey, ResourceKind, ResourceLoad};
+use ceiling_core::metrics::{
+    Figures, MetricKey, Overhead, Period, ResourceId, ResourceKind, ResourceLoad, Server, Size, StatedLoad,
+};
 use ceiling_numbers::rounded;
 use ceiling_scenario::Model;
 

@@ -1,7 +1,6 @@
 //! Compares a sum with the number that the verdict has for it.
 
-use ceiling_core::internal::StatedLoad;
-use ceiling_core::metrics::MetricKey;
+use ceiling_core::metrics::{MetricKey, StatedLoad};
 
 use super::demand::Demand;
 use super::focus::{Focus, Standing};

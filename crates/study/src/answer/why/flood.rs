@@ -1,7 +1,6 @@
 //! Finds the kind of work that fills a queue in which another kind waits, and the keys that protect that other kind.
 
-use ceiling_core::internal::{Delay, Overhead, ResourceId};
-use ceiling_core::metrics::MetricKey;
+use ceiling_core::metrics::{Delay, MetricKey, Overhead, ResourceId};
 
 use super::cause::GapCause;
 use super::focus::{Focus, Standing};

@@ -1,7 +1,6 @@
 //! The table that gives each cause its key, and the values that may remove it.
 
-use ceiling_core::internal::{Overhead, ResourceId, Server};
-use ceiling_core::metrics::{Figures, MetricKey};
+use ceiling_core::metrics::{Figures, MetricKey, Overhead, ResourceId, Server};
 use ceiling_core::random::Sampler;
 use ceiling_model::swarm::Assignment;
 use ceiling_model::workload::ArrivalPlan;

@@ -1,7 +1,8 @@
 //! The demands, delays and losses of the runs at one load, as means over their replicates.
 
-use ceiling_core::internal::{Delay, DemandReport, Overhead, ResourceId, ResourceUse, StatedLoad};
-use ceiling_core::metrics::{Figures, MetricKey};
+use ceiling_core::metrics::{
+    Delay, DemandReport, Figures, MetricKey, Overhead, ResourceId, ResourceUse, StatedLoad,
+};
 
 use crate::analysis::utilization::CONGESTED_RATIO;
 use crate::run::RunResult;

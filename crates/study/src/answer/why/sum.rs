@@ -1,8 +1,7 @@
 //! The arithmetic that a user can check: what one request demands of the bottleneck, against its size.
 
-use ceiling_core::internal::{ModelUse, Server, StatedLoad};
 use ceiling_core::kernel::SimDuration;
-use ceiling_core::metrics::{Figures, MetricKey};
+use ceiling_core::metrics::{Figures, MetricKey, ModelUse, Server, StatedLoad};
 use ceiling_model::swarm::Headcount;
 
 use super::demand::Demand;

@@ -1,7 +1,6 @@
 //! Finds the longest delay of the requests that violate a requirement, and what is behind it.
 
-use ceiling_core::internal::{Burst, Delay, Overhead, Period, ResourceId, Tail};
-use ceiling_core::metrics::MetricKey;
+use ceiling_core::metrics::{Burst, Delay, MetricKey, Overhead, Period, ResourceId, Tail};
 use ceiling_model::swarm::Part;
 use ceiling_model::workload::ArrivalPlan;
 

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use ceiling_core::internal::{Overhead, ResourceId, SizeUnit, StatedLoad};
+use ceiling_core::metrics::{Overhead, ResourceId, SizeUnit, StatedLoad};
 
 use super::Change;
 use crate::analysis::round_up;

@@ -1,8 +1,7 @@
 //! Lists the inputs that have a range, and moves each within it.
 
 use ceiling_core::kernel::SimDuration;
-use ceiling_scenario::Loaded;
-use ceiling_scenario::internal::{HubPresets, ResultFile};
+use ceiling_scenario::{HubPresets, Loaded, ResultFile};
 
 use crate::judge::basis::Position;
 use crate::judge::{PresetPart, RangedInput};

@@ -1,7 +1,6 @@
 //! Evaluates an answer at one corner of its inputs' ranges.
 
-use ceiling_core::internal::ResourceId;
-use ceiling_core::metrics::{MetricKey, ResourceLoad};
+use ceiling_core::metrics::{MetricKey, ResourceId, ResourceLoad};
 use ceiling_model::workload::ArrivalPlan;
 
 use super::RangedTopology;

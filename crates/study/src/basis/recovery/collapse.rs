@@ -1,9 +1,9 @@
 //! Examines a system that does not recover: up to which load it does, why it does not beyond, and what helps.
 
 use ceiling_core::metrics::MetricKey;
-use ceiling_model::internal::LoopKind;
+use ceiling_model::LoopKind;
 use ceiling_numbers::rounded;
-use ceiling_scenario::internal::Settings;
+use ceiling_scenario::Settings;
 
 use super::test::Test;
 use crate::judge::{Collapse, CollapseCause, Course, Cure, LoadUnit, Stall, Standing, has_wait_cycle, judge};

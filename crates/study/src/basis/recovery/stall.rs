@@ -1,15 +1,13 @@
 //! Chooses what stalls and for how long, and finds the scenarios that a stall cannot test.
 
-use ceiling_core::internal::Renewal;
-use ceiling_core::internal::{ResourceId, Server};
 use ceiling_core::kernel::SimDuration;
-use ceiling_core::metrics::{ResourceKind, ResourceLoad};
-use ceiling_model::internal::{Bodies, LoopKind, Models};
-use ceiling_model::swarm::FaultTarget;
+use ceiling_core::metrics::{ResourceId, ResourceKind, ResourceLoad, Server};
+use ceiling_core::stations::Renewal;
+use ceiling_model::LoopKind;
+use ceiling_model::swarm::{Bodies, FaultTarget, Models};
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_numbers::rounded;
-use ceiling_scenario::internal::{FeedbackLoop, RecoveryQuestion};
-use ceiling_scenario::{Model, Topology};
+use ceiling_scenario::{FeedbackLoop, Model, RecoveryQuestion, Topology};
 
 use super::stalled_run::PERIOD_MIN;
 use crate::judge::{CollapseCause, Obstacle, RecoveryOutcome, SilenceAssumption, Stall};

@@ -11,10 +11,8 @@ use ceiling_core::metrics::RunCounts;
 use ceiling_core::random::Sampler;
 use ceiling_model::swarm::{FaultEffect, FaultLaw, FaultSchedule};
 use ceiling_model::workload::ArrivalPlan;
-use ceiling_scenario::internal::Usual;
-use ceiling_scenario::{Horizon, Model};
-use ceiling_sim::internal::{Watched, watch};
-use ceiling_sim::{RunError, RunRequest};
+use ceiling_scenario::{Horizon, Model, Usual};
+use ceiling_sim::{RunError, RunRequest, Watched, watch};
 
 use crate::judge::Stall;
 use crate::run::Cell;

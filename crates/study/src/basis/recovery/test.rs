@@ -1,8 +1,7 @@
 //! Sets up a test of recovery, with its budget, and runs it at any load and with any settings.
 
 use ceiling_core::metrics::{MetricKey, RunCounts};
-use ceiling_scenario::internal::{FeedbackLoop, Usual};
-use ceiling_scenario::{Loaded, Model};
+use ceiling_scenario::{FeedbackLoop, Loaded, Model, Usual};
 
 use super::stall;
 use super::stalled_run::{StalledRun, Undisturbed};

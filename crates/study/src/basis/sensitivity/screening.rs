@@ -3,8 +3,7 @@
 //! A short run cannot show a change of a tenth, so it doubles or halves the parameter. It may miss a late effect, so runs of
 //! full length confirm what it has dismissed.
 
-use ceiling_scenario::internal::Input;
-use ceiling_scenario::{Loaded, Parameter, Variation};
+use ceiling_scenario::{Input, Loaded, Parameter, Variation};
 
 use super::{Sensitivity, Tried, has_ceiling_in_agents, try_each};
 use crate::analysis::{could_be_zero, relative_change};

@@ -1,6 +1,6 @@
 //! A load that lies outside those at which a CPU time was measured.
 
-use ceiling_scenario::internal::CostCurve;
+use ceiling_scenario::CostCurve;
 
 use crate::judge::Sample;
 use crate::run::QueueLoad;

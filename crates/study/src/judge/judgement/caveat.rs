@@ -1,10 +1,8 @@
 //! What a reader must know about a verdict, although it does not change the verdict.
 
-use ceiling_core::internal::ResourceId;
-use ceiling_core::metrics::MetricKey;
+use ceiling_core::metrics::{MetricKey, ResourceId};
 use ceiling_model::workload::ArrivalPlan;
-use ceiling_scenario::Limit;
-use ceiling_scenario::internal::Ignored;
+use ceiling_scenario::{Ignored, Limit};
 
 use crate::judge::{
     BeyondMeasured, DeadlockedRuns, Effect, FaultAssumption, FaultImpact, LeaseEffect, LimitCheck,

@@ -1,7 +1,7 @@
 //! The default limits of a named system that the runs cross.
 
 use ceiling_core::metrics::MetricKey;
-use ceiling_scenario::internal::{DefaultLimit, LimitedByDefault};
+use ceiling_scenario::{DefaultLimit, LimitedByDefault};
 
 use crate::judge::{Sample, working_hub_count};
 

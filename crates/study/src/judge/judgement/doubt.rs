@@ -1,10 +1,8 @@
 //! The reasons why runs cannot show that a load is supported, although they violate no limit.
 
-use ceiling_core::internal::Exhausted;
-use ceiling_core::metrics::{MetricKey, ResourceKind, RunStatus};
+use ceiling_core::metrics::{Exhausted, MetricKey, ResourceKind, RunStatus};
 use ceiling_model::workload::ArrivalPlan;
-use ceiling_scenario::internal::{EvidenceCheck, Shortfall};
-use ceiling_scenario::{Limit, Limited, Model};
+use ceiling_scenario::{EvidenceCheck, Limit, Limited, Model, Shortfall};
 
 use super::forecast::passes_at;
 use super::length;

@@ -1,9 +1,7 @@
 //! What an answer says about faults: what they have done, and what the runs assume about them.
 
-use ceiling_core::internal::FaultReport;
-use ceiling_core::metrics::MetricKey;
-use ceiling_model::internal::Bodies;
-use ceiling_model::swarm::{Coordination, FaultEffect, FaultLaw, FaultSchedule, FaultTarget};
+use ceiling_core::metrics::{FaultReport, MetricKey};
+use ceiling_model::swarm::{Bodies, Coordination, FaultEffect, FaultLaw, FaultSchedule, FaultTarget};
 
 use crate::judge::{Caveat, Effect, LimitCheck, Sample};
 use crate::run::RunResult;

@@ -4,9 +4,8 @@
 
 use ceiling_core::metrics::{MetricKey, ResourceLoad};
 use ceiling_core::quantities::Number;
-use ceiling_model::internal::Counted;
-use ceiling_scenario::Model;
-use ceiling_scenario::internal::{CaveatFile, EvidenceCheck};
+use ceiling_model::swarm::Counted;
+use ceiling_scenario::{CaveatFile, EvidenceCheck, Model};
 
 use super::needs::{Need, NeedSubject, Stretch, needs};
 

@@ -2,8 +2,7 @@
 
 use ceiling_core::metrics::MetricKey;
 use ceiling_model::workload::ArrivalPlan;
-use ceiling_scenario::Limit;
-use ceiling_scenario::internal::{JUDGED_BIAS_MAX, Latencies, SessionStart, Shortfall};
+use ceiling_scenario::{JUDGED_BIAS_MAX, Latencies, Limit, SessionStart, Shortfall};
 
 use crate::analysis::utilization::SATURATED_RATIO;
 use crate::judge::{LimitCheck, Sample};

@@ -1,7 +1,6 @@
 //! Compares each limit with its metric in the worst queue and period.
 
-use ceiling_core::internal::Period;
-use ceiling_core::metrics::MetricKey;
+use ceiling_core::metrics::{MetricKey, Period};
 use ceiling_scenario::{Limit, Limited};
 
 use super::length;

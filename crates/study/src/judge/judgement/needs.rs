@@ -1,7 +1,7 @@
 //! The concurrency that a load needs of a recorded system.
 
 use ceiling_core::metrics::MetricKey;
-use ceiling_model::internal::{ModelConfig, ReplayOp, ReplayedRequest};
+use ceiling_model::swarm::{ModelConfig, ReplayOp, ReplayedRequest};
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::Model;
 

@@ -1,7 +1,6 @@
 //! Work that a system sheds instead of doing it, and the cause.
 
-use ceiling_core::internal::{FaultReport, Server};
-use ceiling_core::metrics::MetricKey;
+use ceiling_core::metrics::{FaultReport, MetricKey, Server};
 
 use super::faults;
 use crate::judge::{Effect, Sample};

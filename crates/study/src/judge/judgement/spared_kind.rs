@@ -1,8 +1,7 @@
 //! Judges the requirement of a kind of work that fair turns or a limit keep from the overload or the losses of the others.
 
 use ceiling_core::metrics::MetricKey;
-use ceiling_scenario::Limit;
-use ceiling_scenario::internal::Shortfall;
+use ceiling_scenario::{Limit, Shortfall};
 
 use super::{Doubt, Judgement, Sample, Violation, length};
 

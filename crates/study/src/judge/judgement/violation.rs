@@ -16,16 +16,14 @@
 //! `find` searches by the requirements, adds `"abandoned <= 1 %"` where models or admission control can reject work,
 //! and then checks for violations.
 
-use ceiling_core::internal::ResourceId;
 use ceiling_core::kernel::SimDuration;
-use ceiling_core::metrics::{MetricKey, ResourceKind, RunStatus};
+use ceiling_core::metrics::{MetricKey, ResourceId, ResourceKind, RunStatus};
 use ceiling_core::random::Sampler;
-use ceiling_model::internal::{CoordinationDescription, Models, Route};
-use ceiling_model::swarm::{Assignment, FaultEffect, FaultLaw, FaultSchedule, FaultTarget};
+use ceiling_model::coordination::CoordinationDescription;
+use ceiling_model::swarm::{Assignment, FaultEffect, FaultLaw, FaultSchedule, FaultTarget, Models, Route};
 use ceiling_model::workload::ArrivalPlan;
-use ceiling_scenario::Limit;
-use ceiling_scenario::internal::Shortfall;
-use ceiling_sim::internal::is_stuck;
+use ceiling_scenario::{Limit, Shortfall};
+use ceiling_sim::is_stuck;
 
 use crate::analysis::Estimate;
 use crate::analysis::utilization::OVERLOADED_RATIO;

@@ -3,8 +3,7 @@
 //! The bottleneck's curve gives the throughput there, and the pace of the agents turns that into their number. The capacity
 //! has no interval, and no further run confirms it.
 
-use ceiling_core::internal::ServerLimit;
-use ceiling_core::metrics::{MetricKey, ResourceKind, ResourceLoad, RunStatus};
+use ceiling_core::metrics::{MetricKey, ResourceKind, ResourceLoad, RunStatus, ServerLimit};
 
 use super::evaluation::Evaluation;
 use super::found::{Criterion, FoundCeiling};

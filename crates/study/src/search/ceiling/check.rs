@@ -5,7 +5,7 @@
 
 use std::borrow::Cow;
 
-use ceiling_model::internal::Models;
+use ceiling_model::swarm::Models;
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::{CeilingQuestion, Model};
 

@@ -2,9 +2,8 @@
 
 use std::borrow::Cow;
 
-use ceiling_core::internal::Exhausted;
 use ceiling_core::kernel::SimDuration;
-use ceiling_core::metrics::{MetricKey, RunSummary};
+use ceiling_core::metrics::{Exhausted, MetricKey, RunSummary};
 use ceiling_scenario::Model;
 
 use super::arrivals::WindowArrivals;

@@ -3,7 +3,7 @@
 //! Failed work leaves the queues, and quotas cap the cost. Limits on latency or cost therefore hold at any load.
 
 use ceiling_core::metrics::MetricKey;
-use ceiling_model::internal::{AdmissionConfig, Behavior, Models};
+use ceiling_model::swarm::{AdmissionConfig, Behavior, Models};
 use ceiling_scenario::{CeilingQuestion, Limit, Model};
 
 use super::found::FoundCeiling;

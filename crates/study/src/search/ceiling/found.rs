@@ -2,9 +2,7 @@
 
 use std::fmt;
 
-use ceiling_core::internal::Exhausted;
-use ceiling_core::metrics::ResourceLoad;
-use ceiling_core::metrics::{MetricKey, RunStatus};
+use ceiling_core::metrics::{Exhausted, MetricKey, ResourceLoad, RunStatus};
 use ceiling_scenario::Limit;
 
 use super::ending::Ending;

@@ -10,13 +10,12 @@ use std::borrow::Cow;
 
 use ceiling_core::kernel::{SimDuration, SimTime};
 use ceiling_core::metrics::{MetricKey, ResourceKind, ResourceLoad, RunSummary};
-use ceiling_model::internal::Estimate;
-use ceiling_model::swarm::{FaultLaw, FaultSchedule};
+use ceiling_model::swarm::{Estimate, FaultLaw, FaultSchedule};
 use ceiling_model::workload::ArrivalPlan;
-use ceiling_scenario::internal::{
-    CYCLE_COUNT_MIN, LONGER_FACTOR_MAX, SessionStart, WARM_UP_STEP, WORKFLOW_COUNT_MIN,
+use ceiling_scenario::{
+    CYCLE_COUNT_MIN, Horizon, LONGER_FACTOR_MAX, Model, SessionStart, Topology, WARM_UP_STEP,
+    WORKFLOW_COUNT_MIN,
 };
-use ceiling_scenario::{Horizon, Model, Topology};
 
 use super::observed::utilization_threshold;
 use super::replicates::COARSE_PRECISION_MIN;

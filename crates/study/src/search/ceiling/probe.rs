@@ -1,8 +1,7 @@
 //! Probes: very short runs that show whether a large swarm is above or below a utilization limit.
 
 use ceiling_core::metrics::{MetricKey, ResourceLoad};
-use ceiling_scenario::Model;
-use ceiling_scenario::internal::CYCLE_COUNT_MIN;
+use ceiling_scenario::{CYCLE_COUNT_MIN, Model};
 
 use super::arrivals::are_memoryless;
 use super::evaluation::Evaluation;

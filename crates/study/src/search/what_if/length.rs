@@ -3,8 +3,8 @@
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::metrics::MetricKey;
 use ceiling_model::workload::ArrivalPlan;
-pub(crate) use ceiling_scenario::internal::TASK_COUNT_MIN;
-pub use ceiling_scenario::internal::WINDOW_CYCLE_COUNT;
+pub(crate) use ceiling_scenario::TASK_COUNT_MIN;
+pub use ceiling_scenario::WINDOW_CYCLE_COUNT;
 use ceiling_scenario::{Horizon, Model};
 
 use super::run::Effort;

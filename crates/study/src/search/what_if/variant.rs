@@ -2,7 +2,7 @@
 
 use std::sync::{Arc, OnceLock};
 
-use ceiling_model::internal::CallWork;
+use ceiling_model::swarm::CallWork;
 use ceiling_model::workload::{ArrivalPlan, OpenRate};
 use ceiling_scenario::{Loaded, Model};
 

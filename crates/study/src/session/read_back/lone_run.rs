@@ -1,8 +1,8 @@
 //! A short run in which the requests of a scenario do not meet each other, a fault or a quota.
 
-use ceiling_core::internal::Renewal;
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::metrics::MetricKey;
+use ceiling_core::stations::Renewal;
 use ceiling_model::workload::{ArrivalPlan, OpenRate, Phases};
 use ceiling_scenario::{Horizon, Model};
 

@@ -1,8 +1,7 @@
 //! A database behind each coordination strategy, compared with mean value analysis and with the utilization law.
 
-use ceiling_core::internal::Payer;
 use ceiling_core::metrics::MetricKey::{self, TaskLatencyMean, Throughput};
-use ceiling_core::metrics::RunStatus;
+use ceiling_core::metrics::{Payer, RunStatus};
 use ceiling_testing::two_forms;
 
 use super::queueing_networks::response_s;

@@ -1,7 +1,7 @@
 //! The CPU time that a preset forecasts for a request with subagents, compared with that of a real LangGraph supervisor.
 
-use ceiling_core::internal::Payer;
-use ceiling_scenario::internal::HubPresets;
+use ceiling_core::metrics::Payer;
+use ceiling_scenario::HubPresets;
 
 use crate::sweep::Sweep;
 

@@ -4,7 +4,7 @@ use std::fs;
 
 use ceiling_core::metrics::MetricKey::{AgentsBusy, TaskLatencyMean, Throughput};
 use ceiling_core::metrics::RunSummary;
-use ceiling_model::internal::{OPTIONAL_COLUMNS, RECORDED_COLUMNS};
+use ceiling_model::workload::{OPTIONAL_COLUMNS, RECORDED_COLUMNS};
 use ceiling_scenario::Loaded;
 use ceiling_testing::two_forms;
 

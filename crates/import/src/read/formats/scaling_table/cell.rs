@@ -1,7 +1,6 @@
 //! Reads cells such as `**1,610**`, `39ms`, `1m5s`, `1 agent` and `1.7k/s`.
 
-use ceiling_tables::NumberDoubt;
-use ceiling_tables::internal::{Decimals, Notation};
+use ceiling_tables::{Decimals, Notation, NumberDoubt};
 
 use super::super::job_units::parse_duration_s;
 use super::words::{Word, Words};

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use ceiling_scenario::internal::TableColumn;
-use ceiling_tables::internal::excerpt;
+use ceiling_scenario::TableColumn;
+use ceiling_tables::excerpt;
 
 use super::cell::{Numbers, is_missing, split};
 use super::role::{MAKESPAN, Role, THROUGHPUT};

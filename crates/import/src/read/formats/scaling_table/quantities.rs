@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 
 use ceiling_numbers::significant;
-use ceiling_scenario::internal::TableColumn;
-use ceiling_tables::internal::excerpt;
+use ceiling_scenario::TableColumn;
+use ceiling_tables::excerpt;
 use ceiling_wording::scaling_table::label;
 
 use super::cell::{Cell, Numbers, compound_s};

@@ -5,8 +5,8 @@ use std::num::NonZeroU32;
 
 use ceiling_core::quantities::Number;
 use ceiling_numbers::{counted, rounded};
-use ceiling_scenario::internal::{MeasuredTableFile, TableColumn};
-use ceiling_tables::internal::excerpt;
+use ceiling_scenario::{MeasuredTableFile, TableColumn};
+use ceiling_tables::excerpt;
 use ceiling_wording::scaling_table::label;
 
 use super::cell::{Numbers, is_missing, is_placeholder};

@@ -2,7 +2,7 @@
 //!
 //! Any word of failure or success suffices, because it is not safe to ignore such a column.
 
-use ceiling_scenario::internal::TableColumn;
+use ceiling_scenario::TableColumn;
 
 use super::words::{Word, Words, split};
 

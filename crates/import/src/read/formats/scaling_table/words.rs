@@ -1,6 +1,6 @@
 //! Splits a header or a cell into words, and knows what each word means.
 
-use ceiling_scenario::internal::TableColumn;
+use ceiling_scenario::TableColumn;
 
 /// The meaning of a word.
 #[derive(Clone, Copy, Debug, PartialEq)]

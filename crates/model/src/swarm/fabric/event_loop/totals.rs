@@ -1,8 +1,7 @@
 //! The end of a run: the conservation checks, and the totals from which the metrics are computed.
 
-use ceiling_core::internal::Deadlock;
 use ceiling_core::kernel::SimTime;
-use ceiling_core::metrics::{RunCounts, TimeWeightedLevel};
+use ceiling_core::metrics::{Deadlock, RunCounts, TimeWeightedLevel};
 
 use crate::swarm::conservation::check_conservation;
 use crate::swarm::runtime::accounting::poll_spans::Growth;

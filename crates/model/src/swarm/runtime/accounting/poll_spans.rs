@@ -3,8 +3,7 @@
 //! The waits of a poll belong to no task until its reply reports that a step is done. So each poll records a *span*:
 //! its latency components and the instant at which each ended.
 
-use ceiling_core::internal::Pool;
-use ceiling_core::kernel::{SimTime, prefetch_read};
+use ceiling_core::kernel::{Pool, SimTime, prefetch_read};
 
 use crate::swarm::{AgentId, Part, Tag, TaskId};
 

@@ -4,8 +4,7 @@
 //! each subagent in its process. A *group* is the branches or subagents that one fork has started. Background work can
 //! outlive what started it, so an entry is removed only when nothing refers to it.
 
-use ceiling_core::internal::Pool;
-use ceiling_core::kernel::SimTime;
+use ceiling_core::kernel::{Pool, SimTime};
 use ceiling_core::random::mixed;
 use ceiling_core::stations::JobId;
 

@@ -6,8 +6,7 @@
 
 use std::collections::VecDeque;
 
-use ceiling_core::internal::Stream;
-use ceiling_core::random::below;
+use ceiling_core::random::{Stream, below};
 
 use crate::swarm::runtime::engine::Engine;
 use crate::swarm::{AgentId, Part, Ports, TaskId, Team};

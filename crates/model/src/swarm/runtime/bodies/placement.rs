@@ -9,8 +9,7 @@
 
 use std::collections::BTreeMap;
 
-use ceiling_core::internal::Stream;
-use ceiling_core::random::{below, mixed};
+use ceiling_core::random::{Stream, below, mixed};
 
 use super::BodyRunner;
 use super::frames::Group;

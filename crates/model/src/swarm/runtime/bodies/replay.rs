@@ -1,6 +1,6 @@
 //! Runs the instructions of recorded requests.
 
-use ceiling_core::internal::ByToken;
+use ceiling_core::metrics::ByToken;
 use ceiling_core::random::mixed;
 
 use super::frames::State;

@@ -1,8 +1,7 @@
 //! Starts the body of an execution, with its context and its attempt to reuse an outcome.
 
-use ceiling_core::internal::Stream;
 use ceiling_core::kernel::SimDuration;
-use ceiling_core::random::mixed;
+use ceiling_core::random::{Stream, mixed};
 use ceiling_core::stations::JobId;
 
 use super::frames::{Activation, FrameStart, State};

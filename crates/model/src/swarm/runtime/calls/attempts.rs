@@ -3,9 +3,9 @@
 //! A rejected call is retried after the provider's Retry-After time, and not before the quotas allow it. A route with a
 //! retry policy uses its own delays. After the last attempt the call goes to the route's fallback, or aborts its task.
 
-use ceiling_core::internal::{ByToken, Stream};
 use ceiling_core::kernel::{SimDuration, SimTime};
-use ceiling_core::random::{Sampler, mixed, uniform};
+use ceiling_core::metrics::ByToken;
+use ceiling_core::random::{Sampler, Stream, mixed, uniform};
 use ceiling_core::stations::JobId;
 use ceiling_serving::Ticket;
 

@@ -1,8 +1,7 @@
 //! Chooses the model for an attempt among the deployments of its route.
 
-use ceiling_core::internal::Stream;
 use ceiling_core::kernel::SimTime;
-use ceiling_core::random::{mixed, uniform};
+use ceiling_core::random::{Stream, mixed, uniform};
 
 use super::breaker::{Breaker, Outcome};
 use crate::swarm::behavior::models::Models;

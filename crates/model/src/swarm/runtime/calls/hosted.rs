@@ -29,10 +29,9 @@
 //! real engines drift apart. An agent's `speed`, the time of a reuse and a request log's block hashes do not affect a
 //! server. A crash empties its caches.
 
-use ceiling_core::internal::Stream;
 use ceiling_core::kernel::SimTime;
 use ceiling_core::metrics::Percentiles;
-use ceiling_core::random::mixed;
+use ceiling_core::random::{Stream, mixed};
 use ceiling_core::stations::JobId;
 use ceiling_serving::{Fleet, Notice, Request, Served};
 

@@ -3,7 +3,7 @@
 //! Rejected attempts are free. By default, so are the failed attempts of a `[[model]]` or a body. Repeated work is
 //! billed: after a conflict, a crash or an expired lease, and for a duplicate, even one that outlasts the backlog.
 
-use ceiling_core::internal::ByToken;
+use ceiling_core::metrics::ByToken;
 use ceiling_serving::Usage;
 
 use super::hosted::HostedTotals;

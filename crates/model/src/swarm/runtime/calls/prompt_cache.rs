@@ -8,8 +8,8 @@
 
 use std::ops::Range;
 
-use ceiling_core::internal::ByToken;
 use ceiling_core::kernel::SimTime;
+use ceiling_core::metrics::ByToken;
 use ceiling_core::random::mixed;
 use ceiling_serving::Prefix;
 

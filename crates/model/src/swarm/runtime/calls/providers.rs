@@ -1,9 +1,8 @@
 //! The provider's side of an attempt: admission, service time and billing.
 
-use ceiling_core::internal::{ByToken, Stream};
 use ceiling_core::kernel::{SimDuration, SimTime};
-use ceiling_core::metrics::Percentiles;
-use ceiling_core::random::mixed;
+use ceiling_core::metrics::{ByToken, Percentiles};
+use ceiling_core::random::{Stream, mixed};
 use ceiling_core::stations::Window;
 
 use super::ledger::{CallTotals, Ledger, ServerTotals, Volume};

@@ -12,9 +12,8 @@
 
 use std::ops::Range;
 
-use ceiling_core::internal::{Allowance, Renewal};
 use ceiling_core::kernel::{SimDuration, SimTime};
-use ceiling_core::stations::Window;
+use ceiling_core::stations::{Allowance, Renewal, Window};
 
 use crate::swarm::behavior::models::ModelConfig;
 use crate::swarm::behavior::quotas::{AttemptSize, Charge, Counted, MaxTokensRule, Quota};

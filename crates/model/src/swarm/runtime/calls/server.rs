@@ -1,8 +1,7 @@
 //! The server side of model calls: failures, batching and replicas. The server's station limits the concurrency and the queue.
 
-use ceiling_core::internal::Stream;
 use ceiling_core::kernel::{SimDuration, SimTime};
-use ceiling_core::random::{mixed, uniform};
+use ceiling_core::random::{Stream, mixed, uniform};
 use ceiling_core::stations::Window;
 use ceiling_serving::Fleet;
 

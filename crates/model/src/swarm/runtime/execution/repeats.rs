@@ -1,7 +1,6 @@
 //! Work that is thrown away after a write conflict or a crash: its bill, the backoff, and the next attempt.
 
-use ceiling_core::internal::Stream;
-use ceiling_core::random::{mixed, uniform};
+use ceiling_core::random::{Stream, mixed, uniform};
 use ceiling_core::stations::JobId;
 
 use super::{Executor, Link};

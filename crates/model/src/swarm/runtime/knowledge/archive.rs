@@ -3,9 +3,8 @@
 //! Outcomes arrive with results and are sent out with instructions. The coordination plane adds the CPU time for
 //! storing and looking up to the coordinator's own jobs.
 
-use ceiling_core::internal::Stream;
 use ceiling_core::kernel::SimDuration;
-use ceiling_core::random::Sampler;
+use ceiling_core::random::{Sampler, Stream};
 
 use crate::swarm::matcher::Matcher;
 use crate::swarm::outcome_store::OutcomeStore;

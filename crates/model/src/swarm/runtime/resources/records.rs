@@ -12,9 +12,8 @@
 //! If newer work cancels waiting work, a workflow is overtaken when another arrives for the same record before any of
 //! its steps has started. The messages that read and write a record are not modeled.
 
-use ceiling_core::internal::Stream;
 use ceiling_core::kernel::{SimDuration, SimTime};
-use ceiling_core::random::below;
+use ceiling_core::random::{Stream, below};
 
 use crate::swarm::behavior::routes::RetryPolicy;
 use crate::swarm::runtime::engine::Engine;

@@ -1,8 +1,7 @@
 //! Sessions: consecutive requests that share a conversation and a home agent.
 
-use ceiling_core::internal::{Pool, Stream};
-use ceiling_core::kernel::SimDuration;
-use ceiling_core::random::{below, mixed};
+use ceiling_core::kernel::{Pool, SimDuration};
+use ceiling_core::random::{Stream, below, mixed};
 
 use crate::swarm::behavior::SessionConfig;
 use crate::swarm::state::conversations::{ConversationId, Conversations};

@@ -1,6 +1,6 @@
 //! Moves a workflow from step to step. Each step is a task that continues the latency account of an earlier one.
 
-use ceiling_core::internal::Stream;
+use ceiling_core::random::Stream;
 
 use crate::swarm::behavior::actions::SubagentStep;
 use crate::swarm::runtime::engine::Engine;

@@ -1,7 +1,6 @@
 //! What the overview chart says about each line: its ceiling, its reuse, and the law of its plateau.
 
-use ceiling_core::internal::ResourceId;
-use ceiling_core::metrics::{MetricKey, ResourceKind};
+use ceiling_core::metrics::{MetricKey, ResourceId, ResourceKind};
 use ceiling_numbers::rounded;
 use ceiling_study::analysis::closed_loop_latency_s;
 use ceiling_study::analysis::utilization::SATURATED_RATIO;
