@@ -12,7 +12,7 @@ use std::process::Command;
 
 use ceiling_core::kernel::SimDuration;
 use ceiling_scenario::Model;
-use ceiling_sim::Simulation;
+use ceiling_sim::RunRequest;
 use clap::Parser;
 
 const SCENARIO: &str = include_str!("../../scenarios/hub_against_outcome_routing.toml");
@@ -101,10 +101,12 @@ fn measure(topology: &str, agent_count: u32) -> Result<Measurement, Box<dyn Erro
             (model.horizon.warm_up, model.horizon.drain) = (Some(SimDuration::ZERO), Some(SimDuration::ZERO));
         });
     }
-    let simulation = Simulation::new(&model, topology, agent_count).ok_or("the scenario cannot run this")?;
+    let topology = model.topologies.iter().find(|known| known.name == topology);
+    let topology = topology.filter(|_| model.can_hold(agent_count)).ok_or("the scenario cannot run this")?;
+    let first = RunRequest::first(&model, topology, agent_count);
     let (began_ns, mut task_count, mut event_count) = (cpu_ns()?, 0.0, 0.0);
     for replicate in 0..MEASURED_AGENT_COUNT_MIN.div_ceil(agent_count) {
-        let counts = simulation.replicate(replicate).run()?.counts;
+        let counts = ceiling_sim::run(&RunRequest { replicate, ..first })?.counts;
         task_count += counts.completed as f64;
         event_count += counts.events as f64;
     }

@@ -34,6 +34,7 @@
 //! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
 
+mod cell;
 mod results;
 mod study;
 
@@ -46,9 +47,8 @@ pub use ceiling_scenario::document::{Mistakes, Sources};
 #[doc(inline)]
 pub use ceiling_study::analysis::Estimate;
 #[doc(inline)]
-pub use ceiling_study::run::StudyError;
-#[doc(inline)]
-pub use ceiling_study::run::{Cell, CellResult};
+pub use ceiling_study::run::{Cell, StudyError};
 
+pub use self::cell::{CellResult, RunResult};
 pub use self::results::{Ceilings, Results};
 pub use self::study::Study;

@@ -1,18 +1,28 @@
 //! The results of a study's runs and searches, as tables.
 
+use std::sync::OnceLock;
+
+use ceiling_report::outputs;
 use ceiling_report::report::{CeilingStudy, ceiling_table, ceilings};
 
 use super::{CellResult, Dataset};
 
 /// The finished cells of a study.
 pub struct Results<'a> {
-    pub(super) inner: ceiling_report::outputs::Results<'a>,
+    inner: outputs::Results<'a>,
+    cells: OnceLock<Vec<Vec<CellResult>>>,
 }
 
-impl Results<'_> {
+impl<'a> Results<'a> {
+    pub(super) fn wrap(inner: outputs::Results<'a>) -> Results<'a> {
+        Results { inner, cells: OnceLock::new() }
+    }
+
     /// The cells of each combination of a sweep. A scenario without a sweep has one combination.
     pub fn cells(&self) -> &[Vec<CellResult>] {
-        self.inner.cells()
+        let combinations = self.inner.cells().iter();
+        self.cells
+            .get_or_init(|| combinations.map(|cells| cells.iter().map(CellResult::wrap).collect()).collect())
     }
 
     /// One row for each cell and metric: the mean over the replicates, with its 95 % interval.

@@ -58,7 +58,7 @@ impl Study {
     /// # Errors
     /// Fails if there is no such topology, or a run fails.
     pub fn run_topologies(&self, names: &[String]) -> Result<Results<'_>, StudyError> {
-        Ok(Results { inner: outputs::Results::run(&self.0, names)? })
+        outputs::Results::run(&self.0, names).map(Results::wrap)
     }
 
     /// Searches for the largest number of agents that each topology supports, as `ceiling find` does. For a sweep, it

@@ -64,6 +64,21 @@ impl<'a, const IS_PLAIN: bool, R: Recorder> Ports for RunPorts<'a, IS_PLAIN, R> 
 }
 
 impl<'a> RunRequest<'a> {
+    /// The first replicate, measured after the scenario's `warm_up`, or from time zero if that is unset.
+    pub fn first(scenario: &'a Model, topology: &'a Topology, agent_count: u32) -> RunRequest<'a> {
+        RunRequest {
+            scenario,
+            topology,
+            agent_count,
+            replicate: 0,
+            opens_at: SimTime::ZERO + scenario.horizon.warm_up.unwrap_or_default(),
+            timeline_bin_count: 0,
+            logs_decisions: false,
+            queue_kind: QueueKind::Auto,
+            tie_order: TieOrder::Schedule,
+        }
+    }
+
     /// Calls `simulate` with the request that is really run: it gets the agents that it needs, and measured CPU times have
     /// their values at this load.
     pub(super) fn as_run<T>(&self, simulate: impl FnOnce(&RunRequest<'_>) -> T) -> T {

@@ -8,13 +8,17 @@
 //! results are directly comparable:
 //!
 //! ```
-#![doc = include_str!("../examples/own_plane.rs")]
+#![doc = include_str!("../../examples/own_plane.rs")]
 //! ```
+
+mod model;
+mod simulation;
+mod summary;
 
 #[doc(inline)]
 pub use ceiling_core::kernel::{SimDuration, SimTime};
 #[doc(inline)]
-pub use ceiling_core::metrics::{Figures, MetricKey, RunStatus, RunSummary};
+pub use ceiling_core::metrics::{MetricKey, RunStatus};
 #[doc(inline)]
 pub use ceiling_core::random::{Address, Block, ChaCha8Rng, Purpose};
 #[doc(inline)]
@@ -25,6 +29,8 @@ pub use ceiling_model::swarm::{
     Problem, Readiness, StationId, StationShape, Tag, Task, TaskId, Timer,
 };
 #[doc(inline)]
-pub use ceiling_scenario::Model;
-#[doc(inline)]
-pub use ceiling_sim::{RunError, Simulation};
+pub use ceiling_sim::RunError;
+
+pub use self::model::Model;
+pub use self::simulation::Simulation;
+pub use self::summary::{Figures, RunSummary};

@@ -1,0 +1,52 @@
+//! A validated scenario, as a program sees it.
+
+use ceiling_scenario::DefaultLimit;
+use ceiling_scenario::document::Mistakes;
+
+/// A validated scenario, ready to simulate. New versions add fields.
+#[derive(Clone, Debug)]
+pub struct Model {
+    /// The name of the scenario and of its results.
+    pub name: String,
+    /// A one-line description of the question that the scenario answers.
+    pub question: String,
+    /// The seed for all random draws.
+    pub seed: u64,
+    /// The number of independent runs of each cell.
+    pub replicate_count: u32,
+    /// The agent counts to simulate, in ascending order.
+    pub agent_counts: Vec<u32>,
+    /// The default limits of the named systems, each with the name of its topology. They change no run.
+    pub default_limits: Vec<(String, DefaultLimit)>,
+    scenario: ceiling_scenario::Model,
+}
+
+impl Model {
+    /// Loads a scenario from text. The scenario cannot refer to other files.
+    ///
+    /// # Errors
+    /// Returns all errors in the text, each with its line.
+    pub fn from_text(text: &str) -> Result<Model, Mistakes> {
+        let scenario = ceiling_scenario::Model::from_text(text)?;
+        Ok(Model {
+            name: scenario.name.clone(),
+            question: scenario.question.clone(),
+            seed: scenario.seed,
+            replicate_count: scenario.replicate_count,
+            agent_counts: scenario.agent_counts.clone(),
+            default_limits: scenario.default_limits.clone(),
+            scenario,
+        })
+    }
+
+    /// The scenario with the present values of the public fields.
+    pub(super) fn to_scenario(&self) -> ceiling_scenario::Model {
+        self.scenario.changed(|scenario| {
+            scenario.name.clone_from(&self.name);
+            scenario.question.clone_from(&self.question);
+            scenario.seed = self.seed;
+            scenario.replicate_count = self.replicate_count;
+            scenario.agent_counts.clone_from(&self.agent_counts);
+        })
+    }
+}
