@@ -181,7 +181,6 @@ impl Import {
     }
 
     /// If `key` describes the client of all models, returns it without its table.
-    #[doc(hidden)]
     pub fn client_key(key: &str) -> Option<&str> {
         key.trim().strip_prefix("model.").filter(|rest| ["timeout", "retry.max_attempts"].contains(rest))
     }
@@ -212,7 +211,6 @@ impl Import {
     }
 
     /// Whether workers, a pool or a sampling rate are stated, for which a scenario has no single key.
-    #[doc(hidden)]
     pub fn has_statements(&self) -> bool {
         let Given { worker_count, pools, sampled_ratio, .. } = &self.given;
         worker_count.is_some() || !pools.is_empty() || sampled_ratio.is_some()
@@ -294,7 +292,6 @@ impl Import {
     ///
     /// # Errors
     /// If a file cannot be read, or the files contain no durations.
-    #[doc(hidden)]
     pub fn record(&self, files: &[PathBuf]) -> Result<Record, ImportError> {
         let mut record = read::record(files, &self.options, self.known_server, self.is_anonymous)?;
         sampling::weigh_policies(self.given.sampled_ratio, &mut record);

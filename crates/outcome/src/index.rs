@@ -99,7 +99,6 @@ impl<P: Outcome + Clone> OutcomeIndex<P> {
     }
 
     /// Like [`OutcomeIndex::rank`], but `is_alive` decides which outcomes have not expired.
-    #[doc(hidden)]
     pub fn rank_alive(
         &self,
         signature: Signature,

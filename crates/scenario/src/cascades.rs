@@ -13,7 +13,6 @@ const IN_FLIGHT_PER_CLIENT: usize = 4;
 const EVENT_COUNT_MIN: u64 = 1_000_000;
 const EVENTS_PER_JOB: u64 = 2_000;
 
-#[doc(hidden)]
 impl Model {
     /// The turns that each turn causes in the long run, or `None` without posts.
     pub fn branching_factor(&self, agent_count: u32) -> Option<f64> {

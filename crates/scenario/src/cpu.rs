@@ -52,13 +52,11 @@ impl TopologyCpu {
 
 impl Model {
     /// The CPU times of `topology` that its strategies do not hold, if it has any.
-    #[doc(hidden)]
     pub fn cpu_of(&self, topology: &Topology) -> Option<&TopologyCpu> {
         self.cpu.iter().find(|cpu| cpu.topology == topology.name)
     }
 
     /// The CPU costs of the agents in `topology`, including the work for each result if they do it.
-    #[doc(hidden)]
     pub fn costs_of(&self, topology: &Topology) -> Costs {
         let result_cpu = match self.cpu_of(topology) {
             Some(cpu) if !cpu.is_at_hub => cpu.result.unwrap_or_default(),
@@ -68,19 +66,16 @@ impl Model {
     }
 
     /// The database of `topology`, if it has a limit.
-    #[doc(hidden)]
     pub fn database_of(&self, topology: &Topology) -> Option<&DatabaseConfig> {
         self.cpu_of(topology)?.results.database.as_ref()
     }
 
     /// Whether the work for a result grows with its conversation in any topology.
-    #[doc(hidden)]
     pub fn has_growing_results(&self) -> bool {
         self.cpu.iter().any(|cpu| !cpu.results.growth.is_zero())
     }
 
     /// The model in which the work that follows each model call in `original` does so too, although its time is another.
-    #[doc(hidden)]
     #[must_use]
     pub fn with_work_per_call(mut self, original: &[CallWork]) -> Model {
         for (cpu, work) in self.cpu.iter_mut().zip(original) {

@@ -119,7 +119,6 @@ fn calls_per_agent(model: &Model) -> f64 {
 
 impl Model {
     /// The default limits of the systems that the topology at `index` names.
-    #[doc(hidden)]
     pub fn default_limits_in(&self, index: usize) -> impl Iterator<Item = DefaultLimit> {
         let name = &self.topologies[index].name;
         self.default_limits.iter().filter(move |(topology, _)| topology == name).map(|(_, limit)| *limit)

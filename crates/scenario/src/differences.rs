@@ -10,7 +10,6 @@ const PARAMETER_DEPTH: usize = 3;
 
 impl ScenarioFile {
     /// The only key in which the topologies with these indices differ, such as `coordination.hub.serial`.
-    #[doc(hidden)]
     pub fn only_difference(&self, indices: [usize; 2]) -> Option<String> {
         let [Some(one), Some(other)] =
             indices.map(|index| crate::write::table(&self.topology[index]).map(Value::Table))

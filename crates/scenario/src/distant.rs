@@ -11,7 +11,6 @@ use super::Model;
 /// A limit is distant if it is this multiple of what the agents or the clients can use.
 const DISTANCE_FACTOR: f64 = 10.0;
 
-#[doc(hidden)]
 impl Model {
     /// The scenario without admission control and `[provider]`, where these have no effect at `agent_count` agents.
     pub fn without_distant_limits(&self, agent_count: u32) -> Cow<'_, Model> {

@@ -78,7 +78,6 @@ impl Usual {
 
 impl Loaded {
     /// The feedback loops of a topology, one of each kind.
-    #[doc(hidden)]
     pub fn feedback_loops(&self, topology: usize) -> Vec<FeedbackLoop> {
         let mut joined: Vec<FeedbackLoop> = Vec::new();
         let of_topology =

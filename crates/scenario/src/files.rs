@@ -36,7 +36,6 @@ pub trait ScenarioFiles: ColumnReader {
     ///
     /// # Errors
     /// Fails if the table cannot be read or is invalid.
-    #[doc(hidden)]
     fn recorded_requests(&mut self, file: &str) -> Result<Arc<RecordedRequests>, String> {
         Err(format!("{file}: files cannot be read here"))
     }
@@ -189,7 +188,6 @@ impl FilesIn {
     }
 
     /// Provides the table `file` from memory.
-    #[doc(hidden)]
     #[must_use]
     pub fn with_table(mut self, file: &str, bytes: &[u8]) -> Self {
         self.contents.insert(file.to_owned(), bytes.into());
@@ -200,7 +198,6 @@ impl FilesIn {
     ///
     /// # Errors
     /// Fails if the table cannot be read. The message includes a hint.
-    #[doc(hidden)]
     pub fn open(&self, file: &str) -> Result<Source<'static>, String> {
         match self.contents.get(file) {
             Some(bytes) => Ok(Box::new(std::io::Cursor::new(Arc::clone(bytes)))),

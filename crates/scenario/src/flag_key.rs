@@ -8,7 +8,6 @@ use crate::file::ScenarioFile;
 impl ScenarioFile {
     /// Replaces each index of `path` with the name of its table, as in `model.large.timeout`. A name that a shell or
     /// an override could misread stays a number, and an only topology needs neither.
-    #[doc(hidden)]
     pub fn flag_key(&self, path: &str) -> String {
         let root = Value::Table(self.to_table());
         let mut value = Some(&root);

@@ -33,7 +33,6 @@ impl ScenarioFile {
 
 impl Model {
     /// The names of the groups: the kinds, the phases, and then `the fault` if the scenario has any.
-    #[doc(hidden)]
     pub fn group_names(&self) -> Vec<String> {
         let mut names = self.workload.groups();
         names.extend((!self.faults.is_empty()).then(|| THE_FAULT.to_owned()));

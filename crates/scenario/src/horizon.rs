@@ -25,7 +25,6 @@ pub struct Horizon {
 /// The time limit of a run that lasts until its backlog is done: 100 years.
 const DURATION_MAX: SimDuration = SimDuration::from_ns(100 * 365 * 86_400 * 1_000_000_000);
 
-#[doc(hidden)]
 impl Model {
     /// Returns `true` if a run has no fixed length and lasts until its backlog is done.
     pub fn lasts_until_done(&self) -> bool {

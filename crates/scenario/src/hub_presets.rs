@@ -136,7 +136,6 @@ impl ResultFile {
     }
 
     /// The preset from which `database_cpu` comes, with that time.
-    #[doc(hidden)]
     pub fn preset_database(&self) -> Option<(&'static HubPreset, SimDuration)> {
         self.measured_database().zip(self.database_of_preset())
     }
@@ -154,7 +153,6 @@ impl ResultFile {
     }
 
     /// The time that the preset gives `cpu`.
-    #[doc(hidden)]
     pub fn cpu_of_preset(&self) -> Option<SimDuration> {
         let preset = self.named_preset()?;
         Some(self.for_calls(preset, preset.cpu_at(self.history?.get())))

@@ -103,7 +103,6 @@ fn has_plain_steps(file: &ScenarioFile, bodies: Option<&Bodies>) -> bool {
 
 impl Model {
     /// The features that ignore each other in the topology at `index`.
-    #[doc(hidden)]
     pub fn ignored_in(&self, index: usize) -> impl Iterator<Item = Ignored> {
         let name = &self.topologies[index].name;
         self.ignored.iter().filter(move |(topology, _)| topology == name).map(|(_, pair)| *pair)

@@ -92,7 +92,6 @@ pub enum Shortfall {
     Log,
 }
 
-#[doc(hidden)]
 impl Model {
     /// Whether the rule sets the length of the runs. A log and a backlog have their own.
     pub fn chooses_length(&self) -> bool {

@@ -56,7 +56,7 @@ impl Relation {
         (">", Relation::Above),
     ];
 
-    #[doc(hidden)]
+    /// Whether `value` has this relation to `level`.
     pub fn holds(self, value: f64, level: f64) -> bool {
         match self {
             Relation::Below => value < level,
@@ -120,13 +120,11 @@ impl Limit {
     }
 
     /// Whether it constrains `metric` for all work.
-    #[doc(hidden)]
     pub fn covers(&self, metric: MetricKey) -> bool {
         self.of.is_none() && self.figure() == Some(metric)
     }
 
     /// Whether it constrains a utilization in every period.
-    #[doc(hidden)]
     pub fn is_of_utilization(&self) -> bool {
         self.of.is_none() && self.limited.is_busy_share()
     }
@@ -145,7 +143,6 @@ impl Limit {
     }
 
     /// Whether both limits constrain the same quantity in the same direction, at the same level.
-    #[doc(hidden)]
     pub fn is_equivalent(&self, other: &Limit) -> bool {
         (self.limited, self.relation.is_upper()) == (other.limited, other.relation.is_upper())
             && self.of == other.of

@@ -27,7 +27,6 @@ pub enum Lack {
     OpenArrivals,
 }
 
-#[doc(hidden)]
 impl Model {
     /// The first of `limits` that no run can measure, with the reason.
     pub fn first_unmeasurable<'a>(&self, limits: &'a [Limit]) -> Option<(&'a Limit, Lack)> {

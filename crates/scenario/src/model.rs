@@ -31,74 +31,52 @@ pub struct Model {
     /// The agent counts to simulate, in ascending order.
     pub agent_counts: Vec<u32>,
     /// What stands in place of the agent counts, if the file has none. `agent_counts` then has one that names its cells.
-    #[doc(hidden)]
     pub omitted_agents: Option<OmittedAgents>,
     /// The duration, warm-up and drain time of a run.
-    #[doc(hidden)]
     pub horizon: Horizon,
     /// The limits at which a run is stopped as unstable.
-    #[doc(hidden)]
     pub budget: Budget,
     /// The CPU costs of messages and steps.
-    #[doc(hidden)]
     pub costs: Costs,
     /// The CPU times of the topologies that have a stated work for each result, or a measured time.
-    #[doc(hidden)]
     pub cpu: Vec<TopologyCpu>,
     /// The name of each topology that sets its own `memory`, with that number of outcomes.
-    #[doc(hidden)]
     pub memories: Vec<(String, usize)>,
     /// The features that ignore each other, each after the name of its topology.
-    #[doc(hidden)]
     pub ignored: Vec<(String, Ignored)>,
     /// The default limits of the named systems, each with the name of its topology.
     pub default_limits: Vec<(String, DefaultLimit)>,
     /// The names of the topologies whose subagents take free agents under any assignment.
-    #[doc(hidden)]
     pub with_free_agents: Vec<String>,
     /// The CPU seconds that the cluster spends per second of a model call: 0 for a hosted model, 1 for a local one.
-    #[doc(hidden)]
     pub mind_cpu_ratio: f64,
     /// The classes of agents. If empty, all agents have the same speed.
-    #[doc(hidden)]
     pub classes: Vec<AgentClass>,
     /// The roles. There is at least one.
-    #[doc(hidden)]
     pub roles: Vec<Role>,
     /// The workload.
-    #[doc(hidden)]
     pub workload: WorkloadPlan,
     /// How agents store and reuse outcomes. `None` if tasks have no problems.
-    #[doc(hidden)]
     pub knowledge: Option<KnowledgeLaw>,
     /// The one model that `[provider]` stands for. Without named models, each step calls it for the step's own duration.
     /// `None` if every such call is served immediately.
-    #[doc(hidden)]
     pub step_model: Option<Models>,
     /// The named models, bodies, sessions and admission control.
-    #[doc(hidden)]
     pub behavior: Behavior,
     /// The recorded requests that the scenario replays.
-    #[doc(hidden)]
     pub recording: Option<Recording>,
     /// What is known about the system from which the scenario was imported.
-    #[doc(hidden)]
     pub origin: Origin,
     /// The faults to inject.
-    #[doc(hidden)]
     pub faults: Vec<FaultLaw>,
     /// Whether this is the steady-load version of a scenario with faults. If so, one-time
     /// outages also reduce the capacity of resources, and runs are not repeated without faults to measure availability.
-    #[doc(hidden)]
     pub is_steady_load: bool,
     /// The limits that define the ceiling, and the settings of the search.
-    #[doc(hidden)]
     pub ceiling: CeilingQuestion,
     /// The stall that the scenario asks about, if it does.
-    #[doc(hidden)]
     pub recovery: Option<RecoveryQuestion>,
     /// The topologies to compare.
-    #[doc(hidden)]
     pub topologies: Vec<Topology>,
 }
 
@@ -113,7 +91,6 @@ impl Model {
     }
 
     /// The optional parts of the model that the scenario uses.
-    #[doc(hidden)]
     pub fn features(&self) -> Features {
         let workload = &self.workload;
         let features = Features::of(Configuration {
@@ -136,19 +113,16 @@ impl Model {
     }
 
     /// Returns `true` if the load is constant and all work runs exactly once, as closed-form queueing results assume.
-    #[doc(hidden)]
     pub fn is_undisturbed(&self) -> bool {
         self.features().are_undisturbed()
     }
 
     /// The replicas of each self-hosted model, with its server.
-    #[doc(hidden)]
     pub fn hosted(&self) -> impl Iterator<Item = (&Server, &Hosting)> {
         self.behavior.models.iter().flat_map(Models::hosted).map(|(server, hosting)| (&server.id, hosting))
     }
 
     /// The names of the models to which a limit of `[provider]` does not apply, because they have their own.
-    #[doc(hidden)]
     pub fn models_with_own_limits(&self) -> impl Iterator<Item = &str> {
         self.step_model.iter().zip(&self.behavior.models).flat_map(|(provider, models)| {
             let lacks_limit = |model: &&ModelConfig| {
@@ -161,21 +135,13 @@ impl Model {
     }
 
     /// Returns a copy of the model with `change` applied.
-    #[doc(hidden)]
     pub fn changed(&self, change: impl FnOnce(&mut Model)) -> Model {
         let mut model = self.clone();
         change(&mut model);
         model
     }
 
-    /// The released name of `clone`.
-    #[doc(hidden)]
-    pub fn copy(&self) -> Model {
-        self.clone()
-    }
-
     /// Returns the model that a search with its own limits simulates, or `None` unless that search ignores a backlog.
-    #[doc(hidden)]
     pub fn of_steady_work(&self) -> Option<Model> {
         self.ignores_backlog(&self.ceiling).then(|| self.as_searched(&self.ceiling).into_owned())
     }

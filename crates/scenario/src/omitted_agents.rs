@@ -24,7 +24,6 @@ pub enum OmittedAgents {
     Searched,
 }
 
-#[doc(hidden)]
 impl Model {
     /// Whether each run gets as many agents as it needs, whatever its cell says.
     pub fn has_agents_as_needed(&self) -> bool {
@@ -63,7 +62,6 @@ impl Model {
 
 impl Topology {
     /// Whether work may wait for a busy agent while another is idle.
-    #[doc(hidden)]
     pub fn binds_early(&self) -> bool {
         self.assignment != Assignment::AnyIdle || self.coordination.description().has_shards
     }

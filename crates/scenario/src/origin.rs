@@ -46,7 +46,6 @@ impl CaveatFile {
 
 impl Model {
     /// Whether the load at `agent_count` is at most the recorded one.
-    #[doc(hidden)]
     pub fn is_recorded_load(&self, agent_count: u32) -> bool {
         let load = match self.workload.arrivals.rate_hz(agent_count).filter(|_| !self.grows_with_agents()) {
             Some(rate_hz) => rate_hz * self.peak_load().unwrap_or(1.0),

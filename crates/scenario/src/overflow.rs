@@ -6,7 +6,6 @@ use ceiling_model::swarm::{Action, ModelConfig, Models, Route};
 
 use super::Model;
 
-#[doc(hidden)]
 impl Model {
     /// Whether every call that the quota with this index rejects can run out of attempts, and so fail or go to a fallback.
     pub fn sheds_calls_at(&self, models: &Models, quota: u16) -> bool {

@@ -43,7 +43,6 @@ pub struct Recording {
 
 impl Model {
     /// Whether the scenario replays requests of closed-loop users, so that `agents` is their number.
-    #[doc(hidden)]
     pub fn counts_users(&self) -> bool {
         self.recording.is_some()
             && matches!(
@@ -53,14 +52,12 @@ impl Model {
     }
 
     /// Whether `agent_count` only stands for as many agents as open arrivals need.
-    #[doc(hidden)]
     pub fn assumes_agents(&self, agent_count: u32) -> bool {
         let assumed = self.recording.as_ref().and_then(|recording| recording.assumed_agent_count);
         self.has_agents_as_needed() || (assumed == Some(agent_count) && !self.grows_with_agents())
     }
 
     /// Whether the scenario replays requests, and nothing that they use under `topology` has a limit.
-    #[doc(hidden)]
     pub fn replays_without_limit(&self, topology: &Topology) -> bool {
         let Some(recording) = &self.recording else { return false };
         let is_limit = |op: &ReplayOp| match op {
@@ -77,7 +74,6 @@ impl Model {
     }
 
     /// Whether `rate_hz` requests per second need more calls at once of the models without a limit than were recorded.
-    #[doc(hidden)]
     pub fn exceeds_recorded_calls(&self, rate_hz: f64) -> bool {
         let Some(recording) = &self.recording else { return false };
         let unlimited_s = recording.replay.mean_total(|op| match op {
@@ -89,14 +85,12 @@ impl Model {
 
     /// Whether the agent count is a number of users: each has one agent, and either was recorded or pauses between the
     /// requests that a body serves.
-    #[doc(hidden)]
     pub fn agents_are_users(&self) -> bool {
         let pauses = matches!(&self.workload.arrivals, ArrivalPlan::Closed { clients_per_agent: 1, agents_per_client: 1, think } if think.mean() > 0.0);
         self.counts_users() || (pauses && self.behavior.bodies.is_some())
     }
 
     /// Whether the first model of a route has a limit on its concurrency, a quota, or replicas.
-    #[doc(hidden)]
     pub fn is_route_limited(&self, route: u16) -> bool {
         self.behavior.models.as_ref().is_some_and(|models| {
             let model = models.first_of(route);
@@ -108,7 +102,6 @@ impl Model {
 
     /// Returns the model and the agent count that a run simulates, if the agents of a replay must not be a limit. Its
     /// handoffs and subagents then go through the coordination strategy.
-    #[doc(hidden)]
     pub fn with_spare_agents(&self, topology: &Topology, agent_count: u32) -> Option<(Model, u32)> {
         let recording = self.recording.as_ref().filter(|recording| !recording.has_spare_agents)?;
         if !self.counts_users() && !self.assumes_agents(agent_count) && recording.worker_pool.is_none() {

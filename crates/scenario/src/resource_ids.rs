@@ -12,7 +12,6 @@ impl Model {
     }
 
     /// The identity of the lock or pool at `index`.
-    #[doc(hidden)]
     pub fn pool_id(&self, index: usize) -> ResourceId {
         match &self.recording {
             Some(recording) => recording.pools[index].clone(),
@@ -21,13 +20,11 @@ impl Model {
     }
 
     /// The owner in the identity of the agents of the role at `index`. An only role needs no name.
-    #[doc(hidden)]
     pub fn role_owner(&self, index: usize) -> Option<String> {
         (self.roles.len() > 1).then(|| self.roles[index].name.clone())
     }
 
     /// The index of the role whose agents `id` stands for.
-    #[doc(hidden)]
     pub fn role_index(&self, id: &ResourceId) -> Option<usize> {
         let (ResourceId::Agents(owner) | ResourceId::Consumers(owner)) = id else { return None };
         (0..self.roles.len()).find(|index| self.role_owner(*index) == *owner)
@@ -36,7 +33,6 @@ impl Model {
 
 impl ScenarioFile {
     /// The key that sizes a resource of `topology`. Returns `None` if the agent count does, or no key.
-    #[doc(hidden)]
     pub fn size_of(&self, topology: usize, id: &ResourceId) -> Option<Parameter> {
         let mut parameters = self.parameters(topology).into_iter();
         let is_cores_of = |table: &str, one: &Parameter| {

@@ -5,7 +5,6 @@ use ceiling_model::swarm::{Emission, Facts, KnowledgeLaw, ReuseConfig};
 
 use crate::{Model, Topology};
 
-#[doc(hidden)]
 impl Model {
     /// The scenario's knowledge, with the memory of `topology`.
     pub fn knowledge_of(&self, topology: &Topology) -> Option<KnowledgeLaw> {

@@ -43,19 +43,16 @@ pub struct Statement {
 
 impl Statement {
     /// Whether it comes from `require`, which `run --require` sets.
-    #[doc(hidden)]
     pub fn is_requirement(&self) -> bool {
         self.path.starts_with(REQUIRE)
     }
 
     /// Whether it is a requirement, or an expectation on the command line. Neither changes what the scenario asks.
-    #[doc(hidden)]
     pub fn is_added_check(&self) -> bool {
         self.is_requirement() || self.line.is_none()
     }
 
     /// The limit that it puts on one topology, if it is a requirement of that form.
-    #[doc(hidden)]
     pub fn limit(&self, scenario: &Model) -> Option<Limit> {
         let limited = match (self.measure, self.subject) {
             (Measure::Figure(metric), Subject::Topology(_)) => Limited::Metric(metric),

@@ -31,7 +31,6 @@ pub enum Persistence {
     Averaged,
 }
 
-#[doc(hidden)]
 impl Model {
     /// Returns the scenario that a search for `question` simulates. If all limits are on utilization, a long peak phase
     /// and lasting faults apply throughout the run. Schema changes are removed, and so is a backlog if other work arrives.

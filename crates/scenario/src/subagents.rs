@@ -19,7 +19,6 @@ pub(crate) fn is_plain_baseline(topology: &TopologyFile) -> bool {
 
 impl Model {
     /// Whether subagents can queue behind waiting parents in the topology at `index`, while other agents are idle.
-    #[doc(hidden)]
     pub fn queues_subagents_behind_parents(&self, index: usize) -> bool {
         let topology = &self.topologies[index];
         matches!(topology.assignment, Assignment::Fixed | Assignment::RoundRobin)

@@ -22,11 +22,9 @@ pub struct Topology {
     /// The network's latency, bandwidth, message loss and retries.
     pub transport: Transport,
     /// How it handles the failures of agents and coordinators.
-    #[doc(hidden)]
     pub failover: FailoverConfig,
 }
 
-#[doc(hidden)]
 impl Topology {
     /// Whether it has a coordinator with this name in reports, or any if that is `None`.
     pub fn has_coordinator(&self, wanted: Option<&str>, agent_count: u32) -> bool {

@@ -5,7 +5,6 @@ use ceiling_model::workload::{ArrivalPlan, TaskLaw};
 
 use super::Model;
 
-#[doc(hidden)]
 impl Model {
     /// Whether the scenario states any price.
     pub fn has_prices(&self) -> bool {

@@ -25,7 +25,6 @@ impl VariedKey {
     }
 
     /// Returns `true` if the key is the total rate of the arrival process.
-    #[doc(hidden)]
     pub fn is_total_rate(&self) -> bool {
         self.key.starts_with("workload.arrivals.") && self.key.rsplit('.').next() == Some("rate")
     }

@@ -42,7 +42,6 @@ pub struct Trace {
     /// The components of the task's latency in chronological order. They add up to the latency.
     pub entries: Vec<TraceEntry>,
     /// The incidents between those components.
-    #[doc(hidden)]
     pub incidents: Vec<TracedIncident>,
     /// The task's decisions about problems.
     pub decisions: Vec<TracedDecision>,
@@ -51,13 +50,10 @@ pub struct Trace {
     /// All jobs that were served in the span.
     pub jobs: Vec<ServedJob>,
     /// The waits of calls for a quota or for their next attempt, as jobs without a service.
-    #[doc(hidden)]
     pub waits: Vec<ServedJob>,
     /// The failures and connections of agents in the span, in order.
-    #[doc(hidden)]
     pub agent_changes: Vec<(SimTime, AgentId, AgentChange)>,
     /// Each start (`true`) and end of an outage of a station that is no agent, in order.
-    #[doc(hidden)]
     pub outages: Vec<(SimTime, StationId, bool)>,
     /// The number of jobs that were not logged because of `job_count_max`.
     pub left_out_count: u64,

@@ -99,7 +99,6 @@ pub fn record_numbers(text: &str) {
 }
 
 /// The guard that [`two_forms!`] creates. When the test has passed, it compares or writes the fingerprint.
-#[doc(hidden)]
 #[derive(Debug)]
 pub struct LongTest {
     /// The crate and the path of the test, such as `simulation::oracles::open_hub::one_core_is_m_m_1`.

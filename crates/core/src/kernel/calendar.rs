@@ -194,7 +194,6 @@ impl<E: Copy> Calendar<E> {
 
     /// The next event, if it was scheduled with a recurring delay. Such events get no hints from
     /// [`Calendar::pop_hinted`].
-    #[doc(hidden)]
     #[inline(always)]
     pub fn peek_recurring(&mut self) -> Option<(SimTime, &E)> {
         let next = (self.immediate.is_empty() && self.is_lane_first()).then(|| self.lanes.first())?;
@@ -204,7 +203,6 @@ impl<E: Copy> Calendar<E> {
     /// The two events with the same delay for which [`Calendar::pop_hinted_twice`] would give its hints. Call it after
     /// [`Calendar::peek_recurring`] has returned an event. Returns `None` if so few events have that delay that their
     /// memory is still in the cache.
-    #[doc(hidden)]
     #[inline(always)]
     pub fn recurring_hints(&self) -> Option<[&E; 2]> {
         let lane = self.lanes.first_lane();
@@ -213,7 +211,6 @@ impl<E: Copy> Calendar<E> {
     }
 
     /// Removes the event that [`Calendar::peek_recurring`] has just returned, and advances the clock to its time.
-    #[doc(hidden)]
     #[inline(always)]
     pub fn skip_recurring(&mut self) {
         self.now = self.lanes.pop().key().at();

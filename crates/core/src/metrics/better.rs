@@ -38,14 +38,12 @@ impl MetricKey {
     }
 
     /// Whether it counts work, messages or answers that are lost, late or wrong.
-    #[doc(hidden)]
     pub fn is_loss(self) -> bool {
         self.sense() == Sense::Loss
     }
 
     /// The value in a run whose metrics are `value`, or what their absence implies. A run in which no work completes
     /// implies nothing.
-    #[doc(hidden)]
     pub fn value_or_implied(self, value: impl Fn(MetricKey) -> Option<f64>) -> Option<f64> {
         value(self).or_else(|| {
             value(MetricKey::Throughput).filter(|hz| *hz > 0.0)?;

@@ -231,7 +231,6 @@ metrics! {
 
 impl MetricKey {
     /// The mean latency components, in the order in which charts stack them.
-    #[doc(hidden)]
     pub const PARTS: [MetricKey; 10] = [
         MetricKey::DecideMean,
         MetricKey::WaitForAgentMean,
@@ -258,14 +257,12 @@ impl MetricKey {
 
     /// Whether CSV files have this column even if no run has a value. Programs rely on that for the metrics of the
     /// first release. Newer columns are omitted when empty.
-    #[doc(hidden)]
     pub fn is_always_written(self) -> bool {
         self <= MetricKey::BacklogGrowth
     }
 
     /// Whether the metric is a task latency, a latency component, or a backlog's completion time. These are lower
     /// bounds if tasks are unfinished at the end of a run.
-    #[doc(hidden)]
     pub fn is_of_latency(self) -> bool {
         let name = self.name();
         let prefixes = ["task_latency_", "coordination_latency_", "backlog_done_", "caught_up_"];

@@ -121,7 +121,6 @@ impl MetricKey {
     }
 
     /// The words of the column name without the unit, and the statistic.
-    #[doc(hidden)]
     pub fn column_words(self) -> (String, Option<&'static str>) {
         let name = self.name().replace("_per_mind_s", "_per_second_of_a_mind");
         let parts: Vec<&str> = name.split('_').collect();

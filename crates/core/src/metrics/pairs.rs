@@ -46,7 +46,6 @@ impl PairCounter {
     }
 
     /// Like [`PairCounter::with_room`], but takes less memory if nearly all parties that meet have even numbers.
-    #[doc(hidden)]
     pub fn of_mostly_even(party_count: usize) -> Self {
         let matrix_bytes = PairMatrix::bytes(party_count.div_ceil(2) as u32);
         PairCounter { matrix_bytes, ..PairCounter::with_room(party_count) }
@@ -60,7 +59,6 @@ impl PairCounter {
 
     /// Adds several pairs, and overwrites `pairs`. This is faster than adding them one at a time, because their cache
     /// misses overlap.
-    #[doc(hidden)]
     pub fn insert_all(&mut self, pairs: &mut [(u32, u32)]) {
         match &mut self.pairs {
             Pairs::Exact(set) => {

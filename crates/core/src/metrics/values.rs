@@ -60,129 +60,108 @@ impl Figures {
     }
 
     /// Sets the value of `metric`. A value that is not finite is treated as `None`.
-    #[doc(hidden)]
     pub fn set(&mut self, metric: MetricKey, value: impl Into<Option<f64>>) {
         self.values[metric as usize] = value.into().filter(|value| value.is_finite());
     }
 
     /// The utilization of each resource that work can queue for. Of several instances, only the most utilized is
     /// listed.
-    #[doc(hidden)]
     pub fn loads(&self) -> &[ResourceLoad] {
         &self.loads
     }
 
     /// Sets the utilization of each resource, and the metric for peak utilization.
-    #[doc(hidden)]
     pub fn set_loads(&mut self, loads: Vec<ResourceLoad>) {
         self.set(MetricKey::BusiestResource, loads.iter().map(|load| load.busy_ratio).reduce(f64::max));
         self.loads = loads;
     }
 
     /// The CPU time per task, by who spends it and by its cause.
-    #[doc(hidden)]
     pub fn cpu(&self) -> &CpuLedger {
         &self.cpu
     }
 
     /// Sets the CPU time per task.
-    #[doc(hidden)]
     pub fn set_cpu(&mut self, cpu: CpuLedger) {
         self.cpu = cpu;
     }
 
     /// The calls, tokens and cost of each model. Empty if the run has neither named models, bodies nor prices.
-    #[doc(hidden)]
     pub fn models(&self) -> &[ModelUse] {
         &self.models
     }
 
     /// Sets the calls, tokens and cost of each model.
-    #[doc(hidden)]
     pub fn set_models(&mut self, models: Vec<ModelUse>) {
         self.models = models;
     }
 
     /// The quotas of named models that have rejected calls.
-    #[doc(hidden)]
     pub fn exhausted_quotas(&self) -> &[ExhaustedQuota] {
         &self.exhausted_quotas
     }
 
     /// Sets the quotas that have rejected calls.
-    #[doc(hidden)]
     pub fn set_exhausted_quotas(&mut self, quotas: Vec<ExhaustedQuota>) {
         self.exhausted_quotas = quotas;
     }
 
     /// The result of a run that ended in a deadlock. It has no metric values.
-    #[doc(hidden)]
     pub fn of_deadlock(deadlock: Deadlock) -> Figures {
         Figures { deadlock: Some(deadlock), ..Figures::default() }
     }
 
     /// The deadlock in which the run ended, if any.
-    #[doc(hidden)]
     pub fn deadlock(&self) -> Option<&Deadlock> {
         self.deadlock.as_ref()
     }
 
     /// The result of a run that exceeded a budget. It has no metric values.
-    #[doc(hidden)]
     pub fn of_exhausted(budget: Exhausted) -> Figures {
         Figures { exhausted: Some(budget), ..Figures::default() }
     }
 
     /// The budget that the run exceeded, if any.
-    #[doc(hidden)]
     pub fn exhausted(&self) -> Option<Exhausted> {
         self.exhausted
     }
 
     /// The measurements by queue and by period.
-    #[doc(hidden)]
     pub fn queues(&self) -> &QueueReport {
         &self.queues
     }
 
     /// Sets the measurements by queue and by period.
-    #[doc(hidden)]
     pub fn set_queues(&mut self, queues: QueueReport) {
         self.queues = queues;
     }
 
     /// What the faults have done, if the run was compared with one without them.
-    #[doc(hidden)]
     pub fn faults(&self) -> Option<&FaultReport> {
         self.faults.as_deref()
     }
 
     /// Sets what the faults have done.
-    #[doc(hidden)]
     pub fn set_faults(&mut self, faults: FaultReport) {
         self.faults = Some(Box::new(faults));
     }
 
     /// What the requests have demanded of each resource.
-    #[doc(hidden)]
     pub fn demands(&self) -> Option<&DemandReport> {
         self.demands.as_deref()
     }
 
     /// Sets what the requests have demanded.
-    #[doc(hidden)]
     pub fn set_demands(&mut self, demands: Option<DemandReport>) {
         self.demands = demands.map(Box::new);
     }
 
     /// The latency components of the slowest requests. Empty without any latency.
-    #[doc(hidden)]
     pub fn tails(&self) -> &[Tail] {
         &self.tails
     }
 
     /// Sets the latency components of the slowest requests.
-    #[doc(hidden)]
     pub fn set_tails(&mut self, tails: Vec<Tail>) {
         self.tails = tails;
     }
@@ -191,7 +170,6 @@ impl Figures {
     ///
     /// # Panics
     /// If the metric is not a percentile of durations.
-    #[doc(hidden)]
     pub fn set_distribution(&mut self, percentile: MetricKey, durations: &mut Percentiles) {
         let index = percentile.duration_index().expect("the metric is a percentile of durations");
         self.observations[index] = Some(durations.observations());
@@ -201,13 +179,11 @@ impl Figures {
     }
 
     /// The stored distribution of which `metric` is a percentile, and the rank of that percentile as a fraction.
-    #[doc(hidden)]
     pub fn distribution(&self, metric: MetricKey) -> Option<(&Observations, f64)> {
         Some((self.observations[metric.duration_index()?].as_ref()?, metric.rank_ratio()))
     }
 
     /// Sets the values of several metrics.
-    #[doc(hidden)]
     pub fn set_all<const COUNT: usize>(&mut self, metrics: [MetricKey; COUNT], values: [Option<f64>; COUNT]) {
         for (metric, value) in metrics.into_iter().zip(values) {
             self.set(metric, value);

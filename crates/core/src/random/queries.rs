@@ -109,7 +109,6 @@ impl QueryGenerator {
     }
 
     /// Whether two queries have the answer of the same stretch. This is quicker than comparing their answers.
-    #[doc(hidden)]
     pub fn has_same_stretch(&self, one: f64, other: f64) -> bool {
         floor(one / self.stretch) == floor(other / self.stretch)
             && !self.is_stray(one)

@@ -50,7 +50,6 @@ impl Station {
     }
 
     /// The number of servers.
-    #[doc(hidden)]
     pub fn cores(&self) -> u32 {
         self.cores
     }
@@ -209,7 +208,6 @@ impl Station {
     }
 
     /// Unblocks `count` cores for which no job waits.
-    #[doc(hidden)]
     pub fn unblock(&mut self, count: u32) {
         self.busy_cores -= count;
     }

@@ -23,7 +23,6 @@ pub(super) const NEGLIGIBLE_RATIO: f64 = 0.01;
 
 impl Comparison {
     /// Returns the name of the metric for the text report and the chart. `what` is a stable value in the JSON report.
-    #[doc(hidden)]
     pub fn label(&self) -> &'static str {
         match self.what {
             "latency, mean" => "mean latency",

@@ -19,10 +19,8 @@ use crate::system::System;
 #[derive(Clone, Debug)]
 pub struct Imported {
     /// The input statistics and notes, without the spans.
-    #[doc(hidden)]
     pub record: Record,
     /// The fitted system.
-    #[doc(hidden)]
     pub system: System,
     /// The generated scenario.
     pub scenario: ImportedScenario,

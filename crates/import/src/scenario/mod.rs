@@ -78,7 +78,6 @@ struct Writer<'a> {
 impl ImportedScenario {
     /// Generates the scenario of a system. `source` describes the input, and `table_name` is the file name of the CSV
     /// table.
-    #[doc(hidden)]
     pub fn of(system: &System, source: &str, table_name: &str) -> ImportedScenario {
         let mut writer = Writer {
             system,

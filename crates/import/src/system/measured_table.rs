@@ -76,13 +76,11 @@ impl System {
     }
 
     /// Whether the input is a plain table of measurements.
-    #[doc(hidden)]
     pub fn is_plain_table(&self) -> bool {
         self.origin.is_plain_table
     }
 
     /// Why no scenario can stand for a plain table, as a clause. Its rows still answer a plan.
-    #[doc(hidden)]
     pub fn why_no_scenario(&self) -> Option<&'static str> {
         let table = self.plain_table().filter(|table| !table.has_failures())?;
         let mut rows = table.sizes().iter().zip(table.rates());

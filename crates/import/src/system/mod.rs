@@ -187,7 +187,6 @@ impl System {
     }
 
     /// Returns the number of requests, if they were all started together and so have no arrival rate.
-    #[doc(hidden)]
     pub fn backlog(&self) -> Option<usize> {
         Some(self.schedule.filter(|schedule| schedule.is_backlog())?.job_count)
     }
@@ -204,7 +203,6 @@ impl System {
     }
 
     /// Returns the requests that are in progress in the busiest phase if nothing waits, at a peak of `rate_hz`.
-    #[doc(hidden)]
     pub fn requests_at_once(&self, rate_hz: f64) -> f64 {
         rate_hz * self.origin.busy_s
     }
@@ -215,7 +213,6 @@ impl System {
     }
 
     /// Returns the limits or failures that a plan takes from the latest probe, as a clause.
-    #[doc(hidden)]
     pub fn probe_finding(&self) -> Option<&str> {
         self.origin.probe_finding.as_deref()
     }
@@ -289,7 +286,6 @@ impl System {
     }
 
     /// Returns the name and the contents of the file with the recorded times, which belongs next to the table `table_name`.
-    #[doc(hidden)]
     pub fn timeline(&self, table_name: &str) -> Option<(String, &[u8])> {
         let name = format!("{}_timeline.bin", table_name.strip_suffix(".csv").unwrap_or(table_name));
         (!self.origin.timeline.is_empty()).then_some((name, &self.origin.timeline[..]))

@@ -60,7 +60,6 @@ pub enum FaultEffect {
 
 impl FaultTarget {
     /// The start of a clause about the target, such as `agent 3 is`.
-    #[doc(hidden)]
     pub fn subject(&self) -> String {
         match self {
             FaultTarget::Coordinator(None) => "the coordinator is".to_owned(),
@@ -84,26 +83,22 @@ impl FaultTarget {
     }
 
     /// Whether the target is one agent, or several.
-    #[doc(hidden)]
     pub fn is_agents(&self) -> bool {
         matches!(self, FaultTarget::Agent(_) | FaultTarget::Agents(_))
     }
 
     /// Whether the target is a database.
-    #[doc(hidden)]
     pub fn is_database(&self) -> bool {
         matches!(self, FaultTarget::Coordinator(Some(name)) if name.starts_with(super::behavior::results::DATABASE))
     }
 
     /// The name of the lock or pool that the target is, if it is one.
-    #[doc(hidden)]
     pub fn resource(&self) -> Option<&str> {
         let FaultTarget::Coordinator(Some(name)) = self else { return None };
         name.strip_prefix("resource ")
     }
 
     /// Whether the target is a station of the coordination strategy.
-    #[doc(hidden)]
     pub fn is_coordinator(&self) -> bool {
         let is_other = self.is_model() || self.is_database() || self.resource().is_some();
         matches!(self, FaultTarget::Coordinator(_)) && !is_other

@@ -16,26 +16,19 @@ impl Kind {
     pub const COUNT: usize = 32;
 
     /// An agent's attempt to connect to its coordinator. It is the first of the kinds that precede those of a learning plane.
-    #[doc(hidden)]
     pub const CONNECT: Kind = Kind(10);
     /// A post on its way to an agent.
-    #[doc(hidden)]
     pub const POST: Kind = Kind(11);
     /// The result of a subagent on its way to its parent.
-    #[doc(hidden)]
     pub const SUBAGENT_RESULT: Kind = Kind(12);
     /// The job in which a hub or an agent processes a model call.
-    #[doc(hidden)]
     pub const CALL: Kind = Kind(13);
     /// An invalidation of outcomes. It follows the kinds of every learning plane.
-    #[doc(hidden)]
     pub const INVALIDATE: Kind = Kind(30);
     /// A job of a database.
-    #[doc(hidden)]
     pub const WRITE: Kind = Kind(31);
 
     /// These kinds, with their names.
-    #[doc(hidden)]
     pub const OF_FEATURES: [(&'static str, Kind); 6] = [
         ("post", Kind::POST),
         ("subagent_result", Kind::SUBAGENT_RESULT),

@@ -40,7 +40,6 @@ impl Phases {
     }
 
     /// Each phase with its start and end within the cycle, in nanoseconds.
-    #[doc(hidden)]
     pub fn spans_ns(&self) -> impl Iterator<Item = (&Phase, Range<u64>)> {
         self.list.iter().scan(0_u64, |end_ns, phase| {
             let start_ns = std::mem::replace(end_ns, end_ns.saturating_add(phase.lasts.as_ns()));
@@ -49,7 +48,6 @@ impl Phases {
     }
 
     /// The longest of the phases with the highest load, with its start and end within the cycle.
-    #[doc(hidden)]
     pub fn peak(&self) -> Option<(&Phase, Range<u64>)> {
         let phases = self.spans_ns().filter(|(_, span)| !span.is_empty());
         phases

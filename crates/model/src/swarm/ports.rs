@@ -18,10 +18,8 @@ use super::{
 /// The types of one run. A plane only passes this parameter on.
 pub trait Ports: Sized {
     /// The source of the work.
-    #[doc(hidden)]
     type Workload: Workload;
     /// The observer that collects metrics.
-    #[doc(hidden)]
     type Recorder: Recorder;
     /// Whether the run is known to be plain: single tasks of one priority, without problems, gates, a provider,
     /// resources, records, faults or a trace. The loop is then compiled without these.
@@ -37,25 +35,21 @@ pub trait Coordination {
     const WATCHES_AGENTS: bool = false;
 
     /// `KINDS`, also of a plane that is selected at run time.
-    #[doc(hidden)]
     fn message_kinds(&self) -> &'static [&'static str] {
         Self::KINDS
     }
 
     /// `WATCHES_AGENTS`, also of a plane that is selected at run time.
-    #[doc(hidden)]
     fn watches_agents(&self) -> bool {
         Self::WATCHES_AGENTS
     }
 
     /// The plane's [`Duties`]. A built-in plane returns itself.
-    #[doc(hidden)]
     fn duties(&self) -> &impl Duties {
         &CustomPlane
     }
 
     /// The plane's [`Duties`], for the calls that change it.
-    #[doc(hidden)]
     fn duties_mut(&mut self) -> &mut impl Duties {
         CustomPlane::as_mut()
     }
@@ -121,13 +115,11 @@ pub trait Learning {
     }
 
     /// The plane's [`LearningDuties`]. A built-in plane returns itself.
-    #[doc(hidden)]
     fn duties(&self) -> &impl LearningDuties {
         &CustomPlane
     }
 
     /// The plane's [`LearningDuties`], for the calls that change it.
-    #[doc(hidden)]
     fn duties_mut(&mut self) -> &mut impl LearningDuties {
         CustomPlane::as_mut()
     }

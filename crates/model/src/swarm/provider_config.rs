@@ -75,7 +75,6 @@ pub struct RateLimit {
 
 impl ProviderLaw {
     /// The one model that the provider stands for. Its calls take no time beyond that of their steps.
-    #[doc(hidden)]
     pub fn to_models(&self) -> Models {
         let quota = |counts, own: OwnQuota, limit: Option<RateLimit>| {
             let (RateLimit { per_minute, burst }, period) = (limit?, SimDuration::from_ms(60_000));

@@ -33,11 +33,9 @@ pub trait Recorder {
     fn on_decided(&mut self, _now: SimTime, _agent: AgentId, _task: &Task, _decision: &Decision) {}
 
     /// Called after [`Recorder::on_decided`].
-    #[doc(hidden)]
     fn on_answered(&mut self, _now: SimTime, _answered: Answered) {}
 
     /// Called when a task finds no outcome, because a full bucket has evicted one that matches.
-    #[doc(hidden)]
     fn on_match_evicted(&mut self, _now: SimTime) {}
 
     /// Called after a step, with the number of agents that prefer the first definition of similarity.
@@ -143,46 +141,37 @@ pub trait Recorder {
     fn on_conflict(&mut self, _now: SimTime) {}
 
     /// Called at each event in the work of an agent on a task.
-    #[doc(hidden)]
     fn on_work(&mut self, _now: SimTime, _id: TaskId, _task: &Task, _event: WorkEvent) {}
 
     /// Called with the tokens of an attempt that no step or task ends with, such as one that is repeated.
-    #[doc(hidden)]
     fn on_tokens_wasted(&mut self, _at: SimTime, _input_tokens: u32, _output_tokens: u32) {}
 
     /// Called with the service time of an attempt of a model call that has got no answer.
-    #[doc(hidden)]
     fn on_service_wasted(&mut self, _now: SimTime, _spent: SimDuration) {}
 
     /// Called with the time for which an action, a branch or a subagent had run when it was canceled.
-    #[doc(hidden)]
     fn on_canceled(&mut self, _now: SimTime, _spent: SimDuration) {}
 
     /// Called when a crash interrupts a job that must then restart, with the service time that is lost.
     fn on_redone(&mut self, _now: SimTime, _spent: SimDuration) {}
 
     /// Called with the time that a setback costs a task.
-    #[doc(hidden)]
     fn on_delayed(&mut self, _now: SimTime, _id: TaskId, _task: &Task, _cause: Setback, _delay: SimDuration) {
     }
 
     /// Called when the actions that are charged to `account` take or release a unit of the resource with this index.
-    #[doc(hidden)]
     fn on_holding(&mut self, _account: TaskId, _resource: usize, _is_held: bool) {}
 
     /// Called when a setback makes a workflow fail.
-    #[doc(hidden)]
     fn on_abandoned(&mut self, _now: SimTime, _cause: Setback) {}
 
     /// Called with [`Recorder::on_minds_changed`], and names the agent.
-    #[doc(hidden)]
     fn on_agent_changed(&mut self, _now: SimTime, _agent: AgentId, _busy_slots: i64) {}
 
     /// Called when a fault begins or ends.
     fn on_fault(&mut self, _now: SimTime, _begins: bool) {}
 
     /// Called when an agent without a fault is dropped.
-    #[doc(hidden)]
     fn on_false_death(&mut self, _now: SimTime) {}
 
     /// Called when a receiver adapts to a new message schema.

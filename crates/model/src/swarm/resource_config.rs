@@ -41,7 +41,6 @@ pub struct HeldResources {
 
 impl HeldResources {
     /// Whether a step needs a resource that its workflow holds too, which can deadlock.
-    #[doc(hidden)]
     pub fn are_nested(&self) -> bool {
         self.needs
             .iter()

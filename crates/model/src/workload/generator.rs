@@ -81,21 +81,18 @@ impl<'a> Generator<'a> {
     }
 
     /// Spaces the open arrivals for sessions of `turns_mean` requests, so that the requests have the scenario's rate.
-    #[doc(hidden)]
     #[must_use]
     pub fn with_sessions(self, turns_mean: f64) -> Self {
         Generator { session_turns_mean: turns_mean, ..self }
     }
 
     /// Delays each arrival of a burst by a uniform time of up to `jitter`, which must not exceed the time between bursts.
-    #[doc(hidden)]
     #[must_use]
     pub fn with_burst_jitter(self, jitter: SimDuration) -> Self {
         Generator { burst_jitter: (jitter, 0.0), ..self }
     }
 
     /// Gives these steps of each workflow the duration and the tokens of its row of the log.
-    #[doc(hidden)]
     #[must_use]
     pub fn with_logged_steps(self, steps: Option<StepSet>) -> Self {
         Generator { logged: steps.map(|steps| (steps, Vec::new())), ..self }

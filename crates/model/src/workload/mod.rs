@@ -14,7 +14,6 @@ pub mod trace;
 
 pub use crate::swarm::phases::{Phase, Phases};
 pub use catalogue::{Catalogue, ENTRIES_MAX, Pace};
-#[doc(hidden)]
 pub use ceiling_tables::{NumberDoubt, column, source};
 pub use correlation::{Correlation, Epoch, Round};
 pub use generator::Generator;

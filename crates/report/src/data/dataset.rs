@@ -171,7 +171,6 @@ impl Dataset {
     }
 
     /// Parses CSV into a table of text columns.
-    #[doc(hidden)]
     pub fn of_csv(csv: &[u8]) -> Dataset {
         let mut reader = csv::Reader::from_reader(csv);
         let names = reader.headers().cloned().unwrap_or_default();

@@ -64,7 +64,6 @@ impl Page {
     }
 
     /// Links the files with these `names`, which are in the directory of the page.
-    #[doc(hidden)]
     #[must_use]
     pub fn linking(self, names: &[&str]) -> Page {
         Page { linked_files: names.iter().map(ToString::to_string).collect(), ..self }

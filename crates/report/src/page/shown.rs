@@ -66,14 +66,12 @@ impl Shown {
     }
 
     /// Shows `text` in the editor, instead of the scenario with all defaults.
-    #[doc(hidden)]
     #[must_use]
     pub fn with_source(self, text: Option<&str>) -> Shown {
         Shown { source: text.map(str::to_owned), ..self }
     }
 
     /// Calls `read` with the scenario's name, and shows its text in the editor if it gives these results.
-    #[doc(hidden)]
     #[must_use]
     pub fn with_source_if_current(self, read: impl Fn(&str) -> Option<String>) -> Shown {
         let name = self.manifest["scenario"].as_str().unwrap_or_default();

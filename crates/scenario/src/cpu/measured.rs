@@ -26,7 +26,6 @@ pub(crate) struct MeasuredCpu {
 
 impl Model {
     /// The model and the topology with the measured CPU times at `agent_count` agents. Returns `None` if there are none.
-    #[doc(hidden)]
     pub fn at_load(&self, topology: &Topology, agent_count: u32) -> Option<(Model, Topology)> {
         let cpu = self.cpu_of(topology)?;
         let tables = self.tables_at(cpu.measured.as_deref()?, agent_count);
@@ -54,7 +53,6 @@ impl Model {
     }
 
     /// The load at `agent_count` agents, in the unit of `curve`.
-    #[doc(hidden)]
     pub fn load_on(&self, curve: &CostCurve, agent_count: u32) -> f64 {
         match self.workload.arrivals.rate_hz(agent_count) {
             Some(rate_hz) if curve.is_by_rate => rate_hz,
@@ -63,7 +61,6 @@ impl Model {
     }
 
     /// The measured times that add to the utilization of `resource` in `topology`.
-    #[doc(hidden)]
     pub fn curves_at(&self, topology: &Topology, resource: &ResourceLoad) -> Vec<CostCurve> {
         let runs_servers = self.behavior.hosts.is_some_and(|hosts| hosts.runs_servers);
         let curves = self.curves_of(topology).iter();
@@ -71,7 +68,6 @@ impl Model {
     }
 
     /// The measured times of `topology`.
-    #[doc(hidden)]
     pub fn curves_of(&self, topology: &Topology) -> &[CostCurve] {
         match self.cpu_of(topology).and_then(|cpu| cpu.measured.as_deref()) {
             Some(measured) => &measured.curves,
@@ -80,7 +76,6 @@ impl Model {
     }
 
     /// The model in which each measured time takes an `end` of its range: 0 for the lower, and 1 for the upper.
-    #[doc(hidden)]
     #[must_use]
     pub fn at_measured_end(mut self, end: usize) -> Model {
         for measured in self.cpu.iter_mut().filter_map(|cpu| cpu.measured.as_mut()) {

@@ -39,7 +39,6 @@ pub fn decode<T: DeserializeOwned>(sources: Sources) -> Draft<T> {
 ///
 /// # Panics
 /// If the text is not a valid `T`.
-#[doc(hidden)]
 pub fn decode_constant<T: DeserializeOwned>(text: &'static str) -> T {
     decode(Sources::from_text("constant", text)).into_value().expect("the text is valid")
 }

@@ -76,7 +76,6 @@ impl Mistake {
     }
 
     /// The hint that says how to fix the error.
-    #[doc(hidden)]
     pub fn help_text(&self) -> Option<&str> {
         self.help.as_deref()
     }
@@ -127,7 +126,6 @@ impl Mistakes {
     }
 
     /// Sorts the errors and removes duplicates. Returns `None` if the list is empty.
-    #[doc(hidden)]
     pub fn sorted(sources: Sources, mut list: Vec<Mistake>) -> Option<Self> {
         list.sort_by_key(Mistake::order);
         let mut distinct: Vec<Mistake> = Vec::new();

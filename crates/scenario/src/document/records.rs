@@ -25,7 +25,6 @@ impl ErrorRecord {
 
 impl Mistakes {
     /// The errors for JSON.
-    #[doc(hidden)]
     pub fn records(&self) -> Vec<ErrorRecord> {
         self.iter().map(|error| self.record(error)).collect()
     }

@@ -68,7 +68,6 @@ pub struct CeilingQuestion {
 
 impl CeilingQuestion {
     /// Whether the precision is the default, which a command may adapt to what it prints.
-    #[doc(hidden)]
     pub fn has_default_precision(&self) -> bool {
         self.precision == CeilingFile::default().precision.get()
     }
@@ -76,7 +75,6 @@ impl CeilingQuestion {
 
 impl Model {
     /// All that a supported load must meet. Two ceilings can be compared only if these agree.
-    #[doc(hidden)]
     pub fn question(&self) -> Vec<String> {
         let times = [
             ("deadline", self.workload.blueprint.deadline),

@@ -24,7 +24,6 @@ pub struct InputRangeFile {
 
 impl InputRangeFile {
     /// The value after `step` of `step_count` steps from `from` to `to`. The steps have equal ratios unless an end is zero.
-    #[doc(hidden)]
     pub fn within(&self, step: u32, step_count: u32) -> Option<SweptValue> {
         let count = NonZeroU32::new(step_count + 1);
         let directions = [(&self.from, &self.to, step), (&self.to, &self.from, step_count - step)];

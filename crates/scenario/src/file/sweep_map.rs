@@ -36,7 +36,6 @@ pub struct SweepMap {
 
 impl SweepMapFile {
     /// Resolves the metric and the contours. Returns `None` if one of them cannot be parsed.
-    #[doc(hidden)]
     pub fn resolve(&self) -> Option<SweepMap> {
         let metric = MetricKey::from_words(&self.metric)?;
         let levels: Result<Vec<f64>, QuantityError> =

@@ -50,7 +50,6 @@ impl LevelFile {
     ///
     /// # Errors
     /// Fails if the threshold is not a quantity with that unit.
-    #[doc(hidden)]
     pub fn value_for(&self, metric: MetricKey) -> Result<f64, QuantityError> {
         match (metric.unit(), &self.0) {
             ("s", _) => self.read(SimDuration::as_s),

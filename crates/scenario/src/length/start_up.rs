@@ -45,7 +45,6 @@ impl Latencies {
     }
 }
 
-#[doc(hidden)]
 impl Model {
     /// The missing fraction of the work in progress between `opens_s` and `closes_s`, for the worst step or kind of work.
     /// It uses the scenario's distributions, whose tails are longer than a short run reveals.

@@ -26,7 +26,6 @@ pub(super) fn requirements(file: &ScenarioFile, findings: &mut Findings) -> Vec<
 
 impl Loaded {
     /// The topology, if any, and the limit of a requirement such as `"hub p95 latency < 60 s"`. Returns `None` for any other form.
-    #[doc(hidden)]
     pub fn limit_of_topology(&self, text: &str) -> Option<(Option<usize>, Limit)> {
         checked(text, &self.file, true).ok()?.limit_of_topology()
     }
@@ -35,7 +34,6 @@ impl Loaded {
     ///
     /// # Errors
     /// Fails if `text` is no valid requirement on this scenario. The error has no location.
-    #[doc(hidden)]
     pub fn requirement_entries(&self, text: &str, chosen: &[&str]) -> Result<Vec<String>, Mistake> {
         let requirement = checked(text, &self.file, false)?;
         if requirement.quantity == Quantity::RecoveryCeiling && !self.scenario.grows_with_agents() {

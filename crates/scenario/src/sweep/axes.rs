@@ -51,7 +51,6 @@ impl Axis {
     }
 
     /// Returns the name in sentences: the label, if the axis has one and its keys are too long to read.
-    #[doc(hidden)]
     pub fn short_name(&self) -> String {
         Some(self.name()).filter(|name| name.len() <= 30).unwrap_or_else(|| self.label())
     }

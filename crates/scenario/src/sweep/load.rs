@@ -156,13 +156,11 @@ impl LoadedSweep {
 
     /// Returns the scenario of the first combination. All combinations share its name, seed, agent counts and topology
     /// names, which cannot be swept.
-    #[doc(hidden)]
     pub fn base(&self) -> &Loaded {
         &self.checked.first
     }
 
     /// Like [`LoadedSweep::combination`], for callers that only read it.
-    #[doc(hidden)]
     pub fn shared(&self, combination: usize) -> Arc<Loaded> {
         let resolve = || Arc::new(self.combination(combination));
         let bytes = (combination * self.base().scenario.topologies.len()) as u64 * BYTES_PER_COMBINATION;
@@ -171,13 +169,11 @@ impl LoadedSweep {
     }
 
     /// Limits the memory of the combinations that [`LoadedSweep::shared`] keeps. It affects only the speed.
-    #[doc(hidden)]
     pub fn keep_up_to(&self, bytes: u64) {
         self.kept_bytes_max.store(bytes, Ordering::Relaxed);
     }
 
     /// Resolves and returns the scenario of a combination, without its `[sweep]` table.
-    #[doc(hidden)]
     pub fn combination(&self, combination: usize) -> Loaded {
         let Some(swept) = &self.checked.swept else { return self.base().clone() };
         let settings = swept.axes.settings(&self.value_indices(combination));
@@ -191,7 +187,6 @@ impl LoadedSweep {
     }
 
     /// Loads another version of this scenario, without reading its files again. Returns `None` if it is invalid.
-    #[doc(hidden)]
     pub fn load_variation(&self, sources: Sources) -> Option<Loaded> {
         let draft = document(sources).with(&[], &SWEEP_WIDE_KEYS).decode();
         let mut files = self.files.lock().unwrap_or_else(PoisonError::into_inner);
@@ -202,7 +197,6 @@ impl LoadedSweep {
     }
 
     /// The numbers in a topology of the combination `loaded` that are defaults. A swept key is none.
-    #[doc(hidden)]
     pub fn defaults(&self, loaded: &Loaded, topology: usize) -> Vec<Input> {
         let Some(swept) = &self.checked.swept else {
             return inputs::defaults(&self.document, loaded, topology);
@@ -212,19 +206,16 @@ impl LoadedSweep {
     }
 
     /// The numbers in a topology of the combination `loaded` that the scenario sets outside its sweep.
-    #[doc(hidden)]
     pub fn stated(&self, loaded: &Loaded, topology: usize) -> Vec<Input> {
         inputs::stated(&self.document, loaded, topology)
     }
 
     /// Whether the scenario or an override sets `key`.
-    #[doc(hidden)]
     pub fn sets(&self, key: &str) -> bool {
         self.document.has(key)
     }
 
     /// Whether they set `key`, or a single value in place of one of its tables.
-    #[doc(hidden)]
     pub fn states(&self, key: &str) -> bool {
         self.document.states(key)
     }

@@ -23,10 +23,8 @@ pub struct FollowUps {
     /// The rulings on the requirements on a ceiling, by the same keys.
     rulings: BTreeMap<(usize, usize), Ruling>,
     /// What has followed the cells of each topology.
-    #[doc(hidden)]
     pub follow_ups: Vec<FollowUp>,
     /// The keys that the scenario sets without an effect.
-    #[doc(hidden)]
     pub unused_keys: Vec<String>,
 }
 
@@ -135,7 +133,6 @@ impl FollowUps {
     }
 
     /// The ruling on `statement`, which has this `index`, at a combination. Returns `None` if no search ran for it.
-    #[doc(hidden)]
     pub fn ruling(&self, statement: &Statement, index: usize, combination: usize) -> Option<Ruling> {
         let by_evidence = || Some(Ruling::of_evidence(statement, self.evidence(index, combination)?));
         self.rulings.get(&(index, combination)).cloned().or_else(by_evidence)

@@ -101,7 +101,6 @@ impl SupportedSizes<'_> {
 
 impl FoundCeiling {
     /// The answer of a search: about the scenario's own load if it has only one, and otherwise about the reported value.
-    #[doc(hidden)]
     pub fn answer(&self) -> Answer {
         let Some(check) = self.check() else {
             let judgement = self
@@ -129,7 +128,6 @@ impl FoundCeiling {
     /// The answer at one value of the searched variable. The runs of the scenario as written decide, as they do without a
     /// search. The search decides only what they cannot show: an efficiency, the collapse of a KV cache, or a load that
     /// is too large to simulate.
-    #[doc(hidden)]
     pub fn answer_at(&self, load: f64, judgement: Option<Judgement>) -> Answer {
         let by_search = match self.verdict_at(load) {
             SizeVerdict::Holds if self.violation().is_none() => Support::Supported,
@@ -162,7 +160,6 @@ impl FoundCeiling {
     }
 
     /// The verdict of an `answer` of this search on one of its limits.
-    #[doc(hidden)]
     pub fn support_of(&self, answer: &Answer, limit: &Limit) -> Support {
         let breaks_first = self.broke_first.as_ref().is_some_and(|first| first.text() == limit.text);
         match &answer.judgement {

@@ -55,7 +55,6 @@ impl Study {
     ///
     /// # Errors
     /// Fails if a run fails.
-    #[doc(hidden)]
     pub fn add_basis(
         &self,
         (loaded, topology): (&Loaded, usize),

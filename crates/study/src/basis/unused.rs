@@ -41,7 +41,6 @@ struct Comparisons<'a> {
 
 impl Study {
     /// The keys whose value does not reach the simulation. This needs no run.
-    #[doc(hidden)]
     pub fn unread_keys(&self) -> Vec<String> {
         let original = self.variant(self.base(), 0, &execution());
         let described = description(&original);

@@ -39,7 +39,6 @@ pub(super) enum Enough<'a> {
 impl CellResult {
     /// Returns `true` if all [`Precision::METRICS`] are precise enough. An unstable cell also returns `true`, because
     /// it has no means and more replicates would not help.
-    #[doc(hidden)]
     pub fn meets(&self, precision: &Precision) -> bool {
         self.status() == RunStatus::Unstable
             || Precision::METRICS.iter().all(|metric| precision.is_met(&self.values_of(*metric)))

@@ -32,7 +32,6 @@ impl CellResult {
     }
 
     /// Returns a copy of the cell that has only the metrics of one kind of work or period, by its index among the groups.
-    #[doc(hidden)]
     pub fn of_group(&self, group: usize) -> CellResult {
         let mut cell = self.clone();
         for run in &mut cell.runs {
@@ -42,7 +41,6 @@ impl CellResult {
     }
 
     /// Returns `true` if a task arrived in any run. A run without arrivals is complete, but has no metrics.
-    #[doc(hidden)]
     pub fn has_arrivals(&self) -> bool {
         self.runs.iter().any(|run| run.summary.counts.released > 0)
     }
@@ -59,7 +57,6 @@ impl CellResult {
     }
 
     /// Whether any run has ended in its longest period of unavailability, and so has no recovery time.
-    #[doc(hidden)]
     pub fn has_not_recovered(&self) -> bool {
         self.runs.iter().map(|run| &run.summary.figures).any(|figures| {
             figures.value(MetricKey::Availability).is_some_and(|ratio| ratio < 1.0)
@@ -69,7 +66,6 @@ impl CellResult {
 
     /// Returns the load on the fullest queue of a resource in its worst period, with its 95 % interval. Returns `None` if the cell
     /// is unstable or any run lacks the resource.
-    #[doc(hidden)]
     pub fn utilization_of(&self, id: &ResourceId) -> Option<Estimate> {
         let whole = self.estimate_of_resource(id, |load| Some(load.busy_ratio))?;
         let worst = super::queue_loads(&self.runs).into_iter().find(|load| load.resource.id == *id);
@@ -77,7 +73,6 @@ impl CellResult {
     }
 
     /// Returns the mean wait to acquire a lock or a unit of a pool, in seconds, with its 95 % interval.
-    #[doc(hidden)]
     pub fn wait_at(&self, id: &ResourceId) -> Option<Estimate> {
         self.estimate_of_resource(id, |load| load.wait_s)
     }

@@ -41,7 +41,6 @@ impl CostBasis {
 
 impl CellResult {
     /// Whether every run has finished its job, with no more than a negligible part failing.
-    #[doc(hidden)]
     pub fn has_finished_job(&self) -> bool {
         self.status() == RunStatus::Complete && FailedWork::of(&self.runs).is_none()
     }

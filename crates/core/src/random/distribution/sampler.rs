@@ -152,7 +152,7 @@ impl Sampler {
         matches!(self.function, QuantileFunction::Constant { value: 0.0, .. })
     }
 
-    #[doc(hidden)]
+    /// A sampler that always draws `value`.
     pub fn constant<Q: Measure>(value: Q) -> Sampler {
         let function = QuantileFunction::Constant { value: value.base(), duration: value.duration() };
         Sampler { function, mean: value.base(), cv: 0.0 }

@@ -50,13 +50,11 @@ pub trait Layout: Clone {
     fn hold(&mut self, _hub: usize, _task: TaskId) {}
 
     /// Gives the agents and gates of `hub` to other hubs. Returns `false` if none can take them.
-    #[doc(hidden)]
     fn leave<P: Ports>(&mut self, _hub: usize, _fabric: &Fabric<P>) -> bool {
         false
     }
 
     /// Lets a hub that has left take the agents of the next one that leaves.
-    #[doc(hidden)]
     fn rejoin(&mut self, _hub: usize) {}
 }
 

@@ -153,7 +153,6 @@ impl<P: Ports> Fabric<P> {
 }
 
 /// The archive, in which a coordinator stores outcomes.
-#[doc(hidden)]
 impl<P: Ports> Fabric<P> {
     /// Gives the coordinators an archive.
     pub fn keep_archive(&mut self, config: ArchiveShape) {

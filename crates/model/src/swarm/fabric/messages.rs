@@ -124,7 +124,6 @@ impl<P: Ports> Fabric<P> {
 }
 
 /// Polls. The waits of a poll are charged to a task only when the reply reports that task's predecessor as done.
-#[doc(hidden)]
 impl<P: Ports> Fabric<P> {
     /// Sends a poll from `asker` to `asked`. A lost poll is not sent again. The reply reports only results of `topic`.
     pub fn poll(&mut self, asker: AgentId, asked: AgentId, topic: Tag, bytes: u32, kind: Kind) {

@@ -101,7 +101,6 @@ impl<P: Ports> FabricParts<P> {
 
 impl<P: Ports> Fabric<P> {
     /// A simulation at time zero, without any task.
-    #[doc(hidden)]
     pub fn new(parts: FabricParts<P>, settings: RunSettings) -> Self {
         let step_model = parts.provider.as_ref().map(ProviderLaw::to_models);
         Fabric::with_behavior(parts, step_model, Behavior::default(), settings)
@@ -109,7 +108,6 @@ impl<P: Ports> Fabric<P> {
 
     /// Like [`Fabric::new`], with named models, bodies, sessions or admission control. Without named models, each step
     /// calls `step_model`, which replaces `parts.provider`.
-    #[doc(hidden)]
     pub fn with_behavior(
         parts: FabricParts<P>,
         step_model: Option<Models>,

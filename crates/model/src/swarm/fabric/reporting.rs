@@ -27,7 +27,6 @@ impl<P: Ports> Fabric<P> {
 }
 
 /// The waits and events of the built-in planes.
-#[doc(hidden)]
 impl<P: Ports> Fabric<P> {
     /// Charges `task` with the wait and the service of the job that has just ended.
     pub fn end_visit(&mut self, task: TaskId) {

@@ -77,7 +77,6 @@ impl<P: Ports> Fabric<P> {
 }
 
 /// Details of workflows that only some of the built-in planes need.
-#[doc(hidden)]
 impl<P: Ports> Fabric<P> {
     /// Whether the hand-off `task` would let its step begin now.
     pub fn would_begin(&self, task: TaskId) -> bool {

@@ -163,7 +163,6 @@ impl<P: Ports> Fabric<P> {
     }
 
     /// Records that the instruction for `task` has reached its agent.
-    #[doc(hidden)]
     pub fn set_instructed(&mut self, task: TaskId) {
         self.engine.tasks.get_mut(task).is_instructed = true;
     }
@@ -210,7 +209,6 @@ impl<P: Ports> Fabric<P> {
     }
 
     /// The number of the shared record that the step of `task` updates, if any.
-    #[doc(hidden)]
     pub fn record_of(&self, task: TaskId) -> Option<usize> {
         self.executor.records.get()?.record_of(&self.engine, task)
     }

@@ -61,23 +61,19 @@ pub trait Workload {
     }
 
     /// The work of `step` in the subagent whose workflow `task` represents.
-    #[doc(hidden)]
     fn subagent_work(&self, task: &Task, _step: u16) -> Work {
         task.work
     }
 
     /// The work of the open arrival with the index `number`, which [`Workload::skip_arrivals`] has skipped.
-    #[doc(hidden)]
     fn skipped_work(&self, _number: u32) -> Work {
         Work::default()
     }
 
     /// Sets the next `count` indices of open arrivals aside, for the later requests of a session.
-    #[doc(hidden)]
     fn skip_arrivals(&mut self, _count: u32) {}
 
     /// Whether the duration of `work` was computed from its tokens, so that a model's own latency replaces it.
-    #[doc(hidden)]
     fn is_timed_by_tokens(&self, _work: &Work) -> bool {
         false
     }
@@ -101,32 +97,27 @@ pub trait Workload {
     }
 
     /// The topic of the field of interest number `index` of the clients at `agent`.
-    #[doc(hidden)]
     fn interest_topic(&self, _agent: AgentId, _index: u32) -> u64 {
         0
     }
 
     /// A number that most similar problems share.
-    #[doc(hidden)]
     fn topic(&self, problem: Problem) -> u64 {
         problem.signature.bits()
     }
 
     /// A number that the tasks with the same correct answer share, if outcomes apply from `similarity_min`. It is `None`
     /// if no other task has that answer, or if the answer is unknown.
-    #[doc(hidden)]
     fn answer_number(&self, task: &Task, _similarity_min: f64) -> Option<u64> {
         Some(task.work.problem.id)
     }
 
     /// The number of the correct answer to `solved`, if it is known to differ from that to `asked`.
-    #[doc(hidden)]
     fn other_answer(&self, _solved: Problem, _asked: Problem) -> Option<u64> {
         None
     }
 
     /// Adds input tokens to `work`, and their time if its duration follows from its tokens.
-    #[doc(hidden)]
     fn add_input(&self, work: &mut Work, tokens: u32) {
         work.input_tokens = work.input_tokens.saturating_add(tokens);
     }

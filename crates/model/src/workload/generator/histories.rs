@@ -7,7 +7,6 @@ use crate::workload::History;
 
 impl Generator<'_> {
     /// Lets each client start at a random turn of its history, if `is_staggered` is set and the history repeats.
-    #[doc(hidden)]
     #[must_use]
     pub fn with_staggered_histories(self, is_staggered: bool) -> Self {
         Generator { staggers_histories: is_staggered, ..self }

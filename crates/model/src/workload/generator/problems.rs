@@ -13,7 +13,6 @@ use crate::workload::{ArrivalPlan, Catalogue, Pace};
 
 impl Generator<'_> {
     /// Draws the problems from `mix`, if there is one. Unless `has_signatures` is set, their signatures are zero.
-    #[doc(hidden)]
     #[must_use]
     pub fn with_queries(self, mix: Option<QueryMix>, has_signatures: bool) -> Self {
         let queries = mix.map(|mix| Queries::new(mix, self.seed, has_signatures));
@@ -21,7 +20,6 @@ impl Generator<'_> {
     }
 
     /// What makes a topic in this run.
-    #[doc(hidden)]
     pub fn topics(&self) -> Topics {
         self.topics
     }

@@ -164,7 +164,6 @@ impl Gate {
     }
 
     /// The assessed change between paired values. A single pair has no interval, and counts as exact if it `is_measured`.
-    #[doc(hidden)]
     pub fn judged(&self, metric: MetricKey, [base, new]: [&[f64]; 2], is_measured: bool) -> Option<Change> {
         let mut change = Change::of(metric, base, new)?;
         change.judge(

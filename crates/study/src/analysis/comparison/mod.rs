@@ -115,7 +115,6 @@ impl Comparison {
     }
 
     /// The metrics that the user has asked for, but that neither side has or implies.
-    #[doc(hidden)]
     pub fn unmeasured(&self) -> Vec<MetricKey> {
         if self.gate.has_default_metrics() || self.cells().next().is_none() {
             return Vec::new();
@@ -130,7 +129,6 @@ impl Comparison {
     }
 
     /// The first metric that the user has asked for, but that is newer than the release that wrote one side.
-    #[doc(hidden)]
     pub fn requested_unknown(&self) -> Option<UnknownMetric> {
         self.unknown().next().filter(|_| !self.gate.has_default_metrics())
     }

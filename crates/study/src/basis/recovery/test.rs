@@ -61,7 +61,6 @@ impl Study {
     ///
     /// # Errors
     /// Fails if a run fails.
-    #[doc(hidden)]
     pub fn recovery(
         &self,
         request: &RecoveryRequest<'_>,

@@ -52,13 +52,11 @@ impl FoundCeiling {
     }
 
     /// Whether expired leases cause so much of the work at the ceiling that no capacity follows from its utilization.
-    #[doc(hidden)]
     pub fn has_many_duplicates(&self) -> bool {
         self.check().is_some_and(|check| check.judgement.has_many_duplicates())
     }
 
     /// Like [`FoundCeiling::capacity`], but also if work fails at the ceiling.
-    #[doc(hidden)]
     pub fn saturation(&self) -> Option<f64> {
         let mean = self.estimate.filter(|_| self.violation().is_none() && !self.has_many_duplicates())?.mean;
         if self.bottleneck.as_ref()?.is_kv_cache() {
@@ -124,7 +122,6 @@ impl FoundCeiling {
     }
 
     /// Whether the bottleneck is a limit on the calls at once, and each further call slows the others down markedly.
-    #[doc(hidden)]
     pub fn has_slowing_calls(&self) -> bool {
         self.outlook().is_some_and(|outlook| outlook.has_slowing_calls)
     }

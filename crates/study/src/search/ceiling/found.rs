@@ -228,7 +228,6 @@ impl FoundCeiling {
     }
 
     /// The budget that kept the search from a result, if the runs beyond its last value exceeded one.
-    #[doc(hidden)]
     pub fn exhausted(&self) -> Option<Exhausted> {
         let is_cut_off = self.ending == Ending::BudgetSpent && self.estimate.is_none();
         self.evaluations.iter().find_map(Evaluation::exhausted).filter(|_| is_cut_off)

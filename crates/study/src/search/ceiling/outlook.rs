@@ -108,7 +108,6 @@ impl FoundCeiling {
     }
 
     /// The evaluation with the most runs among those near `value`, or else the nearest one.
-    #[doc(hidden)]
     pub fn best_near(&self, value: f64) -> Option<&Evaluation> {
         let distance = |one: &Evaluation| (one.value / value - 1.0).abs();
         let near = self.evaluations.iter().filter(|one| distance(one) <= NEAR_RATIO);

@@ -17,7 +17,6 @@ const SLOPE_SPAN_MIN: f64 = 0.05;
 
 impl FoundCeiling {
     /// The result for a replay in which nothing has a limit, so that a search would only find the end of its range.
-    #[doc(hidden)]
     pub fn unknown() -> FoundCeiling {
         FoundCeiling {
             per_replicate: Vec::new(),
@@ -45,19 +44,16 @@ impl FoundCeiling {
     }
 
     /// The doubt if there was no search, because no run could measure a requirement.
-    #[doc(hidden)]
     pub fn doubt_of_requirement(&self) -> Option<Doubt> {
         self.unmeasured.first().filter(|_| self.is_unknown()).map(Doubt::unmeasured)
     }
 
     /// Whether this is [`FoundCeiling::unknown`].
-    #[doc(hidden)]
     pub fn is_unknown(&self) -> bool {
         self.ending == Ending::HoldsThroughout && self.holds_at.is_none() && self.evaluations.is_empty()
     }
 
     /// Widens the interval by the errors of the scenario's recording and of its fitted servers, if it has any.
-    #[doc(hidden)]
     pub fn add_measurement_error(&mut self, scenario: &Model) {
         let runs = self.nearest_evaluation().map_or(&[][..], |nearest| &nearest.runs);
         let (sampling, fitted) = (SamplingError::of(scenario), Extrapolation::of(runs));
