@@ -11,7 +11,7 @@ use std::error::Error;
 use std::process::Command;
 
 use ceiling_core::kernel::SimDuration;
-use ceiling_scenario::Model;
+use ceiling_scenario::Scenario;
 use ceiling_sim::RunRequest;
 use clap::Parser;
 
@@ -94,16 +94,17 @@ fn measure_in_child(topology: &str, agent_count: u32) -> Result<Measurement, Box
 }
 
 fn measure(topology: &str, agent_count: u32) -> Result<Measurement, Box<dyn Error>> {
-    let mut model = Model::from_text(SCENARIO)?;
+    let mut scenario = Scenario::from_text(SCENARIO)?;
     if agent_count > LONG_AGENT_COUNT_MAX {
-        model = model.changed(|model| {
-            model.horizon.duration = Some(SHORT_DURATION);
-            (model.horizon.warm_up, model.horizon.drain) = (Some(SimDuration::ZERO), Some(SimDuration::ZERO));
+        scenario = scenario.changed(|copy| {
+            copy.horizon.duration = Some(SHORT_DURATION);
+            (copy.horizon.warm_up, copy.horizon.drain) = (Some(SimDuration::ZERO), Some(SimDuration::ZERO));
         });
     }
-    let topology = model.topologies.iter().find(|known| known.name == topology);
-    let topology = topology.filter(|_| model.can_hold(agent_count)).ok_or("the scenario cannot run this")?;
-    let first = RunRequest::first(&model, topology, agent_count);
+    let topology = scenario.topologies.iter().find(|known| known.name == topology);
+    let topology =
+        topology.filter(|_| scenario.can_hold(agent_count)).ok_or("the scenario cannot run this")?;
+    let first = RunRequest::first(&scenario, topology, agent_count);
     let (began_ns, mut task_count, mut event_count) = (cpu_ns()?, 0.0, 0.0);
     for replicate in 0..MEASURED_AGENT_COUNT_MIN.div_ceil(agent_count) {
         let counts = ceiling_sim::run(&RunRequest { replicate, ..first })?.counts;

@@ -8,7 +8,7 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 use ceiling_core::kernel::{QueueKind, SimTime, TieOrder};
 use ceiling_core::metrics::{RunStatus, RunSummary};
 use ceiling_model::swarm::{FaultLaw, FaultSchedule, Source};
-use ceiling_scenario::{Loaded, Model};
+use ceiling_scenario::{Loaded, Scenario};
 use ceiling_sim::{RunRequest, run};
 use ceiling_study::run::{Cell as PlanCell, Execution, ExperimentError, Plan, Unobserved, measuring_starts};
 
@@ -133,12 +133,12 @@ pub(super) const ON_ONE_THREAD: Execution<'static> = Execution {
 };
 
 /// The plan for a scenario's first topology at one agent count.
-pub(super) fn plan_at(scenario: &Model, agent_count: u32) -> Plan<'_> {
+pub(super) fn plan_at(scenario: &Scenario, agent_count: u32) -> Plan<'_> {
     Plan { scenario, cells: vec![PlanCell { topology: 0, agent_count }] }
 }
 
 /// The request for the first replicate of the first topology and agent count. Pilot runs detect a warm-up of `"auto"`.
-fn first_request(scenario: &Model) -> Result<RunRequest<'_>, ExperimentError> {
+fn first_request(scenario: &Scenario) -> Result<RunRequest<'_>, ExperimentError> {
     let agent_count = scenario.agent_counts[0];
     let opens_at = match scenario.horizon.warm_up {
         Some(warm_up) => SimTime::ZERO + warm_up,
@@ -195,7 +195,7 @@ fn is_too_long(request: &RunRequest<'_>, summary: &RunSummary, budget_max: u64) 
 
 /// Whether an unfinished backlog is only slow: it shrinks with a larger budget, or finishes if calls have no timeout.
 fn is_slow_backlog(request: &RunRequest<'_>, budget: u64) -> bool {
-    let changed = |change: &dyn Fn(&mut Model)| {
+    let changed = |change: &dyn Fn(&mut Scenario)| {
         let mut scenario = request.scenario.clone();
         scenario.budget.events = budget;
         change(&mut scenario);
@@ -219,7 +219,7 @@ fn is_slow_backlog(request: &RunRequest<'_>, budget: u64) -> bool {
 }
 
 /// Removes the timeouts of all model calls, and the hangs that need them.
-fn remove_timeouts(scenario: &mut Model) {
+fn remove_timeouts(scenario: &mut Scenario) {
     for models in scenario.step_model.iter_mut().chain(&mut scenario.behavior.models) {
         models.list.iter_mut().for_each(|model| model.timeout = None);
         models.servers.iter_mut().for_each(|server| server.hang_ratio = 0.0);

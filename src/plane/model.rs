@@ -18,7 +18,7 @@ pub struct Model {
     pub agent_counts: Vec<u32>,
     /// The default limits of the named systems, each with the name of its topology. They change no run.
     pub default_limits: Vec<(String, DefaultLimit)>,
-    scenario: ceiling_scenario::Model,
+    scenario: ceiling_scenario::Scenario,
 }
 
 impl Model {
@@ -27,7 +27,7 @@ impl Model {
     /// # Errors
     /// Returns all errors in the text, each with its line.
     pub fn from_text(text: &str) -> Result<Model, Mistakes> {
-        let scenario = ceiling_scenario::Model::from_text(text)?;
+        let scenario = ceiling_scenario::Scenario::from_text(text)?;
         Ok(Model {
             name: scenario.name.clone(),
             question: scenario.question.clone(),
@@ -40,7 +40,7 @@ impl Model {
     }
 
     /// The scenario with the present values of the public fields.
-    pub(super) fn to_scenario(&self) -> ceiling_scenario::Model {
+    pub(super) fn to_scenario(&self) -> ceiling_scenario::Scenario {
         self.scenario.changed(|scenario| {
             scenario.name.clone_from(&self.name);
             scenario.question.clone_from(&self.question);

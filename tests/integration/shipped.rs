@@ -4,7 +4,7 @@ use std::fs;
 use std::path::PathBuf;
 
 use ceiling_scenario::document::Sources;
-use ceiling_scenario::{Model, Sizes, Statement};
+use ceiling_scenario::{Scenario, Sizes, Statement};
 use ceiling_study::analysis::Judgement;
 use ceiling_study::answer::Ruling;
 use ceiling_study::run::{Cell, CellResult, Study};
@@ -45,7 +45,7 @@ pub(crate) fn open(name: &str) -> Study {
 }
 
 /// The cells that `statement` is about.
-fn cells(statement: &Statement, scenario: &Model) -> Vec<Cell> {
+fn cells(statement: &Statement, scenario: &Scenario) -> Vec<Cell> {
     let is_stated = |count: &u32| match &statement.sizes {
         Sizes::Each(counts) => counts.contains(count),
         Sizes::Between(from, to) => (from..=to).contains(&count),

@@ -2,7 +2,7 @@
 
 use ceiling_core::metrics::{MetricKey, ResourceId, ResourceKind, ResourceLoad};
 use ceiling_model::swarm::{Activity, ReplayOp};
-use ceiling_scenario::Model;
+use ceiling_scenario::Scenario;
 use ceiling_wording::replay::amount;
 use serde::Serialize;
 
@@ -78,7 +78,7 @@ fn activity(survey: &Survey<'_>) -> String {
     calls.map(|count| format!("{} model calls per request", amount(count))).unwrap_or_default()
 }
 
-fn models(scenario: &Model) -> Vec<(String, String)> {
+fn models(scenario: &Scenario) -> Vec<(String, String)> {
     let Some(models) = &scenario.behavior.models else { return Vec::new() };
     let count_of = |name: &str| {
         let is_own = |op: &ReplayOp| matches!(op, ReplayOp::Call { route, .. } if models.first_of(*route).name == name);
@@ -96,7 +96,7 @@ fn models(scenario: &Model) -> Vec<(String, String)> {
 }
 
 /// The tools that take the most time.
-fn tools(scenario: &Model) -> Vec<(String, String)> {
+fn tools(scenario: &Scenario) -> Vec<(String, String)> {
     let Some(bodies) = &scenario.behavior.bodies else { return Vec::new() };
     let Some(replay) = scenario.recording.as_ref().map(|recording| &recording.replay) else {
         let tools = bodies.tools.iter().filter(|name| name.starts_with("tool "));

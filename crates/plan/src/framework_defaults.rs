@@ -1,6 +1,6 @@
 //! The defaults of recorded frameworks that may limit a target.
 
-use ceiling_scenario::Model;
+use ceiling_scenario::Scenario;
 use ceiling_study::judge::{ForecastChecks, Need, NeedSubject};
 
 use crate::note::PlanNote;
@@ -37,7 +37,7 @@ const FRAMEWORK_DEFAULTS: [FrameworkDefault; 7] = [
 ];
 
 /// A note for each default of the recorded frameworks that the load exceeds, unless the system was seen to exceed it too.
-pub(crate) fn exceeded_defaults(scenario: &Model, checks: &ForecastChecks) -> Vec<PlanNote> {
+pub(crate) fn exceeded_defaults(scenario: &Scenario, checks: &ForecastChecks) -> Vec<PlanNote> {
     let is_exceeded = |default: &&FrameworkDefault| {
         let is_limited = |need: &&Need| match need.subject {
             NeedSubject::Requests => !default.is_of_calls,

@@ -101,7 +101,7 @@ fn error_ratio(resource: &ResourceLoad, point: &Point) -> f64 {
     let throughputs = point.runs.iter().filter_map(|run| run.summary.figures.value(MetricKey::Throughput));
     let demand = Estimate::of_ratio(&loads.iter().copied().zip(throughputs).collect::<Vec<_>>());
     let of_runs = demand.and_then(|demand| Some(demand.half_width? / demand.mean)).unwrap_or(0.0);
-    let of_recording = SamplingError::of(&point.model).map_or(0.0, |error| error.of_utilization(resource));
+    let of_recording = SamplingError::of(&point.scenario).map_or(0.0, |error| error.of_utilization(resource));
     let of_server = point.extrapolation().map_or(0.0, |error| error.of_utilization(resource));
     libm::hypot(libm::hypot(of_runs, of_recording), of_server).max(ERROR_RATIO_MIN)
 }

@@ -8,7 +8,7 @@ use crate::survey::{LIGHT_RATIO, Survey};
 
 /// Estimates of the requests per second that one client sends if it never waits.
 pub(crate) fn paces<'a>(usable: impl Iterator<Item = &'a Point>, reference: &Point) -> Vec<f64> {
-    if reference.model.knowledge.is_none() {
+    if reference.scenario.knowledge.is_none() {
         // All light loads together measure the cycle of a client more precisely than one.
         let light = usable.filter(|point| point.peak_utilization() <= LIGHT_RATIO);
         return light.map(|point| point.throughput_hz / point.load).collect();

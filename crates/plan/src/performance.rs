@@ -53,7 +53,7 @@ impl Performance {
             offered_hz
         };
         let daily_count = DAY_S * request_hz / peak_to_mean(survey.runner.scenario());
-        let growth = throughput_hz * peak_to_mean(&source.model) / source.throughput_hz;
+        let growth = throughput_hz * peak_to_mean(&source.scenario) / source.throughput_hz;
         Performance {
             load,
             is_overloaded: point.is_none() && survey.is_overloaded(load),
@@ -77,8 +77,8 @@ impl Performance {
 /// random differences would otherwise look like an effect of the load.
 fn mean_per_request(survey: &Survey<'_>, source: &Point, metric: MetricKey) -> Option<f64> {
     let is_as_recorded = |point: &&Point| {
-        point.model.recording.is_some()
-            && point.model.knowledge.is_none()
+        point.scenario.recording.is_some()
+            && point.scenario.knowledge.is_none()
             && point.is_steady()
             && !point.sheds_load()
     };

@@ -1,7 +1,7 @@
 //! The runs at one load, and what a plan reads from them.
 
 use ceiling_core::metrics::{MetricKey, ResourceLoad};
-use ceiling_scenario::Model;
+use ceiling_scenario::Scenario;
 use ceiling_study::analysis::Estimate;
 use ceiling_study::judge::{Doubt, Extrapolation, Judgement, LimitCheck, Sample, Standing, Usage, judge};
 use ceiling_study::run::{Cell, QueueLoad, RunResult, pooled_estimate, queue_loads};
@@ -26,7 +26,7 @@ const FAILURES: [MetricKey; 5] = [
 #[derive(Clone, Debug)]
 pub(crate) struct Point {
     pub(crate) load: f64,
-    pub(crate) model: Model,
+    pub(crate) scenario: Scenario,
     pub(crate) cell: Cell,
     pub(crate) runs: Vec<RunResult>,
     pub(crate) judgement: Judgement,
@@ -44,18 +44,23 @@ impl Point {
         !self.runs[0].summary.figures.queues().latencies.is_empty()
     }
 
-    pub(crate) fn of(load: f64, model: Model, cell: Cell, runs: Vec<RunResult>) -> Point {
+    pub(crate) fn of(load: f64, scenario: Scenario, cell: Cell, runs: Vec<RunResult>) -> Point {
         let Cell { topology, agent_count } = cell;
-        let judgement =
-            judge(Sample { scenario: &model, topology, agent_count, runs: &runs, solo_throughput_hz: None });
-        let (queues, factor) = (queue_loads(&runs), peak_to_mean(&model));
+        let judgement = judge(Sample {
+            scenario: &scenario,
+            topology,
+            agent_count,
+            runs: &runs,
+            solo_throughput_hz: None,
+        });
+        let (queues, factor) = (queue_loads(&runs), peak_to_mean(&scenario));
         let resources = queues
             .iter()
             .map(|queue| queue.resource.clone())
             .filter(|one| one.is_limit() && one.busy_ratio > 0.0)
             .collect();
         let throughput_hz = pooled_estimate(&runs, MetricKey::Throughput).map_or(0.0, |hz| factor * hz.mean);
-        Point { load, model, cell, runs, judgement, is_cut_off: false, queues, resources, throughput_hz }
+        Point { load, scenario, cell, runs, judgement, is_cut_off: false, queues, resources, throughput_hz }
     }
 
     pub(crate) fn mean(&self, metric: MetricKey) -> Option<f64> {
@@ -68,7 +73,7 @@ impl Point {
     pub(crate) fn estimate(&self, metric: MetricKey) -> Option<Estimate> {
         let Cell { topology, agent_count } = self.cell;
         let sample = Sample {
-            scenario: &self.model,
+            scenario: &self.scenario,
             topology,
             agent_count,
             runs: &self.runs,

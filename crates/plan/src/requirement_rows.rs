@@ -2,7 +2,7 @@
 
 use ceiling_core::metrics::{MetricKey, ResourceKind};
 use ceiling_numbers::rough_percent;
-use ceiling_scenario::{Limit, Model};
+use ceiling_scenario::{Limit, Scenario};
 use ceiling_study::analysis::utilization::SATURATED_RATIO;
 use ceiling_study::answer::Answer;
 use ceiling_study::judge::{Doubt, LimitCheck, Support, Violation};
@@ -54,7 +54,7 @@ const NOT_SIMULATED: &str = "too large to simulate";
 const NO_LIMIT: &str = "no limit is known";
 
 /// The text and the level of each requirement on the percentiles of latency that a plan shows.
-pub(crate) fn on_latency(scenario: &Model) -> Vec<(String, f64)> {
+pub(crate) fn on_latency(scenario: &Scenario) -> Vec<(String, f64)> {
     let is_shown =
         |limit: &&Limit| limit.covers(MetricKey::TaskLatencyP50) || limit.covers(MetricKey::TaskLatencyP95);
     scenario.ceiling.limits.iter().filter(is_shown).map(|limit| (limit.text.clone(), limit.level)).collect()

@@ -3,7 +3,7 @@
 use ceiling_core::kernel::{SimDuration, SimTime};
 use ceiling_core::metrics::{Exhausted, MetricKey};
 use ceiling_model::workload::ArrivalPlan;
-use ceiling_scenario::{Horizon, Limit, Model};
+use ceiling_scenario::{Horizon, Limit, Scenario};
 use ceiling_study::analysis::SamplingError;
 use ceiling_study::judge::{Doubt, LongQuotas};
 use ceiling_study::run::{Cell, Execution, Plan, Study, StudyError};
@@ -160,7 +160,7 @@ impl<'a> Runner<'a> {
         self.original.execution()
     }
 
-    pub(crate) fn scenario(&self) -> &Model {
+    pub(crate) fn scenario(&self) -> &Scenario {
         &self.study.base().scenario
     }
 
@@ -287,25 +287,25 @@ impl<'a> Runner<'a> {
     }
 
     /// Fits the length of a run to the load, and returns the expected number of its events.
-    pub(crate) fn resize(&self, model: &mut Model, proposal: &Proposal, load: f64, pace: Pace) -> f64 {
+    pub(crate) fn resize(&self, scenario: &mut Scenario, proposal: &Proposal, load: f64, pace: Pace) -> f64 {
         let offered_hz = load * pace.hz_per_load;
         let hz = if self.is_closed() { offered_hz.min(pace.capacity_hz) } else { offered_hz };
-        let written_warm_up_s = model.horizon.warm_up.map_or(0.0, SimDuration::as_s);
-        let is_by_count = model.chooses_length() && self.axis.key.is_none();
+        let written_warm_up_s = scenario.horizon.warm_up.map_or(0.0, SimDuration::as_s);
+        let is_by_count = scenario.chooses_length() && self.axis.key.is_none();
         let agent_count = if is_by_count { load as u32 } else { self.axis.agent_count };
-        let written_s = model.closes_at(agent_count).as_s() - written_warm_up_s;
+        let written_s = scenario.closes_at(agent_count).as_s() - written_warm_up_s;
 
         // Beyond the capacity, each closed-loop client waits for all others.
         let is_saturated = hz < offered_hz;
         let cycle_s =
-            if is_saturated { model.workload.arrivals.client_count(load as u32) as f64 / hz } else { 0.0 };
+            if is_saturated { scenario.workload.arrivals.client_count(load as u32) as f64 / hz } else { 0.0 };
         let warm_up_s = written_warm_up_s.max(WARM_UP_CYCLE_COUNT * cycle_s).max(proposal.warm_up_count / hz);
 
-        let is_resizable = is_stationary(self.scenario()) && model.workload.phases.is_empty();
+        let is_resizable = is_stationary(self.scenario()) && scenario.workload.phases.is_empty();
         let window_s = Traffic { throughput_hz: hz, cycle_s }.window_s(Window {
             task_count: if self.is_quick { QUICK_WINDOW_RATIO * REQUEST_COUNT } else { REQUEST_COUNT },
             min_s: if is_resizable { shortest_window_s(written_s, written_warm_up_s) } else { written_s },
-            max_s: if is_resizable && model.recording.is_some() { 10.0 * written_s } else { written_s },
+            max_s: if is_resizable && scenario.recording.is_some() { 10.0 * written_s } else { written_s },
             cycle_count: WINDOW_CYCLE_COUNT,
         });
 
@@ -313,8 +313,8 @@ impl<'a> Runner<'a> {
         if (is_resizable || is_saturated || proposal.warm_up_count > 0.0)
             && event_count < Budget::INITIAL.of(Part::PlanLoad)
         {
-            model.horizon.warm_up = Some(SimDuration::from_s(warm_up_s));
-            model.horizon.duration = Some(SimDuration::from_s(warm_up_s + window_s));
+            scenario.horizon.warm_up = Some(SimDuration::from_s(warm_up_s));
+            scenario.horizon.duration = Some(SimDuration::from_s(warm_up_s + window_s));
         }
         event_count
     }
@@ -323,7 +323,7 @@ impl<'a> Runner<'a> {
 /// Runs `variant` with the timing and the replicates of `sized`. One run is expected to take `event_count` events.
 fn point(
     variant: &Variant<'_>,
-    sized: &Model,
+    sized: &Scenario,
     load: f64,
     event_count: Option<f64>,
 ) -> Result<Option<Point>, StudyError> {
@@ -346,7 +346,7 @@ fn point(
 }
 
 /// The replicates of `ceiling run`. A single run has no interval, to which the error of a recording could be added.
-fn written_replicate_count(scenario: &Model) -> u32 {
+fn written_replicate_count(scenario: &Scenario) -> u32 {
     scenario.replicate_count.max(if scenario.recording.is_some() { 2 } else { 1 })
 }
 
@@ -356,7 +356,7 @@ fn shortest_window_s(window_s: f64, warm_up_s: f64) -> f64 {
 }
 
 /// Whether a longer or a shorter window measures the same system.
-fn is_stationary(scenario: &Model) -> bool {
+fn is_stationary(scenario: &Scenario) -> bool {
     let has_history = scenario.knowledge.is_some()
         || scenario.behavior.sessions.is_some()
             && (scenario.recording.is_none() || scenario.hosted().next().is_some());
@@ -369,7 +369,7 @@ fn is_stationary(scenario: &Model) -> bool {
 }
 
 /// The load of the peak phase as a multiple of the mean load.
-pub(crate) fn peak_to_mean(scenario: &Model) -> f64 {
+pub(crate) fn peak_to_mean(scenario: &Scenario) -> f64 {
     let Some(peak) = scenario.peak_load() else { return 1.0 };
     peak / scenario.workload.phases.mean_load(SimTime::ZERO, SimTime::MAX)
 }

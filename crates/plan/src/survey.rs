@@ -77,7 +77,8 @@ impl<'a> Survey<'a> {
             None => light.offered_hz() / light.load,
         };
         let counts = light.runs[0].summary.counts;
-        let request_count = hz_per_load * light.load * light.model.closes_at(light.cell.agent_count).as_s();
+        let request_count =
+            hz_per_load * light.load * light.scenario.closes_at(light.cell.agent_count).as_s();
         let pace = Pace {
             hz_per_load,
             capacity_hz: f64::INFINITY,

@@ -1,7 +1,7 @@
 //! Lists what a plan does not know, with the most decisive first.
 
 use ceiling_import::summary::ImportSummary;
-use ceiling_scenario::Model;
+use ceiling_scenario::Scenario;
 use ceiling_study::answer::{
     Answer, Assumption, Cost, Gap, MissingCost, Narrowing, Note, TopologyAnswer, gap_of_extrapolation,
     gap_of_threshold, gaps_of_parameters, unpriced_cache,
@@ -118,7 +118,7 @@ fn missing_cost(note: &Note) -> Option<&MissingCost> {
 }
 
 /// The failures, losses and guesses in the input. Earlier imports have them only in their `report`.
-pub(crate) fn of_input(scenario: &Model, report: Option<&ImportSummary>) -> Vec<StoredCaveat> {
+pub(crate) fn of_input(scenario: &Scenario, report: Option<&ImportSummary>) -> Vec<StoredCaveat> {
     let stored = scenario.origin.caveats.iter().map(|one| StoredCaveat::read(&one.text));
     let own: Vec<StoredCaveat> = stored.filter(|caveat| caveat.heading == StoredHeading::Input).collect();
     match report.filter(|_| own.is_empty()) {

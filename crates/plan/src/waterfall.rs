@@ -5,7 +5,7 @@ use ceiling_core::metrics::Server;
 use ceiling_model::learning::LearningDescription;
 use ceiling_model::swarm::{CompletedTask, Fate, LOCAL_CPU, PROVIDER, Part, TraceEntry};
 use ceiling_numbers::upper_quantile;
-use ceiling_scenario::Model;
+use ceiling_scenario::Scenario;
 use ceiling_sim::{RunRequest, Trace, TraceRequest, trace};
 use ceiling_wording::metrics::component_label;
 use serde::Serialize;
@@ -41,7 +41,7 @@ struct Row {
 /// else at the reference load.
 pub(crate) fn typical_and_slow(survey: &Survey<'_>) -> Vec<Waterfall> {
     let point = survey.steady(survey.target).or(survey.steady(survey.today)).unwrap_or(survey.reference());
-    let (scenario, agent_count) = (&point.model, point.cell.agent_count);
+    let (scenario, agent_count) = (&point.scenario, point.cell.agent_count);
     let opens_at = SimTime::ZERO + SimDuration::from_s(point.runs[0].summary.warm_up_s);
     let run = RunRequest {
         scenario,
@@ -74,7 +74,7 @@ pub(crate) fn typical_and_slow(survey: &Survey<'_>) -> Vec<Waterfall> {
 }
 
 impl Waterfall {
-    fn of(title: String, scenario: &Model, trace: &Trace) -> Waterfall {
+    fn of(title: String, scenario: &Scenario, trace: &Trace) -> Waterfall {
         let (mut rows, mut start_s): (Vec<Row>, f64) = (Vec::new(), 0.0);
         for entry in &trace.entries {
             let until_s = (entry.until - trace.task.released_at).as_s();
@@ -99,7 +99,7 @@ impl Waterfall {
 }
 
 /// Names an entry by the user's step, tool or model: `review: large`.
-fn row_name(scenario: &Model, trace: &Trace, entry: &TraceEntry) -> String {
+fn row_name(scenario: &Scenario, trace: &Trace, entry: &TraceEntry) -> String {
     // The steps of a recording have no names from the user.
     let steps =
         Some(&scenario.workload.blueprint.steps).filter(|all| all.len() > 1 && scenario.recording.is_none());
@@ -125,7 +125,7 @@ fn store_label(station: &str) -> Option<&'static str> {
     labels.find(|(name, _)| *name == station).map(|(_, label)| *label)
 }
 
-fn only_model_of_provider(scenario: &Model) -> Option<&str> {
+fn only_model_of_provider(scenario: &Scenario) -> Option<&str> {
     let models = scenario.behavior.models.as_ref()?;
     let mut own = models.list.iter().filter(|model| {
         model.name != PROVIDER && models.servers[usize::from(model.server)].id == Server::Provider

@@ -4,7 +4,7 @@ use std::ops::RangeInclusive;
 
 use ceiling_model::swarm::{Action, Bodies, Budget, Delivery, Headcount, Receivers, Role};
 
-use super::Model;
+use super::Scenario;
 
 /// A run whose inboxes surely grow without bound stops at this many tasks in flight, or at this many for each client.
 const IN_FLIGHT_MIN: usize = 200_000;
@@ -13,7 +13,7 @@ const IN_FLIGHT_PER_CLIENT: usize = 4;
 const EVENT_COUNT_MIN: u64 = 1_000_000;
 const EVENTS_PER_JOB: u64 = 2_000;
 
-impl Model {
+impl Scenario {
     /// The turns that each turn causes in the long run, or `None` without posts.
     pub fn branching_factor(&self, agent_count: u32) -> Option<f64> {
         let bodies = self.behavior.bodies.as_ref().filter(|bodies| bodies.have_posts())?;
@@ -42,7 +42,7 @@ impl Model {
             && self.has_endless_posts(agent_count)
     }
 
-    /// The smallest of the agent `counts` at which [`Model::is_runaway`] holds, unless that is the first.
+    /// The smallest of the agent `counts` at which [`Scenario::is_runaway`] holds, unless that is the first.
     pub fn first_runaway_count(&self, counts: RangeInclusive<u32>) -> Option<u32> {
         let (mut stable, mut runaway) = counts.into_inner();
         if !self.is_runaway(runaway) || self.is_runaway(stable) {

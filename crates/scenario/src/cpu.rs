@@ -18,7 +18,7 @@ use ceiling_model::swarm::{CallWork, Costs, DatabaseConfig, ResultConfig};
 pub(crate) use self::measured::MeasuredCpu;
 pub(crate) use self::stated::hub_of;
 pub(crate) use self::tables::{CpuTables, SetTimeError};
-use crate::{Model, Topology};
+use crate::{Scenario, Topology};
 
 /// The key of the work for each result.
 pub(crate) const RESULT_KEY: &str = "workload.result.cpu";
@@ -50,7 +50,7 @@ impl TopologyCpu {
     }
 }
 
-impl Model {
+impl Scenario {
     /// The CPU times of `topology` that its strategies do not hold, if it has any.
     pub fn cpu_of(&self, topology: &Topology) -> Option<&TopologyCpu> {
         self.cpu.iter().find(|cpu| cpu.topology == topology.name)
@@ -77,7 +77,7 @@ impl Model {
 
     /// The model in which the work that follows each model call in `original` does so too, although its time is another.
     #[must_use]
-    pub fn with_work_per_call(mut self, original: &[CallWork]) -> Model {
+    pub fn with_work_per_call(mut self, original: &[CallWork]) -> Scenario {
         for (cpu, work) in self.cpu.iter_mut().zip(original) {
             cpu.results.per_call = *work;
         }

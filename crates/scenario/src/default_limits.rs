@@ -4,7 +4,7 @@ use ceiling_model::swarm::{Action, Estimate};
 use ceiling_model::workload::{Solve, TaskLaw};
 use serde::Deserialize;
 
-use crate::Model;
+use crate::Scenario;
 use crate::file::ScenarioFile;
 use crate::file::cpu::ResultFile;
 
@@ -64,7 +64,7 @@ pub struct DefaultLimit {
 
 impl DefaultLimit {
     /// The limits of the topology at `index`.
-    pub(crate) fn all(file: &ScenarioFile, model: &Model, index: usize) -> Vec<DefaultLimit> {
+    pub(crate) fn all(file: &ScenarioFile, scenario: &Scenario, index: usize) -> Vec<DefaultLimit> {
         let result = file.result_of(index).filter(|_| file.does_stated_work(index));
         let process_count = file.hub_of(index).map_or(0, |hub| hub.cores.get());
         let limit = |of: LimitedByDefault, max: f64, rule: &'static str| {
@@ -73,12 +73,12 @@ impl DefaultLimit {
                 LimitedByDefault::Threads => {
                     (max.min(f64::from(process_count.max(1)) + EXTRA_THREAD_COUNT), 0.0)
                 }
-                LimitedByDefault::Calls => (max, calls_per_agent(model)),
+                LimitedByDefault::Calls => (max, calls_per_agent(scenario)),
                 LimitedByDefault::Messages => {
                     (max, result.and_then(|result| result.history).map_or(0.0, |count| count.get().into()))
                 }
                 LimitedByDefault::StepTime => {
-                    (max, model.workload.decided().map(long_step_s).fold(0.0, f64::max))
+                    (max, scenario.workload.decided().map(long_step_s).fold(0.0, f64::max))
                 }
             };
             DefaultLimit { of, max, rule, stated, process_count }
@@ -87,7 +87,7 @@ impl DefaultLimit {
             result.and_then(ResultFile::named_preset).into_iter().flat_map(|preset| &preset.limit);
         let of_kafka = file.topology[index].coordination.effects().has_consumer_groups.then(|| {
             let (max_s, rule) =
-                if model.topologies[index].has_consumer_groups() { POLL_INTERVAL } else { RECORD_LOCK };
+                if scenario.topologies[index].has_consumer_groups() { POLL_INTERVAL } else { RECORD_LOCK };
             limit(LimitedByDefault::StepTime, max_s, rule)
         });
         of_preset.map(|one| limit(one.of, one.max, &one.rule)).chain(of_kafka).collect()
@@ -102,8 +102,9 @@ fn long_step_s(law: &TaskLaw) -> f64 {
 }
 
 /// The most model calls that a body and its subagents each make on average, or that a long loop makes.
-fn calls_per_agent(model: &Model) -> f64 {
-    let Some((bodies, models)) = model.behavior.bodies.as_ref().zip(model.behavior.models.as_ref()) else {
+fn calls_per_agent(scenario: &Scenario) -> f64 {
+    let Some((bodies, models)) = scenario.behavior.bodies.as_ref().zip(scenario.behavior.models.as_ref())
+    else {
         return 0.0;
     };
     let estimates = (0..bodies.list.len() as u16).map(|index| Estimate::of(bodies, models, index));
@@ -117,7 +118,7 @@ fn calls_per_agent(model: &Model) -> f64 {
     means.chain(bodies.actions().map(of_loop)).fold(0.0, f64::max)
 }
 
-impl Model {
+impl Scenario {
     /// The default limits of the systems that the topology at `index` names.
     pub fn default_limits_in(&self, index: usize) -> impl Iterator<Item = DefaultLimit> {
         let name = &self.topologies[index].name;

@@ -6,14 +6,14 @@ use ceiling_core::stations::Renewal;
 use ceiling_model::swarm::{AdmissionConfig, Counted, Models, Quota};
 use ceiling_model::workload::ArrivalPlan;
 
-use super::Model;
+use super::Scenario;
 
 /// A limit is distant if it is this multiple of what the agents or the clients can use.
 const DISTANCE_FACTOR: f64 = 10.0;
 
-impl Model {
+impl Scenario {
     /// The scenario without admission control and `[provider]`, where these have no effect at `agent_count` agents.
-    pub fn without_distant_limits(&self, agent_count: u32) -> Cow<'_, Model> {
+    pub fn without_distant_limits(&self, agent_count: u32) -> Cow<'_, Scenario> {
         let mut scenario = Cow::Borrowed(self);
         if self.has_agents_as_needed() {
             return scenario;

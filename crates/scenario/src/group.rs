@@ -1,6 +1,6 @@
 //! The parts of the work that a run measures separately: each kind, each phase, and the times with an active fault.
 
-use crate::Model;
+use crate::Scenario;
 use crate::file::ScenarioFile;
 
 /// The name of the group of all times with an active fault.
@@ -19,7 +19,7 @@ pub struct Group {
 }
 
 impl ScenarioFile {
-    /// The groups, in the order of [`Model::group_names`].
+    /// The groups, in the order of [`Scenario::group_names`].
     pub(crate) fn groups(&self) -> Vec<Group> {
         let kinds = self.workload.kind.iter().map(|kind| (kind.name.clone(), false));
         let phases = self.workload.phase.iter().enumerate();
@@ -31,7 +31,7 @@ impl ScenarioFile {
     }
 }
 
-impl Model {
+impl Scenario {
     /// The names of the groups: the kinds, the phases, and then `the fault` if the scenario has any.
     pub fn group_names(&self) -> Vec<String> {
         let mut names = self.workload.groups();

@@ -5,7 +5,7 @@ use ceiling_core::stations::Window;
 use ceiling_model::swarm::Role;
 use ceiling_model::workload::ArrivalPlan;
 
-use super::Model;
+use super::Scenario;
 use super::file::ceiling::AGENT_COUNT_MAX;
 use super::length::DRAIN_LATENCY_COUNT;
 
@@ -25,7 +25,7 @@ pub struct Horizon {
 /// The time limit of a run that lasts until its backlog is done: 100 years.
 const DURATION_MAX: SimDuration = SimDuration::from_ns(100 * 365 * 86_400 * 1_000_000_000);
 
-impl Model {
+impl Scenario {
     /// Returns `true` if a run has no fixed length and lasts until its backlog is done.
     pub fn lasts_until_done(&self) -> bool {
         self.horizon.duration.is_none() && self.is_one_job()
@@ -39,8 +39,8 @@ impl Model {
     }
 
     /// The scenario without an end of its window.
-    pub fn endless(&self) -> Model {
-        self.changed(|model| model.horizon.duration = Some(DURATION_MAX))
+    pub fn endless(&self) -> Scenario {
+        self.changed(|scenario| scenario.horizon.duration = Some(DURATION_MAX))
     }
 
     /// Returns `true` if clients start at random points of their conversations. A run without a warm-up shows a cold start.

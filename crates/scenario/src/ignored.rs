@@ -2,7 +2,7 @@
 
 use ceiling_model::swarm::{Action, Assignment, Bodies};
 
-use crate::Model;
+use crate::Scenario;
 use crate::file::ScenarioFile;
 use crate::subagents::is_plain_baseline;
 
@@ -38,13 +38,13 @@ pub enum Ignored {
 
 impl Ignored {
     /// The pairs that the topology at `index` has.
-    pub(crate) fn all(file: &ScenarioFile, model: &Model, index: usize) -> Vec<Ignored> {
+    pub(crate) fn all(file: &ScenarioFile, scenario: &Scenario, index: usize) -> Vec<Ignored> {
         let topology = &file.topology[index];
         let effects = topology.coordination.effects();
-        let kinds = &model.workload.kinds.0;
+        let kinds = &scenario.workload.kinds.0;
         let has_order = file.workload.fair || kinds.iter().any(|kind| kind.priority != kinds[0].priority);
         let order_key = if file.workload.fair { "fair" } else { "priority" };
-        let bodies = model.behavior.bodies.as_ref();
+        let bodies = scenario.behavior.bodies.as_ref();
         let has_posts = bodies.is_some_and(Bodies::have_posts);
         let has_calls = bodies
             .is_some_and(|all| all.actions().any(|one| matches!(one, Action::Call(_) | Action::Replay(_))));
@@ -55,12 +55,12 @@ impl Ignored {
         let has_hand_offs = file.workload.workflow.as_ref().is_some_and(|workflow| workflow.step.len() > 1);
         let has_supervisor = file.hub_of(index).is_some_and(|hub| hub.supervisor.is_some());
         let has_rule =
-            model.topologies[index].assignment != Assignment::AnyIdle && !is_plain_baseline(topology);
+            scenario.topologies[index].assignment != Assignment::AnyIdle && !is_plain_baseline(topology);
         let pairs = [
-            (Ignored::AssignmentByHeldResource, has_rule && model.holds_resources_across_spawns()),
+            (Ignored::AssignmentByHeldResource, has_rule && scenario.holds_resources_across_spawns()),
             (Ignored::OrderByLog(order_key), has_order && effects.ignores_priority),
             (Ignored::OrderByResource(order_key), has_order && !file.resource.is_empty()),
-            (Ignored::OrderByModel(order_key), has_order && has_model_limits(model)),
+            (Ignored::OrderByModel(order_key), has_order && has_model_limits(scenario)),
             (
                 Ignored::CallsByOwnCpu(replaced.map_or(0, |preset| preset.calls)),
                 has_calls && replaced.is_some(),
@@ -73,7 +73,7 @@ impl Ignored {
                 file.model.iter().any(|one| one.cache.is_some()) && has_plain_steps(file, bodies),
             ),
             (Ignored::LoggedWorkBySteps, crate::resolve::logged_work::is_work_of_log_ignored(file)),
-            (Ignored::ModelLimitsBySupervisor, has_supervisor && has_model_limits(model)),
+            (Ignored::ModelLimitsBySupervisor, has_supervisor && has_model_limits(scenario)),
             (
                 Ignored::PartitionByHandOffs,
                 has_hand_offs && !effects.has_messages && file.fault.iter().any(|fault| fault.cut_off),
@@ -84,8 +84,8 @@ impl Ignored {
 }
 
 /// Whether calls can wait for a model, or be rate-limited.
-fn has_model_limits(model: &Model) -> bool {
-    model.behavior.models.as_ref().or(model.step_model.as_ref()).is_some_and(|models| {
+fn has_model_limits(scenario: &Scenario) -> bool {
+    scenario.behavior.models.as_ref().or(scenario.step_model.as_ref()).is_some_and(|models| {
         let mut servers = models.servers.iter();
         !models.quotas.is_empty()
             || servers.any(|server| server.concurrency.is_some() || server.hosting.is_some())
@@ -101,7 +101,7 @@ fn has_plain_steps(file: &ScenarioFile, bodies: Option<&Bodies>) -> bool {
     })
 }
 
-impl Model {
+impl Scenario {
     /// The features that ignore each other in the topology at `index`.
     pub fn ignored_in(&self, index: usize) -> impl Iterator<Item = Ignored> {
         let name = &self.topologies[index].name;

@@ -18,7 +18,7 @@ use ceiling_model::workload::ArrivalPlan;
 
 use self::session_start::SessionStart;
 use crate::file::default_replicates;
-use crate::{Horizon, Model};
+use crate::{Horizon, Scenario};
 
 /// The fewest workflows from which one run measures a utilization to about 2 %.
 pub const WORKFLOW_COUNT_MIN: f64 = 3_000.0;
@@ -92,7 +92,7 @@ pub enum Shortfall {
     Log,
 }
 
-impl Model {
+impl Scenario {
     /// Whether the rule sets the length of the runs. A log and a backlog have their own.
     pub fn chooses_length(&self) -> bool {
         self.horizon.duration.is_none()
@@ -329,7 +329,7 @@ impl Model {
     }
 
     /// The scenario with runs that are long enough to judge. They measure for at least as long as the written ones.
-    pub fn long_enough(&self) -> Cow<'_, Model> {
+    pub fn long_enough(&self) -> Cow<'_, Scenario> {
         let Some(duration) = self.horizon.duration.filter(|_| !self.is_one_job()) else {
             return Cow::Borrowed(self);
         };
@@ -345,15 +345,15 @@ impl Model {
         if !is_short || self.has_final_quota() {
             return Cow::Borrowed(self);
         }
-        Cow::Owned(self.changed(|model| {
+        Cow::Owned(self.changed(|scenario| {
             if matches!(self.workload.arrivals, ArrivalPlan::Trace(_)) {
-                model.horizon.duration = self.horizon.duration.filter(|_| !self.misses_log(closes_s));
+                scenario.horizon.duration = self.horizon.duration.filter(|_| !self.misses_log(closes_s));
                 return;
             }
             let written = self.horizon.warm_up.filter(|_| !self.misses_fault(opens_s, f64::MAX));
-            model.horizon =
+            scenario.horizon =
                 Horizon { duration: None, warm_up: written.max(Some(self.chosen_warm_up())), drain: None };
-            model.horizon.duration = Some(model.chosen_duration(closes_s - opens_s));
+            scenario.horizon.duration = Some(scenario.chosen_duration(closes_s - opens_s));
         }))
     }
 }

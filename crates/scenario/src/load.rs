@@ -4,13 +4,13 @@ use ceiling_core::kernel::SimDuration;
 use ceiling_core::quantities::Share;
 use ceiling_core::random::Distribution;
 
+use super::Scenario;
 use super::cpu::hub_of;
 use super::document::{Draft, Mistakes, Sources};
 use super::file::ScenarioFile;
 use super::file::cpu::ResultFile;
 use super::file::workload::ArrivalsFile;
 use super::files::ScenarioFiles;
-use super::model::Model;
 use super::resolve::resolve;
 use super::resolve::statements::statements;
 use super::statement::Statement;
@@ -22,7 +22,7 @@ pub struct Loaded {
     /// The parsed file, with all defaults filled in. The path of its trace is reduced to the file name.
     pub file: ScenarioFile,
     /// The validated model, ready to run.
-    pub scenario: Model,
+    pub scenario: Scenario,
     /// The expectations, followed by the claims. They do not affect the simulation.
     pub statements: Vec<Statement>,
 }

@@ -4,7 +4,7 @@ use ceiling_core::metrics::MetricKey;
 use ceiling_model::swarm::{Action, Bodies};
 use ceiling_model::workload::{ArrivalPlan, Solve};
 
-use crate::{Group, Limit, Model};
+use crate::{Group, Limit, Scenario};
 
 /// What a scenario lacks to measure a requirement.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -27,7 +27,7 @@ pub enum Lack {
     OpenArrivals,
 }
 
-impl Model {
+impl Scenario {
     /// The first of `limits` that no run can measure, with the reason.
     pub fn first_unmeasurable<'a>(&self, limits: &'a [Limit]) -> Option<(&'a Limit, Lack)> {
         limits.iter().find_map(|limit| Some((limit, self.lack_for(limit)?)))

@@ -3,7 +3,7 @@
 use ceiling_model::swarm::{Assignment, FaultLaw, FaultSchedule};
 use ceiling_model::workload::ArrivalPlan;
 
-use crate::{Model, Topology};
+use crate::{Scenario, Topology};
 
 /// A run starts with this multiple of the agents that are busy on average, and a few more.
 const SPARE_FACTOR: f64 = 2.0;
@@ -24,7 +24,7 @@ pub enum OmittedAgents {
     Searched,
 }
 
-impl Model {
+impl Scenario {
     /// Whether each run gets as many agents as it needs, whatever its cell says.
     pub fn has_agents_as_needed(&self) -> bool {
         self.omitted_agents == Some(OmittedAgents::AsNeeded)

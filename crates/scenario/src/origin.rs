@@ -2,7 +2,7 @@
 
 use ceiling_core::metrics::ResourceLoad;
 
-use crate::Model;
+use crate::Scenario;
 use crate::file::ScenarioFile;
 use crate::file::origin::OriginFile;
 use crate::file::recording::CaveatFile;
@@ -44,7 +44,7 @@ impl CaveatFile {
     }
 }
 
-impl Model {
+impl Scenario {
     /// Whether the load at `agent_count` is at most the recorded one.
     pub fn is_recorded_load(&self, agent_count: u32) -> bool {
         let load = match self.workload.arrivals.rate_hz(agent_count).filter(|_| !self.grows_with_agents()) {

@@ -4,9 +4,9 @@ use std::collections::BTreeSet;
 
 use ceiling_model::swarm::{Action, ModelConfig, Models, Route};
 
-use super::Model;
+use super::Scenario;
 
-impl Model {
+impl Scenario {
     /// Whether every call that the quota with this index rejects can run out of attempts, and so fail or go to a fallback.
     pub fn sheds_calls_at(&self, models: &Models, quota: u16) -> bool {
         let routes = self.routes_through(models, quota);

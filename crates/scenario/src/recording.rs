@@ -7,7 +7,7 @@ use ceiling_model::swarm::{Replay, ReplayOp, SubagentStep};
 use ceiling_model::workload::ArrivalPlan;
 
 use crate::omitted_agents::{EARLY_BINDING_SPARE_FACTOR, SPARE_COUNT_MAX};
-use crate::{Model, Topology};
+use crate::{Scenario, Topology};
 
 /// A run has this multiple of the agents that are busy on average if nothing waits.
 const SPARE_FACTOR: f64 = 10.0;
@@ -41,7 +41,7 @@ pub struct Recording {
     pub(crate) subagent: Option<SubagentStep>,
 }
 
-impl Model {
+impl Scenario {
     /// Whether the scenario replays requests of closed-loop users, so that `agents` is their number.
     pub fn counts_users(&self) -> bool {
         self.recording.is_some()
@@ -102,7 +102,7 @@ impl Model {
 
     /// Returns the model and the agent count that a run simulates, if the agents of a replay must not be a limit. Its
     /// handoffs and subagents then go through the coordination strategy.
-    pub fn with_spare_agents(&self, topology: &Topology, agent_count: u32) -> Option<(Model, u32)> {
+    pub fn with_spare_agents(&self, topology: &Topology, agent_count: u32) -> Option<(Scenario, u32)> {
         let recording = self.recording.as_ref().filter(|recording| !recording.has_spare_agents)?;
         if !self.counts_users() && !self.assumes_agents(agent_count) && recording.worker_pool.is_none() {
             return None;
@@ -128,8 +128,8 @@ impl Model {
         } else {
             SPARE_FACTOR
         };
-        let mut model = self.clone();
-        let count = if let ArrivalPlan::Closed { agents_per_client, .. } = &mut model.workload.arrivals {
+        let mut scenario = self.clone();
+        let count = if let ArrivalPlan::Closed { agents_per_client, .. } = &mut scenario.workload.arrivals {
             let wanted = factor * agent_s / latency_s;
             let wanted = if binds_early && subagent.is_some() { wanted } else { wanted.min(peak) };
             *agents_per_client = wanted.min(AGENT_COUNT_MAX / f64::from(agent_count)).max(1.0) as u32;
@@ -154,11 +154,12 @@ impl Model {
         if let Some(pool) = recording.worker_pool {
             // Workers whose number is only assumed are as many as the agents that a run can have.
             let units = if self.assumes_agents(agent_count) { AGENT_COUNT_MAX as u32 } else { agent_count };
-            model.workload.held.laws[pool].units = units;
-            model.recording.as_mut()?.assumed_agent_count = self.assumes_agents(agent_count).then_some(units);
+            scenario.workload.held.laws[pool].units = units;
+            scenario.recording.as_mut()?.assumed_agent_count =
+                self.assumes_agents(agent_count).then_some(units);
         }
-        model.behavior.bodies.as_mut()?.list[0].subagent = subagent;
-        model.recording.as_mut()?.has_spare_agents = true;
-        Some((model, count))
+        scenario.behavior.bodies.as_mut()?.list[0].subagent = subagent;
+        scenario.recording.as_mut()?.has_spare_agents = true;
+        Some((scenario, count))
     }
 }

@@ -70,7 +70,7 @@ use super::files::ScenarioFiles;
 use crate::default_limits::DefaultLimit;
 use crate::ignored::Ignored;
 use crate::subagents::with_free_agents;
-use crate::{Horizon, Model, Topology};
+use crate::{Horizon, Scenario, Topology};
 
 /// The maximum length of a directory name on common file systems.
 const NAME_BYTES_MAX: usize = 255;
@@ -82,7 +82,7 @@ pub(super) fn resolve(
     default_name: &str,
     findings: &mut Findings,
     files: &mut dyn ScenarioFiles,
-) -> Option<Model> {
+) -> Option<Scenario> {
     check_name(file, findings);
     let agent_counts = agent_counts(file, findings);
     check_horizon(file, findings);
@@ -108,7 +108,7 @@ pub(super) fn resolve(
         (0..file.topology.len()).map(|index| topology(file, index, findings, files)).collect();
     let faults = faults(file, &topologies, findings, files);
     let recovery = recovery::recovery(file, &topologies, findings);
-    let mut model = Model {
+    let mut scenario = Scenario {
         name: file.name.clone().unwrap_or_else(|| default_name.to_owned()),
         question: file.question.clone(),
         seed: file.seed,
@@ -138,32 +138,32 @@ pub(super) fn resolve(
         ceiling,
         topologies,
     };
-    check_trace_length(&model, findings);
-    check_clients(&model, findings);
-    model.cpu = cpu::of_topologies(file, &model, findings, files);
+    check_trace_length(&scenario, findings);
+    check_clients(&scenario, findings);
+    scenario.cpu = cpu::of_topologies(file, &scenario, findings, files);
     let hosts = cpu::hosts(file, findings);
-    (model.behavior, model.recording) = behavior?;
-    (model.behavior.reuse, model.behavior.hosts) = (reuse, hosts);
-    model.behavior.conflict_retries = records::retries(file, findings);
-    model.behavior.unit_waits_max = resources::waits_max(file);
-    model.behavior.burst_jitter = arrivals::burst_jitter(file, findings);
-    model.behavior.logged_steps = logged_steps;
-    model.behavior.is_fair = kinds::is_fair(file, findings);
-    completed(file, model, findings)
+    (scenario.behavior, scenario.recording) = behavior?;
+    (scenario.behavior.reuse, scenario.behavior.hosts) = (reuse, hosts);
+    scenario.behavior.conflict_retries = records::retries(file, findings);
+    scenario.behavior.unit_waits_max = resources::waits_max(file);
+    scenario.behavior.burst_jitter = arrivals::burst_jitter(file, findings);
+    scenario.behavior.logged_steps = logged_steps;
+    scenario.behavior.is_fair = kinds::is_fair(file, findings);
+    completed(file, scenario, findings)
 }
 
 /// Adds the parts that depend on the whole model.
-fn completed(file: &ScenarioFile, mut model: Model, findings: &mut Findings) -> Option<Model> {
+fn completed(file: &ScenarioFile, mut scenario: Scenario, findings: &mut Findings) -> Option<Scenario> {
     if findings.is_empty() {
-        omitted_agents::resolve(file, &mut model, findings);
-        settle_horizon(file, &mut model, findings);
+        omitted_agents::resolve(file, &mut scenario, findings);
+        settle_horizon(file, &mut scenario, findings);
     }
-    check_cores(&model, findings);
-    queries::check_limits(&model, findings);
-    model.with_free_agents = with_free_agents(file, &model);
-    model.ignored = by_topology(file, |index| Ignored::all(file, &model, index));
-    model.default_limits = by_topology(file, |index| DefaultLimit::all(file, &model, index));
-    findings.is_empty().then_some(model)
+    check_cores(&scenario, findings);
+    queries::check_limits(&scenario, findings);
+    scenario.with_free_agents = with_free_agents(file, &scenario);
+    scenario.ignored = by_topology(file, |index| Ignored::all(file, &scenario, index));
+    scenario.default_limits = by_topology(file, |index| DefaultLimit::all(file, &scenario, index));
+    findings.is_empty().then_some(scenario)
 }
 
 fn horizon(file: &ScenarioFile) -> Horizon {
@@ -176,24 +176,24 @@ fn horizon(file: &ScenarioFile) -> Horizon {
 }
 
 /// Sets the duration of a backlog, or the warm-up of a chosen length.
-fn settle_horizon(file: &ScenarioFile, model: &mut Model, findings: &mut Findings) {
-    if model.is_one_job() {
+fn settle_horizon(file: &ScenarioFile, scenario: &mut Scenario, findings: &mut Findings) {
+    if scenario.is_one_job() {
         // Only `duration` ends a backlog whose posts never do.
-        let is_endless = model.agent_counts.iter().any(|count| model.has_endless_posts(*count));
-        model.horizon.duration = file.duration.filter(|_| is_endless);
-        if model.horizon.warm_up.is_some_and(|warm_up| !warm_up.is_zero()) {
+        let is_endless = scenario.agent_counts.iter().any(|count| scenario.has_endless_posts(*count));
+        scenario.horizon.duration = file.duration.filter(|_| is_endless);
+        if scenario.horizon.warm_up.is_some_and(|warm_up| !warm_up.is_zero()) {
             let error =
                 Mistake::new("a warm-up would exclude the jobs of the trace, which all arrive at once");
             findings.report(error.at("warm_up").help("remove `warm_up`"));
         }
     }
-    if !model.chooses_length() {
+    if !scenario.chooses_length() {
         return;
     }
     if file.warm_up == WarmUp::Auto {
-        model.horizon.warm_up = Some(model.chosen_warm_up());
+        scenario.horizon.warm_up = Some(scenario.chosen_warm_up());
     }
-    if model.has_final_quota() {
+    if scenario.has_final_quota() {
         let error = Mistake::new("`duration` is missing, but a quota is never restored");
         findings
             .report(error.help("set the time for which the quota must last, such as `duration = \"8 h\"`"));
@@ -295,7 +295,7 @@ fn check_sweep(file: &ScenarioFile, findings: &mut Findings) {
 }
 
 /// Limits the number of closed-loop clients, because each always has a task in memory.
-fn check_clients(scenario: &Model, findings: &mut Findings) {
+fn check_clients(scenario: &Scenario, findings: &mut Findings) {
     let ArrivalPlan::Closed { clients_per_agent, .. } = scenario.workload.arrivals else { return };
     let largest = scenario.agent_counts.last().copied().unwrap_or(0);
     let client_count = u64::from(largest) * u64::from(clients_per_agent);
@@ -309,7 +309,7 @@ fn check_clients(scenario: &Model, findings: &mut Findings) {
 }
 
 /// If the trace sets the length of the run, it must outlast the warm-up at every agent count.
-fn check_trace_length(scenario: &Model, findings: &mut Findings) {
+fn check_trace_length(scenario: &Scenario, findings: &mut Findings) {
     let (None, Some(warm_up)) = (scenario.horizon.duration, scenario.horizon.warm_up) else { return };
     if !matches!(scenario.workload.arrivals, ArrivalPlan::Trace(_)) || scenario.is_one_job() {
         return;
@@ -323,7 +323,7 @@ fn check_trace_length(scenario: &Model, findings: &mut Findings) {
 }
 
 /// Checks that cores × duration fits in 64 bits of nanoseconds.
-fn check_cores(scenario: &Model, findings: &mut Findings) {
+fn check_cores(scenario: &Scenario, findings: &mut Findings) {
     use ceiling_model::swarm::{Coordination, Learning, StationShape};
 
     let max_cores = |shapes: &[StationShape]| shapes.iter().map(|shape| shape.cores).max().unwrap_or(0);

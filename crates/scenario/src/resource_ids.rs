@@ -2,9 +2,9 @@
 
 use ceiling_core::metrics::{ResourceId, Server, ServerLimit};
 
-use crate::{Model, Parameter, ScenarioFile};
+use crate::{Parameter, Scenario, ScenarioFile};
 
-impl Model {
+impl Scenario {
     /// The overall limit of admission control, or that of the kind of work with this index.
     pub fn admission_id(&self, kind: Option<u8>) -> ResourceId {
         let name = |index: u8| self.workload.kinds.0[usize::from(index)].name.clone();

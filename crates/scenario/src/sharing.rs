@@ -3,9 +3,9 @@
 use ceiling_core::kernel::SimDuration;
 use ceiling_model::swarm::{Emission, Facts, KnowledgeLaw, ReuseConfig};
 
-use crate::{Model, Topology};
+use crate::{Scenario, Topology};
 
-impl Model {
+impl Scenario {
     /// The scenario's knowledge, with the memory of `topology`.
     pub fn knowledge_of(&self, topology: &Topology) -> Option<KnowledgeLaw> {
         let mut knowledge = self.knowledge.clone()?;

@@ -4,7 +4,7 @@ use std::fmt;
 
 use ceiling_core::metrics::MetricKey;
 
-use crate::Model;
+use crate::Scenario;
 use crate::limit::{Limit, Limited, Relation};
 
 /// The key that lists requirements.
@@ -53,7 +53,7 @@ impl Statement {
     }
 
     /// The limit that it puts on one topology, if it is a requirement of that form.
-    pub fn limit(&self, scenario: &Model) -> Option<Limit> {
+    pub fn limit(&self, scenario: &Scenario) -> Option<Limit> {
         let limited = match (self.measure, self.subject) {
             (Measure::Figure(metric), Subject::Topology(_)) => Limited::Metric(metric),
             (Measure::Efficiency, _) => Limited::Efficiency,

@@ -9,7 +9,7 @@ use ceiling_core::kernel::SimDuration;
 use ceiling_model::swarm::{FaultEffect, FaultLaw, FaultSchedule, FaultTarget};
 use ceiling_model::workload::{ArrivalPlan, OpenRate, Phases};
 
-use super::{CeilingQuestion, Limit, Model};
+use super::{CeilingQuestion, Limit, Scenario};
 
 /// A peak phase that lasts this many workflows loads each queue within about 5 % of its steady load.
 const PEAK_WORKFLOW_COUNT_MIN: f64 = 10.0;
@@ -31,10 +31,10 @@ pub enum Persistence {
     Averaged,
 }
 
-impl Model {
+impl Scenario {
     /// Returns the scenario that a search for `question` simulates. If all limits are on utilization, a long peak phase
     /// and lasting faults apply throughout the run. Schema changes are removed, and so is a backlog if other work arrives.
-    pub fn as_searched(&self, question: &CeilingQuestion) -> Cow<'_, Model> {
+    pub fn as_searched(&self, question: &CeilingQuestion) -> Cow<'_, Scenario> {
         let mut scenario = Cow::Borrowed(self);
         if self.ignores_backlog(question) {
             scenario.to_mut().workload.backlog = None;
@@ -58,8 +58,8 @@ impl Model {
     }
 
     /// Returns the scenario in which a stall is the only disturbance: the steady load with only the lasting faults.
-    pub fn before_stall(&self) -> Model {
-        let mut scenario = self.changed(|model| model.ceiling.limits.clear());
+    pub fn before_stall(&self) -> Scenario {
+        let mut scenario = self.changed(|copy| copy.ceiling.limits.clear());
         scenario.ceiling.limits.extend(Limit::from_text("peak utilization <= 80 %"));
         scenario.faults.retain(|fault| self.persistence(fault) == Persistence::Lasting);
         let mut steady = scenario.as_searched(&scenario.ceiling).into_owned();
@@ -67,7 +67,7 @@ impl Model {
             steady.workload.phases = scenario.workload.phases;
             steady.workload.arrivals = scenario.workload.arrivals;
         }
-        Model { ceiling: self.ceiling.clone(), ..steady }
+        Scenario { ceiling: self.ceiling.clone(), ..steady }
     }
 
     /// Returns the highest load factor of the phases, or `None` without phases.

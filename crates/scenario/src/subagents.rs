@@ -2,12 +2,12 @@
 
 use ceiling_model::swarm::Assignment;
 
-use crate::Model;
+use crate::Scenario;
 use crate::file::{ScenarioFile, TopologyFile};
 
 /// The names of the topologies whose subagents take free agents. The agents of a replay are no limit.
-pub(crate) fn with_free_agents(file: &ScenarioFile, model: &Model) -> Vec<String> {
-    let is_everywhere = model.recording.is_some() || model.holds_resources_across_spawns();
+pub(crate) fn with_free_agents(file: &ScenarioFile, scenario: &Scenario) -> Vec<String> {
+    let is_everywhere = scenario.recording.is_some() || scenario.holds_resources_across_spawns();
     let topologies = file.topology.iter().filter(|topology| is_everywhere || is_plain_baseline(topology));
     topologies.map(|topology| topology.name.clone()).collect()
 }
@@ -17,7 +17,7 @@ pub(crate) fn is_plain_baseline(topology: &TopologyFile) -> bool {
     topology.coordination.description().is_baseline && topology.assignment.is_none()
 }
 
-impl Model {
+impl Scenario {
     /// Whether subagents can queue behind waiting parents in the topology at `index`, while other agents are idle.
     pub fn queues_subagents_behind_parents(&self, index: usize) -> bool {
         let topology = &self.topologies[index];

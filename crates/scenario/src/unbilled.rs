@@ -3,9 +3,9 @@
 use ceiling_model::swarm::Action;
 use ceiling_model::workload::{ArrivalPlan, TaskLaw};
 
-use super::Model;
+use super::Scenario;
 
-impl Model {
+impl Scenario {
     /// Whether the scenario states any price.
     pub fn has_prices(&self) -> bool {
         let mut models = self.behavior.models.iter().flat_map(|models| &models.list);

@@ -9,13 +9,13 @@ use ceiling_core::metrics::{
 use ceiling_core::stations::StationAccount;
 use ceiling_model::swarm::BusyStation;
 use ceiling_model::workload::ArrivalPlan;
-use ceiling_scenario::Model;
+use ceiling_scenario::Scenario;
 
 use super::measurements::Measurements;
 use super::resources::station_load;
 
 /// The load that a scenario states for an agent count.
-pub fn stated_load(scenario: &Model, agent_count: u32) -> StatedLoad {
+pub fn stated_load(scenario: &Scenario, agent_count: u32) -> StatedLoad {
     let workload = &scenario.workload;
     match (&workload.arrivals, workload.backlog.filter(|_| scenario.is_one_job())) {
         (_, Some(backlog)) => StatedLoad::Jobs { count: backlog.job_count.into() },

@@ -1,7 +1,7 @@
 //! Computes the metrics of each kind of work, each phase, and the times with an active fault.
 
 use ceiling_core::metrics::{Figures, MetricKey, Period};
-use ceiling_scenario::Model;
+use ceiling_scenario::Scenario;
 
 use super::latency_record::LatencyRecord;
 use super::measurements::Measurements;
@@ -33,7 +33,7 @@ impl Measurements<'_, '_> {
 }
 
 /// Gives each period among `groups` the highest load that any queue of the `whole` run has in it.
-pub(super) fn set_peak_utilizations(scenario: &Model, whole: &Figures, groups: &mut [Figures]) {
+pub(super) fn set_peak_utilizations(scenario: &Scenario, whole: &Figures, groups: &mut [Figures]) {
     let report = whole.queues();
     let shared = || {
         report

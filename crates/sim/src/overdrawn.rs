@@ -11,7 +11,7 @@ use ceiling_core::metrics::{ResourceUse, RunSummary};
 use ceiling_core::stations::Renewal;
 use ceiling_model::swarm::{Models, Quota};
 use ceiling_model::workload::ArrivalPlan;
-use ceiling_scenario::Model;
+use ceiling_scenario::Scenario;
 
 use super::planes::Planes;
 use super::summarize::summary;
@@ -27,7 +27,7 @@ const USED_UP_RATIO_MIN: f64 = 0.99;
 pub(super) fn steady_run<'a>(
     request: &RunRequest<'a>,
     planes: &dyn Planes,
-) -> Result<(RunSummary, Cow<'a, Model>), RunError> {
+) -> Result<(RunSummary, Cow<'a, Scenario>), RunError> {
     let mut scenario = Cow::Borrowed(request.scenario);
     let mut unspent: Vec<&Quota> = spendable(request).collect();
     // A quota that is used up can pass its overload on to the next.

@@ -7,7 +7,7 @@ use ceiling_core::metrics::{Figures, MetricKey, Period};
 use ceiling_core::stations::Window;
 use ceiling_model::swarm::{FaultEffect, TimeAxis};
 use ceiling_model::workload::Phases;
-use ceiling_scenario::Model;
+use ceiling_scenario::Scenario;
 
 use super::latency_record::LatencyRecord;
 
@@ -39,7 +39,7 @@ impl PeriodLatencies {
     }
 
     /// The latency metrics of each period in which work arrived.
-    pub(super) fn metrics(self, scenario: &Model, window: Window) -> Vec<(Period, Figures)> {
+    pub(super) fn metrics(self, scenario: &Scenario, window: Window) -> Vec<(Period, Figures)> {
         let name = |phase: usize| Some(self.phases.spans_ns().nth(phase)?.0.name.clone());
         let of_period = |((state, phase), mut record): ((usize, Option<usize>), LatencyRecord)| {
             let mut metrics = Figures::default();
@@ -60,7 +60,7 @@ impl PeriodLatencies {
 }
 
 /// Describes the period with this phase and the faults with these indices. If it `is_pooled`, they are active in turn.
-pub(super) fn period(scenario: &Model, phase: Option<String>, faults: &[u16], is_pooled: bool) -> Period {
+pub(super) fn period(scenario: &Scenario, phase: Option<String>, faults: &[u16], is_pooled: bool) -> Period {
     if is_pooled {
         return Period {
             phase,

@@ -5,7 +5,7 @@ use ceiling_model::swarm::{
     Cumulative, DATABASE, FaultSchedule, FaultTarget, Meter, Metered, MeteredQueue, Quota,
 };
 use ceiling_model::workload::ArrivalPlan;
-use ceiling_scenario::{Model, Persistence};
+use ceiling_scenario::{Persistence, Scenario};
 
 use super::measurements::Measurements;
 use super::period_latencies::period;
@@ -235,7 +235,7 @@ fn has_countable_units(queue: &MeteredQueue) -> bool {
 }
 
 /// Names the stations that a fault sets apart from the others of their resource.
-fn members(scenario: &Model, queue: &MeteredQueue) -> Option<String> {
+fn members(scenario: &Scenario, queue: &MeteredQueue) -> Option<String> {
     match queue.of {
         Metered::Agents { fault, .. } => Some(match scenario.faults[usize::from(fault?)].target {
             FaultTarget::Agent(number) => format!("agent {number}"),
@@ -249,7 +249,7 @@ fn members(scenario: &Model, queue: &MeteredQueue) -> Option<String> {
 
 /// The states of the faults in which `queue` may have its peak, each with its index.
 fn judged_states<'a>(
-    scenario: &'a Model,
+    scenario: &'a Scenario,
     meter: &'a Meter,
     queue: &'a MeteredQueue,
 ) -> impl Iterator<Item = (usize, &'a Vec<u16>)> {
@@ -259,7 +259,7 @@ fn judged_states<'a>(
 }
 
 /// Whether there are `faults`, and all are passing ones of single agents that are not in `queue`.
-fn is_of_others(scenario: &Model, queue: &MeteredQueue, faults: &[u16]) -> bool {
+fn is_of_others(scenario: &Scenario, queue: &MeteredQueue, faults: &[u16]) -> bool {
     let is_foreign = |fault: &u16| {
         matches!(scenario.faults[usize::from(*fault)].target, FaultTarget::Agent(_))
             && !queue.faults.contains(fault)
@@ -268,13 +268,13 @@ fn is_of_others(scenario: &Model, queue: &MeteredQueue, faults: &[u16]) -> bool 
     !faults.is_empty() && faults.iter().all(is_foreign)
 }
 
-fn is_endless(scenario: &Model, fault: u16) -> bool {
+fn is_endless(scenario: &Scenario, fault: u16) -> bool {
     let fault = &scenario.faults[usize::from(fault)];
     matches!(fault.schedule, FaultSchedule::Once { lasts: None, .. })
         || scenario.persistence(fault) == Persistence::Lasting
 }
 
-fn spans(scenario: &Model, cycle_ns: u64) -> Vec<Span<'_>> {
+fn spans(scenario: &Scenario, cycle_ns: u64) -> Vec<Span<'_>> {
     let phases = scenario.workload.phases.spans_ns().enumerate().filter(|(_, (_, span))| !span.is_empty());
     let windows = scenario.recording.as_ref().map_or(&[][..], |recording| &recording.replay.schedule.1);
     let mut spans: Vec<Span<'_>> = phases

@@ -8,7 +8,7 @@ use ceiling_model::swarm::{
     Learning, LearningDuties, Ports, Recorder, Role, Run, RunSettings, StationShape, Topics, WorkloadError,
 };
 use ceiling_model::workload::Generator;
-use ceiling_scenario::{Model, Topology};
+use ceiling_scenario::{Scenario, Topology};
 
 use crate::enough_agents::with_enough_agents;
 use crate::summarize::run_with_its_agents;
@@ -17,7 +17,7 @@ use crate::summarize::run_with_its_agents;
 #[derive(Clone, Copy, Debug)]
 pub struct RunRequest<'a> {
     /// The scenario.
-    pub scenario: &'a Model,
+    pub scenario: &'a Scenario,
     /// The topology to simulate, which must belong to the scenario.
     pub topology: &'a Topology,
     /// The number of agents.
@@ -65,7 +65,7 @@ impl<'a, const IS_PLAIN: bool, R: Recorder> Ports for RunPorts<'a, IS_PLAIN, R> 
 
 impl<'a> RunRequest<'a> {
     /// The first replicate, measured after the scenario's `warm_up`, or from time zero if that is unset.
-    pub fn first(scenario: &'a Model, topology: &'a Topology, agent_count: u32) -> RunRequest<'a> {
+    pub fn first(scenario: &'a Scenario, topology: &'a Topology, agent_count: u32) -> RunRequest<'a> {
         RunRequest {
             scenario,
             topology,

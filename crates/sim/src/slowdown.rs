@@ -1,7 +1,7 @@
 //! The speed of a queue in a period of faults.
 
 use ceiling_model::swarm::{FaultEffect, FaultSchedule, MeteredQueue};
-use ceiling_scenario::Model;
+use ceiling_scenario::Scenario;
 
 /// How slow a queue is in one state of the faults, and for how long.
 pub(super) struct Slowdown {
@@ -14,7 +14,7 @@ pub(super) struct Slowdown {
 
 impl Slowdown {
     /// Takes the worst episode of the recurring faults that slow all stations of `queue`.
-    pub(super) fn add_recurring(&mut self, scenario: &Model, queue: &MeteredQueue) {
+    pub(super) fn add_recurring(&mut self, scenario: &Scenario, queue: &MeteredQueue) {
         let episode = |index: &u16| {
             let fault = &scenario.faults[usize::from(*index)];
             let (FaultEffect::Slow(speed), FaultSchedule::Repeated { lasts, .. }) =

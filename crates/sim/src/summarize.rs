@@ -4,7 +4,7 @@ use ceiling_core::kernel::{SimDuration, SimTime};
 use ceiling_core::metrics::{ErrorTrails, Figures, Mastery, RunStatus, RunSummary, Timeline};
 use ceiling_model::coordination::DuplicateJobs;
 use ceiling_model::swarm::{Assignment, Coordination, End, Growth, Learning, Role, Source};
-use ceiling_scenario::{Model, TASK_COUNT_MIN};
+use ceiling_scenario::{Scenario, TASK_COUNT_MIN};
 
 use super::availability::Completions;
 use super::backlog_record::BacklogRecord;
@@ -178,7 +178,7 @@ fn summary_until_done(request: &RunRequest<'_>, planes: &dyn Planes) -> Result<R
 }
 
 /// Whether the queues of a run can differ over time or among the agents of a role.
-fn needs_meter(scenario: &Model, coordinator_count: usize) -> bool {
+fn needs_meter(scenario: &Scenario, coordinator_count: usize) -> bool {
     !scenario.workload.phases.is_empty()
         || !scenario.faults.is_empty()
         || (scenario.roles.len() > 1 && coordinator_count > 1)

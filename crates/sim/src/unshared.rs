@@ -2,10 +2,10 @@
 
 use ceiling_core::metrics::{ResourceId, ServerLimit};
 use ceiling_model::swarm::{Needs, Role, Source};
-use ceiling_scenario::Model;
+use ceiling_scenario::Scenario;
 
 /// Returns the locks, pools, records and model servers that at most one step uses at a time.
-pub(super) fn unshared_resources(scenario: &Model, agent_count: u32) -> Vec<ResourceId> {
+pub(super) fn unshared_resources(scenario: &Scenario, agent_count: u32) -> Vec<ResourceId> {
     let (workload, steps) = (&scenario.workload, &scenario.workload.blueprint.steps);
     // A body can have parallel branches, and a step that is preempted keeps what it holds.
     if scenario.behavior.bodies.is_some() || workload.kinds.0.iter().any(|kind| kind.preempts) {

@@ -3,7 +3,7 @@
 use ceiling_core::kernel::{SimDuration, SimTime};
 use ceiling_core::metrics::{Deadlock, Exhausted, RunCounts, RunStatus, RunSummary};
 use ceiling_model::swarm::{Budget, End};
-use ceiling_scenario::Model;
+use ceiling_scenario::Scenario;
 
 use super::planes::Planes;
 use super::recorder::StandardRecorder;
@@ -23,7 +23,7 @@ pub(super) enum Unfinished {
 pub(super) fn until_done(
     request: &RunRequest<'_>,
     planes: &dyn Planes,
-) -> Result<(Model, Option<Unfinished>), RunError> {
+) -> Result<(Scenario, Option<Unfinished>), RunError> {
     let settings = request.settings();
     let mut run = planes.begin(request, StandardRecorder::for_pilot(settings.window), settings)?;
     let end = run.finish_all()?;
@@ -46,12 +46,12 @@ pub(super) fn until_done(
 
 /// Returns a copy of the scenario whose window lasts until the last job of its log is done, and at least as long as the log.
 /// If some jobs never finish, it ends with the log.
-pub(super) fn until_log_is_done(request: &RunRequest<'_>, planes: &dyn Planes) -> Result<Model, RunError> {
+pub(super) fn until_log_is_done(request: &RunRequest<'_>, planes: &dyn Planes) -> Result<Scenario, RunError> {
     let (done, unfinished) =
         until_done(&RunRequest { scenario: &request.scenario.endless(), ..*request }, planes)?;
     let own = Some(request.window().closes_at() - SimTime::ZERO);
     let duration = if unfinished.is_some() { own } else { own.max(done.horizon.duration) };
-    Ok(request.scenario.changed(|model| model.horizon.duration = duration))
+    Ok(request.scenario.changed(|copy| copy.horizon.duration = duration))
 }
 
 /// The budget that has stopped a run with these counts. Returns `None` if it is the lower budget of posts that do not die

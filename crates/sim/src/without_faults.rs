@@ -3,18 +3,18 @@
 use ceiling_core::kernel::{SimDuration, SimTime};
 use ceiling_core::metrics::{FaultReport, Figures, MetricKey, Period, QueueUse};
 use ceiling_model::swarm::{FaultSchedule, Source};
-use ceiling_scenario::Model;
+use ceiling_scenario::Scenario;
 
 use super::availability::Completions;
 use super::delays::{self, FaultTimes};
 use super::request::RunRequest;
 
 /// The scenario of `request` without its faults. Its run has the same window, and no drain.
-pub(super) fn scenario(request: &RunRequest<'_>) -> Model {
-    request.scenario.changed(|model| {
-        model.faults.clear();
-        model.horizon.duration = Some(request.window().closes_at() - SimTime::ZERO);
-        model.horizon.drain = Some(SimDuration::ZERO);
+pub(super) fn scenario(request: &RunRequest<'_>) -> Scenario {
+    request.scenario.changed(|scenario| {
+        scenario.faults.clear();
+        scenario.horizon.duration = Some(request.window().closes_at() - SimTime::ZERO);
+        scenario.horizon.drain = Some(SimDuration::ZERO);
     })
 }
 
@@ -25,7 +25,7 @@ pub(super) fn compare(
     (baseline, usual): (&Completions, &Figures),
     figures: &mut Figures,
 ) {
-    let Model { workload, faults, .. } = request.scenario;
+    let Scenario { workload, faults, .. } = request.scenario;
     let times = FaultTimes::of(faults, request.topology.failover.takeover);
     let ended_at = completions.faults_ended_at();
     let report = delays::measure(&completions, baseline, request.window(), times, figures);

@@ -1,7 +1,7 @@
 //! The JSON form of an answer, which is the same for every command.
 
 use ceiling_core::metrics::Period;
-use ceiling_scenario::Model;
+use ceiling_scenario::Scenario;
 use ceiling_study::answer::{Note, Saved, TopologyAnswer};
 use ceiling_study::judge::{
     AnswerRange, Basis, Judgement, LimitCheck, NextLimit, Outlook, RangedInput, Standing, Support, Unlimited,
@@ -142,7 +142,7 @@ struct CaveatRecord {
 
 impl AnswerRecord {
     /// Words the answer on a topology of this scenario.
-    pub fn of(scenario: &Model, whole: &TopologyAnswer) -> AnswerRecord {
+    pub fn of(scenario: &Scenario, whole: &TopologyAnswer) -> AnswerRecord {
         let TopologyAnswer { name: topology, answer, saving, .. } = whole;
         let judgement = answer.judgement.as_ref();
         let terms = Terms::of(scenario);

@@ -4,7 +4,7 @@ use ceiling_core::metrics::{ResourceId, SizeUnit, StatedLoad};
 use ceiling_model::swarm::Assignment;
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_numbers::{RateUnit, counted, rough_percent, rounded};
-use ceiling_scenario::Model;
+use ceiling_scenario::Scenario;
 use ceiling_study::answer::{Calls, Demand};
 use ceiling_study::session::{LoneRequest, Omitted, ReadBack};
 use serde::Serialize;
@@ -70,7 +70,7 @@ struct UseRecord {
 }
 
 /// The rows for `all` topologies of a scenario. A row that they share stands once.
-pub fn rows(scenario: &Model, all: &[ReadBack]) -> String {
+pub fn rows(scenario: &Scenario, all: &[ReadBack]) -> String {
     let terms = &Terms::of(scenario);
     let texts: Vec<[String; 4]> = all
         .iter()
@@ -91,7 +91,7 @@ pub fn rows(scenario: &Model, all: &[ReadBack]) -> String {
     result
 }
 
-fn load(scenario: &Model, read: &ReadBack, terms: &Terms) -> String {
+fn load(scenario: &Scenario, read: &ReadBack, terms: &Terms) -> String {
     let workload = &scenario.workload;
     let work = terms.work();
     let listed = match scenario.agent_counts.len() {
@@ -270,7 +270,7 @@ fn rate(rate_hz: f64, digit_count: usize, work: &str) -> String {
 
 impl ReadBackRecord {
     /// The record of one topology of `scenario`.
-    pub fn of(scenario: &Model, read: &ReadBack) -> ReadBackRecord {
+    pub fn of(scenario: &Scenario, read: &ReadBack) -> ReadBackRecord {
         let (stated_hz, clients) = match read.load {
             StatedLoad::Rate { peak_hz } => (Some(peak_hz), None),
             StatedLoad::Clients { count, .. } => (None, Some(count)),

@@ -3,7 +3,7 @@
 use ceiling_core::metrics::{ResourceId, ResourceLoad, Server};
 use ceiling_model::swarm::Models;
 use ceiling_numbers::{RateUnit, counted};
-use ceiling_scenario::Model;
+use ceiling_scenario::Scenario;
 use ceiling_study::run::QueueLoad;
 
 use crate::phrases;
@@ -47,7 +47,7 @@ impl Default for Terms {
 
 impl Terms {
     /// The terms of a scenario. A recording names its own load, and its agents remain agents.
-    pub fn of(scenario: &Model) -> Terms {
+    pub fn of(scenario: &Scenario) -> Terms {
         let behavior = &scenario.behavior;
         let has_calls = behavior.models.is_some() || scenario.recording.is_some();
         Terms {

@@ -12,7 +12,7 @@ use ceiling_core::random::mixed;
 use ceiling_model::swarm::{Role, Source, TaskAddress};
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_report::report::{SpanNames, TraceLabels, trace_entries};
-use ceiling_scenario::{Loaded, Model};
+use ceiling_scenario::{Loaded, Scenario};
 use ceiling_sim::{RunRequest, Trace, TraceRequest, trace};
 use ceiling_study::run::{Cell, Execution, Plan, execution, measuring_starts};
 use ceiling_wording::notes::remedies::{against_deadlock, deadlock_of_run};
@@ -188,7 +188,7 @@ fn request<'a>(loaded: &'a Loaded, options: &TraceOptions) -> Result<RunRequest<
 
 /// The end of the warm-up, or time zero if `--task` selects the task.
 fn opens_at(
-    scenario: &Model,
+    scenario: &Scenario,
     topology: usize,
     job_count: usize,
     options: &TraceOptions,
@@ -202,7 +202,7 @@ fn opens_at(
     Ok(starts[0])
 }
 
-fn missing(scenario: &Model, options: &TraceOptions) -> Failure {
+fn missing(scenario: &Scenario, options: &TraceOptions) -> Failure {
     if options.lost {
         let message = "no task that arrived after the warm-up was lost or abandoned in this run";
         return Failure::invalid(message).help("omit `--lost` to trace the slowest task");

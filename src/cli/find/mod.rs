@@ -10,7 +10,7 @@ use std::sync::Arc;
 
 use ceiling_model::swarm::PROVIDER;
 use ceiling_report::report::{CeilingStudy, OutputFolder};
-use ceiling_scenario::Model;
+use ceiling_scenario::Scenario;
 use ceiling_study::answer::Bounds;
 use ceiling_study::judge::{Support, is_of_cost, may_deadlock};
 use ceiling_study::run::{is_of_speedup, topologies_named};
@@ -249,7 +249,7 @@ fn check_format_for_sweep(input: &Input, options: &FindOptions) -> Outcome {
 
 /// Rejects a search for the agents that a backlog needs if there is no time limit, since one agent is then enough
 /// unless the work can deadlock.
-fn check_backlog_has_deadline(scenario: &Model) -> Outcome {
+fn check_backlog_has_deadline(scenario: &Scenario) -> Outcome {
     let is_timed = scenario.ceiling.limits.iter().any(|limit| !limit.limited.is_busy_share());
     if scenario.workload.backlog.is_none()
         || is_timed
@@ -266,7 +266,7 @@ fn check_backlog_has_deadline(scenario: &Model) -> Outcome {
 }
 
 /// Rejects a limit on the speed-up or the relative cost.
-fn check_no_speedup(scenario: &Model) -> Outcome {
+fn check_no_speedup(scenario: &Scenario) -> Outcome {
     let Some(limit) = scenario.ceiling.limits.iter().find(|limit| is_of_speedup(limit)) else {
         return Ok(());
     };
@@ -276,7 +276,7 @@ fn check_no_speedup(scenario: &Model) -> Outcome {
 }
 
 /// Rejects a limit on cost if a model has no prices.
-fn check_prices(scenario: &Model) -> Outcome {
+fn check_prices(scenario: &Scenario) -> Outcome {
     let Some(limit) = scenario.ceiling.limits.iter().find(|limit| is_of_cost(limit)) else { return Ok(()) };
     let unpriced = match &scenario.behavior.models {
         Some(models) => {

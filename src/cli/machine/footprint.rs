@@ -10,7 +10,7 @@ use ceiling_core::kernel::SimTime;
 use ceiling_model::learning::LearningMemory;
 use ceiling_model::swarm::{Action, Bodies, Fork};
 use ceiling_model::workload::ArrivalPlan;
-use ceiling_scenario::{Loaded, Model, TopologyFile};
+use ceiling_scenario::{Loaded, Scenario, TopologyFile};
 
 /// An agent's stations and counters.
 const BYTES_PER_AGENT: f64 = 180.0;
@@ -126,7 +126,7 @@ impl Branches<'_> {
 /// One topology of a scenario at one agent count.
 struct Run<'a> {
     loaded: &'a Loaded,
-    scenario: &'a Model,
+    scenario: &'a Scenario,
     topology: &'a TopologyFile,
     agent_count: u32,
 }

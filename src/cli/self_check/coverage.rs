@@ -7,7 +7,7 @@ use std::sync::Arc;
 use ceiling_report::report::{
     Coverage, CoverageSearch, OutputFile, OutputFolder, RunStudy, coverage_csv, coverage_table, with_manifest,
 };
-use ceiling_scenario::Model;
+use ceiling_scenario::Scenario;
 use ceiling_study::analysis::closed_form_ceiling;
 use ceiling_study::run::{Execution, each_on_threads, topologies_named};
 use ceiling_study::search::find_ceiling;
@@ -81,7 +81,7 @@ pub(in crate::cli) fn coverage(options: &CoverageOptions) -> Outcome {
 
 /// Searches for the ceiling of each topology `seed_count` times.
 pub(in crate::cli) fn searches(
-    scenario: &Model,
+    scenario: &Scenario,
     topologies: &[usize],
     seed_count: u64,
     execution: &Execution<'_>,
@@ -112,19 +112,19 @@ pub(in crate::cli) fn coverage_files(coverages: &[Coverage], input: &Input) -> V
 
 /// Runs one search, with the scenario's seed plus `trial`.
 fn run_trial(
-    scenario: &Model,
+    scenario: &Scenario,
     topology: usize,
     trial: u64,
     execution: &Execution<'_>,
 ) -> Result<(u64, CoverageSearch), Failure> {
-    let scenario = scenario.changed(|model| model.seed = model.seed.wrapping_add(trial));
+    let scenario = scenario.changed(|copy| copy.seed = copy.seed.wrapping_add(trial));
     let found = find_ceiling(&scenario, topology, &scenario.ceiling, execution);
     let found = found.map_err(|error| failed(&error, &format!("seed {}: ", scenario.seed)))?;
     Ok((scenario.seed, CoverageSearch::from_search(&found)))
 }
 
 /// The closed-form ceiling of a topology. Fails if it has none.
-fn truth(scenario: &Model, topology: usize) -> Result<f64, Failure> {
+fn truth(scenario: &Scenario, topology: usize) -> Result<f64, Failure> {
     let topology = &scenario.topologies[topology];
     let truth = closed_form_ceiling(&scenario.as_searched(&scenario.ceiling), topology, &scenario.ceiling);
     truth.filter(|_| scenario.behavior.is_empty()).ok_or_else(|| {

@@ -4,7 +4,7 @@ use std::path::PathBuf;
 
 use ceiling_core::kernel::{QueueKind, SimTime, TieOrder};
 use ceiling_report::report::SweepStudy;
-use ceiling_scenario::Model;
+use ceiling_scenario::Scenario;
 use ceiling_sim::{RunRequest, first_difference};
 use ceiling_study::run::{CellResult, Execution};
 use ceiling_study::session::RunSettings;
@@ -73,7 +73,7 @@ pub(in crate::cli) fn verify(options: &VerifyOptions) -> Outcome {
 }
 
 /// Describes the first run that differs between the two passes, and its first differing event.
-fn difference(scenario: &Model, one: &[CellResult], other: &[CellResult]) -> Option<String> {
+fn difference(scenario: &Scenario, one: &[CellResult], other: &[CellResult]) -> Option<String> {
     let runs = |cells: &'_ [CellResult]| {
         let runs = cells.iter().flat_map(|cell| cell.runs.iter().map(|run| (cell.cell, run.clone())));
         runs.collect::<Vec<_>>()

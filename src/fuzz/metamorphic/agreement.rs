@@ -2,7 +2,7 @@
 //!
 //! A search takes as long as dozens of runs, so only scenarios with a `[ceiling]` table are searched.
 
-use ceiling_scenario::{CeilingQuestion, Model};
+use ceiling_scenario::{CeilingQuestion, Scenario};
 use ceiling_study::judge::Support;
 use ceiling_study::search::{Ending, FoundCeiling, SizeVerdict, find_ceiling};
 
@@ -50,7 +50,7 @@ pub(in crate::fuzz) fn check(trial: &Trial<'_>) -> Result<(), String> {
 }
 
 /// Searches for the ceiling, and runs the scenario at the reported agent count.
-fn disagreement(scenario: &Model) -> Result<Option<(Disagreement, u32)>, String> {
+fn disagreement(scenario: &Scenario) -> Result<Option<(Disagreement, u32)>, String> {
     let found =
         find_ceiling(scenario, 0, &scenario.ceiling, &ON_ONE_THREAD).map_err(|error| error.to_string())?;
     let reported =
@@ -69,7 +69,7 @@ fn disagreement(scenario: &Model) -> Result<Option<(Disagreement, u32)>, String>
 }
 
 /// An agent count on the supported side of the confidence interval, by a factor of `MARGIN`; `None` if there is none.
-fn count_with_margin(found: &FoundCeiling, reported: u32, scenario: &Model) -> Option<u32> {
+fn count_with_margin(found: &FoundCeiling, reported: u32, scenario: &Scenario) -> Option<u32> {
     let half_width = found.estimate.and_then(|estimate| estimate.half_width).unwrap_or(0.0);
     let size = match found.is_need {
         true => libm::ceil((f64::from(reported) + half_width) * MARGIN) as u32,

@@ -8,7 +8,7 @@ pub(super) mod wrapping;
 
 use ceiling_core::metrics::RunSummary;
 use ceiling_core::random::mixed;
-use ceiling_scenario::{Model, ScenarioFile};
+use ceiling_scenario::{Scenario, ScenarioFile};
 use ceiling_sim::{RunRequest, run};
 use ceiling_study::judge::{Sample, Support, judge};
 use ceiling_study::run::{CellResult, execute};
@@ -31,26 +31,26 @@ fn file_of(trial: &Trial<'_>) -> ScenarioFile {
 }
 
 /// Loads a modified version of the trial's scenario, with the same event budget.
-fn resolved(file: &ScenarioFile, trial: &Trial<'_>) -> Result<Model, String> {
+fn resolved(file: &ScenarioFile, trial: &Trial<'_>) -> Result<Scenario, String> {
     let text = file.to_toml();
     let loaded = load(&text).map_err(|errors| format!("the changed scenario is not valid: {errors}"))?;
-    Ok(loaded.scenario.changed(|model| model.budget = trial.loaded.scenario.budget))
+    Ok(loaded.scenario.changed(|scenario| scenario.budget = trial.loaded.scenario.budget))
 }
 
 /// Runs one replicate of `scenario` with the trial's agent count and warm-up.
-fn run_like(trial: &Trial<'_>, scenario: &Model, replicate: u32) -> Result<RunSummary, String> {
+fn run_like(trial: &Trial<'_>, scenario: &Scenario, replicate: u32) -> Result<RunSummary, String> {
     let request = RunRequest { scenario, topology: &scenario.topologies[0], replicate, ..trial.request };
     run(&request).map_err(|error| error.to_string())
 }
 
 /// The scenario with the seed of experiment `number`. Experiment 0 has the scenario's own seed.
-fn reseeded(scenario: &Model, number: u32) -> Model {
+fn reseeded(scenario: &Scenario, number: u32) -> Scenario {
     let seed = if number == 0 { scenario.seed } else { mixed(scenario.seed, number.into()) };
-    scenario.changed(|model| model.seed = seed)
+    scenario.changed(|copy| copy.seed = seed)
 }
 
 /// Runs the first topology at one agent count and checks its limits, as `ceiling run` does.
-fn cell_and_support(scenario: &Model, agent_count: u32) -> Result<(CellResult, Support), String> {
+fn cell_and_support(scenario: &Scenario, agent_count: u32) -> Result<(CellResult, Support), String> {
     let cells =
         execute(&plan_at(scenario, agent_count), &ON_ONE_THREAD).map_err(|error| error.to_string())?;
     let cell = cells.into_iter().next().expect("the plan has a cell");

@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 
 use ceiling_core::metrics::{Figures, MetricKey, RunSummary};
-use ceiling_scenario::{ActionFile, Model, ScenarioFile};
+use ceiling_scenario::{ActionFile, Scenario, ScenarioFile};
 use ceiling_study::judge::{Sample, Support, judge};
 use ceiling_study::run::{RunResult, queue_loads};
 
@@ -56,7 +56,7 @@ struct Judged {
 }
 
 impl Judged {
-    fn of(scenario: &Model, agent_count: u32, summary: &RunSummary) -> Judged {
+    fn of(scenario: &Scenario, agent_count: u32, summary: &RunSummary) -> Judged {
         let runs = [RunResult { replicate: 0, summary: summary.clone(), wall_ns: 0 }];
         let judgement =
             judge(Sample { scenario, topology: 0, agent_count, runs: &runs, solo_throughput_hz: None });

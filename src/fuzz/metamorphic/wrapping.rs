@@ -6,7 +6,7 @@
 
 use ceiling_core::metrics::MetricKey;
 use ceiling_model::workload::ArrivalPlan;
-use ceiling_scenario::{Limit, Model, ScenarioFile, StepFile, WorkflowFile};
+use ceiling_scenario::{Limit, Scenario, ScenarioFile, StepFile, WorkflowFile};
 use ceiling_study::judge::Support;
 use ceiling_study::run::CellResult;
 use serde_json::json;
@@ -48,7 +48,7 @@ pub(in crate::fuzz) fn check(trial: &Trial<'_>) -> Result<(), String> {
 
 /// Rewrites the scenario's task as a one-step workflow. `None` if it already has a workflow, or uses a key that
 /// workflows do not support or interpret differently.
-fn wrapped(mut file: ScenarioFile, scenario: &Model) -> Option<ScenarioFile> {
+fn wrapped(mut file: ScenarioFile, scenario: &Scenario) -> Option<ScenarioFile> {
     let workload = &mut file.workload;
     let needs_tasks = workload.correlation.round.is_some()
         || workload.tokens.history.is_some()
@@ -68,7 +68,7 @@ fn wrapped(mut file: ScenarioFile, scenario: &Model) -> Option<ScenarioFile> {
 }
 
 /// Runs both forms with the seed of experiment `number`, and describes any difference in their classification.
-fn difference(forms: [&Model; 2], agent_count: u32, number: u32) -> Result<Option<String>, String> {
+fn difference(forms: [&Scenario; 2], agent_count: u32, number: u32) -> Result<Option<String>, String> {
     let (task, task_support) = cell_and_support(&reseeded(forms[0], number), agent_count)?;
     let (step, step_support) = cell_and_support(&reseeded(forms[1], number), agent_count)?;
     let is_decided = task_support != Support::Unknown && step_support != Support::Unknown;

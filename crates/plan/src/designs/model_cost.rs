@@ -147,7 +147,7 @@ fn further_costs(
     {
         return Ok(Vec::new());
     }
-    let effort = Effort { replicates, horizon: Some(point.model.horizon), ..Effort::of_count(1) };
+    let effort = Effort { replicates, horizon: Some(point.scenario.horizon), ..Effort::of_count(1) };
     let variant = survey.runner.at_load(&sizer.original.with(&design.settings), survey.target);
     Ok(variant.run(&effort)?.map_or_else(Vec::new, |done| of_runs(&done.runs)))
 }

@@ -188,7 +188,7 @@ impl Design {
     }
 
     pub(super) fn shares_outcomes(&self) -> bool {
-        let topology = self.point.as_ref().map(|point| &point.model.topologies[point.cell.topology]);
+        let topology = self.point.as_ref().map(|point| &point.scenario.topologies[point.cell.topology]);
         topology.is_some_and(|topology| !topology.learning.description().is_baseline)
     }
 
@@ -203,6 +203,6 @@ impl Design {
 
     /// The requests per second, over all phases.
     pub(super) fn mean_hz(&self) -> Option<f64> {
-        Some(self.at_target.as_ref()?.throughput_hz / peak_to_mean(&self.point.as_ref()?.model))
+        Some(self.at_target.as_ref()?.throughput_hz / peak_to_mean(&self.point.as_ref()?.scenario))
     }
 }

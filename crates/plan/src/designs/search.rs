@@ -4,7 +4,7 @@ use ceiling_core::kernel::SimDuration;
 use ceiling_core::metrics::MetricKey;
 use ceiling_model::swarm::FaultSchedule;
 use ceiling_model::workload::ArrivalPlan;
-use ceiling_scenario::{Horizon, Model};
+use ceiling_scenario::{Horizon, Scenario};
 use ceiling_study::judge::{Doubt, Judgement, LongQuotas, Violation};
 use ceiling_study::run::{ExperimentError, pooled_estimate};
 use ceiling_study::search::what_if::{Budget, Effort, Part, Size, Trial, VariantRuns, cheapest_sizes};
@@ -229,7 +229,7 @@ fn growth(done: &VariantRuns) -> f64 {
 }
 
 /// Whether a longer run has more of the same arrivals, and dilutes no fault or quota.
-fn has_repeating_load(scenario: &Model) -> bool {
+fn has_repeating_load(scenario: &Scenario) -> bool {
     !matches!(scenario.workload.arrivals, ArrivalPlan::Trace(_))
         && scenario.workload.backlog.is_none()
         && scenario.faults.iter().all(|fault| matches!(fault.schedule, FaultSchedule::Repeated { .. }))

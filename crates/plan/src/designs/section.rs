@@ -208,7 +208,7 @@ fn unequal_fault(design: &Design) -> Option<&'static str> {
     }
     let has_new_database =
         design.sizes.iter().any(|size| size.written.is_none() && size.key.ends_with("database.cores"));
-    (has_new_database && point.model.faults.iter().any(|fault| fault.target.is_coordinator()))
+    (has_new_database && point.scenario.faults.iter().any(|fault| fault.target.is_coordinator()))
         .then_some("the sizing has added a database, whose work survives a crash")
 }
 

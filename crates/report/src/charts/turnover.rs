@@ -2,13 +2,13 @@
 
 use ceiling_model::workload::Pace;
 use ceiling_numbers::trimmed;
-use ceiling_scenario::Model;
+use ceiling_scenario::Scenario;
 
 /// Describes the problem turnover for a chart's footer. Empty if tasks have no problems.
 ///
 /// Results depend on this setting. With turnover per client, a larger swarm sees each problem more often before it is
 /// replaced. With turnover per swarm, it does not.
-pub(super) fn turnover(scenario: &Model) -> String {
+pub(super) fn turnover(scenario: &Scenario) -> String {
     if scenario.behavior.reuse.queries.is_some() {
         return " · all agents draw from one population of queries".to_owned();
     }

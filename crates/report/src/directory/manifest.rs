@@ -5,7 +5,7 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use ceiling_scenario::Model;
+use ceiling_scenario::Scenario;
 use ceiling_study::analysis::Precision;
 use ceiling_study::run::TraceRecord;
 use serde_json::{Map, Value, json};
@@ -97,7 +97,7 @@ fn document(
 }
 
 /// The length that the rule has chosen for each agent count.
-fn run_lengths(scenario: &Model) -> impl Iterator<Item = Value> {
+fn run_lengths(scenario: &Scenario) -> impl Iterator<Item = Value> {
     let warm_up_s = scenario.horizon.warm_up.unwrap_or_default().as_s();
     scenario.agent_counts.iter().filter(|_| scenario.chooses_length()).map(move |count| {
         json!({ "agents": count, "warm_up_s": warm_up_s, "duration_s": scenario.closes_at(*count).as_s() })

@@ -7,7 +7,7 @@ mod window;
 
 use ceiling_core::kernel::{QueueKind, SimTime, TieOrder};
 use ceiling_model::swarm::{Fate, ServedJob};
-use ceiling_scenario::Model;
+use ceiling_scenario::Scenario;
 use ceiling_sim::{RunRequest, Trace, TraceRequest, trace};
 use ceiling_wording::phrases::agents;
 use serde::Serialize;
@@ -47,7 +47,7 @@ impl Animation {
     /// # Errors
     /// Fails if the topology does not exist, if the scenario cannot have `agent_count` agents, or if no task completes.
     pub(super) fn of(
-        scenario: &Model,
+        scenario: &Scenario,
         topology: usize,
         agent_count: u32,
         span_s: Option<[f64; 2]>,
@@ -143,7 +143,7 @@ topology = [{ name = "hub", coordination.hub = { cores = 1, result = "100 ms" } 
 "#;
 
     fn animation(agent_count: u32) -> Animation {
-        Animation::of(&Model::from_text(HUB).unwrap(), 0, agent_count, None).unwrap()
+        Animation::of(&Scenario::from_text(HUB).unwrap(), 0, agent_count, None).unwrap()
     }
 
     #[test]
@@ -163,7 +163,7 @@ topology = [{ name = "hub", coordination.hub = { cores = 1, result = "100 ms" } 
         let with_fault = |fault: &str| {
             let text = HUB.replace("name = \"hub\",", "name = \"hub\", takeover = \"5 s\",");
             let text = format!("{text}fault = [{{ {fault}, at = \"5 min\", duration = \"20 s\" }}]");
-            Animation::of(&Model::from_text(&text).unwrap(), 0, 20, None).unwrap()
+            Animation::of(&Scenario::from_text(&text).unwrap(), 0, 20, None).unwrap()
         };
         // The fault lasts from second 15 to second 35 of 80.
         let count = |animation: &Animation, second: usize, state: u8| {
@@ -180,7 +180,7 @@ topology = [{ name = "hub", coordination.hub = { cores = 1, result = "100 ms" } 
     fn the_calls_that_wait_for_a_quota_are_in_the_queue_of_their_model() {
         // The quota allows 2 calls/s, so 20 of the 100 agents are in a call.
         let text = format!("{HUB}provider.requests_per_minute = 120");
-        let animation = Animation::of(&Model::from_text(&text).unwrap(), 0, 100, None).unwrap();
+        let animation = Animation::of(&Scenario::from_text(&text).unwrap(), 0, 100, None).unwrap();
         let provider = animation.services.iter().find(|service| service.name == "provider").unwrap();
         let mean = provider.waiting.iter().sum::<u32>() / FRAME_COUNT as u32;
         assert!((72..=88).contains(&mean), "{mean}");
@@ -193,7 +193,8 @@ topology = [{ name = "hub", coordination.hub = { cores = 1, result = "100 ms" } 
 duration = "600 s"
 workload = { task.solve = "10 s", arrivals.bursts = { count = 1, every = "0.5 s" } }
 topology = [{ name = "queue", coordination.work_queue = {} }]"#;
-        let animation = Animation::of(&Model::from_text(text).unwrap(), 0, 10, Some([50.0, 100.0])).unwrap();
+        let animation =
+            Animation::of(&Scenario::from_text(text).unwrap(), 0, 10, Some([50.0, 100.0])).unwrap();
         let waiting_count = animation.waiting_at_agents[FRAME_COUNT - 1];
         assert!((95..=110).contains(&waiting_count), "{waiting_count}");
     }
@@ -203,7 +204,8 @@ topology = [{ name = "queue", coordination.work_queue = {} }]"#;
         let text = format!(
             "{HUB}provider = {{}}\nfault = [{{ of = \"provider\", keeps_work = true, at = \"100 s\", duration = \"60 s\" }}]"
         );
-        let animation = Animation::of(&Model::from_text(&text).unwrap(), 0, 50, Some([80.0, 200.0])).unwrap();
+        let animation =
+            Animation::of(&Scenario::from_text(&text).unwrap(), 0, 50, Some([80.0, 200.0])).unwrap();
         let provider = animation.services.iter().find(|service| service.name == "provider").unwrap();
         // The stall lasts from frame 40 to frame 160.
         assert_eq!([20, 150, 230].map(|frame| provider.waiting[frame]), [0, 50, 0]);
@@ -212,7 +214,7 @@ topology = [{ name = "queue", coordination.work_queue = {} }]"#;
 
     #[test]
     fn a_missing_topology_and_no_agents_are_errors() {
-        let scenario = Model::from_text(HUB).unwrap();
+        let scenario = Scenario::from_text(HUB).unwrap();
         assert!(
             Animation::of(&scenario, 1, 10, None).is_err() && Animation::of(&scenario, 0, 0, None).is_err()
         );

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use ceiling_core::metrics::MetricKey;
 use ceiling_scenario::document::Spelling;
-use ceiling_scenario::{Loaded, Model, Parameter};
+use ceiling_scenario::{Loaded, Parameter, Scenario};
 use ceiling_study::run::{Cell, QueueLoad, Study, Text, execution, pooled_estimate, queue_loads};
 use ceiling_study::search::what_if::{Budget, Effort, Part, Variant};
 use serde_json::{Value, json};
@@ -116,7 +116,7 @@ fn candidates(loaded: &Loaded, written: &toml::Value) -> Vec<(usize, Parameter)>
     all
 }
 
-fn rank(path: &str, scenario: &Model) -> usize {
+fn rank(path: &str, scenario: &Scenario) -> usize {
     let parts: &[&str] = match scenario.behavior.is_empty() {
         true => &[
             ".result",

@@ -2,7 +2,7 @@
 
 use std::borrow::Cow;
 
-use ceiling_scenario::{Loaded, Model};
+use ceiling_scenario::{Loaded, Scenario};
 use ceiling_study::analysis::{ScalabilityLaw, closed_form_ceiling, saturation};
 use ceiling_study::answer::{Amount, Answers, Axis, Observed, TopologyAnswer};
 use ceiling_study::search::FoundCeiling;
@@ -109,7 +109,7 @@ impl<'a> CeilingStudy<'a> {
     }
 
     /// The scenario as it was searched.
-    pub(crate) fn scenario(&self) -> Cow<'_, Model> {
+    pub(crate) fn scenario(&self) -> Cow<'_, Scenario> {
         self.loaded.scenario.as_searched(&self.loaded.scenario.ceiling)
     }
 

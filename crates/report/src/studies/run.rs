@@ -4,7 +4,7 @@ use ceiling_core::metrics::{MetricKey, ResourceId};
 use ceiling_model::coordination::CoordinationChoice;
 use ceiling_model::learning::LearningChoice;
 use ceiling_model::swarm::Kind;
-use ceiling_scenario::{Loaded, Model};
+use ceiling_scenario::{Loaded, Scenario};
 use ceiling_study::analysis::{Estimate, SamplingError, late_binding, without_sharing};
 use ceiling_study::answer::{FollowUp, Grid};
 use ceiling_study::run::{CellResult, fullest_resource};
@@ -22,7 +22,7 @@ pub struct RunStudy<'a> {
 }
 
 /// What the agent count of a scenario counts: `agents` or `users`.
-pub(crate) fn size_noun(scenario: &Model) -> &'static str {
+pub(crate) fn size_noun(scenario: &Scenario) -> &'static str {
     if scenario.agents_are_users() { "users" } else { "agents" }
 }
 

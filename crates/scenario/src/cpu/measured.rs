@@ -8,7 +8,7 @@ use ceiling_core::random::Samplers;
 
 use super::{CpuTables, TopologyCpu};
 use crate::cost_curve::CostCurve;
-use crate::{Model, NoFiles, Topology};
+use crate::{NoFiles, Scenario, Topology};
 
 /// A curve is a power law, which has no value at a load of zero.
 const LOAD_MIN: f64 = 1e-9;
@@ -24,9 +24,9 @@ pub(crate) struct MeasuredCpu {
     pub(crate) tables: CpuTables,
 }
 
-impl Model {
+impl Scenario {
     /// The model and the topology with the measured CPU times at `agent_count` agents. Returns `None` if there are none.
-    pub fn at_load(&self, topology: &Topology, agent_count: u32) -> Option<(Model, Topology)> {
+    pub fn at_load(&self, topology: &Topology, agent_count: u32) -> Option<(Scenario, Topology)> {
         let cpu = self.cpu_of(topology)?;
         let tables = self.tables_at(cpu.measured.as_deref()?, agent_count);
         let mut no_files = NoFiles;
@@ -38,7 +38,7 @@ impl Model {
         if cpu.result.is_some() {
             cpu.result = Some(tables.result_mean(&mut samplers));
         }
-        Some((Model { costs: tables.agent_costs(), cpu: vec![cpu], ..self.clone() }, topology))
+        Some((Scenario { costs: tables.agent_costs(), cpu: vec![cpu], ..self.clone() }, topology))
     }
 
     /// The stated tables, with the time of each curve at `agent_count` agents.
@@ -77,7 +77,7 @@ impl Model {
 
     /// The model in which each measured time takes an `end` of its range: 0 for the lower, and 1 for the upper.
     #[must_use]
-    pub fn at_measured_end(mut self, end: usize) -> Model {
+    pub fn at_measured_end(mut self, end: usize) -> Scenario {
         for measured in self.cpu.iter_mut().filter_map(|cpu| cpu.measured.as_mut()) {
             for curve in &mut Arc::make_mut(measured).curves {
                 curve.end = Some(end);

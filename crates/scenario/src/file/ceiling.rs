@@ -7,7 +7,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::ScenarioFile;
-use crate::Model;
+use crate::Scenario;
 use crate::document::{Findings, Mistake};
 use crate::limit::Limit;
 use crate::requirement::Requirement;
@@ -73,7 +73,7 @@ impl CeilingQuestion {
     }
 }
 
-impl Model {
+impl Scenario {
     /// All that a supported load must meet. Two ceilings can be compared only if these agree.
     pub fn question(&self) -> Vec<String> {
         let times = [

@@ -8,7 +8,7 @@
 use ceiling_core::metrics::{MetricKey, RunSummary};
 use ceiling_model::workload::ArrivalPlan;
 
-use crate::Model;
+use crate::Scenario;
 
 /// The missing fraction of the requests at which the warm-up ends.
 const MISSING_RATIO_MAX: f64 = 0.002;
@@ -38,7 +38,7 @@ pub struct SessionStart {
 
 impl SessionStart {
     /// Describes the sessions at a mean latency. Returns `None` if their age does not affect the load.
-    pub fn of(scenario: &Model, latency_s: f64) -> Option<SessionStart> {
+    pub fn of(scenario: &Scenario, latency_s: f64) -> Option<SessionStart> {
         let sessions = scenario.behavior.sessions.as_ref().filter(|_| !scenario.lasts_until_done())?;
         let mut bodies = scenario.behavior.bodies.iter().flat_map(|bodies| &bodies.list);
         // A staggered session starts with the results of the turns that it skips.
@@ -60,7 +60,7 @@ impl SessionStart {
     }
 
     /// Returns the relative error of the load in a run whose window ends at `closes_s`; 0 if sessions cause none.
-    pub fn bias_of_run(scenario: &Model, run: &RunSummary, closes_s: f64) -> f64 {
+    pub fn bias_of_run(scenario: &Scenario, run: &RunSummary, closes_s: f64) -> f64 {
         let latency_s = run.figures.value(MetricKey::TaskLatencyMean);
         let sessions = latency_s.and_then(|latency_s| SessionStart::of(scenario, latency_s));
         sessions.map_or(0.0, |sessions| sessions.bias(run.warm_up_s, closes_s))

@@ -5,7 +5,7 @@
 
 use ceiling_model::workload::TaskLaw;
 
-use crate::Model;
+use crate::Scenario;
 
 /// A distribution is discretized into `CLASS_COUNT` classes. Each has `CLASS_RATIO` times the probability of the
 /// previous one, which reaches a tail probability of 10⁻⁷.
@@ -45,7 +45,7 @@ impl Latencies {
     }
 }
 
-impl Model {
+impl Scenario {
     /// The missing fraction of the work in progress between `opens_s` and `closes_s`, for the worst step or kind of work.
     /// It uses the scenario's distributions, whose tails are longer than a short run reveals.
     pub fn work_bias(&self, opens_s: f64, closes_s: f64) -> f64 {

@@ -19,7 +19,7 @@ use crate::file::ScenarioFile;
 use crate::file::cpu::{HostsRun, MeasuredFile, ResultFile};
 use crate::files::ScenarioFiles;
 use crate::hub_presets::HubPresets;
-use crate::{Model, NoFiles};
+use crate::{NoFiles, Scenario};
 
 /// The beginnings of the keys that can be measured, other than [`RESULT_KEY`].
 const MEASURED_TABLES: [&str; 3] = ["agent.", "topology.coordination.", "topology.learning."];
@@ -59,14 +59,14 @@ pub(super) fn hosts(file: &ScenarioFile, findings: &mut Findings) -> Option<Host
 /// Returns the CPU times of the topologies that have a stated work for each result, or a measured time.
 pub(super) fn of_topologies(
     file: &ScenarioFile,
-    model: &Model,
+    scenario: &Scenario,
     findings: &mut Findings,
     files: &mut dyn ScenarioFiles,
 ) -> Vec<TopologyCpu> {
     file.workload.result.iter().for_each(|result| check_result(file, result, "workload.result", findings));
     let mut curves = vec![Vec::new(); file.topology.len()];
     for (index, measured) in file.measured.iter().enumerate() {
-        if let Err(error) = add_curves(file, model, measured, &format!("measured[{index}]"), &mut curves) {
+        if let Err(error) = add_curves(file, scenario, measured, &format!("measured[{index}]"), &mut curves) {
             findings.report(error);
         }
         check_not_varied(file, measured, index, findings);
@@ -130,12 +130,12 @@ fn check_result(file: &ScenarioFile, result: &ResultFile, path: &str, findings: 
 /// Adds the measurements to the `curves` of each topology to which they apply.
 fn add_curves(
     file: &ScenarioFile,
-    model: &Model,
+    scenario: &Scenario,
     measured: &MeasuredFile,
     path: &str,
     curves: &mut [Vec<CostCurve>],
 ) -> Result<(), Mistake> {
-    let (key, points) = (&measured.key, points(measured, model, path)?);
+    let (key, points) = (&measured.key, points(measured, scenario, path)?);
     let error = |message: String, help: &str| Mistake::new(message).at(format!("{path}.key")).help(help);
     let example = "use `workload.result.cpu`, or a CPU time in `agent`, `topology.coordination` or `topology.learning`; name a \
                    topology with `topology = \"…\"`";
@@ -178,13 +178,13 @@ fn add_curves(
         // Each load builds these distributions again, and cannot read a file then. Only the errors matter here.
         let mut no_files = NoFiles;
         let mut samplers = Samplers::of_table("", &mut no_files);
-        tables.prepare_strategies(&mut model.topologies[index].clone(), &mut samplers);
+        tables.prepare_strategies(&mut scenario.topologies[index].clone(), &mut samplers);
         tables.result_mean(&mut samplers);
         if let Some((other, _)) = samplers.into_errors().first() {
             let message = format!("`{key}` cannot be combined with the distribution of `{other}`");
             return Err(error(message, "state that distribution by its parameters, without a file"));
         }
-        let (is_by_rate, spent_at) = (!measured.rates.is_empty(), spent_at(file, model, index, key));
+        let (is_by_rate, spent_at) = (!measured.rates.is_empty(), spent_at(file, scenario, index, key));
         curves.push(CostCurve {
             key: key.clone(),
             is_by_rate,
@@ -224,7 +224,7 @@ fn check_not_varied(file: &ScenarioFile, measured: &MeasuredFile, index: usize, 
 }
 
 /// The loads, each with its CPU time in seconds.
-fn points(measured: &MeasuredFile, model: &Model, path: &str) -> Result<Vec<(f64, f64)>, Mistake> {
+fn points(measured: &MeasuredFile, scenario: &Scenario, path: &str) -> Result<Vec<(f64, f64)>, Mistake> {
     let error = |message: &str, key: &str, help: &str| {
         Err(Mistake::new(message).at(format!("{path}{key}")).help(help))
     };
@@ -239,7 +239,7 @@ fn points(measured: &MeasuredFile, model: &Model, path: &str) -> Result<Vec<(f64
             );
         }
     };
-    if !model.workload.phases.is_empty() || (key == ".rates" && model.workload.backlog.is_some()) {
+    if !scenario.workload.phases.is_empty() || (key == ".rates" && scenario.workload.backlog.is_some()) {
         let help =
             "a run has one CPU time for its whole duration: simulate each load as a scenario of its own";
         return error(
@@ -248,11 +248,11 @@ fn points(measured: &MeasuredFile, model: &Model, path: &str) -> Result<Vec<(f64
             help,
         );
     }
-    let has_rate = model.workload.arrivals.rate_hz(1).is_some_and(|hz| hz > 0.0);
+    let has_rate = scenario.workload.arrivals.rate_hz(1).is_some_and(|hz| hz > 0.0);
     if key == ".rates" && !has_rate {
         return error("the workload has no arrival rate", key, "state the measured loads as `agents`");
     }
-    if key == ".agents" && has_rate && !model.grows_with_agents() {
+    if key == ".agents" && has_rate && !scenario.grows_with_agents() {
         return error(
             "the load of this workload does not depend on the agents",
             key,
@@ -277,10 +277,10 @@ fn points(measured: &MeasuredFile, model: &Model, path: &str) -> Result<Vec<(f64
 }
 
 /// The kind of station that spends the time of `key` in the topology at `index`.
-fn spent_at(file: &ScenarioFile, model: &Model, index: usize, key: &str) -> ResourceKind {
+fn spent_at(file: &ScenarioFile, scenario: &Scenario, index: usize, key: &str) -> ResourceKind {
     let is_at_coordinator = (key == RESULT_KEY && file.hub_of(index).is_some())
         || (key.starts_with("topology.coordination.")
-            && model.topologies[index].coordination.coordinator_count(2) > 0);
+            && scenario.topologies[index].coordination.coordinator_count(2) > 0);
     match () {
         () if is_at_coordinator => ResourceKind::Coordinator,
         () if key.starts_with("topology.learning.") => {

@@ -2,7 +2,7 @@
 
 use ceiling_model::workload::ArrivalPlan;
 
-use crate::Model;
+use crate::Scenario;
 use crate::document::{Findings, Mistake};
 use crate::file::ScenarioFile;
 use crate::file::workload::ArrivalsFile;
@@ -11,14 +11,14 @@ use crate::omitted_agents::OmittedAgents;
 const HELP: &str = "list the agent counts to simulate, such as `agents = [10, 100, 1000]`";
 
 /// Sets the meaning of the omitted key.
-pub(super) fn resolve(file: &ScenarioFile, model: &mut Model, findings: &mut Findings) {
+pub(super) fn resolve(file: &ScenarioFile, scenario: &mut Scenario, findings: &mut Findings) {
     if !file.agents.is_empty() || findings.is_written("agents") || findings.is_mistyped("agents") {
         return;
     }
-    let workload = &model.workload;
-    let is_question = model.is_one_job() || matches!(workload.arrivals, ArrivalPlan::Closed { .. });
-    let has_load = match workload.backlog.filter(|_| model.is_one_job()) {
-        Some(backlog) => backlog.deadline.is_some() || !model.ceiling.is_of_busy_shares(),
+    let workload = &scenario.workload;
+    let is_question = scenario.is_one_job() || matches!(workload.arrivals, ArrivalPlan::Closed { .. });
+    let has_load = match workload.backlog.filter(|_| scenario.is_one_job()) {
+        Some(backlog) => backlog.deadline.is_some() || !scenario.ceiling.is_of_busy_shares(),
         None => findings.is_written("workload.arrivals"),
     };
     if !has_load {
@@ -26,42 +26,46 @@ pub(super) fn resolve(file: &ScenarioFile, model: &mut Model, findings: &mut Fin
             "`agents` is missing, and the scenario has no users, rate, log or deadline in its place";
         return findings.report(Mistake::new(message).help(HELP));
     }
-    if let Some(what) = counting(file, model).or_else(|| needing_count(file).filter(|_| is_question)) {
+    if let Some(what) = counting(file, scenario).or_else(|| needing_count(file).filter(|_| is_question)) {
         let message = format!("`agents` is missing, but {what} depends on their number");
         return findings.report(Mistake::new(message).help(HELP));
     }
-    model.omitted_agents = Some(if is_question { OmittedAgents::Searched } else { OmittedAgents::AsNeeded });
+    scenario.omitted_agents =
+        Some(if is_question { OmittedAgents::Searched } else { OmittedAgents::AsNeeded });
 }
 
 /// The first part of the scenario that counts the agents.
-fn counting(file: &ScenarioFile, model: &Model) -> Option<&'static str> {
-    let has_growing_rate = model.workload.arrivals.rate_hz(1).is_some() && model.grows_with_agents();
+fn counting(file: &ScenarioFile, scenario: &Scenario) -> Option<&'static str> {
+    let has_growing_rate = scenario.workload.arrivals.rate_hz(1).is_some() && scenario.grows_with_agents();
     let is_trace = matches!(file.workload.arrivals, ArrivalsFile::Trace(_));
     let hubs = || (0..file.topology.len()).filter_map(|index| file.hub_of(index));
     let topologies = || file.topology.iter();
     let all = [
         (!file.role.is_empty(), "`[[role]]`"),
-        (model.behavior.inbox().is_some(), "a `post`"),
+        (scenario.behavior.inbox().is_some(), "a `post`"),
         (has_growing_rate && is_trace, "`recorded_for`"),
         (has_growing_rate, "`rate_per_agent`"),
         (topologies().any(|one| !one.learning.description().is_baseline), "`learning`"),
-        (model.knowledge.is_some(), "the memory of each agent"),
+        (scenario.knowledge.is_some(), "the memory of each agent"),
         (file.hosts.is_some_and(|hosts| hosts.agents_each.is_some()), "`hosts.agents_each`"),
         (hubs().any(|hub| hub.heartbeat_interval.is_some()), "`heartbeat_interval`"),
         (hubs().any(|hub| !hub.per_agent.is_zero()), "`per_agent`"),
         (hubs().any(|hub| hub.supervisor.is_some()), "a `supervisor`"),
         (topologies().any(|one| one.coordination.effects().scales_agents), "`scaling`"),
-        (model.faults.iter().any(|fault| fault.target.is_agents()), "a fault of agents"),
+        (scenario.faults.iter().any(|fault| fault.target.is_agents()), "a fault of agents"),
         (file.measured.iter().any(|one| !one.agents.is_empty()), "`measured.agents`"),
         (file.resource.iter().any(|one| one.memory_per_agent.is_some()), "`memory_per_agent`"),
         (file.recording.is_some(), "`[recording]`"),
-        (model.workload.arrivals.rate_hz(1) > Some(0.0) && polls(file, model), "the polling of idle agents"),
+        (
+            scenario.workload.arrivals.rate_hz(1) > Some(0.0) && polls(file, scenario),
+            "the polling of idle agents",
+        ),
     ];
     all.into_iter().find_map(|(counts, what)| counts.then_some(what))
 }
 
-fn polls(file: &ScenarioFile, model: &Model) -> bool {
-    model.topologies.iter().any(|one| one.coordination.is_asked_by_idle_agents())
+fn polls(file: &ScenarioFile, scenario: &Scenario) -> bool {
+    scenario.topologies.iter().any(|one| one.coordination.is_asked_by_idle_agents())
         || file.topology.iter().any(|one| one.coordination.description().can_pile_up_messages)
 }
 

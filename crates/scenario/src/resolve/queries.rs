@@ -8,7 +8,7 @@ use ceiling_core::random::{AnswerMix, QueryMix};
 use ceiling_model::swarm::{Facts, Queries, Reach, ReuseConfig};
 use ceiling_model::workload::WorkloadPlan;
 
-use crate::Model;
+use crate::Scenario;
 use crate::document::{Findings, Mistake};
 use crate::file::ScenarioFile;
 use crate::file::body::BodyFile;
@@ -162,16 +162,16 @@ fn check_other_problems(file: &ScenarioFile, workload: Option<&WorkloadPlan>, fi
 }
 
 /// Rejects a limit on a metric that no run can measure, because it would always hold.
-pub(super) fn check_limits(model: &Model, findings: &mut Findings) {
+pub(super) fn check_limits(scenario: &Scenario, findings: &mut Findings) {
     use MetricKey::{AvoidableWork, RightPerMind, WrongAnswers, WrongByReuse, WrongOfOthers, WrongSpread};
     const UNLABELED: (&str, &str) = (
         "the answers of the queries are unknown",
         "fit queries with labels or with `--judged` pairs, or remove the requirement",
     );
-    let reuse = model.behavior.reuse;
-    for (index, limit) in model.ceiling.limits.iter().enumerate() {
+    let reuse = scenario.behavior.reuse;
+    for (index, limit) in scenario.ceiling.limits.iter().enumerate() {
         let (cause, help) = match limit.figure() {
-            Some(AvoidableWork | WrongByReuse) if model.knowledge.is_none() => (
+            Some(AvoidableWork | WrongByReuse) if scenario.knowledge.is_none() => (
                 "the tasks of this scenario have no problems or queries",
                 "add `[workload.queries]`, or remove the limit",
             ),

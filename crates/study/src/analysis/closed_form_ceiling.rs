@@ -4,14 +4,18 @@
 //! which the station would reach 100 % utilization if there were no queueing.
 
 use ceiling_core::metrics::MetricKey;
-use ceiling_scenario::{CeilingQuestion, Limit, Limited, Model, Topology};
+use ceiling_scenario::{CeilingQuestion, Limit, Limited, Scenario, Topology};
 
 use super::prediction::{Approximation, Mix, approximation};
 use super::{KnownLoad, known_loads};
 
 /// Returns the predicted agent count at which the tightest utilization limit is violated. Returns `None` if there is no
 /// such limit, if it holds up to the maximum agent count, or if there is no closed form.
-pub fn closed_form_ceiling(scenario: &Model, topology: &Topology, question: &CeilingQuestion) -> Option<f64> {
+pub fn closed_form_ceiling(
+    scenario: &Scenario,
+    topology: &Topology,
+    question: &CeilingQuestion,
+) -> Option<f64> {
     let is_station_limit = |limit: &&Limit| {
         let metric =
             [MetricKey::HubCpu, MetricKey::HottestStation, MetricKey::BusiestResource].map(Limited::Metric);

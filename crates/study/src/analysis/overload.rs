@@ -13,7 +13,7 @@
 use ceiling_core::kernel::SimTime;
 use ceiling_core::metrics::{MetricKey, RunSummary};
 use ceiling_model::workload::ArrivalPlan;
-use ceiling_scenario::{Model, Topology};
+use ceiling_scenario::{Scenario, Topology};
 
 use super::prediction::is_surely_steady;
 use super::{Estimate, KnownLoad, known_loads};
@@ -30,7 +30,7 @@ const SLOWNESS_MAX: f64 = 3.0;
 /// Returns `true` if queueing theory or the `runs` show that `topology` is overloaded at `agent_count` agents. A closed
 /// system is never overloaded. The status of the runs is ignored.
 pub fn is_overloaded<'r>(
-    scenario: &Model,
+    scenario: &Scenario,
     topology: &Topology,
     agent_count: u32,
     runs: impl IntoIterator<Item = &'r RunSummary>,
@@ -44,7 +44,7 @@ pub fn is_overloaded<'r>(
 
 /// Returns `true` if the `runs` of an open system show that it is overloaded.
 pub(crate) fn is_observed_overloaded<'r>(
-    scenario: &Model,
+    scenario: &Scenario,
     agent_count: u32,
     runs: impl IntoIterator<Item = &'r RunSummary>,
 ) -> bool {
@@ -69,7 +69,7 @@ fn is_significantly_over_capacity(observed: &[ObservedLoad]) -> bool {
 
 /// Decides analytically whether the system is overloaded. Returns `None` if theory is inconclusive, or if arrivals come
 /// from a trace, whose rate varies.
-fn is_known_overloaded(scenario: &Model, topology: &Topology, agent_count: u32) -> Option<bool> {
+fn is_known_overloaded(scenario: &Scenario, topology: &Topology, agent_count: u32) -> Option<bool> {
     if !matches!(scenario.workload.arrivals, ArrivalPlan::Open { .. }) {
         return None;
     }
@@ -86,7 +86,7 @@ fn is_known_overloaded(scenario: &Model, topology: &Topology, agent_count: u32) 
 
 /// Converts single-step workflows to plain tasks. Returns `None` unless the workflow has exactly one step, which any
 /// agent can execute.
-fn without_single_step(scenario: &Model) -> Option<Model> {
+fn without_single_step(scenario: &Scenario) -> Option<Scenario> {
     let ([task], [step]) = (&scenario.workload.steps[..], &scenario.workload.blueprint.steps[..]) else {
         return None;
     };

@@ -6,7 +6,7 @@
 use ceiling_core::metrics::{MetricKey, ResourceKind, ResourceLoad};
 use ceiling_model::swarm::{Counted, ModelConfig, Models, Replay, ReplayOp, ReplayedRequest};
 use ceiling_model::workload::ArrivalPlan;
-use ceiling_scenario::Model;
+use ceiling_scenario::Scenario;
 
 use super::Estimate;
 use super::utilization::SATURATED_RATIO;
@@ -24,14 +24,14 @@ const WAIT_ELASTICITY: f64 = 2.0;
 /// The half-widths of the 95 % intervals that the recorded requests of a scenario cause.
 #[derive(Clone, Copy, Debug)]
 pub struct SamplingError<'a> {
-    scenario: &'a Model,
+    scenario: &'a Scenario,
     replay: &'a Replay,
     models: &'a Models,
 }
 
 impl<'a> SamplingError<'a> {
     /// Returns `None` if the scenario replays no recording.
-    pub fn of(scenario: &'a Model) -> Option<Self> {
+    pub fn of(scenario: &'a Scenario) -> Option<Self> {
         let replay = &scenario.recording.as_ref()?.replay;
         Some(SamplingError { scenario, replay, models: scenario.behavior.models.as_ref()? })
     }

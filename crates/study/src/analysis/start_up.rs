@@ -11,7 +11,7 @@ use std::f64::consts::PI;
 
 use ceiling_core::metrics::{MetricKey, RunSummary};
 use ceiling_model::workload::ArrivalPlan;
-use ceiling_scenario::{Latencies, Model};
+use ceiling_scenario::{Latencies, Scenario};
 use libm::exp;
 
 /// The time constant with which a queue fills, in mean waits. This is about the value for M/M/1 at a load of 0.8.
@@ -53,7 +53,7 @@ impl StartUp {
     }
 
     /// Returns the relative error of utilizations measured between `opens_s` and `closes_s` in a run of `scenario`.
-    pub fn bias(&self, scenario: &Model, opens_s: f64, closes_s: f64) -> f64 {
+    pub fn bias(&self, scenario: &Scenario, opens_s: f64, closes_s: f64) -> f64 {
         let further_s = match &scenario.workload.arrivals {
             ArrivalPlan::Closed { think, .. } => {
                 self.synchronization_error_s(think.mean(), think.cv(), opens_s)

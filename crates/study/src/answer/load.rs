@@ -1,6 +1,6 @@
 //! A load as a number with its axis.
 
-use ceiling_scenario::Model;
+use ceiling_scenario::Scenario;
 use serde::Serialize;
 
 use crate::analysis::Estimate;
@@ -62,12 +62,12 @@ pub struct Interval {
 
 impl Axis {
     /// What the agent count of a scenario counts.
-    pub fn of_count(scenario: &Model) -> Axis {
+    pub fn of_count(scenario: &Scenario) -> Axis {
         if scenario.agents_are_users() { Axis::Users } else { Axis::Agents }
     }
 
     /// The axis of a search.
-    pub fn of_search(scenario: &Model, searched: &Searched) -> Axis {
+    pub fn of_search(scenario: &Scenario, searched: &Searched) -> Axis {
         match searched {
             Searched::Agents => Axis::of_count(scenario),
             Searched::Load(key)
@@ -88,7 +88,7 @@ impl Axis {
     }
 
     /// Whether it is the load of a replay: its users, or its arrival rate.
-    pub fn is_of_recorded_load(&self, scenario: &Model) -> bool {
+    pub fn is_of_recorded_load(&self, scenario: &Scenario) -> bool {
         matches!(self, Axis::Requests { .. }) && scenario.recording.is_some()
             || self.is_count() && scenario.counts_users()
     }
@@ -101,7 +101,7 @@ impl Axis {
 
 impl Load {
     /// The load of a scenario at an agent count. It is the rate of open arrivals that are recorded, or have no agents.
-    pub fn of_count(scenario: &Model, agent_count: u32) -> Load {
+    pub fn of_count(scenario: &Scenario, agent_count: u32) -> Load {
         let is_rate =
             scenario.has_agents_as_needed() || scenario.recording.is_some() && !scenario.counts_users();
         match scenario.workload.arrivals.rate_hz(agent_count).filter(|hz| is_rate && *hz > 0.0) {
@@ -111,7 +111,7 @@ impl Load {
     }
 
     /// Adds the agents, if they are neither the value nor assumed.
-    pub(super) fn served_by(self, scenario: &Model, agent_count: u32) -> Load {
+    pub(super) fn served_by(self, scenario: &Scenario, agent_count: u32) -> Load {
         let is_named = match self.axis {
             Axis::Agents | Axis::Users => false,
             Axis::Key { .. } => !scenario.has_agents_as_needed(),

@@ -4,7 +4,7 @@ use std::borrow::Cow;
 
 use ceiling_core::metrics::MetricKey;
 use ceiling_model::workload::ArrivalPlan;
-use ceiling_scenario::{Limit, Loaded, Model};
+use ceiling_scenario::{Limit, Loaded, Scenario};
 
 use super::{Answer, Axis, Grid, Load, Place, Saving, Target};
 use crate::analysis::Estimate;
@@ -159,7 +159,7 @@ impl<'a> Observed<'a> {
         }
     }
 
-    pub(super) fn scenario(&self) -> &'a Model {
+    pub(super) fn scenario(&self) -> &'a Scenario {
         &self.loaded.scenario
     }
 
@@ -269,7 +269,7 @@ impl<'a> Observed<'a> {
 }
 
 impl<'a> Search<'a> {
-    fn new(scenario: &Model, searched: &Searched, found: &'a FoundCeiling) -> Search<'a> {
+    fn new(scenario: &Scenario, searched: &Searched, found: &'a FoundCeiling) -> Search<'a> {
         let is_of_setting = matches!(searched, Searched::Need(..));
         Search { found, axis: Axis::of_search(scenario, searched), is_of_setting, load_per_value: 1.0 }
     }
@@ -281,7 +281,7 @@ impl<'a> Search<'a> {
 }
 
 impl<'a> Simulated<'a> {
-    fn of_cell(scenario: &Model, cell: &'a CellResult) -> Simulated<'a> {
+    fn of_cell(scenario: &Scenario, cell: &'a CellResult) -> Simulated<'a> {
         let agent_count = cell.cell.agent_count;
         Simulated {
             load: Load::of_count(scenario, agent_count),

@@ -2,7 +2,7 @@
 //! only compares its values with its bounds.
 
 use ceiling_core::metrics::MetricKey;
-use ceiling_scenario::{CeilingQuestion, Limit, Limited, Loaded, Measure, Model, Statement, Subject};
+use ceiling_scenario::{CeilingQuestion, Limit, Limited, Loaded, Measure, Scenario, Statement, Subject};
 
 use super::evidence::sizes;
 use super::{Bounds, Evidence};
@@ -45,7 +45,7 @@ impl Ruling {
     pub fn of_cells(
         statement: &Statement,
         all: &[Statement],
-        scenario: &Model,
+        scenario: &Scenario,
         cells: &[CellResult],
     ) -> Vec<Ruling> {
         let by_evidence = || {
@@ -81,7 +81,12 @@ impl Ruling {
         }
     }
 
-    fn of_limit(statement: &Statement, limit: &Limit, scenario: &Model, size: &SizeJudgement<'_>) -> Ruling {
+    fn of_limit(
+        statement: &Statement,
+        limit: &Limit,
+        scenario: &Scenario,
+        size: &SizeJudgement<'_>,
+    ) -> Ruling {
         let (Cell { topology, agent_count }, mut load) = (size.cell.cell, size.judgement.clone());
         let sample =
             Sample { scenario, topology, agent_count, runs: &size.cell.runs, solo_throughput_hz: None };
@@ -153,7 +158,7 @@ impl Ruling {
     /// the runs at the required load decide.
     pub(super) fn of_ceiling(
         statement: &Statement,
-        (scenario, topology): (&Model, usize),
+        (scenario, topology): (&Scenario, usize),
         question: &CeilingQuestion,
         execution: &Execution<'_>,
     ) -> Result<Ruling, ExperimentError> {
@@ -233,18 +238,18 @@ impl Ruling {
     }
 
     /// The scenario with the other requirements on the same topology that say how much work may fail.
-    pub(crate) fn tolerating_losses(statement: &Statement, loaded: &Loaded) -> Model {
+    pub(crate) fn tolerating_losses(statement: &Statement, loaded: &Loaded) -> Scenario {
         let own = loaded.statements.iter().filter(|other| other.subject == statement.subject);
         let is_loss = |limit: &Limit| limit.figure().is_some_and(MetricKey::is_loss);
-        loaded.scenario.changed(|model| {
-            model.ceiling.limits.extend(own.filter_map(|one| one.limit(&loaded.scenario)).filter(is_loss));
+        loaded.scenario.changed(|scenario| {
+            scenario.ceiling.limits.extend(own.filter_map(|one| one.limit(&loaded.scenario)).filter(is_loss));
         })
     }
 
     /// The agent count that decides a requirement on a ceiling, if the scenario can run with it.
     pub(crate) fn required_count(
         statement: &Statement,
-        scenario: &Model,
+        scenario: &Scenario,
         question: &CeilingQuestion,
     ) -> Option<u32> {
         let agent_count = first_above_bound(statement).max(scenario.agent_count_min());
@@ -257,7 +262,7 @@ const CHECK_PRECISION: f64 = 0.01;
 
 /// Searches for the ceiling that a check is about, up to `agent_count_max`.
 pub(super) fn search_for_check(
-    scenario: &Model,
+    scenario: &Scenario,
     topology: usize,
     agent_count_max: u32,
     execution: &Execution<'_>,

@@ -5,7 +5,7 @@
 
 use ceiling_model::workload::{ArrivalPlan, OpenRate};
 use ceiling_numbers::rounded;
-use ceiling_scenario::{Loaded, Model};
+use ceiling_scenario::{Loaded, Scenario};
 
 use super::growth;
 use super::saved_ceilings::{SavedCeiling, Variable};
@@ -156,7 +156,7 @@ impl SavedCeiling {
 }
 
 /// The arrival rate, if it can be set and does not depend on the agents.
-pub(super) fn total_rate_hz(scenario: &Model) -> Option<f64> {
+pub(super) fn total_rate_hz(scenario: &Scenario) -> Option<f64> {
     match scenario.workload.arrivals {
         ArrivalPlan::Open { rate: OpenRate::Total(hz), .. } if hz > 0.0 => Some(hz),
         _ => None,

@@ -1,15 +1,15 @@
 //! Recognizes a system that has grown with its load, and scales the baseline's need to it.
 
-use ceiling_scenario::Model;
+use ceiling_scenario::Scenario;
 
 use super::saved_ceilings::{SavedCeiling, Variable};
 
 /// The factor by which both a fixed load and its agents have grown, if they have.
-pub(super) fn factor([before, after]: [&Model; 2]) -> Option<f64> {
+pub(super) fn factor([before, after]: [&Scenario; 2]) -> Option<f64> {
     if before.grows_with_agents() || after.grows_with_agents() {
         return None;
     }
-    let of_agents = match [before, after].map(Model::has_agents_as_needed) {
+    let of_agents = match [before, after].map(Scenario::has_agents_as_needed) {
         // The rate of a recording only says when it was made.
         [_, true] if before.recording.is_some() => return None,
         [_, true] => f64::INFINITY,
@@ -21,7 +21,7 @@ pub(super) fn factor([before, after]: [&Model; 2]) -> Option<f64> {
 }
 
 /// Whether the agents are the load, and all their counts have grown by one factor, apart from rounding.
-pub(super) fn scales_counts([before, after]: [&Model; 2]) -> bool {
+pub(super) fn scales_counts([before, after]: [&Scenario; 2]) -> bool {
     let [counts, new_counts] = [before, after].map(|scenario| &scenario.agent_counts);
     let factor = most_agents(after) / most_agents(before);
     let is_scaled = |(count, new): (&u32, &u32)| (factor * f64::from(*count) - f64::from(*new)).abs() < 1.0;
@@ -36,12 +36,12 @@ pub(super) fn grown_count(count: f64, factor: f64) -> f64 {
     (factor * count - 1e-9).ceil()
 }
 
-fn most_agents(scenario: &Model) -> f64 {
+fn most_agents(scenario: &Scenario) -> f64 {
     scenario.agent_counts.iter().max().map_or(1.0, |count| f64::from(*count))
 }
 
 /// The arrivals per second in the peak phase or, without any, the jobs of a backlog.
-fn load(scenario: &Model) -> Option<f64> {
+fn load(scenario: &Scenario) -> Option<f64> {
     let rate_hz = scenario.workload.arrivals.rate_hz(1).filter(|hz| *hz > 0.0);
     let peak_hz = rate_hz.map(|hz| hz * scenario.peak_load().unwrap_or(1.0));
     peak_hz.or(scenario.workload.backlog.map(|backlog| backlog.job_count.into()))

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ceiling_scenario::Model;
+use ceiling_scenario::Scenario;
 
 use super::common_load::CommonLoad;
 use super::growth;
@@ -106,7 +106,7 @@ impl ResultPair {
     }
 
     /// A system that has grown has other agent counts, so its stored cells do not match those of the baseline.
-    fn note_growth(&mut self, scenarios: [&Model; 2]) {
+    fn note_growth(&mut self, scenarios: [&Scenario; 2]) {
         let factor = growth::factor(scenarios);
         self.sides[1].ceilings.growth_factor = factor;
         if let [[before], [after]] = scenarios.map(|scenario| &scenario.agent_counts[..]) {

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use ceiling_core::metrics::MetricKey;
-use ceiling_scenario::Model;
+use ceiling_scenario::Scenario;
 use serde::{Deserialize, Serialize};
 
 use crate::analysis::{Change, Gate, closed_loop_latency_s};
@@ -72,7 +72,7 @@ struct OwnLoad {
 
 impl SavedWork {
     /// Has no values unless the search has estimated a largest load.
-    pub fn at_ceiling(found: &FoundCeiling, scenario: &Model) -> SavedWork {
+    pub fn at_ceiling(found: &FoundCeiling, scenario: &Scenario) -> SavedWork {
         let found = Some(found).filter(|found| found.estimate.is_some() && !found.is_need);
         SavedWork {
             throughput_hz: found.and_then(|found| Some(found.outlook()?.throughput_hz)),
@@ -82,7 +82,7 @@ impl SavedWork {
     }
 
     /// The work at the ceiling that `run` states. An interpolated one has the latency of the nearest supported count.
-    pub fn of_sizes(sizes: &SupportedSizes<'_>, scenario: &Model, record: Recorder) -> SavedWork {
+    pub fn of_sizes(sizes: &SupportedSizes<'_>, scenario: &Scenario, record: Recorder) -> SavedWork {
         let work = match (sizes.found, sizes.ceiling().and(sizes.largest())) {
             (Some(found), _) => SavedWork::at_ceiling(found, scenario),
             (None, Some(size)) => SavedWork {
@@ -96,7 +96,7 @@ impl SavedWork {
     }
 
     /// Also has the metrics at the load that the answer is about, if the search has simulated it.
-    pub fn of_search(found: &FoundCeiling, scenario: &Model, record: Recorder) -> SavedWork {
+    pub fn of_search(found: &FoundCeiling, scenario: &Scenario, record: Recorder) -> SavedWork {
         let load = found.answer().load;
         let own = found.evaluations.iter().find(|one| Some(one.value) == load);
         SavedWork::at_ceiling(found, scenario)
@@ -170,7 +170,7 @@ fn saved_value(run: &RunResult, metric: MetricKey) -> Option<f64> {
 }
 
 /// The mean task latency.
-fn latency_s(evaluation: &Evaluation, scenario: &Model) -> Option<f64> {
+fn latency_s(evaluation: &Evaluation, scenario: &Scenario) -> Option<f64> {
     let mean = |metric| Some(pooled_estimate(&evaluation.runs, metric)?.mean);
     closed_loop_latency_s(scenario, evaluation.agent_count.into(), mean(MetricKey::Throughput)?)
         .or_else(|| mean(MetricKey::TaskLatencyMean))

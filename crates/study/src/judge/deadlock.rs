@@ -5,7 +5,7 @@
 
 use ceiling_core::metrics::Deadlock;
 use ceiling_model::swarm::{Bodies, Replay, ReplayOp};
-use ceiling_scenario::Model;
+use ceiling_scenario::Scenario;
 
 use crate::run::RunResult;
 
@@ -36,7 +36,7 @@ impl DeadlockedRuns {
 
 /// Returns `true` if work may wait for an agent or a resource while it holds one, so that a search must allow for a deadlock.
 /// An answer names a deadlock only if those waits can form a cycle.
-pub fn may_deadlock(scenario: &Model) -> bool {
+pub fn may_deadlock(scenario: &Scenario) -> bool {
     // Without coordination, a recorded subagent runs inside its parent's worker.
     let may_wait = scenario.topologies.iter().any(|one| !one.coordination.description().is_baseline);
     let can_wait = scenario.recording.as_ref().is_none_or(|one| waits_while_holding(&one.replay, may_wait));

@@ -4,7 +4,7 @@
 //! A curve passes through the utilization at one load. The runs at a lighter load show its [`Trend`].
 
 use ceiling_core::metrics::{MetricKey, ResourceKind, ResourceLoad, ServerLimit};
-use ceiling_scenario::Model;
+use ceiling_scenario::Scenario;
 
 use super::Sample;
 use crate::analysis::DemandCurve;
@@ -206,7 +206,7 @@ fn has_curve(sample: Sample<'_>, resource: &ResourceLoad) -> bool {
 }
 
 /// Whether the calls of any model take longer if more run at once.
-pub(crate) fn has_slowdown(scenario: &Model) -> bool {
+pub(crate) fn has_slowdown(scenario: &Scenario) -> bool {
     let all = scenario.step_model.iter().chain(&scenario.behavior.models);
     all.flat_map(|models| &models.servers).any(|server| server.slowdown > 0.0)
 }

@@ -1,10 +1,10 @@
 //! Counts the hubs of a topology.
 
 use ceiling_model::swarm::Source;
-use ceiling_scenario::Model;
+use ceiling_scenario::Scenario;
 
 /// The hubs that get the results of agents. The upper levels of a tree get none, and neither does a shard without agents.
-pub(crate) fn working_hub_count(scenario: &Model, topology: usize, agent_count: u32) -> Option<u32> {
+pub(crate) fn working_hub_count(scenario: &Scenario, topology: usize, agent_count: u32) -> Option<u32> {
     let topology = &scenario.topologies[topology];
     let source = Source::Closed { client_count: agent_count };
     let stations =

@@ -22,7 +22,7 @@ mod spared_kind;
 mod violation;
 
 use ceiling_core::metrics::{MetricKey, ResourceKind};
-use ceiling_scenario::{Limit, Model};
+use ceiling_scenario::{Limit, Scenario};
 
 use super::Outlook;
 use crate::analysis::Estimate;
@@ -48,7 +48,7 @@ const BACKLOG_RATIO_MAX: f64 = 0.05;
 #[derive(Clone, Copy, Debug)]
 pub struct Sample<'a> {
     /// The model that was run.
-    pub scenario: &'a Model,
+    pub scenario: &'a Scenario,
     /// The index of the topology.
     pub topology: usize,
     /// The number of agents.

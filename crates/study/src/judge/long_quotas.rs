@@ -8,7 +8,7 @@
 use ceiling_core::metrics::{MetricKey, ResourceId, ResourceLoad, RunSummary};
 use ceiling_core::stations::Renewal;
 use ceiling_model::swarm::Quota;
-use ceiling_scenario::Model;
+use ceiling_scenario::Scenario;
 
 /// Above this number of attempts per request that no quota can admit, a budget counts as spent.
 const SPENT_ATTEMPT_COUNT: f64 = 0.01;
@@ -24,7 +24,7 @@ pub struct LongQuotas {
 
 impl LongQuotas {
     /// Lists the long quotas. A backlog may use up an allowance, so there are none if it is the only work.
-    pub fn of(scenario: &Model) -> LongQuotas {
+    pub fn of(scenario: &Scenario) -> LongQuotas {
         let models = scenario.behavior.models.as_ref().filter(|_| !scenario.lasts_until_done());
         let ids = |is_wanted: fn(&Quota) -> bool| {
             let quotas = models.iter().flat_map(|models| &models.quotas);

@@ -5,7 +5,7 @@
 use ceiling_core::metrics::{MetricKey, Payer, ResourceId, ResourceKind, ResourceLoad};
 use ceiling_model::swarm::Headcount;
 use ceiling_model::workload::ArrivalPlan;
-use ceiling_scenario::Model;
+use ceiling_scenario::Scenario;
 
 use super::{Plateau, Sample, Trend, Usage};
 use crate::analysis::DemandCurve;
@@ -175,7 +175,7 @@ impl Outlook {
     }
 
     /// Removes the agents from the next limits, if the question is how many a fixed load needs. A role with a fixed count stays.
-    pub(crate) fn exclude_needed_agents(&mut self, scenario: &Model) {
+    pub(crate) fn exclude_needed_agents(&mut self, scenario: &Scenario) {
         let is_fixed = |index: usize| matches!(scenario.roles[index].headcount, Headcount::Fixed(_));
         if !scenario.grows_with_agents() {
             self.exclude(|one| one.is_of_agents() && !scenario.role_index(&one.id).is_some_and(is_fixed));
@@ -305,7 +305,7 @@ fn mean(runs: &[RunResult], value: impl Fn(&RunResult) -> Option<f64>) -> Option
 }
 
 /// The lowest requirement on the utilization of `resource`, or else its saturation.
-pub fn allowed_utilization(scenario: &Model, resource: &ResourceLoad) -> f64 {
+pub fn allowed_utilization(scenario: &Scenario, resource: &ResourceLoad) -> f64 {
     let upper =
         scenario.ceiling.limits.iter().filter(|limit| limit.is_of_utilization() && limit.relation.is_upper());
     let own = upper.filter(|limit| limit.figure().is_some_and(|metric| covers(metric, resource)));
@@ -322,7 +322,7 @@ pub(crate) fn is_measured(sample: Sample<'_>, resource: &ResourceLoad) -> bool {
     !sample.scenario.curves_at(&sample.scenario.topologies[sample.topology], resource).is_empty()
 }
 
-fn has_strong_slowdown(scenario: &Model) -> bool {
+fn has_strong_slowdown(scenario: &Scenario) -> bool {
     let all = scenario.step_model.iter().chain(&scenario.behavior.models);
     all.flat_map(|models| &models.servers).any(|server| {
         server
@@ -342,7 +342,7 @@ fn grounds_without_trend(Sample { scenario, agent_count, .. }: Sample<'_>) -> Op
 }
 
 /// Work holds agents and units also while it waits for a fuller resource. Reuse spares more model calls as the load grows.
-fn may_fall(scenario: &Model, resource: &ResourceLoad, has_bottleneck: bool) -> bool {
+fn may_fall(scenario: &Scenario, resource: &ResourceLoad, has_bottleneck: bool) -> bool {
     let is_held = matches!(resource.kind, ResourceKind::Agents | ResourceKind::Held);
     is_held && has_bottleneck || scenario.knowledge.is_some() && resource.kind >= ResourceKind::ProviderCalls
 }

@@ -4,7 +4,7 @@
 
 use ceiling_core::metrics::{MetricKey, ResourceLoad};
 use ceiling_model::workload::ArrivalPlan;
-use ceiling_scenario::Model;
+use ceiling_scenario::Scenario;
 
 use crate::analysis::utilization::CONGESTED_RATIO;
 use crate::run::{FailedWork, RunResult, fullest_resource, pooled_estimate, queue_loads};
@@ -34,7 +34,7 @@ pub struct Plateau {
 
 impl Plateau {
     /// The first plateau among the runs of one topology, which are in ascending order of agent count.
-    pub(crate) fn first(scenario: &Model, loads: &[(u32, &[RunResult])]) -> Option<Plateau> {
+    pub(crate) fn first(scenario: &Scenario, loads: &[(u32, &[RunResult])]) -> Option<Plateau> {
         let arrivals = &scenario.workload.arrivals;
         if !matches!(arrivals, ArrivalPlan::Closed { .. }) {
             return None;

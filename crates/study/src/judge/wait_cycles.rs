@@ -8,12 +8,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use ceiling_model::coordination::DuplicateJobs;
 use ceiling_model::swarm::{Action, Assignment, Bodies, Replay, ReplayOp};
 use ceiling_model::workload::ArrivalPlan;
-use ceiling_scenario::Model;
+use ceiling_scenario::Scenario;
 
 use super::Sample;
 
 /// Whether work can wait in a cycle under any topology, even if only until a `max_wait` or a `timeout`.
-pub(crate) fn has_wait_cycle(scenario: &Model) -> bool {
+pub(crate) fn has_wait_cycle(scenario: &Scenario) -> bool {
     let is_coordinated = scenario.topologies.iter().any(|one| !one.coordination.description().is_baseline);
     WaitGraph::of(scenario, is_coordinated, false).has_cycle()
 }
@@ -93,7 +93,7 @@ impl Sample<'_> {
 }
 
 /// The indices of the steps of a request, without those that stand for subagents and turns.
-fn own_steps(scenario: &Model) -> impl Iterator<Item = usize> {
+fn own_steps(scenario: &Scenario) -> impl Iterator<Item = usize> {
     let bodies = || scenario.behavior.bodies.iter().flat_map(|bodies| &bodies.list);
     let added = move || bodies().flat_map(|body| body.subagent.into_iter().chain(body.turn));
     (0..scenario.workload.blueprint.steps.len().max(1))
@@ -129,7 +129,7 @@ struct Uses {
 }
 
 struct WaitGraph<'a> {
-    scenario: &'a Model,
+    scenario: &'a Scenario,
     /// Whether recorded subagents need agents of their own.
     is_coordinated: bool,
     /// Whether to skip the resources for which no work waits forever.
@@ -147,7 +147,7 @@ struct WaitGraph<'a> {
 }
 
 impl<'a> WaitGraph<'a> {
-    fn of(scenario: &'a Model, is_coordinated: bool, is_of_endless_waits: bool) -> Self {
+    fn of(scenario: &'a Scenario, is_coordinated: bool, is_of_endless_waits: bool) -> Self {
         let mut graph = WaitGraph {
             scenario,
             is_coordinated,

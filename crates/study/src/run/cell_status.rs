@@ -5,7 +5,7 @@
 
 use ceiling_core::metrics::{RunStatus, RunSummary};
 use ceiling_model::swarm::{Bodies, Source};
-use ceiling_scenario::Model;
+use ceiling_scenario::Scenario;
 
 use super::start::Start;
 use super::{Cell, RunResult};
@@ -13,7 +13,7 @@ use crate::analysis::{is_observed_overloaded, is_overloaded};
 
 /// Sets the status of the runs of an open system. If the cell is overloaded, no run has a steady state. Otherwise,
 /// backlog growth in an individual run is treated as noise.
-pub(crate) fn set_statuses(scenario: &Model, cell: Cell, start: Start, runs: &mut [RunResult]) {
+pub(crate) fn set_statuses(scenario: &Scenario, cell: Cell, start: Start, runs: &mut [RunResult]) {
     let scenario = &*scenario.without_distant_limits(cell.agent_count);
     let topology = &scenario.topologies[cell.topology];
     if scenario.workload.arrivals.source(cell.agent_count) != Source::Open {

@@ -5,7 +5,7 @@
 use std::ops::Range;
 
 use ceiling_core::kernel::{SimTime, TieOrder};
-use ceiling_scenario::Model;
+use ceiling_scenario::Scenario;
 use ceiling_sim::RunError;
 
 use super::cell_status::set_statuses;
@@ -121,7 +121,7 @@ pub fn execute_replicates(
 
 /// Executes a range of replicates of one cell.
 pub(crate) fn runs_of_cell(
-    scenario: &Model,
+    scenario: &Scenario,
     cell: Cell,
     replicates: Range<u32>,
     execution: &Execution<'_>,

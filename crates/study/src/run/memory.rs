@@ -6,7 +6,7 @@
 use std::sync::{LazyLock, PoisonError, RwLock};
 
 use ceiling_model::workload::ArrivalPlan;
-use ceiling_scenario::Model;
+use ceiling_scenario::Scenario;
 use ceiling_sim::{RunError, RunRequest};
 
 use super::{address_space_bytes_max, physical_memory_bytes};
@@ -42,7 +42,7 @@ pub(super) fn within_memory<T>(
         if in_flight >= request.scenario.budget.in_flight {
             return Ok((simulate(request)?, false));
         }
-        let scenario = &request.scenario.changed(|model| model.budget.in_flight = in_flight);
+        let scenario = &request.scenario.changed(|copy| copy.budget.in_flight = in_flight);
         let outcome = simulate(&RunRequest { scenario, ..*request })?;
         let is_stopped = is_stopped(&outcome);
         Ok((outcome, is_stopped))
@@ -59,13 +59,13 @@ pub(super) fn within_memory<T>(
 }
 
 /// The work in flight that each of two runs at once can have.
-pub(crate) fn in_flight_of_pair(scenario: &Model, agent_count: u32) -> usize {
+pub(crate) fn in_flight_of_pair(scenario: &Scenario, agent_count: u32) -> usize {
     in_flight_max(scenario, agent_count, *BYTES / 2).min(scenario.budget.in_flight)
 }
 
 /// The tasks or jobs that fit into `bytes`. It is at least what the run has without any queue, because the command has
 /// checked that with a finer estimate.
-fn in_flight_max(scenario: &Model, agent_count: u32, bytes: u64) -> usize {
+fn in_flight_max(scenario: &Scenario, agent_count: u32, bytes: u64) -> usize {
     let workload = &scenario.workload;
     let step_count = workload.blueprint.steps.len() as u64;
     let of_workflow =

@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use ceiling_scenario::Model;
+use ceiling_scenario::Scenario;
 
 /// A combination of a topology and an agent count.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -35,7 +35,7 @@ impl Cell {
 #[derive(Clone, Debug)]
 pub struct Plan<'a> {
     /// The scenario.
-    pub scenario: &'a Model,
+    pub scenario: &'a Scenario,
     /// The cells to run.
     pub cells: Vec<Cell>,
 }
@@ -58,7 +58,7 @@ impl<'a> Plan<'a> {
     ///
     /// # Errors
     /// Returns an error if a name is unknown.
-    pub fn new(scenario: &'a Model, names: &[String]) -> Result<Self, PlanError> {
+    pub fn new(scenario: &'a Scenario, names: &[String]) -> Result<Self, PlanError> {
         let all: Vec<&str> = scenario.topologies.iter().map(|topology| topology.name.as_str()).collect();
         let names = whole_names(names, &all);
         let known = || scenario.topologies.iter().map(|topology| topology.name.clone()).collect();

@@ -119,15 +119,15 @@ impl CacheKeys {
             if cells.iter().all(|cell| cell.topology != index) {
                 return [0; 32];
             }
-            let normalized = scenario.changed(|model| {
-                model.name.clear();
-                model.question.clear();
-                model.agent_counts.clear();
-                model.replicate_count = 0;
-                model.ceiling = NO_QUESTION;
+            let normalized = scenario.changed(|copy| {
+                copy.name.clear();
+                copy.question.clear();
+                copy.agent_counts.clear();
+                copy.replicate_count = 0;
+                copy.ceiling = NO_QUESTION;
                 // The CPU times of a topology are found by its name.
-                let name = if model.cpu.is_empty() { String::new() } else { topology.name.clone() };
-                model.topologies = vec![Topology { name, ..topology.clone() }];
+                let name = if copy.cpu.is_empty() { String::new() } else { topology.name.clone() };
+                copy.topologies = vec![Topology { name, ..topology.clone() }];
             });
             let mut hasher = Hasher::new();
             add(&mut hasher, SOURCES_BLAKE3.as_bytes());

@@ -5,7 +5,7 @@
 
 use ceiling_core::metrics::{Figures, MetricKey, RunStatus};
 use ceiling_model::swarm::{AgentClass, FaultTarget};
-use ceiling_scenario::{Limit, Model};
+use ceiling_scenario::{Limit, Scenario};
 
 use super::{Cell, CellResult, Execution, ExperimentError, FailedWork, Plan, execute};
 
@@ -52,7 +52,7 @@ pub fn is_of_speedup(limit: &Limit) -> bool {
 }
 
 /// The cells of the smallest team that `cells` need and lack. There are none unless the scenario is one job.
-pub(super) fn missing_baselines(scenario: &Model, cells: &[Cell]) -> Vec<Cell> {
+pub(super) fn missing_baselines(scenario: &Scenario, cells: &[Cell]) -> Vec<Cell> {
     if !scenario.is_one_job() || scenario.recording.is_some() || has_unequal_agents(scenario) {
         return Vec::new();
     }
@@ -65,7 +65,7 @@ pub(super) fn missing_baselines(scenario: &Model, cells: &[Cell]) -> Vec<Cell> {
 }
 
 /// Whether agents differ in speed or health, so that the first of them is no fair baseline.
-pub fn has_unequal_agents(scenario: &Model) -> bool {
+pub fn has_unequal_agents(scenario: &Scenario) -> bool {
     scenario.classes.len() > 1 || scenario.faults.iter().any(|fault| is_of_agents(&fault.target))
 }
 
@@ -82,11 +82,11 @@ pub(super) fn average_baselines(
     if !scenario.is_one_job() || scenario.recording.is_some() || !has_unequal_agents(scenario) {
         return Ok(None);
     }
-    let average = scenario.changed(|model| {
+    let average = scenario.changed(|copy| {
         let total = |of: fn(&AgentClass) -> f64| scenario.classes.iter().map(of).sum::<f64>();
         let speed = total(|class| class.share * class.speed) / total(|class| class.share);
-        model.classes = Vec::from_iter(speed.is_finite().then_some(AgentClass { share: 1.0, speed }));
-        model.faults.retain(|fault| !is_of_agents(&fault.target));
+        copy.classes = Vec::from_iter(speed.is_finite().then_some(AgentClass { share: 1.0, speed }));
+        copy.faults.retain(|fault| !is_of_agents(&fault.target));
     });
     let agent_count = scenario.agent_count_min();
     let mut cells: Vec<Cell> =
@@ -96,7 +96,7 @@ pub(super) fn average_baselines(
 }
 
 /// Sets the speed-up and the relative cost in the `cells` of one scenario. They include its baselines, unless it has `average` ones.
-pub(super) fn set_speedups(scenario: &Model, cells: &mut [CellResult], average: Option<&[CellResult]>) {
+pub(super) fn set_speedups(scenario: &Scenario, cells: &mut [CellResult], average: Option<&[CellResult]>) {
     let agent_count = scenario.agent_count_min();
     let is_baseline = |cell: &&CellResult| cell.cell.agent_count == agent_count && cell.has_finished_job();
     let baselines: Vec<CellResult> = average

@@ -3,7 +3,7 @@
 use ceiling_core::kernel::{SimDuration, SimTime};
 use ceiling_core::metrics::{LatencyBatches, RunStatus, RunSummary, Truncation, truncation_by_mser5};
 use ceiling_model::swarm::FaultSchedule;
-use ceiling_scenario::Model;
+use ceiling_scenario::Scenario;
 use ceiling_sim::{RunError, pilot_with_end};
 use serde::{Deserialize, Serialize};
 
@@ -52,7 +52,7 @@ impl Start {
 
 /// The latest start of a window that still has each fault that begins or ends, and a whole peak phase. `None` if the
 /// scenario declares no change. An early fault that never ends belongs to the warm-up.
-fn latest_start(scenario: &Model, closes_at: SimTime) -> Option<SimTime> {
+fn latest_start(scenario: &Scenario, closes_at: SimTime) -> Option<SimTime> {
     let faults = scenario.faults.iter().filter_map(|fault| match &fault.schedule {
         FaultSchedule::Once { at, lasts } if lasts.is_some() || at.as_ns() >= closes_at.as_ns() / 4 => {
             Some(SimTime::ZERO + *at)

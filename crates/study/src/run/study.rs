@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use ceiling_scenario::document::{Mistakes, Sources};
-use ceiling_scenario::{FilesIn, Loaded, LoadedSweep, Model};
+use ceiling_scenario::{FilesIn, Loaded, LoadedSweep, Scenario};
 use ceiling_tables::reopen;
 use ceiling_tables::source::SourceError;
 use thiserror::Error;
@@ -195,7 +195,7 @@ impl Study {
 ///
 /// # Errors
 /// Fails if there is no such topology.
-pub fn topologies_named(scenario: &Model, names: &[String]) -> Result<Vec<usize>, PlanError> {
+pub fn topologies_named(scenario: &Scenario, names: &[String]) -> Result<Vec<usize>, PlanError> {
     let plan = Plan::new(scenario, names)?;
     let mut indices: Vec<usize> = plan.cells.iter().map(|cell| cell.topology).collect();
     indices.dedup();

@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use ceiling_scenario::{LoadedSweep, Model};
+use ceiling_scenario::{LoadedSweep, Scenario};
 
 use super::{Cell, Plan, PlanError};
 
@@ -85,7 +85,7 @@ impl SweepPlan {
     }
 
     /// Returns the plan for one combination. `scenario` must be that combination's scenario.
-    pub fn plan<'a>(&self, combination: usize, scenario: &'a Model) -> Plan<'a> {
+    pub fn plan<'a>(&self, combination: usize, scenario: &'a Scenario) -> Plan<'a> {
         let cells = &self.cells[self.cells_of(combination)];
         Plan { scenario, cells: cells.iter().map(|cell| cell.cell).collect() }
     }

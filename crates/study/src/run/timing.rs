@@ -1,7 +1,7 @@
 //! Estimates the wall-clock time of a plan by timing short partial runs.
 
 use ceiling_core::kernel::{QueueKind, SimDuration, SimTime, TieOrder};
-use ceiling_scenario::{Horizon, Model};
+use ceiling_scenario::{Horizon, Scenario};
 use ceiling_sim::{RunError, RunRequest, run};
 
 use super::{Cell, Clock};
@@ -28,7 +28,7 @@ impl Timing {
     ///
     /// # Errors
     /// Returns an error if a run fails.
-    pub fn measure(scenario: &Model, cell: Cell, clock: Clock) -> Result<Timing, RunError> {
+    pub fn measure(scenario: &Scenario, cell: Cell, clock: Clock) -> Result<Timing, RunError> {
         // A scenario that runs until done has no known duration, so it must be run in full.
         let mut ratio = if scenario.lasts_until_done() { 1.0 } else { RATIO_MIN };
         loop {
@@ -40,7 +40,7 @@ impl Timing {
         }
     }
 
-    fn time_fraction(scenario: &Model, cell: Cell, ratio: f64, clock: Clock) -> Result<Timing, RunError> {
+    fn time_fraction(scenario: &Scenario, cell: Cell, ratio: f64, clock: Clock) -> Result<Timing, RunError> {
         let whole = scenario.closes_at(cell.agent_count).since(SimTime::ZERO);
         let duration = whole.scaled(ratio).max(SimDuration::from_ns(1));
         let horizon = Horizon {
@@ -49,7 +49,7 @@ impl Timing {
             drain: scenario.horizon.drain.map(|drain| drain.scaled(ratio)),
         };
         let horizon = if scenario.lasts_until_done() { scenario.horizon } else { horizon };
-        let part = scenario.changed(|model| model.horizon = horizon);
+        let part = scenario.changed(|copy| copy.horizon = horizon);
         let request = RunRequest {
             scenario: &part,
             topology: &part.topologies[cell.topology],
@@ -91,7 +91,7 @@ impl Timings {
     ///
     /// # Errors
     /// Returns an error if a run fails.
-    pub fn measure(scenario: &Model, cell: Cell, clock: Clock) -> Result<Timings, RunError> {
+    pub fn measure(scenario: &Scenario, cell: Cell, clock: Clock) -> Result<Timings, RunError> {
         if scenario.lasts_until_done() {
             // A scenario that runs until done has no known duration, so it must be run in full.
             let whole = Timing::time_fraction(scenario, cell, 1.0, clock)?;

@@ -2,7 +2,7 @@
 
 use ceiling_core::kernel::{QueueKind, SimTime};
 use ceiling_core::metrics::{Exhausted, Figures, RunSummary};
-use ceiling_scenario::Model;
+use ceiling_scenario::Scenario;
 use ceiling_sim::{RunError, RunRequest, run};
 
 use super::encoding::encoded_run;
@@ -22,7 +22,7 @@ pub(super) type Failed = (usize, ExperimentError);
 #[derive(Clone, Copy)]
 pub(super) struct Work<'a> {
     plan: usize,
-    pub(super) scenario: &'a Model,
+    pub(super) scenario: &'a Scenario,
     pub(super) cell: Cell,
     timelines: Timelines,
     /// The keys of its runs, if there is a run cache.

@@ -1,6 +1,6 @@
 //! Measures the demands from which a ceiling is estimated, with the scenario as written and few agents.
 
-use ceiling_scenario::Model;
+use ceiling_scenario::Scenario;
 
 use super::ceiling::steadiness::follows_demands;
 use super::what_if::{Budget, Edit, Effort, Part, Variant};
@@ -39,7 +39,7 @@ const TREND_TASK_COUNT_MIN: f64 = 1_000.0;
 /// The runs of one topology that show its demands.
 pub(crate) struct Demands<'a> {
     variant: Variant<'a>,
-    scenario: Model,
+    scenario: Scenario,
     /// In ascending order of agent count.
     loads: Vec<Load>,
     /// Whether the scenario has a reason for the work per task to rise with the agents.
@@ -206,7 +206,7 @@ impl<'a> Demands<'a> {
 }
 
 /// Posts go to more agents, polls adapt to the load, and some keys say so themselves.
-fn may_rise(original: &Variant<'_>, scenario: &Model) -> bool {
+fn may_rise(original: &Variant<'_>, scenario: &Scenario) -> bool {
     let topology = original.cell().topology;
     let parameters = original.loaded().map(|loaded| loaded.file.parameters(topology)).unwrap_or_default();
     scenario.has_growing_posts()

@@ -2,7 +2,7 @@
 
 use ceiling_core::metrics::MetricKey;
 use ceiling_model::workload::ArrivalPlan;
-use ceiling_scenario::Model;
+use ceiling_scenario::Scenario;
 
 use super::ceiling::collapse::fullest_cache;
 use super::{Criterion, Ending};
@@ -60,7 +60,7 @@ impl SizeJudgement<'_> {
 
 impl<'a> SupportedSizes<'a> {
     /// Judges the cells of one topology.
-    pub fn of(scenario: &Model, cells: impl IntoIterator<Item = &'a CellResult>) -> Self {
+    pub fn of(scenario: &Scenario, cells: impl IntoIterator<Item = &'a CellResult>) -> Self {
         let cells: Vec<&CellResult> = cells.into_iter().collect();
         let smallest = cells.first().filter(|cell| cell.cell.agent_count == scenario.agent_count_min());
         let solo_throughput_hz = smallest
@@ -295,7 +295,7 @@ fn supported_range(all: &[SizeJudgement<'_>]) -> Option<(usize, usize)> {
 }
 
 /// The agent count with the highest throughput, if a collapse follows it and a requirement limits the utilization.
-fn peak_count(scenario: &Model, all: &[SizeJudgement<'_>]) -> Option<f64> {
+fn peak_count(scenario: &Scenario, all: &[SizeJudgement<'_>]) -> Option<f64> {
     let is_open = !matches!(scenario.workload.arrivals, ArrivalPlan::Closed { .. });
     let is_known = scenario.grows_with_agents() && scenario.hosted().all(|(_, one)| !one.is_prefill_guessed);
     let cells = all.iter().map(|size| size.cell).filter(|_| is_known);

@@ -5,7 +5,7 @@
 
 use ceiling_core::metrics::MetricKey;
 use ceiling_model::workload::ArrivalPlan;
-use ceiling_scenario::Model;
+use ceiling_scenario::Scenario;
 
 use crate::answer::FollowUp;
 use crate::judge::{Basis, Caveat, Support, Violation};
@@ -125,7 +125,7 @@ impl Reach {
     }
 
     /// Returns `None` if a search cannot add to the runs, or would cost too much.
-    fn by_runs(scenario: &Model, sizes: &SupportedSizes<'_>, event_count: f64) -> Option<Reach> {
+    fn by_runs(scenario: &Scenario, sizes: &SupportedSizes<'_>, event_count: f64) -> Option<Reach> {
         let beyond = || {
             let largest = sizes.all.last()?;
             let factor = event_count / (RUN_COUNT_MIN * run_events(largest.cell)).max(1.0);
@@ -166,7 +166,7 @@ fn is_settled(sizes: &SupportedSizes<'_>) -> bool {
 }
 
 /// Whether most closed-loop clients of the smallest count wait, so that its runs do not show how far below it the ceiling lies.
-fn is_jammed(scenario: &Model, sizes: &SupportedSizes<'_>) -> bool {
+fn is_jammed(scenario: &Scenario, sizes: &SupportedSizes<'_>) -> bool {
     let Some(smallest) = sizes.all.first().filter(|_| sizes.grows && sizes.last().is_none()) else {
         return false;
     };

@@ -8,7 +8,7 @@ use ceiling_core::metrics::{
 use ceiling_model::LoopKind;
 use ceiling_model::swarm::{Assignment, Role};
 use ceiling_model::workload::ArrivalPlan;
-use ceiling_scenario::{FeedbackLoop, Loaded, Model};
+use ceiling_scenario::{FeedbackLoop, Loaded, Scenario};
 use ceiling_sim::stated_load;
 
 use self::lone_run::{AGENT_COUNT_MAX, LoneRun};
@@ -128,7 +128,7 @@ impl ReadBack {
 }
 
 impl LoneRequest {
-    fn of(scenario: &Model, agent_count: u32, run: &LoneRun, has_cpu: bool) -> LoneRequest {
+    fn of(scenario: &Scenario, agent_count: u32, run: &LoneRun, has_cpu: bool) -> LoneRequest {
         let runs = run.measured();
         // The rows of a burst in a log stay close together however slowly it is replayed.
         let is_log = matches!(scenario.workload.arrivals, ArrivalPlan::Trace(_));
@@ -174,7 +174,7 @@ impl LoneRequest {
 }
 
 /// The run has other quotas, and perhaps fewer agents, so their sizes are those of the scenario.
-fn demand(scenario: &Model, agent_count: u32, runs: Measured<'_>, load: &ResourceLoad) -> Option<Demand> {
+fn demand(scenario: &Scenario, agent_count: u32, runs: Measured<'_>, load: &ResourceLoad) -> Option<Demand> {
     let used = runs.resource(&load.id)?;
     let mut quotas =
         scenario.behavior.models.iter().chain(&scenario.step_model).flat_map(|models| &models.quotas);
@@ -191,7 +191,7 @@ fn demand(scenario: &Model, agent_count: u32, runs: Measured<'_>, load: &Resourc
 }
 
 /// A run does not report the agents that only one client uses.
-fn on_only_role(scenario: &Model, agent_count: u32, runs: Measured<'_>) -> Option<Demand> {
+fn on_only_role(scenario: &Scenario, agent_count: u32, runs: Measured<'_>) -> Option<Demand> {
     let has_own_agents = matches!(
         scenario.workload.arrivals,
         ArrivalPlan::Closed { clients_per_agent: 1, agents_per_client: 1, .. }
@@ -219,7 +219,7 @@ fn omitted(loaded: &Loaded, topology: usize, agent_count: u32) -> Vec<Omitted> {
     all.into_iter().filter_map(|(part, applies)| applies.then_some(part)).collect()
 }
 
-fn has_shared_prompts(scenario: &Model) -> bool {
+fn has_shared_prompts(scenario: &Scenario) -> bool {
     let mut models = scenario.behavior.models.iter().flat_map(|all| &all.list);
     let mut bodies = scenario.behavior.bodies.iter().flat_map(|all| &all.list);
     models.any(|model| model.cache.is_some()) && bodies.any(|body| body.shared_prompt > 0)

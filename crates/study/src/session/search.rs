@@ -1,7 +1,7 @@
 //! Searches a study's topologies for ceilings (over the agent count, a load or any other key) and for crossovers.
 
 use ceiling_core::metrics::MetricKey;
-use ceiling_scenario::{Loaded, Model};
+use ceiling_scenario::{Loaded, Scenario};
 
 use super::{CeilingRow, CrossoverRow};
 use crate::judge::EstimatedCeiling;
@@ -97,7 +97,7 @@ fn search_in_process(
 /// # Errors
 /// Fails if a run fails.
 pub fn crossovers(
-    scenario: &Model,
+    scenario: &Scenario,
     topologies: &[usize],
     metric: MetricKey,
     execution: &Execution<'_>,

@@ -13,7 +13,7 @@ use std::cell::Cell;
 use ceiling_core::kernel::{QueueKind, SimTime, TieOrder};
 use ceiling_core::metrics::RunSummary;
 use ceiling_scenario::document::Sources;
-use ceiling_scenario::{LoadedSweep, Model, NoFiles};
+use ceiling_scenario::{LoadedSweep, NoFiles, Scenario};
 use ceiling_sim::{RunRequest, run};
 use ceiling_testing::{record, sized, two_forms};
 
@@ -92,15 +92,15 @@ const SWARM: &str = r#"
     coordination.hub = { cores = 8, result = { exponential = { mean = "5 ms" } } }
 "#;
 
-fn scenario(overrides: &[&str]) -> Model {
+fn scenario(overrides: &[&str]) -> Scenario {
     loaded(SWARM, overrides)
 }
 
-fn loaded(text: &str, overrides: &[&str]) -> Model {
+fn loaded(text: &str, overrides: &[&str]) -> Scenario {
     load(text, overrides).unwrap_or_else(|report| panic!("{report}")).scenario
 }
 
-fn run_of(scenario: &Model) -> RunSummary {
+fn run_of(scenario: &Scenario) -> RunSummary {
     let request = RunRequest {
         scenario,
         topology: &scenario.topologies[0],
@@ -147,7 +147,7 @@ fn events_do_not_allocate_after_warm_up() {
 }
 
 /// Doubles the duration of a run, and returns the number of additional allocations and of additional events.
-fn late_allocations(mut scenario: Model, variant: &[&str]) -> (u64, u64) {
+fn late_allocations(mut scenario: Scenario, variant: &[&str]) -> (u64, u64) {
     let (once, allocations_once, _) = measure_heap(|| run_of(&scenario));
     scenario.horizon.duration = scenario.horizon.duration.map(|duration| duration.scaled(2.0));
     let (twice, allocations_twice, _) = measure_heap(|| run_of(&scenario));

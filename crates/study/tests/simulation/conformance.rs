@@ -12,7 +12,7 @@ use ceiling_core::kernel::{QueueKind, TieOrder};
 use ceiling_core::metrics::{MetricKey, RunStatus, RunSummary};
 use ceiling_model::coordination::CoordinationChoice;
 use ceiling_model::learning::LearningChoice;
-use ceiling_scenario::{Loaded, Model, Topology};
+use ceiling_scenario::{Loaded, Scenario, Topology};
 use ceiling_sim::{RunRequest, run};
 use ceiling_study::analysis::Estimate;
 use ceiling_study::run::Execution;
@@ -127,7 +127,7 @@ fn cases(stride: usize) -> impl Iterator<Item = (String, Loaded)> {
 }
 
 /// Runs the first replicate at the scenario's first agent count.
-fn run_of(scenario: &Model, topology: &Topology, queue_kind: QueueKind) -> RunSummary {
+fn run_of(scenario: &Scenario, topology: &Topology, queue_kind: QueueKind) -> RunSummary {
     let request = RunRequest { timeline_bin_count: 10, queue_kind, ..first_request(scenario, topology) };
     let summary = run(&request).unwrap_or_else(|error| panic!("{}: {error}", topology.name));
     record_run(&summary);

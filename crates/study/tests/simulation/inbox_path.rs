@@ -2,7 +2,7 @@
 
 use ceiling_core::kernel::{QueueKind, SimTime, TieOrder};
 use ceiling_model::swarm::TraceOrder;
-use ceiling_scenario::Model;
+use ceiling_scenario::Scenario;
 use ceiling_sim::{RunRequest, begin_with_recorder};
 
 use super::event_order::OrderLog;
@@ -41,7 +41,7 @@ fn totals(request: &RunRequest<'_>, is_traced: bool) -> String {
 
 #[test]
 fn a_traced_run_has_the_same_events_and_totals() {
-    let scenario = &Model::from_text(SCENARIO).unwrap_or_else(|errors| panic!("{errors}"));
+    let scenario = &Scenario::from_text(SCENARIO).unwrap_or_else(|errors| panic!("{errors}"));
     for topology in &scenario.topologies {
         let request = &RunRequest {
             scenario,

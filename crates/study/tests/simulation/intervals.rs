@@ -1,7 +1,7 @@
 //! Checks that the 95 % interval of a ceiling holds its exact value, with and without sharing.
 
 use ceiling_scenario::document::Sources;
-use ceiling_scenario::{Loaded, Model, NoFiles};
+use ceiling_scenario::{Loaded, NoFiles, Scenario};
 use ceiling_study::run::{Execution, execution};
 use ceiling_study::search::find_ceiling;
 use ceiling_testing::{record, sized, two_forms};
@@ -51,7 +51,7 @@ fn assert_covers(overrides: &[&str]) {
     let exact = exact_ceiling();
     let mut event_count = 0;
     let mut holds = |seed: &u64| {
-        let seeded = Model { seed: *seed, ..scenario.clone() };
+        let seeded = Scenario { seed: *seed, ..scenario.clone() };
         let found = find_ceiling(&seeded, 0, &seeded.ceiling, &execution).expect("it runs");
         let estimate = found.estimate.expect("the hub is the bottleneck");
         event_count += found.event_count;

@@ -5,14 +5,14 @@ use std::path::Path;
 use ceiling_core::kernel::{QueueKind, SimTime, TieOrder};
 use ceiling_core::metrics::{MetricKey, RunSummary};
 use ceiling_scenario::document::Sources;
-use ceiling_scenario::{FilesIn, Loaded, Model, Topology};
+use ceiling_scenario::{FilesIn, Loaded, Scenario, Topology};
 use ceiling_sim::RunRequest;
 use ceiling_study::run::{Cell, CellResult, Execution, Observer, Plan, execute};
 use ceiling_testing::{in_repository, record, reduction};
 
 /// A scenario and the results of its cells.
 pub(crate) struct Sweep {
-    pub(crate) scenario: Model,
+    pub(crate) scenario: Scenario,
     pub(crate) cells: Vec<CellResult>,
 }
 
@@ -143,7 +143,7 @@ const REPLICATE_COUNT_MIN: u32 = 8;
 
 /// Makes the sample smaller by the factor `reduction`: with fewer replicates, and if need be with a shorter measurement
 /// window. The warm-up and the drain keep their lengths.
-fn reduce_sample(scenario: &mut Model, reduction: u32) {
+fn reduce_sample(scenario: &mut Scenario, reduction: u32) {
     let full_count = scenario.replicate_count;
     let kept_count = full_count.div_ceil(reduction);
     if reduction == 1 || kept_count >= REPLICATE_COUNT_MIN {
@@ -161,7 +161,7 @@ fn reduce_sample(scenario: &mut Model, reduction: u32) {
 }
 
 /// The request for the first replicate at the scenario's first agent count.
-pub(crate) fn first_request<'a>(scenario: &'a Model, topology: &'a Topology) -> RunRequest<'a> {
+pub(crate) fn first_request<'a>(scenario: &'a Scenario, topology: &'a Topology) -> RunRequest<'a> {
     RunRequest {
         scenario,
         topology,

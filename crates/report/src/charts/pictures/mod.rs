@@ -34,7 +34,7 @@ pub(super) use by_agent_count::{marked, unsettled_key};
 use ceiling_charts::{
     Body, Chart, ChartError, Heading, IntervalBars, LineChart, Size, render_png, render_svg,
 };
-use ceiling_scenario::Model;
+use ceiling_scenario::Scenario;
 use ceiling_study::answer::Load;
 use ceiling_wording::loads;
 use ceiling_wording::terms::Terms;
@@ -235,7 +235,7 @@ fn heading(study: &RunStudy<'_>, title: &str) -> Heading {
 }
 
 /// A heading for the chart of a search. Its footer has no replicate count, which varies within a search.
-pub(crate) fn heading_of_search(scenario: &Model, title: &str) -> Heading {
+pub(crate) fn heading_of_search(scenario: &Scenario, title: &str) -> Heading {
     let version = env!("CARGO_PKG_VERSION");
     let source = format!("coordination-ceiling {version} · {} · seed {}", scenario.name, scenario.seed);
     Heading::new(title, scenario.question.clone(), source)

@@ -2,7 +2,7 @@
 
 use ceiling_charts::{Axis, Chart, Colour, LineChart, Panel, Point, Region, Series, Unit};
 use ceiling_numbers::RateUnit;
-use ceiling_scenario::Model;
+use ceiling_scenario::Scenario;
 use ceiling_study::judge::{Basis, Course};
 use ceiling_wording::recovery::{change, finding, load};
 use ceiling_wording::terms::Terms;
@@ -12,7 +12,7 @@ use crate::charts::rate_unit::convert_panel;
 
 /// The chart of the first topology that does not recover. `bases` has the index of each topology.
 pub(crate) fn recovery_chart<'a>(
-    scenario: &Model,
+    scenario: &Scenario,
     mut bases: impl Iterator<Item = (usize, &'a Basis)>,
 ) -> Option<Chart> {
     let (topology, recovery, collapse) = bases.find_map(|(topology, basis)| {

@@ -1,7 +1,7 @@
 //! Names the steps and jobs of a trace whose scenario has models, bodies, sessions or admission control.
 
 use ceiling_model::swarm::{Incident, LOCAL_CPU, Occupation, StationId};
-use ceiling_scenario::Model;
+use ceiling_scenario::Scenario;
 use ceiling_sim::Trace;
 
 /// The name of a segment in the queue of admission control. Its latency component is the wait for an agent.
@@ -32,15 +32,15 @@ pub(crate) enum Callee<'a> {
 }
 
 impl TraceLabels {
-    /// The labels for the traces of `model`.
-    pub fn of(model: &Model) -> TraceLabels {
-        if model.behavior.models.is_none() {
+    /// The labels for the traces of `scenario`.
+    pub fn of(scenario: &Scenario) -> TraceLabels {
+        if scenario.behavior.models.is_none() {
             return TraceLabels::default();
         }
-        let steps = model.workload.blueprint.steps.iter();
+        let steps = scenario.workload.blueprint.steps.iter();
         let mut steps: Vec<StepLabel> =
             steps.map(|step| StepLabel { text: step.name.clone(), is_subagent: false }).collect();
-        for body in model.behavior.bodies.iter().flat_map(|bodies| &bodies.list) {
+        for body in scenario.behavior.bodies.iter().flat_map(|bodies| &bodies.list) {
             if let Some(subagent) = body.subagent {
                 let text = format!("subagent {}", body.name);
                 steps[usize::from(subagent.step)] = StepLabel { text, is_subagent: true };
@@ -50,10 +50,10 @@ impl TraceLabels {
                     StepLabel { text: format!("turn {}", body.name), is_subagent: true };
             }
         }
-        if let Some(step) = steps.get_mut(1).filter(|_| model.recording.is_some()) {
+        if let Some(step) = steps.get_mut(1).filter(|_| scenario.recording.is_some()) {
             step.is_subagent = true;
         }
-        let resources = model.workload.held.laws.iter().map(|resource| resource.name.clone()).collect();
+        let resources = scenario.workload.held.laws.iter().map(|resource| resource.name.clone()).collect();
         TraceLabels { has_calls: true, steps, resources }
     }
 

@@ -5,7 +5,7 @@ use std::ops::Range;
 
 use ceiling_core::kernel::{SimDuration, SimTime};
 use ceiling_model::swarm::{AgentChange, AgentId, FaultSchedule, StationId};
-use ceiling_scenario::Model;
+use ceiling_scenario::Scenario;
 use ceiling_sim::Trace;
 use serde::Serialize;
 
@@ -47,7 +47,11 @@ pub(super) fn outages(
 }
 
 /// Moves the one-time faults to shortly after the `warm_up`, in their order. Returns the length that shows the first of them.
-pub(super) fn bring_forward(scenario: &mut Model, warm_up: SimDuration, length: SimDuration) -> SimDuration {
+pub(super) fn bring_forward(
+    scenario: &mut Scenario,
+    warm_up: SimDuration,
+    length: SimDuration,
+) -> SimDuration {
     let once = scenario.faults.iter().filter_map(|fault| match &fault.schedule {
         FaultSchedule::Once { at, lasts } => {
             Some((*at, lasts.as_ref().map(|lasts| SimDuration::from_s(lasts.mean()))))

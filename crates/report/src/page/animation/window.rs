@@ -3,7 +3,7 @@
 use std::ops::Range;
 
 use ceiling_core::kernel::{SimDuration, SimTime};
-use ceiling_scenario::Model;
+use ceiling_scenario::Scenario;
 
 use super::failures;
 
@@ -35,7 +35,7 @@ pub(super) struct Window {
 
 impl Window {
     /// Shortens `scenario` to what an animation needs. Without a `span_s`, its faults move into the window.
-    pub(super) fn cut_from(scenario: &mut Model, agent_count: u32, span_s: Option<[f64; 2]>) -> Window {
+    pub(super) fn cut_from(scenario: &mut Scenario, agent_count: u32, span_s: Option<[f64; 2]>) -> Window {
         let (warm_up, length) = match span_s {
             Some([from_s, until_s]) => {
                 (SimDuration::from_s(from_s), SimDuration::from_s((until_s - from_s).max(0.01)))
@@ -66,7 +66,7 @@ impl Window {
 }
 
 /// The warm-up and the length. A backlog and a recording have no steady state, so they are shown from their start.
-fn usual_span(scenario: &mut Model, agent_count: u32) -> (SimDuration, SimDuration) {
+fn usual_span(scenario: &mut Scenario, agent_count: u32) -> (SimDuration, SimDuration) {
     let step_s = match scenario.behavior.bodies {
         Some(_) => scenario.workload.step_s_max(),
         None => scenario.workload.task.solve_s_mean(),

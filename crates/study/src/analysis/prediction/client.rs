@@ -7,7 +7,7 @@ use ceiling_core::random::Sampler;
 use ceiling_model::coordination::Bottleneck;
 use ceiling_model::swarm::{AgentClass, Transport};
 use ceiling_model::workload::ArrivalPlan;
-use ceiling_scenario::{Model, Topology};
+use ceiling_scenario::{Scenario, Topology};
 
 /// Up to this agent count, the exact number of agents per class is used. Above it, the class weights are used.
 const EXACT_MIX_AGENT_COUNT_MAX: u32 = 10_000;
@@ -51,7 +51,7 @@ struct ClassTime {
 impl Cycle {
     /// The cycle of a closed client at a station, or of an agent of an open system, which has no think time.
     pub(super) fn of(
-        scenario: &Model,
+        scenario: &Scenario,
         topology: &Topology,
         bottleneck: &Bottleneck,
         mix: Mix,
@@ -86,7 +86,7 @@ impl Cycle {
     }
 
     /// Returns the cycle of agents without coordination.
-    pub(super) fn alone(scenario: &Model, topology: &Topology) -> Option<Cycle> {
+    pub(super) fn alone(scenario: &Scenario, topology: &Topology) -> Option<Cycle> {
         let ArrivalPlan::Closed { think, clients_per_agent: 1, agents_per_client: 1 } =
             &scenario.workload.arrivals
         else {
@@ -132,7 +132,7 @@ impl Cycle {
 }
 
 /// Returns the mean processing time of each class, or a single entry if all classes have the same speed.
-fn class_times(scenario: &Model, mix: Mix) -> Vec<ClassTime> {
+fn class_times(scenario: &Scenario, mix: Mix) -> Vec<ClassTime> {
     let solve_s = scenario.workload.solve_s_mean();
     let classes = &scenario.classes;
     let Some(first) = classes.first() else { return vec![ClassTime { share: 1.0, mean_s: solve_s }] };

@@ -6,7 +6,7 @@
 //! each epoch.
 
 use ceiling_model::coordination::Bottleneck;
-use ceiling_scenario::{Model, Topology};
+use ceiling_scenario::{Scenario, Topology};
 
 use super::super::FiniteSource;
 use super::client::{Cycle, Mix};
@@ -29,7 +29,7 @@ const PRECISION: f64 = 1e-10;
 
 /// Returns the prediction for closed-loop clients that each have a dedicated agent.
 pub(super) fn approximation(
-    scenario: &Model,
+    scenario: &Scenario,
     topology: &Topology,
     agent_count: u32,
     mix: Mix,
@@ -51,7 +51,7 @@ pub(super) fn approximation(
 
 /// Returns the prediction for a single run.
 fn predict_run(
-    scenario: &Model,
+    scenario: &Scenario,
     topology: &Topology,
     agent_count: u32,
     mix: Mix,

@@ -5,7 +5,7 @@
 
 use ceiling_core::metrics::MetricKey;
 use ceiling_model::swarm::{Assignment, Coordination, Counted};
-use ceiling_scenario::{Model, Topology};
+use ceiling_scenario::{Scenario, Topology};
 
 use super::open::station_load;
 use super::saturation::load_of_clients;
@@ -26,7 +26,7 @@ pub struct KnownLoad {
 
 /// Returns the analytically known loads of `topology` at `agent_count` agents. If the agents are divided among several
 /// stations, the load is that of the most loaded one, averaged over the runs.
-pub fn known_loads(scenario: &Model, topology: &Topology, agent_count: u32) -> Vec<KnownLoad> {
+pub fn known_loads(scenario: &Scenario, topology: &Topology, agent_count: u32) -> Vec<KnownLoad> {
     if !is_undisturbed(scenario) {
         return Vec::new();
     }
@@ -52,7 +52,7 @@ pub fn known_loads(scenario: &Model, topology: &Topology, agent_count: u32) -> V
 
 /// Returns the load of the agents: arrival rate × mean step duration ÷ agent count. With `any_idle` assignment the mean
 /// speed applies, because fast agents compensate for slow ones. Otherwise the slowest speed applies.
-fn agents(scenario: &Model, topology: &Topology, agent_count: u32, rate_hz: f64) -> Option<KnownLoad> {
+fn agents(scenario: &Scenario, topology: &Topology, agent_count: u32, rate_hz: f64) -> Option<KnownLoad> {
     let offered = rate_hz * scenario.workload.solve_s_mean() / f64::from(agent_count);
     let classes = &scenario.classes;
     let (metrics, speed): (&[MetricKey], f64) = match topology.assignment {
@@ -69,7 +69,7 @@ fn agents(scenario: &Model, topology: &Topology, agent_count: u32, rate_hz: f64)
 }
 
 /// Returns the load on the provider's concurrency limit. It is unknown if the scenario has agent classes or epochs.
-fn provider_calls(scenario: &Model, rate_hz: f64) -> Option<KnownLoad> {
+fn provider_calls(scenario: &Scenario, rate_hz: f64) -> Option<KnownLoad> {
     let server = &scenario.step_model.as_ref()?.servers[0];
     let concurrency = f64::from(server.concurrency?);
     // If concurrent calls slow each other down, the concurrency limit does not determine the throughput.
@@ -81,14 +81,14 @@ fn provider_calls(scenario: &Model, rate_hz: f64) -> Option<KnownLoad> {
 }
 
 /// Returns the load on the provider's token rate limit.
-fn provider_tokens(scenario: &Model, rate_hz: f64) -> Option<KnownLoad> {
+fn provider_tokens(scenario: &Scenario, rate_hz: f64) -> Option<KnownLoad> {
     let limit = scenario.step_model.as_ref()?.allowed_per_minute(Counted::Tokens)?;
     let load = rate_hz * scenario.workload.tokens_mean()? * 60.0 / limit;
     Some(KnownLoad { name: "provider (tokens)", metrics: &[MetricKey::ProviderTokens], load })
 }
 
 /// Returns the load on the provider's request rate limit.
-fn provider_requests(scenario: &Model, rate_hz: f64) -> Option<KnownLoad> {
+fn provider_requests(scenario: &Scenario, rate_hz: f64) -> Option<KnownLoad> {
     let limit = scenario.step_model.as_ref()?.allowed_per_minute(Counted::Requests)?;
     let load = rate_hz * 60.0 / limit;
     Some(KnownLoad { name: "provider (requests)", metrics: &[MetricKey::ProviderRequests], load })

@@ -35,7 +35,7 @@ mod slowdown;
 mod stations;
 
 use ceiling_model::workload::ArrivalPlan;
-use ceiling_scenario::{Model, Topology};
+use ceiling_scenario::{Scenario, Topology};
 
 pub(super) use self::client::Mix;
 pub use self::known_load::{KnownLoad, known_loads};
@@ -57,7 +57,7 @@ pub struct Prediction {
 
 /// Returns the prediction for `topology` at `agent_count` agents, or `None` if no closed form applies or there is no
 /// steady state.
-pub fn predict(scenario: &Model, topology: &Topology, agent_count: u32) -> Option<Prediction> {
+pub fn predict(scenario: &Scenario, topology: &Topology, agent_count: u32) -> Option<Prediction> {
     let Approximation { prediction, is_accurate } =
         approximation(scenario, topology, agent_count, Mix::Dealt(agent_count))?;
     is_accurate.then_some(prediction)
@@ -73,7 +73,7 @@ pub(super) struct Approximation {
 
 /// Returns the closed-form prediction, even if it is inaccurate.
 pub(super) fn approximation(
-    scenario: &Model,
+    scenario: &Scenario,
     topology: &Topology,
     agent_count: u32,
     mix: Mix,

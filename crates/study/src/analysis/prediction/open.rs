@@ -3,7 +3,7 @@
 use ceiling_model::coordination::Bottleneck;
 use ceiling_model::swarm::Assignment;
 use ceiling_model::workload::ArrivalPlan;
-use ceiling_scenario::{Model, Topology};
+use ceiling_scenario::{Scenario, Topology};
 
 use super::client::{Cycle, Mix};
 use super::stations::{RunStations, has_only_simple_tasks, queues_only_at_stations, stations};
@@ -18,7 +18,7 @@ const INBOX_MARGIN: f64 = 4.0;
 /// Returns the prediction for open arrivals, marked as inaccurate if a station is overloaded. Returns `None` if the
 /// agents are overloaded, because less work then reaches the stations.
 pub(super) fn approximation(
-    scenario: &Model,
+    scenario: &Scenario,
     topology: &Topology,
     agent_count: u32,
 ) -> Option<Approximation> {
@@ -52,7 +52,7 @@ pub(super) fn station_load(runs: &[RunStations], agent_count: u32, rate_hz: f64)
 /// Returns `true` if the agents can keep up with the arrivals. An agent is reserved from its instruction until its
 /// result has been handled, including waits.
 fn agents_keep_up(
-    scenario: &Model,
+    scenario: &Scenario,
     topology: &Topology,
     agent_count: u32,
     rate_hz: f64,
@@ -78,7 +78,11 @@ fn agents_keep_up(
 
 /// Returns `true` if an open system certainly has a steady state, because every load is known and below 1. Returns
 /// `false` near a capacity that is only known approximately.
-pub(in crate::analysis) fn is_surely_steady(scenario: &Model, topology: &Topology, agent_count: u32) -> bool {
+pub(in crate::analysis) fn is_surely_steady(
+    scenario: &Scenario,
+    topology: &Topology,
+    agent_count: u32,
+) -> bool {
     let ArrivalPlan::Open { gap, .. } = &scenario.workload.arrivals else { return false };
     let is_known =
         queues_only_at_stations(scenario, topology, agent_count) && has_only_simple_tasks(scenario);
@@ -107,7 +111,12 @@ pub(in crate::analysis) fn is_surely_steady(scenario: &Model, topology: &Topolog
 }
 
 /// Returns `true` if, without a coordinator, the slowest agent and its inbox can keep up with their tasks.
-fn independent_agents_keep_up(scenario: &Model, topology: &Topology, agent_count: u32, rate_hz: f64) -> bool {
+fn independent_agents_keep_up(
+    scenario: &Scenario,
+    topology: &Topology,
+    agent_count: u32,
+    rate_hz: f64,
+) -> bool {
     let slowest = scenario.classes.iter().map(|class| class.speed).fold(f64::INFINITY, f64::min);
     let decide_s = scenario.workload.solve_s_mean() / if slowest.is_finite() { slowest } else { 1.0 };
     let costs = &scenario.costs_of(topology);

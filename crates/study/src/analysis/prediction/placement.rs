@@ -4,7 +4,7 @@
 //! variance in the peak shard load. The load of any placement is known analytically, so the effect of a replicate's
 //! placement can be replaced by the mean over many placements. A few replicates are then as precise as many.
 
-use ceiling_scenario::{Model, Topology};
+use ceiling_scenario::{Scenario, Topology};
 use ceiling_sim::replicate_seed;
 
 use super::open::station_load;
@@ -23,7 +23,7 @@ const DRAW_COUNT_MAX: u64 = 200_000;
 /// Returns the peak coordinator load of a replicate minus its mean over all placements. Returns `None` if the load has
 /// no closed form, or if the placement is not random.
 pub fn excess_of_placement(
-    scenario: &Model,
+    scenario: &Scenario,
     topology: &Topology,
     agent_count: u32,
     replicate: u32,
@@ -44,7 +44,7 @@ pub enum Excess {
 impl Excess {
     /// Returns the excess of a replicate, or `None` if the placement is not random.
     pub fn of_placement(
-        scenario: &Model,
+        scenario: &Scenario,
         topology: &Topology,
         agent_count: u32,
         replicate: u32,
@@ -84,7 +84,7 @@ impl Excess {
 
 /// Evaluates `value_for_seed` for the replicate's own placement, and averages it over other random placements.
 fn own_and_mean(
-    scenario: &Model,
+    scenario: &Scenario,
     topology: &Topology,
     agent_count: u32,
     replicate: u32,
@@ -104,7 +104,7 @@ fn own_and_mean(
 }
 
 /// Returns the peak coordinator load in a run with `seed`, capped at 1.
-fn load_of_placement(scenario: &Model, topology: &Topology, agent_count: u32, seed: u64) -> Option<f64> {
+fn load_of_placement(scenario: &Scenario, topology: &Topology, agent_count: u32, seed: u64) -> Option<f64> {
     if !has_only_simple_tasks(scenario) {
         return None;
     }

@@ -3,7 +3,7 @@
 use ceiling_model::coordination::Bottleneck;
 use ceiling_model::swarm::Counted;
 use ceiling_model::workload::ArrivalPlan;
-use ceiling_scenario::{Model, Topology};
+use ceiling_scenario::{Scenario, Topology};
 
 use super::super::{saturation_agents, saturation_agents_growing};
 use super::client::{Cycle, Mix};
@@ -19,7 +19,7 @@ const AGENT_COUNT_MAX: u32 = 1 << 20;
 
 /// Returns the agent count at which the bottleneck station of `topology` or the provider saturates, whichever comes
 /// first.
-pub fn saturation(scenario: &Model, topology: &Topology) -> Option<f64> {
+pub fn saturation(scenario: &Scenario, topology: &Topology) -> Option<f64> {
     if !is_undisturbed(scenario) {
         return None;
     }
@@ -28,7 +28,7 @@ pub fn saturation(scenario: &Model, topology: &Topology) -> Option<f64> {
 }
 
 /// Returns the agent count at which the plane's bottleneck saturates, if the load grows with the agent count.
-fn saturation_of_plane(scenario: &Model, topology: &Topology) -> Option<f64> {
+fn saturation_of_plane(scenario: &Scenario, topology: &Topology) -> Option<f64> {
     if !queues_only_at_stations(scenario, topology, 1) {
         return None;
     }
@@ -42,7 +42,7 @@ fn saturation_of_plane(scenario: &Model, topology: &Topology) -> Option<f64> {
 ///
 /// If the agents are divided among stations, or if the background load or the demand depends on the agent count, the
 /// result is the smallest agent count that saturates the most loaded station, averaged over the runs.
-fn saturation_by_clients(scenario: &Model, topology: &Topology) -> Option<f64> {
+fn saturation_by_clients(scenario: &Scenario, topology: &Topology) -> Option<f64> {
     let bottleneck_at = |agent_count| Some(bottlenecks(scenario, topology, agent_count)?.swap_remove(0));
     let (small, large) = (bottleneck_at(1)?, bottleneck_at(2)?);
     if small.demand_s <= 0.0 {
@@ -69,7 +69,7 @@ fn saturation_by_clients(scenario: &Model, topology: &Topology) -> Option<f64> {
 }
 
 /// Returns the smallest agent count whose arrivals overload a station, if the arrival rate grows with the agent count.
-fn saturation_by_rate(scenario: &Model, topology: &Topology) -> Option<f64> {
+fn saturation_by_rate(scenario: &Scenario, topology: &Topology) -> Option<f64> {
     let rate_of = |agent_count| scenario.workload.arrivals.rate_hz(agent_count);
     let (small, large) = (stations(scenario, topology, 1)?, stations(scenario, topology, 2)?);
     if rate_of(2)? <= rate_of(1)? || small[0].iter().all(|station| station.demand_s <= 0.0) {
@@ -115,7 +115,7 @@ fn smallest_saturated(load: impl Fn(u32) -> Option<f64>) -> Option<f64> {
 
 /// Returns the load that closed-loop clients would put on the most loaded station without queueing, averaged over the
 /// runs. A load of 1 saturates it.
-pub(super) fn load_of_clients(scenario: &Model, topology: &Topology, agent_count: u32) -> Option<f64> {
+pub(super) fn load_of_clients(scenario: &Scenario, topology: &Topology, agent_count: u32) -> Option<f64> {
     let run_load = |bottleneck: &Bottleneck| {
         load_of_clients_on(scenario, topology, agent_count, bottleneck).map(|load| (load, 1.0))
     };
@@ -126,7 +126,7 @@ pub(super) fn load_of_clients(scenario: &Model, topology: &Topology, agent_count
 
 /// Returns the load that closed-loop clients would put on `bottleneck` in a single run without queueing.
 pub(super) fn load_of_clients_on(
-    scenario: &Model,
+    scenario: &Scenario,
     topology: &Topology,
     agent_count: u32,
     bottleneck: &Bottleneck,
@@ -140,7 +140,7 @@ pub(super) fn load_of_clients_on(
 }
 
 /// Returns the number of station cores that one client and its agent keep busy without queueing.
-fn demanded_cores(scenario: &Model, cycle: &Cycle, bottleneck: &Bottleneck) -> Option<f64> {
+fn demanded_cores(scenario: &Scenario, cycle: &Cycle, bottleneck: &Bottleneck) -> Option<f64> {
     let Bottleneck { demand_s, background_cores_per_agent, is_on_path, .. } = *bottleneck;
     let visit_s = if is_on_path { demand_s } else { 0.0 };
     let slowdowns = Slowdowns::of(scenario, cycle.decide_s())?;
@@ -150,7 +150,7 @@ fn demanded_cores(scenario: &Model, cycle: &Cycle, bottleneck: &Bottleneck) -> O
 
 /// Returns the agent count at which the provider reaches its concurrency, token or request limit, assuming no other
 /// queueing.
-fn saturation_of_provider(scenario: &Model, topology: &Topology) -> Option<f64> {
+fn saturation_of_provider(scenario: &Scenario, topology: &Topology) -> Option<f64> {
     let model = scenario.step_model.as_ref()?;
     let workload = &scenario.workload;
     if !has_only_simple_tasks(scenario) || topology.transport.loss_ratio > 0.0 {

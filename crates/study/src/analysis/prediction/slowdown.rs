@@ -4,7 +4,7 @@
 //! epochs. If they are much shorter, successive steps have independent factors, and only the mean factor matters.
 
 use ceiling_model::workload::{Solve, WorkloadPlan};
-use ceiling_scenario::Model;
+use ceiling_scenario::Scenario;
 
 /// The step size, in standard deviations, and the number of steps for integrating over a normal variable. The
 /// trapezoidal rule is very accurate for such smooth functions.
@@ -26,7 +26,7 @@ pub(super) struct Slowdowns {
 impl Slowdowns {
     /// Returns the slowdown distribution for steps with a mean duration of `decide_s`. Short epochs give a constant
     /// factor of 1.
-    pub(super) fn of(scenario: &Model, decide_s: f64) -> Option<Slowdowns> {
+    pub(super) fn of(scenario: &Scenario, decide_s: f64) -> Option<Slowdowns> {
         let constant = Slowdowns { weighted: vec![(1.0, 1.0)], residual_per_epoch: 0.0 };
         let Some(epoch) = scenario.workload.epoch.filter(|_| decide_s > 0.0) else { return Some(constant) };
         let square = epoch.cv * epoch.cv;

@@ -2,14 +2,14 @@
 
 use ceiling_model::coordination::Bottleneck;
 use ceiling_model::swarm::Coordination;
-use ceiling_scenario::{Model, Topology};
+use ceiling_scenario::{Scenario, Topology};
 use ceiling_sim::replicate_seed;
 
 /// The stations of a plane in one run.
 pub(super) type RunStations = Vec<Bottleneck>;
 
 /// Returns `true` if tasks only queue at the plane's stations, and no message is lost or rejected.
-pub(super) fn queues_only_at_stations(scenario: &Model, topology: &Topology, agent_count: u32) -> bool {
+pub(super) fn queues_only_at_stations(scenario: &Scenario, topology: &Topology, agent_count: u32) -> bool {
     let can_reject =
         topology.coordination.coordinators(agent_count).iter().any(|shape| shape.places.is_some());
     has_only_simple_tasks(scenario) && topology.transport.loss_ratio <= 0.0 && !can_reject
@@ -17,19 +17,19 @@ pub(super) fn queues_only_at_stations(scenario: &Model, topology: &Topology, age
 
 /// Returns `true` if every workflow is a single step that is solved from scratch, in an undisturbed scenario. The
 /// closed forms do not cover multi-step workflows, or problems, whose duration depends on what agents know.
-pub(super) fn has_only_simple_tasks(scenario: &Model) -> bool {
+pub(super) fn has_only_simple_tasks(scenario: &Scenario) -> bool {
     scenario.knowledge.is_none() && scenario.workload.blueprint.is_a_task_alone() && is_undisturbed(scenario)
 }
 
 /// Returns `true` if the load is constant and all work runs exactly once. A scenario without an event budget was
 /// converted from a model whose behavior it cannot hold, so its load is unknown.
-pub(super) fn is_undisturbed(scenario: &Model) -> bool {
+pub(super) fn is_undisturbed(scenario: &Scenario) -> bool {
     scenario.is_undisturbed() && scenario.budget.events > 0 && !scenario.has_agents_as_needed()
 }
 
 /// Returns the bottleneck station of each run, or a single entry if all runs have the same one.
 pub(super) fn bottlenecks(
-    scenario: &Model,
+    scenario: &Scenario,
     topology: &Topology,
     agent_count: u32,
 ) -> Option<Vec<Bottleneck>> {
@@ -40,7 +40,11 @@ pub(super) fn bottlenecks(
 }
 
 /// Returns the candidate bottleneck stations of each run.
-pub(super) fn stations(scenario: &Model, topology: &Topology, agent_count: u32) -> Option<Vec<RunStations>> {
+pub(super) fn stations(
+    scenario: &Scenario,
+    topology: &Topology,
+    agent_count: u32,
+) -> Option<Vec<RunStations>> {
     let source = scenario.workload.arrivals.source(agent_count);
     let for_seed = |seed| {
         let stations =
@@ -50,7 +54,7 @@ pub(super) fn stations(scenario: &Model, topology: &Topology, agent_count: u32) 
     per_run(scenario, for_seed)
 }
 
-fn per_run<T: PartialEq>(scenario: &Model, for_seed: impl Fn(u64) -> Option<T>) -> Option<Vec<T>> {
+fn per_run<T: PartialEq>(scenario: &Scenario, for_seed: impl Fn(u64) -> Option<T>) -> Option<Vec<T>> {
     if !has_only_simple_tasks(scenario) {
         return None;
     }

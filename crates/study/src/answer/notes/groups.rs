@@ -1,7 +1,7 @@
 //! The results of each kind of work and each period.
 
 use ceiling_core::metrics::{MetricKey, Period, ResourceLoad};
-use ceiling_scenario::Model;
+use ceiling_scenario::Scenario;
 
 use crate::analysis::utilization::SATURATED_RATIO;
 use crate::answer::why::discrepancy::FACTOR_MIN;
@@ -88,7 +88,7 @@ fn simulated<'a>(observed: &Observed<'a>) -> Option<Simulated<'a>> {
         .or_else(|| observed.at_ceiling().filter(|at| at.is_as_written && has_all(at)))
 }
 
-fn rows(scenario: &Model, at: &Simulated<'_>) -> Vec<GroupRow> {
+fn rows(scenario: &Scenario, at: &Simulated<'_>) -> Vec<GroupRow> {
     let runs = Measured(at.runs);
     let kind_count = scenario.workload.kinds.0.len();
     let names = scenario.workload.groups().into_iter().enumerate();

@@ -2,7 +2,7 @@
 
 use ceiling_core::metrics::MetricKey;
 use ceiling_model::swarm::Router;
-use ceiling_scenario::Model;
+use ceiling_scenario::Scenario;
 
 use crate::answer::observed::Search;
 use crate::answer::{Axis, Gap, Note, Observed, Simulated};
@@ -107,7 +107,7 @@ fn short_contexts(observed: &Observed<'_>) -> Option<Gap> {
 }
 
 /// Why a collapse cannot be forecast, for each model to which that applies.
-pub fn gaps_of_parameters(scenario: &Model) -> impl Iterator<Item = Gap> {
+pub fn gaps_of_parameters(scenario: &Scenario) -> impl Iterator<Item = Gap> {
     scenario.hosted().filter_map(|(name, hosting)| match hosting.fleet.kv_tokens {
         _ if hosting.is_prefill_guessed => Some(Gap::GuessedPrefill { server: name.to_string() }),
         None => Some(Gap::UnsizedKvCache { server: name.to_string() }),

@@ -1,7 +1,7 @@
 //! The notes of an answer on one job: its speed-up and cost, what the largest count gains, and where the agents' time goes.
 
 use ceiling_core::metrics::{MetricKey, ResourceKind, RunStatus};
-use ceiling_scenario::Model;
+use ceiling_scenario::Scenario;
 
 use crate::analysis::Estimate;
 use crate::answer::{Cost, Grid, Note, Observed, Speedup, VerdictLine};
@@ -38,7 +38,7 @@ pub(super) fn notes(observed: &Observed<'_>, line: &VerdictLine) -> Vec<Note> {
     notes
 }
 
-fn of_counts(scenario: &Model, sizes: &SupportedSizes<'_>) -> Vec<Note> {
+fn of_counts(scenario: &Scenario, sizes: &SupportedSizes<'_>) -> Vec<Note> {
     let cells: Vec<&CellResult> = sizes.all.iter().map(|size| size.cell).collect();
     let done = finished(sizes);
     let notes = match last_helpful(&done) {
@@ -110,7 +110,7 @@ fn helps(fewer: &CellResult, more: &CellResult) -> bool {
     gain(fewer, more).is_some_and(|gain| gain.mean > gain_min(fewer, more))
 }
 
-fn speedup(scenario: &Model, cell: &CellResult) -> Option<Note> {
+fn speedup(scenario: &Scenario, cell: &CellResult) -> Option<Note> {
     let agent_count = cell.cell.agent_count;
     let fewer_count = scenario.agent_count_min();
     let total = cell.estimate_of(MetricKey::TotalCost);
@@ -158,7 +158,7 @@ fn time_use(cell: &CellResult) -> Option<Note> {
 }
 
 /// The cost of a job that fails or does not end.
-fn cost_of_failure(scenario: &Model, cell: &CellResult) -> Option<Note> {
+fn cost_of_failure(scenario: &Scenario, cell: &CellResult) -> Option<Note> {
     let agent_count = cell.cell.agent_count;
     let total = cell.estimate_of(MetricKey::TotalCost)?;
     let cost = match cell.status() == RunStatus::Complete || scenario.lasts_until_done() {

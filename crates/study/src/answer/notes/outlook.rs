@@ -1,7 +1,7 @@
 //! The notes on what comes next: the next limit, and the resources without a limit.
 
 use ceiling_core::metrics::MetricKey;
-use ceiling_scenario::Model;
+use ceiling_scenario::Scenario;
 
 use crate::answer::observed::Question;
 use crate::answer::why::focus::Focus;
@@ -44,7 +44,7 @@ fn sum_of(observed: &Observed<'_>, next: &NextLimit) -> Option<(Box<Demand>, f64
 }
 
 /// The next limit that an answer names. A backlog has no rate to project, and a plateau reaches no further limit.
-pub fn next_limit(scenario: &Model, answer: &Answer) -> Option<NextLimit> {
+pub fn next_limit(scenario: &Scenario, answer: &Answer) -> Option<NextLimit> {
     let outlook =
         answer.outlook.as_ref().filter(|one| scenario.workload.backlog.is_none() && one.plateau.is_none())?;
     let named = answer.basis.estimate.as_ref().map(|estimate| &estimate.bottleneck.resource.id);

@@ -3,7 +3,7 @@
 use ceiling_core::metrics::{MetricKey, ResourceLoad};
 use ceiling_model::swarm::{Replay, ReplayOp};
 use ceiling_model::workload::ArrivalPlan;
-use ceiling_scenario::Model;
+use ceiling_scenario::Scenario;
 
 use crate::answer::{Axis, Gap, Load, Note, Observed, Place, Simulated, WayToLimit};
 use crate::judge::Caveat;
@@ -25,7 +25,7 @@ pub(super) fn notes(observed: &Observed<'_>) -> Vec<Note> {
 }
 
 /// The import's warnings, and its assumptions about `bottleneck`.
-pub(in crate::answer) fn of_import(scenario: &Model, bottleneck: Option<&ResourceLoad>) -> Vec<Note> {
+pub(in crate::answer) fn of_import(scenario: &Scenario, bottleneck: Option<&ResourceLoad>) -> Vec<Note> {
     let relevant = scenario.origin.caveats.iter().filter(|caveat| caveat.applies(bottleneck));
     relevant
         .map(|one| Note::Caveat { caveat: Caveat::Imported(one.text.clone()), place: Place::default() })
@@ -81,7 +81,7 @@ fn at_load(observed: &Observed<'_>, focus: &Simulated<'_>) -> Option<Vec<Note>> 
 }
 
 /// What `rate_hz` requests per second need of the models, if anything.
-fn demand(scenario: &Model, replay: &Replay, load: Load, rate_hz: f64) -> Option<Note> {
+fn demand(scenario: &Scenario, replay: &Replay, load: Load, rate_hz: f64) -> Option<Note> {
     let calls_per_minute = 60.0 * (rate_hz * per_request(replay, |_, _| 1.0));
     let tokens_per_minute = 60.0 * (rate_hz * per_request(replay, |_, tokens| tokens));
     // The calls of a self-hosted model, or of one that slows down, do not take their recorded time.
@@ -106,7 +106,7 @@ fn per_request(replay: &Replay, amount: fn(f64, f64) -> f64) -> f64 {
 }
 
 /// The gap if recorded cache hits are billed like new input.
-pub fn unpriced_cache(scenario: &Model) -> Option<Gap> {
+pub fn unpriced_cache(scenario: &Scenario) -> Option<Gap> {
     let models = scenario.behavior.models.as_ref()?;
     let model = scenario.recording.as_ref()?.replay.ops.iter().find_map(|op| match op {
         ReplayOp::Call { route, tokens, .. } if tokens.cache_read > 0 => Some(models.first_of(*route))

@@ -2,7 +2,7 @@
 
 use std::ops::RangeInclusive;
 
-use ceiling_scenario::Model;
+use ceiling_scenario::Scenario;
 
 use crate::answer::Gap;
 
@@ -15,12 +15,12 @@ const CHANCE_RATIO_MIN: f64 = 0.01;
 const CHECKED_COSINES: RangeInclusive<f64> = 0.75..=0.95;
 
 /// The gap of the threshold of a scenario, if it has one.
-pub fn gap_of_threshold(scenario: &Model) -> Option<Gap> {
+pub fn gap_of_threshold(scenario: &Scenario) -> Option<Gap> {
     chance_matches(scenario).or_else(|| unchecked_threshold(scenario))
 }
 
 /// Warns if the random signatures of unrelated problems can match.
-fn chance_matches(scenario: &Model) -> Option<Gap> {
+fn chance_matches(scenario: &Scenario) -> Option<Gap> {
     let policy = scenario.knowledge.as_ref().filter(|_| scenario.behavior.reuse.queries.is_none())?.policy;
     let of_pair = chance_within(policy.distance_max()?);
     let among = |count: u32| (count, 1.0 - libm::pow(1.0 - of_pair, count.into()));
@@ -38,7 +38,7 @@ fn chance_within(distance: u32) -> f64 {
 }
 
 /// Warns if generated queries are matched at a cosine that no fit has seen.
-fn unchecked_threshold(scenario: &Model) -> Option<Gap> {
+fn unchecked_threshold(scenario: &Scenario) -> Option<Gap> {
     let cosine = scenario.knowledge.as_ref()?.policy.similarity_min;
     (scenario.behavior.reuse.queries.is_some() && !CHECKED_COSINES.contains(&cosine))
         .then_some(Gap::UncheckedThreshold { cosine, checked: CHECKED_COSINES.into_inner().into() })

@@ -1,7 +1,7 @@
 //! The verdict on a backlog: when it is finished, and how many agents meet the deadline.
 
 use ceiling_core::metrics::{MetricKey, ResourceKind, RunStatus};
-use ceiling_scenario::{Limit, Model};
+use ceiling_scenario::{Limit, Scenario};
 
 use super::facts::{BacklogOutcome, Deadline, JudgedLoad, Progress};
 use super::remark::Remark;
@@ -12,7 +12,7 @@ use crate::answer::{Grid, Observed};
 use crate::search::SizeJudgement;
 
 /// The metric for the time at which the backlog is cleared, or `None` without a backlog.
-pub(in crate::answer) fn end_of_backlog(scenario: &Model) -> Option<MetricKey> {
+pub(in crate::answer) fn end_of_backlog(scenario: &Scenario) -> Option<MetricKey> {
     let has_arrivals = scenario.workload.arrivals.rate_hz(1).is_some_and(|hz| hz > 0.0);
     scenario
         .workload
@@ -21,7 +21,7 @@ pub(in crate::answer) fn end_of_backlog(scenario: &Model) -> Option<MetricKey> {
 }
 
 /// Returns `true` if the scenario has a limit other than utilization and the backlog's deadline.
-fn has_other_limit(scenario: &Model, end: MetricKey) -> bool {
+fn has_other_limit(scenario: &Scenario, end: MetricKey) -> bool {
     let deadline_s = scenario.workload.backlog.and_then(|backlog| Some(backlog.deadline?.as_s()));
     let is_deadline = |limit: &Limit| limit.figure() == Some(end) && Some(limit.level) == deadline_s;
     scenario.ceiling.limits.iter().any(|limit| !limit.limited.is_busy_share() && !is_deadline(limit))

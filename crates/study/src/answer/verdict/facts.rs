@@ -2,7 +2,7 @@
 
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::metrics::{Period, ResourceId, ResourceKind};
-use ceiling_scenario::Model;
+use ceiling_scenario::Scenario;
 
 use super::cause::Cause;
 use crate::analysis::Estimate;
@@ -45,7 +45,7 @@ pub enum LoadOutcome {
 }
 
 impl JudgedLoad {
-    pub(super) fn of(scenario: &Model, size: &SizeJudgement<'_>) -> JudgedLoad {
+    pub(super) fn of(scenario: &Scenario, size: &SizeJudgement<'_>) -> JudgedLoad {
         let judgement = &size.judgement;
         let is_replay = scenario.recording.is_some();
         let is_load = is_replay || scenario.has_agents_as_needed() || scenario.grows_with_agents();
@@ -78,7 +78,7 @@ impl JudgedLoad {
 }
 
 /// The most calls at once in the recording of a scenario.
-pub(super) fn peak_call_count(scenario: &Model) -> u32 {
+pub(super) fn peak_call_count(scenario: &Scenario) -> u32 {
     scenario.recording.as_ref().map_or(0, |recording| recording.peak_call_count)
 }
 

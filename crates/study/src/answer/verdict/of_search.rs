@@ -1,7 +1,7 @@
 //! The verdict of a search: the ceiling, the need, or why there is none.
 
 use ceiling_core::metrics::{MetricKey, ResourceKind};
-use ceiling_scenario::Model;
+use ceiling_scenario::Scenario;
 
 use super::cause::Cause;
 use super::facts::{Amount, Counting, SearchEnd, Setting, SettingOutcome, peak_call_count};
@@ -85,12 +85,12 @@ fn rate_hz_at(observed: &Observed<'_>, load: &Load) -> Option<f64> {
         .then_some(scenario.workload.arrivals.rate_hz(1)? * load.value / own.value)
 }
 
-fn served(scenario: &Model, load: Load) -> Load {
+fn served(scenario: &Scenario, load: Load) -> Load {
     load.served_by(scenario, scenario.agent_counts[0])
 }
 
 /// What is known about a ceiling without an estimate.
-fn bounded_ceiling(scenario: &Model, search: &Search<'_>, limits_all_resources: bool) -> Verdict {
+fn bounded_ceiling(scenario: &Scenario, search: &Search<'_>, limits_all_resources: bool) -> Verdict {
     let found = search.found;
     let at = |value| served(scenario, search.load(value));
     let cause = Cause::of_search(found, &search.axis);
@@ -240,7 +240,7 @@ fn cut_off(found: &FoundCeiling) -> Option<Remark> {
         .then(|| Remark::CutOff { budget: found.exhausted() })
 }
 
-fn scope(scenario: &Model) -> Option<Remark> {
+fn scope(scenario: &Scenario) -> Option<Remark> {
     let limits = &scenario.ceiling.limits;
     let scope = match () {
         () if limits.iter().any(|limit| limit.figure() == Some(MetricKey::AvoidableWork)) => {

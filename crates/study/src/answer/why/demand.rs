@@ -5,7 +5,7 @@ use ceiling_core::metrics::{
     Figures, MetricKey, Overhead, Period, ResourceId, ResourceKind, ResourceLoad, Server, Size, StatedLoad,
 };
 use ceiling_numbers::rounded;
-use ceiling_scenario::Model;
+use ceiling_scenario::Scenario;
 
 use super::focus::Focus;
 use super::measured::{Measured, mean};
@@ -34,7 +34,12 @@ pub struct Demand {
 
 impl Demand {
     /// The demand of this `amount` on a resource of a `scenario`.
-    pub(crate) fn new(scenario: &Model, resource: &ResourceLoad, size: Size, amount: f64) -> Option<Demand> {
+    pub(crate) fn new(
+        scenario: &Scenario,
+        resource: &ResourceLoad,
+        size: Size,
+        amount: f64,
+    ) -> Option<Demand> {
         let lasting = |period_s| scenario.workload.phases.load_max(SimDuration::from_s(period_s));
         let loads = size.period_s.and_then(lasting).zip(scenario.peak_load());
         amount.is_normal().then(|| Demand {
@@ -48,7 +53,12 @@ impl Demand {
     }
 
     /// The demand in the `runs` on a resource of this `size`.
-    fn measured(scenario: &Model, runs: Measured<'_>, resource: &ResourceLoad, size: Size) -> Option<Demand> {
+    fn measured(
+        scenario: &Scenario,
+        runs: Measured<'_>,
+        resource: &ResourceLoad,
+        size: Size,
+    ) -> Option<Demand> {
         let used = runs.resource(&resource.id).filter(|used| used.own_ratio() > OWN_RATIO_MIN)?;
         let amount = used.own_ratio() * used.per_request(runs.mean_of(|report| report.ended_hz));
         let demand = Demand::new(scenario, resource, size, used.usual_demand.unwrap_or(amount))?;
@@ -83,7 +93,7 @@ impl Demand {
         self.size.per_s() / self.amount
     }
 
-    fn during(self, scenario: &Model, runs: Measured<'_>, period: &Period) -> Option<Demand> {
+    fn during(self, scenario: &Scenario, runs: Measured<'_>, period: &Period) -> Option<Demand> {
         let queues = runs.figures(None).flat_map(|run| &run.queues().queues);
         let periods =
             queues.filter(|queue| queue.resource.id == self.resource.id).flat_map(|queue| &queue.periods);

@@ -1,7 +1,7 @@
 //! Chooses the runs that the arithmetic of an answer is about.
 
 use ceiling_core::metrics::MetricKey;
-use ceiling_scenario::{Limit, Model};
+use ceiling_scenario::{Limit, Scenario};
 
 use super::measured::Measured;
 use super::sum::Sum;
@@ -181,7 +181,7 @@ impl<'a> Focus<'a> {
         Some(Focus { measured: Some(Measured(at.runs)).filter(|runs| runs.has_ended())?, at, ..self.clone() })
     }
 
-    pub(crate) fn scenario(&self) -> &'a Model {
+    pub(crate) fn scenario(&self) -> &'a Scenario {
         self.observed.scenario()
     }
 

@@ -7,7 +7,7 @@ use ceiling_model::LoopKind;
 use ceiling_model::swarm::{Bodies, FaultTarget, Models};
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_numbers::rounded;
-use ceiling_scenario::{FeedbackLoop, Model, RecoveryQuestion, Topology};
+use ceiling_scenario::{FeedbackLoop, RecoveryQuestion, Scenario, Topology};
 
 use super::stalled_run::PERIOD_MIN;
 use crate::judge::{CollapseCause, Obstacle, RecoveryOutcome, SilenceAssumption, Stall};
@@ -17,7 +17,7 @@ use crate::run::{Cell, QueueLoad, RunResult, queue_loads};
 const TIMER_FACTOR: f64 = 3.0;
 
 /// The stall that the scenario states, or else one of the bottleneck of `runs`.
-pub(super) fn chosen(scenario: &Model, loops: &[FeedbackLoop], runs: &[RunResult]) -> Stall {
+pub(super) fn chosen(scenario: &Scenario, loops: &[FeedbackLoop], runs: &[RunResult]) -> Stall {
     let RecoveryQuestion { target, stall } = scenario.recovery.clone().unwrap_or_default();
     let timer_s = loops.iter().map(|one| one.timer.as_s()).fold(0.0, f64::max);
     let unit_s = if TIMER_FACTOR * timer_s < 7_200.0 { 60.0 } else { 3_600.0 };
@@ -32,7 +32,7 @@ pub(super) fn chosen(scenario: &Model, loops: &[FeedbackLoop], runs: &[RunResult
 }
 
 /// A stall of all models, if they have a limit. The `first` stall may release its backlog too slowly to overload them.
-pub(super) fn of_models(scenario: &Model, loops: &[FeedbackLoop], first: &Stall) -> Option<Stall> {
+pub(super) fn of_models(scenario: &Scenario, loops: &[FeedbackLoop], first: &Stall) -> Option<Stall> {
     let has_limit = |models: &Models| {
         !models.quotas.is_empty()
             || models.servers.iter().any(|one| one.concurrency.is_some() || one.hosting.is_some())
@@ -45,13 +45,13 @@ pub(super) fn of_models(scenario: &Model, loops: &[FeedbackLoop], first: &Stall)
 }
 
 /// A stall of the coordinator, if that would drop its agents.
-pub(super) fn of_coordinator(scenario: &Model, loops: &[FeedbackLoop], first: &Stall) -> Option<Stall> {
+pub(super) fn of_coordinator(scenario: &Scenario, loops: &[FeedbackLoop], first: &Stall) -> Option<Stall> {
     let drops = loops.iter().any(|one| one.kind == LoopKind::Drops);
     (drops && !has_stated_target(scenario) && !first.target.is_coordinator())
         .then_some(Stall { target: FaultTarget::Coordinator(None), duration: first.duration })
 }
 
-fn has_stated_target(scenario: &Model) -> bool {
+fn has_stated_target(scenario: &Scenario) -> bool {
     scenario.recovery.as_ref().is_some_and(|recovery| recovery.target.is_some())
 }
 
@@ -80,7 +80,12 @@ pub(super) fn assumption(
 }
 
 /// What keeps `stall` from testing the `cell` that has these `runs`.
-pub(super) fn obstacle(scenario: &Model, cell: Cell, stall: &Stall, runs: &[RunResult]) -> Option<Obstacle> {
+pub(super) fn obstacle(
+    scenario: &Scenario,
+    cell: Cell,
+    stall: &Stall,
+    runs: &[RunResult],
+) -> Option<Obstacle> {
     let mut quotas = models(scenario).into_iter().flat_map(|models| &models.quotas);
     let has_end = matches!(scenario.workload.arrivals, ArrivalPlan::Trace(_))
         || scenario.is_one_job()
@@ -103,7 +108,7 @@ pub(super) fn obstacle(scenario: &Model, cell: Cell, stall: &Stall, runs: &[RunR
     all.into_iter().find_map(|(applies, obstacle)| applies.then_some(obstacle))
 }
 
-fn station_of(scenario: &Model, resource: &ResourceLoad) -> Option<FaultTarget> {
+fn station_of(scenario: &Scenario, resource: &ResourceLoad) -> Option<FaultTarget> {
     let named = |name: String| FaultTarget::Coordinator(Some(name));
     match &resource.id {
         ResourceId::Store(_) => Some(FaultTarget::Store),
@@ -122,7 +127,7 @@ fn station_of(scenario: &Model, resource: &ResourceLoad) -> Option<FaultTarget> 
 }
 
 /// The models, unless no step calls any.
-fn models(scenario: &Model) -> Option<&Models> {
+fn models(scenario: &Scenario) -> Option<&Models> {
     let are_called = scenario.behavior.bodies.as_ref().is_none_or(Bodies::may_call_models);
     scenario.behavior.models.as_ref().or(scenario.step_model.as_ref()).filter(|_| are_called)
 }

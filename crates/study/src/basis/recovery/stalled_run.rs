@@ -11,7 +11,7 @@ use ceiling_core::metrics::RunCounts;
 use ceiling_core::random::Sampler;
 use ceiling_model::swarm::{FaultEffect, FaultLaw, FaultSchedule};
 use ceiling_model::workload::ArrivalPlan;
-use ceiling_scenario::{Horizon, Model, Usual};
+use ceiling_scenario::{Horizon, Scenario, Usual};
 use ceiling_sim::{RunError, RunRequest, Watched, watch};
 
 use crate::judge::Stall;
@@ -74,7 +74,7 @@ pub(crate) struct Allowance {
 /// A scenario at one load, with the timing of its stall.
 pub(crate) struct StalledRun {
     /// The scenario without the stall.
-    scenario: Model,
+    scenario: Scenario,
     fault: FaultLaw,
     pub(crate) cell: Cell,
     undisturbed: Undisturbed,
@@ -107,7 +107,7 @@ struct Flow {
 impl StalledRun {
     /// Returns `None` if tasks are so rare that the run would outlast the simulated clock.
     pub(crate) fn new(
-        mut scenario: Model,
+        mut scenario: Scenario,
         cell: Cell,
         stall: &Stall,
         undisturbed: Undisturbed,
@@ -212,7 +212,7 @@ impl StalledRun {
         event_count_max: u64,
         on_tick: &mut dyn FnMut(RunCounts) -> ControlFlow<()>,
     ) -> Result<Watched, RunError> {
-        let mut scenario = self.scenario.changed(|model| model.faults.extend(fault.cloned()));
+        let mut scenario = self.scenario.changed(|copy| copy.faults.extend(fault.cloned()));
         scenario.budget.events = scenario.budget.events.min(event_count_max);
         scenario.budget.in_flight = in_flight_of_pair(&scenario, self.cell.agent_count);
         let request = RunRequest {
@@ -312,7 +312,7 @@ impl StalledRun {
     }
 
     fn undisturbed_s_max(&self) -> f64 {
-        let Model { workload, behavior, .. } = &self.scenario;
+        let Scenario { workload, behavior, .. } = &self.scenario;
         let can_drift =
             behavior.sessions.is_some() || workload.history.is_some() || !workload.phases.is_empty();
         DRIFT_FACTORS_MAX[usize::from(can_drift)] * self.undisturbed.usual.latency_s

@@ -1,7 +1,7 @@
 //! Sets up a test of recovery, with its budget, and runs it at any load and with any settings.
 
 use ceiling_core::metrics::{MetricKey, RunCounts};
-use ceiling_scenario::{FeedbackLoop, Loaded, Model, Usual};
+use ceiling_scenario::{FeedbackLoop, Loaded, Scenario, Usual};
 
 use super::stall;
 use super::stalled_run::{StalledRun, Undisturbed};
@@ -231,7 +231,7 @@ impl<'a> Test<'a> {
     }
 }
 
-fn load_of(scenario: &Model, Cell { agent_count, .. }: Cell) -> (LoadUnit, f64) {
+fn load_of(scenario: &Scenario, Cell { agent_count, .. }: Cell) -> (LoadUnit, f64) {
     match scenario.workload.arrivals.rate_hz(agent_count).filter(|_| !scenario.grows_with_agents()) {
         Some(hz) => (LoadUnit::Rate(agent_count), hz * scenario.peak_load().unwrap_or(1.0)),
         None if scenario.agents_are_users() || scenario.counts_users() => {

@@ -2,7 +2,7 @@
 
 use ceiling_core::metrics::{Exhausted, MetricKey, ResourceKind, RunStatus};
 use ceiling_model::workload::ArrivalPlan;
-use ceiling_scenario::{EvidenceCheck, Limit, Limited, Model, Shortfall};
+use ceiling_scenario::{EvidenceCheck, Limit, Limited, Scenario, Shortfall};
 
 use super::forecast::passes_at;
 use super::length;
@@ -144,7 +144,7 @@ pub(super) fn first(
     })
 }
 
-pub(super) fn of_database(scenario: &Model, outlook: &Outlook, agent_count: u32) -> Option<Doubt> {
+pub(super) fn of_database(scenario: &Scenario, outlook: &Outlook, agent_count: u32) -> Option<Doubt> {
     let hosts = scenario.behavior.hosts.filter(|hosts| hosts.runs_servers)?;
     let (_, needed) = outlook.needs().find(|(resource, _)| *resource == Unlimited::Database)?;
     (needed > f64::from(hosts.cores) * f64::from(hosts.count(agent_count)))

@@ -5,7 +5,7 @@
 use ceiling_core::metrics::{MetricKey, ResourceLoad};
 use ceiling_core::quantities::Number;
 use ceiling_model::swarm::Counted;
-use ceiling_scenario::{CaveatFile, EvidenceCheck, Model};
+use ceiling_scenario::{CaveatFile, EvidenceCheck, Scenario};
 
 use super::needs::{Need, NeedSubject, Stretch, needs};
 
@@ -68,7 +68,7 @@ pub(super) fn passes_at(caveat: &CaveatFile, peak_hz: f64) -> bool {
 
 impl ForecastChecks {
     /// Returns `None` unless the scenario states what its import has seen.
-    pub fn new(scenario: &Model, load: CheckedLoad) -> Option<ForecastChecks> {
+    pub fn new(scenario: &Scenario, load: CheckedLoad) -> Option<ForecastChecks> {
         let (origin, limits) = (&scenario.origin, &scenario.ceiling.limits);
         let sustained = origin.written.reached.as_ref()?.sustained.map_or(0.0, Number::get);
         let check = |one: &CaveatFile| {
@@ -134,7 +134,7 @@ impl ForecastChecks {
 }
 
 /// The quotas that a model lacks, if `need` exceeds `ratio_max` of what the real model has answered at once.
-fn unstated_quotas(scenario: &Model, need: &Need, ratio_max: f64) -> Vec<Counted> {
+fn unstated_quotas(scenario: &Scenario, need: &Need, ratio_max: f64) -> Vec<Counted> {
     let (NeedSubject::Model(name), Some(models)) = (&need.subject, &scenario.behavior.models) else {
         return Vec::new();
     };
@@ -152,7 +152,7 @@ fn unstated_quotas(scenario: &Model, need: &Need, ratio_max: f64) -> Vec<Counted
 /// The caveat by which the capacity of `bottleneck` may be higher than in the scenario, so that a violation proves nothing.
 /// `is_of_capacity` says whether more than a latency is violated.
 pub fn contesting<'a>(
-    scenario: &'a Model,
+    scenario: &'a Scenario,
     bottleneck: Option<&ResourceLoad>,
     is_of_capacity: bool,
 ) -> Option<&'a CaveatFile> {

@@ -3,7 +3,7 @@
 use ceiling_core::metrics::MetricKey;
 use ceiling_model::swarm::{ModelConfig, ReplayOp, ReplayedRequest};
 use ceiling_model::workload::ArrivalPlan;
-use ceiling_scenario::Model;
+use ceiling_scenario::Scenario;
 
 use crate::judge::Sample;
 
@@ -90,7 +90,7 @@ impl Stretch {
     }
 
     /// Turns a need of an idle system into that of the loaded one.
-    pub(super) fn apply(self, scenario: &Model, need: &mut Need) {
+    pub(super) fn apply(self, scenario: &Scenario, need: &mut Need) {
         // A burst has its size, however long its requests take.
         if matches!(scenario.workload.arrivals, ArrivalPlan::Bursts { .. }) {
             return;
@@ -126,14 +126,14 @@ impl Need {
 }
 
 /// Whether the calls of `model` take longer if more run at once.
-fn slows_down(scenario: &Model, model: &ModelConfig) -> bool {
+fn slows_down(scenario: &Scenario, model: &ModelConfig) -> bool {
     let server = scenario.behavior.models.as_ref().map(|models| &models.servers[usize::from(model.server)]);
     server.is_some_and(|server| server.hosting.is_some() || server.slowdown > 0.0)
 }
 
 /// What `peak_hz` requests per second need of an idle system, with the requests first. It is empty unless the import has
 /// stated what it saw.
-pub(super) fn needs(scenario: &Model, peak_hz: f64, agent_count: u32) -> Vec<Need> {
+pub(super) fn needs(scenario: &Scenario, peak_hz: f64, agent_count: u32) -> Vec<Need> {
     let (Some(recording), Some(reached)) = (&scenario.recording, &scenario.origin.written.reached) else {
         return Vec::new();
     };

@@ -9,7 +9,7 @@ use std::ops::Range;
 use ceiling_core::random::Sampler;
 use ceiling_model::swarm::Workload;
 use ceiling_model::workload::{ArrivalPlan, Generator};
-use ceiling_scenario::Model;
+use ceiling_scenario::Scenario;
 use ceiling_sim::replicate_seed;
 
 use super::steadiness::has_constant_work;
@@ -35,7 +35,7 @@ fn is_exponential(times: &Sampler) -> bool {
 
 /// The arrivals in the measurement window of a cell.
 pub(super) struct WindowArrivals<'a> {
-    pub(super) scenario: &'a Model,
+    pub(super) scenario: &'a Scenario,
     pub(super) agent_count: u32,
     pub(super) window_s: Range<f64>,
     /// The latency that every workflow is taken to have. Its error only weakens the control.

@@ -7,7 +7,7 @@ use std::borrow::Cow;
 
 use ceiling_model::swarm::Models;
 use ceiling_model::workload::ArrivalPlan;
-use ceiling_scenario::{CeilingQuestion, Model};
+use ceiling_scenario::{CeilingQuestion, Scenario};
 
 use super::ending::Ending;
 use super::evaluation::Evaluation;
@@ -28,7 +28,7 @@ const BROKEN_MARGIN: f64 = 0.1;
 const TASK_COUNT_MIN: u64 = 100;
 
 /// Returns the original scenario and its agent count at a value of the searched variable.
-pub(super) type OriginalScenario<'a> = &'a dyn Fn(f64) -> Option<(Model, u32)>;
+pub(super) type OriginalScenario<'a> = &'a dyn Fn(f64) -> Option<(Scenario, u32)>;
 
 impl FoundCeiling {
     /// Ends a search that has met all criteria up to the end of its range at `value`, the next one, which has a `violation`.
@@ -115,8 +115,10 @@ impl FoundCeiling {
         };
         scenario.ceiling = question.clone();
         let of_search = |one: &Evaluation| {
-            let scenario = original(one.value)
-                .map_or_else(|| scenario.clone(), |(model, _)| Model { ceiling: question.clone(), ..model });
+            let scenario = original(one.value).map_or_else(
+                || scenario.clone(),
+                |(model, _)| Scenario { ceiling: question.clone(), ..model },
+            );
             judged(
                 &one.length.applied(Cow::Owned(scenario.as_searched(question).into_owned())),
                 topology,
@@ -167,7 +169,7 @@ impl FoundCeiling {
 
     /// Whether longer runs at `value` would show nothing else than those of the search. They would if something fills slowly, if calls
     /// can hang, or if any work has failed, whose rate short runs underestimate.
-    fn differs_only_by_length(&self, scenario: &Model, value: f64) -> bool {
+    fn differs_only_by_length(&self, scenario: &Scenario, value: f64) -> bool {
         let behavior = &scenario.behavior;
         let fills_slowly = behavior.sessions.is_some()
             || scenario.workload.history.is_some()
@@ -185,7 +187,7 @@ impl FoundCeiling {
     /// Judges the scenario as written at its own load, which is `value` of the searched variable.
     pub(crate) fn judge_own_load(
         &mut self,
-        scenario: &Model,
+        scenario: &Scenario,
         cell: Cell,
         value: f64,
         execution: &Execution<'_>,
@@ -223,7 +225,7 @@ impl FoundCeiling {
     }
 }
 
-fn judged(scenario: &Model, topology: usize, agent_count: u32, runs: &[RunResult]) -> Judgement {
+fn judged(scenario: &Scenario, topology: usize, agent_count: u32, runs: &[RunResult]) -> Judgement {
     judge(Sample { scenario, topology, agent_count, runs, solo_throughput_hz: None })
 }
 
@@ -235,7 +237,7 @@ fn is_clearly_broken(check: &LimitCheck) -> bool {
 
 /// Whether runs of the scenario as written must confirm a ceiling. Hosts and databases have no closed form, but the search
 /// measures their utilization like any other.
-pub(crate) fn needs_check(scenario: &Model, agent_count: u32) -> bool {
+pub(crate) fn needs_check(scenario: &Scenario, agent_count: u32) -> bool {
     let mut rest = scenario.without_distant_limits(agent_count).into_owned();
     if !rest.ceiling.limits.is_empty() && rest.ceiling.is_of_busy_shares() {
         rest.behavior.hosts = None;
@@ -245,7 +247,7 @@ pub(crate) fn needs_check(scenario: &Model, agent_count: u32) -> bool {
 }
 
 /// Returns `true` if a scenario has a requirement or a failure mode that the runs of a search may miss.
-pub(super) fn differs_from_search(scenario: &Model) -> bool {
+pub(super) fn differs_from_search(scenario: &Scenario) -> bool {
     let workload = &scenario.workload;
     !scenario.is_undisturbed()
         || workload.blueprint.deadline.is_some()

@@ -3,7 +3,7 @@
 use std::ops::RangeInclusive;
 
 use ceiling_core::metrics::{MetricKey, RunStatus};
-use ceiling_scenario::{CeilingQuestion, Model};
+use ceiling_scenario::{CeilingQuestion, Scenario};
 
 use super::crossed::Crossed;
 use super::ending::Ending;
@@ -41,7 +41,7 @@ pub struct FoundCrossover {
 /// # Errors
 /// Returns an error if a run fails.
 pub fn find_crossover(
-    scenario: &Model,
+    scenario: &Scenario,
     (one, other): (usize, usize),
     metric: MetricKey,
     sizes: RangeInclusive<u32>,

@@ -1,6 +1,6 @@
 //! What has been simulated before a search requests it: the runs of a grid, runs ahead of the search, and pilot runs.
 
-use ceiling_scenario::{Horizon, Model};
+use ceiling_scenario::{Horizon, Scenario};
 
 use crate::run::start::Start;
 use crate::run::{Cell, CellResult, RunResult};
@@ -25,7 +25,7 @@ pub(super) struct Setting {
 }
 
 impl Setting {
-    pub(super) fn of(scenario: &Model, value: f64, cell: Cell) -> Setting {
+    pub(super) fn of(scenario: &Scenario, value: f64, cell: Cell) -> Setting {
         let pilot_count = if scenario.horizon.warm_up.is_some() { 0 } else { scenario.replicate_count };
         Setting { value, cell, horizon: scenario.horizon, pilot_count }
     }
@@ -33,7 +33,7 @@ impl Setting {
 
 impl EarlyRuns {
     /// The runs of `scenario` in `grid`, for a search over the agent count.
-    pub(super) fn of_grid(scenario: &Model, grid: &[CellResult]) -> EarlyRuns {
+    pub(super) fn of_grid(scenario: &Scenario, grid: &[CellResult]) -> EarlyRuns {
         let of_cell = |CellResult { cell, runs }: &CellResult| {
             let setting = Setting::of(scenario, cell.agent_count.into(), *cell);
             Some(EarlyCell { setting, start: Start::of_steady(runs)?, runs: runs.clone() })

@@ -4,7 +4,7 @@ use std::borrow::Cow;
 
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::metrics::{Exhausted, MetricKey, RunSummary};
-use ceiling_scenario::Model;
+use ceiling_scenario::Scenario;
 
 use super::arrivals::WindowArrivals;
 use super::length::{LONG_EVENT_COUNT, Length, Volume};
@@ -38,13 +38,13 @@ impl Evaluation {
 
     /// Returns the end of the measurement window in seconds. The search may have chosen a different one from the
     /// scenario's.
-    pub fn closes_s(&self, scenario: &Model) -> f64 {
+    pub fn closes_s(&self, scenario: &Scenario) -> f64 {
         let chosen = self.length.horizon.and_then(|horizon| horizon.duration);
         chosen.map_or_else(|| scenario.closes_at(self.agent_count).as_s(), SimDuration::as_s)
     }
 
     /// Whether these are runs of the `written` scenario, with its own load and length.
-    pub(crate) fn is_as_written(&self, written: &Model) -> bool {
+    pub(crate) fn is_as_written(&self, written: &Scenario) -> bool {
         let any = Volume { event_count: 1.0, workflow_count: 1.0 };
         matches!(written.as_searched(&written.ceiling), Cow::Borrowed(_))
             && matches!(written.long_enough(), Cow::Borrowed(_))
@@ -63,7 +63,7 @@ impl Evaluation {
     }
 
     /// Returns the [surplus](WindowArrivals::surplus) of the first `count` runs.
-    pub(super) fn surpluses(&mut self, scenario: &Model, count: usize) -> Option<Vec<f64>> {
+    pub(super) fn surpluses(&mut self, scenario: &Scenario, count: usize) -> Option<Vec<f64>> {
         let first = self.first();
         let arrivals = WindowArrivals {
             scenario,

@@ -4,7 +4,7 @@ use std::borrow::Cow;
 use std::cell::RefCell;
 
 use ceiling_core::metrics::RunStatus;
-use ceiling_scenario::Model;
+use ceiling_scenario::Scenario;
 
 use super::early_run::EarlyRuns;
 use super::evaluation::Evaluation;
@@ -145,7 +145,7 @@ impl<'a> Evaluations<'a> {
     }
 
     /// The expected volume of a run at a value, with the length that it would get.
-    pub(super) fn run_volume(&self, scenario: &Model, value: f64, agent_count: u32) -> Volume {
+    pub(super) fn run_volume(&self, scenario: &Scenario, value: f64, agent_count: u32) -> Volume {
         let whole = self.volume(value, agent_count).unwrap_or_else(|| Volume::guessed(scenario, agent_count));
         whole.scaled(self.length(scenario, value, agent_count).duration_ratio)
     }
@@ -232,7 +232,7 @@ impl<'a> Evaluations<'a> {
     /// Executes the first runs at a value, and repeats them with a greater length while they turn out to be too short.
     fn add(
         &mut self,
-        scenario: &Model,
+        scenario: &Scenario,
         value: f64,
         agent_count: u32,
         replicate_count: u32,
@@ -273,7 +273,7 @@ impl<'a> Evaluations<'a> {
     /// Runs the missing replicates of an evaluation, if the remaining budget allows it.
     pub(super) fn further_runs(
         &self,
-        scenario: &Model,
+        scenario: &Scenario,
         one: &Evaluation,
         replicate_count: u32,
     ) -> Result<Vec<RunResult>, Halt> {
@@ -309,7 +309,7 @@ impl<'a> Evaluations<'a> {
     }
 
     /// The length of runs at a value.
-    pub(super) fn length(&self, scenario: &Model, value: f64, agent_count: u32) -> Length {
+    pub(super) fn length(&self, scenario: &Scenario, value: f64, agent_count: u32) -> Length {
         self.settled_length(value, agent_count)
             .unwrap_or_else(|| self.chosen_length(scenario, value, agent_count))
     }
@@ -325,7 +325,7 @@ impl<'a> Evaluations<'a> {
 
     /// Chooses a run length based on two earlier runs: the nearest one, and the largest one that observed the latency
     /// tail.
-    fn chosen_length(&self, scenario: &Model, value: f64, agent_count: u32) -> Length {
+    fn chosen_length(&self, scenario: &Scenario, value: f64, agent_count: u32) -> Length {
         let volume =
             self.volume(value, agent_count).unwrap_or_else(|| Volume::guessed(scenario, agent_count));
         if !self.chooses_lengths {

@@ -4,7 +4,7 @@
 
 use ceiling_core::metrics::MetricKey;
 use ceiling_model::swarm::{AdmissionConfig, Behavior, Models};
-use ceiling_scenario::{CeilingQuestion, Limit, Model};
+use ceiling_scenario::{CeilingQuestion, Limit, Scenario};
 
 use super::found::FoundCeiling;
 use crate::judge::Violation;
@@ -18,7 +18,7 @@ const DEFAULT_LIMIT: &str = "abandoned <= 1 %";
 /// A search by utilization is much faster without it, and so gets it only after the work has failed at its result.
 /// A timeout can make the work fail at any load, so it gets the limit at once.
 pub(super) fn with_failure_limit(
-    scenario: &Model,
+    scenario: &Scenario,
     question: &CeilingQuestion,
     search: impl Fn(&CeilingQuestion) -> Result<FoundCeiling, ExperimentError>,
 ) -> Result<FoundCeiling, ExperimentError> {
@@ -47,7 +47,7 @@ pub(super) fn with_failure_limit(
 }
 
 /// Whether load can make the work fail. A limit on failures that cannot occur would change the steps of a search.
-fn can_abandon(scenario: &Model) -> bool {
+fn can_abandon(scenario: &Scenario) -> bool {
     let Behavior { models, bodies, sessions, admission, .. } = &scenario.behavior;
     let can_reject = admission.as_ref().is_some_and(AdmissionConfig::can_reject);
     let can_fail = models.iter().chain(&scenario.step_model).any(Models::can_abandon)

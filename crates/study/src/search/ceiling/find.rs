@@ -4,7 +4,7 @@ use std::borrow::Cow;
 
 use ceiling_core::metrics::MetricKey;
 use ceiling_model::swarm::{FaultLaw, FaultTarget};
-use ceiling_scenario::{CeilingQuestion, Limit, Limited, Model};
+use ceiling_scenario::{CeilingQuestion, Limit, Limited, Scenario};
 
 use super::bracket::{Ends, bracket_at_ends, bracket_from_above};
 use super::check::differs_from_search;
@@ -43,7 +43,7 @@ const PREDICTING_RATIO: f64 = 1.0 / 24.0;
 /// # Errors
 /// Returns an error if a run fails.
 pub fn find_ceiling(
-    scenario: &Model,
+    scenario: &Scenario,
     topology: usize,
     question: &CeilingQuestion,
     execution: &Execution<'_>,
@@ -58,7 +58,7 @@ pub fn find_ceiling(
 /// # Errors
 /// Returns an error if a run fails.
 pub fn find_ceiling_and_law(
-    scenario: &Model,
+    scenario: &Scenario,
     topology: usize,
     question: &CeilingQuestion,
     execution: &Execution<'_>,
@@ -82,7 +82,7 @@ pub enum Purpose {
 /// Searches over the agent count and, if the scenario deadlocks, for the changes that avoid it. `grid` has finished
 /// runs of `scenario`.
 pub(crate) fn find(
-    scenario: &Model,
+    scenario: &Scenario,
     topology: usize,
     question: &CeilingQuestion,
     execution: &Execution<'_>,
@@ -94,7 +94,7 @@ pub(crate) fn find(
     let grid = if matches!(searched, Cow::Borrowed(_)) { grid } else { &[] };
     let peak =
         PeakSearch { variable: &Size { grid, ..Size::of(&searched) }, topology, question, execution, start };
-    let find_from = |scenario: &Model, range| {
+    let find_from = |scenario: &Scenario, range| {
         peak.then(range, |range| {
             with_failure_limit(scenario, question, |question| {
                 find_in(scenario, topology, question, range, execution, purpose, grid)
@@ -109,7 +109,7 @@ pub(crate) fn find(
     let range = Range { max: runaway.map_or(range.max, |count| (count - 1).into()), ..range };
     let mut found = find_in(range)?;
     if let Some(count) = most_without_losses(&mut found, scenario, topology, execution)? {
-        let second = find_from(&scenario.changed(|model| model.agent_counts = vec![count]), range)?;
+        let second = find_from(&scenario.changed(|copy| copy.agent_counts = vec![count]), range)?;
         let event_count = found.event_count + second.event_count;
         found = FoundCeiling { event_count, ..if second.holds_at.is_some() { second } else { found } };
     }
@@ -150,7 +150,7 @@ pub(crate) fn find(
 }
 
 fn find_in(
-    scenario: &Model,
+    scenario: &Scenario,
     topology: usize,
     question: &CeilingQuestion,
     range: Range,
@@ -220,7 +220,7 @@ fn find_in(
 
 /// The agent count at which a search starts. Agents that wake each other can be both too few and too many for a fixed
 /// load, so their search starts in between.
-fn first_count(scenario: &Model, range: Range) -> f64 {
+fn first_count(scenario: &Scenario, range: Range) -> f64 {
     let arrivals = &scenario.workload.arrivals;
     let is_fixed = arrivals.rate_hz(1).is_some_and(|hz| arrivals.rate_hz(2) == Some(hz));
     let best = is_fixed.then(|| scenario.agent_count_of_highest_capacity(range.max as u32)).flatten();
@@ -233,7 +233,7 @@ fn first_count(scenario: &Model, range: Range) -> f64 {
 /// # Errors
 /// Returns an error if a run fails.
 pub fn find_enough_agents(
-    scenario: &Model,
+    scenario: &Scenario,
     topology: usize,
     ends: (f64, f64),
     question: &CeilingQuestion,
@@ -251,7 +251,7 @@ pub fn find_enough_agents(
 
 /// Returns the range of agent counts to search. It starts at the smallest count that gives every role an agent, and with
 /// which its faults occur.
-pub(super) fn sizes(scenario: &Model, question: &CeilingQuestion) -> Range {
+pub(super) fn sizes(scenario: &Scenario, question: &CeilingQuestion) -> Range {
     let min = f64::from(scenario.agent_count_min().max(fewest_with_faults(scenario)));
     // If a backlog is the only work, there is no use for more agents than it has steps.
     let step_count = scenario.workload.blueprint.steps.len().max(1) as f64;
@@ -264,7 +264,7 @@ pub(super) fn sizes(scenario: &Model, question: &CeilingQuestion) -> Range {
 }
 
 /// The fewest agents of whom each failing fraction is at least one. A smaller team would pass only because it escapes the fault.
-fn fewest_with_faults(scenario: &Model) -> u32 {
+fn fewest_with_faults(scenario: &Scenario) -> u32 {
     let own_count = scenario.agent_counts.last().copied().unwrap_or_default();
     let of_fault = |fault: &FaultLaw| match fault.target {
         FaultTarget::Agents(ratio) if scenario.grows_with_agents() => Some((1.0 / ratio).ceil() as u32),

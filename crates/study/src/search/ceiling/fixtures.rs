@@ -2,7 +2,7 @@
 
 use ceiling_core::kernel::TieOrder;
 use ceiling_scenario::document::Sources;
-use ceiling_scenario::{Loaded, Model, NoFiles};
+use ceiling_scenario::{Loaded, NoFiles, Scenario};
 
 use crate::run::{Execution, Unobserved};
 
@@ -37,7 +37,7 @@ pub(super) const SINGLE_THREADED: Execution<'static> = Execution {
 };
 
 /// Loads `HUBS` with overrides in the syntax of `--set`.
-pub(super) fn hubs(overrides: &[&str]) -> Model {
+pub(super) fn hubs(overrides: &[&str]) -> Scenario {
     let sources = Sources::from_text("in a test", HUBS).with_overrides(overrides.iter().copied());
     let loaded = Loaded::from_sources(sources, "a test", &mut NoFiles);
     loaded.unwrap_or_else(|errors| panic!("{errors}")).scenario

@@ -2,7 +2,7 @@
 //!
 //! A search for the fewest agents only goes upward from a count that fails, and can step over the few that succeed.
 
-use ceiling_scenario::Model;
+use ceiling_scenario::Scenario;
 
 use super::FoundCeiling;
 use crate::run::execute::runs_of_cell;
@@ -14,7 +14,7 @@ const GAP_RATIO_MAX: f64 = 0.03;
 /// The most agents that lose no work, if a search has `found` no count that succeeds, and some that lose work.
 pub(super) fn most_without_losses(
     found: &mut FoundCeiling,
-    scenario: &Model,
+    scenario: &Scenario,
     topology: usize,
     execution: &Execution<'_>,
 ) -> Result<Option<u32>, ExperimentError> {

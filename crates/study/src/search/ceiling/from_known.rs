@@ -3,7 +3,7 @@
 use std::borrow::Cow;
 
 use ceiling_core::metrics::MetricKey;
-use ceiling_scenario::{CeilingQuestion, Limited, Model};
+use ceiling_scenario::{CeilingQuestion, Limited, Scenario};
 
 use super::evaluation::Evaluation;
 use super::find::{find_ceiling, search, sizes};
@@ -37,7 +37,7 @@ const SKEWED_FACTOR: f64 = 1.3;
 /// # Errors
 /// Returns an error if a run fails.
 pub fn find_ceiling_beside(
-    scenario: &Model,
+    scenario: &Scenario,
     topology: usize,
     question: &CeilingQuestion,
     known: &FoundCeiling,
@@ -108,7 +108,7 @@ impl FoundCeiling {
 
 /// Whether [`find_ceiling_beside`] would find the `known` ceiling unmoved.
 pub(crate) fn has_same_runs(
-    scenario: &Model,
+    scenario: &Scenario,
     topology: usize,
     known: &FoundCeiling,
     execution: &Execution<'_>,
@@ -120,7 +120,7 @@ pub(crate) fn has_same_runs(
 
 /// Returns `true` if the runs nearest to the ceiling are identical in the modified scenario.
 fn is_unmoved(
-    scenario: &Model,
+    scenario: &Scenario,
     topology: usize,
     question: &CeilingQuestion,
     nearest: &Evaluation,

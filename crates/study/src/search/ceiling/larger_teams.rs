@@ -4,7 +4,7 @@
 //! be too small, for example to absorb a crash, or its size may not matter at all.
 
 use ceiling_core::metrics::ResourceLoad;
-use ceiling_scenario::{CeilingQuestion, Limited, Model};
+use ceiling_scenario::{CeilingQuestion, Limited, Scenario};
 
 use super::evaluation::Evaluation;
 use super::found::FoundCeiling;
@@ -43,7 +43,7 @@ impl<'a> LargerTeams<'a> {
     /// Returns `None` unless `found` ends at a failure that fewer agents may not avoid. `searched` is the scenario of its runs.
     pub(super) fn after(
         found: &FoundCeiling,
-        searched: &Model,
+        searched: &Scenario,
         topology: usize,
         question: &CeilingQuestion,
         execution: &Execution<'a>,
@@ -55,7 +55,7 @@ impl<'a> LargerTeams<'a> {
             return None;
         }
         let failing = found.nearest_to(found.breaks_at?)?.clone();
-        let scenario = Model { ceiling: question.clone(), ..searched.clone() };
+        let scenario = Scenario { ceiling: question.clone(), ..searched.clone() };
         let agent_count = failing.agent_count;
         let sample = Sample {
             scenario: &scenario,

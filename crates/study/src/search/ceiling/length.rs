@@ -13,7 +13,7 @@ use ceiling_core::metrics::{MetricKey, ResourceKind, ResourceLoad, RunSummary};
 use ceiling_model::swarm::{Estimate, FaultLaw, FaultSchedule};
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::{
-    CYCLE_COUNT_MIN, Horizon, LONGER_FACTOR_MAX, Model, SessionStart, Topology, WARM_UP_STEP,
+    CYCLE_COUNT_MIN, Horizon, LONGER_FACTOR_MAX, Scenario, SessionStart, Topology, WARM_UP_STEP,
     WORKFLOW_COUNT_MIN,
 };
 
@@ -93,7 +93,7 @@ pub(super) struct Volume {
 
 impl Volume {
     /// Estimates the volume of a full-length run from the scenario, assuming no queueing.
-    pub(super) fn guessed(scenario: &Model, agent_count: u32) -> Volume {
+    pub(super) fn guessed(scenario: &Scenario, agent_count: u32) -> Volume {
         let workload = &scenario.workload;
         let step_count = workload.steps.len().max(1) as f64;
         let rate_hz = match &workload.arrivals {
@@ -110,7 +110,7 @@ impl Volume {
     }
 
     /// Estimates the events of the largest body.
-    fn of_bodies(scenario: &Model) -> f64 {
+    fn of_bodies(scenario: &Scenario) -> f64 {
         let behavior = &scenario.behavior;
         let Some((bodies, models)) = behavior.bodies.as_ref().zip(behavior.models.as_ref()) else {
             return 0.0;
@@ -149,7 +149,7 @@ pub(super) struct Length {
 
 impl Length {
     /// Returns the length of the scenario's own runs with `agent_count` agents, if a full-length run has this volume.
-    pub(super) fn whole(scenario: &Model, agent_count: u32, volume: Volume) -> Length {
+    pub(super) fn whole(scenario: &Scenario, agent_count: u32, volume: Volume) -> Length {
         let pilot_count_max = ((LONG_EVENT_COUNT / volume.event_count) as u32).max(1);
         let Some(shortest) = scenario.duration_min().filter(|_| scenario.chooses_length()) else {
             return Length { horizon: None, duration_ratio: 1.0, pilot_count_max };
@@ -180,7 +180,7 @@ impl Length {
     }
 
     /// Applies this length to a scenario.
-    pub(super) fn applied(self, mut scenario: Cow<'_, Model>) -> Cow<'_, Model> {
+    pub(super) fn applied(self, mut scenario: Cow<'_, Scenario>) -> Cow<'_, Scenario> {
         if let Some(horizon) = self.horizon {
             scenario.to_mut().horizon = horizon;
         }
@@ -193,7 +193,7 @@ impl Length {
 
     /// Returns `true` if a `run` of this length shows too much initialization bias, and `better` is substantially
     /// longer.
-    pub(super) fn is_too_short_for(self, scenario: &Model, run: &RunSummary, better: Length) -> bool {
+    pub(super) fn is_too_short_for(self, scenario: &Scenario, run: &RunSummary, better: Length) -> bool {
         let closes_s = self.duration_ratio * scenario.duration_min().unwrap_or_default().as_s();
         let bias = start_up(run).map_or(0.0, |start_up| start_up.bias(scenario, run.warm_up_s, closes_s));
         let bias = bias.max(SessionStart::bias_of_run(scenario, run, closes_s));
@@ -206,7 +206,7 @@ impl Length {
 
 /// The inputs for choosing the length of runs that measure utilization.
 pub(super) struct LengthChoice<'a> {
-    pub(super) scenario: &'a Model,
+    pub(super) scenario: &'a Scenario,
     pub(super) topology: &'a Topology,
     pub(super) agent_count: u32,
     /// The volume of a full-length run.

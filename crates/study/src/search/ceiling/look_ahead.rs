@@ -7,7 +7,7 @@ use std::borrow::Cow;
 use std::ops::Range;
 
 use ceiling_core::metrics::RunStatus;
-use ceiling_scenario::Model;
+use ceiling_scenario::Scenario;
 use rayon::prelude::*;
 
 use super::early_run::Setting;
@@ -22,7 +22,7 @@ use crate::run::{Cell, Execution, ExperimentError, Plan, RunResult};
 
 /// The runs that the search is expected to request at one value.
 struct Expected<'a> {
-    scenario: Cow<'a, Model>,
+    scenario: Cow<'a, Scenario>,
     setting: Setting,
     length: Length,
     replicates: Range<u32>,
@@ -72,7 +72,7 @@ impl<'a> Evaluations<'a> {
     /// Executes a range of replicates of `scenario` at `value`, except those that were executed early.
     pub(super) fn execute(
         &self,
-        scenario: &Model,
+        scenario: &Scenario,
         value: f64,
         cell: Cell,
         mut replicates: Range<u32>,
@@ -156,7 +156,7 @@ impl<'a> Evaluations<'a> {
 
 /// Executes a range of replicates of one cell. Each run keeps its own status.
 fn unassessed_runs(
-    scenario: &Model,
+    scenario: &Scenario,
     cell: Cell,
     start: Option<Start>,
     replicates: Range<u32>,

@@ -2,7 +2,7 @@
 
 use ceiling_core::metrics::{ResourceKind, ResourceLoad};
 use ceiling_model::workload::ArrivalPlan;
-use ceiling_scenario::Model;
+use ceiling_scenario::Scenario;
 
 use super::bracket::holds_at;
 use super::crossed::Crossed;
@@ -24,7 +24,7 @@ const ANSWER_SEARCH_FACTOR: f64 = 1_000.0;
 
 /// Whether results change in jumps, so that an interpolation is meaningless. They do when a few agents are divided among roles,
 /// or work through a backlog or a burst in rounds.
-pub(super) fn has_jumps(scenario: &Model) -> bool {
+pub(super) fn has_jumps(scenario: &Scenario) -> bool {
     let workload = &scenario.workload;
     scenario.roles.len() > 1
         || workload.backlog.is_some()
@@ -32,7 +32,7 @@ pub(super) fn has_jumps(scenario: &Model) -> bool {
 }
 
 /// The most agents at which to look for a requirement that fails again, if `enough` suffice.
-pub(super) fn too_many_max(scenario: &Model, topology: usize, enough: f64, is_answer: bool) -> f64 {
+pub(super) fn too_many_max(scenario: &Scenario, topology: usize, enough: f64, is_answer: bool) -> f64 {
     let topology = &scenario.topologies[topology];
     if topology.coordination.is_asked_by_idle_agents() {
         return IDLE_SEARCH_FACTOR * enough;
@@ -45,7 +45,7 @@ pub(super) fn too_many_max(scenario: &Model, topology: usize, enough: f64, is_an
 
 /// Whether the `bottleneck` of a `cell` is a coordinator beyond its limit, which more agents would not relieve. They would if
 /// they brought further coordinators, or spread more evenly over shards that they cost nothing while idle.
-pub(crate) fn is_overloaded_by_any_more(scenario: &Model, cell: Cell, bottleneck: &ResourceLoad) -> bool {
+pub(crate) fn is_overloaded_by_any_more(scenario: &Scenario, cell: Cell, bottleneck: &ResourceLoad) -> bool {
     let topology = &scenario.topologies[cell.topology];
     let count =
         |factor: u32| topology.coordination.coordinator_count(cell.agent_count.saturating_mul(factor));

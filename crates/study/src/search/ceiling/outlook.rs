@@ -2,7 +2,7 @@
 
 use ceiling_core::metrics::ResourceKind;
 use ceiling_model::workload::ArrivalPlan;
-use ceiling_scenario::{CeilingQuestion, Model};
+use ceiling_scenario::{CeilingQuestion, Scenario};
 
 use super::check::OriginalScenario;
 use super::evaluation::Evaluation;
@@ -39,8 +39,8 @@ impl FoundCeiling {
         let value =
             self.estimate.map_or_else(|| self.projected_from().unwrap_or(value), |estimate| estimate.mean);
         let nearest = self.best_near(value)?;
-        let model_at = |value: f64| Some(Model { ceiling: question.clone(), ..original(value)?.0 });
-        let outlook_of = |one: &Evaluation, scenario: &Model| {
+        let model_at = |value: f64| Some(Scenario { ceiling: question.clone(), ..original(value)?.0 });
+        let outlook_of = |one: &Evaluation, scenario: &Scenario| {
             let sample = Sample {
                 scenario,
                 topology,
@@ -119,7 +119,7 @@ impl FoundCeiling {
 }
 
 /// The rate of open arrivals with the agents of `evaluation`.
-fn rate_hz(scenario: &Model, evaluation: &Evaluation) -> Option<f64> {
+fn rate_hz(scenario: &Scenario, evaluation: &Evaluation) -> Option<f64> {
     let arrivals =
         Some(&scenario.workload.arrivals).filter(|one| !matches!(one, ArrivalPlan::Closed { .. }))?;
     arrivals.rate_hz(evaluation.agent_count).filter(|hz| *hz > 0.0)

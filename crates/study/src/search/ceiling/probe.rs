@@ -1,7 +1,7 @@
 //! Probes: very short runs that show whether a large swarm is above or below a utilization limit.
 
 use ceiling_core::metrics::{MetricKey, ResourceLoad};
-use ceiling_scenario::{CYCLE_COUNT_MIN, Model};
+use ceiling_scenario::{CYCLE_COUNT_MIN, Scenario};
 
 use super::arrivals::are_memoryless;
 use super::evaluation::Evaluation;
@@ -58,7 +58,7 @@ impl Evaluations<'_> {
     /// shorter than a normal run.
     fn probe_lengths(
         &self,
-        scenario: &Model,
+        scenario: &Scenario,
         value: f64,
         agent_count: u32,
     ) -> Option<(Length, Option<Length>)> {

@@ -2,7 +2,7 @@
 //! unknown, and a fitted server adds the error of its extrapolation.
 
 use ceiling_core::metrics::MetricKey;
-use ceiling_scenario::Model;
+use ceiling_scenario::Scenario;
 
 use super::ending::Ending;
 use super::evaluation::Evaluation;
@@ -54,7 +54,7 @@ impl FoundCeiling {
     }
 
     /// Widens the interval by the errors of the scenario's recording and of its fitted servers, if it has any.
-    pub fn add_measurement_error(&mut self, scenario: &Model) {
+    pub fn add_measurement_error(&mut self, scenario: &Scenario) {
         let runs = self.nearest_evaluation().map_or(&[][..], |nearest| &nearest.runs);
         let (sampling, fitted) = (SamplingError::of(scenario), Extrapolation::of(runs));
         let Some(estimate) = self.estimate.filter(|_| sampling.is_some() || fitted.is_some()) else { return };

@@ -1,7 +1,7 @@
 //! Searches for the units of resources, and the agents, with which a scenario no longer deadlocks.
 
 use ceiling_core::metrics::RunStatus;
-use ceiling_scenario::{Horizon, Model};
+use ceiling_scenario::{Horizon, Scenario};
 
 use super::found::FoundCeiling;
 use crate::judge::{DeadlockedRuns, Violation, judge};
@@ -50,7 +50,7 @@ impl Remedy {
 
 /// The state of a search for a remedy.
 pub(super) struct RemedySearch<'a> {
-    pub(super) scenario: &'a Model,
+    pub(super) scenario: &'a Scenario,
     pub(super) cell: Cell,
     pub(super) execution: &'a Execution<'a>,
     pub(super) agent_count_max: u32,

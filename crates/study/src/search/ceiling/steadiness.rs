@@ -2,7 +2,7 @@
 
 use ceiling_model::swarm::{FaultLaw, FaultSchedule, FaultTarget};
 use ceiling_model::workload::{ArrivalPlan, WorkloadPlan};
-use ceiling_scenario::Model;
+use ceiling_scenario::Scenario;
 
 use super::observed::utilization_threshold;
 use crate::judge::demand::has_slowdown;
@@ -10,8 +10,8 @@ use crate::judge::{LongQuotas, may_deadlock};
 
 /// Whether the ceiling is where a steady demand, which grows with the agents, reaches a limit on utilization. Nothing else may
 /// limit the load, and nothing may collapse.
-pub fn follows_demands(scenario: &Model) -> bool {
-    let Model { workload, ceiling, origin, .. } = scenario;
+pub fn follows_demands(scenario: &Scenario) -> bool {
+    let Scenario { workload, ceiling, origin, .. } = scenario;
     let has_other_limits = ceiling.limits.iter().any(|limit| utilization_threshold(limit).is_none())
         || workload.blueprint.deadline.is_some()
         || workload.start_within.is_some()
@@ -31,7 +31,7 @@ pub fn follows_demands(scenario: &Model) -> bool {
 }
 
 /// Returns `true` if the arrival rate and the processing speed are constant over time.
-pub(super) fn has_constant_work(scenario: &Model) -> bool {
+pub(super) fn has_constant_work(scenario: &Scenario) -> bool {
     let WorkloadPlan { arrivals, backlog, phases, .. } = &scenario.workload;
     let is_uneven = matches!(arrivals, ArrivalPlan::Trace(_) | ArrivalPlan::Bursts { .. });
     backlog.is_none() && phases.is_empty() && !is_uneven && !has_common_shocks(scenario)
@@ -39,7 +39,7 @@ pub(super) fn has_constant_work(scenario: &Model) -> bool {
 
 /// Returns `true` if epochs or faults affect all workflows of a run together, so that more workflows do not improve
 /// precision.
-pub(super) fn has_common_shocks(scenario: &Model) -> bool {
+pub(super) fn has_common_shocks(scenario: &Scenario) -> bool {
     let is_even = |fault: &FaultLaw| match &fault.schedule {
         FaultSchedule::Once { at, lasts } => at.is_zero() && lasts.is_none(),
         // With exponential times between failures, the failure rate is constant from the start.
@@ -52,7 +52,7 @@ pub(super) fn has_common_shocks(scenario: &Model) -> bool {
 
 /// Whether a scenario replays a recording, and has nothing that sets a rare replicate apart from the others: no fault,
 /// no cache that can collapse, and no deadlock.
-pub fn is_steady_replay(scenario: &Model) -> bool {
+pub fn is_steady_replay(scenario: &Scenario) -> bool {
     scenario.recording.is_some()
         && scenario.horizon.warm_up.is_some()
         && scenario.faults.is_empty()

@@ -3,7 +3,7 @@
 use std::borrow::Cow;
 
 use ceiling_model::swarm::Headcount;
-use ceiling_scenario::Model;
+use ceiling_scenario::Scenario;
 
 use super::early_run::EarlyRuns;
 use super::length::{Length, Volume};
@@ -12,7 +12,7 @@ use crate::run::CellResult;
 /// A scenario that depends on one number.
 pub(super) trait Variable {
     /// Returns the scenario and its agent count at a value, or `None` if the value is not allowed.
-    fn at(&self, value: f64) -> Option<(Cow<'_, Model>, u32)>;
+    fn at(&self, value: f64) -> Option<(Cow<'_, Scenario>, u32)>;
 
     /// Returns the value and the agent count of the smallest swarm, which is the reference for the efficiency at
     /// `value`.
@@ -70,20 +70,20 @@ fn in_six_digits(value: f64) -> f64 {
 
 /// The variable for a search over the agent count.
 pub(super) struct Size<'a> {
-    pub(super) scenario: &'a Model,
+    pub(super) scenario: &'a Scenario,
     pub(super) length: Option<Length>,
     /// Finished runs of this scenario.
     pub(super) grid: &'a [CellResult],
 }
 
 impl<'a> Size<'a> {
-    pub(super) fn of(scenario: &'a Model) -> Self {
+    pub(super) fn of(scenario: &'a Scenario) -> Self {
         Size { scenario, length: None, grid: &[] }
     }
 }
 
 impl Variable for Size<'_> {
-    fn at(&self, value: f64) -> Option<(Cow<'_, Model>, u32)> {
+    fn at(&self, value: f64) -> Option<(Cow<'_, Scenario>, u32)> {
         let agent_count = value as u32;
         self.scenario.can_hold(agent_count).then_some((Cow::Borrowed(self.scenario), agent_count))
     }

@@ -2,7 +2,7 @@
 
 use std::borrow::Cow;
 
-use ceiling_scenario::{CeilingQuestion, Model};
+use ceiling_scenario::{CeilingQuestion, Scenario};
 
 use super::bracket::{bracket_at_ends, bracket_both_ways};
 use super::ending::Ending;
@@ -26,7 +26,7 @@ const FINE_MIN: f64 = 1_000.0;
 #[derive(Clone, Copy)]
 pub struct VariedScenario<'a> {
     /// The scenario at a value; `None` if the value is not allowed.
-    pub read: &'a dyn Fn(f64) -> Option<Model>,
+    pub read: &'a dyn Fn(f64) -> Option<Scenario>,
     /// Whether only whole numbers are allowed.
     pub is_whole: bool,
     /// The number of agents.
@@ -61,7 +61,7 @@ impl VariedScenario<'_> {
 }
 
 impl Variable for VariedScenario<'_> {
-    fn at(&self, value: f64) -> Option<(Cow<'_, Model>, u32)> {
+    fn at(&self, value: f64) -> Option<(Cow<'_, Scenario>, u32)> {
         Some((Cow::Owned((self.read)(value)?), self.agent_count))
     }
 

@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
-use ceiling_scenario::{Horizon, Model};
+use ceiling_scenario::{Horizon, Scenario};
 
 use super::variant::Changes;
 use crate::run::cell_status::set_statuses;
@@ -42,7 +42,7 @@ impl KnownRuns {
     /// The `replicates` of `scenario`, which must be the original with `changes` and an effort. Simulates those that are new.
     pub(super) fn runs(
         &self,
-        (scenario, changes): (&Model, &Changes),
+        (scenario, changes): (&Scenario, &Changes),
         cell: Cell,
         replicates: Range<u32>,
         execution: &Execution<'_>,

@@ -5,7 +5,7 @@ use ceiling_core::metrics::MetricKey;
 use ceiling_model::workload::ArrivalPlan;
 pub(crate) use ceiling_scenario::TASK_COUNT_MIN;
 pub use ceiling_scenario::WINDOW_CYCLE_COUNT;
-use ceiling_scenario::{Horizon, Model};
+use ceiling_scenario::{Horizon, Scenario};
 
 use super::run::Effort;
 use super::variant::Variant;
@@ -114,7 +114,7 @@ impl Variant<'_> {
 }
 
 /// The length of a whole run with about `task_count` tasks. Phases, faults and a backlog need all of `full_s`.
-fn short_length_s(scenario: &Model, traffic: Traffic, task_count: f64, full_s: f64) -> f64 {
+fn short_length_s(scenario: &Scenario, traffic: Traffic, task_count: f64, full_s: f64) -> f64 {
     let workload = &scenario.workload;
     let is_timed = !scenario.faults.is_empty() || !workload.phases.is_empty() || workload.backlog.is_some();
     if is_timed && full_s * traffic.throughput_hz <= KEEPING_FACTOR_MAX * task_count {
@@ -125,7 +125,7 @@ fn short_length_s(scenario: &Model, traffic: Traffic, task_count: f64, full_s: f
 }
 
 /// About `ratio` of `agent_count`, if the agents bring their own work.
-fn fewer_agents(scenario: &Model, runs: &[RunResult], agent_count: u32, ratio: f64) -> u32 {
+fn fewer_agents(scenario: &Scenario, runs: &[RunResult], agent_count: u32, ratio: f64) -> u32 {
     if !scenario.grows_with_agents() || scenario.has_growing_posts() || !scenario.faults.is_empty() {
         return agent_count;
     }

@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use ceiling_scenario::{Horizon, Model};
+use ceiling_scenario::{Horizon, Scenario};
 
 use super::budget::{Budget, Part};
 use super::variant::Variant;
@@ -32,7 +32,7 @@ pub struct Effort {
 #[derive(Clone, Debug)]
 pub struct VariantRuns {
     /// The scenario that has run, with the effort's changes.
-    pub scenario: Model,
+    pub scenario: Scenario,
     /// The topology and the agent count that have run.
     pub cell: Cell,
     /// The runs, in the order of their replicates.
@@ -67,7 +67,7 @@ impl Effort {
         }
     }
 
-    fn apply(&self, scenario: &mut Model) {
+    fn apply(&self, scenario: &mut Scenario) {
         scenario.replicate_count = self.replicate_count.unwrap_or(scenario.replicate_count);
         scenario.horizon = self.horizon.unwrap_or(scenario.horizon);
         scenario.budget.events = scenario.budget.events.min(self.event_count_max);

@@ -1,6 +1,6 @@
 //! Searches a variant for its ceiling with a stated effort. This is the only place that chooses the kind of search.
 
-use ceiling_scenario::{CeilingQuestion, Limit, Model, VariedKey};
+use ceiling_scenario::{CeilingQuestion, Limit, Scenario, VariedKey};
 
 use super::searched::Searched;
 use super::variant::{Edit, Variant};
@@ -44,7 +44,7 @@ impl SearchEffort {
     }
 
     /// The requirements and settings of a search.
-    fn question(self, scenario: &Model) -> CeilingQuestion {
+    fn question(self, scenario: &Scenario) -> CeilingQuestion {
         let mut question = scenario.ceiling.clone();
         question.event_count_max = question.event_count_max.min(self.event_count_max);
         question.precision = question.precision.max(self.precision);
@@ -91,7 +91,7 @@ impl Variant<'_> {
         let Cell { topology, agent_count } = self.cell;
         // Agents that come as needed still end at the most that the search may try.
         let count_max = scenario.unqueued_count().max(question.agent_count_max.into());
-        let is_in_range = |own: &Model| !own.has_agents_as_needed() || own.unqueued_count() <= count_max;
+        let is_in_range = |own: &Scenario| !own.has_agents_as_needed() || own.unqueued_count() <= count_max;
         let read = &|value: f64| {
             self.with(searched.setting(value)).edited(Edit::LongEnough).scenario().filter(is_in_range)
         };
@@ -143,7 +143,7 @@ impl Variant<'_> {
     }
 
     /// Returns `true` for a search of the load of a replay in which no load can violate a requirement.
-    fn has_nothing_to_find(&self, scenario: &Model, searched: &Searched) -> bool {
+    fn has_nothing_to_find(&self, scenario: &Scenario, searched: &Searched) -> bool {
         // A search over the agents of a job log asks how many workers it needs.
         let are_jobs = scenario.recording.as_ref().is_some_and(|recording| recording.has_jobs)
             && !scenario.counts_users();
@@ -164,7 +164,7 @@ impl Variant<'_> {
 }
 
 /// Whether the recorded requests violate `limit` at any load.
-fn is_below_work(scenario: &Model, limit: &Limit) -> bool {
+fn is_below_work(scenario: &Scenario, limit: &Limit) -> bool {
     let recorded = SamplingError::of(scenario).zip(limit.figure());
     let least = recorded.and_then(|(recorded, metric)| recorded.latency_without_waits(metric));
     least.is_some_and(|least| least.mean > limit.level)

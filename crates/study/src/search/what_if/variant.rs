@@ -4,7 +4,7 @@ use std::sync::{Arc, OnceLock};
 
 use ceiling_model::swarm::CallWork;
 use ceiling_model::workload::{ArrivalPlan, OpenRate};
-use ceiling_scenario::{Loaded, Model};
+use ceiling_scenario::{Loaded, Scenario};
 
 use super::known_runs::KnownRuns;
 use crate::run::original::{Original, Text};
@@ -31,7 +31,7 @@ pub struct Variant<'a> {
 enum Source<'a> {
     File(Original<'a>),
     /// A scenario without its text, which takes edits but no settings.
-    Model(Arc<Model>),
+    Model(Arc<Scenario>),
 }
 
 /// How a variant's scenario differs from the original.
@@ -74,7 +74,7 @@ impl<'a> Variant<'a> {
     }
 
     /// The unchanged variant of a scenario that has no text. Any setting makes it invalid.
-    pub fn of_model(scenario: Model, cell: Cell, execution: &Execution<'a>) -> Self {
+    pub fn of_model(scenario: Scenario, cell: Cell, execution: &Execution<'a>) -> Self {
         Variant::unchanged(Source::Model(Arc::new(scenario)), cell, execution)
     }
 
@@ -149,7 +149,7 @@ impl<'a> Variant<'a> {
     }
 
     /// The scenario with all changes. Returns `None` if it is invalid.
-    pub fn scenario(&self) -> Option<Model> {
+    pub fn scenario(&self) -> Option<Scenario> {
         let scenario = match &self.source {
             Source::Model(scenario) if self.changes.settings.is_empty() => scenario,
             _ => &self.loaded()?.scenario,
@@ -158,14 +158,14 @@ impl<'a> Variant<'a> {
     }
 
     /// Like [`Variant::scenario`], but also returns `None` if the scenario cannot have the variant's agents.
-    pub fn runnable(&self) -> Option<Model> {
+    pub fn runnable(&self) -> Option<Scenario> {
         let agent_count = self.cell.agent_count;
         self.scenario().filter(|scenario| agent_count > 0 && scenario.can_hold(agent_count))
     }
 }
 
 impl Edit {
-    fn applied(&self, mut scenario: Model) -> Option<Model> {
+    fn applied(&self, mut scenario: Scenario) -> Option<Scenario> {
         match self {
             Edit::MeasuredEnd(end) => scenario = scenario.at_measured_end(*end),
             Edit::WorkPerCall(original) => scenario = scenario.with_work_per_call(original),

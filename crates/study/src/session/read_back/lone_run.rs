@@ -4,7 +4,7 @@ use ceiling_core::kernel::SimDuration;
 use ceiling_core::metrics::MetricKey;
 use ceiling_core::stations::Renewal;
 use ceiling_model::workload::{ArrivalPlan, OpenRate, Phases};
-use ceiling_scenario::{Horizon, Model};
+use ceiling_scenario::{Horizon, Scenario};
 
 use crate::answer::why::measured::Measured;
 use crate::run::{Cell, RunResult, execution};
@@ -32,14 +32,19 @@ pub(super) struct LoneRun([RunResult; 1]);
 
 /// A scenario without its disturbances.
 struct Calm {
-    scenario: Model,
+    scenario: Scenario,
     cell: Cell,
     gap_factor: f64,
 }
 
 impl LoneRun {
     /// Returns `None` if a run fails, or no request ends in it. Only a run that `has_cpu` needs all agents.
-    pub(super) fn of(scenario: &Model, topology: usize, agent_count: u32, has_cpu: bool) -> Option<LoneRun> {
+    pub(super) fn of(
+        scenario: &Scenario,
+        topology: usize,
+        agent_count: u32,
+        has_cpu: bool,
+    ) -> Option<LoneRun> {
         let has_team =
             scenario.behavior.bodies.as_ref().is_some_and(|all| all.has_subagents() || all.have_posts());
         let is_single = scenario.workload.blueprint.steps.len() <= 1
@@ -115,7 +120,7 @@ impl Calm {
 }
 
 /// A quota keeps its size, so that a call that can never fit still fails.
-fn remove_disturbances(scenario: &mut Model) {
+fn remove_disturbances(scenario: &mut Scenario) {
     scenario.faults.clear();
     scenario.workload.backlog = None;
     scenario.workload.phases = Phases::default();

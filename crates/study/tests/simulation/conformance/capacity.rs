@@ -2,7 +2,7 @@
 
 use ceiling_core::metrics::{MetricKey, RunStatus};
 use ceiling_model::swarm::Source;
-use ceiling_scenario::Model;
+use ceiling_scenario::Scenario;
 use ceiling_sim::replicate_seed;
 use ceiling_study::analysis::saturation;
 use ceiling_testing::{sized, two_forms};
@@ -16,7 +16,7 @@ use crate::sweep::{Sweep, load};
 ///
 /// N closed-loop clients saturate the bottleneck at N(D ÷ (Z + D) + b) = c, where D is the demand per task, Z the rest
 /// of the cycle, b the background load per agent and c the number of cores.
-fn loads_at(scenario: &Model, agent_count: u32) -> Option<Vec<f64>> {
+fn loads_at(scenario: &Scenario, agent_count: u32) -> Option<Vec<f64>> {
     let plane = &scenario.topologies[0].coordination;
     let solve_s = scenario.workload.task.solve_s_mean();
     let source = Source::Closed { client_count: agent_count };
@@ -44,7 +44,7 @@ fn min(values: &[f64]) -> f64 {
 
 /// Returns the smallest agent count at which the load reaches `multiple` times the capacity. `aggregate` combines the
 /// loads of the replicates. The search assumes that load grows with the agent count.
-fn agent_count_at(scenario: &Model, multiple: f64, aggregate: fn(&[f64]) -> f64) -> Option<u32> {
+fn agent_count_at(scenario: &Scenario, multiple: f64, aggregate: fn(&[f64]) -> f64) -> Option<u32> {
     let is_enough = |agent_count: u32| Some(aggregate(&loads_at(scenario, agent_count)?) >= multiple);
     is_enough(1)?;
     let mut above = (0..17).map(|exponent| 1 << exponent).find(|size| is_enough(*size) == Some(true))?;

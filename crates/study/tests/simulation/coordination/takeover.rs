@@ -5,7 +5,7 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 use ceiling_core::kernel::SimTime;
 use ceiling_core::metrics::{MetricKey, RunSummary};
 use ceiling_core::random::{below, mixed};
-use ceiling_scenario::Model;
+use ceiling_scenario::Scenario;
 use ceiling_sim::{RunRequest, run};
 use ceiling_testing::{sized, two_forms};
 
@@ -143,7 +143,7 @@ fn scenario(seed: u64) -> String {
 }
 
 /// Runs the first replicate, which performs the conservation checks. They fail if a task ends twice.
-fn simulate(scenario: &Model, opens_at: SimTime) -> Result<RunSummary, String> {
+fn simulate(scenario: &Scenario, opens_at: SimTime) -> Result<RunSummary, String> {
     let request = RunRequest { opens_at, ..first_request(scenario, &scenario.topologies[0]) };
     let outcome = catch_unwind(AssertUnwindSafe(|| run(&request))).map_err(|_| "the run panics")?;
     outcome.inspect(record_run).map_err(|error| error.to_string())

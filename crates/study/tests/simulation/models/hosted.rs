@@ -2,7 +2,7 @@
 
 use ceiling_core::metrics::MetricKey::{self, *};
 use ceiling_core::metrics::RunSummary;
-use ceiling_scenario::Model;
+use ceiling_scenario::Scenario;
 
 use super::{BASE, assert_metrics, run};
 
@@ -179,7 +179,7 @@ fn an_impossible_server_or_call_is_an_error() {
         ),
     ];
     for (old, new, message) in cases {
-        let error = Model::from_text(&valid.replace(old, new)).expect_err(new).to_string();
+        let error = Scenario::from_text(&valid.replace(old, new)).expect_err(new).to_string();
         assert!(error.contains(message), "{error}");
     }
 }

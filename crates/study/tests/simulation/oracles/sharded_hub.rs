@@ -1,7 +1,7 @@
 //! A sharded hub, compared with independent closed hubs among which the agents are divided at random.
 
 use ceiling_core::metrics::MetricKey::{HubCpu, Throughput};
-use ceiling_scenario::Model;
+use ceiling_scenario::Scenario;
 use ceiling_sim::replicate_seed;
 use ceiling_study::analysis::{predict, saturation};
 use ceiling_testing::two_forms;
@@ -16,7 +16,7 @@ const HALF: ClosedHub = ClosedHub { cores: 4, demand_s: 0.195, think_s: 6.078 };
 
 /// Returns the theoretical utilization of the larger shard and the total throughput for each replicate, given how that
 /// replicate divides the agents.
-fn theory(scenario: &Model, agent_count: u32) -> Vec<(f64, f64)> {
+fn theory(scenario: &Scenario, agent_count: u32) -> Vec<(f64, f64)> {
     let source = scenario.workload.arrivals.source(agent_count);
     let of_run = |replicate| {
         let seed = replicate_seed(scenario.seed, replicate);

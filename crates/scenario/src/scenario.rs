@@ -19,7 +19,7 @@ use super::{CeilingQuestion, Horizon, Loaded, NoFiles, Topology};
 
 /// A validated scenario, ready to simulate. New versions add fields.
 #[derive(Clone, Debug)]
-pub struct Model {
+pub struct Scenario {
     /// The name of the scenario and of its results.
     pub name: String,
     /// A one-line description of the question that the scenario answers.
@@ -80,12 +80,12 @@ pub struct Model {
     pub topologies: Vec<Topology>,
 }
 
-impl Model {
+impl Scenario {
     /// Loads a scenario from text. The scenario cannot refer to other files.
     ///
     /// # Errors
     /// Returns all errors in the text, each with its line.
-    pub fn from_text(text: &str) -> Result<Model, Mistakes> {
+    pub fn from_text(text: &str) -> Result<Scenario, Mistakes> {
         let sources = Sources::from_text("scenario", text);
         Ok(Loaded::from_sources(sources, "scenario", &mut NoFiles)?.scenario)
     }
@@ -135,14 +135,14 @@ impl Model {
     }
 
     /// Returns a copy of the model with `change` applied.
-    pub fn changed(&self, change: impl FnOnce(&mut Model)) -> Model {
-        let mut model = self.clone();
-        change(&mut model);
-        model
+    pub fn changed(&self, change: impl FnOnce(&mut Scenario)) -> Scenario {
+        let mut scenario = self.clone();
+        change(&mut scenario);
+        scenario
     }
 
     /// Returns the model that a search with its own limits simulates, or `None` unless that search ignores a backlog.
-    pub fn of_steady_work(&self) -> Option<Model> {
+    pub fn of_steady_work(&self) -> Option<Scenario> {
         self.ignores_backlog(&self.ceiling).then(|| self.as_searched(&self.ceiling).into_owned())
     }
 }
