@@ -10,7 +10,7 @@
 use ceiling_core::kernel::{SimDuration, SimTime};
 use ceiling_core::random::{Address, NoTables, Purpose, Sampler, mixed};
 use ceiling_model::coordination::CoordinationChoice;
-use ceiling_model::workload::TaskLaw;
+use ceiling_model::workload::TaskConfig;
 use ceiling_scenario::document::Sources;
 use ceiling_scenario::{Loaded, NoFiles};
 use ceiling_sim::replicate_seed;
@@ -79,7 +79,7 @@ pub(crate) struct Work {
     pub(crate) agent_count: u32,
     pub(crate) cores: u32,
     pub(crate) closes_at: SimTime,
-    task_config: TaskLaw,
+    task_config: TaskConfig,
     demand: Sampler,
     seed: u64,
 }

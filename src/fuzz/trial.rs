@@ -7,7 +7,7 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 
 use ceiling_core::kernel::{QueueKind, SimTime, TieOrder};
 use ceiling_core::metrics::{RunStatus, RunSummary};
-use ceiling_model::swarm::{FaultLaw, FaultSchedule, Source};
+use ceiling_model::swarm::{FaultConfig, FaultSchedule, Source};
 use ceiling_scenario::{Loaded, Scenario};
 use ceiling_sim::{RunRequest, run};
 use ceiling_study::run::{Cell as PlanCell, Execution, ExperimentError, Plan, Unobserved, measuring_starts};
@@ -182,8 +182,8 @@ fn is_too_long(request: &RunRequest<'_>, summary: &RunSummary, budget_max: u64) 
     let cancels = request.scenario.workload.records.iter().any(|record| record.cancels_waiting);
     let is_storm = cancels && summary.counts.lost * STORM_EVENTS_PER_LOSS >= request.scenario.budget.events;
     let recurs_or_stays =
-        |fault: &FaultLaw| !matches!(fault.schedule, FaultSchedule::Once { lasts: Some(_), .. });
-    let is_crash = |fault: &FaultLaw| fault.effect.is_outage() && recurs_or_stays(fault);
+        |fault: &FaultConfig| !matches!(fault.schedule, FaultSchedule::Once { lasts: Some(_), .. });
+    let is_crash = |fault: &FaultConfig| fault.effect.is_outage() && recurs_or_stays(fault);
     let may_be_stuck = request.scenario.lasts_until_done() && request.scenario.faults.iter().any(is_crash);
     let budgets = [request.scenario.budget.events, budget_max];
     has_exhausted_budget(summary)

@@ -1,7 +1,7 @@
 //! The limits that a named system has by default. Users can raise them, so they change no run and no verdict.
 
 use ceiling_model::swarm::{Action, Estimate};
-use ceiling_model::workload::{Solve, TaskLaw};
+use ceiling_model::workload::{Solve, TaskConfig};
 use serde::Deserialize;
 
 use crate::Scenario;
@@ -94,10 +94,10 @@ impl DefaultLimit {
     }
 }
 
-fn long_step_s(law: &TaskLaw) -> f64 {
-    match &law.solve {
+fn long_step_s(config: &TaskConfig) -> f64 {
+    match &config.solve {
         Solve::Drawn(sampler) => sampler.quantile(LONG_QUANTILE),
-        Solve::ByTokens(_) => law.solve_s_mean(),
+        Solve::ByTokens(_) => config.solve_s_mean(),
     }
 }
 

@@ -13,7 +13,7 @@ use std::borrow::Cow;
 
 use ceiling_core::kernel::{SimDuration, SimTime};
 use ceiling_core::metrics::MetricKey;
-use ceiling_model::swarm::{FaultLaw, FaultSchedule};
+use ceiling_model::swarm::{FaultConfig, FaultSchedule};
 use ceiling_model::workload::ArrivalPlan;
 
 use self::session_start::SessionStart;
@@ -184,7 +184,7 @@ impl Scenario {
     fn chosen_duration(&self, wanted_s: f64) -> SimDuration {
         let warm_up = self.horizon.warm_up.unwrap_or_default();
         let steady_s = self.window_s_min(warm_up.as_s()).max(wanted_s);
-        let until_s = |fault: &FaultLaw| match &fault.schedule {
+        let until_s = |fault: &FaultConfig| match &fault.schedule {
             FaultSchedule::Once { at, lasts: None } => at.as_s() + steady_s,
             _ => self.caught_up_s(fault).unwrap_or(0.0) + WINDOW_CYCLE_COUNT * self.cycle_s(),
         };
@@ -230,7 +230,7 @@ impl Scenario {
     }
 
     /// When the work that has waited during a one-time fault is done. Returns `None` if the fault recurs or never ends.
-    fn caught_up_s(&self, fault: &FaultLaw) -> Option<f64> {
+    fn caught_up_s(&self, fault: &FaultConfig) -> Option<f64> {
         let FaultSchedule::Once { at, lasts: Some(lasts) } = &fault.schedule else { return None };
         Some(at.as_s() + (1.0 + CATCH_UP_FACTOR) * lasts.mean())
     }
@@ -304,7 +304,7 @@ impl Scenario {
 
     /// Whether a one-time fault lies outside the window.
     pub fn misses_fault(&self, opens_s: f64, closes_s: f64) -> bool {
-        let is_outside = |fault: &FaultLaw| match &fault.schedule {
+        let is_outside = |fault: &FaultConfig| match &fault.schedule {
             FaultSchedule::Once { at, lasts } => {
                 at.as_s() >= closes_s
                     || lasts.as_ref().is_some_and(|lasts| at.as_s() + lasts.mean() <= opens_s)
@@ -317,7 +317,7 @@ impl Scenario {
     /// Whether a run that closes at `closes_s` may end before open arrivals have caught up with an outage.
     pub fn cuts_catch_up(&self, closes_s: f64) -> bool {
         // An outage of most of a run stands for a lasting one.
-        let is_brief = |fault: &&FaultLaw| match &fault.schedule {
+        let is_brief = |fault: &&FaultConfig| match &fault.schedule {
             FaultSchedule::Once { lasts: Some(lasts), .. } => {
                 self.passes(fault) || 2.0 * lasts.mean() < closes_s
             }

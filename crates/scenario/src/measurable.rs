@@ -71,7 +71,7 @@ impl Scenario {
         self.behavior.models.is_some()
             && (is_logged
                 || self.recording.is_some()
-                || self.workload.decided().any(|law| matches!(law.solve, Solve::ByTokens(_)))
+                || self.workload.decided().any(|config| matches!(config.solve, Solve::ByTokens(_)))
                 || actions.any(|action| matches!(action, Action::Call(call) if call.time.is_none())))
     }
 }

@@ -1,6 +1,6 @@
 //! What a scenario means if it omits `agents`.
 
-use ceiling_model::swarm::{Assignment, FaultLaw, FaultSchedule};
+use ceiling_model::swarm::{Assignment, FaultConfig, FaultSchedule};
 use ceiling_model::workload::ArrivalPlan;
 
 use crate::{Scenario, Topology};
@@ -49,7 +49,7 @@ impl Scenario {
     /// The agents with which a run first tries whether no request waits for one.
     pub fn first_spare_count(&self, topology: &Topology) -> u32 {
         let factor = if topology.binds_early() { EARLY_BINDING_SPARE_FACTOR } else { SPARE_FACTOR };
-        let lasts_s = |fault: &FaultLaw| match &fault.schedule {
+        let lasts_s = |fault: &FaultConfig| match &fault.schedule {
             FaultSchedule::Once { lasts: Some(lasts), .. } => lasts.mean(),
             _ => 0.0,
         };

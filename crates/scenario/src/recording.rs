@@ -69,7 +69,7 @@ impl Scenario {
             && topology.coordination.description().is_baseline
             && topology.learning.description().is_baseline
             && self.behavior.admission.is_none()
-            && self.workload.held.laws.len() == usize::from(recording.worker_pool.is_some())
+            && self.workload.held.resources.len() == usize::from(recording.worker_pool.is_some())
             && !recording.replay.has(is_limit)
     }
 
@@ -154,7 +154,7 @@ impl Scenario {
         if let Some(pool) = recording.worker_pool {
             // Workers whose number is only assumed are as many as the agents that a run can have.
             let units = if self.assumes_agents(agent_count) { AGENT_COUNT_MAX as u32 } else { agent_count };
-            scenario.workload.held.laws[pool].units = units;
+            scenario.workload.held.resources[pool].units = units;
             scenario.recording.as_mut()?.assumed_agent_count =
                 self.assumes_agents(agent_count).then_some(units);
         }

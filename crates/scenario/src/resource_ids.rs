@@ -15,7 +15,7 @@ impl Scenario {
     pub fn pool_id(&self, index: usize) -> ResourceId {
         match &self.recording {
             Some(recording) => recording.pools[index].clone(),
-            None => ResourceId::pool(&self.workload.held.laws[index].name),
+            None => ResourceId::pool(&self.workload.held.resources[index].name),
         }
     }
 

@@ -2,8 +2,8 @@
 
 use ceiling_core::metrics::Server;
 use ceiling_model::swarm::{
-    AgentClass, Behavior, Budget, Configuration, Costs, FaultLaw, Feature, Features, Hosting, KnowledgeLaw,
-    ModelConfig, Models, Role,
+    AgentClass, Behavior, Budget, Configuration, Costs, FaultConfig, Feature, Features, Hosting,
+    KnowledgeConfig, ModelConfig, Models, Role,
 };
 use ceiling_model::workload::WorkloadPlan;
 
@@ -57,7 +57,7 @@ pub struct Scenario {
     /// The workload.
     pub workload: WorkloadPlan,
     /// How agents store and reuse outcomes. `None` if tasks have no problems.
-    pub knowledge: Option<KnowledgeLaw>,
+    pub knowledge: Option<KnowledgeConfig>,
     /// The one model that `[provider]` stands for. Without named models, each step calls it for the step's own duration.
     /// `None` if every such call is served immediately.
     pub step_model: Option<Models>,
@@ -68,7 +68,7 @@ pub struct Scenario {
     /// What is known about the system from which the scenario was imported.
     pub origin: Origin,
     /// The faults to inject.
-    pub faults: Vec<FaultLaw>,
+    pub faults: Vec<FaultConfig>,
     /// Whether this is the steady-load version of a scenario with faults. If so, one-time
     /// outages also reduce the capacity of resources, and runs are not repeated without faults to measure availability.
     pub is_steady_load: bool,

@@ -1,13 +1,13 @@
 //! How the agents of one topology remember and reuse outcomes.
 
 use ceiling_core::kernel::SimDuration;
-use ceiling_model::swarm::{Emission, Facts, KnowledgeLaw, ReuseConfig};
+use ceiling_model::swarm::{Emission, Facts, KnowledgeConfig, ReuseConfig};
 
 use crate::{Scenario, Topology};
 
 impl Scenario {
     /// The scenario's knowledge, with the memory of `topology`.
-    pub fn knowledge_of(&self, topology: &Topology) -> Option<KnowledgeLaw> {
+    pub fn knowledge_of(&self, topology: &Topology) -> Option<KnowledgeConfig> {
         let mut knowledge = self.knowledge.clone()?;
         knowledge.policy.capacity = self.memory_of(topology);
         Some(knowledge)

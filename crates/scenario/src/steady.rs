@@ -6,7 +6,7 @@
 use std::borrow::Cow;
 
 use ceiling_core::kernel::SimDuration;
-use ceiling_model::swarm::{FaultEffect, FaultLaw, FaultSchedule, FaultTarget};
+use ceiling_model::swarm::{FaultConfig, FaultEffect, FaultSchedule, FaultTarget};
 use ceiling_model::workload::{ArrivalPlan, OpenRate, Phases};
 
 use super::{CeilingQuestion, Limit, Scenario};
@@ -80,7 +80,7 @@ impl Scenario {
     fn has_steady_peak(&self, question: &CeilingQuestion) -> bool {
         let quotas = self.quotas_in_reach(question.agent_count_max);
         let quota_s = quotas.map(|quota| quota.capacity as f64 / quota.allowed_in(1.0)).fold(0.0, f64::max);
-        let is_timed = |fault: &FaultLaw| match &fault.schedule {
+        let is_timed = |fault: &FaultConfig| match &fault.schedule {
             FaultSchedule::Once { at, lasts } => !at.is_zero() || lasts.is_some(),
             FaultSchedule::Repeated { .. } => false,
         };
@@ -97,7 +97,7 @@ impl Scenario {
     }
 
     /// Returns how the steady load treats `fault`.
-    pub fn persistence(&self, fault: &FaultLaw) -> Persistence {
+    pub fn persistence(&self, fault: &FaultConfig) -> Persistence {
         let (FaultSchedule::Once { at, lasts }, Some(duration)) = (&fault.schedule, self.duration_min())
         else {
             return Persistence::Averaged;
@@ -121,7 +121,7 @@ impl Scenario {
     /// if it does not pass.
     pub fn up_ratio(&self, share_of: impl Fn(&FaultTarget) -> f64) -> f64 {
         let duration_s = || self.duration_min().map_or(f64::INFINITY, SimDuration::as_s);
-        let down_ratio = |fault: &FaultLaw| match &fault.schedule {
+        let down_ratio = |fault: &FaultConfig| match &fault.schedule {
             FaultSchedule::Repeated { between, lasts } => 1.0 / (1.0 + between.mean() / lasts.mean()),
             FaultSchedule::Once { .. } if !self.is_steady_load || self.passes(fault) => 0.0,
             FaultSchedule::Once { at, .. } => (1.0 - at.as_s() / duration_s()).max(0.0),
@@ -130,17 +130,17 @@ impl Scenario {
     }
 
     /// The one-time outages that end within a run.
-    pub fn passing_outages(&self) -> impl Iterator<Item = &FaultLaw> {
+    pub fn passing_outages(&self) -> impl Iterator<Item = &FaultConfig> {
         self.outages().filter(|fault| self.passes(fault))
     }
 
     /// Whether `fault` occurs once, and ends within a run.
-    pub fn passes(&self, fault: &FaultLaw) -> bool {
+    pub fn passes(&self, fault: &FaultConfig) -> bool {
         let FaultSchedule::Once { at, lasts: Some(lasts) } = &fault.schedule else { return false };
         self.horizon.duration.is_none_or(|duration| at.as_s() + lasts.mean() < duration.as_s())
     }
 
-    fn outages(&self) -> impl Iterator<Item = &FaultLaw> {
+    fn outages(&self) -> impl Iterator<Item = &FaultConfig> {
         self.faults.iter().filter(|fault| fault.effect.is_outage())
     }
 
@@ -151,13 +151,13 @@ impl Scenario {
         self.workload.backlog.is_some() && !self.lasts_until_done() && !is_timed
     }
 
-    fn steady_fault(&self, fault: &FaultLaw) -> Option<FaultLaw> {
+    fn steady_fault(&self, fault: &FaultConfig) -> Option<FaultConfig> {
         let schedule = match self.persistence(fault) {
             Persistence::Brief => return None,
             Persistence::Lasting => FaultSchedule::Once { at: SimDuration::ZERO, lasts: None },
             Persistence::Averaged => fault.schedule.clone(),
         };
-        Some(FaultLaw { schedule, ..fault.clone() })
+        Some(FaultConfig { schedule, ..fault.clone() })
     }
 }
 

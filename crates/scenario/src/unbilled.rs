@@ -1,7 +1,7 @@
 //! Finds the work that a scenario's cost omits, because it has no token counts.
 
 use ceiling_model::swarm::Action;
-use ceiling_model::workload::{ArrivalPlan, TaskLaw};
+use ceiling_model::workload::{ArrivalPlan, TaskConfig};
 
 use super::Scenario;
 
@@ -30,13 +30,13 @@ impl Scenario {
         for kind in (0..plan.kinds.0.len().max(1)).filter(|_| !is_counted) {
             let own = plan.kinds.0.get(kind);
             let is_plain = |step: usize| bodies.is_none_or(|bodies| bodies.of_steps[kind][step].is_none());
-            let law = |step: usize| -> &TaskLaw {
+            let config = |step: usize| -> &TaskConfig {
                 own.and_then(|own| own.steps.get(step)).unwrap_or(&plan.steps[step])
             };
             let plain = steps.iter().enumerate().filter(|(index, step)| !step.is_human && is_plain(*index));
-            let uncounted = plain.filter(|(index, _)| !law(*index).has_tokens());
+            let uncounted = plain.filter(|(index, _)| !config(*index).has_tokens());
             names.extend(uncounted.map(|(_, step)| format!("step `{}`", step.name)));
-            if steps.is_empty() && is_plain(0) && !own.map_or(&plan.task, |own| &own.law).has_tokens() {
+            if steps.is_empty() && is_plain(0) && !own.map_or(&plan.task, |own| &own.task).has_tokens() {
                 names.push(own.map_or_else(|| "the tasks".to_owned(), |own| format!("`{}` work", own.name)));
             }
         }

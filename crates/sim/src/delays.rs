@@ -19,7 +19,7 @@ use std::ops::RangeInclusive;
 use ceiling_core::kernel::{SimDuration, SimTime};
 use ceiling_core::metrics::{FaultReport, Figures, MetricKey};
 use ceiling_core::stations::Window;
-use ceiling_model::swarm::{FaultLaw, FaultSchedule};
+use ceiling_model::swarm::{FaultConfig, FaultSchedule};
 
 use self::disturbance::time_until_normal;
 use self::pairs::{Change, Pair, Pairs, net_delayed_count};
@@ -40,7 +40,7 @@ pub(super) struct FaultTimes {
 
 impl FaultTimes {
     /// Returns `None` if there is no fault, or if one recurs.
-    pub(super) fn of(faults: &[FaultLaw], takeover: Option<SimDuration>) -> Option<FaultTimes> {
+    pub(super) fn of(faults: &[FaultConfig], takeover: Option<SimDuration>) -> Option<FaultTimes> {
         let mut starts = Vec::new();
         let mut ended_at = SimTime::ZERO;
         let mut loses_agents = false;

@@ -3,7 +3,7 @@
 use ceiling_core::kernel::SimTime;
 use ceiling_core::metrics::{Figures, KindTraffic, MetricKey, QueueReport, ResourceLoad};
 use ceiling_core::stations::Window;
-use ceiling_model::swarm::{Bodies, BusyStation, FaultEffect, FaultLaw, Growth, Kind, Models, RunTotals};
+use ceiling_model::swarm::{Bodies, BusyStation, FaultConfig, FaultEffect, Growth, Kind, Models, RunTotals};
 
 use super::recorder::StandardRecorder;
 use super::request::RunRequest;
@@ -202,7 +202,7 @@ impl Measurements<'_, '_> {
         }
         let admission = self.remains.admission.as_ref();
         metrics.set(Rejected, admission.map(|admission| admission.rejected_count() as f64 / released));
-        let kills = scenario.workload.held.laws.iter().any(|config| config.kills);
+        let kills = scenario.workload.held.resources.iter().any(|config| config.kills);
         metrics.set(AdmissionWaitMean, admission.and_then(|admission| admission.session_wait_s));
         let can_abandon = scenario.behavior.can_abandon();
         if kills || can_abandon || admission.is_some() || models.is_some_and(Models::can_abandon) {
@@ -217,7 +217,7 @@ impl Measurements<'_, '_> {
         }
         let false_deaths_hz = recorder.losses.false_death_count as f64 / self.window.length().as_s();
         metrics.set(FalseDeaths, failover.takeover.map(|_| false_deaths_hz));
-        let changes = |config: &FaultLaw| matches!(config.effect, FaultEffect::NewForm(_));
+        let changes = |config: &FaultConfig| matches!(config.effect, FaultEffect::NewForm(_));
         let has_changes = scenario.faults.iter().any(changes);
         metrics.set(Adapted, has_changes.then_some(recorder.losses.adapted_count as f64));
     }

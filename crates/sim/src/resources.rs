@@ -107,7 +107,7 @@ impl Measurements<'_, '_> {
 
     /// Returns the load of the locks and pools (`[[resource]]`) that steps acquire.
     pub(super) fn held(&self) -> impl Iterator<Item = ResourceLoad> {
-        let configs = &self.request.scenario.workload.held.laws;
+        let configs = &self.request.scenario.workload.held.resources;
         let accounts = self.remains.stations.resources.iter().enumerate();
         let workers = self.request.scenario.recording.as_ref().and_then(|recording| recording.worker_pool);
         // Workers whose number is only assumed are no limit.

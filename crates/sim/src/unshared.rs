@@ -29,7 +29,7 @@ pub(super) fn unshared_resources(scenario: &Scenario, agent_count: u32) -> Vec<R
     let is_needed = |is_wanted: &dyn Fn(&Needs) -> bool| {
         has_one_user(&|step| workload.held.needs.get(step).is_some_and(is_wanted))
     };
-    let held = (0..).zip(&workload.held.laws).filter(|(index, _)| {
+    let held = (0..).zip(&workload.held.resources).filter(|(index, _)| {
         (!workload.held.of_workflows.contains(index) || has_one_client)
             && is_needed(&|needs| {
                 needs.throughout.contains(index) || needs.for_parts.iter().any(|(part, _)| part == index)
@@ -41,7 +41,7 @@ pub(super) fn unshared_resources(scenario: &Scenario, agent_count: u32) -> Vec<R
     let calls = |step: usize| steps.get(step).is_none_or(|step| !step.is_human);
     let servers = models.filter(|_| has_one_user(&calls)).into_iter().flat_map(|models| &models.servers);
     held.map(|(index, _)| scenario.pool_id(usize::from(index)))
-        .chain(records.map(|(_, law)| ResourceId::Record(law.name.clone())))
+        .chain(records.map(|(_, config)| ResourceId::Record(config.name.clone())))
         .chain(servers.map(|server| ResourceId::Server(server.id.clone(), ServerLimit::Calls)))
         .collect()
 }

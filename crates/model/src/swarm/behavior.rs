@@ -42,7 +42,7 @@ pub struct Behavior {
     pub admission: Option<AdmissionConfig>,
     /// Whether kinds of equal priority take turns.
     pub is_fair: bool,
-    /// The settings of reuse that the released [`KnowledgeLaw`](super::KnowledgeLaw) cannot hold.
+    /// The settings of reuse that the released [`KnowledgeConfig`](super::KnowledgeConfig) cannot hold.
     pub reuse: ReuseConfig,
     /// The hosts whose cores the agents share. With `None`, each agent has a core of its own.
     pub hosts: Option<HostsConfig>,

@@ -51,7 +51,7 @@ pub enum Event {
     /// A fault begins or ends.
     FaultTurned {
         /// The index of the fault's configuration.
-        law: u16,
+        config_index: u16,
         /// The affected agent or station.
         entity: u32,
     },

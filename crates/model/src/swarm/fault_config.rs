@@ -5,7 +5,7 @@ use ceiling_core::random::Sampler;
 
 /// The configuration of a fault.
 #[derive(Clone, Debug)]
-pub struct FaultLaw {
+pub struct FaultConfig {
     /// The affected part of the system.
     pub target: FaultTarget,
     /// The effect on the target.

@@ -6,7 +6,7 @@
 use super::behavior::Behavior;
 use super::behavior::models::Models;
 use super::behavior::results::ResultConfig;
-use super::{Blueprint, FaultLaw, Gate, HeldResources, KnowledgeLaw, RecordLaw};
+use super::{Blueprint, FaultConfig, Gate, HeldResources, KnowledgeConfig, RecordConfig};
 
 /// An optional part of the model.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -101,13 +101,13 @@ pub struct Configuration<'a> {
     /// The locks and pools.
     pub held: &'a HeldResources,
     /// The shared records.
-    pub records: &'a [RecordLaw],
+    pub records: &'a [RecordConfig],
     /// How agents use outcomes.
-    pub knowledge: Option<&'a KnowledgeLaw>,
+    pub knowledge: Option<&'a KnowledgeConfig>,
     /// The model that a step without a body calls for its own duration.
     pub step_model: Option<&'a Models>,
     /// The injected faults.
-    pub faults: &'a [FaultLaw],
+    pub faults: &'a [FaultConfig],
 }
 
 /// A set of features.
@@ -125,7 +125,7 @@ impl Features {
             .with(Feature::ContextChanges, blueprint.changes_hz != 0.0)
             .with(Feature::Gates, !gates.is_empty())
             .with(Feature::Kinds, kind_count > 0)
-            .with(Feature::Resources, !held.laws.is_empty())
+            .with(Feature::Resources, !held.resources.is_empty())
             .with(Feature::Records, !records.is_empty())
             .with(Feature::RecordConflicts, has_conflicts)
             .with(Feature::Knowledge, knowledge.is_some())

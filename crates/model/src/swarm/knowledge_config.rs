@@ -7,13 +7,13 @@ use ceiling_core::kernel::SimDuration;
 use ceiling_core::random::{Address, Purpose, Sampler, Stream, mixed, uniform};
 use ceiling_outcome::{Aggregation, Policy};
 
-use super::networks::NetworksLaw;
-use super::similarity::{Likeness, SimilarityLaw};
+use super::networks::NetworksConfig;
+use super::similarity::{Likeness, SimilarityConfig};
 use super::{Answer, Packet, Task};
 
 /// How agents use outcomes. All agents of a scenario have the same configuration.
 #[derive(Clone, Debug)]
-pub struct KnowledgeLaw {
+pub struct KnowledgeConfig {
     /// The similarity threshold, the ranking of outcomes and the capacity of an agent's memory.
     pub policy: Policy,
     /// The score (confidence × similarity factor) that an outcome must exceed to be tried: the mean time of a reuse ÷
@@ -48,11 +48,11 @@ pub struct KnowledgeLaw {
     /// Whether agents publish feedback on whether a reuse worked.
     pub has_feedback: bool,
     /// The agents that publish wrong outcomes, if any.
-    pub misleading: Option<MisleadingLaw>,
+    pub misleading: Option<MisleadingConfig>,
     /// The definitions of similarity that agents choose from, if there are several.
-    pub similarity: Option<SimilarityLaw>,
+    pub similarity: Option<SimilarityConfig>,
     /// The networks that agents choose from, if there are several.
-    pub networks: Option<NetworksLaw>,
+    pub networks: Option<NetworksConfig>,
     /// The number of consecutive correct reuses after which a problem counts as mastered, if mastery is measured.
     pub mastery: Option<u32>,
 }
@@ -77,7 +77,7 @@ pub enum Emission {
 
 /// The configuration of agents that publish wrong outcomes.
 #[derive(Clone, Debug)]
-pub struct MisleadingLaw {
+pub struct MisleadingConfig {
     /// The fraction of the agents that mislead.
     pub agent_ratio: f64,
     /// The fraction of their published outcomes that is wrong.
@@ -90,7 +90,7 @@ pub struct MisleadingLaw {
     pub confidence: Sampler,
 }
 
-impl KnowledgeLaw {
+impl KnowledgeConfig {
     /// The maximum number of bytes that reuse feedback adds to a packet.
     pub const RECORD_BYTES: u32 = 9;
 
@@ -151,7 +151,7 @@ impl KnowledgeLaw {
         chance(task, Stream::IS_WRONG) >= error_ratio
     }
 
-    fn unreliable(&self, misleads: bool) -> Option<&MisleadingLaw> {
+    fn unreliable(&self, misleads: bool) -> Option<&MisleadingConfig> {
         self.misleading.as_ref().filter(|config| misleads && !config.is_deliberate)
     }
 
@@ -170,7 +170,7 @@ pub(super) struct Belief {
     pub(super) confidence: f64,
 }
 
-impl MisleadingLaw {
+impl MisleadingConfig {
     /// Draws a wrong answer and its confidence.
     fn lie(&self, task: &Task) -> Belief {
         let answer = match self.agrees {
@@ -211,7 +211,7 @@ mod tests {
     #[test]
     fn raising_the_misleading_fraction_only_adds_misleading_agents() {
         let confidence = Distribution::Constant(ceiling_core::quantities::Number::new(1.0).unwrap());
-        let config = |agent_ratio| MisleadingLaw {
+        let config = |agent_ratio| MisleadingConfig {
             agent_ratio,
             wrong_ratio: 1.0,
             is_deliberate: true,

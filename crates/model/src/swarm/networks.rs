@@ -11,9 +11,9 @@ use super::{AgentId, Verification};
 
 /// The networks, and the rule by which agents switch between them.
 #[derive(Clone, Debug, PartialEq)]
-pub struct NetworksLaw {
+pub struct NetworksConfig {
     /// The networks; at least two.
-    pub networks: Vec<NetworkLaw>,
+    pub networks: Vec<NetworkConfig>,
     /// The time between two comparisons by the same agent.
     pub interval: SimDuration,
     /// The switching cost: the time saved per step at which an agent switches with probability 0.5.
@@ -24,7 +24,7 @@ pub struct NetworksLaw {
 
 /// The rules of a network.
 #[derive(Clone, Debug, PartialEq)]
-pub struct NetworkLaw {
+pub struct NetworkConfig {
     /// The weight of the network in the initial distribution of the agents.
     pub share: f64,
     /// The time that the network's rules add to each step.
@@ -36,7 +36,7 @@ pub struct NetworkLaw {
 /// The network membership of all agents.
 #[derive(Debug)]
 pub(super) struct Networks {
-    pub(super) config: NetworksLaw,
+    pub(super) config: NetworksConfig,
     key: u64,
     members: Vec<Member>,
     /// The number of agents in each network.
@@ -64,7 +64,7 @@ mod stream {
 }
 
 impl Networks {
-    pub(super) fn new(config: NetworksLaw, agent_count: usize, key: u64) -> Self {
+    pub(super) fn new(config: NetworksConfig, agent_count: usize, key: u64) -> Self {
         let total: f64 = config.networks.iter().map(|network| network.share).sum();
         let mut order: Vec<u32> = (0..agent_count as u32).collect();
         order.sort_by_cached_key(|agent| mixed(key, u64::from(*agent)));
@@ -79,7 +79,7 @@ impl Networks {
         let mut members: Vec<Member> = (0..agent_count as u64).map(member).collect();
         let mut cumulative_ratio = 0.0;
         let mut assigned_count = 0;
-        for (network, NetworkLaw { share, .. }) in config.networks.iter().enumerate() {
+        for (network, NetworkConfig { share, .. }) in config.networks.iter().enumerate() {
             cumulative_ratio += share / total;
             let end = (libm::round(cumulative_ratio * agent_count as f64) as usize).min(agent_count);
             for agent in &order[assigned_count.min(end)..end] {
@@ -97,7 +97,7 @@ impl Networks {
         self.members[agent.index()].network
     }
 
-    pub(super) fn rules(&self, network: u8) -> &NetworkLaw {
+    pub(super) fn rules(&self, network: u8) -> &NetworkConfig {
         &self.config.networks[usize::from(network)]
     }
 
@@ -168,10 +168,10 @@ mod tests {
     use super::*;
 
     fn networks(cost_s: f64, noise_s: f64) -> Networks {
-        let network = |share| NetworkLaw { share, toll: SimDuration::ZERO, verification: None };
+        let network = |share| NetworkConfig { share, toll: SimDuration::ZERO, verification: None };
         let interval = SimDuration::from_ms(10_000);
         Networks::new(
-            NetworksLaw { networks: vec![network(1.0), network(3.0)], interval, cost_s, noise_s },
+            NetworksConfig { networks: vec![network(1.0), network(3.0)], interval, cost_s, noise_s },
             100,
             9,
         )

@@ -10,11 +10,11 @@ use super::Retry;
 use super::behavior::models::{ModelConfig, Models, PROVIDER, ServerConfig};
 use super::behavior::quotas::{Accounting, Counted, Quota};
 use super::behavior::routes::{Balancing, Deployment, Route};
-use super::token_time::TokenLaw;
+use super::token_time::TokenConfig;
 
 /// The configuration of the model provider.
 #[derive(Clone, Debug)]
-pub struct ProviderLaw {
+pub struct ProviderConfig {
     /// The maximum number of calls in service at the same time. `None` means unlimited.
     pub concurrency: Option<u32>,
     /// The time that each additional concurrent call adds to every call in service, as a fraction of a single call's
@@ -73,7 +73,7 @@ pub struct RateLimit {
     pub burst: u32,
 }
 
-impl ProviderLaw {
+impl ProviderConfig {
     /// The one model that the provider stands for. Its calls take no time beyond that of their steps.
     pub fn to_models(&self) -> Models {
         let quota = |counts, own: OwnQuota, limit: Option<RateLimit>| {
@@ -96,7 +96,7 @@ impl ProviderLaw {
             server: 0,
             quotas: (0..quotas.len() as u16).collect(),
             accounting: Accounting::PLAIN,
-            latency: TokenLaw { base_s: 0.0, per_output_s: 0.0, per_input_s: 0.0 },
+            latency: TokenConfig { base_s: 0.0, per_output_s: 0.0, per_input_s: 0.0 },
             latency_factor: None,
             max_tokens: None,
             prices: None,

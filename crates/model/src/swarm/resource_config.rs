@@ -6,7 +6,7 @@ use super::{Discipline, StationShape};
 
 /// The configuration of a lock or pool.
 #[derive(Clone, Debug)]
-pub struct ResourceLaw {
+pub struct ResourceConfig {
     /// The name of the resource.
     pub name: String,
     /// The number of units that can be held at the same time.
@@ -32,7 +32,7 @@ pub struct Needs {
 #[derive(Clone, Debug, Default)]
 pub struct HeldResources {
     /// The resources.
-    pub laws: Vec<ResourceLaw>,
+    pub resources: Vec<ResourceConfig>,
     /// The needs of each step. A single task uses the first entry.
     pub needs: Vec<Needs>,
     /// The resources of which a workflow holds one unit from start to end.
@@ -56,7 +56,7 @@ impl Needs {
     }
 }
 
-impl ResourceLaw {
+impl ResourceConfig {
     /// The resource's station, which has one core for each unit.
     pub(super) fn shape(&self) -> StationShape {
         let (cores, discipline) = (self.units, Discipline::Fifo);

@@ -12,7 +12,7 @@ use super::{AgentId, Task};
 
 /// Definitions of similarity, and how agents choose among them.
 #[derive(Clone, Debug, PartialEq)]
-pub struct SimilarityLaw {
+pub struct SimilarityConfig {
     /// The definitions; at least two.
     pub definitions: Vec<Definition>,
     /// The probability that an agent picks a random definition instead of its best one.
@@ -41,7 +41,7 @@ pub(super) struct Likeness {
 /// The agents' experience with each definition.
 #[derive(Debug)]
 pub(super) struct Similarity {
-    pub(super) config: SimilarityLaw,
+    pub(super) config: SimilarityConfig,
     /// By agent and definition: the numbers of tasks finished with and without a successful reuse.
     records: Vec<Record>,
     /// By agent: whether it rates the first definition higher than all others.
@@ -53,7 +53,7 @@ pub(super) struct Similarity {
 const NOISE_KEY: u64 = 0x7265_6164_696e_6773;
 
 impl Similarity {
-    pub(super) fn new(config: SimilarityLaw, agent_count: usize) -> Self {
+    pub(super) fn new(config: SimilarityConfig, agent_count: usize) -> Self {
         let records = vec![Record::default(); agent_count * config.definitions.len()];
         Similarity { config, records, prefers_first: vec![false; agent_count], preferring_first_count: 0 }
     }
@@ -125,7 +125,7 @@ mod tests {
     fn similarity(exploration_ratio: f64) -> Similarity {
         let definition = |noise_ratio| Definition { noise_ratio, works_ratio: 1.0 };
         let definitions = vec![definition(0.0), definition(0.1), definition(0.25)];
-        Similarity::new(SimilarityLaw { definitions, exploration_ratio }, 2)
+        Similarity::new(SimilarityConfig { definitions, exploration_ratio }, 2)
     }
 
     #[test]

@@ -13,7 +13,7 @@ use ceiling_outcome::Signature;
 use super::queries::Queries;
 use super::task_distributions::draw;
 use super::trace::{Spread, TraceRow};
-use super::{ArrivalPlan, Pace, Reading, Round, TaskLaw, TracePlan, WorkloadPlan};
+use super::{ArrivalPlan, Pace, Reading, Round, TaskConfig, TracePlan, WorkloadPlan};
 use crate::swarm::topics::Topics;
 use crate::swarm::{
     AgentId, Arrival, ClosedTask, Problem, Source, StepSet, Task, Work, Workload, WorkloadError,
@@ -150,7 +150,7 @@ impl<'a> Generator<'a> {
     fn traced_work(&mut self, row: &TraceRow, named: Option<u8>) -> Work {
         let (block, number) = self.next_arrival_block();
         let kind = named.unwrap_or_else(|| self.plan.kinds.of(&block));
-        let by_tokens = row.tokens.map(|(input, output)| self.plan.task.trace_law.duration(input, output));
+        let by_tokens = row.tokens.map(|(input, output)| self.plan.task.token_times.duration(input, output));
         let logged = row.work.or(by_tokens).map(|solve| (solve, row.tokens.unwrap_or((0, 0))));
         self.logged.iter_mut().for_each(|(_, rows)| rows.push(logged));
         let Some((solve, (input_tokens, output_tokens))) = logged else {
@@ -200,8 +200,8 @@ impl<'a> Generator<'a> {
     }
 
     /// The distributions for tasks of `kind`.
-    fn distributions(&self, kind: u8) -> &TaskLaw {
-        self.plan.kinds.get(kind).map_or(&self.plan.task, |kind| &kind.law)
+    fn distributions(&self, kind: u8) -> &TaskConfig {
+        self.plan.kinds.get(kind).map_or(&self.plan.task, |kind| &kind.task)
     }
 
     /// The number of uncached input tokens that `step` reads from the output of earlier steps, in the workflow at
@@ -349,7 +349,7 @@ impl Workload for Generator<'_> {
     }
 
     fn is_timed_by_tokens(&self, work: &Work) -> bool {
-        work.solve == self.plan.task.trace_law.duration(work.input_tokens, work.output_tokens)
+        work.solve == self.plan.task.token_times.duration(work.input_tokens, work.output_tokens)
     }
 
     fn interest(&self, agent: AgentId, index: u32, progress: u64) -> Option<Signature> {
@@ -393,7 +393,7 @@ impl Workload for Generator<'_> {
         let is_timed_by_tokens = self.is_timed_by_tokens(work);
         work.input_tokens = work.input_tokens.saturating_add(tokens);
         if is_timed_by_tokens {
-            work.solve = self.plan.task.trace_law.duration(work.input_tokens, work.output_tokens);
+            work.solve = self.plan.task.token_times.duration(work.input_tokens, work.output_tokens);
         }
     }
 

@@ -2,7 +2,7 @@
 
 use ceiling_core::random::{Block, uniform};
 
-use super::TaskLaw;
+use super::TaskConfig;
 use super::task_distributions::draw;
 use crate::swarm::Work;
 
@@ -18,9 +18,9 @@ pub struct WorkKind {
     /// Whether this kind preempts work of a lower priority.
     pub preempts: bool,
     /// The distributions of a task of this kind.
-    pub law: TaskLaw,
+    pub task: TaskConfig,
     /// The distributions of each workflow step for this kind. If empty, the workload's own steps apply.
-    pub steps: Vec<TaskLaw>,
+    pub steps: Vec<TaskConfig>,
 }
 
 /// The kinds of work. Empty if the scenario defines none.

@@ -6,8 +6,8 @@ use ceiling_core::kernel::SimDuration;
 use ceiling_core::random::Sampler;
 
 use super::trace::{TraceError, TraceReader};
-use super::{Catalogue, Epoch, History, Phases, Prices, Reading, TaskLaw, WorkKinds};
-use crate::swarm::{Blueprint, Gate, HeldResources, RecordLaw, Source};
+use super::{Catalogue, Epoch, History, Phases, Prices, Reading, TaskConfig, WorkKinds};
+use crate::swarm::{Blueprint, Gate, HeldResources, RecordConfig, Source};
 
 /// A scenario's validated workload.
 #[derive(Clone, Debug)]
@@ -23,13 +23,13 @@ pub struct WorkloadPlan {
     /// The target for the time from a task's arrival until an agent starts it.
     pub start_within: Option<SimDuration>,
     /// The distributions of a task that is not part of a workflow.
-    pub task: TaskLaw,
+    pub task: TaskConfig,
     /// The dependencies between the steps of a workflow.
     pub blueprint: Blueprint,
     /// The workflow's human gates.
     pub gates: Vec<Gate>,
     /// The distributions of each step of a multi-step workflow.
-    pub steps: Vec<TaskLaw>,
+    pub steps: Vec<TaskConfig>,
     /// For each step, the outputs of other steps that it reads. Empty if no step reads any.
     pub reads: Vec<Reading>,
     /// The conversation history that a client's prompts include.
@@ -37,7 +37,7 @@ pub struct WorkloadPlan {
     /// The resources that work holds in addition to its agent, such as locks, connections and slots.
     pub held: HeldResources,
     /// The shared records that work reads and writes.
-    pub records: Vec<RecordLaw>,
+    pub records: Vec<RecordConfig>,
     /// The catalog of problems, if the scenario has one. A trace can name problems instead.
     pub catalogue: Option<Catalogue>,
     /// The correlation among steps that start in the same epoch.
@@ -160,64 +160,65 @@ impl WorkloadPlan {
 
     /// The mean duration of a task solved from scratch at speed 1, in seconds.
     pub fn solve_s_mean(&self) -> f64 {
-        self.recorded().map_or_else(|| self.mean_of_tasks(TaskLaw::solve_s_mean), |trace| trace.solve_s_mean)
+        self.recorded()
+            .map_or_else(|| self.mean_of_tasks(TaskConfig::solve_s_mean), |trace| trace.solve_s_mean)
     }
 
     /// The mean duration of the shortest agent step or kind of task, in seconds.
     pub fn step_s_min(&self) -> f64 {
-        self.decided().map(TaskLaw::solve_s_mean).reduce(f64::min).unwrap_or(0.0)
+        self.decided().map(TaskConfig::solve_s_mean).reduce(f64::min).unwrap_or(0.0)
     }
 
     /// The mean duration of the longest step or, without workflows, of a task, in seconds.
     pub fn step_s_max(&self) -> f64 {
-        let longest_step_s = self.steps.iter().map(TaskLaw::solve_s_mean).reduce(f64::max);
+        let longest_step_s = self.steps.iter().map(TaskConfig::solve_s_mean).reduce(f64::max);
         longest_step_s.filter(|_| !self.blueprint.is_a_task_alone()).unwrap_or_else(|| self.solve_s_mean())
     }
 
     /// An upper bound on the mean duration of a workflow of any kind, excluding waits, in seconds.
     pub fn workflow_s_max(&self) -> f64 {
-        let step_s = self.decided().map(TaskLaw::solve_s_mean).fold(self.step_s_max(), f64::max);
+        let step_s = self.decided().map(TaskConfig::solve_s_mean).fold(self.step_s_max(), f64::max);
         step_s * self.steps.len().max(1) as f64
     }
 
     /// The mean of `value` over all kinds of task, weighted by `share`.
-    fn mean_of_tasks(&self, value: impl Fn(&TaskLaw) -> f64) -> f64 {
+    fn mean_of_tasks(&self, value: impl Fn(&TaskConfig) -> f64) -> f64 {
         let total_weight: f64 = self.kinds.0.iter().map(|kind| kind.share).sum();
-        let weighted = self.kinds.0.iter().map(|kind| kind.share * value(&kind.law)).sum::<f64>();
+        let weighted = self.kinds.0.iter().map(|kind| kind.share * value(&kind.task)).sum::<f64>();
         if self.kinds.is_empty() { value(&self.task) } else { weighted / total_weight }
     }
 
     /// The distributions of `step` in workflows of `kind`.
-    pub(super) fn step_distributions(&self, kind: u8, step: u16) -> &TaskLaw {
+    pub(super) fn step_distributions(&self, kind: u8, step: u16) -> &TaskConfig {
         let step = usize::from(step);
         self.kinds.get(kind).and_then(|kind| kind.steps.get(step)).unwrap_or(&self.steps[step])
     }
 
     /// The distributions of single tasks: one per kind, or the default if there are no kinds.
-    fn task_distributions(&self) -> impl Iterator<Item = &TaskLaw> {
+    fn task_distributions(&self) -> impl Iterator<Item = &TaskConfig> {
         let default = self.kinds.is_empty().then_some(&self.task);
-        default.into_iter().chain(self.kinds.0.iter().map(|kind| &kind.law))
+        default.into_iter().chain(self.kinds.0.iter().map(|kind| &kind.task))
     }
 
     /// Whether every task, or every agent step of a workflow, has token counts.
     pub fn knows_tokens_of_all(&self) -> bool {
-        self.recorded().map_or_else(|| self.decided().all(TaskLaw::has_tokens), |trace| trace.has_tokens)
+        self.recorded().map_or_else(|| self.decided().all(TaskConfig::has_tokens), |trace| trace.has_tokens)
     }
 
     /// The largest total of input and output tokens among the tasks or steps whose token counts are constant.
     pub fn tokens_constant_max(&self) -> Option<f64> {
-        let tokens = || self.decided().filter_map(TaskLaw::tokens_constant).reduce(f64::max);
+        let tokens = || self.decided().filter_map(TaskConfig::tokens_constant).reduce(f64::max);
         if self.recorded().is_some() { None } else { tokens() }
     }
 
     /// The mean total of input and output tokens of a single task, if they are drawn from distributions.
     pub fn tokens_mean(&self) -> Option<f64> {
-        let is_drawn = self.recorded().is_none() && self.task_distributions().any(TaskLaw::has_tokens);
-        is_drawn.then(|| self.mean_of_tasks(TaskLaw::tokens_mean))
+        let is_drawn = self.recorded().is_none() && self.task_distributions().any(TaskConfig::has_tokens);
+        is_drawn.then(|| self.mean_of_tasks(TaskConfig::tokens_mean))
     }
 
     /// The distributions of all work that agents run: single tasks, or the non-human steps of workflows.
-    pub fn decided(&self) -> impl Iterator<Item = &TaskLaw> {
+    pub fn decided(&self) -> impl Iterator<Item = &TaskConfig> {
         let single_tasks = self.task_distributions().filter(|_| self.blueprint.is_a_task_alone());
         let kind_steps = self.kinds.0.iter().map(|kind| &kind.steps);
         // The default steps apply if there are no kinds, or if a kind has no steps of its own.
@@ -230,7 +231,7 @@ impl WorkloadPlan {
 
     /// Whether any task or step has token counts.
     pub fn knows_tokens(&self) -> bool {
-        self.task_distributions().chain(self.decided()).any(TaskLaw::has_tokens)
+        self.task_distributions().chain(self.decided()).any(TaskConfig::has_tokens)
             || self.recorded().is_some_and(|trace| trace.has_tokens)
     }
 }

@@ -4,7 +4,7 @@ use ceiling_core::kernel::SimDuration;
 use ceiling_core::random::{Address, Block, Sampler};
 
 use super::Round;
-use crate::swarm::token_time::TokenLaw;
+use crate::swarm::token_time::TokenConfig;
 use crate::swarm::{Problem, Work};
 
 /// The purpose of each of a task's eight random draws. Changing an index changes the results.
@@ -26,12 +26,12 @@ pub enum Solve {
     /// Drawn from a distribution.
     Drawn(Sampler),
     /// Computed from the step's token counts.
-    ByTokens(TokenLaw),
+    ByTokens(TokenConfig),
 }
 
 /// The distributions of a task's duration and token counts.
 #[derive(Clone, Debug)]
-pub struct TaskLaw {
+pub struct TaskConfig {
     /// The task's duration.
     pub solve: Solve,
     /// The number of input tokens. `None` means zero.
@@ -39,7 +39,7 @@ pub struct TaskLaw {
     /// The number of output tokens. `None` means zero.
     pub output_tokens: Option<Sampler>,
     /// Converts the token counts of a trace row to a duration.
-    pub trace_law: TokenLaw,
+    pub token_times: TokenConfig,
     /// The correlation among tasks of one round, or among steps of one workflow.
     pub round: Option<Round>,
 }
@@ -53,7 +53,7 @@ pub struct Prices {
     pub output_per_million: f64,
 }
 
-impl TaskLaw {
+impl TaskConfig {
     /// Builds a task from the draws in `block`, for `round` of the run with `seed`.
     pub fn work(&self, seed: u64, block: &Block, round: u32) -> Work {
         self.correlated_work(Round::of_tasks(seed, round), block, round, 0)
@@ -103,8 +103,8 @@ impl TaskLaw {
     }
 
     /// Replaces the duration's distribution with `solve`, if that is given.
-    pub fn with_solve(self, solve: Option<Sampler>) -> TaskLaw {
-        TaskLaw { solve: solve.map_or(self.solve, Solve::Drawn), ..self }
+    pub fn with_solve(self, solve: Option<Sampler>) -> TaskConfig {
+        TaskConfig { solve: solve.map_or(self.solve, Solve::Drawn), ..self }
     }
 
     /// Whether the task has a distribution of input or output tokens.

@@ -87,7 +87,8 @@ impl Design {
         outcome: Outcome,
         curve: Vec<(f64, f64)>,
     ) -> Design {
-        let has_lock = survey.runner.scenario().workload.held.laws.iter().any(|resource| resource.units == 1);
+        let has_lock =
+            survey.runner.scenario().workload.held.resources.iter().any(|resource| resource.units == 1);
         let locks = if has_lock { " (a resource with one unit stays a lock)" } else { "" };
         let (verdict, reason) = match &outcome {
             Outcome::Sized(_) => (PlanVerdict::Yes, None),

@@ -3,7 +3,7 @@
 //! In steady state, a fraction E[(L − t)⁺] ÷ E[L] of the work in progress is older than t, where L is the latency. At
 //! time t of a run, that work is missing (exactly so for M/G/∞), and so is the fraction P(L > t) of the completions.
 
-use ceiling_model::workload::TaskLaw;
+use ceiling_model::workload::TaskConfig;
 
 use crate::Scenario;
 
@@ -17,9 +17,9 @@ const CLASS_RATIO: f64 = 0.7;
 pub struct Latencies(pub Vec<(f64, f64)>);
 
 impl Latencies {
-    fn of_step(law: &TaskLaw) -> Latencies {
+    fn of_step(config: &TaskConfig) -> Latencies {
         let tails = std::iter::successors(Some(1.0), |above| Some(above * CLASS_RATIO)).take(CLASS_COUNT);
-        Latencies(tails.map(|above| (law.solve_s_at(1.0 - above * CLASS_RATIO.sqrt()), above)).collect())
+        Latencies(tails.map(|above| (config.solve_s_at(1.0 - above * CLASS_RATIO.sqrt()), above)).collect())
     }
 
     /// The missing fraction of the work in progress, integrated over a window.
@@ -68,12 +68,13 @@ impl Scenario {
         if workload.blueprint.is_a_task_alone() {
             return workload.workflow_s_max();
         }
-        let longest_path_s = |laws: &Vec<TaskLaw>| {
+        let longest_path_s = |configs: &Vec<TaskConfig>| {
             let mut ends_s: Vec<f64> = Vec::new();
-            for (step, law) in workload.blueprint.steps.iter().zip(laws) {
+            for (step, config) in workload.blueprint.steps.iter().zip(configs) {
                 let start_s =
                     step.before.iter().map(|before| ends_s[usize::from(before)]).fold(0.0, f64::max);
-                ends_s.push(start_s + if step.rework.repeats.is_some() { 0.0 } else { law.solve_s_mean() });
+                ends_s
+                    .push(start_s + if step.rework.repeats.is_some() { 0.0 } else { config.solve_s_mean() });
             }
             ends_s.into_iter().fold(0.0, f64::max)
         };

@@ -7,10 +7,10 @@ use ceiling_core::kernel::{SimDuration, SimTime};
 use ceiling_core::quantities::{Number, Positive, Rate};
 use ceiling_core::random::{Distribution, Sampler};
 use ceiling_model::workload::trace::{TraceError, TraceReader, TraceSummary};
-use ceiling_model::workload::{ArrivalPlan, Backlog, OpenRate, Phase, Phases, TokenLaw, TracePlan};
+use ceiling_model::workload::{ArrivalPlan, Backlog, OpenRate, Phase, Phases, TokenConfig, TracePlan};
 
 use super::samplers::with_samplers;
-use super::workload::token_law;
+use super::workload::token_config;
 use crate::document::{Findings, Mistake};
 use crate::file::backlog::PhaseFile;
 use crate::file::workflow::StepFile;
@@ -270,7 +270,7 @@ fn trace_arrivals(
         speed: file.speed.get(),
         is_repeated: file.repeat,
         rate_hz: if period.is_zero() { 0.0 } else { summary.row_count as f64 / period.as_s() },
-        solve_s_mean: traced_solve_s_mean(&summary, &token_law(&scenario.workload.tokens)),
+        solve_s_mean: traced_solve_s_mean(&summary, &token_config(&scenario.workload.tokens)),
         has_work: summary.work_s_mean.is_some() || summary.input_tokens_mean.is_some(),
         has_tokens: summary.input_tokens_mean.is_some(),
         has_problems: summary.has_problems,
@@ -310,7 +310,7 @@ fn from_first_row(open: TraceOpener) -> TraceOpener {
 
 /// Returns the mean task duration of a trace: the recorded one, or else the duration at the mean token counts. The
 /// latter is exact because duration is linear in tokens.
-fn traced_solve_s_mean(summary: &TraceSummary, token_times: &TokenLaw) -> f64 {
+fn traced_solve_s_mean(summary: &TraceSummary, token_times: &TokenConfig) -> f64 {
     let output_s = token_times.per_output_s * summary.output_tokens_mean.unwrap_or(0.0);
     let by_tokens_s =
         token_times.base_s + output_s + token_times.per_input_s * summary.input_tokens_mean.unwrap_or(0.0);

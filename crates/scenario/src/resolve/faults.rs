@@ -5,7 +5,7 @@ use std::num::NonZeroU32;
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::quantities::{Positive, Share, listed};
 use ceiling_core::random::Distribution;
-use ceiling_model::swarm::{DATABASE, FaultEffect, FaultLaw, FaultSchedule, FaultTarget};
+use ceiling_model::swarm::{DATABASE, FaultConfig, FaultEffect, FaultSchedule, FaultTarget};
 
 use super::samplers::with_samplers;
 use crate::Topology;
@@ -30,7 +30,7 @@ pub(crate) fn faults(
     topologies: &[Topology],
     findings: &mut Findings,
     files: &mut dyn ScenarioFiles,
-) -> Vec<FaultLaw> {
+) -> Vec<FaultConfig> {
     let mut resolved = Vec::new();
     for (index, fault) in file.fault.iter().enumerate() {
         let path = format!("fault[{index}]");
@@ -40,7 +40,7 @@ pub(crate) fn faults(
         let (Some(target), Some(schedule)) = (target, schedule) else { continue };
         let Some(effect) = effect(fault, &target, &path, findings, files) else { continue };
         check_timeout(file, &target, &effect, &path, findings);
-        resolved.push(FaultLaw { target, effect, schedule });
+        resolved.push(FaultConfig { target, effect, schedule });
     }
     resolved
 }

@@ -1,7 +1,7 @@
 //! Validates human gates, and resolves the role or gate that runs each step.
 
 use ceiling_model::swarm::Gate;
-use ceiling_model::workload::{Solve, TaskLaw, TokenLaw};
+use ceiling_model::workload::{Solve, TaskConfig, TokenConfig};
 
 use super::samplers::with_samplers;
 use super::workflow::STEP;
@@ -104,14 +104,14 @@ pub(super) fn gate_config(
     index: usize,
     findings: &mut Findings,
     files: &mut dyn ScenarioFiles,
-) -> TaskLaw {
+) -> TaskConfig {
     let path = format!("{GATE}[{index}]");
     let service = with_samplers(path, findings, files, |samplers| samplers.make("service", &gate.service));
-    TaskLaw {
+    TaskConfig {
         solve: Solve::Drawn(service),
         input_tokens: None,
         output_tokens: None,
-        trace_law: TokenLaw { base_s: 0.0, per_output_s: 0.0, per_input_s: 0.0 },
+        token_times: TokenConfig { base_s: 0.0, per_output_s: 0.0, per_input_s: 0.0 },
         round: None,
     }
 }

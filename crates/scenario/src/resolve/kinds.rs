@@ -43,7 +43,7 @@ pub(crate) fn kinds(
             share: kind.share.get(),
             priority: kind.priority,
             preempts: kind.preempts,
-            law: work_config(&scenario.workload, overrides, round, &path, findings, files),
+            task: work_config(&scenario.workload, overrides, round, &path, findings, files),
             steps: Vec::new(),
         }
     };

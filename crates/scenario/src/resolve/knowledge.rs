@@ -6,7 +6,7 @@ use ceiling_core::kernel::SimDuration;
 use ceiling_core::random::distribution::{ITEMS_MAX, ZipfTable};
 use ceiling_model::coordination::CoordinationChoice;
 use ceiling_model::learning::LearningChoice;
-use ceiling_model::swarm::{Emission, KnowledgeLaw, Packet};
+use ceiling_model::swarm::{Emission, KnowledgeConfig, Packet};
 use ceiling_model::workload::{Catalogue, ENTRIES_MAX, Interests, Pace, WorkloadPlan};
 use ceiling_outcome::{ContextHash, OutcomePacket, PacketParts, Policy, Signature};
 
@@ -79,7 +79,7 @@ pub(crate) fn knowledge(
     workload: &WorkloadPlan,
     findings: &mut Findings,
     files: &mut dyn ScenarioFiles,
-) -> Option<KnowledgeLaw> {
+) -> Option<KnowledgeConfig> {
     let (file, has_problems) =
         (&scenario.knowledge, workload.has_problems() || scenario.workload.queries.is_some());
     check_learning(scenario, has_problems, findings);
@@ -94,7 +94,7 @@ pub(crate) fn knowledge(
     with_samplers("knowledge", findings, files, |samplers| {
         let reuse = samplers.make("reuse", &file.reuse);
         let steps = workload.steps.iter();
-        Some(KnowledgeLaw {
+        Some(KnowledgeConfig {
             policy: Policy {
                 similarity_min: file.threshold.get(),
                 top_k: file.top_k.get() as usize,
@@ -139,7 +139,8 @@ fn check_summary(file: &KnowledgeFile, findings: &mut Findings) {
             time_to_live_ns: file.time_to_live.map(SimDuration::as_ns),
             adjustments: &[],
         };
-        let feedback_bytes = if trust::has_feedback(file) { KnowledgeLaw::RECORD_BYTES as usize } else { 0 };
+        let feedback_bytes =
+            if trust::has_feedback(file) { KnowledgeConfig::RECORD_BYTES as usize } else { 0 };
         parts
             .encode_into(&mut Vec::new())
             .is_ok_and(|bytes| bytes + feedback_bytes <= OutcomePacket::BYTES_MAX)

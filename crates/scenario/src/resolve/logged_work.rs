@@ -5,7 +5,7 @@ use ceiling_core::quantities::Number;
 use ceiling_core::random::Distribution;
 use ceiling_model::swarm::StepSet;
 use ceiling_model::workload::trace::{TraceFormat, TraceSummary};
-use ceiling_model::workload::{ArrivalPlan, Solve, TaskLaw, WorkloadPlan};
+use ceiling_model::workload::{ArrivalPlan, Solve, TaskConfig, WorkloadPlan};
 
 use super::samplers::with_samplers;
 use crate::document::{Findings, Mistake};
@@ -38,12 +38,12 @@ pub(super) fn logged_steps(
         return None;
     };
     let summary = files.scan(written.file.as_ref()?, written.format, &trace.open).ok()?;
-    let law = mean_law(&summary, trace.solve_s_mean, &plan.task, findings, files);
+    let config = mean_config(&summary, trace.solve_s_mean, &plan.task, findings, files);
     let numbers = (0..).zip(step_indices).filter(|(_, own)| **own == index).map(|(number, _)| number);
     let steps = numbers.fold(StepSet::EMPTY, StepSet::with);
-    for laws in plan.kinds.0.iter_mut().map(|kind| &mut kind.steps).chain([&mut plan.steps]) {
-        let own = (0..).zip(laws).filter(|(number, _)| steps.contains(*number));
-        own.for_each(|(_, own)| *own = law.clone());
+    for configs in plan.kinds.0.iter_mut().map(|kind| &mut kind.steps).chain([&mut plan.steps]) {
+        let own = (0..).zip(configs).filter(|(number, _)| steps.contains(*number));
+        own.for_each(|(_, own)| *own = config.clone());
     }
     Some(steps)
 }
@@ -89,18 +89,18 @@ fn unused_work(open: &[usize]) -> Mistake {
     open.iter().take(2).fold(error, |error, index| error.also(step(index), "this step states no work"))
 }
 
-fn mean_law(
+fn mean_config(
     summary: &TraceSummary,
     solve_s_mean: f64,
-    task: &TaskLaw,
+    task: &TaskConfig,
     findings: &mut Findings,
     files: &mut dyn ScenarioFiles,
-) -> TaskLaw {
+) -> TaskConfig {
     with_samplers("workload.arrivals.trace", findings, files, |samplers| {
         let [input_tokens, output_tokens] = [summary.input_tokens_mean, summary.output_tokens_mean]
             .map(|mean| Some(samplers.make("file", &Distribution::Constant(Number::new(mean?)?))));
         let time = Distribution::Constant(SimDuration::from_s(solve_s_mean));
         let solve = Solve::Drawn(samplers.make("file", &time));
-        TaskLaw { solve, input_tokens, output_tokens, round: None, ..task.clone() }
+        TaskConfig { solve, input_tokens, output_tokens, round: None, ..task.clone() }
     })
 }

@@ -4,7 +4,7 @@ use std::num::{NonZeroU16, NonZeroU32};
 
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::random::Distribution;
-use ceiling_model::swarm::{CallMishaps, CallRetry, Models, ProviderLaw, RateLimit, Retry};
+use ceiling_model::swarm::{CallMishaps, CallRetry, Models, ProviderConfig, RateLimit, Retry};
 use ceiling_model::workload::WorkloadPlan;
 
 use super::samplers::with_samplers;
@@ -64,7 +64,7 @@ pub(crate) fn step_model(
         let error = Mistake::new("`retry_after` must be above zero").at("provider.retry_after");
         findings.report(error.help("use a duration such as \"1 s\""));
     }
-    let provider = ProviderLaw {
+    let provider = ProviderConfig {
         mishaps: mishaps(scenario, file, findings, files),
         concurrency: file.concurrency.map(NonZeroU32::get),
         slowdown: file.slowdown.get(),

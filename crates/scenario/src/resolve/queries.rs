@@ -22,7 +22,7 @@ const PRESETS_HELP: &str = "set `preset` to `support_desk`, `assistant`, `factua
 /// Stands in for an unknown number of answers. It is so large that two stretches practically never have the same one.
 const DISTINCT_ANSWERS: f64 = 1e9;
 
-/// Builds the settings of reuse that are not in `KnowledgeLaw`.
+/// Builds the settings of reuse that are not in `KnowledgeConfig`.
 pub(super) fn reuse(
     file: &ScenarioFile,
     workload: Option<&WorkloadPlan>,

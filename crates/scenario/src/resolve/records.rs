@@ -2,7 +2,7 @@
 
 use std::num::NonZeroU16;
 
-use ceiling_model::swarm::{RecordLaw, Retry, RetryPolicy};
+use ceiling_model::swarm::{RecordConfig, Retry, RetryPolicy};
 
 use super::resources::check_exclusive_jobs;
 use crate::document::suggest::remedy;
@@ -17,7 +17,7 @@ const COUNT_MAX: u64 = 100_000_000;
 const DELAY_FACTOR_MAX: f64 = 1_000.0;
 
 /// Validates the `[[record]]` tables.
-pub(crate) fn records(file: &ScenarioFile, findings: &mut Findings) -> Vec<RecordLaw> {
+pub(crate) fn records(file: &ScenarioFile, findings: &mut Findings) -> Vec<RecordConfig> {
     for (index, record) in file.record.iter().enumerate() {
         let path = format!("record[{index}]");
         if let Some(first) = file.record[..index].iter().position(|other| other.name == record.name) {
@@ -49,7 +49,7 @@ pub(crate) fn records(file: &ScenarioFile, findings: &mut Findings) -> Vec<Recor
             findings,
         );
     }
-    let resolve = |record: &RecordFile| RecordLaw {
+    let resolve = |record: &RecordFile| RecordConfig {
         name: record.name.clone(),
         count: record.count.get(),
         notices_conflicts: record.on_conflict == OnConflict::Retry,

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::random::{Distribution, Sampler};
-use ceiling_model::swarm::{Needs, ResourceLaw};
+use ceiling_model::swarm::{Needs, ResourceConfig};
 
 use super::records::record;
 use super::samplers::with_samplers;
@@ -22,7 +22,7 @@ pub(super) fn resources(
     file: &ScenarioFile,
     findings: &mut Findings,
     files: &mut dyn ScenarioFiles,
-) -> Vec<ResourceLaw> {
+) -> Vec<ResourceConfig> {
     let mut resolved = Vec::new();
     for (index, resource) in file.resource.iter().enumerate() {
         let path = format!("resource[{index}]");
@@ -68,7 +68,12 @@ pub(super) fn resources(
         if resource.max_wait.is_some() {
             check_max_wait(file, resource, &path, findings);
         }
-        resolved.push(ResourceLaw { name: resource.name.clone(), units, asks_again, kills: resource.kills });
+        resolved.push(ResourceConfig {
+            name: resource.name.clone(),
+            units,
+            asks_again,
+            kills: resource.kills,
+        });
     }
     check_deadlock(file, findings);
     resolved

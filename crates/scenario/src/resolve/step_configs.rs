@@ -1,6 +1,6 @@
 //! Resolves the duration and the token counts of each workflow step.
 
-use ceiling_model::workload::TaskLaw;
+use ceiling_model::workload::TaskConfig;
 
 use super::gates::gate_config;
 use super::workflow::STEP;
@@ -26,7 +26,7 @@ pub(crate) fn step_configs(
     sources: StepSources<'_>,
     findings: &mut Findings,
     files: &mut dyn ScenarioFiles,
-) -> Vec<TaskLaw> {
+) -> Vec<TaskConfig> {
     step_configs_for_kind(
         file,
         workflow,
@@ -46,7 +46,7 @@ pub(super) fn step_configs_for_kind(
     sources: StepSources<'_>,
     findings: &mut Findings,
     files: &mut dyn ScenarioFiles,
-) -> Vec<TaskLaw> {
+) -> Vec<TaskConfig> {
     let configs = sources.file_indices.iter().map(|index| {
         let step = &workflow.step[*index];
         let gate = workflow.gate.iter().enumerate().find(|(_, gate)| step.gate.as_ref() == Some(&gate.name));
@@ -64,6 +64,6 @@ pub(super) fn step_configs_for_kind(
             files,
         )
     });
-    let configs: Vec<TaskLaw> = configs.collect();
+    let configs: Vec<TaskConfig> = configs.collect();
     sources.origins.iter().map(|origin| configs[usize::from(*origin)].clone()).collect()
 }

@@ -1,7 +1,9 @@
 //! Validates the settings for conflicting outcomes, misleading agents, similarity functions and networks.
 
 use ceiling_core::random::Samplers;
-use ceiling_model::swarm::{Definition, MisleadingLaw, NetworkLaw, NetworksLaw, SimilarityLaw, Verification};
+use ceiling_model::swarm::{
+    Definition, MisleadingConfig, NetworkConfig, NetworksConfig, SimilarityConfig, Verification,
+};
 use ceiling_outcome::Aggregation;
 
 use crate::document::{Findings, Mistake};
@@ -25,9 +27,9 @@ pub(super) fn verification(file: VerifyFile) -> Verification {
     Verification { catch_ratio: file.catches.get(), time: file.time }
 }
 
-pub(crate) fn misleading(file: &KnowledgeFile, samplers: &mut Samplers<'_>) -> Option<MisleadingLaw> {
+pub(crate) fn misleading(file: &KnowledgeFile, samplers: &mut Samplers<'_>) -> Option<MisleadingConfig> {
     let misleading = file.misleading.as_ref()?;
-    Some(MisleadingLaw {
+    Some(MisleadingConfig {
         agent_ratio: misleading.share.get(),
         wrong_ratio: misleading.wrong.get(),
         is_deliberate: misleading.on_purpose,
@@ -36,23 +38,23 @@ pub(crate) fn misleading(file: &KnowledgeFile, samplers: &mut Samplers<'_>) -> O
     })
 }
 
-pub(crate) fn similarity(file: &SimilarityFile) -> SimilarityLaw {
+pub(crate) fn similarity(file: &SimilarityFile) -> SimilarityConfig {
     let definitions = file.definition.iter();
     let definitions = definitions.map(|definition| Definition {
         noise_ratio: definition.noise.get(),
         works_ratio: definition.works.get(),
     });
-    SimilarityLaw { definitions: definitions.collect(), exploration_ratio: file.explore.get() }
+    SimilarityConfig { definitions: definitions.collect(), exploration_ratio: file.explore.get() }
 }
 
 /// Builds the networks. A network without `verify` inherits `knowledge.verify`.
-pub(crate) fn networks(file: &NetworksFile, common: &KnowledgeFile) -> NetworksLaw {
-    let network = |network: &crate::file::trust::NetworkFile| NetworkLaw {
+pub(crate) fn networks(file: &NetworksFile, common: &KnowledgeFile) -> NetworksConfig {
+    let network = |network: &crate::file::trust::NetworkFile| NetworkConfig {
         share: network.share.get(),
         toll: network.toll,
         verification: network.verify.or(common.verify).map(verification),
     };
-    NetworksLaw {
+    NetworksConfig {
         networks: file.network.iter().map(network).collect(),
         interval: file.interval,
         cost_s: file.cost.as_s(),

@@ -3,7 +3,7 @@
 use ceiling_core::quantities::Rate;
 use ceiling_core::random::Distribution;
 use ceiling_model::swarm::{Blueprint, Gate, Message, Needs, Rework, STEPS_MAX, Step, StepSet};
-use ceiling_model::workload::{Reading, TaskLaw};
+use ceiling_model::workload::{Reading, TaskConfig};
 
 use super::fan_out::{Expanded, expand};
 use super::gates::{gates, role_or_gate};
@@ -29,9 +29,9 @@ pub(super) struct Workflows {
     pub(super) blueprint: Blueprint,
     pub(super) gates: Vec<Gate>,
     /// The task configuration of each step. It is empty if a workflow is a single task.
-    pub(crate) steps: Vec<TaskLaw>,
+    pub(crate) steps: Vec<TaskConfig>,
     /// The step configurations for each kind of work. They are empty for a kind that sets no duration or tokens.
-    pub(super) steps_of_kinds: Vec<Vec<TaskLaw>>,
+    pub(super) steps_of_kinds: Vec<Vec<TaskConfig>>,
     /// The outputs that each step reads. It is empty if no step reads any.
     pub(crate) reads: Vec<Reading>,
     /// The resources and the record that each step needs. A single task has one entry.

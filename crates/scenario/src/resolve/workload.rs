@@ -4,7 +4,7 @@ use ceiling_core::kernel::SimDuration;
 use ceiling_core::quantities::{Number, Share};
 use ceiling_core::random::{Distribution, Sampler};
 use ceiling_model::swarm::HeldResources;
-use ceiling_model::workload::{Epoch, History, Prices, Round, Solve, TaskLaw, TokenLaw, WorkloadPlan};
+use ceiling_model::workload::{Epoch, History, Prices, Round, Solve, TaskConfig, TokenConfig, WorkloadPlan};
 
 use super::arrivals::{arrivals, backlog, backlog_of_log, phases};
 use super::kinds::kinds;
@@ -59,7 +59,7 @@ pub(crate) fn workload(
     } = workflows?;
     let mut kinds = kinds(scenario, findings, files);
     kinds.0.iter_mut().zip(steps_of_kinds).for_each(|(kind, steps)| kind.steps = steps);
-    let held = HeldResources { laws: resources(scenario, findings, files), needs, of_workflows };
+    let held = HeldResources { resources: resources(scenario, findings, files), needs, of_workflows };
     let records = records(scenario, findings);
     let arrivals = arrivals?;
     let plan = WorkloadPlan {
@@ -83,9 +83,9 @@ pub(crate) fn workload(
     Some((plan, file_indices))
 }
 
-fn task_config(file: &WorkloadFile, findings: &mut Findings, files: &mut dyn ScenarioFiles) -> TaskLaw {
+fn task_config(file: &WorkloadFile, findings: &mut Findings, files: &mut dyn ScenarioFiles) -> TaskConfig {
     let tokens = &file.tokens;
-    let token_times = token_law(tokens);
+    let token_times = token_config(tokens);
     let defines_work = file.workflow.is_some() || !file.kind.is_empty();
     let is_traced = matches!(file.arrivals, ArrivalsFile::Trace(_)) && !defines_work;
     if file.workflow.is_none() && file.correlation.workflow.is_some() {
@@ -106,11 +106,11 @@ fn task_config(file: &WorkloadFile, findings: &mut Findings, files: &mut dyn Sce
                 .help("remove `solve`; to change the time per token, use `workload.tokens`"),
         );
     }
-    with_samplers("workload.tokens", findings, files, |samplers| TaskLaw {
+    with_samplers("workload.tokens", findings, files, |samplers| TaskConfig {
         input_tokens: tokens.input.as_ref().map(|input| samplers.make("input", input)),
         output_tokens: tokens.output.as_ref().map(|output| samplers.make("output", output)),
         solve: Solve::ByTokens(token_times),
-        trace_law: token_times,
+        token_times,
         round: file.correlation.round.map(|share| Round { correlation: share.get() }),
     })
     .with_solve(solve(file, findings, files))
@@ -180,7 +180,7 @@ pub(super) fn work_config(
     path: &str,
     findings: &mut Findings,
     files: &mut dyn ScenarioFiles,
-) -> TaskLaw {
+) -> TaskConfig {
     let has_own_tokens = overrides.input.is_some() || overrides.output.is_some();
     let solve = match overrides.solve {
         Some(written) => {
@@ -191,13 +191,13 @@ pub(super) fn work_config(
     };
     let [input, output] = [(overrides.input, &file.tokens.input), (overrides.output, &file.tokens.output)]
         .map(|(overrides, default)| overrides.as_ref().or(default.as_ref()));
-    let token_times = token_law(&file.tokens);
+    let token_times = token_config(&file.tokens);
     // The workload's own token distributions were already validated.
-    with_samplers(path, findings, files, |samplers| TaskLaw {
+    with_samplers(path, findings, files, |samplers| TaskConfig {
         input_tokens: input.map(|input| samplers.make("input", input)),
         output_tokens: output.map(|output| samplers.make("output", output)),
         solve: Solve::ByTokens(token_times),
-        trace_law: token_times,
+        token_times,
         round: correlation.map(|share| Round { correlation: share.get() }),
     })
     .with_solve(solve)
@@ -216,8 +216,8 @@ fn solve(file: &WorkloadFile, findings: &mut Findings, files: &mut dyn ScenarioF
     Some(with_samplers("workload.task", findings, files, |samplers| samplers.make("solve", written)))
 }
 
-pub(super) fn token_law(tokens: &TokensFile) -> TokenLaw {
-    TokenLaw {
+pub(super) fn token_config(tokens: &TokensFile) -> TokenConfig {
+    TokenConfig {
         base_s: tokens.base.as_s(),
         per_output_s: tokens.per_output.as_s(),
         per_input_s: tokens.per_input.as_s(),

@@ -1,7 +1,7 @@
 //! Names what has delayed the requests of a run, and what has made them fail.
 
 use ceiling_core::metrics::{Delay, Figures, MetricKey, Overhead, ResourceId, ServerLimit};
-use ceiling_model::swarm::{FaultLaw, Setback, Timeout};
+use ceiling_model::swarm::{FaultConfig, Setback, Timeout};
 
 use crate::measurements::Measurements;
 use crate::resources::station_load;
@@ -86,7 +86,7 @@ impl Measurements<'_, '_> {
         let calls = self.remains.calls.as_ref()?;
         let config = &calls.config.list[usize::from(model)];
         let server = &calls.config.servers[usize::from(config.server)];
-        let is_of_server = |fault: &FaultLaw| fault.target.covers_server(&server.id.to_string());
+        let is_of_server = |fault: &FaultConfig| fault.target.covers_server(&server.id.to_string());
         let exhausted_ns = |index: &usize| calls.quotas[*index].exhausted_ns;
         let quota = config.quotas.iter().map(|index| usize::from(*index)).max_by_key(exhausted_ns);
         Some(match quota.filter(|index| exhausted_ns(index) > 0) {

@@ -35,7 +35,8 @@ impl Sample<'_> {
         if !graph.has_forks {
             for (resource, uses) in std::mem::take(&mut graph.uses) {
                 let Some(step_count) = self.step_count_max(&uses) else { continue };
-                let unit_count = u64::from(self.scenario.workload.held.laws[usize::from(resource)].units);
+                let unit_count =
+                    u64::from(self.scenario.workload.held.resources[usize::from(resource)].units);
                 let supply = Supply::Resource(resource);
                 if step_count.saturating_mul(uses.nested_count) <= unit_count {
                     graph.bypass(supply);
@@ -59,8 +60,8 @@ impl Sample<'_> {
 
     /// The most steps that can use a resource at once.
     fn step_count_max(&self, uses: &Uses) -> Option<u64> {
-        let laws = &self.scenario.workload.held.laws;
-        let unit_counts = uses.outer.iter().map(|resource| u64::from(laws[usize::from(*resource)].units));
+        let configs = &self.scenario.workload.held.resources;
+        let unit_counts = uses.outer.iter().map(|resource| u64::from(configs[usize::from(*resource)].units));
         Some(unit_counts.chain(self.request_count_max()).min()? * own_steps(self.scenario).count() as u64)
     }
 
@@ -290,7 +291,7 @@ impl<'a> WaitGraph<'a> {
         let index = usize::from(resource);
         self.record_use(resource);
         let is_timed = self.scenario.behavior.unit_waits_max.get(index).is_some_and(Option::is_some);
-        if self.scenario.workload.held.laws[index].kills || is_timed && self.is_of_endless_waits {
+        if self.scenario.workload.held.resources[index].kills || is_timed && self.is_of_endless_waits {
             return held;
         }
         self.wait(held, Supply::Resource(resource))

@@ -8,7 +8,7 @@ use ceiling_serving::FleetConfig;
 
 use super::quotas::{Accounting, Counted, Quota};
 use super::routes::{BreakerConfig, Route};
-use crate::swarm::token_time::TokenLaw;
+use crate::swarm::token_time::TokenConfig;
 use crate::swarm::{Discipline, StationShape};
 
 /// The name of the model, server and route that `[provider]` stands for.
@@ -43,7 +43,7 @@ pub struct ModelConfig {
     /// How calls count against the quotas.
     pub accounting: Accounting,
     /// The service time of a call. Tokens from the prompt cache take no time.
-    pub latency: TokenLaw,
+    pub latency: TokenConfig,
     /// A random factor on the service time, with the mean 1.
     pub latency_factor: Option<Sampler>,
     /// The limit on the output of a call that sets none.

@@ -12,13 +12,13 @@ use crate::swarm::runtime::execution::LookUps;
 use crate::swarm::runtime::knowledge::Knowledge;
 use crate::swarm::runtime::knowledge::archive::Archive;
 use crate::swarm::{
-    AgentId, ArchiveShape, KnowledgeLaw, Packet, Ports, Problem, Recorder, StationId, TaskId, Workload,
+    AgentId, ArchiveShape, KnowledgeConfig, Packet, Ports, Problem, Recorder, StationId, TaskId, Workload,
 };
 
 /// Outcomes, for learning planes.
 impl<P: Ports> Fabric<P> {
     /// How agents use outcomes; `None` if tasks have no problems.
-    pub fn knowledge_law(&self) -> Option<&KnowledgeLaw> {
+    pub fn knowledge_law(&self) -> Option<&KnowledgeConfig> {
         self.executor.knowledge.get().map(Knowledge::config)
     }
 

@@ -38,8 +38,8 @@ use crate::swarm::state::workflow::Workflows;
 use crate::swarm::task::Tasks;
 use crate::swarm::transport::Wire;
 use crate::swarm::{
-    Assignment, Blueprint, ContextFlow, Costs, Event, FaultEffect, FaultLaw, Gate, HeldResources,
-    KnowledgeLaw, Ports, ProviderLaw, RecordLaw, RunSettings, StationShape, Team, Transport,
+    Assignment, Blueprint, ContextFlow, Costs, Event, FaultConfig, FaultEffect, Gate, HeldResources,
+    KnowledgeConfig, Ports, ProviderConfig, RecordConfig, RunSettings, StationShape, Team, Transport,
 };
 
 /// The configuration from which a [`Fabric`] is built.
@@ -67,15 +67,15 @@ pub struct FabricParts<P: Ports> {
     /// How a step gets the context of earlier steps. With `None` it has that context at no cost.
     pub context_flow: Option<ContextFlow>,
     /// How agents use outcomes; `None` if tasks have no problems.
-    pub knowledge: Option<KnowledgeLaw>,
+    pub knowledge: Option<KnowledgeConfig>,
     /// The model provider, if the scenario has one.
-    pub provider: Option<ProviderLaw>,
+    pub provider: Option<ProviderConfig>,
     /// The locks and pools that work holds in addition to its agent.
     pub held: HeldResources,
     /// The shared records that steps read and write.
-    pub records: Vec<RecordLaw>,
+    pub records: Vec<RecordConfig>,
     /// The injected faults.
-    pub faults: Vec<FaultLaw>,
+    pub faults: Vec<FaultConfig>,
     /// For each kind of work: its priority, and whether it preempts work of a lower priority.
     pub kinds: Vec<(u8, bool)>,
     /// The source of the work.
@@ -102,7 +102,7 @@ impl<P: Ports> FabricParts<P> {
 impl<P: Ports> Fabric<P> {
     /// A simulation at time zero, without any task.
     pub fn new(parts: FabricParts<P>, settings: RunSettings) -> Self {
-        let step_model = parts.provider.as_ref().map(ProviderLaw::to_models);
+        let step_model = parts.provider.as_ref().map(ProviderConfig::to_models);
         Fabric::with_behavior(parts, step_model, Behavior::default(), settings)
     }
 

@@ -31,13 +31,13 @@ use super::messaging::Messaging;
 use super::workflows::admission::Admission;
 use crate::swarm::state::job::Stage;
 use crate::swarm::{
-    AgentId, Event, Fate, FaultEffect, FaultLaw, FaultSchedule, FaultTarget, Kind, Message, Party, Ports,
+    AgentId, Event, Fate, FaultConfig, FaultEffect, FaultSchedule, FaultTarget, Kind, Message, Party, Ports,
     Recorder, StationId, TaskId,
 };
 
 /// The faults of a run.
 pub(in crate::swarm) struct Faults {
-    configs: Vec<FaultLaw>,
+    configs: Vec<FaultConfig>,
     /// How often each fault has been scheduled to begin or end.
     toggle_counts: BTreeMap<FaultId, u64>,
     stops: Stops,
@@ -85,7 +85,7 @@ pub(in crate::swarm) struct Silencing {
 
 impl Faults {
     /// Returns `None` if there are no faults, and no agent can be dropped.
-    pub(in crate::swarm) fn new(configs: Vec<FaultLaw>, can_drop: bool) -> Option<Self> {
+    pub(in crate::swarm) fn new(configs: Vec<FaultConfig>, can_drop: bool) -> Option<Self> {
         (can_drop || !configs.is_empty()).then(|| Faults {
             configs,
             toggle_counts: BTreeMap::new(),
@@ -110,7 +110,7 @@ impl Faults {
         let toggle_count = self.toggle_counts.entry(fault).or_default();
         let index = std::mem::replace(toggle_count, *toggle_count + 1);
         let at = engine.now() + self.delay(engine, fault, index)?;
-        engine.calendar.schedule(at, Event::FaultTurned { law: config_index, entity });
+        engine.calendar.schedule(at, Event::FaultTurned { config_index, entity });
         Some(at)
     }
 
@@ -189,7 +189,7 @@ impl Faults {
 
     /// What the next [`Faults::toggle`] of `fault` does, if it concerns the silence of an agent or a coordinator.
     pub(in crate::swarm) fn silencing(&self, fault: FaultId) -> Option<Silencing> {
-        let FaultLaw { target, effect, .. } = &self.configs[usize::from(fault.config_index)];
+        let FaultConfig { target, effect, .. } = &self.configs[usize::from(fault.config_index)];
         let agent = target.is_agents().then_some(AgentId(fault.entity));
         (effect.is_outage() && (agent.is_some() || target.is_coordinator())).then(|| Silencing {
             agent,
@@ -207,7 +207,7 @@ impl Faults {
         let begins = !self.toggle_counts[&fault].is_multiple_of(2);
         let next_at = self.schedule_toggle(run.engine, fault);
         run.engine.recorder.on_fault(run.engine.now(), begins);
-        let FaultLaw { target, effect, .. } = &self.configs[usize::from(fault.config_index)];
+        let FaultConfig { target, effect, .. } = &self.configs[usize::from(fault.config_index)];
         let agent = target.is_agents().then_some(AgentId(fault.entity));
         let stations = stations_of(target, fault.entity);
         if let Some(meter) = run.engine.meter.get_mut().filter(|_| effect.is_outage()) {

@@ -31,7 +31,9 @@ use super::execution::work_time::WorkTime;
 use crate::swarm::behavior::ReuseConfig;
 use crate::swarm::knowledge_config::Belief;
 use crate::swarm::matcher::Matcher;
-use crate::swarm::{AgentId, Answer, Emission, KnowledgeLaw, Packet, Ports, Problem, Task, TaskId, Workload};
+use crate::swarm::{
+    AgentId, Answer, Emission, KnowledgeConfig, Packet, Ports, Problem, Task, TaskId, Workload,
+};
 
 /// How an agent arrived at the answer to a task: by reuse, from scratch, or both.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -75,7 +77,7 @@ pub struct Answered {
 
 /// The knowledge of all agents.
 pub(in crate::swarm) struct Knowledge {
-    config: KnowledgeLaw,
+    config: KnowledgeConfig,
     matcher: Matcher,
     memories: Memories,
     found_answers: FoundAnswers,
@@ -109,7 +111,7 @@ pub(in crate::swarm) struct Knowledge {
 
 impl Knowledge {
     pub(in crate::swarm) fn new(
-        config: KnowledgeLaw,
+        config: KnowledgeConfig,
         reuse: ReuseConfig,
         agent_count: usize,
         seed: u64,
@@ -173,7 +175,7 @@ impl Knowledge {
     /// Whether the agent's memory has a quorum of outcomes for the identical problem, under the agent's current view.
     /// Outcomes that feedback has shown to be useless do not count.
     pub(in crate::swarm) fn is_known(&self, agent: AgentId, problem: Problem, now: SimTime) -> bool {
-        let KnowledgeLaw { quorum, success_ratio_min, .. } = &self.config;
+        let KnowledgeConfig { quorum, success_ratio_min, .. } = &self.config;
         let is_useful = |packet: &Packet| packet.record().is_empty() || packet.merit() > *success_ratio_min;
         let moment = self.moment(agent.inbox(), now);
         let is_known = |packet: &Packet| {

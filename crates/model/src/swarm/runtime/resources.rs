@@ -22,7 +22,7 @@ use super::engine::Engine;
 use crate::swarm::setback::Setback;
 use crate::swarm::state::job::Stage;
 use crate::swarm::{
-    HeldResources, Kind, Message, Needs, Part, Party, Ports, Recorder, ResourceLaw, StationId, Tag, TaskId,
+    HeldResources, Kind, Message, Needs, Part, Party, Ports, Recorder, ResourceConfig, StationId, Tag, TaskId,
 };
 
 /// The resources of a run and their holders. A tag names a holder.
@@ -72,7 +72,7 @@ impl Resources {
         configuration: HeldResources,
         waits_max: Vec<Option<SimDuration>>,
     ) -> Option<Self> {
-        (!configuration.laws.is_empty()).then(|| Resources {
+        (!configuration.resources.is_empty()).then(|| Resources {
             configuration,
             waits_max,
             holders: Pool::default(),
@@ -343,8 +343,8 @@ impl Resources {
         &self.configuration.needs[engine.tasks.get(task).step().map_or(0, usize::from)]
     }
 
-    fn config<P: Ports>(&self, engine: &Engine<P>, station: StationId) -> &ResourceLaw {
-        &self.configuration.laws[resource_index(engine, station)]
+    fn config<P: Ports>(&self, engine: &Engine<P>, station: StationId) -> &ResourceConfig {
+        &self.configuration.resources[resource_index(engine, station)]
     }
 }
 

@@ -79,7 +79,8 @@ impl Stations {
         };
         let named = servers.iter().map(|server| (server.id.to_string(), server.shape()));
         let named = named.chain(tools.iter().map(|name| (name.clone(), tool)));
-        let named = named.chain(parts.held.laws.iter().map(|config| (config.name.clone(), config.shape())));
+        let named =
+            named.chain(parts.held.resources.iter().map(|config| (config.name.clone(), config.shape())));
         let (names, shapes): (Vec<String>, Vec<StationShape>) = named.unzip();
         let server = |shape: &StationShape| match shape.discipline {
             Discipline::Fifo => Server::Fifo(Station::new(shape.cores)),
@@ -95,7 +96,7 @@ impl Stations {
             store_count: parts.stores.len(),
             database_count: databases.len(),
             server_count: servers.len(),
-            resource_count: parts.held.laws.len(),
+            resource_count: parts.held.resources.len(),
             names,
             jobs: Jobs::with_capacity(agent_station_count),
             window,

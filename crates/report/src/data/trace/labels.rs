@@ -53,7 +53,8 @@ impl TraceLabels {
         if let Some(step) = steps.get_mut(1).filter(|_| scenario.recording.is_some()) {
             step.is_subagent = true;
         }
-        let resources = scenario.workload.held.laws.iter().map(|resource| resource.name.clone()).collect();
+        let resources =
+            scenario.workload.held.resources.iter().map(|resource| resource.name.clone()).collect();
         TraceLabels { has_calls: true, steps, resources }
     }
 

@@ -4,7 +4,7 @@
 
 use ceiling_core::random::Sampler;
 use ceiling_model::swarm::{Action, Bodies, CallAction, Counted, ModelConfig, Models, Quota};
-use ceiling_model::workload::{ArrivalPlan, Solve, TaskLaw, WorkloadPlan};
+use ceiling_model::workload::{ArrivalPlan, Solve, TaskConfig, WorkloadPlan};
 
 use super::bodies::path_of;
 use super::{Context, hosting};
@@ -66,16 +66,16 @@ pub(super) fn check(
     }
     let is_recorded = matches!(&plan.arrivals, ArrivalPlan::Trace(trace) if trace.has_tokens)
         && plan.blueprint.is_a_task_alone();
-    let mut errors = plain_steps(bodies, plan).filter(|_| !is_recorded).filter_map(|law| {
-        let (input, output) = (least(law.input_tokens.as_ref()), least(law.output_tokens.as_ref()));
+    let mut errors = plain_steps(bodies, plan).filter(|_| !is_recorded).filter_map(|config| {
+        let (input, output) = (least(config.input_tokens.as_ref()), least(config.output_tokens.as_ref()));
         let known = KnownCall {
             route: models.default_route,
             input,
             output,
-            output_mean: law.output_tokens.as_ref().map_or(0.0, Sampler::mean),
+            output_mean: config.output_tokens.as_ref().map_or(0.0, Sampler::mean),
             max_tokens: None,
-            has_tokens: law.has_tokens(),
-            has_time: matches!(law.solve, Solve::Drawn(_)),
+            has_tokens: config.has_tokens(),
+            has_time: matches!(config.solve, Solve::Drawn(_)),
         };
         error_of(models, &known).or_else(|| Some(cut_output(models, &known)?.at("model")))
     });
@@ -84,19 +84,22 @@ pub(super) fn check(
 }
 
 /// The distributions of the steps that agents run without a body.
-fn plain_steps<'a>(bodies: Option<&'a Bodies>, plan: &'a WorkloadPlan) -> impl Iterator<Item = &'a TaskLaw> {
+fn plain_steps<'a>(
+    bodies: Option<&'a Bodies>,
+    plan: &'a WorkloadPlan,
+) -> impl Iterator<Item = &'a TaskConfig> {
     let steps = &plan.blueprint.steps;
     (0..plan.kinds.0.len().max(1)).flat_map(move |kind| {
         let own = plan.kinds.0.get(kind);
-        let law = move |step: usize| match steps.is_empty() {
-            true => own.map_or(&plan.task, |kind| &kind.law),
+        let config = move |step: usize| match steps.is_empty() {
+            true => own.map_or(&plan.task, |kind| &kind.task),
             false => own.and_then(|kind| kind.steps.get(step)).unwrap_or(&plan.steps[step]),
         };
         let is_plain = move |step: &usize| {
             bodies.is_none_or(|bodies| bodies.of_steps[kind][*step].is_none())
                 && steps.get(*step).is_none_or(|step| !step.is_human)
         };
-        (0..steps.len().max(1)).filter(is_plain).map(law)
+        (0..steps.len().max(1)).filter(is_plain).map(config)
     })
 }
 

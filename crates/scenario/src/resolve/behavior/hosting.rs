@@ -5,7 +5,7 @@ use std::num::NonZeroU32;
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::quantities::Positive;
 use ceiling_model::swarm::{Bodies, Hosting, Models, ReplayOp};
-use ceiling_model::workload::TokenLaw;
+use ceiling_model::workload::TokenConfig;
 use ceiling_serving::{FleetConfig, REPLICA_COUNT_MAX, Router, Timing};
 
 use super::Context;
@@ -84,10 +84,10 @@ fn timing(file: &ServerFile) -> Timing {
 }
 
 /// The latency of a lone call with a short context. It only serves estimates.
-pub(super) fn idle_latency(file: &ServerFile) -> TokenLaw {
+pub(super) fn idle_latency(file: &ServerFile) -> TokenConfig {
     let timing = timing(file);
     let step_s = timing.decode_step_s(1.0, 0.0);
-    TokenLaw { base_s: timing.delay_s + step_s, per_output_s: step_s, per_input_s: timing.prefill_s }
+    TokenConfig { base_s: timing.delay_s + step_s, per_output_s: step_s, per_input_s: timing.prefill_s }
 }
 
 /// The error of a call with these tokens that no model of its route has the memory for, unless it has a fallback.

@@ -7,16 +7,17 @@ use ceiling_core::metrics::{ByToken, Server};
 use ceiling_core::quantities::{Number, Share};
 use ceiling_core::random::{Distribution, Sampler};
 use ceiling_model::swarm::{
-    CacheConfig, CallMishaps, Counted, MONEY_UNITS, ModelConfig, Models, PROVIDER, ProviderLaw, ServerConfig,
+    CacheConfig, CallMishaps, Counted, MONEY_UNITS, ModelConfig, Models, PROVIDER, ProviderConfig,
+    ServerConfig,
 };
-use ceiling_model::workload::TokenLaw;
+use ceiling_model::workload::TokenConfig;
 
 use super::{Context, hosting, quotas, routes};
 use crate::file::ScenarioFile;
 use crate::file::body::BodyFile;
 use crate::file::model::{ModelFile, TokenPricesFile};
 use crate::presets::Presets;
-use crate::resolve::workload::token_law;
+use crate::resolve::workload::token_config;
 
 /// The largest price of a million tokens.
 const PRICE_MAX: f64 = 1e9;
@@ -97,7 +98,7 @@ pub(super) fn models(context: &mut Context<'_>, provider: Option<&Models>) -> Op
 
 /// The model that `[provider]` stands for. Without that table, it has no limits.
 fn shorthand(context: &mut Context<'_>, provider: Option<&Models>) -> Models {
-    let unlimited = ProviderLaw {
+    let unlimited = ProviderConfig {
         concurrency: None,
         slowdown: 0.0,
         queue_places: None,
@@ -107,7 +108,7 @@ fn shorthand(context: &mut Context<'_>, provider: Option<&Models>) -> Models {
         mishaps: CallMishaps::default(),
     };
     let mut models = provider.cloned().unwrap_or_else(|| unlimited.to_models());
-    models.list[0].latency = token_law(&context.file.workload.tokens);
+    models.list[0].latency = token_config(&context.file.workload.tokens);
     models.list[0].prices = prices(context, "workload.prices", default_prices(context.file), [None, None]);
     models
 }
@@ -210,7 +211,7 @@ fn model(context: &mut Context<'_>, path: &str, file: &ModelFile) -> ModelConfig
         context.reject(format!("{path}.rejection_time"), message, "use a duration such as \"50 ms\"");
     }
     let (defaults, rules) = (&context.file.workload.tokens, file.accounting.unwrap_or_default());
-    let of_api = TokenLaw {
+    let of_api = TokenConfig {
         base_s: file.time_to_first_token.unwrap_or(defaults.base).as_s(),
         per_output_s: file.time_per_output_token.unwrap_or(defaults.per_output).as_s(),
         per_input_s: file.time_per_input_token.unwrap_or(defaults.per_input).as_s(),

@@ -57,7 +57,7 @@ pub(super) fn bodies(
         context.reject(PROVIDER, "`[provider]` has no effect: the recording has no model calls", help);
     }
     let (plan, are_calls) = (plan?, file.jobs && context.file.provider.is_some());
-    let limits = Limits::resolve(context, file, &requests, &mut plan.held.laws, pools);
+    let limits = Limits::resolve(context, file, &requests, &mut plan.held.resources, pools);
     let tools = requests.span_names(|kind| kind != RowKind::Model);
     let index =
         |names: &[&str], name: &str| names.iter().position(|known| *known == name).unwrap_or(0) as u16;
@@ -176,7 +176,7 @@ pub(super) fn recording(
         peak_call_count: file.peak_calls.unwrap_or(0),
         has_spare_agents: false,
         has_jobs: file.jobs,
-        worker_pool: plan.held.laws.len().checked_sub(1).filter(|_| !file.workers.is_empty()),
+        worker_pool: plan.held.resources.len().checked_sub(1).filter(|_| !file.workers.is_empty()),
         pools,
         names: bodies.tools.iter().filter_map(|tool| Some(tool.strip_prefix("tool ")?.to_owned())).collect(),
         assumed_agent_count: file.assumed_agents.map(NonZeroU32::get),

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use ceiling_core::metrics::ResourceId;
-use ceiling_model::swarm::ResourceLaw;
+use ceiling_model::swarm::ResourceConfig;
 use ceiling_model::workload::{Lanes, NameUse, RecordedRequests};
 
 use super::Context;
@@ -24,24 +24,29 @@ pub(super) struct Limits<'f> {
 }
 
 impl<'f> Limits<'f> {
-    /// Adds a resource to `laws` for each further replica. The workers are the last resource, if they are one.
+    /// Adds a resource to `configs` for each further replica. The workers are the last resource, if they are one.
     /// `pools` gets the identity of each resource.
     pub(super) fn resolve(
         context: &mut Context<'_>,
         file: &'f RecordingFile,
         requests: &RecordedRequests,
-        laws: &mut Vec<ResourceLaw>,
+        configs: &mut Vec<ResourceConfig>,
         pools: &mut Vec<ResourceId>,
     ) -> Limits<'f> {
         let spans = requests.span_names(|_| true);
         let holds = resources(context, "holds", &file.holds, ("span", &spans));
-        pools.extend(laws.iter().map(|law| ResourceId::pool(&law.name)));
-        let divided = divide(context, file, laws, pools);
+        pools.extend(configs.iter().map(|config| ResourceId::pool(&config.name)));
+        let divided = divide(context, file, configs, pools);
         let lanes = |first: u16| divided.get(&first).copied().unwrap_or(Lanes { first, second: 0, count: 1 });
-        let workers = (&file.workers[..], laws.len() as u16);
+        let workers = (&file.workers[..], configs.len() as u16);
         if !file.workers.is_empty() {
             check_workers(context, file, &spans);
-            laws.push(ResourceLaw { name: "agents".to_owned(), units: 1, asks_again: None, kills: false });
+            configs.push(ResourceConfig {
+                name: "agents".to_owned(),
+                units: 1,
+                asks_again: None,
+                kills: false,
+            });
             pools.push(ResourceId::Workers);
         }
         Limits {
@@ -86,7 +91,7 @@ fn resources<'f>(
 fn divide(
     context: &mut Context<'_>,
     file: &RecordingFile,
-    laws: &mut Vec<ResourceLaw>,
+    configs: &mut Vec<ResourceConfig>,
     pools: &mut Vec<ResourceId>,
 ) -> BTreeMap<u16, Lanes> {
     const AT: &str = "recording.replicas";
@@ -104,16 +109,16 @@ fn divide(
         if file.opens.values().chain(file.cpu.values()).any(|used| used == name) {
             context.reject(AT, format!("`{name}` cannot have replicas"), "name it only in `recording.holds`");
         }
-        let (whole, count) = (laws[usize::from(first)].clone(), count.get());
+        let (whole, count) = (configs[usize::from(first)].clone(), count.get());
         let id = |number: u16| ResourceId::Pool { name: name.clone(), replica: Some(number) };
-        let part = |number: u16| ResourceLaw {
+        let part = |number: u16| ResourceConfig {
             name: id(number).to_string(),
             units: whole.units.div_ceil(count.into()),
             ..whole.clone()
         };
-        divided.insert(first, Lanes { first, second: laws.len() as u16, count });
-        laws[usize::from(first)] = part(1);
-        laws.extend((2..=count).map(part));
+        divided.insert(first, Lanes { first, second: configs.len() as u16, count });
+        configs[usize::from(first)] = part(1);
+        configs.extend((2..=count).map(part));
         pools[usize::from(first)] = id(1);
         pools.extend((2..=count).map(id));
     }

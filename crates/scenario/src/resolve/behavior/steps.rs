@@ -7,7 +7,7 @@ use ceiling_core::random::Distribution;
 use ceiling_model::swarm::{
     Action, Bodies, Estimate, Models, Needs, Rework, STEPS_MAX, Step, StepSet, SubagentStep,
 };
-use ceiling_model::workload::{ArrivalPlan, Solve, TaskLaw, WorkloadPlan};
+use ceiling_model::workload::{ArrivalPlan, Solve, TaskConfig, WorkloadPlan};
 
 use super::Context;
 use crate::file::ScenarioFile;
@@ -63,12 +63,12 @@ pub(super) fn attach(
     check_settings(context, bodies, &steps);
     check_use(context, bodies, models, plan)?;
     add_subagents(context, bodies, plan)?;
-    let mut laws = Vec::new();
+    let mut configs = Vec::new();
     for index in 0..bodies.list.len() as u16 {
         let mean =
             SimDuration::from_s(Estimate::of(bodies, models, index).duration_s.clamp(1e-6, DURATION_S_MAX));
         let solve = Solve::Drawn(context.sampler("body", "do", &Distribution::Exponential { mean }));
-        laws.push(TaskLaw {
+        configs.push(TaskConfig {
             solve,
             input_tokens: None,
             output_tokens: None,
@@ -76,16 +76,16 @@ pub(super) fn attach(
             ..plan.task.clone()
         });
     }
-    let replace = |own: &mut [TaskLaw], of_steps: &[Option<u16>]| {
-        let with_body = own.iter_mut().zip(of_steps).filter_map(|(law, body)| Some((law, (*body)?)));
-        with_body.for_each(|(law, body)| *law = laws[usize::from(body)].clone());
+    let replace = |own: &mut [TaskConfig], of_steps: &[Option<u16>]| {
+        let with_body = own.iter_mut().zip(of_steps).filter_map(|(config, body)| Some((config, (*body)?)));
+        with_body.for_each(|(config, body)| *config = configs[usize::from(body)].clone());
     };
     for (kind, of_steps) in plan.kinds.0.iter_mut().zip(&bodies.of_steps) {
         if kind.steps.is_empty() {
             kind.steps.clone_from(&plan.steps);
         }
         replace(
-            if step_indices.is_empty() { std::slice::from_mut(&mut kind.law) } else { &mut kind.steps },
+            if step_indices.is_empty() { std::slice::from_mut(&mut kind.task) } else { &mut kind.steps },
             of_steps,
         );
     }

@@ -9,7 +9,7 @@ use std::ops::{ControlFlow, Range};
 use ceiling_core::kernel::{QueueKind, SimDuration, SimTime, TieOrder};
 use ceiling_core::metrics::RunCounts;
 use ceiling_core::random::Sampler;
-use ceiling_model::swarm::{FaultEffect, FaultLaw, FaultSchedule};
+use ceiling_model::swarm::{FaultConfig, FaultEffect, FaultSchedule};
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::{Horizon, Scenario, Usual};
 use ceiling_sim::{RunError, RunRequest, Watched, watch};
@@ -75,7 +75,7 @@ pub(crate) struct Allowance {
 pub(crate) struct StalledRun {
     /// The scenario without the stall.
     scenario: Scenario,
-    fault: FaultLaw,
+    fault: FaultConfig,
     pub(crate) cell: Cell,
     undisturbed: Undisturbed,
     stall_s: Range<f64>,
@@ -136,7 +136,7 @@ impl StalledRun {
             .map(|time_s| Some(SimDuration::from_s(time_s)));
         scenario.horizon = Horizon { duration, warm_up, drain };
         let lasts = Some(Sampler::constant(stall.duration));
-        let fault = FaultLaw {
+        let fault = FaultConfig {
             target: stall.target.clone(),
             effect: FaultEffect::Crash { keeps_work: true },
             schedule: FaultSchedule::Once { at: SimDuration::from_s(starts_s), lasts },
@@ -207,7 +207,7 @@ impl StalledRun {
 
     fn watch(
         &self,
-        fault: Option<&FaultLaw>,
+        fault: Option<&FaultConfig>,
         replicate: u32,
         event_count_max: u64,
         on_tick: &mut dyn FnMut(RunCounts) -> ControlFlow<()>,

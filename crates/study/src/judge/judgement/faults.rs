@@ -1,7 +1,7 @@
 //! What an answer says about faults: what they have done, and what the runs assume about them.
 
 use ceiling_core::metrics::{FaultReport, MetricKey};
-use ceiling_model::swarm::{Bodies, Coordination, FaultEffect, FaultLaw, FaultSchedule, FaultTarget};
+use ceiling_model::swarm::{Bodies, Coordination, FaultConfig, FaultEffect, FaultSchedule, FaultTarget};
 
 use crate::judge::{Caveat, Effect, LimitCheck, Sample};
 use crate::run::RunResult;
@@ -140,7 +140,7 @@ impl FaultImpact {
 
 /// The caveats of the faults that affect the topology of `sample`.
 pub(super) fn caveats(sample: Sample<'_>, checks: &[LimitCheck]) -> Vec<Caveat> {
-    let faults: Vec<&FaultLaw> =
+    let faults: Vec<&FaultConfig> =
         sample.scenario.faults.iter().filter(|fault| has_target(sample, fault)).collect();
     let mut assumed: Vec<FaultAssumption> =
         faults.iter().flat_map(|fault| assumptions(sample, fault)).collect();
@@ -176,7 +176,7 @@ pub(super) fn caveats(sample: Sample<'_>, checks: &[LimitCheck]) -> Vec<Caveat> 
 }
 
 /// An outage needs a caveat only if a requirement limits a utilization.
-fn outage(sample: Sample<'_>, faults: &[&FaultLaw], checks: &[LimitCheck]) -> Option<Outage> {
+fn outage(sample: Sample<'_>, faults: &[&FaultConfig], checks: &[LimitCheck]) -> Option<Outage> {
     let has_outage = faults.iter().any(|fault| fault.effect.is_outage() && !is_lasting_outage(fault));
     let limits_utilization = checks.iter().any(|check| check.limit.limited.is_busy_share());
     let availability = sample
@@ -188,11 +188,11 @@ fn outage(sample: Sample<'_>, faults: &[&FaultLaw], checks: &[LimitCheck]) -> Op
     (has_outage && limits_utilization && !is_shown).then_some(Outage { availability })
 }
 
-fn is_lasting_outage(fault: &FaultLaw) -> bool {
+fn is_lasting_outage(fault: &FaultConfig) -> bool {
     fault.effect.is_outage() && matches!(fault.schedule, FaultSchedule::Once { lasts: None, .. })
 }
 
-fn recurs(fault: &FaultLaw) -> bool {
+fn recurs(fault: &FaultConfig) -> bool {
     matches!(fault.schedule, FaultSchedule::Repeated { .. })
 }
 
@@ -207,10 +207,10 @@ pub(super) fn mean_of(sample: Sample<'_>, value: impl Fn(&FaultReport) -> f64) -
     Some(values.sum::<Option<f64>>()? / sample.runs.len() as f64)
 }
 
-fn after_faults(sample: Sample<'_>, faults: &[&FaultLaw]) -> Option<AfterFaults> {
+fn after_faults(sample: Sample<'_>, faults: &[&FaultConfig]) -> Option<AfterFaults> {
     let has_time = sample.runs.iter().all(|run| run.summary.figures.value(MetricKey::NormalAfter).is_some());
     let is_recurring = sample.scenario.faults.iter().any(recurs);
-    let is_endless = |fault: &&FaultLaw| matches!(fault.schedule, FaultSchedule::Once { lasts: None, .. });
+    let is_endless = |fault: &&FaultConfig| matches!(fault.schedule, FaultSchedule::Once { lasts: None, .. });
     let tally = match () {
         () if sample.scenario.is_one_job() => Tally::InAll,
         () if is_recurring || (!has_time && faults.iter().any(is_endless)) => Tally::PerHour,
@@ -262,7 +262,7 @@ impl Tally {
 }
 
 /// Whether the topology has the part that `fault` affects.
-fn has_target(sample: Sample<'_>, fault: &FaultLaw) -> bool {
+fn has_target(sample: Sample<'_>, fault: &FaultConfig) -> bool {
     let topology = &sample.scenario.topologies[sample.topology];
     match &fault.target {
         FaultTarget::Coordinator(name) if fault.target.is_coordinator() => {
@@ -274,7 +274,7 @@ fn has_target(sample: Sample<'_>, fault: &FaultLaw) -> bool {
     }
 }
 
-fn assumptions(sample: Sample<'_>, fault: &FaultLaw) -> Vec<FaultAssumption> {
+fn assumptions(sample: Sample<'_>, fault: &FaultConfig) -> Vec<FaultAssumption> {
     let topology = &sample.scenario.topologies[sample.topology];
     let has_takeover = topology.failover.takeover.is_some();
     let is_crash = matches!(fault.effect, FaultEffect::Crash { keeps_work: false });

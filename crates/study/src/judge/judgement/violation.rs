@@ -20,7 +20,7 @@ use ceiling_core::kernel::SimDuration;
 use ceiling_core::metrics::{MetricKey, ResourceId, ResourceKind, RunStatus};
 use ceiling_core::random::Sampler;
 use ceiling_model::coordination::CoordinationDescription;
-use ceiling_model::swarm::{Assignment, FaultEffect, FaultLaw, FaultSchedule, FaultTarget, Models, Route};
+use ceiling_model::swarm::{Assignment, FaultConfig, FaultEffect, FaultSchedule, FaultTarget, Models, Route};
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::{Limit, Shortfall};
 use ceiling_sim::is_stuck;
@@ -143,7 +143,7 @@ pub(super) fn violations(sample: Sample<'_>, queues: &[QueueLoad]) -> Vec<Violat
     let is_growing = scenario.ceiling.is_stability_asked && 2 * growing_count > sample.runs.len();
     // The runs do not show which of several outages stops the work, so blame a shared component first as the likelier
     // cause.
-    let (agent_faults, shared): (Vec<&FaultLaw>, Vec<&FaultLaw>) =
+    let (agent_faults, shared): (Vec<&FaultConfig>, Vec<&FaultConfig>) =
         scenario.faults.iter().partition(|fault| fault.target.is_agents());
     let outage = shared.into_iter().chain(agent_faults).find_map(|fault| outage(sample, fault));
     let all = [
@@ -257,7 +257,7 @@ fn unfinished(sample: Sample<'_>, has_failures: bool) -> Option<Violation> {
 }
 
 /// Returns a violation if `fault` lasts until the end of the run and stops work.
-fn outage(sample: Sample<'_>, fault: &FaultLaw) -> Option<Violation> {
+fn outage(sample: Sample<'_>, fault: &FaultConfig) -> Option<Violation> {
     let FaultSchedule::Once { at, lasts } = &fault.schedule else { return None };
     let (opens_s, closes_s) = sample.window_s();
     let ends_s = closes_s + sample.scenario.horizon.drain.map_or(closes_s - opens_s, SimDuration::as_s);

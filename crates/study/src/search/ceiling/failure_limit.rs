@@ -51,7 +51,7 @@ fn can_abandon(scenario: &Scenario) -> bool {
     let Behavior { models, bodies, sessions, admission, .. } = &scenario.behavior;
     let can_reject = admission.as_ref().is_some_and(AdmissionConfig::can_reject);
     let can_fail = models.iter().chain(&scenario.step_model).any(Models::can_abandon)
-        || scenario.workload.held.laws.iter().any(|resource| resource.kills);
+        || scenario.workload.held.resources.iter().any(|resource| resource.kills);
     can_reject
         || scenario.behavior.can_abandon()
         || (can_fail && (models.is_some() || bodies.is_some() || sessions.is_some()))

@@ -3,7 +3,7 @@
 use std::borrow::Cow;
 
 use ceiling_core::metrics::MetricKey;
-use ceiling_model::swarm::{FaultLaw, FaultTarget};
+use ceiling_model::swarm::{FaultConfig, FaultTarget};
 use ceiling_scenario::{CeilingQuestion, Limit, Limited, Scenario};
 
 use super::bracket::{Ends, bracket_at_ends, bracket_from_above};
@@ -266,7 +266,7 @@ pub(super) fn sizes(scenario: &Scenario, question: &CeilingQuestion) -> Range {
 /// The fewest agents of whom each failing fraction is at least one. A smaller team would pass only because it escapes the fault.
 fn fewest_with_faults(scenario: &Scenario) -> u32 {
     let own_count = scenario.agent_counts.last().copied().unwrap_or_default();
-    let of_fault = |fault: &FaultLaw| match fault.target {
+    let of_fault = |fault: &FaultConfig| match fault.target {
         FaultTarget::Agents(ratio) if scenario.grows_with_agents() => Some((1.0 / ratio).ceil() as u32),
         _ => None,
     };

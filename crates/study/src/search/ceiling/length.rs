@@ -10,7 +10,7 @@ use std::borrow::Cow;
 
 use ceiling_core::kernel::{SimDuration, SimTime};
 use ceiling_core::metrics::{MetricKey, ResourceKind, ResourceLoad, RunSummary};
-use ceiling_model::swarm::{Estimate, FaultLaw, FaultSchedule};
+use ceiling_model::swarm::{Estimate, FaultConfig, FaultSchedule};
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::{
     CYCLE_COUNT_MIN, Horizon, LONGER_FACTOR_MAX, Scenario, SessionStart, Topology, WARM_UP_STEP,
@@ -257,7 +257,7 @@ impl LengthChoice<'_> {
         let own_ratio = self.whole().duration_ratio;
         let given_s = scenario.horizon.warm_up.unwrap_or_default().as_s();
         // After a one-off outage, work may wait for the rest of the run, so earlier latencies are no guide.
-        let is_endless = |fault: &FaultLaw| {
+        let is_endless = |fault: &FaultConfig| {
             fault.effect.is_outage() && matches!(fault.schedule, FaultSchedule::Once { .. })
         };
         let references = if scenario.faults.iter().any(is_endless) { &[] } else { &self.references[..] };

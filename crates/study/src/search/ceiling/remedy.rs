@@ -71,8 +71,9 @@ impl RemedySearch<'_> {
     /// Doubles whatever the work waits for until the work succeeds, and then lowers each amount by bisection. Returns
     /// `None` if the scenario does not deadlock as written.
     pub(super) fn remedy(&mut self) -> Result<Option<Remedy>, ExperimentError> {
-        let resources = self.scenario.workload.held.laws.iter();
-        let units = resources.map(|law| Slots { resource: Some(law.name.clone()), count: law.units });
+        let resources = self.scenario.workload.held.resources.iter();
+        let units =
+            resources.map(|config| Slots { resource: Some(config.name.clone()), count: config.units });
         let agents = Slots { resource: None, count: self.cell.agent_count };
         let written: Vec<Slots> = std::iter::once(agents).chain(units).collect();
         let original = &Variant::of_model(self.scenario.clone(), self.cell, self.execution);

@@ -1,6 +1,6 @@
 //! Decides from a scenario whether its load is steady, so that a search may use shorter or fewer runs.
 
-use ceiling_model::swarm::{FaultLaw, FaultSchedule, FaultTarget};
+use ceiling_model::swarm::{FaultConfig, FaultSchedule, FaultTarget};
 use ceiling_model::workload::{ArrivalPlan, WorkloadPlan};
 use ceiling_scenario::Scenario;
 
@@ -40,7 +40,7 @@ pub(super) fn has_constant_work(scenario: &Scenario) -> bool {
 /// Returns `true` if epochs or faults affect all workflows of a run together, so that more workflows do not improve
 /// precision.
 pub(super) fn has_common_shocks(scenario: &Scenario) -> bool {
-    let is_even = |fault: &FaultLaw| match &fault.schedule {
+    let is_even = |fault: &FaultConfig| match &fault.schedule {
         FaultSchedule::Once { at, lasts } => at.is_zero() && lasts.is_none(),
         // With exponential times between failures, the failure rate is constant from the start.
         FaultSchedule::Repeated { between, .. } => {

@@ -178,7 +178,7 @@ impl Edit {
                 _ => return None,
             },
             Edit::Units(counts) => {
-                for (resource, count) in scenario.workload.held.laws.iter_mut().zip(counts) {
+                for (resource, count) in scenario.workload.held.resources.iter_mut().zip(counts) {
                     resource.units = *count;
                 }
             }

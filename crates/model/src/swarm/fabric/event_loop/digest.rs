@@ -25,7 +25,7 @@ pub(super) fn encode_event<P: Ports>(engine: &Engine<P>, event: &Event) -> u64 {
         Event::OpenReleased => (5, 0),
         Event::TimerFired(timer) => (6 + timer.owner as u64, timer.purpose.into()),
         Event::CallTimedOut { .. } => (10, 0),
-        Event::FaultTurned { law: config_index, entity } => {
+        Event::FaultTurned { config_index, entity } => {
             (11, u64::from(config_index) << 32 | u64::from(entity))
         }
         Event::WindowOpened => (8, 0),

@@ -86,7 +86,7 @@ impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
                 Owner::Coordination => self.coordination.on_timer_fired(timer, &mut self.fabric),
                 Owner::Learning => self.learning.on_timer_fired(timer, &mut self.fabric),
             },
-            Event::FaultTurned { law: config_index, entity } => {
+            Event::FaultTurned { config_index, entity } => {
                 self.toggle_fault(FaultId { config_index, entity });
             }
             Event::WindowOpened | Event::WindowClosed => self.mark_window(event),

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use ceiling_core::kernel::{SimDuration, SimTime};
 use ceiling_core::stations::JobId;
 
-use crate::swarm::{AgentId, FaultLaw, Kind, Message, Party, StationId};
+use crate::swarm::{AgentId, FaultConfig, Kind, Message, Party, StationId};
 
 /// The stations that are stopped, slowed or unreachable now.
 pub(in crate::swarm) struct Outages {
@@ -34,8 +34,12 @@ pub(in crate::swarm) struct Stall {
 
 impl Outages {
     /// Returns `None` if there are no faults, and no agent can be dropped.
-    pub(in crate::swarm) fn new(configs: &[FaultLaw], member_count: u32, can_drop: bool) -> Option<Outages> {
-        let hits_agents = |config: &FaultLaw| config.target.is_agents();
+    pub(in crate::swarm) fn new(
+        configs: &[FaultConfig],
+        member_count: u32,
+        can_drop: bool,
+    ) -> Option<Outages> {
+        let hits_agents = |config: &FaultConfig| config.target.is_agents();
         let station_count =
             if can_drop || configs.iter().any(hits_agents) { 2 * member_count as usize } else { 0 };
         (can_drop || !configs.is_empty()).then(|| Outages {

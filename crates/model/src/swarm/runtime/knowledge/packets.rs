@@ -6,7 +6,7 @@ use ceiling_core::kernel::SimTime;
 use ceiling_outcome::{ContextHash, Outcome, OutcomePacket, PacketParts, Signature};
 
 use super::Knowledge;
-use crate::swarm::{AgentId, Answer, KnowledgeLaw, Packet, Problem, Task};
+use crate::swarm::{AgentId, Answer, KnowledgeConfig, Packet, Problem, Task};
 
 /// The encoded lengths of packets.
 pub(super) struct PacketLengths {
@@ -86,7 +86,7 @@ impl Knowledge {
         let signature = self.matcher.radius().map_or(problem.signature, |_| Signature::from_bits(u64::MAX));
         let bytes = self.lengths.of(agent, Problem { signature, ..problem }, now);
         // If agents give feedback, each packet reserves bytes for it.
-        let bytes = bytes + if self.config.has_feedback { KnowledgeLaw::RECORD_BYTES } else { 0 };
+        let bytes = bytes + if self.config.has_feedback { KnowledgeConfig::RECORD_BYTES } else { 0 };
         let packet = Packet::new(agent, problem, now, confidence, answer.is_right(), bytes);
         packet.saying(answer).seen_as(task.view())
     }

@@ -8,10 +8,10 @@ use super::{Decision, Knowledge};
 use crate::swarm::matcher::{Matcher, Moment};
 use crate::swarm::packet_queues::{PacketQueues, Stored};
 use crate::swarm::runtime::engine::Engine;
-use crate::swarm::{AgentId, ArchiveShape, KnowledgeLaw, Packet, Ports, Recorder, Task, TaskId, Workload};
+use crate::swarm::{AgentId, ArchiveShape, KnowledgeConfig, Packet, Ports, Recorder, Task, TaskId, Workload};
 
 impl Knowledge {
-    pub(in crate::swarm) fn config(&self) -> &KnowledgeLaw {
+    pub(in crate::swarm) fn config(&self) -> &KnowledgeConfig {
         &self.config
     }
 

@@ -10,7 +10,7 @@ use ceiling_outcome::{Outcome, Signature};
 
 use crate::swarm::networks::Networks;
 use crate::swarm::similarity::{Likeness, Similarity};
-use crate::swarm::{AgentId, KnowledgeLaw, Packet, Task, Verification};
+use crate::swarm::{AgentId, KnowledgeConfig, Packet, Task, Verification};
 
 /// The definition of similarity and the network under which an agent sees a problem. Both fields are zero if no view
 /// has been applied, or if the scenario has no views.
@@ -36,7 +36,7 @@ const MASK_KEY: u64 = 0x6d61_736b_7669_6577;
 
 impl Views {
     /// Returns `None` if all agents have the same view.
-    pub(in crate::swarm) fn of(config: &KnowledgeLaw, agent_count: usize, seed: u64) -> Option<Self> {
+    pub(in crate::swarm) fn of(config: &KnowledgeConfig, agent_count: usize, seed: u64) -> Option<Self> {
         let similarity = config.similarity.clone().map(|config| Similarity::new(config, agent_count));
         let key = Address { seed, purpose: Purpose::Network, entity: 0, index: 0 }.block().draw(0);
         let networks = config.networks.clone().map(|config| Networks::new(config, agent_count, key));

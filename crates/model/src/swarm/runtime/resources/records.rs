@@ -23,7 +23,7 @@ use crate::swarm::{Fate, HeldResources, Ports, Recorder, TaskId};
 
 /// The configuration of one kind of record.
 #[derive(Clone, Debug)]
-pub struct RecordLaw {
+pub struct RecordConfig {
     /// The name of the kind.
     pub name: String,
     /// The number of records.
@@ -36,7 +36,7 @@ pub struct RecordLaw {
 
 /// The records of a run. Records of all kinds are numbered consecutively.
 pub(in crate::swarm) struct Records {
-    configs: Vec<RecordLaw>,
+    configs: Vec<RecordConfig>,
     /// By kind, or empty: when a write is retried after a conflict.
     retries: Vec<Option<RetryPolicy>>,
     /// By step: the kind that it updates.
@@ -80,7 +80,7 @@ impl Waiting {
 impl Records {
     /// Returns `None` if there are no records.
     pub(in crate::swarm) fn new(
-        configs: Vec<RecordLaw>,
+        configs: Vec<RecordConfig>,
         retries: Vec<Option<RetryPolicy>>,
         held: &HeldResources,
     ) -> Option<Self> {
