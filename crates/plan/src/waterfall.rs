@@ -102,7 +102,7 @@ impl Waterfall {
 fn row_name(scenario: &Scenario, trace: &Trace, entry: &TraceEntry) -> String {
     // The steps of a recording have no names from the user.
     let steps =
-        Some(&scenario.workload.blueprint.steps).filter(|all| all.len() > 1 && scenario.recording.is_none());
+        Some(&scenario.workload.graph.steps).filter(|all| all.len() > 1 && scenario.recording.is_none());
     let step = entry.step.and_then(|step| Some(steps?.get(usize::from(step))?.name.as_str()));
     let station = entry.station.filter(|_| !matches!(entry.part, Part::WaitForAgent | Part::Wire));
     let place = match station.map(|station| trace.station(station)) {

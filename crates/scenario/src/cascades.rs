@@ -17,7 +17,7 @@ impl Scenario {
     /// The turns that each turn causes in the long run, or `None` without posts.
     pub fn branching_factor(&self, agent_count: u32) -> Option<f64> {
         let bodies = self.behavior.bodies.as_ref().filter(|bodies| bodies.have_posts())?;
-        let (teams, steps) = (Role::divide(&self.roles, agent_count), &self.workload.blueprint.steps);
+        let (teams, steps) = (Role::divide(&self.roles, agent_count), &self.workload.graph.steps);
         let own_steps = || bodies.list.iter().flat_map(|body| [body.subagent, body.turn]).flatten();
         let of_requests = bodies.of_steps.iter().flat_map(|of_steps| (0..).zip(of_steps));
         let of_requests = of_requests.filter(|(step, _)| own_steps().all(|own| own.step != *step));

@@ -98,7 +98,7 @@ impl Loaded {
             let key = format!("{table}.{}.{key}", strategy.name());
             Some(match kind {
                 LoopKind::Leases => FeedbackLoop::of_timer(kind, &key, time),
-                LoopKind::Polling if self.scenario.workload.blueprint.is_a_task_alone() => return None,
+                LoopKind::Polling if self.scenario.workload.graph.is_a_task_alone() => return None,
                 LoopKind::Polling => {
                     let bound = vec![format!("{table}.{}.max_outstanding=1", strategy.name())];
                     let cures = [vec![bound], longer(&key, time, &[3.0, 10.0])].concat();

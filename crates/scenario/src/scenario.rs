@@ -94,7 +94,7 @@ impl Scenario {
     pub fn features(&self) -> Features {
         let workload = &self.workload;
         let features = Features::of(Configuration {
-            blueprint: &workload.blueprint,
+            graph: &workload.graph,
             gates: &workload.gates,
             kind_count: workload.kinds.0.len(),
             held: &workload.held,

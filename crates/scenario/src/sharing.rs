@@ -29,7 +29,7 @@ impl Scenario {
         let mut reuse = self.behavior.reuse;
         reuse.coalesces = reuse.coalesces.filter(|_| shares(topology));
         // A single step has no context of its own, so its `changes` are those of the facts.
-        let graph = &self.workload.blueprint;
+        let graph = &self.workload.graph;
         let publishes_once = self.knowledge.as_ref().is_some_and(|one| one.emission != Emission::Always);
         if graph.steps.len() == 1 && publishes_once && !reuse.facts.has_changes() {
             reuse.facts = Facts::new(graph.changes_hz, None);

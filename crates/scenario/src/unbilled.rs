@@ -22,7 +22,7 @@ impl Scenario {
     /// Names each step, kind of work and body whose model calls have no token counts, such as `` step `plan` ``.
     pub fn work_without_tokens(&self) -> Vec<String> {
         let (plan, bodies) = (&self.workload, self.behavior.bodies.as_ref());
-        let steps = &plan.blueprint.steps;
+        let steps = &plan.graph.steps;
         let is_counted = steps.is_empty()
             && (plan.history.is_some()
                 || matches!(&plan.arrivals, ArrivalPlan::Trace(trace) if trace.has_tokens));

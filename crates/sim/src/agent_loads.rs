@@ -36,7 +36,7 @@ impl Measurements<'_, '_> {
                 Source::Closed { client_count } => (true, client_count <= self.request.agent_count),
                 Source::Open => (false, false),
             };
-        if (has_dedicated_agents && scenario.workload.blueprint.is_a_task_alone())
+        if (has_dedicated_agents && scenario.workload.graph.is_a_task_alone())
             || self.request.has_spare_agents()
         {
             return None;

@@ -94,7 +94,7 @@ impl Measurements<'_, '_> {
     pub(super) fn traffic(&self) -> Vec<KindTraffic> {
         let coordination_kinds = self.kinds.0.iter().zip(0..);
         let learning_kinds = self.kinds.1.iter().zip(Kind::LEARNING..);
-        let looks_back = self.request.scenario.workload.blueprint.looks_back();
+        let looks_back = self.request.scenario.workload.graph.looks_back();
         let context_kinds = Kind::OF_CONTEXT.iter().filter(|_| looks_back);
         let context_kinds = context_kinds.map(|(name, kind)| (name, kind.0));
         let of_features = Kind::OF_FEATURES.iter().filter(|(_, kind)| self.can_occur(*kind));
@@ -226,7 +226,7 @@ impl Measurements<'_, '_> {
     fn records(&mut self, metrics: &mut Figures) {
         let workload = &self.request.scenario.workload;
         let recorder = &mut self.remains.recorder;
-        if workload.blueprint.changes_hz > 0.0 {
+        if workload.graph.changes_hz > 0.0 {
             recorder.contexts.set_metrics(metrics);
         }
         if let Some(records) = recorder.records.take() {

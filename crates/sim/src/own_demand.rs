@@ -51,7 +51,7 @@ impl Measurements<'_, '_> {
         if scenario.behavior.bodies.is_some() || scenario.recording.is_some() {
             return None;
         }
-        let steps = || scenario.workload.blueprint.steps.iter().filter(|step| !step.is_human);
+        let steps = || scenario.workload.graph.steps.iter().filter(|step| !step.is_human);
         let share = match steps().count() {
             0 => 1.0 / scenario.roles.len() as f64,
             count => steps().filter(|step| usize::from(step.role) == index).count() as f64 / count as f64,

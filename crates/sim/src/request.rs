@@ -220,7 +220,7 @@ impl<'a> RunRequest<'a> {
             stores,
             transport: self.topology.transport.clone(),
             costs: self.scenario.costs_of(self.topology),
-            blueprint: self.scenario.workload.blueprint.clone(),
+            graph: self.scenario.workload.graph.clone(),
             teams,
             gates: gates.clone(),
             assignment: self.topology.assignment,

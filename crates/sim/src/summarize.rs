@@ -194,8 +194,8 @@ fn standard_recorder(request: &RunRequest<'_>, coordinator_count: usize) -> Stan
     let window = request.window();
     let has_rounds = request.scenario.workload.task.round.is_some();
     let mut recorder = StandardRecorder::new(window, coordinator_count, has_rounds);
-    recorder.deadline = request.scenario.workload.blueprint.deadline;
-    recorder.repetitions = request.scenario.workload.blueprint.repetitions();
+    recorder.deadline = request.scenario.workload.graph.deadline;
+    recorder.repetitions = request.scenario.workload.graph.repetitions();
     if let Some(knowledge) = &request.scenario.knowledge {
         let mut learning = LearningRecorder::new(
             window,

@@ -32,7 +32,7 @@ impl Measurements<'_, '_> {
         }
         let recorder = &self.remains.recorder;
         let duplicate_count = recorder.fetches.done_again_count as f64;
-        let job_count = match self.request.scenario.workload.blueprint.is_a_task_alone() {
+        let job_count = match self.request.scenario.workload.graph.is_a_task_alone() {
             true => recorder.ended_in_window() as f64 + duplicate_count,
             false => recorder.ended_step_count as f64,
         };

@@ -6,12 +6,12 @@ use ceiling_scenario::Scenario;
 
 /// Returns the locks, pools, records and model servers that at most one step uses at a time.
 pub(super) fn unshared_resources(scenario: &Scenario, agent_count: u32) -> Vec<ResourceId> {
-    let (workload, steps) = (&scenario.workload, &scenario.workload.blueprint.steps);
+    let (workload, steps) = (&scenario.workload, &scenario.workload.graph.steps);
     // A body can have parallel branches, and a step that is preempted keeps what it holds.
     if scenario.behavior.bodies.is_some() || workload.kinds.0.iter().any(|kind| kind.preempts) {
         return Vec::new();
     }
-    let is_chain = workload.blueprint.first().iter().count() <= 1
+    let is_chain = workload.graph.first().iter().count() <= 1
         && steps
             .iter()
             .all(|step| step.followers.iter().count() + usize::from(!step.choices.is_empty()) <= 1);

@@ -42,8 +42,7 @@ pub(super) fn compare(
     });
     let all_recur = faults.iter().all(|fault| matches!(fault.schedule, FaultSchedule::Repeated { .. }));
     completions.compare(baseline, all_recur, figures);
-    let waits_for_agents =
-        request.topology.failover.takeover.is_none() || workload.blueprint.is_a_task_alone();
+    let waits_for_agents = request.topology.failover.takeover.is_none() || workload.graph.is_a_task_alone();
     if is_closed && waits_for_agents && faults.iter().any(|fault| fault.target.is_agents()) {
         let outage = times.zip(ended_at).map(|(times, ended_at)| ended_at.since(times.began_at));
         delays::include_missing_work(outage, figures);

@@ -153,7 +153,7 @@ fn load(scenario: &Scenario, read: &ReadBack, terms: &Terms) -> String {
             if rule == Assignment::Fixed { "a random agent" } else { "an agent that is chosen in advance" };
         format!(
             "Each {} waits for {agent}, even if others are idle",
-            if workload.blueprint.is_a_task_alone() { work } else { "step" }
+            if workload.graph.is_a_task_alone() { work } else { "step" }
         )
     }));
     sentences.join(". ") + "."

@@ -266,6 +266,6 @@ fn names(run: &RunRequest<'_>) -> SpanNames {
     SpanNames {
         run: mixed(topology, (u64::from(agent_count) << 32) | u64::from(replicate)),
         roles: role_teams.flat_map(|(role, team)| vec![role.name.clone(); team.count as usize]).collect(),
-        steps: scenario.workload.blueprint.steps.iter().map(|step| step.name.clone()).collect(),
+        steps: scenario.workload.graph.steps.iter().map(|step| step.name.clone()).collect(),
     }
 }

@@ -141,11 +141,11 @@ impl Run<'_> {
     }
 
     fn workflow_bytes(&self) -> f64 {
-        let blueprint = &self.scenario.workload.blueprint;
-        if blueprint.is_a_task_alone() {
+        let graph = &self.scenario.workload.graph;
+        if graph.is_a_task_alone() {
             return 0.0;
         }
-        let parallel_steps = blueprint.first().iter().count().saturating_sub(1) as f64;
+        let parallel_steps = graph.first().iter().count().saturating_sub(1) as f64;
         BYTES_PER_WORKFLOW + self.steps() * BYTES_PER_STEP + parallel_steps * BYTES_PER_PARALLEL_STEP
     }
 
@@ -175,7 +175,7 @@ impl Run<'_> {
     }
 
     fn steps(&self) -> f64 {
-        self.scenario.workload.blueprint.steps.len().max(1) as f64
+        self.scenario.workload.graph.steps.len().max(1) as f64
     }
 
     fn step_s(&self) -> f64 {

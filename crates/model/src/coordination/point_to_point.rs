@@ -51,8 +51,8 @@ use super::dispatcher::{Partners, partner};
 use super::{Bottleneck, PlaneParameters, receiver};
 use crate::coordination::registry::ParameterError;
 use crate::swarm::{
-    AgentId, Assignment, Blueprint, ContextFlow, Coordination, Costs, Fabric, Kind, Message, Owner, Party,
-    PollEnd, Ports, Source, StationId, StationShape, StepSet, Tag, TaskId, Team, Timer,
+    AgentId, Assignment, ContextFlow, Coordination, Costs, Fabric, Kind, Message, Owner, Party, PollEnd,
+    Ports, Source, StationId, StationShape, StepSet, Tag, TaskId, Team, Timer, WorkflowGraph,
 };
 
 /// The runtime state of point-to-point polling.
@@ -142,8 +142,8 @@ max_outstanding = 1
         None
     }
 
-    fn inbox_load(plane: &PointToPoint, costs: &Costs, blueprint: &Blueprint, teams: &[Team]) -> Option<f64> {
-        (plane.watch == Watch::RoleStanding).then(|| plane.standing_load(costs, blueprint, teams))
+    fn inbox_load(plane: &PointToPoint, costs: &Costs, graph: &WorkflowGraph, teams: &[Team]) -> Option<f64> {
+        (plane.watch == Watch::RoleStanding).then(|| plane.standing_load(costs, graph, teams))
     }
 }
 

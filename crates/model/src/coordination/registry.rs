@@ -12,7 +12,7 @@ use super::{
     ShardedHub, ShardedHubParameters, SharedList, SharedListParameters, WorkQueue, WorkQueueParameters,
 };
 use crate::swarm::duties::require_own_duties;
-use crate::swarm::{Assignment, Blueprint, ContextFlow, Coordination, Costs, Kind, Source, Team};
+use crate::swarm::{Assignment, ContextFlow, Coordination, Costs, Kind, Source, Team, WorkflowGraph};
 
 /// An invalid parameter of a plane: its key, the error message and a help text.
 pub(super) type ParameterError = (&'static str, &'static str, &'static str);
@@ -73,7 +73,7 @@ pub trait PlaneParameters {
 
     /// The highest inbox utilization caused by periodic, load-independent messages between agents. Returns `None` if
     /// the plane has no such messages, or no closed form for them.
-    fn inbox_load(_: &Self::Plane, _: &Costs, _: &Blueprint, _: &[Team]) -> Option<f64> {
+    fn inbox_load(_: &Self::Plane, _: &Costs, _: &WorkflowGraph, _: &[Team]) -> Option<f64> {
         None
     }
 }
@@ -297,10 +297,10 @@ macro_rules! coordination_planes {
 
             /// The highest inbox utilization caused by periodic messages between agents, if the plane has a closed form
             /// for it.
-            pub fn inbox_load(&self, costs: &Costs, blueprint: &Blueprint, teams: &[Team]) -> Option<f64> {
+            pub fn inbox_load(&self, costs: &Costs, graph: &WorkflowGraph, teams: &[Team]) -> Option<f64> {
                 match self { $(
                     CoordinationPlane::$plane(plane) =>
-                        <$parameters as PlaneParameters>::inbox_load(plane, costs, blueprint, teams),
+                        <$parameters as PlaneParameters>::inbox_load(plane, costs, graph, teams),
                 )* }
             }
         }

@@ -6,7 +6,7 @@
 use super::behavior::Behavior;
 use super::behavior::models::Models;
 use super::behavior::results::ResultConfig;
-use super::{Blueprint, FaultConfig, Gate, HeldResources, KnowledgeConfig, RecordConfig};
+use super::{FaultConfig, Gate, HeldResources, KnowledgeConfig, RecordConfig, WorkflowGraph};
 
 /// An optional part of the model.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -93,7 +93,7 @@ impl Feature {
 #[derive(Clone, Copy, Debug)]
 pub struct Configuration<'a> {
     /// The steps of a workflow.
-    pub blueprint: &'a Blueprint,
+    pub graph: &'a WorkflowGraph,
     /// The human gates.
     pub gates: &'a [Gate],
     /// The number of kinds of work.
@@ -117,12 +117,12 @@ pub struct Features(Vec<Feature>);
 impl Features {
     /// The features of a configuration. The caller adds those of the workload's arrivals with [`Features::with`].
     pub fn of(configuration: Configuration<'_>) -> Features {
-        let Configuration { blueprint, gates, kind_count, held, records, knowledge, step_model, faults } =
+        let Configuration { graph, gates, kind_count, held, records, knowledge, step_model, faults } =
             configuration;
         let has_conflicts = records.iter().any(|record| record.notices_conflicts || record.cancels_waiting);
         Features::default()
-            .with(Feature::Steps, !blueprint.is_a_task_alone())
-            .with(Feature::ContextChanges, blueprint.changes_hz != 0.0)
+            .with(Feature::Steps, !graph.is_a_task_alone())
+            .with(Feature::ContextChanges, graph.changes_hz != 0.0)
             .with(Feature::Gates, !gates.is_empty())
             .with(Feature::Kinds, kind_count > 0)
             .with(Feature::Resources, !held.resources.is_empty())

@@ -159,5 +159,5 @@ pub use task::{Part, Task, Work};
 pub use topics::Topics;
 pub use transport::{Retry, Transport};
 pub use work_event::WorkEvent;
-pub use workflow_graph::{Blueprint, DrawnParts, STEPS_MAX, Step, StepSet};
+pub use workflow_graph::{DrawnParts, STEPS_MAX, Step, StepSet, WorkflowGraph};
 pub use workflow_status::Fate;

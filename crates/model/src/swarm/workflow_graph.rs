@@ -13,7 +13,7 @@ pub const STEPS_MAX: usize = 64;
 
 /// A workflow graph: the steps and their dependencies, in topological order.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Blueprint {
+pub struct WorkflowGraph {
     /// The steps. Empty if each workflow is a single task.
     pub steps: Vec<Step>,
     /// The first steps for each kind of work. If this is empty, workflows start at all steps without predecessors.
@@ -132,10 +132,10 @@ impl StepSet {
     }
 }
 
-impl Blueprint {
+impl WorkflowGraph {
     /// The empty graph, in which each workflow is a single task.
     pub fn of_a_task_alone() -> Self {
-        Blueprint {
+        WorkflowGraph {
             steps: Vec::new(),
             entries: Vec::new(),
             look_back_bytes: 0,
@@ -255,7 +255,7 @@ impl Blueprint {
         self.taken_from(self.first(), chance)
     }
 
-    /// Like [`Blueprint::taken`], for a workflow that starts at the steps in `entry`.
+    /// Like [`WorkflowGraph::taken`], for a workflow that starts at the steps in `entry`.
     pub fn taken_from(&self, entry: StepSet, chance: impl Fn(u16) -> f64) -> StepSet {
         let mut taken = entry;
         for number in 0..self.steps.len() as u16 {
@@ -304,11 +304,11 @@ mod tests {
             step(first, StepSet::EMPTY.with(3), &[]),
             step(first.with(1).with(2), StepSet::EMPTY, &[]),
         ];
-        let blueprint = Blueprint { steps, ..Blueprint::of_a_task_alone() };
-        let taken = |chance: f64| blueprint.taken(|_| chance).iter().collect::<Vec<u16>>();
+        let graph = WorkflowGraph { steps, ..WorkflowGraph::of_a_task_alone() };
+        let taken = |chance: f64| graph.taken(|_| chance).iter().collect::<Vec<u16>>();
         assert_eq!(taken(0.2), [0, 1, 3]);
         assert_eq!(taken(0.25), [0, 2, 3]);
         assert_eq!(taken(1.0), [0, 2, 3]);
-        assert_eq!(blueprint.ancestors()[3].iter().collect::<Vec<u16>>(), [0, 1, 2]);
+        assert_eq!(graph.ancestors()[3].iter().collect::<Vec<u16>>(), [0, 1, 2]);
     }
 }

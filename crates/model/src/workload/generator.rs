@@ -211,7 +211,7 @@ impl<'a> Generator<'a> {
         if of.is_empty() {
             return 0;
         }
-        let taken = self.plan.blueprint.taken_by(address.block().draw(draw::KEY), kind);
+        let taken = self.plan.graph.taken_by(address.block().draw(draw::KEY), kind);
         let output_tokens = of.and(taken).iter().map(|other| {
             let distributions = self.plan.step_distributions(kind, other);
             u64::from(distributions.draw_output_tokens(shared, &address.extended(u32::from(other) + 1)))
@@ -228,7 +228,7 @@ impl<'a> Generator<'a> {
         let address = Address { seed: self.seed, purpose, entity, index: number.into() };
         let block = address.extended(extension);
         let distributions = self.plan.step_distributions(kind, step);
-        if self.plan.blueprint.steps[usize::from(step)].is_human {
+        if self.plan.graph.steps[usize::from(step)].is_human {
             // Human steps have no problem, so no solutions are shared with them.
             return self.plan.kinds.with_kind(distributions.work(self.seed, &block, 0), kind);
         }

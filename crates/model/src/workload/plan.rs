@@ -7,7 +7,7 @@ use ceiling_core::random::Sampler;
 
 use super::trace::{TraceError, TraceReader};
 use super::{Catalogue, Epoch, History, Phases, Prices, Reading, TaskConfig, WorkKinds};
-use crate::swarm::{Blueprint, Gate, HeldResources, RecordConfig, Source};
+use crate::swarm::{Gate, HeldResources, RecordConfig, Source, WorkflowGraph};
 
 /// A scenario's validated workload.
 #[derive(Clone, Debug)]
@@ -25,7 +25,7 @@ pub struct WorkloadPlan {
     /// The distributions of a task that is not part of a workflow.
     pub task: TaskConfig,
     /// The dependencies between the steps of a workflow.
-    pub blueprint: Blueprint,
+    pub graph: WorkflowGraph,
     /// The workflow's human gates.
     pub gates: Vec<Gate>,
     /// The distributions of each step of a multi-step workflow.
@@ -153,7 +153,7 @@ impl WorkloadPlan {
     /// work as its own.
     fn recorded(&self) -> Option<&TracePlan> {
         match &self.arrivals {
-            ArrivalPlan::Trace(trace) if trace.has_work && self.blueprint.is_a_task_alone() => Some(trace),
+            ArrivalPlan::Trace(trace) if trace.has_work && self.graph.is_a_task_alone() => Some(trace),
             _ => None,
         }
     }
@@ -172,7 +172,7 @@ impl WorkloadPlan {
     /// The mean duration of the longest step or, without workflows, of a task, in seconds.
     pub fn step_s_max(&self) -> f64 {
         let longest_step_s = self.steps.iter().map(TaskConfig::solve_s_mean).reduce(f64::max);
-        longest_step_s.filter(|_| !self.blueprint.is_a_task_alone()).unwrap_or_else(|| self.solve_s_mean())
+        longest_step_s.filter(|_| !self.graph.is_a_task_alone()).unwrap_or_else(|| self.solve_s_mean())
     }
 
     /// An upper bound on the mean duration of a workflow of any kind, excluding waits, in seconds.
@@ -219,13 +219,12 @@ impl WorkloadPlan {
 
     /// The distributions of all work that agents run: single tasks, or the non-human steps of workflows.
     pub fn decided(&self) -> impl Iterator<Item = &TaskConfig> {
-        let single_tasks = self.task_distributions().filter(|_| self.blueprint.is_a_task_alone());
+        let single_tasks = self.task_distributions().filter(|_| self.graph.is_a_task_alone());
         let kind_steps = self.kinds.0.iter().map(|kind| &kind.steps);
         // The default steps apply if there are no kinds, or if a kind has no steps of its own.
         let default = (self.kinds.is_empty() || self.kinds.0.iter().any(|kind| kind.steps.is_empty()))
             .then_some(&self.steps);
-        let steps =
-            default.into_iter().chain(kind_steps).flat_map(|list| self.blueprint.steps.iter().zip(list));
+        let steps = default.into_iter().chain(kind_steps).flat_map(|list| self.graph.steps.iter().zip(list));
         single_tasks.chain(steps.filter(|(step, _)| !step.is_human).map(|(_, distributions)| distributions))
     }
 

@@ -97,7 +97,7 @@ impl<'a> RunStudy<'a> {
         let of_learning = LearningChoice::PLANES.iter().filter(|plane| teaches(plane.name));
         let of_coordination = of_coordination.flat_map(|plane| plane.kinds);
         let mut kinds: Vec<&str> = Vec::new();
-        let looks_back = self.loaded.scenario.workload.blueprint.looks_back();
+        let looks_back = self.loaded.scenario.workload.graph.looks_back();
         let of_context = Kind::OF_CONTEXT.iter().map(|(name, _)| name).filter(|_| looks_back);
         let of_learning = of_learning.flat_map(|plane| plane.kinds);
         for kind in of_coordination.chain(of_context).chain(of_learning) {

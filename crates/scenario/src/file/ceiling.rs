@@ -77,7 +77,7 @@ impl Scenario {
     /// All that a supported load must meet. Two ceilings can be compared only if these agree.
     pub fn question(&self) -> Vec<String> {
         let times = [
-            ("deadline", self.workload.blueprint.deadline),
+            ("deadline", self.workload.graph.deadline),
             ("start_within", self.workload.start_within),
             ("recovery.stall", self.recovery.as_ref().and_then(|recovery| recovery.stall)),
         ];

@@ -65,12 +65,12 @@ impl Scenario {
     /// The mean duration of the slowest kind of workflow if nothing waits, along its longest path without rework.
     pub fn unqueued_latency_s(&self) -> f64 {
         let workload = &self.workload;
-        if workload.blueprint.is_a_task_alone() {
+        if workload.graph.is_a_task_alone() {
             return workload.workflow_s_max();
         }
         let longest_path_s = |configs: &Vec<TaskConfig>| {
             let mut ends_s: Vec<f64> = Vec::new();
-            for (step, config) in workload.blueprint.steps.iter().zip(configs) {
+            for (step, config) in workload.graph.steps.iter().zip(configs) {
                 let start_s =
                     step.before.iter().map(|before| ends_s[usize::from(before)]).fold(0.0, f64::max);
                 ends_s

@@ -9,7 +9,7 @@
 use std::num::NonZeroU32;
 
 use ceiling_core::random::Distribution;
-use ceiling_model::swarm::{Blueprint, DrawnParts, Rework, STEPS_MAX, Step, StepSet};
+use ceiling_model::swarm::{DrawnParts, Rework, STEPS_MAX, Step, StepSet, WorkflowGraph};
 
 use super::samplers::with_samplers;
 use super::unrolling::Unrolling;
@@ -53,7 +53,7 @@ impl Shape {
 
 /// A workflow with one step per branch and round.
 pub(super) struct Expanded {
-    pub(super) blueprint: Blueprint,
+    pub(super) graph: WorkflowGraph,
     /// For each step, the index of the original step that it copies.
     pub(super) origins: Vec<u16>,
     /// For each step, the number of parallel branches of its original.
@@ -96,8 +96,8 @@ pub(super) fn expand(
     let parts: Vec<Shape> =
         (0..unrolling.origins.len() as u16).map(|step| shape_of(file_index_of(step))).collect();
     if parts.iter().all(|parts| parts.is_single()) {
-        let Unrolling { blueprint, origins } = unrolling;
-        return Some(Expanded { widths: vec![1; origins.len()], blueprint, origins });
+        let Unrolling { graph, origins } = unrolling;
+        return Some(Expanded { widths: vec![1; origins.len()], graph, origins });
     }
     check_choices_and_rework(workflow, |file_index| shape_of(file_index).is_single(), findings)?;
     let sizes = parts.iter().map(|parts| u64::from(parts.count) * u64::from(parts.rounds));
@@ -116,7 +116,7 @@ pub(super) fn expand(
         firsts.push(next);
         next += (parts.count * parts.rounds) as u16;
     }
-    let expander = Expander { old: &unrolling.blueprint, parts, firsts };
+    let expander = Expander { old: &unrolling.graph, parts, firsts };
     let all = (0..unrolling.origins.len() as u16).flat_map(|step| {
         let Shape { count, rounds, .. } = expander.parts[usize::from(step)];
         (0..rounds).flat_map(move |round| (0..count).map(move |branch| (step, round, branch)))
@@ -135,8 +135,8 @@ pub(super) fn expand(
         parts: expander.steps_by_branch(step),
     });
     let drawn_parts = drawn_parts.collect();
-    let blueprint = Blueprint { steps, drawn_parts, ..unrolling.blueprint.clone() };
-    Some(Expanded { blueprint, origins, widths })
+    let graph = WorkflowGraph { steps, drawn_parts, ..unrolling.graph.clone() };
+    Some(Expanded { graph, origins, widths })
 }
 
 /// Checks that no step with several branches or rounds is the source or target of `choose` or `rework`.
@@ -167,7 +167,7 @@ fn check_choices_and_rework(
 }
 
 struct Expander<'a> {
-    old: &'a Blueprint,
+    old: &'a WorkflowGraph,
     parts: Vec<Shape>,
     /// For each original step, the index of its first expanded step.
     firsts: Vec<u16>,

@@ -1,6 +1,6 @@
 //! Checks that every step is reachable, and that every quorum can be met on every path through the workflow.
 
-use ceiling_model::swarm::{Blueprint, Step, StepSet};
+use ceiling_model::swarm::{Step, StepSet, WorkflowGraph};
 
 use crate::document::{Findings, Mistake};
 
@@ -9,7 +9,7 @@ const PATHS_MAX: usize = 1 << 16;
 
 /// Enumerates the paths through a workflow. A path fixes the result of each choice and of each rework decision.
 pub(super) struct Paths<'a> {
-    blueprint: &'a Blueprint,
+    graph: &'a WorkflowGraph,
     /// The steps at which the paths start.
     entry: StepSet,
     /// For each step, the probabilities of its options: rework first, if it has any, then each choice.
@@ -20,14 +20,14 @@ pub(super) struct Paths<'a> {
 
 impl<'a> Paths<'a> {
     /// Starts at the first path from the workflow's initial steps.
-    pub(crate) fn of(blueprint: &'a Blueprint) -> Self {
-        Self::from(blueprint, blueprint.first())
+    pub(crate) fn of(graph: &'a WorkflowGraph) -> Self {
+        Self::from(graph, graph.first())
     }
 
     /// Starts at the first path from the steps in `entry`.
-    fn from(blueprint: &'a Blueprint, entry: StepSet) -> Self {
-        let probabilities: Vec<Vec<f64>> = blueprint.steps.iter().map(probabilities).collect();
-        Paths { blueprint, entry, chosen: vec![0; probabilities.len()], probabilities }
+    fn from(graph: &'a WorkflowGraph, entry: StepSet) -> Self {
+        let probabilities: Vec<Vec<f64>> = graph.steps.iter().map(probabilities).collect();
+        Paths { graph, entry, chosen: vec![0; probabilities.len()], probabilities }
     }
 
     /// Returns a draw in [0, 1] that selects the current option of `step`: the midpoint of that option's interval.
@@ -39,7 +39,7 @@ impl<'a> Paths<'a> {
 
     /// Returns the steps on the current path.
     pub(super) fn taken(&self) -> StepSet {
-        self.blueprint.taken_from(self.entry, |step| self.chance(step))
+        self.graph.taken_from(self.entry, |step| self.chance(step))
     }
 
     /// Moves to the next path, and returns `false` if there is none. Only steps on the current path are varied, the
@@ -98,31 +98,31 @@ impl TooManyPaths {
 
 /// Checks reachability and quorums. `key_path` returns the location of a step in the file.
 pub(super) fn check_joins(
-    blueprint: &Blueprint,
+    graph: &WorkflowGraph,
     key_path: impl Fn(u16) -> String,
     findings: &mut Findings,
 ) -> Option<()> {
-    let name = |step: u16| &blueprint.steps[usize::from(step)].name;
-    let reached = blueprint.reachable();
-    if let Some(step) = (0..blueprint.steps.len() as u16).find(|step| !reached.contains(*step)) {
+    let name = |step: u16| &graph.steps[usize::from(step)].name;
+    let reached = graph.reachable();
+    if let Some(step) = (0..graph.steps.len() as u16).find(|step| !reached.contains(*step)) {
         let error = Mistake::new(format!("step `{}` is unreachable", name(step))).at(key_path(step));
         findings.report(
             error.help("give the choice that leads to it a probability above zero, or remove the step"),
         );
         return None;
     }
-    let Some(with_quorum) = blueprint.steps.iter().position(|step| step.quorum.is_some()) else {
+    let Some(with_quorum) = graph.steps.iter().position(|step| step.quorum.is_some()) else {
         return Some(());
     };
     let unmet_quorum = |path: &Paths<'_>| {
         let taken = path.taken();
-        taken.iter().find(|step| blueprint.awaits_in_vain(*step, taken, |step| path.chance(step)))
+        taken.iter().find(|step| graph.awaits_in_vain(*step, taken, |step| path.chance(step)))
     };
     // Each kind of work may start at different steps.
-    let mut entries = (0..blueprint.entries.len().max(1) as u8).map(|kind| blueprint.entry(kind));
+    let mut entries = (0..graph.entries.len().max(1) as u8).map(|kind| graph.entry(kind));
     let stuck = entries.try_fold(None, |stuck: Option<u16>, entry| match stuck {
         Some(step) => Ok(Some(step)),
-        None => Paths::from(blueprint, entry).find(unmet_quorum),
+        None => Paths::from(graph, entry).find(unmet_quorum),
     });
     match stuck {
         Ok(None) => return Some(()),

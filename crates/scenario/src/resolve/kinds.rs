@@ -1,6 +1,6 @@
 //! Validates the kinds of work and the steps at which their workflows start.
 
-use ceiling_model::swarm::{Blueprint, StepSet};
+use ceiling_model::swarm::{StepSet, WorkflowGraph};
 use ceiling_model::workload::{WorkKind, WorkKinds};
 
 use super::workload::{WorkOverrides, work_config};
@@ -89,7 +89,7 @@ fn check_preemption(scenario: &ScenarioFile, kind: &WorkKindFile, path: &str, fi
 /// step in the file.
 pub(super) fn entries<'a>(
     scenario: &ScenarioFile,
-    blueprint: &Blueprint,
+    graph: &WorkflowGraph,
     name: impl Fn(u16) -> &'a str,
     findings: &mut Findings,
 ) -> Vec<StepSet> {
@@ -97,7 +97,7 @@ pub(super) fn entries<'a>(
     if kinds.iter().all(|kind| kind.begins_with.is_empty()) {
         return Vec::new();
     }
-    let first = blueprint.first();
+    let first = graph.first();
     let mut names: Vec<&str> = first.iter().map(&name).collect();
     names.dedup();
     for (kind_index, kind) in kinds.iter().enumerate() {

@@ -1,6 +1,6 @@
 //! Validates rework loops, in which a step sends work back to an earlier step.
 
-use ceiling_model::swarm::{Blueprint, STEPS_MAX, StepSet};
+use ceiling_model::swarm::{STEPS_MAX, StepSet, WorkflowGraph};
 
 use super::joins::Paths;
 use super::unrolling::{Loop, Unrolling};
@@ -12,12 +12,12 @@ use crate::file::workflow::{ReworkFile, WorkflowFile};
 /// Validates and unrolls all rework loops. `file_indices` holds the index in the file of each step. Returns `None` if a
 /// loop is invalid.
 pub(super) fn unrolled(
-    blueprint: Blueprint,
+    graph: WorkflowGraph,
     file_indices: &[usize],
     workflow: &WorkflowFile,
     findings: &mut Findings,
 ) -> Option<Unrolling> {
-    let checks = Checks { blueprint: &blueprint, file_indices };
+    let checks = Checks { graph: &graph, file_indices };
     let mut loops = Vec::new();
     for (number, file_index) in (0..).zip(file_indices) {
         if let Some(rework) = &workflow.step[*file_index].rework {
@@ -32,18 +32,18 @@ pub(super) fn unrolled(
     }
     // A loop with probability zero has no effect.
     let loops = loops.into_iter().filter(|cycle| cycle.share > 0.0).collect();
-    Some(Unrolling::of(blueprint, loops))
+    Some(Unrolling::of(graph, loops))
 }
 
 struct Checks<'a> {
     /// The workflow without its loops.
-    blueprint: &'a Blueprint,
+    graph: &'a WorkflowGraph,
     file_indices: &'a [usize],
 }
 
 impl Checks<'_> {
     fn name(&self, step: u16) -> &str {
-        &self.blueprint.steps[usize::from(step)].name
+        &self.graph.steps[usize::from(step)].name
     }
 
     /// Returns the path of a step's key in the file.
@@ -53,10 +53,10 @@ impl Checks<'_> {
 
     /// Returns the loop of steps that are redone when `sender` sends work back.
     fn loop_of(&self, sender: u16, rework: &ReworkFile, findings: &mut Findings) -> Option<Loop> {
-        let before = self.blueprint.ancestors()[usize::from(sender)].with(sender);
+        let before = self.graph.ancestors()[usize::from(sender)].with(sender);
         let entry = before.iter().find(|step| self.name(*step) == rework.to);
         let Some(entry) = entry else {
-            let message = match self.blueprint.steps.iter().any(|step| step.name == rework.to) {
+            let message = match self.graph.steps.iter().any(|step| step.name == rework.to) {
                 true => format!("step `{}` does not come before `{}`", rework.to, self.name(sender)),
                 false => format!("there is no step `{}`", rework.to),
             };
@@ -65,7 +65,7 @@ impl Checks<'_> {
             findings.report(error.help(remedy(&rework.to, &names)));
             return None;
         };
-        Some(Loop::between(entry, sender, self.blueprint, rework.share.get(), rework.at_most.get()))
+        Some(Loop::between(entry, sender, self.graph, rework.share.get(), rework.at_most.get()))
     }
 
     /// Checks that any two loops are either nested or disjoint.
@@ -97,7 +97,7 @@ impl Checks<'_> {
             let cycle = loops.iter().filter(|cycle| cycle.body.contains(step));
             cycle.fold(1_u64, |product, cycle| product.saturating_mul(u64::from(cycle.at_most) + 1))
         };
-        let all = (0..self.blueprint.steps.len() as u16).map(passes);
+        let all = (0..self.graph.steps.len() as u16).map(passes);
         let count = all.fold(0, u64::saturating_add);
         if count <= STEPS_MAX as u64 {
             return Some(());
@@ -119,7 +119,7 @@ impl Checks<'_> {
     fn check_exits(&self, cycle: &Loop, findings: &mut Findings) -> Option<()> {
         let inner = cycle.body.without(cycle.sender);
         let leaves = |step: &u16| {
-            let plan = &self.blueprint.steps[usize::from(*step)];
+            let plan = &self.graph.steps[usize::from(*step)];
             plan.followers
                 .iter()
                 .chain(plan.choices.iter().map(|(choice, _)| *choice))
@@ -129,10 +129,10 @@ impl Checks<'_> {
             return Some(());
         }
         let outside = |path: &Paths<'_>, step: u16| -> Option<(u16, u16)> {
-            let followers = self.blueprint.followers(step, path.chance(step));
+            let followers = self.graph.followers(step, path.chance(step));
             followers.iter().find(|to| !cycle.body.contains(*to)).map(|to| (step, to))
         };
-        let early_exit = Paths::of(self.blueprint).find(|path| {
+        let early_exit = Paths::of(self.graph).find(|path| {
             let taken = path.taken();
             let inner: StepSet = inner.and(taken);
             taken.contains(cycle.sender).then(|| inner.iter().find_map(|step| outside(path, step)))?

@@ -9,7 +9,7 @@
 //! Each pass gets a copy of every step in the loop. Edges into the loop lead only to the first pass. Steps after the
 //! loop wait for whichever pass turns out to be the last.
 
-use ceiling_model::swarm::{Blueprint, Rework, Step, StepSet};
+use ceiling_model::swarm::{Rework, Step, StepSet, WorkflowGraph};
 
 /// A rework loop: steps that may be redone.
 #[derive(Clone, Copy, Debug)]
@@ -27,9 +27,9 @@ pub(super) struct Loop {
 }
 
 impl Loop {
-    /// Returns the loop from `entry` to `sender` in `blueprint`.
-    pub(crate) fn between(entry: u16, sender: u16, blueprint: &Blueprint, share: f64, at_most: u32) -> Self {
-        let ancestors = blueprint.ancestors();
+    /// Returns the loop from `entry` to `sender` in `graph`.
+    pub(crate) fn between(entry: u16, sender: u16, graph: &WorkflowGraph, share: f64, at_most: u32) -> Self {
+        let ancestors = graph.ancestors();
         let is_from_entry = |step: &u16| *step == entry || ancestors[usize::from(*step)].contains(entry);
         let before = ancestors[usize::from(sender)].with(sender);
         let body = before.iter().filter(is_from_entry).fold(StepSet::EMPTY, StepSet::with);
@@ -44,18 +44,18 @@ impl Loop {
 
 /// A workflow with some or all of its loops unrolled.
 pub(super) struct Unrolling {
-    pub(super) blueprint: Blueprint,
+    pub(super) graph: WorkflowGraph,
     /// For each step, the index of the original step that it copies.
     pub(super) origins: Vec<u16>,
 }
 
 impl Unrolling {
     /// Unrolls all `loops`, which must be nested or disjoint.
-    pub(crate) fn of(blueprint: Blueprint, mut loops: Vec<Loop>) -> Self {
-        let origins = (0..blueprint.steps.len() as u16).collect();
+    pub(crate) fn of(graph: WorkflowGraph, mut loops: Vec<Loop>) -> Self {
+        let origins = (0..graph.steps.len() as u16).collect();
         // Unroll inner loops first, so that each pass of an outer loop copies all their passes.
         loops.sort_by_key(|cycle| cycle.body.count());
-        loops.iter().fold(Unrolling { blueprint, origins }, Unrolling::with_repetitions)
+        loops.iter().fold(Unrolling { graph, origins }, Unrolling::with_repetitions)
     }
 
     /// Returns the index of the first copy of the original step `origin`.
@@ -66,11 +66,11 @@ impl Unrolling {
 
     fn with_repetitions(self, cycle: &Loop) -> Unrolling {
         let ends = (self.first(cycle.entry), self.first(cycle.sender));
-        let cycle = Loop::between(ends.0, ends.1, &self.blueprint, cycle.share, cycle.at_most);
-        let passes = Passes::of(&self.blueprint, cycle);
-        let steps = passes.order.iter().map(|(step, pass)| passes.copy(&self.blueprint, *step, *pass));
+        let cycle = Loop::between(ends.0, ends.1, &self.graph, cycle.share, cycle.at_most);
+        let passes = Passes::of(&self.graph, cycle);
+        let steps = passes.order.iter().map(|(step, pass)| passes.copy(&self.graph, *step, *pass));
         let origins = passes.order.iter().map(|(step, _)| self.origins[usize::from(*step)]).collect();
-        Unrolling { blueprint: Blueprint { steps: steps.collect(), ..self.blueprint }, origins }
+        Unrolling { graph: WorkflowGraph { steps: steps.collect(), ..self.graph }, origins }
     }
 }
 
@@ -82,9 +82,9 @@ struct Passes {
 }
 
 impl Passes {
-    fn of(blueprint: &Blueprint, cycle: Loop) -> Passes {
-        let ancestors = blueprint.ancestors();
-        let all = 0..blueprint.steps.len() as u16;
+    fn of(graph: &WorkflowGraph, cycle: Loop) -> Passes {
+        let ancestors = graph.ancestors();
+        let all = 0..graph.steps.len() as u16;
         let (after, before): (Vec<u16>, Vec<u16>) = all
             .filter(|step| !cycle.body.contains(*step))
             .partition(|step| ancestors[usize::from(*step)].contains(cycle.entry));
@@ -100,8 +100,8 @@ impl Passes {
         index.expect("every step of the loop has a copy in every pass") as u16
     }
 
-    fn copy(&self, blueprint: &Blueprint, step: u16, pass: u32) -> Step {
-        let old = &blueprint.steps[usize::from(step)];
+    fn copy(&self, graph: &WorkflowGraph, step: u16, pass: u32) -> Step {
+        let old = &graph.steps[usize::from(step)];
         let to_own_pass = |step: u16| self.number(step, pass);
         let choices = old.choices.iter().map(|(choice, share)| (to_own_pass(*choice), *share));
         Step {

@@ -2,7 +2,7 @@
 
 use ceiling_core::quantities::Rate;
 use ceiling_core::random::Distribution;
-use ceiling_model::swarm::{Blueprint, Gate, Message, Needs, Rework, STEPS_MAX, Step, StepSet};
+use ceiling_model::swarm::{Gate, Message, Needs, Rework, STEPS_MAX, Step, StepSet, WorkflowGraph};
 use ceiling_model::workload::{Reading, TaskConfig};
 
 use super::fan_out::{Expanded, expand};
@@ -26,7 +26,7 @@ pub(super) const STEP: &str = "workload.workflow.step";
 
 /// The graph and the step settings that all workflows of a scenario share.
 pub(super) struct Workflows {
-    pub(super) blueprint: Blueprint,
+    pub(super) graph: WorkflowGraph,
     pub(super) gates: Vec<Gate>,
     /// The task configuration of each step. It is empty if a workflow is a single task.
     pub(crate) steps: Vec<TaskConfig>,
@@ -57,7 +57,7 @@ pub(super) fn workflows(
             needs: vec![needs],
             holds: Vec::new(),
             file_indices: Vec::new(),
-            blueprint: Blueprint::of_a_task_alone(),
+            graph: WorkflowGraph::of_a_task_alone(),
             gates: Vec::new(),
             steps: Vec::new(),
             steps_of_kinds: Vec::new(),
@@ -79,22 +79,22 @@ pub(super) fn workflows(
     let steps = order.steps(file, workflow, findings)?;
     let look_back_bytes = Message::length(workflow.look_back_bytes);
     let changes_hz = workflow.changes.map_or(0.0, Rate::as_hz);
-    let blueprint = Blueprint {
+    let graph = WorkflowGraph {
         steps,
         look_back_bytes,
         deadline: workflow.deadline,
         changes_hz,
-        ..Blueprint::of_a_task_alone()
+        ..WorkflowGraph::of_a_task_alone()
     };
-    let unrolling = unrolled(blueprint, &order.file_indices, workflow, findings)?;
-    let Expanded { blueprint, origins, widths } =
+    let unrolling = unrolled(graph, &order.file_indices, workflow, findings)?;
+    let Expanded { graph, origins, widths } =
         expand(unrolling, &order.file_indices, workflow, findings, files)?;
     let file_index =
         |step: u16| format!("{STEP}[{}]", order.file_indices[usize::from(origins[usize::from(step)])]);
     let name =
         |step: u16| workflow.step[order.file_indices[usize::from(origins[usize::from(step)])]].name.as_str();
-    let blueprint = Blueprint { entries: entries(file, &blueprint, name, findings), ..blueprint };
-    check_joins(&blueprint, file_index, findings)?;
+    let graph = WorkflowGraph { entries: entries(file, &graph, name, findings), ..graph };
+    check_joins(&graph, file_index, findings)?;
     let sources = StepSources { file_indices: &order.file_indices, origins: &origins };
     let configs = step_configs(file, workflow, sources, findings, files);
     let steps_of_kinds = file.workload.kind.iter().map(|kind| {
@@ -114,10 +114,10 @@ pub(super) fn workflows(
     let holds = held(file, &workflow.holds, "workload.workflow.holds", findings);
     // A copy of a step has the same reads and needs as the original.
     let reads =
-        reads(&blueprint, &origins, &widths, |step| &workflow.step[order.file_indices[usize::from(step)]]);
+        reads(&graph, &origins, &widths, |step| &workflow.step[order.file_indices[usize::from(step)]]);
     let needs = origins.iter().map(|origin| needs[usize::from(*origin)].clone()).collect();
     let file_indices = origins.iter().map(|origin| order.file_indices[usize::from(*origin)]).collect();
-    Some(Workflows { blueprint, gates, steps: configs, steps_of_kinds, reads, needs, holds, file_indices })
+    Some(Workflows { graph, gates, steps: configs, steps_of_kinds, reads, needs, holds, file_indices })
 }
 
 /// Checks that the workflow has at least one step and at most [`STEPS_MAX`].

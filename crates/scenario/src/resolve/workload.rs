@@ -47,16 +47,8 @@ pub(crate) fn workload(
         Some(catalogue) => Some(catalogue?),
         None => None,
     };
-    let Workflows {
-        blueprint,
-        gates,
-        steps,
-        steps_of_kinds,
-        reads,
-        needs,
-        holds: of_workflows,
-        file_indices,
-    } = workflows?;
+    let Workflows { graph, gates, steps, steps_of_kinds, reads, needs, holds: of_workflows, file_indices } =
+        workflows?;
     let mut kinds = kinds(scenario, findings, files);
     kinds.0.iter_mut().zip(steps_of_kinds).for_each(|(kind, steps)| kind.steps = steps);
     let held = HeldResources { resources: resources(scenario, findings, files), needs, of_workflows };
@@ -68,7 +60,7 @@ pub(crate) fn workload(
         phases,
         kinds,
         task,
-        blueprint,
+        graph,
         gates,
         steps,
         reads,

@@ -12,7 +12,7 @@ use ceiling_scenario::{Loaded, TopologyFile};
 pub fn late_binding(loaded: &Loaded, topology: usize) -> Option<usize> {
     let (scenario, files) = (&loaded.scenario, &loaded.file.topology);
     let is_late = |index: &usize| scenario.topologies[*index].assignment == Assignment::AnyIdle;
-    if scenario.workload.blueprint.is_a_task_alone() || is_late(&topology) {
+    if scenario.workload.graph.is_a_task_alone() || is_late(&topology) {
         return None;
     }
     let late = || (0..scenario.topologies.len()).filter(is_late);

@@ -87,14 +87,14 @@ fn is_known_overloaded(scenario: &Scenario, topology: &Topology, agent_count: u3
 /// Converts single-step workflows to plain tasks. Returns `None` unless the workflow has exactly one step, which any
 /// agent can execute.
 fn without_single_step(scenario: &Scenario) -> Option<Scenario> {
-    let ([task], [step]) = (&scenario.workload.steps[..], &scenario.workload.blueprint.steps[..]) else {
+    let ([task], [step]) = (&scenario.workload.steps[..], &scenario.workload.graph.steps[..]) else {
         return None;
     };
     (!step.is_human && scenario.roles.len() == 1).then(|| {
         let mut unwrapped = scenario.clone();
         unwrapped.workload.task = task.clone();
         unwrapped.workload.steps.clear();
-        unwrapped.workload.blueprint.steps.clear();
+        unwrapped.workload.graph.steps.clear();
         unwrapped
     })
 }

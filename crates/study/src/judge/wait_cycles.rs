@@ -55,7 +55,7 @@ impl Sample<'_> {
         !scenario.faults.is_empty()
             || topology.failover.has_heartbeats
             || topology.coordination.description().duplicate_jobs != DuplicateJobs::Impossible
-            || scenario.workload.blueprint.steps.iter().any(|step| step.quorum.is_some())
+            || scenario.workload.graph.steps.iter().any(|step| step.quorum.is_some())
     }
 
     /// The most steps that can use a resource at once.
@@ -97,7 +97,7 @@ impl Sample<'_> {
 fn own_steps(scenario: &Scenario) -> impl Iterator<Item = usize> {
     let bodies = || scenario.behavior.bodies.iter().flat_map(|bodies| &bodies.list);
     let added = move || bodies().flat_map(|body| body.subagent.into_iter().chain(body.turn));
-    (0..scenario.workload.blueprint.steps.len().max(1))
+    (0..scenario.workload.graph.steps.len().max(1))
         .filter(move |step| added().all(|place| usize::from(place.step) != *step))
 }
 
@@ -279,7 +279,7 @@ impl<'a> WaitGraph<'a> {
     }
 
     fn role_of(&self, step: usize) -> Supply {
-        Supply::Role(self.scenario.workload.blueprint.steps.get(step).map_or(0, |step| step.role))
+        Supply::Role(self.scenario.workload.graph.steps.get(step).map_or(0, |step| step.role))
     }
 
     fn acquire_all(&mut self, held: Option<Supply>, resources: &[u16]) -> Option<Supply> {

@@ -114,7 +114,7 @@ impl ReadBack {
             .filter(|_| !scenario.is_runaway(agent_count))
             .and_then(|single| LoneRun::of(&single, topology, agent_count, has_cpu));
         let has_own_agents =
-            scenario.workload.blueprint.is_a_task_alone() && matches!(load, StatedLoad::Clients { .. });
+            scenario.workload.graph.is_a_task_alone() && matches!(load, StatedLoad::Clients { .. });
         let is_shared = !has_own_agents && (agent_count > 1 || scenario.asks_for_count());
         ReadBack {
             topology: own.name.clone(),

@@ -1,19 +1,19 @@
 //! Continuous polling (`role_standing`): which roles poll each other, and the inbox utilization that results.
 
 use super::PointToPoint;
-use crate::swarm::{Blueprint, Costs, Team};
+use crate::swarm::{Costs, Team, WorkflowGraph};
 
 impl PointToPoint {
     /// The highest inbox utilization caused by continuous polling: poll rate × (agents polled + agents polling) ×
     /// (handle + send).
-    pub(super) fn standing_load(&self, costs: &Costs, blueprint: &Blueprint, teams: &[Team]) -> f64 {
+    pub(super) fn standing_load(&self, costs: &Costs, graph: &WorkflowGraph, teams: &[Team]) -> f64 {
         let send_s = |bytes| costs.sending(costs.send, bytes).as_s();
         let handle_s = |bytes| costs.handling(costs.handle, bytes).as_s();
         let asking_s = send_s(self.poll_bytes) + handle_s(self.reply_bytes);
         let answering_s = handle_s(self.poll_bytes) + send_s(self.reply_bytes);
         // Gates send and handle messages at no cost.
         let is_agent_role = |role: &u16| usize::from(*role) < teams.len();
-        let preceding = |role| preceding(blueprint, role).into_iter().filter(is_agent_role).collect();
+        let preceding = |role| preceding(graph, role).into_iter().filter(is_agent_role).collect();
         let preceding: Vec<Vec<u16>> = (0..teams.len()).map(preceding).collect();
         let busy_s = (0..teams.len()).map(|role| {
             // No agent polls itself.
@@ -28,10 +28,10 @@ impl PointToPoint {
 }
 
 /// The distinct roles of the steps that directly precede the steps of `role`.
-pub(super) fn preceding(blueprint: &Blueprint, role: usize) -> Vec<u16> {
-    let own = blueprint.steps.iter().filter(|step| usize::from(step.role) == role);
+pub(super) fn preceding(graph: &WorkflowGraph, role: usize) -> Vec<u16> {
+    let own = graph.steps.iter().filter(|step| usize::from(step.role) == role);
     let before = own.flat_map(|step| step.before.iter());
-    let mut roles: Vec<u16> = before.map(|step| blueprint.steps[usize::from(step)].role).collect();
+    let mut roles: Vec<u16> = before.map(|step| graph.steps[usize::from(step)].role).collect();
     roles.sort_unstable();
     roles.dedup();
     roles

@@ -68,7 +68,7 @@ pub struct Timeout {
 pub struct SubagentStep {
     /// The index of the step.
     pub step: u16,
-    /// The index into `Blueprint::entries` that starts at the step.
+    /// The index into `WorkflowGraph::entries` that starts at the step.
     pub entry: u8,
 }
 

@@ -3,12 +3,12 @@
 use std::collections::BTreeSet;
 
 use super::actions::{Action, Bodies};
-use crate::swarm::{Blueprint, HeldResources};
+use crate::swarm::{HeldResources, WorkflowGraph};
 
 impl Bodies {
     /// Whether a parent may hold a resource for which a busy agent of its subagents' role waits. That agent would then wait
     /// for the subagent, and may begin to do so after it was chosen. So subagents must take free agents.
-    pub fn hold_resources_across_spawns(&self, graph: &Blueprint, resources: &HeldResources) -> bool {
+    pub fn hold_resources_across_spawns(&self, graph: &WorkflowGraph, resources: &HeldResources) -> bool {
         let mut held: BTreeSet<u16> = resources.of_workflows.iter().copied().collect();
         held.extend(self.actions().filter_map(|action| match action {
             Action::Holding(resource, inner) if spawns(inner) => Some(*resource),
@@ -30,13 +30,13 @@ impl Bodies {
     }
 
     /// Whether a role has both parents and subagents, so that a subagent can queue behind a parent that waits.
-    pub fn mix_parents_and_subagents(&self, graph: &Blueprint) -> bool {
+    pub fn mix_parents_and_subagents(&self, graph: &WorkflowGraph) -> bool {
         (0..graph.steps.len())
             .any(|step| self.takes_subagents(graph, step) && self.actions_of(step).any(spawns))
     }
 
     /// Whether the role of `step` gets subagents.
-    fn takes_subagents(&self, graph: &Blueprint, step: usize) -> bool {
+    fn takes_subagents(&self, graph: &WorkflowGraph, step: usize) -> bool {
         let role = |step: usize| graph.steps.get(step).map(|step| step.role);
         self.list.iter().filter_map(|body| body.subagent).any(|place| role(place.step.into()) == role(step))
     }

@@ -38,8 +38,8 @@ use crate::swarm::state::workflow::Workflows;
 use crate::swarm::task::Tasks;
 use crate::swarm::transport::Wire;
 use crate::swarm::{
-    Assignment, Blueprint, ContextFlow, Costs, Event, FaultConfig, FaultEffect, Gate, HeldResources,
-    KnowledgeConfig, Ports, ProviderConfig, RecordConfig, RunSettings, StationShape, Team, Transport,
+    Assignment, ContextFlow, Costs, Event, FaultConfig, FaultEffect, Gate, HeldResources, KnowledgeConfig,
+    Ports, ProviderConfig, RecordConfig, RunSettings, StationShape, Team, Transport, WorkflowGraph,
 };
 
 /// The configuration from which a [`Fabric`] is built.
@@ -57,7 +57,7 @@ pub struct FabricParts<P: Ports> {
     /// The CPU costs of messages and steps.
     pub costs: Costs,
     /// The workflow graph.
-    pub blueprint: Blueprint,
+    pub graph: WorkflowGraph,
     /// The agents of each role, followed by one team for each human gate.
     pub teams: Vec<Team>,
     /// The human gates.
@@ -87,7 +87,7 @@ pub struct FabricParts<P: Ports> {
 impl<P: Ports> FabricParts<P> {
     fn features(&self, step_model: Option<&Models>) -> Features {
         Features::of(Configuration {
-            blueprint: &self.blueprint,
+            graph: &self.graph,
             gates: &self.gates,
             kind_count: self.kinds.len(),
             held: &self.held,
@@ -159,8 +159,8 @@ impl<P: Ports> Fabric<P> {
             meter: Optional::new(None),
             outages: Optional::new(Outages::new(&parts.faults, stations.member_count(), can_drop)),
             roster: Optional::new(can_drop.then(|| Box::new(Roster::new(&parts.teams, agent_count)))),
-            changes: Optional::new(Changes::new(parts.blueprint.changes_hz)),
-            workflows: Workflows::new(parts.blueprint),
+            changes: Optional::new(Changes::new(parts.graph.changes_hz)),
+            workflows: Workflows::new(parts.graph),
             conversations,
             sessions: Optional::new(has_sessions.then(|| Sessions::new(sessions))),
             admission: Optional::new(admission.map(|config| Admission::new(config, behavior.is_fair))),

@@ -2,12 +2,12 @@
 
 use super::Fabric;
 use crate::swarm::runtime::workflows::{context, steps};
-use crate::swarm::{AgentId, Blueprint, Ports, StepSet, TaskId};
+use crate::swarm::{AgentId, Ports, StepSet, TaskId, WorkflowGraph};
 
 /// Workflows with several steps. A plane for single tasks needs none of these methods.
 impl<P: Ports> Fabric<P> {
     /// The graph of the workflow's steps.
-    pub fn blueprint(&self) -> &Blueprint {
+    pub fn blueprint(&self) -> &WorkflowGraph {
         self.engine.workflows.graph()
     }
 

@@ -7,7 +7,7 @@
 use ceiling_core::kernel::Pool;
 
 use super::parentage::Parentage;
-use crate::swarm::workflow_graph::{Blueprint, StepSet};
+use crate::swarm::workflow_graph::{StepSet, WorkflowGraph};
 use crate::swarm::{AgentId, Fate, Tag};
 
 /// A workflow in progress. The id is reused after the workflow has ended.
@@ -60,7 +60,7 @@ pub(in crate::swarm) struct Workflow {
 /// The table of workflows.
 #[derive(Clone, Debug)]
 pub(in crate::swarm) struct Workflows {
-    graph: Blueprint,
+    graph: WorkflowGraph,
     /// The direct and indirect predecessors of each step.
     ancestors: Vec<StepSet>,
     table: Pool<Workflow>,
@@ -109,12 +109,12 @@ const UNASSIGNED: AgentId = AgentId(u32::MAX);
 impl Workflow {
     /// The uniform draw between 0 and 1 that selects the successor of `step`.
     fn chance(&self, step: u16) -> f64 {
-        Blueprint::chance(self.key, step)
+        WorkflowGraph::chance(self.key, step)
     }
 }
 
 impl Workflows {
-    pub(in crate::swarm) fn new(graph: Blueprint) -> Self {
+    pub(in crate::swarm) fn new(graph: WorkflowGraph) -> Self {
         Workflows {
             ancestors: graph.ancestors(),
             graph,
@@ -130,7 +130,7 @@ impl Workflows {
         self.table.len()
     }
 
-    pub(in crate::swarm) fn graph(&self) -> &Blueprint {
+    pub(in crate::swarm) fn graph(&self) -> &WorkflowGraph {
         &self.graph
     }
 

@@ -37,7 +37,7 @@ impl TraceLabels {
         if scenario.behavior.models.is_none() {
             return TraceLabels::default();
         }
-        let steps = scenario.workload.blueprint.steps.iter();
+        let steps = scenario.workload.graph.steps.iter();
         let mut steps: Vec<StepLabel> =
             steps.map(|step| StepLabel { text: step.name.clone(), is_subagent: false }).collect();
         for body in scenario.behavior.bodies.iter().flat_map(|bodies| &bodies.list) {

@@ -65,7 +65,7 @@ pub(super) fn check(
         }
     }
     let is_recorded = matches!(&plan.arrivals, ArrivalPlan::Trace(trace) if trace.has_tokens)
-        && plan.blueprint.is_a_task_alone();
+        && plan.graph.is_a_task_alone();
     let mut errors = plain_steps(bodies, plan).filter(|_| !is_recorded).filter_map(|config| {
         let (input, output) = (least(config.input_tokens.as_ref()), least(config.output_tokens.as_ref()));
         let known = KnownCall {
@@ -88,7 +88,7 @@ fn plain_steps<'a>(
     bodies: Option<&'a Bodies>,
     plan: &'a WorkloadPlan,
 ) -> impl Iterator<Item = &'a TaskConfig> {
-    let steps = &plan.blueprint.steps;
+    let steps = &plan.graph.steps;
     (0..plan.kinds.0.len().max(1)).flat_map(move |kind| {
         let own = plan.kinds.0.get(kind);
         let config = move |step: usize| match steps.is_empty() {

@@ -255,7 +255,7 @@ fn add_step(
     index: usize,
     role: u16,
 ) -> Option<SubagentStep> {
-    let graph = &mut plan.blueprint;
+    let graph = &mut plan.graph;
     if graph.steps.len() == STEPS_MAX {
         let help = format!("steps and types of subagent and turn together can be at most {STEPS_MAX}");
         context.reject(format!("body[{index}].name"), "the workflow has too many steps", help);

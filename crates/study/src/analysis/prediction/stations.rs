@@ -18,7 +18,7 @@ pub(super) fn queues_only_at_stations(scenario: &Scenario, topology: &Topology, 
 /// Returns `true` if every workflow is a single step that is solved from scratch, in an undisturbed scenario. The
 /// closed forms do not cover multi-step workflows, or problems, whose duration depends on what agents know.
 pub(super) fn has_only_simple_tasks(scenario: &Scenario) -> bool {
-    scenario.knowledge.is_none() && scenario.workload.blueprint.is_a_task_alone() && is_undisturbed(scenario)
+    scenario.knowledge.is_none() && scenario.workload.graph.is_a_task_alone() && is_undisturbed(scenario)
 }
 
 /// Returns `true` if the load is constant and all work runs exactly once. A scenario without an event budget was

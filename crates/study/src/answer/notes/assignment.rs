@@ -37,7 +37,7 @@ pub(in crate::answer) fn of_teams(loaded: &Loaded, topology: usize, teams: &[&[R
 fn binds_shared_work(loaded: &Loaded, topology: usize) -> bool {
     let workload = &loaded.scenario.workload;
     let own = &loaded.scenario.topologies[topology];
-    let is_single_step = workload.blueprint.is_a_task_alone();
+    let is_single_step = workload.graph.is_a_task_alone();
     let has_own_agents =
         matches!(workload.arrivals, ArrivalPlan::Closed { clients_per_agent: 1, .. }) && is_single_step;
     let has_jobs =

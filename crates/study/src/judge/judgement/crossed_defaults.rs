@@ -38,7 +38,7 @@ fn steps_per_process(sample: Sample<'_>, processes_per_hub: u32) -> Option<f64> 
 fn long_step_s(sample: Sample<'_>) -> Option<f64> {
     let wait_s = sample.mean(MetricKey::WaitForAgentMean)?;
     let is_prompt = wait_s <= WAIT_RATIO_MAX * sample.mean(MetricKey::TaskLatencyMean)?;
-    let is_plain = sample.scenario.faults.is_empty() && sample.scenario.workload.blueprint.is_a_task_alone();
+    let is_plain = sample.scenario.faults.is_empty() && sample.scenario.workload.graph.is_a_task_alone();
     let has_bodies = sample.scenario.behavior.bodies.is_some();
     sample.mean(MetricKey::TaskLatencyP99).filter(|_| is_prompt && is_plain && has_bodies)
 }

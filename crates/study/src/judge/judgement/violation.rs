@@ -155,7 +155,7 @@ pub(super) fn violations(sample: Sample<'_>, queues: &[QueueLoad]) -> Vec<Violat
         failed.and_then(|failed| failed.not_covered_by(limits)).map(Violation::Failed),
         is_growing.then_some(Violation::NoSteadyState),
         (!is_growing).then(|| overload(sample, queues)).flatten(),
-        late(MetricKey::LateRatio, "deadline", scenario.workload.blueprint.deadline),
+        late(MetricKey::LateRatio, "deadline", scenario.workload.graph.deadline),
         late(MetricKey::BacklogLate, "deadline", backlog_deadline.filter(|_| !is_backlog_timed)),
         late(MetricKey::LateStarts, "start_within", scenario.workload.start_within),
         unlimited(MetricKey::LostUpdates).filter(|ratio| *ratio > 0.0).map(Violation::LostUpdates),

@@ -250,7 +250,7 @@ pub(crate) fn needs_check(scenario: &Scenario, agent_count: u32) -> bool {
 pub(super) fn differs_from_search(scenario: &Scenario) -> bool {
     let workload = &scenario.workload;
     !scenario.is_undisturbed()
-        || workload.blueprint.deadline.is_some()
+        || workload.graph.deadline.is_some()
         || workload.start_within.is_some()
         || !workload.records.is_empty()
         || matches!(workload.arrivals, ArrivalPlan::Trace(_))

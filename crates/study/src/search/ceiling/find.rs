@@ -254,7 +254,7 @@ pub fn find_enough_agents(
 pub(super) fn sizes(scenario: &Scenario, question: &CeilingQuestion) -> Range {
     let min = f64::from(scenario.agent_count_min().max(fewest_with_faults(scenario)));
     // If a backlog is the only work, there is no use for more agents than it has steps.
-    let step_count = scenario.workload.blueprint.steps.len().max(1) as f64;
+    let step_count = scenario.workload.graph.steps.len().max(1) as f64;
     let wakes_agents =
         scenario.behavior.bodies.as_ref().is_some_and(|bodies| bodies.has_subagents() || bodies.have_posts());
     let has_ends = scenario.lasts_until_done() && scenario.roles.len() == 1 && !wakes_agents;

@@ -13,7 +13,7 @@ use crate::judge::{LongQuotas, may_deadlock};
 pub fn follows_demands(scenario: &Scenario) -> bool {
     let Scenario { workload, ceiling, origin, .. } = scenario;
     let has_other_limits = ceiling.limits.iter().any(|limit| utilization_threshold(limit).is_none())
-        || workload.blueprint.deadline.is_some()
+        || workload.graph.deadline.is_some()
         || workload.start_within.is_some()
         || !workload.records.is_empty()
         || !LongQuotas::of(scenario).never_restored.is_empty();

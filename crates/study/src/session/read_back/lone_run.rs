@@ -47,7 +47,7 @@ impl LoneRun {
     ) -> Option<LoneRun> {
         let has_team =
             scenario.behavior.bodies.as_ref().is_some_and(|all| all.has_subagents() || all.have_posts());
-        let is_single = scenario.workload.blueprint.steps.len() <= 1
+        let is_single = scenario.workload.graph.steps.len() <= 1
             && !has_team
             && !scenario.topologies[topology].binds_early();
         let small_count = if is_single { SINGLE_STEP_AGENT_COUNT } else { SMALL_AGENT_COUNT }

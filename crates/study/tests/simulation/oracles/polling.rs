@@ -42,7 +42,7 @@ fn utilization(overrides: &[&str]) -> f64 {
     let scenario = load_file(STANDING, overrides).scenario;
     let teams = Role::divide(&scenario.roles, 30);
     let plane = &scenario.topologies[0].coordination;
-    let load = plane.inbox_load(&scenario.costs, &scenario.workload.blueprint, &teams);
+    let load = plane.inbox_load(&scenario.costs, &scenario.workload.graph, &teams);
     load.expect("standing polls have a closed form") + 0.1 * 0.01
 }
 
