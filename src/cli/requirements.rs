@@ -134,7 +134,7 @@ impl Checked {
             _ => Support::Unknown,
         };
         Checked {
-            requirement: judged.statement.says.clone(),
+            requirement: judged.check.says.clone(),
             support,
             observed: judged.observed(results.rate_unit()),
         }

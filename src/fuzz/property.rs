@@ -302,8 +302,8 @@ fn output_is_deterministic(trial: &Trial<'_>) -> Result<(), String> {
 /// Runs the last combination of a sweep, or else the scenario, and evaluates the expectations and claims that need no
 /// search.
 fn checks_are_evaluated(trial: &Trial<'_>) -> Result<(), String> {
-    let statements = &trial.loaded.statements;
-    if trial.loaded.file.sweep.is_none() && statements.iter().all(|one| one.measure.is_searched()) {
+    let checks = &trial.loaded.checks;
+    if trial.loaded.file.sweep.is_none() && checks.iter().all(|one| one.measure.is_searched()) {
         return Ok(());
     }
     let sources = Sources::from_text("drawn", trial.loaded.as_toml());
@@ -313,11 +313,11 @@ fn checks_are_evaluated(trial: &Trial<'_>) -> Result<(), String> {
     scenario.budget = trial.loaded.scenario.budget;
     let plan = Plan::new(&scenario, &[]).map_err(|error| error.to_string())?;
     let cells = execute(&plan, &ON_ONE_THREAD).map_err(|error| error.to_string())?;
-    for statement in statements {
-        for Evidence { values, side, .. } in Evidence::for_statement(statement, &cells).unwrap_or_default() {
-            let Judgement { verdict, .. } = Judgement::of(&values, side, &statement.bounds);
+    for check in checks {
+        for Evidence { values, side, .. } in Evidence::for_check(check, &cells).unwrap_or_default() {
+            let Judgement { verdict, .. } = Judgement::of(&values, side, &check.bounds);
             ensure(values.iter().all(|value| value.is_finite()), || {
-                format!("{} has the verdict {verdict:?} from non-finite values {values:?}", statement.path)
+                format!("{} has the verdict {verdict:?} from non-finite values {values:?}", check.path)
             })?;
         }
     }

@@ -56,7 +56,7 @@ examples! {
 
 fn assert_meets_expectations(name: &str) {
     let study = open(name);
-    let statements = &study.base().statements;
+    let statements = &study.base().checks;
     if sized(true, false) {
         record(study.base().as_toml());
         return record_starts(study.base().scenario.clone());

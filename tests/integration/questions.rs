@@ -105,7 +105,7 @@ fn every_question_and_template_has_a_test() {
     });
     let untested: Vec<String> = files.filter(|file| !SCENARIOS.contains(&file.as_str())).collect();
     assert!(untested.is_empty(), "add these to the list in this file: {untested:?}");
-    let checks_of = |scenario: &&str| load_file(&format!("{scenario}.toml"), &[]).statements.len();
+    let checks_of = |scenario: &&str| load_file(&format!("{scenario}.toml"), &[]).checks.len();
     assert!(SCENARIOS.iter().map(checks_of).sum::<usize>() >= 30);
 }
 

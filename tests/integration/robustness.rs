@@ -14,7 +14,7 @@ use std::fs;
 
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::metrics::MetricKey;
-use ceiling_scenario::{Horizon, Loaded, Statement};
+use ceiling_scenario::{Horizon, Loaded, ScenarioCheck};
 use ceiling_study::run::{Study, execution};
 use ceiling_study::search::what_if::{Effort, Variant};
 use ceiling_testing::{in_repository, record, sized, two_forms};
@@ -67,19 +67,19 @@ scenarios! {
 
 fn assert_has_its_conditions(name: &str) {
     let study = open(name);
-    let statements = sentences::published(name, &study);
+    let checks = sentences::published(name, &study);
     if sized(true, false) {
         let mut inputs = study.base().clone();
         (inputs.file.title, inputs.file.expect, inputs.file.claim) = Default::default();
         record(inputs.as_toml());
-        for one in statements {
+        for one in checks {
             record((&one.path, one.measure, one.subject, &one.sizes, &one.at, one.bounds));
         }
         return record_starts(inputs.scenario);
     }
     let mut table = String::from("statement,key,change\n");
     for combination in 0..study.loaded.combination_count() {
-        let own = statements.iter().copied().filter(|one| study.loaded.is_at(combination, &one.at));
+        let own = checks.iter().copied().filter(|one| study.loaded.is_at(combination, &one.at));
         table += &overturning(&study, &study.loaded.combination(combination), &own.collect::<Vec<_>>());
     }
     let path = in_repository(&format!("results/conditions/{name}.csv"));
@@ -90,65 +90,61 @@ fn assert_has_its_conditions(name: &str) {
 }
 
 /// A row for each change that takes a statement's value across its bound. One replicate tries it, and all confirm it.
-fn overturning(study: &Study, loaded: &Loaded, statements: &[&Statement]) -> String {
+fn overturning(study: &Study, loaded: &Loaded, checks: &[&ScenarioCheck]) -> String {
     let original = study.variant(loaded, 0, &execution());
     let full = Effort::of_count(loaded.scenario.replicate_count);
-    let all = changes(study, &original, statements);
+    let all = changes(study, &original, checks);
     let mut rows = String::new();
-    for statement in statements {
-        let published = holds(statement, &original, &full);
-        assert!(published.is_some(), "{} has no value", statement.says);
-        let brief = brief_effort(loaded, statement);
-        let is_brief = holds(statement, &original, &brief) == published;
-        let own: Vec<&Change<'_>> = all.iter().filter(|change| change.concerns(statement)).collect();
-        let outcome = |variant: &Variant<'_>| digests(statement, variant, &brief);
+    for check in checks {
+        let published = holds(check, &original, &full);
+        assert!(published.is_some(), "{} has no value", check.says);
+        let brief = brief_effort(loaded, check);
+        let is_brief = holds(check, &original, &brief) == published;
+        let own: Vec<&Change<'_>> = all.iter().filter(|change| change.concerns(check)).collect();
+        let outcome = |variant: &Variant<'_>| digests(check, variant, &brief);
         let read = changes::read(&own, &original, outcome);
-        assert!(
-            read.iter().any(|change| outcome(&change.variant) != outcome(&original)),
-            "{}",
-            statement.says
-        );
-        let shapes = shapes::changes(study, &original, statement);
+        assert!(read.iter().any(|change| outcome(&change.variant) != outcome(&original)), "{}", check.says);
+        let shapes = shapes::changes(study, &original, check);
         for change in read.into_iter().chain(&shapes) {
-            let statement = change.statement.as_ref().unwrap_or(statement);
-            let differs = |effort: &Effort| match holds(statement, &change.variant, effort) {
+            let check = change.check.as_ref().unwrap_or(check);
+            let differs = |effort: &Effort| match holds(check, &change.variant, effort) {
                 // Some queries have no known answers.
-                None => !(change.is_of_queries() && needs_answers(statement)),
+                None => !(change.is_of_queries() && needs_answers(check)),
                 varied => varied != published,
             };
-            let brief = brief_effort(change.variant.loaded().unwrap(), statement);
+            let brief = brief_effort(change.variant.loaded().unwrap(), check);
             if differs(if is_brief { &brief } else { &full }) && differs(&full) {
-                writeln!(rows, "{},{},{}", statement.path, change.key, change.label).unwrap();
+                writeln!(rows, "{},{},{}", check.path, change.key, change.label).unwrap();
             }
         }
     }
     rows
 }
 
-fn needs_answers(statement: &Statement) -> bool {
+fn needs_answers(check: &ScenarioCheck) -> bool {
     use MetricKey::{AvoidableWork, StaleAnswers, WrongAnswers, WrongByReuse};
-    matches!(statement.measure.metric(), Some(AvoidableWork | StaleAnswers | WrongAnswers | WrongByReuse))
+    matches!(check.measure.metric(), Some(AvoidableWork | StaleAnswers | WrongAnswers | WrongByReuse))
 }
 
 /// Equal digests mean equal events.
-fn digests(statement: &Statement, variant: &Variant<'_>, effort: &Effort) -> Option<impl PartialEq + use<>> {
-    let runs = results(statement, variant, effort)?.into_iter().flat_map(|cell| cell.runs);
-    Some((runs.map(|run| run.summary.digest).collect::<Vec<_>>(), judged(statement, variant, effort)))
+fn digests(check: &ScenarioCheck, variant: &Variant<'_>, effort: &Effort) -> Option<impl PartialEq + use<>> {
+    let runs = results(check, variant, effort)?.into_iter().flat_map(|cell| cell.runs);
+    Some((runs.map(|run| run.summary.digest).collect::<Vec<_>>(), judged(check, variant, effort)))
 }
 
 /// One replicate. Only latencies and losses need the drain.
-fn brief_effort(loaded: &Loaded, statement: &Statement) -> Effort {
+fn brief_effort(loaded: &Loaded, check: &ScenarioCheck) -> Effort {
     let scenario = &loaded.scenario;
-    let is_of_time = statement.measure.metric().is_some_and(|metric| metric.unit() == "s");
+    let is_of_time = check.measure.metric().is_some_and(|metric| metric.unit() == "s");
     let needs_drain = is_of_time || !scenario.faults.is_empty() || scenario.horizon.duration.is_none();
     let horizon = (!needs_drain).then_some(Horizon { drain: Some(SimDuration::ZERO), ..scenario.horizon });
     Effort { horizon, ..Effort::of_replicates(0..1) }
 }
 
 /// Whether the mean is within the bounds. Returns `None` if there is no value.
-fn holds(statement: &Statement, variant: &Variant<'_>, effort: &Effort) -> Option<bool> {
-    let margin = judged(statement, variant, effort)?.margin?;
-    let is_strict = statement.bounds.lower.iter().chain(&statement.bounds.upper).any(|bound| bound.is_strict);
+fn holds(check: &ScenarioCheck, variant: &Variant<'_>, effort: &Effort) -> Option<bool> {
+    let margin = judged(check, variant, effort)?.margin?;
+    let is_strict = check.bounds.lower.iter().chain(&check.bounds.upper).any(|bound| bound.is_strict);
     Some(margin > 0.0 || (margin == 0.0 && !is_strict))
 }
 
@@ -162,9 +158,9 @@ fn compared_topologies_do_the_same_work_for_each_result() {
             let cpu = file.hub_of(topology).map(|hub| hub.result).or(stated.and_then(|one| one.cpu.clone()));
             (cpu, stated.map(|one| &one.database_cpu))
         };
-        for statement in sentences::published(name, &study) {
-            if let [one, other] = statement.subject.topologies()[..] {
-                assert_eq!(work(one), work(other), "{name}: {}", statement.says);
+        for check in sentences::published(name, &study) {
+            if let [one, other] = check.subject.topologies()[..] {
+                assert_eq!(work(one), work(other), "{name}: {}", check.says);
             }
         }
     }

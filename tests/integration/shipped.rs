@@ -4,7 +4,7 @@ use std::fs;
 use std::path::PathBuf;
 
 use ceiling_scenario::document::Sources;
-use ceiling_scenario::{Scenario, Sizes, Statement};
+use ceiling_scenario::{Scenario, ScenarioCheck, Sizes};
 use ceiling_study::analysis::Judgement;
 use ceiling_study::answer::Ruling;
 use ceiling_study::run::{Cell, CellResult, Study};
@@ -44,31 +44,30 @@ pub(crate) fn open(name: &str) -> Study {
     Study::from_sources(sources, &path(name)).unwrap_or_else(|error| panic!("{error}"))
 }
 
-/// The cells that `statement` is about.
-fn cells(statement: &Statement, scenario: &Scenario) -> Vec<Cell> {
-    let is_stated = |count: &u32| match &statement.sizes {
+/// The cells that `check` is about.
+fn cells(check: &ScenarioCheck, scenario: &Scenario) -> Vec<Cell> {
+    let is_stated = |count: &u32| match &check.sizes {
         Sizes::Each(counts) => counts.contains(count),
         Sizes::Between(from, to) => (from..=to).contains(&count),
         Sizes::None => false,
     };
     let counts = || scenario.agent_counts.iter().copied().filter(is_stated);
-    let topologies = statement.subject.topologies().into_iter();
+    let topologies = check.subject.topologies().into_iter();
     topologies.flat_map(|topology| counts().map(move |agent_count| Cell { topology, agent_count })).collect()
 }
 
 /// The runs of those cells. Returns `None` if the variant is invalid.
 pub(crate) fn results(
-    statement: &Statement,
+    check: &ScenarioCheck,
     variant: &Variant<'_>,
     effort: &Effort,
 ) -> Option<Vec<CellResult>> {
     let run = |cell| Some(CellResult { cell, runs: variant.in_cell(cell).run(effort).unwrap()?.runs });
-    cells(statement, &variant.scenario()?).into_iter().map(run).collect()
+    cells(check, &variant.scenario()?).into_iter().map(run).collect()
 }
 
 /// The worst judgement among them.
-pub(crate) fn judged(statement: &Statement, variant: &Variant<'_>, effort: &Effort) -> Option<Judgement> {
-    let rulings =
-        Ruling::of_cells(statement, &[], &variant.scenario()?, &results(statement, variant, effort)?);
+pub(crate) fn judged(check: &ScenarioCheck, variant: &Variant<'_>, effort: &Effort) -> Option<Judgement> {
+    let rulings = Ruling::of_cells(check, &[], &variant.scenario()?, &results(check, variant, effort)?);
     rulings.into_iter().map(|ruling| ruling.judgement).reduce(Judgement::worse)
 }

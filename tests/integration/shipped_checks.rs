@@ -7,7 +7,7 @@ use std::fs;
 
 use ceiling_core::metrics::{Figures, MetricKey, RunCounts, RunStatus, RunSummary};
 use ceiling_report::report::{Judged, SweepStudy};
-use ceiling_scenario::{LoadedSweep, StatementKind};
+use ceiling_scenario::{CheckKind, LoadedSweep};
 use ceiling_study::analysis::Verdict;
 use ceiling_study::run::{Cell, CellResult, RunResult};
 use ceiling_testing::in_repository;
@@ -91,29 +91,29 @@ fn recorded<'a>(name: &str, loaded: &'a LoadedSweep) -> Option<Vec<Judged<'a>>> 
         return None;
     }
     let verdicts = current_table(name, "verdicts.csv").unwrap_or_else(|| panic!("{name} has no verdicts"));
-    let judged = Judged::recorded(&loaded.base().statements, &verdicts);
+    let judged = Judged::recorded(&loaded.base().checks, &verdicts);
     Some(judged.unwrap_or_else(|| panic!("the verdicts of {name} are those of other checks")))
 }
 
 /// The verdict on one check, with a one-line description for failure messages.
 struct Evaluation {
-    kind: StatementKind,
+    kind: CheckKind,
     verdict: Verdict,
     line: String,
 }
 
 fn evaluation(name: &str, judged: &Judged<'_>) -> Evaluation {
-    let (statement, judgement) = (judged.statement, &judged.judgement);
+    let (check, judgement) = (judged.check, &judged.judgement);
     let estimate = judgement.estimate.map(|estimate| (estimate.mean, estimate.half_width));
     let location = format!("{} {}", judged.sizes(), judged.combination);
     let line = format!(
         "{name}: {} {}: {:?} {estimate:?} {} at {location}",
-        statement.kind.name(),
-        statement.says,
+        check.kind.name(),
+        check.says,
         judgement.verdict,
-        statement.bounds
+        check.bounds
     );
-    Evaluation { kind: statement.kind, verdict: judgement.verdict, line }
+    Evaluation { kind: check.kind, verdict: judgement.verdict, line }
 }
 
 /// Evaluates the checks of all shipped scenarios against the committed results.
@@ -122,9 +122,9 @@ fn evaluate_all() -> Vec<Evaluation> {
         let loaded = open(&name).loaded;
         let judged = recorded(&name, &loaded).unwrap_or_default();
         let (searched, read): (Vec<_>, Vec<_>) =
-            judged.iter().partition(|judged| judged.statement.measure.is_searched());
-        for Judged { statement, judgement, .. } in searched {
-            assert_eq!(judgement.verdict, Verdict::Holds, "{name}: {}", statement.says);
+            judged.iter().partition(|judged| judged.check.measure.is_searched());
+        for Judged { check, judgement, .. } in searched {
+            assert_eq!(judgement.verdict, Verdict::Holds, "{name}: {}", check.says);
         }
         read.into_iter().map(|judged| evaluation(&name, judged)).collect::<Vec<Evaluation>>()
     };
@@ -137,9 +137,8 @@ fn evaluate_all() -> Vec<Evaluation> {
 
 #[test]
 fn every_shipped_scenario_has_an_expectation() {
-    let expects = |name: &String| {
-        open(name).base().statements.iter().any(|statement| statement.kind == StatementKind::Expectation)
-    };
+    let expects =
+        |name: &String| open(name).base().checks.iter().any(|check| check.kind == CheckKind::Expectation);
     let unchecked: Vec<String> = names().into_iter().filter(|name| !expects(name)).collect();
     assert_eq!(unchecked, [""; 0]);
 }
@@ -154,8 +153,8 @@ fn the_committed_runs_give_the_committed_verdicts() {
         let study = SweepStudy { loaded: &loaded, results: &results, searched: None };
         let recorded = recorded(&name, &loaded).expect("runs have a manifest");
         for (new, old) in study.judged().iter().zip(&recorded) {
-            if !new.statement.measure.is_searched() {
-                let says = &new.statement.says;
+            if !new.check.measure.is_searched() {
+                let says = &new.check.says;
                 assert_eq!(new.judgement.verdict.name(), old.judgement.verdict.name(), "{name}: {says}");
                 count += 1;
             }
@@ -169,7 +168,7 @@ fn no_expectation_fails_on_the_committed_results() {
     let all = evaluate_all();
     let failures = all
         .iter()
-        .filter(|evaluation| evaluation.kind == StatementKind::Expectation && evaluation.verdict.fails());
+        .filter(|evaluation| evaluation.kind == CheckKind::Expectation && evaluation.verdict.fails());
     let lines: Vec<&str> = failures.map(|evaluation| evaluation.line.as_str()).collect();
     assert!(lines.is_empty(), "{}", lines.join("\n"));
 }

@@ -34,7 +34,7 @@ pub(crate) fn at_target(survey: &Survey<'_>, answer: &Answer) -> Result<Option<R
 /// Whether `require` says that the topology with this name recovers, without a load of its own.
 pub(crate) fn is_required(study: &Study, topology: &str) -> bool {
     let loaded = study.base();
-    let of_recovery = loaded.statements.iter().filter(|one| one.measure == Measure::RecoveryCeiling);
+    let of_recovery = loaded.checks.iter().filter(|one| one.measure == Measure::RecoveryCeiling);
     let mut own =
         of_recovery.filter(|one| loaded.scenario.topologies[one.subject.topologies()[0]].name == topology);
     own.any(|one| one.says.rsplit(' ').next().is_some_and(is_of_recovery))

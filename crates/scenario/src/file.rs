@@ -5,6 +5,7 @@ pub(super) mod axis;
 pub(super) mod backlog;
 pub(super) mod body;
 pub(super) mod ceiling;
+pub(super) mod check;
 mod color;
 pub(super) mod cpu;
 pub(super) mod fault;
@@ -25,7 +26,6 @@ pub(super) mod resource;
 pub(super) mod route;
 pub(super) mod server;
 pub(super) mod session;
-pub(super) mod statement;
 pub(super) mod sweep;
 pub(super) mod sweep_map;
 pub(super) mod threshold;
@@ -47,6 +47,7 @@ use serde::{Deserialize, Serialize};
 
 use self::body::BodyFile;
 use self::ceiling::CeilingFile;
+use self::check::CheckFile;
 use self::cpu::{HostsFile, MeasuredFile, ResultFile};
 use self::fault::FaultFile;
 use self::inbox::InboxFile;
@@ -59,7 +60,6 @@ use self::recording::RecordingFile;
 use self::resource::ResourceFile;
 use self::route::RouteFile;
 use self::session::{AdmissionFile, SessionFile};
-use self::statement::StatementFile;
 use self::sweep::SweepFile;
 use self::warm_up::WarmUp;
 use self::workflow::RoleFile;
@@ -193,10 +193,10 @@ pub struct ScenarioFile {
     pub topology: Vec<TopologyFile>,
     /// Expectations: conditions that the results must meet. Default: none.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub expect: Vec<StatementFile>,
+    pub expect: Vec<CheckFile>,
     /// Claims from other sources to test against the results. Default: none.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub claim: Vec<StatementFile>,
+    pub claim: Vec<CheckFile>,
 }
 
 impl ScenarioFile {

@@ -18,6 +18,7 @@
 //!   Cells are numbered by combination, topology and agent count.
 
 mod cascades;
+mod check;
 mod cost_curve;
 mod cpu;
 mod default_limits;
@@ -50,7 +51,6 @@ mod resolve;
 mod resource_ids;
 mod scenario;
 mod sharing;
-mod statement;
 mod steady;
 mod subagents;
 mod sweep;
@@ -60,6 +60,7 @@ mod unbilled;
 mod varied_key;
 mod write;
 
+pub use check::{Bound, Bounds, CheckKind, Measure, ScenarioCheck, Sizes, Subject};
 pub use cost_curve::CostCurve;
 pub use cpu::TopologyCpu;
 pub use default_limits::{DefaultLimit, LimitedByDefault};
@@ -69,6 +70,7 @@ pub use file::axis::AxisFile;
 pub use file::backlog::{BacklogFile, PhaseFile};
 pub use file::body::{ActionFile, BodyFile, CompactFile};
 pub use file::ceiling::{CeilingFile, CeilingQuestion};
+pub use file::check::{Aggregation, CheckFile};
 pub use file::cpu::{HostsFile, MeasuredFile, ResultFile};
 pub use file::fault::FaultFile;
 pub use file::kind::WorkKindFile;
@@ -85,7 +87,6 @@ pub use file::resource::ResourceFile;
 pub use file::route::{BreakerFile, RetryPolicyFile, RouteFile};
 pub use file::server::{RouterFile, ServerFile};
 pub use file::session::{AdmissionFile, SessionFile};
-pub use file::statement::{Aggregation, StatementFile};
 pub use file::sweep::{Combine, SweepFile};
 pub use file::sweep_map::{SweepMap, SweepMapFile};
 pub use file::threshold::LevelFile;
@@ -120,7 +121,6 @@ pub use presets::{Preset, Presets};
 pub use recording::Recording;
 pub use requirement::is_of_recovery;
 pub use scenario::Scenario;
-pub use statement::{Bound, Bounds, Measure, Sizes, Statement, StatementKind, Subject};
 pub use steady::Persistence;
 pub use sweep::axes::Axis;
 pub use sweep::keys::SweptKeys;

@@ -5,15 +5,15 @@ use ceiling_core::quantities::Share;
 use ceiling_core::random::Distribution;
 
 use super::Scenario;
+use super::check::ScenarioCheck;
 use super::cpu::hub_of;
 use super::document::{Draft, Mistakes, Sources};
 use super::file::ScenarioFile;
 use super::file::cpu::ResultFile;
 use super::file::workload::ArrivalsFile;
 use super::files::ScenarioFiles;
+use super::resolve::checks::checks;
 use super::resolve::resolve;
-use super::resolve::statements::statements;
-use super::statement::Statement;
 use super::sweep::load::{Checked, check};
 
 /// A validated scenario, with the parsed file that it came from.
@@ -24,7 +24,7 @@ pub struct Loaded {
     /// The validated model, ready to run.
     pub scenario: Scenario,
     /// The expectations, followed by the claims. They do not affect the simulation.
-    pub statements: Vec<Statement>,
+    pub checks: Vec<ScenarioCheck>,
 }
 
 impl Loaded {
@@ -56,10 +56,10 @@ impl Loaded {
             super::defaults::adjust(&mut file, findings);
             super::presets::apply(&mut file, findings);
             super::sweep::input_ranges::mistakes(&file).into_iter().for_each(|error| findings.report(error));
-            let statements = statements(&file, findings);
+            let checks = checks(&file, findings);
             let scenario = resolve(&file, default_name, findings, files)?;
             file.name = Some(scenario.name.clone());
-            Some(Loaded { file, scenario, statements })
+            Some(Loaded { file, scenario, checks })
         })
     }
 

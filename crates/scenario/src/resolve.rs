@@ -20,6 +20,9 @@
 
 mod arrivals;
 mod behavior;
+mod check_description;
+mod check_scope;
+pub(super) mod checks;
 mod cpu;
 mod failover;
 mod fan_out;
@@ -41,9 +44,6 @@ mod results;
 mod rework;
 mod roles;
 mod samplers;
-mod statement_description;
-mod statement_scope;
-pub(super) mod statements;
 mod step_configs;
 mod topologies;
 mod trust;

@@ -130,14 +130,14 @@ impl Form {
         for owner in (0..self.verdicts.len()).map(Some).chain([None]) {
             let verdict = owner.map(|index| &self.verdicts[index]);
             let topology = verdict.and_then(|(topology, _)| topology.clone());
-            lines.extend(verdict.map(|verdict @ (_, statement)| LineRecord {
+            lines.extend(verdict.map(|verdict @ (_, check)| LineRecord {
                 kind: "verdict",
                 topology: topology.clone(),
                 text: line_of(verdict),
                 row: None,
                 values: Values::new(),
-                headline: Some(statement.headline.clone()),
-                is_support: statement.is_support(),
+                headline: Some(check.headline.clone()),
+                is_support: check.is_support(),
                 is_decisive: false,
                 is_folded: false,
             }));
@@ -328,8 +328,8 @@ impl LineRecord {
     }
 }
 
-fn line_of((topology, statement): &(Option<String>, Line)) -> String {
-    topology.as_ref().map(|name| format!("{name}: ")).unwrap_or_default() + &statement.text()
+fn line_of((topology, check): &(Option<String>, Line)) -> String {
+    topology.as_ref().map(|name| format!("{name}: ")).unwrap_or_default() + &check.text()
 }
 
 impl Brief {

@@ -242,14 +242,14 @@ fn way_to_reach(unreached: &Unreached) -> String {
         }
         LoadTest::Recording => "record or test the system at that load".to_owned(),
     };
-    let statement = match (unreached.has_no_limit, unreached.states_all_limits) {
+    let check = match (unreached.has_no_limit, unreached.states_all_limits) {
         (true, true) => {
             "state a limit with `--workers`, `--pool` or `--set provider.concurrency=N`, without which `--no-other-limits` has no effect"
         }
         (true, false) => "state a limit with `--workers`, `--pool` or `--set provider.concurrency=N`",
         (false, _) => "pass `--no-other-limits` if the known limits are all",
     };
-    format!("{test}, or {statement}")
+    format!("{test}, or {check}")
 }
 
 fn probe(target: &str) -> String {

@@ -102,9 +102,9 @@ pub(super) fn reproduce(options: &ReproduceOptions) -> Outcome {
             if !options.quiet {
                 eprint(format_args!("{}: {} files", saved.folder.display(), files.len()));
             }
-            let statements = &input.loaded.base().statements;
+            let checks = &input.loaded.base().checks;
             if let Some(file) = files.iter().find(|file| file.name == VERDICTS) {
-                let judged = Judged::recorded(statements, &file.bytes);
+                let judged = Judged::recorded(checks, &file.bytes);
                 expectations.count(
                     &saved.scenario,
                     &judged.expect("the verdicts were just computed from these checks"),
@@ -150,12 +150,12 @@ fn claims(all: &[SavedResults], options: &ReproduceOptions) -> Result<Option<Pat
             .map(|saved| Ok((saved, read(saved, options, 0)?)))
             .collect::<Result<Vec<_>, Failure>>()?;
         for (saved, input) in &siblings {
-            let Some(input) = input.as_ref().filter(|input| !input.base().statements.is_empty()) else {
+            let Some(input) = input.as_ref().filter(|input| !input.base().checks.is_empty()) else {
                 continue;
             };
             let path = saved.folder.join(VERDICTS);
             let verdicts = std::fs::read(&path).map_err(|error| unreadable(&path, &error))?;
-            let judged = Judged::recorded(&input.base().statements, &verdicts);
+            let judged = Judged::recorded(&input.base().checks, &verdicts);
             let Some(judged) = judged.filter(|_| saved.stale(input).is_none()) else {
                 if all.iter().any(|asked| {
                     parent_directory(&asked.folder) == parent

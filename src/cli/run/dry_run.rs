@@ -60,8 +60,8 @@ pub(in crate::cli) fn dry_run(
     } else if scenario.chooses_replicates() {
         text += "plus any replicates that uncertain results get, which the estimate does not include\n";
     }
-    let statements = &input.loaded.base().statements;
-    let searches = statements.iter().filter(|statement| statement.measure.is_searched()).count();
+    let checks = &input.loaded.base().checks;
+    let searches = checks.iter().filter(|check| check.measure.is_searched()).count();
     if searches > 0 {
         let searches = counted_ungrouped(searches, "ceiling or crossover search");
         text += &format!("plus {searches}, which the estimate does not include\n");

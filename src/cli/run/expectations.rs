@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use ceiling_report::report::{Annotation, ExpectationReport, Judged, Severity, SweepStudy};
-use ceiling_scenario::StatementKind;
+use ceiling_scenario::CheckKind;
 use ceiling_study::analysis::Verdict;
 
 use crate::cli::files::overwrite::FileType;
@@ -41,7 +41,7 @@ impl Expectations {
 
     /// Adds verdicts without a report for CI.
     pub(in crate::cli) fn count(&mut self, path: &Path, judged: &[Judged<'_>]) {
-        let expected = judged.iter().filter(|judged| judged.statement.kind == StatementKind::Expectation);
+        let expected = judged.iter().filter(|judged| judged.check.kind == CheckKind::Expectation);
         for judged in expected {
             self.count += 1;
             self.not_run_count += usize::from(judged.judgement.verdict == Verdict::NotRun);
@@ -53,7 +53,7 @@ impl Expectations {
             }
             if matches!(judged.judgement.verdict, Verdict::Undecided { .. }) && !judged.is_failure() {
                 self.undecided_count += 1;
-                self.undecided_search_count += usize::from(judged.statement.measure.is_searched());
+                self.undecided_search_count += usize::from(judged.check.measure.is_searched());
                 self.deciding_count = self.deciding_count.max(judged.deciding_count());
             }
         }
@@ -119,19 +119,19 @@ fn annotation(path: &Path, judged: &Judged<'_>) -> Annotation {
     };
     Annotation {
         severity: Severity::Error,
-        place: judged.statement.line.map(|line| (github::from_root(path), line)),
+        place: judged.check.line.map(|line| (github::from_root(path), line)),
         title: title.to_owned(),
-        message: judged.statement.says.clone(),
+        message: judged.check.says.clone(),
     }
 }
 
 /// `scenarios/hub.toml:41: text of the expectation`, followed by `: no data` or `: undecided` if that is why it fails.
 fn failure_line(path: &Path, judged: &Judged<'_>) -> String {
-    let line = judged.statement.line.map(|line| format!(":{line}")).unwrap_or_default();
+    let line = judged.check.line.map(|line| format!(":{line}")).unwrap_or_default();
     let reason = match judged.judgement.verdict {
         Verdict::NoData => ": no data",
         Verdict::Undecided { .. } => ": undecided",
         _ => "",
     };
-    format!("{}{line}: {}{reason}", path.display(), judged.statement.says)
+    format!("{}{line}: {}{reason}", path.display(), judged.check.says)
 }

@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 
 use ceiling_numbers::counted_ungrouped;
-use ceiling_scenario::{Loaded, StatementKind};
+use ceiling_scenario::{CheckKind, Loaded};
 use ceiling_study::answer::gap_of_threshold;
 use ceiling_study::run::SweepPlan;
 use ceiling_study::session::ReadBack;
@@ -117,8 +117,8 @@ fn threshold_warning(input: &Input) -> Option<String> {
 }
 
 fn unmeasurable_requirements(input: &Input) -> Vec<String> {
-    let Loaded { scenario, statements, .. } = input.base();
-    let required = statements.iter().filter_map(|statement| statement.limit(scenario));
+    let Loaded { scenario, checks, .. } = input.base();
+    let required = checks.iter().filter_map(|check| check.limit(scenario));
     let all = scenario.ceiling.limits.iter().cloned().chain(required);
     all.filter_map(|limit| Some(unmeasurable(&limit, scenario.lack_for(&limit)?))).collect()
 }
@@ -154,10 +154,10 @@ fn run_count_text(input: &Input) -> Result<String, Failure> {
 
 /// The number of expectations and claims, as text; empty if there are none.
 fn check_counts_text(input: &Input) -> String {
-    let statements = &input.loaded.base().statements;
-    let count = |kind| statements.iter().filter(|statement| statement.kind == kind).count();
-    let expectations = Some(count(StatementKind::Expectation)).filter(|count| *count > 0);
-    let claims = Some(count(StatementKind::Claim)).filter(|count| *count > 0);
+    let checks = &input.loaded.base().checks;
+    let count = |kind| checks.iter().filter(|check| check.kind == kind).count();
+    let expectations = Some(count(CheckKind::Expectation)).filter(|count| *count > 0);
+    let claims = Some(count(CheckKind::Claim)).filter(|count| *count > 0);
     let parts = [
         expectations.map(|count| counted_ungrouped(count, "expectation")),
         claims.map(|count| counted_ungrouped(count, "claim")),

@@ -112,14 +112,14 @@ fn check_answers(fuzzing: &Fuzzing<'_>, is_quiet: bool) -> Result<String, Failur
     progress.finish();
     let tallies = tallies.map_err(|error| no_threads(&error))?;
     let rate = |tally: &Tally| {
-        format!("{}: violated in {} of {count} scenarios", tally.property.statement(), tally.violations.len())
+        format!("{}: violated in {} of {count} scenarios", tally.property.check(), tally.violations.len())
     };
     let failed: Vec<&Tally> = tallies.iter().filter(|tally| tally.is_failed(count)).collect();
     for tally in &failed {
         for (number, observed) in &tally.violations {
             print(&format!(
                 "# Violated property: {}. {}\n# Scenario {number} of seed {seed}.\n{}\n",
-                tally.property.statement(),
+                tally.property.check(),
                 observed.replace('\n', " "),
                 verdicts::scenario_text(seed, *number)
             ))?;

@@ -42,7 +42,7 @@ impl VerdictProperty {
         VerdictProperty::IsFinite,
     ];
 
-    pub(crate) fn statement(self) -> &'static str {
+    pub(crate) fn check(self) -> &'static str {
         match self {
             VerdictProperty::Lasts => "a supported load stays supported in longer runs",
             VerdictProperty::Agrees if cfg!(feature = "traces") => "run, find and plan agree",

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ceiling_scenario::{Input, InputKind, Statement};
+use ceiling_scenario::{Input, InputKind, ScenarioCheck};
 use ceiling_study::run::{Study, Text};
 use ceiling_study::search::what_if::Variant;
 
@@ -18,7 +18,7 @@ pub(super) struct Change<'a> {
     pub(super) label: String,
     pub(super) variant: Variant<'a>,
     /// The statement, if the change moves it to other agent counts.
-    pub(super) statement: Option<Statement>,
+    pub(super) check: Option<ScenarioCheck>,
     settings: Vec<String>,
     topologies: BTreeSet<usize>,
     /// Whether it is a size, a limit or a timer that the scenario leaves at its default. Few runs read those.
@@ -34,15 +34,15 @@ impl<'a> Change<'a> {
             key: key.to_owned(),
             label: label.to_owned(),
             variant: variants.find(|variant| !settings.is_empty() && variant.loaded().is_some())?,
-            statement: None,
+            check: None,
             settings,
             topologies: BTreeSet::new(),
             may_be_unread: false,
         })
     }
 
-    pub(super) fn concerns(&self, statement: &Statement) -> bool {
-        statement.subject.topologies().iter().any(|topology| self.topologies.contains(topology))
+    pub(super) fn concerns(&self, check: &ScenarioCheck) -> bool {
+        check.subject.topologies().iter().any(|topology| self.topologies.contains(topology))
     }
 
     pub(super) fn is_of_queries(&self) -> bool {
@@ -50,14 +50,14 @@ impl<'a> Change<'a> {
     }
 }
 
-/// The valid changes to the topologies of `statements`.
+/// The valid changes to the topologies of `checks`.
 pub(super) fn changes<'a>(
     study: &Study,
     original: &Variant<'a>,
-    statements: &[&Statement],
+    checks: &[&ScenarioCheck],
 ) -> Vec<Change<'a>> {
     let loaded = original.loaded().unwrap();
-    let topologies: BTreeSet<usize> = statements.iter().flat_map(|one| one.subject.topologies()).collect();
+    let topologies: BTreeSet<usize> = checks.iter().flat_map(|one| one.subject.topologies()).collect();
     let mut by_key: BTreeMap<String, Vec<(usize, Input)>> = BTreeMap::new();
     for &topology in &topologies {
         let mut inputs = study.loaded.defaults(loaded, topology);
@@ -82,7 +82,7 @@ pub(super) fn changes<'a>(
                 key: key.clone(),
                 label: label.to_owned(),
                 variant,
-                statement: None,
+                check: None,
                 settings,
                 topologies: inputs.iter().map(|(topology, _)| *topology).collect(),
                 may_be_unread: !first.is_set
@@ -99,7 +99,7 @@ pub(super) fn changes<'a>(
         key: QUERIES.to_owned(),
         label: setting.split('\'').nth(1).unwrap().to_owned(),
         variant: original.with([&setting]),
-        statement: None,
+        check: None,
         settings: vec![setting],
         topologies: topologies.clone(),
         may_be_unread: false,

@@ -6,7 +6,7 @@
 
 use std::fs;
 
-use ceiling_scenario::{Statement, StatementKind};
+use ceiling_scenario::{CheckKind, ScenarioCheck};
 use ceiling_study::run::Study;
 use ceiling_testing::in_repository;
 
@@ -31,25 +31,25 @@ fn sections() -> Vec<(String, String)> {
     pages.iter().flat_map(|page| page.split("\n## ").skip(1)).map(with_name).collect()
 }
 
-fn publishes(section: &str, statement: &Statement) -> bool {
+fn publishes(section: &str, check: &ScenarioCheck) -> bool {
     let indices = section.split_once("<!-- expect: ").and_then(|(_, rest)| rest.split(" -->").next());
-    statement.kind == StatementKind::Expectation
-        && indices.is_none_or(|all| all.split(", ").any(|index| statement.path == format!("expect[{index}]")))
+    check.kind == CheckKind::Expectation
+        && indices.is_none_or(|all| all.split(", ").any(|index| check.path == format!("expect[{index}]")))
 }
 
-pub(super) fn published<'a>(name: &str, study: &'a Study) -> Vec<&'a Statement> {
+pub(super) fn published<'a>(name: &str, study: &'a Study) -> Vec<&'a ScenarioCheck> {
     let sections = sections();
     // `claims.md` also lists the expectations that have a `why`.
-    let is_published = |one: &&Statement| {
-        one.kind == StatementKind::Claim
+    let is_published = |one: &&ScenarioCheck| {
+        one.kind == CheckKind::Claim
             || one.why.is_some()
             || sections.iter().any(|(own, section)| own == name && publishes(section, one))
     };
-    study.base().statements.iter().filter(is_published).collect()
+    study.base().checks.iter().filter(is_published).collect()
 }
 
-fn condition(statement: &Statement) -> &str {
-    statement.says.split_once(" (if ").map_or("", |(_, rest)| rest.trim_end_matches(')'))
+fn condition(check: &ScenarioCheck) -> &str {
+    check.says.split_once(" (if ").map_or("", |(_, rest)| rest.trim_end_matches(')'))
 }
 
 #[test]
@@ -70,13 +70,13 @@ fn a_statement_names_each_input_that_overturns_it() {
         let study = open(name);
         for row in text(&format!("results/conditions/{name}.csv")).lines().skip(1) {
             let [path, key, _] = row.split(',').collect::<Vec<_>>()[..] else { panic!("{row}") };
-            let statement = study.base().statements.iter().find(|one| one.path == path).unwrap();
+            let check = study.base().checks.iter().find(|one| one.path == path).unwrap();
             let mut parts = words
                 .iter()
-                .filter(|(word, _)| condition(statement).contains(*word))
+                .filter(|(word, _)| condition(check).contains(*word))
                 .flat_map(|(_, parts)| parts.as_array().unwrap());
             if !parts.any(|part| key.contains(part.as_str().unwrap())) {
-                unnamed.push(format!("{name}: {}: {row}", statement.says));
+                unnamed.push(format!("{name}: {}: {row}", check.says));
             }
         }
     }
@@ -87,7 +87,7 @@ fn a_statement_names_each_input_that_overturns_it() {
 fn sections_and_titles_repeat_the_conditions() {
     for (name, section) in sections() {
         let study = open(&name);
-        let own = study.base().statements.iter().filter(|one| publishes(&section, one));
+        let own = study.base().checks.iter().filter(|one| publishes(&section, one));
         let conditions: Vec<&str> = own.map(condition).collect();
         assert!(conditions.iter().all(|condition| section.contains(condition)), "{name}: {conditions:?}");
         assert!(study.base().file.title.as_ref().is_none_or(|title| title.contains(conditions[0])), "{name}");

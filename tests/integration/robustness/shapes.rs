@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use ceiling_core::kernel::SimDuration;
-use ceiling_scenario::{Sizes, Statement};
+use ceiling_scenario::{ScenarioCheck, Sizes};
 use ceiling_study::run::Study;
 use ceiling_study::search::what_if::Variant;
 use toml::Value;
@@ -32,20 +32,20 @@ const SWITCHES: [(&str, &str, &[&str]); 14] = [
 ];
 
 /// The valid changes for one statement.
-pub(super) fn changes<'a>(study: &Study, original: &Variant<'a>, statement: &Statement) -> Vec<Change<'a>> {
-    let mut all = switches(study, original, statement);
+pub(super) fn changes<'a>(study: &Study, original: &Variant<'a>, check: &ScenarioCheck) -> Vec<Change<'a>> {
+    let mut all = switches(study, original, check);
     for (label, factor) in FACTORS {
-        all.extend(agent_counts(original, statement, label, factor));
+        all.extend(agent_counts(original, check, label, factor));
         all.extend(length(original, label, factor));
     }
     all
 }
 
 /// A key that is swept, or in which the topologies differ, says what the scenario compares.
-fn switches<'a>(study: &Study, original: &Variant<'a>, statement: &Statement) -> Vec<Change<'a>> {
+fn switches<'a>(study: &Study, original: &Variant<'a>, check: &ScenarioCheck) -> Vec<Change<'a>> {
     let file: Value = toml::from_str(&original.loaded().unwrap().as_toml()).unwrap();
     let is_compared = |path: &str| {
-        let topologies = statement.subject.topologies();
+        let topologies = check.subject.topologies();
         !path.starts_with("topology")
             || topologies.iter().any(|one| path.starts_with(&format!("topology[{one}]")))
     };
@@ -87,12 +87,12 @@ fn at<'v>(value: &'v Value, path: &str, key: &str) -> Vec<(String, &'v Value)> {
 /// A sentence that names its agent count is about that count.
 fn agent_counts<'a>(
     original: &Variant<'a>,
-    statement: &Statement,
+    check: &ScenarioCheck,
     label: &str,
     factor: f64,
 ) -> Option<Change<'a>> {
     let all = &original.loaded()?.scenario.agent_counts;
-    let own: Vec<u32> = match &statement.sizes {
+    let own: Vec<u32> = match &check.sizes {
         Sizes::Each(counts) => counts.clone(),
         Sizes::Between(from, to) => {
             all.iter().copied().filter(|count| (from..=to).contains(&count)).collect()
@@ -100,7 +100,7 @@ fn agent_counts<'a>(
         Sizes::None => return None,
     };
     let is_count = |word: &str| word == "ten" || word.starts_with(|first: char| first.is_ascii_digit());
-    let says = statement.says.replace("directly connected ", "");
+    let says = check.says.replace("directly connected ", "");
     if says
         .split(' ')
         .zip(says.split(' ').skip(1))
@@ -110,13 +110,13 @@ fn agent_counts<'a>(
     }
     let scaled: Vec<u32> = own.iter().map(|count| (factor * f64::from(*count)).ceil() as u32).collect();
     let counts: BTreeSet<&u32> = all.iter().chain(&scaled).collect();
-    let sizes = match statement.sizes {
+    let sizes = match check.sizes {
         Sizes::Between(..) => Sizes::Between(*scaled.first()?, *scaled.last()?),
         _ => Sizes::Each(scaled.clone()),
     };
     let mut change =
         Change::of(original, "agents", label, vec![format!("agents={:?}", Vec::from_iter(counts))])?;
-    change.statement = Some(Statement { sizes, ..statement.clone() });
+    change.check = Some(ScenarioCheck { sizes, ..check.clone() });
     Some(change)
 }
 

@@ -12,7 +12,7 @@ use ceiling_charts::{
 };
 use ceiling_core::metrics::{MetricKey, RunStatus};
 use ceiling_numbers::RateUnit;
-use ceiling_scenario::{Axis as SweptAxis, Loaded, StatementKind};
+use ceiling_scenario::{Axis as SweptAxis, CheckKind, Loaded};
 use ceiling_study::analysis::Estimate;
 use ceiling_study::answer::HeadlineMetric;
 use ceiling_wording::phrases::agents;
@@ -192,7 +192,7 @@ impl<'a> SweepCharts<'a> {
     /// A vertical line for each expectation about one value of the x axis, unless it covers only some panels.
     fn marks_of_expectations(&self) -> impl Iterator<Item = Guide> {
         let axis = &self.axes[x_of(self.axes)];
-        let expectations = self.first.statements.iter().filter(|one| one.kind == StatementKind::Expectation);
+        let expectations = self.first.checks.iter().filter(|one| one.kind == CheckKind::Expectation);
         expectations.filter(|one| !one.is_added_check() && one.at.len() == 1).filter_map(move |one| {
             let (_, text) = one.at.iter().find(|(key, _)| axis.keys.all().contains(key))?;
             let index = axis.values.iter().position(|value| value.text() == *text)?;

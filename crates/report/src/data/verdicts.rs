@@ -3,7 +3,7 @@
 //! A check that covers several agent counts or sweep combinations gets the worst of their verdicts.
 
 use ceiling_core::metrics::MetricKey;
-use ceiling_scenario::{Statement, StatementKind, Subject};
+use ceiling_scenario::{CheckKind, ScenarioCheck, Subject};
 use ceiling_study::analysis::{Estimate, Judgement, Side, Verdict};
 use ceiling_study::answer::Ruling;
 use ceiling_wording::reasons;
@@ -18,7 +18,7 @@ use crate::studies::SweepStudy;
 #[derive(Clone, Debug)]
 pub struct Judged<'a> {
     /// The expectation or claim.
-    pub statement: &'a Statement,
+    pub check: &'a ScenarioCheck,
     /// The verdict, with the measured value and the margin.
     pub judgement: Judgement,
     /// The agent count that decided the verdict. A slope has all counts, and a check that was not run has none.
@@ -34,20 +34,19 @@ pub struct Judged<'a> {
 impl<'a> Judged<'a> {
     /// Judges a check by the rulings from each labeled combination.
     fn by(
-        statement: &'a Statement,
+        check: &'a ScenarioCheck,
         combinations: impl IntoIterator<Item = (String, Vec<Ruling>)>,
     ) -> Judged<'a> {
         let not_run = Judgement::NOT_RUN;
         let (agent_counts, combination, holds_at, cause) = Default::default();
-        let mut worst = Judged { statement, judgement: not_run, agent_counts, combination, holds_at, cause };
+        let mut worst = Judged { check, judgement: not_run, agent_counts, combination, holds_at, cause };
         let (mut holds_at, mut count) = (Vec::new(), 0);
         for (combination, rulings) in combinations {
             let mut combination_verdict = Verdict::NotRun;
             for Ruling { agent_counts, judgement, load, recovery } in rulings {
                 combination_verdict = combination_verdict.max(judgement.verdict);
                 if judgement.is_worse_than(&worst.judgement) {
-                    let cause =
-                        load.map(|load| reasons::cause_of_ruling(&load, statement.measure.is_searched()));
+                    let cause = load.map(|load| reasons::cause_of_ruling(&load, check.measure.is_searched()));
                     let cause = recovery.as_ref().map(ceiling_wording::recovery::clause).or(cause);
                     let (combination, cause) = (combination.clone(), cause.unwrap_or_default());
                     worst = Judged { judgement, agent_counts, combination, cause, ..worst };
@@ -56,17 +55,17 @@ impl<'a> Judged<'a> {
             count += 1;
             holds_at.extend((combination_verdict == Verdict::Holds).then_some(combination));
         }
-        if statement.kind == StatementKind::Claim && count > 1 {
+        if check.kind == CheckKind::Claim && count > 1 {
             worst.holds_at = holds_at.join("; ");
         }
         worst
     }
 
-    /// Reads the verdicts on `statements` from `verdicts.csv`. Returns `None` if the file records different checks.
-    pub fn recorded(statements: &'a [Statement], verdicts_csv: &[u8]) -> Option<Vec<Judged<'a>>> {
+    /// Reads the verdicts on `checks` from `verdicts.csv`. Returns `None` if the file records different checks.
+    pub fn recorded(checks: &'a [ScenarioCheck], verdicts_csv: &[u8]) -> Option<Vec<Judged<'a>>> {
         let rows: Result<Vec<VerdictRow>, _> = csv::Reader::from_reader(verdicts_csv).deserialize().collect();
-        let rows = rows.ok().filter(|rows| rows.len() == statements.len())?;
-        statements.iter().zip(rows).map(|(statement, row)| row.judged(statement)).collect()
+        let rows = rows.ok().filter(|rows| rows.len() == checks.len())?;
+        checks.iter().zip(rows).map(|(check, row)| row.judged(check)).collect()
     }
 
     /// Returns `true` for an expectation that does not hold or has no data.
@@ -76,17 +75,15 @@ impl<'a> Judged<'a> {
             Verdict::Undecided { .. } => self.judgement.margin.is_none_or(|margin| margin < 0.0),
             verdict => verdict == Verdict::NotRun,
         };
-        let fails = self.judgement.verdict.fails() || (is_unmet && self.statement.is_added_check());
-        self.statement.kind == StatementKind::Expectation && fails
+        let fails = self.judgement.verdict.fails() || (is_unmet && self.check.is_added_check());
+        self.check.kind == CheckKind::Expectation && fails
     }
 
     /// The number of replicates that would settle an undecided verdict. `None` for checks based on a search, which
     /// chooses its own replicates.
     pub fn deciding_count(&self) -> Option<u32> {
         match self.judgement.verdict {
-            Verdict::Undecided { replicate_count } if !self.statement.measure.is_searched() => {
-                replicate_count
-            }
+            Verdict::Undecided { replicate_count } if !self.check.measure.is_searched() => replicate_count,
             _ => None,
         }
     }
@@ -104,10 +101,10 @@ impl<'a> Judged<'a> {
 impl<'a> SweepStudy<'a> {
     /// Judges every expectation and claim on all results.
     pub fn judged(&self) -> Vec<Judged<'a>> {
-        let judged = self.first().loaded.statements.iter().enumerate().map(|(index, statement)| {
+        let judged = self.first().loaded.checks.iter().enumerate().map(|(index, check)| {
             let all = 0..self.results.len();
-            let applicable = all.filter(|combination| self.loaded.is_at(*combination, &statement.at));
-            Judged::by(statement, applicable.map(|combination| self.rulings(index, combination)))
+            let applicable = all.filter(|combination| self.loaded.is_at(*combination, &check.at));
+            Judged::by(check, applicable.map(|combination| self.rulings(index, combination)))
         });
         judged.collect()
     }
@@ -116,9 +113,8 @@ impl<'a> SweepStudy<'a> {
     #[cfg(feature = "charts")]
     pub(crate) fn title(&self) -> Option<&'a str> {
         let title = self.first().loaded.file.title.as_deref().filter(|title| !title.trim().is_empty())?;
-        let is_own = |one: &&Judged<'_>| {
-            one.statement.kind == StatementKind::Expectation && !one.statement.is_added_check()
-        };
+        let is_own =
+            |one: &&Judged<'_>| one.check.kind == CheckKind::Expectation && !one.check.is_added_check();
         let is_met = |one: &Judged<'_>| match one.judgement.verdict {
             Verdict::Undecided { .. } => one.judgement.margin.is_some_and(|margin| margin >= 0.0),
             verdict => verdict == Verdict::Holds,
@@ -128,16 +124,14 @@ impl<'a> SweepStudy<'a> {
 
     /// Judges the checks that apply to one combination, using only its results.
     pub(crate) fn judged_at(&self, combination: usize) -> Vec<Judged<'a>> {
-        let statements = self.first().loaded.statements.iter().enumerate();
-        let applicable = statements.filter(|(_, statement)| self.loaded.is_at(combination, &statement.at));
-        applicable
-            .map(|(index, statement)| Judged::by(statement, [self.rulings(index, combination)]))
-            .collect()
+        let checks = self.first().loaded.checks.iter().enumerate();
+        let applicable = checks.filter(|(_, check)| self.loaded.is_at(combination, &check.at));
+        applicable.map(|(index, check)| Judged::by(check, [self.rulings(index, combination)])).collect()
     }
 
     /// The rulings on a check at one combination, from a search or from the cells.
     fn rulings(&self, index: usize, combination: usize) -> (String, Vec<Ruling>) {
-        let all = &self.first().loaded.statements;
+        let all = &self.first().loaded.checks;
         let found = self.searched.and_then(|searched| searched.ruling(&all[index], index, combination));
         let read = || {
             // Loading a combination is slow, and only a requirement reads its scenario.
@@ -174,15 +168,14 @@ struct VerdictRow {
 }
 
 impl VerdictRow {
-    /// Converts the row to a verdict on `statement`, or returns `None` if it records a different check.
-    fn judged(self, statement: &Statement) -> Option<Judged<'_>> {
+    /// Converts the row to a verdict on `check`, or returns `None` if it records a different check.
+    fn judged(self, check: &ScenarioCheck) -> Option<Judged<'_>> {
         // In a generated description, version 0.1.0 named the metric by the words of its column.
-        let as_released =
-            |metric: MetricKey| statement.says.replace(&metric.words().0, &metric.column_words().0);
+        let as_released = |metric: MetricKey| check.says.replace(&metric.words().0, &metric.column_words().0);
         let says = unescaped(&self.says);
-        let is_same_check = (says == statement.says
-            || statement.measure.metric().map(as_released).as_deref() == Some(says))
-            && unescaped(&self.bounds) == statement.bounds.to_string();
+        let is_same_check = (says == check.says
+            || check.measure.metric().map(as_released).as_deref() == Some(says))
+            && unescaped(&self.bounds) == check.bounds.to_string();
         let verdicts = [
             Verdict::NotRun,
             Verdict::Holds,
@@ -194,7 +187,7 @@ impl VerdictRow {
         let estimate = self.value.map(|mean| Estimate { mean, half_width: self.half_width, count: 0 });
         let side = if self.is_lower_bound { Side::AtLeast } else { Side::Exact };
         is_same_check.then(|| Judged {
-            statement,
+            check,
             judgement: Judgement {
                 estimate,
                 side,
@@ -213,23 +206,19 @@ impl VerdictRow {
 /// Returns a row per expectation and claim.
 pub fn verdicts(judged: &[Judged<'_>], topologies: &[&str]) -> Dataset {
     Rows::new(judged)
-        .text("kind", "Whether the check is an expectation or a claim.", |judged| {
-            judged.statement.kind.name()
-        })
-        .text("says", "The text of the expectation or claim.", |judged| &judged.statement.says)
-        .text("source", "The source of the claim.", |judged| {
-            judged.statement.source.clone().unwrap_or_default()
-        })
+        .text("kind", "Whether the check is an expectation or a claim.", |judged| judged.check.kind.name())
+        .text("says", "The text of the expectation or claim.", |judged| &judged.check.says)
+        .text("source", "The source of the claim.", |judged| judged.check.source.clone().unwrap_or_default())
         .text("topology", "The topology, or the ratio or difference of two topologies.", |judged| {
-            subject(judged.statement.subject, topologies)
+            subject(judged.check.subject, topologies)
         })
         .text("metric", "The metric's name.", |judged| {
-            judged.statement.measure.metric().map_or("", MetricKey::name)
+            judged.check.measure.metric().map_or("", MetricKey::name)
         })
         .text(
             "aggregation",
             "How the metric is aggregated, such as its slope over the agent counts.",
-            |judged| judged.statement.measure.aggregation(),
+            |judged| judged.check.measure.aggregation(),
         )
         .text("agents", "The agent count that decided the verdict, or the range for a slope.", |judged| {
             judged.sizes()
@@ -239,7 +228,7 @@ pub fn verdicts(judged: &[Judged<'_>], topologies: &[&str]) -> Dataset {
         .number("half_width", "", "Half-width of the value's 95 % confidence interval.", |judged| {
             judged.judgement.estimate?.half_width
         })
-        .text("bounds", "The bounds that the value must meet.", |judged| judged.statement.bounds.to_string())
+        .text("bounds", "The bounds that the value must meet.", |judged| judged.check.bounds.to_string())
         .text("verdict", "Whether the check holds.", |judged| judged.judgement.verdict.name())
         .number("margin", "", "Distance from the value to the bound.", |judged| judged.judgement.margin)
         .number("margin_ratio", "1", "The margin as a fraction of the bound.", |judged| {
@@ -273,21 +262,21 @@ pub fn verdicts_csv(judged: &[Judged<'_>], topologies: &[&str]) -> Vec<u8> {
 /// Returns the verdicts as a JSON array.
 pub(crate) fn verdicts_json(judged: &[Judged<'_>], topologies: &[&str]) -> Value {
     let to_json = |judged: &Judged<'_>| {
-        let Judged { statement, judgement, .. } = judged;
+        let Judged { check, judgement, .. } = judged;
         let estimate = judgement.estimate;
         json!({
-            "kind": statement.kind.name(),
-            "says": statement.says,
-            "source": statement.source,
-            "quote": statement.quote,
-            "line": statement.line,
-            "topology": subject(statement.subject, topologies),
-            "metric": statement.measure.metric().map(MetricKey::name),
-            "aggregation": statement.measure.aggregation(),
+            "kind": check.kind.name(),
+            "says": check.says,
+            "source": check.source,
+            "quote": check.quote,
+            "line": check.line,
+            "topology": subject(check.subject, topologies),
+            "metric": check.measure.metric().map(MetricKey::name),
+            "aggregation": check.measure.aggregation(),
             "agents": judged.agent_counts,
             "value": estimate.map(|estimate| estimate.mean),
             "half_width": estimate.and_then(|estimate| estimate.half_width),
-            "bounds": statement.bounds.to_string(),
+            "bounds": check.bounds.to_string(),
             "verdict": judgement.verdict.name(),
             "margin": judgement.margin,
             "margin_ratio": judgement.margin_ratio,

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use ceiling_numbers::RateUnit;
-use ceiling_scenario::{Measure, Statement, StatementKind, Subject};
+use ceiling_scenario::{CheckKind, Measure, ScenarioCheck, Subject};
 use ceiling_study::analysis::Verdict;
 
 use super::markdown_text::escaped;
@@ -53,17 +53,16 @@ pub fn claims_markdown(scenarios: &[TestedScenario<'_>]) -> Option<String> {
     let mut findings = Vec::new();
     for scenario in scenarios {
         let TestedScenario { command, topologies, judged } = scenario;
-        for judged in judged.iter().filter(|judged| judged.statement.kind == StatementKind::Claim) {
-            let says = judged.statement.says.as_str();
+        for judged in judged.iter().filter(|judged| judged.check.kind == CheckKind::Claim) {
+            let says = judged.check.says.as_str();
             let parts = says.strip_suffix(')').and_then(|text| text.split_once(" ("));
-            let (statement, variant) = parts.map_or((says, None), |(first, variant)| (first, Some(variant)));
-            let rows = by_source.entry(judged.statement.source.as_deref().unwrap_or_default()).or_default();
-            let (_, tests) = rows.entry(statement.to_lowercase()).or_insert((statement, Vec::new()));
+            let (check, variant) = parts.map_or((says, None), |(first, variant)| (first, Some(variant)));
+            let rows = by_source.entry(judged.check.source.as_deref().unwrap_or_default()).or_default();
+            let (_, tests) = rows.entry(check.to_lowercase()).or_insert((check, Vec::new()));
             tests.push(Test { scenario, judged, variant });
         }
-        let is_explained = |judged: &&Judged<'_>| {
-            judged.statement.kind == StatementKind::Expectation && judged.statement.why.is_some()
-        };
+        let is_explained =
+            |judged: &&Judged<'_>| judged.check.kind == CheckKind::Expectation && judged.check.why.is_some();
         let found: String =
             judged.iter().filter(is_explained).map(|judged| row(judged, topologies)).collect();
         if !found.is_empty() {
@@ -76,9 +75,9 @@ pub fn claims_markdown(scenarios: &[TestedScenario<'_>]) -> Option<String> {
     let mut text = format!("{CLAIMS_TITLE}{INTRODUCTION}");
     for (source, rows) in by_source {
         text += &format!("\n## {}\n\n{CLAIMS_HEADER}", escaped(source));
-        for (statement, tests) in rows.values() {
+        for (check, tests) in rows.values() {
             let all: Vec<String> = tests.iter().map(Test::text).collect();
-            text += &format!("| {} | {} | {} |\n", escaped(statement), verdict(tests), all.join("<br>"));
+            text += &format!("| {} | {} | {} |\n", escaped(check), verdict(tests), all.join("<br>"));
         }
     }
     if !findings.is_empty() {
@@ -150,15 +149,15 @@ fn fields(judged: &Judged<'_>, topologies: &[&str]) -> [String; 5] {
         VerdictFields::of(judged, RateUnit::PerSecond);
     let bounds = exact.map_or(bounds, |level| format!("= {level}"));
     let setting = if setting.is_empty() { setting } else { format!(" ({setting})") };
-    let why = judged.statement.why.as_deref().unwrap_or_default();
-    let bounds = format!("{} {bounds}", measured(judged.statement, topologies));
-    [mark.to_string().as_str(), &judged.statement.says, &bounds, &format!("{found}{setting}"), why]
+    let why = judged.check.why.as_deref().unwrap_or_default();
+    let bounds = format!("{} {bounds}", measured(judged.check, topologies));
+    [mark.to_string().as_str(), &judged.check.says, &bounds, &format!("{found}{setting}"), why]
         .map(|field: &str| escaped(field.trim()))
 }
 
 /// Names the topologies and the measured quantity: `hub: hub CPU`.
-fn measured(statement: &Statement, topologies: &[&str]) -> String {
-    let quantity = match statement.measure {
+fn measured(check: &ScenarioCheck, topologies: &[&str]) -> String {
+    let quantity = match check.measure {
         Measure::Figure(metric) => metric.spoken(),
         Measure::Slope(metric) => format!("growth exponent of {}", metric.spoken()),
         Measure::Efficiency => "efficiency".to_owned(),
@@ -167,10 +166,10 @@ fn measured(statement: &Statement, topologies: &[&str]) -> String {
         Measure::Crossover(metric) => format!("crossover in {}", metric.spoken()),
     };
     let name = |topology: usize| topologies[topology];
-    match statement.subject {
+    match check.subject {
         Subject::Topology(one) => format!("{}: {quantity}", name(one)),
         Subject::Ratio(one, other) => format!("{} ÷ {}: {quantity}", name(one), name(other)),
-        Subject::Difference(one, other) if statement.measure.is_searched() => {
+        Subject::Difference(one, other) if check.measure.is_searched() => {
             format!("{} vs. {}: {quantity}", name(one), name(other))
         }
         Subject::Difference(one, other) => format!("{} − {}: {quantity}", name(one), name(other)),
@@ -202,7 +201,7 @@ claim,a|b <i>,Somebody,hub,hub_cpu_ratio,,10,,0.04,0.001,> 0.8,does_not_hold,-0.
     #[test]
     fn claims_are_grouped_by_source_and_show_the_measurement() {
         let loaded = loaded();
-        let judged = Judged::recorded(&loaded.base().statements, VERDICTS.as_bytes())
+        let judged = Judged::recorded(&loaded.base().checks, VERDICTS.as_bytes())
             .expect("the verdicts match the scenario");
         let command = "ceiling run s.toml".to_owned();
         let text = claims_markdown(&[TestedScenario { command, topologies: vec!["hub"], judged }])
@@ -221,16 +220,16 @@ claim,a|b <i>,Somebody,hub,hub_cpu_ratio,,10,,0.04,0.001,> 0.8,does_not_hold,-0.
     #[test]
     fn a_statement_has_one_row_and_one_verdict() {
         let loaded = loaded();
-        let failed = Judged::recorded(&loaded.base().statements, VERDICTS.as_bytes()).unwrap().remove(1);
+        let failed = Judged::recorded(&loaded.base().checks, VERDICTS.as_bytes()).unwrap().remove(1);
         let variant =
-            Statement { says: "a|b <i> (if the hub is slow)".to_owned(), ..failed.statement.clone() };
-        let mut passed = Judged { statement: &variant, ..failed.clone() };
+            ScenarioCheck { says: "a|b <i> (if the hub is slow)".to_owned(), ..failed.check.clone() };
+        let mut passed = Judged { check: &variant, ..failed.clone() };
         passed.judgement.verdict = Verdict::Holds;
         let text = |judged| {
             claims_markdown(&[TestedScenario { command: String::new(), topologies: vec!["hub"], judged }])
                 .unwrap()
         };
-        let conditional = text(vec![Judged { statement: &variant, ..failed.clone() }]);
+        let conditional = text(vec![Judged { check: &variant, ..failed.clone() }]);
         assert!(conditional.contains("| **fails if** the hub is slow | ✗"), "{conditional}");
         let mixed = text(vec![failed, passed.clone()]);
         assert!(
@@ -238,7 +237,7 @@ claim,a|b <i>,Somebody,hub,hub_cpu_ratio,,10,,0.04,0.001,> 0.8,does_not_hold,-0.
                 && mixed.matches("| a\\|b").count() == 1,
             "{mixed}"
         );
-        let plain = Judged { statement: &loaded.base().statements[1], ..passed.clone() };
+        let plain = Judged { check: &loaded.base().checks[1], ..passed.clone() };
         assert!(text(vec![passed, plain]).contains("| **holds** | ✓"));
     }
 
@@ -246,7 +245,7 @@ claim,a|b <i>,Somebody,hub,hub_cpu_ratio,,10,,0.04,0.001,> 0.8,does_not_hold,-0.
     fn verdicts_recorded_for_different_statements_are_rejected() {
         let loaded = loaded();
         for other in [VERDICTS.replace("it is idle", "it is busy"), VERDICTS.replace("<= 0.8", "<= 0.7")] {
-            assert!(Judged::recorded(&loaded.base().statements, other.as_bytes()).is_none());
+            assert!(Judged::recorded(&loaded.base().checks, other.as_bytes()).is_none());
         }
     }
 }

@@ -1,6 +1,6 @@
 //! Reports the verdicts on the requirements and expectations of `ceiling run` as JUnit XML and as Markdown.
 
-use ceiling_scenario::StatementKind;
+use ceiling_scenario::CheckKind;
 use ceiling_study::analysis::Verdict;
 
 use super::answer::run_answers;
@@ -20,10 +20,10 @@ impl ExpectationReport {
     /// Adds a scenario with its answer and its expectations.
     pub fn add(&mut self, study: &SweepStudy<'_>, judged: &[Judged<'_>]) {
         let expectations: Vec<&Judged<'_>> =
-            judged.iter().filter(|one| one.statement.kind == StatementKind::Expectation).collect();
+            judged.iter().filter(|one| one.check.kind == CheckKind::Expectation).collect();
         let (name, rate_unit) = (&study.loaded.base().scenario.name, study.rate_unit());
         let case = |one: &&Judged<'_>| Case {
-            name: one.statement.says.clone(),
+            name: one.check.says.clone(),
             outcome: match one.judgement.verdict {
                 _ if one.is_failure() => CaseOutcome::Failed("requirement", vec![one.sentence(rate_unit)]),
                 Verdict::Holds => CaseOutcome::Passed,

@@ -3,7 +3,7 @@
 pub(super) mod table;
 
 use ceiling_numbers::counted;
-use ceiling_scenario::StatementKind;
+use ceiling_scenario::CheckKind;
 use ceiling_study::analysis::Verdict;
 use ceiling_wording::columns::wrapped;
 use ceiling_wording::form::{Form, WIDTH};
@@ -57,23 +57,23 @@ fn checks(study: &SweepStudy<'_>) -> String {
     let (judged, rate_unit) = (study.judged(), study.rate_unit());
     let is_listed = |one: &&Judged<'_>| {
         let is_open = !matches!(one.judgement.verdict, Verdict::Holds | Verdict::NotRun);
-        one.statement.kind == StatementKind::Expectation && (is_open || one.statement.is_added_check())
+        one.check.kind == CheckKind::Expectation && (is_open || one.check.is_added_check())
     };
     let line = |one: &Judged<'_>| {
         format!("{} {}\n", VerdictFields::of(one, rate_unit).mark, one.sentence(rate_unit))
     };
-    let verdicts_on = |kind: StatementKind| -> Vec<Verdict> {
-        let all = judged.iter().filter(|one| one.statement.kind == kind && !one.statement.is_added_check());
+    let verdicts_on = |kind: CheckKind| -> Vec<Verdict> {
+        let all = judged.iter().filter(|one| one.check.kind == kind && !one.check.is_added_check());
         all.map(|one| one.judgement.verdict).filter(|one| *one != Verdict::NotRun).collect()
     };
     let mut sentences = Vec::new();
-    let expected = verdicts_on(StatementKind::Expectation);
+    let expected = verdicts_on(CheckKind::Expectation);
     if !expected.is_empty() {
         let holding_count = expected.iter().filter(|one| **one == Verdict::Holds).count();
         let verb = if holding_count == 1 { "holds" } else { "hold" };
         sentences.push(format!("{holding_count} of {} {verb}.", counted(expected.len(), "expectation")));
     }
-    if !verdicts_on(StatementKind::Claim).is_empty() {
+    if !verdicts_on(CheckKind::Claim).is_empty() {
         sentences.push("`--verbose` shows the tests of claims.".to_owned());
     }
     let summary = (!sentences.is_empty()).then(|| sentences.join(" ") + "\n");

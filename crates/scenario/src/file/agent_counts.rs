@@ -102,7 +102,7 @@ mod tests {
     use super::*;
 
     #[derive(Debug, PartialEq, Serialize, Deserialize)]
-    struct Statement {
+    struct ScenarioCheck {
         agents: StatedSizes,
     }
 
@@ -110,14 +110,14 @@ mod tests {
     fn agent_counts_round_trip_through_toml() {
         for text in ["agents = 200\n", "agents = [10, 100]\n", "[agents]\nfrom = 10\n", "[agents]\nto = 20\n"]
         {
-            let statement: Statement = toml::from_str(text).expect("the agent counts are valid");
-            assert_eq!(toml::to_string(&statement).as_deref(), Ok(text));
+            let check: ScenarioCheck = toml::from_str(text).expect("the agent counts are valid");
+            assert_eq!(toml::to_string(&check).as_deref(), Ok(text));
         }
     }
 
     #[test]
     fn zero_agents_and_unknown_range_keys_are_rejected() {
-        assert!(toml::from_str::<Statement>("agents = 0").is_err());
-        assert!(toml::from_str::<Statement>("agents = { from = 1, until = 2 }").is_err());
+        assert!(toml::from_str::<ScenarioCheck>("agents = 0").is_err());
+        assert!(toml::from_str::<ScenarioCheck>("agents = { from = 1, until = 2 }").is_err());
     }
 }

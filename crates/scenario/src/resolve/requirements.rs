@@ -1,18 +1,18 @@
 //! Validates `require`, and turns each requirement into an expectation for each of its topologies.
 
 use crate::Loaded;
+use crate::check::{Bound, Bounds, CheckKind, Measure, REQUIRE, ScenarioCheck, Sizes, Subject};
 use crate::document::{Findings, Mistake};
 use crate::file::ScenarioFile;
 use crate::file::workload::ArrivalsFile;
 use crate::limit::{Limit, Limited};
 use crate::requirement::{Quantity, Requirement};
-use crate::statement::{Bound, Bounds, Measure, REQUIRE, Sizes, Statement, StatementKind, Subject};
 
 /// The search for a required ceiling ends at this multiple of it.
 const SEARCH_FACTOR: f64 = 2.0;
 
 /// Returns the expectations of the valid requirements, and reports the invalid ones.
-pub(super) fn requirements(file: &ScenarioFile, findings: &mut Findings) -> Vec<Statement> {
+pub(super) fn requirements(file: &ScenarioFile, findings: &mut Findings) -> Vec<ScenarioCheck> {
     let mut all = Vec::new();
     for (index, text) in file.require.iter().enumerate() {
         let path = format!("{REQUIRE}[{index}]");
@@ -108,7 +108,7 @@ fn expectations(
     file: &ScenarioFile,
     path: &str,
     line: Option<usize>,
-) -> Vec<Statement> {
+) -> Vec<ScenarioCheck> {
     let Requirement { topology, quantity, relation, level, other, agent_count, ref of, ref text } =
         *requirement;
     let largest_count = file.agents.iter().map(|count| count.get()).max();
@@ -125,8 +125,8 @@ fn expectations(
         (Quantity::Limited(Limited::Metric(metric)), sizes) => (Measure::Figure(metric), sizes),
         (Quantity::Limited(Limited::Efficiency), sizes) => (Measure::Efficiency, sizes),
     };
-    let of_topology = |own: usize| Statement {
-        kind: StatementKind::Expectation,
+    let of_topology = |own: usize| ScenarioCheck {
+        kind: CheckKind::Expectation,
         says: if topology.is_some() { text.clone() } else { format!("{}: {text}", file.topology[own].name) },
         source: None,
         quote: None,

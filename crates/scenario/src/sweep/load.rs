@@ -9,14 +9,14 @@ use std::sync::{Arc, LazyLock, Mutex, OnceLock, PoisonError};
 use super::axes::{Axes, Axis};
 use super::input_ranges::check_ends;
 use super::value::SweptValue;
+use crate::check::{ScenarioCheck, Sizes};
 use crate::document::{Document, Draft, Mistake, Mistakes, Readings, Sources};
 use crate::file::ScenarioFile;
 use crate::file::sweep::{Combine, SweepFile};
 use crate::files::{CachedFiles, FileCache, ScenarioFiles};
 use crate::inputs::{self, Input};
 use crate::load::Loaded;
-use crate::resolve::statements::statements;
-use crate::statement::{Sizes, Statement};
+use crate::resolve::checks::checks;
 
 /// The top-level keys that apply to the whole sweep, and so are not read for each combination.
 const SWEEP_WIDE_KEYS: [&str; 4] = ["sweep", "require", "expect", "claim"];
@@ -310,14 +310,13 @@ fn check_document(
         let draft: Draft<ScenarioFile> = document.decode();
         draft.finish(|file, findings| {
             super::input_ranges::mistakes(file).into_iter().for_each(|error| findings.report(error));
-            let statements = statements(file, findings);
+            let checks = checks(file, findings);
             let mut sizes: Vec<u32> = file.agents.iter().map(|count| count.get()).collect();
             sizes.resize(sizes.len().max(1), 1);
             let mut paths = axes.list.iter().map(Axis::values_path);
             let is_overridden = paths.any(|path| findings.is_from_command_line(&path));
             if !is_overridden && !findings.is_from_command_line("agents") {
-                let excluded =
-                    statements.iter().filter(|one| !has_required_cells(one, &axes, &selected, &sizes));
+                let excluded = checks.iter().filter(|one| !has_required_cells(one, &axes, &selected, &sizes));
                 let errors = excluded.map(|one| {
                     let error = Mistake::new("`skip` and `only` exclude cells that this check needs");
                     error
@@ -326,13 +325,13 @@ fn check_document(
                 });
                 errors.collect::<Vec<Mistake>>().into_iter().for_each(|error| findings.report(error));
             }
-            Some((file.clone(), statements))
+            Some((file.clone(), checks))
         })
     });
     match (readings.into_mistakes(), first.zip(stated)) {
         (Some(errors), _) => Err(errors),
-        (None, Some((first, (whole, statements)))) => {
-            let mut first = Loaded { statements, ..first.without_directories() };
+        (None, Some((first, (whole, checks)))) => {
+            let mut first = Loaded { checks, ..first.without_directories() };
             (first.file.sweep, first.file.expect, first.file.claim) = (sweep, whole.expect, whole.claim);
             first.file.require = whole.require;
             Ok(Checked { first, swept: Some(Swept { axes, selected }), traces })
@@ -342,9 +341,9 @@ fn check_document(
 }
 
 /// Returns `true` if the filters leave the cells that an expectation or claim needs.
-fn has_required_cells(statement: &Statement, axes: &Axes, selected: &[u32], sizes: &[u32]) -> bool {
+fn has_required_cells(check: &ScenarioCheck, axes: &Axes, selected: &[u32], sizes: &[u32]) -> bool {
     let is_match = |indices: &Vec<usize>| {
-        statement.at.iter().all(|(key, text)| {
+        check.at.iter().all(|(key, text)| {
             let mut values = axes.list.iter().zip(indices);
             values.any(|(axis, index)| axis.keys.all().contains(key) && axis.values[*index].text() == *text)
         })
@@ -352,8 +351,8 @@ fn has_required_cells(statement: &Statement, axes: &Axes, selected: &[u32], size
     let matching: Vec<Vec<usize>> =
         selected.iter().map(|combination| axes.indices(*combination as usize)).filter(is_match).collect();
     let is_run = |size: &u32| matching.iter().any(|indices| axes.keeps(indices, *size));
-    match &statement.sizes {
-        _ if statement.measure.is_searched() => !matching.is_empty(),
+    match &check.sizes {
+        _ if check.measure.is_searched() => !matching.is_empty(),
         Sizes::Each(sizes) => sizes.iter().all(is_run),
         Sizes::Between(from, to) => sizes.iter().filter(|size| (from..=to).contains(size)).any(is_run),
         Sizes::None => true,

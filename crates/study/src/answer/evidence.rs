@@ -1,7 +1,7 @@
 //! Collects the per-replicate values on which an expectation or claim is checked.
 
 use ceiling_core::metrics::MetricKey;
-use ceiling_scenario::{Measure, Sizes, Statement, Subject};
+use ceiling_scenario::{Measure, ScenarioCheck, Sizes, Subject};
 
 use crate::analysis::{Side, log_log_slope};
 use crate::run::results::above_zero;
@@ -19,31 +19,29 @@ pub struct Evidence {
 }
 
 impl Evidence {
-    /// Collects the evidence for `statement` at each of its agent counts. Returns `None` if a required cell was not
+    /// Collects the evidence for `check` at each of its agent counts. Returns `None` if a required cell was not
     /// run, or if the check needs a search.
-    pub fn for_statement(statement: &Statement, cells: &[CellResult]) -> Option<Vec<Evidence>> {
-        if let Some(group) = statement.group {
+    pub fn for_check(check: &ScenarioCheck, cells: &[CellResult]) -> Option<Vec<Evidence>> {
+        if let Some(group) = check.group {
             let cells: Vec<CellResult> = cells.iter().map(|cell| cell.of_group(group)).collect();
-            return Evidence::for_statement(&Statement { group: None, ..statement.clone() }, &cells);
+            return Evidence::for_check(&ScenarioCheck { group: None, ..check.clone() }, &cells);
         }
-        let (metric, is_slope) = match statement.measure {
+        let (metric, is_slope) = match check.measure {
             Measure::Figure(metric) => (metric, false),
             Measure::Slope(metric) => (metric, true),
             Measure::Efficiency | Measure::Ceiling | Measure::RecoveryCeiling | Measure::Crossover(_) => {
                 return None;
             }
         };
-        let cells_by_topology: Vec<Vec<&CellResult>> = statement
+        let cells_by_topology: Vec<Vec<&CellResult>> = check
             .subject
             .topologies()
             .into_iter()
             .map(|topology| cells.iter().filter(|cell| cell.cell.topology == topology).collect())
             .collect();
-        let sizes = sizes(&statement.sizes, cells_by_topology.first()?)?;
-        let points: Option<Vec<Evidence>> = sizes
-            .into_iter()
-            .map(|size| at_size(statement.subject, metric, &cells_by_topology, size))
-            .collect();
+        let sizes = sizes(&check.sizes, cells_by_topology.first()?)?;
+        let points: Option<Vec<Evidence>> =
+            sizes.into_iter().map(|size| at_size(check.subject, metric, &cells_by_topology, size)).collect();
         let points = points.filter(|points| !points.is_empty())?;
         if !is_slope {
             return Some(points);

@@ -5,7 +5,9 @@
 use std::collections::BTreeMap;
 
 use ceiling_core::metrics::MetricKey;
-use ceiling_scenario::{CeilingQuestion, Limited, Loaded, LoadedSweep, Measure, Sizes, Statement, Subject};
+use ceiling_scenario::{
+    CeilingQuestion, Limited, Loaded, LoadedSweep, Measure, ScenarioCheck, Sizes, Subject,
+};
 
 use super::evidence::{joined, pairs};
 use super::ruling::{is_decided, search_for_check};
@@ -49,20 +51,20 @@ impl FollowUps {
     ///
     /// # Errors
     /// Returns an error if a run fails.
-    pub fn for_statements(
+    pub fn for_checks(
         loaded: &LoadedSweep,
         plan: &SweepPlan,
         execution: &Execution<'_>,
     ) -> Result<FollowUps, SweepError> {
         let is_run = |topology: &usize| plan.cells().any(|cell| cell.cell.topology == *topology);
         let mut searched = FollowUps::default();
-        for (index, statement) in loaded.base().statements.iter().enumerate() {
-            if !statement.measure.is_searched() || !statement.subject.topologies().iter().all(is_run) {
+        for (index, check) in loaded.base().checks.iter().enumerate() {
+            if !check.measure.is_searched() || !check.subject.topologies().iter().all(is_run) {
                 continue;
             }
-            for combination in (0..plan.combination_count()).filter(|at| loaded.is_at(*at, &statement.at)) {
+            for combination in (0..plan.combination_count()).filter(|at| loaded.is_at(*at, &check.at)) {
                 searched
-                    .add((index, combination), statement, &loaded.combination(combination), execution)
+                    .add((index, combination), check, &loaded.combination(combination), execution)
                     .map_err(|error| SweepError { combination: Some(combination), error })?;
             }
         }
@@ -73,23 +75,22 @@ impl FollowUps {
     fn add(
         &mut self,
         key: (usize, usize),
-        statement: &Statement,
+        check: &ScenarioCheck,
         loaded: &Loaded,
         execution: &Execution<'_>,
     ) -> Result<(), ExperimentError> {
         let scenario = &loaded.scenario;
-        let Sizes::Between(from, to) = statement.sizes else { return Ok(()) };
+        let Sizes::Between(from, to) = check.sizes else { return Ok(()) };
         let agent_count_max = to.min(scenario.ceiling.agent_count_max);
         let question = CeilingQuestion { agent_count_max, ..scenario.ceiling.clone() };
-        match statement.subject {
-            Subject::Topology(one) if statement.is_requirement() && statement.measure == Measure::Ceiling => {
-                let scenario = Ruling::tolerating_losses(statement, loaded);
-                self.rulings
-                    .insert(key, Ruling::of_ceiling(statement, (&scenario, one), &question, execution)?);
+        match check.subject {
+            Subject::Topology(one) if check.is_requirement() && check.measure == Measure::Ceiling => {
+                let scenario = Ruling::tolerating_losses(check, loaded);
+                self.rulings.insert(key, Ruling::of_ceiling(check, (&scenario, one), &question, execution)?);
             }
             _ => self
                 .evidence
-                .extend(evidence(statement, loaded, from, &question, execution)?.map(|found| (key, found))),
+                .extend(evidence(check, loaded, from, &question, execution)?.map(|found| (key, found))),
         }
         Ok(())
     }
@@ -97,11 +98,11 @@ impl FollowUps {
     /// Lets the answer of a run decide each requirement on a ceiling that its own search has left open.
     pub(crate) fn decide_by_answers(&mut self, loaded: &LoadedSweep, cells: &[Vec<CellResult>]) {
         for (&(index, combination), ruling) in &mut self.rulings {
-            let statement = &loaded.base().statements[index];
-            if statement.measure != Measure::Ceiling || is_decided(ruling.judgement.verdict) {
+            let check = &loaded.base().checks[index];
+            if check.measure != Measure::Ceiling || is_decided(ruling.judgement.verdict) {
                 continue;
             }
-            let topology = statement.subject.topologies()[0];
+            let topology = check.subject.topologies()[0];
             let own = cells[combination].iter().filter(|one| one.cell.topology == topology);
             let found = self
                 .follow_ups
@@ -110,7 +111,7 @@ impl FollowUps {
                 .and_then(|one| one.found.as_ref());
             let sizes = SupportedSizes::of(&loaded.shared(combination).scenario, own).narrowed(found);
             let ceiling = sizes.answer().and_then(|answer| answer.firm_ceiling());
-            let stated = ceiling.map(|ceiling| Ruling::of_stated_ceiling(statement, ceiling));
+            let stated = ceiling.map(|ceiling| Ruling::of_stated_ceiling(check, ceiling));
             if let Some(stated) = stated.filter(|one| is_decided(one.judgement.verdict)) {
                 *ruling = stated;
             }
@@ -120,9 +121,9 @@ impl FollowUps {
     /// Rules on the requirements on the ceiling of a `topology` by the `ceiling` that a search or a plan states.
     pub(crate) fn rule_by(&mut self, loaded: &Loaded, topology: usize, ceiling: Bounds) {
         for (&(index, _), ruling) in &mut self.rulings {
-            let statement = &loaded.statements[index];
-            if statement.measure == Measure::Ceiling && statement.subject == Subject::Topology(topology) {
-                *ruling = Ruling::of_stated_ceiling(statement, ceiling);
+            let check = &loaded.checks[index];
+            if check.measure == Measure::Ceiling && check.subject == Subject::Topology(topology) {
+                *ruling = Ruling::of_stated_ceiling(check, ceiling);
             }
         }
     }
@@ -132,21 +133,21 @@ impl FollowUps {
         self.rulings.insert(key, ruling);
     }
 
-    /// The ruling on `statement`, which has this `index`, at a combination. Returns `None` if no search ran for it.
-    pub fn ruling(&self, statement: &Statement, index: usize, combination: usize) -> Option<Ruling> {
-        let by_evidence = || Some(Ruling::of_evidence(statement, self.evidence(index, combination)?));
+    /// The ruling on `check`, which has this `index`, at a combination. Returns `None` if no search ran for it.
+    pub fn ruling(&self, check: &ScenarioCheck, index: usize, combination: usize) -> Option<Ruling> {
+        let by_evidence = || Some(Ruling::of_evidence(check, self.evidence(index, combination)?));
         self.rulings.get(&(index, combination)).cloned().or_else(by_evidence)
     }
 
-    /// Returns the evidence for the check with index `statement` at a combination.
-    pub fn evidence(&self, statement: usize, combination: usize) -> Option<&Evidence> {
-        self.evidence.get(&(statement, combination))
+    /// Returns the evidence for the check with index `check` at a combination.
+    pub fn evidence(&self, check: usize, combination: usize) -> Option<&Evidence> {
+        self.evidence.get(&(check, combination))
     }
 }
 
 /// Runs the searches for one check, from `from` agents upward. Returns `None` if it needs none.
 fn evidence(
-    statement: &Statement,
+    check: &ScenarioCheck,
     loaded: &Loaded,
     from: u32,
     question: &CeilingQuestion,
@@ -156,7 +157,7 @@ fn evidence(
         let found = search_for_check(&loaded.scenario, topology, question.agent_count_max, execution);
         found.map(|found| ceiling_evidence(&found, question))
     };
-    let found = match (statement.measure, statement.subject) {
+    let found = match (check.measure, check.subject) {
         (Measure::Crossover(metric), Subject::Difference(one, other)) => {
             crossover_evidence(metric, (one, other), from..=question.agent_count_max, loaded, execution)?
         }

@@ -33,8 +33,7 @@ impl HeadlineMetric {
         });
         let limited: Vec<MetricKey> = limited.collect();
         let written = limited.iter().filter(|_| loaded.file.ceiling.is_some());
-        let stated: Vec<MetricKey> =
-            loaded.statements.iter().filter_map(|one| one.measure.metric()).collect();
+        let stated: Vec<MetricKey> = loaded.checks.iter().filter_map(|one| one.measure.metric()).collect();
         // A scenario with misleading agents is about their effect on the answers.
         let misled: &[MetricKey] =
             if loaded.file.knowledge.misleading.is_some() { &[MetricKey::WrongAnswers] } else { &[] };
@@ -44,8 +43,8 @@ impl HeadlineMetric {
         let all = written.chain(&stated).chain(others);
         let metric = all.copied().find(|metric| has_values(*metric))?;
         let is_limited = loaded.file.ceiling.is_some() && limited.contains(&metric);
-        let about = loaded.statements.iter().find(|statement| statement.measure.metric() == Some(metric));
-        let group = about.and_then(|statement| statement.group).filter(|_| !is_limited);
+        let about = loaded.checks.iter().find(|check| check.measure.metric() == Some(metric));
+        let group = about.and_then(|check| check.group).filter(|_| !is_limited);
         Some(Self { metric, group, is_limited })
     }
 

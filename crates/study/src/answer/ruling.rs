@@ -2,7 +2,7 @@
 //! only compares its values with its bounds.
 
 use ceiling_core::metrics::MetricKey;
-use ceiling_scenario::{CeilingQuestion, Limit, Limited, Loaded, Measure, Scenario, Statement, Subject};
+use ceiling_scenario::{CeilingQuestion, Limit, Limited, Loaded, Measure, Scenario, ScenarioCheck, Subject};
 
 use super::evidence::sizes;
 use super::{Bounds, Evidence};
@@ -29,33 +29,33 @@ pub struct Ruling {
 }
 
 impl Ruling {
-    /// Compares `evidence` with the bounds of `statement`.
-    pub fn of_evidence(statement: &Statement, evidence: &Evidence) -> Ruling {
-        let mut judgement = analysis::Judgement::of(&evidence.values, evidence.side, &statement.bounds);
+    /// Compares `evidence` with the bounds of `check`.
+    pub fn of_evidence(check: &ScenarioCheck, evidence: &Evidence) -> Ruling {
+        let mut judgement = analysis::Judgement::of(&evidence.values, evidence.side, &check.bounds);
         // A bound of a ceiling says nothing about its other side.
         let is_open = matches!(judgement.verdict, Verdict::Undecided { .. }) && evidence.side != Side::Exact;
-        if is_open && statement.is_requirement() && statement.measure.is_searched() {
+        if is_open && check.is_requirement() && check.measure.is_searched() {
             judgement = overruled(judgement, judgement.verdict);
         }
         Ruling { agent_counts: evidence.agent_counts.clone(), judgement, load: None, recovery: None }
     }
 
-    /// The rulings on `statement`, which is one of `all`, at each of its agent counts. There are none if it needs a
+    /// The rulings on `check`, which is one of `all`, at each of its agent counts. There are none if it needs a
     /// search, or a cell that did not run.
     pub fn of_cells(
-        statement: &Statement,
-        all: &[Statement],
+        check: &ScenarioCheck,
+        all: &[ScenarioCheck],
         scenario: &Scenario,
         cells: &[CellResult],
     ) -> Vec<Ruling> {
         let by_evidence = || {
-            let evidence = Evidence::for_statement(statement, cells).unwrap_or_default();
-            evidence.into_iter().map(|evidence| Ruling::of_evidence(statement, &evidence))
+            let evidence = Evidence::for_check(check, cells).unwrap_or_default();
+            evidence.into_iter().map(|evidence| Ruling::of_evidence(check, &evidence))
         };
-        if !statement.is_requirement() || statement.measure.is_searched() {
+        if !check.is_requirement() || check.measure.is_searched() {
             return by_evidence().collect();
         }
-        let topology = statement.subject.topologies()[0];
+        let topology = check.subject.topologies()[0];
         // The requirements replace the scenario's, as they do in `find` and `plan`. So they also set its tolerances.
         let own = all.iter().filter(|one| one.subject == Subject::Topology(topology));
         let mut scenario = scenario.clone();
@@ -64,25 +64,22 @@ impl Ruling {
         let cells: Vec<&CellResult> = all_cells.iter().filter(is_own).collect();
         let judged = SupportedSizes::of(&scenario, cells.iter().copied()).all;
         let at = |count: u32| judged.iter().find(|size| size.agent_count() == count);
-        match statement.limit(&scenario) {
+        match check.limit(&scenario) {
             Some(limit) => {
-                let counts = sizes(&statement.sizes, &cells).unwrap_or_default().into_iter();
-                counts
-                    .filter_map(at)
-                    .map(|size| Ruling::of_limit(statement, &limit, &scenario, size))
-                    .collect()
+                let counts = sizes(&check.sizes, &cells).unwrap_or_default().into_iter();
+                counts.filter_map(at).map(|size| Ruling::of_limit(check, &limit, &scenario, size)).collect()
             }
             None => by_evidence()
                 .map(|ruling| {
                     let size = at(ruling.agent_counts[0]);
-                    ruling.in_worst_period(statement, all_cells).unless_failing(size)
+                    ruling.in_worst_period(check, all_cells).unless_failing(size)
                 })
                 .collect(),
         }
     }
 
     fn of_limit(
-        statement: &Statement,
+        check: &ScenarioCheck,
         limit: &Limit,
         scenario: &Scenario,
         size: &SizeJudgement<'_>,
@@ -92,9 +89,9 @@ impl Ruling {
             Sample { scenario, topology, agent_count, runs: &size.cell.runs, solo_throughput_hz: None };
         load.insist_on(sample, limit);
         load.spare_kind(sample, limit);
-        load.checks.retain(|check| check.limit == *limit);
-        let value = load.check_of(limit).map(|check| check.value);
-        let by_value = analysis::Judgement::of_estimate(value, Side::Exact, &statement.bounds);
+        load.checks.retain(|checked| checked.limit == *limit);
+        let value = load.check_of(limit).map(|checked| checked.value);
+        let by_value = analysis::Judgement::of_estimate(value, Side::Exact, &check.bounds);
         let undecided = Verdict::Undecided { replicate_count: None };
         let judgement = match (load.support_of(limit), by_value.verdict) {
             (Support::Unsupported, _) if !load.violations.is_empty() => {
@@ -121,9 +118,9 @@ impl Ruling {
     }
 
     /// Replaces the ruling on an upper bound of a ratio by that in the period with the highest ratio.
-    fn in_worst_period(self, statement: &Statement, cells: &[CellResult]) -> Ruling {
+    fn in_worst_period(self, check: &ScenarioCheck, cells: &[CellResult]) -> Ruling {
         let (Subject::Ratio(own, other), Measure::Figure(metric), Some(_), None) =
-            (statement.subject, statement.measure, statement.bounds.upper, statement.group)
+            (check.subject, check.measure, check.bounds.upper, check.group)
         else {
             return self;
         };
@@ -137,7 +134,7 @@ impl Ruling {
         match worst.filter(|worst| of_window.is_some_and(|mean| worst.mean > mean)) {
             None => self,
             worst => Ruling {
-                judgement: analysis::Judgement::of_estimate(worst, Side::Exact, &statement.bounds),
+                judgement: analysis::Judgement::of_estimate(worst, Side::Exact, &check.bounds),
                 ..self
             },
         }
@@ -157,17 +154,17 @@ impl Ruling {
     /// The ruling on a requirement on the ceiling of one topology. If the search ends at a load that is not supported,
     /// the runs at the required load decide.
     pub(super) fn of_ceiling(
-        statement: &Statement,
+        check: &ScenarioCheck,
         (scenario, topology): (&Scenario, usize),
         question: &CeilingQuestion,
         execution: &Execution<'_>,
     ) -> Result<Ruling, ExperimentError> {
         let with =
-            |value: Option<Estimate>, side| analysis::Judgement::of_estimate(value, side, &statement.bounds);
+            |value: Option<Estimate>, side| analysis::Judgement::of_estimate(value, side, &check.bounds);
         let of_search =
             |judgement| Ok(Ruling { agent_counts: Vec::new(), judgement, load: None, recovery: None });
         if !scenario.grows_with_agents() {
-            return Ok(Ruling::without_data(statement));
+            return Ok(Ruling::without_data(check));
         }
         let found = search_for_check(scenario, topology, question.agent_count_max, execution)?;
         if found.answer().verdict == Support::Supported && !found.is_censored {
@@ -177,8 +174,8 @@ impl Ruling {
                 None => with(found.holds_at.map(exactly), Side::AtLeast),
             });
         }
-        let Some(agent_count) = Ruling::required_count(statement, scenario, question) else {
-            return Ok(Ruling::without_data(statement));
+        let Some(agent_count) = Ruling::required_count(check, scenario, question) else {
+            return Ok(Ruling::without_data(check));
         };
         let runs =
             runs_of_cell(scenario, Cell { topology, agent_count }, 0..scenario.replicate_count, execution)?;
@@ -194,24 +191,24 @@ impl Ruling {
     }
 
     /// The ruling on a requirement on the `ceiling` that an answer states.
-    pub(super) fn of_stated_ceiling(statement: &Statement, ceiling: Bounds) -> Ruling {
+    pub(super) fn of_stated_ceiling(check: &ScenarioCheck, ceiling: Bounds) -> Ruling {
         let Bounds { value, half_width, holds_at, breaks_at } = ceiling;
         let estimate = value.zip(half_width).map(|(mean, _)| Estimate { half_width, ..exactly(mean) });
         let at_least = holds_at.map(|count| exactly(value.map_or(count, |value| value.min(count))));
         let at_most = breaks_at.map(|count| exactly((count - 1.0).max(value.unwrap_or(0.0))));
         let all = [(estimate, Side::Exact), (at_least, Side::AtLeast), (at_most, Side::AtMost)]
-            .map(|(value, side)| analysis::Judgement::of_estimate(value, side, &statement.bounds));
+            .map(|(value, side)| analysis::Judgement::of_estimate(value, side, &check.bounds));
         let undecided = match estimate {
             Some(_) => all[0],
             None => overruled(all[1], Verdict::Undecided { replicate_count: None }),
         };
         let judgement = all.into_iter().find(|one| is_decided(one.verdict)).unwrap_or(undecided);
-        Ruling { judgement, ..Ruling::without_data(statement) }
+        Ruling { judgement, ..Ruling::without_data(check) }
     }
 
     /// The ruling on a requirement that `agent_count` agents recover from a stall.
     pub(crate) fn of_recovery(
-        statement: &Statement,
+        check: &ScenarioCheck,
         agent_count: u32,
         load: Judgement,
         recovery: Option<Recovery>,
@@ -226,20 +223,20 @@ impl Ruling {
         };
         Ruling {
             agent_counts: vec![agent_count],
-            judgement: overruled(Ruling::without_data(statement).judgement, verdict),
+            judgement: overruled(Ruling::without_data(check).judgement, verdict),
             load: Some(load),
             recovery: recovery.filter(|_| !is_due_to_load),
         }
     }
 
-    pub(crate) fn without_data(statement: &Statement) -> Ruling {
-        let judgement = analysis::Judgement::of_estimate(None, Side::Unknown, &statement.bounds);
+    pub(crate) fn without_data(check: &ScenarioCheck) -> Ruling {
+        let judgement = analysis::Judgement::of_estimate(None, Side::Unknown, &check.bounds);
         Ruling { agent_counts: Vec::new(), judgement, load: None, recovery: None }
     }
 
     /// The scenario with the other requirements on the same topology that say how much work may fail.
-    pub(crate) fn tolerating_losses(statement: &Statement, loaded: &Loaded) -> Scenario {
-        let own = loaded.statements.iter().filter(|other| other.subject == statement.subject);
+    pub(crate) fn tolerating_losses(check: &ScenarioCheck, loaded: &Loaded) -> Scenario {
+        let own = loaded.checks.iter().filter(|other| other.subject == check.subject);
         let is_loss = |limit: &Limit| limit.figure().is_some_and(MetricKey::is_loss);
         loaded.scenario.changed(|scenario| {
             scenario.ceiling.limits.extend(own.filter_map(|one| one.limit(&loaded.scenario)).filter(is_loss));
@@ -248,11 +245,11 @@ impl Ruling {
 
     /// The agent count that decides a requirement on a ceiling, if the scenario can run with it.
     pub(crate) fn required_count(
-        statement: &Statement,
+        check: &ScenarioCheck,
         scenario: &Scenario,
         question: &CeilingQuestion,
     ) -> Option<u32> {
-        let agent_count = first_above_bound(statement).max(scenario.agent_count_min());
+        let agent_count = first_above_bound(check).max(scenario.agent_count_min());
         (agent_count <= question.agent_count_max && scenario.can_hold(agent_count)).then_some(agent_count)
     }
 }
@@ -277,8 +274,8 @@ pub(super) fn search_for_check(
 }
 
 /// The smallest agent count that meets a lower bound, or violates an upper one.
-fn first_above_bound(statement: &Statement) -> u32 {
-    let (lower, upper) = (statement.bounds.lower, statement.bounds.upper);
+fn first_above_bound(check: &ScenarioCheck) -> u32 {
+    let (lower, upper) = (check.bounds.lower, check.bounds.upper);
     let ends = lower
         .map(|bound| (bound.level, !bound.is_strict))
         .or(upper.map(|bound| (bound.level, bound.is_strict)));

@@ -37,7 +37,7 @@ impl Saving {
             |other: &usize| !reuses(*other) && files[*other].coordination == files[topology].coordination;
         let reference = grid.topologies().into_iter().find(is_reference).filter(|_| reuses(topology))?;
         let mut judged = scenario.clone();
-        let required = grid.loaded.statements.iter().filter(|one| one.subject == Subject::Topology(topology));
+        let required = grid.loaded.checks.iter().filter(|one| one.subject == Subject::Topology(topology));
         judged.ceiling.limits.extend(required.filter_map(|one| one.limit(scenario)));
         let [own, other] =
             [topology, reference].map(|one| SupportedSizes::of(&judged, grid.of_topology(one)).all);

@@ -58,7 +58,7 @@ impl Headlines {
             Some((steadier(metric), pooled_estimate(runs, metric)?.mean / limit.level))
         });
         let stated =
-            loaded.statements.iter().filter(|one| !one.is_added_check()).find_map(|one| one.measure.metric());
+            loaded.checks.iter().filter(|one| !one.is_added_check()).find_map(|one| one.measure.metric());
         let has_ceiling = subject.ceiling.is_some();
         let shares = !scenario.topologies[subject.topology].learning.description().is_baseline;
         let printed = [

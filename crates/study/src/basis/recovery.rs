@@ -6,7 +6,7 @@ mod stalled_run;
 mod test;
 mod trials;
 
-use ceiling_scenario::{Loaded, Measure, Statement};
+use ceiling_scenario::{Loaded, Measure, ScenarioCheck};
 
 pub use self::test::{RecoveryBudget, RecoveryRequest};
 use crate::answer::{FollowUps, Ruling};
@@ -74,13 +74,13 @@ impl Study {
         searched: &mut FollowUps,
         execution: &Execution<'_>,
     ) -> Result<(), ExperimentError> {
-        let statements = self.base().statements.iter().enumerate();
-        for (index, statement) in statements.filter(|(_, one)| one.measure == Measure::RecoveryCeiling) {
-            let topology = statement.subject.topologies()[0];
+        let checks = self.base().checks.iter().enumerate();
+        for (index, check) in checks.filter(|(_, one)| one.measure == Measure::RecoveryCeiling) {
+            let topology = check.subject.topologies()[0];
             let is_run = plan.cells().any(|cell| cell.cell.topology == topology);
             for combination in (0..plan.combination_count()).filter(|_| is_run) {
                 let ruling =
-                    self.ruling(statement, (&self.loaded.combination(combination), topology), execution)?;
+                    self.ruling(check, (&self.loaded.combination(combination), topology), execution)?;
                 searched.add_ruling((index, combination), ruling);
             }
         }
@@ -90,13 +90,13 @@ impl Study {
     /// The required load must be supported, and recover.
     fn ruling(
         &self,
-        statement: &Statement,
+        check: &ScenarioCheck,
         (loaded, topology): (&Loaded, usize),
         execution: &Execution<'_>,
     ) -> Result<Ruling, ExperimentError> {
-        let scenario = &Ruling::tolerating_losses(statement, loaded);
-        let Some(agent_count) = Ruling::required_count(statement, scenario, &scenario.ceiling) else {
-            return Ok(Ruling::without_data(statement));
+        let scenario = &Ruling::tolerating_losses(check, loaded);
+        let Some(agent_count) = Ruling::required_count(check, scenario, &scenario.ceiling) else {
+            return Ok(Ruling::without_data(check));
         };
         let cell = Cell { topology, agent_count };
         let runs = &runs_of_cell(scenario, cell, 0..scenario.replicate_count, execution)?;
@@ -104,6 +104,6 @@ impl Study {
         let request = RecoveryRequest { loaded, cell, setting: None, runs, budget: RecoveryBudget::Required };
         let recovery =
             if load.support() == Support::Unsupported { None } else { self.recovery(&request, execution)? };
-        Ok(Ruling::of_recovery(statement, agent_count, load, recovery))
+        Ok(Ruling::of_recovery(check, agent_count, load, recovery))
     }
 }

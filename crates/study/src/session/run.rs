@@ -71,7 +71,7 @@ impl<'a> Session<'a> {
     /// Fails if a run fails.
     pub fn run_checks(&self, ceilings: &[(usize, Bounds)]) -> Result<Runs, StudyError> {
         let loaded = self.study.base();
-        let checked = loaded.statements.iter().flat_map(|one| one.subject.topologies());
+        let checked = loaded.checks.iter().flat_map(|one| one.subject.topologies());
         let names: Vec<String> =
             checked.map(|index| loaded.scenario.topologies[index].name.clone()).collect();
         let settings = RunSettings::cells_of(&names);
@@ -199,7 +199,7 @@ impl<'a> Session<'a> {
         execution: &Execution<'_>,
     ) -> Result<FollowUps, StudyError> {
         let mut searched =
-            FollowUps::for_statements(&self.study.loaded, plan, execution).map_err(StudyError::Run)?;
+            FollowUps::for_checks(&self.study.loaded, plan, execution).map_err(StudyError::Run)?;
         self.study.rule_on_recovery(plan, &mut searched, execution).map_err(StudyError::Search)?;
         Ok(searched)
     }

@@ -30,7 +30,7 @@ pub(super) fn answer(study: &RunStudy<'_>) -> Option<Chart> {
     let topology_count = study.topologies().len();
     let asks_for_ceilings = study.is_comparison()
         && !loaded.scenario.is_one_job()
-        && (loaded.file.ceiling.is_some() || loaded.statements.is_empty());
+        && (loaded.file.ceiling.is_some() || loaded.checks.is_empty());
     let asks_for_speedup = HeadlineMetric::of(loaded, |metric| study.has_values(metric))
         .is_some_and(|one| matches!(one.metric, MetricKey::Speedup | MetricKey::RelativeCost))
         && loaded.scenario.workload.backlog.is_some_and(|backlog| backlog.deadline.is_none());

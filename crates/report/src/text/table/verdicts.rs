@@ -2,7 +2,7 @@
 
 use ceiling_core::metrics::MetricKey;
 use ceiling_numbers::RateUnit;
-use ceiling_scenario::{Measure, Statement, StatementKind, Subject};
+use ceiling_scenario::{CheckKind, Measure, ScenarioCheck, Subject};
 use ceiling_study::analysis::{Judgement, Side, Verdict};
 use ceiling_wording::columns::aligned;
 use ceiling_wording::metrics::is_event_rate;
@@ -19,15 +19,15 @@ pub(crate) fn verdicts(judged: &[Judged<'_>], rate_unit: RateUnit) -> String {
     let rows: Vec<Vec<String>> = judged.iter().map(|judged| row(judged, rate_unit)).collect();
     let lines = aligned(&rows, &[true, true, true, false, true, true]);
     let mut text = String::new();
-    for (kind, heading) in [(StatementKind::Expectation, "expectations"), (StatementKind::Claim, "claims")] {
+    for (kind, heading) in [(CheckKind::Expectation, "expectations"), (CheckKind::Claim, "claims")] {
         let mut of_kind =
-            judged.iter().zip(lines.lines()).filter(|(judged, _)| judged.statement.kind == kind).peekable();
+            judged.iter().zip(lines.lines()).filter(|(judged, _)| judged.check.kind == kind).peekable();
         if of_kind.peek().is_some() {
             text += &format!("\n{heading}\n");
         }
         for (judged, line) in of_kind {
             text += &format!("{line}\n");
-            for more in [&judged.statement.quote, &judged.statement.source].into_iter().flatten() {
+            for more in [&judged.check.quote, &judged.check.source].into_iter().flatten() {
                 text += &format!("{INDENT}— {more}\n");
             }
             if !judged.cause.is_empty() {
@@ -45,9 +45,9 @@ pub(crate) fn verdicts(judged: &[Judged<'_>], rate_unit: RateUnit) -> String {
 /// The fields of a row: the mark, the statement, the setting, the measured value, the bounds and the margin.
 fn row(judged: &Judged<'_>, rate_unit: RateUnit) -> Vec<String> {
     let VerdictFields { mark, setting, found, bounds, .. } = VerdictFields::of(judged, rate_unit);
-    let (statement, judgement) = (judged.statement, &judged.judgement);
-    let margin = margin(judgement, statement.measure.is_searched(), notation(statement, rate_unit));
-    vec![mark.to_string(), statement.says.clone(), setting, found, bounds, margin]
+    let (check, judgement) = (judged.check, &judged.judgement);
+    let margin = margin(judgement, check.measure.is_searched(), notation(check, rate_unit));
+    vec![mark.to_string(), check.says.clone(), setting, found, bounds, margin]
 }
 
 /// The formatted fields of a verdict.
@@ -67,7 +67,7 @@ pub(crate) struct VerdictFields {
 impl Judged<'_> {
     /// The statement, with the measured value and where it was measured.
     pub fn sentence(&self, rate_unit: RateUnit) -> String {
-        format!("{}: {}", self.statement.says, self.observed(rate_unit))
+        format!("{}: {}", self.check.says, self.observed(rate_unit))
     }
 
     /// The measured value, where it was measured, and what else decides.
@@ -85,7 +85,7 @@ impl Judged<'_> {
         let setting = if setting.is_empty() { setting } else { format!(" ({setting})") };
         let remedy = self.deciding_count().map(|count| format!("about {count} replicates would settle it"));
         let is_open_search = matches!(self.judgement.verdict, Verdict::Undecided { .. })
-            && self.statement.measure.is_searched()
+            && self.check.measure.is_searched()
             && self.judgement.margin.is_some();
         let remedy =
             remedy.or(is_open_search.then(|| "a lower `ceiling.precision` may settle it".to_owned()));
@@ -97,8 +97,8 @@ impl Judged<'_> {
 
 impl VerdictFields {
     pub(crate) fn of(judged: &Judged<'_>, rate_unit: RateUnit) -> Self {
-        let Judged { statement, judgement, .. } = judged;
-        let notation = notation(statement, rate_unit);
+        let Judged { check, judgement, .. } = judged;
+        let notation = notation(check, rate_unit);
         let sizes = match judged.agent_counts[..] {
             [] => None,
             [only] => Some(agents(only)),
@@ -113,12 +113,12 @@ impl VerdictFields {
                 mark(judgement.verdict)
             },
             setting: settings.collect::<Vec<String>>().join(", "),
-            found: found(judgement, statement.measure.is_searched(), notation),
-            bounds: statement.bounds.words(|level| notation.level(level)),
-            exact: statement
+            found: found(judgement, check.measure.is_searched(), notation),
+            bounds: check.bounds.words(|level| notation.level(level)),
+            exact: check
                 .bounds
                 .lower
-                .filter(|lower| Some(*lower) == statement.bounds.upper)
+                .filter(|lower| Some(*lower) == check.bounds.upper)
                 .map(|bound| notation.level(bound.level)),
         }
     }
@@ -135,10 +135,10 @@ fn mark(verdict: Verdict) -> char {
 }
 
 /// Chooses the notation for the values of a check. A ratio is shown in percent only if no bound exceeds 1.
-fn notation(statement: &Statement, rate_unit: RateUnit) -> Notation {
-    let levels = [statement.bounds.lower, statement.bounds.upper];
+fn notation(check: &ScenarioCheck, rate_unit: RateUnit) -> Notation {
+    let levels = [check.bounds.lower, check.bounds.upper];
     let is_fraction = levels.into_iter().flatten().all(|bound| bound.level.abs() <= 1.0);
-    match (statement.measure, statement.subject) {
+    match (check.measure, check.subject) {
         (Measure::Figure(_), Subject::Ratio(..)) => Notation::Plain,
         (Measure::Efficiency, _) => Notation::Percent,
         (Measure::Figure(metric), _) if metric.unit() == "s" => Notation::Seconds,
@@ -195,7 +195,7 @@ fn footnotes(judged: &[Judged<'_>]) -> String {
     };
     let is_bounded = |is_searched: bool, sides: &[Side]| {
         let matches = |judged: &Judged<'_>| {
-            judged.statement.measure.is_searched() == is_searched
+            judged.check.measure.is_searched() == is_searched
                 && judged.judgement.estimate.is_some()
                 && sides.contains(&judged.judgement.side)
         };

@@ -29,7 +29,7 @@ fn completes_too_little(found: &FoundCeiling) -> bool {
 pub(in crate::answer) fn shared(all: &[Observed<'_>]) -> Vec<Note> {
     let Some(first) = all.first().filter(|first| first.counts().is_some()) else { return Vec::new() };
     let required: Vec<_> =
-        first.loaded.statements.iter().filter_map(|one| one.limit(&first.loaded.scenario)).collect();
+        first.loaded.checks.iter().filter_map(|one| one.limit(&first.loaded.scenario)).collect();
     let is_ungated = |observed: &Observed<'_>| {
         let exceeded = observed.answer.judgement.as_ref().and_then(|judgement| judgement.exceeded());
         exceeded.is_some_and(|check| !required.iter().any(|limit| limit.is_equivalent(&check.limit)))

@@ -20,8 +20,8 @@ pub(in crate::answer) struct Point {
 pub(super) fn of_counts(observed: &Observed<'_>, Counts { sizes, .. }: &Counts<'_>) -> Option<Verdict> {
     let loaded = observed.loaded;
     // A requirement on the command line does not change the question of the scenario.
-    let has_checks = loaded.statements.iter().any(|one| !one.is_added_check())
-        || loaded.file.knowledge.misleading.is_some();
+    let has_checks =
+        loaded.checks.iter().any(|one| !one.is_added_check()) || loaded.file.knowledge.misleading.is_some();
     let has_throughput = observed.stated.iter().any(|one| one.mean(MetricKey::Throughput) > 0.0);
     let headline = HeadlineMetric::of_observed(observed).filter(|headline| {
         has_checks && has_throughput && loaded.file.ceiling.is_none() && !headline.is_default()

@@ -155,8 +155,7 @@ impl<'a> Kind<'a> {
     }
 
     fn is_starved(&self, focus: &Focus<'_>) -> bool {
-        let has_requirement =
-            focus.observed.loaded.statements.iter().any(|one| one.group == Some(self.index));
+        let has_requirement = focus.observed.loaded.checks.iter().any(|one| one.group == Some(self.index));
         self.wait_s > self.work_s * if has_requirement { 1.0 } else { STARVED_FACTOR_MIN }
     }
 

@@ -11,7 +11,7 @@ use ceiling_wording::notation::Notation;
 use ceiling_wording::phrases::{agents, integer};
 use ceiling_wording::terms::Terms;
 
-use super::texts::statement;
+use super::texts::check;
 use super::texts::tasks;
 use crate::studies::RunStudy;
 use crate::text::finding::Finding;
@@ -38,7 +38,7 @@ pub(super) fn notes(study: &RunStudy<'_>, topology: usize, finding: &Finding) ->
                 finding.by_demands.as_ref().map(|estimate| format!("estimated ceiling: {estimate}"));
             [completed(study, topology, count)].into_iter().chain(next).chain(estimate).collect()
         }
-        _ => vec![at_ceiling(study, topology, finding).unwrap_or_else(|| statement(study, finding))],
+        _ => vec![at_ceiling(study, topology, finding).unwrap_or_else(|| check(study, finding))],
     };
     let cause = finding.cause.as_ref().filter(|_| finding.is_bounded || !scenario.is_one_job());
     notes.extend(cause.map(|cause| format!("cause: {cause}")));

@@ -46,14 +46,14 @@ fn by_agent_count(study: &RunStudy<'_>, findings: &[Finding]) -> String {
         && study.loaded.file.fault.is_empty()
         && findings.iter().all(|one| one.at >= Some(largest.into()));
     match worst {
-        Some(worst) => format!("{}: {}", worst.name, statement(study, worst)),
+        Some(worst) => format!("{}: {}", worst.name, check(study, worst)),
         None if is_unlimited => format!("No ceiling up to {} {noun}", integer(largest)),
         None => format!("Completed work by number of {noun}"),
     }
 }
 
 /// What is known about the ceiling of a topology, or about the agents that it needs.
-pub(super) fn statement(study: &RunStudy<'_>, finding: &Finding) -> String {
+pub(super) fn check(study: &RunStudy<'_>, finding: &Finding) -> String {
     let (grows, noun) = (study.loaded.scenario.grows_with_agents(), study.size_noun());
     let summary = &finding.with_noun;
     match finding.at.zip(finding.until).map(|(at, until)| (integer(at), integer(until))) {

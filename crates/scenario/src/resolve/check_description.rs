@@ -4,14 +4,14 @@
 
 use ceiling_core::metrics::MetricKey;
 
+use crate::check::{Measure, ScenarioCheck, Subject};
 use crate::file::TopologyFile;
 use crate::file::agent_counts::{SizeRange, StatedSizes};
-use crate::file::statement::StatementFile;
-use crate::statement::{Measure, Statement, Subject};
+use crate::file::check::CheckFile;
 
 /// Returns a one-line description, such as `p99 coordination latency of hub at 200 agents is at most 30 s`.
-pub(crate) fn says(statement: &Statement, stated: &StatementFile, topologies: &[TopologyFile]) -> String {
-    let metric = match statement.measure {
+pub(crate) fn says(check: &ScenarioCheck, stated: &CheckFile, topologies: &[TopologyFile]) -> String {
+    let metric = match check.measure {
         Measure::Figure(metric) => words(metric),
         Measure::Slope(metric) => format!("slope of {}", words(metric)),
         Measure::Efficiency => "efficiency".to_owned(),
@@ -20,9 +20,9 @@ pub(crate) fn says(statement: &Statement, stated: &StatementFile, topologies: &[
         Measure::Crossover(metric) => format!("crossover in {}", words(metric)),
     };
     let name = |index: usize| &topologies[index].name;
-    let subject = match statement.subject {
+    let subject = match check.subject {
         Subject::Difference(one, other)
-            if statement.measure.is_searched() && statement.measure.metric().is_some() =>
+            if check.measure.is_searched() && check.measure.metric().is_some() =>
         {
             format!("of {} and {}", name(one), name(other))
         }
@@ -32,7 +32,7 @@ pub(crate) fn says(statement: &Statement, stated: &StatementFile, topologies: &[
     };
     let of = stated.of.as_ref().map(|of| format!(" for {of}")).unwrap_or_default();
     let sizes = stated.agents.as_ref().map(sizes).unwrap_or_default();
-    let at: String = statement.at.iter().map(|(key, value)| format!(" with {key} = {value}")).collect();
+    let at: String = check.at.iter().map(|(key, value)| format!(" with {key} = {value}")).collect();
     format!("{metric} {subject}{of}{sizes}{at} is {}", bounds(stated))
 }
 
@@ -60,7 +60,7 @@ fn sizes(sizes: &StatedSizes) -> String {
     }
 }
 
-fn bounds(stated: &StatementFile) -> String {
+fn bounds(stated: &CheckFile) -> String {
     let levels = [
         ("at least", &stated.at_least),
         ("above", &stated.above),

@@ -12,9 +12,9 @@ pub(crate) const REQUIRE: &str = "require";
 
 /// An expectation or claim that is checked against the results.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Statement {
+pub struct ScenarioCheck {
     /// Whether this is an expectation or a claim.
-    pub kind: StatementKind,
+    pub kind: CheckKind,
     /// A one-line description.
     pub says: String,
     /// The author and publication. A claim always has a source.
@@ -41,7 +41,7 @@ pub struct Statement {
     pub line: Option<usize>,
 }
 
-impl Statement {
+impl ScenarioCheck {
     /// Whether it comes from `require`, which `run --require` sets.
     pub fn is_requirement(&self) -> bool {
         self.path.starts_with(REQUIRE)
@@ -72,19 +72,19 @@ impl Statement {
 
 /// Distinguishes expectations from claims.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum StatementKind {
+pub enum CheckKind {
     /// A condition that the results must meet.
     Expectation,
     /// An assertion from another source that is tested against the results.
     Claim,
 }
 
-impl StatementKind {
+impl CheckKind {
     /// Returns the name of its table in a scenario file.
     pub fn name(self) -> &'static str {
         match self {
-            StatementKind::Expectation => "expect",
-            StatementKind::Claim => "claim",
+            CheckKind::Expectation => "expect",
+            CheckKind::Claim => "claim",
         }
     }
 }

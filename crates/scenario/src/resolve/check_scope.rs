@@ -2,7 +2,7 @@
 
 use crate::document::{Findings, Mistake, suggest};
 use crate::file::ScenarioFile;
-use crate::file::statement::StatementFile;
+use crate::file::check::CheckFile;
 use crate::sweep::axes::Axis;
 use crate::sweep::value::SweptValue;
 
@@ -10,7 +10,7 @@ use crate::sweep::value::SweptValue;
 /// `None` if the name is unknown.
 pub(super) fn stated_group(
     file: &ScenarioFile,
-    stated: &StatementFile,
+    stated: &CheckFile,
     path: &str,
     findings: &mut Findings,
 ) -> Option<Option<usize>> {

@@ -3,31 +3,31 @@
 use ceiling_core::metrics::MetricKey;
 use ceiling_core::quantities::listed;
 
+use super::check_description;
+use super::check_scope::{not_swept, stated_group};
 use super::requirements::requirements;
-use super::statement_description;
-use super::statement_scope::{not_swept, stated_group};
+use crate::check::{Bound, Bounds, CheckKind, Measure, ScenarioCheck, Sizes, Subject};
 use crate::document::{Findings, Mistake, suggest};
 use crate::file::ScenarioFile;
 use crate::file::agent_counts::{SizeRange, StatedSizes};
-use crate::file::statement::{Aggregation, StatementFile};
+use crate::file::check::{Aggregation, CheckFile};
 use crate::file::sweep::SweepFile;
 use crate::file::threshold::{LevelFile, unknown_metric};
-use crate::statement::{Bound, Bounds, Measure, Sizes, Statement, StatementKind, Subject};
 
 /// The help text for an expectation or claim without a bound.
 const LEVELS_HELP: &str = "set `at_least`, `above`, `at_most` or `below`, such as `at_most = \"30 s\"`";
 
 /// Returns the valid expectations, requirements and claims, in that order. Reports the invalid ones.
-pub(crate) fn statements(file: &ScenarioFile, findings: &mut Findings) -> Vec<Statement> {
-    let of_kind = |kind: StatementKind, files: &[StatementFile], findings: &mut Findings| {
+pub(crate) fn checks(file: &ScenarioFile, findings: &mut Findings) -> Vec<ScenarioCheck> {
+    let of_kind = |kind: CheckKind, files: &[CheckFile], findings: &mut Findings| {
         let resolved = (0..files.len()).map(|index| {
             let path = format!("{}[{index}]", kind.name());
-            Resolver { file, stated: &files[index], path, findings }.statement(kind)
+            Resolver { file, stated: &files[index], path, findings }.check(kind)
         });
-        resolved.collect::<Vec<Option<Statement>>>()
+        resolved.collect::<Vec<Option<ScenarioCheck>>>()
     };
-    let expectations = of_kind(StatementKind::Expectation, &file.expect, findings);
-    let claims = of_kind(StatementKind::Claim, &file.claim, findings);
+    let expectations = of_kind(CheckKind::Expectation, &file.expect, findings);
+    let claims = of_kind(CheckKind::Claim, &file.claim, findings);
     let required = requirements(file, findings).into_iter().map(Some);
     expectations.into_iter().chain(required).chain(claims).flatten().collect()
 }
@@ -35,13 +35,13 @@ pub(crate) fn statements(file: &ScenarioFile, findings: &mut Findings) -> Vec<St
 /// Validates one expectation or claim.
 struct Resolver<'a> {
     file: &'a ScenarioFile,
-    stated: &'a StatementFile,
+    stated: &'a CheckFile,
     path: String,
     findings: &'a mut Findings,
 }
 
 impl Resolver<'_> {
-    fn statement(mut self, kind: StatementKind) -> Option<Statement> {
+    fn check(mut self, kind: CheckKind) -> Option<ScenarioCheck> {
         self.check_texts(kind);
         let measure = self.measure();
         let subject = self.subject();
@@ -49,7 +49,7 @@ impl Resolver<'_> {
         let sizes = if self.is_searched() { self.searched_sizes() } else { self.sizes() };
         let at = self.combination();
         let bounds = measure.and_then(|measure| self.bounds(measure));
-        let statement = Statement {
+        let check = ScenarioCheck {
             kind,
             says: String::new(),
             source: self.stated.source.clone(),
@@ -65,16 +65,15 @@ impl Resolver<'_> {
             path: self.path.clone(),
         };
         let says = self.stated.says.clone();
-        let says =
-            says.unwrap_or_else(|| statement_description::says(&statement, self.stated, &self.file.topology));
-        Some(Statement { says, ..statement })
+        let says = says.unwrap_or_else(|| check_description::says(&check, self.stated, &self.file.topology));
+        Some(ScenarioCheck { says, ..check })
     }
 
     fn report(&mut self, error: Mistake, key: &str) {
         self.findings.report(error.at(format!("{}.{key}", self.path)));
     }
 
-    fn check_texts(&mut self, kind: StatementKind) {
+    fn check_texts(&mut self, kind: CheckKind) {
         let stated = self.stated;
         let is_empty = |text: &Option<String>| text.as_ref().is_some_and(|text| text.trim().is_empty());
         if is_empty(&stated.says) {
@@ -85,7 +84,7 @@ impl Resolver<'_> {
             "name the author or publication, such as `source = \"The Coordination Ceiling, dev.to, 2026\"`";
         if is_empty(&stated.source) {
             self.report(Mistake::new("`source` is empty").help(help), "source");
-        } else if stated.source.is_none() && kind == StatementKind::Claim {
+        } else if stated.source.is_none() && kind == CheckKind::Claim {
             let error = Mistake::new("the claim has no `source`").at(self.path.clone());
             self.findings.report(error.help(format!("{help}; for a check of your own, use [[expect]]")));
         }
@@ -161,7 +160,7 @@ impl Resolver<'_> {
     }
 
     fn subject(&mut self) -> Option<Subject> {
-        let StatementFile { topology, ratio, difference, .. } = self.stated;
+        let CheckFile { topology, ratio, difference, .. } = self.stated;
         if self.stated.aggregation == Some(Aggregation::Crossover) && difference.is_none() {
             let error =
                 Mistake::new("a crossover requires two topologies in `difference`").at(self.path.clone());

@@ -11,7 +11,7 @@ use crate::sweep::value::SweptValue;
 
 /// Declares the struct for an expectation or claim. The released [`Aggregation`] enum cannot gain variants, so files
 /// are parsed into a second struct that also accepts newer statistics.
-macro_rules! statement_table {
+macro_rules! check_table {
     ($(#[$attribute:meta])* $visibility:vis $name:ident, $aggregation:ty) => {
         /// An expectation or claim: bounds on a metric of one topology, or on a comparison of two topologies.
         #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
@@ -74,17 +74,17 @@ macro_rules! statement_table {
     };
 }
 
-statement_table!(#[serde(from = "WrittenStatement")] pub StatementFile, Aggregation);
-statement_table!(
+check_table!(#[serde(from = "WrittenCheck")] pub CheckFile, Aggregation);
+check_table!(
     #[schemars(inline)]
-    WrittenStatement,
+    WrittenCheck,
     WrittenAggregation
 );
 
-impl From<WrittenStatement> for StatementFile {
+impl From<WrittenCheck> for CheckFile {
     /// If [`Aggregation`] has no variant for the statistic, it becomes a prefix of the metric's label.
-    fn from(written: WrittenStatement) -> StatementFile {
-        let WrittenStatement {
+    fn from(written: WrittenCheck) -> CheckFile {
+        let WrittenCheck {
             says,
             source,
             quote,
@@ -118,7 +118,7 @@ impl From<WrittenStatement> for StatementFile {
                 None
             }
         });
-        StatementFile {
+        CheckFile {
             says,
             source,
             quote,
