@@ -9,7 +9,7 @@ from tempfile import TemporaryDirectory
 from typing import TYPE_CHECKING, Any, Protocol
 
 from ceiling import _native
-from ceiling._folder import Folder
+from ceiling._directory import Directory
 from ceiling._frames import convert_parquet, is_parquet, write_frame
 from ceiling._stated import stated
 from ceiling._study import Study
@@ -39,8 +39,8 @@ class Imported:
         """Wrap the native import result."""
         self._imported = imported
         self._no_other_limits = no_other_limits
-        folder = Folder()
-        self.study = Study(self._write(folder.path / "scenario.toml"), _needs=folder)
+        directory = Directory()
+        self.study = Study(self._write(directory.path / "scenario.toml"), _needs=directory)
         """The imported scenario, ready to run."""
 
     @property
@@ -129,18 +129,18 @@ def import_traces(
     if any(not isinstance(value, str) and value < 1 for value in (limits or {}).values()):
         raise ValueError("each value of `limits` must be at least 1")
 
-    with TemporaryDirectory(prefix="ceiling-") as folder:
+    with TemporaryDirectory(prefix="ceiling-") as directory:
         # The text files that stand for frames and Parquet files, and their names in errors.
         names: dict[str, str] = {}
         if hasattr(traces, "columns"):
-            files = [fspath(Path(folder) / "frame")]
+            files = [fspath(Path(directory) / "frame")]
             write_frame(traces, Path(files[0]))
             names[files[0]] = "the data frame"
         else:
             files = _files([traces] if isinstance(traces, str | PathLike) else traces)
             for index, name in enumerate(files):
                 if is_parquet(Path(name)):
-                    files[index] = fspath(Path(folder) / f"{index}.table")
+                    files[index] = fspath(Path(directory) / f"{index}.table")
                     convert_parquet(Path(name), Path(files[index]))
                     names[files[index]] = name
         try:

@@ -7,7 +7,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 
 from ceiling import _native
-from ceiling._folder import Folder
+from ceiling._directory import Directory
 
 
 @dataclass(frozen=True)
@@ -46,17 +46,17 @@ class Opened:
 
     def __init__(self, parcel: Parcel) -> None:
         """Write the files, and load the study."""
-        self._folder = Folder()
-        root = self._folder.path
+        self._directory = Directory()
+        root = self._directory.path
         # Nest the scenario deeply enough that paths with `..` stay inside the temporary directory.
         depth = max((name.count("..") for name, _ in parcel.files), default=0)
-        folder = root.joinpath(*["d"] * depth)
-        folder.mkdir(parents=True, exist_ok=True)
+        directory = root.joinpath(*["d"] * depth)
+        directory.mkdir(parents=True, exist_ok=True)
         for name, content in parcel.files:
-            location = _below(root, name) if Path(name).is_absolute() else folder / name
+            location = _below(root, name) if Path(name).is_absolute() else directory / name
             location.parent.mkdir(parents=True, exist_ok=True)
             location.write_bytes(content)
-        self.study = _native.Study(folder / parcel.name, parcel.text, parcel.changes, root)
+        self.study = _native.Study(directory / parcel.name, parcel.text, parcel.changes, root)
 
 
 def _below(root: Path, name: str) -> Path:

@@ -183,8 +183,8 @@ def _encodable(text: str) -> str:
 
 
 def _fit_table(table: object, columns: Mapping[str, str]) -> _native.FittedQueries:
-    with TemporaryDirectory(prefix="ceiling-") as folder:
-        file = Path(folder) / "queries"
+    with TemporaryDirectory(prefix="ceiling-") as directory:
+        file = Path(directory) / "queries"
         if not isinstance(table, str | PathLike):
             name = "the data frame"
             write_frame(table, file)

@@ -82,10 +82,10 @@ impl Plan {
     }
 
     /// Writes the JSON and the page to an existing directory.
-    fn save(&self, py: Python<'_>, folder: PathBuf) -> std::io::Result<()> {
+    fn save(&self, py: Python<'_>, directory: PathBuf) -> std::io::Result<()> {
         py.detach(move || {
-            write_file(&folder.join("plan.json"), self.json().as_bytes())?;
-            write_file(&folder.join("plan.html"), self.html().as_bytes())
+            write_file(&directory.join("plan.json"), self.json().as_bytes())?;
+            write_file(&directory.join("plan.html"), self.html().as_bytes())
         })
     }
 }

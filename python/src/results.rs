@@ -5,8 +5,8 @@ use std::sync::Arc;
 
 use ceiling_report::outputs::{NamedTable, ceiling_tables, explanation_tables, run_tables};
 use ceiling_report::report::{
-    CeilingStudy, OutputFile, OutputFolder, SweepStudy, brief_ceiling_table, ceiling_table, explanation_json,
-    explanation_table, run_answers, sensitivity_table,
+    CeilingStudy, OutputDirectory, OutputFile, SweepStudy, brief_ceiling_table, ceiling_table,
+    explanation_json, explanation_table, run_answers, sensitivity_table,
 };
 use ceiling_report::{outputs, report};
 use ceiling_study::basis::Sensitivity;
@@ -157,10 +157,10 @@ impl Results {
     }
 
     /// Writes the result files to a directory.
-    fn save(&self, py: Python<'_>, folder: PathBuf) -> PyResult<()> {
+    fn save(&self, py: Python<'_>, directory: PathBuf) -> PyResult<()> {
         py.detach(|| {
             let files = self.output().map_err(|error| PyRuntimeError::new_err(error.to_string()))?;
-            let written = OutputFolder::new(folder).write(&files);
+            let written = OutputDirectory::new(directory).write(&files);
             written.map_err(|error| PyOSError::new_err(format!("{error}; {}", error.help())))
         })
     }

@@ -21,12 +21,12 @@ impl Study {
         ceiling_study::run::Study::from_path(path).map(Study)
     }
 
-    /// Opens a scenario from its text. Relative paths in the scenario are resolved against `folder`.
+    /// Opens a scenario from its text. Relative paths in the scenario are resolved against `directory`.
     ///
     /// # Errors
     /// Fails if the scenario is invalid.
-    pub fn from_text(text: &str, folder: impl AsRef<Path>) -> Result<Study, StudyError> {
-        ceiling_study::run::Study::from_text(text, folder).map(Study)
+    pub fn from_text(text: &str, directory: impl AsRef<Path>) -> Result<Study, StudyError> {
+        ceiling_study::run::Study::from_text(text, directory).map(Study)
     }
 
     /// Opens a scenario from `sources`, with their overrides, as if it were at `path`.

@@ -11,7 +11,7 @@ use ceiling_study::run::{Cell, CellResult, Study};
 use ceiling_study::search::what_if::{Effort, Variant};
 use ceiling_testing::in_repository;
 
-const FOLDERS: [&str; 3] = ["scenarios", "scenarios/claims", "scenarios/examples"];
+const DIRECTORIES: [&str; 3] = ["scenarios", "scenarios/claims", "scenarios/examples"];
 
 /// Synthetic substitutes for the real traces, which are not in the repository. They only let the scenario load.
 const SYNTHETIC_TRACES: [(&str, &str); 2] = [
@@ -21,7 +21,8 @@ const SYNTHETIC_TRACES: [(&str, &str); 2] = [
 
 /// The names of the scenarios, sorted.
 pub(crate) fn names() -> Vec<String> {
-    let entries = FOLDERS.iter().flat_map(|folder| fs::read_dir(in_repository(folder)).unwrap()).flatten();
+    let entries =
+        DIRECTORIES.iter().flat_map(|directory| fs::read_dir(in_repository(directory)).unwrap()).flatten();
     let mut names: Vec<String> = entries
         .filter_map(|entry| Some(entry.file_name().to_str()?.strip_suffix(".toml")?.to_owned()))
         .collect();
@@ -30,7 +31,7 @@ pub(crate) fn names() -> Vec<String> {
 }
 
 pub(crate) fn path(name: &str) -> PathBuf {
-    let mut paths = FOLDERS.iter().map(|folder| in_repository(&format!("{folder}/{name}.toml")));
+    let mut paths = DIRECTORIES.iter().map(|directory| in_repository(&format!("{directory}/{name}.toml")));
     paths.find(|path| path.exists()).unwrap_or_else(|| panic!("there is no scenario {name}"))
 }
 

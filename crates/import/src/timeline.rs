@@ -104,10 +104,10 @@ pub fn refitted(study: &Study, later: &Import) -> Result<Refit, ImportError> {
         let is_needed = origin.is_some_and(|origin| origin.reached.is_some());
         return Ok(if later.has_statements() || is_needed { Refit::Impossible } else { Refit::Unneeded });
     };
-    let folder = study.path().parent().unwrap_or(Path::new(""));
+    let directory = study.path().parent().unwrap_or(Path::new(""));
     let read = |name: &str| {
         let mut bytes = Vec::new();
-        reopen(&folder.join(name)).ok()?.take(BYTE_COUNT_MAX).read_to_end(&mut bytes).ok().map(|_| bytes)
+        reopen(&directory.join(name)).ok()?.take(BYTE_COUNT_MAX).read_to_end(&mut bytes).ok().map(|_| bytes)
     };
     let contents = read(timeline).and_then(|bytes| decode(&bytes));
     let table = read(&recording.file).and_then(|bytes| String::from_utf8(bytes).ok());
@@ -116,7 +116,7 @@ pub fn refitted(study: &Study, later: &Import) -> Result<Refit, ImportError> {
     let Some((text, table)) = changed else { return Ok(Refit::Impossible) };
     let plain = Sources::from_text(sources.name(), text);
     let sources = sources.changes().fold(plain, |all, (flag, assignment)| all.with_flag(flag, assignment));
-    let files = FilesIn::new(folder).with_table(&recording.file, table.as_bytes());
+    let files = FilesIn::new(directory).with_table(&recording.file, table.as_bytes());
     let study = Study::with_files(sources, study.path(), files);
     Ok(Refit::Done(Box::new(study.map_err(|error| ImportError::Scenario(error.to_string()))?)))
 }

@@ -32,11 +32,13 @@ pub use crate::directory::manifest::{
     FITS_LAW, differ_only_in_checks, file_hashes, manifest, with_combination, with_keys_of, with_manifest,
     with_text, with_version,
 };
-pub use crate::directory::output_folder::{OutputError, OutputFile, OutputFolder, new_file_in};
+pub use crate::directory::output_directory::{OutputDirectory, OutputError, OutputFile, new_file_in};
 pub use crate::directory::recorded::{ResultsError, is_hash_of, recorded_studies};
-pub use crate::directory::result_folder::{FolderScan, ResultFolder, result_folders, scan_result_folders};
+pub use crate::directory::result_directory::{
+    DirectoryScan, ResultDirectory, result_directories, scan_result_directories,
+};
 pub use crate::directory::saved_ceilings::saved_ceilings;
-pub use crate::directory::saved_scenario::{SCENARIO_FOLDERS, SavedScenario, ScenarioSource};
+pub use crate::directory::saved_scenario::{SCENARIO_DIRECTORIES, SavedScenario, ScenarioSource};
 pub use crate::studies::latency_components::latency_part_names;
 pub use crate::studies::{CeilingStudy, Derived, RunStudy, SweepStudy};
 pub use crate::text::annotation::{Annotation, Severity};

@@ -117,7 +117,7 @@ impl ScenarioFiles for NoFiles {
 /// Reads files from disk, relative to the scenario's directory.
 #[derive(Clone, Debug)]
 pub struct FilesIn {
-    folder: std::path::PathBuf,
+    directory: std::path::PathBuf,
     /// If set, absolute paths are resolved under this directory.
     root: Option<std::path::PathBuf>,
     /// The files that are held in memory, by their names in the scenario. They take precedence over the disk.
@@ -169,10 +169,10 @@ impl TablesRead {
 }
 
 impl FilesIn {
-    /// Resolves relative paths against `folder`.
-    pub fn new(folder: impl Into<std::path::PathBuf>) -> Self {
+    /// Resolves relative paths against `directory`.
+    pub fn new(directory: impl Into<std::path::PathBuf>) -> Self {
         FilesIn {
-            folder: folder.into(),
+            directory: directory.into(),
             root: None,
             contents: BTreeMap::new(),
             tables: TablesRead::default(),
@@ -214,7 +214,7 @@ impl FilesIn {
             root: self.root.clone(),
             contents: self.contents.clone(),
             requests: Arc::clone(&self.requests),
-            ..FilesIn::new(&self.folder)
+            ..FilesIn::new(&self.directory)
         }
     }
 
@@ -226,7 +226,7 @@ impl FilesIn {
                 let is_name = |component: &Component<'_>| matches!(component, Component::Normal(_));
                 root.join(Path::new(file).components().filter(is_name).collect::<std::path::PathBuf>())
             }
-            _ => self.folder.join(file),
+            _ => self.directory.join(file),
         }
     }
 

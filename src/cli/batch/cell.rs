@@ -57,8 +57,8 @@ pub(in crate::cli) struct CellOptions {
 /// Runs all replicates of one cell, except those that are already cached.
 pub(in crate::cli) fn cell(options: &CellOptions) -> Outcome {
     let sources = read(&options.plan)?;
-    let folder = folder_of(&options.plan)?;
-    let changes = overrides_from(&options.changes, &folder)?;
+    let directory = directory_of(&options.plan)?;
+    let changes = overrides_from(&options.changes, &directory)?;
     let text = sources.text().to_owned();
     let input = load_text(sources, &changes, &options.plan)?;
     let settings = RunSettings {
@@ -93,7 +93,10 @@ pub(in crate::cli) fn cell(options: &CellOptions) -> Outcome {
     let origin = Origin {
         plan: plan_hash(&input, &options.topology, options.decisions),
         scenario: options.plan.file_name().unwrap_or_default().to_string_lossy().into_owned(),
-        folder: with_forward_slashes(&relative_path(&folder_of(&options.out.join("segment"))?, &folder)),
+        directory: with_forward_slashes(&relative_path(
+            &directory_of(&options.out.join("segment"))?,
+            &directory,
+        )),
         text,
         changes: changes.into_iter().map(|(flag, change)| (flag.to_owned(), change)).collect(),
         topologies: options.topology.clone(),
@@ -108,9 +111,9 @@ pub(in crate::cli) fn cell(options: &CellOptions) -> Outcome {
         let topology = &input.loaded.base().scenario.topologies[cell.cell.topology].name;
         let (count, agents, runs) = (plan.cell_count(), cell.cell.agent_count, cell.runs.len());
         let runs = counted_ungrouped(runs, "run");
-        let folder = options.out.display();
+        let directory = options.out.display();
         eprint(format_args!(
-            "cell {index} of {count} ({topology}, {agents} agents): {runs} saved in {folder}"
+            "cell {index} of {count} ({topology}, {agents} agents): {runs} saved in {directory}"
         ));
     }
     Ok(())
@@ -137,7 +140,10 @@ pub(in crate::cli) fn plan_hash(input: &Input, topologies: &[String], logs_decis
 }
 
 /// The directory that contains `path`, as an absolute path without symbolic links.
-fn folder_of(path: &Path) -> Result<PathBuf, Failure> {
-    let folder = path.parent().filter(|folder| !folder.as_os_str().is_empty()).unwrap_or(Path::new("."));
-    folder.canonicalize().map_err(|error| Failure::input_output(format!("{}: {error}", folder.display())))
+fn directory_of(path: &Path) -> Result<PathBuf, Failure> {
+    let directory =
+        path.parent().filter(|directory| !directory.as_os_str().is_empty()).unwrap_or(Path::new("."));
+    directory
+        .canonicalize()
+        .map_err(|error| Failure::input_output(format!("{}: {error}", directory.display())))
 }

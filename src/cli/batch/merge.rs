@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use ceiling_report::report::OutputFolder;
+use ceiling_report::report::OutputDirectory;
 use ceiling_scenario::document::Sources;
 use ceiling_study::cache::{ForeignFile, Opening, Origin, Program, RunStore};
 use ceiling_study::run::{FileHash, Key, RunCache, SweepPlan};
@@ -39,7 +39,7 @@ const SHOWN_COUNT: usize = 8;
 pub(in crate::cli) struct MergeOptions {
     /// Directories that `ceiling cell --out` wrote to.
     #[arg(required = true, value_name = "DIR")]
-    folders: Vec<PathBuf>,
+    directories: Vec<PathBuf>,
     /// Path of the scenario file. Needed only if it has moved since the cells were computed.
     #[arg(long, value_name = "SCENARIO")]
     plan: Option<PathBuf>,
@@ -58,21 +58,21 @@ pub(in crate::cli) struct MergeOptions {
 }
 
 /// The directories with finished cells.
-struct CellFolders {
-    folders: Vec<RunStore>,
+struct CellDirectories {
+    directories: Vec<RunStore>,
     /// Whether another version of the program wrote any of them.
     has_other_versions: bool,
 }
 
 /// A run cache that reads from the cell directories and from the output's own cache. New runs go to the latter.
 struct MergedCache<'a> {
-    folders: &'a [RunStore],
+    directories: &'a [RunStore],
     output_cache: ResultsCache,
 }
 
 impl RunCache for MergedCache<'_> {
     fn kept(&self, key: &Key) -> Option<Vec<u8>> {
-        let from_cells = self.folders.iter().find_map(|store| store.kept(key));
+        let from_cells = self.directories.iter().find_map(|store| store.kept(key));
         from_cells.or_else(|| self.output_cache.runs()?.kept(key))
     }
 
@@ -85,10 +85,10 @@ impl RunCache for MergedCache<'_> {
 
 /// Combines the cells of a plan. Fails if any are missing.
 pub(in crate::cli) fn merge(options: &MergeOptions) -> Outcome {
-    let mut cells = CellFolders { folders: Vec::new(), has_other_versions: false };
-    for folder in &options.folders {
-        let (store, other_version) = open_cells(folder)?;
-        cells.folders.push(store);
+    let mut cells = CellDirectories { directories: Vec::new(), has_other_versions: false };
+    for directory in &options.directories {
+        let (store, other_version) = open_cells(directory)?;
+        cells.directories.push(store);
         if let (Some(file), false) = (&other_version, options.quiet) {
             let path = file.path.display();
             eprint_text(format_args!(
@@ -112,15 +112,15 @@ pub(in crate::cli) fn merge(options: &MergeOptions) -> Outcome {
     check_results_of(&input, &plan)?;
     let path = options.plan.clone().unwrap_or_else(|| scenario_path(origin, store));
     let name = &input.loaded.base().scenario.name;
-    let folder =
-        OutputFolder::new(options.out.clone().unwrap_or_else(|| PathBuf::from("results").join(name)));
-    crate::cli::files::overwrite::check_folder(&input, folder.path())?;
+    let directory =
+        OutputDirectory::new(options.out.clone().unwrap_or_else(|| PathBuf::from("results").join(name)));
+    crate::cli::files::overwrite::check_directory(&input, directory.path())?;
     let interrupt = Interrupt::listen()?;
-    interrupt.while_deferred(|| folder.probe()).map_err(|error| unwritable(&error))?;
-    let output_cache = ResultsCache::open(folder.path(), Opening::Resume, options.quiet, &interrupt)?;
-    let cache = MergedCache { folders: &cells.folders, output_cache };
+    interrupt.while_deferred(|| directory.probe()).map_err(|error| unwritable(&error))?;
+    let output_cache = ResultsCache::open(directory.path(), Opening::Resume, options.quiet, &interrupt)?;
+    let cache = MergedCache { directories: &cells.directories, output_cache };
     let progress = Arc::new(Progress::new(options.quiet, default_job_count()));
-    interrupt.set_work(&progress, folder.path());
+    interrupt.set_work(&progress, directory.path());
     let runs = progress.session(&input).with_cache(Some(&cache)).run(&settings);
     let runs = runs.map_err(|error| failed_in(&input.loaded, error))?;
     progress.finish();
@@ -133,7 +133,7 @@ pub(in crate::cli) fn merge(options: &MergeOptions) -> Outcome {
     drop(cache);
     let target = Target {
         path: &path,
-        folder: &folder,
+        directory: &directory,
         interrupt: &interrupt,
         format: options.format,
         is_quiet: options.quiet,
@@ -147,9 +147,9 @@ pub(in crate::cli) fn merge(options: &MergeOptions) -> Outcome {
 
 /// Opens a directory of finished cells. Also returns the first cache file from another program version, if any; its
 /// runs are recomputed. Rejects files from a machine that computes different results.
-fn open_cells(folder: &Path) -> Result<(RunStore, Option<ForeignFile>), Failure> {
+fn open_cells(directory: &Path) -> Result<(RunStore, Option<ForeignFile>), Failure> {
     let program = run_cache::this_program()?;
-    let read = RunStore::read(folder, program).map_err(|error| {
+    let read = RunStore::read(directory, program).map_err(|error| {
         Failure::input_output(error).help("pass the directory that `ceiling cell --out DIR` wrote to")
     })?;
     let is_other_version =
@@ -185,18 +185,18 @@ fn foreign_file_error(file: &ForeignFile, program: &Program) -> Failure {
 /// Collects the plan descriptions from all directories, each with its store. Fails if there are none, or if they
 /// describe different plans.
 fn origins<'a>(
-    cells: &'a CellFolders,
+    cells: &'a CellDirectories,
     options: &MergeOptions,
 ) -> Result<Vec<(Origin, &'a RunStore)>, Failure> {
     let mut origins: Vec<(Origin, &RunStore)> = Vec::new();
-    for store in &cells.folders {
+    for store in &cells.directories {
         let others = store.origins().into_iter();
         origins.extend(others.map(|origin| (origin, store)));
     }
     let Some((first, store)) = origins.first() else {
-        let folders: Vec<String> =
-            options.folders.iter().map(|folder| folder.display().to_string()).collect();
-        return Err(Failure::invalid(format!("there are no finished cells in {}", folders.join(", ")))
+        let directories: Vec<String> =
+            options.directories.iter().map(|directory| directory.display().to_string()).collect();
+        return Err(Failure::invalid(format!("there are no finished cells in {}", directories.join(", ")))
             .help("compute them with `ceiling cell --plan SCENARIO --index I --out DIR`"));
     };
     // Cells from the same command belong together, even if an input file changed between them.
@@ -233,7 +233,7 @@ fn origins<'a>(
 fn scenario_path(origin: &Origin, store: &RunStore) -> PathBuf {
     // Caches from older versions contain the full path.
     let name = Path::new(&origin.scenario).file_name().unwrap_or_default();
-    let path = store.path().join(&origin.folder).join(name);
+    let path = store.path().join(&origin.directory).join(name);
     let (working_directory, absolute) = (Path::new(".").canonicalize(), path.canonicalize());
     match (working_directory, absolute) {
         (Ok(working_directory), Ok(absolute)) => relative_path(&working_directory, &absolute),
@@ -279,9 +279,9 @@ fn current<'a>(
     }
     if let (Some((origin, store)), false) = (outdated.first(), options.quiet) {
         let file = changed_file(origin, store, input).unwrap_or_else(|| "a file".to_owned());
-        let folder = store.path().display();
+        let directory = store.path().display();
         eprint_text(format_args!(
-            "note: skipping the cells in {folder} that were computed before {file} changed"
+            "note: skipping the cells in {directory} that were computed before {file} changed"
         ));
     }
     Ok(current)
@@ -311,7 +311,7 @@ fn check_complete(origins: &[(Origin, &RunStore)], plan: &SweepPlan, options: &M
     let (count, of, shown) = (missing.len(), plan.cell_count(), shown.join(", "));
     let (origin, store) = &origins[0];
     let scenario = options.plan.clone().unwrap_or_else(|| scenario_path(origin, store));
-    let (scenario, folder) = (shell_quote::path(&scenario), shell_quote::path(&options.folders[0]));
+    let (scenario, directory) = (shell_quote::path(&scenario), shell_quote::path(&options.directories[0]));
     let changes =
         origin.changes.iter().map(|(_, change)| format!(" --set {}", shell_quote::argument(change)));
     let changes: String = changes.collect();
@@ -323,6 +323,6 @@ fn check_complete(origins: &[(Origin, &RunStore)], plan: &SweepPlan, options: &M
     let is = if count == 1 { "is" } else { "are" };
     Err(Failure::invalid(format!("{count} of {of} cells {is} missing: {shown}{more}")).help(format!(
         "compute each one, starting with `ceiling cell --plan {scenario} --index {first} --out \
-             {folder}{topologies}{changes}{decisions}`"
+             {directory}{topologies}{changes}{decisions}`"
     )))
 }

@@ -54,7 +54,7 @@ fn compare_and_report(options: &CompareOptions) -> Outcome {
 
 /// Reads both sides and compares them. Also returns the names of the two `--topologies`.
 fn report(options: &CompareOptions) -> Result<(ComparisonReport, Vec<String>), Failure> {
-    let (mut new, mut base) = (Side::read(options.new_folder(), false)?, Side::read(&options.base, true)?);
+    let (mut new, mut base) = (Side::read(options.new_directory(), false)?, Side::read(&options.base, true)?);
     let names = whole_names(&options.topologies, &[base.topologies(), new.topologies()].concat());
     match &names[..] {
         [] => (),
@@ -87,7 +87,7 @@ fn outcome(
     topologies: &[String],
     options: &CompareOptions,
 ) -> Outcome {
-    let (base, new) = (options.base.display(), options.new_folder().display());
+    let (base, new) = (options.base.display(), options.new_directory().display());
     match report.findings.verdict() {
         ComparisonVerdict::Regressed if let [first, second] = topologies => {
             Err(Failure::regression(format!("`{second}` is worse than `{first}`")))

@@ -77,7 +77,7 @@ pub(super) struct Deltas(Vec<(MetricKey, f64)>);
 
 impl CompareOptions {
     /// The directory of the new results.
-    pub(super) fn new_folder(&self) -> &Path {
+    pub(super) fn new_directory(&self) -> &Path {
         self.new.as_ref().unwrap_or(&self.base)
     }
 

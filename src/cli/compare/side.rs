@@ -19,18 +19,18 @@ pub(super) struct Side {
 }
 
 impl Side {
-    /// Reads the results in `folder`. Fails if there are none, unless they `may_be_missing`.
-    pub(super) fn read(folder: &Path, may_be_missing: bool) -> Result<Side, Failure> {
-        let runs = recorded_studies(folder);
-        let ceilings = match (&runs, saved_ceilings(folder)) {
+    /// Reads the results in `directory`. Fails if there are none, unless they `may_be_missing`.
+    pub(super) fn read(directory: &Path, may_be_missing: bool) -> Result<Side, Failure> {
+        let runs = recorded_studies(directory);
+        let ceilings = match (&runs, saved_ceilings(directory)) {
             (Ok(_) | Err(ResultsError::Missing { .. }), Err(error)) => {
-                return Err(unreadable(&error, folder));
+                return Err(unreadable(&error, directory));
             }
             (_, ceilings) => ceilings.unwrap_or_default(),
         };
         let runs = match runs {
             Err(ResultsError::Missing { .. }) if may_be_missing || !ceilings.is_empty() => Vec::new(),
-            read => read.map_err(|error| unreadable(&error, folder))?,
+            read => read.map_err(|error| unreadable(&error, directory))?,
         };
         Ok(Side { runs, ceilings })
     }
@@ -98,9 +98,9 @@ pub(super) fn pairs(base: Side, new: Side, gate: &Gate) -> (Vec<ResultPair>, Vec
     names.into_iter().map(pair).unzip()
 }
 
-fn unreadable(error: &ResultsError, folder: &Path) -> Failure {
-    let path = shell_quote::path(folder);
-    let help = if folder.join(RUN_HASHES).exists() {
+fn unreadable(error: &ResultsError, directory: &Path) -> Failure {
+    let path = shell_quote::path(directory);
+    let help = if directory.join(RUN_HASHES).exists() {
         format!("this directory has only the hashes of its runs; `ceiling reproduce {path}` writes the runs")
     } else {
         format!("pass the directory that `ceiling run … --out {path}` writes")

@@ -8,7 +8,7 @@ use std::sync::Arc;
 
 use ceiling_report::outputs;
 use ceiling_report::report::{
-    OutputFolder, RunStudy, explanation_csv, explanation_json, explanation_table, sensitivity_json,
+    OutputDirectory, RunStudy, explanation_csv, explanation_json, explanation_table, sensitivity_json,
     sensitivity_table,
 };
 use ceiling_scenario::Loaded;
@@ -19,7 +19,7 @@ use serde_json::json;
 
 use crate::cli::files::input::{Input, load};
 use crate::cli::files::notes::note_trace_issues;
-use crate::cli::files::overwrite::check_folder;
+use crate::cli::files::overwrite::check_directory;
 use crate::cli::files::replacement_warning::warn_of_replacement;
 use crate::cli::files::run_cache::{ResultsCache, opening};
 use crate::cli::machine::interrupt::Interrupt;
@@ -78,17 +78,17 @@ pub(super) fn explain(options: &ExplainOptions) -> Outcome {
         return Err(Failure::usage(message).help("pass one number, such as `--agents 200`"));
     }
     let job_count = fit_into_memory(&mut loaded, options)?;
-    let folder = folder(&input, options);
-    check_folder(&input, folder.path())?;
+    let directory = directory(&input, options);
+    check_directory(&input, directory.path())?;
     if !options.quiet {
         note_trace_issues(&input);
     }
     let interrupt = Interrupt::listen()?;
-    interrupt.while_deferred(|| folder.probe()).map_err(|error| unwritable(&error))?;
-    warn_of_replacement(&folder, &input, &loaded, &options.topology);
-    let cache = ResultsCache::open(folder.path(), opening(options.fresh), options.quiet, &interrupt)?;
+    interrupt.while_deferred(|| directory.probe()).map_err(|error| unwritable(&error))?;
+    warn_of_replacement(&directory, &input, &loaded, &options.topology);
+    let cache = ResultsCache::open(directory.path(), opening(options.fresh), options.quiet, &interrupt)?;
     let progress = Arc::new(Progress::new(options.quiet, job_count));
-    interrupt.set_work(&progress, folder.path());
+    interrupt.set_work(&progress, directory.path());
     let cells = progress.session(&input).with_cache(cache.runs()).break_down(&loaded, &options.topology)?;
     progress.finish();
     let study = RunStudy { loaded: &loaded, cells: &cells, found: &[] };
@@ -96,7 +96,7 @@ pub(super) fn explain(options: &ExplainOptions) -> Outcome {
         Vec::new()
     } else {
         let progress = Arc::new(Progress::of_search(options.quiet, NonZeroUsize::new(job_count)));
-        interrupt.set_work(&progress, folder.path());
+        interrupt.set_work(&progress, directory.path());
         let found = progress.session(&input).with_cache(cache.runs()).sensitivities(&loaded, &cells);
         let found = found.map_err(|error| failed(&error, "sensitivity analysis: "))?;
         progress.finish();
@@ -104,11 +104,11 @@ pub(super) fn explain(options: &ExplainOptions) -> Outcome {
     };
     let shown = (!options.no_sensitivity).then_some(&sensitivities[..]);
     let files = outputs::explanation_files(&input, &study, shown).map_err(Failure::internal)?;
-    interrupt.while_writing(|| folder.write(&files)).map_err(|error| unwritable(&error))?;
+    interrupt.while_writing(|| directory.write(&files)).map_err(|error| unwritable(&error))?;
     print_as(matches!(options.format, Format::Table), &printed_text(&study, &sensitivities, options))?;
     drop(cache);
     if !options.quiet {
-        eprint(format_args!("wrote {} files to {}", files.len(), folder.path().display()));
+        eprint(format_args!("wrote {} files to {}", files.len(), directory.path().display()));
     }
     Ok(())
 }
@@ -138,8 +138,8 @@ fn printed_text(study: &RunStudy<'_>, sensitivities: &[Sensitivity], options: &E
 }
 
 /// The output directory. It differs from that of `run`, which writes charts with the same file names.
-fn folder(input: &Input, options: &ExplainOptions) -> OutputFolder {
+fn directory(input: &Input, options: &ExplainOptions) -> OutputDirectory {
     let name = &input.loaded.base().scenario.name;
     let default = || PathBuf::from("results").join(format!("{name}_explain"));
-    OutputFolder::new(options.out.clone().unwrap_or_else(default))
+    OutputDirectory::new(options.out.clone().unwrap_or_else(default))
 }

@@ -109,21 +109,21 @@ pub(in crate::cli) fn overrides(changes: &Changes) -> Result<Vec<(&'static str, 
     overrides_with(changes, Path::to_owned)
 }
 
-/// Like `overrides`, but makes paths relative to the scenario's `folder`, so that they stay valid if the files move
+/// Like `overrides`, but makes paths relative to the scenario's `directory`, so that they stay valid if the files move
 /// together.
 pub(in crate::cli) fn overrides_from(
     changes: &Changes,
-    folder: &Path,
+    directory: &Path,
 ) -> Result<Vec<(&'static str, String)>, Failure> {
     overrides_with(changes, |trace| {
-        relative_path(folder, &trace.canonicalize().unwrap_or_else(|_| trace.to_owned()))
+        relative_path(directory, &trace.canonicalize().unwrap_or_else(|_| trace.to_owned()))
     })
 }
 
-/// The path from `folder` to `target`. Both must be absolute and free of symbolic links.
-pub(in crate::cli) fn relative_path(folder: &Path, target: &Path) -> PathBuf {
+/// The path from `directory` to `target`. Both must be absolute and free of symbolic links.
+pub(in crate::cli) fn relative_path(directory: &Path, target: &Path) -> PathBuf {
     // On Windows, there is no relative path between two drives.
-    pathdiff::diff_paths(target, folder).unwrap_or_else(|| target.to_owned())
+    pathdiff::diff_paths(target, directory).unwrap_or_else(|| target.to_owned())
 }
 
 fn overrides_with(

@@ -108,9 +108,9 @@ pub(in crate::cli) fn is_same_file(path: &Path, other: &Path) -> bool {
 }
 
 /// Rejects a directory in which the results would overwrite an input of the scenario, or another program's manifest.
-pub(in crate::cli) fn check_folder(input: &Input, folder: &Path) -> Outcome {
+pub(in crate::cli) fn check_directory(input: &Input, directory: &Path) -> Outcome {
     for read in input.files.iter().map(|file| input.place(&file.name)) {
-        if RESULT_TABLES.iter().any(|name| is_same_file(&folder.join(name), &read)) {
+        if RESULT_TABLES.iter().any(|name| is_same_file(&directory.join(name), &read)) {
             let message =
                 format!("the scenario reads {}, and the results could overwrite it", read.display());
             return Err(
@@ -118,5 +118,5 @@ pub(in crate::cli) fn check_folder(input: &Input, folder: &Path) -> Outcome {
             );
         }
     }
-    FileType::Manifest.check(&folder.join("manifest.json"), "--out")
+    FileType::Manifest.check(&directory.join("manifest.json"), "--out")
 }

@@ -2,22 +2,22 @@
 
 use std::fs;
 
-use ceiling_report::report::{OutputFolder, differ_only_in_checks};
+use ceiling_report::report::{OutputDirectory, differ_only_in_checks};
 use ceiling_scenario::Loaded;
 use serde_json::Value;
 
 use super::input::Input;
 use crate::cli::terminal::output::eprint_text;
 
-/// Warns if `folder` holds results from other scenario values or another trace, or may hold topologies other than the
+/// Warns if `directory` holds results from other scenario values or another trace, or may hold topologies other than the
 /// `chosen` ones.
 pub(in crate::cli) fn warn_of_replacement(
-    folder: &OutputFolder,
+    directory: &OutputDirectory,
     input: &Input,
     loaded: &Loaded,
     chosen: &[String],
 ) {
-    let manifest = fs::read(folder.path().join("manifest.json")).ok();
+    let manifest = fs::read(directory.path().join("manifest.json")).ok();
     let Some(manifest) = manifest.and_then(|bytes| serde_json::from_slice::<Value>(&bytes).ok()) else {
         return;
     };
@@ -32,8 +32,8 @@ pub(in crate::cli) fn warn_of_replacement(
     } else {
         return;
     };
-    let folder = folder.path().display();
+    let directory = directory.path().display();
     eprint_text(format_args!(
-        "warning: overwriting the results in {folder}, {difference}; use `--out DIR` to keep both"
+        "warning: overwriting the results in {directory}, {difference}; use `--out DIR` to keep both"
     ));
 }

@@ -27,7 +27,7 @@ impl ResultsCache {
         is_quiet: bool,
         interrupt: &Interrupt,
     ) -> Result<Self, Failure> {
-        let store = open(&folder_for(results), opening, is_quiet)?.map(Arc::new);
+        let store = open(&directory_for(results), opening, is_quiet)?.map(Arc::new);
         interrupt.add_store(store.as_ref());
         Ok(ResultsCache(store))
     }
@@ -61,7 +61,7 @@ pub(in crate::cli) fn opening(is_fresh: bool) -> Opening {
 }
 
 /// The cache directory for the result directory `results`.
-fn folder_for(results: &Path) -> PathBuf {
+fn directory_for(results: &Path) -> PathBuf {
     match results.file_name() {
         Some(name) => {
             let mut name = name.to_owned();
@@ -121,10 +121,10 @@ mod tests {
 
     #[test]
     fn the_cache_is_next_to_the_result_directory() {
-        let folder_for = |results: &str| folder_for(Path::new(results));
-        assert_eq!(folder_for("results/hub_ceiling"), Path::new("results/hub_ceiling.cells"));
-        assert_eq!(folder_for("out/"), Path::new("out.cells"));
-        assert_eq!(folder_for("v1.2"), Path::new("v1.2.cells"));
-        assert_eq!(folder_for("."), Path::new("./.cells"));
+        let directory_for = |results: &str| directory_for(Path::new(results));
+        assert_eq!(directory_for("results/hub_ceiling"), Path::new("results/hub_ceiling.cells"));
+        assert_eq!(directory_for("out/"), Path::new("out.cells"));
+        assert_eq!(directory_for("v1.2"), Path::new("v1.2.cells"));
+        assert_eq!(directory_for("."), Path::new("./.cells"));
     }
 }

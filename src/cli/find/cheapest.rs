@@ -106,12 +106,12 @@ pub(super) fn find(options: &FindOptions, interrupt: &Interrupt) -> Outcome {
     }
     let name = options.scenario.file_stem().unwrap_or_default().to_string_lossy().into_owned();
     let default = || PathBuf::from("results").join(format!("{name}_{}", suffix(options)));
-    let folder = options.out.clone().unwrap_or_else(default);
+    let directory = options.out.clone().unwrap_or_else(default);
     let (mut needs, mut failures): (Vec<Need>, _) = (Vec::new(), String::new());
     for (number, knob) in (1_usize..).zip(&knobs) {
-        let out = Some(folder.join(number.to_string()));
+        let out = Some(directory.join(number.to_string()));
         let own = FindOptions { knob: vec![knob.text.clone()], out, ..options.clone() };
-        search(&own, interrupt, |study, input, folder, combination| {
+        search(&own, interrupt, |study, input, directory, combination| {
             for row in &study.ceilings {
                 let topology = study.loaded.scenario.topologies[row.topology].name.clone();
                 failures.extend(study.failure(row).map(|failure| format!("{topology}: {failure}\n")));
@@ -119,11 +119,11 @@ pub(super) fn find(options: &FindOptions, interrupt: &Interrupt) -> Outcome {
             }
             if number > 1 && number == knobs.len() {
                 let progress = Arc::new(Progress::of_search(options.quiet, options.jobs));
-                interrupt.set_work(&progress, folder.path());
+                interrupt.set_work(&progress, directory.path());
                 add_together(study, input, &progress, &knobs, &mut needs)?;
                 progress.finish();
             }
-            write_files(study, input, folder, combination, interrupt).map(drop)
+            write_files(study, input, directory, combination, interrupt).map(drop)
         })?;
     }
     needs.sort_by(|one, other| {
@@ -132,7 +132,7 @@ pub(super) fn find(options: &FindOptions, interrupt: &Interrupt) -> Outcome {
     });
     print_text(&(failures + &cost_report(&needs)))?;
     if !options.quiet {
-        eprint(format_args!("wrote one directory per knob to {}", folder.display()));
+        eprint(format_args!("wrote one directory per knob to {}", directory.display()));
     }
     Ok(())
 }

@@ -2,7 +2,7 @@
 
 use ceiling_report::outputs;
 use ceiling_report::report::{
-    CeilingStudy, OutputFolder, brief_ceiling_table, ceilings_csv, ceilings_json, verbose_ceiling_table,
+    CeilingStudy, OutputDirectory, brief_ceiling_table, ceilings_csv, ceilings_json, verbose_ceiling_table,
     with_combination,
 };
 
@@ -19,12 +19,12 @@ use crate::cli::terminal::output::{eprint, print_as};
 pub(super) fn write_results(
     study: &CeilingStudy<'_>,
     input: &Input,
-    folder: &OutputFolder,
+    directory: &OutputDirectory,
     combination: &str,
     options: &FindOptions,
     interrupt: &Interrupt,
 ) -> Outcome {
-    let file_count = write_files(study, input, folder, combination, interrupt)?;
+    let file_count = write_files(study, input, directory, combination, interrupt)?;
     let table = || {
         if options.verbose || options.law { verbose_ceiling_table(study) } else { brief_ceiling_table(study) }
     };
@@ -39,7 +39,7 @@ pub(super) fn write_results(
     )?;
     if !options.quiet {
         note_missing_glyphs(&input.loaded);
-        eprint(format_args!("wrote {file_count} files to {}", folder.path().display()));
+        eprint(format_args!("wrote {file_count} files to {}", directory.path().display()));
     }
     Ok(())
 }
@@ -48,12 +48,12 @@ pub(super) fn write_results(
 pub(super) fn write_files(
     study: &CeilingStudy<'_>,
     input: &Input,
-    folder: &OutputFolder,
+    directory: &OutputDirectory,
     combination: &str,
     interrupt: &Interrupt,
 ) -> Result<usize, Failure> {
     let files =
         with_combination(outputs::ceiling_files(input, study).map_err(Failure::internal)?, combination);
-    interrupt.while_writing(|| folder.write(&files)).map_err(|error| unwritable(&error))?;
+    interrupt.while_writing(|| directory.write(&files)).map_err(|error| unwritable(&error))?;
     Ok(files.len())
 }

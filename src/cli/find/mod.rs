@@ -9,7 +9,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use ceiling_model::swarm::PROVIDER;
-use ceiling_report::report::{CeilingStudy, OutputFolder};
+use ceiling_report::report::{CeilingStudy, OutputDirectory};
 use ceiling_scenario::Scenario;
 use ceiling_study::answer::Bounds;
 use ceiling_study::judge::{Support, is_of_cost, may_deadlock};
@@ -125,8 +125,8 @@ pub(super) fn find(options: &FindOptions) -> Outcome {
     if options.knob.len() > 1 || options.knob.iter().any(|knob| knob.contains('@')) {
         return cheapest::find(options, &interrupt);
     }
-    search(options, &interrupt, |study, input, folder, label| {
-        write_results(study, input, folder, label, options, &interrupt)
+    search(options, &interrupt, |study, input, directory, label| {
+        write_results(study, input, directory, label, options, &interrupt)
     })
 }
 
@@ -134,7 +134,7 @@ pub(super) fn find(options: &FindOptions) -> Outcome {
 fn search(
     options: &FindOptions,
     interrupt: &Interrupt,
-    mut on_result: impl FnMut(&CeilingStudy<'_>, &Input, &OutputFolder, &str) -> Outcome,
+    mut on_result: impl FnMut(&CeilingStudy<'_>, &Input, &OutputDirectory, &str) -> Outcome,
 ) -> Outcome {
     let mut common = options.question.clone();
     common.limit.retain(|text| is_common_limit(text));
@@ -165,7 +165,7 @@ fn search(
                  it has a `deadline`",
         );
     }
-    let folder = OutputFolder::new(match &options.out {
+    let directory = OutputDirectory::new(match &options.out {
         None => Path::new("results").join(format!("{}_{}", loaded.scenario.name, suffix(options))),
         Some(out) => out.clone(),
     });
@@ -174,16 +174,16 @@ fn search(
         note_trace_issues(&input);
         note_ignored_options(&options.changes, request.searched == Searched::Agents);
     }
-    crate::cli::files::overwrite::check_folder(&input, folder.path())?;
-    interrupt.while_deferred(|| folder.probe()).map_err(|error| unwritable(&error))?;
-    let cache = ResultsCache::open(folder.path(), opening(options.fresh), options.quiet, interrupt)?;
+    crate::cli::files::overwrite::check_directory(&input, directory.path())?;
+    interrupt.while_deferred(|| directory.probe()).map_err(|error| unwritable(&error))?;
+    let cache = ResultsCache::open(directory.path(), opening(options.fresh), options.quiet, interrupt)?;
     (0..input.loaded.combination_count()).try_for_each(|combination| {
         let mut loaded = input.loaded.combination(combination);
         let job_count = memory::fit(&input, &mut loaded, &request.searched, options)?;
-        let folder = combination_folder(&input, combination, &folder);
-        warn_of_replacement(&folder, &input, &loaded, &options.question.topology);
+        let directory = combination_directory(&input, combination, &directory);
+        warn_of_replacement(&directory, &input, &loaded, &options.question.topology);
         let progress = Arc::new(Progress::of_search(options.quiet, NonZeroUsize::new(job_count)));
-        interrupt.set_work(&progress, folder.path());
+        interrupt.set_work(&progress, directory.path());
         let found = progress.session(&input).with_cache(cache.runs()).find(&loaded, &request);
         let study = CeilingStudy::new(&loaded, found.map_err(|error| failed(&error, ""))?);
         let checked = match requirements.has_checks() {
@@ -193,7 +193,7 @@ fn search(
             false => Vec::new(),
         };
         progress.finish();
-        on_result(&study, &input, &folder, &input.loaded.words(combination))?;
+        on_result(&study, &input, &directory, &input.loaded.words(combination))?;
         print_checks(&checked, options.format)
     })
 }
@@ -229,10 +229,10 @@ fn suffix(options: &FindOptions) -> &'static str {
 }
 
 /// The output directory of a combination: a numbered subdirectory if the scenario has a sweep.
-fn combination_folder(input: &Input, combination: usize, folder: &OutputFolder) -> OutputFolder {
+fn combination_directory(input: &Input, combination: usize, directory: &OutputDirectory) -> OutputDirectory {
     match input.loaded.combination_count() {
-        1 => OutputFolder::new(folder.path().to_owned()),
-        _ => OutputFolder::new(folder.path().join((combination + 1).to_string())),
+        1 => OutputDirectory::new(directory.path().to_owned()),
+        _ => OutputDirectory::new(directory.path().join((combination + 1).to_string())),
     }
 }
 

@@ -23,7 +23,7 @@ pub(in crate::cli) struct Interrupt {
 struct State {
     progress: Option<Arc<Progress>>,
     /// The result directory of the running scenario, if it has one.
-    folder: Option<PathBuf>,
+    directory: Option<PathBuf>,
     /// The run caches of all scenarios.
     stores: Vec<Arc<RunStore>>,
     /// Directories whose results are complete.
@@ -72,10 +72,14 @@ impl Interrupt {
     }
 
     /// Records the running scenario's progress, and its result directory if it has one.
-    pub(in crate::cli) fn set_work<'a>(&self, progress: &Arc<Progress>, folder: impl Into<Option<&'a Path>>) {
+    pub(in crate::cli) fn set_work<'a>(
+        &self,
+        progress: &Arc<Progress>,
+        directory: impl Into<Option<&'a Path>>,
+    ) {
         let mut state = self.lock();
         state.progress = Some(Arc::clone(progress));
-        state.folder = folder.into().map(Path::to_owned);
+        state.directory = directory.into().map(Path::to_owned);
     }
 
     /// Adds a run cache.
@@ -93,8 +97,8 @@ impl Interrupt {
     pub(in crate::cli) fn while_writing<T, E>(&self, write: impl FnOnce() -> Result<T, E>) -> Result<T, E> {
         let mut state = self.lock();
         let outcome = write()?;
-        let folder = state.folder.clone();
-        state.written.extend(folder);
+        let directory = state.directory.clone();
+        state.written.extend(directory);
         Ok(outcome)
     }
 
@@ -121,15 +125,15 @@ impl State {
         } else {
             format!("{done} runs")
         };
-        for folder in &self.written {
-            eprint(format_args!("the results in {} are complete", folder.display()));
+        for directory in &self.written {
+            eprint(format_args!("the results in {} are complete", directory.display()));
         }
-        match &self.folder {
-            Some(folder) if self.written.last() == Some(folder) => (),
-            Some(folder) => {
-                let state = if folder.exists() { "is unchanged" } else { "was not created" };
-                let folder = folder.display();
-                eprint(format_args!("interrupted after {done}; {folder} {state}"));
+        match &self.directory {
+            Some(directory) if self.written.last() == Some(directory) => (),
+            Some(directory) => {
+                let state = if directory.exists() { "is unchanged" } else { "was not created" };
+                let directory = directory.display();
+                eprint(format_args!("interrupted after {done}; {directory} {state}"));
             }
             None => eprint(format_args!("interrupted after {done}")),
         }

@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use ceiling_report::page::{Page, Shown};
-use ceiling_report::report::{FolderScan, ResultsError, scan_result_folders};
+use ceiling_report::report::{DirectoryScan, ResultsError, scan_result_directories};
 use clap::Args;
 
 use crate::cli::files::overwrite::FileType;
@@ -33,13 +33,15 @@ pub(in crate::cli) struct ReportOptions {
 pub(in crate::cli) fn report(options: &ReportOptions) -> Outcome {
     let mut results = Vec::new();
     // Skip run caches, which `results/*` also matches.
-    let is_cache = |folder: &PathBuf| folder.extension().is_some_and(|extension| extension == "cells");
+    let is_cache = |directory: &PathBuf| directory.extension().is_some_and(|extension| extension == "cells");
     let is_only = options.results.len() == 1;
-    for folder in options.results.iter().filter(|folder| is_only || !is_cache(folder)) {
-        let scan = scan_result_folders(folder).map_err(|error| unreadable(&error))?;
-        report_missing_files(folder, &scan)?;
+    for directory in options.results.iter().filter(|directory| is_only || !is_cache(directory)) {
+        let scan = scan_result_directories(directory).map_err(|error| unreadable(&error))?;
+        report_missing_files(directory, &scan)?;
         results.extend(
-            scan.folders.into_iter().map(|one| Shown::of_folder(one).with_source_if_current(scenario_text)),
+            scan.directories
+                .into_iter()
+                .map(|one| Shown::of_directory(one).with_source_if_current(scenario_text)),
         );
     }
     let has_results = !results.is_empty();
@@ -61,27 +63,31 @@ pub(in crate::cli) fn report(options: &ReportOptions) -> Outcome {
 /// The text of the scenario with this name, in the current directory or in `scenarios`.
 fn scenario_text(name: &str) -> Option<String> {
     let file = format!("{}.toml", Path::new(name).file_name()?.to_str()?);
-    let paths = ceiling_report::report::SCENARIO_FOLDERS.map(|directory| Path::new(directory).join(&file));
+    let paths =
+        ceiling_report::report::SCENARIO_DIRECTORIES.map(|directory| Path::new(directory).join(&file));
     paths.iter().filter(|path| path.is_file()).find_map(|path| std::fs::read_to_string(path).ok())
 }
 
-/// Reports files that the page needs but `folder` lacks. Fails if `folder` has nothing to show.
-fn report_missing_files(folder: &Path, scan: &FolderScan) -> Outcome {
-    let hint = |folder: &Path| {
-        format!("run `ceiling reproduce {}`, or repeat the command that wrote it", shell_quote::path(folder))
+/// Reports files that the page needs but `directory` lacks. Fails if `directory` has nothing to show.
+fn report_missing_files(directory: &Path, scan: &DirectoryScan) -> Outcome {
+    let hint = |directory: &Path| {
+        format!(
+            "run `ceiling reproduce {}`, or repeat the command that wrote it",
+            shell_quote::path(directory)
+        )
     };
     if let Some(first) = scan.missing_summaries.first() {
         let (message, incomplete) = match scan.missing_summaries.len() {
-            1 => (format!("{} is missing", first.display()), first.parent().unwrap_or(folder)),
-            count => (format!("{count} directories lack a table, such as {}", first.display()), folder),
+            1 => (format!("{} is missing", first.display()), first.parent().unwrap_or(directory)),
+            count => (format!("{count} directories lack a table, such as {}", first.display()), directory),
         };
-        if scan.folders.is_empty() {
+        if scan.directories.is_empty() {
             return Err(Failure::input_output(message).help(hint(incomplete)));
         }
         eprint_text(format_args!("note: {message}, so the page omits those results: {}", hint(incomplete)));
     }
     for path in &scan.missing_figures {
-        let hint = hint(path.parent().unwrap_or(folder));
+        let hint = hint(path.parent().unwrap_or(directory));
         eprint_text(format_args!(
             "note: {} is missing, so the page omits that chart: {hint}",
             path.display()

@@ -60,23 +60,23 @@ pub(super) fn check(
     single: impl FnOnce() -> Result<Input, Failure>,
     progress: &Progress,
 ) -> Result<Checked, Failure> {
-    let path = saved.folder.join(saved.kind.table());
+    let path = saved.directory.join(saved.kind.table());
     let is_hashed = saved.has_run_hashes() && !path.exists();
     let name = if is_hashed { RUN_HASHES } else { saved.kind.table() };
     let before = if is_hashed { run_hashes::read(saved) } else { Some(Table::read(&path)?) };
     let before = before.filter(|before| is_hashed || has_current_hashes(saved, before));
     let Some(before) = before else {
-        let folder = saved.folder.display();
+        let directory = saved.directory.display();
         let difference = match saved.stale(input) {
-            Some(stale) => format!("{folder}/{stale}"),
-            None => format!("{folder}/{RUN_HASHES}: the file is corrupt, or comes from another run"),
+            Some(stale) => format!("{directory}/{stale}"),
+            None => format!("{directory}/{RUN_HASHES}: the file is corrupt, or comes from another run"),
         };
         return Ok(Checked { row_count: 0, all_count: 0, difference: Some(difference) });
     };
     let all_count = before.rows().len();
     let events: Vec<u64> = before.rows().map(|row| events(saved.kind, row)).collect();
     if let Some(stale) = saved.stale(input) {
-        let difference = Some(format!("{}/{stale}", saved.folder.display()));
+        let difference = Some(format!("{}/{stale}", saved.directory.display()));
         return Ok(Checked { row_count: 0, all_count, difference });
     }
     // The rows of a sample are found by their positions, which added replicates shift.
@@ -102,7 +102,7 @@ pub(super) fn check(
             None => (0, Some(format!("{name}: the scenario produces a different set of rows"))),
         }
     };
-    let difference = difference.map(|difference| format!("{}/{difference}", saved.folder.display()));
+    let difference = difference.map(|difference| format!("{}/{difference}", saved.directory.display()));
     Ok(Checked { row_count, all_count, difference })
 }
 
@@ -125,7 +125,7 @@ fn compare_all_files(
 ) -> Result<Option<String>, Failure> {
     let files = saved.with_own_version(files(saved, input, None, progress)?);
     for file in files.iter().filter(|file| is_compared(&file.name)) {
-        let Ok(committed) = std::fs::read(saved.folder.join(&file.name)) else {
+        let Ok(committed) = std::fs::read(saved.directory.join(&file.name)) else {
             match saved.hash_of(&file.name) {
                 Some(hash) if blake3::hash(&file.bytes).to_hex().as_str() == hash => continue,
                 Some(_) => {

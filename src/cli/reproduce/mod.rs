@@ -14,7 +14,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use ceiling_report::report::{
-    CLAIMS_TITLE, Judged, OutputFolder, TestedScenario, claims_markdown, write_file,
+    CLAIMS_TITLE, Judged, OutputDirectory, TestedScenario, claims_markdown, write_file,
 };
 use ceiling_study::cache::Opening;
 use ceiling_tables::reason;
@@ -73,15 +73,15 @@ pub(super) fn reproduce(options: &ReproduceOptions) -> Outcome {
         let Some(input) = input else {
             eprint_text(format_args!(
                 "note: skipping {}: pass its trace with `--trace FILE`",
-                saved.folder.display()
+                saved.directory.display()
             ));
             continue;
         };
         let progress = Arc::new(Progress::of_search(options.quiet, options.jobs));
-        interrupt.set_work(&progress, &*saved.folder);
+        interrupt.set_work(&progress, &*saved.directory);
         let cache = match options.check {
             true => ResultsCache::default(),
-            false => ResultsCache::open(&saved.folder, Opening::Resume, options.quiet, &interrupt)?,
+            false => ResultsCache::open(&saved.directory, Opening::Resume, options.quiet, &interrupt)?,
         };
         if options.check {
             let single = || {
@@ -91,16 +91,16 @@ pub(super) fn reproduce(options: &ReproduceOptions) -> Outcome {
             let found = check::check(saved, input, single, &progress)?.with_version_of(saved);
             progress.finish();
             if !options.quiet {
-                eprint(format_args!("{}: {}", saved.folder.display(), found.summary()));
+                eprint(format_args!("{}: {}", saved.directory.display(), found.summary()));
             }
             checked.push(found);
         } else {
             let files = regenerate::files(saved, input, cache.runs(), &progress)?;
             progress.finish();
-            let folder = OutputFolder::new(&*saved.folder);
-            interrupt.while_writing(|| folder.write(&files)).map_err(|error| unwritable(&error))?;
+            let directory = OutputDirectory::new(&*saved.directory);
+            interrupt.while_writing(|| directory.write(&files)).map_err(|error| unwritable(&error))?;
             if !options.quiet {
-                eprint(format_args!("{}: {} files", saved.folder.display(), files.len()));
+                eprint(format_args!("{}: {} files", saved.directory.display(), files.len()));
             }
             let checks = &input.loaded.base().checks;
             if let Some(file) = files.iter().find(|file| file.name == VERDICTS) {
@@ -139,13 +139,13 @@ fn read(saved: &SavedResults, options: &ReproduceOptions, replicates: u64) -> Re
 /// Writes `claims.md` in each parent of a result directory, covering all results in that parent; with `--check`,
 /// compares it instead. Returns the first file that is out of date.
 fn claims(all: &[SavedResults], options: &ReproduceOptions) -> Result<Option<PathBuf>, Failure> {
-    let parents: BTreeSet<PathBuf> = all.iter().map(|saved| parent_directory(&saved.folder)).collect();
+    let parents: BTreeSet<PathBuf> = all.iter().map(|saved| parent_directory(&saved.directory)).collect();
     'parents: for parent in parents {
         let mut tested = Vec::new();
         let siblings = find_saved(std::slice::from_ref(&parent), &options.scenarios, false)?;
         let siblings = siblings
             .iter()
-            .filter(|saved| saved.kind == Kind::Runs && parent_directory(&saved.folder) == parent);
+            .filter(|saved| saved.kind == Kind::Runs && parent_directory(&saved.directory) == parent);
         let siblings = siblings
             .map(|saved| Ok((saved, read(saved, options, 0)?)))
             .collect::<Result<Vec<_>, Failure>>()?;
@@ -153,20 +153,20 @@ fn claims(all: &[SavedResults], options: &ReproduceOptions) -> Result<Option<Pat
             let Some(input) = input.as_ref().filter(|input| !input.base().checks.is_empty()) else {
                 continue;
             };
-            let path = saved.folder.join(VERDICTS);
+            let path = saved.directory.join(VERDICTS);
             let verdicts = std::fs::read(&path).map_err(|error| unreadable(&path, &error))?;
             let judged = Judged::recorded(&input.base().checks, &verdicts);
             let Some(judged) = judged.filter(|_| saved.stale(input).is_none()) else {
                 if all.iter().any(|asked| {
-                    parent_directory(&asked.folder) == parent
-                        && asked.folder.file_name() == saved.folder.file_name()
+                    parent_directory(&asked.directory) == parent
+                        && asked.directory.file_name() == saved.directory.file_name()
                 }) {
                     return Ok(Some(path));
                 }
                 if !options.quiet {
                     eprint_text(format_args!(
                         "note: skipping {CLAIMS}: {} is out of date",
-                        saved.folder.display()
+                        saved.directory.display()
                     ));
                 }
                 continue 'parents;
@@ -196,9 +196,9 @@ fn claims(all: &[SavedResults], options: &ReproduceOptions) -> Result<Option<Pat
     Ok(None)
 }
 
-/// The parent of `folder`, or `.` if it has none.
-fn parent_directory(folder: &Path) -> PathBuf {
-    let parent = folder.parent().unwrap_or(Path::new(""));
+/// The parent of `directory`, or `.` if it has none.
+fn parent_directory(directory: &Path) -> PathBuf {
+    let parent = directory.parent().unwrap_or(Path::new(""));
     if parent.as_os_str().is_empty() { PathBuf::from(".") } else { parent.to_owned() }
 }
 

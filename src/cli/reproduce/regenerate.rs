@@ -47,7 +47,7 @@ pub(super) fn files(
             (outputs::ceiling_files(input, &study).map_err(Failure::internal)?, ceiling_table(&study))
         }
         Kind::Coverage => {
-            let before = super::table::Table::read(&saved.folder.join(saved.kind.table()))?;
+            let before = super::table::Table::read(&saved.directory.join(saved.kind.table()))?;
             let scenario = &input.base().scenario;
             let was_searched = |topology: &usize| {
                 let name = &scenario.topologies[*topology].name;
@@ -60,7 +60,7 @@ pub(super) fn files(
             (coverage_files(&coverages, input), coverage_table(&coverages))
         }
     };
-    if saved.folder.join(TABLE).exists() {
+    if saved.directory.join(TABLE).exists() {
         files.push(OutputFile { name: TABLE.to_owned(), bytes: table.into_bytes() });
     }
     if saved.has_run_hashes() {

@@ -28,7 +28,7 @@ pub(super) fn of(runs: &Table) -> Option<Table> {
 
 /// The saved rows. `None` if there is no such file, or if it describes other runs than the manifest does.
 pub(super) fn read(saved: &SavedResults) -> Option<Table> {
-    let text = fs::read_to_string(saved.folder.join(RUN_HASHES)).ok()?;
+    let text = fs::read_to_string(saved.directory.join(RUN_HASHES)).ok()?;
     let (heading, rows) = text.split_once('\n')?;
     let described = heading.trim_end().strip_prefix(HEADING)?;
     if Some(described) != saved.hash_of(saved.kind.table()) {

@@ -16,7 +16,7 @@ use crate::cli::terminal::output::eprint_text;
 
 /// A result directory that can be regenerated.
 pub(super) struct SavedResults {
-    pub(super) folder: PathBuf,
+    pub(super) directory: PathBuf,
     pub(super) kind: Kind,
     /// The scenario file.
     pub(super) scenario: PathBuf,
@@ -41,7 +41,7 @@ impl SavedResults {
 
     /// Whether the directory keeps the hashes of its runs.
     pub(super) fn has_run_hashes(&self) -> bool {
-        self.kind == Kind::Runs && self.folder.join(RUN_HASHES).exists()
+        self.kind == Kind::Runs && self.directory.join(RUN_HASHES).exists()
     }
 
     /// The version of the simulator that wrote these results, unless it is this one.
@@ -70,7 +70,7 @@ impl SavedResults {
         let is_required =
             |name: &str| name == VERDICTS || (name == self.kind.table() && !self.has_run_hashes());
         file_hashes(&self.manifest).find_map(|(name, hash)| {
-            match fs::read_to_string(self.folder.join(name)) {
+            match fs::read_to_string(self.directory.join(name)) {
                 Ok(text) if is_hash_of(hash, &text) => None,
                 Err(error) if error.kind() == ErrorKind::NotFound => {
                     is_required(name).then(|| format!("{name} is missing"))
@@ -104,11 +104,11 @@ pub(super) enum Kind {
 impl Kind {
     const ALL: [Kind; 3] = [Kind::Runs, Kind::Ceilings, Kind::Coverage];
 
-    /// Whether `folder` is the command's default directory name for `scenario`. Another name implies extra options.
-    fn is_default_directory(self, folder: &str, scenario: &str) -> bool {
+    /// Whether `directory` is the command's default directory name for `scenario`. Another name implies extra options.
+    fn is_default_directory(self, directory: &str, scenario: &str) -> bool {
         match self {
-            Kind::Runs => folder == scenario,
-            Kind::Ceilings => folder.strip_suffix("_ceilings") == Some(scenario),
+            Kind::Runs => directory == scenario,
+            Kind::Ceilings => directory.strip_suffix("_ceilings") == Some(scenario),
             // Any name will do, because the rows record the topologies and the number of seeds.
             Kind::Coverage => true,
         }
@@ -157,8 +157,8 @@ pub(super) fn find_saved(
                 Ok(saved) => all.push(saved),
                 Err(_) if !prints_notes => (),
                 Err(reason) => {
-                    let folder = path.parent().unwrap_or(Path::new("")).display();
-                    eprint_text(format_args!("note: skipping {folder}: {reason}"));
+                    let directory = path.parent().unwrap_or(Path::new("")).display();
+                    eprint_text(format_args!("note: skipping {directory}: {reason}"));
                 }
             }
         }
@@ -189,25 +189,25 @@ fn read_manifest(path: &Path, known: &[(String, PathBuf)]) -> Result<Result<Save
     let Some(kind) = Kind::ALL.into_iter().find(has) else {
         return Ok(Err("it was not written by `run`, `find` or `coverage`".to_owned()));
     };
-    let folder = path.parent().unwrap_or(Path::new("")).to_owned();
+    let directory = path.parent().unwrap_or(Path::new("")).to_owned();
     let name = manifest["scenario"].as_str().unwrap_or_default();
     let Some((_, scenario)) = known.iter().find(|(known, _)| known == name) else {
         return Ok(Err(format!("no scenario named `{name}` was found")));
     };
-    let directory_name = folder.file_name().unwrap_or_default().to_string_lossy();
+    let directory_name = directory.file_name().unwrap_or_default().to_string_lossy();
     if manifest.get("precision").is_some() || !kind.is_default_directory(&directory_name, name) {
         return Ok(Err("it was created with non-default options".to_owned()));
     }
-    Ok(Ok(SavedResults { folder, kind, scenario: scenario.clone(), manifest }))
+    Ok(Ok(SavedResults { directory, kind, scenario: scenario.clone(), manifest }))
 }
 
 /// Recursively collects the files that `is_wanted` accepts. Skips hidden directories and run caches.
 fn collect(
-    folder: &Path,
+    directory: &Path,
     is_wanted: &dyn Fn(&Path) -> bool,
     found: &mut Vec<PathBuf>,
 ) -> Result<(), Failure> {
-    let entries = fs::read_dir(folder).map_err(|error| unreadable(folder, &error))?;
+    let entries = fs::read_dir(directory).map_err(|error| unreadable(directory, &error))?;
     for path in entries.flatten().map(|entry| entry.path()) {
         let is_hidden = path.file_name().is_some_and(|name| name.to_string_lossy().starts_with('.'));
         let is_cache = path.extension().is_some_and(|extension| extension == "cells");

@@ -50,7 +50,7 @@ pub(in crate::cli) struct Remote<'a> {
     pub(in crate::cli) cluster: Option<&'a dyn Cluster>,
     pub(in crate::cli) address: &'a str,
     pub(in crate::cli) interrupt: &'a Interrupt,
-    pub(in crate::cli) folder: &'a Path,
+    pub(in crate::cli) directory: &'a Path,
     pub(in crate::cli) is_quiet: bool,
 }
 
@@ -62,7 +62,7 @@ pub(in crate::cli) fn compute(
     cache: &dyn RunCache,
     remote: &Remote<'_>,
 ) -> Outcome {
-    let Remote { cluster, address, interrupt, folder, is_quiet } = *remote;
+    let Remote { cluster, address, interrupt, directory, is_quiet } = *remote;
     let cluster = cluster.ok_or_else(|| {
         Failure::usage("`--dask` requires the `ceiling` command from the Python package").help(
             "install it with `pip install '.[dask]'`, or use `ceiling cell`; see \
@@ -79,7 +79,7 @@ pub(in crate::cli) fn compute(
     }
     let progress =
         std::sync::Arc::new(Progress::new(is_quiet, cluster.thread_count(address).map_err(failed)?.max(1)));
-    interrupt.set_work(&progress, folder);
+    interrupt.set_work(&progress, directory);
     let piece = |portion: &Portion| plan.cell(portion.cell).cell.piece(false);
     let pieces = portions.iter().flat_map(|one| std::iter::repeat_n(piece(one), one.replicates.len()));
     progress.on_started(&pieces.collect::<Vec<_>>());

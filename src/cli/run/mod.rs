@@ -9,7 +9,7 @@ pub(super) mod results;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use ceiling_report::report::{CellList, OutputFolder, SweepStudy, preliminary_answers};
+use ceiling_report::report::{CellList, OutputDirectory, SweepStudy, preliminary_answers};
 use ceiling_study::run::MemoryCache;
 use ceiling_study::session::Runs;
 
@@ -20,7 +20,7 @@ pub(super) use self::options::RunOptions;
 use self::results::{Target, write_results};
 use crate::cli::files::input::{Input, load_all};
 use crate::cli::files::notes::note_trace_issues;
-use crate::cli::files::overwrite::{FileType, check_folder};
+use crate::cli::files::overwrite::{FileType, check_directory};
 use crate::cli::files::replacement_warning::warn_of_replacement;
 use crate::cli::files::reports::Report;
 use crate::cli::files::run_cache::{ResultsCache, opening};
@@ -49,12 +49,12 @@ fn run_all(options: &RunOptions, cluster: Option<&dyn Cluster>) -> Outcome {
     if options.list_cells {
         return inputs.iter().try_for_each(|input| list_cells(input, options));
     }
-    let folders: Vec<OutputFolder> = inputs.iter().map(|input| folder(input, options)).collect();
-    if let Some((one, other)) = same_folder(&folders) {
+    let directories: Vec<OutputDirectory> = inputs.iter().map(|input| directory(input, options)).collect();
+    if let Some((one, other)) = same_directory(&directories) {
         return Err(output_collision(
             &options.scenarios[one],
             &options.scenarios[other],
-            folders[one].path(),
+            directories[one].path(),
         ));
     }
     if options.dry_run {
@@ -67,21 +67,21 @@ fn run_all(options: &RunOptions, cluster: Option<&dyn Cluster>) -> Outcome {
         inputs.iter().for_each(note_trace_issues);
     }
     let interrupt = Interrupt::listen()?;
-    for (input, folder) in inputs.iter().zip(&folders) {
+    for (input, directory) in inputs.iter().zip(&directories) {
         Capacity::for_plan(input, &input.session().plan(&options.settings())?)?;
-        check_folder(input, folder.path())?;
-        interrupt.while_deferred(|| folder.probe()).map_err(|error| unwritable(&error))?;
-        warn_of_replacement(folder, input, input.base(), &options.topology);
+        check_directory(input, directory.path())?;
+        interrupt.while_deferred(|| directory.probe()).map_err(|error| unwritable(&error))?;
+        warn_of_replacement(directory, input, input.base(), &options.topology);
     }
-    let open = |folder: &OutputFolder| {
-        ResultsCache::open(folder.path(), opening(options.fresh), options.quiet, &interrupt)
+    let open = |directory: &OutputDirectory| {
+        ResultsCache::open(directory.path(), opening(options.fresh), options.quiet, &interrupt)
     };
-    let caches = folders.iter().map(open).collect::<Result<Vec<_>, Failure>>()?;
+    let caches = directories.iter().map(open).collect::<Result<Vec<_>, Failure>>()?;
     let mut expectations = Expectations::default();
     for (index, input) in inputs.iter().enumerate() {
         let target = Target {
             path: &options.scenarios[index],
-            folder: &folders[index],
+            directory: &directories[index],
             interrupt: &interrupt,
             format: options.format,
             is_quiet: options.quiet,
@@ -118,18 +118,18 @@ fn run_one(
     target: &Target<'_>,
     options: &RunOptions,
 ) -> Result<Runs, Failure> {
-    let Target { folder, interrupt, is_quiet, .. } = *target;
+    let Target { directory, interrupt, is_quiet, .. } = *target;
     let settings = options.settings();
     let plan = input.session().plan(&settings)?;
     let memory = MemoryCache::default();
     let mut finished_runs = cache.runs();
     if let Some(address) = &options.dask {
-        let remote = Remote { cluster, address, interrupt, folder: folder.path(), is_quiet };
+        let remote = Remote { cluster, address, interrupt, directory: directory.path(), is_quiet };
         cluster::compute(input, &plan, &settings, *finished_runs.get_or_insert(&memory), &remote)?;
     }
     let job_count = Capacity::for_plan(input, &plan)?.job_count(options.jobs, is_quiet);
     let progress = Arc::new(Progress::new(is_quiet, job_count));
-    interrupt.set_work(&progress, folder.path());
+    interrupt.set_work(&progress, directory.path());
     let show =
         |runs: &Runs| progress.show_answer(&preliminary_answers(&SweepStudy::new(&input.loaded, runs)));
     let session = progress.session(input).with_cache(finished_runs);
@@ -148,9 +148,9 @@ fn run_one(
 }
 
 /// The output directory of a scenario.
-fn folder(input: &Input, options: &RunOptions) -> OutputFolder {
+fn directory(input: &Input, options: &RunOptions) -> OutputDirectory {
     let name = &input.loaded.base().scenario.name;
-    OutputFolder::new(match &options.out {
+    OutputDirectory::new(match &options.out {
         None => PathBuf::from("results").join(name),
         Some(out) if options.scenarios.len() > 1 => out.join(name),
         Some(out) => out.clone(),
@@ -158,18 +158,19 @@ fn folder(input: &Input, options: &RunOptions) -> OutputFolder {
 }
 
 /// The indices of the first two scenarios that have the same output directory.
-fn same_folder(folders: &[OutputFolder]) -> Option<(usize, usize)> {
-    (1..folders.len()).find_map(|other| {
-        let earlier = folders[..other].iter().position(|folder| folder.path() == folders[other].path());
+fn same_directory(directories: &[OutputDirectory]) -> Option<(usize, usize)> {
+    (1..directories.len()).find_map(|other| {
+        let earlier =
+            directories[..other].iter().position(|directory| directory.path() == directories[other].path());
         earlier.map(|one| (one, other))
     })
 }
 
-fn output_collision(one: &Path, other: &Path, folder: &Path) -> Failure {
+fn output_collision(one: &Path, other: &Path, directory: &Path) -> Failure {
     if one == other {
         return Failure::usage(format!("{} is listed twice", one.display())).help("remove the duplicate");
     }
-    let (one, other, folder) = (one.display(), other.display(), folder.display());
-    let message = format!("the results of {one} and {other} would both go to {folder}");
+    let (one, other, directory) = (one.display(), other.display(), directory.display());
+    let message = format!("the results of {one} and {other} would both go to {directory}");
     Failure::usage(message).help("give one of the scenarios a different `name`")
 }

@@ -4,7 +4,9 @@ use std::path::{Path, PathBuf};
 
 use ceiling_report::outputs;
 use ceiling_report::page::{Page, Shown};
-use ceiling_report::report::{OutputFolder, SweepStudy, overview, run_answers, scan_result_folders, summary};
+use ceiling_report::report::{
+    OutputDirectory, SweepStudy, overview, run_answers, scan_result_directories, summary,
+};
 use ceiling_study::analysis::Precision;
 use ceiling_study::run::CellResult;
 use ceiling_study::session::Runs;
@@ -31,7 +33,7 @@ const OVERVIEW_CHART: &str = "ceiling.svg";
 pub(in crate::cli) struct Target<'a> {
     /// The scenario file.
     pub(in crate::cli) path: &'a Path,
-    pub(in crate::cli) folder: &'a OutputFolder,
+    pub(in crate::cli) directory: &'a OutputDirectory,
     pub(in crate::cli) interrupt: &'a Interrupt,
     pub(in crate::cli) format: Format,
     pub(in crate::cli) is_quiet: bool,
@@ -48,14 +50,14 @@ pub(in crate::cli) fn write_results(
     target: &Target<'_>,
     expectations: &mut Expectations,
 ) -> Outcome {
-    let Target { path, folder, interrupt, format, is_quiet, is_verbose, opens_page } = target;
+    let Target { path, directory, interrupt, format, is_quiet, is_verbose, opens_page } = target;
     let results = &runs.cells;
     let precision = runs.precision.as_ref();
     let study = SweepStudy::new(&input.loaded, runs);
     let files = outputs::run_files(input, &study, precision, memory_bytes_max());
     let (files, note) = files.map_err(Failure::internal)?;
     let names: Vec<&str> = files.iter().map(|file| &*file.name).collect();
-    let write = || folder.write(&files).map(|_| write_page(folder.path(), input, &names));
+    let write = || directory.write(&files).map(|_| write_page(directory.path(), input, &names));
     let page = interrupt.while_writing(write).map_err(|error| unwritable(&error))?;
     print_as(
         matches!(format, Format::Table),
@@ -83,10 +85,10 @@ pub(in crate::cli) fn write_results(
             Ok(page) => {
                 vec![format!("wrote the page {}, which links {} more files", page.display(), names.len())]
             }
-            Err(_) => vec![format!("wrote {} files to {}", names.len(), folder.path().display())],
+            Err(_) => vec![format!("wrote {} files to {}", names.len(), directory.path().display())],
         };
         if names.contains(&OVERVIEW_CHART) {
-            clauses.push(format!("the chart is {}", folder.path().join(OVERVIEW_CHART).display()));
+            clauses.push(format!("the chart is {}", directory.path().join(OVERVIEW_CHART).display()));
         }
         // A path must not be broken at its spaces.
         eprint(clauses.join(if width(&clauses.join("; ")) > WIDTH { ";\n    " } else { "; " }));
@@ -103,15 +105,17 @@ pub(in crate::cli) fn write_results(
     Ok(())
 }
 
-/// Writes the page of the results in `folder`, beside them. It is not among the files of the manifest, because it embeds
+/// Writes the page of the results in `directory`, beside them. It is not among the files of the manifest, because it embeds
 /// the simulator, and so differs between versions that give the same results.
-fn write_page(folder: &Path, input: &Input, names: &[&str]) -> Result<PathBuf, Failure> {
+fn write_page(directory: &Path, input: &Input, names: &[&str]) -> Result<PathBuf, Failure> {
     let (scan, path) =
-        (scan_result_folders(folder).map_err(Failure::input_output)?, folder.join("report.html"));
+        (scan_result_directories(directory).map_err(Failure::input_output)?, directory.join("report.html"));
     // With overrides, the file alone would give other results.
     let is_as_written = input.sources().changes().all(|(flag, _)| flag.starts_with("--require"));
     let source = is_as_written.then(|| input.sources().text());
-    let page = Page::of(scan.folders.into_iter().map(|folder| Shown::of_folder(folder).with_source(source)));
+    let page = Page::of(
+        scan.directories.into_iter().map(|directory| Shown::of_directory(directory).with_source(source)),
+    );
     write_to(&path, &page.linking(names).to_html(), FileType::Html, "--out").map(|()| path)
 }
 

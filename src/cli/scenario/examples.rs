@@ -15,10 +15,10 @@ pub(in crate::cli) struct Example {
 }
 
 macro_rules! examples {
-    ($folder:literal: $($name:literal)*) => {
+    ($directory:literal: $($name:literal)*) => {
         [$(Example {
             name: $name,
-            text: include_str!(concat!("../../../", $folder, "/", $name, ".toml")),
+            text: include_str!(concat!("../../../", $directory, "/", $name, ".toml")),
             table: None,
         }),*]
     };
@@ -129,9 +129,9 @@ mod tests {
 
     #[test]
     fn every_shipped_scenario_is_an_example_with_a_question() {
-        let folders = ["scenarios", "scenarios/claims", "scenarios/examples", "scenarios/templates"]
+        let directories = ["scenarios", "scenarios/claims", "scenarios/examples", "scenarios/templates"]
             .map(std::fs::read_dir);
-        let entries = folders.into_iter().flat_map(|folder| folder.expect("the repository has it"));
+        let entries = directories.into_iter().flat_map(|directory| directory.expect("the repository has it"));
         let names = entries.flatten().map(|entry| entry.file_name().to_string_lossy().into_owned());
         let mut names: Vec<String> =
             names.filter_map(|name| Some(name.strip_suffix(".toml")?.to_owned())).collect();

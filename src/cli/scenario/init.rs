@@ -38,8 +38,8 @@ pub(in crate::cli) fn init(file: Option<&Path>, example: Option<&str>, is_forced
 fn write_all(file: &Path, text: &str, table: Option<(&str, &str)>, is_forced: bool) -> Outcome {
     if let Some((name, rows)) = table {
         let path = file.with_file_name("").join(name);
-        let folder = path.parent().map_or(Ok(()), std::fs::create_dir_all);
-        let written = folder.and_then(|()| write(&path, rows, is_forced));
+        let directory = path.parent().map_or(Ok(()), std::fs::create_dir_all);
+        let written = directory.and_then(|()| write(&path, rows, is_forced));
         written.or_else(|error| match std::fs::read_to_string(&path) {
             Ok(existing) if existing == rows => Ok(()),
             _ => Err(write_error(&path, &error)),

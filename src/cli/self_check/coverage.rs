@@ -5,7 +5,8 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use ceiling_report::report::{
-    Coverage, CoverageSearch, OutputFile, OutputFolder, RunStudy, coverage_csv, coverage_table, with_manifest,
+    Coverage, CoverageSearch, OutputDirectory, OutputFile, RunStudy, coverage_csv, coverage_table,
+    with_manifest,
 };
 use ceiling_scenario::Scenario;
 use ceiling_study::analysis::closed_form_ceiling;
@@ -55,26 +56,26 @@ pub(in crate::cli) fn coverage(options: &CoverageOptions) -> Outcome {
     let input = load(&options.scenario, &options.question.added_to(&options.changes))?;
     let loaded = input.loaded.base();
     let scenario = &loaded.scenario;
-    let folder = OutputFolder::new(match &options.out {
+    let directory = OutputDirectory::new(match &options.out {
         None => Path::new("results").join(format!("{}_coverage", scenario.name)),
         Some(out) => out.clone(),
     });
-    crate::cli::files::overwrite::check_folder(&input, folder.path())?;
+    crate::cli::files::overwrite::check_directory(&input, directory.path())?;
     let interrupt = Interrupt::listen()?;
-    interrupt.while_deferred(|| folder.probe()).map_err(|error| unwritable(&error))?;
+    interrupt.while_deferred(|| directory.probe()).map_err(|error| unwritable(&error))?;
     let progress = Arc::new(Progress::of_search(options.quiet, options.jobs));
-    interrupt.set_work(&progress, folder.path());
-    let cache = ResultsCache::open(folder.path(), opening(options.fresh), options.quiet, &interrupt)?;
+    interrupt.set_work(&progress, directory.path());
+    let cache = ResultsCache::open(directory.path(), opening(options.fresh), options.quiet, &interrupt)?;
     let execution = progress.session(&input).with_cache(cache.runs()).execution();
     let chosen = topologies_named(scenario, &options.question.topology)?;
     let coverages = searches(scenario, &chosen, options.seeds, &execution, &progress)?;
     progress.finish();
     drop(cache);
     let files = coverage_files(&coverages, &input);
-    interrupt.while_writing(|| folder.write(&files)).map_err(|error| unwritable(&error))?;
+    interrupt.while_writing(|| directory.write(&files)).map_err(|error| unwritable(&error))?;
     print_text(&coverage_table(&coverages))?;
     if !options.quiet {
-        eprint(format_args!("wrote {} files to {}", files.len(), folder.path().display()));
+        eprint(format_args!("wrote {} files to {}", files.len(), directory.path().display()));
     }
     Ok(())
 }

@@ -20,8 +20,8 @@ fn job_log() -> String {
 
 #[test]
 fn the_library_imports_a_job_log_with_options() -> Result<(), Box<dyn std::error::Error>> {
-    let folder = tempfile::tempdir()?;
-    let files = [folder.path().join("jobs.csv")];
+    let directory = tempfile::tempdir()?;
+    let files = [directory.path().join("jobs.csv")];
     fs::write(&files[0], job_log())?;
     let import = Import::default()
         .with_format(Format::Jobs)
@@ -37,10 +37,10 @@ fn the_library_imports_a_job_log_with_options() -> Result<(), Box<dyn std::error
     let backtest = imported.backtest.expect("a quarter is held back");
     assert!(backtest.work_count > 0 && !backtest.comparisons.is_empty());
 
-    fs::write(folder.path().join("times.csv"), table)?;
-    assert!(Study::from_text(&text, folder.path())?.run()?.summary().row_count() > 0);
+    fs::write(directory.path().join("times.csv"), table)?;
+    assert!(Study::from_text(&text, directory.path())?.run()?.summary().row_count() > 0);
 
-    let missing = import.run(&[folder.path().join("missing.csv")], &[], "times.csv");
+    let missing = import.run(&[directory.path().join("missing.csv")], &[], "times.csv");
     assert!(matches!(missing, Err(ImportError::File { file, .. }) if file.ends_with("missing.csv")));
     assert!(Import::default().with_zone("Nowhere").is_err());
     assert!(Import::default().with_column("begun", "went off").is_err());

@@ -23,7 +23,7 @@ fn find_sizes_an_imported_worker_pool_for_the_peak_load() {
         Files::of(&[("day.toml", scenario.text.as_bytes()), ("times.csv", scenario.table.as_bytes())]);
     let output = crate::program()
         .args(["find", "day.toml", "--quiet", "--precision", "0.05", "--agents-max", "20"])
-        .current_dir(files.folder.path())
+        .current_dir(files.directory.path())
         .output()
         .expect("the program starts");
     // The peak needs 130 /h × 2 min ÷ 80 % = 5.4 workers. The mean load would need only 1.5.

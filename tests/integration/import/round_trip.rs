@@ -38,7 +38,7 @@ fn the_cores_of_a_hub_and_the_work_of_a_request_are_recovered() {
         let scenario = in_repository(&format!("scenarios/{file}.toml")).display().to_string();
         let cell = ["trace", &scenario, "--topology", topology, "--agents", agents, "--quiet"];
         let period = ["--from", "500 s", "--until", until, "--spans", "spans.jsonl"];
-        ceiling(files.folder.path(), &[&cell[..], &period].concat());
+        ceiling(files.directory.path(), &[&cell[..], &period].concat());
         let imported = files.imported(Import::default());
         let name = if cores == 1.0 { "lock" } else { "pool" };
         assert_near(&imported, &format!("resource.hub {name}.units"), cores, 0.0);

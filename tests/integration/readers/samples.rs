@@ -141,7 +141,7 @@ pub(crate) fn run_cache() -> Vec<Vec<u8>> {
     let origin = Origin {
         plan: [7; 32],
         scenario: "scenario.toml".to_owned(),
-        folder: "..".to_owned(),
+        directory: "..".to_owned(),
         text: "seed = 1".to_owned(),
         changes: vec![("--".to_owned(), "seed=2".to_owned())],
         topologies: vec!["hub".to_owned()],

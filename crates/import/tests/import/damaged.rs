@@ -20,7 +20,7 @@ fn imports_successfully(bytes: &[u8]) -> bool {
     let Ok(imported) = Import::default().with_holdout(0.0).run(&files.paths, &[], "times.csv") else {
         return false;
     };
-    let directory = files.folder.path();
+    let directory = files.directory.path();
     std::fs::write(directory.join("times.csv"), &imported.scenario.table)
         .expect("the temporary directory is writable");
     if let Err(error) = Study::from_text(&imported.scenario.text, directory) {

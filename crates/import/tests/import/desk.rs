@@ -5,8 +5,9 @@ use std::path::PathBuf;
 use ceiling_import::Import;
 
 fn recorded(size: u32) -> Vec<PathBuf> {
-    let folder = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("../../tests/data/measurements/desk");
-    ["coordinator", "researchers"].map(|side| folder.join(format!("{side}_{size}.jsonl.gz"))).to_vec()
+    let directory =
+        std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("../../tests/data/measurements/desk");
+    ["coordinator", "researchers"].map(|side| directory.join(format!("{side}_{size}.jsonl.gz"))).to_vec()
 }
 
 #[test]

@@ -9,7 +9,7 @@ use tempfile::TempDir;
 
 /// Input files in a temporary directory.
 pub(crate) struct Files {
-    pub(crate) folder: TempDir,
+    pub(crate) directory: TempDir,
     pub(crate) paths: Vec<PathBuf>,
 }
 
@@ -22,13 +22,14 @@ impl Files {
             path
         };
         let paths = files.iter().map(write).collect();
-        Files { folder: directory, paths }
+        Files { directory, paths }
     }
 
     /// Imports the files without a holdout.
     pub(crate) fn imported(&self, import: Import) -> Imported {
         let imported = import.with_holdout(0.0).run(&self.paths, &[], "times.csv");
-        let imported = imported.unwrap_or_else(|error| panic!("{}: {error}", self.folder.path().display()));
+        let imported =
+            imported.unwrap_or_else(|error| panic!("{}: {error}", self.directory.path().display()));
         ceiling_testing::record(&imported.scenario.table);
         imported
     }

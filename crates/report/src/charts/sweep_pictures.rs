@@ -29,7 +29,7 @@ use super::sweep_panels::{SweepPanel, sweep_panels, x_of};
 use super::sweep_savings::saving_against_wrong_answers;
 use super::sweep_subjects::{Measure, SUBJECTS, Subject};
 use super::turnover::turnover;
-use crate::directory::output_folder::OutputFile;
+use crate::directory::output_directory::OutputFile;
 use crate::studies::{RunStudy, SweepStudy};
 
 /// The most agent counts that each get a panel.

@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 
 use tempfile::NamedTempFile;
 
-use super::output_folder::{OutputFile, new_file_in};
+use super::output_directory::{OutputFile, new_file_in};
 #[cfg(feature = "files")]
 use super::version::Unchanged;
 use super::version::saved_if_same;

@@ -10,7 +10,7 @@ use ceiling_study::analysis::Precision;
 use ceiling_study::run::TraceRecord;
 use serde_json::{Map, Value, json};
 
-use super::output_folder::OutputFile;
+use super::output_directory::OutputFile;
 use super::saved_ceilings::CEILINGS_KEY;
 use crate::studies::{RunStudy, SweepStudy};
 
@@ -232,17 +232,17 @@ pub fn file_hashes(manifest: &Value) -> impl Iterator<Item = (&str, &str)> {
     entries.map(|(name, hash)| (name.as_str(), hash.as_str().unwrap_or_default()))
 }
 
-/// Returns the files that an earlier run of the same command wrote to `folder` and that are not among `files`.
-pub(crate) fn stale_files(folder: &Path, files: &[OutputFile]) -> Vec<PathBuf> {
+/// Returns the files that an earlier run of the same command wrote to `directory` and that are not among `files`.
+pub(crate) fn stale_files(directory: &Path, files: &[OutputFile]) -> Vec<PathBuf> {
     let new = files.iter().find(|file| file.name == MANIFEST).and_then(|file| ListedFiles::of(&file.bytes));
-    let is_displaced = files.iter().any(|file| file.name == RUNS) && folder.join(RUNS_MANIFEST).is_file();
+    let is_displaced = files.iter().any(|file| file.name == RUNS) && directory.join(RUNS_MANIFEST).is_file();
     let old_name = if is_displaced { RUNS_MANIFEST } else { MANIFEST };
-    let old = fs::read(folder.join(old_name)).ok().and_then(|bytes| ListedFiles::of(&bytes));
+    let old = fs::read(directory.join(old_name)).ok().and_then(|bytes| ListedFiles::of(&bytes));
     let (Some(new), Some(old)) = (new, old) else { return Vec::new() };
     if old.hashed.first() != new.hashed.first() {
         return Vec::new();
     }
-    let others = old.others.unwrap_or_else(|| unhashed_files_in(folder));
+    let others = old.others.unwrap_or_else(|| unhashed_files_in(directory));
     let is_stale = |name: &String| files.iter().all(|file| file.name != *name);
     // Ignore paths outside the directory, in case the manifest was edited.
     let is_plain_name = |name: &String| Path::new(name).file_name().is_some_and(|only| only == name.as_str());
@@ -258,9 +258,9 @@ pub(crate) fn stale_files(folder: &Path, files: &[OutputFile]) -> Vec<PathBuf> {
 
 /// If `files` would replace the manifest of `ceiling run` but not its tables, returns that manifest renamed to
 /// [`RUNS_MANIFEST`].
-pub(crate) fn displaced_manifest(folder: &Path, files: &[OutputFile]) -> Option<OutputFile> {
+pub(crate) fn displaced_manifest(directory: &Path, files: &[OutputFile]) -> Option<OutputFile> {
     let has = |name: &str| files.iter().any(|file| file.name == name);
-    let bytes = fs::read(folder.join(MANIFEST)).ok().filter(|_| has(MANIFEST) && !has(RUNS))?;
+    let bytes = fs::read(directory.join(MANIFEST)).ok().filter(|_| has(MANIFEST) && !has(RUNS))?;
     let lists_runs = ListedFiles::of(&bytes)?.hashed.iter().any(|name| name == RUNS);
     lists_runs.then(|| OutputFile { name: RUNS_MANIFEST.to_owned(), bytes })
 }
@@ -283,8 +283,8 @@ impl ListedFiles {
 }
 
 /// Finds the unhashed files for an older manifest: the charts, which are recognized by their footer, and `timing.csv`.
-fn unhashed_files_in(folder: &Path) -> Vec<String> {
-    let paths = fs::read_dir(folder).into_iter().flatten().flatten().map(|entry| entry.path());
+fn unhashed_files_in(directory: &Path) -> Vec<String> {
+    let paths = fs::read_dir(directory).into_iter().flatten().flatten().map(|entry| entry.path());
     let is_chart = |path: &PathBuf| {
         path.extension().is_some_and(|extension| extension == "svg")
             && fs::read(path).is_ok_and(|svg| memchr::memmem::find(&svg, CHART_FOOTER.as_bytes()).is_some())

@@ -2,9 +2,9 @@
 
 pub(crate) mod file;
 pub(crate) mod manifest;
-pub(crate) mod output_folder;
+pub(crate) mod output_directory;
 pub(crate) mod recorded;
-pub(crate) mod result_folder;
+pub(crate) mod result_directory;
 pub(crate) mod saved_ceilings;
 pub(crate) mod saved_scenario;
 mod version;

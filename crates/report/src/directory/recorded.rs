@@ -51,29 +51,29 @@ struct ManifestFile {
     files_blake3: BTreeMap<String, String>,
 }
 
-/// Reads the results in `folder`, named after their scenario. If `folder` has none, reads those in its subdirectories,
+/// Reads the results in `directory`, named after their scenario. If `directory` has none, reads those in its subdirectories,
 /// sorted and named after the subdirectories.
 ///
 /// # Errors
 /// Fails if there are no results, or if their files are invalid.
-pub fn recorded_studies(folder: &Path) -> Result<Vec<(String, RecordedStudy)>, ResultsError> {
-    if has_results(folder) {
-        let study = study(folder)?;
+pub fn recorded_studies(directory: &Path) -> Result<Vec<(String, RecordedStudy)>, ResultsError> {
+    if has_results(directory) {
+        let study = study(directory)?;
         return Ok(vec![(study.scenario.clone(), study)]);
     }
-    let missing = || ResultsError::Missing { path: folder.to_owned() };
-    let entries = match fs::read_dir(folder) {
+    let missing = || ResultsError::Missing { path: directory.to_owned() };
+    let entries = match fs::read_dir(directory) {
         Ok(entries) => entries,
         Err(error) if matches!(error.kind(), io::ErrorKind::NotFound | io::ErrorKind::NotADirectory) => {
             return Err(missing());
         }
-        Err(source) => return Err(ResultsError::Unreadable { path: folder.to_owned(), source }),
+        Err(source) => return Err(ResultsError::Unreadable { path: directory.to_owned(), source }),
     };
     let paths = entries.filter_map(|entry| entry.ok().map(|entry| entry.path()));
-    let mut folders: Vec<PathBuf> = paths.filter(|path| !is_hidden(path) && has_results(path)).collect();
-    folders.sort();
+    let mut directories: Vec<PathBuf> = paths.filter(|path| !is_hidden(path) && has_results(path)).collect();
+    directories.sort();
     let name = |path: &Path| path.file_name().unwrap_or_default().to_string_lossy().into_owned();
-    let studies = folders.iter().map(|path| Ok((name(path), study(path)?)));
+    let studies = directories.iter().map(|path| Ok((name(path), study(path)?)));
     let studies = studies.collect::<Result<Vec<_>, ResultsError>>()?;
     if studies.is_empty() { Err(missing()) } else { Ok(studies) }
 }
@@ -83,28 +83,28 @@ fn is_hidden(path: &Path) -> bool {
     path.file_name().is_some_and(|name| name.to_string_lossy().starts_with('.'))
 }
 
-/// Returns `true` if `folder` has results of `ceiling run`, even incomplete ones.
-fn has_results(folder: &Path) -> bool {
-    let manifest_lists_runs = || match fs::read(folder.join(MANIFEST)) {
+/// Returns `true` if `directory` has results of `ceiling run`, even incomplete ones.
+fn has_results(directory: &Path) -> bool {
+    let manifest_lists_runs = || match fs::read(directory.join(MANIFEST)) {
         Ok(bytes) => match serde_json::from_slice::<ManifestFile>(&bytes) {
             Ok(manifest) => manifest.files_blake3.contains_key(RUNS),
             Err(_) => true,
         },
         Err(_) => false,
     };
-    folder.join(RUNS).is_file() || manifest_lists_runs()
+    directory.join(RUNS).is_file() || manifest_lists_runs()
 }
 
-fn study(folder: &Path) -> Result<RecordedStudy, ResultsError> {
+fn study(directory: &Path) -> Result<RecordedStudy, ResultsError> {
     let read = |path: PathBuf| -> Result<ManifestFile, ResultsError> {
         serde_json::from_str(&text(&path)?)
             .map_err(|error| ResultsError::Invalid { path, what: error.to_string() })
     };
-    let mut manifest = read(folder.join(MANIFEST))?;
-    if !manifest.files_blake3.contains_key(RUNS) && folder.join(RUNS_MANIFEST).is_file() {
-        manifest = read(folder.join(RUNS_MANIFEST))?;
+    let mut manifest = read(directory.join(MANIFEST))?;
+    if !manifest.files_blake3.contains_key(RUNS) && directory.join(RUNS_MANIFEST).is_file() {
+        manifest = read(directory.join(RUNS_MANIFEST))?;
     }
-    let path = folder.join(RUNS);
+    let path = directory.join(RUNS);
     let text = text(&path)?;
     if manifest.files_blake3.get(RUNS).is_some_and(|hash| !is_hash_of(hash, &text)) {
         return Err(ResultsError::Invalid { path, what: DAMAGED.to_owned() });

@@ -13,7 +13,7 @@ use serde_json::Value;
 use super::manifest::{differ_only_in_checks, trace_record};
 
 /// Where the scenario of a saved result may be, relative to the working directory.
-pub const SCENARIO_FOLDERS: [&str; 4] = ["", "scenarios", "scenarios/claims", "scenarios/examples"];
+pub const SCENARIO_DIRECTORIES: [&str; 4] = ["", "scenarios", "scenarios/claims", "scenarios/examples"];
 
 pub(crate) const VERSION: &str = env!("CARGO_PKG_VERSION");
 
@@ -35,7 +35,7 @@ pub struct SavedScenario {
 pub struct ScenarioSource {
     /// The name of the result.
     pub(crate) name: String,
-    pub(crate) folder: PathBuf,
+    pub(crate) directory: PathBuf,
     pub(crate) scenario: Option<SavedScenario>,
 }
 
@@ -51,8 +51,8 @@ impl ScenarioSource {
     /// # Errors
     /// Fails if there is no scenario, or if this program cannot repeat its runs.
     pub fn open(&self, scenario_files: &[PathBuf]) -> Result<Study, Obstacle> {
-        let folders = self.folder.ancestors().chain(SCENARIO_FOLDERS.map(Path::new));
-        let usual = folders.map(|folder| folder.join(format!("{}.toml", self.name)));
+        let directories = self.directory.ancestors().chain(SCENARIO_DIRECTORIES.map(Path::new));
+        let usual = directories.map(|directory| directory.join(format!("{}.toml", self.name)));
         let paths: Vec<PathBuf> = scenario_files.iter().cloned().chain(usual).collect();
         self.scenario.as_ref().ok_or(Obstacle::NoScenario)?.open(&paths)
     }

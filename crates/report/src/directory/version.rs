@@ -10,7 +10,7 @@ use std::path::Path;
 use serde_json::Value;
 
 use super::manifest::{CHART_FOOTER, CHARTS, MANIFEST, chart_of_version, hash_entry, with_version};
-use super::output_folder::OutputFile;
+use super::output_directory::OutputFile;
 
 const PLAN: &str = "plan.json";
 

@@ -14,7 +14,7 @@ use crate::data::records::timeline;
 use crate::directory::manifest::{
     ANSWER_LINES, SEARCH_LINES, SEARCH_NOTES, TILES, differ_only_in_checks, manifest,
 };
-use crate::directory::result_folder::ResultFolder;
+use crate::directory::result_directory::ResultDirectory;
 use crate::outputs::Results;
 use crate::studies::rate_unit::manifest_value;
 use crate::studies::{CeilingStudy, RunStudy};
@@ -112,16 +112,17 @@ impl Shown {
     }
 
     /// Uses the results that a command wrote to a directory.
-    pub fn of_folder(mut folder: ResultFolder) -> Shown {
+    pub fn of_directory(mut directory: ResultDirectory) -> Shown {
         // The page takes `answer` for that of runs, and has the lines of a search.
-        if let Some(keys) = folder.manifest.as_object_mut().filter(|keys| keys.contains_key(SEARCH_LINES)) {
+        if let Some(keys) = directory.manifest.as_object_mut().filter(|keys| keys.contains_key(SEARCH_LINES))
+        {
             keys.remove("answer");
         }
         Shown {
-            figure: folder.figure,
-            narrow_figure: folder.narrow_figure,
-            recovery_figure: folder.recovery_figure,
-            ..Shown::new(folder.manifest, folder.tables)
+            figure: directory.figure,
+            narrow_figure: directory.narrow_figure,
+            recovery_figure: directory.recovery_figure,
+            ..Shown::new(directory.manifest, directory.tables)
         }
     }
 

@@ -11,7 +11,7 @@ pub(super) fn origin(mut bytes: &[u8]) -> Option<Origin> {
     Some(Origin {
         plan: hash(rest)?,
         scenario: text(rest)?,
-        folder: text(rest)?,
+        directory: text(rest)?,
         text: text(rest)?,
         changes: list(rest, |rest| Some((text(rest)?, text(rest)?)))?,
         topologies: list(rest, text)?,
@@ -60,7 +60,7 @@ mod tests {
         let expected = Origin {
             plan: [7; 32],
             scenario: "hub.toml".to_owned(),
-            folder: "..".to_owned(),
+            directory: "..".to_owned(),
             text: "seed = 1".to_owned(),
             changes: vec![("--set".to_owned(), "seed=2".to_owned())],
             topologies: vec!["hub".to_owned()],

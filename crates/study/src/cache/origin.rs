@@ -29,7 +29,7 @@ pub struct Origin {
     /// The scenario's file name.
     pub scenario: String,
     /// The scenario's directory, relative to the directory of the cells.
-    pub folder: String,
+    pub directory: String,
     /// The scenario's text.
     pub text: String,
     /// The command-line overrides, as pairs of flag and value.
@@ -99,10 +99,10 @@ mod tests {
 
     #[test]
     fn file_hashes_are_stored_per_plan() {
-        let folder = tempfile::tempdir().expect("a temporary directory");
+        let directory = tempfile::tempdir().expect("a temporary directory");
         let program = Program { sources: [1; 32], self_test: [2; 32] };
         let opened =
-            RunStore::open(folder.path(), program, Opening::Cell(0)).expect("the directory is writable");
+            RunStore::open(directory.path(), program, Opening::Cell(0)).expect("the directory is writable");
         let file = |name: &str, byte| FileHash { name: name.to_owned(), blake3: [byte; 32] };
         let files = [file("calls.csv", 3), file("times.csv", 4)];
         opened.store.keep_files(&[7; 32], &files);
@@ -112,9 +112,9 @@ mod tests {
 
     #[test]
     fn finished_cells_are_stored_per_plan() {
-        let folder = tempfile::tempdir().expect("a temporary directory");
+        let directory = tempfile::tempdir().expect("a temporary directory");
         let program = Program { sources: [1; 32], self_test: [2; 32] };
-        let store = RunStore::open(folder.path(), program, Opening::Cell(2))
+        let store = RunStore::open(directory.path(), program, Opening::Cell(2))
             .expect("the directory is writable")
             .store;
         let origin = Origin {
@@ -130,7 +130,7 @@ mod tests {
         }
         store.finish_cell(&Origin { plan: [8; 32], ..origin.clone() }, 5);
         drop(store);
-        let store = RunStore::read(folder.path(), program).expect("the cache is readable").store;
+        let store = RunStore::read(directory.path(), program).expect("the cache is readable").store;
         assert_eq!(store.origins()[0], origin);
         assert_eq!(store.origins().len(), 2);
         assert_eq!(store.finished_cells(&origin.plan), [2, 300]);

@@ -17,7 +17,7 @@ const EXTENSION: &str = "segment";
 /// The run cache in one directory.
 #[derive(Debug)]
 pub struct RunStore {
-    folder: PathBuf,
+    directory: PathBuf,
     program: Program,
     /// The name prefix of the files that this store reads and creates.
     prefix: String,
@@ -95,7 +95,7 @@ impl RunStore {
             Opening::Resume | Opening::Fresh | Opening::Beside => String::new(),
             Opening::Cell(index) => format!("cell-{index}-"),
         };
-        let store = RunStore { folder: path.to_owned(), program, prefix, state: Mutex::default() };
+        let store = RunStore { directory: path.to_owned(), program, prefix, state: Mutex::default() };
         let mut opened = OpenedStore { store, removed_count: 0, damaged: Vec::new() };
         opened.load(opening).map_err(|source| StoreError {
             path: path.to_owned(),
@@ -111,7 +111,7 @@ impl RunStore {
     /// Fails if the directory or one of its cache files cannot be read.
     pub fn read(path: &Path, program: Program) -> Result<ReadStore, StoreError> {
         let store =
-            RunStore { folder: path.to_owned(), program, prefix: String::new(), state: Mutex::default() };
+            RunStore { directory: path.to_owned(), program, prefix: String::new(), state: Mutex::default() };
         let mut read = ReadStore { store, strangers: Vec::new(), damaged: Vec::new() };
         read.load().map_err(|source| StoreError { path: path.to_owned(), done: "read", source })?;
         Ok(read)
@@ -119,7 +119,7 @@ impl RunStore {
 
     /// The cache directory.
     pub fn path(&self) -> &Path {
-        &self.folder
+        &self.directory
     }
 
     /// Returns `true` if the cache has no records.
@@ -130,13 +130,13 @@ impl RunStore {
     /// Takes the write error that disabled caching, if there was one.
     pub fn take_failure(&self) -> Option<StoreError> {
         let source = self.lock().failure.take()?;
-        Some(StoreError { path: self.folder.clone(), done: "cached", source })
+        Some(StoreError { path: self.directory.clone(), done: "cached", source })
     }
 
     /// Removes the directory if it is empty.
     pub fn clear_away(&self) {
         // Ignore errors: they mean that the directory is not empty, or cannot be removed.
-        let _ = fs::remove_dir(&self.folder);
+        let _ = fs::remove_dir(&self.directory);
     }
 
     /// Flushes all records to disk. If that fails, [`RunStore::take_failure`] returns the error.
@@ -165,7 +165,7 @@ impl RunStore {
 
 impl ReadStore {
     fn load(&mut self) -> io::Result<()> {
-        for path in cache_files_in(&self.store.folder, "")? {
+        for path in cache_files_in(&self.store.directory, "")? {
             let contents = Contents::of(&path)?;
             if contents.is_without_header {
                 continue;
@@ -184,10 +184,10 @@ impl ReadStore {
 
 impl OpenedStore {
     fn load(&mut self, opening: Opening) -> io::Result<()> {
-        fs::create_dir_all(&self.store.folder)?;
+        fs::create_dir_all(&self.store.directory)?;
         // Check that the directory is writable. The file is unnamed, so a killed process leaves nothing.
-        tempfile::tempfile_in(&self.store.folder)?;
-        for path in cache_files_in(&self.store.folder, &self.store.prefix)? {
+        tempfile::tempfile_in(&self.store.directory)?;
+        for path in cache_files_in(&self.store.directory, &self.store.prefix)? {
             match self.load_or_remove(path, opening) {
                 // Another process removed the file after it was listed.
                 Err(error) if error.kind() == io::ErrorKind::NotFound => (),
@@ -216,10 +216,10 @@ impl OpenedStore {
     }
 }
 
-/// The sorted paths of the cache files in `folder` whose names start with `prefix`.
-pub(super) fn cache_files_in(folder: &Path, prefix: &str) -> io::Result<Vec<PathBuf>> {
+/// The sorted paths of the cache files in `directory` whose names start with `prefix`.
+pub(super) fn cache_files_in(directory: &Path, prefix: &str) -> io::Result<Vec<PathBuf>> {
     let mut paths = Vec::new();
-    for entry in fs::read_dir(folder)? {
+    for entry in fs::read_dir(directory)? {
         let path = entry?.path();
         let is_wanted = path.file_name().is_some_and(|name| name.to_string_lossy().starts_with(prefix));
         if is_wanted && path.extension().is_some_and(|extension| extension == EXTENSION) {
@@ -264,10 +264,10 @@ impl RunStore {
     /// Creates a cache file with the first unused number.
     fn new_file(&self) -> io::Result<CacheFile> {
         // Another process may have removed the directory while it was empty.
-        fs::create_dir_all(&self.folder)?;
+        fs::create_dir_all(&self.directory)?;
         let mut number = 1_u64;
         loop {
-            let path = self.folder.join(format!("{}{number:04}.{EXTENSION}", self.prefix));
+            let path = self.directory.join(format!("{}{number:04}.{EXTENSION}", self.prefix));
             match CacheFile::make(&path, &self.program)? {
                 Some(file) => return Ok(file),
                 None => number += 1,
@@ -304,8 +304,8 @@ mod tests {
 
     const PROGRAM: Program = Program { sources: [1; 32], self_test: [2; 32] };
 
-    fn open(folder: &Path) -> OpenedStore {
-        RunStore::open(folder, PROGRAM, Opening::Resume).expect("the directory is writable")
+    fn open(directory: &Path) -> OpenedStore {
+        RunStore::open(directory, PROGRAM, Opening::Resume).expect("the directory is writable")
     }
 
     fn key(number: u8) -> Key {
@@ -315,28 +315,28 @@ mod tests {
     #[test]
     fn records_survive_reopening_but_a_torn_record_does_not() {
         let parent = tempfile::tempdir().expect("a temporary directory");
-        let folder = parent.path().join("runs.cells");
-        let store = open(&folder).store;
+        let directory = parent.path().join("runs.cells");
+        let store = open(&directory).store;
         store.keep(&key(1), b"one");
         store.keep(&key(2), b"two");
         drop(store);
-        let path = folder.join("0001.segment");
+        let path = directory.join("0001.segment");
         let length = fs::metadata(&path).expect("the path exists").len();
         fs::OpenOptions::new()
             .write(true)
             .open(&path)
             .and_then(|file| file.set_len(length - 1))
             .expect("the test owns the path");
-        let again = open(&folder);
+        let again = open(&directory);
         assert!(again.damaged.is_empty());
         assert_eq!(again.store.kept(&key(1)).as_deref(), Some(b"one".as_slice()));
         assert_eq!(again.store.kept(&key(2)), None);
         again.store.keep(&key(3), b"three");
         assert_eq!(again.store.kept(&key(3)).as_deref(), Some(b"three".as_slice()));
         drop(again);
-        assert_eq!(open(&folder).store.kept(&key(3)).as_deref(), Some(b"three".as_slice()));
+        assert_eq!(open(&directory).store.kept(&key(3)).as_deref(), Some(b"three".as_slice()));
         assert_eq!(
-            cache_files_in(&folder, "").expect("the path exists").len(),
+            cache_files_in(&directory, "").expect("the path exists").len(),
             2,
             "each writer appends to its own file"
         );
@@ -344,25 +344,25 @@ mod tests {
 
     #[test]
     fn reading_stops_at_a_corrupt_record_and_reports_the_file() {
-        let folder = tempfile::tempdir().expect("a temporary directory");
-        let store = open(folder.path()).store;
+        let directory = tempfile::tempdir().expect("a temporary directory");
+        let store = open(directory.path()).store;
         for number in 0..3 {
             store.keep(&key(number), b"payload");
         }
         drop(store);
-        let path = folder.path().join("0001.segment");
+        let path = directory.path().join("0001.segment");
         let mut bytes = fs::read(&path).expect("the path exists");
         // The second of three records.
         let middle = bytes.len() * 2 / 3;
         bytes[middle] ^= 1;
         fs::write(&path, bytes).expect("the test owns the path");
-        let again = open(folder.path());
+        let again = open(directory.path());
         assert_eq!(again.damaged, [path]);
         assert!(again.store.kept(&key(0)).is_some());
         assert_eq!(again.store.kept(&key(2)), None);
         again.store.keep(&key(2), b"payload");
         assert_eq!(
-            cache_files_in(folder.path(), "").expect("the path exists").len(),
+            cache_files_in(directory.path(), "").expect("the path exists").len(),
             2,
             "new records go to a new file"
         );
@@ -370,30 +370,30 @@ mod tests {
 
     #[test]
     fn concurrent_writers_use_separate_files() {
-        let folder = tempfile::tempdir().expect("a temporary directory");
-        let (one, other) = (open(folder.path()).store, open(folder.path()).store);
+        let directory = tempfile::tempdir().expect("a temporary directory");
+        let (one, other) = (open(directory.path()).store, open(directory.path()).store);
         one.keep(&key(1), b"one");
         other.keep(&key(2), b"two");
         drop((one, other));
-        let all = open(folder.path()).store;
+        let all = open(directory.path()).store;
         assert!(all.kept(&key(1)).is_some() && all.kept(&key(2)).is_some());
-        assert_eq!(cache_files_in(folder.path(), "").expect("the path exists").len(), 2);
+        assert_eq!(cache_files_in(directory.path(), "").expect("the path exists").len(), 2);
     }
 
     #[test]
     fn files_of_another_version_are_removed() {
-        let folder = tempfile::tempdir().expect("a temporary directory");
-        open(folder.path()).store.keep(&key(1), b"one");
+        let directory = tempfile::tempdir().expect("a temporary directory");
+        open(directory.path()).store.keep(&key(1), b"one");
         let newer = Program { sources: [9; 32], ..PROGRAM };
         let shared =
-            RunStore::open(folder.path(), newer, Opening::Cell(0)).expect("the directory is writable");
+            RunStore::open(directory.path(), newer, Opening::Cell(0)).expect("the directory is writable");
         assert_eq!((shared.removed_count, shared.store.kept(&key(1))), (0, None));
         shared.store.clear_away();
         drop(shared);
-        let read = RunStore::read(folder.path(), newer).expect("the cache is readable");
+        let read = RunStore::read(directory.path(), newer).expect("the cache is readable");
         assert_eq!(read.strangers.iter().map(|file| file.program).collect::<Vec<_>>(), [Some(PROGRAM)]);
         let opened =
-            RunStore::open(folder.path(), newer, Opening::Resume).expect("the directory is writable");
+            RunStore::open(directory.path(), newer, Opening::Resume).expect("the directory is writable");
         assert_eq!(opened.removed_count, 1);
         assert_eq!(opened.store.kept(&key(1)), None);
     }
@@ -401,12 +401,12 @@ mod tests {
     #[test]
     fn clear_away_removes_only_an_empty_directory() {
         let parent = tempfile::tempdir().expect("a temporary directory");
-        let folder = parent.path().join("runs.cells");
-        open(&folder).store.clear_away();
-        assert!(!folder.exists());
-        let store = open(&folder).store;
+        let directory = parent.path().join("runs.cells");
+        open(&directory).store.clear_away();
+        assert!(!directory.exists());
+        let store = open(&directory).store;
         store.keep(&key(1), b"one");
         store.clear_away();
-        assert!(folder.exists());
+        assert!(directory.exists());
     }
 }

@@ -79,12 +79,12 @@ impl Study {
         Study::from_sources(Sources::read(path).map_err(StudyError::Mistakes)?, path)
     }
 
-    /// Opens a scenario from its text. Relative paths in the scenario are resolved against `folder`.
+    /// Opens a scenario from its text. Relative paths in the scenario are resolved against `directory`.
     ///
     /// # Errors
     /// Fails if the scenario is invalid.
-    pub fn from_text(text: &str, folder: impl AsRef<Path>) -> Result<Study, StudyError> {
-        Study::from_sources(Sources::from_text("scenario", text), &folder.as_ref().join("scenario"))
+    pub fn from_text(text: &str, directory: impl AsRef<Path>) -> Result<Study, StudyError> {
+        Study::from_sources(Sources::from_text("scenario", text), &directory.as_ref().join("scenario"))
     }
 
     /// Opens a scenario from `sources`, with their overrides, as if it were at `path`.

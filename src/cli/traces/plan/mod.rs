@@ -17,7 +17,7 @@ use ceiling_plan::{
     CapacityPlan, PlanRequest, PlanVerdict, QueryFit, Target, plan_brief, plan_html, plan_json, plan_junit,
     plan_markdown, plan_text,
 };
-use ceiling_report::report::{Annotation, OutputFile, OutputFolder, Severity};
+use ceiling_report::report::{Annotation, OutputDirectory, OutputFile, Severity};
 use ceiling_scenario::is_of_recovery;
 use ceiling_study::run::topologies_named;
 use ceiling_tables::reason;
@@ -192,7 +192,7 @@ fn plan_and_report(options: &PlanOptions) -> Outcome {
     let planned = planned(options, &interrupt, &progress, &on_stage);
     progress.finish();
     let (system, plan) = planned?;
-    let page = system.folder.join("plan.html");
+    let page = system.directory.join("plan.html");
     let json = OutputFile { name: "plan.json".to_owned(), bytes: plan_json(&plan).into_bytes() };
     let (files, html) = ([&system.files[..], &[json]].concat(), plan_html(&plan, &system.study));
     interrupt.while_writing(|| write(&files, &page, &html))?;
@@ -212,7 +212,7 @@ fn plan_and_report(options: &PlanOptions) -> Outcome {
         if let Some(settings) = plan.first_change() {
             // With a recording, `--set` would state what the limit was while it was recorded.
             let scenario =
-                system.files.first().map(|file| shell_quote::path(&system.folder.join(&file.name)));
+                system.files.first().map(|file| shell_quote::path(&system.directory.join(&file.name)));
             let start = scenario
                 .map(|path| format!("pass {path}\n    in place of the recording, and "))
                 .unwrap_or_default();
@@ -254,9 +254,9 @@ fn planned(
     let texts: Vec<String> = options.limit.iter().filter(|text| !is_of_recovery(text)).cloned().collect();
     let requirements = Requirements::sorted(&mut system.study, &texts, &[topology], Failure::usage)?;
     interrupt
-        .while_deferred(|| OutputFolder::new(&system.folder).probe())
+        .while_deferred(|| OutputDirectory::new(&system.directory).probe())
         .map_err(|error| unwritable(&error))?;
-    interrupt.set_work(progress, system.folder.as_path());
+    interrupt.set_work(progress, system.directory.as_path());
     let request = PlanRequest {
         target: options.target.target(),
         topology: options.topology.clone(),
@@ -291,8 +291,8 @@ fn query_fit(path: &Path) -> Result<QueryFit, Failure> {
 }
 
 fn write(files: &[OutputFile], page: &Path, html: &str) -> Outcome {
-    let folder = page.parent().unwrap_or(Path::new(""));
-    let created = std::fs::create_dir_all(folder).map_err(|error| (folder.to_owned(), error));
+    let directory = page.parent().unwrap_or(Path::new(""));
+    let created = std::fs::create_dir_all(directory).map_err(|error| (directory.to_owned(), error));
     created.and_then(|()| OutputFile::write_beside(files, page, html.as_bytes(), &[])).map_err(
         |(path, error)| {
             Failure::input_output(format!("cannot write {}: {}", path.display(), reason(&error)))

@@ -29,7 +29,7 @@ pub(super) struct System {
     pub(super) study: Study,
     pub(super) report: Option<ImportSummary>,
     /// The output directory.
-    pub(super) folder: PathBuf,
+    pub(super) directory: PathBuf,
     /// The files and the notes of an import.
     pub(super) files: Vec<OutputFile>,
     pub(super) notes: Vec<String>,
@@ -58,12 +58,12 @@ impl System {
             [path] if options.reading == ReadingOptions::default() => {
                 let study = as_written(read(path)?, &overrides(&changes)?, path)?;
                 let study = with_later_limits(study, &stated(options, Import::default())?)?;
-                let folder = folder(options, &study.base().scenario.name);
-                check_folder(&folder, &["plan.json"], &[])?;
+                let directory = directory(options, &study.base().scenario.name);
+                check_directory(&directory, &["plan.json"], &[])?;
                 Ok(System {
                     report: ImportSummary::saved_beside(&study),
                     study,
-                    folder,
+                    directory,
                     files: Vec::new(),
                     notes: Vec::new(),
                 })
@@ -95,8 +95,8 @@ impl System {
         }
         let name =
             if options.reading.is_anonymous() { "recording".to_owned() } else { name_of(&options.files[0]) };
-        let (files, folder) = (all_files(&options.files)?, folder(options, &name));
-        check_folder(&folder, &[SCENARIO, TABLE, REPORT, "plan.json"], &files)?;
+        let (files, directory) = (all_files(&options.files)?, directory(options, &name));
+        check_directory(&directory, &[SCENARIO, TABLE, REPORT, "plan.json"], &files)?;
         let imported = import.run(&options.files, &[], TABLE).map_err(|error| failure(&error))?;
         let (report, summary) = (told_to_programs(&imported), ImportSummary::from(&imported));
         let timeline =
@@ -123,7 +123,7 @@ impl System {
         let notes = [format!("{}: {}", imported.record.formats.join(", "), imported.record.counts())]
             .into_iter()
             .chain(imported.record.notes);
-        Ok(System { study, report: Some(summary), folder, files, notes: notes.collect() })
+        Ok(System { study, report: Some(summary), directory, files, notes: notes.collect() })
     }
 }
 
@@ -141,17 +141,17 @@ fn name_of(path: &Path) -> String {
     name.split('.').find(|part| !part.is_empty() && *part != "-").unwrap_or("recording").to_owned()
 }
 
-fn folder(options: &PlanOptions, name: &str) -> PathBuf {
+fn directory(options: &PlanOptions, name: &str) -> PathBuf {
     options.out.clone().unwrap_or_else(|| Path::new("results").join(format!("{name}_plan")))
 }
 
 /// Rejects a directory in which the files with these `names` would overwrite an input, or are not of an earlier plan.
-fn check_folder(folder: &Path, names: &[&str], inputs: &[PathBuf]) -> Outcome {
+fn check_directory(directory: &Path, names: &[&str], inputs: &[PathBuf]) -> Outcome {
     let starts = |name: &str, start: &str| {
-        std::fs::read_to_string(folder.join(name)).is_ok_and(|text| text.starts_with(start))
+        std::fs::read_to_string(directory.join(name)).is_ok_and(|text| text.starts_with(start))
     };
     let has_plan = starts("plan.json", "{\n  \"verdict\"");
-    let has_import = folder.join(REPORT).exists() && starts(SCENARIO, GENERATED);
+    let has_import = directory.join(REPORT).exists() && starts(SCENARIO, GENERATED);
     let is_foreign = |path: &PathBuf| {
         let is_of_import = [SCENARIO, TABLE, REPORT].iter().any(|name| path.ends_with(name));
         path.exists()
@@ -159,7 +159,7 @@ fn check_folder(folder: &Path, names: &[&str], inputs: &[PathBuf]) -> Outcome {
                 || is_of_import && !has_import
                 || inputs.iter().any(|input| is_same_file(path, input)))
     };
-    match names.iter().chain(&["plan.html"]).map(|name| folder.join(name)).find(is_foreign) {
+    match names.iter().chain(&["plan.html"]).map(|name| directory.join(name)).find(is_foreign) {
         Some(path) => Err(Failure::input_output(format!(
             "refusing to overwrite {}, which no plan has written",
             path.display()

@@ -41,8 +41,8 @@ use ceiling_wording::terms::Terms;
 
 use super::replicates::replicates;
 use super::turnover::turnover;
-use crate::directory::output_folder::OutputFile;
-use crate::directory::result_folder::NARROW_CHART;
+use crate::directory::output_directory::OutputFile;
+use crate::directory::result_directory::NARROW_CHART;
 use crate::studies::RunStudy;
 
 pub(super) use provider::TITLE_OF_MODELS;

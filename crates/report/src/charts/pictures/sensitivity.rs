@@ -12,7 +12,7 @@ use ceiling_wording::notation::ceiling_estimate;
 
 use super::{heading_of_search, rendered};
 use crate::data::sensitivity::{Effect, Row, changed, moving};
-use crate::directory::output_folder::OutputFile;
+use crate::directory::output_directory::OutputFile;
 use crate::studies::RunStudy;
 
 /// The most parameters in a chart. The table lists all of them.

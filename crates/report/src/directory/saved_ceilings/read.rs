@@ -14,23 +14,23 @@ use crate::directory::manifest::{HASHED, MANIFEST, RUNS_MANIFEST};
 use crate::directory::recorded::{DAMAGED, ResultsError, is_hash_of, text};
 use crate::directory::saved_scenario::{SavedScenario, ScenarioSource};
 
-/// Reads the ceilings and their scenario in `folder` or, if it has none, in its subdirectories.
+/// Reads the ceilings and their scenario in `directory` or, if it has none, in its subdirectories.
 /// Runs of version 0.2.0 and earlier have none.
 ///
 /// # Errors
 /// Fails if a file is damaged.
-pub fn saved_ceilings(folder: &Path) -> Result<Vec<(SavedCeilings, ScenarioSource)>, ResultsError> {
-    if let Some(own) = of_folder(folder)? {
+pub fn saved_ceilings(directory: &Path) -> Result<Vec<(SavedCeilings, ScenarioSource)>, ResultsError> {
+    if let Some(own) = of_directory(directory)? {
         return Ok(vec![own]);
     }
-    let mut folders: Vec<PathBuf> =
-        fs::read_dir(folder).into_iter().flatten().flatten().map(|entry| entry.path()).collect();
-    folders.sort();
+    let mut directories: Vec<PathBuf> =
+        fs::read_dir(directory).into_iter().flatten().flatten().map(|entry| entry.path()).collect();
+    directories.sort();
     let mut all = Vec::new();
-    for path in folders {
+    for path in directories {
         let name = path.file_name().unwrap_or_default().to_string_lossy().into_owned();
         if !name.starts_with('.') {
-            all.extend(of_folder(&path)?.map(|(saved, source)| {
+            all.extend(of_directory(&path)?.map(|(saved, source)| {
                 (SavedCeilings { name: name.clone(), ..saved }, ScenarioSource { name, ..source })
             }));
         }
@@ -38,9 +38,9 @@ pub fn saved_ceilings(folder: &Path) -> Result<Vec<(SavedCeilings, ScenarioSourc
     Ok(all)
 }
 
-fn of_folder(folder: &Path) -> Result<Option<(SavedCeilings, ScenarioSource)>, ResultsError> {
+fn of_directory(directory: &Path) -> Result<Option<(SavedCeilings, ScenarioSource)>, ResultsError> {
     let json = |name: &str| -> Result<Value, ResultsError> {
-        let path = folder.join(name);
+        let path = directory.join(name);
         if !path.is_file() {
             return Ok(Value::Null);
         }
@@ -49,9 +49,9 @@ fn of_folder(folder: &Path) -> Result<Option<(SavedCeilings, ScenarioSource)>, R
     };
     let (manifest, plan) = (json(MANIFEST)?, json("plan.json")?);
     // The runs come first, so that a search into their directory does not change what is compared.
-    let has_runs = !manifest[CEILINGS_KEY].is_null() || folder.join(RUNS_MANIFEST).is_file();
+    let has_runs = !manifest[CEILINGS_KEY].is_null() || directory.join(RUNS_MANIFEST).is_file();
     let (saved, source) = match &manifest[HASHED]["ceilings.csv"] {
-        Value::String(_) if !has_runs => (of_search(folder, &manifest)?, manifest),
+        Value::String(_) if !has_runs => (of_search(directory, &manifest)?, manifest),
         _ if manifest.is_null() && !plan.is_null() => (of_plan(&plan), plan),
         _ => {
             let manifest = if manifest[CEILINGS_KEY].is_null() { json(RUNS_MANIFEST)? } else { manifest };
@@ -71,7 +71,7 @@ fn of_folder(folder: &Path) -> Result<Option<(SavedCeilings, ScenarioSource)>, R
         requirements: Vec::deserialize(&source[REQUIREMENTS_KEY]).ok(),
         ..saved
     };
-    Ok(Some((ceilings, ScenarioSource { name, folder: folder.to_owned(), scenario })))
+    Ok(Some((ceilings, ScenarioSource { name, directory: directory.to_owned(), scenario })))
 }
 
 fn of_plan(plan: &Value) -> SavedCeilings {
@@ -123,10 +123,10 @@ fn ceiling_of_plan(plan: &Value) -> SavedCeiling {
     }
 }
 
-fn of_search(folder: &Path, manifest: &Value) -> Result<SavedCeilings, ResultsError> {
+fn of_search(directory: &Path, manifest: &Value) -> Result<SavedCeilings, ResultsError> {
     let rows = |name: &str| -> Result<Vec<BTreeMap<String, String>>, ResultsError> {
         let (path, invalid) =
-            (folder.join(name), |what: String| ResultsError::Invalid { path: folder.join(name), what });
+            (directory.join(name), |what: String| ResultsError::Invalid { path: directory.join(name), what });
         let text = text(&path)?;
         if manifest[HASHED][name].as_str().is_some_and(|hash| !is_hash_of(hash, &text)) {
             return Err(invalid(DAMAGED.to_owned()));

@@ -8,7 +8,7 @@ from pathlib import Path
 from tempfile import mkdtemp
 
 
-class Folder:
+class Directory:
     """A temporary directory that is removed when this object is garbage-collected, or at exit."""
 
     def __init__(self) -> None:

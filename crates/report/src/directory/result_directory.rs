@@ -34,7 +34,7 @@ const RECOVERY_CHART: &str = "recovery.svg";
 /// The results of one command.
 #[derive(Clone, Debug, PartialEq)]
 #[non_exhaustive]
-pub struct ResultFolder {
+pub struct ResultDirectory {
     /// `manifest.json`.
     pub manifest: Value,
     /// The CSV text of each table, by file name.
@@ -49,87 +49,87 @@ pub struct ResultFolder {
 
 /// The result directories under a path, and the files that their manifests list but that are missing.
 #[derive(Debug, Default)]
-pub struct FolderScan {
+pub struct DirectoryScan {
     /// The directories that have all their tables.
-    pub folders: Vec<ResultFolder>,
-    /// The path of each missing `summary.csv` or `models.csv`. These directories are not in `folders`.
+    pub directories: Vec<ResultDirectory>,
+    /// The path of each missing `summary.csv` or `models.csv`. These directories are not in `directories`.
     pub missing_summaries: Vec<PathBuf>,
-    /// The path of each missing `ceiling.svg`. These directories are still in `folders`.
+    /// The path of each missing `ceiling.svg`. These directories are still in `directories`.
     pub missing_figures: Vec<PathBuf>,
 }
 
-/// Reads the results of `ceiling run` and `ceiling find` in `folder`, or in its subdirectories in sorted order.
+/// Reads the results of `ceiling run` and `ceiling find` in `directory`, or in its subdirectories in sorted order.
 ///
 /// # Errors
 /// Fails if there are no results, if a table is missing, or if a file is corrupt.
-pub fn result_folders(folder: &Path) -> Result<Vec<ResultFolder>, ResultsError> {
-    let scan = scan_result_folders(folder)?;
+pub fn result_directories(directory: &Path) -> Result<Vec<ResultDirectory>, ResultsError> {
+    let scan = scan_result_directories(directory)?;
     match scan.missing_summaries.into_iter().next() {
         Some(path) => Err(ResultsError::Invalid { path, what: MISSING.to_owned() }),
-        None => Ok(scan.folders),
+        None => Ok(scan.directories),
     }
 }
 
-/// Like [`result_folders`], but lists missing summaries instead of failing.
+/// Like [`result_directories`], but lists missing summaries instead of failing.
 ///
 /// # Errors
 /// If there are no results, if another table is missing, or if a file is damaged.
-pub fn scan_result_folders(folder: &Path) -> Result<FolderScan, ResultsError> {
-    let mut scan = FolderScan::default();
-    if folder.join(MANIFEST).is_file() {
-        return scan.add(folder).map(|()| scan);
+pub fn scan_result_directories(directory: &Path) -> Result<DirectoryScan, ResultsError> {
+    let mut scan = DirectoryScan::default();
+    if directory.join(MANIFEST).is_file() {
+        return scan.add(directory).map(|()| scan);
     }
-    let missing = || ResultsError::Missing { path: folder.to_owned() };
-    let entries = fs::read_dir(folder).map_err(|source| match source.kind() {
+    let missing = || ResultsError::Missing { path: directory.to_owned() };
+    let entries = fs::read_dir(directory).map_err(|source| match source.kind() {
         io::ErrorKind::NotFound | io::ErrorKind::NotADirectory => missing(),
-        _ => ResultsError::Unreadable { path: folder.to_owned(), source },
+        _ => ResultsError::Unreadable { path: directory.to_owned(), source },
     })?;
-    let folders: Vec<PathBuf> = entries.flatten().map(|entry| entry.path()).collect();
+    let directories: Vec<PathBuf> = entries.flatten().map(|entry| entry.path()).collect();
     // A search over a sweep writes one subdirectory per combination.
-    let within = folders.iter().filter(|path| !path.join(MANIFEST).is_file());
+    let within = directories.iter().filter(|path| !path.join(MANIFEST).is_file());
     let within = within.flat_map(|path| fs::read_dir(path).into_iter().flatten().flatten());
     let within: Vec<PathBuf> = within.map(|entry| entry.path()).collect();
-    let mut folders: Vec<PathBuf> = folders.into_iter().chain(within).collect();
-    folders.retain(|path| path.join(MANIFEST).is_file());
-    folders.sort();
-    for path in &folders {
+    let mut directories: Vec<PathBuf> = directories.into_iter().chain(within).collect();
+    directories.retain(|path| path.join(MANIFEST).is_file());
+    directories.sort();
+    for path in &directories {
         match scan.add(path) {
             // Skip the directories of other commands, which have none of these tables.
             Ok(()) | Err(ResultsError::Missing { .. }) => (),
             Err(error) => return Err(error),
         }
     }
-    if scan.folders.is_empty() && scan.missing_summaries.is_empty() { Err(missing()) } else { Ok(scan) }
+    if scan.directories.is_empty() && scan.missing_summaries.is_empty() { Err(missing()) } else { Ok(scan) }
 }
 
-impl FolderScan {
-    fn add(&mut self, folder: &Path) -> Result<(), ResultsError> {
-        let path = folder.join(MANIFEST);
+impl DirectoryScan {
+    fn add(&mut self, directory: &Path) -> Result<(), ResultsError> {
+        let path = directory.join(MANIFEST);
         let manifest: Value = serde_json::from_str(&text(&path)?)
             .map_err(|error| ResultsError::Invalid { path, what: error.to_string() })?;
-        let is_missing = |name: &&str| manifest[HASHED][name].is_string() && !folder.join(name).exists();
+        let is_missing = |name: &&str| manifest[HASHED][name].is_string() && !directory.join(name).exists();
         let missing = UNCOMMITTED_TABLES.into_iter().find(is_missing);
         let mut tables = BTreeMap::new();
         for name in TABLES.into_iter().filter(|name| !(UNCOMMITTED_TABLES.contains(name) && is_missing(name)))
         {
             let Some(hash) = manifest[HASHED][name].as_str() else { continue };
-            tables.insert(name.to_owned(), verified_text(folder.join(name), Some(hash))?);
+            tables.insert(name.to_owned(), verified_text(directory.join(name), Some(hash))?);
         }
         if let Some(name) = missing {
-            self.missing_summaries.push(folder.join(name));
+            self.missing_summaries.push(directory.join(name));
             return Ok(());
         }
         // `explain` writes the table of models too, but the page cannot show its results.
         if tables.keys().all(|name| name == MODELS) {
-            return Err(ResultsError::Missing { path: folder.to_owned() });
+            return Err(ResultsError::Missing { path: directory.to_owned() });
         }
-        for name in OPTIONAL_TABLES.into_iter().filter(|name| folder.join(name).exists()) {
+        for name in OPTIONAL_TABLES.into_iter().filter(|name| directory.join(name).exists()) {
             let Some(hash) = manifest[HASHED][name].as_str() else { continue };
-            tables.insert(name.to_owned(), verified_text(folder.join(name), Some(hash))?);
+            tables.insert(name.to_owned(), verified_text(directory.join(name), Some(hash))?);
         }
         let mut figure = None;
         if manifest[OTHERS].as_array().is_some_and(|names| names.contains(&OVERVIEW_CHART.into())) {
-            let path = folder.join(OVERVIEW_CHART);
+            let path = directory.join(OVERVIEW_CHART);
             if path.exists() {
                 figure = Some(verified_text(path, manifest[CHARTS][OVERVIEW_CHART].as_str())?);
             } else {
@@ -137,11 +137,11 @@ impl FolderScan {
             }
         }
         let optional = |name: &str| {
-            let hash = manifest[CHARTS][name].as_str().filter(|_| folder.join(name).exists());
-            hash.map(|_| verified_text(folder.join(name), hash)).transpose()
+            let hash = manifest[CHARTS][name].as_str().filter(|_| directory.join(name).exists());
+            hash.map(|_| verified_text(directory.join(name), hash)).transpose()
         };
         let (narrow_figure, recovery_figure) = (optional(NARROW_CHART)?, optional(RECOVERY_CHART)?);
-        self.folders.push(ResultFolder { manifest, tables, figure, narrow_figure, recovery_figure });
+        self.directories.push(ResultDirectory { manifest, tables, figure, narrow_figure, recovery_figure });
         Ok(())
     }
 }

@@ -30,7 +30,7 @@ pub struct OutputFile {
 
 /// The directory for the results of one scenario.
 #[derive(Clone, Debug)]
-pub struct OutputFolder {
+pub struct OutputDirectory {
     path: PathBuf,
 }
 
@@ -50,17 +50,17 @@ const STAGING_PREFIX: &str = ".ceiling-";
 /// a suspended process or a sleeping machine can stretch that to hours.
 const ABANDONED_AFTER: Duration = Duration::from_secs(24 * 60 * 60);
 
-/// Creates a temporary file in `folder`, to be renamed once it is complete.
+/// Creates a temporary file in `directory`, to be renamed once it is complete.
 ///
 /// # Errors
 /// Fails if the file cannot be created.
-pub fn new_file_in(folder: Option<&Path>) -> io::Result<NamedTempFile> {
-    let folder = folder.filter(|folder| !folder.as_os_str().is_empty()).unwrap_or(Path::new("."));
+pub fn new_file_in(directory: Option<&Path>) -> io::Result<NamedTempFile> {
+    let directory = directory.filter(|directory| !directory.as_os_str().is_empty()).unwrap_or(Path::new("."));
     let mut builder = tempfile::Builder::new();
     // Results get the default permissions (subject to the umask), not the private ones of temporary files.
     #[cfg(unix)]
     builder.permissions(std::os::unix::fs::PermissionsExt::from_mode(0o666));
-    builder.prefix(STAGING_PREFIX).tempfile_in(folder)
+    builder.prefix(STAGING_PREFIX).tempfile_in(directory)
 }
 
 /// Whether `path` exists, even as a broken link.
@@ -93,10 +93,10 @@ impl OutputError {
     }
 }
 
-impl OutputFolder {
+impl OutputDirectory {
     /// Refers to the directory at `path`, which need not exist yet.
     pub fn new(path: impl Into<PathBuf>) -> Self {
-        OutputFolder { path: path.into() }
+        OutputDirectory { path: path.into() }
     }
 
     /// The path of the directory.
@@ -182,10 +182,10 @@ impl OutputFolder {
         }
     }
 
-    /// Checks that `folder` is writable. It uses an unnamed file, so a killed process leaves nothing.
-    fn probe_in(&self, folder: &Path) -> Result<(), OutputError> {
-        let action = if folder == self.path { "cannot write to the directory" } else { CANNOT_CREATE };
-        tempfile::tempfile_in(folder).map(drop).map_err(|source| self.error(action, source))
+    /// Checks that `directory` is writable. It uses an unnamed file, so a killed process leaves nothing.
+    fn probe_in(&self, directory: &Path) -> Result<(), OutputError> {
+        let action = if directory == self.path { "cannot write to the directory" } else { CANNOT_CREATE };
+        tempfile::tempfile_in(directory).map(drop).map_err(|source| self.error(action, source))
     }
 
     fn error(&self, action: &'static str, source: io::Error) -> OutputError {
@@ -207,10 +207,10 @@ fn check_replaceable(path: &Path) -> io::Result<()> {
     Ok(())
 }
 
-/// The time from the last change to `folder` or any file in it until `newest` was modified.
-fn unchanged_for(folder: &Path, newest: &Path) -> io::Result<Duration> {
-    let mut changed_at = fs::metadata(folder)?.modified()?;
-    for file in fs::read_dir(folder)? {
+/// The time from the last change to `directory` or any file in it until `newest` was modified.
+fn unchanged_for(directory: &Path, newest: &Path) -> io::Result<Duration> {
+    let mut changed_at = fs::metadata(directory)?.modified()?;
+    for file in fs::read_dir(directory)? {
         changed_at = changed_at.max(file?.metadata()?.modified()?);
     }
     Ok(fs::metadata(newest)?.modified()?.duration_since(changed_at).unwrap_or_default())
@@ -241,13 +241,15 @@ mod tests {
     #[test]
     fn new_files_replace_old_ones_without_leftovers() {
         let parent = tempfile::tempdir().expect("a temporary directory");
-        let folder = OutputFolder::new(parent.path().join("deep/results"));
-        folder.write(&[file("runs.csv", "old"), file("links.svg", "old")]).expect("the first write succeeds");
-        folder
+        let directory = OutputDirectory::new(parent.path().join("deep/results"));
+        directory
+            .write(&[file("runs.csv", "old"), file("links.svg", "old")])
+            .expect("the first write succeeds");
+        directory
             .write(&[file("runs.csv", "new"), file("links.svg", "new")])
             .expect("the second write succeeds");
-        assert_eq!(fs::read_to_string(folder.path().join("runs.csv")).expect("the path exists"), "new");
-        assert_eq!(names(folder.path()), ["links.svg", "runs.csv"]);
+        assert_eq!(fs::read_to_string(directory.path().join("runs.csv")).expect("the path exists"), "new");
+        assert_eq!(names(directory.path()), ["links.svg", "runs.csv"]);
         assert_eq!(names(&parent.path().join("deep")), ["results"]);
     }
 
@@ -255,8 +257,8 @@ mod tests {
     fn unrelated_files_are_preserved() {
         let parent = tempfile::tempdir().expect("a temporary directory");
         fs::write(parent.path().join("notes.txt"), "mine").expect("an unrelated file");
-        let folder = OutputFolder::new(parent.path());
-        folder.write(&[file("runs.csv", "new")]).expect("the write succeeds");
+        let directory = OutputDirectory::new(parent.path());
+        directory.write(&[file("runs.csv", "new")]).expect("the write succeeds");
         assert_eq!(names(parent.path()), ["notes.txt", "runs.csv"]);
     }
 
@@ -271,24 +273,24 @@ mod tests {
     #[test]
     fn stale_files_of_an_earlier_run_are_removed() {
         let parent = tempfile::tempdir().expect("a temporary directory");
-        let folder = OutputFolder::new(parent.path());
-        folder.write(&with_manifest(&["runs.csv", "verdicts.csv"])).expect("the first write succeeds");
+        let directory = OutputDirectory::new(parent.path());
+        directory.write(&with_manifest(&["runs.csv", "verdicts.csv"])).expect("the first write succeeds");
         fs::write(parent.path().join("notes.txt"), "mine").expect("an unrelated file");
-        folder.write(&with_manifest(&["runs.csv"])).expect("the second write succeeds");
+        directory.write(&with_manifest(&["runs.csv"])).expect("the second write succeeds");
         assert_eq!(names(parent.path()), ["manifest.json", "notes.txt", "runs.csv"]);
     }
 
     #[test]
     fn files_of_another_command_are_preserved() {
         let parent = tempfile::tempdir().expect("a temporary directory");
-        let folder = OutputFolder::new(parent.path());
-        folder.write(&with_manifest(&["runs.csv", "verdicts.csv"])).expect("the first write succeeds");
-        folder.write(&with_manifest(&["ceilings.csv"])).expect("the second write succeeds");
+        let directory = OutputDirectory::new(parent.path());
+        directory.write(&with_manifest(&["runs.csv", "verdicts.csv"])).expect("the first write succeeds");
+        directory.write(&with_manifest(&["ceilings.csv"])).expect("the second write succeeds");
         assert_eq!(
             names(parent.path()),
             ["ceilings.csv", "manifest.json", "runs.csv", "runs_manifest.json", "verdicts.csv"]
         );
-        folder.write(&with_manifest(&["runs.csv"])).expect("the third write succeeds");
+        directory.write(&with_manifest(&["runs.csv"])).expect("the third write succeeds");
         assert_eq!(names(parent.path()), ["ceilings.csv", "manifest.json", "runs.csv"]);
     }
 
@@ -297,18 +299,18 @@ mod tests {
     fn the_directory_keeps_its_inode() {
         use std::os::unix::fs::MetadataExt;
         let parent = tempfile::tempdir().expect("a temporary directory");
-        let folder = OutputFolder::new(parent.path().join("results"));
-        let identity = || fs::metadata(folder.path()).expect("the path exists").ino();
-        folder.write(&with_manifest(&["runs.csv"])).expect("the first write succeeds");
+        let directory = OutputDirectory::new(parent.path().join("results"));
+        let identity = || fs::metadata(directory.path()).expect("the path exists").ino();
+        directory.write(&with_manifest(&["runs.csv"])).expect("the first write succeeds");
         let before = identity();
-        folder.write(&with_manifest(&["runs.csv"])).expect("the second write succeeds");
+        directory.write(&with_manifest(&["runs.csv"])).expect("the second write succeeds");
         assert_eq!(identity(), before);
     }
 
     /// Creates a staging directory with one file, both last modified `age` ago.
     #[cfg(unix)]
-    fn staging(folder: &Path, name: &str, age: Duration) {
-        let staging = folder.join(name);
+    fn staging(directory: &Path, name: &str, age: Duration) {
+        let staging = directory.join(name);
         fs::create_dir_all(&staging).expect("a staging directory");
         let now = fs::metadata(&staging).and_then(|made| made.modified()).expect("the directory exists");
         fs::write(staging.join("runs.csv"), "half").expect("the test owns the path");
@@ -326,42 +328,42 @@ mod tests {
         staging(parent.path(), ".ceiling-killed", 30 * hour);
         staging(parent.path(), ".ceiling-stopped", 20 * hour);
         staging(parent.path(), ".ceiling-at-work", Duration::ZERO);
-        OutputFolder::new(parent.path()).write(&[file("runs.csv", "new")]).expect("the write succeeds");
+        OutputDirectory::new(parent.path()).write(&[file("runs.csv", "new")]).expect("the write succeeds");
         assert_eq!(names(parent.path()), [".ceiling-at-work", ".ceiling-stopped", "runs.csv"]);
     }
 
     #[test]
     fn two_runs_can_write_to_one_directory_concurrently() {
         let parent = tempfile::tempdir().expect("a temporary directory");
-        let folder = OutputFolder::new(parent.path().join("results"));
+        let directory = OutputDirectory::new(parent.path().join("results"));
         let files: Vec<OutputFile> = (0..20).map(|number| file(&format!("{number}.csv"), "text")).collect();
         let begin = std::sync::Barrier::new(2);
         let write = || {
             begin.wait();
-            (0..20).try_for_each(|_| folder.write(&files))
+            (0..20).try_for_each(|_| directory.write(&files))
         };
         let outcomes = std::thread::scope(|scope| {
             let runs = [scope.spawn(write), scope.spawn(write)];
             runs.map(|run| run.join().expect("it does not panic").map_err(|error| error.to_string()))
         });
         assert_eq!(outcomes, [Ok(()), Ok(())]);
-        assert_eq!(names(folder.path()).len(), files.len(), "and nothing else is left");
+        assert_eq!(names(directory.path()).len(), files.len(), "and nothing else is left");
     }
 
     #[test]
     fn probing_creates_no_files() {
         let parent = tempfile::tempdir().expect("a temporary directory");
-        OutputFolder::new(parent.path().join("deep/results")).probe().expect("the write succeeds");
+        OutputDirectory::new(parent.path().join("deep/results")).probe().expect("the write succeeds");
         assert_eq!(names(parent.path()), [""; 0]);
     }
 
     #[test]
     fn a_directory_named_like_a_result_file_fails_before_anything_is_replaced() {
         let parent = tempfile::tempdir().expect("a temporary directory");
-        let folder = OutputFolder::new(parent.path());
+        let directory = OutputDirectory::new(parent.path());
         fs::write(parent.path().join("runs.csv"), "old").expect("an old result");
         fs::create_dir(parent.path().join("summary.csv")).expect("a directory with the name of a file");
-        let error = folder.write(&[file("runs.csv", "new"), file("summary.csv", "new")]);
+        let error = directory.write(&[file("runs.csv", "new"), file("summary.csv", "new")]);
         assert!(
             error
                 .expect_err("the directory blocks the write")
@@ -376,11 +378,11 @@ mod tests {
     fn a_file_that_another_program_holds_fails_before_anything_is_replaced() {
         use std::os::windows::fs::OpenOptionsExt;
         let parent = tempfile::tempdir().expect("a temporary directory");
-        let folder = OutputFolder::new(parent.path());
-        folder.write(&[file("runs.csv", "old"), file("summary.csv", "old")]).expect("the write succeeds");
+        let directory = OutputDirectory::new(parent.path());
+        directory.write(&[file("runs.csv", "old"), file("summary.csv", "old")]).expect("the write succeeds");
         let held = File::options().read(true).share_mode(0).open(parent.path().join("summary.csv"));
         let _held = held.expect("the path exists");
-        let error = folder.write(&[file("runs.csv", "new"), file("summary.csv", "new")]);
+        let error = directory.write(&[file("runs.csv", "new"), file("summary.csv", "new")]);
         assert!(error.expect_err("the open file blocks the write").help().contains("close the program"));
         assert_eq!(fs::read_to_string(parent.path().join("runs.csv")).expect("the path exists"), "old");
     }
@@ -392,9 +394,9 @@ mod tests {
         let (real, link) = (parent.path().join("disk/real"), parent.path().join("results"));
         fs::create_dir_all(&real).expect("the link target");
         std::os::unix::fs::symlink(&real, &link).expect("a symlink");
-        let folder = OutputFolder::new(&link);
-        folder.write(&[file("runs.csv", "old")]).expect("the first write succeeds");
-        folder.write(&[file("runs.csv", "new")]).expect("the second write succeeds");
+        let directory = OutputDirectory::new(&link);
+        directory.write(&[file("runs.csv", "old")]).expect("the first write succeeds");
+        directory.write(&[file("runs.csv", "new")]).expect("the second write succeeds");
         assert!(link.is_symlink());
         assert_eq!(fs::read_to_string(real.join("runs.csv")).expect("the path exists"), "new");
         assert_eq!(names(parent.path()), ["disk", "results"]);
@@ -405,12 +407,12 @@ mod tests {
     fn the_directory_keeps_its_permissions() {
         use std::os::unix::fs::PermissionsExt;
         let parent = tempfile::tempdir().expect("a temporary directory");
-        let folder = OutputFolder::new(parent.path().join("results"));
-        folder.write(&[file("runs.csv", "old")]).expect("the first write succeeds");
-        fs::set_permissions(folder.path(), fs::Permissions::from_mode(0o750))
+        let directory = OutputDirectory::new(parent.path().join("results"));
+        directory.write(&[file("runs.csv", "old")]).expect("the first write succeeds");
+        fs::set_permissions(directory.path(), fs::Permissions::from_mode(0o750))
             .expect("the test owns the path");
-        folder.write(&[file("runs.csv", "new")]).expect("the second write succeeds");
-        let mode = fs::metadata(folder.path()).expect("the path exists").permissions().mode();
+        directory.write(&[file("runs.csv", "new")]).expect("the second write succeeds");
+        let mode = fs::metadata(directory.path()).expect("the path exists").permissions().mode();
         assert_eq!(mode & 0o777, 0o750);
     }
 
@@ -419,7 +421,7 @@ mod tests {
         let parent = tempfile::tempdir().expect("a temporary directory");
         let path = parent.path().join("results");
         fs::write(&path, "a file").expect("an unrelated file");
-        let error = OutputFolder::new(&path).probe().expect_err("the path is a file");
+        let error = OutputDirectory::new(&path).probe().expect_err("the path is a file");
         assert!(error.to_string().ends_with("cannot create the directory: not a directory"), "{error}");
         assert!(error.help().contains("part of the path is a file, not a directory"));
     }
