@@ -4,7 +4,7 @@ use crate::canvas::frame::{self, LABEL_PX, PANEL_TITLE_PX, TICK_PX};
 use crate::canvas::scene::{Anchor, Area, Ink, Position, Scene, Text};
 use crate::canvas::theme::{REGION, SUBTITLE, TICK, TITLE};
 use crate::canvas::typography::{Weight, shorten, width_px};
-use crate::description::{ChartError, Colour, Heading, Size};
+use crate::description::{ChartError, Color, Heading, Size};
 use crate::paint::{png_image, svg};
 
 const TILE_WIDTH_PX: f64 = 180.0;
@@ -35,7 +35,7 @@ pub struct TileChart {
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Tile {
     /// Gray if there is none.
-    pub colour: Option<Colour>,
+    pub color: Option<Color>,
     /// The main text, in one or two lines.
     pub label: String,
     /// The line below it.
@@ -111,10 +111,10 @@ impl Tile {
     fn draw(&self, scene: &mut Scene, area: Area) {
         scene.fill_area(
             area,
-            self.colour.map_or(Ink::solid(REGION), |colour| Ink::translucent(colour.rgb(), 0.35)),
+            self.color.map_or(Ink::solid(REGION), |color| Ink::translucent(color.rgb(), 0.35)),
         );
         let (width, weight) =
-            (area.width() - 8.0, if self.colour.is_some() { Weight::Semibold } else { Weight::Regular });
+            (area.width() - 8.0, if self.color.is_some() { Weight::Semibold } else { Weight::Regular });
         let lines: Vec<String> =
             self.label.lines().map(|line| shorten(line, TICK_PX, weight, width)).collect();
         let at = |line: usize| {
@@ -123,7 +123,7 @@ impl Tile {
         };
         for (index, line) in lines.iter().enumerate() {
             let text = Text::new(line, at(index), TICK_PX, TITLE).anchored(Anchor::Middle);
-            scene.text(if self.colour.is_some() { text.semibold() } else { text });
+            scene.text(if self.color.is_some() { text.semibold() } else { text });
         }
         let detail = shorten(&self.detail, TICK_PX - 1.5, Weight::Regular, width);
         scene.text(Text::new(detail, at(lines.len()), TICK_PX - 1.5, SUBTITLE).anchored(Anchor::Middle));

@@ -1,7 +1,7 @@
 //! Draws the chart that compares the forecast with the measurements.
 
 use ceiling_report::report::charts::{
-    Axis, BarRow, Chart, ChartError, Colour, Heading, IntervalBar, IntervalBars, Key, Sample, Unit,
+    Axis, BarRow, Chart, ChartError, Color, Heading, IntervalBar, IntervalBars, Key, Sample, Unit,
 };
 use ceiling_report::report::{OutputFile, rendered};
 
@@ -18,7 +18,7 @@ pub fn backtest_picture(backtest: &Backtest, name: &str) -> Result<Vec<OutputFil
     let row = |comparison: &Comparison| {
         let half = comparison.half_width / comparison.measured;
         let ratio = comparison.forecast / comparison.measured;
-        let bar = IntervalBar::to(ratio, Colour::Topology(usize::from(comparison.is_covered())))
+        let bar = IntervalBar::to(ratio, Color::Topology(usize::from(comparison.is_covered())))
             .with_interval((ratio - half).max(0.0), ratio + half)
             .with_note(format!("{:+.1} %", 100.0 * comparison.error()))
             .with_marks([1.0]);

@@ -115,7 +115,7 @@ fn can_label_last_bar(chart: &StackedBars, content: &Area) -> bool {
 
 fn entries(chart: &StackedBars) -> Vec<Entry> {
     let parts = part_labels::present(chart).into_iter().map(|index| &chart.parts[index]);
-    parts.map(|part| Entry::square(&part.label, part.colour, part.is_hatched)).collect()
+    parts.map(|part| Entry::square(&part.label, part.color, part.is_hatched)).collect()
 }
 
 /// Returns the height of the panel titles above the first row.
@@ -166,7 +166,7 @@ fn lay_out_row<'a>(chart: &'a StackedBars, row: usize, y: Mapping, area: Area) -
         let plot = Area { left, right: left + width, ..area };
         let frame = PanelFrame { plot, inner: plot, x: panel::x_range(chart), y };
         let measure = &chart.measures[row];
-        PlacedBars { chart, measure, colour: panel.colour, bars: &panel.rows[row], frame }
+        PlacedBars { chart, measure, color: panel.color, bars: &panel.rows[row], frame }
     };
     chart.panels.iter().enumerate().map(lay_out_panel).collect()
 }
@@ -193,7 +193,7 @@ fn draw_row(
         if let Some(titles_px) = titles_px {
             let plot = lay_out_row.frame.plot;
             let at = Position::new(plot.left, plot.top - titles_px + 0.85 * PANEL_TITLE_PX);
-            panel_title::draw(scene, &panel.title, panel.colour, at, plot.width(), panel_title::LINES_MAX);
+            panel_title::draw(scene, &panel.title, panel.color, at, plot.width(), panel_title::LINES_MAX);
         }
         lay_out_row.draw(scene, totals.as_ref());
     }

@@ -5,7 +5,7 @@ use crate::canvas::scene::{Anchor, Area, Ink, Position, Scene, Text};
 use crate::canvas::theme::{SUBTITLE, TICK, TITLE, WHITE};
 use crate::canvas::typography::{Weight, shorten, width_px};
 use crate::canvas::{hatching, markers};
-use crate::description::{Bar, Colour, Measure, Scale, StackedBars, Unit};
+use crate::description::{Bar, Color, Measure, Scale, StackedBars, Unit};
 use crate::values::mapping::Mapping;
 use crate::values::quantity::{self, DisplayUnit};
 use crate::values::ticks::{Tick, Ticks};
@@ -26,7 +26,7 @@ const SEPARATED_PX_MIN: f64 = 4.0;
 pub(crate) struct PlacedBars<'a> {
     pub(crate) chart: &'a StackedBars,
     pub(crate) measure: &'a Measure,
-    pub(crate) colour: Colour,
+    pub(crate) color: Color,
     pub(crate) bars: &'a [Bar],
     pub(crate) frame: PanelFrame,
 }
@@ -72,7 +72,7 @@ impl PlacedBars<'_> {
     fn draw_segment(&self, scene: &mut Scene, segment: Segment) {
         let Area { left, right, bottom, .. } = segment.area;
         let part = &self.chart.parts[segment.part];
-        scene.fill_area(segment.area, Ink::solid(part.colour.rgb()));
+        scene.fill_area(segment.area, Ink::solid(part.color.rgb()));
         if part.is_hatched {
             hatching::lines(scene, segment.area, Ink::translucent(TITLE, 0.55), false);
         }
@@ -148,7 +148,7 @@ impl PlacedBars<'_> {
         let plot = self.frame.plot;
         for index in indices.clone() {
             let at = Position::new(self.center_px(index as f64 + 0.5), plot.bottom - 12.0);
-            markers::open(scene, at, self.colour);
+            markers::open(scene, at, self.color);
         }
         let reason = shorten(reason, NOTE_PX, Weight::Regular, plot.width());
         let half = width_px(&reason, NOTE_PX, Weight::Regular) / 2.0;

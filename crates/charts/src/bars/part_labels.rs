@@ -68,7 +68,7 @@ pub(crate) fn draw(scene: &mut Scene, placed: &PlacedBars<'_>) {
         let from = Position::new(segment.area.right + 2.0, middle(segment));
         let at = Position::new(plot.right + LEADER_PX - 4.0, y);
         let bend = Position::new(plot.right, from.y);
-        scene.path(vec![from, bend, at], Ink::solid(part.colour.rgb()), 1.2);
+        scene.path(vec![from, bend, at], Ink::solid(part.color.rgb()), 1.2);
         let baseline = at.moved(4.0, 0.35 * LABEL_PX);
         scene.text(Text::new(&*part.label, baseline, LABEL_PX, SUBTITLE));
     }

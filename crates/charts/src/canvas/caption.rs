@@ -6,7 +6,7 @@ use crate::canvas::panel_title;
 use crate::canvas::scene::{Area, Position, Scene, Text};
 use crate::canvas::theme::{SUBTITLE, TITLE};
 use crate::canvas::typography::{Weight, shorten, width_px};
-use crate::description::{Colour, Panel, Scale};
+use crate::description::{Color, Panel, Scale};
 
 const GAP_PX: f64 = 10.0;
 
@@ -14,14 +14,14 @@ const GAP_PX: f64 = 10.0;
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Caption<'a> {
     title: &'a str,
-    topology: Option<Colour>,
+    topology: Option<Color>,
     axis_label: String,
 }
 
 impl<'a> Caption<'a> {
     /// Creates the caption of a panel whose y axis is drawn with `scale_drawn`.
     pub(crate) fn of(panel: &'a Panel, scale_drawn: Scale) -> Self {
-        Self { title: &panel.title, topology: panel.colour, axis_label: panel.y.caption(scale_drawn) }
+        Self { title: &panel.title, topology: panel.color, axis_label: panel.y.caption(scale_drawn) }
     }
 
     /// Removes the y-axis label, for a panel that shares its axis with the first panel.

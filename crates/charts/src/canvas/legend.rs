@@ -5,13 +5,13 @@ use crate::canvas::scene::{Area, Ink, Position, Scene, Text};
 use crate::canvas::theme::{AXIS, SUBTITLE, TITLE};
 use crate::canvas::typography::{Weight, shorten, width_px};
 use crate::canvas::{dash, hatching, markers, strokes};
-use crate::description::{CellMark, Colour, Key, Rgb, Sample, Series, Stroke};
+use crate::description::{CellMark, Color, Key, Rgb, Sample, Series, Stroke};
 
 /// A swatch with its label.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Entry {
     pub(crate) label: String,
-    pub(crate) colour: Colour,
+    pub(crate) color: Color,
     pub(crate) swatch: Swatch,
 }
 
@@ -36,8 +36,8 @@ const ROW_PX: f64 = 23.0;
 
 impl Entry {
     /// Creates an entry with a filled square as its swatch.
-    pub(crate) fn square(label: &str, colour: Colour, is_hatched: bool) -> Self {
-        Self { label: label.to_owned(), colour, swatch: Swatch::Square { is_hatched } }
+    pub(crate) fn square(label: &str, color: Color, is_hatched: bool) -> Self {
+        Self { label: label.to_owned(), color, swatch: Swatch::Square { is_hatched } }
     }
 }
 
@@ -53,14 +53,14 @@ impl From<&Key> for Entry {
             Sample::Stroke => Swatch::Stroke,
             Sample::Cell(mark) => Swatch::Cell(mark),
         };
-        Self { label: key.label.clone(), colour: Colour::Guide, swatch }
+        Self { label: key.label.clone(), color: Color::Guide, swatch }
     }
 }
 
 impl From<&Series> for Entry {
     fn from(series: &Series) -> Self {
         let swatch = Swatch::Line { stroke: series.stroke, has_marker: series.has_markers };
-        Self { label: series.label.clone(), colour: series.colour, swatch }
+        Self { label: series.label.clone(), color: series.color, swatch }
     }
 }
 
@@ -87,15 +87,15 @@ pub(crate) fn draw(scene: &mut Scene, entries: &[Entry], area: Area) -> Area {
 }
 
 fn label_rgb(entry: &Entry) -> Rgb {
-    match entry.colour {
-        Colour::Topology(_) => entry.colour.text_rgb(),
-        Colour::Part(_) | Colour::Guide | Colour::Ideal => SUBTITLE,
+    match entry.color {
+        Color::Topology(_) => entry.color.text_rgb(),
+        Color::Part(_) | Color::Guide | Color::Ideal => SUBTITLE,
     }
 }
 
 /// Draws a swatch that starts at `at` and is centered vertically on it.
 fn draw_swatch(scene: &mut Scene, entry: &Entry, at: Position) {
-    let ink = Ink::solid(entry.colour.rgb());
+    let ink = Ink::solid(entry.color.rgb());
     let end = at.moved(entry.swatch.width_px(), 0.0);
     let box_of =
         |half_px: f64| Area { left: at.x, top: at.y - half_px, right: end.x, bottom: at.y + half_px };
@@ -105,14 +105,14 @@ fn draw_swatch(scene: &mut Scene, entry: &Entry, at: Position) {
                 scene.path(dash, ink, 2.4);
             }
             if has_marker {
-                markers::filled(scene, at.moved(SWATCH_PX / 2.0, 0.0), entry.colour);
+                markers::filled(scene, at.moved(SWATCH_PX / 2.0, 0.0), entry.color);
             }
         }
         Swatch::UnsettledLine => {
             for dash in dash::split(&[at, end], Stroke::Dashed) {
                 scene.path(dash, ink, 1.6);
             }
-            markers::open(scene, at.moved(SWATCH_PX / 2.0, 0.0), entry.colour);
+            markers::open(scene, at.moved(SWATCH_PX / 2.0, 0.0), entry.color);
         }
         Swatch::Square { is_hatched } => {
             scene.fill_area(box_of(SQUARE_PX / 2.0), ink);
@@ -121,9 +121,9 @@ fn draw_swatch(scene: &mut Scene, entry: &Entry, at: Position) {
             }
         }
         Swatch::Band => {
-            scene.fill_area(box_of(5.5), Ink::translucent(entry.colour.rgb(), 0.22));
+            scene.fill_area(box_of(5.5), Ink::translucent(entry.color.rgb(), 0.22));
         }
-        Swatch::OpenMarker => markers::open(scene, at.moved(SQUARE_PX / 2.0, 0.0), entry.colour),
+        Swatch::OpenMarker => markers::open(scene, at.moved(SQUARE_PX / 2.0, 0.0), entry.color),
         Swatch::Interval => strokes::whisker(scene, at.x, end.x, at.y),
         Swatch::Stroke => strokes::across(scene, at.x + SQUARE_PX / 2.0, box_of(CELL_PX / 2.0)),
         Swatch::Cell(mark) => draw_cell(scene, box_of(CELL_PX / 2.0), mark),

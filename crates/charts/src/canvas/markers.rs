@@ -2,7 +2,7 @@
 
 use crate::canvas::scene::{Ink, Position, Scene};
 use crate::canvas::theme::WHITE;
-use crate::description::Colour;
+use crate::description::Color;
 
 const RADIUS_PX: f64 = 4.2;
 const RIM_PX: f64 = 1.3;
@@ -62,15 +62,15 @@ const SHAPES: [&[(f64, f64)]; 11] = [
 ];
 
 /// Draws a filled marker with a white outline, which separates it from lines that cross it.
-pub(crate) fn filled(scene: &mut Scene, at: Position, colour: Colour) {
-    shape(scene, at, colour, RADIUS_PX + RIM_PX, Ink::solid(WHITE));
-    shape(scene, at, colour, RADIUS_PX, Ink::solid(colour.rgb()));
+pub(crate) fn filled(scene: &mut Scene, at: Position, color: Color) {
+    shape(scene, at, color, RADIUS_PX + RIM_PX, Ink::solid(WHITE));
+    shape(scene, at, color, RADIUS_PX, Ink::solid(color.rgb()));
 }
 
 /// Draws an open marker, which denotes a missing or unreliable value.
-pub(crate) fn open(scene: &mut Scene, at: Position, colour: Colour) {
-    let ink = Ink::solid(colour.rgb());
-    match corners(at, colour, RADIUS_PX + 0.2) {
+pub(crate) fn open(scene: &mut Scene, at: Position, color: Color) {
+    let ink = Ink::solid(color.rgb());
+    match corners(at, color, RADIUS_PX + 0.2) {
         Some(mut outline) => {
             scene.fill(outline.clone(), Ink::solid(WHITE));
             outline.extend_from_within(..2);
@@ -83,16 +83,16 @@ pub(crate) fn open(scene: &mut Scene, at: Position, colour: Colour) {
     }
 }
 
-fn shape(scene: &mut Scene, at: Position, colour: Colour, radius_px: f64, ink: Ink) {
-    match corners(at, colour, radius_px) {
+fn shape(scene: &mut Scene, at: Position, color: Color, radius_px: f64, ink: Ink) {
+    match corners(at, color, radius_px) {
         Some(corners) => scene.fill(corners, ink),
         None => scene.disc(at, radius_px, ink),
     }
 }
 
-/// Returns the vertices of the marker for `colour`, or `None` if the marker is a disc.
-fn corners(at: Position, colour: Colour, radius_px: f64) -> Option<Vec<Position>> {
-    let shape = match colour.marker_index() % (SHAPES.len() + 1) {
+/// Returns the vertices of the marker for `color`, or `None` if the marker is a disc.
+fn corners(at: Position, color: Color, radius_px: f64) -> Option<Vec<Position>> {
+    let shape = match color.marker_index() % (SHAPES.len() + 1) {
         0 => return None,
         index => SHAPES[index - 1],
     };
@@ -108,13 +108,13 @@ mod tests {
     #[test]
     fn first_144_topologies_have_unique_color_and_marker_pairs() {
         let look = |index: usize| {
-            let colour = Colour::Topology(index);
-            (format!("{:?}", colour.rgb()), colour.marker_index() % (SHAPES.len() + 1))
+            let color = Color::Topology(index);
+            (format!("{:?}", color.rgb()), color.marker_index() % (SHAPES.len() + 1))
         };
         let looks: BTreeSet<(String, usize)> = (0..144).map(look).collect();
         assert_eq!(looks.len(), 144);
         let first_twelve = || (0..12).map(look);
-        assert_eq!(first_twelve().map(|(colour, _)| colour).collect::<BTreeSet<_>>().len(), 12);
+        assert_eq!(first_twelve().map(|(color, _)| color).collect::<BTreeSet<_>>().len(), 12);
         assert_eq!(first_twelve().map(|(_, marker)| marker).collect::<BTreeSet<_>>().len(), 12);
     }
 }

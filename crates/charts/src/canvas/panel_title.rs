@@ -5,7 +5,7 @@ use crate::canvas::markers;
 use crate::canvas::panel_frame::CAPTION_LINE_PX;
 use crate::canvas::scene::{Position, Scene, Text};
 use crate::canvas::typography::{Weight, shorten, width_px, wrap};
-use crate::description::Colour;
+use crate::description::Color;
 
 const MARKER_PX: f64 = 11.0;
 const GAP_PX: f64 = 7.0;
@@ -36,15 +36,15 @@ fn lines(name: &str, width_px_max: f64, lines_max: usize) -> Vec<String> {
 pub(crate) fn draw(
     scene: &mut Scene,
     name: &str,
-    colour: Colour,
+    color: Color,
     at: Position,
     width_px: f64,
     lines_max: usize,
 ) {
-    markers::filled(scene, at.moved(MARKER_PX / 2.0, -0.35 * PANEL_TITLE_PX), colour);
+    markers::filled(scene, at.moved(MARKER_PX / 2.0, -0.35 * PANEL_TITLE_PX), color);
     for (index, line) in lines(name, width_px, lines_max).into_iter().enumerate() {
         let baseline = at.moved(MARKER_PX + GAP_PX, CAPTION_LINE_PX * index as f64);
-        scene.text(Text::new(line, baseline, PANEL_TITLE_PX, colour.text_rgb()).semibold());
+        scene.text(Text::new(line, baseline, PANEL_TITLE_PX, color.text_rgb()).semibold());
     }
 }
 

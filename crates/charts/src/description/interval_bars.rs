@@ -1,6 +1,6 @@
 //! Describes a horizontal bar chart with error bars, used for ceilings and for signed changes (a tornado chart).
 
-use crate::description::{Axis, Colour, Key, Part};
+use crate::description::{Axis, Color, Key, Part};
 
 /// Horizontal bars, each with an interval around its value. Bars start at zero, so negative values extend to the left.
 /// On a logarithmic axis, where bar lengths would mislead, values are drawn as dots.
@@ -24,7 +24,7 @@ pub struct BarRow {
     /// Smaller text below the label. May be empty.
     pub detail: String,
     /// The row's topology, if any. The label gets this color and its marker.
-    pub colour: Option<Colour>,
+    pub color: Option<Color>,
     /// The bars, from top to bottom.
     pub bars: Vec<IntervalBar>,
 }
@@ -33,7 +33,7 @@ pub struct BarRow {
 #[derive(Clone, Debug, PartialEq)]
 pub struct IntervalBar {
     /// The bar's color.
-    pub colour: Colour,
+    pub color: Color,
     /// The bar's value.
     pub reach: Reach,
     /// Values to mark with a vertical line across the bar, such as a closed-form prediction.
@@ -89,14 +89,14 @@ impl BarRow {
     #[must_use]
     pub fn new(label: impl Into<String>, bars: impl IntoIterator<Item = IntervalBar>) -> Self {
         let (label, bars) = (label.into(), bars.into_iter().collect());
-        Self { label, detail: String::new(), colour: None, bars }
+        Self { label, detail: String::new(), color: None, bars }
     }
 
     /// Creates a topology's row, with one bar and a label in the bar's color.
     #[must_use]
     pub fn about(label: impl Into<String>, bar: IntervalBar) -> Self {
-        let colour = Some(bar.colour);
-        Self { colour, ..Self::new(label, [bar]) }
+        let color = Some(bar.color);
+        Self { color, ..Self::new(label, [bar]) }
     }
 
     /// Returns the preferred height of the row, which fits its label and the note of each bar.
@@ -115,24 +115,24 @@ impl BarRow {
 impl IntervalBar {
     /// Creates a bar that ends at `value`.
     #[must_use]
-    pub fn to(value: f64, colour: Colour) -> Self {
-        Self::reaching(Reach::To { value, interval: None }, colour)
+    pub fn to(value: f64, color: Color) -> Self {
+        Self::reaching(Reach::To { value, interval: None }, color)
     }
 
     /// Creates a bar for a value that is only known to be at least `searched_to`.
     #[must_use]
-    pub fn beyond(searched_to: f64, colour: Colour) -> Self {
-        Self::reaching(Reach::Beyond(searched_to), colour)
+    pub fn beyond(searched_to: f64, color: Color) -> Self {
+        Self::reaching(Reach::Beyond(searched_to), color)
     }
 
     /// Creates a placeholder for a missing value, with `reason` as its note.
     #[must_use]
-    pub fn absent(reason: impl Into<String>, colour: Colour) -> Self {
-        Self::reaching(Reach::Absent, colour).with_note(reason)
+    pub fn absent(reason: impl Into<String>, color: Color) -> Self {
+        Self::reaching(Reach::Absent, color).with_note(reason)
     }
 
-    fn reaching(reach: Reach, colour: Colour) -> Self {
-        Self { colour, reach, marks: Vec::new(), note: String::new() }
+    fn reaching(reach: Reach, color: Color) -> Self {
+        Self { color, reach, marks: Vec::new(), note: String::new() }
     }
 
     /// Sets the interval around the value. Has no effect unless the bar is a [`Reach::To`].
@@ -184,7 +184,7 @@ mod tests {
 
     #[test]
     fn nan_bar_does_not_affect_the_axis_range() {
-        let bar = IntervalBar::to(f64::NAN, Colour::Topology(0)).with_interval(1.0, 2.0);
+        let bar = IntervalBar::to(f64::NAN, Color::Topology(0)).with_interval(1.0, 2.0);
         assert_eq!(bar.values_drawn(), [0.0; 0]);
     }
 }

@@ -1,6 +1,6 @@
 //! Describes a line chart with one or more panels that share an x axis.
 
-use crate::description::{Axis, Colour, Key, Reading, Series};
+use crate::description::{Axis, Color, Key, Reading, Series};
 
 /// Lines over a shared x axis.
 #[derive(Clone, Debug, PartialEq)]
@@ -27,7 +27,7 @@ pub struct Panel {
     /// The title, such as `p99`. Usually empty in a chart with a single panel.
     pub title: String,
     /// The panel's topology, if any. The title gets this color and its marker.
-    pub colour: Option<Colour>,
+    pub color: Option<Color>,
     /// The y axis.
     pub y: Axis,
     /// The lines.
@@ -55,8 +55,8 @@ pub enum Guide {
         at: f64,
         /// The line's label.
         label: String,
-        /// Usually [`Colour::Guide`].
-        colour: Colour,
+        /// Usually [`Color::Guide`].
+        color: Color,
     },
     /// A vertical line at an x value.
     Vertical {
@@ -64,8 +64,8 @@ pub enum Guide {
         at: f64,
         /// The line's label.
         label: String,
-        /// [`Colour::Guide`], or the color of the topology that the line refers to.
-        colour: Colour,
+        /// [`Color::Guide`], or the color of the topology that the line refers to.
+        color: Color,
     },
     /// A horizontal line at a limit.
     Limit {
@@ -73,8 +73,8 @@ pub enum Guide {
         at: f64,
         /// The line's label.
         label: String,
-        /// [`Colour::Guide`], or the color of the topology that the limit applies to.
-        colour: Colour,
+        /// [`Color::Guide`], or the color of the topology that the limit applies to.
+        color: Color,
     },
 }
 
@@ -147,13 +147,13 @@ impl Panel {
     /// Creates a panel with no series.
     #[must_use]
     pub fn new(title: impl Into<String>, y: Axis) -> Self {
-        Self { title: title.into(), colour: None, y, series: Vec::new(), guides: Vec::new() }
+        Self { title: title.into(), color: None, y, series: Vec::new(), guides: Vec::new() }
     }
 
     /// Assigns the panel to a topology, whose color and marker appear in the title.
     #[must_use]
-    pub fn about(self, topology: Colour) -> Self {
-        Self { colour: Some(topology), ..self }
+    pub fn about(self, topology: Color) -> Self {
+        Self { color: Some(topology), ..self }
     }
 
     /// Sets the series.
@@ -173,18 +173,18 @@ impl Guide {
     /// Creates a gray horizontal line.
     #[must_use]
     pub fn horizontal(at: f64, label: impl Into<String>) -> Self {
-        Self::Horizontal { at, label: label.into(), colour: Colour::Guide }
+        Self::Horizontal { at, label: label.into(), color: Color::Guide }
     }
 
     /// Creates a gray limit line that applies to all series.
     #[must_use]
     pub fn limit(at: f64, label: impl Into<String>) -> Self {
-        Self::Limit { at, label: label.into(), colour: Colour::Guide }
+        Self::Limit { at, label: label.into(), color: Color::Guide }
     }
 
     /// Creates a vertical line in the given color.
     #[must_use]
-    pub fn vertical(at: f64, label: impl Into<String>, colour: Colour) -> Self {
-        Self::Vertical { at, label: label.into(), colour }
+    pub fn vertical(at: f64, label: impl Into<String>, color: Color) -> Self {
+        Self::Vertical { at, label: label.into(), color }
     }
 }

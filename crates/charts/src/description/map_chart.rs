@@ -1,6 +1,6 @@
 //! Describes a heat map with contour lines, which shows one value as a function of two parameters.
 
-use crate::description::{Axis, Colour, Key};
+use crate::description::{Axis, Color, Key};
 
 /// A heat map with one panel per topology. All panels share their axes and color scale.
 #[derive(Clone, Debug, PartialEq)]
@@ -31,7 +31,7 @@ pub struct MapPanel {
     /// The topology's name.
     pub title: String,
     /// The topology's color, used for the title.
-    pub colour: Colour,
+    pub color: Color,
     /// The cells in row-major order, starting at the bottom left.
     pub cells: Vec<MapCell>,
 }

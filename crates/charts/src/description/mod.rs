@@ -2,7 +2,7 @@
 
 mod axis;
 mod chart;
-mod colour;
+mod color;
 mod interval_bars;
 mod key;
 mod line_chart;
@@ -13,7 +13,7 @@ mod timeline;
 
 pub use axis::{Axis, Scale, Unit};
 pub use chart::{Body, Chart, ChartError, Heading, Size};
-pub use colour::{Colour, Rgb};
+pub use color::{Color, Rgb};
 pub use interval_bars::{BarRow, IntervalBar, IntervalBars, Reach};
 pub use key::{Key, Sample};
 pub use line_chart::{Arrangement, Guide, LineChart, Panel, Region};

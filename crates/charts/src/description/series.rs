@@ -1,6 +1,6 @@
 //! A data series of a line chart, with its points, intervals and gaps.
 
-use crate::description::Colour;
+use crate::description::Color;
 
 /// One line of a line chart.
 #[derive(Clone, Debug, PartialEq)]
@@ -8,7 +8,7 @@ pub struct Series {
     /// The label at the end of the line or in the legend. Empty if a [`super::Key`] explains the line.
     pub label: String,
     /// The line's color, which also selects its marker shape.
-    pub colour: Colour,
+    pub color: Color,
     /// The points, in the order in which they are connected.
     pub points: Vec<Point>,
     /// The line style: solid for simulation results, dashed for a closed form.
@@ -58,8 +58,8 @@ pub enum Stroke {
 impl Series {
     /// Creates a solid line with markers and no points.
     #[must_use]
-    pub fn new(label: impl Into<String>, colour: Colour) -> Self {
-        Self { label: label.into(), colour, points: Vec::new(), stroke: Stroke::Solid, has_markers: true }
+    pub fn new(label: impl Into<String>, color: Color) -> Self {
+        Self { label: label.into(), color, points: Vec::new(), stroke: Stroke::Solid, has_markers: true }
     }
 
     /// Sets the points.

@@ -1,6 +1,6 @@
 //! Describes a stacked bar chart, which breaks totals down into parts for each category and topology.
 
-use crate::description::{Colour, Unit};
+use crate::description::{Color, Unit};
 
 /// A stacked bar chart with one column of panels per topology and one row of panels per measure. The panels in a row
 /// share their y range.
@@ -46,8 +46,8 @@ pub enum Heights {
 pub struct Part {
     /// The label in the legend or next to the last bar.
     pub label: String,
-    /// The part's color, usually a [`Colour::Part`].
-    pub colour: Colour,
+    /// The part's color, usually a [`Color::Part`].
+    pub color: Color,
     /// Whether the part is hatched. Hatching marks a subdivision of the part below, which has the same color.
     pub is_hatched: bool,
 }
@@ -58,7 +58,7 @@ pub struct BarPanel {
     /// The topology's name.
     pub title: String,
     /// The topology's color, used for the title.
-    pub colour: Colour,
+    pub color: Color,
     /// One row per measure, each with one bar per category.
     pub rows: Vec<Vec<Bar>>,
 }
@@ -76,7 +76,7 @@ impl Part {
     /// Creates a part with the palette color at `index`.
     #[must_use]
     pub fn new(label: impl Into<String>, index: usize) -> Self {
-        Self { label: label.into(), colour: Colour::Part(index), is_hatched: false }
+        Self { label: label.into(), color: Color::Part(index), is_hatched: false }
     }
 
     /// Makes the part hatched.

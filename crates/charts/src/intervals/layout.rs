@@ -38,7 +38,7 @@ pub(crate) fn lay_out(heading: &Heading, size: Size, chart: &IntervalBars) -> Re
 }
 
 fn entries(chart: &IntervalBars) -> Vec<Entry> {
-    let squares = chart.parts.iter().map(|part| Entry::square(&part.label, part.colour, part.is_hatched));
+    let squares = chart.parts.iter().map(|part| Entry::square(&part.label, part.color, part.is_hatched));
     squares.chain(chart.keys.iter().map(Entry::from)).collect()
 }
 

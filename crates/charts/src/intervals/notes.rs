@@ -98,7 +98,7 @@ pub(crate) fn fitting(bar: &IntervalBar, side: Side, frame: &PanelFrame) -> Stri
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::description::{Axis, BarRow, Colour, Scale, Unit};
+    use crate::description::{Axis, BarRow, Color, Scale, Unit};
     use crate::values::mapping::Mapping;
 
     fn frame_of(bar: &IntervalBar) -> PanelFrame {
@@ -111,14 +111,14 @@ mod tests {
 
     #[test]
     fn note_starts_at_the_axis_end_for_an_unbounded_interval() {
-        let bar = IntervalBar::to(5.0, Colour::Topology(0)).with_interval(1.0, f64::INFINITY).with_note("5");
+        let bar = IntervalBar::to(5.0, Color::Topology(0)).with_interval(1.0, f64::INFINITY).with_note("5");
         let frame = frame_of(&bar);
         assert_eq!(end_px(&bar, Side::Right, &frame), frame.inner.right);
     }
 
     #[test]
     fn axis_is_shortened_so_that_the_note_fits() {
-        let bar = IntervalBar::to(5.0, Colour::Topology(0)).with_note("5 ± 1, limited by hub CPU");
+        let bar = IntervalBar::to(5.0, Color::Topology(0)).with_note("5 ± 1, limited by hub CPU");
         assert_eq!(fitting(&bar, Side::Right, &frame_of(&bar)), bar.note);
     }
 }

@@ -38,14 +38,14 @@ pub(crate) fn base(range: &Mapping) -> f64 {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::description::{Axis, BarRow, Colour, Unit};
+    use crate::description::{Axis, BarRow, Color, Unit};
 
     fn range_of(axis: Axis, bars: impl IntoIterator<Item = IntervalBar>) -> Mapping {
         x_range(&IntervalBars::new(axis).with_rows([BarRow::new("", bars)]))
     }
 
     fn bar(value: f64) -> IntervalBar {
-        IntervalBar::to(value, Colour::Topology(0)).with_interval(value - 5.0, value + 5.0)
+        IntervalBar::to(value, Color::Topology(0)).with_interval(value - 5.0, value + 5.0)
     }
 
     #[test]

@@ -89,13 +89,13 @@ impl PlacedBar<'_> {
         match self.frame.x.scale {
             Scale::Linear => {
                 let area = Area { left: base.min(end), right: base.max(end), ..self.area };
-                scene.fill_area(area.inset_y(1.0), Ink::solid(self.bar.colour.rgb()));
+                scene.fill_area(area.inset_y(1.0), Ink::solid(self.bar.color.rgb()));
             }
             // Readers compare bar lengths as ratios, which is wrong on a log axis. Draw a dotted line instead.
             Scale::Log => {
                 let (from, to) = (Position::new(base, self.middle()), Position::new(end, self.middle()));
                 for dash in dash::split(&[from, to], Stroke::Dotted) {
-                    scene.path(dash, Ink::solid(self.bar.colour.rgb()), LEADER_PX);
+                    scene.path(dash, Ink::solid(self.bar.color.rgb()), LEADER_PX);
                 }
             }
         }
@@ -104,7 +104,7 @@ impl PlacedBar<'_> {
         if self.frame.x.scale == Scale::Log {
             let dot = Position::new(end, self.middle());
             scene.disc(dot, DOT_PX + DOT_RIM_PX, Ink::solid(WHITE));
-            scene.disc(dot, DOT_PX, Ink::solid(self.bar.colour.rgb()));
+            scene.disc(dot, DOT_PX, Ink::solid(self.bar.color.rgb()));
         }
         if let Some((from, to)) = interval.and_then(|(lower, upper)| x_px(lower).zip(x_px(upper))) {
             strokes::whisker(scene, from, to, self.middle());
@@ -117,7 +117,7 @@ impl PlacedBar<'_> {
         let (base, edge) = (self.base_px(), self.frame.plot.right);
         let half = (self.area.height() / 2.0).min(edge - base);
         let area = Area { left: base, right: edge - half, ..self.area }.inset_y(1.0);
-        let ink = Ink::translucent(self.bar.colour.rgb(), BEYOND_OPACITY);
+        let ink = Ink::translucent(self.bar.color.rgb(), BEYOND_OPACITY);
         let tip = Position::new(edge, self.middle());
         let [left_top, right_top, right_bottom, left_bottom] = area.corners();
         scene.fill(vec![left_top, right_top, tip, right_bottom, left_bottom], ink);
@@ -131,7 +131,7 @@ impl PlacedBar<'_> {
     fn draw_absence(&self, scene: &mut Scene) {
         let at = Position::new(self.base_px() + 8.0, self.middle());
         let from = self.marks_end(at.x) + GAP_PX;
-        markers::open(scene, at, self.bar.colour);
+        markers::open(scene, at, self.bar.color);
         self.draw_marks(scene);
         let note = shorten(&self.bar.note, NOTE_PX, Weight::Regular, self.frame.plot.right - from);
         let at = Position::new(from, self.middle() + 0.35 * NOTE_PX);

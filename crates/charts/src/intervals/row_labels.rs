@@ -5,7 +5,7 @@ use crate::canvas::markers;
 use crate::canvas::scene::{Anchor, Area, Position, Scene, Text};
 use crate::canvas::theme::{SOURCE, TITLE};
 use crate::canvas::typography::{Weight, shorten, width_px};
-use crate::description::{BarRow, Colour};
+use crate::description::{BarRow, Color};
 
 const DETAIL_PX: f64 = 13.0;
 const GAP_PX: f64 = 12.0;
@@ -18,7 +18,7 @@ pub(crate) const DETAILED_ROW_PX_MIN: f64 = 38.0;
 /// Returns the width to reserve for the labels.
 pub(crate) fn reserved_px(rows: &[BarRow], content_px: f64) -> f64 {
     let name_px = |row: &BarRow| {
-        let marker = row.colour.map_or(0.0, |_| MARKER_PX);
+        let marker = row.color.map_or(0.0, |_| MARKER_PX);
         let label = width_px(&row.label, LABEL_PX, Weight::Semibold);
         marker + label.max(width_px(&row.detail, DETAIL_PX, Weight::Regular))
     };
@@ -29,13 +29,13 @@ pub(crate) fn reserved_px(rows: &[BarRow], content_px: f64) -> f64 {
 pub(crate) fn draw(scene: &mut Scene, row: &BarRow, area: Area, margin: f64) {
     let center = (area.top + area.bottom) / 2.0;
     let right = area.left - GAP_PX;
-    let end = right - row.colour.map_or(0.0, |_| MARKER_PX);
+    let end = right - row.color.map_or(0.0, |_| MARKER_PX);
     let name_at = if row.detail.is_empty() { center } else { center - 9.0 };
-    if let Some(colour) = row.colour {
-        markers::filled(scene, Position::new(right - 5.0, name_at), colour);
+    if let Some(color) = row.color {
+        markers::filled(scene, Position::new(right - 5.0, name_at), color);
     }
     let label = shorten(&row.label, LABEL_PX, Weight::Semibold, end - margin);
-    let rgb = row.colour.map_or(TITLE, Colour::text_rgb);
+    let rgb = row.color.map_or(TITLE, Color::text_rgb);
     let at = Position::new(end, name_at + 0.35 * LABEL_PX);
     scene.text(Text::new(label, at, LABEL_PX, rgb).semibold().anchored(Anchor::End));
     let detail = shorten(&row.detail, DETAIL_PX, Weight::Regular, end - margin);

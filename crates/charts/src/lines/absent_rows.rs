@@ -81,7 +81,7 @@ impl AbsentRows {
             for point in &line.points {
                 let Some(note) = note_of(point, frame.y.scale) else { continue };
                 let Some(spot) = self.spot(index, point.x, &point.reading, frame) else { continue };
-                markers::open(scene, spot, line.colour);
+                markers::open(scene, spot, line.color);
                 obstacles.add_line(&[spot]);
                 match notes.iter_mut().find(|(known, _)| *known == note) {
                     Some((_, spots)) => spots.push(spot),

@@ -6,7 +6,7 @@ use crate::canvas::placement::Obstacles;
 use crate::canvas::scene::{Area, Ink, Position, Scene, Text};
 use crate::canvas::spread::{SPACING_PX, spread};
 use crate::canvas::typography::{Weight, width_px};
-use crate::description::{Colour, Panel, Point, Reading, Series};
+use crate::description::{Color, Panel, Point, Reading, Series};
 use crate::lines::hidden::{self, Hidden};
 
 /// The distance from the edge of the plot to the labels.
@@ -16,9 +16,9 @@ const LEADER_PX: f64 = 16.0;
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct EndLabel {
     pub(crate) text: String,
-    pub(crate) colour: Colour,
+    pub(crate) color: Color,
     /// The labels and colors of the series that this one hides.
-    pub(crate) hides: Vec<(String, Colour)>,
+    pub(crate) hides: Vec<(String, Color)>,
     pub(crate) anchor: Position,
     /// Whether a leader line may connect the label to its anchor.
     pub(crate) has_line: bool,
@@ -28,9 +28,9 @@ impl EndLabel {
     /// Expands the label into one row for itself and one row for each series that it hides, in that series' color.
     fn rows(self) -> impl Iterator<Item = EndLabel> {
         let anchor = self.anchor;
-        let hidden = |(name, colour): (String, Colour)| {
+        let hidden = |(name, color): (String, Color)| {
             let text = hidden_label(&name);
-            EndLabel { text, colour, hides: Vec::new(), anchor, has_line: false }
+            EndLabel { text, color, hides: Vec::new(), anchor, has_line: false }
         };
         let hides = self.hides.into_iter().map(hidden);
         std::iter::once(EndLabel { hides: Vec::new(), ..self }).chain(hides.collect::<Vec<_>>())
@@ -103,7 +103,7 @@ fn draw_at_edge(
     obstacles: &mut Obstacles,
 ) {
     let from = label.anchor.moved(7.0, 0.0);
-    let leader = Ink::translucent(label.colour.rgb(), 0.6);
+    let leader = Ink::translucent(label.color.rgb(), 0.6);
     let bend = Position::new(from.x.max(frame.plot.right - 2.0), label.anchor.y);
     let is_displaced = (at.y - label.anchor.y).abs() > 2.0 || from.x < bend.x - 8.0;
     if label.has_line && is_displaced {
@@ -133,5 +133,5 @@ pub(crate) fn draw_early(scene: &mut Scene, labels: &[EndLabel], within: &Area, 
 }
 
 fn text_of(label: &EndLabel, at: Position) -> Text {
-    Text::new(&*label.text, at, LABEL_PX, label.colour.text_rgb()).semibold()
+    Text::new(&*label.text, at, LABEL_PX, label.color.text_rgb()).semibold()
 }

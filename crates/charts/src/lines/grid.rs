@@ -46,7 +46,7 @@ impl LineGrid {
             Arrangement::Stacked => ((height - STACK_GAP_PX * (count - 1.0)) / count, content.width()),
         };
         // Underestimate the width available to a topology's name, so that it wraps instead of being truncated.
-        let spare_px = |panel: &Panel| panel.colour.map_or(SIDE_GAP_PX, |_| SIDE_GAP_PX + GUTTER_PX / count);
+        let spare_px = |panel: &Panel| panel.color.map_or(SIDE_GAP_PX, |_| SIDE_GAP_PX + GUTTER_PX / count);
         let lines = |(index, panel): (usize, &Panel)| {
             caption(chart, index, panel.y.scale).line_count(cell_width - spare_px(panel))
         };

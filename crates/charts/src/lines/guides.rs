@@ -7,7 +7,7 @@ use crate::canvas::placement::Obstacles;
 use crate::canvas::scene::{Area, Ink, Position, Scene, Text};
 use crate::canvas::theme::{REGION, SOURCE};
 use crate::canvas::typography::{Weight, width_px};
-use crate::description::{Colour, Guide, Region, Stroke};
+use crate::description::{Color, Guide, Region, Stroke};
 
 const GUIDE_PX: f64 = 1.3;
 const TEXT_PX: f64 = LABEL_PX - 1.0;
@@ -65,7 +65,7 @@ pub(crate) fn draw_lines(scene: &mut Scene, guides: &[Guide], frame: &PanelFrame
     for guide in guides {
         let Some((from, to)) = ends(guide, frame) else { continue };
         for dash in dash::split(&[from, to], Stroke::Dashed) {
-            scene.path(dash, Ink::solid(colour_of(guide).rgb()), GUIDE_PX);
+            scene.path(dash, Ink::solid(color_of(guide).rgb()), GUIDE_PX);
         }
     }
 }
@@ -99,10 +99,10 @@ impl Guide {
     }
 }
 
-fn colour_of(guide: &Guide) -> Colour {
+fn color_of(guide: &Guide) -> Color {
     match guide {
-        Guide::Horizontal { colour, .. } | Guide::Vertical { colour, .. } | Guide::Limit { colour, .. } => {
-            *colour
+        Guide::Horizontal { color, .. } | Guide::Vertical { color, .. } | Guide::Limit { color, .. } => {
+            *color
         }
     }
 }
@@ -127,7 +127,7 @@ pub(crate) fn label(scene: &mut Scene, guides: &[Guide], frame: &PanelFrame, obs
 }
 
 fn guide_text(text: &str, x: f64, y: f64, guide: &Guide) -> Text {
-    Text::new(text, Position::new(x, y), TEXT_PX, colour_of(guide).text_rgb())
+    Text::new(text, Position::new(x, y), TEXT_PX, color_of(guide).text_rgb())
 }
 
 /// Returns candidate label positions above and below a horizontal line.

@@ -91,14 +91,14 @@ pub(crate) fn note(names: &[&str], width_px_max: f64) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::description::{Axis, Colour, Scale, Unit};
+    use crate::description::{Axis, Color, Scale, Unit};
 
     const Y: Mapping = Mapping { scale: Scale::Linear, lower: 0.0, upper: 100.0 };
 
     fn panel(lines: &[[f64; 2]]) -> Panel {
         let series = lines.iter().enumerate().map(|(index, [first, last])| {
             let points = [Point::at(1.0, *first), Point::at(2.0, *last)];
-            Series::new(format!("line {index}"), Colour::Topology(index)).with_points(points)
+            Series::new(format!("line {index}"), Color::Topology(index)).with_points(points)
         });
         Panel::new("", Axis::linear("", Unit::Count)).with_series(series)
     }

@@ -192,7 +192,7 @@ impl Overview {
         let at = Position::new(0.0, 0.0);
         let lines = |series: &Series, line: &OverviewLine| {
             let names = wrap(&series.label, LABEL_PX, Weight::Semibold, width_px).into_iter().take(3);
-            let names = names.map(|name| Text::new(name, at, LABEL_PX, series.colour.text_rgb()).semibold());
+            let names = names.map(|name| Text::new(name, at, LABEL_PX, series.color.text_rgb()).semibold());
             let notes = line.notes.iter().flat_map(|note| wrap(note, NOTE_PX, Weight::Regular, width_px));
             names
                 .chain(notes.chain([String::new()]).map(|note| Text::new(note, at, NOTE_PX, TITLE)))
@@ -259,12 +259,12 @@ fn draw_caption(scene: &mut Scene, panel: &Panel, top_left: Position, width_px: 
 mod tests {
     use super::*;
     use crate::canvas::scene::Mark;
-    use crate::description::{Colour, Point, Unit};
+    use crate::description::{Color, Point, Unit};
 
     fn overview(line_count: usize) -> Overview {
         let series = |index: usize| {
             let points = [10.0, 100.0, 1e4].map(|x: f64| Point::at(x, x.min(50.0 * (index / 2 + 1) as f64)));
-            Series::new("a topology with a rather long name ".repeat(2), Colour::Topology(index))
+            Series::new("a topology with a rather long name ".repeat(2), Color::Topology(index))
                 .with_points(points)
         };
         let panel = Panel::new(

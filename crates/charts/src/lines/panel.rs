@@ -83,7 +83,7 @@ fn draw_polylines(scene: &mut Scene, lines: &[(&Series, Vec<Polyline>)], context
     for &index in &visible {
         let (series, polylines) = &lines[index];
         for polyline in polylines {
-            draw_intervals(scene, polyline, series.colour.rgb(), visible.len());
+            draw_intervals(scene, polyline, series.color.rgb(), visible.len());
         }
     }
     for stroke in [Stroke::Dotted, Stroke::Solid, Stroke::Dashed] {
@@ -124,7 +124,7 @@ fn note_hidden(
         });
         let within = |x: f64| x.min(frame.plot.right - 4.0 - width).max(frame.plot.left + 4.0);
         let candidates = candidates.map(|(x, y)| Position::new(within(x), y));
-        let text_at = |at: Position| Text::new(&*text, at, NOTE_PX, series.colour.text_rgb());
+        let text_at = |at: Position| Text::new(&*text, at, NOTE_PX, series.color.text_rgb());
         obstacles.place(scene, candidates.map(text_at).collect(), &frame.plot);
     }
 }
@@ -143,7 +143,7 @@ fn end_labels_of(
 ) -> Vec<EndLabel> {
     let hides = |index: usize| {
         let under = context.hidden.under(context.index, index).into_iter();
-        under.map(|series| (series.label.clone(), series.colour)).collect()
+        under.map(|series| (series.label.clone(), series.color)).collect()
     };
     let label = |(index, series): (usize, &Series)| {
         let from_row = last_spot(series, index, rows, frame);
@@ -152,7 +152,7 @@ fn end_labels_of(
         let foot = Position::new(frame.plot.right, frame.plot.bottom);
         EndLabel {
             text: end_labels::name_of(series),
-            colour: series.colour,
+            color: series.color,
             hides: hides(index),
             anchor: anchor.unwrap_or(foot),
             has_line: anchor.is_some(),

@@ -92,10 +92,10 @@ fn draw_whisker(scene: &mut Scene, x: f64, top: f64, bottom: f64, rgb: Rgb) {
 /// Draws a polyline and its markers. An isolated point always gets a marker, because it would otherwise be invisible.
 pub(crate) fn draw_line(scene: &mut Scene, polyline: &Polyline, series: &Series) {
     let (rgb, width_px) = match series.stroke {
-        Stroke::Solid => (series.colour.rgb(), SOLID_PX),
+        Stroke::Solid => (series.color.rgb(), SOLID_PX),
         // Darker than the simulated line, so that it stays visible where the two coincide.
-        Stroke::Dashed => (series.colour.formula_rgb(), DASHED_PX),
-        Stroke::Dotted => (series.colour.rgb(), DASHED_PX),
+        Stroke::Dashed => (series.color.formula_rgb(), DASHED_PX),
+        Stroke::Dotted => (series.color.rgb(), DASHED_PX),
     };
     draw_styled(scene, polyline, series, (rgb, series.stroke, width_px));
 }
@@ -119,8 +119,8 @@ pub(super) fn draw_styled(
     if series.has_markers || polyline.spots.len() == 1 {
         for (&spot, &is_unsettled) in polyline.spots.iter().zip(&polyline.are_unsettled) {
             match is_unsettled {
-                true => markers::open(scene, spot, series.colour),
-                false => markers::filled(scene, spot, series.colour),
+                true => markers::open(scene, spot, series.color),
+                false => markers::filled(scene, spot, series.color),
             }
         }
     }

@@ -31,10 +31,10 @@ impl PlacedCells<'_> {
 
     fn draw_cell(&self, scene: &mut Scene, cell: &MapCell, area: Area, range: &Mapping) {
         let position = cell.value_drawn().and_then(|value| range.position(value));
-        let colour = position.map_or(WHITE, ramp::colour);
-        scene.fill_area(area.grown(-GAP_PX / 2.0), Ink::solid(colour));
+        let color = position.map_or(WHITE, ramp::color);
+        scene.fill_area(area.grown(-GAP_PX / 2.0), Ink::solid(color));
         if let Some(mark) = cell.mark {
-            hatching::draw(scene, area.grown(-GAP_PX / 2.0), mark, ramp::is_pale(colour));
+            hatching::draw(scene, area.grown(-GAP_PX / 2.0), mark, ramp::is_pale(color));
         }
     }
 

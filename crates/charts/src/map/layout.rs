@@ -11,7 +11,7 @@ use crate::description::{Axis, ChartError, Heading, MapChart, Scale, Size};
 use crate::map::cells::PlacedCells;
 use crate::map::grid::MapGrid;
 use crate::map::steps::Steps;
-use crate::map::{colour_bar, contour_lines};
+use crate::map::{color_bar, contour_lines};
 use crate::values::mapping::Mapping;
 use crate::values::quantity;
 use crate::values::ticks::{Tick, Ticks};
@@ -28,10 +28,10 @@ const UNIT_RANGE: Mapping = Mapping { scale: Scale::Linear, lower: 0.0, upper: 1
 pub(crate) fn lay_out(heading: &Heading, size: Size, chart: &MapChart) -> Result<Scene, ChartError> {
     check(chart)?;
     let (mut scene, content) = frame::new_canvas(heading, size);
-    let range = colour_bar::range(chart);
+    let range = color_bar::range(chart);
     let content = match chart.values().is_empty() {
         true => content,
-        false => colour_bar::draw(&mut scene, chart, &range, content),
+        false => color_bar::draw(&mut scene, chart, &range, content),
     };
     let entries: Vec<Entry> = chart.keys.iter().map(Entry::from).collect();
     let content = legend::draw(&mut scene, &entries, content);
@@ -63,7 +63,7 @@ pub(crate) fn lay_out(heading: &Heading, size: Size, chart: &MapChart) -> Result
             },
         );
         let at = Position::new(plot.left, plot.top - grid.title_px[index] + 0.85 * PANEL_TITLE_PX);
-        panel_title::draw(&mut scene, &panel.title, panel.colour, at, plot.width(), panel_title::LINES_MAX);
+        panel_title::draw(&mut scene, &panel.title, panel.color, at, plot.width(), panel_title::LINES_MAX);
     }
     Ok(scene)
 }

@@ -1,7 +1,7 @@
 //! Layout of heat maps with contour lines.
 
 mod cells;
-mod colour_bar;
+mod color_bar;
 mod contour;
 mod contour_lines;
 mod grid;

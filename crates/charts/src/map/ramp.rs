@@ -22,7 +22,7 @@ const STOPS: [Rgb; 8] = [
 const PALE_LUMINANCE_MIN: f64 = 0.4;
 
 /// Returns the color at `position`, from 0 for the smallest value to 1 for the largest.
-pub(crate) fn colour(position: f64) -> Rgb {
+pub(crate) fn color(position: f64) -> Rgb {
     let along = position.clamp(0.0, 1.0) * (STOPS.len() - 1) as f64;
     // The value is at most 7, so the cast is exact.
     let index = (libm::floor(along) as usize).min(STOPS.len() - 2);
@@ -33,14 +33,14 @@ pub(crate) fn colour(position: f64) -> Rgb {
 }
 
 /// Returns `true` if dark marks are more visible on this color than white ones.
-pub(crate) fn is_pale(colour: Rgb) -> bool {
-    luminance(colour) > PALE_LUMINANCE_MIN
+pub(crate) fn is_pale(color: Rgb) -> bool {
+    luminance(color) > PALE_LUMINANCE_MIN
 }
 
 /// Returns the relative luminance, from 0 to 1, with gamma approximated as 2.
-fn luminance(colour: Rgb) -> f64 {
+fn luminance(color: Rgb) -> f64 {
     let linear = |channel: u8| f64::from(channel) * f64::from(channel) / (255.0 * 255.0);
-    0.2126 * linear(colour.0) + 0.7152 * linear(colour.1) + 0.0722 * linear(colour.2)
+    0.2126 * linear(color.0) + 0.7152 * linear(color.1) + 0.0722 * linear(color.2)
 }
 
 #[cfg(test)]
@@ -49,13 +49,13 @@ mod tests {
 
     #[test]
     fn ramp_darkens_monotonically() {
-        let lightness: Vec<f64> = (0..=100).map(|step| luminance(colour(f64::from(step) / 100.0))).collect();
+        let lightness: Vec<f64> = (0..=100).map(|step| luminance(color(f64::from(step) / 100.0))).collect();
         assert!(lightness.windows(2).all(|pair| pair[1] < pair[0]), "{lightness:?}");
     }
 
     #[test]
     fn out_of_range_positions_clamp_to_the_first_and_last_color() {
-        assert_eq!((colour(-1.0), colour(2.0)), (STOPS[0], STOPS[7]));
+        assert_eq!((color(-1.0), color(2.0)), (STOPS[0], STOPS[7]));
         assert!(is_pale(STOPS[0]) && !is_pale(STOPS[7]));
     }
 }

@@ -50,7 +50,7 @@ impl Painter {
     }
 
     fn style(self, ink: Ink, width_px: f64) -> ShapeStyle {
-        ShapeStyle { color: colour(ink.rgb, ink.opacity), filled: true, stroke_width: self.length(width_px) }
+        ShapeStyle { color: color(ink.rgb, ink.opacity), filled: true, stroke_width: self.length(width_px) }
     }
 
     fn text_style(self, label: &Text) -> TextStyle<'static> {
@@ -65,7 +65,7 @@ impl Painter {
             Anchor::End => HPos::Right,
         };
         let style = TextStyle::from(FontDesc::new(FontFamily::Name(FAMILY), size, weight));
-        TextStyle { color: colour(label.rgb, 1.0).to_backend_color(), ..style }.pos(Pos::new(end, VPos::Top))
+        TextStyle { color: color(label.rgb, 1.0).to_backend_color(), ..style }.pos(Pos::new(end, VPos::Top))
     }
 
     fn units_of(self, points: &[Position]) -> Vec<(i32, i32)> {
@@ -83,6 +83,6 @@ impl Painter {
     }
 }
 
-fn colour(rgb: Rgb, opacity: f64) -> RGBAColor {
+fn color(rgb: Rgb, opacity: f64) -> RGBAColor {
     RGBAColor(rgb.0, rgb.1, rgb.2, opacity)
 }

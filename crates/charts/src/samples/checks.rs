@@ -54,7 +54,7 @@ fn scene_of(name: &str) -> Scene {
 
 /// Returns the data lines of a topology, which are thicker than grid and leader lines.
 fn lines_of(scene: &Scene, topology: usize) -> Vec<Vec<Position>> {
-    let rgb = Colour::Topology(topology).rgb();
+    let rgb = Color::Topology(topology).rgb();
     let line = |mark: &Mark| match mark {
         Mark::Path { points, ink, width_px } if ink.rgb == rgb && *width_px > 2.0 => Some(points.clone()),
         _ => None,
@@ -128,7 +128,7 @@ fn svg_contains_no_file_paths() {
 #[test]
 fn special_characters_in_labels_are_escaped_in_svg() {
     let label = "a < b & \"c\" 'd' </text>\u{7}\n<text x=\"1\">";
-    let series = Series::new(label, Colour::Topology(0)).with_points([Point::at(1.0, 1.0)]);
+    let series = Series::new(label, Color::Topology(0)).with_points([Point::at(1.0, 1.0)]);
     let panel = Panel::new(label, Axis::linear(label, Unit::Named(label.into()))).with_series([series]);
     let lines = LineChart::new(Axis::log(label, Unit::Count)).with_panels([panel]);
     let svg =

@@ -53,7 +53,7 @@ fn of(y: &Axis, rows: &[[f64; 4]]) -> Chart {
     let line = |(index, row): (usize, &[f64; 4])| {
         let points =
             [10.0, 100.0, 1e3, 1e4].iter().zip(row).map(|(&x, &y)| Point::at(x, y).with_half_width(0.2));
-        Series::new(format!("topology {index}"), Colour::Topology(index)).with_points(points)
+        Series::new(format!("topology {index}"), Color::Topology(index)).with_points(points)
     };
     chart("Awkward values", Panel::new("", y.clone()).with_series(rows.iter().enumerate().map(line)))
 }
@@ -61,7 +61,7 @@ fn of(y: &Axis, rows: &[[f64; 4]]) -> Chart {
 fn single_size() -> Chart {
     let line = |index: usize| {
         let point = Point::at(1.0, 0.012 + 0.001 * index as f64).with_half_width(0.002);
-        Series::new(format!("topology {index}"), Colour::Topology(index)).with_points([point])
+        Series::new(format!("topology {index}"), Color::Topology(index)).with_points([point])
     };
     let panel = Panel::new("", Axis::log("time per task", Unit::Seconds)).with_series((0..4).map(line));
     chart("One agent only", panel)
@@ -69,7 +69,7 @@ fn single_size() -> Chart {
 
 fn no_points() -> Chart {
     let series = ["central hub", "event spine"].iter().enumerate();
-    let line = |(index, name): (usize, &&str)| Series::new(*name, Colour::Topology(index));
+    let line = |(index, name): (usize, &&str)| Series::new(*name, Color::Topology(index));
     chart("Nothing ran", Panel::new("", Axis::linear("tasks", Unit::Count)).with_series(series.map(line)))
 }
 
@@ -79,7 +79,7 @@ fn long_names() -> Chart {
     };
     let line = |index: usize| {
         let at = |x: f64| Point::at(x, x * (1.0 + index as f64));
-        Series::new(name(index), Colour::Topology(index)).with_points([10.0, 100.0, 1e3].map(at))
+        Series::new(name(index), Color::Topology(index)).with_points([10.0, 100.0, 1e3].map(at))
     };
     let panel = Panel::new("", Axis::log("messages", Unit::Named("messages/s".into())));
     let title = "A title that is long enough to need a second line on the slide, since findings are sentences and \
@@ -97,7 +97,7 @@ fn unstable() -> Chart {
             }
         };
         let sizes = [10.0, 30.0, 100.0, 300.0, 1e3, 3e3, 1e4];
-        Series::new(format!("topology {index}"), Colour::Topology(index))
+        Series::new(format!("topology {index}"), Color::Topology(index))
             .with_points(sizes.into_iter().enumerate().map(at))
     };
     let mut lines: Vec<Series> = (0..5).map(line).collect();
@@ -110,12 +110,12 @@ fn unstable() -> Chart {
 }
 
 fn guides_beyond() -> Chart {
-    let line = Series::new("central hub", Colour::Topology(0))
+    let line = Series::new("central hub", Color::Topology(0))
         .with_points([10.0, 50.0, 100.0].map(|x| Point::at(x, x / 1e3)));
     let guides = [
-        Guide::vertical(1e7, "N* = 10M", Colour::Topology(0)),
-        Guide::vertical(30.0, "first signs", Colour::Topology(0)),
-        Guide::vertical(32.0, "second signs", Colour::Topology(0)),
+        Guide::vertical(1e7, "N* = 10M", Color::Topology(0)),
+        Guide::vertical(30.0, "first signs", Color::Topology(0)),
+        Guide::vertical(32.0, "second signs", Color::Topology(0)),
         Guide::horizontal(60.0, "limit 1 min"),
         Guide::horizontal(f64::NAN, "no number"),
     ];
@@ -126,7 +126,7 @@ fn guides_beyond() -> Chart {
 fn bars() -> Chart {
     let panel = |title: &str, index: usize, bars: Vec<Bar>| BarPanel {
         title: title.into(),
-        colour: Colour::Topology(index),
+        color: Color::Topology(index),
         rows: vec![bars],
     };
     let bar = |n: f64| Bar::Amounts(vec![n, 0.0, f64::NAN]);
@@ -156,7 +156,7 @@ fn bars() -> Chart {
 fn single_bar() -> Chart {
     let panel = BarPanel {
         title: "central hub".into(),
-        colour: Colour::Topology(0),
+        color: Color::Topology(0),
         rows: vec![vec![Bar::Amounts(vec![0.5, 0.25])]],
     };
     let chart = StackedBars {
@@ -192,7 +192,7 @@ fn rows_of_bars() -> Chart {
         if topology == 2 {
             rows[0][6] = Bar::Absent("unstable".into());
         }
-        BarPanel { title: (*name).into(), colour: Colour::Topology(topology), rows }
+        BarPanel { title: (*name).into(), color: Color::Topology(topology), rows }
     };
     let chart = StackedBars {
         category_label: "agents N".into(),
@@ -211,7 +211,7 @@ fn rows_of_bars() -> Chart {
 fn coincident() -> Chart {
     let line = |(index, name): (usize, &&str)| {
         let at = |x: f64| Point::at(x, if x < 1e3 { x } else { x * (1.0 + 0.3 * index as f64) });
-        Series::new(*name, Colour::Topology(index)).with_points([10.0, 30.0, 100.0, 300.0, 1e3, 1e4].map(at))
+        Series::new(*name, Color::Topology(index)).with_points([10.0, 30.0, 100.0, 300.0, 1e3, 1e4].map(at))
     };
     let panel = Panel::new("", Axis::log("throughput", Unit::Named("tasks/s".into())));
     let panel = panel.with_series(NAMES.iter().enumerate().map(line));
@@ -223,7 +223,7 @@ fn coincident() -> Chart {
 fn twelve() -> Chart {
     let line = |index: usize| {
         let at = |x: f64| Point::at(x, x / (1.0 + 0.4 * index as f64));
-        Series::new(format!("topology {index}"), Colour::Topology(index))
+        Series::new(format!("topology {index}"), Color::Topology(index))
             .with_points([10.0, 100.0, 1e3, 1e4].map(at))
     };
     let panel = Panel::new("", Axis::log("throughput", Unit::Named("tasks/s".into())));
@@ -236,7 +236,7 @@ fn hidden(panel_count: usize) -> Chart {
         let line = |(index, name): (usize, &&str)| {
             let stands_out = index == 1 && panel + 1 == panel_count && panel_count > 1;
             let at = |x: f64| Point::at(x, if stands_out { 3.0 * x } else { x });
-            Series::new(*name, Colour::Topology(index)).with_points([10.0, 100.0, 1e3].map(at))
+            Series::new(*name, Color::Topology(index)).with_points([10.0, 100.0, 1e3].map(at))
         };
         let y = Axis::log("time per task", Unit::Seconds);
         Panel::new(format!("part {panel}"), y).with_series(NAMES[..4].iter().enumerate().map(line))
@@ -252,7 +252,7 @@ fn unsettled() -> Chart {
             let point = Point::at(x, x * (1.0 + index as f64)).with_half_width(x / 10.0);
             if step + index > 1 { point.unsettled() } else { point }
         };
-        Series::new(format!("topology {index}"), Colour::Topology(index))
+        Series::new(format!("topology {index}"), Color::Topology(index))
             .with_points([10.0, 100.0, 1e3, 1e4].into_iter().enumerate().map(at))
     };
     let panel = Panel::new("", Axis::log("time per task", Unit::Seconds)).with_series((0..3).map(line));
@@ -265,7 +265,7 @@ fn unsettled() -> Chart {
 fn limit() -> Chart {
     let line = |index: usize| {
         let at = |x: f64| Point::at(x, (x / 250.0 / (1.0 + 2.0 * index as f64)).min(1.0));
-        Series::new(format!("topology {index}"), Colour::Topology(index))
+        Series::new(format!("topology {index}"), Color::Topology(index))
             .with_points([10.0, 30.0, 100.0, 200.0, 300.0, 1e3].map(at))
     };
     let y = Axis::linear("utilization", Unit::Ratio).covering(0.0, 1.0);
@@ -279,7 +279,7 @@ fn scripts() -> Chart {
     let names = ["центральный узел с памятью о решениях всех", "中央枢紐與分片的記憶", "κεντρικός κόμβος"];
     let line = |(index, name): (usize, &&str)| {
         let at = |x: f64| Point::at(x, x * (1.0 + index as f64));
-        Series::new(*name, Colour::Topology(index)).with_points([10.0, 100.0, 1e3].map(at))
+        Series::new(*name, Color::Topology(index)).with_points([10.0, 100.0, 1e3].map(at))
     };
     let panel = Panel::new("", Axis::log("time per task", Unit::Seconds));
     chart("Сколько агентов? 多少代理?", panel.with_series(names.iter().enumerate().map(line)))
@@ -288,14 +288,14 @@ fn scripts() -> Chart {
 /// A panel for each of six topologies, side by side.
 fn narrow_panels() -> Chart {
     let panel = |(index, name): (usize, &&str)| {
-        let colour = Colour::Topology(index);
+        let color = Color::Topology(index);
         let line = |factor: f64| {
             let points = [10.0, 100.0, 1e3, 1e4].map(|x| Point::at(x, 1e-5 * factor * x));
-            Series::new("", colour).with_points(points)
+            Series::new("", color).with_points(points)
         };
         let y = Axis::log("utilization", Unit::Ratio).covering(0.0, 1.0);
         let series = [line(index as f64), line(0.5 * index as f64).dashed(), line(0.1).dotted()];
-        Panel::new(*name, y).about(colour).with_series(series)
+        Panel::new(*name, y).about(color).with_series(series)
     };
     let panels = NAMES.iter().enumerate().map(panel);
     let keys = [

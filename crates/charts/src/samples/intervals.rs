@@ -33,13 +33,13 @@ fn of(axis: Axis, rows: impl IntoIterator<Item = BarRow>) -> Chart {
 }
 
 fn row(name: &str, index: usize, value: f64, half_width: f64) -> BarRow {
-    let bar = IntervalBar::to(value, Colour::Topology(index));
+    let bar = IntervalBar::to(value, Color::Topology(index));
     let bar = bar.with_interval(value - half_width, value + half_width).with_marks([value * 1.02]);
     BarRow::about(name, bar.with_note(format!("{value} ± {half_width}, hub CPU over 80 %")))
 }
 
 fn none(name: &str, index: usize) -> BarRow {
-    BarRow::about(name, IntervalBar::beyond(1e5, Colour::Topology(index)).with_note("none up to 100,000"))
+    BarRow::about(name, IntervalBar::beyond(1e5, Color::Topology(index)).with_note("none up to 100,000"))
 }
 
 fn ceilings(axis: Axis) -> Chart {
@@ -52,15 +52,14 @@ fn ceilings(axis: Axis) -> Chart {
             none("point to point", 3),
             BarRow::about(
                 "event spine",
-                IntervalBar::absent("a limit is exceeded at 1 agent", Colour::Topology(4)),
+                IntervalBar::absent("a limit is exceeded at 1 agent", Color::Topology(4)),
             ),
         ],
     )
 }
 
 fn change(value: f64, half_width: f64, part: usize) -> IntervalBar {
-    let bar =
-        IntervalBar::to(value, Colour::Part(part)).with_interval(value - half_width, value + half_width);
+    let bar = IntervalBar::to(value, Color::Part(part)).with_interval(value - half_width, value + half_width);
     bar.with_note(format!("{:.1} % ± {:.1}", 100.0 * value, 100.0 * half_width).replace('-', "−"))
 }
 
@@ -87,7 +86,7 @@ fn tornado() -> Chart {
 
 fn one_sided() -> Chart {
     let row = |name: &str, value: f64| {
-        let missing = IntervalBar::absent("none up to 100,000", Colour::Part(3));
+        let missing = IntervalBar::absent("none up to 100,000", Color::Part(3));
         BarRow::new(name, [change(-value, 0.01, 0), missing])
     };
     of_changes([
@@ -97,7 +96,7 @@ fn one_sided() -> Chart {
 }
 
 fn awkward(axis: Axis) -> Chart {
-    let bar = |value: f64| IntervalBar::to(value, Colour::Topology(0)).with_note(format!("{value}"));
+    let bar = |value: f64| IntervalBar::to(value, Color::Topology(0)).with_note(format!("{value}"));
     of(
         axis,
         [

@@ -43,7 +43,7 @@ fn of(names: &[&str], columns: usize, rows: usize, cell: &dyn Fn(usize, f64, f64
     let (xs, ys) = (SIZES[..columns].to_vec(), DEMANDS_S[12 - rows..].to_vec());
     let panel = |(topology, name): (usize, &&str)| MapPanel {
         title: (*name).into(),
-        colour: Colour::Topology(topology),
+        color: Color::Topology(topology),
         cells: ys.iter().flat_map(|y| xs.iter().map(|x| cell(topology, *x, *y))).collect(),
     };
     let keys = [

@@ -42,15 +42,15 @@ fn over_sizes(value: impl Fn(f64) -> Point) -> Vec<Point> {
 }
 
 fn hub(label: &str) -> Series {
-    Series::new(label, Colour::Topology(0))
+    Series::new(label, Color::Topology(0))
 }
 
 fn independent(label: &str) -> Series {
-    Series::new(label, Colour::Topology(1))
+    Series::new(label, Color::Topology(1))
 }
 
 fn spine(label: &str) -> Series {
-    Series::new(label, Colour::Topology(2))
+    Series::new(label, Color::Topology(2))
 }
 
 fn agents() -> Axis {
@@ -66,7 +66,7 @@ fn latency_by_size() -> Chart {
             independent("independent").with_points(over_sizes(|n| point(n, 0.012, 0.04))),
             hub("").with_points((10..=10_000).step_by(10).map(|n| closed_form(f64::from(n)))).dashed(),
         ])
-        .with_guides([Guide::vertical(257.4, "N* = 257", Colour::Topology(0))]);
+        .with_guides([Guide::vertical(257.4, "N* = 257", Color::Topology(0))]);
     Chart::lines(
         Heading::new(
             "Past 257 agents, every agent added to a central hub makes all others wait",
@@ -124,7 +124,7 @@ fn hub_utilization() -> Chart {
         ])
         .with_guides([
             Guide::horizontal(0.8, "80 %: the hub counts as saturated"),
-            Guide::vertical(206.0, "reached at N = 206", Colour::Topology(0)),
+            Guide::vertical(206.0, "reached at N = 206", Color::Topology(0)),
         ]);
     Chart::lines(
         Heading::new(
@@ -140,11 +140,11 @@ fn throughput() -> Chart {
     let ideal = |n: f64| n / (THINK_S + SERVICE_S);
     let panel = Panel::new("", Axis::log("throughput", Unit::Named("tasks/s".into())))
         .with_series([
-            Series::new("ideal", Colour::Ideal).with_points(over_sizes(|n| Point::at(n, ideal(n)))).dotted(),
+            Series::new("ideal", Color::Ideal).with_points(over_sizes(|n| Point::at(n, ideal(n)))).dotted(),
             hub("central hub")
                 .with_points(over_sizes(|n| point(n, ideal(n).min(1.0 / SERVICE_S) * 0.99, 0.03))),
             spine("event spine").with_points(over_sizes(|n| point(n, ideal(n) * 0.93, 0.03))),
-            Series::new("gossip", Colour::Topology(3))
+            Series::new("gossip", Color::Topology(3))
                 .with_points(over_sizes(|n| point(n, ideal(n) * 0.8 / (1.0 + n * 5e-4), 0.05))),
         ])
         .with_guides([Guide::horizontal(1.0 / SERVICE_S, "the hub's bound: 128 tasks/s")]);
@@ -164,7 +164,7 @@ fn parts(heights: Heights) -> Chart {
     let spine_bar = |n: f64| Bar::Amounts(vec![0.9, 0.25 + n * 1e-4, 0.01 + n * 2e-4, 0.12, 0.14]);
     let panel = |title: &str, index: usize, bars: Vec<Bar>| BarPanel {
         title: title.into(),
-        colour: Colour::Topology(index),
+        color: Color::Topology(index),
         rows: vec![bars],
     };
     let chart = StackedBars {
@@ -243,7 +243,7 @@ pub(crate) fn topologies(count: usize) -> Chart {
     let line = |(index, name): (usize, &&str)| {
         let slope = [7.8e-3, 0.0, 2e-6, 1.5e-4, 1.2e-4, 9e-4, 1.3e-3, 2.5e-2][index];
         let value = |n: f64| point(n, 0.012 * (1.0 + 0.25 * index as f64) + slope * n, 0.06);
-        Series::new(*name, Colour::Topology(index)).with_points(over_sizes(value))
+        Series::new(*name, Color::Topology(index)).with_points(over_sizes(value))
     };
     let series: Vec<Series> = NAMES.iter().take(count).enumerate().map(line).collect();
     let panel = Panel::new("", Axis::log("mean time per task", Unit::Seconds)).with_series(series);

@@ -1,7 +1,7 @@
 //! Charts of a search: the ceilings as bars with intervals, and throughput with the fitted scalability law.
 
 use ceiling_charts::{
-    Axis, BarRow, Chart, ChartError, Colour, IntervalBar, IntervalBars, Key, LineChart, Panel, Point, Sample,
+    Axis, BarRow, Chart, ChartError, Color, IntervalBar, IntervalBars, Key, LineChart, Panel, Point, Sample,
     Series, Stroke, Unit,
 };
 use ceiling_study::answer::busy_cores;
@@ -104,30 +104,33 @@ fn cores(study: &CeilingStudy<'_>, row: &CeilingRow) -> String {
 }
 
 fn bar(study: &CeilingStudy<'_>, row: &CeilingRow) -> IntervalBar {
-    let (found, colour) = (&row.found, Colour::Topology(study.loaded.file.color_index(row.topology)));
+    let (found, color) = (&row.found, Color::Topology(study.loaded.file.color_index(row.topology)));
     let at = found.bottleneck_name().map(|station| format!(", {station}")).unwrap_or_default()
         + &cores(study, row);
     if let Some(check) = found.check().filter(|check| !check.judgement.violations.is_empty()) {
         let value = format!("{}{}", exact(check.value), study.unit());
-        return IntervalBar::absent(format!("the work fails at {value}"), colour);
+        return IntervalBar::absent(format!("the work fails at {value}"), color);
     }
     match (found.estimate.zip(study.value(found)), found.ending, found.holds_at) {
         (Some((estimate, value)), ..) => {
             let half = estimate.half_width.unwrap_or(0.0);
             let needs = if found.is_need { "needs " } else { "" };
             let note = format!("{needs}{}{at}", value.short(&study.unit()));
-            let bar = IntervalBar::to(estimate.mean, colour).with_note(note);
+            let bar = IntervalBar::to(estimate.mean, color).with_note(note);
             bar.with_interval(estimate.mean - half, estimate.mean + half).with_marks(study.closed_form(row))
         }
-        (None, Ending::HoldsThroughout, Some(up_to)) => IntervalBar::beyond(up_to, colour)
-            .with_note(format!("at least {}{}", exact(up_to), projection(found.projected_from()))),
-        (None, Ending::BudgetSpent, Some(up_to)) => IntervalBar::beyond(up_to, colour).with_note(format!(
+        (None, Ending::HoldsThroughout, Some(up_to)) => IntervalBar::beyond(up_to, color).with_note(format!(
+            "at least {}{}",
+            exact(up_to),
+            projection(found.projected_from())
+        )),
+        (None, Ending::BudgetSpent, Some(up_to)) => IntervalBar::beyond(up_to, color).with_note(format!(
             "at least {}{}, event budget exhausted",
             exact(up_to),
             projection(found.projected_from())
         )),
-        (None, Ending::NeverHolds, _) => IntervalBar::absent("requirements never met", colour),
-        (None, ..) => IntervalBar::absent("no estimate", colour),
+        (None, Ending::NeverHolds, _) => IntervalBar::absent("requirements never met", color),
+        (None, ..) => IntervalBar::absent("no estimate", color),
     }
 }
 
@@ -140,7 +143,7 @@ fn scalability_chart(study: &CeilingStudy<'_>) -> Option<Chart> {
     let several = study.ceilings.iter().filter(|row| row.found.throughputs().len() > 1);
     let measured = several.map(|row| {
         let points = row.found.throughputs().into_iter().map(|(size, rate)| Point::at(size, rate));
-        Series::new(study.name(row.topology), Colour::Topology(study.loaded.file.color_index(row.topology)))
+        Series::new(study.name(row.topology), Color::Topology(study.loaded.file.color_index(row.topology)))
             .with_points(points)
     });
     let fitted = study.ceilings.iter().filter_map(|row| {
@@ -152,7 +155,7 @@ fn scalability_chart(study: &CeilingStudy<'_>) -> Option<Chart> {
         };
         let points = (0..=LAW_POINT_COUNT).map(size).map(|size| Point::at(size, law.throughput(size)));
         Some(
-            Series::new("", Colour::Topology(study.loaded.file.color_index(row.topology)))
+            Series::new("", Color::Topology(study.loaded.file.color_index(row.topology)))
                 .with_points(points)
                 .dashed(),
         )

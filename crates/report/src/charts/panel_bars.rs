@@ -2,7 +2,7 @@
 //! single agent count.
 
 use ceiling_charts::{
-    Axis, BarRow, Colour, Guide, IntervalBar, IntervalBars, Key, Panel, Part, Point, Reading, Sample, Scale,
+    Axis, BarRow, Color, Guide, IntervalBar, IntervalBars, Key, Panel, Part, Point, Reading, Sample, Scale,
     Series, Stroke, worded,
 };
 
@@ -24,13 +24,13 @@ pub(super) fn sweep_bars(panels: &[Panel], names: &[String]) -> Option<IntervalB
 pub(super) fn single_bars(panel: &Panel) -> IntervalBars {
     let limits = || {
         panel.guides.iter().filter_map(|guide| match guide {
-            Guide::Limit { at, label, colour } => Some((*at, label, *colour)),
+            Guide::Limit { at, label, color } => Some((*at, label, *color)),
             _ => None,
         })
     };
     let rows = measured(panel).map(|series| {
-        let own = limits()
-            .filter(|(.., colour)| !matches!(colour, Colour::Topology(_)) || *colour == series.colour);
+        let own =
+            limits().filter(|(.., color)| !matches!(color, Color::Topology(_)) || *color == series.color);
         let point = series.points.first();
         let is_unsettled = point.is_some_and(|point| matches!(point.reading, Reading::Unsettled(_)));
         let row = BarRow::about(&series.label, bar(series, point, panel).with_marks(own.map(|(at, ..)| at)));
@@ -68,27 +68,27 @@ fn linear(panel: &Panel) -> Axis {
 }
 
 fn part(series: &Series) -> Part {
-    Part { label: series.label.clone(), colour: series.colour, is_hatched: false }
+    Part { label: series.label.clone(), color: series.color, is_hatched: false }
 }
 
 fn bar(series: &Series, point: Option<&Point>, panel: &Panel) -> IntervalBar {
-    let Some(point) = point else { return IntervalBar::absent("–", series.colour) };
+    let Some(point) = point else { return IntervalBar::absent("–", series.color) };
     match &point.reading {
         Reading::Value(value) | Reading::Unsettled(value) => {
-            let bar = IntervalBar::to(*value, series.colour).with_note(worded(*value, &panel.y.unit));
+            let bar = IntervalBar::to(*value, series.color).with_note(worded(*value, &panel.y.unit));
             match point.interval {
                 Some((lower, upper)) => bar.with_interval(lower, upper),
                 None => bar,
             }
         }
-        Reading::Absent(reason) => IntervalBar::absent(reason.clone(), series.colour),
-        Reading::Missing => IntervalBar::absent("–", series.colour),
+        Reading::Absent(reason) => IntervalBar::absent(reason.clone(), series.color),
+        Reading::Missing => IntervalBar::absent("–", series.color),
     }
 }
 
 #[cfg(test)]
 mod tests {
-    use ceiling_charts::{Axis, Colour, Unit};
+    use ceiling_charts::{Axis, Color, Unit};
 
     use super::*;
 
@@ -96,7 +96,7 @@ mod tests {
     fn each_name_has_a_bar_for_each_topology() {
         let series = |index, values: [f64; 2]| {
             let points = [Point::at(1.0, values[0]).with_half_width(0.5), Point::at(2.0, values[1])];
-            Series::new("any", Colour::Topology(index)).with_points(points)
+            Series::new("any", Color::Topology(index)).with_points(points)
         };
         let panel = Panel::new("", Axis::linear("lost", Unit::Ratio));
         let panel = panel.with_series([series(0, [1.0, 2.0]), series(1, [3.0, 4.0])]);

@@ -51,10 +51,10 @@ mod tests {
 
     #[test]
     fn a_panel_is_converted_with_its_axis_and_limit() {
-        use ceiling_charts::{Colour, Point, Series};
+        use ceiling_charts::{Color, Point, Series};
 
         let panel = |unit: &str, value: f64, label: &str| {
-            let series = Series::new("hub", Colour::Topology(0)).with_points([Point::at(1.0, value)]);
+            let series = Series::new("hub", Color::Topology(0)).with_points([Point::at(1.0, value)]);
             Panel::new("", ChartAxis::linear("throughput", Unit::Named(unit.to_owned())))
                 .with_series([series])
                 .with_guides([Guide::limit(value, label)])

@@ -73,11 +73,11 @@ fn tiles(panel: &BestPanel<'_>, agent_counts: &[u32], criterion: Criterion) -> V
 /// Returns `None` if no topology has the metric at `agent_count`.
 fn best_tile(study: &RunStudy<'_>, agent_count: u32, criterion: Criterion) -> Option<Tile> {
     let ranking = Ranking::of(study.grid(), criterion.metric, agent_count)?;
-    let colour = match ranking.best[..] {
-        [winner] => Some(study.colour(winner)),
+    let color = match ranking.best[..] {
+        [winner] => Some(study.color(winner)),
         _ => None,
     };
-    Some(Tile { colour, label: label(study, &ranking.best), detail: detail(&ranking, criterion) })
+    Some(Tile { color, label: label(study, &ranking.best), detail: detail(&ranking, criterion) })
 }
 
 /// Names the `best` topologies, or counts them if a tile has no room for their names.

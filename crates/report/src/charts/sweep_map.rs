@@ -130,7 +130,7 @@ fn panels(
         };
         MapPanel {
             title: scenario.topologies[topology].name.clone(),
-            colour: first.colour(topology),
+            color: first.color(topology),
             cells: rows.values.iter().flat_map(of_row).collect(),
         }
     };

@@ -7,7 +7,7 @@
 use std::sync::Arc;
 
 use ceiling_charts::{
-    Axis, Body, Chart, ChartError, Colour, Guide, Heading, Key, LineChart, Panel, Point, Reading, Sample,
+    Axis, Body, Chart, ChartError, Color, Guide, Heading, Key, LineChart, Panel, Point, Reading, Sample,
     Series, Size, TileChart,
 };
 use ceiling_core::metrics::{MetricKey, RunStatus};
@@ -196,7 +196,7 @@ impl<'a> SweepCharts<'a> {
         expectations.filter(|one| !one.is_added_check() && one.at.len() == 1).filter_map(move |one| {
             let (_, text) = one.at.iter().find(|(key, _)| axis.keys.all().contains(key))?;
             let index = axis.values.iter().position(|value| value.text() == *text)?;
-            Some(Guide::vertical(self.x.positions[index], &one.says, Colour::Guide))
+            Some(Guide::vertical(self.x.positions[index], &one.says, Color::Guide))
         })
     }
 
@@ -289,7 +289,7 @@ impl<'a> SweepCharts<'a> {
         let mut points: Vec<Point> = points.map(|point| within(point, axis.covers)).collect();
         points.sort_by(|one, other| one.x.total_cmp(&other.x));
         let name = &self.studies[0].loaded.scenario.topologies[of.0].name;
-        Series::new(name, self.studies[0].colour(of.0)).with_points(points)
+        Series::new(name, self.studies[0].color(of.0)).with_points(points)
     }
 }
 

@@ -1,6 +1,6 @@
 //! The chart of a sweep over the settings of a cache: its saving against its wrong answers.
 
-use ceiling_charts::{Axis, Chart, Colour, Guide, Heading, LineChart, Panel, Point, Series, Size, Unit};
+use ceiling_charts::{Axis, Chart, Color, Guide, Heading, LineChart, Panel, Point, Series, Size, Unit};
 use ceiling_study::answer::Saving;
 use ceiling_wording::notation::Notation;
 use ceiling_wording::notes::reuse::{basis, period};
@@ -21,22 +21,18 @@ pub(super) fn saving_against_wrong_answers(
     let series = panels.iter().enumerate().map(|(number, panel)| {
         let own =
             panel.combinations.iter().filter_map(|own| all.iter().find(|(index, _)| Some(*index) == *own));
-        Series::new(&panel.title, Colour::Topology(number))
+        Series::new(&panel.title, Color::Topology(number))
             .with_points(own.filter_map(|(_, saving)| point(saving)))
     });
     let limit = first.limit.iter().map(|(limit, _)| {
-        Guide::vertical(
-            limit.level,
-            format!("limit: {}", Notation::Percent.level(limit.level)),
-            Colour::Guide,
-        )
+        Guide::vertical(limit.level, format!("limit: {}", Notation::Percent.level(limit.level)), Color::Guide)
     });
     let chosen = Saving::best(&all).and_then(|(index, saving)| {
         let values = study.loaded.axes().iter().zip(study.loaded.values(*index));
         let values: Vec<String> =
             values.map(|(axis, value)| format!("{} {}", axis.label(), value.text())).collect();
         let label = format!("best: {}", values.join(", "));
-        Some(Series::new(label, Colour::Guide).with_points([point(saving)?]))
+        Some(Series::new(label, Color::Guide).with_points([point(saving)?]))
     });
     let is_daily = first.saved.is_daily;
     let y = Axis::linear(format!("saving {}{}", period(is_daily), basis(is_daily)), Unit::Count)

@@ -145,7 +145,7 @@ fn is_same_image(_saved: &[u8], _new: &[u8]) -> bool {
 
 #[cfg(all(test, feature = "charts"))]
 mod tests {
-    use ceiling_charts::{Axis, BarRow, Chart, Colour, Heading, IntervalBar, IntervalBars, Unit};
+    use ceiling_charts::{Axis, BarRow, Chart, Color, Heading, IntervalBar, IntervalBars, Unit};
 
     use super::*;
     use crate::charts::pictures::rendered;
@@ -157,7 +157,7 @@ mod tests {
     fn chart(title: &str, version: &str) -> [OutputFile; 2] {
         let heading = Heading::new(title, "", format!("{CHART_FOOTER}{version} · shop"));
         let bars = IntervalBars::new(Axis::linear("ratio", Unit::Ratio))
-            .with_rows([BarRow::new("throughput", [IntervalBar::to(1.0, Colour::Topology(0))])]);
+            .with_rows([BarRow::new("throughput", [IntervalBar::to(1.0, Color::Topology(0))])]);
         rendered("chart", Chart::intervals(heading, bars)).expect("the chart fits")
     }
 

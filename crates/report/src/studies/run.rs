@@ -43,8 +43,8 @@ impl Derived {
 impl<'a> RunStudy<'a> {
     /// The color of a topology.
     #[cfg(feature = "charts")]
-    pub(crate) fn colour(&self, topology: usize) -> ceiling_charts::Colour {
-        ceiling_charts::Colour::Topology(self.loaded.file.color_index(topology))
+    pub(crate) fn color(&self, topology: usize) -> ceiling_charts::Color {
+        ceiling_charts::Color::Topology(self.loaded.file.color_index(topology))
     }
 
     /// Whether the agents of a topology get each other's outcomes.

@@ -15,7 +15,7 @@ use crate::studies::ceiling::bottleneck;
 pub(crate) struct Finding {
     pub(crate) name: String,
     #[cfg(feature = "charts")]
-    pub(crate) colour: ceiling_charts::Colour,
+    pub(crate) color: ceiling_charts::Color,
     /// The estimated ceiling, or else the last supported agent count. `None` if no count is supported.
     pub(crate) at: Option<f64>,
     /// The next agent count that was run, if the ceiling lies between `at` and that count.
@@ -82,7 +82,7 @@ impl Finding {
         Finding {
             name: scenario.topologies[topology].name.clone(),
             #[cfg(feature = "charts")]
-            colour: study.colour(topology),
+            color: study.color(topology),
             at: estimate.or(last),
             until: until.filter(|_| estimate.is_none()),
             is_bounded: estimate.is_some() || until.is_some(),

@@ -6,7 +6,7 @@ use crate::canvas::placement::Obstacles;
 use crate::canvas::scene::{Anchor, Area, Ink, Position, Scene, Text};
 use crate::canvas::spread::SPACING_PX;
 use crate::canvas::theme::{SUBTITLE, TITLE, WHITE};
-use crate::description::{Colour, Panel, Series, Stroke};
+use crate::description::{Color, Panel, Series, Stroke};
 use crate::lines::polylines::polylines;
 
 const DOT_PX: f64 = 6.5;
@@ -20,7 +20,7 @@ pub(super) fn ceilings(scene: &mut Scene, chart: &Overview, frame: &PanelFrame) 
     for (series, line) in chart.main.series.iter().zip(&chart.lines) {
         let Some(at) = line.ceiling.and_then(|(x, y)| frame.spot(x, y)) else { continue };
         scene.disc(at, DOT_PX + 1.5, Ink::solid(WHITE));
-        scene.disc(at, DOT_PX, Ink::solid(series.colour.rgb()));
+        scene.disc(at, DOT_PX, Ink::solid(series.color.rgb()));
     }
 }
 
@@ -37,7 +37,7 @@ pub(super) fn laws(scene: &mut Scene, chart: &Overview, frame: &PanelFrame, obst
         let is_first = ends[..index].iter().all(|(_, other, own)| !is_near(other) || own.is_none());
         let Some(law) = law.filter(|_| is_first) else { continue };
         // The color says which line is meant, if the others have another law.
-        let rgb = if is_shared { TITLE } else { series.colour.text_rgb() };
+        let rgb = if is_shared { TITLE } else { series.color.text_rgb() };
         let text = |dy| Text::new(law, end.moved(0.0, dy), NOTE_PX, rgb).anchored(Anchor::End);
         obstacles.place(scene, vec![text(-11.0), text(23.0)], &within);
     }
@@ -55,7 +55,7 @@ pub(super) fn gap(
     let below = |top: &Position| Some((*top, *lower.iter().find(|bottom| bottom.x == top.x)?));
     let (tops, bottoms): (Vec<Position>, Vec<Position>) = upper.iter().filter_map(below).unzip();
     let outline = tops.iter().chain(bottoms.iter().rev()).copied().collect();
-    scene.fill(outline, Ink::translucent(pair[1].colour.rgb(), GAP_OPACITY));
+    scene.fill(outline, Ink::translucent(pair[1].color.rgb(), GAP_OPACITY));
 
     let Some((top, bottom)) = tops.last().zip(bottoms.last()).filter(|_| tops.len() > 1) else { return };
     let baselines = (0..).map(|step| top.moved(-4.0, 22.0 + 6.0 * f64::from(step)));
@@ -73,7 +73,7 @@ pub(super) fn reference_labels(
     frame: &PanelFrame,
     obstacles: &mut Obstacles,
 ) {
-    for series in panel.series.iter().filter(|series| series.colour == Colour::Ideal) {
+    for series in panel.series.iter().filter(|series| series.color == Color::Ideal) {
         let text = |at| Text::new(&series.label, at, FOOTNOTE_PX, SUBTITLE);
         let spots = spots(series, frame);
         let candidates = match series.stroke {

@@ -3,7 +3,7 @@
 use crate::canvas::panel_frame::PanelFrame;
 use crate::canvas::placement::Obstacles;
 use crate::canvas::scene::Scene;
-use crate::description::{Colour, Panel, Point, Reading, Series, Stroke};
+use crate::description::{Color, Panel, Point, Reading, Series, Stroke};
 use crate::lines::polylines::{draw_styled, polylines};
 use crate::lines::ranges::y_range;
 use crate::values::mapping::Mapping;
@@ -26,7 +26,7 @@ enum Pen {
 }
 
 /// The pen of each line of the large panel, by its color.
-pub(super) struct Pens(Vec<(Colour, Pen)>);
+pub(super) struct Pens(Vec<(Color, Pen)>);
 
 impl Pens {
     pub(super) fn of(main: &Panel, x: Mapping) -> Pens {
@@ -36,14 +36,14 @@ impl Pens {
         let mut points = main.series.iter().flat_map(|series| &series.points);
         let has_dashes = points.any(|point| matches!(point.reading, Reading::Unsettled(_)));
 
-        let mut pens: Vec<(Colour, Pen)> = Vec::new();
+        let mut pens: Vec<(Color, Pen)> = Vec::new();
         for (index, series) in main.series.iter().enumerate() {
             let meets = |other: &usize| coincide(&heights[index], &heights[*other]);
             let taken: Vec<Pen> = (0..index).filter(meets).map(|other| pens[other].1).collect();
             let is_lowest = taken.is_empty() && (index + 1..heights.len()).any(|other| meets(&other));
             let is_free = |pen: &Pen| !(taken.contains(pen) || has_dashes && *pen == Pen::Dashed);
             let free = [Pen::Plain, Pen::Dashed].into_iter().find(is_free).unwrap_or(Pen::Dotted);
-            pens.push((series.colour, if is_lowest { Pen::Wide } else { free }));
+            pens.push((series.color, if is_lowest { Pen::Wide } else { free }));
         }
         Pens(pens)
     }
@@ -56,7 +56,7 @@ impl Pens {
         obstacles: &mut Obstacles,
     ) {
         let pen_of = |series: &Series| {
-            self.0.iter().find(|(colour, _)| *colour == series.colour).map_or(Pen::Reference, |(_, pen)| *pen)
+            self.0.iter().find(|(color, _)| *color == series.color).map_or(Pen::Reference, |(_, pen)| *pen)
         };
         let mut all: Vec<&Series> = panel.series.iter().collect();
         all.sort_by_key(|series| pen_of(series));
@@ -69,7 +69,7 @@ impl Pens {
                 Pen::Dotted => (Stroke::Dotted, 2.8),
             };
             for polyline in polylines(series, frame) {
-                draw_styled(scene, &polyline, series, (series.colour.rgb(), stroke, width_px));
+                draw_styled(scene, &polyline, series, (series.color.rgb(), stroke, width_px));
                 obstacles.add_line(&polyline.spots);
             }
         }
@@ -100,7 +100,7 @@ mod tests {
     #[test]
     fn only_lines_that_coincide_get_other_pens() {
         let line = |(index, y)| {
-            Series::new("", Colour::Topology(index)).with_points([Point::at(0.0, y), Point::at(1.0, y)])
+            Series::new("", Color::Topology(index)).with_points([Point::at(0.0, y), Point::at(1.0, y)])
         };
         let lines = [1.0, 5.0, 5.0, 5.01].into_iter().enumerate().map(line);
         let panel = Panel::new("", Axis::linear("", Unit::Count)).with_series(lines);

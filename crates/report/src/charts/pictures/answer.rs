@@ -1,6 +1,6 @@
 //! The one chart that answers the scenario's question, sized for a slide.
 
-use ceiling_charts::{Chart, Colour, Guide, Heading, Panel, Point};
+use ceiling_charts::{Chart, Color, Guide, Heading, Panel, Point};
 use ceiling_core::metrics::MetricKey;
 use ceiling_scenario::Limited;
 use ceiling_study::answer::{HeadlineMetric, Saving};
@@ -101,11 +101,7 @@ fn marks(study: &RunStudy<'_>, findings: &[Finding]) -> Vec<Guide> {
     let noun = if study.loaded.scenario.grows_with_agents() { "ceiling" } else { "needs" };
     let mark = |same: Vec<&Finding>| {
         let label = format!("{}: {noun} {}", names(&same, LABEL_LENGTH_MAX), same[0].summary);
-        Some(Guide::vertical(
-            same[0].at?,
-            label,
-            if same.len() == 1 { same[0].colour } else { Colour::Guide },
-        ))
+        Some(Guide::vertical(same[0].at?, label, if same.len() == 1 { same[0].color } else { Color::Guide }))
     };
     let all = groups(&findings.iter().collect::<Vec<_>>(), |finding| finding.summary.clone());
     all.into_iter().filter_map(mark).collect()

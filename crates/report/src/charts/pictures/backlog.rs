@@ -1,6 +1,6 @@
 //! Plots the remaining fraction of the initial backlog over time.
 
-use ceiling_charts::{Axis, Chart, Colour, Guide, Panel, Point, Series, Unit};
+use ceiling_charts::{Axis, Chart, Color, Guide, Panel, Point, Series, Unit};
 use ceiling_core::metrics::{MetricKey, Observations};
 use ceiling_numbers::with_separators;
 use ceiling_study::run::CellResult;
@@ -27,7 +27,7 @@ pub(super) fn backlog(study: &RunStudy<'_>) -> Option<Chart> {
         cells.iter().filter_map(|cell| cell.estimate_of(MetricKey::BacklogDoneMax)).map(|end| end.mean);
     let end_s = end_s.reduce(f64::max)?;
     let line = |(index, cell): (usize, &&CellResult)| {
-        let (name, colour) = match has_one_topology {
+        let (name, color) = match has_one_topology {
             true => (study.agents_label(cell.cell.agent_count), index),
             false => {
                 (study.topology_name(cell).to_owned(), study.loaded.file.color_index(cell.cell.topology))
@@ -37,11 +37,11 @@ pub(super) fn backlog(study: &RunStudy<'_>) -> Option<Chart> {
         let points = (0..=POINT_COUNT).filter_map(|step| Some((at(step), remaining_ratio(cell, at(step))?)));
         let points: Vec<Point> =
             points.map(|(at_s, remaining)| marked(Point::at(at_s, remaining), cell)).collect();
-        Series::new(name, Colour::Topology(colour)).with_points(points).without_markers()
+        Series::new(name, Color::Topology(color)).with_points(points).without_markers()
     };
     let deadline = backlog.deadline.filter(|deadline| deadline.as_s() <= end_s);
     let guides =
-        deadline.map(|deadline| Guide::vertical(deadline.as_s(), format!("{deadline}"), Colour::Guide));
+        deadline.map(|deadline| Guide::vertical(deadline.as_s(), format!("{deadline}"), Color::Guide));
     let axis = Axis::linear("backlog remaining", Unit::Ratio).covering(0.0, 1.0);
     let panel = Panel::new("", axis).with_series(cells.iter().enumerate().map(line)).with_guides(guides);
     let lines = lines_over(Axis::linear("time", Unit::Seconds), [panel])?;

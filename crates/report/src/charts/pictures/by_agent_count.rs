@@ -69,7 +69,7 @@ pub(super) fn topology_series(study: &RunStudy<'_>, metric: MetricKey) -> Vec<Se
     let topologies = study.topologies().into_iter();
     let lines = topologies.map(|index| {
         let name = study.loaded.scenario.topologies[index].name.clone();
-        Series::new(name, study.colour(index)).with_points(points(study, index, metric))
+        Series::new(name, study.color(index)).with_points(points(study, index, metric))
     });
     lines.filter(is_shown).collect()
 }

@@ -57,7 +57,7 @@ fn line(study: &RunStudy<'_>, topology: usize, finding: &Finding) -> (Series, Ov
         .map(|at| on_line(&mut points, at, sizes.found.is_some()));
     let seconds = study.rate_unit().seconds();
     let ceiling = at.map(|(x, hz)| (x, hz * seconds));
-    let series = Series::new(&finding.name, finding.colour).with_points(points);
+    let series = Series::new(&finding.name, finding.color).with_points(points);
     (
         plain_series(series),
         OverviewLine {

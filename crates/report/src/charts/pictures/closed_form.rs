@@ -16,7 +16,7 @@ pub(super) fn closed_forms(study: &RunStudy<'_>, value: impl Fn(Prediction) -> O
         let topology = &scenario.topologies[index];
         let at = |count: &u32| Some((f64::from(*count), value(predict(scenario, topology, *count)?)?));
         let points: Vec<Point> = sizes.iter().filter_map(at).map(|(x, y)| Point::at(x, y)).collect();
-        let series = Series::new("", study.colour(index)).with_points(points).dashed();
+        let series = Series::new("", study.color(index)).with_points(points).dashed();
         (!series.points.is_empty()).then_some(series)
     };
     with_closed_form(study).into_iter().filter_map(line).collect()

@@ -1,6 +1,6 @@
 //! A stacked bar chart of the cost per request and per day, by model and by kind of token.
 
-use ceiling_charts::{Bar, BarPanel, Chart, Colour, Measure, Part, Size, StackedBars, Unit};
+use ceiling_charts::{Bar, BarPanel, Chart, Color, Measure, Part, Size, StackedBars, Unit};
 use ceiling_core::metrics::{MetricKey, RunStatus};
 use ceiling_study::run::CellResult;
 
@@ -83,7 +83,7 @@ fn hatch<'a>(
     }
     reasons.sort_unstable();
     reasons.dedup();
-    bars.parts.push(Part { colour: Colour::Guide, ..Part::new(reasons.join(", or "), index).hatched() });
+    bars.parts.push(Part { color: Color::Guide, ..Part::new(reasons.join(", or "), index).hatched() });
 }
 
 fn reason_to_hatch(study: &RunStudy<'_>, cell: &CellResult) -> Option<&'static str> {
@@ -190,7 +190,7 @@ fn panels(
 ) -> Vec<BarPanel> {
     let panel = |topology: usize| BarPanel {
         title: study.loaded.scenario.topologies[topology].name.clone(),
-        colour: study.colour(topology),
+        color: study.color(topology),
         rows: periods.iter().map(|period| bars(topology, *period)).collect(),
     };
     study.topologies().into_iter().map(panel).collect()

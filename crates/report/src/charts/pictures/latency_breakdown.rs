@@ -52,7 +52,7 @@ pub(super) fn bars_of_cells(
 ) -> Chart {
     let panels = study.topologies().into_iter().map(|index| BarPanel {
         title: study.loaded.scenario.topologies[index].name.clone(),
-        colour: study.colour(index),
+        color: study.color(index),
         rows: vec![study.of_topology(index).map(&bar).collect()],
     });
     let bars = StackedBars {

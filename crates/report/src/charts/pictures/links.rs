@@ -1,7 +1,7 @@
 //! Plots the number of links (pairs of stations that exchanged a message) against the agent count. Reference lines show
 //! all pairs of agents and the links of a hub, so quadratic growth is visible as a steeper slope.
 
-use ceiling_charts::{Axis, Chart, Colour, Heading, Panel, Point, Series, Unit};
+use ceiling_charts::{Axis, Chart, Color, Heading, Panel, Point, Series, Unit};
 use ceiling_core::metrics::MetricKey;
 
 use super::by_agent_count::{agents, lines_over, run_keys, topology_series};
@@ -60,7 +60,7 @@ fn guide(study: &RunStudy<'_>, label: &str, count_of: fn(f64) -> f64) -> Series 
     let sizes = fine_sizes(&study.loaded.scenario.agent_counts).into_iter().map(f64::from);
     let points = sizes.map(|size| Point::at(size, count_of(size)));
     let points = points.filter(|point| point.value().is_some_and(|count| count > 0.0));
-    Series::new(label, Colour::Ideal).with_points(points.collect::<Vec<Point>>()).dotted()
+    Series::new(label, Color::Ideal).with_points(points.collect::<Vec<Point>>()).dotted()
 }
 
 #[cfg(test)]

@@ -32,9 +32,9 @@ fn panel(study: &RunStudy<'_>, topology: usize) -> Option<Panel> {
     if !has_hub && !has_any(study, topology, MetricKey::InboxBusyMax) {
         return None;
     }
-    let colour = study.colour(topology);
+    let color = study.color(topology);
     let line = |metric: MetricKey| {
-        Series::new("", colour).with_points(without_reasons(means(study, topology, metric)))
+        Series::new("", color).with_points(without_reasons(means(study, topology, metric)))
     };
     let median = means(study, topology, MetricKey::InboxBusyP50);
     let maximum = means(study, topology, MetricKey::InboxBusyMax).into_iter().zip(&median);
@@ -43,7 +43,7 @@ fn panel(study: &RunStudy<'_>, topology: usize) -> Option<Panel> {
         _ => point,
     });
     let mut series = vec![
-        Series::new("", colour).with_points(maximum.collect::<Vec<Point>>()),
+        Series::new("", color).with_points(maximum.collect::<Vec<Point>>()),
         line(MetricKey::InboxBusyP99).dashed(),
         line(MetricKey::InboxBusyP50).dotted(),
     ];
@@ -52,7 +52,7 @@ fn panel(study: &RunStudy<'_>, topology: usize) -> Option<Panel> {
     }
     let y = Axis::log("utilization", Unit::Ratio).covering(0.0, 1.0);
     let name = study.loaded.scenario.topologies[topology].name.clone();
-    Some(Panel::new(name, y).about(colour).with_series(series))
+    Some(Panel::new(name, y).about(color).with_series(series))
 }
 
 fn has_any(study: &RunStudy<'_>, topology: usize, metric: MetricKey) -> bool {

@@ -1,6 +1,6 @@
 //! The charts of one job: its speed-up and relative cost, and where the agents' time goes.
 
-use ceiling_charts::{Axis, Bar, Chart, Colour, Guide, Measure, Panel, Part, Point, Series, Size, Unit};
+use ceiling_charts::{Axis, Bar, Chart, Color, Guide, Measure, Panel, Part, Point, Series, Size, Unit};
 use ceiling_core::metrics::{MetricKey, RunStatus};
 use ceiling_study::answer::helpful_count_max;
 use ceiling_study::run::{CellResult, CostBasis};
@@ -24,14 +24,14 @@ pub(super) fn speedup(study: &RunStudy<'_>) -> Option<Chart> {
     let fewest = scenario.agent_count_min();
     let ideal = [first, last].map(|count| Point::at(count.into(), f64::from(count) / f64::from(fewest)));
     let mut speedups = topology_series(study, MetricKey::Speedup);
-    speedups.push(Series::new("linear scaling", Colour::Ideal).with_points(ideal).dotted());
+    speedups.push(Series::new("linear scaling", Color::Ideal).with_points(ideal).dotted());
     let cost = CostBasis::of(compared).map_or("cost", cost_noun);
     let mut ends: Vec<Option<u32>> =
         study.topologies().into_iter().map(|index| helpful_count_max(study.grid(), index)).collect();
     ends.dedup();
     let end = ends[0]
         .filter(|_| ends.len() == 1)
-        .map(|count| Guide::vertical(count.into(), "last count with a gain", Colour::Guide));
+        .map(|count| Guide::vertical(count.into(), "last count with a gain", Color::Guide));
     let label = format!("relative to {}", phrases::agents(fewest));
     let costs = topology_series(study, MetricKey::RelativeCost);
     let highest = costs.iter().flat_map(|line| &line.points).filter_map(Point::value).fold(0.0, f64::max);

@@ -24,7 +24,7 @@ pub(super) fn propagation(study: &RunStudy<'_>) -> Option<Chart> {
             let points = bounds
                 .clone()
                 .map(|bound| clamp_fraction(with_estimate(Propagation::BOUNDS_S[bound], ratios[bound])));
-            let series = Series::new(study.topology_name(cell), study.colour(cell.cell.topology));
+            let series = Series::new(study.topology_name(cell), study.color(cell.cell.topology));
             series.with_points(points.collect::<Vec<Point>>()).without_markers()
         })
         .collect();

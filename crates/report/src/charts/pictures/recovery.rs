@@ -1,6 +1,6 @@
 //! Plots the successes after a stall: just below and above the recovery ceiling, and with the cure.
 
-use ceiling_charts::{Axis, Chart, Colour, LineChart, Panel, Point, Region, Series, Unit};
+use ceiling_charts::{Axis, Chart, Color, LineChart, Panel, Point, Region, Series, Unit};
 use ceiling_numbers::RateUnit;
 use ceiling_scenario::Scenario;
 use ceiling_study::judge::{Basis, Course};
@@ -25,13 +25,13 @@ pub(crate) fn recovery_chart<'a>(
     let rates_hz = collapse.courses.iter().filter_map(|course| Some(course.successes.first()?.1));
     let rate_unit = RateUnit::for_throughputs(rates_hz);
     let panel = |course: &Course| {
-        let (outcome, colour) = match collapse.cure.as_ref().filter(|_| course.is_cured) {
+        let (outcome, color) = match collapse.cure.as_ref().filter(|_| course.is_cured) {
             Some(cure) => (format!(" and {}: recovers", change(cure)), 2),
             None if course.has_recovered => (": recovers".to_owned(), 1),
             None => (": does not recover".to_owned(), 0),
         };
         let points = course.successes.iter().map(|(at_s, hz)| Point::at(at_s / unit_s, *hz));
-        let series = Series::new("", Colour::Topology(colour)).with_points(points).without_markers();
+        let series = Series::new("", Color::Topology(color)).with_points(points).without_markers();
         let y = Axis::linear("successes", Unit::Named("tasks/s".to_owned()));
         convert_panel(
             rate_unit,

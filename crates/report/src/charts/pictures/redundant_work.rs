@@ -1,6 +1,6 @@
 //! Plots the work that sharing saves or could save, and the answers that it makes wrong, against the agent count.
 
-use ceiling_charts::{Axis, Chart, Colour, Guide, Panel, Size, Unit};
+use ceiling_charts::{Axis, Chart, Color, Guide, Panel, Size, Unit};
 use ceiling_core::metrics::MetricKey;
 use ceiling_study::answer::{Observed, agents_at_end_of_data};
 
@@ -49,7 +49,7 @@ fn side_by_side(study: &RunStudy<'_>, panels: [Panel; 3], title: &str) -> Option
     let title = &format!("{title}{}", if end_of_data == Some(0.0) { " (a forecast)" } else { "" });
     let end_of_data = end_of_data.filter(|count| *count > 0.0);
     let panels = panels.map(|panel| {
-        panel.with_guides(end_of_data.map(|count| Guide::vertical(count, "forecast →", Colour::Guide)))
+        panel.with_guides(end_of_data.map(|count| Guide::vertical(count, "forecast →", Color::Guide)))
     });
     let lines = lines_over(agents(), panels)?.side_by_side().with_own_ranges();
     Some(Chart::lines(heading(study, title), lines.with_keys(run_keys(study))).with_size(Size::WIDE))

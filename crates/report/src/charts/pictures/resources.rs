@@ -1,7 +1,7 @@
 //! Plots the utilization of each type of resource against the agent count, with a panel per topology. The line that
 //! reaches the top first is the bottleneck.
 
-use ceiling_charts::{Axis, Chart, Colour, Guide, Panel, Point, Series, Size, Unit};
+use ceiling_charts::{Axis, Chart, Color, Guide, Panel, Point, Series, Size, Unit};
 use ceiling_core::metrics::{MetricKey, ResourceId, ResourceKind, RunStatus};
 use ceiling_study::run::CellResult;
 use ceiling_wording::phrases::limit_label;
@@ -27,14 +27,14 @@ pub(super) fn resources(study: &RunStudy<'_>) -> Option<Chart> {
 fn panel(study: &RunStudy<'_>, topology: usize, types: &[(ResourceKind, &ResourceId)]) -> Panel {
     let line = |(index, (_, id)): (usize, &(ResourceKind, &ResourceId))| {
         let points: Vec<Point> = study.of_topology(topology).map(|cell| point(study, cell, id)).collect();
-        Series::new(label(id, types), Colour::Part(DARK_PARTS[index % DARK_PARTS.len()])).with_points(points)
+        Series::new(label(id, types), Color::Part(DARK_PARTS[index % DARK_PARTS.len()])).with_points(points)
     };
     let is_visible = |series: &Series| {
         series.points.iter().any(|point| point.value().is_some_and(|value| value >= VISIBLE_MIN))
     };
     let axis = Axis::linear("utilization", Unit::Ratio).covering(0.0, 1.0);
     Panel::new(study.loaded.scenario.topologies[topology].name.clone(), axis)
-        .about(study.colour(topology))
+        .about(study.color(topology))
         .with_series(types.iter().enumerate().map(line).filter(is_visible))
         .with_guides(guides(study))
 }

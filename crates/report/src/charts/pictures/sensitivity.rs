@@ -1,7 +1,7 @@
 //! Charts how much a ceiling changes when each parameter is lowered or raised, with one chart per topology.
 
 use ceiling_charts::{
-    Axis, BarRow, Chart, ChartError, Colour, IntervalBar, IntervalBars, Key, Part, Sample, Unit,
+    Axis, BarRow, Chart, ChartError, Color, IntervalBar, IntervalBars, Key, Part, Sample, Unit,
 };
 use ceiling_scenario::Variation;
 use ceiling_scenario::document::Spelling;
@@ -77,15 +77,15 @@ fn row(row: &Row<'_>) -> BarRow {
 }
 
 fn bar((variation, effect): &(&Variation, Effect)) -> IntervalBar {
-    let colour = Colour::Part(PARTS[usize::from(variation.change > 0.0)]);
+    let color = Color::Part(PARTS[usize::from(variation.change > 0.0)]);
     let note = effect.label().replace('-', "−");
     match effect {
         Effect::Moved(Estimate { mean, half_width, .. }) => {
             let half_width = half_width.unwrap_or(0.0);
-            IntervalBar::to(*mean, colour).with_interval(mean - half_width, mean + half_width).with_note(note)
+            IntervalBar::to(*mean, color).with_interval(mean - half_width, mean + half_width).with_note(note)
         }
-        Effect::Unmoved => IntervalBar::to(0.0, colour).with_note(note),
-        Effect::NoCeiling(_) => IntervalBar::absent(note, colour),
-        Effect::Refused => IntervalBar::absent("invalid value", colour),
+        Effect::Unmoved => IntervalBar::to(0.0, color).with_note(note),
+        Effect::NoCeiling(_) => IntervalBar::absent(note, color),
+        Effect::Refused => IntervalBar::absent("invalid value", color),
     }
 }

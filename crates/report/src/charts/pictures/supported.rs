@@ -20,7 +20,7 @@ impl Finding {
     /// Adds the ceiling to its topology's line among `series`, if it is where a metric that `is_drawn` reaches its limit.
     pub(super) fn add_to(&self, series: &mut [Series], is_drawn: impl Fn(&Limit) -> bool) -> Option<()> {
         let (at, limit) = (self.at?, self.limit.as_ref().filter(|limit| is_drawn(limit))?);
-        let points = &mut series.iter_mut().find(|line| line.colour == self.colour)?.points;
+        let points = &mut series.iter_mut().find(|line| line.color == self.color)?.points;
         let index = points.partition_point(|point| point.x < at);
         let side = |index: Option<usize>| Some(points.get(index?)?.value()? > limit.level);
         let is_crossing =
@@ -37,15 +37,15 @@ impl Finding {
         let note =
             self.cause.iter().fold(self.summary.clone(), |summary, cause| format!("{summary}: {cause}"));
         match (self.at, self.until) {
-            (None, _) => IntervalBar::absent(note, self.colour),
+            (None, _) => IntervalBar::absent(note, self.color),
             (Some(at), Some(until)) => {
-                IntervalBar::to(at, self.colour).with_interval(at.min(until), at.max(until)).with_note(note)
+                IntervalBar::to(at, self.color).with_interval(at.min(until), at.max(until)).with_note(note)
             }
             (Some(at), None) => match self.range {
                 Some([lowest, highest]) => {
-                    IntervalBar::to(at, self.colour).with_interval(lowest, highest).with_note(note)
+                    IntervalBar::to(at, self.color).with_interval(lowest, highest).with_note(note)
                 }
-                None => IntervalBar::to(at, self.colour).with_note(note),
+                None => IntervalBar::to(at, self.color).with_note(note),
             },
         }
     }

@@ -15,7 +15,7 @@ pub(super) fn synthesis_paths(study: &RunStudy<'_>) -> Option<Chart> {
     let realized = topology_series(study, MetricKey::PathsInWindow).into_iter();
     let potential = sharing.iter().map(|topology| {
         let points = without_reasons(points(study, *topology, MetricKey::PathsPotential));
-        Series::new("", study.colour(*topology)).with_points(points).dashed()
+        Series::new("", study.color(*topology)).with_points(points).dashed()
     });
     let potential: Vec<Series> = potential.collect();
     let guides = guides(study, &potential);

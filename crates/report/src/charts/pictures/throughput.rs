@@ -1,6 +1,6 @@
 //! Plots throughput against the agent count, with a reference line for linear scaling.
 
-use ceiling_charts::{Axis, Chart, Colour, Panel, Point, Series, Unit};
+use ceiling_charts::{Axis, Chart, Color, Panel, Point, Series, Unit};
 use ceiling_core::metrics::MetricKey;
 
 use super::by_agent_count::{agents, keys, lines_over, topology_series};
@@ -36,5 +36,5 @@ fn proportional(study: &RunStudy<'_>) -> Option<Series> {
     let points = [first, last].map(|count| Point::at(f64::from(count), each_hz * f64::from(count)));
     let label = if study.has_problems() { "linear scaling" } else { "ideal (linear scaling)" };
     (first < last && best > 0.0 && scenario.grows_with_agents())
-        .then(|| Series::new(label, Colour::Ideal).with_points(points).dotted())
+        .then(|| Series::new(label, Color::Ideal).with_points(points).dotted())
 }

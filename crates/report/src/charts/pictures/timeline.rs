@@ -65,6 +65,6 @@ fn over_time(
             Some(if is_fraction { clamp_fraction(point) } else { point })
         })
         .collect();
-    let series = Series::new(study.topology_name(cell), study.colour(cell.cell.topology));
+    let series = Series::new(study.topology_name(cell), study.color(cell.cell.topology));
     Some(series.with_points(points?).without_markers())
 }

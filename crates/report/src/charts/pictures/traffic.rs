@@ -34,7 +34,7 @@ pub(super) fn traffic(study: &RunStudy<'_>) -> Option<Chart> {
         |index: usize, amount: Amount| study.of_topology(index).map(|cell| bar(cell, amount)).collect();
     let panels = study.topologies().into_iter().map(|index| BarPanel {
         title: study.loaded.scenario.topologies[index].name.clone(),
-        colour: study.colour(index),
+        color: study.color(index),
         rows: vec![bars(index, MESSAGES), bars(index, CPU)],
     });
     let chart = StackedBars {

@@ -71,7 +71,7 @@ fn bottleneck(study: &RunStudy<'_>, topology: usize) -> Series {
         Some(queue) => Point::at(size.agent_count().into(), queue.resource.busy_ratio),
         None => Point::missing(size.agent_count().into()),
     };
-    Series::new("", study.colour(topology)).with_points(study.supported_sizes(topology).all.iter().map(point))
+    Series::new("", study.color(topology)).with_points(study.supported_sizes(topology).all.iter().map(point))
 }
 
 /// The gap lies between the best topology without sharing and the best with it. If the answers are unknown, so is the
@@ -85,7 +85,7 @@ fn redundant_work(study: &RunStudy<'_>) -> SmallPanel {
     let best = |shares: bool| {
         let topologies = study.topologies().into_iter().filter(|topology| study.shares(*topology) == shares);
         let indices = topologies
-            .filter_map(|topology| series.iter().position(|line| line.colour == study.colour(topology)));
+            .filter_map(|topology| series.iter().position(|line| line.color == study.color(topology)));
         indices.min_by(|one, other| least(one).total_cmp(&least(other)))
     };
     let pair = best(false).zip(best(true)).filter(|(alone, sharing)| least(sharing) < least(alone));

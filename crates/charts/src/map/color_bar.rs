@@ -44,18 +44,18 @@ pub(crate) fn draw(scene: &mut Scene, chart: &MapChart, range: &Mapping, area: A
     scene.text(Text::new(caption, Position::new(area.left, top + 0.85 * BAR_PX), LABEL_PX, SUBTITLE));
     let right = (left + BAR_WIDTH_PX_MAX).min(area.right - GAP_PX);
     let bar = Area { left, right, top, bottom: top + BAR_PX };
-    draw_colours(scene, bar);
+    draw_colors(scene, bar);
     draw_ticks(scene, chart, range, bar);
     draw_levels(scene, chart, range, bar);
     Area { top: bar.bottom + TICKS_PX + BELOW_PX, ..area }
 }
 
-fn draw_colours(scene: &mut Scene, bar: Area) {
+fn draw_colors(scene: &mut Scene, bar: Area) {
     let x = |strip: u32| bar.left + bar.width() * f64::from(strip) / f64::from(STRIP_COUNT);
     for strip in 0..STRIP_COUNT {
-        let colour = ramp::colour((f64::from(strip) + 0.5) / f64::from(STRIP_COUNT));
+        let color = ramp::color((f64::from(strip) + 0.5) / f64::from(STRIP_COUNT));
         // Each strip extends under the following ones, so that no gaps show between them.
-        scene.fill_area(Area { left: x(strip), right: bar.right, ..bar }, Ink::solid(colour));
+        scene.fill_area(Area { left: x(strip), right: bar.right, ..bar }, Ink::solid(color));
     }
 }
 

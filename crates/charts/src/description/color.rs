@@ -4,9 +4,9 @@
 //! smallest CIELAB distance between any two is 14). Each topology also has its own marker shape, so that charts remain
 //! readable in grayscale.
 
-/// The role of a color. [`Colour::rgb`] looks up the actual color in the palette.
+/// The role of a color. [`Color::rgb`] looks up the actual color in the palette.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Colour {
+pub enum Color {
     /// A topology, by its index in the registry or the scenario. Indices past the end of the palette reuse the colors
     /// with different markers, so that the first 144 combinations are unique.
     Topology(usize),
@@ -64,7 +64,7 @@ const IDEAL: Rgb = Rgb(0x8A, 0x90, 0x9A);
 /// The minimum contrast ratio of text on white.
 const TEXT_CONTRAST_MIN: f64 = 4.5;
 
-impl Colour {
+impl Color {
     /// Returns the color for lines and filled areas.
     #[must_use]
     pub fn rgb(self) -> Rgb {
@@ -125,13 +125,13 @@ mod tests {
 
     #[test]
     fn topology_colors_are_fixed() {
-        assert_eq!(Colour::Topology(0).rgb(), Rgb(0xD9, 0x4A, 0x0B));
+        assert_eq!(Color::Topology(0).rgb(), Rgb(0xD9, 0x4A, 0x0B));
     }
 
     #[test]
     fn text_colors_have_enough_contrast_on_white() {
         for index in 0..TOPOLOGIES.len() {
-            assert!(Colour::Topology(index).text_rgb().contrast_on_white() >= TEXT_CONTRAST_MIN);
+            assert!(Color::Topology(index).text_rgb().contrast_on_white() >= TEXT_CONTRAST_MIN);
         }
     }
 }
