@@ -1,11 +1,11 @@
 //! Optional keys ("extras") that are added to a generated scenario.
 //!
-//! `parts` generates the structure of a scenario. All other keys are rows of [`catalogue::EXTRAS`] and
+//! `parts` generates the structure of a scenario. All other keys are rows of [`catalog::EXTRAS`] and
 //! [`behavior::BEHAVIOR`], which edit the parsed document. An extra whose table is absent does nothing, so shrinking can
 //! remove any part.
 
 mod behavior;
-mod catalogue;
+mod catalog;
 mod document;
 mod fitting;
 mod template;
@@ -15,7 +15,7 @@ use proptest::prelude::*;
 use toml::Table;
 
 use self::behavior::{BEHAVIOR, RECORDING};
-use self::catalogue::EXTRAS;
+use self::catalog::EXTRAS;
 use self::template::Dice;
 
 /// The maximum number of extras in a scenario. About half of them match no table.

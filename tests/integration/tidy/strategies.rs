@@ -22,7 +22,7 @@ const ORDINARY_WORDS: [&str; 2] = ["hub", "none"];
 const EXEMPT: [(&str, &str); 9] = [
     ("src/released/", "frozen copies"),
     ("src/fuzz/parts/", "generates the keys of each strategy"),
-    ("src/fuzz/extras/catalogue.rs", "generates the keys of each strategy"),
+    ("src/fuzz/extras/catalog.rs", "generates the keys of each strategy"),
     ("src/fuzz/verdicts/scenario.rs", "writes topologies whose ceilings are known"),
     ("crates/charts/src/samples/", "labels of sample charts"),
     ("crates/scenario/src/document/spelling.rs", "the spellings of version 0.1.0"),

@@ -75,7 +75,7 @@ impl<'a> Generator<'a> {
             logged: None,
         };
         let topics = generator
-            .catalogue_of_problems()
+            .catalog_of_problems()
             .map_or(Topics::Signatures, |one| Topics::Families(one.family_count));
         Ok(Generator { interested_counts: generator.count_interested(), topics, ..generator })
     }
@@ -353,12 +353,12 @@ impl Workload for Generator<'_> {
     }
 
     fn interest(&self, agent: AgentId, index: u32, progress: u64) -> Option<Signature> {
-        let catalogue = self.plan.catalogue.as_ref()?;
-        let step = match catalogue.pace {
+        let catalog = self.plan.catalog.as_ref()?;
+        let step = match catalog.pace {
             Pace::PerClient => progress / u64::from(self.clients_per_agent()),
             Pace::PerSwarm => progress * u64::from(self.agent_count),
         };
-        Some(catalogue.center(self.seed, self.field(agent, index)?, step as f64))
+        Some(catalog.center(self.seed, self.field(agent, index)?, step as f64))
     }
 
     fn interest_topic(&self, agent: AgentId, index: u32) -> u64 {
@@ -372,12 +372,12 @@ impl Workload for Generator<'_> {
 
     fn answer_number(&self, task: &Task, similarity_min: f64) -> Option<u64> {
         let problem = task.work.problem;
-        match (&self.queries, self.catalogue_of_problems()) {
+        match (&self.queries, self.catalog_of_problems()) {
             (Some(queries), _) => queries.answer_number(problem),
-            (None, Some(catalogue)) => catalogue.answer_number(
+            (None, Some(catalog)) => catalog.answer_number(
                 self.seed,
                 problem,
-                self.turnover_step(task, catalogue.pace),
+                self.turnover_step(task, catalog.pace),
                 similarity_min,
             ),
             (None, None) => Some(problem.id),
@@ -398,18 +398,18 @@ impl Workload for Generator<'_> {
     }
 
     fn is_interested(&self, agent: AgentId, problem: Problem) -> bool {
-        match &self.plan.catalogue {
-            Some(catalogue) if !self.interested_counts.is_empty() => {
-                catalogue.family(problem).is_some_and(|family| self.has_field(agent, family))
+        match &self.plan.catalog {
+            Some(catalog) if !self.interested_counts.is_empty() => {
+                catalog.family(problem).is_some_and(|family| self.has_field(agent, family))
             }
             _ => true,
         }
     }
 
     fn interested_count(&self, originator: AgentId, problem: Problem) -> u32 {
-        match &self.plan.catalogue {
-            Some(catalogue) if !self.interested_counts.is_empty() => {
-                let Some(family) = catalogue.family(problem) else { return 0 };
+        match &self.plan.catalog {
+            Some(catalog) if !self.interested_counts.is_empty() => {
+                let Some(family) = catalog.family(problem) else { return 0 };
                 let is_counted = self.is_observed(originator) && self.has_field(originator, family);
                 self.interested_counts[family as usize] - u32::from(is_counted)
             }

@@ -9,7 +9,7 @@ use std::sync::Arc;
 use ceiling_core::random::distribution::ZipfTable;
 use ceiling_core::random::{Address, Purpose, uniform};
 
-use super::catalogue::family_sums;
+use super::catalog::family_sums;
 
 /// Which families of problems each client prefers.
 #[derive(Clone, Debug)]

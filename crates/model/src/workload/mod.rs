@@ -1,6 +1,6 @@
 //! Generates the tasks of a run, from closed-loop clients, an arrival process or a trace.
 
-mod catalogue;
+mod catalog;
 mod correlation;
 mod generator;
 mod interests;
@@ -13,7 +13,7 @@ mod task_distributions;
 pub mod trace;
 
 pub use crate::swarm::phases::{Phase, Phases};
-pub use catalogue::{Catalogue, ENTRIES_MAX, Pace};
+pub use catalog::{Catalog, ENTRIES_MAX, Pace};
 pub use ceiling_tables::{NumberDoubt, column, source};
 pub use correlation::{Correlation, Epoch, Round};
 pub use generator::Generator;

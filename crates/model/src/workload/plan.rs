@@ -6,7 +6,7 @@ use ceiling_core::kernel::SimDuration;
 use ceiling_core::random::Sampler;
 
 use super::trace::{TraceError, TraceReader};
-use super::{Catalogue, Epoch, History, Phases, Prices, Reading, TaskConfig, WorkKinds};
+use super::{Catalog, Epoch, History, Phases, Prices, Reading, TaskConfig, WorkKinds};
 use crate::swarm::{Gate, HeldResources, RecordConfig, Source, WorkflowGraph};
 
 /// A scenario's validated workload.
@@ -39,7 +39,7 @@ pub struct WorkloadPlan {
     /// The shared records that work reads and writes.
     pub records: Vec<RecordConfig>,
     /// The catalog of problems, if the scenario has one. A trace can name problems instead.
-    pub catalogue: Option<Catalogue>,
+    pub catalog: Option<Catalog>,
     /// The correlation among steps that start in the same epoch.
     pub epoch: Option<Epoch>,
     /// The prices of tokens, if the scenario has any.
@@ -146,7 +146,7 @@ impl WorkloadPlan {
 
     /// Whether tasks have problems.
     pub fn has_problems(&self) -> bool {
-        self.catalogue.is_some() || matches!(&self.arrivals, ArrivalPlan::Trace(trace) if trace.has_problems)
+        self.catalog.is_some() || matches!(&self.arrivals, ArrivalPlan::Trace(trace) if trace.has_problems)
     }
 
     /// The trace, if it determines the work of each task. In a workflow, one step has the means of that

@@ -12,12 +12,12 @@ pub(super) fn turnover(scenario: &Scenario) -> String {
     if scenario.behavior.reuse.queries.is_some() {
         return " · all agents draw from one population of queries".to_owned();
     }
-    let Some(catalogue) = &scenario.workload.catalogue else { return String::new() };
-    let step = match catalogue.pace {
+    let Some(catalog) = &scenario.workload.catalog else { return String::new() };
+    let step = match catalog.pace {
         Pace::PerClient => "task of each client",
         Pace::PerSwarm => "task of the swarm",
     };
-    match trimmed(catalogue.turnover * 100.0, 3).as_str() {
+    match trimmed(catalog.turnover * 100.0, 3).as_str() {
         "0" => " · no problem turnover".to_owned(),
         percent => format!(" · {percent} % of problems replaced per {step}"),
     }

@@ -7,7 +7,7 @@ use ceiling_core::random::distribution::{ITEMS_MAX, ZipfTable};
 use ceiling_model::coordination::CoordinationChoice;
 use ceiling_model::learning::LearningChoice;
 use ceiling_model::swarm::{Emission, KnowledgeConfig, Packet};
-use ceiling_model::workload::{Catalogue, ENTRIES_MAX, Interests, Pace, WorkloadPlan};
+use ceiling_model::workload::{Catalog, ENTRIES_MAX, Interests, Pace, WorkloadPlan};
 use ceiling_outcome::{ContextHash, OutcomePacket, PacketParts, Policy, Signature};
 
 use super::samplers::with_samplers;
@@ -20,7 +20,7 @@ use crate::files::ScenarioFiles;
 const PROBLEMS: &str = "workload.problems";
 
 /// Builds the problem catalog. Returns `None` if its settings are invalid.
-pub(super) fn catalogue(file: &ProblemsFile, findings: &mut Findings) -> Option<Catalogue> {
+pub(super) fn catalog(file: &ProblemsFile, findings: &mut Findings) -> Option<Catalog> {
     let mut is_valid = true;
     let mut reject = |key: &str, message: String, help: String| {
         is_valid = false;
@@ -57,7 +57,7 @@ pub(super) fn catalogue(file: &ProblemsFile, findings: &mut Findings) -> Option<
     let popularity = ZipfTable::new(count, file.popularity.get());
     let interests =
         Interests::new(&popularity, family_count, file.specialisation.get(), file.interests.get());
-    Some(Catalogue {
+    Some(Catalog {
         popularity,
         family_count,
         spread: file.spread.get(),

@@ -8,7 +8,7 @@ use ceiling_model::workload::{Epoch, History, Prices, Round, Solve, TaskConfig, 
 
 use super::arrivals::{arrivals, backlog, backlog_of_log, phases};
 use super::kinds::kinds;
-use super::knowledge::catalogue;
+use super::knowledge::catalog;
 use super::records::records;
 use super::resources::resources;
 use super::samplers::with_samplers;
@@ -30,7 +30,7 @@ pub(crate) fn workload(
     let (backlog, phases) = (backlog(scenario, findings), phases(scenario, findings));
     let task = task_config(file, findings, files);
     let workflows = workflows(scenario, findings, files);
-    let catalogue = file.problems.as_ref().map(|problems| catalogue(problems, findings));
+    let catalog = file.problems.as_ref().map(|problems| catalog(problems, findings));
     let epoch = file.correlation.epoch.map(|epoch| {
         if epoch.length.is_zero() {
             let error = Mistake::new("the `length` of an epoch must be above zero")
@@ -43,8 +43,8 @@ pub(crate) fn workload(
         input_per_million: prices.input_per_million.get(),
         output_per_million: prices.output_per_million.get(),
     });
-    let catalogue = match catalogue {
-        Some(catalogue) => Some(catalogue?),
+    let catalog = match catalog {
+        Some(catalog) => Some(catalog?),
         None => None,
     };
     let Workflows { graph, gates, steps, steps_of_kinds, reads, needs, holds: of_workflows, file_indices } =
@@ -68,7 +68,7 @@ pub(crate) fn workload(
         history: history(file, findings),
         held,
         records,
-        catalogue,
+        catalog,
         epoch,
         prices,
     };

@@ -6,10 +6,10 @@ use ceiling_core::random::{Block, QueryMix, below};
 use super::Generator;
 use crate::swarm::topics::Topics;
 use crate::swarm::{AgentId, Problem, Task};
-use crate::workload::catalogue::ProblemDraws;
+use crate::workload::catalog::ProblemDraws;
 use crate::workload::queries::Queries;
 use crate::workload::task_distributions::draw;
-use crate::workload::{ArrivalPlan, Catalogue, Pace};
+use crate::workload::{ArrivalPlan, Catalog, Pace};
 
 impl Generator<'_> {
     /// Draws the problems from `mix`, if there is one. Unless `has_signatures` is set, their signatures are zero.
@@ -26,9 +26,9 @@ impl Generator<'_> {
 
     /// The catalog, unless a trace names the problems instead.
     #[inline]
-    pub(super) fn catalogue_of_problems(&self) -> Option<&Catalogue> {
+    pub(super) fn catalog_of_problems(&self) -> Option<&Catalog> {
         let has_own = matches!(&self.plan.arrivals, ArrivalPlan::Trace(trace) if trace.has_problems);
-        self.plan.catalogue.as_ref().filter(|_| !has_own)
+        self.plan.catalog.as_ref().filter(|_| !has_own)
     }
 
     /// The turnover step at which the problem of `task` was drawn.
@@ -46,13 +46,13 @@ impl Generator<'_> {
     /// The problem of the `number`-th task of `client`, which is the `swarm_number`-th task overall.
     #[inline(always)]
     fn problem(&self, block: &Block, client: u64, number: u64, swarm_number: u64) -> Problem {
-        let Some(catalogue) = &self.plan.catalogue else {
+        let Some(catalog) = &self.plan.catalog else {
             return self
                 .queries
                 .as_ref()
                 .map_or(Problem::NONE, |queries| queries.problem(block.draw(draw::PROBLEM)));
         };
-        let step = match catalogue.pace {
+        let step = match catalog.pace {
             Pace::PerClient => number,
             Pace::PerSwarm => swarm_number,
         };
@@ -61,7 +61,7 @@ impl Generator<'_> {
             interest: block.draw(draw::INTEREST),
             key: block.draw(draw::KEY),
         };
-        catalogue.problem(self.seed, client, step, draws)
+        catalog.problem(self.seed, client, step, draws)
     }
 
     /// The problem of an open-loop arrival. Each agent has one notional client, and the arrival belongs to the client
@@ -81,7 +81,7 @@ impl Generator<'_> {
 
     /// The `index`-th family that the clients of `agent` are interested in.
     pub(super) fn field(&self, agent: AgentId, index: u32) -> Option<u32> {
-        let interests = &self.plan.catalogue.as_ref()?.interests;
+        let interests = &self.plan.catalog.as_ref()?.interests;
         let per_client = interests.field_count();
         let client_index = index.checked_div(per_client)?;
         let client = u64::from(agent.0) + u64::from(client_index) * u64::from(self.agent_count);
@@ -104,10 +104,10 @@ impl Generator<'_> {
 
     /// Counts the observed agents interested in each family. Empty if all agents have the same interests.
     pub(super) fn count_interested(&self) -> Vec<u32> {
-        let Some(catalogue) = self.plan.catalogue.as_ref().filter(|it| it.interests.are_specialized()) else {
+        let Some(catalog) = self.plan.catalog.as_ref().filter(|it| it.interests.are_specialized()) else {
             return Vec::new();
         };
-        let mut counts = vec![0; catalogue.family_count as usize];
+        let mut counts = vec![0; catalog.family_count as usize];
         let mut own: Vec<u32> = Vec::new();
         for agent in (0..self.observed_count()).map(AgentId) {
             own.clear();

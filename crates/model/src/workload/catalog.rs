@@ -16,7 +16,7 @@ use crate::swarm::topics::{self, ENTRY_BITS};
 
 /// A scenario's catalog of problems. The problems themselves also depend on the run's seed.
 #[derive(Clone, Debug)]
-pub struct Catalogue {
+pub struct Catalog {
     /// Popularity of the entries by rank.
     pub popularity: ZipfTable,
     /// Number of families, F. At most the number of entries.
@@ -58,7 +58,7 @@ pub(super) struct ProblemDraws {
     pub(super) key: u64,
 }
 
-impl Catalogue {
+impl Catalog {
     /// Draws the problem for a task of `client` at turnover step `step`, in the run with `seed`.
     pub(super) fn problem(&self, seed: u64, client: u64, step: u64, draws: ProblemDraws) -> Problem {
         let u = uniform(draws.entry);
@@ -195,12 +195,12 @@ pub(super) fn family_sums(popularity: &ZipfTable, family_count: u32) -> (Arc<[f6
 mod tests {
     use super::*;
 
-    fn catalogue(spread: f64, turnover: f64) -> Catalogue {
+    fn catalog(spread: f64, turnover: f64) -> Catalog {
         let popularity = ZipfTable::new(1_000, 1.0);
         let interests = Interests::new(&popularity, 10, 0.0, 1);
         let (pace, renews_families) = (Pace::PerClient, false);
         let (new_ratio, similar_ratio) = (0.0, 0.0);
-        Catalogue {
+        Catalog {
             popularity,
             family_count: 10,
             spread,
@@ -215,16 +215,16 @@ mod tests {
 
     #[test]
     fn without_spread_all_problems_of_a_family_have_the_same_signature() {
-        let catalogue = catalogue(0.0, 0.0);
-        let signatures = [3, 13, 993].map(|entry| catalogue.entry(1, entry, 0).signature);
+        let catalog = catalog(0.0, 0.0);
+        let signatures = [3, 13, 993].map(|entry| catalog.entry(1, entry, 0).signature);
         assert_eq!(signatures, [center(1, 3, 0); 3]);
     }
 
     #[test]
     fn an_entry_is_replaced_once_per_lifetime() {
-        let catalogue = catalogue(0.05, 0.01);
+        let catalog = catalog(0.05, 0.01);
         for entry in [0, 7, 500] {
-            let versions: Vec<u64> = (0..1_000).map(|step| catalogue.version(1, entry, step)).collect();
+            let versions: Vec<u64> = (0..1_000).map(|step| catalog.version(1, entry, step)).collect();
             assert!(versions.is_sorted());
             assert_eq!(versions[999] - versions[0], if versions[0] == versions[99] { 9 } else { 10 });
         }
@@ -232,12 +232,12 @@ mod tests {
 
     #[test]
     fn a_new_problem_stays_in_its_family_unless_families_are_renewed() {
-        let mut catalogue = catalogue(0.0, 0.01);
-        let (old, new) = (catalogue.entry(1, 3, 0), catalogue.entry(1, 3, 5));
+        let mut catalog = catalog(0.0, 0.01);
+        let (old, new) = (catalog.entry(1, 3, 0), catalog.entry(1, 3, 5));
         assert_ne!(old.id, new.id);
         assert_eq!(old.signature, new.signature);
-        assert_eq!(catalogue.family(new), Some(3));
-        catalogue.renews_families = true;
-        assert_ne!(catalogue.entry(1, 3, 5).signature, old.signature);
+        assert_eq!(catalog.family(new), Some(3));
+        catalog.renews_families = true;
+        assert_ne!(catalog.entry(1, 3, 5).signature, old.signature);
     }
 }
