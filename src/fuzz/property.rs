@@ -200,7 +200,7 @@ fn metrics_are_finite(trial: &Trial<'_>) -> Result<(), String> {
         MetricKey::ALL.iter().filter_map(|metric| Some((metric.name(), summary.figures.value(*metric)?)));
     let resources = summary.figures.loads().iter();
     let resources =
-        resources.flat_map(|load| [Some(load.busy_ratio), load.wait_s].map(|value| ("resource", value)));
+        resources.flat_map(|load| [Some(load.utilization), load.wait_s].map(|value| ("resource", value)));
     let traffic = summary.traffic.iter().flat_map(|kind| {
         [kind.messages_per_task, kind.bytes_per_task, kind.cpu_s_per_task].map(|value| (kind.kind, value))
     });
@@ -241,8 +241,8 @@ fn utilization_is_in_range(trial: &Trial<'_>) -> Result<(), String> {
             || has_models && load.kind == ResourceKind::ProviderCalls
     };
     let loads = trial.summary.figures.loads().iter().filter(|load| !is_offered(load));
-    match loads.into_iter().find(|load| !(0.0..=1.0 + ROUNDING).contains(&load.busy_ratio)) {
-        Some(load) => Err(format!("{} has a utilization of {}", load.name(), load.busy_ratio)),
+    match loads.into_iter().find(|load| !(0.0..=1.0 + ROUNDING).contains(&load.utilization)) {
+        Some(load) => Err(format!("{} has a utilization of {}", load.name(), load.utilization)),
         None => Ok(()),
     }
 }

@@ -355,7 +355,7 @@ impl<'a> Raises<'a> {
             }
             let cache = trial.survey.found.peak().filter(|_| holds).map(|peak| &peak.cache);
             let busiest =
-                cache.or(point.busiest().filter(|resource| resource.busy_ratio >= RELEVANT_RATIO_MIN));
+                cache.or(point.busiest().filter(|resource| resource.utilization >= RELEVANT_RATIO_MIN));
             let mut demands = trial.survey.demands.iter();
             // A run that exceeded its budget has no utilizations.
             let index = match busiest {

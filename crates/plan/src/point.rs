@@ -57,7 +57,7 @@ impl Point {
         let resources = queues
             .iter()
             .map(|queue| queue.resource.clone())
-            .filter(|one| one.is_limit() && one.busy_ratio > 0.0)
+            .filter(|one| one.is_limit() && one.utilization > 0.0)
             .collect();
         let throughput_hz = pooled_estimate(&runs, MetricKey::Throughput).map_or(0.0, |hz| factor * hz.mean);
         Point { load, scenario, cell, runs, judgement, is_cut_off: false, queues, resources, throughput_hz }
@@ -96,11 +96,11 @@ impl Point {
     }
 
     pub(crate) fn peak_utilization(&self) -> f64 {
-        self.busiest().map_or(0.0, |resource| resource.busy_ratio)
+        self.busiest().map_or(0.0, |resource| resource.utilization)
     }
 
     pub(crate) fn utilization(&self, resource: &ResourceLoad) -> f64 {
-        self.resources.iter().find(|own| own.id == resource.id).map_or(0.0, |own| own.busy_ratio)
+        self.resources.iter().find(|own| own.id == resource.id).map_or(0.0, |own| own.utilization)
     }
 
     /// The utilizations at the offered requests per second.

@@ -270,8 +270,9 @@ impl<'a> Survey<'a> {
     /// The load that the bottleneck must sustain. If the runs have phases, a queue can drain after the peak.
     pub(crate) fn sustained(&self, load: f64) -> f64 {
         let queue = self.first_saturated().and_then(|resource| self.reference().queue(resource));
-        let ratio =
-            queue.map(|queue| queue.lasting_ratio() / queue.resource.busy_ratio).filter(|ratio| *ratio > 0.0);
+        let ratio = queue
+            .map(|queue| queue.lasting_ratio() / queue.resource.utilization)
+            .filter(|ratio| *ratio > 0.0);
         load * ratio.unwrap_or(1.0).min(1.0)
     }
 

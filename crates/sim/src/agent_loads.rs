@@ -21,8 +21,8 @@ impl Measurements<'_, '_> {
         let partition_count = self.remains.partition_count.filter(|count| *count < agent_count)?;
         let id = ResourceId::Consumers(self.request.scenario.role_owner(index));
         // Subagents also run on the other agents.
-        let busy_ratio = (busy_ns / self.available_ns(partition_count)).min(1.0);
-        Some(ResourceLoad::new(ResourceKind::Held, id, busy_ratio))
+        let utilization = (busy_ns / self.available_ns(partition_count)).min(1.0);
+        Some(ResourceLoad::new(ResourceKind::Held, id, utilization))
     }
 
     /// Returns `None` if each client has a dedicated agent, and so never queues.
@@ -42,24 +42,24 @@ impl Measurements<'_, '_> {
             return None;
         }
         let (busy_ns, agent_count) = self.role_totals(index);
-        let mut busy_ratio = busy_ns / self.available_ns(agent_count.max(1));
+        let mut utilization = busy_ns / self.available_ns(agent_count.max(1));
         if self.request.topology.assignment != Assignment::AnyIdle {
             let groups = self.remains.stations.agent_groups.iter().filter(|group| group.role == index);
-            busy_ratio = groups
+            utilization = groups
                 .map(|group| group.busy_ns as f64 / self.available_ns(group.agent_count))
                 .fold(0.0, f64::max);
         }
         if let Some(partition_count) = self.remains.partition_count.filter(|_| !is_closed && agent_count > 0)
         {
             let fullest_ratio = f64::from(partition_count.div_ceil(agent_count)) / f64::from(partition_count);
-            busy_ratio = (busy_ratio * fullest_ratio * f64::from(agent_count)).min(1.0);
+            utilization = (utilization * fullest_ratio * f64::from(agent_count)).min(1.0);
         }
-        busy_ratio = self.with_hand_offs(index, agent_count, busy_ratio);
+        utilization = self.with_hand_offs(index, agent_count, utilization);
         let kind = match role.headcount {
             Headcount::Share(_) if is_closed => ResourceKind::AgentsBroughtAlong,
             _ => ResourceKind::Agents,
         };
-        Some(ResourceLoad::new(kind, ResourceId::Agents(scenario.role_owner(index)), busy_ratio))
+        Some(ResourceLoad::new(kind, ResourceId::Agents(scenario.role_owner(index)), utilization))
     }
 
     /// An agent is reserved, but does not work, while its instruction and its result are on their way. A step waits only

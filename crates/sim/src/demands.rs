@@ -60,7 +60,7 @@ impl Measurements<'_, '_> {
         Some(match id {
             ResourceId::Agents(_) => self.use_of_role(load)?,
             ResourceId::Consumers(_) => {
-                occupied(id, self.remains.partition_count?.into(), SizeUnit::Agents, load.busy_ratio)
+                occupied(id, self.remains.partition_count?.into(), SizeUnit::Agents, load.utilization)
             }
             ResourceId::Gate(name) => {
                 let index = scenario.workload.gates.iter().position(|gate| gate.name == *name)?;
@@ -73,14 +73,14 @@ impl Measurements<'_, '_> {
             }
             ResourceId::Record(name) => {
                 let record = scenario.workload.records.iter().find(|record| record.name == *name)?;
-                occupied(id, record.count.into(), SizeUnit::Units, load.busy_ratio)
+                occupied(id, record.count.into(), SizeUnit::Units, load.utilization)
             }
             // Only the fullest lock is measured.
             ResourceId::SerialPart if stations.coordinators.len() > 1 => return None,
-            ResourceId::SerialPart => occupied(id, 1.0, SizeUnit::Cores, load.busy_ratio),
+            ResourceId::SerialPart => occupied(id, 1.0, SizeUnit::Cores, load.utilization),
             ResourceId::Admission | ResourceId::AdmissionOf(_) => {
                 let (_, limit) = self.admission_limits().find(|(own, _)| own == id)?;
-                occupied(id, limit.slot_count.into(), SizeUnit::Slots, limit.busy_ratio)
+                occupied(id, limit.slot_count.into(), SizeUnit::Slots, limit.utilization)
             }
             ResourceId::Server(_, ServerLimit::Calls) => self.use_of_server(id)?,
             ResourceId::Quota(..) | ResourceId::SharedQuota(_) => self.use_of_quota(id)?,
@@ -99,20 +99,20 @@ impl Measurements<'_, '_> {
         let mean_ratio = busy_ns / f64::from(count) / self.length_ns();
         let are_unequal = !scenario.classes.is_empty() || self.remains.partition_count.is_some();
         let imbalance =
-            if are_unequal && scenario.faults.is_empty() { load.busy_ratio / mean_ratio } else { 1.0 };
+            if are_unequal && scenario.faults.is_empty() { load.utilization / mean_ratio } else { 1.0 };
         Some(ResourceUse { imbalance, ..occupied(&load.id, count.into(), SizeUnit::Agents, mean_ratio) })
     }
 
     fn use_of_cores(&self, id: &ResourceId) -> Option<ResourceUse> {
         let is_own = |station: &&BusyStation| station_load(station).is_some_and(|load| load.id == *id);
-        let BusyStation { busy_ratio, all, .. } = self.remains.busiest.iter().find(is_own)?;
+        let BusyStation { utilization, all, .. } = self.remains.busiest.iter().find(is_own)?;
         let mean_ratio = all.busy_ns as f64 / all.core_count as f64 / self.length_ns();
         let speed = match self.request.scenario.database_of(self.request.topology) {
             Some(database) if *id == ResourceId::Database => database.speed(),
             _ => 1.0,
         };
         let used = occupied(id, speed * all.core_count as f64, SizeUnit::Cores, mean_ratio);
-        Some(ResourceUse { imbalance: busy_ratio / mean_ratio, ..used })
+        Some(ResourceUse { imbalance: utilization / mean_ratio, ..used })
     }
 
     /// With a `slowdown`, the use is the time that the calls would take in full batches.
@@ -151,12 +151,12 @@ impl Measurements<'_, '_> {
 }
 
 /// The use of a resource whose `count` units work occupies for a time.
-fn occupied(id: &ResourceId, count: f64, unit: SizeUnit, busy_ratio: f64) -> ResourceUse {
+fn occupied(id: &ResourceId, count: f64, unit: SizeUnit, utilization: f64) -> ResourceUse {
     ResourceUse {
         id: id.clone(),
         size: Size { count, unit, period_s: None },
-        offered_ratio: busy_ratio,
-        served_ratio: busy_ratio,
+        offered_ratio: utilization,
+        served_ratio: utilization,
         imbalance: 1.0,
         extra: Vec::new(),
         usual_demand: None,

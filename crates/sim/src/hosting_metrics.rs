@@ -58,9 +58,9 @@ impl Measurements<'_, '_> {
                 ServerLimit::OF_REPLICAS.into_iter().zip(capacities).zip(highest)
             {
                 let Some(capacity) = capacity else { continue };
-                let busy_ratio = (amount_s / f64::from(capacity) / self.window.length().as_s()).min(1.0);
+                let utilization = (amount_s / f64::from(capacity) / self.window.length().as_s()).min(1.0);
                 let id = ResourceId::Server(server.id.clone(), limit);
-                let load = ResourceLoad::new(ResourceKind::ProviderCalls, id, busy_ratio);
+                let load = ResourceLoad::new(ResourceKind::ProviderCalls, id, utilization);
                 loads.push(self.while_served(load, &[&server.id]));
             }
         }

@@ -86,7 +86,8 @@ impl Measurements<'_, '_> {
     /// Returns the station with the highest utilization, excluding model slots and gates. The first one wins a tie.
     pub(super) fn hottest(&self) -> &BusyStation {
         let stations = self.remains.busiest.iter();
-        let hottest = stations.reduce(|best, one| if one.busy_ratio > best.busy_ratio { one } else { best });
+        let hottest =
+            stations.reduce(|best, one| if one.utilization > best.utilization { one } else { best });
         hottest.expect("every run has at least one agent, and so at least one inbox")
     }
 
@@ -169,17 +170,17 @@ impl Measurements<'_, '_> {
         inboxes_ns.sort_unstable();
         let busiest_ns = inboxes_ns.last().copied().unwrap_or(0);
         // The inbox utilization at the given quantile of the agents (nearest rank).
-        let busy_ratio = |quantile: f64| {
+        let utilization = |quantile: f64| {
             let rank = (quantile * agent_count).ceil().max(1.0) as usize - 1;
             Some(inboxes_ns[rank] as f64 / self.window.length().as_ns() as f64)
         };
-        metrics.set_all([InboxBusyP50, InboxBusyP99, InboxBusyMax], [0.5, 0.99, 1.0].map(busy_ratio));
-        metrics.set(HottestStation, self.hottest().busy_ratio);
+        metrics.set_all([InboxBusyP50, InboxBusyP99, InboxBusyMax], [0.5, 0.99, 1.0].map(utilization));
+        metrics.set(HottestStation, self.hottest().utilization);
         metrics.set(LoadImbalance, busiest_ns as f64 / 1e9 / (inboxes_s / agent_count));
         let gates_busy = stations.gates.iter().map(|gate| gate.utilisation(self.window));
         metrics.set(GateBusy, gates_busy.reduce(f64::max));
         let agents_ratio = model_slots_s / (agent_count * self.window.length().as_s());
-        let of_workers = self.held().find(ResourceLoad::is_of_agents).map(|load| load.busy_ratio);
+        let of_workers = self.held().find(ResourceLoad::is_of_agents).map(|load| load.utilization);
         metrics
             .set(AgentsBusy, of_workers.or(Some(agents_ratio).filter(|_| !self.request.has_spare_agents())));
         metrics.set(StateBytesMean, self.remains.state_bytes.mean(self.window));

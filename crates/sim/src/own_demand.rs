@@ -18,9 +18,9 @@ impl Measurements<'_, '_> {
     pub(super) fn own_fractions(&self, metrics: &Figures) -> Vec<(ResourceId, f64)> {
         let of_resource = |load: &ResourceLoad| {
             let own_ratio = self.of_admission(load, metrics).or_else(|| self.of_role(load, metrics))?;
-            Some((load.id.clone(), (own_ratio / load.busy_ratio).clamp(0.0, 1.0)))
+            Some((load.id.clone(), (own_ratio / load.utilization).clamp(0.0, 1.0)))
         };
-        metrics.loads().iter().filter(|load| load.busy_ratio > 0.0).filter_map(of_resource).collect()
+        metrics.loads().iter().filter(|load| load.utilization > 0.0).filter_map(of_resource).collect()
     }
 
     /// The components of the latency then include the time in which work waits for a repair.
@@ -60,7 +60,7 @@ impl Measurements<'_, '_> {
         let at_provider = at_provider.filter(|_| !self.has_faults()).map(|(wait_s, hz)| wait_s * hz);
         let waiting_count = at_provider.into_iter().chain(self.count_waiting_for_units()).reduce(f64::add)?;
         let agent_count = self.role_totals(index).1.min(self.remains.partition_count.unwrap_or(u32::MAX));
-        Some(load.busy_ratio - waiting_count * share / f64::from(agent_count.max(1)))
+        Some(load.utilization - waiting_count * share / f64::from(agent_count.max(1)))
     }
 
     /// The mean number of agents that wait for a lock or a pool, if any do and all have one role. A workflow takes its own

@@ -61,7 +61,7 @@ impl Measurements<'_, '_> {
             let is_alike =
                 |known: &&mut QueueUse| known.resource.id == new.resource.id && known.members == new.members;
             match uses.iter_mut().find(is_alike) {
-                Some(known) if known.resource.busy_ratio < new.resource.busy_ratio => *known = new,
+                Some(known) if known.resource.utilization < new.resource.utilization => *known = new,
                 Some(_) => (),
                 None => uses.push(new),
             }
@@ -131,7 +131,7 @@ impl Measurements<'_, '_> {
         let is_replaced = has_partitions && self.request.topology.failover.takeover.is_some();
         let loaded_ns = window_ns - if is_replaced { total(&queue.downtime) / queue.unit_count } else { 0.0 };
         // Otherwise the resource defines its own utilization, and the meter only shows how that varies over time.
-        let capacity = if is_counted { queue.unit_count } else { work_ns / loaded_ns / resource.busy_ratio };
+        let capacity = if is_counted { queue.unit_count } else { work_ns / loaded_ns / resource.utilization };
         let up_units = |downtime_ns: f64, time_ns: f64| match is_counted {
             true => Some(capacity - downtime_ns / time_ns).filter(|count| *count >= UP_UNIT_COUNT_MIN),
             false => Some(capacity).filter(|capacity| capacity.is_normal()),
@@ -144,7 +144,7 @@ impl Measurements<'_, '_> {
         let instance =
             if is_counted && resource.instance.is_some() { queue.instance } else { resource.instance };
         let mut used = QueueUse {
-            resource: ResourceLoad { instance, busy_ratio: mean_ratio, wait_s: None, ..resource.clone() },
+            resource: ResourceLoad { instance, utilization: mean_ratio, wait_s: None, ..resource.clone() },
             members: members(scenario, queue),
             lasting_ratio: 0.0,
             periods: Vec::new(),

@@ -52,13 +52,13 @@ impl Measurements<'_, '_> {
     fn database(&self, fullest: ResourceLoad) -> ResourceLoad {
         let (scenario, instances) = (self.request.scenario, &self.remains.stations.databases);
         let is_divided = scenario.database_of(self.request.topology).is_some_and(|one| one.count > Some(1));
-        let (instance, busy_ratio) = if is_divided && scenario.faults.is_empty() {
+        let (instance, utilization) = if is_divided && scenario.faults.is_empty() {
             let sum: f64 = instances.iter().map(|account| account.utilisation(self.window)).sum();
             (None, sum / instances.len() as f64)
         } else {
-            (fullest.instance, fullest.busy_ratio)
+            (fullest.instance, fullest.utilization)
         };
-        ResourceLoad { instance, busy_ratio, ..fullest }
+        ResourceLoad { instance, utilization, ..fullest }
     }
 
     /// Rescales a utilization to the time during which the resource is up, because downtime is not spare capacity.
@@ -118,15 +118,15 @@ impl Measurements<'_, '_> {
             kind: if workers == Some(index) { ResourceKind::Agents } else { ResourceKind::Held },
             id: self.request.scenario.pool_id(index),
             instance: None,
-            busy_ratio: account.utilisation(self.window),
+            utilization: account.utilisation(self.window),
             wait_s: self.remains.recorder.units.get(index).and_then(GateVisits::wait_s_mean),
         })
     }
 
     /// Returns the load of a hub's serial section, which can saturate even while cores are idle.
     fn serial_part(&self) -> Option<ResourceLoad> {
-        let busy_ratio = (self.remains.serial_ns? as f64 / self.window.length().as_ns() as f64).min(1.0);
-        Some(ResourceLoad::new(ResourceKind::Held, ResourceId::SerialPart, busy_ratio))
+        let utilization = (self.remains.serial_ns? as f64 / self.window.length().as_ns() as f64).min(1.0);
+        Some(ResourceLoad::new(ResourceKind::Held, ResourceId::SerialPart, utilization))
     }
 
     /// Returns the load of the shared records that are ordered or have conflict detection. Each acts like a lock, because
@@ -135,8 +135,8 @@ impl Measurements<'_, '_> {
         let kinds = self.request.scenario.workload.records.iter().zip(&self.remains.updating_ns);
         kinds.filter_map(|(config, updating_ns)| {
             let record_ns = (*updating_ns)? as f64 / f64::from(config.count);
-            let busy_ratio = record_ns / self.window.length().as_ns() as f64;
-            Some(ResourceLoad::new(ResourceKind::Held, ResourceId::Record(config.name.clone()), busy_ratio))
+            let utilization = record_ns / self.window.length().as_ns() as f64;
+            Some(ResourceLoad::new(ResourceKind::Held, ResourceId::Record(config.name.clone()), utilization))
         })
     }
 
@@ -150,10 +150,10 @@ impl Measurements<'_, '_> {
         let servers = servers.filter(|((_, totals), _)| totals.batch_utilization.is_some() == is_batching);
         let loads = servers.filter_map(|((config, totals), account)| {
             let carried_ratio = totals.batch_utilization.unwrap_or_else(|| account.utilisation(self.window));
-            let busy_ratio =
+            let utilization =
                 carried_ratio + totals.diverted_ns as f64 / config.concurrency_at_full_speed()? / window_ns;
             let id = ResourceId::Server(config.id.clone(), ServerLimit::Calls);
-            let load = ResourceLoad::new(ResourceKind::ProviderCalls, id, busy_ratio);
+            let load = ResourceLoad::new(ResourceKind::ProviderCalls, id, utilization);
             Some(self.while_served(load, &[&config.id]))
         });
         loads.collect()
@@ -170,7 +170,7 @@ impl Measurements<'_, '_> {
         let loads = (0..).zip(config.quotas.iter().zip(quotas)).map(|(index, (quota, used))| {
             let (offered, allowed, capacity) =
                 ((used.admitted + used.diverted) as f64, quota.allowed_in(length_s), quota.capacity as f64);
-            let busy_ratio = match quota.renewal {
+            let utilization = match quota.renewal {
                 Renewal::Never => offered / capacity,
                 Renewal::FixedWindow(period) if is_backlog_only => {
                     offered / capacity / (length_s / period.as_s()).ceil()
@@ -180,11 +180,11 @@ impl Measurements<'_, '_> {
             };
             // Reservations and large calls can exhaust a quota long before all of it is used.
             let exhausted_ratio = used.exhausted_ns as f64 / self.window.length().as_ns() as f64;
-            let busy_ratio = match config.counts_offered_load {
+            let utilization = match config.counts_offered_load {
                 true => {
-                    busy_ratio.max(exhausted_ratio * (offered / (used.admitted as f64).max(1.0)).max(1.0))
+                    utilization.max(exhausted_ratio * (offered / (used.admitted as f64).max(1.0)).max(1.0))
                 }
-                false => busy_ratio,
+                false => utilization,
             };
             let kind = if quota.counts == Counted::Requests {
                 ResourceKind::ProviderRequests
@@ -194,7 +194,7 @@ impl Measurements<'_, '_> {
             let users = config.list.iter().filter(|model| model.quotas.contains(&index));
             let servers: Vec<&Server> =
                 users.map(|model| &config.servers[usize::from(model.server)].id).collect();
-            let load = ResourceLoad::new(kind, quota.id.clone(), busy_ratio);
+            let load = ResourceLoad::new(kind, quota.id.clone(), utilization);
             let is_of_tool =
                 self.request.scenario.behavior.bodies.as_ref().is_some_and(|all| all.use_quota(index));
             if is_of_tool { load } else { self.while_served(load, &servers) }
@@ -206,9 +206,9 @@ impl Measurements<'_, '_> {
     fn admission(&self) -> impl Iterator<Item = ResourceLoad> {
         self.admission_limits().map(|(id, limit)| {
             let admitted_ratio = 1.0 - limit.rejected_count as f64 / (limit.arrived_count as f64).max(1.0);
-            let busy_ratio =
-                if admitted_ratio > 0.0 { limit.busy_ratio / admitted_ratio } else { limit.busy_ratio };
-            ResourceLoad::new(ResourceKind::Agents, id, busy_ratio)
+            let utilization =
+                if admitted_ratio > 0.0 { limit.utilization / admitted_ratio } else { limit.utilization };
+            ResourceLoad::new(ResourceKind::Agents, id, utilization)
         })
     }
 
@@ -240,23 +240,23 @@ impl Measurements<'_, '_> {
         let Some(CallTotals { config, .. }) = &self.remains.calls else { return busiest };
         let of_quota = |index: &u16| {
             let id = &config.quotas[usize::from(*index)].id;
-            loads.iter().find(|load| load.id == *id).map_or(0.0, |load| load.busy_ratio)
+            loads.iter().find(|load| load.id == *id).map_or(0.0, |load| load.utilization)
         };
         let lasting = |load: &ResourceLoad| {
             let index = config.quotas.iter().position(|quota| quota.id == load.id);
             let routes = index.map(|index| self.request.scenario.alternatives_to(config, index as u16));
             let of_model = |model: &&ModelConfig| model.quotas.iter().map(of_quota).fold(0.0, f64::max);
-            let of_route = |others: &Vec<_>| others.iter().map(of_model).fold(load.busy_ratio, f64::min);
-            routes.iter().flatten().map(of_route).reduce(f64::max).unwrap_or(load.busy_ratio)
+            let of_route = |others: &Vec<_>| others.iter().map(of_model).fold(load.utilization, f64::min);
+            routes.iter().flatten().map(of_route).reduce(f64::max).unwrap_or(load.utilization)
         };
         let limits = || loads.iter().filter(|load| load.is_limit());
-        let passes_on = limits().any(|load| lasting(load) < load.busy_ratio && load.busy_ratio >= busiest);
+        let passes_on = limits().any(|load| lasting(load) < load.utilization && load.utilization >= busiest);
         if passes_on { limits().map(lasting).fold(0.0, f64::max) } else { busiest }
     }
 }
 
 fn rescaled(load: ResourceLoad, up_ratio: f64) -> ResourceLoad {
-    ResourceLoad { busy_ratio: (load.busy_ratio / up_ratio).min(1.0).max(load.busy_ratio), ..load }
+    ResourceLoad { utilization: (load.utilization / up_ratio).min(1.0).max(load.utilization), ..load }
 }
 
 /// Returns `None` for a model server, whose load also counts the calls that it did not serve.
@@ -271,5 +271,11 @@ pub(super) fn station_load(station: &BusyStation) -> Option<ResourceLoad> {
         StationOwner::Host => (ResourceKind::Inbox, ResourceId::Host),
         StationOwner::Provider => return None,
     };
-    Some(ResourceLoad { kind, id, instance: station.instance, busy_ratio: station.busy_ratio, wait_s: None })
+    Some(ResourceLoad {
+        kind,
+        id,
+        instance: station.instance,
+        utilization: station.utilization,
+        wait_s: None,
+    })
 }

@@ -69,8 +69,8 @@ pub(super) fn exclude_catching_up(figures: &mut Figures, usual: &Figures) {
     for queue in &mut report.queues {
         let Some(load) = usual.loads().iter().find(|load| load.id == queue.resource.id) else { continue };
         let metered = usual.queues().queues.iter().find(|one| one.resource.id == load.id);
-        let whole = metered.map_or(load.busy_ratio, |one| one.resource.busy_ratio);
-        queue.resource.busy_ratio = queue.resource.busy_ratio.min(whole);
+        let whole = metered.map_or(load.utilization, |one| one.resource.utilization);
+        queue.resource.utilization = queue.resource.utilization.min(whole);
         queue.lasting_ratio = queue.lasting_ratio.min(metered.map_or(whole, |one| one.lasting_ratio));
         for calm in queue.periods.iter_mut().filter(|one| one.period.faults.is_empty()) {
             let usual = ratios_in(metered, &calm.period).map_or(vec![whole as f32], <[f32]>::to_vec);

@@ -149,7 +149,7 @@ impl AnswerRecord {
         let of_queue = |load: &QueueLoad| QueueRecord {
             queue: phrases::queue(load),
             period: period(load.period.as_ref()),
-            utilization: load.resource.busy_ratio,
+            utilization: load.resource.utilization,
         };
         let outlook = answer.outlook.as_ref();
         let of_limit = |next: NextLimit| NextLimitRecord {

@@ -16,7 +16,7 @@ pub(crate) fn table(load: &Load, rows: &[GroupRow], omitted_count: usize, terms:
         let bottleneck = row
             .bottleneck
             .as_ref()
-            .map(|one| format!("{}, {}", terms.resource(one), utilization(one.busy_ratio)));
+            .map(|one| format!("{}, {}", terms.resource(one), utilization(one.utilization)));
         vec![
             name(&row.part),
             failures(row),

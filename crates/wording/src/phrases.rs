@@ -86,7 +86,7 @@ pub(crate) fn utilization(load: &QueueLoad, ratio: f64, terms: &Terms) -> String
 
 /// States that a queue gets more work than it can serve in its worst period.
 pub(crate) fn overload(load: &QueueLoad, terms: &Terms) -> String {
-    let ratio = Notation::Percent.number(load.resource.busy_ratio, 3);
+    let ratio = Notation::Percent.number(load.resource.utilization, 3);
     let period = period(load.period.as_ref());
     let is_plural = match &load.members {
         // A run stores only the name of the members that a fault sets apart.

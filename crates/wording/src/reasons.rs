@@ -42,7 +42,7 @@ impl<'a> Ground<'a> {
 /// The reason for a verdict, as a clause.
 pub fn reason(judgement: &Judgement, terms: &Terms) -> String {
     let bottleneck = judgement.bottleneck.as_ref();
-    let peak = bottleneck.map(|load| utilization(load, load.resource.busy_ratio, terms));
+    let peak = bottleneck.map(|load| utilization(load, load.resource.utilization, terms));
     match Ground::of(judgement) {
         Ground::Doubt(Doubt::NearSaturation) => {
             format!("{} ({})", doubt(Doubt::NearSaturation), peak.unwrap_or_default())
@@ -52,7 +52,7 @@ pub fn reason(judgement: &Judgement, terms: &Terms) -> String {
             let is_caused = match all[0] {
                 // Short runs show an overload by its arrivals, before the bottleneck has filled.
                 Violation::NoSteadyState => {
-                    bottleneck.is_some_and(|load| load.resource.busy_ratio >= CONGESTED_RATIO)
+                    bottleneck.is_some_and(|load| load.resource.utilization >= CONGESTED_RATIO)
                 }
                 Violation::Failed(_) => bottleneck.is_some_and(is_full_pool),
                 _ => false,
@@ -95,7 +95,7 @@ pub fn reason(judgement: &Judgement, terms: &Terms) -> String {
 }
 
 fn is_full_pool(load: &QueueLoad) -> bool {
-    load.resource.kind == ResourceKind::Held && load.resource.busy_ratio >= CONGESTED_RATIO
+    load.resource.kind == ResourceKind::Held && load.resource.utilization >= CONGESTED_RATIO
 }
 
 /// What decides a requirement at a load, besides its value. `is_of_ceiling` says that the requirement is on the ceiling.

@@ -40,7 +40,7 @@ pub struct ResourceLoad {
     /// The number of the most utilized station, if the resource has several. It differs from run to run.
     pub instance: Option<u32>,
     /// Utilization: used ÷ available capacity.
-    pub busy_ratio: f64,
+    pub utilization: f64,
     /// For a lock or a pool, the mean time to acquire it, in seconds.
     pub wait_s: Option<f64>,
 }
@@ -64,8 +64,8 @@ impl ResourceKind {
 
 impl ResourceLoad {
     /// The load of a resource that has one instance, and whose waits are not measured.
-    pub fn new(kind: ResourceKind, id: ResourceId, busy_ratio: f64) -> ResourceLoad {
-        ResourceLoad { kind, id, instance: None, busy_ratio, wait_s: None }
+    pub fn new(kind: ResourceKind, id: ResourceId, utilization: f64) -> ResourceLoad {
+        ResourceLoad { kind, id, instance: None, utilization, wait_s: None }
     }
 
     /// The name in reports, with the instance: `hub`, `shard 3`, `provider (tokens)`. Compare [`ResourceLoad::id`], never this.
@@ -121,7 +121,7 @@ impl ResourceLoad {
     /// and agents fill up in front of any other limit, so they yield to a resource behind them from 90 % upward.
     pub fn fullest(loads: &[ResourceLoad]) -> Option<&ResourceLoad> {
         let mut fullest = Self::highest(loads.iter().filter(|load| load.is_limit()))?;
-        let is_saturated = |load: &&ResourceLoad| load.is_limit() && load.busy_ratio >= Self::SATURATION_MIN;
+        let is_saturated = |load: &&ResourceLoad| load.is_limit() && load.utilization >= Self::SATURATION_MIN;
         while let Some(behind) =
             Self::highest(loads.iter().filter(is_saturated).filter(|load| fullest.waits_for(load)))
         {
@@ -135,7 +135,7 @@ impl ResourceLoad {
     fn waits_for(&self, other: &ResourceLoad) -> bool {
         match self.kind {
             _ if self.is_of_agents() => other.kind > ResourceKind::AgentsBroughtAlong || other.is_host(),
-            ResourceKind::Agents => self.busy_ratio <= 1.0 + 1e-9 && !other.is_admission(),
+            ResourceKind::Agents => self.utilization <= 1.0 + 1e-9 && !other.is_admission(),
             _ => false,
         }
     }
@@ -143,15 +143,15 @@ impl ResourceLoad {
     fn highest<'a>(loads: impl Iterator<Item = &'a ResourceLoad> + Clone) -> Option<&'a ResourceLoad> {
         // Agents stay occupied while they wait for another resource, so their overload may be that resource's.
         let own_ratio = |load: &ResourceLoad| {
-            if load.is_of_agents() { load.busy_ratio.min(1.0) } else { load.busy_ratio }
+            if load.is_of_agents() { load.utilization.min(1.0) } else { load.utilization }
         };
         let busiest = loads.clone().map(own_ratio).fold(0.0, f64::max);
         let rank = |load: &&ResourceLoad| ResourceKind::ALL.iter().position(|kind| *kind == load.kind);
         let is_near_peak = |load: &&ResourceLoad| {
-            load.busy_ratio > 0.0 && own_ratio(load) >= (busiest - 0.01).max(0.98 * busiest)
+            load.utilization > 0.0 && own_ratio(load) >= (busiest - 0.01).max(0.98 * busiest)
         };
         let by_rank_and_ratio = |one: &&ResourceLoad, other: &&ResourceLoad| {
-            rank(one).cmp(&rank(other)).then(one.busy_ratio.total_cmp(&other.busy_ratio))
+            rank(one).cmp(&rank(other)).then(one.utilization.total_cmp(&other.utilization))
         };
         loads.filter(is_near_peak).max_by(by_rank_and_ratio)
     }
@@ -162,8 +162,8 @@ mod tests {
     use super::*;
     use crate::metrics::resource_id::OwnQuota;
 
-    fn agents(busy_ratio: f64) -> ResourceLoad {
-        ResourceLoad::new(ResourceKind::Agents, ResourceId::Agents(None), busy_ratio)
+    fn agents(utilization: f64) -> ResourceLoad {
+        ResourceLoad::new(ResourceKind::Agents, ResourceId::Agents(None), utilization)
     }
 
     fn fullest(loads: &[ResourceLoad]) -> Option<String> {

@@ -72,7 +72,7 @@ impl Figures {
 
     /// Sets the utilization of each resource, and the metric for peak utilization.
     pub fn set_loads(&mut self, loads: Vec<ResourceLoad>) {
-        self.set(MetricKey::BusiestResource, loads.iter().map(|load| load.busy_ratio).reduce(f64::max));
+        self.set(MetricKey::BusiestResource, loads.iter().map(|load| load.utilization).reduce(f64::max));
         self.loads = loads;
     }
 

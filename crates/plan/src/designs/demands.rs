@@ -81,7 +81,7 @@ pub(super) fn are_ample(seen: &[Dimension], point: &Point) -> bool {
 
 /// Whether a resource that no key sizes, such as a lock, is congested.
 fn is_blocked(seen: &[Dimension], point: &Point) -> bool {
-    let congested_count = point.resources.iter().filter(|one| one.busy_ratio >= CONGESTED_RATIO).count();
+    let congested_count = point.resources.iter().filter(|one| one.utilization >= CONGESTED_RATIO).count();
     let sized = seen.iter().filter_map(Dimension::utilization);
     congested_count > sized.filter(|ratio| *ratio >= CONGESTED_RATIO).count()
 }

@@ -93,7 +93,7 @@ impl Dimension {
             _ => Kind::Quota,
         };
         let level = allowed_utilization(&loaded.scenario, resource);
-        Some(Dimension { key, kind, written: Some(value), demand: value * resource.busy_ratio, level })
+        Some(Dimension { key, kind, written: Some(value), demand: value * resource.utilization, level })
     }
 
     /// The utilization with the written size, if there is one.

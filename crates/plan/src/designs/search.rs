@@ -110,7 +110,10 @@ impl<'a> Search<'a> {
             && self.length_factor == 1.0
             && !done.scenario.ceiling.is_of_busy_shares()
             && !matches!(done.scenario.workload.arrivals, ArrivalPlan::Closed { .. })
-            && judgement.bottleneck.as_ref().is_some_and(|queue| queue.resource.busy_ratio >= SLOW_FILL_RATIO)
+            && judgement
+                .bottleneck
+                .as_ref()
+                .is_some_and(|queue| queue.resource.utilization >= SLOW_FILL_RATIO)
     }
 
     /// Raises the ample sizes until they pass. Returns whether they do.

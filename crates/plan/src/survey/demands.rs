@@ -40,7 +40,7 @@ impl Survey<'_> {
         let matters = |resource: &&ResourceLoad| {
             resource.kind != ResourceKind::Inbox
                 || resource.is_host()
-                || resource.busy_ratio >= reference.peak_utilization() / 2.0
+                || resource.utilization >= reference.peak_utilization() / 2.0
         };
         let demand_of = match self.runner.axis.fixed_hz {
             Some(_) => Demand::of_posts,
@@ -51,7 +51,7 @@ impl Survey<'_> {
         let mut demands: Vec<Demand> = reference.resources.iter().filter(matters).map(demand).collect();
         // Some queues form only at a higher load, such as that of consumers with more clients than partitions.
         for point in self.points[self.reference..].iter().filter(|point| point.is_steady()) {
-            for resource in point.resources.iter().filter(|one| one.busy_ratio > REFERENCE_RATIO_MAX) {
+            for resource in point.resources.iter().filter(|one| one.utilization > REFERENCE_RATIO_MAX) {
                 if reference.queue(resource).is_none()
                     && demands.iter().all(|one| one.resource.id != resource.id)
                 {
@@ -88,7 +88,7 @@ impl Survey<'_> {
         let busiest = self.points.first().filter(|point| point.is_steady()).and_then(Point::busiest);
         self.runner.has_polling_agents()
             && busiest.is_some_and(|one| {
-                one.kind == ResourceKind::Coordinator && one.busy_ratio > REFERENCE_RATIO_MAX
+                one.kind == ResourceKind::Coordinator && one.utilization > REFERENCE_RATIO_MAX
             })
     }
 
@@ -109,12 +109,13 @@ impl Survey<'_> {
     /// Puts the bottleneck of the search first, if it is highly utilized at the ceiling. The projections from a lighter load
     /// miss a demand that grows faster than the load, such as that on a KV cache.
     fn lead_with_bottleneck(&mut self) -> Option<()> {
-        let bottleneck = self.found.bottleneck.as_ref().filter(|one| one.busy_ratio >= DECIDING_RATIO_MIN)?;
+        let bottleneck =
+            self.found.bottleneck.as_ref().filter(|one| one.utilization >= DECIDING_RATIO_MIN)?;
         let ceiling = self.ceiling().filter(|ceiling| ceiling.value > 0.0)?;
         let index = self.demands.iter().position(|demand| demand.resource.id == bottleneck.id)?;
         // Agents that bring their own arrivals have no saturation.
         let projected = self.demands[index].saturation.filter(|_| index > 0)?;
-        let load = projected.value.min(ceiling.value / bottleneck.busy_ratio.min(1.0));
+        let load = projected.value.min(ceiling.value / bottleneck.utilization.min(1.0));
         self.demands[..=index].rotate_right(1);
         self.demands[0].saturate_at(load, &self.points[self.reference], self.pace.hz_per_load);
         Some(())
@@ -135,7 +136,7 @@ impl Survey<'_> {
             self.demands[0].saturate_at(axis.of_searched(capacity), reference, hz_per_load);
         }
         // Clients that slow down as their number grows leave the bottleneck idle time beyond its projected saturation.
-        let utilization = self.found.bottleneck.as_ref()?.busy_ratio;
+        let utilization = self.found.bottleneck.as_ref()?.utilization;
         if let Some((ceiling, capacity)) = self.ceiling().zip(self.capacity())
             && self.found.peak().is_none()
             && utilization <= REFERENCE_RATIO_MAX

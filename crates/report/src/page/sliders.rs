@@ -84,7 +84,7 @@ fn limits(loaded: &Loaded, original: &Variant<'_>, agent_count: u32) -> Vec<(f64
         let variant = original.in_cell(Cell { topology, agent_count });
         let Ok(Some(done)) = variant.run(&Effort::of_count(1)) else { continue };
         let sized = |queue: QueueLoad| {
-            Some((queue.resource.busy_ratio, loaded.file.size_of(topology, &queue.resource.id)?))
+            Some((queue.resource.utilization, loaded.file.size_of(topology, &queue.resource.id)?))
         };
         let own: Vec<(f64, Parameter)> = queue_loads(&done.runs).into_iter().filter_map(sized).collect();
         let peak_ratio = own.iter().map(|(ratio, _)| *ratio).fold(0.0, f64::max);

@@ -92,7 +92,7 @@ pub(crate) fn sentence(study: &RunStudy<'_>, cell: &CellResult) -> String {
         None => "there is no coordination latency".to_owned(),
     };
     let peak = match fullest_resource(&cell.runs) {
-        Some(load) => format!("Peak utilization: {} ({}).", percent(load.busy_ratio), resource(&load)),
+        Some(load) => format!("Peak utilization: {} ({}).", percent(load.utilization), resource(&load)),
         None => "No resource that limits the agent count is in use.".to_owned(),
     };
     let has_models = study.loaded.scenario.behavior.models.is_some();

@@ -11,7 +11,7 @@ pub(crate) const VISIBLE_MIN: f64 = 0.01;
 pub(crate) fn resource_types<'a>(study: &RunStudy<'a>) -> Vec<(ResourceKind, &'a ResourceId)> {
     let mut types: Vec<(ResourceKind, &ResourceId)> = Vec::new();
     for load in study.cells.iter().flat_map(|cell| &cell.runs).flat_map(|run| run.summary.figures.loads()) {
-        if load.busy_ratio >= VISIBLE_MIN && !types.iter().any(|(_, id)| **id == load.id) {
+        if load.utilization >= VISIBLE_MIN && !types.iter().any(|(_, id)| **id == load.id) {
             types.push((load.kind, &load.id));
         }
     }

@@ -150,7 +150,7 @@ impl Run {
 /// The results common to all samples. Topologies 0 and 1 have a hub, 2 uses routing, and 3 sends no messages.
 fn summary(topology: usize, run: Run) -> RunSummary {
     let mut figures = Figures::default();
-    let busy_ratio = [0.9, 0.9, 0.004, 0.0][topology] * run.n() / 1000.0;
+    let utilization = [0.9, 0.9, 0.004, 0.0][topology] * run.n() / 1000.0;
     let latency_s = [9.0, 4.5, 4.0, 10.0][topology];
     for (metric, value) in [
         (MetricKey::Throughput, run.n() / latency_s),
@@ -160,7 +160,7 @@ fn summary(topology: usize, run: Run) -> RunSummary {
         (MetricKey::CoordinationLatencyP99, 0.2),
         (MetricKey::DecideMean, latency_s * 0.9),
         (MetricKey::StationServiceMean, latency_s * 0.1),
-        (MetricKey::HottestStation, busy_ratio),
+        (MetricKey::HottestStation, utilization),
         (MetricKey::CoordinationCpu, [0.04, 0.04, 0.004, 0.0][topology]),
         (MetricKey::Links, [run.n(), run.n(), run.n() * run.n() / 4.0, 0.0][topology]),
         (MetricKey::Messages, [2.0, 2.0, 40.0, 0.0][topology]),
@@ -170,9 +170,9 @@ fn summary(topology: usize, run: Run) -> RunSummary {
     ] {
         figures.set(metric, run.about(value));
     }
-    figures.set(MetricKey::HubCpu, (topology < 2).then_some(busy_ratio));
+    figures.set(MetricKey::HubCpu, (topology < 2).then_some(utilization));
     let hub =
-        ResourceLoad::new(ResourceKind::Coordinator, ResourceId::Coordinator("hub".to_owned()), busy_ratio);
+        ResourceLoad::new(ResourceKind::Coordinator, ResourceId::Coordinator("hub".to_owned()), utilization);
     figures.set_loads(vec![hub]);
     let amounts = |kinds: &[(&'static str, f64)]| {
         let traffic = |(kind, count): &(&'static str, f64)| KindTraffic {
@@ -190,7 +190,7 @@ fn summary(topology: usize, run: Run) -> RunSummary {
     };
     let bin = |index: u32| TimelineBin {
         at_s: f64::from(index) * 10.0 + 5.0,
-        hub_cpu_ratio: (topology < 2).then_some(busy_ratio),
+        hub_cpu_ratio: (topology < 2).then_some(utilization),
         hub_queue_count: (topology < 2).then_some(3.0),
         in_progress_count: run.about(run.n()),
         agents_busy_ratio: run.about(0.9),

@@ -129,7 +129,7 @@ fn unmeasured_wait(metrics: &Figures, measured: &[Delay]) -> Option<Delay> {
             ResourceId::Inbox | ResourceId::Host | ResourceId::SerialPart | ResourceId::Record(_)
         )
     });
-    let mut used = others.filter(|load| load.busy_ratio >= QUEUED_RATIO_MIN);
+    let mut used = others.filter(|load| load.utilization >= QUEUED_RATIO_MIN);
     let only = used.next()?;
     used.next().is_none().then(|| mean_wait(only.id.clone(), rest_s))
 }

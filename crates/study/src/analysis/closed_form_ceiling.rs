@@ -26,11 +26,11 @@ pub fn closed_form_ceiling(
     let approximate = |agent_count| {
         approximation(&scenario.without_distant_limits(agent_count), topology, agent_count, Mix::InProportion)
     };
-    let busy_ratio = |agent_count: u32| match agent_count {
+    let utilization = |agent_count: u32| match agent_count {
         0 => Some(0.0),
         _ => Some(approximate(agent_count)?.prediction.utilisation),
     };
-    let found = find_crossing(busy_ratio, level, question.agent_count_max)?;
+    let found = find_crossing(utilization, level, question.agent_count_max)?;
     let agent_count = (found as u32).max(1);
     let at_found = approximate(agent_count);
     let scenario = &*scenario.without_distant_limits(agent_count);

@@ -122,9 +122,9 @@ impl ObservedLoad {
         // to that level is not a backlog.
         let in_progress_ratio = Self::unqueued_latency_s(run, work_s) / window_s;
         let growth_ratio = growth_ratio - growth_ratio.clamp(0.0, in_progress_ratio);
-        let busy_ratio = value(MetricKey::BusiestResource)?.min(1.0);
+        let utilization = value(MetricKey::BusiestResource)?.min(1.0);
         Some(ObservedLoad {
-            load: busy_ratio / (1.0 - growth_ratio),
+            load: utilization / (1.0 - growth_ratio),
             released_count,
             growth: growth_ratio * released_count,
         })

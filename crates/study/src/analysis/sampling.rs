@@ -63,7 +63,7 @@ impl<'a> SamplingError<'a> {
     pub fn of_metric(self, metric: MetricKey, value: f64, bottleneck: Option<&ResourceLoad>) -> f64 {
         use MetricKey::*;
         let of_load = || bottleneck.map_or(0.0, |load| self.of_utilization(load));
-        let utilization = bottleneck.map_or(0.0, |load| load.busy_ratio.min(SATURATED_RATIO));
+        let utilization = bottleneck.map_or(0.0, |load| load.utilization.min(SATURATED_RATIO));
         let per_request = |counts| self.of_total(|op| self.charge(op, counts, |_| true));
         if let Some(Estimate { mean, half_width, .. }) = self.latency_without_waits(metric) {
             let of_waits = (value - mean).max(0.0) * WAIT_ELASTICITY / (1.0 - utilization);

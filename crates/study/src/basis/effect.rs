@@ -44,7 +44,7 @@ impl Headlines {
         let scenario = &loaded.scenario;
         let queues = queue_loads(runs).into_iter().map(|queue| queue.resource);
         let of_resource = |resource: ResourceLoad| {
-            let closeness = resource.busy_ratio / allowed_utilization(scenario, &resource);
+            let closeness = resource.utilization / allowed_utilization(scenario, &resource);
             (resource, closeness)
         };
         let queues = queues.filter(|resource| resource.is_limit() && !scenario.is_one_job());
@@ -73,7 +73,7 @@ impl Headlines {
         let mut required = scenario.ceiling.limits.iter().filter_map(Limit::figure);
         let hides_tail = !is_open
             && required.any(|metric| steadier(metric) != metric)
-            && queues.clone().any(|resource| resource.busy_ratio >= SATURATED_RATIO);
+            && queues.clone().any(|resource| resource.utilization >= SATURATED_RATIO);
         Headlines {
             resources: queues.map(of_resource).collect(),
             limited: limited.collect(),
@@ -105,16 +105,19 @@ impl Headlines {
             Some((new - old).abs() / scale).filter(|change| change.is_finite())
         };
         let of_resources = self.resources.iter().map(|(resource, closeness)| {
-            let busy_ratio = |run: &RunResult| {
+            let utilization = |run: &RunResult| {
                 let own = run.summary.figures.loads().iter().find(|one| one.id == resource.id);
-                own.map(|one| one.busy_ratio).filter(|ratio| *ratio > 0.0)
+                own.map(|one| one.utilization).filter(|ratio| *ratio > 0.0)
             };
             // A saturated resource hides how much more it would need. The work that open arrivals leave undone shows that.
             let needed = |new: f64| match self.is_open && new >= SATURATED_RATIO {
                 true => new / factor(MetricKey::Throughput).clamp(0.1, 1.0),
                 false => new,
             };
-            (*closeness, busy_ratio(base).zip(busy_ratio(varied)).map_or(1.0, |(old, new)| needed(new) / old))
+            (
+                *closeness,
+                utilization(base).zip(utilization(varied)).map_or(1.0, |(old, new)| needed(new) / old),
+            )
         });
         let of_steps =
             values(MetricKey::DecideMean).zip(values(MetricKey::TaskLatencyMean)).filter(|_| self.hides_tail);

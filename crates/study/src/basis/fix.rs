@@ -190,12 +190,12 @@ impl<'a> Goal<'a> {
             });
         };
         let throughput_hz = runs.mean(MetricKey::Throughput);
-        let busy_ratio = judgement.bottleneck.as_ref().map_or(0.0, |queue| queue.resource.busy_ratio);
+        let utilization = judgement.bottleneck.as_ref().map_or(0.0, |queue| queue.resource.utilization);
         let (gain, outcome) = match shown {
             Shown::Throughput(before_hz) => {
                 (throughput_hz / before_hz, FixOutcome::Throughput(throughput_hz))
             }
-            Shown::Utilization(before) => (before / busy_ratio, FixOutcome::Utilization(busy_ratio)),
+            Shown::Utilization(before) => (before / utilization, FixOutcome::Utilization(utilization)),
             Shown::Time(before_s) => (before_s / done_s, FixOutcome::Done(done_s)),
             _ => return None,
         };

@@ -24,9 +24,9 @@ impl Subject<'_> {
         let usage = Usage::of(1.0, self.nearest.runs);
 
         // Where curves do not give the answer, they can still show that the preset does not matter.
-        let is_saturated = usage.resources.iter().any(|one| one.busy_ratio >= SATURATED_RATIO);
+        let is_saturated = usage.resources.iter().any(|one| one.utilization >= SATURATED_RATIO);
         if !self.follows_utilization() || (is_saturated && self.ceiling.is_none()) {
-            let mut changes = usage.resources.iter().map(|one| one.busy_ratio * self.added_ratio(one, end));
+            let mut changes = usage.resources.iter().map(|one| one.utilization * self.added_ratio(one, end));
             return changes.all(|change| change.abs() < UTILIZATION_MIN).then_some(central);
         }
 

@@ -100,7 +100,7 @@ impl Usage {
     /// They slow down long before a self-hosted model saturates, because larger batches take longer, and so they do in front
     /// of several equal queues. Their throughput then says nothing about the capacity.
     pub fn curve_of_clients(&self, resource: &ResourceLoad, lighter: &Usage, offered: f64) -> DemandCurve {
-        let reading = Reading { load: offered, utilization: resource.busy_ratio };
+        let reading = Reading { load: offered, utilization: resource.utilization };
         match resource.id.server_limit() {
             Some(ServerLimit::Compute) => return DemandCurve::batched(reading),
             Some(ServerLimit::KvCache | ServerLimit::Slots) => return DemandCurve::proportional(reading),
@@ -142,7 +142,7 @@ impl Usage {
     }
 
     fn reference(&self, resource: &ResourceLoad) -> Reading {
-        Reading { load: self.load, utilization: resource.busy_ratio }
+        Reading { load: self.load, utilization: resource.utilization }
     }
 
     /// The reading here of a `resource` from the runs at another load.
@@ -181,12 +181,12 @@ fn power(reference: Reading, lighter: Reading) -> Option<DemandCurve> {
 fn own_demand(queue: &QueueLoad, bottleneck: Option<&ResourceLoad>) -> Option<ResourceLoad> {
     let resource = queue.resource.clone();
     let is_held = matches!(resource.kind, ResourceKind::Agents | ResourceKind::Held);
-    let Some(bottleneck) = bottleneck.filter(|one| is_held && one.busy_ratio >= CONGESTED_RATIO) else {
+    let Some(bottleneck) = bottleneck.filter(|one| is_held && one.utilization >= CONGESTED_RATIO) else {
         return Some(resource);
     };
     let is_known = bottleneck.kind >= ResourceKind::ProviderCalls || resource.is_admission();
     let fraction = queue.own_fraction.filter(|_| is_known)?;
-    Some(ResourceLoad { busy_ratio: fraction * resource.busy_ratio.min(1.0), ..resource })
+    Some(ResourceLoad { utilization: fraction * resource.utilization.min(1.0), ..resource })
 }
 
 /// Whether the utilization of `resource` follows from the mean throughput.
@@ -199,7 +199,7 @@ fn has_curve(sample: Sample<'_>, resource: &ResourceLoad) -> bool {
     scenario.faults.is_empty()
         && !has_slowdown(scenario)
         && resource.is_limit()
-        && resource.busy_ratio > 0.0
+        && resource.utilization > 0.0
         && resource.hosting_server().is_none()
         && (scenario.origin.written.table.is_none()
             || scenario.curves_at(&scenario.topologies[sample.topology], resource).is_empty())

@@ -64,7 +64,7 @@ impl EstimatedCeiling {
         may_rise: bool,
     ) -> Option<EstimatedCeiling> {
         let queues = queue_loads(sample.runs);
-        let limiting = queues.iter().filter(|one| one.resource.is_limit() && one.resource.busy_ratio > 0.0);
+        let limiting = queues.iter().filter(|one| one.resource.is_limit() && one.resource.utilization > 0.0);
         if limiting.clone().any(|queue| is_measured(sample, &queue.resource)) {
             return None;
         }
@@ -130,7 +130,7 @@ impl<'a> Demand<'a> {
         may_rise: bool,
     ) -> Option<Demand<'a>> {
         let resource = &queue.resource;
-        let whole = Reading { load: sample.agent_count.into(), utilization: resource.busy_ratio };
+        let whole = Reading { load: sample.agent_count.into(), utilization: resource.utilization };
         let one = |curve| vec![Part { curve, is_exact: true }];
         let grows = grows_with_agents(sample, resource);
         let Some((lighter, before)) =
@@ -139,7 +139,7 @@ impl<'a> Demand<'a> {
             let parts = one(DemandCurve::proportional(whole));
             return (!grows).then_some(Demand { queue, parts, is_spread: false });
         };
-        let earlier = Reading { load: lighter.agent_count.into(), utilization: before.busy_ratio };
+        let earlier = Reading { load: lighter.agent_count.into(), utilization: before.utilization };
         let exponent = whole.exponent_since(earlier);
         if grows && exponent <= SPREAD_EXPONENT_MAX {
             let parts = one(DemandCurve::power(whole, exponent.max(0.0)));
@@ -201,7 +201,7 @@ impl Part {
 
 fn same_in(sample: Sample<'_>, resource: &ResourceLoad) -> Option<ResourceLoad> {
     let mut all = queue_loads(sample.runs).into_iter().map(|queue| queue.resource);
-    all.find(|one| one.id == resource.id && one.busy_ratio > 0.0)
+    all.find(|one| one.id == resource.id && one.utilization > 0.0)
 }
 
 /// The keys that cause the load on `resource`, each with its fraction. A resource that is no CPU has one without a name.
@@ -242,7 +242,7 @@ fn slowdown_ratio(sample: Sample<'_>, queue: &QueueLoad, level: f64, count: f64)
     };
     match arrivals {
         ArrivalPlan::Closed { .. } => {
-            waiting_ratio(level, count as u32) - waiting_ratio(queue.resource.busy_ratio, sample.agent_count)
+            waiting_ratio(level, count as u32) - waiting_ratio(queue.resource.utilization, sample.agent_count)
         }
         _ => 0.0,
     }

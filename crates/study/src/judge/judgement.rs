@@ -110,7 +110,7 @@ pub fn judge(sample: Sample<'_>) -> Judgement {
     let limits: Vec<&Limit> = limits.filter(|limit| !has_backlog || !limit.limited.is_busy_share()).collect();
     let checks: Vec<LimitCheck> = limits.iter().filter_map(|limit| limits::check(sample, limit)).collect();
     let bottleneck =
-        QueueLoad::fullest(&queues).filter(|load| load.resource.busy_ratio >= IDLE_RATIO).cloned();
+        QueueLoad::fullest(&queues).filter(|load| load.resource.utilization >= IDLE_RATIO).cloned();
     let forecast = doubt::forecast_checks(sample, bottleneck.as_ref());
     let outlook = Outlook::of(sample, &queues);
     let doubt = doubt::first(sample, &limits, &checks, &queues, forecast.as_ref())

@@ -45,7 +45,7 @@ impl LongQuotas {
     pub(crate) fn are_spent(&self, run: &RunSummary) -> bool {
         let value = |metric| run.figures.value(metric);
         let is_unused = |load: &ResourceLoad| {
-            load.busy_ratio == 0.0
+            load.utilization == 0.0
                 && self.restored.iter().chain(&self.never_restored).any(|id| *id == load.id)
         };
         let is_stopped = value(MetricKey::Throughput) == Some(0.0)

@@ -121,7 +121,7 @@ impl Outlook {
         let mut outlook = Outlook::with_bottleneck(sample, queues)?;
         let bottleneck = QueueLoad::fullest(queues).map(|queue| &queue.resource);
         if let Some(reached) = bottleneck
-            .filter(|one| one.busy_ratio * REACHED_FACTOR_MAX >= allowed_utilization(sample.scenario, one))
+            .filter(|one| one.utilization * REACHED_FACTOR_MAX >= allowed_utilization(sample.scenario, one))
         {
             outlook.set_reached(reached);
         }
@@ -133,7 +133,7 @@ impl Outlook {
         let simulated_hz = mean(sample.runs, |run| run.summary.figures.value(MetricKey::Throughput))
             .filter(|hz| *hz > 0.0)?;
         let bottleneck = QueueLoad::fullest(queues).map(|queue| &queue.resource);
-        let is_congested = bottleneck.is_some_and(|resource| resource.busy_ratio >= CONGESTED_RATIO);
+        let is_congested = bottleneck.is_some_and(|resource| resource.utilization >= CONGESTED_RATIO);
         let usage = Usage::beyond_bottleneck(simulated_hz, sample, queues);
         // With reuse, an agent gets faster as the swarm grows.
         let is_proportional =
@@ -252,7 +252,7 @@ impl Outlook {
 
 impl Projected {
     fn of(sample: Sample<'_>, usage: &Usage, resource: &ResourceLoad) -> Projected {
-        let has_bottleneck = usage.resources.iter().any(|other| other.busy_ratio > resource.busy_ratio);
+        let has_bottleneck = usage.resources.iter().any(|other| other.utilization > resource.utilization);
         let level = allowed_utilization(sample.scenario, resource);
         let grounds = match () {
             () if may_fall(sample.scenario, resource, has_bottleneck)
@@ -261,7 +261,7 @@ impl Projected {
             {
                 Grounds::LowerBound
             }
-            () if is_near(resource, level / resource.busy_ratio) && !is_measured(sample, resource) => {
+            () if is_near(resource, level / resource.utilization) && !is_measured(sample, resource) => {
                 Grounds::Approached
             }
             () => Grounds::Projected,
@@ -314,7 +314,7 @@ pub fn allowed_utilization(scenario: &Scenario, resource: &ResourceLoad) -> f64 
 
 /// Whether runs show the limit of `resource`, which they project at `factor` times their throughput.
 pub(crate) fn is_near(resource: &ResourceLoad, factor: f64) -> bool {
-    resource.busy_ratio < SATURATED_RATIO && factor.max(1.0 / factor) <= NEAR_FACTOR
+    resource.utilization < SATURATED_RATIO && factor.max(1.0 / factor) <= NEAR_FACTOR
 }
 
 /// Whether the runs extrapolate a CPU time of `resource` that was measured by load.
@@ -360,7 +360,7 @@ fn waits_for_lock(usage: &Usage, resource: &ResourceLoad) -> bool {
         && usage
             .resources
             .iter()
-            .any(|one| one.id == ResourceId::SerialPart && one.busy_ratio > resource.busy_ratio)
+            .any(|one| one.id == ResourceId::SerialPart && one.utilization > resource.utilization)
 }
 
 /// Whether more agents bring more of `resource` along with their load.

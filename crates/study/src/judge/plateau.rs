@@ -60,12 +60,12 @@ impl Plateau {
 fn has_cause(lighter: &[RunResult], heavier: &[RunResult], gain: f64) -> bool {
     let peak = |runs, is_wanted: fn(&ResourceLoad) -> bool| {
         let resources = queue_loads(runs).into_iter().map(|queue| queue.resource).filter(is_wanted);
-        resources.map(|resource| resource.busy_ratio).fold(0.0, f64::max)
+        resources.map(|resource| resource.utilization).fold(0.0, f64::max)
     };
     let was_near = peak(lighter, ResourceLoad::is_limit) * gain.max(1.0) >= CONGESTED_RATIO;
     was_near && peak(heavier, ResourceLoad::is_admission) >= CONGESTED_RATIO
         || fullest_resource(heavier)
-            .is_some_and(|one| one.busy_ratio >= CONGESTED_RATIO && !one.is_admission())
+            .is_some_and(|one| one.utilization >= CONGESTED_RATIO && !one.is_admission())
 }
 
 /// Whether work fails or is delayed by a fault, or a KV cache evicts more than it did at the `lighter` load.

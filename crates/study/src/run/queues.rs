@@ -65,11 +65,11 @@ impl QueueLoad {
         loop {
             let fullest = ResourceLoad::fullest(&resources)?;
             let index = resources.iter().position(|resource| resource == fullest)?;
-            let is_congested = fullest.busy_ratio >= CONGESTED_RATIO;
+            let is_congested = fullest.utilization >= CONGESTED_RATIO;
             let Some(fraction) = fractions[index].take().filter(|_| is_congested) else {
                 return loads.iter().find(|front| front.throttles(&loads[index])).or(Some(&loads[index]));
             };
-            resources[index].busy_ratio = fraction * resources[index].busy_ratio.min(1.0);
+            resources[index].utilization = fraction * resources[index].utilization.min(1.0);
         }
     }
 
@@ -77,13 +77,13 @@ impl QueueLoad {
     /// saturating. Hosts and self-hosted models slow work down instead of queueing it, which would count as that demand.
     fn throttles(&self, behind: &QueueLoad) -> bool {
         let (resource, own_ratio) =
-            (&behind.resource, self.own_fraction.unwrap_or(0.0) * self.resource.busy_ratio);
+            (&behind.resource, self.own_fraction.unwrap_or(0.0) * self.resource.utilization);
         self.resource.is_admission()
             && !resource.is_host()
             && resource.hosting_server().is_none()
             && behind.period.is_none()
-            && (CONGESTED_RATIO..SATURATED_RATIO).contains(&resource.busy_ratio)
-            && own_ratio > resource.busy_ratio + TIE_RATIO
+            && (CONGESTED_RATIO..SATURATED_RATIO).contains(&resource.utilization)
+            && own_ratio > resource.utilization + TIE_RATIO
     }
 
     /// Takes the load of a metered queue, or of one of its periods, where that is higher.
@@ -93,7 +93,7 @@ impl QueueLoad {
         if mean(&lasting) > self.lasting_ratio() {
             self.lasting = lasting;
         }
-        let whole = (None, filled(uses.iter().map(|used| Some((*used)?.resource.busy_ratio))), 0.0);
+        let whole = (None, filled(uses.iter().map(|used| Some((*used)?.resource.utilization))), 0.0);
         let periods = by_key(uses.iter().map(|used| used.iter().flat_map(|used| &used.periods)), |one| {
             key_of(&one.period)
         });
@@ -104,9 +104,9 @@ impl QueueLoad {
         };
         for (period, values, lead) in std::iter::once(whole).chain(periods.into_iter().map(of_period)) {
             // The only period of a run has the load of the whole window, apart from rounding.
-            if mean(&values) - lead >= self.resource.busy_ratio * (1.0 - 1e-6) && mean(&values) > 0.0 {
+            if mean(&values) - lead >= self.resource.utilization * (1.0 - 1e-6) && mean(&values) > 0.0 {
                 self.resource.instance = common_instance(uses.iter().flatten().map(|used| &used.resource));
-                self.resource.busy_ratio = mean(&values);
+                self.resource.utilization = mean(&values);
                 (self.members, self.period, self.values) = (first.members.clone(), period, values);
             }
         }
@@ -119,9 +119,9 @@ pub fn queue_loads(runs: &[RunResult]) -> Vec<QueueLoad> {
     let of_resource = |first: &ResourceLoad| {
         let same: Vec<&ResourceLoad> =
             all().flat_map(Figures::loads).filter(|load| load.id == first.id).collect();
-        let values: Vec<f64> = same.iter().map(|load| load.busy_ratio).collect();
+        let values: Vec<f64> = same.iter().map(|load| load.utilization).collect();
         let instance = common_instance(same.into_iter());
-        let resource = ResourceLoad { instance, busy_ratio: mean(&values), wait_s: None, ..first.clone() };
+        let resource = ResourceLoad { instance, utilization: mean(&values), wait_s: None, ..first.clone() };
         let is_own = |used: &&QueueUse| used.resource.id == first.id;
         let members =
             by_key(all().map(|run| run.queues().queues.iter().filter(is_own)), |used| &used.members);
@@ -157,17 +157,17 @@ pub fn utilizations(runs: &[RunResult], metric: MetricKey) -> Option<(Vec<f64>, 
     let mut covered = queue_loads(runs);
     covered.retain(|load| covers(metric, &load.resource));
     let highest =
-        covered.iter().max_by(|one, other| one.resource.busy_ratio.total_cmp(&other.resource.busy_ratio));
+        covered.iter().max_by(|one, other| one.resource.utilization.total_cmp(&other.resource.utilization));
     // A bottleneck behind a fuller queue does not have the value that a requirement judges.
     let is_highest = |load: &&QueueLoad| {
-        highest.is_none_or(|one| load.resource.busy_ratio >= one.resource.busy_ratio.min(1.0) - TIE_RATIO)
+        highest.is_none_or(|one| load.resource.utilization >= one.resource.utilization.min(1.0) - TIE_RATIO)
     };
     let bottleneck =
         QueueLoad::fullest(&covered).map(|load| Some(load).filter(is_highest).or(highest).unwrap_or(load));
-    let deciding = bottleneck.filter(|load| load.resource.busy_ratio >= SATURATED_RATIO).or(highest);
+    let deciding = bottleneck.filter(|load| load.resource.utilization >= SATURATED_RATIO).or(highest);
     let is_metered = runs.iter().any(|run| !run.summary.figures.queues().queues.is_empty());
     let values = deciding.filter(|load| {
-        is_metered && load.values.len() == runs.len() && load.resource.busy_ratio > mean(&whole)
+        is_metered && load.values.len() == runs.len() && load.resource.utilization > mean(&whole)
     });
     (!runs.is_empty()).then(|| (values.map_or(whole, |load| load.values.clone()), bottleneck.cloned()))
 }
@@ -177,7 +177,7 @@ pub fn utilizations(runs: &[RunResult], metric: MetricKey) -> Option<(Vec<f64>, 
 fn whole_utilization(run: &Figures, metric: MetricKey) -> Option<f64> {
     let own = run.value(metric)?;
     let covered = shared_resources(run).filter(|load| covers(metric, load));
-    let highest = covered.map(|load| load.busy_ratio).reduce(f64::max);
+    let highest = covered.map(|load| load.utilization).reduce(f64::max);
     let has_unshared =
         run.loads().iter().any(|load| covers(metric, load) && run.queues().unshared.contains(&load.id));
     let has_models = run.value(MetricKey::CallsInService).is_some();

@@ -67,7 +67,7 @@ impl CellResult {
     /// Returns the load on the fullest queue of a resource in its worst period, with its 95 % interval. Returns `None` if the cell
     /// is unstable or any run lacks the resource.
     pub fn utilization_of(&self, id: &ResourceId) -> Option<Estimate> {
-        let whole = self.estimate_of_resource(id, |load| Some(load.busy_ratio))?;
+        let whole = self.estimate_of_resource(id, |load| Some(load.utilization))?;
         let worst = super::queue_loads(&self.runs).into_iter().find(|load| load.resource.id == *id);
         Some(worst.and_then(|load| load.estimate()).unwrap_or(whole))
     }

@@ -175,7 +175,7 @@ impl<'a> Demands<'a> {
         let judgement = judge(self.sample(&load));
         let is_light = judgement.bottleneck.as_ref().is_none_or(|queue| {
             let allowed = allowed_utilization(&self.scenario, &queue.resource);
-            queue.resource.busy_ratio < CONGESTED_RATIO.min(EXCESS_FACTOR_MAX * allowed)
+            queue.resource.utilization < CONGESTED_RATIO.min(EXCESS_FACTOR_MAX * allowed)
         });
         if !is_light {
             self.heavy_count = self.heavy_count.into_iter().chain([load.agent_count.into()]).reduce(f64::min);

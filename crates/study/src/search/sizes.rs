@@ -242,7 +242,7 @@ impl<'a> SupportedSizes<'a> {
         let above_hz = above.judgement.outlook.as_ref().map(|outlook| outlook.throughput_hz);
         let Some(above_hz) = above_hz.filter(|hz| *hz >= last_hz) else { return proportional_hz };
         match &above.judgement.bottleneck {
-            Some(queue) if queue.resource.busy_ratio >= CONGESTED_RATIO => proportional_hz.min(above_hz),
+            Some(queue) if queue.resource.utilization >= CONGESTED_RATIO => proportional_hz.min(above_hz),
             _ => {
                 let fraction = (count - last_count) / (f64::from(above.agent_count()) - last_count);
                 last_hz + fraction * (above_hz - last_hz)

@@ -77,7 +77,7 @@ pub(super) fn quota(agent_count: u32, time_s: f64, quota: &ResourceLoad, terms: 
         "With {}, the backlog takes {}, and uses {} of the quota of {}.",
         terms.count(agent_count),
         Notation::Seconds.number(time_s, 3),
-        rough_percent(quota.busy_ratio.min(1.0)),
+        rough_percent(quota.utilization.min(1.0)),
         terms.resource(quota)
     )
 }

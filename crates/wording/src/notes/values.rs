@@ -77,7 +77,7 @@ fn of_why(why: &Why) -> Vec<Entry> {
 
 fn of_caveat(caveat: &Caveat, place: &Place) -> Vec<Entry> {
     match caveat {
-        Caveat::Overloaded(load) => vec![number("offered_ratio", load.resource.busy_ratio)],
+        Caveat::Overloaded(load) => vec![number("offered_ratio", load.resource.utilization)],
         Caveat::Faults(impact) => [of_faults(*impact), of_place(place)].concat(),
         Caveat::NoDeadlockSeen(time_s) => vec![number("simulated_s", *time_s)],
         Caveat::Shed(shed) => [vec![of_shed(shed)], of_place(place)].concat(),

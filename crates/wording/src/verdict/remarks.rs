@@ -56,12 +56,12 @@ pub(super) fn sentence(remark: &Remark, terms: &Terms) -> String {
             "Bottleneck at {}: {} ({} utilization).",
             loads::load(load, terms),
             terms.resource(resource),
-            percent(resource.busy_ratio.min(1.0))
+            percent(resource.utilization.min(1.0))
         ),
         Remark::ConstantUtilization { resource, .. } => format!(
             "Utilization of the {} is {} at any agent count.",
             resource.name(),
-            Notation::Percent.number(resource.busy_ratio, 2)
+            Notation::Percent.number(resource.utilization, 2)
         ),
         Remark::Unconfirmed { judgement, .. } => {
             format!("The value of the search is not confirmed: {}.", reason(judgement, terms))

@@ -46,7 +46,7 @@ struct Backlog<'a> {
 #[derive(Clone, Copy, Debug)]
 struct Workers {
     /// The fraction of the time for which they were busy while jobs were overdue.
-    busy_ratio: f64,
+    utilization: f64,
     /// The time in which one fetches a job. It does not grow with the job, so that of a probe holds for real requests.
     fetch_ns: i64,
     /// Whether the jobs ran on several hosts.
@@ -59,14 +59,14 @@ impl Finder<'_> {
         groups.retain(|group| group.is_queued);
         let are_jobs = self.kind == WorkKind::Jobs;
         let all = self.test(groups, |_, nodes, _| find(self.requests, nodes));
-        self.accept(all, Evidence::Backlog, remove_waits, |limit, &Workers { busy_ratio, has_hosts, .. }| {
+        self.accept(all, Evidence::Backlog, remove_waits, |limit, &Workers { utilization, has_hosts, .. }| {
             if are_jobs || has_hosts {
                 limit.subject = workers(limit.subject.labels().to_vec());
             }
-            if busy_ratio < REMARKED_BUSY_RATIO {
+            if utilization < REMARKED_BUSY_RATIO {
                 let what = format!(
                     "the workers were idle for {:.0} % of the time while jobs waited, which counts as part of each job",
-                    100.0 * (1.0 - busy_ratio)
+                    100.0 * (1.0 - utilization)
                 );
                 limit.remark(what, "check whether they poll, or whether their number varies");
             }
@@ -134,12 +134,12 @@ fn find(requests: &Requests, nodes: &[u32]) -> Option<Finding<Workers>> {
     let backlog = Backlog::measure(requests, nodes)?;
     let slots = backlog.level().or_else(|| backlog.paused_count(nodes))?;
     let mean = backlog.levels.mean_s();
-    let busy_ratio = (mean / slots).min(1.0);
+    let utilization = (mean / slots).min(1.0);
     let fetch_ns =
-        if busy_ratio < PROMPT_RATIO { (backlog.mean_ns * (1.0 / busy_ratio - 1.0)) as i64 } else { 0 };
+        if utilization < PROMPT_RATIO { (backlog.mean_ns * (1.0 / utilization - 1.0)) as i64 } else { 0 };
     let has_hosts = backlog.jobs.iter().any(|job| job.host != backlog.jobs[0].host);
     let count = backlog.overdue_count;
-    let detail = Workers { busy_ratio, fetch_ns, has_hosts };
+    let detail = Workers { utilization, fetch_ns, has_hosts };
     Some(Finding { supply: Supply::Slots(slots as u32), score: count as f64 * mean / slots, count, detail })
 }
 
@@ -251,7 +251,7 @@ fn instants(intervals: &[(i64, i64)]) -> impl Iterator<Item = i64> {
 
 /// Removes the waits, and adds the time in which a worker fetches a job to that job.
 fn remove_waits(requests: &mut Requests, nodes: &[u32], finding: &Finding<Workers>) {
-    let Workers { busy_ratio, fetch_ns, .. } = finding.detail;
-    waits::remove_before(requests, nodes, (busy_ratio * finding.supply.amount()).floor().max(1.0));
+    let Workers { utilization, fetch_ns, .. } = finding.detail;
+    waits::remove_before(requests, nodes, (utilization * finding.supply.amount()).floor().max(1.0));
     waits::add_overhead(requests, nodes, fetch_ns);
 }

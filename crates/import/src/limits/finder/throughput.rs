@@ -143,19 +143,19 @@ impl Finder<'_> {
             let busy_count = lengths.mean_s() * lengths.count() as f64 / (until_ns - from_ns) as f64;
             (busy_count / f64::from(slots), lengths.mean_s())
         };
-        let (fullest, (busy_ratio, mean_ns)) =
+        let (fullest, (utilization, mean_ns)) =
             highest(self.limits.iter().map(usage).enumerate(), |one| one.1.0)?;
         let limit = &self.limits[fullest];
         let is_pool = limit.evidence == Evidence::Plateau && matches!(limit.subject, Subject::Spans(_));
         let ratios = thresholds::OVERHEAD_BUSY_RATIO_MIN..thresholds::SATURATED_RATIO;
-        if !is_pool || !ratios.contains(&busy_ratio) {
+        if !is_pool || !ratios.contains(&utilization) {
             return None;
         }
         let nodes = members(limit).concat();
-        waits::add_overhead(self.requests, &nodes, (mean_ns * (1.0 / busy_ratio - 1.0)) as i64);
+        waits::add_overhead(self.requests, &nodes, (mean_ns * (1.0 / utilization - 1.0)) as i64);
         let what = format!(
             "the fullest pool or lock was idle for {:.0} % of the time while the probe's requests waited, which counts as part of each span",
-            100.0 * (1.0 - busy_ratio)
+            100.0 * (1.0 - utilization)
         );
         self.limits[fullest].remark(what, "check the CPU of the process, which may be the real limit");
         Some(())

@@ -12,7 +12,7 @@ pub struct BusyStation {
     /// Its number, if its resource has several stations.
     pub instance: Option<u32>,
     /// The utilization, from 0 to 1.
-    pub busy_ratio: f64,
+    pub utilization: f64,
     /// The part of the system that the station belongs to.
     pub owner: StationOwner,
     /// The sums over all stations of that owner.
@@ -55,13 +55,13 @@ impl Stations {
         let mut busiest: Vec<BusyStation> = Vec::new();
         for (index, totals) in services.enumerate() {
             let owner = self.owner(index, account);
-            let busy_ratio = totals.utilisation(self.window);
-            let station = || self.busy_station(self.coordinator(index), owner, busy_ratio);
+            let utilization = totals.utilisation(self.window);
+            let station = || self.busy_station(self.coordinator(index), owner, utilization);
             let known = match busiest.iter_mut().find(|known| known.owner == owner) {
                 Some(known) => known,
                 None => busiest.push_mut(station()),
             };
-            if busy_ratio > known.busy_ratio {
+            if utilization > known.utilization {
                 *known = BusyStation { all: known.all, ..station() };
             }
             known.all.core_count += u64::from(totals.cores);
@@ -98,11 +98,11 @@ impl Stations {
         }
     }
 
-    fn busy_station(&self, station: StationId, owner: StationOwner, busy_ratio: f64) -> BusyStation {
+    fn busy_station(&self, station: StationId, owner: StationOwner, utilization: f64) -> BusyStation {
         BusyStation {
             name: self.name(station),
             instance: self.instance(station),
-            busy_ratio,
+            utilization,
             owner,
             all: StationSums::default(),
         }

@@ -88,7 +88,7 @@ fn rows_of<'a>(study: &RunStudy<'_>, cell: &'a CellResult) -> Vec<Row<'a>> {
 fn is_over_quota(cell: &CellResult) -> bool {
     let is_over = |load: &ResourceLoad| {
         matches!(load.kind, ResourceKind::ProviderTokens | ResourceKind::ProviderRequests)
-            && load.busy_ratio > OVERLOADED_RATIO
+            && load.utilization > OVERLOADED_RATIO
     };
     cell.runs.iter().any(|run| run.summary.figures.loads().iter().any(is_over))
 }

@@ -78,7 +78,7 @@ impl AtLoad {
             solo_throughput_hz: None,
         };
         let mut queues = queue_loads(&size.cell.runs);
-        queues.retain(|queue| queue.resource.is_limit() && queue.resource.busy_ratio > 0.0);
+        queues.retain(|queue| queue.resource.is_limit() && queue.resource.utilization > 0.0);
         AtLoad {
             agent_count: size.agent_count(),
             load,
@@ -107,7 +107,7 @@ impl Bar {
             cpu_fractions(sample, resource).into_iter().filter(|(_, fraction)| *fraction >= CPU_FRACTION_MIN);
         Bar {
             resource: Resource::of(study, sample.topology, resource, terms),
-            ratio: rounded(resource.busy_ratio, DIGIT_COUNT),
+            ratio: rounded(resource.utilization, DIGIT_COUNT),
             level: allowed_utilization(sample.scenario, resource),
             cpu_keys: keys
                 .map(|(key, fraction)| (Spelling::standard_path(&key), rounded(fraction, DIGIT_COUNT)))

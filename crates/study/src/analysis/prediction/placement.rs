@@ -73,11 +73,11 @@ impl Excess {
 
     /// Converts the excess to a utilization, given the mean utilization over all replicates. The result averages zero
     /// over all placements.
-    pub fn load(self, busy_ratio_mean: f64) -> f64 {
+    pub fn load(self, utilization_mean: f64) -> f64 {
         match self {
             Excess::Load(load) => load,
-            Excess::Agents(_) if busy_ratio_mean >= SATURATED_RATIO => 0.0,
-            Excess::Agents(factor) => busy_ratio_mean * (factor - 1.0),
+            Excess::Agents(_) if utilization_mean >= SATURATED_RATIO => 0.0,
+            Excess::Agents(factor) => utilization_mean * (factor - 1.0),
         }
     }
 }

@@ -96,5 +96,5 @@ fn cores_for_results(loaded: &Loaded, topology: usize, agent_count: u32) -> Opti
 fn processes_results(loaded: &Loaded, topology: usize, bottleneck: &QueueLoad) -> bool {
     let kind = bottleneck.resource.kind;
     let is_hub = kind == ResourceKind::Coordinator && loaded.file.hub_of(topology).is_some();
-    (is_hub || kind == ResourceKind::Inbox) && bottleneck.resource.busy_ratio >= LIMITING_UTILIZATION_MIN
+    (is_hub || kind == ResourceKind::Inbox) && bottleneck.resource.utilization >= LIMITING_UTILIZATION_MIN
 }

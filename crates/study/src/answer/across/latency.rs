@@ -56,7 +56,7 @@ impl Compared<'_> {
         let strategy = &file.topology[self.topology].coordination;
         let size_of = |is_own: fn(&ResourceLoad) -> bool| {
             let resources = queue_loads(self.runs).into_iter().map(|queue| queue.resource).filter(is_own);
-            let fullest = resources.max_by(|one, other| one.busy_ratio.total_cmp(&other.busy_ratio))?;
+            let fullest = resources.max_by(|one, other| one.utilization.total_cmp(&other.utilization))?;
             file.size_of(self.topology, &fullest.id).map(|size| size.label)
         };
         let containing = |word: &str| {

@@ -55,7 +55,7 @@ pub(super) fn notes(observed: &Observed<'_>) -> Vec<Note> {
     }
     let queues = queue_loads(at.runs);
     for row in &mut rows {
-        let is_measured = |load: &ResourceLoad| row.p95_s.is_some() || load.busy_ratio >= SATURATED_RATIO;
+        let is_measured = |load: &ResourceLoad| row.p95_s.is_some() || load.utilization >= SATURATED_RATIO;
         // If no work of a period completes, its calls may still be queued at the end, and so add no utilization.
         row.bottleneck = bottleneck(Measured(at.runs), &queues, &row.part).filter(is_measured);
     }
@@ -143,11 +143,11 @@ fn bottleneck(runs: Measured<'_>, queues: &[QueueLoad], part: &WorkPart) -> Opti
             .flat_map(|run| &run.queues().queues)
             .filter(|one| one.resource.id == queue.resource.id);
         let periods = uses.flat_map(|one| &one.periods).filter(|one| is_own(&one.period));
-        let busy_ratio = match queue.period.as_ref().filter(|period| is_own(period)) {
-            Some(_) => queue.resource.busy_ratio,
+        let utilization = match queue.period.as_ref().filter(|period| is_own(period)) {
+            Some(_) => queue.resource.utilization,
             None => mean(periods.filter_map(|one| Some(f64::from(*one.ratios.first()?)))),
         };
-        loads.push(ResourceLoad { busy_ratio, ..queue.resource.clone() });
+        loads.push(ResourceLoad { utilization, ..queue.resource.clone() });
     }
-    ResourceLoad::fullest(&loads).filter(|load| load.busy_ratio >= IDLE_RATIO).cloned()
+    ResourceLoad::fullest(&loads).filter(|load| load.utilization >= IDLE_RATIO).cloned()
 }

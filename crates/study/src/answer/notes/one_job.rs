@@ -64,7 +64,7 @@ fn quota(observed: &Observed<'_>) -> Option<Note> {
     let loads = queue_loads(nearest.runs).into_iter().map(|load| load.resource);
     let quotas =
         loads.filter(|one| matches!(one.kind, ResourceKind::ProviderTokens | ResourceKind::ProviderRequests));
-    let quota = quotas.max_by(|one, other| one.busy_ratio.total_cmp(&other.busy_ratio))?;
+    let quota = quotas.max_by(|one, other| one.utilization.total_cmp(&other.utilization))?;
     let time_s = nearest.estimate(MetricKey::BacklogDoneMax)?.mean;
     Some(Note::QuotaOfBacklog { agent_count: nearest.agent_count, time_s, quota })
 }

@@ -71,6 +71,6 @@ fn outcome(grid: Grid<'_>, size: &SizeJudgement<'_>, end: MetricKey) -> BacklogO
 
 fn congested(observed: &Observed<'_>, size: &SizeJudgement<'_>) -> Option<Remark> {
     let resource = size.judgement.bottleneck.as_ref()?.resource.clone();
-    (resource.busy_ratio >= CONGESTED_RATIO && resource.kind != ResourceKind::Agents)
+    (resource.utilization >= CONGESTED_RATIO && resource.kind != ResourceKind::Agents)
         .then(|| Remark::Congested { load: observed.count(size.agent_count()), resource })
 }

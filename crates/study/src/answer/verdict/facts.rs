@@ -52,7 +52,7 @@ impl JudgedLoad {
         let fails = judgement.violations.first().is_some_and(|first| !first.is_overload());
         // More agents would relieve neither a coordinator that is overloaded, nor a database or a log's partitions.
         let is_elsewhere = judgement.bottleneck.as_ref().is_some_and(|QueueLoad { resource, .. }| {
-            (resource.kind == ResourceKind::Coordinator && resource.busy_ratio >= 1.0)
+            (resource.kind == ResourceKind::Coordinator && resource.utilization >= 1.0)
                 || is_overloaded_by_any_more(scenario, size.cell.cell, resource)
                 || resource.is_database()
                 || matches!(resource.id, ResourceId::Consumers(_))

@@ -215,8 +215,8 @@ fn constant_utilization(found: &FoundCeiling) -> Option<Remark> {
     let largest =
         found.evaluations.iter().rfind(|one| Some(one.value) <= found.holds_at && !found.is_need)?;
     let loads = largest.runs.first()?.summary.figures.loads().iter().filter(|load| !load.is_limit());
-    let peak = loads.max_by(|one, other| one.busy_ratio.total_cmp(&other.busy_ratio))?;
-    (peak.busy_ratio >= UTILIZATION_MIN).then(|| Remark::ConstantUtilization { resource: peak.clone() })
+    let peak = loads.max_by(|one, other| one.utilization.total_cmp(&other.utilization))?;
+    (peak.utilization >= UTILIZATION_MIN).then(|| Remark::ConstantUtilization { resource: peak.clone() })
 }
 
 /// The resource that is congested at the end of the search, although no requirement is violated.

@@ -165,13 +165,13 @@ fn of_held_agents(focus: &Focus<'_>, sum: &Sum) -> Option<GapCause> {
     let Sum::Backlog { demand, .. } = sum else { return None };
     let agents = queue_loads(focus.at.runs).into_iter().find(|queue| queue.resource.is_of_agents())?.resource;
     let is_idle = focus.measured.resource(&demand.resource.id)?.served_ratio < 1.0 / FACTOR_MIN;
-    waits::inflation(focus, &agents.id).filter(|_| is_idle && agents.busy_ratio >= CONGESTED_RATIO)
+    waits::inflation(focus, &agents.id).filter(|_| is_idle && agents.utilization >= CONGESTED_RATIO)
 }
 
 /// Closed-loop clients lose throughput to the extra work of a resource only if that is busy.
 fn is_tight(focus: &Focus<'_>, discrepancy: Discrepancy) -> bool {
     !matches!(discrepancy.shown, Shown::Throughput(_))
-        || focus.bottleneck.as_ref().is_some_and(|queue| queue.resource.busy_ratio >= 1.0 / FACTOR_MIN)
+        || focus.bottleneck.as_ref().is_some_and(|queue| queue.resource.utilization >= 1.0 / FACTOR_MIN)
 }
 
 fn lost(focus: &Focus<'_>, demand: Option<&Demand>) -> Option<GapCause> {
@@ -258,7 +258,7 @@ fn of_peak(focus: &Focus<'_>, demand: &Demand, used: &ResourceUse) -> Option<(f6
     let queue = queue_loads(focus.at.runs).into_iter().find(|queue| queue.resource.id == used.id)?;
     let is_in_phase = queue.period.as_ref().is_some_and(|period| period.phase.is_some());
     let peak_factor = scenario.workload.phases.peak_ratio().filter(|_| is_in_phase).unwrap_or(1.0);
-    let factor = queue.resource.busy_ratio / (peak_factor * used.offered_ratio * used.imbalance);
+    let factor = queue.resource.utilization / (peak_factor * used.offered_ratio * used.imbalance);
     let period = queue.period.filter(|period| !period.faults.is_empty());
     let shortage = shortage(focus.measured, used).filter(|_| period.is_none());
     // Agents that fail one by one have no common period.

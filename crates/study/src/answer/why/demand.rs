@@ -97,7 +97,7 @@ impl Demand {
         let queues = runs.figures(None).flat_map(|run| &run.queues().queues);
         let periods =
             queues.filter(|queue| queue.resource.id == self.resource.id).flat_map(|queue| &queue.periods);
-        let busy_ratio = mean(
+        let utilization = mean(
             periods
                 .filter(|one| one.period == *period)
                 .filter_map(|one| Some(f64::from(*one.ratios.first()?))),
@@ -110,7 +110,7 @@ impl Demand {
             StatedLoad::Rate { peak_hz } if loads.is_some() || !runs.is_healthy() => peak_ratio * peak_hz,
             _ => mean(arrived_hz.filter_map(|run| run.value(MetricKey::Throughput))),
         };
-        let amount = busy_ratio * runs.resource(&self.resource.id)?.size.per_s() / rate_hz;
+        let amount = utilization * runs.resource(&self.resource.id)?.size.per_s() / rate_hz;
         let period = Some(period.clone());
         amount.is_normal().then_some(Demand { amount, call_count: None, period, peak_ratio, ..self })
     }

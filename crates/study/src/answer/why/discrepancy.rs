@@ -63,14 +63,14 @@ impl Discrepancy {
             }
             Sum::Utilization { demand, level, rate_hz, clients, .. } => {
                 let capacity_hz = demand.as_ref().map_or(f64::INFINITY, Demand::capacity_hz);
-                let busy_ratio = rate_hz / capacity_hz;
+                let utilization = rate_hz / capacity_hz;
                 if focus.is_of_losses() {
-                    return Discrepancy::of_failures(focus, busy_ratio);
+                    return Discrepancy::of_failures(focus, utilization);
                 }
                 let of_clients =
                     clients.and_then(|_| Discrepancy::of_throughput(focus, rate_hz.min(capacity_hz)));
-                let of_violation = Discrepancy::of_violation(focus, level / busy_ratio);
-                of_violation.or(of_clients).or_else(|| Discrepancy::of_utilization(focus, busy_ratio))
+                let of_violation = Discrepancy::of_violation(focus, level / utilization);
+                of_violation.or(of_clients).or_else(|| Discrepancy::of_utilization(focus, utilization))
             }
             Sum::Backlog { .. } if focus.is_of_losses() => Discrepancy::of_failures(focus, 0.0),
             Sum::Backlog { demand, job_count, spare_ratio, .. } => {
@@ -101,13 +101,13 @@ impl Discrepancy {
     }
 
     /// By the sum, only what exceeds the capacity fails.
-    fn of_failures(focus: &Focus<'_>, busy_ratio: f64) -> Option<Discrepancy> {
+    fn of_failures(focus: &Focus<'_>, utilization: f64) -> Option<Discrepancy> {
         let kind_count = focus.scenario().workload.kinds.0.len();
         let periods = (kind_count..focus.scenario().group_names().len()).map(Some);
         let judged = focus.limit.as_ref().and_then(|limit| Some(limit.of.as_ref()?.index));
         let ratio =
             periods.chain([judged]).map(|group| focus.measured.failed_ratio(group)).fold(0.0, f64::max);
-        let factor = ratio / (1.0 - 1.0 / busy_ratio).max(0.0);
+        let factor = ratio / (1.0 - 1.0 / utilization).max(0.0);
         // Clients that wait, and calls that a fallback answers, lose less.
         Discrepancy::new(factor, Shown::Failures(ratio)).filter(|_| factor > 1.0)
     }

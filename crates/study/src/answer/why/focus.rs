@@ -71,7 +71,7 @@ impl<'a> Focus<'a> {
     /// The fewest agents of a search that are mostly idle, if no count has sufficed. A sum over fewer would advise more.
     fn of_spare_agents(observed: &'a Observed<'a>) -> Option<Focus<'a>> {
         let found = observed.found().filter(|found| found.is_need && found.holds_at.is_none())?;
-        let is_idle = |queue: &QueueLoad| queue.resource.busy_ratio < SPARE_RATIO_MAX;
+        let is_idle = |queue: &QueueLoad| queue.resource.utilization < SPARE_RATIO_MAX;
         let evaluations = found.evaluations.iter().filter(|_| !observed.scenario().is_one_job());
         let spare = evaluations.filter(|one| queue_loads(&one.runs).iter().all(is_idle));
         let at = observed.simulated(spare.min_by_key(|one| one.agent_count)?)?;

@@ -74,7 +74,7 @@ impl Sum {
                 clients: None,
             });
         }
-        let bottleneck = focus.bottleneck.as_ref().filter(|queue| queue.resource.busy_ratio >= IDLE_RATIO);
+        let bottleneck = focus.bottleneck.as_ref().filter(|queue| queue.resource.utilization >= IDLE_RATIO);
         if let Some(server) = bottleneck.and_then(|queue| queue.resource.hosting_server()) {
             let is_own = |calls: &Calls| *server == Server::Model(calls.model.clone());
             return Calls::all(focus.source).into_iter().find(is_own).map(|calls| Sum::Calls { calls });

@@ -277,7 +277,7 @@ pub(super) fn burst(focus: &Focus<'_>, id: &ResourceId) -> Option<Burst> {
     let runs = focus.measured;
     let workload = &focus.scenario().workload;
     let first = runs.figures(None).find_map(|run| run.demands()).filter(|_| workload.backlog.is_none())?;
-    let busy_ratio = runs.resource(id)?.offered_ratio;
+    let utilization = runs.resource(id)?.offered_ratio;
     let is_periodic = matches!(workload.arrivals, ArrivalPlan::Bursts { count: 2.., .. });
     // A rare burst is missing from most short runs, so each run counts by its requests.
     let of_length = |(index, one): (usize, &Burst)| Burst {
@@ -290,7 +290,7 @@ pub(super) fn burst(focus: &Focus<'_>, id: &ResourceId) -> Option<Burst> {
         let chance_count = if is_periodic { 0.0 } else { BURST_ERROR_COUNT * (1.0 + one.mean_count.sqrt()) };
         one.count > (one.mean_count + chance_count).max(FACTOR_MIN * one.mean_count)
     };
-    let excess = |one: &Burst| one.count - one.mean_count / busy_ratio;
+    let excess = |one: &Burst| one.count - one.mean_count / utilization;
     let bursts = first.bursts.iter().enumerate().map(of_length).filter(is_beyond_chance);
     bursts.max_by(|one, other| excess(one).total_cmp(&excess(other))).filter(|one| excess(one) > 0.0)
 }

@@ -97,9 +97,9 @@ impl<'a> Sizes<'a> {
         for demand in Demand::all(focus) {
             let level = allowed_utilization(focus.scenario(), &demand.resource).min(UTILIZATION_MAX);
             let rate_hz = demand.peak_ratio * self.rate_hz();
-            let busy_ratio = rate_hz / demand.capacity_hz() * self.lasting_factor(&demand.resource.id);
-            if MARGIN_FACTOR * busy_ratio > level && (busy_ratio > level || focus.is_of_utilization()) {
-                self.raise(demand.resource.id, MARGIN_FACTOR * busy_ratio / level);
+            let utilization = rate_hz / demand.capacity_hz() * self.lasting_factor(&demand.resource.id);
+            if MARGIN_FACTOR * utilization > level && (utilization > level || focus.is_of_utilization()) {
+                self.raise(demand.resource.id, MARGIN_FACTOR * utilization / level);
             }
         }
     }

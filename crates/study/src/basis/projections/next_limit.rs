@@ -66,7 +66,7 @@ impl Beyond<'_> {
             let mut limits = outlook.next_limits();
             let Some(first) = limits.first_mut() else { break };
             let factor = first.throughput_hz / outlook.throughput_hz;
-            let is_saturated = first.resource.busy_ratio >= SATURATED_RATIO;
+            let is_saturated = first.resource.utilization >= SATURATED_RATIO;
             if is_near(&first.resource, factor) {
                 let is_extrapolated = is_measured(done.sample(), &first.resource);
                 first.grounds = if is_extrapolated { Grounds::Projected } else { Grounds::Simulated };
@@ -92,7 +92,7 @@ impl Beyond<'_> {
         fullest_resource(runs).is_some_and(|one| {
             one.kind == ResourceKind::Held
                 && !one.is_admission()
-                && one.busy_ratio >= CONGESTED_RATIO
+                && one.utilization >= CONGESTED_RATIO
                 && one.id != self.bottleneck.id
         })
     }

@@ -61,7 +61,7 @@ impl Point {
         let usage = Usage::of(mean(sample.runs, MetricKey::Throughput).unwrap_or(0.0), sample.runs);
         let of_resources = usage.resources.iter().map(|resource| {
             let allowed = allowed_utilization(sample.scenario, resource);
-            let needed = resource.busy_ratio / usage.load * offered_hz(sample, resource).unwrap_or(1.0);
+            let needed = resource.utilization / usage.load * offered_hz(sample, resource).unwrap_or(1.0);
             (Constraint::Resource(resource.id.clone()), needed / allowed)
         });
         let checks = judgement.checks.iter();

@@ -98,7 +98,7 @@ impl Test<'_> {
         let settings: Settings =
             indices.map(|index| format!("resource[{index}].units={AMPLE_UNIT_COUNT}")).collect();
         let is_congested =
-            fullest_resource(self.request.runs).is_some_and(|one| one.busy_ratio > NEAR_SATURATION_RATIO);
+            fullest_resource(self.request.runs).is_some_and(|one| one.utilization > NEAR_SATURATION_RATIO);
         (has_wait_cycle(&loaded.scenario) && !settings.is_empty() && !is_congested).then_some(settings)
     }
 

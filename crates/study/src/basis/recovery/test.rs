@@ -73,7 +73,7 @@ impl Study {
         let is_required = budget == RecoveryBudget::Required;
         let is_suspected = is_required || !loops.is_empty() || has_wait_cycle(&loaded.scenario);
         let is_wanted = is_suspected || matches!(budget, RecoveryBudget::OfDesign(_));
-        if !is_wanted && fullest_resource(runs).is_none_or(|resource| resource.busy_ratio < IDLE_RATIO) {
+        if !is_wanted && fullest_resource(runs).is_none_or(|resource| resource.utilization < IDLE_RATIO) {
             return Ok(None);
         }
         let original = self.variant(loaded, cell.topology, execution).in_cell(cell).edited(Edit::BeforeStall);

@@ -154,7 +154,7 @@ impl Caveat {
 pub(super) fn all(sample: Sample<'_>, checks: &[LimitCheck], bottleneck: Option<&QueueLoad>) -> Vec<Caveat> {
     let scenario = sample.scenario;
     let limits_utilization = checks.iter().any(|check| check.limit.is_of_utilization());
-    let is_overloaded = |queue: &&QueueLoad| queue.period.is_some() && queue.resource.busy_ratio > 1.0;
+    let is_overloaded = |queue: &&QueueLoad| queue.period.is_some() && queue.resource.utilization > 1.0;
     let is_unseen =
         !scenario.lasts_until_done() && DeadlockedRuns::of(sample.runs).is_none() && sample.can_deadlock();
     let is_open = !matches!(scenario.workload.arrivals, ArrivalPlan::Closed { .. });
@@ -219,7 +219,7 @@ fn is_unused(sample: Sample<'_>, quota: &ResourceId) -> bool {
             && ![MetricKey::OversizedCalls, MetricKey::ProviderRefusals, MetricKey::Fallbacks]
                 .into_iter()
                 .any(has)
-            && figures.loads().iter().any(|load| load.id == *quota && load.busy_ratio == 0.0)
+            && figures.loads().iter().any(|load| load.id == *quota && load.utilization == 0.0)
     })
 }
 

@@ -155,7 +155,7 @@ pub(super) fn forecast_checks(sample: Sample<'_>, bottleneck: Option<&QueueLoad>
     let scenario = sample.scenario;
     scenario.origin.written.reached.as_ref()?;
     let has_limit = !scenario.replays_without_limit(&scenario.topologies[sample.topology]);
-    let utilization = has_limit.then(|| bottleneck.map_or(0.0, |load| load.resource.busy_ratio));
+    let utilization = has_limit.then(|| bottleneck.map_or(0.0, |load| load.resource.utilization));
     let is_recorded = scenario.is_recorded_load(sample.agent_count);
     let stretch = Stretch::of(sample).unwrap_or(Stretch::NONE);
     ForecastChecks::new(
@@ -181,7 +181,7 @@ fn of_scenario(sample: Sample<'_>, queues: &[QueueLoad], forecast: Option<&Forec
     let is_fitted = scenario.recording.is_none() && scenario.origin.load.is_some();
     let has_no_limit = scenario.replays_without_limit(&scenario.topologies[sample.topology])
         || is_fitted
-            && queues.iter().all(|queue| !queue.resource.is_limit() || queue.resource.busy_ratio == 0.0);
+            && queues.iter().all(|queue| !queue.resource.is_limit() || queue.resource.utilization == 0.0);
     let mut hosted = scenario.hosted();
     Some(match () {
         () if let Some(check) = failed.filter(|check| *check != EvidenceCheck::Reached) => {
@@ -239,7 +239,7 @@ impl Sample<'_> {
     fn rests_on_assumed_retries(&self, queues: &[QueueLoad]) -> bool {
         let is_saturated_quota = |queue: &QueueLoad| {
             matches!(queue.resource.kind, ResourceKind::ProviderRequests | ResourceKind::ProviderTokens)
-                && queue.resource.busy_ratio >= SATURATED_RATIO
+                && queue.resource.utilization >= SATURATED_RATIO
         };
         let mut routes = self.scenario.behavior.models.iter().flat_map(|models| &models.routes);
         self.scenario.recording.is_some()

@@ -106,7 +106,7 @@ impl FoundCeiling {
         // A stall fills it only for a while.
         let lasting =
             self.nearest_evaluation().and_then(|one| Some(self.bottleneck_in(one)?.lasting_ratio()));
-        let is_light = |one: &ResourceLoad| lasting.unwrap_or(1.0).min(one.busy_ratio) < HOSTED_RATIO_MIN;
+        let is_light = |one: &ResourceLoad| lasting.unwrap_or(1.0).min(one.utilization) < HOSTED_RATIO_MIN;
         let has_batches =
             self.bottleneck.as_ref().is_some_and(|one| one.hosting_server().is_some() && is_light(one));
         let is_slowing = (has_batches || self.has_slowing_calls()) && self.evaluations.iter().all(is_closed);
@@ -158,7 +158,7 @@ impl FoundCeiling {
         // A ceiling may lie so far beyond the capacity that a fraction of it is no light load.
         let is_free = |one: &Evaluation| {
             !is_hindered
-                || self.bottleneck_in(one).is_some_and(|queue| queue.resource.busy_ratio <= LIGHT_RATIO)
+                || self.bottleneck_in(one).is_some_and(|queue| queue.resource.utilization <= LIGHT_RATIO)
         };
         // In an open system, queueing does not reduce arrivals, so the more numerous runs near the ceiling give the pace.
         let light = self.pooled(|one| is_light(one, ceiling) && is_closed(one) && is_free(one));
@@ -207,7 +207,7 @@ impl FoundCeiling {
     /// Whether closed-loop clients saturate the bottleneck at the ceiling, as a requirement on latency may allow.
     fn is_hindered(&self) -> bool {
         self.evaluations.iter().all(is_closed)
-            && self.bottleneck.as_ref().is_some_and(|one| one.busy_ratio >= SATURATED_RATIO)
+            && self.bottleneck.as_ref().is_some_and(|one| one.utilization >= SATURATED_RATIO)
     }
 
     /// Whether the runs, and not only an extrapolation, show a capacity below the ceiling.
@@ -223,7 +223,7 @@ impl FoundCeiling {
     }
 
     fn is_saturated_in(&self, evaluation: &Evaluation) -> bool {
-        self.bottleneck_in(evaluation).is_some_and(|queue| queue.resource.busy_ratio >= SATURATED_RATIO)
+        self.bottleneck_in(evaluation).is_some_and(|queue| queue.resource.utilization >= SATURATED_RATIO)
     }
 
     /// Whether model calls take longer at the ceiling than at a light load. Those of a self-hosted model always do, but that

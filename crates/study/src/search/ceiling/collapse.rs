@@ -57,7 +57,7 @@ impl Level {
         let mean = |metric| pooled_estimate(runs, metric).map_or(0.0, |estimate| estimate.mean);
         let is_busy = |run: &&RunResult| {
             fullest_cache(std::slice::from_ref(run))
-                .is_some_and(|cache| cache.busy_ratio >= THRASHING_USE_RATIO_MIN)
+                .is_some_and(|cache| cache.utilization >= THRASHING_USE_RATIO_MIN)
         };
         let hits =
             runs.iter().filter(is_busy).filter_map(|run| run.summary.figures.value(MetricKey::CacheHits));
@@ -68,7 +68,7 @@ impl Level {
             worst_hit_ratio: hits.reduce(f64::min),
             preemption_count: mean(MetricKey::Preemptions),
             is_open,
-            kv_ratio: fullest_cache(runs)?.busy_ratio,
+            kv_ratio: fullest_cache(runs)?.utilization,
             has_evictions: mean(MetricKey::Evictions) > 0.0,
         })
     }
@@ -127,5 +127,5 @@ pub(super) fn highest(levels: &[Level]) -> Option<usize> {
 
 pub(crate) fn fullest_cache(runs: &[RunResult]) -> Option<ResourceLoad> {
     let caches = queue_loads(runs).into_iter().map(|queue| queue.resource).filter(ResourceLoad::is_kv_cache);
-    caches.max_by(|one, other| one.busy_ratio.total_cmp(&other.busy_ratio))
+    caches.max_by(|one, other| one.utilization.total_cmp(&other.utilization))
 }

@@ -232,11 +232,11 @@ impl Criteria<'_> {
                 limited_values(limit, runs, &smallest_runs, growth).filter(|_| !is_over_budget)?;
             values.iter_mut().zip(surpluses).for_each(|(observed, surplus)| *observed /= surplus);
             if let Some(excesses) = excesses.as_ref().filter(|_| applies_to_coordinators(limit)) {
-                let busy_ratio = mean(&values);
+                let utilization = mean(&values);
                 values
                     .iter_mut()
                     .zip(excesses)
-                    .for_each(|(observed, excess)| *observed -= excess.load(busy_ratio));
+                    .for_each(|(observed, excess)| *observed -= excess.load(utilization));
             }
             Some(scores(limit, &values))
         });
@@ -289,10 +289,10 @@ impl Criteria<'_> {
             let is_idle = |load: &ResourceLoad| {
                 use ResourceKind::{Agents, ProviderCalls, ProviderRequests, ProviderTokens};
                 matches!(load.kind, Agents | ProviderCalls | ProviderRequests | ProviderTokens)
-                    && load.busy_ratio * self.max / self.last < IDLE_RATIO
+                    && load.utilization * self.max / self.last < IDLE_RATIO
             };
             let growing = loads.filter(|load| load.is_limit() && !load.is_of_agents() && !is_idle(load));
-            return Some(growing.map(|load| load.busy_ratio).fold(0.0, f64::max) / level);
+            return Some(growing.map(|load| load.utilization).fold(0.0, f64::max) / level);
         }
         let offered = values_of(runs, MetricKey::OfferedLoad).map_or(0.0, |offered| mean(&offered));
         Some(busiest.max(offered) / level)

@@ -325,7 +325,7 @@ pub(super) fn search(
     // A resource can limit the throughput although no requirement is violated up to the end of the range.
     let congested = || {
         fullest_at(holds_at.filter(|value| *value >= range.max)?)
-            .filter(|one| one.busy_ratio >= CONGESTED_RATIO)
+            .filter(|one| one.utilization >= CONGESTED_RATIO)
     };
     let bottleneck = target.map_or_else(congested, fullest_at);
     Ok(FoundCeiling {

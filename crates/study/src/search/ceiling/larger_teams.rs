@@ -67,9 +67,9 @@ impl<'a> LargerTeams<'a> {
         let queues = queue_loads(&failing.runs).into_iter().filter(|queue| queue.resource.is_limit());
         let (own, shared): (Vec<_>, Vec<_>) =
             queues.partition(|queue| grows_with_agents(sample, &queue.resource));
-        let shared_ratio = shared.iter().map(|queue| queue.resource.busy_ratio).reduce(f64::max)?;
+        let shared_ratio = shared.iter().map(|queue| queue.resource.utilization).reduce(f64::max)?;
         let is_exceeded =
-            |resource: &ResourceLoad| resource.busy_ratio > allowed_utilization(&scenario, resource);
+            |resource: &ResourceLoad| resource.utilization > allowed_utilization(&scenario, resource);
         let is_hopeless = question.is_of_busy_shares()
             && own.iter().any(|queue| {
                 is_exceeded(&queue.resource)

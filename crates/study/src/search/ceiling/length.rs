@@ -342,8 +342,8 @@ impl LengthChoice<'_> {
     /// At a utilization u, about u² ÷ (1 − u) tasks still wait when the window closes, and a slow load has few others.
     fn queue_window_ratio(&self) -> f64 {
         let limits = self.scenario.ceiling.limits.iter().filter_map(utilization_threshold);
-        let busy_ratio = limits.fold(0.0, f64::max).min(LEVELING_RATIO);
-        let waiting_count = busy_ratio * busy_ratio / (1.0 - busy_ratio);
+        let utilization = limits.fold(0.0, f64::max).min(LEVELING_RATIO);
+        let waiting_count = utilization * utilization / (1.0 - utilization);
         let bias_max = if self.is_need { TOLERATED_BIAS_MAX } else { BIAS_MAX };
         (waiting_count / bias_max).min(SLOW_WORKFLOW_COUNT_MAX) / self.volume.workflow_count
     }
@@ -352,7 +352,7 @@ impl LengthChoice<'_> {
     /// enough work, or noise inflates the maximum over the stations.
     fn precise_window_ratio(&self) -> f64 {
         let is_busy_inbox =
-            |load: &ResourceLoad| load.kind == ResourceKind::Inbox && load.busy_ratio >= BUSY_INBOX_RATIO;
+            |load: &ResourceLoad| load.kind == ResourceKind::Inbox && load.utilization >= BUSY_INBOX_RATIO;
         if self.references.iter().flat_map(|run| run.figures.loads()).any(is_busy_inbox) {
             return 1.0;
         }
@@ -375,7 +375,7 @@ pub(super) fn start_up(run: &RunSummary) -> Option<StartUp> {
 
 /// Returns `true` if a resource that can limit the agent count is close to 100 % utilization.
 pub(super) fn is_saturated(run: &RunSummary) -> bool {
-    run.figures.loads().iter().any(|load| load.is_limit() && load.busy_ratio >= LEVELING_RATIO)
+    run.figures.loads().iter().any(|load| load.is_limit() && load.utilization >= LEVELING_RATIO)
 }
 
 /// Returns `true` if the provider rejects many calls although nothing is saturated. Callers that are rejected together

@@ -50,7 +50,7 @@ pub(crate) fn is_overloaded_by_any_more(scenario: &Scenario, cell: Cell, bottlen
     let count =
         |factor: u32| topology.coordination.coordinator_count(cell.agent_count.saturating_mul(factor));
     bottleneck.kind == ResourceKind::Coordinator
-        && bottleneck.busy_ratio >= allowed_utilization(scenario, bottleneck).min(CONGESTED_RATIO)
+        && bottleneck.utilization >= allowed_utilization(scenario, bottleneck).min(CONGESTED_RATIO)
         && count(1) == count(IDLE_SEARCH_FACTOR as u32)
         && (count(1) == 1
             || topology.failover.has_heartbeats

@@ -78,16 +78,16 @@ pub(super) fn has_non_agent_bottleneck(run: &RunResult) -> bool {
         (is_of_work && !load.is_of_agents()) || load.is_database()
     };
     let have_spare_capacity =
-        loads.iter().all(|load| !load.is_of_agents() || load.busy_ratio < SPARE_AGENTS_RATIO);
+        loads.iter().all(|load| !load.is_of_agents() || load.utilization < SPARE_AGENTS_RATIO);
     // A backlog keeps any number of agents busy, even while they only wait for a quota.
     let is_quota = |load: &ResourceLoad| {
         matches!(load.kind, ResourceKind::ProviderTokens | ResourceKind::ProviderRequests)
     };
     let has_backlog = run.summary.figures.value(MetricKey::BacklogDoneMax).is_some();
-    if has_backlog && loads.iter().any(|load| is_quota(load) && load.busy_ratio >= EXHAUSTED_RATIO) {
+    if has_backlog && loads.iter().any(|load| is_quota(load) && load.utilization >= EXHAUSTED_RATIO) {
         return true;
     }
-    have_spare_capacity && loads.iter().any(|load| is_external(load) && load.busy_ratio >= SATURATED_RATIO)
+    have_spare_capacity && loads.iter().any(|load| is_external(load) && load.utilization >= SATURATED_RATIO)
 }
 
 /// Returns the value of the limited metric in each run, or `None` if any run lacks it.

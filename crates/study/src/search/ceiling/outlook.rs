@@ -93,7 +93,7 @@ impl FoundCeiling {
         let is_far = limit.limited.is_busy_share() && (by_agents - 1.0).abs() > STRAIGHT_RATIO_MAX;
         let hub =
             fullest_resource(&nearest.runs).filter(|one| is_far && one.kind == ResourceKind::Coordinator);
-        let by_hub = hub.map(|hub| limit.level / hub.busy_ratio);
+        let by_hub = hub.map(|hub| limit.level / hub.utilization);
         by_hub.filter(|factor| (factor / by_agents - 1.0).abs() <= BEND_RATIO_MAX).unwrap_or(by_agents)
     }
 

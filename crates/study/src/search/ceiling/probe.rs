@@ -103,7 +103,7 @@ impl Evaluations<'_> {
         let is_shown = |load: &ResourceLoad| {
             probed
                 .iter()
-                .any(|other| other.id == load.id && other.busy_ratio >= LOAD_RATIO_MIN * load.busy_ratio)
+                .any(|other| other.id == load.id && other.utilization >= LOAD_RATIO_MIN * load.utilization)
         };
         let are_valid = !loads.is_empty() && loads.iter().all(is_shown);
         Ok(*self.are_probes_valid.insert(are_valid))

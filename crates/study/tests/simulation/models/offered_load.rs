@@ -22,7 +22,7 @@ fn with_models(models: &str, overrides: &[&str]) -> RunSummary {
 #[track_caller]
 fn assert_utilization(summary: &RunSummary, name: &str, expected: f64) {
     let load = summary.figures.loads().iter().find(|load| load.name() == name).expect("it is a resource");
-    assert!((load.busy_ratio / expected - 1.0).abs() < 0.07, "{load:?}, expected {expected}");
+    assert!((load.utilization / expected - 1.0).abs() < 0.07, "{load:?}, expected {expected}");
 }
 
 #[test]

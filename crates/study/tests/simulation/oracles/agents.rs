@@ -30,7 +30,7 @@ fn each_independent_agent_is_m_m_1() {
 fn any_idle_assignment_makes_the_agents_an_m_m_c_pool() {
     two_forms!(64);
     let theory = Mmc { cores: 3, demand_s: 0.1, rate_hz: 18.0 };
-    let claims = [(AgentsBusy, theory.busy_ratio()), (WaitForAgentMean, theory.wait_s())];
+    let claims = [(AgentsBusy, theory.utilization()), (WaitForAgentMean, theory.wait_s())];
     assert_agrees(&Sweep::of_topology("oracles/agents.toml", "any_idle", &[]), "any_idle", 3, &claims);
 }
 

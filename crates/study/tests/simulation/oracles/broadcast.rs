@@ -17,7 +17,7 @@ const CYCLE_S: f64 = 10.0;
 const FASTER: &str = "workload.task.solve={ exponential = { mean = '8 s' } }";
 
 /// The offered load on an inbox, which equals its utilization below saturation.
-fn busy_ratio(agent_count: u32) -> f64 {
+fn utilization(agent_count: u32) -> f64 {
     f64::from(agent_count - 1) * (HANDLE_S + SEND_S) / CYCLE_S
 }
 
@@ -25,9 +25,9 @@ fn busy_ratio(agent_count: u32) -> f64 {
 fn inbox_utilization_below_capacity_matches_the_message_costs() {
     two_forms!(9);
     let sweep = Sweep::of_file("oracles/broadcast_bound.toml", &["agents=[29]"]);
-    assert!((busy_ratio(29) - 0.7).abs() < 1e-9);
+    assert!((utilization(29) - 0.7).abs() < 1e-9);
     let claims = [
-        (InboxBusyP50, busy_ratio(29)),
+        (InboxBusyP50, utilization(29)),
         (CoordinationCpu, 28.0 * (HANDLE_S + SEND_S)),
         (Messages, 28.0),
         (Throughput, 29.0 / CYCLE_S),
@@ -39,7 +39,7 @@ fn inbox_utilization_below_capacity_matches_the_message_costs() {
 fn saturated_inboxes_do_not_reduce_throughput() {
     two_forms!(25);
     let sweep = Sweep::of_file("oracles/broadcast_bound.toml", &["agents=[53]"]);
-    assert!((busy_ratio(53) - 1.3).abs() < 1e-9);
+    assert!((utilization(53) - 1.3).abs() < 1e-9);
     let busy = sweep.cell("broadcast", 53).values_of(InboxBusyP50);
     assert!(busy.iter().all(|busy| *busy > 0.98), "{busy:?}");
     assert_agrees(&sweep, "broadcast", 53, &[(Throughput, 53.0 / CYCLE_S)]);
@@ -58,7 +58,7 @@ fn the_comparison_detects_a_change_in_each_broadcast_cost() {
     for demand in ["agent.send=80 ms", "agent.handle=240 ms", FASTER] {
         let overrides = ["agents=[29]", "replicates=6", demand];
         let sweep = Sweep::of_file("oracles/broadcast_bound.toml", &overrides);
-        assert_disagrees(&sweep, "broadcast", 29, &[(InboxBusyP50, busy_ratio(29))]);
+        assert_disagrees(&sweep, "broadcast", 29, &[(InboxBusyP50, utilization(29))]);
     }
 }
 

@@ -24,9 +24,9 @@ fn sweep(topology: &str, agent_count: u32) -> Sweep {
 
 #[test]
 fn the_formula_gives_the_published_values() {
-    for (agent_count, busy_ratio, time_s) in PUBLISHED {
+    for (agent_count, utilization, time_s) in PUBLISHED {
         let (busy, time) = HUB.solve(agent_count);
-        assert!((busy - busy_ratio).abs() < 6e-4, "{agent_count}: {busy}");
+        assert!((busy - utilization).abs() < 6e-4, "{agent_count}: {busy}");
         assert!((time / time_s - 1.0).abs() < 3e-3, "{agent_count}: {time}");
     }
 }
@@ -35,9 +35,9 @@ fn the_formula_gives_the_published_values() {
 fn a_closed_hub_is_m_m_c_with_a_finite_source() {
     two_forms!(25);
     for (agent_count, ..) in PUBLISHED {
-        let (busy_ratio, time_s) = HUB.solve(agent_count);
+        let (utilization, time_s) = HUB.solve(agent_count);
         let claims = [
-            (HubCpu, busy_ratio),
+            (HubCpu, utilization),
             (HubTimeMean, time_s),
             (Throughput, f64::from(agent_count) / (HUB.think_s + time_s)),
         ];
@@ -49,8 +49,8 @@ fn a_closed_hub_is_m_m_c_with_a_finite_source() {
 fn separate_dispatch_splits_the_hub_time_over_two_jobs() {
     two_forms!(25);
     for (agent_count, ..) in PUBLISHED {
-        let (busy_ratio, time_s) = HUB.solve(agent_count);
-        let claims = [(HubCpu, busy_ratio), (HubTimeMean, time_s / 2.0)];
+        let (utilization, time_s) = HUB.solve(agent_count);
+        let claims = [(HubCpu, utilization), (HubTimeMean, time_s / 2.0)];
         assert_agrees(&sweep("separate", agent_count), "separate", agent_count, &claims);
     }
 }
@@ -75,10 +75,10 @@ fn the_closed_form_predictions_match_the_reference_formula() {
     let scenario = load_file("oracles/closed_hub.toml", &[]).scenario;
     for topology in &scenario.topologies {
         for (agent_count, ..) in PUBLISHED {
-            let (busy_ratio, time_s) = HUB.solve(agent_count);
+            let (utilization, time_s) = HUB.solve(agent_count);
             let predicted = predict(&scenario, topology, agent_count).expect("a hub has a closed form");
             let latency_s = predicted.task_latency_s.expect("a closed hub has a mean latency");
-            assert!((predicted.utilisation - busy_ratio).abs() < 1e-9, "{agent_count}: {predicted:?}");
+            assert!((predicted.utilisation - utilization).abs() < 1e-9, "{agent_count}: {predicted:?}");
             assert!((latency_s / (HUB.think_s + time_s) - 1.0).abs() < 1e-9, "{agent_count}: {predicted:?}");
         }
         let capacity = saturation(&scenario, topology).expect("a hub saturates");

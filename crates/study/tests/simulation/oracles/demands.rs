@@ -51,7 +51,7 @@ fn every_demand_of_an_open_hub_changes_the_result() {
 #[test]
 fn every_demand_of_a_closed_hub_changes_the_result() {
     two_forms!();
-    let (busy_ratio, time_s) = ClosedHub { cores: 8, demand_s: 0.195, think_s: 6.078 }.solve(200);
+    let (utilization, time_s) = ClosedHub { cores: 8, demand_s: 0.195, think_s: 6.078 }.solve(200);
     let demands = [
         "topology.with_result.coordination.hub.result={ exponential = { mean = '210 ms' } }",
         "topology.with_result.coordination.hub.instruction=15 ms",
@@ -65,7 +65,7 @@ fn every_demand_of_a_closed_hub_changes_the_result() {
         "workload.task.solve={ lognormal = { mean = '5.6 s', cv = 1.25 } }",
     ];
     for demand in every(4, demands) {
-        let claims = [(HubCpu, busy_ratio), (HubTimeMean, time_s)];
+        let claims = [(HubCpu, utilization), (HubTimeMean, time_s)];
         assert_changes_result("oracles/closed_hub.toml", "with_result", 200, demand, &claims);
     }
 }
@@ -81,9 +81,10 @@ fn the_submit_demand_changes_the_result_of_the_other_queueing_oracles() {
         assert_changes_result("oracles/mg1.toml", topology, 20, &demand, &[(HubCpu, 0.5)]);
         assert_changes_result("oracles/processor_sharing.toml", topology, 20, &demand, &[(HubCpu, 0.5)]);
     }
-    for (topology, demand_ms, busy_ratio) in [("two", 66, 0.6), ("eight", 330, 0.75), ("many", 1_496, 0.85)] {
+    for (topology, demand_ms, utilization) in [("two", 66, 0.6), ("eight", 330, 0.75), ("many", 1_496, 0.85)]
+    {
         let demand = submit(topology, &exponential(demand_ms));
-        assert_changes_result("oracles/mmc.toml", topology, 100, &demand, &[(HubCpu, busy_ratio)]);
+        assert_changes_result("oracles/mmc.toml", topology, 100, &demand, &[(HubCpu, utilization)]);
     }
     assert_changes_result(
         "oracles/gi_m1.toml",

@@ -42,20 +42,20 @@ fn impatient(rate_hz: f64, patience_s: f64) -> (f64, f64) {
         weights.push(before * rate_hz / (1.0 + present as f64 / patience_s));
     }
     let sum: f64 = weights.iter().sum();
-    let busy_ratio = 1.0 - 1.0 / sum;
-    (busy_ratio, 1.0 - busy_ratio / rate_hz)
+    let utilization = 1.0 - 1.0 / sum;
+    (utilization, 1.0 - utilization / rate_hz)
 }
 
 #[test]
 fn calls_that_time_out_match_a_queue_with_impatient_customers() {
     two_forms!(25);
     let text = "concurrency = 1\nretry = { max_attempts = 1 }\ntimeout = { exponential = { mean = '5 s' } }";
-    let (busy_ratio, abandoned_ratio) = impatient(0.9, 5.0);
-    let claims = [(ProviderBusy, busy_ratio), (GivenUp, abandoned_ratio), (Throughput, busy_ratio)];
+    let (utilization, abandoned_ratio) = impatient(0.9, 5.0);
+    let claims = [(ProviderBusy, utilization), (GivenUp, abandoned_ratio), (Throughput, utilization)];
     assert_agrees(&simulate(text, &[]), "only", 100, &claims);
 
-    let (busy_ratio, abandoned_ratio) = impatient(2.0, 2.0);
-    let claims = [(ProviderBusy, busy_ratio), (GivenUp, abandoned_ratio)];
+    let (utilization, abandoned_ratio) = impatient(2.0, 2.0);
+    let claims = [(ProviderBusy, utilization), (GivenUp, abandoned_ratio)];
     let other =
         ["workload.arrivals.poisson.rate=2 /s", "provider.timeout={ exponential = { mean = '2 s' } }"];
     assert_agrees(&simulate(text, &other), "only", 100, &claims);

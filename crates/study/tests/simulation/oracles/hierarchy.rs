@@ -25,14 +25,14 @@ fn leaves_behave_like_independent_closed_hubs() {
     two_forms!(25);
     let sweep = Sweep::of_topology(TREES, "leaves", &[]);
     for agent_count in [180, 336] {
-        let (busy_ratio, time_s) = LEAF.solve(agent_count / 4);
+        let (utilization, time_s) = LEAF.solve(agent_count / 4);
         let throughput_hz = f64::from(agent_count) / (LEAF.think_s + time_s);
         assert_agrees(&sweep, "leaves", agent_count, &[(Throughput, throughput_hz)]);
         // The maximum over four identical leaves is slightly above their mean utilization.
         let busy = sweep.mean("leaves", agent_count, HubCpu);
         assert!(
-            (busy_ratio..busy_ratio * (1.0 + tolerance(0.03))).contains(&(busy + 1e-3)),
-            "expected about {busy_ratio}, found {busy}"
+            (utilization..utilization * (1.0 + tolerance(0.03))).contains(&(busy + 1e-3)),
+            "expected about {utilization}, found {busy}"
         );
     }
     assert!((capacity("leaves") - 257.35).abs() < 4.0, "{}", capacity("leaves"));
@@ -44,8 +44,8 @@ fn the_root_handles_one_request_per_quota() {
     two_forms!(25);
     let sweep = Sweep::of_topology(TREES, "root", &[]);
     let throughput_hz = 180.0 / (6.078 + 0.001);
-    let busy_ratio = throughput_hz * ROOT_DEMAND_S;
-    assert_agrees(&sweep, "root", 180, &[(HubCpu, busy_ratio), (Throughput, throughput_hz)]);
+    let utilization = throughput_hz * ROOT_DEMAND_S;
+    assert_agrees(&sweep, "root", 180, &[(HubCpu, utilization), (Throughput, throughput_hz)]);
     assert!((capacity("root") - (6.078 + ROOT_DEMAND_S) / ROOT_DEMAND_S).abs() < 1.0, "{}", capacity("root"));
     assert!(sweep.mean("root", 336, HubCpu) > 0.98);
     assert!((sweep.mean("root", 336, Throughput) / (1.0 / ROOT_DEMAND_S) - 1.0).abs() < tolerance(0.01));

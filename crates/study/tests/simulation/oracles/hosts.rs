@@ -26,9 +26,9 @@ topology = [{ name = "only", coordination.independent = {}, transport.latency = 
 fn agents_that_compute_on_a_host_match_the_machine_repairman_model() {
     two_forms!(16);
     let body = "body=[{ name = 'a', do = [{ tool = 't', time = '10 s' }, { cpu = { exponential = { mean = '1 s' } } }] }]";
-    let (busy_ratio, _) = ClosedHub { cores: 2, demand_s: 1.0, think_s: 10.0 }.solve(20);
+    let (utilization, _) = ClosedHub { cores: 2, demand_s: 1.0, think_s: 10.0 }.solve(20);
     let sweep = Sweep::of_text(&AGENTS.replace("workload.task", "# "), &[body]);
-    assert_agrees(&sweep, "only", 40, &[(Throughput, 4.0 * busy_ratio)]);
+    assert_agrees(&sweep, "only", 40, &[(Throughput, 4.0 * utilization)]);
 }
 
 fn short(overrides: &[&str]) -> Sweep {

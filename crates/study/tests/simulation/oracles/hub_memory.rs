@@ -28,9 +28,9 @@ fn a_hub_with_memory_is_m_m_c_with_a_finite_source() {
     two_forms!(16);
     let cells = [("look_up", 100), ("look_up", 200), ("look_up", 400), ("look_up", 1_000), ("filing", 200)];
     for (topology, agent_count) in cells {
-        let (busy_ratio, time_s) = HUB.solve(agent_count);
+        let (utilization, time_s) = HUB.solve(agent_count);
         let claims = [
-            (HubCpu, busy_ratio),
+            (HubCpu, utilization),
             (HubTimeMean, time_s),
             (Throughput, f64::from(agent_count) / (HUB.think_s + time_s)),
             (Solves, 1.0),
@@ -58,7 +58,7 @@ fn the_sum_of_all_demands_determines_the_capacity() {
 #[test]
 fn the_comparison_detects_a_change_in_each_memory_cost() {
     two_forms!(9);
-    let (busy_ratio, time_s) = HUB.solve(200);
+    let (utilization, time_s) = HUB.solve(200);
     let demands = [
         ("look_up", "learning.hub_memory.look_up={ exponential = { mean = '210 ms' } }"),
         ("look_up", "learning.hub_memory.filing=15 ms"),
@@ -77,6 +77,6 @@ fn the_comparison_detects_a_change_in_each_memory_cost() {
             &demand,
         ];
         let sweep = Sweep::of_topology("oracles/hub_memory.toml", topology, &overrides);
-        assert_disagrees(&sweep, topology, 200, &[(HubCpu, busy_ratio), (HubTimeMean, time_s)]);
+        assert_disagrees(&sweep, topology, 200, &[(HubCpu, utilization), (HubTimeMean, time_s)]);
     }
 }

@@ -48,7 +48,7 @@ fn a_geometric_loop_is_a_jackson_network() {
     let latency_s = 4.0 * (model.demand_s + model.wait_s() + sandbox.demand_s + sandbox.wait_s());
     assert_theory(
         text,
-        &[(TaskLatencyMean, latency_s), (ModelCalls, 4.0), (ProviderBusy, model.busy_ratio())],
+        &[(TaskLatencyMean, latency_s), (ModelCalls, 4.0), (ProviderBusy, model.utilization())],
     );
 }
 

@@ -27,7 +27,7 @@ const LATENCY_TOLERANCE_MS: f64 = 0.3;
 #[derive(Default)]
 struct Measured {
     throughput_hz: Vec<f64>,
-    busy_ratio: Vec<f64>,
+    utilization: Vec<f64>,
     cpu_ms: Vec<f64>,
     latency_ms: [Vec<f64>; 3],
 }
@@ -44,7 +44,7 @@ impl Measured {
             let number = |index: usize| row[index].parse::<f64>().expect("the cell is a number");
             if number(index_of("agents")) == f64::from(agent_count) {
                 measured.throughput_hz.push(number(index_of("throughput_per_s")));
-                measured.busy_ratio.push(number(index_of("cpu_core_share")));
+                measured.utilization.push(number(index_of("cpu_core_share")));
                 measured.cpu_ms.push(number(index_of("cpu_ms_per_step")));
                 for (values, index) in measured.latency_ms.iter_mut().zip(latencies) {
                     values.push(number(index));
@@ -126,7 +126,7 @@ fn utilization_is_within_5_percent_of_the_measured_one() {
     two_forms!(4);
     for size in MEASURED_SIZES {
         let simulated = simulated_mean(size, HubCpu, &[]);
-        let measured = Estimate::of(&Measured::at(size).busy_ratio).expect("this agent count was measured");
+        let measured = Estimate::of(&Measured::at(size).utilization).expect("this agent count was measured");
         let sampling_error = if size == 10 { measured.half_width.unwrap_or(0.0) } else { 0.0 };
         assert!(
             (simulated - measured.mean).abs() < sampling_error.max(BUSY_TOLERANCE * measured.mean),
@@ -144,7 +144,7 @@ fn utilization_is_within_5_percent_at_every_size_with_the_actual_sleep_time() {
         let sleep_s = measured.sleep_s(size);
         let sleep = format!("workload.task.solve={{ exponential = {{ mean = '{sleep_s:.6} s' }} }}");
         let simulated = simulated_mean(size, HubCpu, &[&sleep]);
-        let measured = mean(&measured.busy_ratio);
+        let measured = mean(&measured.utilization);
         let error = simulated / measured - 1.0;
         assert!(error.abs() < BUSY_TOLERANCE, "{size}: simulated {simulated}, measured {measured}");
     }
@@ -180,7 +180,7 @@ fn table(row_count: usize) -> String {
         let sweep = simulate(&topology, size, &[]);
         let measured = (basis == "measured").then(|| Measured::at(size));
         let demand_s = sweep.mean(&topology, size, MetricKey::CoordinationCpu);
-        let measured_busy = measured.as_ref().map(|found| format!("{:.4}", mean(&found.busy_ratio)));
+        let measured_busy = measured.as_ref().map(|found| format!("{:.4}", mean(&found.utilization)));
         let busy = sweep.mean(&topology, size, HubCpu);
         write!(table, "{size},{basis},{:.1},{},{busy:.4}", 1e6 * demand_s, measured_busy.unwrap_or_default())
             .expect("writing to a string cannot fail");

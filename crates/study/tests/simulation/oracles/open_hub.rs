@@ -12,7 +12,7 @@ use crate::sweep::Sweep;
 /// Checks the hub's metrics against M/M/c.
 fn assert_is_m_m_c(sweep: &Sweep, topology: &str, agent_count: u32, theory: Mmc) {
     let claims = [
-        (HubCpu, theory.busy_ratio()),
+        (HubCpu, theory.utilization()),
         (HubWaitRatio, theory.wait_ratio()),
         (HubWaitMean, theory.wait_s()),
         (HubWaitP99, theory.wait_s_p99()),
@@ -68,7 +68,7 @@ fn results_from_many_agents_also_match_m_m_2() {
         "replicates=12",
     ];
     let sweep = Sweep::of_topology("oracles/mmc.toml", "two", &overrides);
-    assert_agrees(&sweep, "two", 100, &[(HubCpu, TWO.busy_ratio()), (HubWaitMean, TWO.wait_s())]);
+    assert_agrees(&sweep, "two", 100, &[(HubCpu, TWO.utilization()), (HubWaitMean, TWO.wait_s())]);
 }
 
 fn assert_is_m_g_1(topology: &str, cv: f64, overrides: &[&str]) {
@@ -105,6 +105,6 @@ fn processor_sharing_is_insensitive_to_the_demand_distribution() {
         assert_agrees(&sweep, topology, 20, &claims);
     }
     let theory = Mmc { cores: 2, demand_s: 0.2, rate_hz: 5.0 };
-    let claims = [(HubCpu, theory.busy_ratio()), (HubTimeMean, theory.wait_s() + theory.demand_s)];
+    let claims = [(HubCpu, theory.utilization()), (HubTimeMean, theory.wait_s() + theory.demand_s)];
     assert_agrees(&sweep, "two_cores", 20, &claims);
 }

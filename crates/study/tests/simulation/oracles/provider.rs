@@ -40,8 +40,8 @@ fn a_provider_with_open_arrivals_is_m_m_c() {
     ];
     let theory = Mmc { cores: 4, demand_s: 0.14, rate_hz: 20.0 };
     let claims = [
-        (ProviderBusy, theory.busy_ratio()),
-        (HottestStation, theory.busy_ratio()),
+        (ProviderBusy, theory.utilization()),
+        (HottestStation, theory.utilization()),
         (ProviderWaitMean, theory.wait_s()),
         (ProviderMean, theory.wait_s()),
         (DecideMean, 0.14),
@@ -65,10 +65,10 @@ fn a_provider_with_closed_loop_clients_matches_the_machine_repairman_model() {
         "topology.coordination={ independent = {} }",
         "provider.concurrency=8",
     ];
-    let (busy_ratio, time_s) = ClosedHub { cores: 8, demand_s: 1.0, think_s: 3.0 }.solve(28);
+    let (utilization, time_s) = ClosedHub { cores: 8, demand_s: 1.0, think_s: 3.0 }.solve(28);
     let claims = [
-        (ProviderBusy, busy_ratio),
-        (Throughput, 8.0 * busy_ratio),
+        (ProviderBusy, utilization),
+        (Throughput, 8.0 * utilization),
         (ProviderWaitMean, time_s - 1.0),
         (TaskLatencyMean, time_s),
     ];

@@ -78,7 +78,7 @@ fn comparison(sweep: &Sweep, label: &str, theory: f64, value: impl Fn(&RunSummar
 fn utilization(sweep: &Sweep, resource: &str, theory: f64) -> Comparison {
     comparison(sweep, resource, theory, |summary| {
         let loads = summary.figures.loads();
-        loads.iter().find(|load| load.name() == resource).unwrap_or_else(|| panic!("{loads:?}")).busy_ratio
+        loads.iter().find(|load| load.name() == resource).unwrap_or_else(|| panic!("{loads:?}")).utilization
     })
 }
 
@@ -87,11 +87,11 @@ fn utilization(sweep: &Sweep, resource: &str, theory: f64) -> Comparison {
 fn workers_that_run_only_some_spans_are_m_m_c() {
     two_forms!(16);
     let theory = Mmc { cores: 4, demand_s: 0.14, rate_hz: 20.0 };
-    let claims = [(TaskLatencyMean, 1.14 + theory.wait_s()), (AgentsBusy, theory.busy_ratio())];
+    let claims = [(TaskLatencyMean, 1.14 + theory.wait_s()), (AgentsBusy, theory.utilization())];
     let groups = [Group { prepare_s: 1.0, ..GROUP }];
     let sweep = simulate(&groups, &["recording.workers=['task']"]);
     assert_agrees(&sweep, "only", 4, &claims);
-    assert_all_agree([utilization(&sweep, "agents", theory.busy_ratio())].into_iter());
+    assert_all_agree([utilization(&sweep, "agents", theory.utilization())].into_iter());
     let more = ["recording.workers=['task']", "agents=[5]"];
     assert_disagrees(&simulate(&groups, &more), "only", 5, &claims[1..]);
 }
@@ -127,7 +127,7 @@ fn the_units_of_each_replica_are_an_m_m_c_of_their_own() {
     let claims = [(TaskLatencyMean, wait_s + 0.1)];
     assert_agrees(&sweep, "only", 4, &claims);
     let parts = [("pool (replica 1)", first), ("pool (replica 2)", second)];
-    assert_all_agree(parts.iter().map(|(name, theory)| utilization(&sweep, name, theory.busy_ratio())));
+    assert_all_agree(parts.iter().map(|(name, theory)| utilization(&sweep, name, theory.utilization())));
     assert_disagrees(&simulate(&groups, &whole), "only", 4, &claims);
 }
 
@@ -154,7 +154,7 @@ fn each_phase_has_the_utilization_and_the_latency_of_its_window() {
             let used = pool.periods.iter().find(|used| used.period.phase.as_deref() == Some(phase));
             f64::from(used.expect("each window can have the peak").ratios[0])
         };
-        assert_all_agree([comparison(&sweep, phase, theory.busy_ratio(), in_phase)].into_iter());
+        assert_all_agree([comparison(&sweep, phase, theory.utilization(), in_phase)].into_iter());
     }
 }
 
@@ -173,8 +173,8 @@ fn closed_users_are_the_machine_repairman_model_in_each_window() {
     ];
     let sweep = simulate(&groups, &overrides);
     for (index, Group { task_s, .. }) in groups.into_iter().enumerate() {
-        let (busy_ratio, time_s) = ClosedHub { cores: 1, demand_s: task_s, think_s: 1.0 }.solve(4);
-        assert_group_agrees(&sweep, index, &[(TaskLatencyMean, time_s), (Throughput, busy_ratio / task_s)]);
+        let (utilization, time_s) = ClosedHub { cores: 1, demand_s: task_s, think_s: 1.0 }.solve(4);
+        assert_group_agrees(&sweep, index, &[(TaskLatencyMean, time_s), (Throughput, utilization / task_s)]);
     }
 }
 

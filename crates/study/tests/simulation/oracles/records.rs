@@ -88,8 +88,8 @@ fn newer_work_cancels_waiting_work() {
     let sweep = simulate(&format!("{UPDATES}\nnewest_only = true"), &["agents=[1]", "duration=60000 s"]);
     let load: f64 = 2.0;
     // The states idle, serving, and serving with one job waiting have probabilities in the ratio 1 : ρ : ρ².
-    let busy_ratio = (load + load * load) / (1.0 + load + load * load);
-    assert_agrees(&sweep, "only", 1, &[(AgentsBusy, busy_ratio), (Overtaken, 1.0 - busy_ratio / load)]);
+    let utilization = (load + load * load) / (1.0 + load + load * load);
+    assert_agrees(&sweep, "only", 1, &[(AgentsBusy, utilization), (Overtaken, 1.0 - utilization / load)]);
 }
 
 /// The context changes at the rate c during an exponential step with mean d, so cd ÷ (1 + cd) of the steps use an

@@ -17,7 +17,7 @@ const OUTCOME_S: f64 = HANDLE_S + FANOUT * SEND_S;
 
 /// The offered load on the rendezvous agent, from the outcomes and subscriptions of the other agents. Pushing its own
 /// outcomes costs as much as it saves by not pushing to itself.
-fn busy_ratio(agent_count: u32) -> f64 {
+fn utilization(agent_count: u32) -> f64 {
     f64::from(agent_count - 1) * (OUTCOME_S + HANDLE_S) / CYCLE_S
 }
 
@@ -33,7 +33,7 @@ fn rendezvous_utilization_below_capacity_matches_the_message_costs() {
     println!("N* = {:.1} with subscriptions, {:.1} without", capacity(), CYCLE_S / OUTCOME_S);
     assert!((39.0 / capacity() - 0.7).abs() < 0.005, "the other 39 agents should be 70 % of the capacity");
     let claims = [
-        (HottestStation, busy_ratio(40)),
+        (HottestStation, utilization(40)),
         (Throughput, 40.0 / CYCLE_S),
         (Solves, 1.0),
         // Each task causes a publish, a subscription and the pushes. The rendezvous agent sends none of these to
@@ -65,6 +65,6 @@ fn the_comparison_detects_a_change_in_each_rendezvous_cost() {
     ];
     for demand in demands {
         let sweep = Sweep::of_file("oracles/rendezvous.toml", &["agents=[40]", "replicates=6", demand]);
-        assert_disagrees(&sweep, "push", 40, &[(HottestStation, busy_ratio(40))]);
+        assert_disagrees(&sweep, "push", 40, &[(HottestStation, utilization(40))]);
     }
 }

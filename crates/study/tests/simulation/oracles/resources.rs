@@ -58,8 +58,8 @@ fn a_lock_matches_the_machine_repairman_model() {
     two_forms!(25);
     let task = "solve = '0 s'\nholds_for = { lock = { exponential = { mean = '100 ms' } } }";
     let closed = ["agents=[28]", "workload.arrivals.closed.think={ exponential = { mean = '3 s' } }"];
-    let (busy_ratio, time_s) = ClosedHub { cores: 1, demand_s: 0.1, think_s: 3.0 }.solve(28);
-    let claims = [(Throughput, busy_ratio / 0.1), (TaskLatencyMean, time_s), (ResourceWait, time_s - 0.1)];
+    let (utilization, time_s) = ClosedHub { cores: 1, demand_s: 0.1, think_s: 3.0 }.solve(28);
+    let claims = [(Throughput, utilization / 0.1), (TaskLatencyMean, time_s), (ResourceWait, time_s - 0.1)];
     assert_agrees(&simulate("name = 'lock'", task, &closed), "only", 28, &claims);
 }
 
@@ -75,8 +75,8 @@ fn a_serial_fraction_limits_the_speedup() {
     ];
     let sweep = simulate("name = 'lock'", task, &closed);
     for agent_count in [1, 4, 40] {
-        let (busy_ratio, _) = ClosedHub { cores: 1, demand_s: 0.34, think_s: 0.66 }.solve(agent_count);
-        assert_agrees(&sweep, "only", agent_count, &[(Throughput, busy_ratio / 0.34)]);
+        let (utilization, _) = ClosedHub { cores: 1, demand_s: 0.34, think_s: 0.66 }.solve(agent_count);
+        assert_agrees(&sweep, "only", agent_count, &[(Throughput, utilization / 0.34)]);
     }
     let gain = sweep.mean("only", 4, Throughput) / sweep.mean("only", 1, Throughput);
     assert!((gain - 2.66).abs() < 0.04, "{gain}");

@@ -31,9 +31,9 @@ fn simulate(overrides: &[&str]) -> Sweep {
 fn cores_that_share_a_lock_match_the_machine_repairman_model() {
     two_forms!(16);
     for cores in [1, 4, 40] {
-        let (busy_ratio, _) = ClosedHub { cores: 1, demand_s: 0.34, think_s: 0.66 }.solve(cores);
+        let (utilization, _) = ClosedHub { cores: 1, demand_s: 0.34, think_s: 0.66 }.solve(cores);
         let sweep = simulate(&[&format!("topology.coordination.hub.cores={cores}")]);
-        assert_agrees(&sweep, "only", 60, &[(Throughput, busy_ratio / 0.34), (HubCpu, 1.0)]);
+        assert_agrees(&sweep, "only", 60, &[(Throughput, utilization / 0.34), (HubCpu, 1.0)]);
     }
 }
 
@@ -41,8 +41,8 @@ fn cores_that_share_a_lock_match_the_machine_repairman_model() {
 fn a_slowdown_also_applies_to_serial_work() {
     two_forms!(9);
     let slow = "fault=[{ of = 'hub', speed = 0.5, at = '100 s' }]";
-    let (busy_ratio, _) = ClosedHub { cores: 1, demand_s: 0.68, think_s: 1.32 }.solve(4);
-    assert_agrees(&simulate(&[slow]), "only", 60, &[(Throughput, busy_ratio / 0.68)]);
+    let (utilization, _) = ClosedHub { cores: 1, demand_s: 0.68, think_s: 1.32 }.solve(4);
+    assert_agrees(&simulate(&[slow]), "only", 60, &[(Throughput, utilization / 0.68)]);
 }
 
 /// The hub is up 90 % of the time, and resumes its work after each outage.
@@ -50,8 +50,8 @@ fn a_slowdown_also_applies_to_serial_work() {
 fn serial_work_resumes_after_an_outage() {
     two_forms!(16);
     let stops = "fault=[{ of = 'hub', keeps_work = true, mtbf = '18 s', mttr = '2 s' }]";
-    let (busy_ratio, _) = ClosedHub { cores: 1, demand_s: 0.34, think_s: 0.66 }.solve(4);
-    assert_agrees(&simulate(&[stops]), "only", 60, &[(Throughput, 0.9 * busy_ratio / 0.34)]);
+    let (utilization, _) = ClosedHub { cores: 1, demand_s: 0.34, think_s: 0.66 }.solve(4);
+    assert_agrees(&simulate(&[stops]), "only", 60, &[(Throughput, 0.9 * utilization / 0.34)]);
 }
 
 /// A result arrives at 10 s. At half speed, it takes 2 s of parallel and 2 s of serial work. The hub crashes at 11 s,

@@ -25,8 +25,8 @@ fn theory(scenario: &Scenario, agent_count: u32) -> Vec<(f64, f64)> {
             plane.bottleneck(&scenario.costs, source, agent_count, seed).expect("shards have a bottleneck");
         assert_eq!(bound.agent_counts.iter().sum::<u32>(), agent_count);
         let solved = bound.agent_counts.iter().map(|agents| (f64::from(*agents), HALF.solve(*agents)));
-        solved.fold((0.0, 0.0), |(busy, hz): (f64, f64), (agents, (busy_ratio, time_s))| {
-            (busy.max(busy_ratio), hz + agents / (HALF.think_s + time_s))
+        solved.fold((0.0, 0.0), |(busy, hz): (f64, f64), (agents, (utilization, time_s))| {
+            (busy.max(utilization), hz + agents / (HALF.think_s + time_s))
         })
     };
     (0..scenario.replicate_count).map(of_run).collect()
@@ -39,9 +39,9 @@ fn shards_behave_like_independent_closed_hubs() {
     two_forms!(25);
     let shards = Sweep::of_file(SHARDS, &[]);
     for agent_count in [170, 320] {
-        let (busy_ratios, throughputs_hz): (Vec<f64>, Vec<f64>) =
+        let (utilizations, throughputs_hz): (Vec<f64>, Vec<f64>) =
             theory(&shards.scenario, agent_count).into_iter().unzip();
-        for (metric, theory) in [(HubCpu, busy_ratios), (Throughput, throughputs_hz)] {
+        for (metric, theory) in [(HubCpu, utilizations), (Throughput, throughputs_hz)] {
             let values = shards.cell("shards", agent_count).values_of(metric);
             assert_eq!(values.len(), theory.len());
             let ratios: Vec<f64> = values.iter().zip(&theory).map(|(found, theory)| found / theory).collect();
@@ -71,8 +71,8 @@ fn the_closed_form_predictions_match_the_reference_formula() {
         let predicted = predict(&scenario, topology, agent_count).expect("shards have a closed form");
         let runs = theory(&scenario, agent_count);
         let mean = |of: fn(&(f64, f64)) -> f64| runs.iter().map(of).sum::<f64>() / runs.len() as f64;
-        let (busy_ratio, throughput_hz) = (mean(|run| run.0), mean(|run| run.1));
-        assert!((predicted.utilisation - busy_ratio).abs() < 1e-9, "{predicted:?}");
+        let (utilization, throughput_hz) = (mean(|run| run.0), mean(|run| run.1));
+        assert!((predicted.utilisation - utilization).abs() < 1e-9, "{predicted:?}");
         assert!((predicted.throughput_hz / throughput_hz - 1.0).abs() < 1e-9, "{predicted:?}");
     }
 }

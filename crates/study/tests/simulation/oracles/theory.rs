@@ -15,7 +15,7 @@ impl Mmc {
     }
 
     /// Utilization ρ = a ÷ c.
-    pub(super) fn busy_ratio(&self) -> f64 {
+    pub(super) fn utilization(&self) -> f64 {
         self.offered() / f64::from(self.cores)
     }
 
@@ -26,7 +26,7 @@ impl Mmc {
             sum += term;
             term *= self.offered() / f64::from(present);
         }
-        let waiting = term / (1.0 - self.busy_ratio());
+        let waiting = term / (1.0 - self.utilization());
         waiting / (sum + waiting)
     }
 

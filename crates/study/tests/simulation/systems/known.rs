@@ -29,10 +29,11 @@ fn assert_matches(name: &str, truth: Truth) {
         .map(|summary| {
             let resources = summary.figures.loads();
             let bottleneck =
-                resources.iter().max_by(|one, other| one.busy_ratio.total_cmp(&other.busy_ratio));
+                resources.iter().max_by(|one, other| one.utilization.total_cmp(&other.utilization));
             let bottleneck = bottleneck.expect("the system has resources");
             assert_eq!(bottleneck.name(), truth.bottleneck);
-            summary.figures.value(MetricKey::Throughput).expect("the run is complete") / bottleneck.busy_ratio
+            summary.figures.value(MetricKey::Throughput).expect("the run is complete")
+                / bottleneck.utilization
         })
         .collect();
     assert_interval_within(&capacities, truth.capacity_hz, 0.02);

@@ -184,12 +184,12 @@ impl Hosts {
         let hosts = self.used.iter().map(|host| host.busy_ns).enumerate().rev();
         let (index, busy_ns) = hosts.max_by_key(|(_, busy_ns)| *busy_ns).unwrap_or_default();
         let instance = (self.count != 1).then_some(index as u32);
-        let busy_ratio = busy_ns as f64 / f64::from(self.config.cores) / window.length().as_ns() as f64;
+        let utilization = busy_ns as f64 / f64::from(self.config.cores) / window.length().as_ns() as f64;
         BusyStation {
             name: instance.map_or_else(|| "host".to_owned(), |number| format!("host {number}")),
             instance,
             // The time that a crash has returned may be used on the other side of an edge of the window.
-            busy_ratio: busy_ratio.min(1.0),
+            utilization: utilization.min(1.0),
             owner: StationOwner::Host,
             all: StationSums {
                 core_count: u64::from(self.count) * u64::from(self.config.cores),

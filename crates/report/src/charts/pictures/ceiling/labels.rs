@@ -188,13 +188,13 @@ pub(super) fn law(study: &RunStudy<'_>, topology: usize) -> Option<String> {
         ResourceId::Store(_) => is_alone,
         _ => false,
     };
-    if !is_one_machine || resource.busy_ratio < SATURATED_RATIO {
+    if !is_one_machine || resource.utilization < SATURATED_RATIO {
         return None;
     }
     let cores: f64 = file.size_of(topology, &resource.id)?.text.parse().ok()?;
     let demand_s = |cell: &CellResult| {
         let queue = queue_loads(&cell.runs).into_iter().find(|queue| queue.resource.id == resource.id)?;
-        Some(cores * queue.resource.busy_ratio.min(1.0) / cell.estimate_of(MetricKey::Throughput)?.mean)
+        Some(cores * queue.resource.utilization.min(1.0) / cell.estimate_of(MetricKey::Throughput)?.mean)
     };
     // Heartbeats and unfinished work make the demand of an overload another one, and then there is no plateau.
     let (saturated_s, supported_s) = (demand_s(last.cell)?, demand_s(sizes.last()?.cell)?);

@@ -68,7 +68,7 @@ fn without_label(guide: Guide) -> Guide {
 /// The utilization on which the verdicts rest.
 fn bottleneck(study: &RunStudy<'_>, topology: usize) -> Series {
     let point = |size: &SizeJudgement<'_>| match &size.judgement.bottleneck {
-        Some(queue) => Point::at(size.agent_count().into(), queue.resource.busy_ratio),
+        Some(queue) => Point::at(size.agent_count().into(), queue.resource.utilization),
         None => Point::missing(size.agent_count().into()),
     };
     Series::new("", study.color(topology)).with_points(study.supported_sizes(topology).all.iter().map(point))

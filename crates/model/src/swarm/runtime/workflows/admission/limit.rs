@@ -19,7 +19,7 @@ pub struct LimitTotals {
     /// The number of its slots.
     pub slot_count: u32,
     /// The mean fraction of them that are taken.
-    pub busy_ratio: f64,
+    pub utilization: f64,
     /// The mean number of requests that wait because they have found it full.
     pub waiting_count: f64,
     /// The requests that have arrived.
@@ -74,7 +74,7 @@ impl Limit {
         self.in_progress.set(now, self.in_progress.level(), window);
         self.waiting.set(now, self.waiting.level(), window);
         LimitTotals {
-            busy_ratio: self.in_progress.mean(window) / f64::from(self.totals.slot_count),
+            utilization: self.in_progress.mean(window) / f64::from(self.totals.slot_count),
             waiting_count: self.waiting.mean(window),
             ..self.totals
         }
