@@ -123,7 +123,7 @@ pub(super) fn resolve(
         ignored: Vec::new(),
         default_limits: Vec::new(),
         with_free_agents: Vec::new(),
-        mind_cpu_ratio: file.agent.mind_cpu_ratio.get(),
+        model_slot_cpu_ratio: file.agent.mind_cpu_ratio.get(),
         classes: classes(file),
         roles,
         workload: workload?,

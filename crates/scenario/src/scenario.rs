@@ -49,7 +49,7 @@ pub struct Scenario {
     /// The names of the topologies whose subagents take free agents under any assignment.
     pub with_free_agents: Vec<String>,
     /// The CPU seconds that the cluster spends per second of a model call: 0 for a hosted model, 1 for a local one.
-    pub mind_cpu_ratio: f64,
+    pub model_slot_cpu_ratio: f64,
     /// The classes of agents. If empty, all agents have the same speed.
     pub classes: Vec<AgentClass>,
     /// The roles. There is at least one.

@@ -29,7 +29,7 @@ impl Measurements<'_, '_> {
             true => stations.model_slots_busy_ns as f64 / 1e9,
             false => busy_s(stations.model_servers.iter()),
         };
-        let local_model_s = scenario.mind_cpu_ratio * processing_s;
+        let local_model_s = scenario.model_slot_cpu_ratio * processing_s;
         let cpu = scenario.cpu_of(self.request.topology).cloned().unwrap_or_default();
         let (database_s, database_growth_s) = self.database_s(&cpu);
         metrics.set(MetricKey::CoordinationCpu, self.per_task(coordination_s));

@@ -57,7 +57,7 @@ impl Timeline {
 
     /// Records the start (+1) or end (−1) of a step's execution.
     #[inline]
-    pub fn change_minds(&mut self, now: SimTime, busy_agents: i64) {
+    pub fn change_model_slots(&mut self, now: SimTime, busy_agents: i64) {
         self.busy_agents.change(now, busy_agents);
     }
 

@@ -165,7 +165,7 @@ pub trait Recorder {
     /// Called when a setback makes a workflow fail.
     fn on_abandoned(&mut self, _now: SimTime, _cause: Setback) {}
 
-    /// Called with [`Recorder::on_minds_changed`], and names the agent.
+    /// Called with [`Recorder::on_model_slots_changed`], and names the agent.
     fn on_agent_changed(&mut self, _now: SimTime, _agent: AgentId, _busy_slots: i64) {}
 
     /// Called when a fault begins or ends.
@@ -178,5 +178,5 @@ pub trait Recorder {
     fn on_adapted(&mut self, _now: SimTime) {}
 
     /// Called when an agent starts (+1) or stops (−1) executing a step.
-    fn on_minds_changed(&mut self, _now: SimTime, _busy_slots: i64) {}
+    fn on_model_slots_changed(&mut self, _now: SimTime, _busy_slots: i64) {}
 }

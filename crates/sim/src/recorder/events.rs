@@ -341,9 +341,9 @@ impl Recorder for StandardRecorder {
     }
 
     #[inline]
-    fn on_minds_changed(&mut self, now: SimTime, busy_model_slots: i64) {
+    fn on_model_slots_changed(&mut self, now: SimTime, busy_model_slots: i64) {
         if let Some(timeline) = &mut self.timeline {
-            timeline.change_minds(now, busy_model_slots);
+            timeline.change_model_slots(now, busy_model_slots);
         }
     }
 

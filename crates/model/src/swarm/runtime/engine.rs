@@ -250,7 +250,7 @@ impl<P: Ports> Engine<P> {
     /// Reports that the agent of `model_slot` starts (+1) or stops (−1) executing a step.
     #[inline(always)]
     pub(in crate::swarm) fn note_busy(&mut self, model_slot: StationId, change: i64) {
-        self.recorder.on_minds_changed(self.calendar.now(), change);
+        self.recorder.on_model_slots_changed(self.calendar.now(), change);
         self.recorder.on_agent_changed(self.calendar.now(), AgentId(model_slot.0 / 2), change);
     }
 
