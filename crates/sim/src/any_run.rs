@@ -3,8 +3,8 @@
 use ceiling_core::kernel::{SimDuration, SimTime};
 use ceiling_core::metrics::RunCounts;
 use ceiling_model::swarm::{
-    BooksError, Coordination, End, Event, Learning, Ports, Run, RunTotals, StationId, TimeAxis, TraceLog,
-    TraceOrder, WorkAtClose, WorkloadError,
+    ConservationError, Coordination, End, Event, Learning, Ports, Run, RunTotals, StationId, TimeAxis,
+    TraceLog, TraceOrder, WorkAtClose, WorkloadError,
 };
 use ceiling_model::workload::Phases;
 
@@ -26,7 +26,7 @@ pub(super) trait AnyRun {
     fn station_name(&self, station: StationId) -> String;
     fn recorder(&mut self) -> &mut StandardRecorder;
     fn take_trace(&mut self) -> Option<TraceLog>;
-    fn close(self: Box<Self>) -> Result<RunTotals<StandardRecorder>, BooksError>;
+    fn close(self: Box<Self>) -> Result<RunTotals<StandardRecorder>, ConservationError>;
 }
 
 impl<C: Coordination, L: Learning, P: Ports<Recorder = StandardRecorder>> AnyRun for Run<C, L, P> {
@@ -86,7 +86,7 @@ impl<C: Coordination, L: Learning, P: Ports<Recorder = StandardRecorder>> AnyRun
         Run::take_trace(self)
     }
 
-    fn close(self: Box<Self>) -> Result<RunTotals<StandardRecorder>, BooksError> {
+    fn close(self: Box<Self>) -> Result<RunTotals<StandardRecorder>, ConservationError> {
         Run::close(*self)
     }
 }

@@ -4,8 +4,9 @@ use ceiling_core::kernel::{QueueKind, SimDuration, SimTime, TieOrder};
 use ceiling_core::random::{Address, Purpose};
 use ceiling_core::stations::Window;
 use ceiling_model::swarm::{
-    AgentClass, Behavior, BooksError, Coordination, Fabric, FabricParts, FailoverConfig, FirstExpiries, Gate,
-    Learning, LearningDuties, Ports, Recorder, Role, Run, RunSettings, StationShape, Topics, WorkloadError,
+    AgentClass, Behavior, ConservationError, Coordination, Fabric, FabricParts, FailoverConfig,
+    FirstExpiries, Gate, Learning, LearningDuties, Ports, Recorder, Role, Run, RunSettings, StationShape,
+    Topics, WorkloadError,
 };
 use ceiling_model::workload::Generator;
 use ceiling_scenario::{Scenario, Topology};
@@ -41,7 +42,7 @@ pub struct RunRequest<'a> {
 pub enum RunError {
     /// A conservation check failed, which indicates a bug in the simulator.
     #[error("a conservation check failed: {0}")]
-    Books(#[from] BooksError),
+    Books(#[from] ConservationError),
     /// The workload could not be read.
     #[error("{0}")]
     Workload(#[from] WorkloadError),

@@ -5,7 +5,7 @@ use ceiling_core::stations::StationError;
 
 /// A failed conservation check. This is always a bug in the simulator, never an error in the scenario.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum BooksError {
+pub enum ConservationError {
     /// The number of workflows that arrived differs from the number accounted for.
     #[error(
         "{released} workflows arrived, but {completed} completed, {lost} were lost and {in_progress} are \
@@ -55,14 +55,14 @@ pub enum BooksError {
 }
 
 /// Checks that a finished run accounts for every workflow and every message.
-pub(super) fn check_conservation(counts: &RunCounts) -> Result<(), BooksError> {
+pub(super) fn check_conservation(counts: &RunCounts) -> Result<(), ConservationError> {
     let RunCounts { released, completed, lost, in_progress, .. } = *counts;
     if released != completed + lost + in_progress {
-        return Err(BooksError::TasksDoNotBalance { released, completed, lost, in_progress });
+        return Err(ConservationError::TasksDoNotBalance { released, completed, lost, in_progress });
     }
     let RunCounts { sent, delivered, dropped, in_flight, .. } = *counts;
     if sent != delivered + dropped + in_flight {
-        return Err(BooksError::MessagesDoNotBalance { sent, delivered, dropped, in_flight });
+        return Err(ConservationError::MessagesDoNotBalance { sent, delivered, dropped, in_flight });
     }
     Ok(())
 }
@@ -74,12 +74,12 @@ mod tests {
     #[test]
     fn a_missing_workflow_fails_the_check() {
         let counts = RunCounts { released: 3, completed: 2, ..RunCounts::default() };
-        assert!(matches!(check_conservation(&counts), Err(BooksError::TasksDoNotBalance { .. })));
+        assert!(matches!(check_conservation(&counts), Err(ConservationError::TasksDoNotBalance { .. })));
     }
 
     #[test]
     fn a_message_delivered_twice_fails_the_check() {
         let counts = RunCounts { sent: 1, delivered: 2, ..RunCounts::default() };
-        assert!(matches!(check_conservation(&counts), Err(BooksError::MessagesDoNotBalance { .. })));
+        assert!(matches!(check_conservation(&counts), Err(ConservationError::MessagesDoNotBalance { .. })));
     }
 }

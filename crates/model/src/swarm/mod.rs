@@ -98,7 +98,7 @@ pub use behavior::results::{CallWork, DATABASE, DatabaseConfig, ResultConfig, Re
 pub use behavior::routes::{Balancing, BreakerConfig, Deployment, RetryPolicy, Route};
 pub use behavior::{AdmissionConfig, Behavior, HostsConfig, Queries, Reach, ReuseConfig, SessionConfig};
 pub use ceiling_serving::{Router, Usage};
-pub use conservation::BooksError;
+pub use conservation::ConservationError;
 pub use costs::Costs;
 pub use duties::{Connections, Duties, Failover, LearningDuties, Pooling, Relaying};
 pub use event::{Event, Owner, Timer};

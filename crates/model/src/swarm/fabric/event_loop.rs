@@ -36,7 +36,9 @@ use crate::swarm::runtime::engine::Optional;
 use crate::swarm::runtime::meter::Meter;
 use crate::swarm::runtime::meter::layout::Division;
 use crate::swarm::runtime::meter::time_axis::TimeAxis;
-use crate::swarm::{BooksError, Coordination, Event, Learning, Ports, Recorder, StationId, WorkloadError};
+use crate::swarm::{
+    ConservationError, Coordination, Event, Learning, Ports, Recorder, StationId, WorkloadError,
+};
 
 /// A simulation in progress.
 pub struct Run<C, L, P: Ports> {
@@ -215,7 +217,7 @@ impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
     ///
     /// # Errors
     /// If a conservation check fails.
-    pub fn close(self) -> Result<RunTotals<P::Recorder>, BooksError> {
+    pub fn close(self) -> Result<RunTotals<P::Recorder>, ConservationError> {
         let (fabric, plane) = (&self.fabric, self.coordination.duties());
         let pools = deadlock::Pools {
             teams: &fabric.teams,

@@ -5,7 +5,7 @@ use ceiling_core::stations::{StationAccount, StationError};
 
 use super::agent_group::{AgentGroup, AgentGrouping};
 use super::stations::{ServerMut, Stations};
-use crate::swarm::{BooksError, StationId};
+use crate::swarm::{ConservationError, StationId};
 
 /// The statistics of all stations over the window. For agents only the busy time is stored, because there may be a
 /// million of them.
@@ -31,7 +31,7 @@ impl Stations {
         &mut self,
         now: SimTime,
         grouping: AgentGrouping<'_>,
-    ) -> Result<StationTotals, BooksError> {
+    ) -> Result<StationTotals, ConservationError> {
         let window = self.window;
         // Visit the slots one at a time, because collecting a million jobs would raise the peak memory use.
         for slot in 0..self.jobs.slot_count() {
@@ -48,7 +48,7 @@ impl Stations {
         for station in (0..self.station_count() as u32).map(StationId) {
             let totals = self
                 .close_one(now, station)
-                .map_err(|error| BooksError::Station { station: self.name(station), error })?;
+                .map_err(|error| ConservationError::Station { station: self.name(station), error })?;
             match self.service_index(station) {
                 Some(index) if index < self.coordinator_count => account.coordinators.push(totals),
                 Some(index) if index < self.coordinator_count + self.store_count => {

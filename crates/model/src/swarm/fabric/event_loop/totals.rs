@@ -22,7 +22,7 @@ use crate::swarm::state::traffic::Traffic;
 use crate::swarm::state::workflow::Workflows;
 use crate::swarm::task::{Tasks, Tokens};
 use crate::swarm::work_event::WorkEvent;
-use crate::swarm::{BooksError, Fabric, Kind, Part, Ports, Recorder, Source, Task, Workload};
+use crate::swarm::{ConservationError, Fabric, Kind, Part, Ports, Recorder, Source, Task, Workload};
 
 /// The totals of a run that has ended.
 pub struct RunTotals<R> {
@@ -81,7 +81,7 @@ pub struct RunTotals<R> {
 pub(super) fn close<P: Ports>(
     fabric: Fabric<P>,
     deadlock: Option<Deadlock>,
-) -> Result<RunTotals<P::Recorder>, BooksError> {
+) -> Result<RunTotals<P::Recorder>, ConservationError> {
     let stranded_count = fabric.faults.get().map_or(0, |faults| match fabric.failover.takeover {
         Some(_) => faults.stranded_at_coordinators(&fabric.engine),
         None => faults.stranded_at_agents(&fabric.engine),

@@ -4,7 +4,7 @@ use ceiling_core::kernel::{SimDuration, SimTime};
 use ceiling_core::metrics::{RunCounts, TimeWeightedLevel};
 use ceiling_core::stations::Window;
 
-use crate::swarm::{BooksError, Fate, Kind, Task};
+use crate::swarm::{ConservationError, Fate, Kind, Task};
 
 /// Counts that the conservation checks and the metrics need.
 pub(in crate::swarm) struct Counters {
@@ -18,7 +18,7 @@ pub(in crate::swarm) struct Counters {
     /// By kind of message: the CPU time of the jobs that started in the window.
     cpu_ns_by_kind: [u64; Kind::COUNT],
     /// The first conservation check that failed.
-    error: Option<BooksError>,
+    error: Option<ConservationError>,
 }
 
 impl Counters {
@@ -63,7 +63,7 @@ impl Counters {
         self.cpu_ns_by_kind
     }
 
-    pub(in crate::swarm) fn take_error(&mut self) -> Option<BooksError> {
+    pub(in crate::swarm) fn take_error(&mut self) -> Option<ConservationError> {
         self.error.take()
     }
 
@@ -89,7 +89,7 @@ impl Counters {
     pub(in crate::swarm) fn count_end(&mut self, now: SimTime, task: &Task, status: Fate) {
         let (parts_ns, latency_ns) = (task.parts_ns().iter().sum(), (now - task.released_at).as_ns());
         if parts_ns != latency_ns {
-            self.error.get_or_insert(BooksError::PartsDoNotSum { parts_ns, latency_ns });
+            self.error.get_or_insert(ConservationError::PartsDoNotSum { parts_ns, latency_ns });
         }
         self.measured_in_progress -= u64::from(self.window.contains(task.released_at));
         match status {
