@@ -1,5 +1,6 @@
 //! A validated scenario, as a program sees it.
 
+use ceiling_core::metrics::ResourceId;
 use ceiling_scenario::DefaultLimit;
 use ceiling_scenario::document::Mistakes;
 
@@ -37,6 +38,11 @@ impl Model {
             default_limits: scenario.default_limits.clone(),
             scenario,
         })
+    }
+
+    /// The overall limit of admission control, or that of the kind of work with this index.
+    pub fn admission_id(&self, kind: Option<u8>) -> ResourceId {
+        self.scenario.admission_id(kind)
     }
 
     /// The scenario with the present values of the public fields.

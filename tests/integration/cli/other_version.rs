@@ -3,8 +3,7 @@
 use std::collections::BTreeMap;
 use std::fs;
 
-use ceiling_report::internal::with_version;
-use ceiling_report::report::OutputFile;
+use ceiling_report::report::{OutputFile, with_version};
 
 use super::{GOOD, NO_SEARCH, ROUGH, Sandbox};
 
