@@ -45,12 +45,12 @@ impl<P: Ports> Fabric<P> {
     }
 
     /// Draws a fraction of `period` for the polls for `step` of the workflow of `task`.
-    pub fn phase_of_step(&self, period: SimDuration, task: TaskId, step: u16) -> SimDuration {
+    pub(crate) fn phase_of_step(&self, period: SimDuration, task: TaskId, step: u16) -> SimDuration {
         period.scaled(uniform(Stream::POLL_PHASE.draw_at(self.task(task).work.key, step)))
     }
 
     /// Draws a fraction of `period` for the polls of `agent`, independent of its other timers.
-    pub fn phase_of_agent(&self, period: SimDuration, agent: AgentId) -> SimDuration {
+    pub(crate) fn phase_of_agent(&self, period: SimDuration, agent: AgentId) -> SimDuration {
         period.scaled(uniform(self.tick(agent.0, 0).block().draw(2)))
     }
 

@@ -150,19 +150,16 @@ impl<P: Ports> Fabric<P> {
     pub(crate) fn memories(&self) -> Option<&PacketQueues> {
         self.executor.knowledge.get().map(Knowledge::memories)
     }
-}
 
-/// The archive, in which a coordinator stores outcomes.
-impl<P: Ports> Fabric<P> {
     /// Gives the coordinators an archive.
-    pub fn keep_archive(&mut self, config: ArchiveShape) {
+    pub(crate) fn keep_archive(&mut self, config: ArchiveShape) {
         if let Some(knowledge) = self.executor.knowledge.get_mut() {
             knowledge.open_archive(config);
         }
     }
 
     /// Whether storing and looking up outcomes never cost CPU time.
-    pub fn is_archive_free(&self) -> bool {
+    pub(crate) fn is_archive_free(&self) -> bool {
         self.archive().is_none_or(|archive| archive.is_free() && self.scan_demand(1).is_zero())
     }
 
@@ -175,19 +172,19 @@ impl<P: Ports> Fabric<P> {
 
     /// The bytes of the outcomes that travel with the result of `task`.
     #[inline]
-    pub fn carried_bytes(&self, task: TaskId) -> u32 {
+    pub(crate) fn carried_bytes(&self, task: TaskId) -> u32 {
         self.archive().map_or(0, |archive| archive.carried(task).map(Packet::bytes).sum())
     }
 
     /// The coordinator's CPU time to store the outcomes that come with the result of `task`.
     #[inline]
-    pub fn filing_demand(&self, task: TaskId) -> SimDuration {
+    pub(crate) fn filing_demand(&self, task: TaskId) -> SimDuration {
         self.archive().map_or(SimDuration::ZERO, |archive| archive.filing_demand(task, &self.task(task).work))
     }
 
     /// The coordinator's CPU time to look up outcomes for `task`.
     #[inline]
-    pub fn look_up_demand(&self, task: TaskId) -> SimDuration {
+    pub(crate) fn look_up_demand(&self, task: TaskId) -> SimDuration {
         self.archive().map_or(SimDuration::ZERO, |archive| {
             archive.look_up_demand(&self.task(task).work) + self.scan_demand(archive.outcome_count())
         })
@@ -195,7 +192,7 @@ impl<P: Ports> Fabric<P> {
 
     /// Stores the outcomes that came with the result of `task` in the archive.
     #[inline]
-    pub fn file_outcome(&mut self, task: TaskId) {
+    pub(crate) fn file_outcome(&mut self, task: TaskId) {
         if let Some(knowledge) = self.executor.knowledge.get_mut() {
             knowledge.file(&mut self.engine, task);
         }
@@ -203,7 +200,7 @@ impl<P: Ports> Fabric<P> {
 
     /// Adds the archive's outcomes for the problem of `task` to its instruction. Returns their size in bytes.
     #[inline]
-    pub fn brief(&mut self, task: TaskId) -> u32 {
+    pub(crate) fn brief(&mut self, task: TaskId) -> u32 {
         self.executor.knowledge.get_mut().map_or(0, |knowledge| knowledge.brief(&mut self.engine, task))
     }
 

@@ -121,12 +121,11 @@ impl<P: Ports> Fabric<P> {
     pub fn set_timer(&mut self, after: SimDuration, timer: Timer) {
         self.engine.calendar.schedule_after(after, || Event::TimerFired(timer));
     }
-}
 
-/// Polls. The waits of a poll are charged to a task only when the reply reports that task's predecessor as done.
-impl<P: Ports> Fabric<P> {
     /// Sends a poll from `asker` to `asked`. A lost poll is not sent again. The reply reports only results of `topic`.
-    pub fn poll(&mut self, asker: AgentId, asked: AgentId, topic: Tag, bytes: u32, kind: Kind) {
+    ///
+    /// The waits of a poll are charged to a task only when the reply reports that task's predecessor as done.
+    pub(crate) fn poll(&mut self, asker: AgentId, asked: AgentId, topic: Tag, bytes: u32, kind: Kind) {
         let span = PollSpan::new(asker, asked, topic, self.now());
         let poll = self.engine.latency.polls_mut().open(span);
         let message = Message::new(Party::Station(asker.inbox()), asked.inbox(), poll, bytes, kind);
@@ -134,14 +133,14 @@ impl<P: Ports> Fabric<P> {
     }
 
     /// Replies to a poll that has just been handled, with the current state.
-    pub fn answer(&mut self, poll: Message, bytes: u32, kind: Kind) {
+    pub(crate) fn answer(&mut self, poll: Message, bytes: u32, kind: Kind) {
         let now = self.now();
         let to = self.engine.latency.polls_mut().answer(poll.task, now).inbox();
         self.reply(Message { from: Party::Station(poll.to), to, bytes, kind, ..poll });
     }
 
     /// Records that `asked` has done the predecessor of `task`. `asker` learns of it from the reply to a poll.
-    pub fn leave_unseen(
+    pub(crate) fn leave_unseen(
         &mut self,
         task: TaskId,
         asker: AgentId,
@@ -153,22 +152,22 @@ impl<P: Ports> Fabric<P> {
     }
 
     /// The bytes of context that a reply to `poll` would carry now.
-    pub fn context_told(&self, poll: &Message) -> u32 {
+    pub(crate) fn context_told(&self, poll: &Message) -> u32 {
         self.polling.context_bytes(&self.engine, poll)
     }
 
     /// Ends a poll whose reply has been handled. Appends the tasks that the reply reports to `reported`, oldest first.
-    pub fn hear(&mut self, reply: &Message, reported: &mut Vec<TaskId>) -> PollEnd {
+    pub(crate) fn hear(&mut self, reply: &Message, reported: &mut Vec<TaskId>) -> PollEnd {
         self.polling.receive(&mut self.engine, reply, reported)
     }
 
     /// Ends a poll whose request or reply was lost.
-    pub fn lose(&mut self, message: &Message) -> PollEnd {
+    pub(crate) fn lose(&mut self, message: &Message) -> PollEnd {
         self.engine.latency.polls_mut().close(message.task)
     }
 
     /// Discards the unreported predecessors of a step that has begun without them.
-    pub fn forget_unseen(&mut self, task: TaskId, asker: AgentId) {
+    pub(crate) fn forget_unseen(&mut self, task: TaskId, asker: AgentId) {
         let step = steps::step_of(&self.engine, task);
         self.polling.remove_where(asker, |result| {
             let is_same_step = steps::step_of(&self.engine, result.task) == step;

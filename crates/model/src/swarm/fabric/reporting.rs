@@ -6,7 +6,7 @@ use super::Fabric;
 use crate::swarm::work_event::WorkEvent;
 use crate::swarm::{AgentId, Part, Ports, Recorder, StationId, TaskId};
 
-/// The plane's own costs.
+/// The plane's own costs, waits and events.
 impl<P: Ports> Fabric<P> {
     /// Adds bytes to the state that the plane retains in lists and stores.
     #[inline]
@@ -24,53 +24,50 @@ impl<P: Ports> Fabric<P> {
     pub fn spend_tokens(&mut self, input_tokens: u32, output_tokens: u32) {
         self.engine.recorder.on_tokens_spent(self.now(), input_tokens, output_tokens);
     }
-}
 
-/// The waits and events of the built-in planes.
-impl<P: Ports> Fabric<P> {
     /// Charges `task` with the wait and the service of the job that has just ended.
-    pub fn end_visit(&mut self, task: TaskId) {
+    pub(crate) fn end_visit(&mut self, task: TaskId) {
         self.engine.charge_until(task, self.engine.latency.last_began_at(), Part::StationWait);
         self.engine.charge(task, Part::StationService);
     }
 
     /// The arrival and the start of service of the job that has just ended.
-    pub fn last_service(&self) -> (SimTime, SimTime) {
+    pub(crate) fn last_service(&self) -> (SimTime, SimTime) {
         (self.engine.latency.last_arrived_at(), self.engine.latency.last_began_at())
     }
 
     /// Charges `task` with a sequence of latency components, each up to its instant.
-    pub fn charge_stops(&mut self, task: TaskId, stops: &[(Part, SimTime)]) {
+    pub(crate) fn charge_stops(&mut self, task: TaskId, stops: &[(Part, SimTime)]) {
         stops.iter().for_each(|(part, until)| self.engine.charge_until(task, *until, *part));
     }
 
     /// Charges `task` with its wait for the replicas of a log.
-    pub fn note_replicated(&mut self, task: TaskId) {
+    pub(crate) fn note_replicated(&mut self, task: TaskId) {
         self.engine.charge(task, Part::Replication);
     }
 
     /// Charges `task` with its wait for earlier events of an ordered log.
-    pub fn end_hold(&mut self, task: TaskId) {
+    pub(crate) fn end_hold(&mut self, task: TaskId) {
         self.engine.charge(task, Part::StationWait);
     }
 
     /// Logs that `agent` was idle until now. The tasks that waited for it are charged with `part`.
-    pub fn note_idle(&mut self, agent: AgentId, part: Part) {
+    pub(crate) fn note_idle(&mut self, agent: AgentId, part: Part) {
         self.engine.latency.log_activity(agent, self.now(), part);
     }
 
     /// Reports that a queue has handed out a job after `wait`.
-    pub fn note_fetched(&mut self, wait: SimDuration) {
+    pub(crate) fn note_fetched(&mut self, wait: SimDuration) {
         self.engine.recorder.on_fetched(self.now(), wait);
     }
 
     /// Reports that a queue had no job for an agent.
-    pub fn note_empty_fetch(&mut self) {
+    pub(crate) fn note_empty_fetch(&mut self) {
         self.engine.recorder.on_empty_fetch(self.now());
     }
 
     /// Reports that a job was completed for a second time.
-    pub fn note_done_again(&mut self) {
+    pub(crate) fn note_done_again(&mut self) {
         self.engine.recorder.on_done_again(self.now());
     }
 
@@ -84,22 +81,22 @@ impl<P: Ports> Fabric<P> {
     }
 
     /// Reports the number of agents that are running or starting.
-    pub fn note_agents_up(&mut self, count: u32) {
+    pub(crate) fn note_agents_up(&mut self, count: u32) {
         self.engine.recorder.on_agents_up(self.now(), count);
     }
 
     /// Reports that a sequencer has numbered an event.
-    pub fn note_numbered(&mut self, sequencer: StationId, number: u64) {
+    pub(crate) fn note_numbered(&mut self, sequencer: StationId, number: u64) {
         self.engine.recorder.on_numbered(sequencer, number);
     }
 
     /// Reports that `member` processes the event `number`.
-    pub fn note_in_order(&mut self, member: AgentId, number: u64) {
+    pub(crate) fn note_in_order(&mut self, member: AgentId, number: u64) {
         self.engine.recorder.on_in_order(member, number);
     }
 
     /// Reports that a packet has reached its rendezvous after `hop_count` hops.
-    pub fn note_routed(&mut self, hop_count: u8) {
+    pub(crate) fn note_routed(&mut self, hop_count: u8) {
         self.engine.recorder.on_routed(self.now(), hop_count);
     }
 }

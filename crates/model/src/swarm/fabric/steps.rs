@@ -74,66 +74,63 @@ impl<P: Ports> Fabric<P> {
     pub fn context_behind(&self, task: TaskId) -> u32 {
         self.context_before(task).saturating_add(self.context_of(task))
     }
-}
 
-/// Details of workflows that only some of the built-in planes need.
-impl<P: Ports> Fabric<P> {
     /// Whether the hand-off `task` would let its step begin now.
-    pub fn would_begin(&self, task: TaskId) -> bool {
+    pub(crate) fn would_begin(&self, task: TaskId) -> bool {
         let (workflow, step) = steps::step_of(&self.engine, task);
         self.engine.workflows.would_begin(workflow, step)
     }
 
     /// Whether the join before the step of `task` is complete.
-    pub fn has_begun(&self, task: TaskId) -> bool {
+    pub(crate) fn has_begun(&self, task: TaskId) -> bool {
         let (workflow, step) = steps::step_of(&self.engine, task);
         self.engine.workflows.has_begun(workflow, step)
     }
 
     /// Whether the step of `task` is the only final step that is not done.
-    pub fn is_last_end(&self, task: TaskId) -> bool {
+    pub(crate) fn is_last_end(&self, task: TaskId) -> bool {
         let (workflow, step) = steps::step_of(&self.engine, task);
         self.engine.workflows.is_last_end(workflow, step)
     }
 
     /// The agent that was given `step` of the workflow of `task`, if any.
-    pub fn agent_of(&self, task: TaskId, step: u16) -> Option<AgentId> {
+    pub(crate) fn agent_of(&self, task: TaskId, step: u16) -> Option<AgentId> {
         self.engine.workflows.agent(self.task(task).workflow, step)
     }
 
     /// The steps that the workflow of `task` executes.
-    pub fn taken(&self, task: TaskId) -> StepSet {
+    pub(crate) fn taken(&self, task: TaskId) -> StepSet {
         self.engine.workflows.taken(self.task(task).workflow)
     }
 
     /// The predecessors of `step` in the workflow of `task`.
-    pub fn predecessors(&self, task: TaskId, step: u16) -> StepSet {
+    pub(crate) fn predecessors(&self, task: TaskId, step: u16) -> StepSet {
         self.engine.workflows.predecessors(self.task(task).workflow, step)
     }
 
     /// The index of `step` of the workflow of `task` among the steps of all workflows in progress. The steps of a
     /// workflow have consecutive indices, which are reused after it ends.
-    pub fn place_of_step(&self, task: TaskId, step: u16) -> usize {
+    pub(crate) fn place_of_step(&self, task: TaskId, step: u16) -> usize {
         self.engine.workflows.step_index(self.task(task).workflow, step)
     }
 
     /// The [index](Fabric::place_of_step) of the step of `task`.
-    pub fn place_of(&self, task: TaskId) -> usize {
+    pub(crate) fn place_of(&self, task: TaskId) -> usize {
         self.place_of_step(task, steps::step_of(&self.engine, task).1)
     }
 
     /// The random key of the workflow that `task` is a step of.
-    pub fn workflow_word(&self, task: TaskId) -> u64 {
+    pub(crate) fn workflow_word(&self, task: TaskId) -> u64 {
         self.engine.workflows.key(self.task(task).workflow)
     }
 
     /// Creates a copy of `task` for its agent, while the workflow continues with `task`. [`Fabric::retire`] ends it.
-    pub fn split(&mut self, task: TaskId) -> TaskId {
+    pub(crate) fn split(&mut self, task: TaskId) -> TaskId {
         steps::split(&mut self.engine, task)
     }
 
     /// Draws a new duration for `task`, which a second agent executes too. Each `number` gives another duration.
-    pub fn redraw(&mut self, task: TaskId, number: u64) {
+    pub(crate) fn redraw(&mut self, task: TaskId, number: u64) {
         steps::redraw(&mut self.engine, task, number);
     }
 
@@ -146,22 +143,22 @@ impl<P: Ports> Fabric<P> {
     }
 
     /// Lets the workflow continue without `task`.
-    pub fn step_aside(&mut self, task: TaskId) {
+    pub(crate) fn step_aside(&mut self, task: TaskId) {
         self.engine.tasks.get_mut(task).is_released = false;
     }
 
     /// Lets the workflow continue with `task`, which may be a copy.
-    pub fn take_over(&mut self, task: TaskId) {
+    pub(crate) fn take_over(&mut self, task: TaskId) {
         self.engine.tasks.get_mut(task).is_released = true;
     }
 
     /// Copies the latency account of `companion` to `task`, which has traveled in the same messages.
-    pub fn share_account(&mut self, companion: TaskId, task: TaskId) {
+    pub(crate) fn share_account(&mut self, companion: TaskId, task: TaskId) {
         steps::copy_account(&mut self.engine, companion, task);
     }
 
     /// Retains `bytes` until the workflow of `task` ends.
-    pub fn keep_for_workflow(&mut self, task: TaskId, bytes: u32) {
+    pub(crate) fn keep_for_workflow(&mut self, task: TaskId, bytes: u32) {
         context::retain_for_workflow(&mut self.engine, task, bytes);
     }
 }

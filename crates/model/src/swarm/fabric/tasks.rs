@@ -163,7 +163,7 @@ impl<P: Ports> Fabric<P> {
     }
 
     /// Records that the instruction for `task` has reached its agent.
-    pub fn set_instructed(&mut self, task: TaskId) {
+    pub(crate) fn set_instructed(&mut self, task: TaskId) {
         self.engine.tasks.get_mut(task).is_instructed = true;
     }
 
@@ -209,7 +209,7 @@ impl<P: Ports> Fabric<P> {
     }
 
     /// The number of the shared record that the step of `task` updates, if any.
-    pub fn record_of(&self, task: TaskId) -> Option<usize> {
+    pub(crate) fn record_of(&self, task: TaskId) -> Option<usize> {
         self.executor.records.get()?.record_of(&self.engine, task)
     }
 }
