@@ -105,8 +105,9 @@ fn work_is_completed(trial: &Trial<'_>) -> Result<(), String> {
         backlog.job_count = backlog.job_count.min(trial.request.agent_count);
     }
     if scenario.workload.arrivals.source(trial.request.agent_count) == Source::Open {
-        scenario.workload.arrivals = ArrivalPlan::Bursts { count: trial.request.agent_count, every: drain };
-        scenario.behavior.sessions = None;
+        scenario.workload.arrivals =
+            ArrivalPlan::Bursts { count: trial.request.agent_count, every: drain, jitter: SimDuration::ZERO };
+        scenario.workload.sessions = None;
     }
     let drained = run(&RunRequest { scenario: &scenario, opens_at: SimTime::ZERO, ..trial.request })
         .map_err(|error| error.to_string())?;
@@ -159,7 +160,7 @@ fn components_sum_to_latency(trial: &Trial<'_>) -> Result<(), String> {
 /// Compares the totals with the amounts of each model, and each part with its whole.
 fn model_use_adds_up(trial: &Trial<'_>) -> Result<(), String> {
     let figures = &trial.summary.figures;
-    let configs = || trial.loaded.scenario.behavior.models.iter().flat_map(|models| &models.list);
+    let configs = || trial.loaded.scenario.models.iter().flat_map(|models| &models.list);
     for model in figures.models() {
         let mut amounts =
             model.tokens.values().into_iter().chain(model.calls).chain(model.unanswered_attempts);
@@ -178,7 +179,8 @@ fn model_use_adds_up(trial: &Trial<'_>) -> Result<(), String> {
         let parts = figures.models().iter().filter_map(|model| model.cost).flat_map(ByToken::values);
         let sum: f64 = parts.sum();
         // The embeddings of lookups belong to no model.
-        let has_embeddings = trial.loaded.scenario.behavior.reuse.embedding_cost > 0.0;
+        let has_embeddings =
+            trial.loaded.scenario.knowledge.as_ref().is_some_and(|one| one.embedding_cost > 0.0);
         let difference = if has_embeddings { sum - cost } else { (sum - cost).abs() };
         ensure(difference <= ROUNDING * (1.0 + cost), || {
             format!("a request costs {cost}, but the costs of the models sum to {sum}")
@@ -234,7 +236,7 @@ fn ratios_are_in_range(trial: &Trial<'_>) -> Result<(), String> {
 /// Skips the limits that report the load offered to them, which includes the work that they turn away.
 fn utilization_is_in_range(trial: &Trial<'_>) -> Result<(), String> {
     let refills = [ResourceKind::ProviderTokens, ResourceKind::ProviderRequests];
-    let has_models = trial.loaded.scenario.behavior.models.is_some();
+    let has_models = trial.loaded.scenario.models.is_some();
     let is_offered = |load: &ResourceLoad| {
         refills.contains(&load.kind)
             || load.is_admission()

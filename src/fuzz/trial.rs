@@ -209,7 +209,7 @@ fn is_slow_backlog(request: &RunRequest<'_>, budget: u64) -> bool {
     };
     let finishes_without_timeouts = || {
         let scenario = request.scenario;
-        let all = scenario.step_model.iter().chain(&scenario.behavior.models);
+        let all = scenario.step_model.iter().chain(&scenario.models);
         let has_timeout = all.flat_map(|models| &models.list).any(|model| model.timeout.is_some());
         has_timeout && changed(&remove_timeouts).is_some_and(|run| !has_exhausted_budget(&run))
     };
@@ -220,7 +220,7 @@ fn is_slow_backlog(request: &RunRequest<'_>, budget: u64) -> bool {
 
 /// Removes the timeouts of all model calls, and the hangs that need them.
 fn remove_timeouts(scenario: &mut Scenario) {
-    for models in scenario.step_model.iter_mut().chain(&mut scenario.behavior.models) {
+    for models in scenario.step_model.iter_mut().chain(&mut scenario.models) {
         models.list.iter_mut().for_each(|model| model.timeout = None);
         models.servers.iter_mut().for_each(|server| server.hang_ratio = 0.0);
     }

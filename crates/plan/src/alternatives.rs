@@ -85,7 +85,7 @@ fn in_process(survey: &Survey<'_>) -> Option<(String, Proposal)> {
 /// A replay has the recorded cache hits at any lifetime.
 fn lifetimes(survey: &Survey<'_>) -> Ladder {
     let loaded = survey.runner.study.base();
-    let models = loaded.scenario.behavior.models.iter().filter(|_| loaded.scenario.recording.is_none());
+    let models = loaded.scenario.models.iter().filter(|_| loaded.scenario.recording.is_none());
     let caches: Vec<(usize, f64)> = models
         .flat_map(|models| &models.list)
         .filter_map(|model| {
@@ -178,7 +178,7 @@ fn unlimited_in(survey: &Survey<'_>, index: usize) -> &'static str {
     else {
         return "";
     };
-    let has_unlimited_cores = own.is_at_hub && !other.is_at_hub && scenario.behavior.hosts.is_none();
+    let has_unlimited_cores = own.is_at_hub && !other.is_at_hub && scenario.hosts.is_none();
     let has_unlimited_database =
         own.results.database.is_some() && other.results.database.is_none() && !other.database.is_zero();
     match (has_unlimited_cores, has_unlimited_database) {

@@ -79,7 +79,7 @@ fn activity(survey: &Survey<'_>) -> String {
 }
 
 fn models(scenario: &Scenario) -> Vec<(String, String)> {
-    let Some(models) = &scenario.behavior.models else { return Vec::new() };
+    let Some(models) = &scenario.models else { return Vec::new() };
     let count_of = |name: &str| {
         let is_own = |op: &ReplayOp| matches!(op, ReplayOp::Call { route, .. } if models.first_of(*route).name == name);
         Some(scenario.recording.as_ref()?.replay.mean_total(|op| is_own(op).into()))
@@ -97,7 +97,7 @@ fn models(scenario: &Scenario) -> Vec<(String, String)> {
 
 /// The tools that take the most time.
 fn tools(scenario: &Scenario) -> Vec<(String, String)> {
-    let Some(bodies) = &scenario.behavior.bodies else { return Vec::new() };
+    let Some(bodies) = &scenario.bodies else { return Vec::new() };
     let Some(replay) = scenario.recording.as_ref().map(|recording| &recording.replay) else {
         let tools = bodies.tools.iter().filter(|name| name.starts_with("tool "));
         return tools.take(CALLEE_COUNT_MAX).map(|name| (name.clone(), String::new())).collect();
@@ -128,7 +128,7 @@ fn users_of(survey: &Survey<'_>, resource: &ResourceLoad) -> Vec<String> {
     let tools = holds
         .filter(|(_, held)| ResourceId::pool(held) == resource.id)
         .map(|(span, _)| format!("tool {span}"));
-    let models = loaded.scenario.behavior.models.iter().flat_map(|models| {
+    let models = loaded.scenario.models.iter().flat_map(|models| {
         let uses = |model: &&ceiling_model::swarm::ModelConfig| {
             resource.server() == Some(&models.servers[usize::from(model.server)].id)
                 || model.quotas.iter().any(|quota| models.quotas[usize::from(*quota)].id == resource.id)

@@ -32,7 +32,7 @@ impl QueryFit {
     /// Returns `None` if the scenario has no queries, or those of a preset or of assumed parameters.
     pub fn of(loaded: &Loaded) -> Option<QueryFit> {
         loaded.file.workload.queries.filter(|queries| queries.preset.is_none())?;
-        let queries = loaded.scenario.behavior.reuse.queries?;
+        let queries = loaded.scenario.workload.queries?;
         let QueryMix { texts, spread, step, near, far, answers } = queries.mix;
         let answers =
             answers.map(|AnswerMix { reach, stray, .. }| format!(",reach={reach:?},stray={stray:?}"));

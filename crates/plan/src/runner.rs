@@ -358,7 +358,7 @@ fn shortest_window_s(window_s: f64, warm_up_s: f64) -> f64 {
 /// Whether a longer or a shorter window measures the same system.
 fn is_stationary(scenario: &Scenario) -> bool {
     let has_history = scenario.knowledge.is_some()
-        || scenario.behavior.sessions.is_some()
+        || scenario.workload.sessions.is_some()
             && (scenario.recording.is_none() || scenario.hosted().next().is_some());
     matches!(scenario.workload.arrivals, ArrivalPlan::Closed { .. } | ArrivalPlan::Open { .. })
         && scenario.horizon.warm_up.is_some()

@@ -16,7 +16,7 @@ const EVENTS_PER_JOB: u64 = 2_000;
 impl Scenario {
     /// The turns that each turn causes in the long run, or `None` without posts.
     pub fn branching_factor(&self, agent_count: u32) -> Option<f64> {
-        let bodies = self.behavior.bodies.as_ref().filter(|bodies| bodies.have_posts())?;
+        let bodies = self.bodies.as_ref().filter(|bodies| bodies.have_posts())?;
         let (teams, steps) = (Role::divide(&self.roles, agent_count), &self.workload.graph.steps);
         let own_steps = || bodies.list.iter().flat_map(|body| [body.subagent, body.turn]).flatten();
         let of_requests = bodies.of_steps.iter().flat_map(|of_steps| (0..).zip(of_steps));
@@ -32,13 +32,13 @@ impl Scenario {
 
     /// Whether each turn causes at least one more, and no budget ends a cascade.
     pub fn has_endless_posts(&self, agent_count: u32) -> bool {
-        self.behavior.inbox().is_some_and(|inbox| inbox.turn_count_max.is_none())
+        self.inbox().is_some_and(|inbox| inbox.turn_count_max.is_none())
             && self.branching_factor(agent_count) >= Some(1.0)
     }
 
     /// Whether endless posts also make the inboxes grow without bound, so that there is no steady state.
     pub fn is_runaway(&self, agent_count: u32) -> bool {
-        self.behavior.inbox().is_some_and(|inbox| inbox.delivery == Delivery::One && inbox.capacity.is_none())
+        self.inbox().is_some_and(|inbox| inbox.delivery == Delivery::One && inbox.capacity.is_none())
             && self.has_endless_posts(agent_count)
     }
 
@@ -72,7 +72,7 @@ impl Scenario {
     /// Whether a post goes to all agents of a group that grows with the agent count.
     pub fn has_growing_posts(&self) -> bool {
         let grows = |role: u16| matches!(self.roles[usize::from(role)].headcount, Headcount::Share(_));
-        self.behavior.bodies.iter().flat_map(Bodies::actions).any(
+        self.bodies.iter().flat_map(Bodies::actions).any(
             |action| matches!(action, Action::Post(post) if post.to == Receivers::All && post.role.is_none_or(grows)),
         )
     }
@@ -80,7 +80,7 @@ impl Scenario {
     /// Whether a lone agent has fewer turns than a team, because some of its posts reach nobody.
     pub fn has_posts_to_others(&self) -> bool {
         let is_to_others = |action: &Action| matches!(action, Action::Post(post) if matches!(post.to, Receivers::All | Receivers::One));
-        self.agent_count_min() == 1 && self.behavior.bodies.iter().flat_map(Bodies::actions).any(is_to_others)
+        self.agent_count_min() == 1 && self.bodies.iter().flat_map(Bodies::actions).any(is_to_others)
     }
 
     /// The agent count that can take the most requests, if more agents cause so many more turns that they take fewer.

@@ -18,8 +18,8 @@ impl Scenario {
         if self.has_agents_as_needed() {
             return scenario;
         }
-        if self.behavior.admission.as_ref().is_some_and(|admission| self.admits_all(admission, agent_count)) {
-            scenario.to_mut().behavior.admission = None;
+        if self.admission.as_ref().is_some_and(|admission| self.admits_all(admission, agent_count)) {
+            scenario.to_mut().admission = None;
         }
         if self.step_model.as_ref().is_some_and(|provider| self.serves_all(provider, agent_count)) {
             scenario.to_mut().step_model = None;
@@ -48,7 +48,7 @@ impl Scenario {
 
     /// Whether a quota is never restored.
     pub fn has_final_quota(&self) -> bool {
-        let mut quotas = self.behavior.models.iter().flat_map(|models| &models.quotas);
+        let mut quotas = self.models.iter().flat_map(|models| &models.quotas);
         quotas.any(|quota| quota.renewal == Renewal::Never)
     }
 
@@ -62,6 +62,6 @@ impl Scenario {
             per_call.is_none_or(|per_call| quota.allowed_in(1.0) < per_call * calls_hz)
         };
         let of_provider = self.step_model.iter().flat_map(|provider| &provider.quotas).filter(is_in_reach);
-        self.behavior.models.iter().flat_map(|models| &models.quotas).chain(of_provider)
+        self.models.iter().flat_map(|models| &models.quotas).chain(of_provider)
     }
 }

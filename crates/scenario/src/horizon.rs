@@ -52,8 +52,8 @@ impl Scenario {
     /// Returns `true` if the first session of each client ends at a random turn, because their contexts would otherwise
     /// grow in step.
     pub fn staggers_sessions(&self) -> bool {
-        let mut sessions = self.behavior.sessions.iter();
-        let mut bodies = self.behavior.bodies.iter().flat_map(|bodies| &bodies.list);
+        let mut sessions = self.workload.sessions.iter();
+        let mut bodies = self.bodies.iter().flat_map(|bodies| &bodies.list);
         self.staggers_clients()
             && sessions.any(|sessions| sessions.recorded.is_none() && sessions.has_equal_lengths())
             && (bodies.any(|body| body.continues_session) || self.has_growing_results())

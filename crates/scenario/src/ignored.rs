@@ -44,7 +44,7 @@ impl Ignored {
         let kinds = &scenario.workload.kinds.0;
         let has_order = file.workload.fair || kinds.iter().any(|kind| kind.priority != kinds[0].priority);
         let order_key = if file.workload.fair { "fair" } else { "priority" };
-        let bodies = scenario.behavior.bodies.as_ref();
+        let bodies = scenario.bodies.as_ref();
         let has_posts = bodies.is_some_and(Bodies::have_posts);
         let has_calls = bodies
             .is_some_and(|all| all.actions().any(|one| matches!(one, Action::Call(_) | Action::Replay(_))));
@@ -85,7 +85,7 @@ impl Ignored {
 
 /// Whether calls can wait for a model, or be rate-limited.
 fn has_model_limits(scenario: &Scenario) -> bool {
-    scenario.behavior.models.as_ref().or(scenario.step_model.as_ref()).is_some_and(|models| {
+    scenario.models.as_ref().or(scenario.step_model.as_ref()).is_some_and(|models| {
         let mut servers = models.servers.iter();
         !models.quotas.is_empty()
             || servers.any(|server| server.concurrency.is_some() || server.hosting.is_some())

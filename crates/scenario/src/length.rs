@@ -256,8 +256,7 @@ impl Scenario {
         }
         // The duration of a body has no known distribution.
         let latencies = self.unqueued_latencies();
-        let known =
-            if self.behavior.bodies.is_some() { &latencies[latencies.len() - 1..] } else { &latencies };
+        let known = if self.bodies.is_some() { &latencies[latencies.len() - 1..] } else { &latencies };
         known.iter().map(|one| one.missing_s(opens_s, closes_s)).fold(0.0, f64::max) / (closes_s - opens_s)
     }
 

@@ -74,7 +74,9 @@ pub use file::check::{Aggregation, CheckFile};
 pub use file::cpu::{HostsFile, MeasuredFile, ResultFile};
 pub use file::fault::FaultFile;
 pub use file::kind::WorkKindFile;
-pub use file::knowledge::{EmitFile, KnowledgeFile, PaceFile, ProblemsFile, VerifyFile};
+pub use file::knowledge::{
+    CoalesceFile, EmitFile, HitFile, KnowledgeFile, PaceFile, ProblemsFile, VerifyFile,
+};
 pub use file::measured_table::{MeasuredTableFile, TableColumn};
 pub use file::model::{AccountingFile, CacheFile, ModelFile, QuotaFile, TokenPricesFile};
 pub use file::origin::{EvidenceCheck, OriginFile, ReachedFile};

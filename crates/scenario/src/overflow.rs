@@ -32,7 +32,7 @@ impl Scenario {
 
     /// The routes that work calls, directly or as a fallback, and that have a model with this quota.
     fn routes_through<'a>(&self, models: &'a Models, quota: u16) -> Vec<&'a Route> {
-        let bodies = self.behavior.bodies.as_ref();
+        let bodies = self.bodies.as_ref();
         let has_plain_step =
             bodies.is_none_or(|bodies| bodies.of_steps.iter().flatten().any(Option::is_none));
         let mut unseen = Vec::from_iter(has_plain_step.then_some(models.default_route));

@@ -68,7 +68,7 @@ impl Scenario {
         (self.counts_users() || self.agent_counts.iter().all(|count| self.assumes_agents(*count)))
             && topology.coordination.description().is_baseline
             && topology.learning.description().is_baseline
-            && self.behavior.admission.is_none()
+            && self.admission.is_none()
             && self.workload.held.resources.len() == usize::from(recording.worker_pool.is_some())
             && !recording.replay.has(is_limit)
     }
@@ -87,12 +87,12 @@ impl Scenario {
     /// requests that a body serves.
     pub fn agents_are_users(&self) -> bool {
         let pauses = matches!(&self.workload.arrivals, ArrivalPlan::Closed { clients_per_agent: 1, agents_per_client: 1, think } if think.mean() > 0.0);
-        self.counts_users() || (pauses && self.behavior.bodies.is_some())
+        self.counts_users() || (pauses && self.bodies.is_some())
     }
 
     /// Whether the first model of a route has a limit on its concurrency, a quota, or replicas.
     pub fn is_route_limited(&self, route: u16) -> bool {
-        self.behavior.models.as_ref().is_some_and(|models| {
+        self.models.as_ref().is_some_and(|models| {
             let model = models.first_of(route);
             !model.quotas.is_empty()
                 || models.hosting(model).is_some()
@@ -158,7 +158,7 @@ impl Scenario {
             scenario.recording.as_mut()?.assumed_agent_count =
                 self.assumes_agents(agent_count).then_some(units);
         }
-        scenario.behavior.bodies.as_mut()?.list[0].subagent = subagent;
+        scenario.bodies.as_mut()?.list[0].subagent = subagent;
         scenario.recording.as_mut()?.has_spare_agents = true;
         Some((scenario, count))
     }

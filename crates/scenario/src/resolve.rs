@@ -52,10 +52,10 @@ mod workflow;
 mod workload;
 
 use ceiling_core::kernel::SimTime;
-use ceiling_model::swarm::{AgentClass, Behavior, Budget};
-use ceiling_model::workload::ArrivalPlan;
+use ceiling_model::swarm::{AgentClass, Budget};
+use ceiling_model::workload::{ArrivalPlan, WorkloadPlan};
 
-use self::behavior::{Workload, behavior};
+use self::behavior::{Parts, Workload, behavior};
 use self::faults::faults;
 use self::knowledge::knowledge;
 use self::provider::step_model;
@@ -98,7 +98,8 @@ pub(super) fn resolve(
         .map(|(plan, step_indices)| Workload { plan, step_indices });
     let behavior = behavior(file, step_model.as_ref(), steps, findings, files);
     let knowledge = workload.as_ref().and_then(|workload| knowledge(file, workload, findings, files));
-    let reuse = queries::reuse(file, workload.as_ref(), findings);
+    let queries = queries::queries(file, workload.as_ref(), findings);
+    queries::check_reuse(file, workload.as_ref(), findings);
 
     check_sweep(file, findings);
     arrivals::check_time_advances(file, findings);
@@ -126,10 +127,13 @@ pub(super) fn resolve(
         model_slot_cpu_ratio: file.agent.mind_cpu_ratio.get(),
         classes: classes(file),
         roles,
-        workload: workload?,
+        workload: WorkloadPlan { logged_steps, queries, ..workload? },
         knowledge,
         step_model,
-        behavior: Behavior::default(),
+        models: None,
+        bodies: None,
+        admission: None,
+        hosts: None,
         recording: None,
         faults,
         recovery,
@@ -141,19 +145,25 @@ pub(super) fn resolve(
     check_trace_length(&scenario, findings);
     check_clients(&scenario, findings);
     scenario.cpu = cpu::of_topologies(file, &scenario, findings, files);
-    let hosts = cpu::hosts(file, findings);
-    (scenario.behavior, scenario.recording) = behavior?;
-    (scenario.behavior.reuse, scenario.behavior.hosts) = (reuse, hosts);
-    scenario.behavior.conflict_retries = records::retries(file, findings);
-    scenario.behavior.unit_waits_max = resources::waits_max(file);
-    scenario.behavior.burst_jitter = arrivals::burst_jitter(file, findings);
-    scenario.behavior.logged_steps = logged_steps;
-    scenario.behavior.is_fair = kinds::is_fair(file, findings);
-    completed(file, scenario, findings)
+    scenario.hosts = cpu::hosts(file, findings);
+    completed(file, scenario, behavior?, findings)
 }
 
-/// Adds the parts that depend on the whole model.
-fn completed(file: &ScenarioFile, mut scenario: Scenario, findings: &mut Findings) -> Option<Scenario> {
+/// Adds `parts`, and then those that depend on the whole model.
+fn completed(
+    file: &ScenarioFile,
+    mut scenario: Scenario,
+    parts: Parts,
+    findings: &mut Findings,
+) -> Option<Scenario> {
+    scenario.models = parts.models;
+    scenario.bodies = parts.bodies;
+    scenario.workload.sessions = parts.sessions;
+    scenario.admission = parts.admission;
+    scenario.recording = parts.recording;
+    records::check_retries(file, findings);
+    arrivals::check_burst_jitter(file, findings);
+    kinds::check_fair(file, findings);
     if findings.is_empty() {
         omitted_agents::resolve(file, &mut scenario, findings);
         settle_horizon(file, &mut scenario, findings);

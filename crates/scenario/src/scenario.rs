@@ -2,8 +2,8 @@
 
 use ceiling_core::metrics::Server;
 use ceiling_model::swarm::{
-    AgentClass, Behavior, Budget, Configuration, Costs, FaultConfig, Feature, Features, Hosting,
-    KnowledgeConfig, ModelConfig, Models, Role,
+    AdmissionConfig, AgentClass, Bodies, Budget, Costs, FaultConfig, Feature, Features, Hosting, HostsConfig,
+    InboxConfig, KnowledgeConfig, ModelConfig, Models, Role, WhenFull,
 };
 use ceiling_model::workload::WorkloadPlan;
 
@@ -61,8 +61,14 @@ pub struct Scenario {
     /// The one model that `[provider]` stands for. Without named models, each step calls it for the step's own duration.
     /// `None` if every such call is served immediately.
     pub step_model: Option<Models>,
-    /// The named models, bodies, sessions and admission control.
-    pub behavior: Behavior,
+    /// The named models that agents call.
+    pub models: Option<Models>,
+    /// What agents do inside their steps.
+    pub bodies: Option<Bodies>,
+    /// The limits on the requests that enter the system.
+    pub admission: Option<AdmissionConfig>,
+    /// The hosts whose cores the agents share. With `None`, each agent has a core of its own.
+    pub hosts: Option<HostsConfig>,
     /// The recorded requests that the scenario replays.
     pub recording: Option<Recording>,
     /// What is known about the system from which the scenario was imported.
@@ -93,23 +99,89 @@ impl Scenario {
     /// The optional parts of the model that the scenario uses.
     pub fn features(&self) -> Features {
         let workload = &self.workload;
-        let features = Features::of(Configuration {
-            graph: &workload.graph,
-            gates: &workload.gates,
-            kind_count: workload.kinds.0.len(),
-            held: &workload.held,
-            records: &workload.records,
-            knowledge: self.knowledge.as_ref(),
-            step_model: self.step_model.as_ref(),
-            faults: &self.faults,
-        })
-        .with(Feature::Backlog, workload.backlog.is_some())
-        .with(Feature::Phases, !workload.phases.is_empty())
-        .with(Feature::History, workload.history.is_some())
-        .with_behavior(&self.behavior)
-        .with(Feature::Drops, self.topologies.iter().any(|topology| topology.failover.has_heartbeats))
-        .with(Feature::MeasuredCosts, self.cpu.iter().any(|cpu| cpu.measured.is_some()));
-        self.cpu.iter().fold(features, |features, cpu| features.with_results(&cpu.results))
+        let has_conflicts =
+            workload.records.iter().any(|record| record.notices_conflicts || record.cancels_waiting);
+        Features::default()
+            .with(Feature::Steps, !workload.graph.is_a_task_alone())
+            .with(Feature::ContextChanges, workload.graph.changes_hz != 0.0)
+            .with(Feature::Gates, !workload.gates.is_empty())
+            .with(Feature::Kinds, !workload.kinds.is_empty())
+            .with(Feature::Resources, !workload.held.resources.is_empty())
+            .with(Feature::Records, !workload.records.is_empty())
+            .with(Feature::RecordConflicts, has_conflicts)
+            .with(Feature::Knowledge, self.knowledge.is_some())
+            .with(Feature::Provider, self.step_model.is_some())
+            .with(Feature::CallFailures, self.step_model.as_ref().is_some_and(Models::have_failures))
+            .with(Feature::Faults, !self.faults.is_empty())
+            .with(Feature::Backlog, workload.backlog.is_some())
+            .with(Feature::Phases, !workload.phases.is_empty())
+            .with(Feature::History, workload.history.is_some())
+            .with(Feature::Behavior, self.has_behavior())
+            .with(Feature::Hosts, self.hosts.is_some())
+            .with(Feature::Drops, self.topologies.iter().any(|topology| topology.failover.has_heartbeats))
+            .with(Feature::MeasuredCosts, self.cpu.iter().any(|cpu| cpu.measured.is_some()))
+            .with(Feature::Database, self.cpu.iter().any(|cpu| cpu.results.database.is_some()))
+            .with(Feature::GrowingResults, self.cpu.iter().any(|cpu| !cpu.results.growth.is_zero()))
+    }
+
+    /// Whether the scenario has named models, bodies, sessions or admission control.
+    pub fn has_behavior(&self) -> bool {
+        self.models.is_some()
+            || self.bodies.is_some()
+            || self.workload.sessions.is_some()
+            || self.admission.is_some()
+    }
+
+    /// Whether fair turns or a limit can keep one kind of work from the overload of another.
+    pub fn separates_kinds(&self) -> bool {
+        self.workload.is_fair
+            || self.admission.as_ref().is_some_and(|admission| !admission.kind_maxima.is_empty())
+    }
+
+    /// The most requests that admission control lets be in progress, if it limits those of every kind.
+    pub fn admitted_count_max(&self) -> Option<u64> {
+        let admission = self.admission.as_ref()?;
+        let maxima = admission.kind_maxima.iter().map(|count| count.map(u64::from));
+        let of_kinds = maxima.sum::<Option<u64>>().filter(|count| *count > 0);
+        of_kinds.into_iter().chain(admission.in_progress_max.map(u64::from)).min()
+    }
+
+    /// Whether a write can be abandoned after its last conflict.
+    fn abandons_writes(&self) -> bool {
+        self.workload
+            .records
+            .iter()
+            .filter_map(|record| record.retry)
+            .any(|retry| retry.attempt_count_max.is_some())
+    }
+
+    /// Whether work can be abandoned after its last conflict, at a full inbox, after a long wait for a lock or a pool, or
+    /// at the timeout of an action.
+    pub fn can_abandon(&self) -> bool {
+        self.abandons_writes()
+            || self.cancels_senders()
+            || self.workload.held.resources.iter().any(|resource| resource.wait_max.is_some())
+            || self.has_timeouts()
+    }
+
+    /// Whether any action has a timeout.
+    pub fn has_timeouts(&self) -> bool {
+        self.bodies.as_ref().is_some_and(|bodies| !bodies.timeouts.is_empty())
+    }
+
+    /// Whether a timeout or a quorum can cancel work.
+    pub fn can_cancel(&self) -> bool {
+        self.bodies.as_ref().is_some_and(Bodies::can_cancel)
+    }
+
+    /// The inboxes of the agents, if any body posts.
+    pub fn inbox(&self) -> Option<InboxConfig> {
+        self.bodies.as_ref().filter(|bodies| bodies.have_posts()).map(|bodies| bodies.inbox)
+    }
+
+    /// Whether a full inbox can abandon a request.
+    fn cancels_senders(&self) -> bool {
+        self.inbox().is_some_and(|inbox| inbox.when_full == WhenFull::Cancel)
     }
 
     /// Returns `true` if the load is constant and all work runs exactly once, as closed-form queueing results assume.
@@ -119,12 +191,12 @@ impl Scenario {
 
     /// The replicas of each self-hosted model, with its server.
     pub fn hosted(&self) -> impl Iterator<Item = (&Server, &Hosting)> {
-        self.behavior.models.iter().flat_map(Models::hosted).map(|(server, hosting)| (&server.id, hosting))
+        self.models.iter().flat_map(Models::hosted).map(|(server, hosting)| (&server.id, hosting))
     }
 
     /// The names of the models to which a limit of `[provider]` does not apply, because they have their own.
     pub fn models_with_own_limits(&self) -> impl Iterator<Item = &str> {
-        self.step_model.iter().zip(&self.behavior.models).flat_map(|(provider, models)| {
+        self.step_model.iter().zip(&self.models).flat_map(|(provider, models)| {
             let lacks_limit = |model: &&ModelConfig| {
                 let has_own_server = model.server != 0 && models.hosting(model).is_none();
                 (has_own_server && provider.servers[0].concurrency.is_some())

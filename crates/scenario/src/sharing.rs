@@ -1,15 +1,26 @@
 //! How the agents of one topology remember and reuse outcomes.
 
 use ceiling_core::kernel::SimDuration;
-use ceiling_model::swarm::{Emission, Facts, KnowledgeConfig, ReuseConfig};
+use ceiling_model::swarm::{Emission, Facts, KnowledgeConfig};
 
 use crate::{Scenario, Topology};
 
 impl Scenario {
-    /// The scenario's knowledge, with the memory of `topology`.
+    /// The scenario's knowledge, with the memory of `topology`, and without the settings that it has no use for.
     pub fn knowledge_of(&self, topology: &Topology) -> Option<KnowledgeConfig> {
         let mut knowledge = self.knowledge.clone()?;
         knowledge.policy.capacity = self.memory_of(topology);
+        knowledge.coalesces = knowledge.coalesces.filter(|_| shares(topology));
+        // A single step has no context of its own, so its `changes` are those of the facts.
+        let graph = &self.workload.graph;
+        if graph.steps.len() == 1 && knowledge.emission != Emission::Always && !knowledge.facts.has_changes()
+        {
+            knowledge.facts = Facts::new(graph.changes_hz, None);
+        }
+        if !self.reuses(topology) {
+            knowledge.embedding_time = SimDuration::ZERO;
+            knowledge.embedding_cost = 0.0;
+        }
         Some(knowledge)
     }
 
@@ -22,22 +33,6 @@ impl Scenario {
     /// Whether the agents of `topology` can reuse any outcome.
     pub fn reuses(&self, topology: &Topology) -> bool {
         shares(topology) || self.memory_of(topology) > 0
-    }
-
-    /// The scenario's settings of reuse, without those that `topology` has no use for.
-    pub fn reuse_of(&self, topology: &Topology) -> ReuseConfig {
-        let mut reuse = self.behavior.reuse;
-        reuse.coalesces = reuse.coalesces.filter(|_| shares(topology));
-        // A single step has no context of its own, so its `changes` are those of the facts.
-        let graph = &self.workload.graph;
-        let publishes_once = self.knowledge.as_ref().is_some_and(|one| one.emission != Emission::Always);
-        if graph.steps.len() == 1 && publishes_once && !reuse.facts.has_changes() {
-            reuse.facts = Facts::new(graph.changes_hz, None);
-        }
-        if !self.reuses(topology) {
-            (reuse.embedding_time, reuse.embedding_cost) = (SimDuration::ZERO, 0.0);
-        }
-        reuse
     }
 }
 

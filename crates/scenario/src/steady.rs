@@ -92,7 +92,7 @@ impl Scenario {
 
     /// An upper bound on the mean duration of a workflow without waits, in seconds.
     pub fn workflow_s_max(&self) -> f64 {
-        let margin = if self.behavior.bodies.is_some() { BODY_MARGIN } else { 1.0 };
+        let margin = if self.bodies.is_some() { BODY_MARGIN } else { 1.0 };
         margin * self.workload.workflow_s_max()
     }
 

@@ -23,16 +23,12 @@ impl Scenario {
         let topology = &self.topologies[index];
         matches!(topology.assignment, Assignment::Fixed | Assignment::RoundRobin)
             && !self.with_free_agents.contains(&topology.name)
-            && self
-                .behavior
-                .bodies
-                .as_ref()
-                .is_some_and(|all| all.mix_parents_and_subagents(&self.workload.graph))
+            && self.bodies.as_ref().is_some_and(|all| all.mix_parents_and_subagents(&self.workload.graph))
     }
 
     /// Whether a parent may hold a resource for which a busy agent waits. A replay decides that for itself.
     pub(crate) fn holds_resources_across_spawns(&self) -> bool {
-        let bodies = self.behavior.bodies.as_ref().filter(|_| self.recording.is_none());
+        let bodies = self.bodies.as_ref().filter(|_| self.recording.is_none());
         bodies.is_some_and(|all| all.hold_resources_across_spawns(&self.workload.graph, &self.workload.held))
     }
 }

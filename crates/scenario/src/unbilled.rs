@@ -8,20 +8,20 @@ use super::Scenario;
 impl Scenario {
     /// Whether the scenario states any price.
     pub fn has_prices(&self) -> bool {
-        let mut models = self.behavior.models.iter().flat_map(|models| &models.list);
+        let mut models = self.models.iter().flat_map(|models| &models.list);
         self.workload.prices.is_some() || models.any(|model| model.prices.is_some())
     }
 
     /// Whether every model call has token counts, so that a model that bills no tokens is free. In a recording, a call without
     /// tokens may only lack its counts.
     pub fn has_all_token_counts(&self) -> bool {
-        let is_replay = self.behavior.bodies.as_ref().is_some_and(|bodies| bodies.replay().is_some());
+        let is_replay = self.bodies.as_ref().is_some_and(|bodies| bodies.replay().is_some());
         self.recording.is_none() && !is_replay && self.work_without_tokens().is_empty()
     }
 
     /// Names each step, kind of work and body whose model calls have no token counts, such as `` step `plan` ``.
     pub fn work_without_tokens(&self) -> Vec<String> {
-        let (plan, bodies) = (&self.workload, self.behavior.bodies.as_ref());
+        let (plan, bodies) = (&self.workload, self.bodies.as_ref());
         let steps = &plan.graph.steps;
         let is_counted = steps.is_empty()
             && (plan.history.is_some()

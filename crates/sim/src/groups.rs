@@ -23,7 +23,7 @@ impl Measurements<'_, '_> {
                     _ => time_s(self.window.closes_at()) - time_s(self.window.opens_at()),
                 };
                 metrics.set(MetricKey::Throughput, group.completed_in_window as f64 / length_s);
-            } else if self.request.scenario.behavior.separates_kinds() {
+            } else if self.request.scenario.separates_kinds() {
                 metrics.set(MetricKey::BacklogGrowth, group.growth_ratio());
             }
             metrics

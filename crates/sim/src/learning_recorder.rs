@@ -6,7 +6,8 @@ use ceiling_core::metrics::{
     Propagation, SolvedProblems,
 };
 use ceiling_core::stations::Window;
-use ceiling_model::swarm::{AgentId, Answered, Decision, Packet, ReuseConfig, Task};
+use ceiling_model::swarm::{AgentId, Answered, Decision, KnowledgeConfig, Packet, Task};
+use ceiling_model::workload::WorkloadPlan;
 use ceiling_outcome::Outcome;
 
 use super::agent_time::Waste;
@@ -19,7 +20,11 @@ pub(super) struct LearningRecorder {
     window: Window,
     followed: Followed,
     agent_count: u32,
-    reuse: ReuseConfig,
+    knows_avoidable_work: bool,
+    knows_wrong_answers: bool,
+    has_changing_facts: bool,
+    /// The price of the embedding that each lookup needs.
+    embedding_price: f64,
     solved_problems: SolvedProblems,
     tally: Tally,
     propagation: Propagation,
@@ -71,12 +76,21 @@ struct Tally {
 }
 
 impl LearningRecorder {
-    pub(super) fn new(window: Window, followed: Followed, agent_count: u32, reuse: ReuseConfig) -> Self {
+    pub(super) fn new(
+        window: Window,
+        followed: Followed,
+        agent_count: u32,
+        workload: &WorkloadPlan,
+        knowledge: &KnowledgeConfig,
+    ) -> Self {
         LearningRecorder {
             window,
             followed,
             agent_count,
-            reuse,
+            knows_avoidable_work: workload.knows_avoidable_work(),
+            knows_wrong_answers: workload.knows_wrong_answers(),
+            has_changing_facts: knowledge.facts.has_changes(),
+            embedding_price: knowledge.embedding_cost,
             solved_problems: SolvedProblems::new(agent_count),
             tally: Tally::default(),
             propagation: Propagation::new(),
@@ -226,13 +240,13 @@ impl LearningRecorder {
         metrics.set(ConcurrentDuplicates, per_task(tally.concurrent));
         metrics.set(Reuse, per_decision(tally.reuses));
         metrics.set(FailedReuse, per_task(tally.failed_reuses));
-        if self.reuse.knows_avoidable_work() {
+        if self.knows_avoidable_work {
             metrics.set(AvoidableWork, per_decision(tally.avoidable));
         }
-        if self.reuse.knows_wrong_answers() {
+        if self.knows_wrong_answers {
             tally.set_wrong_answers(model_slots_s, metrics);
         }
-        if self.reuse.facts.has_changes() {
+        if self.has_changing_facts {
             metrics.set(StaleAnswers, per_decision(tally.stale));
         }
         if tally.evicted_matches > 0 {
@@ -262,7 +276,7 @@ impl LearningRecorder {
 
     /// The price of the embeddings of all lookups in the window.
     pub(super) fn embedding_cost(&self) -> f64 {
-        self.tally.looked_up as f64 * self.reuse.embedding_cost
+        self.tally.looked_up as f64 * self.embedding_price
     }
 
     /// Returns statistics on how far outcomes spread.

@@ -113,7 +113,7 @@ impl Measurements<'_, '_> {
     /// Whether the scenario has the feature that causes the messages of `kind`, or such jobs at a hub or an inbox.
     fn can_occur(&self, kind: Kind) -> bool {
         let scenario = self.request.scenario;
-        let bodies = scenario.behavior.bodies.as_ref();
+        let bodies = scenario.bodies.as_ref();
         match kind {
             Kind::POST => bodies.is_some_and(Bodies::have_posts),
             Kind::SUBAGENT_RESULT => bodies.is_some_and(Bodies::has_subagents),
@@ -126,7 +126,7 @@ impl Measurements<'_, '_> {
                 topology.failover.has_effect(!scenario.faults.is_empty())
                     && topology.coordination.coordinator_count(1) > 0
             }
-            Kind::INVALIDATE => scenario.behavior.reuse.facts.has_invalidation(),
+            Kind::INVALIDATE => scenario.knowledge.as_ref().is_some_and(|one| one.facts.has_invalidation()),
             _ => false,
         }
     }
@@ -198,14 +198,14 @@ impl Measurements<'_, '_> {
         if can_calls_fail {
             metrics.set(CallFailures, self.per_task(recorder.calls.failed_count as f64));
         }
-        if can_calls_fail || scenario.behavior.can_cancel() {
+        if can_calls_fail || scenario.can_cancel() {
             metrics.set(WastedMind, self.per_task(recorder.calls.wasted_ns as f64 / 1e9));
         }
         let admission = self.remains.admission.as_ref();
         metrics.set(Rejected, admission.map(|admission| admission.rejected_count() as f64 / released));
         let kills = scenario.workload.held.resources.iter().any(|config| config.kills);
         metrics.set(AdmissionWaitMean, admission.and_then(|admission| admission.session_wait_s));
-        let can_abandon = scenario.behavior.can_abandon();
+        let can_abandon = scenario.can_abandon();
         if kills || can_abandon || admission.is_some() || models.is_some_and(Models::can_abandon) {
             metrics.set(GivenUp, recorder.losses.given_up_count as f64 / released);
         }

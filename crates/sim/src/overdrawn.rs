@@ -45,7 +45,7 @@ pub(super) fn steady_run<'a>(
             .extract_if(.., |quota| exceeds(quota, |used| used.offered_ratio > USED_UP_RATIO_MIN))
             .collect();
         let changed = scenario.to_mut();
-        let all = changed.step_model.iter_mut().chain(&mut changed.behavior.models);
+        let all = changed.step_model.iter_mut().chain(&mut changed.models);
         for quota in all.flat_map(|models| &mut models.quotas) {
             quota.starts_spent |= spent.iter().any(|one| one.id == quota.id);
         }
@@ -69,5 +69,5 @@ pub(super) fn spendable<'a>(request: &RunRequest<'a>) -> impl Iterator<Item = &'
         };
         (0..).zip(&models.quotas).filter(is_spendable).map(|(_, quota)| quota)
     };
-    scenario.step_model.iter().chain(&scenario.behavior.models).flat_map(of_models)
+    scenario.step_model.iter().chain(&scenario.models).flat_map(of_models)
 }

@@ -33,7 +33,6 @@ impl Measurements<'_, '_> {
         let config = self
             .request
             .scenario
-            .behavior
             .admission
             .as_ref()
             .filter(|config| !config.counts_sessions && !self.has_faults())?;
@@ -48,7 +47,7 @@ impl Measurements<'_, '_> {
     fn of_role(&self, load: &ResourceLoad, metrics: &Figures) -> Option<f64> {
         let scenario = self.request.scenario;
         let index = scenario.role_index(&load.id)?;
-        if scenario.behavior.bodies.is_some() || scenario.recording.is_some() {
+        if scenario.bodies.is_some() || scenario.recording.is_some() {
             return None;
         }
         let steps = || scenario.workload.graph.steps.iter().filter(|step| !step.is_human);

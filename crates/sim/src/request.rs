@@ -4,11 +4,11 @@ use ceiling_core::kernel::{QueueKind, SimDuration, SimTime, TieOrder};
 use ceiling_core::random::{Address, Purpose};
 use ceiling_core::stations::Window;
 use ceiling_model::swarm::{
-    AgentClass, Behavior, ConservationError, Coordination, Fabric, FabricParts, FailoverConfig,
-    FirstExpiries, Gate, Learning, LearningDuties, Ports, Recorder, Role, Run, RunSettings, StationShape,
-    Topics, WorkloadError,
+    AgentClass, Config, ConservationError, Coordination, Fabric, FailoverConfig, FirstExpiries, Gate,
+    Learning, LearningDuties, Ports, Precedence, Recorder, Role, Run, RunSettings, StationShape, Topics,
+    WorkloadError,
 };
-use ceiling_model::workload::Generator;
+use ceiling_model::workload::{Generator, GeneratorConfig, WorkKind};
 use ceiling_scenario::{Scenario, Topology};
 
 use crate::enough_agents::with_enough_agents;
@@ -137,26 +137,11 @@ impl<'a> RunRequest<'a> {
         self.scenario.knowledge.as_ref().is_some_and(|one| one.similarity.is_some() || one.networks.is_some())
     }
 
-    /// The behavior in this topology, with a staggered start for whatever would otherwise stay in step.
-    fn staggered_behavior(&self, topics: Topics) -> Behavior {
-        let mut behavior = self.scenario.behavior.clone();
-        if let Some(cpu) = self.scenario.cpu_of(self.topology) {
-            behavior.results = cpu.result_config();
-        }
-        if let Some(bodies) = &mut behavior.bodies {
-            bodies.take_free_agents = self.scenario.with_free_agents.contains(&self.topology.name);
-        }
-        if let Some(sessions) = &mut behavior.sessions {
-            sessions.is_staggered = self.scenario.staggers_sessions();
-        }
-        behavior.reuse = self.scenario.reuse_of(self.topology);
-        behavior.reuse.facts = behavior.reuse.facts.in_run(topics, self.seed());
-        if let Some(lifetime) = self.outcome_lifetime() {
-            let step = SimDuration::from_s(self.scenario.workload.step_s_max().min(self.opens_at.as_s()));
-            behavior.reuse.first_expiries =
-                FirstExpiries::new(lifetime, step, self.opens_at, topics, self.seed());
-        }
-        behavior
+    /// The early expiries that keep the first outcomes from expiring together.
+    fn first_expiries(&self, topics: Topics) -> FirstExpiries {
+        let Some(lifetime) = self.outcome_lifetime() else { return FirstExpiries::default() };
+        let step = SimDuration::from_s(self.scenario.workload.step_s_max().min(self.opens_at.as_s()));
+        FirstExpiries::new(lifetime, step, self.opens_at, topics, self.seed())
     }
 
     /// Builds the run in its initial state. `is_built_in` says whether the planes are the topology's own.
@@ -202,39 +187,55 @@ impl<'a> RunRequest<'a> {
         settings: RunSettings,
         failover: FailoverConfig,
     ) -> Result<Fabric<RunPorts<'a, IS_PLAIN, R>>, WorkloadError> {
-        let gates = &self.scenario.workload.gates;
-        let mut teams = Role::divide(&self.scenario.roles, self.agent_count);
-        teams.extend(Gate::teams(gates, self.agent_count));
-        let behavior = &self.scenario.behavior;
-        let has_signatures = reads_signatures || self.logs_decisions || self.has_views();
-        let workload = Generator::new(&self.scenario.workload, settings.seed, self.agent_count)?
-            .with_sessions(behavior.session_turns_mean())
-            .with_burst_jitter(behavior.burst_jitter)
-            .with_logged_steps(behavior.logged_steps)
-            .with_queries(behavior.reuse.queries.map(|queries| queries.mix), has_signatures)
-            .with_staggered_histories(self.scenario.staggers_clients());
-        let behavior = Behavior { failover, ..self.staggered_behavior(workload.topics()) };
-        let parts = FabricParts {
-            agent_count: self.agent_count,
-            speeds: AgentClass::deal(&self.scenario.classes, self.agent_count),
+        let RunRequest { scenario, topology, agent_count, .. } = *self;
+        let plan = &scenario.workload;
+        let generated = GeneratorConfig {
+            seed: settings.seed,
+            agent_count,
+            has_signatures: reads_signatures || self.logs_decisions || self.has_views(),
+            staggers_histories: scenario.staggers_clients(),
+        };
+        let workload = Generator::new(plan, generated)?;
+        let mut teams = Role::divide(&scenario.roles, agent_count);
+        teams.extend(Gate::teams(&plan.gates, agent_count));
+        let mut knowledge = scenario.knowledge_of(topology);
+        if let Some(knowledge) = &mut knowledge {
+            knowledge.facts = knowledge.facts.in_run(workload.topics(), self.seed());
+        }
+        let precedence = |kind: &WorkKind| Precedence { priority: kind.priority, preempts: kind.preempts };
+        let config = Config {
+            settings,
+            features: scenario.features(),
+            agent_count,
+            speeds: AgentClass::deal(&scenario.classes, agent_count),
             coordinators,
             stores,
-            transport: self.topology.transport.clone(),
-            costs: self.scenario.costs_of(self.topology),
-            graph: self.scenario.workload.graph.clone(),
+            transport: topology.transport.clone(),
+            costs: scenario.costs_of(topology),
+            graph: plan.graph.clone(),
             teams,
-            gates: gates.clone(),
-            assignment: self.topology.assignment,
-            context_flow: self.topology.context_flow,
-            knowledge: self.scenario.knowledge_of(self.topology),
-            provider: None,
-            held: self.scenario.workload.held.clone(),
-            records: self.scenario.workload.records.clone(),
-            faults: self.scenario.faults.clone(),
-            kinds: self.scenario.workload.kinds.0.iter().map(|kind| (kind.priority, kind.preempts)).collect(),
-            workload,
-            recorder,
+            gates: plan.gates.clone(),
+            assignment: topology.assignment,
+            context_flow: topology.context_flow,
+            knowledge,
+            queries: plan.queries.map(|queries| queries.mix),
+            first_expiries: self.first_expiries(workload.topics()),
+            models: scenario.models.clone(),
+            step_model: scenario.step_model.clone(),
+            bodies: scenario.bodies.clone(),
+            takes_free_agents: scenario.with_free_agents.contains(&topology.name),
+            sessions: plan.sessions.clone(),
+            staggers_sessions: scenario.staggers_sessions(),
+            admission: scenario.admission.clone(),
+            hosts: scenario.hosts,
+            results: scenario.cpu_of(topology).map(|cpu| cpu.result_config()).unwrap_or_default(),
+            held: plan.held.clone(),
+            records: plan.records.clone(),
+            faults: scenario.faults.clone(),
+            failover,
+            kinds: plan.kinds.0.iter().map(precedence).collect(),
+            is_fair: plan.is_fair,
         };
-        Ok(Fabric::with_behavior(parts, self.scenario.step_model.clone(), behavior, settings))
+        Ok(Fabric::new(config, workload, recorder))
     }
 }

@@ -195,8 +195,7 @@ impl Measurements<'_, '_> {
             let servers: Vec<&Server> =
                 users.map(|model| &config.servers[usize::from(model.server)].id).collect();
             let load = ResourceLoad::new(kind, quota.id.clone(), utilization);
-            let is_of_tool =
-                self.request.scenario.behavior.bodies.as_ref().is_some_and(|all| all.use_quota(index));
+            let is_of_tool = self.request.scenario.bodies.as_ref().is_some_and(|all| all.use_quota(index));
             if is_of_tool { load } else { self.while_served(load, &servers) }
         });
         loads.collect()

@@ -196,12 +196,13 @@ fn standard_recorder(request: &RunRequest<'_>, coordinator_count: usize) -> Stan
     let mut recorder = StandardRecorder::new(window, coordinator_count, has_rounds);
     recorder.deadline = request.scenario.workload.graph.deadline;
     recorder.repetitions = request.scenario.workload.graph.repetitions();
-    if let Some(knowledge) = &request.scenario.knowledge {
+    if let Some(knowledge) = &request.scenario.knowledge_of(request.topology) {
         let mut learning = LearningRecorder::new(
             window,
             request.followed(),
             request.agent_count,
-            request.scenario.reuse_of(request.topology),
+            &request.scenario.workload,
+            knowledge,
         );
         learning.decisions = request.logs_decisions.then(Vec::new);
         learning.errors = knowledge.misleading.as_ref().map(|_| ErrorTrails::default());

@@ -10,7 +10,7 @@ impl Measurements<'_, '_> {
     pub(super) fn posts(&self, metrics: &mut Figures) {
         use MetricKey::*;
         let scenario = self.request.scenario;
-        let Some((totals, inbox)) = self.remains.inboxes.zip(scenario.behavior.inbox()) else { return };
+        let Some((totals, inbox)) = self.remains.inboxes.zip(scenario.inbox()) else { return };
         let fraction = |some: u64, all: u64| some as f64 / (all as f64).max(1.0);
         let ended_count = self.remains.recorder.ended_in_window();
         metrics.set(TurnRate, totals.turn_count as f64 / self.window.length().as_s());
@@ -46,12 +46,7 @@ impl Measurements<'_, '_> {
         let is_done = self.remains.counts.in_progress == 0 && !self.request.has_spare_agents();
         let done_s = metrics.value(MetricKey::BacklogDoneMax).filter(|_| is_done);
         if let Some((time, done_s)) = self.remains.recorder.agent_time.as_ref().zip(done_s) {
-            time.set_metrics(
-                self.request.agent_count,
-                done_s,
-                self.request.scenario.behavior.can_cancel(),
-                metrics,
-            );
+            time.set_metrics(self.request.agent_count, done_s, self.request.scenario.can_cancel(), metrics);
         }
     }
 }

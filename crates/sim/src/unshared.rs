@@ -8,7 +8,7 @@ use ceiling_scenario::Scenario;
 pub(super) fn unshared_resources(scenario: &Scenario, agent_count: u32) -> Vec<ResourceId> {
     let (workload, steps) = (&scenario.workload, &scenario.workload.graph.steps);
     // A body can have parallel branches, and a step that is preempted keeps what it holds.
-    if scenario.behavior.bodies.is_some() || workload.kinds.0.iter().any(|kind| kind.preempts) {
+    if scenario.bodies.is_some() || workload.kinds.0.iter().any(|kind| kind.preempts) {
         return Vec::new();
     }
     let is_chain = workload.graph.first().iter().count() <= 1
@@ -37,7 +37,7 @@ pub(super) fn unshared_resources(scenario: &Scenario, agent_count: u32) -> Vec<R
     });
     let records =
         (0..).zip(&workload.records).filter(|(index, _)| is_needed(&|needs| needs.updates == Some(*index)));
-    let models = scenario.behavior.models.as_ref().or(scenario.step_model.as_ref());
+    let models = scenario.models.as_ref().or(scenario.step_model.as_ref());
     let calls = |step: usize| steps.get(step).is_none_or(|step| !step.is_human);
     let servers = models.filter(|_| has_one_user(&calls)).into_iter().flat_map(|models| &models.servers);
     held.map(|(index, _)| scenario.pool_id(usize::from(index)))

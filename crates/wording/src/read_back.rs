@@ -103,7 +103,7 @@ fn load(scenario: &Scenario, read: &ReadBack, terms: &Terms) -> String {
     let mut sentences = vec![match read.load {
         StatedLoad::Rate { peak_hz } => {
             let shape = match &workload.arrivals {
-                ArrivalPlan::Bursts { count, every } => {
+                ArrivalPlan::Bursts { count, every, .. } => {
                     format!(", in bursts of {} every {}", integer(*count), time(every.as_s()))
                 }
                 ArrivalPlan::Trace(_) => " on average in the log".to_owned(),

@@ -48,15 +48,14 @@ impl Default for Terms {
 impl Terms {
     /// The terms of a scenario. A recording names its own load, and its agents remain agents.
     pub fn of(scenario: &Scenario) -> Terms {
-        let behavior = &scenario.behavior;
-        let has_calls = behavior.models.is_some() || scenario.recording.is_some();
+        let has_calls = scenario.models.is_some() || scenario.recording.is_some();
         Terms {
             has_users: scenario.agents_are_users() && scenario.recording.is_none(),
             has_requests: has_calls
-                || behavior.admission.is_some()
+                || scenario.admission.is_some()
                 || scenario.has_prices()
                 || scenario.has_agents_as_needed(),
-            has_provider: behavior.models.iter().chain(&scenario.step_model).any(has_limits_of_provider),
+            has_provider: scenario.models.iter().chain(&scenario.step_model).any(has_limits_of_provider),
             has_agents_as_needed: scenario.has_agents_as_needed(),
             has_rate_in_phases: scenario.has_agents_as_needed() && !scenario.workload.phases.is_empty(),
             ..Terms::default()

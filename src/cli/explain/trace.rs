@@ -145,7 +145,7 @@ pub(in crate::cli) fn trace_task(options: &TraceOptions) -> Outcome {
 
 /// The deadlock of the run, if it has one. A trace does not record it, so this repeats the run.
 fn deadlock(run: &RunRequest<'_>) -> Result<Option<Deadlock>, Failure> {
-    if run.scenario.behavior.bodies.is_none() {
+    if run.scenario.bodies.is_none() {
         return Ok(None);
     }
     let summary = ceiling_sim::run(run).map_err(|error| failed_run(&error, error.to_string()))?;
@@ -216,7 +216,7 @@ fn missing(scenario: &Scenario, options: &TraceOptions) -> Failure {
         }
         None => "no task that arrived after the warm-up completed in this run".to_owned(),
     };
-    Failure::invalid(message).help(match options.task.is_none() && scenario.behavior.models.is_some() {
+    Failure::invalid(message).help(match options.task.is_none() && scenario.models.is_some() {
         true => "`ceiling run` with the same settings shows whether the work fails or the run is too short",
         false => "clients, tasks and arrivals are numbered from 0; omit `--task` to trace the slowest task",
     })

@@ -278,7 +278,7 @@ fn check_no_speedup(scenario: &Scenario) -> Outcome {
 /// Rejects a limit on cost if a model has no prices.
 fn check_prices(scenario: &Scenario) -> Outcome {
     let Some(limit) = scenario.ceiling.limits.iter().find(|limit| is_of_cost(limit)) else { return Ok(()) };
-    let unpriced = match &scenario.behavior.models {
+    let unpriced = match &scenario.models {
         Some(models) => {
             models.list.iter().find(|model| model.prices.is_none()).map(|model| model.name.as_str())
         }

@@ -152,8 +152,8 @@ impl Run<'_> {
     /// The running bodies of `task_count` tasks, and their subagents. `per_task` is the size of a subagent's task in
     /// the coordination plane.
     fn body_bytes(&self, task_count: f64, per_task: f64) -> f64 {
-        let Some(bodies) = &self.scenario.behavior.bodies else { return 0.0 };
-        let admitted_count = self.scenario.behavior.admitted_count_max().unwrap_or(u64::MAX);
+        let Some(bodies) = &self.scenario.bodies else { return 0.0 };
+        let admitted_count = self.scenario.admitted_count_max().unwrap_or(u64::MAX);
         let running = task_count.min(admitted_count.min(self.agent_count.into()) as f64);
         let mut branches = Branches { bodies, known: BTreeMap::new() };
         let of_steps = bodies.of_steps.iter().flatten().flatten();
@@ -165,7 +165,7 @@ impl Run<'_> {
 
     /// The open sessions that are between two requests, by Little's law.
     fn idle_sessions(&self) -> f64 {
-        let think_s = self.scenario.behavior.sessions.as_ref().map_or(0.0, |sessions| sessions.think.mean());
+        let think_s = self.scenario.workload.sessions.as_ref().map_or(0.0, |sessions| sessions.think.mean());
         self.scenario.workload.arrivals.rate_hz(self.agent_count).unwrap_or(0.0)
             * think_s.min(self.duration_s())
     }

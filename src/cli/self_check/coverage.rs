@@ -128,7 +128,7 @@ fn run_trial(
 fn truth(scenario: &Scenario, topology: usize) -> Result<f64, Failure> {
     let topology = &scenario.topologies[topology];
     let truth = closed_form_ceiling(&scenario.as_searched(&scenario.ceiling), topology, &scenario.ceiling);
-    truth.filter(|_| scenario.behavior.is_empty()).ok_or_else(|| {
+    truth.filter(|_| !scenario.has_behavior()).ok_or_else(|| {
         let message = format!("topology `{}` has no closed-form ceiling", topology.name);
         let help = "coverage needs a limit on hub CPU or station utilization, and a coordination strategy with a \
              closed form; select topologies with `--topology`";

@@ -23,7 +23,7 @@ pub(in crate::fuzz) fn check(trial: &Trial<'_>) -> Result<(), String> {
     let mut file = file_of(trial);
     let has_names =
         file.workload.workflow.is_some() || !file.workload.kind.is_empty() || !file.resource.is_empty();
-    if !has_names && trial.loaded.scenario.behavior.is_empty() {
+    if !has_names && !trial.loaded.scenario.has_behavior() {
         return Ok(());
     }
     rename(&mut file, Maps::KeepOrder);

@@ -72,11 +72,10 @@ use self::upkeep::Upkeep;
 use super::agent_at;
 use super::registry::{Contradiction, LearningParameters};
 use super::shared_payloads::{Answers, SharedPayloads};
-use crate::swarm::behavior::Reach;
 use crate::swarm::duties::LearningDuties;
 use crate::swarm::matcher::Matcher;
 use crate::swarm::{
-    AgentId, Fabric, Kind, Learning, Message, Packet, Party, Ports, Problem, Readiness, TaskId, Timer,
+    AgentId, Fabric, Kind, Learning, Message, Packet, Party, Ports, Problem, Reach, Readiness, TaskId, Timer,
 };
 
 /// The runtime state of outcome routing.

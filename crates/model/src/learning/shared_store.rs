@@ -37,13 +37,12 @@ pub use self::parameters::{Eviction, SharedStoreParameters, StoreKind};
 use super::registry::{Contradiction, LearningParameters};
 use super::search_cost;
 use super::shared_payloads::{Answers, SharedPayloads};
-use crate::swarm::behavior::Reach;
 use crate::swarm::duties::LearningDuties;
 use crate::swarm::matcher::Matcher;
 use crate::swarm::outcome_store::OutcomeStore;
 use crate::swarm::{
-    AgentId, Discipline, Fabric, Filed, Kind, Learning, Message, Packet, Party, Ports, Problem, Readiness,
-    ServiceProfile, StationId, StationShape, Tag, TaskId, View,
+    AgentId, Discipline, Fabric, Filed, Kind, Learning, Message, Packet, Party, Ports, Problem, Reach,
+    Readiness, ServiceProfile, StationId, StationShape, Tag, TaskId, View,
 };
 
 /// The runtime state of the shared store.

@@ -3,11 +3,6 @@
 //! [`Features`] determines which event loop runs, whether the drain needs load, and whether the closed-form predictions
 //! apply. A new feature needs a variant of [`Feature`], and the compiler then requires an answer to each question.
 
-use super::behavior::Behavior;
-use super::behavior::models::Models;
-use super::behavior::results::ResultConfig;
-use super::{FaultConfig, Gate, HeldResources, KnowledgeConfig, RecordConfig, WorkflowGraph};
-
 /// An optional part of the model.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Feature {
@@ -89,65 +84,11 @@ impl Feature {
     }
 }
 
-/// The configuration that a scenario and [`FabricParts`](super::FabricParts) have in common.
-#[derive(Clone, Copy, Debug)]
-pub struct Configuration<'a> {
-    /// The steps of a workflow.
-    pub graph: &'a WorkflowGraph,
-    /// The human gates.
-    pub gates: &'a [Gate],
-    /// The number of kinds of work.
-    pub kind_count: usize,
-    /// The locks and pools.
-    pub held: &'a HeldResources,
-    /// The shared records.
-    pub records: &'a [RecordConfig],
-    /// How agents use outcomes.
-    pub knowledge: Option<&'a KnowledgeConfig>,
-    /// The model that a step without a body calls for its own duration.
-    pub step_model: Option<&'a Models>,
-    /// The injected faults.
-    pub faults: &'a [FaultConfig],
-}
-
 /// A set of features.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Features(Vec<Feature>);
 
 impl Features {
-    /// The features of a configuration. The caller adds those of the workload's arrivals with [`Features::with`].
-    pub fn of(configuration: Configuration<'_>) -> Features {
-        let Configuration { graph, gates, kind_count, held, records, knowledge, step_model, faults } =
-            configuration;
-        let has_conflicts = records.iter().any(|record| record.notices_conflicts || record.cancels_waiting);
-        Features::default()
-            .with(Feature::Steps, !graph.is_a_task_alone())
-            .with(Feature::ContextChanges, graph.changes_hz != 0.0)
-            .with(Feature::Gates, !gates.is_empty())
-            .with(Feature::Kinds, kind_count > 0)
-            .with(Feature::Resources, !held.resources.is_empty())
-            .with(Feature::Records, !records.is_empty())
-            .with(Feature::RecordConflicts, has_conflicts)
-            .with(Feature::Knowledge, knowledge.is_some())
-            .with(Feature::Provider, step_model.is_some())
-            .with(Feature::CallFailures, step_model.is_some_and(Models::have_failures))
-            .with(Feature::Faults, !faults.is_empty())
-    }
-
-    /// Adds the features of `behavior`.
-    pub fn with_behavior(self, behavior: &Behavior) -> Features {
-        self.with(Feature::Behavior, !behavior.is_empty())
-            .with(Feature::Hosts, behavior.hosts.is_some())
-            .with(Feature::Drops, behavior.failover.has_heartbeats)
-            .with_results(&behavior.results)
-    }
-
-    /// Adds the features of the work for each result in one topology.
-    pub fn with_results(self, results: &ResultConfig) -> Features {
-        self.with(Feature::Database, results.database.is_some())
-            .with(Feature::GrowingResults, !results.growth.is_zero())
-    }
-
     /// Adds `feature` if `is_used`.
     pub fn with(mut self, feature: Feature, is_used: bool) -> Features {
         self.0.extend(is_used.then_some(feature));

@@ -9,7 +9,7 @@ use ceiling_outcome::{Aggregation, Policy};
 
 use super::networks::NetworksConfig;
 use super::similarity::{Likeness, SimilarityConfig};
-use super::{Answer, Packet, Task};
+use super::{Answer, Facts, Packet, Task};
 
 /// How agents use outcomes. All agents of a scenario have the same configuration.
 #[derive(Clone, Debug)]
@@ -55,6 +55,29 @@ pub struct KnowledgeConfig {
     pub networks: Option<NetworksConfig>,
     /// The number of consecutive correct reuses after which a problem counts as mastered, if mastery is measured.
     pub mastery: Option<u32>,
+    /// The input tokens of each outcome that an agent reads.
+    pub outcome_tokens: u32,
+    /// The CPU time of a search for each outcome that is stored where it searches.
+    pub scan: SimDuration,
+    /// Whether a reuse returns the stored answer, without a model call.
+    pub returns_answers: bool,
+    /// The time of the embedding that each lookup needs.
+    pub embedding_time: SimDuration,
+    /// The price of that embedding.
+    pub embedding_cost: f64,
+    /// How the facts behind the answers change.
+    pub facts: Facts,
+    /// The solves in progress that a task waits for instead of solving its own problem.
+    pub coalesces: Option<Reach>,
+}
+
+/// The problems whose outcomes a task can get.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Reach {
+    /// Only the identical problem.
+    Identical,
+    /// Any problem within the threshold.
+    Matching,
 }
 
 /// An additional check of every reuse that appears to work.

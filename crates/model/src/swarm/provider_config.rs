@@ -1,5 +1,4 @@
-//! The provider of version 0.1.0, which [`FabricParts`](super::FabricParts) still names, and the model that it stands
-//! for. The simulation knows only that model.
+//! The model provider, and the model that it stands for.
 
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::metrics::{OwnQuota, ResourceId, Server};

@@ -1,5 +1,6 @@
 //! The configuration of the locks and pools that work holds in addition to its agent.
 
+use ceiling_core::kernel::SimDuration;
 use ceiling_core::random::Sampler;
 
 use super::{Discipline, StationShape};
@@ -15,6 +16,8 @@ pub struct ResourceConfig {
     pub asks_again: Option<Sampler>,
     /// Whether work that finds no free unit is abandoned.
     pub kills: bool,
+    /// The wait after which work is abandoned. With `None` it waits without limit.
+    pub wait_max: Option<SimDuration>,
 }
 
 /// The resources that a step or a single task needs, by index.

@@ -3,21 +3,31 @@
 //! A client's k-th task, and the w-th open-loop arrival, depend only on the seed and these numbers. Every topology
 //! therefore gets the same work (common random numbers).
 
-mod histories;
 mod problems;
 
 use ceiling_core::kernel::{SimDuration, SimTime};
-use ceiling_core::random::{Address, Block, Purpose, mixed, uniform};
+use ceiling_core::random::{Address, Block, Purpose, below, mixed, uniform};
 use ceiling_outcome::Signature;
 
 use super::queries::Queries;
 use super::task_distributions::draw;
 use super::trace::{Spread, TraceRow};
-use super::{ArrivalPlan, Pace, Reading, Round, TaskConfig, TracePlan, WorkloadPlan};
+use super::{ArrivalPlan, History, Pace, Reading, Round, TaskConfig, TracePlan, WorkloadPlan};
 use crate::swarm::topics::Topics;
-use crate::swarm::{
-    AgentId, Arrival, ClosedTask, Problem, Source, StepSet, Task, Work, Workload, WorkloadError,
-};
+use crate::swarm::{AgentId, Arrival, ClosedTask, Problem, Source, Task, Work, Workload, WorkloadError};
+
+/// What the tasks of a run depend on, in addition to the workload.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct GeneratorConfig {
+    /// The seed of the run.
+    pub seed: u64,
+    /// The number of agents.
+    pub agent_count: u32,
+    /// Whether anything reads the signatures of queries. Otherwise they are zero.
+    pub has_signatures: bool,
+    /// Whether each client starts at a random turn of a history that repeats. Otherwise all prompts grow and shrink in step.
+    pub staggers_histories: bool,
+}
 
 /// The tasks of one run.
 pub struct Generator<'a> {
@@ -35,25 +45,27 @@ pub struct Generator<'a> {
     interested_counts: Vec<u32>,
     /// The mean number of requests that an open arrival starts.
     session_turns_mean: f64,
-    /// The longest random delay of an arrival in a burst, and the fraction of it that the last arrival had.
-    burst_jitter: (SimDuration, f64),
+    /// The delay of the last arrival in a burst, as a fraction of the longest.
+    jitter_ratio: f64,
     queries: Option<Queries>,
     topics: Topics,
     /// Whether each client starts at a random turn of a history that repeats.
     staggers_histories: bool,
-    /// The steps that take the work of a log's rows, and that work by arrival.
-    logged: Option<(StepSet, Vec<Option<LoggedWork>>)>,
+    /// By arrival: the work of its row of the log. Empty if no step takes that work.
+    logged_rows: Vec<Option<LoggedWork>>,
 }
 
 /// The duration and the tokens of a log's row.
 type LoggedWork = (SimDuration, (u32, u32));
 
 impl<'a> Generator<'a> {
-    /// Creates the generator of `plan` for a run with `seed` and `agent_count` agents.
+    /// Creates the generator of `plan` for one run.
     ///
     /// # Errors
     /// Returns an error if the trace cannot be opened.
-    pub fn new(plan: &'a WorkloadPlan, seed: u64, agent_count: u32) -> Result<Self, WorkloadError> {
+    pub fn new(plan: &'a WorkloadPlan, config: GeneratorConfig) -> Result<Self, WorkloadError> {
+        let GeneratorConfig { seed, agent_count, has_signatures, staggers_histories } = config;
+        let mix = plan.queries.map(|queries| queries.mix);
         let trace = match &plan.arrivals {
             ArrivalPlan::Trace(trace) => Some(open_trace(trace, seed, 0)?),
             _ => None,
@@ -67,49 +79,47 @@ impl<'a> Generator<'a> {
             trace,
             repetition_offset: SimDuration::ZERO,
             interested_counts: Vec::new(),
-            session_turns_mean: 1.0,
-            burst_jitter: (SimDuration::ZERO, 0.0),
-            queries: None,
+            session_turns_mean: plan.session_turns_mean(),
+            jitter_ratio: 0.0,
+            queries: mix.map(|mix| Queries::new(mix, seed, has_signatures)),
             topics: Topics::default(),
-            staggers_histories: false,
-            logged: None,
+            staggers_histories,
+            logged_rows: Vec::new(),
         };
         let topics = generator
             .catalog_of_problems()
             .map_or(Topics::Signatures, |one| Topics::Families(one.family_count));
+        let topics = mix.map_or(topics, Topics::of_queries);
         Ok(Generator { interested_counts: generator.count_interested(), topics, ..generator })
     }
 
-    /// Spaces the open arrivals for sessions of `turns_mean` requests, so that the requests have the scenario's rate.
-    #[must_use]
-    pub fn with_sessions(self, turns_mean: f64) -> Self {
-        Generator { session_turns_mean: turns_mean, ..self }
-    }
-
-    /// Delays each arrival of a burst by a uniform time of up to `jitter`, which must not exceed the time between bursts.
-    #[must_use]
-    pub fn with_burst_jitter(self, jitter: SimDuration) -> Self {
-        Generator { burst_jitter: (jitter, 0.0), ..self }
-    }
-
-    /// Gives these steps of each workflow the duration and the tokens of its row of the log.
-    #[must_use]
-    pub fn with_logged_steps(self, steps: Option<StepSet>) -> Self {
-        Generator { logged: steps.map(|steps| (steps, Vec::new())), ..self }
+    /// What makes a topic in this run.
+    pub fn topics(&self) -> Topics {
+        self.topics
     }
 
     /// The work that the log states for a step of the workflow with this arrival `number`.
     fn logged_work(&self, number: u32, step: u16) -> Option<LoggedWork> {
-        let (_, rows) = self.logged.as_ref().filter(|(steps, _)| steps.contains(step))?;
-        *rows.get(number as usize)?
+        *self.logged_rows.get(number as usize).filter(|_| self.is_logged(step))?
+    }
+
+    fn is_logged(&self, step: u16) -> bool {
+        self.plan.logged_steps.is_some_and(|steps| steps.contains(step))
+    }
+
+    /// The turn of the history that the `number`-th task of `client` has.
+    fn turn(&self, history: History, client: u32, number: u32) -> u32 {
+        let period = history.period().filter(|_| self.staggers_histories);
+        let first = period.map_or(0, |period| below(mixed(!self.seed, client.into()), period.into()) as u32);
+        number.saturating_add(first)
     }
 
     /// The delay of the arrival at `position` among the `count` of a burst. It is the least of the remaining delays.
-    fn next_jitter(&mut self, position: u64, count: u64, draw: u64) -> SimDuration {
-        let (jitter, last) = &mut self.burst_jitter;
+    fn next_jitter(&mut self, jitter: SimDuration, position: u64, count: u64, draw: u64) -> SimDuration {
+        let last = &mut self.jitter_ratio;
         let rest = if position == 0 { 1.0 } else { 1.0 - *last };
         *last = 1.0 - rest * libm::pow(uniform(draw), 1.0 / (count - position) as f64);
-        jitter.scaled(*last).min(*jitter)
+        jitter.scaled(*last).min(jitter)
     }
 
     /// The random draws of the next arrival, and its index.
@@ -152,7 +162,9 @@ impl<'a> Generator<'a> {
         let kind = named.unwrap_or_else(|| self.plan.kinds.of(&block));
         let by_tokens = row.tokens.map(|(input, output)| self.plan.task.token_times.duration(input, output));
         let logged = row.work.or(by_tokens).map(|solve| (solve, row.tokens.unwrap_or((0, 0))));
-        self.logged.iter_mut().for_each(|(_, rows)| rows.push(logged));
+        if self.plan.logged_steps.is_some() {
+            self.logged_rows.push(logged);
+        }
         let Some((solve, (input_tokens, output_tokens))) = logged else {
             let problem = self.arrival_problem(&block, number);
             return Work { problem, ..self.work_of(kind, &block, self.round(number), 0) };
@@ -296,7 +308,7 @@ impl Workload for Generator<'_> {
 
     fn solve_anew(&self, work: &Work, step: Option<u16>, draw: u64) -> SimDuration {
         match step {
-            Some(step) if self.logged.as_ref().is_some_and(|(steps, _)| steps.contains(step)) => work.solve,
+            Some(step) if self.is_logged(step) => work.solve,
             Some(step) => self.plan.step_distributions(work.kind, step).solve_anew(work, draw),
             None if matches!(self.plan.arrivals, ArrivalPlan::Trace(_)) => work.solve,
             None => self.distributions(work.kind).solve_anew(work, draw),
@@ -321,12 +333,12 @@ impl Workload for Generator<'_> {
                     gap.draw(block.draw(draw::GAP)) / rate.hz(self.agent_count) * self.session_turns_mean;
                 self.arrived_at = plan.phases.next(self.arrived_at, gap_s);
             }
-            ArrivalPlan::Bursts { count, every } => {
+            ArrivalPlan::Bursts { count, every, jitter } => {
                 let (index, count) = (number - waiting_count, u64::from(*count));
                 self.arrived_at = SimTime::ZERO + SimDuration::from_ns(index / count * every.as_ns());
-                if !self.burst_jitter.0.is_zero() {
-                    let jitter = self.next_jitter(index % count, count, block.draw(draw::GAP));
-                    self.arrived_at += jitter;
+                if !jitter.is_zero() {
+                    let delay = self.next_jitter(*jitter, index % count, count, block.draw(draw::GAP));
+                    self.arrived_at += delay;
                 }
             }
             ArrivalPlan::Closed { .. } | ArrivalPlan::Trace(_) => {

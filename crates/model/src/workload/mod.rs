@@ -16,11 +16,12 @@ pub use crate::swarm::phases::{Phase, Phases};
 pub use catalog::{Catalog, ENTRIES_MAX, Pace};
 pub use ceiling_tables::{NumberDoubt, column, source};
 pub use correlation::{Correlation, Epoch, Round};
-pub use generator::Generator;
+pub use generator::{Generator, GeneratorConfig};
 pub use interests::Interests;
 pub use kinds::{WorkKind, WorkKinds};
 pub use plan::{ArrivalPlan, Backlog, OpenRate, TracePlan, WorkloadPlan};
 pub use prompt_context::{History, Reading};
+pub use queries::QueriesConfig;
 pub use task_distributions::{Prices, Solve, TaskConfig};
 
 pub use crate::swarm::token_time::TokenConfig;

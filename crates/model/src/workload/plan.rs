@@ -6,20 +6,24 @@ use ceiling_core::kernel::SimDuration;
 use ceiling_core::random::Sampler;
 
 use super::trace::{TraceError, TraceReader};
-use super::{Catalog, Epoch, History, Phases, Prices, Reading, TaskConfig, WorkKinds};
-use crate::swarm::{Gate, HeldResources, RecordConfig, Source, WorkflowGraph};
+use super::{Catalog, Epoch, History, Phases, Prices, QueriesConfig, Reading, TaskConfig, WorkKinds};
+use crate::swarm::{Gate, HeldResources, RecordConfig, SessionConfig, Source, StepSet, WorkflowGraph};
 
 /// A scenario's validated workload.
 #[derive(Clone, Debug)]
 pub struct WorkloadPlan {
     /// How tasks arrive.
     pub arrivals: ArrivalPlan,
+    /// How requests form sessions. With `None`, each request is its own session.
+    pub sessions: Option<SessionConfig>,
     /// Work that is already queued at the start of a run.
     pub backlog: Option<Backlog>,
     /// How the arrival rate changes over time.
     pub phases: Phases,
     /// The kinds of work.
     pub kinds: WorkKinds,
+    /// Whether kinds of equal priority take turns.
+    pub is_fair: bool,
     /// The target for the time from a task's arrival until an agent starts it.
     pub start_within: Option<SimDuration>,
     /// The distributions of a task that is not part of a workflow.
@@ -30,6 +34,8 @@ pub struct WorkloadPlan {
     pub gates: Vec<Gate>,
     /// The distributions of each step of a multi-step workflow.
     pub steps: Vec<TaskConfig>,
+    /// The steps that take the durations and tokens of a log's rows.
+    pub logged_steps: Option<StepSet>,
     /// For each step, the outputs of other steps that it reads. Empty if no step reads any.
     pub reads: Vec<Reading>,
     /// The conversation history that a client's prompts include.
@@ -40,6 +46,8 @@ pub struct WorkloadPlan {
     pub records: Vec<RecordConfig>,
     /// The catalog of problems, if the scenario has one. A trace can name problems instead.
     pub catalog: Option<Catalog>,
+    /// The queries that tasks answer, if they have no other problems. The similarity threshold is then a cosine.
+    pub queries: Option<QueriesConfig>,
     /// The correlation among steps that start in the same epoch.
     pub epoch: Option<Epoch>,
     /// The prices of tokens, if the scenario has any.
@@ -80,6 +88,8 @@ pub enum ArrivalPlan {
         count: u32,
         /// The time between bursts. The first burst is at time zero.
         every: SimDuration,
+        /// The longest random delay of an arrival.
+        jitter: SimDuration,
     },
     /// Replay of a trace.
     Trace(TracePlan),
@@ -147,6 +157,21 @@ impl WorkloadPlan {
     /// Whether tasks have problems.
     pub fn has_problems(&self) -> bool {
         self.catalog.is_some() || matches!(&self.arrivals, ArrivalPlan::Trace(trace) if trace.has_problems)
+    }
+
+    /// Whether it is known which reuses give a wrong answer.
+    pub fn knows_wrong_answers(&self) -> bool {
+        self.queries.is_none_or(|queries| queries.mix.answers.is_some())
+    }
+
+    /// Whether it is known which tasks have the same answer.
+    pub fn knows_avoidable_work(&self) -> bool {
+        self.queries.is_none_or(|queries| queries.knows_answer_count)
+    }
+
+    /// The mean number of requests in a session.
+    pub fn session_turns_mean(&self) -> f64 {
+        self.sessions.as_ref().map_or(1.0, |sessions| sessions.turns.mean())
     }
 
     /// The trace, if it determines the work of each task. In a workflow, one step has the means of that
@@ -246,15 +271,13 @@ impl ArrivalPlan {
             _ => Source::Open,
         }
     }
-}
 
-impl ArrivalPlan {
     /// The mean number of arrivals per second with `agent_count` agents, or `None` for closed-loop clients.
     pub fn rate_hz(&self, agent_count: u32) -> Option<f64> {
         match self {
             ArrivalPlan::Closed { .. } => None,
             ArrivalPlan::Open { rate, .. } => Some(rate.hz(agent_count)),
-            ArrivalPlan::Bursts { count, every } => Some(f64::from(*count) / every.as_s()),
+            ArrivalPlan::Bursts { count, every, .. } => Some(f64::from(*count) / every.as_s()),
             ArrivalPlan::Trace(trace) => Some(trace.rate_hz * trace.speedup(agent_count)),
         }
     }

@@ -20,6 +20,17 @@ use ceiling_core::random::{QueryGenerator, QueryMix};
 
 use crate::swarm::Problem;
 
+/// A population of queries, and what is known about it.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub struct QueriesConfig {
+    /// The parameters of the generator.
+    pub mix: QueryMix,
+    /// Whether the number of distinct answers is known. Judged pairs show only how often similar queries differ.
+    pub knows_answer_count: bool,
+    /// The number of real queries to which the parameters were fitted, if known.
+    pub sample_count: Option<u32>,
+}
+
 /// The generated queries of a run.
 pub(super) struct Queries {
     generator: QueryGenerator,

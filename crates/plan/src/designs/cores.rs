@@ -18,7 +18,7 @@ pub(super) struct Cores {
 impl Cores {
     pub(super) fn of(loaded: &Loaded, Cell { topology: index, agent_count }: Cell) -> Cores {
         let topology = &loaded.scenario.topologies[index];
-        let hosts = loaded.scenario.behavior.hosts;
+        let hosts = loaded.scenario.hosts;
         let agents = hosts.map_or(0.0, |hosts| f64::from(hosts.cores) * f64::from(hosts.count(agent_count)));
         if hosts.is_some_and(|hosts| hosts.runs_servers) {
             return Cores { agents, ..Cores::default() };

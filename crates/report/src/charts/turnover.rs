@@ -9,7 +9,7 @@ use ceiling_scenario::Scenario;
 /// Results depend on this setting. With turnover per client, a larger swarm sees each problem more often before it is
 /// replaced. With turnover per swarm, it does not.
 pub(super) fn turnover(scenario: &Scenario) -> String {
-    if scenario.behavior.reuse.queries.is_some() {
+    if scenario.workload.queries.is_some() {
         return " · all agents draw from one population of queries".to_owned();
     }
     let Some(catalog) = &scenario.workload.catalog else { return String::new() };

@@ -117,8 +117,8 @@ fn candidates(loaded: &Loaded, written: &toml::Value) -> Vec<(usize, Parameter)>
 }
 
 fn rank(path: &str, scenario: &Scenario) -> usize {
-    let parts: &[&str] = match scenario.behavior.is_empty() {
-        true => &[
+    let parts: &[&str] = match scenario.has_behavior() {
+        false => &[
             ".result",
             "workload.",
             "provider.",
@@ -128,7 +128,7 @@ fn rank(path: &str, scenario: &Scenario) -> usize {
             ".coordination.",
             ".learning.",
         ],
-        false => &[
+        true => &[
             "workload.arrivals",
             "admission",
             "quota",

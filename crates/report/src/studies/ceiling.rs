@@ -161,7 +161,7 @@ impl<'a> CeilingStudy<'a> {
 
     /// Theory predicts only agent counts, and knows nothing of named models, bodies, sessions and admission control.
     fn has_theory(&self) -> bool {
-        self.searched == Searched::Agents && self.loaded.scenario.behavior.is_empty()
+        self.searched == Searched::Agents && !self.loaded.scenario.has_behavior()
     }
 }
 

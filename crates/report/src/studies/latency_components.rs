@@ -18,7 +18,7 @@ pub fn latency_part_names() -> Vec<(&'static str, &'static str)> {
 
 /// [`PARTS`] with the labels for a study. The wait for admission is measured together with the wait for an agent.
 pub(crate) fn labeled_parts(study: &RunStudy<'_>) -> [(MetricKey, &'static str); 10] {
-    let has_admission = study.loaded.scenario.behavior.admission.is_some();
+    let has_admission = study.loaded.scenario.admission.is_some();
     PARTS.map(|(metric, label)| match metric {
         MetricKey::WaitForAgentMean if has_admission => (metric, "wait for admission or an agent"),
         _ => (metric, label),
@@ -95,7 +95,7 @@ pub(crate) fn sentence(study: &RunStudy<'_>, cell: &CellResult) -> String {
         Some(load) => format!("Peak utilization: {} ({}).", percent(load.utilization), resource(&load)),
         None => "No resource that limits the agent count is in use.".to_owned(),
     };
-    let has_models = study.loaded.scenario.behavior.models.is_some();
+    let has_models = study.loaded.scenario.models.is_some();
     if has_models && study.estimate(cell, MetricKey::TaskLatencyMean).is_none() {
         let runs = if has_any_latency(cell) { " in some runs" } else { "" };
         return format!("{name}: no task completes{runs}. {peak}");

@@ -108,7 +108,7 @@ impl Tiles {
 /// A task with one step completes at the rate of its bottleneck from the start.
 fn unsettled(study: &RunStudy<'_>, topology: usize) -> Vec<(String, u32)> {
     let scenario = &study.loaded.scenario;
-    let has_steps = scenario.behavior.bodies.is_some() || !scenario.workload.graph.is_a_task_alone();
+    let has_steps = scenario.bodies.is_some() || !scenario.workload.graph.is_a_task_alone();
     let sizes = study.supported_sizes(topology);
     let all =
         sizes.all.iter().filter(|size| has_steps && !scenario.lasts_until_done() && is_in_first_wave(size));

@@ -62,7 +62,7 @@ impl Scenario {
 
     /// The measured times that add to the utilization of `resource` in `topology`.
     pub fn curves_at(&self, topology: &Topology, resource: &ResourceLoad) -> Vec<CostCurve> {
-        let runs_servers = self.behavior.hosts.is_some_and(|hosts| hosts.runs_servers);
+        let runs_servers = self.hosts.is_some_and(|hosts| hosts.runs_servers);
         let curves = self.curves_of(topology).iter();
         curves.filter(|curve| curve.affects(resource, runs_servers)).cloned().collect()
     }

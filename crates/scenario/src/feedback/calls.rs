@@ -28,10 +28,10 @@ struct Called<'a> {
 
 pub(super) fn loops(loaded: &Loaded) -> Vec<FeedbackLoop> {
     let scenario = &loaded.scenario;
-    let Some(models) = scenario.behavior.models.as_ref().or(scenario.step_model.as_ref()) else {
+    let Some(models) = scenario.models.as_ref().or(scenario.step_model.as_ref()) else {
         return Vec::new();
     };
-    let has_several_calls = scenario.behavior.bodies.is_some() || !scenario.workload.graph.is_a_task_alone();
+    let has_several_calls = scenario.bodies.is_some() || !scenario.workload.graph.is_a_task_alone();
     let of_model = |index| {
         let called = Called::of(loaded, models, index);
         let of_failures = called.abandoned_tasks().filter(|_| has_several_calls);

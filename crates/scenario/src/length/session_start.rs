@@ -39,8 +39,8 @@ pub struct SessionStart {
 impl SessionStart {
     /// Describes the sessions at a mean latency. Returns `None` if their age does not affect the load.
     pub fn of(scenario: &Scenario, latency_s: f64) -> Option<SessionStart> {
-        let sessions = scenario.behavior.sessions.as_ref().filter(|_| !scenario.lasts_until_done())?;
-        let mut bodies = scenario.behavior.bodies.iter().flat_map(|bodies| &bodies.list);
+        let sessions = scenario.workload.sessions.as_ref().filter(|_| !scenario.lasts_until_done())?;
+        let mut bodies = scenario.bodies.iter().flat_map(|bodies| &bodies.list);
         // A staggered session starts with the results of the turns that it skips.
         let has_young_results = scenario.has_growing_results() && !scenario.staggers_sessions();
         let has_context = bodies.any(|body| body.continues_session) || has_young_results;

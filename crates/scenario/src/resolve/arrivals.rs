@@ -144,15 +144,14 @@ pub(super) fn check_time_advances(file: &ScenarioFile, findings: &mut Findings) 
 }
 
 /// Validates the jitter of bursts.
-pub(super) fn burst_jitter(file: &ScenarioFile, findings: &mut Findings) -> SimDuration {
+pub(super) fn check_burst_jitter(file: &ScenarioFile, findings: &mut Findings) {
     let ArrivalsFile::Bursts(BurstsFile { every, jitter: Some(jitter), .. }) = file.workload.arrivals else {
-        return SimDuration::ZERO;
+        return;
     };
     if jitter > every {
         let error = Mistake::new("`jitter` is longer than `every`").at(format!("{ARRIVALS}.bursts.jitter"));
         findings.report(error.help(format!("use at most {every}, which spreads the arrivals evenly")));
     }
-    jitter
 }
 
 fn burst_arrivals(file: BurstsFile, findings: &mut Findings) -> ArrivalPlan {
@@ -161,7 +160,11 @@ fn burst_arrivals(file: BurstsFile, findings: &mut Findings) -> ArrivalPlan {
         let error = error.at(format!("{ARRIVALS}.bursts.every"));
         findings.report(error.help("use a duration such as \"15 min\""));
     }
-    ArrivalPlan::Bursts { count: file.count.get(), every: file.every }
+    ArrivalPlan::Bursts {
+        count: file.count.get(),
+        every: file.every,
+        jitter: file.jitter.unwrap_or_default(),
+    }
 }
 
 fn closed_arrivals(file: &ClosedFile, findings: &mut Findings, files: &mut dyn ScenarioFiles) -> ArrivalPlan {

@@ -15,7 +15,7 @@ mod routes;
 mod sessions;
 mod steps;
 
-use ceiling_model::swarm::{Behavior, Bodies, Models};
+use ceiling_model::swarm::{AdmissionConfig, Bodies, Models, SessionConfig};
 use ceiling_model::workload::WorkloadPlan;
 
 use crate::document::suggest::remedy;
@@ -41,14 +41,23 @@ pub(super) struct Workload<'a> {
     pub(super) step_indices: &'a [usize],
 }
 
-/// Builds the behavior, and adds the steps of subagents to the workload. Returns `None` if an error prevents that.
+/// The parts of a scenario that these tables describe.
+pub(super) struct Parts {
+    pub(super) models: Option<Models>,
+    pub(super) bodies: Option<Bodies>,
+    pub(super) sessions: Option<SessionConfig>,
+    pub(super) admission: Option<AdmissionConfig>,
+    pub(super) recording: Option<Recording>,
+}
+
+/// Builds the parts, and adds the steps of subagents to the workload. Returns `None` if an error prevents that.
 pub(super) fn behavior(
     file: &ScenarioFile,
     provider: Option<&Models>,
     mut workload: Option<Workload<'_>>,
     findings: &mut Findings,
     files: &mut dyn ScenarioFiles,
-) -> Option<(Behavior, Option<Recording>)> {
+) -> Option<Parts> {
     let context = &mut Context { file, findings, files };
     let models = models::models(context, provider);
     let mut pools = Vec::new();
@@ -79,7 +88,7 @@ pub(super) fn behavior(
     let sessions = sessions.or_else(|| {
         recording::sessions(context, &recording.as_ref()?.replay, plan, hosting::has_servers(file))
     });
-    Some((Behavior { models, bodies, sessions, admission, ..Behavior::default() }, recording))
+    Some(Parts { models, bodies, sessions, admission, recording })
 }
 
 impl Context<'_> {

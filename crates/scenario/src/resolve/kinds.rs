@@ -50,14 +50,13 @@ pub(crate) fn kinds(
     WorkKinds(all.iter().enumerate().map(kind).collect())
 }
 
-/// Whether kinds take turns. Reports `fair` if there are no two kinds.
-pub(super) fn is_fair(scenario: &ScenarioFile, findings: &mut Findings) -> bool {
+/// Reports `fair` if there are no two kinds.
+pub(super) fn check_fair(scenario: &ScenarioFile, findings: &mut Findings) {
     if scenario.workload.fair && scenario.workload.kind.len() < 2 {
         let error =
             Mistake::new("`fair` has no effect: it takes turns among kinds of work").at("workload.fair");
         findings.report(error.help("add a `[[workload.kind]]` for each tenant, or remove `fair`"));
     }
-    scenario.workload.fair
 }
 
 /// Preemption requires a strategy that queues work at busy agents. It is not modeled together with a provider,

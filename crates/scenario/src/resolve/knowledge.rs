@@ -3,10 +3,11 @@
 use std::num::NonZeroU32;
 
 use ceiling_core::kernel::SimDuration;
+use ceiling_core::quantities::Rate;
 use ceiling_core::random::distribution::{ITEMS_MAX, ZipfTable};
 use ceiling_model::coordination::CoordinationChoice;
 use ceiling_model::learning::LearningChoice;
-use ceiling_model::swarm::{Emission, KnowledgeConfig, Packet};
+use ceiling_model::swarm::{Emission, Facts, KnowledgeConfig, Packet, Reach};
 use ceiling_model::workload::{Catalog, ENTRIES_MAX, Interests, Pace, WorkloadPlan};
 use ceiling_outcome::{ContextHash, OutcomePacket, PacketParts, Policy, Signature};
 
@@ -14,7 +15,7 @@ use super::samplers::with_samplers;
 use super::trust;
 use crate::document::{Findings, Mistake};
 use crate::file::ScenarioFile;
-use crate::file::knowledge::{EmitFile, KnowledgeFile, PaceFile, ProblemsFile};
+use crate::file::knowledge::{CoalesceFile, EmitFile, HitFile, KnowledgeFile, PaceFile, ProblemsFile};
 use crate::files::ScenarioFiles;
 
 const PROBLEMS: &str = "workload.problems";
@@ -91,6 +92,7 @@ pub(crate) fn knowledge(
         EmitFile::Solved => Emission::Solved,
         EmitFile::Always => Emission::Always,
     };
+    let embedding = file.embedding.unwrap_or_default();
     with_samplers("knowledge", findings, files, |samplers| {
         let reuse = samplers.make("reuse", &file.reuse);
         let steps = workload.steps.iter();
@@ -121,8 +123,24 @@ pub(crate) fn knowledge(
             similarity: file.similarity.as_ref().map(trust::similarity),
             networks: file.networks.as_ref().map(|networks| trust::networks(networks, file)),
             mastery: file.mastery.map(NonZeroU32::get),
+            outcome_tokens: file.outcome_tokens,
+            scan: file.scan.unwrap_or_default(),
+            returns_answers: file.hit == HitFile::Return,
+            embedding_time: embedding.time,
+            embedding_cost: embedding.price_per_million.map_or(0.0, |price| price.get() / 1e6),
+            facts: Facts::new(file.changes.map_or(0.0, Rate::as_hz), file.invalidate_after),
+            coalesces: coalesces(file),
         })
     })
+}
+
+/// The solves in progress that a task waits for.
+pub(super) fn coalesces(file: &KnowledgeFile) -> Option<Reach> {
+    match file.coalesce? {
+        CoalesceFile::None => None,
+        CoalesceFile::Identical => Some(Reach::Identical),
+        CoalesceFile::Matching => Some(Reach::Matching),
+    }
 }
 
 /// Checks that the largest possible outcome packet fits in the packet size limit.

@@ -42,7 +42,7 @@ fn counting(file: &ScenarioFile, scenario: &Scenario) -> Option<&'static str> {
     let topologies = || file.topology.iter();
     let all = [
         (!file.role.is_empty(), "`[[role]]`"),
-        (scenario.behavior.inbox().is_some(), "a `post`"),
+        (scenario.inbox().is_some(), "a `post`"),
         (has_growing_rate && is_trace, "`recorded_for`"),
         (has_growing_rate, "`rate_per_agent`"),
         (topologies().any(|one| !one.learning.description().is_baseline), "`learning`"),

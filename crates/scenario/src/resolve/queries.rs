@@ -3,16 +3,16 @@
 use std::num::NonZeroU32;
 
 use ceiling_core::metrics::MetricKey;
-use ceiling_core::quantities::{Number, Rate};
+use ceiling_core::quantities::Number;
 use ceiling_core::random::{AnswerMix, QueryMix};
-use ceiling_model::swarm::{Facts, Queries, Reach, ReuseConfig};
-use ceiling_model::workload::WorkloadPlan;
+use ceiling_model::workload::{QueriesConfig, WorkloadPlan};
 
+use super::knowledge::coalesces;
 use crate::Scenario;
 use crate::document::{Findings, Mistake};
 use crate::file::ScenarioFile;
 use crate::file::body::BodyFile;
-use crate::file::knowledge::{CoalesceFile, EmitFile, HitFile};
+use crate::file::knowledge::EmitFile;
 use crate::file::queries::QueriesFile;
 
 const QUERIES: &str = "workload.queries";
@@ -22,13 +22,13 @@ const PRESETS_HELP: &str = "set `preset` to `support_desk`, `assistant`, `factua
 /// Stands in for an unknown number of answers. It is so large that two stretches practically never have the same one.
 const DISTINCT_ANSWERS: f64 = 1e9;
 
-/// Builds the settings of reuse that are not in `KnowledgeConfig`.
-pub(super) fn reuse(
+/// Validates the generated queries, if the workload has any.
+pub(super) fn queries(
     file: &ScenarioFile,
     workload: Option<&WorkloadPlan>,
     findings: &mut Findings,
-) -> ReuseConfig {
-    let queries = file.workload.queries.as_ref().and_then(|queries| self::queries(queries, findings));
+) -> Option<QueriesConfig> {
+    let queries = file.workload.queries.as_ref().and_then(|queries| population(queries, findings));
     if file.workload.queries.is_some() {
         check_other_problems(file, workload, findings);
     }
@@ -42,8 +42,12 @@ pub(super) fn reuse(
         );
         findings.report(Mistake::new(message).at("knowledge.threshold").help("use a cosine such as 0.85"));
     }
-    let outcome_tokens = file.knowledge.outcome_tokens;
-    if outcome_tokens > 0
+    queries
+}
+
+/// Checks the price of reading outcomes, coalescing, and the changes of facts.
+pub(super) fn check_reuse(file: &ScenarioFile, workload: Option<&WorkloadPlan>, findings: &mut Findings) {
+    if file.knowledge.outcome_tokens > 0
         && !file.has_own_calls()
         && workload.is_some_and(|workload| !workload.knows_tokens())
     {
@@ -51,29 +55,9 @@ pub(super) fn reuse(
             .at("knowledge.outcome_tokens");
         findings.report(error.help("set `input` and `output` in `[workload.tokens]`"));
     }
-    let coalesces = match file.knowledge.coalesce {
-        None | Some(CoalesceFile::None) => None,
-        Some(CoalesceFile::Identical) => Some(Reach::Identical),
-        Some(CoalesceFile::Matching) => Some(Reach::Matching),
-    };
-    if coalesces.is_some() {
+    if coalesces(&file.knowledge).is_some() {
         check_coalescing(file, findings);
     }
-    let embedding = file.knowledge.embedding.unwrap_or_default();
-    ReuseConfig {
-        queries,
-        outcome_tokens,
-        scan: file.knowledge.scan.unwrap_or_default(),
-        returns_answers: file.knowledge.hit == HitFile::Return,
-        embedding_time: embedding.time,
-        embedding_cost: embedding.price_per_million.map_or(0.0, |price| price.get() / 1e6),
-        facts: facts(file, findings),
-        coalesces,
-        ..ReuseConfig::default()
-    }
-}
-
-fn facts(file: &ScenarioFile, findings: &mut Findings) -> Facts {
     let rate = file.knowledge.changes;
     if rate.is_some() && file.knowledge.emit == EmitFile::Always {
         let error = Mistake::new("an outcome that each reuse publishes again would never count as stale");
@@ -83,7 +67,6 @@ fn facts(file: &ScenarioFile, findings: &mut Findings) -> Facts {
         let error = Mistake::new("nothing is invalidated, because no fact changes");
         findings.report(error.at("knowledge.invalidate_after").help("set `changes`, such as \"1 /d\""));
     }
-    Facts::new(rate.map_or(0.0, Rate::as_hz), file.knowledge.invalidate_after)
 }
 
 /// Rejects coalescing where a solve may need what the tasks that wait for it hold.
@@ -103,7 +86,7 @@ fn check_coalescing(file: &ScenarioFile, findings: &mut Findings) {
     }
 }
 
-fn queries(file: &QueriesFile, findings: &mut Findings) -> Option<Queries> {
+fn population(file: &QueriesFile, findings: &mut Findings) -> Option<QueriesConfig> {
     let QueriesFile {
         texts: Some(texts),
         spread: Some(spread),
@@ -143,7 +126,7 @@ fn queries(file: &QueriesFile, findings: &mut Findings) -> Option<Queries> {
         }),
     };
     let sample_count = file.sample.map(NonZeroU32::get);
-    is_valid.then_some(Queries { mix, knows_answer_count: file.answers.is_some(), sample_count })
+    is_valid.then_some(QueriesConfig { mix, knows_answer_count: file.answers.is_some(), sample_count })
 }
 
 /// Rejects the settings that define problems, or their similarity, in another way.
@@ -168,16 +151,16 @@ pub(super) fn check_limits(scenario: &Scenario, findings: &mut Findings) {
         "the answers of the queries are unknown",
         "fit queries with labels or with `--judged` pairs, or remove the requirement",
     );
-    let reuse = scenario.behavior.reuse;
+    let workload = &scenario.workload;
     for (index, limit) in scenario.ceiling.limits.iter().enumerate() {
         let (cause, help) = match limit.figure() {
             Some(AvoidableWork | WrongByReuse) if scenario.knowledge.is_none() => (
                 "the tasks of this scenario have no problems or queries",
                 "add `[workload.queries]`, or remove the limit",
             ),
-            Some(AvoidableWork) if !reuse.knows_avoidable_work() => UNLABELED,
+            Some(AvoidableWork) if !workload.knows_avoidable_work() => UNLABELED,
             Some(WrongByReuse | WrongAnswers | WrongSpread | WrongOfOthers | RightPerMind)
-                if !reuse.knows_wrong_answers() =>
+                if !workload.knows_wrong_answers() =>
             {
                 UNLABELED
             }

@@ -54,14 +54,33 @@ pub(crate) fn records(file: &ScenarioFile, findings: &mut Findings) -> Vec<Recor
         count: record.count.get(),
         notices_conflicts: record.on_conflict == OnConflict::Retry,
         cancels_waiting: record.newest_only,
+        retry: retry_policy(record),
     };
     file.record.iter().map(resolve).collect()
 }
 
-/// Validates the retry policy of each `[[record]]` table. The result is empty if none has one.
-pub(super) fn retries(file: &ScenarioFile, findings: &mut Findings) -> Vec<Option<RetryPolicy>> {
-    let policy = |(index, record): (usize, &RecordFile)| {
-        let (retry, at) = (record.retry?, format!("record[{index}].retry"));
+fn retry_policy(record: &RecordFile) -> Option<RetryPolicy> {
+    let retry = record.retry?;
+    let longest = retry.max_delay.unwrap_or(retry.wait.scaled(DELAY_FACTOR_MAX));
+    Some(RetryPolicy {
+        attempt_count_max: retry.max_attempts.map(NonZeroU16::get),
+        backoff: Retry {
+            timeout: retry.wait,
+            factor: retry.factor.get(),
+            longest,
+            jitter: retry.jitter.get(),
+        },
+        heeds_retry_after: false,
+        retry_after_max: None,
+        stops_at_long_retry_after: false,
+    })
+}
+
+/// Validates the retry policy of each `[[record]]` table.
+pub(super) fn check_retries(file: &ScenarioFile, findings: &mut Findings) {
+    for (index, record) in file.record.iter().enumerate() {
+        let Some(retry) = record.retry else { continue };
+        let at = format!("record[{index}].retry");
         if record.on_conflict != OnConflict::Retry {
             let error = Mistake::new("`retry` has no effect: a conflicting write overwrites the record");
             findings.report(error.at(at.as_str()).help("remove `on_conflict`, or `retry`"));
@@ -70,22 +89,7 @@ pub(super) fn retries(file: &ScenarioFile, findings: &mut Findings) -> Vec<Optio
             let error = Mistake::new("`factor` is below 1, so retry delays would shrink");
             findings.report(error.at(format!("{at}.factor")).help("use 1 or more"));
         }
-        let longest = retry.max_delay.unwrap_or(retry.wait.scaled(DELAY_FACTOR_MAX));
-        Some(RetryPolicy {
-            attempt_count_max: retry.max_attempts.map(NonZeroU16::get),
-            backoff: Retry {
-                timeout: retry.wait,
-                factor: retry.factor.get(),
-                longest,
-                jitter: retry.jitter.get(),
-            },
-            heeds_retry_after: false,
-            retry_after_max: None,
-            stops_at_long_retry_after: false,
-        })
-    };
-    let all: Vec<Option<RetryPolicy>> = file.record.iter().enumerate().map(policy).collect();
-    if all.iter().any(Option::is_some) { all } else { Vec::new() }
+    }
 }
 
 /// Returns the index of the `[[record]]` table called `name`. Reports an unknown name at the path `at`.

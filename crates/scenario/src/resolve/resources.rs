@@ -73,6 +73,7 @@ pub(super) fn resources(
             units,
             asks_again,
             kills: resource.kills,
+            wait_max: resource.max_wait,
         });
     }
     check_deadlock(file, findings);
@@ -114,12 +115,6 @@ pub(super) fn check_exclusive_jobs(file: &ScenarioFile, at: &str, message: &str,
             .also(format!("topology[{index}].coordination"), "several agents can claim the same job here");
         findings.report(error.help(format!("remove this key, or {remedy}")));
     }
-}
-
-/// The maximum wait at each resource. It is empty if no resource has one.
-pub(super) fn waits_max(file: &ScenarioFile) -> Vec<Option<SimDuration>> {
-    let all: Vec<Option<SimDuration>> = file.resource.iter().map(|resource| resource.max_wait).collect();
-    if all.iter().any(Option::is_some) { all } else { Vec::new() }
 }
 
 /// Checks that `max_wait` is compatible with the rest of the scenario.

@@ -75,7 +75,7 @@ impl Measurements<'_, '_> {
             Source::Setback(Setback::SpentQuota(index)) => Overhead::SpentQuota(self.quota_id(index)?),
             Source::Setback(Setback::Timeout(index)) => {
                 let Timeout { time, key, action } =
-                    scenario.behavior.bodies.as_ref()?.timeouts[usize::from(index)].clone();
+                    scenario.bodies.as_ref()?.timeouts[usize::from(index)].clone();
                 Overhead::Timeout { action, key, time_ns: time.as_ns() }
             }
         })

@@ -11,5 +11,5 @@ pub fn closed_loop_latency_s(scenario: &Scenario, agent_count: f64, throughput_h
     let whole_count = agent_count.round();
     let client_count = arrivals.client_count(whole_count as u32) as f64 * (agent_count / whole_count);
     Some(client_count / throughput_hz - think.mean())
-        .filter(|time_s| time_s.is_finite() && scenario.behavior.sessions.is_none())
+        .filter(|time_s| time_s.is_finite() && scenario.workload.sessions.is_none())
 }

@@ -80,7 +80,7 @@ impl Saving {
             ],
             wrong_ratio: mean(own.cell, MetricKey::WrongByReuse),
             stale_ratio: mean(own.cell, MetricKey::StaleAnswers),
-            has_false_matches: scenario.behavior.reuse.queries.is_some(),
+            has_false_matches: scenario.workload.queries.is_some(),
             has_errors: grid.loaded.file.knowledge.error_rate.get() > 0.0,
         };
         Some(Saving {

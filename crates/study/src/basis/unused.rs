@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use ceiling_core::metrics::{Figures, MetricKey};
-use ceiling_scenario::Input;
+use ceiling_scenario::{CoalesceFile, HitFile, Input, KnowledgeFile};
 
 use super::subject::TOPOLOGY_COUNT_MAX;
 use crate::answer::{FollowUp, unpriced_models};
@@ -84,14 +84,14 @@ impl Study {
         Ok(self.with_unread_sharing_keys(keys(&inputs, unused.into_iter())))
     }
 
-    /// Adds the settings of a cache if tasks have no problems. They reach the simulation, which never reads them.
+    /// Adds the settings of a cache if tasks have no problems. The simulation then never reads them.
     fn with_unread_sharing_keys(&self, mut keys: Vec<String>) -> Vec<String> {
         let loaded = self.base();
-        let reuse = loaded.scenario.behavior.reuse;
+        let written = &loaded.file.knowledge;
         let stated = [
-            ("knowledge.hit", reuse.returns_answers),
-            ("knowledge.coalesce", reuse.coalesces.is_some()),
-            ("knowledge.changes", loaded.file.knowledge.changes.is_some()),
+            ("knowledge.hit", written.hit == HitFile::Return),
+            ("knowledge.coalesce", written.coalesce.is_some_and(|reach| reach != CoalesceFile::None)),
+            ("knowledge.changes", written.changes.is_some()),
         ];
         let are_unread = loaded.scenario.knowledge.is_none() && self.loaded.axes().is_empty();
         for (key, _) in stated.into_iter().filter(|(_, is_set)| *is_set && are_unread) {
@@ -239,9 +239,12 @@ fn is_unread(original: &Variant<'_>, input: &Input, described: Option<&String>) 
     are_same.next() == Some(true) && are_same.all(|is_same| is_same)
 }
 
-/// All that reaches the simulation of a variant.
+/// All that reaches the simulation of a variant, and the settings of a cache, whose effect only runs can show.
 fn description(variant: &Variant<'_>) -> Option<String> {
-    Some(format!("{:?}", variant.loaded()?.scenario))
+    let loaded = variant.loaded()?;
+    let KnowledgeFile { outcome_tokens, scan, embedding, changes, invalidate_after, .. } =
+        &loaded.file.knowledge;
+    Some(format!("{:?}", (&loaded.scenario, outcome_tokens, scan, embedding, changes, invalidate_after)))
 }
 
 fn event_count(cell: &CellResult) -> u64 {

@@ -40,7 +40,7 @@ pub fn may_deadlock(scenario: &Scenario) -> bool {
     // Without coordination, a recorded subagent runs inside its parent's worker.
     let may_wait = scenario.topologies.iter().any(|one| !one.coordination.description().is_baseline);
     let can_wait = scenario.recording.as_ref().is_none_or(|one| waits_while_holding(&one.replay, may_wait));
-    can_wait && scenario.behavior.bodies.as_ref().is_some_and(Bodies::can_deadlock)
+    can_wait && scenario.bodies.as_ref().is_some_and(Bodies::can_deadlock)
         || scenario.workload.held.are_nested()
 }
 

@@ -207,7 +207,7 @@ fn has_curve(sample: Sample<'_>, resource: &ResourceLoad) -> bool {
 
 /// Whether the calls of any model take longer if more run at once.
 pub(crate) fn has_slowdown(scenario: &Scenario) -> bool {
-    let all = scenario.step_model.iter().chain(&scenario.behavior.models);
+    let all = scenario.step_model.iter().chain(&scenario.models);
     all.flat_map(|models| &models.servers).any(|server| server.slowdown > 0.0)
 }
 

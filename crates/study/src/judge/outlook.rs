@@ -323,7 +323,7 @@ pub(crate) fn is_measured(sample: Sample<'_>, resource: &ResourceLoad) -> bool {
 }
 
 fn has_strong_slowdown(scenario: &Scenario) -> bool {
-    let all = scenario.step_model.iter().chain(&scenario.behavior.models);
+    let all = scenario.step_model.iter().chain(&scenario.models);
     all.flat_map(|models| &models.servers).any(|server| {
         server
             .concurrency
@@ -366,7 +366,7 @@ fn waits_for_lock(usage: &Usage, resource: &ResourceLoad) -> bool {
 /// Whether more agents bring more of `resource` along with their load.
 pub(crate) fn grows_with_agents(sample: Sample<'_>, resource: &ResourceLoad) -> bool {
     let (scenario, topology) = (sample.scenario, &sample.scenario.topologies[sample.topology]);
-    let hosts_grow = scenario.behavior.hosts.is_some_and(|hosts| hosts.agents_each.is_some());
+    let hosts_grow = scenario.hosts.is_some_and(|hosts| hosts.agents_each.is_some());
     let coordinator_count =
         |factor: u32| topology.coordination.coordinator_count(sample.agent_count.saturating_mul(factor));
     scenario.grows_with_agents()
@@ -386,7 +386,7 @@ pub(crate) fn grows_with_agents(sample: Sample<'_>, resource: &ResourceLoad) -> 
 
 fn unlimited(sample: Sample<'_>) -> Vec<(Unlimited, f64)> {
     let scenario = sample.scenario;
-    let models = scenario.behavior.models.as_ref().or(scenario.step_model.as_ref());
+    let models = scenario.models.as_ref().or(scenario.step_model.as_ref());
     let has_call_limit =
         models.is_some_and(|models| models.servers.iter().any(|server| server.concurrency.is_some()));
     let all: [(Unlimited, &[Payer], bool); 3] = [
@@ -395,7 +395,7 @@ fn unlimited(sample: Sample<'_>) -> Vec<(Unlimited, f64)> {
             &[Payer::Database],
             scenario.database_of(&scenario.topologies[sample.topology]).is_some(),
         ),
-        (Unlimited::Agents, &Payer::OF_AGENTS, scenario.behavior.hosts.is_some()),
+        (Unlimited::Agents, &Payer::OF_AGENTS, scenario.hosts.is_some()),
         (Unlimited::LocalModel, &[Payer::LocalModel], has_call_limit),
     ];
     let demand = |(resource, payers, is_limited): (Unlimited, &[Payer], bool)| {
@@ -408,7 +408,7 @@ fn unlimited(sample: Sample<'_>) -> Vec<(Unlimited, f64)> {
 /// The keys that cause the CPU time of `bottleneck`, with their fractions. It is empty if that is no CPU.
 pub fn cpu_fractions(sample: Sample<'_>, bottleneck: &ResourceLoad) -> Vec<(String, f64)> {
     let scenario = sample.scenario;
-    let runs_servers = scenario.behavior.hosts.is_some_and(|hosts| hosts.runs_servers);
+    let runs_servers = scenario.hosts.is_some_and(|hosts| hosts.runs_servers);
     let database = scenario.database_of(&scenario.topologies[sample.topology]);
     let is_on_hosts = |payer| match payer {
         Payer::Inboxes | Payer::Bodies => true,

@@ -70,14 +70,14 @@ impl Sample<'_> {
         let workload = &self.scenario.workload;
         let is_closed = matches!(workload.arrivals, ArrivalPlan::Closed { .. }) && workload.backlog.is_none();
         let client_count = is_closed.then(|| workload.arrivals.client_count(self.agent_count));
-        let admitted_count = self.scenario.behavior.admitted_count_max();
+        let admitted_count = self.scenario.admitted_count_max();
         client_count.into_iter().chain(admitted_count).min()
     }
 
     /// Whether the steps of all requests in progress leave an agent that any subagent can take.
     fn has_spare_agent(&self) -> bool {
         let (scenario, topology) = (self.scenario, &self.scenario.topologies[self.topology]);
-        let Some(bodies) = &scenario.behavior.bodies else { return false };
+        let Some(bodies) = &scenario.bodies else { return false };
         let description = topology.coordination.description();
         let step_count = own_steps(scenario).count() as u64;
         let has_one_dispatcher = topology.assignment == Assignment::AnyIdle
@@ -95,7 +95,7 @@ impl Sample<'_> {
 
 /// The indices of the steps of a request, without those that stand for subagents and turns.
 fn own_steps(scenario: &Scenario) -> impl Iterator<Item = usize> {
-    let bodies = || scenario.behavior.bodies.iter().flat_map(|bodies| &bodies.list);
+    let bodies = || scenario.bodies.iter().flat_map(|bodies| &bodies.list);
     let added = move || bodies().flat_map(|body| body.subagent.into_iter().chain(body.turn));
     (0..scenario.workload.graph.steps.len().max(1))
         .filter(move |step| added().all(|place| usize::from(place.step) != *step))
@@ -179,7 +179,7 @@ impl<'a> WaitGraph<'a> {
                 self.holding.pop();
             }
         }
-        let Some(bodies) = &scenario.behavior.bodies else { return };
+        let Some(bodies) = &scenario.bodies else { return };
         for body in bodies.of_steps.iter().filter_map(|of_kind| *of_kind.get(step)?) {
             self.add_body(bodies, body, held, 0);
         }
@@ -290,8 +290,8 @@ impl<'a> WaitGraph<'a> {
     fn acquire(&mut self, held: Option<Supply>, resource: u16) -> Option<Supply> {
         let index = usize::from(resource);
         self.record_use(resource);
-        let is_timed = self.scenario.behavior.unit_waits_max.get(index).is_some_and(Option::is_some);
-        if self.scenario.workload.held.resources[index].kills || is_timed && self.is_of_endless_waits {
+        let config = &self.scenario.workload.held.resources[index];
+        if config.kills || config.wait_max.is_some() && self.is_of_endless_waits {
             return held;
         }
         self.wait(held, Supply::Resource(resource))

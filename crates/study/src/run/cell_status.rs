@@ -21,13 +21,13 @@ pub(crate) fn set_statuses(scenario: &Scenario, cell: Cell, start: Start, runs: 
     }
     let summaries = runs.iter().map(|run| &run.summary);
     // The closed forms know nothing of named models, bodies, sessions and admission control.
-    let is_overloaded = match scenario.behavior.is_empty() {
-        true => is_overloaded(scenario, topology, cell.agent_count, summaries),
-        false => is_observed_overloaded(scenario, cell.agent_count, summaries),
+    let is_overloaded = match scenario.has_behavior() {
+        true => is_observed_overloaded(scenario, cell.agent_count, summaries),
+        false => is_overloaded(scenario, topology, cell.agent_count, summaries),
     };
     // Polls and background work can pile up even if tasks do not, so with either each run keeps its status.
     let has_polls = topology.coordination.description().can_pile_up_messages;
-    let has_background = scenario.behavior.bodies.as_ref().is_some_and(Bodies::have_background);
+    let has_background = scenario.bodies.as_ref().is_some_and(Bodies::have_background);
     let is_runaway = scenario.is_runaway(cell.agent_count);
     for RunSummary { status, is_growing, counts, .. } in runs.iter_mut().map(|run| &mut run.summary) {
         if *status == RunStatus::Unstable {

@@ -70,7 +70,7 @@ fn in_flight_max(scenario: &Scenario, agent_count: u32, bytes: u64) -> usize {
     let step_count = workload.graph.steps.len() as u64;
     let of_workflow =
         if workload.graph.is_a_task_alone() { 0 } else { WORKFLOW_BYTES + step_count * STEP_BYTES };
-    let of_body = if scenario.behavior.bodies.is_some() { BODY_BYTES } else { 0 };
+    let of_body = if scenario.bodies.is_some() { BODY_BYTES } else { 0 };
     let fitting =
         bytes.saturating_sub(u64::from(agent_count) * AGENT_BYTES) / (TASK_BYTES + of_workflow + of_body);
     let burst = if let ArrivalPlan::Bursts { count, .. } = workload.arrivals { count } else { 0 };

@@ -25,8 +25,6 @@ pub struct Bodies {
     pub timeouts: Vec<Timeout>,
     /// The inboxes in which posts wait.
     pub inbox: InboxConfig,
-    /// Whether subagents take free agents under early binding, instead of following the assignment. Each run sets it.
-    pub take_free_agents: bool,
 }
 
 /// What an agent does in one step.

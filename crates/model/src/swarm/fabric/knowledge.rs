@@ -4,7 +4,6 @@ use ceiling_core::kernel::SimDuration;
 use ceiling_outcome::{Ranking, Signature};
 
 use super::Fabric;
-use crate::swarm::behavior::Reach;
 use crate::swarm::matcher::{Matcher, Moment};
 use crate::swarm::packet_queues::PacketQueues;
 use crate::swarm::runtime::engine::Optional;
@@ -12,7 +11,8 @@ use crate::swarm::runtime::execution::LookUps;
 use crate::swarm::runtime::knowledge::Knowledge;
 use crate::swarm::runtime::knowledge::archive::Archive;
 use crate::swarm::{
-    AgentId, ArchiveShape, KnowledgeConfig, Packet, Ports, Problem, Recorder, StationId, TaskId, Workload,
+    AgentId, ArchiveShape, KnowledgeConfig, Packet, Ports, Problem, Reach, Recorder, StationId, TaskId,
+    Workload,
 };
 
 /// Outcomes, for learning planes.

@@ -137,7 +137,7 @@ impl<P: Ports> Fabric<P> {
     pub(crate) fn keep_sessions(&mut self) {
         let engine = &mut self.engine;
         if engine.has_steps() && !engine.sessions.is_some() {
-            let mut sessions = Sessions::new(None);
+            let mut sessions = Sessions::new(None, false);
             for (id, task) in engine.tasks.entries() {
                 sessions.begin(&mut engine.conversations, id, task);
             }

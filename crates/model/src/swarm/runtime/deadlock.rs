@@ -93,8 +93,7 @@ pub(in crate::swarm) fn find<P: Ports>(
     if !bodies.is_some_and(BodyRunner::can_deadlock) && !resources.is_some_and(Resources::are_nested) {
         return None;
     }
-    let waits_max = resources.into_iter().flat_map(Resources::waits_max).enumerate();
-    let timed = waits_max.filter_map(|(index, wait_max)| wait_max.map(|_| Supply::Resource(index)));
+    let timed = resources.into_iter().flat_map(Resources::timed).map(Supply::Resource);
     let mut graph = WaitGraph { timed: timed.collect(), ..WaitGraph::default() };
     bodies.inspect(|bodies| bodies.describe_waits(engine, &mut graph));
     resources.inspect(|resources| resources.describe_waits(engine, &mut graph));

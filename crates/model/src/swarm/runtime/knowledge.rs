@@ -16,6 +16,7 @@ pub(in crate::swarm) mod views;
 mod waiting;
 
 use ceiling_core::kernel::{Pool, SimDuration, SimTime};
+use ceiling_core::random::QueryMix;
 use ceiling_outcome::{Outcome, Ranking};
 
 use self::archive::Archive;
@@ -28,11 +29,10 @@ use self::views::Views;
 use self::waiting::Waiting;
 use super::engine::Engine;
 use super::execution::work_time::WorkTime;
-use crate::swarm::behavior::ReuseConfig;
 use crate::swarm::knowledge_config::Belief;
 use crate::swarm::matcher::Matcher;
 use crate::swarm::{
-    AgentId, Answer, Emission, KnowledgeConfig, Packet, Ports, Problem, Task, TaskId, Workload,
+    AgentId, Answer, Emission, FirstExpiries, KnowledgeConfig, Packet, Ports, Problem, Task, TaskId, Workload,
 };
 
 /// How an agent arrived at the answer to a task: by reuse, from scratch, or both.
@@ -112,24 +112,24 @@ pub(in crate::swarm) struct Knowledge {
 impl Knowledge {
     pub(in crate::swarm) fn new(
         config: KnowledgeConfig,
-        reuse: ReuseConfig,
+        queries: Option<QueryMix>,
+        first_expiries: FirstExpiries,
         agent_count: usize,
         seed: u64,
     ) -> Self {
         let misleading = config.misleading.as_ref().filter(|config| config.agent_ratio > 0.0);
-        let matcher = Matcher::new(config.policy, reuse.queries.map(|queries| queries.mix))
-            .with_expiries(reuse.first_expiries, reuse.facts);
+        let matcher = Matcher::new(config.policy, queries).with_expiries(first_expiries, config.facts);
         Knowledge {
             matcher,
             memories: Memories::new(agent_count, &matcher, config.aggregation),
             found_answers: FoundAnswers::new(config.policy.time_to_live_ns.map(SimDuration::from_ns)),
-            outcome_tokens: reuse.outcome_tokens,
-            reuse_output_tokens: (!reuse.returns_answers).then_some(config.reuse_output_tokens),
-            embedding_time: reuse.embedding_time,
+            outcome_tokens: config.outcome_tokens,
+            reuse_output_tokens: (!config.returns_answers).then_some(config.reuse_output_tokens),
+            embedding_time: config.embedding_time,
             invalidations: Invalidations::default(),
-            waiting: Waiting::new(reuse.coalesces),
-            scan: reuse.scan,
-            unread_counts: vec![0; if reuse.outcome_tokens > 0 { agent_count } else { 0 }],
+            waiting: Waiting::new(config.coalesces),
+            scan: config.scan,
+            unread_counts: vec![0; if config.outcome_tokens > 0 { agent_count } else { 0 }],
             archive: None,
             latest: None,
             misleaders: misleading.map_or_else(Vec::new, |config| config.misleaders(agent_count, seed)),

@@ -31,8 +31,6 @@ use crate::swarm::{
 /// caller must start its work.
 pub(in crate::swarm) struct Resources {
     configuration: HeldResources,
-    /// By resource, or empty: the wait after which work is abandoned.
-    waits_max: Vec<Option<SimDuration>>,
     holders: Pool<Holder>,
 }
 
@@ -68,15 +66,8 @@ impl Awaited {
 
 impl Resources {
     /// Returns `None` if there are no resources.
-    pub(in crate::swarm) fn new(
-        configuration: HeldResources,
-        waits_max: Vec<Option<SimDuration>>,
-    ) -> Option<Self> {
-        (!configuration.resources.is_empty()).then(|| Resources {
-            configuration,
-            waits_max,
-            holders: Pool::default(),
-        })
+    pub(in crate::swarm) fn new(configuration: HeldResources) -> Option<Self> {
+        (!configuration.resources.is_empty()).then(|| Resources { configuration, holders: Pool::default() })
     }
 
     /// Whether the step of `task` needs any resource.
@@ -203,13 +194,9 @@ impl Resources {
         is_free
     }
 
-    fn wait_max<P: Ports>(&self, engine: &Engine<P>, station: StationId) -> Option<SimDuration> {
-        *self.waits_max.get(resource_index(engine, station))?
-    }
-
     /// How much longer a request may wait, if that has a limit. Its first attempt starts the wait.
     fn wait_left<P: Ports>(&self, engine: &mut Engine<P>, unit: JobId) -> Option<SimDuration> {
-        let (now, wait_max) = (engine.now(), self.wait_max(engine, engine.message(unit).to)?);
+        let (now, wait_max) = (engine.now(), self.config(engine, engine.message(unit).to).wait_max?);
         let job = engine.stations.jobs.get_mut(unit);
         if job.attempt == 0 {
             job.visit.arrived_at = now;
@@ -224,7 +211,9 @@ impl Resources {
         station: StationId,
     ) -> Option<JobId> {
         let unit = engine.stations.first_waiting(station)?;
-        if engine.now() - engine.stations.jobs.get(unit).visit.arrived_at < self.wait_max(engine, station)? {
+        if engine.now() - engine.stations.jobs.get(unit).visit.arrived_at
+            < self.config(engine, station).wait_max?
+        {
             return None;
         }
         engine.withdraw(station, unit);
@@ -257,12 +246,12 @@ impl Resources {
     pub(in crate::swarm) fn abandons_work<P: Ports>(&self, engine: &Engine<P>, unit: JobId) -> bool {
         let Message { task, to: station, .. } = engine.message(unit);
         self.config(engine, station).kills
-            || (self.wait_max(engine, station).is_some() && engine.is_aborted(task))
+            || (self.config(engine, station).wait_max.is_some() && engine.is_aborted(task))
     }
 
-    /// By resource, or empty: the wait after which work is abandoned.
-    pub(in crate::swarm) fn waits_max(&self) -> &[Option<SimDuration>] {
-        &self.waits_max
+    /// The indices of the resources for which work waits only a limited time.
+    pub(in crate::swarm) fn timed(&self) -> impl Iterator<Item = usize> {
+        self.configuration.resources.iter().enumerate().filter_map(|(index, one)| one.wait_max.map(|_| index))
     }
 
     /// Removes the unit that an execution has used or has failed to get. Returns that execution.

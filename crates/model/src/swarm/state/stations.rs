@@ -8,7 +8,7 @@ use ceiling_core::stations::{Admission, JobId, ProcessorSharing, Station, Window
 
 use super::job::{Jobs, Stage};
 use crate::swarm::behavior::models::ServerConfig;
-use crate::swarm::{Discipline, Event, FabricParts, Ports, StationId, StationShape};
+use crate::swarm::{Config, Discipline, Event, StationId, StationShape};
 
 /// A station with either queueing discipline.
 #[derive(Clone, Debug)]
@@ -58,18 +58,17 @@ pub(in crate::swarm) struct Load {
 }
 
 impl Stations {
-    pub(in crate::swarm) fn new<P: Ports>(
-        parts: &FabricParts<P>,
+    pub(in crate::swarm) fn new(
+        config: &Config,
         databases: &[StationShape],
         servers: &[ServerConfig],
         tools: &[String],
-        window: Window,
     ) -> Self {
-        let agent_count = parts.agent_count;
+        let agent_count = config.agent_count;
         let agent_station_count = 2 * agent_count as usize;
-        let mut members = Vec::with_capacity(agent_station_count + 2 * parts.gates.len());
+        let mut members = Vec::with_capacity(agent_station_count + 2 * config.gates.len());
         members.resize(agent_station_count, Station::new(1));
-        members.extend(parts.gates.iter().flat_map(|gate| [Station::new(1), Station::new(gate.staff)]));
+        members.extend(config.gates.iter().flat_map(|gate| [Station::new(1), Station::new(gate.staff)]));
         let tool = StationShape {
             name: "tool",
             cores: u32::MAX,
@@ -79,27 +78,26 @@ impl Stations {
         };
         let named = servers.iter().map(|server| (server.id.to_string(), server.shape()));
         let named = named.chain(tools.iter().map(|name| (name.clone(), tool)));
-        let named =
-            named.chain(parts.held.resources.iter().map(|config| (config.name.clone(), config.shape())));
+        let named = named.chain(config.held.resources.iter().map(|one| (one.name.clone(), one.shape())));
         let (names, shapes): (Vec<String>, Vec<StationShape>) = named.unzip();
         let server = |shape: &StationShape| match shape.discipline {
             Discipline::Fifo => Server::Fifo(Station::new(shape.cores)),
             Discipline::ProcessorSharing => Server::Shared(ProcessorSharing::new(shape.cores)),
         };
         let service = |shape: &StationShape| Service { shape: *shape, server: server(shape) };
-        let all = parts.coordinators.iter().chain(&parts.stores).chain(databases).chain(&shapes);
+        let all = config.coordinators.iter().chain(&config.stores).chain(databases).chain(&shapes);
         Stations {
             members,
             agent_count,
             services: all.map(service).collect(),
-            coordinator_count: parts.coordinators.len(),
-            store_count: parts.stores.len(),
+            coordinator_count: config.coordinators.len(),
+            store_count: config.stores.len(),
             database_count: databases.len(),
             server_count: servers.len(),
-            resource_count: parts.held.resources.len(),
+            resource_count: config.held.resources.len(),
             names,
             jobs: Jobs::with_capacity(agent_station_count),
-            window,
+            window: config.settings.window,
         }
     }
 

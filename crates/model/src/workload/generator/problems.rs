@@ -1,29 +1,15 @@
 //! The problems of a run's tasks, and the agents that are interested in them.
 
 use ceiling_core::metrics::Propagation;
-use ceiling_core::random::{Block, QueryMix, below};
+use ceiling_core::random::{Block, below};
 
 use super::Generator;
-use crate::swarm::topics::Topics;
 use crate::swarm::{AgentId, Problem, Task};
 use crate::workload::catalog::ProblemDraws;
-use crate::workload::queries::Queries;
 use crate::workload::task_distributions::draw;
 use crate::workload::{ArrivalPlan, Catalog, Pace};
 
 impl Generator<'_> {
-    /// Draws the problems from `mix`, if there is one. Unless `has_signatures` is set, their signatures are zero.
-    #[must_use]
-    pub fn with_queries(self, mix: Option<QueryMix>, has_signatures: bool) -> Self {
-        let queries = mix.map(|mix| Queries::new(mix, self.seed, has_signatures));
-        Generator { queries, topics: mix.map_or(self.topics, Topics::of_queries), ..self }
-    }
-
-    /// What makes a topic in this run.
-    pub fn topics(&self) -> Topics {
-        self.topics
-    }
-
     /// The catalog, unless a trace names the problems instead.
     #[inline]
     pub(super) fn catalog_of_problems(&self) -> Option<&Catalog> {

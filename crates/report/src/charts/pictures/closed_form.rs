@@ -24,7 +24,7 @@ pub(super) fn closed_forms(study: &RunStudy<'_>, value: impl Fn(Prediction) -> O
 
 /// The topologies that may have a closed form.
 fn with_closed_form(study: &RunStudy<'_>) -> Vec<usize> {
-    let is_covered = !study.has_problems() && study.loaded.scenario.behavior.is_empty();
+    let is_covered = !study.has_problems() && !study.loaded.scenario.has_behavior();
     if is_covered { study.topologies() } else { Vec::new() }
 }
 

@@ -27,7 +27,7 @@ pub(super) fn sharing(study: &RunStudy<'_>) -> Option<Chart> {
         fraction(study, "redundant work", MetricKey::AvoidableWork, 1.0),
         fraction(study, "wrong answers caused by reuse", MetricKey::WrongByReuse, 0.0),
     ];
-    let title = match study.loaded.scenario.behavior.reuse.knows_wrong_answers() {
+    let title = match study.loaded.scenario.workload.knows_wrong_answers() {
         true => "What reuse saves, and what it gets wrong",
         false => "What reuse saves; its wrong answers are unknown",
     };

@@ -34,13 +34,13 @@ pub(crate) enum Callee<'a> {
 impl TraceLabels {
     /// The labels for the traces of `scenario`.
     pub fn of(scenario: &Scenario) -> TraceLabels {
-        if scenario.behavior.models.is_none() {
+        if scenario.models.is_none() {
             return TraceLabels::default();
         }
         let steps = scenario.workload.graph.steps.iter();
         let mut steps: Vec<StepLabel> =
             steps.map(|step| StepLabel { text: step.name.clone(), is_subagent: false }).collect();
-        for body in scenario.behavior.bodies.iter().flat_map(|bodies| &bodies.list) {
+        for body in scenario.bodies.iter().flat_map(|bodies| &bodies.list) {
             if let Some(subagent) = body.subagent {
                 let text = format!("subagent {}", body.name);
                 steps[usize::from(subagent.step)] = StepLabel { text, is_subagent: true };

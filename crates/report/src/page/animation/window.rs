@@ -67,7 +67,7 @@ impl Window {
 
 /// The warm-up and the length. A backlog and a recording have no steady state, so they are shown from their start.
 fn usual_span(scenario: &mut Scenario, agent_count: u32) -> (SimDuration, SimDuration) {
-    let step_s = match scenario.behavior.bodies {
+    let step_s = match scenario.bodies {
         Some(_) => scenario.workload.step_s_max(),
         None => scenario.workload.task.solve_s_mean(),
     };

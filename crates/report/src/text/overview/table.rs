@@ -101,7 +101,7 @@ fn legend(study: &RunStudy<'_>) -> String {
 /// The columns that have values, in order of importance.
 fn columns(swept: &SweepStudy<'_>, rate_unit: RateUnit) -> Vec<Column> {
     let first = swept.first();
-    let has_queries = first.loaded.scenario.behavior.reuse.queries.is_some();
+    let has_queries = first.loaded.scenario.workload.queries.is_some();
     let is_positive = |metric| {
         swept.results.iter().flatten().any(|cell| cell.estimate_of(metric).is_some_and(|one| one.mean > 0.0))
     };

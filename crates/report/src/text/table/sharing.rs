@@ -35,7 +35,7 @@ pub(super) fn sharing(study: &RunStudy<'_>) -> Option<String> {
 
 /// Explains the wrong answers caused by reuse, and what they rest on.
 pub(crate) fn wrong_by_reuse_note(study: &RunStudy<'_>) -> &'static str {
-    match study.loaded.scenario.behavior.reuse.queries {
+    match study.loaded.scenario.workload.queries {
         Some(_) => "of all answers, the wrong ones that would have been right from scratch",
         None => {
             "of all answers, the wrong ones that would have been right from scratch (assumes no false matches)"

@@ -32,7 +32,6 @@ pub(super) fn bodies(context: &mut Context<'_>, models: Option<&Option<Models>>)
     check_recursion(context, &names)?;
     let tools = tools.iter().map(|name| format!("tool {name}")).chain([LOCAL_CPU.to_owned()]).collect();
     Some(Some(Bodies {
-        take_free_agents: false,
         list: list.into_iter().collect::<Option<_>>()?,
         tools,
         timeouts,

@@ -98,7 +98,6 @@ pub(super) fn bodies(
         of_steps: Vec::new(),
         timeouts: Vec::new(),
         inbox: Default::default(),
-        take_free_agents: false,
     })
 }
 
@@ -159,7 +158,6 @@ pub(super) fn sessions(
             turns: DrawnCount::geometric(request_count / session_count, 1),
             think: context.sampler("recording", "file", &Distribution::Constant(mean)),
             recorded: Some(Arc::clone(replay)),
-            is_staggered: false,
         }
     })
 }

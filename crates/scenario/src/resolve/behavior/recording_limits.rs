@@ -46,6 +46,7 @@ impl<'f> Limits<'f> {
                 units: 1,
                 asks_again: None,
                 kills: false,
+                wait_max: None,
             });
             pools.push(ResourceId::Workers);
         }
@@ -114,6 +115,7 @@ fn divide(
         let part = |number: u16| ResourceConfig {
             name: id(number).to_string(),
             units: whole.units.div_ceil(count.into()),
+            wait_max: whole.wait_max.filter(|_| number == 1),
             ..whole.clone()
         };
         divided.insert(first, Lanes { first, second: configs.len() as u16, count });

@@ -56,12 +56,7 @@ pub(super) fn sessions(context: &mut Context<'_>) -> Option<SessionConfig> {
         );
     }
     let think = file.think.clone().unwrap_or(Distribution::Constant(SimDuration::ZERO));
-    Some(SessionConfig {
-        think: context.sampler("session", "think", &think),
-        turns: turns?,
-        recorded: None,
-        is_staggered: false,
-    })
+    Some(SessionConfig { think: context.sampler("session", "think", &think), turns: turns?, recorded: None })
 }
 
 /// Reports `continues_session` if nothing can precede a body: no earlier request, step or parent.

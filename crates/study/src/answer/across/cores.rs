@@ -76,7 +76,7 @@ impl UnequalCores {
 /// cannot be counted.
 fn cores_for_results(loaded: &Loaded, topology: usize, agent_count: u32) -> Option<u32> {
     loaded.file.result_of(topology)?;
-    let hosts = loaded.scenario.behavior.hosts;
+    let hosts = loaded.scenario.hosts;
     let of_all_hosts = hosts.map_or(u32::MAX, |hosts| hosts.cores.saturating_mul(hosts.count(agent_count)));
     let Some(hub) = loaded.file.hub_of(topology) else {
         // An agent uses one core at a time.

@@ -42,7 +42,7 @@ fn binds_shared_work(loaded: &Loaded, topology: usize) -> bool {
         matches!(workload.arrivals, ArrivalPlan::Closed { clients_per_agent: 1, .. }) && is_single_step;
     let has_jobs =
         loaded.scenario.is_one_job() && workload.backlog.is_some_and(|backlog| backlog.job_count > 1);
-    let is_shared = (has_jobs || loaded.scenario.behavior.admission.is_some()) && !has_own_agents;
+    let is_shared = (has_jobs || loaded.scenario.admission.is_some()) && !has_own_agents;
     is_shared
         && loaded.file.topology[topology].assignment.is_none()
         && own.assignment == Assignment::Fixed

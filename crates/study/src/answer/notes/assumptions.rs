@@ -31,7 +31,7 @@ pub(in crate::answer) fn shared(all: &[Observed<'_>]) -> Vec<Note> {
     let defaults = DecidingDefault::named(bases().flat_map(|basis| basis.defaults.clone()));
     let is_swept =
         |one: &Observed<'_>| one.combination.is_some() && one.loaded.measured_hub(one.topology).is_some();
-    let queries = all.first().and_then(|first| first.scenario().behavior.reuse.queries);
+    let queries = all.first().and_then(|first| first.scenario().workload.queries);
 
     let mut assumptions = Vec::from_iter((!defaults.is_empty()).then_some(Assumption::Defaults { defaults }));
     assumptions.extend(inputs(&ranges));

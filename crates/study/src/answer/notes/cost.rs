@@ -18,7 +18,7 @@ pub(super) fn notes(observed: &Observed<'_>) -> Vec<Note> {
     let holds = observed.answer.judgement.as_ref().is_some_and(Judgement::holds_in_simulation);
     let has_ceiling = observed.found().is_some_and(|found| found.holds_at.is_some());
     let priced = if holds { observed.focus() } else { observed.at_ceiling().filter(|_| has_ceiling) };
-    let priced = priced.filter(|_| observed.scenario().behavior.models.is_some());
+    let priced = priced.filter(|_| observed.scenario().models.is_some());
     Vec::from_iter(priced.and_then(|one| at_load(observed, &one)).map(|cost| Note::Cost { cost }))
 }
 
@@ -69,7 +69,7 @@ fn missing(loaded: &Loaded, simulated: &[Simulated<'_>]) -> Option<MissingCost> 
         });
     }
     let is_partly_known = simulated.iter().any(|one| one.estimate(MetricKey::Cost).is_some());
-    Some(MissingCost::Tokens { names, is_partly_known, has_bodies: scenario.behavior.bodies.is_some() })
+    Some(MissingCost::Tokens { names, is_partly_known, has_bodies: scenario.bodies.is_some() })
 }
 
 /// The models that use tokens in any of these runs, and have no prices.

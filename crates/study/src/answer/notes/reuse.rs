@@ -2,7 +2,7 @@
 
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::metrics::{MetricKey, ResourceKind};
-use ceiling_scenario::Loaded;
+use ceiling_scenario::{HitFile, Loaded};
 
 use super::threshold::gap_of_threshold;
 use crate::answer::{Note, Observed, Remark, Simulated, VerdictLine};
@@ -34,7 +34,7 @@ pub(super) fn notes(observed: &Observed<'_>) -> Vec<Note> {
     };
     let scenario = observed.scenario();
     let reuses =
-        scenario.behavior.reuse.queries.is_some() && scenario.reuses(&scenario.topologies[observed.topology]);
+        scenario.workload.queries.is_some() && scenario.reuses(&scenario.topologies[observed.topology]);
     Vec::from_iter(observed.focus().filter(|_| reuses).and_then(of_runs))
 }
 
@@ -43,8 +43,8 @@ pub(in crate::answer) fn shared(all: &[Observed<'_>]) -> Vec<Note> {
     let Some(first) = all.first() else { return Vec::new() };
     let loaded = first.loaded;
     let at = || first.combination.clone();
-    let reuse = loaded.scenario.behavior.reuse;
-    let has_labels = reuse.knows_wrong_answers();
+    let workload = &loaded.scenario.workload;
+    let has_labels = workload.knows_wrong_answers();
     let forecast = |(agent_count, sample_count)| Note::ReuseForecast { agent_count, sample_count, at: at() };
     let notes = [
         gap_of_threshold(&loaded.scenario).map(|gap| Note::Gap { gap }),
@@ -52,8 +52,11 @@ pub(in crate::answer) fn shared(all: &[Observed<'_>]) -> Vec<Note> {
         full_buckets(all, at()),
         is_reuse_growing(loaded)
             .then(|| Note::GrowingReuse { lifetime: loaded.file.knowledge.time_to_live, at: at() }),
-        agents_at_end_of_data(all).zip(reuse.queries.and_then(|queries| queries.sample_count)).map(forecast),
-        (!has_labels || !reuse.knows_avoidable_work()).then(|| Note::UnknownAnswers { has_labels, at: at() }),
+        agents_at_end_of_data(all)
+            .zip(workload.queries.and_then(|queries| queries.sample_count))
+            .map(forecast),
+        (!has_labels || !workload.knows_avoidable_work())
+            .then(|| Note::UnknownAnswers { has_labels, at: at() }),
         (first.counts().is_none() && is_cache(loaded)).then_some(Note::SavingNeedsRun),
     ];
     notes.into_iter().flatten().collect()
@@ -61,7 +64,7 @@ pub(in crate::answer) fn shared(all: &[Observed<'_>]) -> Vec<Note> {
 
 /// Whether the scenario has a cache of answers, and the prices to compare it by.
 pub(in crate::answer) fn is_cache(loaded: &Loaded) -> bool {
-    loaded.scenario.behavior.reuse.returns_answers && loaded.scenario.has_prices()
+    loaded.file.knowledge.hit == HitFile::Return && loaded.scenario.has_prices()
 }
 
 /// Names the two defaults that understate the saving of a store against a topology without one.
@@ -70,8 +73,8 @@ fn adapting_cache(Loaded { scenario, file, .. }: &Loaded) -> Option<Note> {
     let plain = plain.filter(|one| one.memory.unwrap_or(file.knowledge.memory) > 0)?;
     let has_store =
         file.topology.iter().any(|one| one.learning.description().cpu_spent_at == ResourceKind::Store);
-    let compares_costs = scenario.has_prices() && has_store && scenario.behavior.reuse.queries.is_some();
-    (compares_costs && !scenario.behavior.reuse.returns_answers)
+    let compares_costs = scenario.has_prices() && has_store && scenario.workload.queries.is_some();
+    (compares_costs && file.knowledge.hit != HitFile::Return)
         .then(|| Note::AdaptingCache { baseline: plain.name.clone() })
 }
 
@@ -92,7 +95,7 @@ pub fn is_reuse_growing(loaded: &Loaded) -> bool {
     let lifetime = loaded.file.knowledge.time_to_live;
     let is_full =
         lifetime.zip(scenario.horizon.warm_up).is_some_and(|(lifetime, warm_up)| warm_up >= lifetime);
-    scenario.behavior.reuse.queries.is_some() && !scenario.lasts_until_done() && !is_full
+    scenario.workload.queries.is_some() && !scenario.lasts_until_done() && !is_full
 }
 
 /// The number of agents at which the lifetime of an outcome spans as many queries as the fit has seen. It is 0 if the
@@ -103,7 +106,7 @@ pub fn agents_at_end_of_data(all: &[Observed<'_>]) -> Option<f64> {
 
 fn end_of_data(observed: &Observed<'_>) -> Option<f64> {
     let scenario = observed.scenario();
-    let sample_count = f64::from(scenario.behavior.reuse.queries?.sample_count?);
+    let sample_count = f64::from(scenario.workload.queries?.sample_count?);
     let lifetime_s = observed.loaded.file.knowledge.time_to_live.map_or(f64::MAX, SimDuration::as_s);
     let size_and_queries = |one: Simulated<'_>| {
         let span_s = lifetime_s.min(scenario.closes_at(one.agent_count).as_s());

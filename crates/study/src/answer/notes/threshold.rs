@@ -21,7 +21,7 @@ pub fn gap_of_threshold(scenario: &Scenario) -> Option<Gap> {
 
 /// Warns if the random signatures of unrelated problems can match.
 fn chance_matches(scenario: &Scenario) -> Option<Gap> {
-    let policy = scenario.knowledge.as_ref().filter(|_| scenario.behavior.reuse.queries.is_none())?.policy;
+    let policy = scenario.knowledge.as_ref().filter(|_| scenario.workload.queries.is_none())?.policy;
     let of_pair = chance_within(policy.distance_max()?);
     let among = |count: u32| (count, 1.0 - libm::pow(1.0 - of_pair, count.into()));
     let (count, ratio) =
@@ -40,7 +40,7 @@ fn chance_within(distance: u32) -> f64 {
 /// Warns if generated queries are matched at a cosine that no fit has seen.
 fn unchecked_threshold(scenario: &Scenario) -> Option<Gap> {
     let cosine = scenario.knowledge.as_ref()?.policy.similarity_min;
-    (scenario.behavior.reuse.queries.is_some() && !CHECKED_COSINES.contains(&cosine))
+    (scenario.workload.queries.is_some() && !CHECKED_COSINES.contains(&cosine))
         .then_some(Gap::UncheckedThreshold { cosine, checked: CHECKED_COSINES.into_inner().into() })
 }
 

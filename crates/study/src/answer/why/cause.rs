@@ -194,7 +194,7 @@ fn lost(focus: &Focus<'_>, demand: Option<&Demand>) -> Option<GapCause> {
 fn wait_before_timeout(focus: &Focus<'_>, cause: &Overhead) -> Option<(ResourceId, f64)> {
     let Overhead::Timeout { time_ns, .. } = cause else { return None };
     let least_s = WAITING_RATIO_MIN * *time_ns as f64 / 1e9;
-    let has_subagents = focus.scenario().behavior.bodies.as_ref()?.has_subagents();
+    let has_subagents = focus.scenario().bodies.as_ref()?.has_subagents();
     focus.measured.delays().into_iter().find_map(|delay| {
         let Overhead::Queue(id) = delay.cause else { return None };
         let is_in_body = id.server().is_some()

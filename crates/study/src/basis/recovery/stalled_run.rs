@@ -116,7 +116,7 @@ impl StalledRun {
         let cycle_s = match &scenario.workload.arrivals {
             ArrivalPlan::Closed { think, .. } => think.mean(),
             ArrivalPlan::Bursts { every, .. } => every.as_s(),
-            _ => scenario.behavior.sessions.as_ref().map_or(0.0, |sessions| sessions.think.mean()),
+            _ => scenario.workload.sessions.as_ref().map_or(0.0, |sessions| sessions.think.mean()),
         };
         let span_s = Traffic { throughput_hz, cycle_s }.window_s(Window {
             task_count: TASK_COUNT_MIN,
@@ -126,7 +126,7 @@ impl StalledRun {
         });
         let period_s = stall.duration.max(PERIOD_MIN).as_s();
         let is_open = !matches!(scenario.workload.arrivals, ArrivalPlan::Closed { .. });
-        let pause_count = if is_open { scenario.behavior.session_turns_mean() - 1.0 } else { 0.0 };
+        let pause_count = if is_open { scenario.workload.session_turns_mean() - 1.0 } else { 0.0 };
         let settling_s = 3.0 * pause_count * (cycle_s + latency_s);
         let starts_s = undisturbed.warm_up_s.max(3.0 * latency_s).max(settling_s) + span_s;
         let stall_s = starts_s..starts_s + stall.duration.as_s();
@@ -312,9 +312,9 @@ impl StalledRun {
     }
 
     fn undisturbed_s_max(&self) -> f64 {
-        let Scenario { workload, behavior, .. } = &self.scenario;
+        let workload = &self.scenario.workload;
         let can_drift =
-            behavior.sessions.is_some() || workload.history.is_some() || !workload.phases.is_empty();
+            workload.sessions.is_some() || workload.history.is_some() || !workload.phases.is_empty();
         DRIFT_FACTORS_MAX[usize::from(can_drift)] * self.undisturbed.usual.latency_s
     }
 

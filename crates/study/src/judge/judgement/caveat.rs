@@ -159,7 +159,7 @@ pub(super) fn all(sample: Sample<'_>, checks: &[LimitCheck], bottleneck: Option<
         !scenario.lasts_until_done() && DeadlockedRuns::of(sample.runs).is_none() && sample.can_deadlock();
     let is_open = !matches!(scenario.workload.arrivals, ArrivalPlan::Closed { .. });
     let can_fill_with_parents = is_open
-        && scenario.behavior.admitted_count_max().is_none()
+        && scenario.admitted_count_max().is_none()
         && scenario.queues_subagents_behind_parents(sample.topology);
     let is_sustained =
         scenario.has_endless_posts(sample.agent_count) && !scenario.is_runaway(sample.agent_count);

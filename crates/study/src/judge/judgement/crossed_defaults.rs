@@ -26,7 +26,7 @@ pub(super) fn rules(sample: Sample<'_>) -> impl Iterator<Item = &'static str> {
 /// The mean number of steps in progress for each process. Without a hub, each core of a host has one, or there is only one.
 fn steps_per_process(sample: Sample<'_>, processes_per_hub: u32) -> Option<f64> {
     let Sample { scenario, topology, agent_count, .. } = sample;
-    let process_count = match (processes_per_hub, scenario.behavior.hosts) {
+    let process_count = match (processes_per_hub, scenario.hosts) {
         (0, Some(hosts)) => hosts.cores.saturating_mul(hosts.count(agent_count)),
         (0, None) => 1,
         (count, _) => count.saturating_mul(working_hub_count(scenario, topology, agent_count)?),
@@ -39,6 +39,6 @@ fn long_step_s(sample: Sample<'_>) -> Option<f64> {
     let wait_s = sample.mean(MetricKey::WaitForAgentMean)?;
     let is_prompt = wait_s <= WAIT_RATIO_MAX * sample.mean(MetricKey::TaskLatencyMean)?;
     let is_plain = sample.scenario.faults.is_empty() && sample.scenario.workload.graph.is_a_task_alone();
-    let has_bodies = sample.scenario.behavior.bodies.is_some();
+    let has_bodies = sample.scenario.bodies.is_some();
     sample.mean(MetricKey::TaskLatencyP99).filter(|_| is_prompt && is_plain && has_bodies)
 }

@@ -145,7 +145,7 @@ pub(super) fn first(
 }
 
 pub(super) fn of_database(scenario: &Scenario, outlook: &Outlook, agent_count: u32) -> Option<Doubt> {
-    let hosts = scenario.behavior.hosts.filter(|hosts| hosts.runs_servers)?;
+    let hosts = scenario.hosts.filter(|hosts| hosts.runs_servers)?;
     let (_, needed) = outlook.needs().find(|(resource, _)| *resource == Unlimited::Database)?;
     (needed > f64::from(hosts.cores) * f64::from(hosts.count(agent_count)))
         .then_some(Doubt::DatabaseBeyondHosts)
@@ -241,7 +241,7 @@ impl Sample<'_> {
             matches!(queue.resource.kind, ResourceKind::ProviderRequests | ResourceKind::ProviderTokens)
                 && queue.resource.utilization >= SATURATED_RATIO
         };
-        let mut routes = self.scenario.behavior.models.iter().flat_map(|models| &models.routes);
+        let mut routes = self.scenario.models.iter().flat_map(|models| &models.routes);
         self.scenario.recording.is_some()
             && routes.all(|route| route.retry.is_none())
             && queues.iter().any(is_saturated_quota)

@@ -289,7 +289,7 @@ fn assumptions(sample: Sample<'_>, fault: &FaultConfig) -> Vec<FaultAssumption> 
     let loses_memory = is_of_coordinator && is_crash && !topology.failover.saves_work;
     let omits_losses = topology.coordination.description().omits_losses_in_crashes;
     let has_losses = sample.mean(MetricKey::Lost) > Some(0.0);
-    let has_posts = sample.scenario.behavior.bodies.as_ref().is_some_and(Bodies::have_posts);
+    let has_posts = sample.scenario.bodies.as_ref().is_some_and(Bodies::have_posts);
     let all = [
         (fault.effect.is_outage() && fault.target.is_agents() && has_posts, FaultAssumption::PostsWait),
         (is_of_agents, of_agents),

@@ -8,7 +8,7 @@ use std::ops::Range;
 
 use ceiling_core::random::Sampler;
 use ceiling_model::swarm::Workload;
-use ceiling_model::workload::{ArrivalPlan, Generator};
+use ceiling_model::workload::{ArrivalPlan, Generator, GeneratorConfig};
 use ceiling_scenario::Scenario;
 use ceiling_sim::replicate_seed;
 
@@ -46,11 +46,12 @@ impl WindowArrivals<'_> {
     /// The work in the window of a replicate, relative to its mean. `None` if that mean is not known.
     pub(super) fn surplus(&self, replicate: u32) -> Option<f64> {
         let WindowArrivals { scenario, agent_count, ref window_s, latency_s } = *self;
-        if !has_constant_work(scenario) || scenario.behavior.sessions.is_some() || latency_s <= 0.0 {
+        if !has_constant_work(scenario) || scenario.workload.sessions.is_some() || latency_s <= 0.0 {
             return None;
         }
         let (seed, arrivals) = (replicate_seed(scenario.seed, replicate), &scenario.workload.arrivals);
-        let mut generator = Generator::new(&scenario.workload, seed, agent_count).ok()?;
+        let config = GeneratorConfig { seed, agent_count, ..GeneratorConfig::default() };
+        let mut generator = Generator::new(&scenario.workload, config).ok()?;
         let within_s = |at_s: f64| ((at_s + latency_s).min(window_s.end) - at_s.max(window_s.start)).max(0.0);
         let (rate_hz, work_s): (f64, f64) = match arrivals {
             ArrivalPlan::Closed { think, .. }

@@ -170,12 +170,11 @@ impl FoundCeiling {
     /// Whether longer runs at `value` would show nothing else than those of the search. They would if something fills slowly, if calls
     /// can hang, or if any work has failed, whose rate short runs underestimate.
     fn differs_only_by_length(&self, scenario: &Scenario, value: f64) -> bool {
-        let behavior = &scenario.behavior;
-        let fills_slowly = behavior.sessions.is_some()
+        let fills_slowly = scenario.workload.sessions.is_some()
             || scenario.workload.history.is_some()
             || !LongQuotas::of(scenario).is_empty();
-        let may_hang = scenario.step_model.iter().chain(&behavior.models).any(Models::have_failures)
-            || behavior.can_cancel();
+        let may_hang = scenario.step_model.iter().chain(&scenario.models).any(Models::have_failures)
+            || scenario.can_cancel();
         let has_no_losses = |one: &Evaluation| one.runs.iter().all(|run| run.summary.counts.lost == 0);
         self.is_over_agents()
             && follows_demands(scenario)
@@ -240,7 +239,7 @@ fn is_clearly_broken(check: &LimitCheck) -> bool {
 pub(crate) fn needs_check(scenario: &Scenario, agent_count: u32) -> bool {
     let mut rest = scenario.without_distant_limits(agent_count).into_owned();
     if !rest.ceiling.limits.is_empty() && rest.ceiling.is_of_busy_shares() {
-        rest.behavior.hosts = None;
+        rest.hosts = None;
         rest.cpu.iter_mut().for_each(|cpu| cpu.results.database = None);
     }
     differs_from_search(&rest)

@@ -99,7 +99,7 @@ impl<'a> Evaluations<'a> {
             let (scenario, agent_count) = self.variable.at(value)?;
             // The closed forms know nothing of bodies and sessions, which decide where the load goes.
             let scenario =
-                Some(scenario.without_distant_limits(agent_count)).filter(|near| near.behavior.is_empty())?;
+                Some(scenario.without_distant_limits(agent_count)).filter(|near| !near.has_behavior())?;
             let topology = &scenario.topologies[self.topology];
             let replicate_excess =
                 |replicate| Excess::of_placement(&scenario, topology, agent_count, replicate);

@@ -3,7 +3,7 @@
 //! Failed work leaves the queues, and quotas cap the cost. Limits on latency or cost therefore hold at any load.
 
 use ceiling_core::metrics::MetricKey;
-use ceiling_model::swarm::{AdmissionConfig, Behavior, Models};
+use ceiling_model::swarm::{AdmissionConfig, Models};
 use ceiling_scenario::{CeilingQuestion, Limit, Scenario};
 
 use super::found::FoundCeiling;
@@ -34,7 +34,7 @@ pub(super) fn with_failure_limit(
         found.unmeasured.retain(|unmeasured| *unmeasured != limit);
         Ok(found)
     };
-    if !question.is_of_busy_shares() || scenario.behavior.has_timeouts() {
+    if !question.is_of_busy_shares() || scenario.has_timeouts() {
         return limited();
     }
     let first = search(question)?;
@@ -48,11 +48,11 @@ pub(super) fn with_failure_limit(
 
 /// Whether load can make the work fail. A limit on failures that cannot occur would change the steps of a search.
 fn can_abandon(scenario: &Scenario) -> bool {
-    let Behavior { models, bodies, sessions, admission, .. } = &scenario.behavior;
+    let Scenario { models, bodies, workload, admission, .. } = scenario;
     let can_reject = admission.as_ref().is_some_and(AdmissionConfig::can_reject);
     let can_fail = models.iter().chain(&scenario.step_model).any(Models::can_abandon)
-        || scenario.workload.held.resources.iter().any(|resource| resource.kills);
+        || workload.held.resources.iter().any(|resource| resource.kills);
     can_reject
-        || scenario.behavior.can_abandon()
-        || (can_fail && (models.is_some() || bodies.is_some() || sessions.is_some()))
+        || scenario.can_abandon()
+        || (can_fail && (models.is_some() || bodies.is_some() || workload.sessions.is_some()))
 }

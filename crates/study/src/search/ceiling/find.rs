@@ -256,7 +256,7 @@ pub(super) fn sizes(scenario: &Scenario, question: &CeilingQuestion) -> Range {
     // If a backlog is the only work, there is no use for more agents than it has steps.
     let step_count = scenario.workload.graph.steps.len().max(1) as f64;
     let wakes_agents =
-        scenario.behavior.bodies.as_ref().is_some_and(|bodies| bodies.has_subagents() || bodies.have_posts());
+        scenario.bodies.as_ref().is_some_and(|bodies| bodies.has_subagents() || bodies.have_posts());
     let has_ends = scenario.lasts_until_done() && scenario.roles.len() == 1 && !wakes_agents;
     let backlog = scenario.workload.backlog.filter(|_| has_ends);
     let most = backlog.map_or(f64::INFINITY, |backlog| f64::from(backlog.job_count) * step_count);

@@ -63,9 +63,7 @@ impl Evaluations<'_> {
         agent_count: u32,
     ) -> Option<(Length, Option<Length>)> {
         // A probe ends before sessions or cascades have grown, or a long quota is used up.
-        if scenario.behavior.sessions.is_some()
-            || scenario.behavior.inbox().is_some()
-            || !self.long_quotas.is_empty()
+        if scenario.workload.sessions.is_some() || scenario.inbox().is_some() || !self.long_quotas.is_empty()
         {
             return None;
         }

@@ -39,8 +39,8 @@ impl Evaluations<'_> {
         let smaller = self.measured().filter(|one| one.value < value);
         let before = smaller.max_by(|one, other| one.value.total_cmp(&other.value))?;
         let cost_s = |one: &Evaluation| one.first().figures.value(MetricKey::CoordinationCpu);
-        let has_constant_cost =
-            cost_s(last)? <= RISE_FACTOR_MIN * cost_s(before)? && scenario.behavior.reuse.scan.is_zero();
+        let has_constant_cost = cost_s(last)? <= RISE_FACTOR_MIN * cost_s(before)?
+            && scenario.knowledge.as_ref().is_none_or(|knowledge| knowledge.scan.is_zero());
         let usage = first_usage(last);
         let lighter = first_usage(before);
         let are_agents_constant = self.variable.has_constant_agent_utilization();
@@ -60,7 +60,7 @@ impl Evaluations<'_> {
         let coordination = &scenario.topologies[self.topology].coordination;
         let is_drawn = coordination.coordinator_count(agent_count) > 1
             || bottleneck.instance.is_some()
-            || scenario.behavior.reuse.queries.is_some();
+            || scenario.workload.queries.is_some();
         let count = run.figures.value(MetricKey::Throughput)? * (one.closes_s(&scenario) - run.warm_up_s);
         (is_central && !is_drawn && count > 0.0).then_some(count)
     }

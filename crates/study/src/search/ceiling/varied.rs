@@ -107,7 +107,7 @@ pub fn find_need(
     execution: &Execution<'_>,
 ) -> Result<FoundCeiling, ExperimentError> {
     let range = Range { min, max, is_whole: varied.is_whole };
-    let is_fine = min >= FINE_MIN && (varied.read)(min).is_some_and(|scenario| !scenario.behavior.is_empty());
+    let is_fine = min >= FINE_MIN && (varied.read)(min).is_some_and(|scenario| scenario.has_behavior());
     varied.search(question, range, execution, FoundCeiling::reported_setting, |search| {
         let bracket = search.bracket(bracket_at_ends)?;
         if varied.is_whole && !is_fine { search.decide(&bracket) } else { search.refine(&bracket) }

@@ -45,8 +45,7 @@ impl LoneRun {
         agent_count: u32,
         has_cpu: bool,
     ) -> Option<LoneRun> {
-        let has_team =
-            scenario.behavior.bodies.as_ref().is_some_and(|all| all.has_subagents() || all.have_posts());
+        let has_team = scenario.bodies.as_ref().is_some_and(|all| all.has_subagents() || all.have_posts());
         let is_single = scenario.workload.graph.steps.len() <= 1
             && !has_team
             && !scenario.topologies[topology].binds_early();
@@ -57,8 +56,7 @@ impl LoneRun {
             () if has_cpu => agent_count,
             () => agent_count.min(small_count),
         };
-        let has_cache =
-            scenario.behavior.models.iter().flat_map(|all| &all.list).any(|model| model.cache.is_some());
+        let has_cache = scenario.models.iter().flat_map(|all| &all.list).any(|model| model.cache.is_some());
         let gap_factor = if has_cpu && !has_cache { GAP_FACTOR } else { SHORT_GAP_FACTOR };
         let calm = Calm {
             scenario: scenario.changed(remove_disturbances),
@@ -108,12 +106,18 @@ impl Calm {
                 return latency_s + think.mean();
             }
             // Only these arrivals have sessions.
-            ArrivalPlan::Open { rate, .. } if self.scenario.behavior.sessions.is_some() => {
+            ArrivalPlan::Open { rate, .. } if self.scenario.workload.sessions.is_some() => {
                 *rate = OpenRate::Total(1.0 / gap_s);
             }
             ArrivalPlan::Trace(log) if rate_hz.is_normal() => log.speed /= rate_hz * gap_s,
             ArrivalPlan::Trace(_) => (),
-            _ => *arrivals = ArrivalPlan::Bursts { count: 1, every: SimDuration::from_s(gap_s) },
+            _ => {
+                *arrivals = ArrivalPlan::Bursts {
+                    count: 1,
+                    every: SimDuration::from_s(gap_s),
+                    jitter: SimDuration::ZERO,
+                }
+            }
         }
         gap_s
     }
@@ -124,11 +128,10 @@ fn remove_disturbances(scenario: &mut Scenario) {
     scenario.faults.clear();
     scenario.workload.backlog = None;
     scenario.workload.phases = Phases::default();
-    scenario.behavior.burst_jitter = Default::default();
     if let Some(knowledge) = &mut scenario.knowledge {
         knowledge.policy.time_to_live_ns = Some(1);
     }
-    for models in scenario.behavior.models.iter_mut().chain(&mut scenario.step_model) {
+    for models in scenario.models.iter_mut().chain(&mut scenario.step_model) {
         for quota in &mut models.quotas {
             quota.renewal =
                 Renewal::Continuous { amount: quota.capacity, period: SimDuration::from_s(LATENCY_S_MIN) };

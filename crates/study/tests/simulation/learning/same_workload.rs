@@ -2,7 +2,7 @@
 
 use ceiling_core::metrics::{DecisionRecord, RunSummary};
 use ceiling_model::swarm::{Problem, Workload};
-use ceiling_model::workload::Generator;
+use ceiling_model::workload::{Generator, GeneratorConfig};
 use ceiling_sim::replicate_seed;
 use ceiling_study::run::Execution;
 use ceiling_testing::{first_or_all, two_forms};
@@ -128,8 +128,9 @@ fn open_arrivals_bring_the_same_tasks_under_every_topology() {
 #[test]
 fn a_task_is_a_function_of_its_address() {
     let scenario = load(SWARM, &[]).unwrap_or_else(|report| panic!("{report}")).scenario;
-    let generator = Generator::new(&scenario.workload, replicate_seed(1, 0), 12)
-        .expect("the workload has no trace to read");
+    let config =
+        GeneratorConfig { seed: replicate_seed(1, 0), agent_count: 12, ..GeneratorConfig::default() };
+    let generator = Generator::new(&scenario.workload, config).expect("the workload has no trace to read");
     for decision in runs(&[]).iter().flatten() {
         let client = decision.client.expect("the clients are closed-loop");
         let work = generator.closed_task(client, decision.number).work;

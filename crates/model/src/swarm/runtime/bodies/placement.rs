@@ -33,10 +33,14 @@ pub(in crate::swarm) enum SubagentBinding {
 }
 
 impl SubagentBinding {
-    pub(in crate::swarm) fn of(bodies: &Bodies, assignment: Assignment) -> SubagentBinding {
+    pub(in crate::swarm) fn of(
+        bodies: &Bodies,
+        assignment: Assignment,
+        takes_free_agents: bool,
+    ) -> SubagentBinding {
         if !bodies.has_subagents() || assignment == Assignment::AnyIdle {
             SubagentBinding::Late
-        } else if bodies.take_free_agents {
+        } else if takes_free_agents {
             SubagentBinding::Free
         } else {
             SubagentBinding::Assigned

@@ -13,7 +13,7 @@ use ceiling_core::stations::{Admission, JobId, Visit, VisitTable};
 use crate::swarm::lanes::Rank;
 use crate::swarm::runtime::engine::Engine;
 use crate::swarm::state::job::{Job, Stage};
-use crate::swarm::{Part, Ports, StationId};
+use crate::swarm::{Part, Ports, Precedence, StationId};
 
 /// The state of priority scheduling.
 #[derive(Clone, Debug)]
@@ -41,10 +41,10 @@ pub(super) enum Queued {
 
 impl Priorities {
     /// Takes the priority of each kind of work, and whether it preempts. Returns `None` if all have the same rank.
-    pub(in crate::swarm) fn new(kinds: &[(u8, bool)], is_fair: bool, agent_count: u32) -> Option<Priorities> {
-        let are_equal = kinds.windows(2).all(|pair| pair[0].0 == pair[1].0);
+    pub(in crate::swarm) fn new(kinds: &[Precedence], is_fair: bool, agent_count: u32) -> Option<Priorities> {
+        let are_equal = kinds.windows(2).all(|pair| pair[0].priority == pair[1].priority);
         (is_fair || !are_equal).then(|| Priorities {
-            preempts: kinds.iter().map(|(_, preempts)| *preempts).collect(),
+            preempts: kinds.iter().map(|kind| kind.preempts).collect(),
             last_started: vec![JobId::NONE; agent_count as usize],
             last_queued: BTreeMap::new(),
             last_turns: BTreeMap::new(),

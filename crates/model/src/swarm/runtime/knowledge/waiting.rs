@@ -11,10 +11,9 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use ceiling_core::kernel::SimDuration;
 
 use super::Knowledge;
-use crate::swarm::behavior::Reach;
 use crate::swarm::matcher::{Matcher, Moment};
 use crate::swarm::runtime::engine::Engine;
-use crate::swarm::{Packet, Ports, Problem, TaskId, Workload};
+use crate::swarm::{Packet, Ports, Problem, Reach, TaskId, Workload};
 
 /// With coalescing, this many of the latest outcomes stay available for this long, until a store has them.
 const RECENT_COUNT_MAX: usize = 16;

@@ -32,13 +32,13 @@ pub struct RecordConfig {
     pub notices_conflicts: bool,
     /// Whether newer work cancels work that still waits for the same record.
     pub cancels_waiting: bool,
+    /// When a write is retried after a conflict. With `None` it is retried at once, without limit.
+    pub retry: Option<RetryPolicy>,
 }
 
 /// The records of a run. Records of all kinds are numbered consecutively.
 pub(in crate::swarm) struct Records {
     configs: Vec<RecordConfig>,
-    /// By kind, or empty: when a write is retried after a conflict.
-    retries: Vec<Option<RetryPolicy>>,
     /// By step: the kind that it updates.
     updates: Vec<Option<u16>>,
     /// By kind: the number of its first record.
@@ -79,11 +79,7 @@ impl Waiting {
 
 impl Records {
     /// Returns `None` if there are no records.
-    pub(in crate::swarm) fn new(
-        configs: Vec<RecordConfig>,
-        retries: Vec<Option<RetryPolicy>>,
-        held: &HeldResources,
-    ) -> Option<Self> {
+    pub(in crate::swarm) fn new(configs: Vec<RecordConfig>, held: &HeldResources) -> Option<Self> {
         if configs.is_empty() {
             return None;
         }
@@ -104,7 +100,6 @@ impl Records {
             are_ordered: false,
             waiting: vec![None; waiting_count],
             configs,
-            retries,
         })
     }
 
@@ -174,7 +169,7 @@ impl Records {
         number: u16,
         chance: f64,
     ) -> Option<SimDuration> {
-        let retry = self.kind(engine, task).and_then(|kind| *self.retries.get(usize::from(kind))?);
+        let retry = self.kind(engine, task).and_then(|kind| self.configs[usize::from(kind)].retry);
         let delay = retry.map_or(Some(SimDuration::ZERO), |retry| retry.delay(number, None, chance))?;
         self.reads[task.index()].is_in_backoff = !delay.is_zero();
         Some(delay)

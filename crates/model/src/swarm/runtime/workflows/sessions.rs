@@ -11,6 +11,8 @@ use crate::swarm::{Task, TaskId};
 pub(in crate::swarm) struct Sessions {
     /// With `None`, each request is its own session.
     config: Option<SessionConfig>,
+    /// Whether the first session of each client ends at a random turn.
+    is_staggered: bool,
     table: Pool<Session>,
     /// By task slot. A task may outlive its session, such as a step that a quorum has not waited for.
     of_tasks: Vec<Option<SessionRef>>,
@@ -45,8 +47,8 @@ pub(in crate::swarm) struct SessionRef {
 }
 
 impl Sessions {
-    pub(in crate::swarm) fn new(config: Option<SessionConfig>) -> Sessions {
-        Sessions { config, table: Pool::default(), of_tasks: Vec::new(), last_serial: 0 }
+    pub(in crate::swarm) fn new(config: Option<SessionConfig>, is_staggered: bool) -> Sessions {
+        Sessions { config, is_staggered, table: Pool::default(), of_tasks: Vec::new(), last_serial: 0 }
     }
 
     /// Starts a session with the request `first` in the slot `task`. Returns the number of later requests.
@@ -61,7 +63,7 @@ impl Sessions {
         let mut skipped_count = 0;
         let requests = match &self.config {
             Some(SessionConfig { recorded: Some(replay), .. }) => replay.draw_session(draw, arrived_at),
-            Some(config) if config.is_staggered && first.number() == 0 => {
+            Some(config) if self.is_staggered && first.number() == 0 => {
                 let turn_count = config.turns.draw(draw);
                 let left_count = 1 + below(mixed(draw, 0), turn_count.into()) as u32;
                 skipped_count = turn_count.saturating_sub(left_count);
