@@ -2,7 +2,7 @@
 
 use super::Fabric;
 use crate::swarm::runtime::workflows::{context, steps};
-use crate::swarm::{AgentId, Ports, StepSet, TaskId, WorkflowGraph};
+use crate::swarm::{Ports, StepSet, TaskId, WorkflowGraph};
 
 /// Workflows with several steps. A plane for single tasks needs none of these methods.
 impl<P: Ports> Fabric<P> {
@@ -91,11 +91,6 @@ impl<P: Ports> Fabric<P> {
     pub(crate) fn is_last_end(&self, task: TaskId) -> bool {
         let (workflow, step) = steps::step_of(&self.engine, task);
         self.engine.workflows.is_last_end(workflow, step)
-    }
-
-    /// The agent that was given `step` of the workflow of `task`, if any.
-    pub(crate) fn agent_of(&self, task: TaskId, step: u16) -> Option<AgentId> {
-        self.engine.workflows.agent(self.task(task).workflow, step)
     }
 
     /// The steps that the workflow of `task` executes.
