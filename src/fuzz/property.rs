@@ -160,7 +160,7 @@ fn components_sum_to_latency(trial: &Trial<'_>) -> Result<(), String> {
 /// Compares the totals with the amounts of each model, and each part with its whole.
 fn model_use_adds_up(trial: &Trial<'_>) -> Result<(), String> {
     let figures = &trial.summary.figures;
-    let configs = || trial.loaded.scenario.models.iter().flat_map(|models| &models.list);
+    let configs = || trial.loaded.scenario.named_models().into_iter().flat_map(|models| &models.list);
     for model in figures.models() {
         let mut amounts =
             model.tokens.values().into_iter().chain(model.calls).chain(model.unanswered_attempts);
@@ -236,7 +236,7 @@ fn ratios_are_in_range(trial: &Trial<'_>) -> Result<(), String> {
 /// Skips the limits that report the load offered to them, which includes the work that they turn away.
 fn utilization_is_in_range(trial: &Trial<'_>) -> Result<(), String> {
     let refills = [ResourceKind::ProviderTokens, ResourceKind::ProviderRequests];
-    let has_models = trial.loaded.scenario.models.is_some();
+    let has_models = trial.loaded.scenario.named_models().is_some();
     let is_offered = |load: &ResourceLoad| {
         refills.contains(&load.kind)
             || load.is_admission()

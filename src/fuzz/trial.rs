@@ -209,8 +209,7 @@ fn is_slow_backlog(request: &RunRequest<'_>, budget: u64) -> bool {
     };
     let finishes_without_timeouts = || {
         let scenario = request.scenario;
-        let all = scenario.step_model.iter().chain(&scenario.models);
-        let has_timeout = all.flat_map(|models| &models.list).any(|model| model.timeout.is_some());
+        let has_timeout = scenario.models.list.iter().any(|model| model.timeout.is_some());
         has_timeout && changed(&remove_timeouts).is_some_and(|run| !has_exhausted_budget(&run))
     };
     request.scenario.lasts_until_done()
@@ -220,10 +219,8 @@ fn is_slow_backlog(request: &RunRequest<'_>, budget: u64) -> bool {
 
 /// Removes the timeouts of all model calls, and the hangs that need them.
 fn remove_timeouts(scenario: &mut Scenario) {
-    for models in scenario.step_model.iter_mut().chain(&mut scenario.models) {
-        models.list.iter_mut().for_each(|model| model.timeout = None);
-        models.servers.iter_mut().for_each(|server| server.hang_ratio = 0.0);
-    }
+    scenario.models.list.iter_mut().for_each(|model| model.timeout = None);
+    scenario.models.servers.iter_mut().for_each(|server| server.hang_ratio = 0.0);
 }
 
 /// The event budget of a generated run, as a multiple of its target event count.

@@ -85,7 +85,7 @@ fn in_process(survey: &Survey<'_>) -> Option<(String, Proposal)> {
 /// A replay has the recorded cache hits at any lifetime.
 fn lifetimes(survey: &Survey<'_>) -> Ladder {
     let loaded = survey.runner.study.base();
-    let models = loaded.scenario.models.iter().filter(|_| loaded.scenario.recording.is_none());
+    let models = loaded.scenario.named_models().into_iter().filter(|_| loaded.scenario.recording.is_none());
     let caches: Vec<(usize, f64)> = models
         .flat_map(|models| &models.list)
         .filter_map(|model| {

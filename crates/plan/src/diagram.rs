@@ -79,7 +79,7 @@ fn activity(survey: &Survey<'_>) -> String {
 }
 
 fn models(scenario: &Scenario) -> Vec<(String, String)> {
-    let Some(models) = &scenario.models else { return Vec::new() };
+    let Some(models) = scenario.named_models() else { return Vec::new() };
     let count_of = |name: &str| {
         let is_own = |op: &ReplayOp| matches!(op, ReplayOp::Call { route, .. } if models.first_of(*route).name == name);
         Some(scenario.recording.as_ref()?.replay.mean_total(|op| is_own(op).into()))
@@ -128,7 +128,7 @@ fn users_of(survey: &Survey<'_>, resource: &ResourceLoad) -> Vec<String> {
     let tools = holds
         .filter(|(_, held)| ResourceId::pool(held) == resource.id)
         .map(|(span, _)| format!("tool {span}"));
-    let models = loaded.scenario.models.iter().flat_map(|models| {
+    let models = loaded.scenario.named_models().into_iter().flat_map(|models| {
         let uses = |model: &&ceiling_model::swarm::ModelConfig| {
             resource.server() == Some(&models.servers[usize::from(model.server)].id)
                 || model.quotas.iter().any(|quota| models.quotas[usize::from(*quota)].id == resource.id)

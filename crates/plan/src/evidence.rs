@@ -187,7 +187,7 @@ fn unreached(survey: &Survey<'_>, checks: &ForecastChecks, need: &Need) -> Gap {
 /// How the first model with a quota on tokens counts them.
 fn token_rule(survey: &Survey<'_>) -> Option<String> {
     let loaded = survey.runner.study.base();
-    let models = loaded.scenario.models.as_ref().filter(|_| loaded.scenario.recording.is_some())?;
+    let models = loaded.scenario.named_models().filter(|_| loaded.scenario.recording.is_some())?;
     let is_of_tokens =
         |index: &u16| !matches!(models.quotas[usize::from(*index)].counts, Counted::Requests | Counted::Cost);
     let preset = |name: &str| {

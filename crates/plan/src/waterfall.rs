@@ -126,7 +126,7 @@ fn store_label(station: &str) -> Option<&'static str> {
 }
 
 fn only_model_of_provider(scenario: &Scenario) -> Option<&str> {
-    let models = scenario.models.as_ref()?;
+    let models = scenario.named_models()?;
     let mut own = models.list.iter().filter(|model| {
         model.name != PROVIDER && models.servers[usize::from(model.server)].id == Server::Provider
     });

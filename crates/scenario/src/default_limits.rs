@@ -103,7 +103,7 @@ fn long_step_s(config: &TaskConfig) -> f64 {
 
 /// The most model calls that a body and its subagents each make on average, or that a long loop makes.
 fn calls_per_agent(scenario: &Scenario) -> f64 {
-    let Some((bodies, models)) = scenario.bodies.as_ref().zip(scenario.models.as_ref()) else {
+    let Some((bodies, models)) = scenario.bodies.as_ref().zip(scenario.named_models()) else {
         return 0.0;
     };
     let estimates = (0..bodies.list.len() as u16).map(|index| Estimate::of(bodies, models, index));

@@ -12,7 +12,8 @@ use super::Scenario;
 const DISTANCE_FACTOR: f64 = 10.0;
 
 impl Scenario {
-    /// The scenario without admission control and `[provider]`, where these have no effect at `agent_count` agents.
+    /// The scenario without admission control, and without a model that only sets limits, where these have no effect at
+    /// `agent_count` agents.
     pub fn without_distant_limits(&self, agent_count: u32) -> Cow<'_, Scenario> {
         let mut scenario = Cow::Borrowed(self);
         if self.has_agents_as_needed() {
@@ -21,8 +22,9 @@ impl Scenario {
         if self.admission.as_ref().is_some_and(|admission| self.admits_all(admission, agent_count)) {
             scenario.to_mut().admission = None;
         }
-        if self.step_model.as_ref().is_some_and(|provider| self.serves_all(provider, agent_count)) {
-            scenario.to_mut().step_model = None;
+        if self.serves_all(agent_count) {
+            let default_prices = self.models.default_prices;
+            scenario.to_mut().models = Models { default_prices, ..Models::default() };
         }
         scenario
     }
@@ -36,9 +38,10 @@ impl Scenario {
             && maxima.flatten().all(|count| f64::from(*count) >= distant_count)
     }
 
-    fn serves_all(&self, provider: &Models, agent_count: u32) -> bool {
-        let server = &provider.servers[0];
-        !provider.have_failures()
+    fn serves_all(&self, agent_count: u32) -> bool {
+        let Some(server) = self.models.default_server() else { return false };
+        self.named_models().is_none()
+            && !self.models.have_failures()
             && server.slowdown == 0.0
             && server
                 .concurrency
@@ -48,11 +51,10 @@ impl Scenario {
 
     /// Whether a quota is never restored.
     pub fn has_final_quota(&self) -> bool {
-        let mut quotas = self.models.iter().flat_map(|models| &models.quotas);
-        quotas.any(|quota| quota.renewal == Renewal::Never)
+        self.models.quotas.iter().any(|quota| quota.renewal == Renewal::Never)
     }
 
-    /// The quotas, without those of `[provider]` that are distant at `agent_count` agents.
+    /// The quotas, without those that are distant at `agent_count` agents. No quota of named models counts as distant.
     pub fn quotas_in_reach(&self, agent_count: u32) -> impl Iterator<Item = &Quota> {
         let agent_count = if self.has_agents_as_needed() { u32::MAX } else { agent_count };
         let calls_hz = DISTANCE_FACTOR * f64::from(agent_count) / self.workload.solve_s_mean();
@@ -61,7 +63,7 @@ impl Scenario {
                 if quota.counts == Counted::Requests { Some(1.0) } else { self.workload.tokens_mean() };
             per_call.is_none_or(|per_call| quota.allowed_in(1.0) < per_call * calls_hz)
         };
-        let of_provider = self.step_model.iter().flat_map(|provider| &provider.quotas).filter(is_in_reach);
-        self.models.iter().flat_map(|models| &models.quotas).chain(of_provider)
+        let are_named = self.named_models().is_some();
+        self.models.quotas.iter().filter(move |quota| are_named || is_in_reach(quota))
     }
 }

@@ -85,7 +85,7 @@ impl Ignored {
 
 /// Whether calls can wait for a model, or be rate-limited.
 fn has_model_limits(scenario: &Scenario) -> bool {
-    scenario.models.as_ref().or(scenario.step_model.as_ref()).is_some_and(|models| {
+    scenario.called_models().is_some_and(|models| {
         let mut servers = models.servers.iter();
         !models.quotas.is_empty()
             || servers.any(|server| server.concurrency.is_some() || server.hosting.is_some())

@@ -13,7 +13,7 @@ use crate::inputs::{Input, InputKind};
 /// Each has the value that the validated scenario holds. Runs show whether it has an effect.
 pub(crate) fn defaults(document: &Document, loaded: &Loaded, topology: usize) -> Vec<Input> {
     let scenario = &loaded.scenario;
-    let models = scenario.models.as_ref().or(scenario.step_model.as_ref());
+    let models = scenario.called_models();
     let of_models = models.into_iter().flat_map(|models| {
         (0..loaded.file.model.len()).flat_map(move |index| of_model(document, models, index))
     });

@@ -68,7 +68,7 @@ impl Scenario {
     fn has_calls_timed_by_tokens(&self) -> bool {
         let mut actions = self.bodies.iter().flat_map(Bodies::actions);
         let is_logged = matches!(&self.workload.arrivals, ArrivalPlan::Trace(trace) if trace.has_tokens);
-        self.models.is_some()
+        self.named_models().is_some()
             && (is_logged
                 || self.recording.is_some()
                 || self.workload.decided().any(|config| matches!(config.solve, Solve::ByTokens(_)))

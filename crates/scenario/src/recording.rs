@@ -92,7 +92,7 @@ impl Scenario {
 
     /// Whether the first model of a route has a limit on its concurrency, a quota, or replicas.
     pub fn is_route_limited(&self, route: u16) -> bool {
-        self.models.as_ref().is_some_and(|models| {
+        self.named_models().is_some_and(|models| {
             let model = models.first_of(route);
             !model.quotas.is_empty()
                 || models.hosting(model).is_some()

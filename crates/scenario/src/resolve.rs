@@ -58,7 +58,7 @@ use ceiling_model::workload::{ArrivalPlan, WorkloadPlan};
 use self::behavior::{Parts, Workload, behavior};
 use self::faults::faults;
 use self::knowledge::knowledge;
-use self::provider::step_model;
+use self::provider::provider;
 use self::roles::roles;
 use self::topologies::{check_names, topology};
 use self::workload::workload;
@@ -91,12 +91,12 @@ pub(super) fn resolve(
     let logged_steps = workload.as_mut().zip(step_indices.as_deref()).and_then(|(plan, step_indices)| {
         logged_work::logged_steps(file, plan, step_indices, findings, files)
     });
-    let step_model = step_model(file, workload.as_ref().filter(|_| !file.has_own_calls()), findings, files);
+    let provider = provider(file, workload.as_ref().filter(|_| !file.has_own_calls()), findings, files);
     let steps = workload
         .as_mut()
         .zip(step_indices.as_deref())
         .map(|(plan, step_indices)| Workload { plan, step_indices });
-    let behavior = behavior(file, step_model.as_ref(), steps, findings, files);
+    let behavior = behavior(file, provider.as_ref(), steps, findings, files);
     let knowledge = workload.as_ref().and_then(|workload| knowledge(file, workload, findings, files));
     let queries = queries::queries(file, workload.as_ref(), findings);
     queries::check_reuse(file, workload.as_ref(), findings);
@@ -129,8 +129,7 @@ pub(super) fn resolve(
         roles,
         workload: WorkloadPlan { logged_steps, queries, ..workload? },
         knowledge,
-        step_model,
-        models: None,
+        models: provider.unwrap_or_default(),
         bodies: None,
         admission: None,
         hosts: None,
@@ -349,7 +348,7 @@ fn check_cores(scenario: &Scenario, findings: &mut Findings) {
             findings.report(Mistake::new(message).at(at).help(help));
         }
     };
-    let provider = scenario.step_model.as_ref().and_then(|model| model.servers[0].concurrency);
+    let provider = scenario.models.default_server().and_then(|server| server.concurrency);
     check(provider.unwrap_or(0), "provider.concurrency".to_owned());
     for (index, topology) in scenario.topologies.iter().enumerate() {
         let planes = [

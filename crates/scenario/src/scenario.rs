@@ -2,8 +2,8 @@
 
 use ceiling_core::metrics::Server;
 use ceiling_model::swarm::{
-    AdmissionConfig, AgentClass, Bodies, Budget, Costs, FaultConfig, Feature, Features, Hosting, HostsConfig,
-    InboxConfig, KnowledgeConfig, ModelConfig, Models, Role, WhenFull,
+    AdmissionConfig, AgentClass, Bodies, Budget, CallTiming, Costs, FaultConfig, Feature, Features, Hosting,
+    HostsConfig, InboxConfig, KnowledgeConfig, ModelConfig, Models, Role, WhenFull,
 };
 use ceiling_model::workload::WorkloadPlan;
 
@@ -58,11 +58,8 @@ pub struct Scenario {
     pub workload: WorkloadPlan,
     /// How agents store and reuse outcomes. `None` if tasks have no problems.
     pub knowledge: Option<KnowledgeConfig>,
-    /// The one model that `[provider]` stands for. Without named models, each step calls it for the step's own duration.
-    /// `None` if every such call is served immediately.
-    pub step_model: Option<Models>,
-    /// The named models that agents call.
-    pub models: Option<Models>,
+    /// The models that agents call, and the prices of tokens.
+    pub models: Models,
     /// What agents do inside their steps.
     pub bodies: Option<Bodies>,
     /// The limits on the requests that enter the system.
@@ -110,8 +107,8 @@ impl Scenario {
             .with(Feature::Records, !workload.records.is_empty())
             .with(Feature::RecordConflicts, has_conflicts)
             .with(Feature::Knowledge, self.knowledge.is_some())
-            .with(Feature::Provider, self.step_model.is_some())
-            .with(Feature::CallFailures, self.step_model.as_ref().is_some_and(Models::have_failures))
+            .with(Feature::Provider, !self.models.is_empty())
+            .with(Feature::CallFailures, self.models.have_failures())
             .with(Feature::Faults, !self.faults.is_empty())
             .with(Feature::Backlog, workload.backlog.is_some())
             .with(Feature::Phases, !workload.phases.is_empty())
@@ -126,7 +123,7 @@ impl Scenario {
 
     /// Whether the scenario has named models, bodies, sessions or admission control.
     pub fn has_behavior(&self) -> bool {
-        self.models.is_some()
+        self.named_models().is_some()
             || self.bodies.is_some()
             || self.workload.sessions.is_some()
             || self.admission.is_some()
@@ -189,21 +186,31 @@ impl Scenario {
         self.features().are_undisturbed()
     }
 
-    /// The replicas of each self-hosted model, with its server.
-    pub fn hosted(&self) -> impl Iterator<Item = (&Server, &Hosting)> {
-        self.models.iter().flat_map(Models::hosted).map(|(server, hosting)| (&server.id, hosting))
+    /// The models, if there are any.
+    pub fn called_models(&self) -> Option<&Models> {
+        Some(&self.models).filter(|models| !models.is_empty())
     }
 
-    /// The names of the models to which a limit of `[provider]` does not apply, because they have their own.
+    /// The models, if they time and bill their own calls, so that results report each by its name.
+    pub fn named_models(&self) -> Option<&Models> {
+        Some(&self.models).filter(|models| models.timing == CallTiming::ByModel)
+    }
+
+    /// The replicas of each self-hosted model, with its server.
+    pub fn hosted(&self) -> impl Iterator<Item = (&Server, &Hosting)> {
+        self.models.hosted().map(|(server, hosting)| (&server.id, hosting))
+    }
+
+    /// The names of the models to which a limit of the default server does not apply, because they have their own.
     pub fn models_with_own_limits(&self) -> impl Iterator<Item = &str> {
-        self.step_model.iter().zip(&self.models).flat_map(|(provider, models)| {
-            let lacks_limit = |model: &&ModelConfig| {
-                let has_own_server = model.server != 0 && models.hosting(model).is_none();
-                (has_own_server && provider.servers[0].concurrency.is_some())
-                    || provider.list[0].quotas.iter().any(|quota| !model.quotas.contains(quota))
-            };
-            models.list.iter().filter(lacks_limit).map(|model| model.name.as_str())
-        })
+        let models = &self.models;
+        let has_concurrency = models.default_server().is_some_and(|server| server.concurrency.is_some());
+        let lacks_limit = move |model: &&ModelConfig| {
+            let has_own_server = model.server != 0 && models.hosting(model).is_none();
+            (has_own_server && has_concurrency)
+                || models.default_quotas().any(|quota| !model.quotas.contains(&quota))
+        };
+        models.list.iter().filter(lacks_limit).map(|model| model.name.as_str())
     }
 
     /// Returns a copy of the model with `change` applied.

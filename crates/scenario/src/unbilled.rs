@@ -8,8 +8,7 @@ use super::Scenario;
 impl Scenario {
     /// Whether the scenario states any price.
     pub fn has_prices(&self) -> bool {
-        let mut models = self.models.iter().flat_map(|models| &models.list);
-        self.workload.prices.is_some() || models.any(|model| model.prices.is_some())
+        self.models.default_prices.is_some() || self.models.list.iter().any(|model| model.prices.is_some())
     }
 
     /// Whether every model call has token counts, so that a model that bills no tokens is free. In a recording, a call without

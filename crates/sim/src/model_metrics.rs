@@ -52,7 +52,7 @@ impl Measurements<'_, '_> {
         let wait_ns = recorded.wait_ns + calls.hosted.as_ref().map_or(0, |hosted| hosted.wait_ns);
         metrics.set(ProviderWaitMean, wait_ns as f64 / recorded.served_count as f64 / 1e9);
         metrics.set(ProviderRefusals, self.per_task(recorded.refused_count as f64));
-        let Some(config) = &self.request.scenario.models else { return };
+        let Some(config) = self.request.scenario.named_models() else { return };
         let sum = |count: fn(&ModelTotals) -> u64| calls.models.iter().map(count).sum::<u64>() as f64;
         let answered_count = sum(|model| model.answered_count);
         metrics.set(ModelCalls, self.per_task(answered_count));
@@ -131,7 +131,7 @@ impl Measurements<'_, '_> {
     pub(super) fn tokens_and_cost(&self, metrics: &mut Figures) {
         use MetricKey::*;
         let bills = self.bills();
-        let has_calls = self.request.scenario.models.is_some();
+        let has_calls = self.request.scenario.named_models().is_some();
         let tokens = bills
             .iter()
             .fold(ByToken::<u64>::default(), |all, bill| all.zip(bill.tokens, |sum, count| sum + count));
@@ -164,7 +164,7 @@ impl Measurements<'_, '_> {
         metrics.set(TotalCost, self.request.scenario.is_one_job().then_some(cost));
         metrics.set(CostPerRequest, self.per_request(cost));
         metrics.set(CostPerDay, cost / self.window.length().as_s() * SECONDS_PER_DAY);
-        let mut models = self.request.scenario.models.iter().flat_map(|models| &models.list);
+        let mut models = self.request.scenario.models.list.iter();
         if metrics.value(CacheHits).is_some() && models.any(|model| model.cache.is_some()) {
             let expired =
                 |bill: &Bill<'_>| Some(bill.totals?.expired_tokens as f64 * bill.prices?.cache_write / 1e6);
@@ -178,12 +178,9 @@ impl Measurements<'_, '_> {
     /// The bill of each model, and that of a supervisor. Empty if the run counts no tokens.
     fn bills(&self) -> Vec<Bill<'_>> {
         let (scenario, recorder) = (self.request.scenario, &self.remains.recorder);
-        let default_prices = scenario.workload.prices.map(|prices| {
-            let (input, output) = (prices.input_per_million, prices.output_per_million);
-            ByToken { input, cache_write: input, cache_read: input, output }
-        });
+        let default_prices = scenario.models.default_prices;
         let Some(CallTotals { config, models, .. }) =
-            self.remains.calls.as_ref().filter(|_| scenario.models.is_some())
+            self.remains.calls.as_ref().filter(|_| scenario.named_models().is_some())
         else {
             let supervisor = recorder.supervisor_tokens.unwrap_or_default();
             let (input, output) =

@@ -9,7 +9,7 @@ use std::borrow::Cow;
 use ceiling_core::kernel::SimTime;
 use ceiling_core::metrics::{ResourceUse, RunSummary};
 use ceiling_core::stations::Renewal;
-use ceiling_model::swarm::{Models, Quota};
+use ceiling_model::swarm::Quota;
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::Scenario;
 
@@ -44,9 +44,7 @@ pub(super) fn steady_run<'a>(
         let spent: Vec<&Quota> = unspent
             .extract_if(.., |quota| exceeds(quota, |used| used.offered_ratio > USED_UP_RATIO_MIN))
             .collect();
-        let changed = scenario.to_mut();
-        let all = changed.step_model.iter_mut().chain(&mut changed.models);
-        for quota in all.flat_map(|models| &mut models.quotas) {
+        for quota in &mut scenario.to_mut().models.quotas {
             quota.starts_spent |= spent.iter().any(|one| one.id == quota.id);
         }
     }
@@ -56,18 +54,14 @@ pub(super) fn steady_run<'a>(
 pub(super) fn spendable<'a>(request: &RunRequest<'a>) -> impl Iterator<Item = &'a Quota> {
     let scenario = request.scenario;
     let has_warm_up = request.opens_at > SimTime::ZERO && !scenario.lasts_until_done();
-    let of_models = move |models: &'a Models| {
-        let is_spendable = move |(index, quota): &(u16, &Quota)| {
-            let has_steady_state = match &scenario.workload.arrivals {
-                ArrivalPlan::Closed { .. } => true,
-                ArrivalPlan::Trace(trace) if !trace.is_repeated => false,
-                _ => scenario.sheds_calls_at(models, *index),
-            };
-            let is_brief =
-                matches!(quota.renewal, Renewal::Continuous { .. }) && quota.long_period().is_none();
-            has_warm_up && has_steady_state && is_brief
+    let is_spendable = move |(index, quota): &(u16, &Quota)| {
+        let has_steady_state = match &scenario.workload.arrivals {
+            ArrivalPlan::Closed { .. } => true,
+            ArrivalPlan::Trace(trace) if !trace.is_repeated => false,
+            _ => scenario.sheds_calls_at(*index),
         };
-        (0..).zip(&models.quotas).filter(is_spendable).map(|(_, quota)| quota)
+        let is_brief = matches!(quota.renewal, Renewal::Continuous { .. }) && quota.long_period().is_none();
+        has_warm_up && has_steady_state && is_brief
     };
-    scenario.step_model.iter().chain(&scenario.models).flat_map(of_models)
+    (0..).zip(&scenario.models.quotas).filter(is_spendable).map(|(_, quota)| quota)
 }

@@ -221,7 +221,6 @@ impl<'a> RunRequest<'a> {
             queries: plan.queries.map(|queries| queries.mix),
             first_expiries: self.first_expiries(workload.topics()),
             models: scenario.models.clone(),
-            step_model: scenario.step_model.clone(),
             bodies: scenario.bodies.clone(),
             takes_free_agents: scenario.with_free_agents.contains(&topology.name),
             sessions: plan.sessions.clone(),

@@ -180,7 +180,7 @@ impl Measurements<'_, '_> {
             };
             // Reservations and large calls can exhaust a quota long before all of it is used.
             let exhausted_ratio = used.exhausted_ns as f64 / self.window.length().as_ns() as f64;
-            let utilization = match config.counts_offered_load {
+            let utilization = match config.counts_offered_load() {
                 true => {
                     utilization.max(exhausted_ratio * (offered / (used.admitted as f64).max(1.0)).max(1.0))
                 }

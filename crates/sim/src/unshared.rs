@@ -37,9 +37,8 @@ pub(super) fn unshared_resources(scenario: &Scenario, agent_count: u32) -> Vec<R
     });
     let records =
         (0..).zip(&workload.records).filter(|(index, _)| is_needed(&|needs| needs.updates == Some(*index)));
-    let models = scenario.models.as_ref().or(scenario.step_model.as_ref());
     let calls = |step: usize| steps.get(step).is_none_or(|step| !step.is_human);
-    let servers = models.filter(|_| has_one_user(&calls)).into_iter().flat_map(|models| &models.servers);
+    let servers = scenario.models.servers.iter().filter(|_| has_one_user(&calls));
     held.map(|(index, _)| scenario.pool_id(usize::from(index)))
         .chain(records.map(|(_, config)| ResourceId::Record(config.name.clone())))
         .chain(servers.map(|server| ResourceId::Server(server.id.clone(), ServerLimit::Calls)))

@@ -1,6 +1,6 @@
 //! The nouns and units in which an answer is worded.
 
-use ceiling_core::metrics::{ResourceId, ResourceLoad, Server};
+use ceiling_core::metrics::ResourceLoad;
 use ceiling_model::swarm::Models;
 use ceiling_numbers::{RateUnit, counted};
 use ceiling_scenario::Scenario;
@@ -48,14 +48,14 @@ impl Default for Terms {
 impl Terms {
     /// The terms of a scenario. A recording names its own load, and its agents remain agents.
     pub fn of(scenario: &Scenario) -> Terms {
-        let has_calls = scenario.models.is_some() || scenario.recording.is_some();
+        let has_calls = scenario.named_models().is_some() || scenario.recording.is_some();
         Terms {
             has_users: scenario.agents_are_users() && scenario.recording.is_none(),
             has_requests: has_calls
                 || scenario.admission.is_some()
                 || scenario.has_prices()
                 || scenario.has_agents_as_needed(),
-            has_provider: scenario.models.iter().chain(&scenario.step_model).any(has_limits_of_provider),
+            has_provider: has_limits_of_provider(&scenario.models),
             has_agents_as_needed: scenario.has_agents_as_needed(),
             has_rate_in_phases: scenario.has_agents_as_needed() && !scenario.workload.phases.is_empty(),
             ..Terms::default()
@@ -125,6 +125,6 @@ impl Terms {
 }
 
 fn has_limits_of_provider(models: &Models) -> bool {
-    models.servers.iter().any(|server| server.id == Server::Provider && server.concurrency.is_some())
-        || models.quotas.iter().any(|quota| matches!(quota.id, ResourceId::Quota(Server::Provider, _)))
+    models.default_server().is_some_and(|server| server.concurrency.is_some())
+        || models.default_quotas().next().is_some()
 }

@@ -216,7 +216,7 @@ fn missing(scenario: &Scenario, options: &TraceOptions) -> Failure {
         }
         None => "no task that arrived after the warm-up completed in this run".to_owned(),
     };
-    Failure::invalid(message).help(match options.task.is_none() && scenario.models.is_some() {
+    Failure::invalid(message).help(match options.task.is_none() && scenario.named_models().is_some() {
         true => "`ceiling run` with the same settings shows whether the work fails or the run is too short",
         false => "clients, tasks and arrivals are numbered from 0; omit `--task` to trace the slowest task",
     })

@@ -278,11 +278,11 @@ fn check_no_speedup(scenario: &Scenario) -> Outcome {
 /// Rejects a limit on cost if a model has no prices.
 fn check_prices(scenario: &Scenario) -> Outcome {
     let Some(limit) = scenario.ceiling.limits.iter().find(|limit| is_of_cost(limit)) else { return Ok(()) };
-    let unpriced = match &scenario.models {
+    let unpriced = match scenario.named_models() {
         Some(models) => {
             models.list.iter().find(|model| model.prices.is_none()).map(|model| model.name.as_str())
         }
-        None => scenario.workload.prices.is_none().then_some(PROVIDER),
+        None => scenario.models.default_prices.is_none().then_some(PROVIDER),
     };
     let (subject, setting) = match unpriced {
         None => return Ok(()),

@@ -42,10 +42,8 @@ pub struct Config {
     pub queries: Option<QueryMix>,
     /// The early expiries of outcomes in the warm-up.
     pub first_expiries: FirstExpiries,
-    /// The models that agents call. With `None`, each step makes one call to `step_model`, if there is one.
-    pub models: Option<Models>,
-    /// The model that a step calls for its own duration.
-    pub step_model: Option<Models>,
+    /// The models that agents call.
+    pub models: Models,
     /// What agents do inside their steps.
     pub bodies: Option<Bodies>,
     /// Whether subagents take free agents under early binding, instead of following the assignment.

@@ -62,7 +62,6 @@ pub(crate) mod packet_queues;
 pub(crate) mod phases;
 mod ports;
 mod problem;
-mod provider_config;
 mod recorder;
 mod resource_config;
 mod rework;
@@ -91,7 +90,7 @@ pub use behavior::actions::{
 pub use behavior::count::DrawnCount;
 pub use behavior::estimate::Estimate;
 pub use behavior::failover::FailoverConfig;
-pub use behavior::models::{CacheConfig, Hosting, ModelConfig, Models, PROVIDER, ServerConfig};
+pub use behavior::models::{CacheConfig, CallTiming, Hosting, ModelConfig, Models, PROVIDER, ServerConfig};
 pub use behavior::posts::{Delivery, InboxConfig, Post, Receivers, WhenFull};
 pub use behavior::quotas::{Accounting, Counted, MONEY_UNITS, MaxTokensRule, Quota};
 pub use behavior::replay::{Activity, Replay, ReplayOp, ReplayedRequest};
@@ -122,7 +121,6 @@ pub use ports::{
     Arrival, ClosedTask, Coordination, Learning, Ports, Readiness, Source, Workload, WorkloadError,
 };
 pub use problem::Problem;
-pub use provider_config::{CallMishaps, CallRetry, ProviderConfig, RateLimit};
 pub use recorder::Recorder;
 pub use resource_config::{HeldResources, Needs, ResourceConfig};
 pub use rework::Rework;

@@ -22,7 +22,7 @@ pub use kinds::{WorkKind, WorkKinds};
 pub use plan::{ArrivalPlan, Backlog, OpenRate, TracePlan, WorkloadPlan};
 pub use prompt_context::{History, Reading};
 pub use queries::QueriesConfig;
-pub use task_distributions::{Prices, Solve, TaskConfig};
+pub use task_distributions::{Solve, TaskConfig};
 
 pub use crate::swarm::token_time::TokenConfig;
 pub use recorded::{Lanes, NameUse, OPTIONAL_COLUMNS, RECORDED_COLUMNS, RecordedRequests, RowKind};

@@ -6,7 +6,7 @@ use ceiling_core::kernel::SimDuration;
 use ceiling_core::random::Sampler;
 
 use super::trace::{TraceError, TraceReader};
-use super::{Catalog, Epoch, History, Phases, Prices, QueriesConfig, Reading, TaskConfig, WorkKinds};
+use super::{Catalog, Epoch, History, Phases, QueriesConfig, Reading, TaskConfig, WorkKinds};
 use crate::swarm::{Gate, HeldResources, RecordConfig, SessionConfig, Source, StepSet, WorkflowGraph};
 
 /// A scenario's validated workload.
@@ -50,8 +50,6 @@ pub struct WorkloadPlan {
     pub queries: Option<QueriesConfig>,
     /// The correlation among steps that start in the same epoch.
     pub epoch: Option<Epoch>,
-    /// The prices of tokens, if the scenario has any.
-    pub prices: Option<Prices>,
 }
 
 /// Work that is already queued at the start of a run.

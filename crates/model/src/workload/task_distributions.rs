@@ -44,15 +44,6 @@ pub struct TaskConfig {
     pub round: Option<Round>,
 }
 
-/// Prices of tokens, in the currency of the scenario.
-#[derive(Clone, Copy, Debug, PartialEq)]
-pub struct Prices {
-    /// Price per million input tokens.
-    pub input_per_million: f64,
-    /// Price per million output tokens.
-    pub output_per_million: f64,
-}
-
 impl TaskConfig {
     /// Builds a task from the draws in `block`, for `round` of the run with `seed`.
     pub fn work(&self, seed: u64, block: &Block, round: u32) -> Work {

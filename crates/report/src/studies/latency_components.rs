@@ -95,7 +95,7 @@ pub(crate) fn sentence(study: &RunStudy<'_>, cell: &CellResult) -> String {
         Some(load) => format!("Peak utilization: {} ({}).", percent(load.utilization), resource(&load)),
         None => "No resource that limits the agent count is in use.".to_owned(),
     };
-    let has_models = study.loaded.scenario.models.is_some();
+    let has_models = study.loaded.scenario.named_models().is_some();
     if has_models && study.estimate(cell, MetricKey::TaskLatencyMean).is_none() {
         let runs = if has_any_latency(cell) { " in some runs" } else { "" };
         return format!("{name}: no task completes{runs}. {peak}");

@@ -66,7 +66,7 @@ impl Finding {
                 (None, None, _) => none_supported(&sizes.all, grows, noun),
             });
         // The chart marks the supported count, so a failure must name the count at which it occurs.
-        let failure = next.filter(|next| fails(next) && last.is_some() && scenario.models.is_some());
+        let failure = next.filter(|next| fails(next) && last.is_some() && scenario.named_models().is_some());
         let failure = failure.map(|next| match next.judgement.violations.first() {
             Some(Violation::BeyondPeak(_)) => "the KV cache overflows".to_owned(),
             _ => format!("the work fails with {}", integer(next.agent_count())),

@@ -81,7 +81,7 @@ pub fn sensitivity_table(study: &RunStudy<'_>, sensitivities: &[Sensitivity]) ->
         notes += &omitted(name, sensitivity, moving.len());
     }
     let mut legend = "\nelasticity: % change in the ceiling per 1 % increase in the parameter\n".to_owned();
-    if has_large_change && study.loaded.scenario.models.is_some() {
+    if has_large_change && study.loaded.scenario.named_models().is_some() {
         legend += "elasticity is averaged over the change shown: a ceiling that halves as the parameter doubles \
                    has -0.50\n";
     }

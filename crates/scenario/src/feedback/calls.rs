@@ -28,7 +28,7 @@ struct Called<'a> {
 
 pub(super) fn loops(loaded: &Loaded) -> Vec<FeedbackLoop> {
     let scenario = &loaded.scenario;
-    let Some(models) = scenario.models.as_ref().or(scenario.step_model.as_ref()) else {
+    let Some(models) = scenario.called_models() else {
         return Vec::new();
     };
     let has_several_calls = scenario.bodies.is_some() || !scenario.workload.graph.is_a_task_alone();

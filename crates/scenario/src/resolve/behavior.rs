@@ -43,7 +43,7 @@ pub(super) struct Workload<'a> {
 
 /// The parts of a scenario that these tables describe.
 pub(super) struct Parts {
-    pub(super) models: Option<Models>,
+    pub(super) models: Models,
     pub(super) bodies: Option<Bodies>,
     pub(super) sessions: Option<SessionConfig>,
     pub(super) admission: Option<AdmissionConfig>,
@@ -88,7 +88,7 @@ pub(super) fn behavior(
     let sessions = sessions.or_else(|| {
         recording::sessions(context, &recording.as_ref()?.replay, plan, hosting::has_servers(file))
     });
-    Some(Parts { models, bodies, sessions, admission, recording })
+    Some(Parts { models: models::all(file, models, provider), bodies, sessions, admission, recording })
 }
 
 impl Context<'_> {

@@ -1,11 +1,16 @@
-//! Validates the provider's limits, failures and retry policy against the workload.
+//! Validates `[provider]` against the workload, and builds the model that it stands for.
 
 use std::num::{NonZeroU16, NonZeroU32};
 
 use ceiling_core::kernel::SimDuration;
-use ceiling_core::random::Distribution;
-use ceiling_model::swarm::{CallMishaps, CallRetry, Models, ProviderConfig, RateLimit, Retry};
-use ceiling_model::workload::WorkloadPlan;
+use ceiling_core::metrics::{OwnQuota, ResourceId, Server};
+use ceiling_core::random::{Distribution, Sampler};
+use ceiling_core::stations::Renewal;
+use ceiling_model::swarm::{
+    Accounting, Balancing, CallTiming, Counted, Deployment, ModelConfig, Models, PROVIDER, Quota, Retry,
+    RetryPolicy, Route, ServerConfig,
+};
+use ceiling_model::workload::{TokenConfig, WorkloadPlan};
 
 use super::samplers::with_samplers;
 use crate::document::{Findings, Mistake};
@@ -14,14 +19,107 @@ use crate::file::provider::ProviderFile;
 use crate::file::workload::ArrivalsFile;
 use crate::files::ScenarioFiles;
 
-/// Validates the provider. Returns `None` if the scenario has none.
-pub(crate) fn step_model(
+/// Validates the provider, and builds its model. Returns `None` if the scenario has none.
+pub(super) fn provider(
     scenario: &ScenarioFile,
     workload: Option<&WorkloadPlan>,
     findings: &mut Findings,
     files: &mut dyn ScenarioFiles,
 ) -> Option<Models> {
     let file = scenario.provider.as_ref()?;
+    check_limits(scenario, file, findings);
+    if let Some(workload) = workload {
+        check_tokens(file, workload, findings);
+    }
+    let retry_after = with_samplers("provider", findings, files, |samplers| {
+        samplers.make("retry_after", &file.retry_after)
+    });
+    if retry_after.is_zero() {
+        let error = Mistake::new("`retry_after` must be above zero").at("provider.retry_after");
+        findings.report(error.help("use a duration such as \"1 s\""));
+    }
+    check_failures(scenario, file, findings);
+    let timeout = file.timeout.as_ref().map(|timeout| {
+        with_samplers("provider", findings, files, |samplers| samplers.make("timeout", timeout))
+    });
+    let server = ServerConfig {
+        concurrency: file.concurrency.map(NonZeroU32::get),
+        slowdown: file.slowdown.get(),
+        queue_capacity: file.queue_places,
+        failure_ratio: file.failures.get(),
+        hang_ratio: file.hangs.get(),
+        ..unlimited_server(retry_after)
+    };
+    let tokens = quota(Counted::Tokens, OwnQuota::Tokens, file.tokens_per_minute, file.burst_tokens);
+    let requests =
+        quota(Counted::Requests, OwnQuota::Requests, file.requests_per_minute, file.burst_requests);
+    Some(sole_model(server, tokens.into_iter().chain(requests).collect(), timeout, retry_policy(file)))
+}
+
+/// The model of a provider without limits or failures.
+pub(super) fn unlimited(retry_after: Sampler) -> Models {
+    sole_model(unlimited_server(retry_after), Vec::new(), None, None)
+}
+
+fn unlimited_server(retry_after: Sampler) -> ServerConfig {
+    ServerConfig {
+        id: Server::Provider,
+        concurrency: None,
+        slowdown: 0.0,
+        queue_capacity: None,
+        retry_after,
+        failure_ratio: 0.0,
+        hang_ratio: 0.0,
+        hosting: None,
+    }
+}
+
+/// One model on `server`. Its calls take no time beyond that of their steps, and its rejections take none at all.
+fn sole_model(
+    server: ServerConfig,
+    quotas: Vec<Quota>,
+    timeout: Option<Sampler>,
+    retry: Option<RetryPolicy>,
+) -> Models {
+    let model = ModelConfig {
+        name: PROVIDER.to_owned(),
+        server: 0,
+        quotas: (0..quotas.len() as u16).collect(),
+        accounting: Accounting::PLAIN,
+        latency: TokenConfig { base_s: 0.0, per_output_s: 0.0, per_input_s: 0.0 },
+        latency_factor: None,
+        max_tokens: None,
+        prices: None,
+        cache: None,
+        breaker: None,
+        timeout: timeout.clone(),
+        rejection_time: SimDuration::ZERO,
+        bills_failures: true,
+        finishes_abandoned: false,
+        serves_abandoned: false,
+    };
+    let route = Route {
+        name: PROVIDER.to_owned(),
+        deployments: vec![Deployment { model: 0, weight: 1.0 }],
+        balancing: Balancing::Random,
+        retry,
+        fallback: None,
+    };
+    Models {
+        list: vec![model],
+        servers: vec![server],
+        quotas,
+        routes: vec![route],
+        default_route: 0,
+        timing: CallTiming::ByStep,
+        default_timeout: timeout,
+        default_retry: retry,
+        default_prices: None,
+    }
+}
+
+/// Reports the limits that have no effect.
+fn check_limits(scenario: &ScenarioFile, file: &ProviderFile, findings: &mut Findings) {
     let mut reject = |key: &str, message: &str, help: &str| {
         let at = if key.is_empty() { "provider".to_owned() } else { format!("provider.{key}") };
         findings.report(Mistake::new(message).at(at).help(help));
@@ -54,26 +152,6 @@ pub(crate) fn step_model(
         let help = "set `requests_per_minute`, or remove `burst_requests`";
         reject("burst_requests", "`burst_requests` has no effect without `requests_per_minute`", help);
     }
-    if let Some(workload) = workload {
-        check_tokens(file, workload, findings);
-    }
-    let retry_after = with_samplers("provider", findings, files, |samplers| {
-        samplers.make("retry_after", &file.retry_after)
-    });
-    if retry_after.is_zero() {
-        let error = Mistake::new("`retry_after` must be above zero").at("provider.retry_after");
-        findings.report(error.help("use a duration such as \"1 s\""));
-    }
-    let provider = ProviderConfig {
-        mishaps: mishaps(scenario, file, findings, files),
-        concurrency: file.concurrency.map(NonZeroU32::get),
-        slowdown: file.slowdown.get(),
-        queue_places: file.queue_places,
-        tokens: limit(file.tokens_per_minute, file.burst_tokens),
-        requests: limit(file.requests_per_minute, file.burst_requests),
-        retry_after,
-    };
-    Some(provider.to_models())
 }
 
 /// Whether a task can arrive, be rejected and end in the same instant. A call that fails or hangs takes time.
@@ -89,12 +167,7 @@ fn rejects_at_once(scenario: &ScenarioFile, file: &ProviderFile) -> bool {
 }
 
 /// Validates the failure rates, the timeout and the retry policy of model calls.
-fn mishaps(
-    scenario: &ScenarioFile,
-    file: &ProviderFile,
-    findings: &mut Findings,
-    files: &mut dyn ScenarioFiles,
-) -> CallMishaps {
+fn check_failures(scenario: &ScenarioFile, file: &ProviderFile, findings: &mut Findings) {
     let mut reject = |key: &str, message: &str, help: &str| {
         findings.report(Mistake::new(message).at(format!("provider.{key}")).help(help));
     };
@@ -134,28 +207,44 @@ fn mishaps(
             );
         }
     }
-    CallMishaps {
-        failure_ratio,
-        hang_ratio,
-        timeout: file.timeout.as_ref().map(|timeout| {
-            with_samplers("provider", findings, files, |samplers| samplers.make("timeout", timeout))
-        }),
-        retry: file.retry.map(|retry| CallRetry {
-            try_count_max: retry.tries.map(NonZeroU16::get),
-            waits: Retry {
-                timeout: retry.wait,
-                factor: retry.factor.get(),
-                longest: retry.longest,
-                jitter: retry.jitter.get(),
-            },
-            heeds_provider: retry.heeds_retry_after,
-        }),
-    }
 }
 
-fn limit(per_minute: Option<NonZeroU32>, burst: Option<NonZeroU32>) -> Option<RateLimit> {
+fn retry_policy(file: &ProviderFile) -> Option<RetryPolicy> {
+    let retry = file.retry?;
+    Some(RetryPolicy {
+        attempt_count_max: retry.tries.map(NonZeroU16::get),
+        backoff: Retry {
+            timeout: retry.wait,
+            factor: retry.factor.get(),
+            longest: retry.longest,
+            jitter: retry.jitter.get(),
+        },
+        heeds_retry_after: retry.heeds_retry_after,
+        retry_after_max: None,
+        stops_at_long_retry_after: false,
+    })
+}
+
+/// A token bucket that allows debt. Without `burst`, it holds the amount of one minute.
+fn quota(
+    counts: Counted,
+    own: OwnQuota,
+    per_minute: Option<NonZeroU32>,
+    burst: Option<NonZeroU32>,
+) -> Option<Quota> {
     let per_minute = per_minute?;
-    Some(RateLimit { per_minute: per_minute.get(), burst: burst.unwrap_or(per_minute).get() })
+    Some(Quota {
+        id: ResourceId::Quota(Server::Provider, own),
+        key: format!("{PROVIDER}.{}", own.key()),
+        counts,
+        capacity: burst.unwrap_or(per_minute).get().into(),
+        renewal: Renewal::Continuous {
+            amount: per_minute.get().into(),
+            period: SimDuration::from_ms(60_000),
+        },
+        allows_debt: true,
+        starts_spent: false,
+    })
 }
 
 /// A token limit requires known token counts, and no call with a constant count may exceed the bucket.

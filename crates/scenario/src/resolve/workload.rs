@@ -4,7 +4,7 @@ use ceiling_core::kernel::SimDuration;
 use ceiling_core::quantities::{Number, Share};
 use ceiling_core::random::{Distribution, Sampler};
 use ceiling_model::swarm::HeldResources;
-use ceiling_model::workload::{Epoch, History, Prices, Round, Solve, TaskConfig, TokenConfig, WorkloadPlan};
+use ceiling_model::workload::{Epoch, History, Round, Solve, TaskConfig, TokenConfig, WorkloadPlan};
 
 use super::arrivals::{arrivals, backlog, backlog_of_log, phases};
 use super::kinds::kinds;
@@ -39,10 +39,6 @@ pub(crate) fn workload(
         }
         Epoch { length: epoch.length, cv: epoch.cv.get() }
     });
-    let prices = file.prices.map(|prices| Prices {
-        input_per_million: prices.input_per_million.get(),
-        output_per_million: prices.output_per_million.get(),
-    });
     let catalog = match catalog {
         Some(catalog) => Some(catalog?),
         None => None,
@@ -74,7 +70,6 @@ pub(crate) fn workload(
         catalog,
         queries: None,
         epoch,
-        prices,
     };
     Some((plan, file_indices))
 }

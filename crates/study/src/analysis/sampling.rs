@@ -33,7 +33,7 @@ impl<'a> SamplingError<'a> {
     /// Returns `None` if the scenario replays no recording.
     pub fn of(scenario: &'a Scenario) -> Option<Self> {
         let replay = &scenario.recording.as_ref()?.replay;
-        Some(SamplingError { scenario, replay, models: scenario.models.as_ref()? })
+        Some(SamplingError { scenario, replay, models: scenario.named_models()? })
     }
 
     /// Widens the interval of `estimate` by an independent error.

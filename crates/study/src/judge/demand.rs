@@ -207,8 +207,7 @@ fn has_curve(sample: Sample<'_>, resource: &ResourceLoad) -> bool {
 
 /// Whether the calls of any model take longer if more run at once.
 pub(crate) fn has_slowdown(scenario: &Scenario) -> bool {
-    let all = scenario.step_model.iter().chain(&scenario.models);
-    all.flat_map(|models| &models.servers).any(|server| server.slowdown > 0.0)
+    scenario.models.servers.iter().any(|server| server.slowdown > 0.0)
 }
 
 /// The runs of a search at several values, for one resource. Together they measure its demand more precisely than one value.

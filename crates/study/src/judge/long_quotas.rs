@@ -25,7 +25,7 @@ pub struct LongQuotas {
 impl LongQuotas {
     /// Lists the long quotas. A backlog may use up an allowance, so there are none if it is the only work.
     pub fn of(scenario: &Scenario) -> LongQuotas {
-        let models = scenario.models.as_ref().filter(|_| !scenario.lasts_until_done());
+        let models = scenario.named_models().filter(|_| !scenario.lasts_until_done());
         let ids = |is_wanted: fn(&Quota) -> bool| {
             let quotas = models.iter().flat_map(|models| &models.quotas);
             quotas.filter(|quota| is_wanted(quota)).map(|quota| quota.id.clone()).collect()

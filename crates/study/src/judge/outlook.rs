@@ -323,8 +323,7 @@ pub(crate) fn is_measured(sample: Sample<'_>, resource: &ResourceLoad) -> bool {
 }
 
 fn has_strong_slowdown(scenario: &Scenario) -> bool {
-    let all = scenario.step_model.iter().chain(&scenario.models);
-    all.flat_map(|models| &models.servers).any(|server| {
+    scenario.models.servers.iter().any(|server| {
         server
             .concurrency
             .is_some_and(|count| server.slowdown * (f64::from(count) - 1.0) > SLOWDOWN_RATIO_MAX)
@@ -386,7 +385,7 @@ pub(crate) fn grows_with_agents(sample: Sample<'_>, resource: &ResourceLoad) -> 
 
 fn unlimited(sample: Sample<'_>) -> Vec<(Unlimited, f64)> {
     let scenario = sample.scenario;
-    let models = scenario.models.as_ref().or(scenario.step_model.as_ref());
+    let models = scenario.called_models();
     let has_call_limit =
         models.is_some_and(|models| models.servers.iter().any(|server| server.concurrency.is_some()));
     let all: [(Unlimited, &[Payer], bool); 3] = [

@@ -176,7 +176,7 @@ impl LoneRequest {
 /// The run has other quotas, and perhaps fewer agents, so their sizes are those of the scenario.
 fn demand(scenario: &Scenario, agent_count: u32, runs: Measured<'_>, load: &ResourceLoad) -> Option<Demand> {
     let used = runs.resource(&load.id)?;
-    let mut quotas = scenario.models.iter().chain(&scenario.step_model).flat_map(|models| &models.quotas);
+    let mut quotas = scenario.models.quotas.iter();
     let size = match (quotas.find(|quota| quota.id == load.id), &load.id) {
         (Some(quota), _) => quota.size()?,
         (None, ResourceId::Agents(_)) if scenario.omitted_agents.is_some() => return None,
@@ -203,7 +203,7 @@ fn on_only_role(scenario: &Scenario, agent_count: u32, runs: Measured<'_>) -> Op
 
 fn omitted(loaded: &Loaded, topology: usize, agent_count: u32) -> Vec<Omitted> {
     let scenario = &loaded.scenario;
-    let mut quotas = scenario.models.iter().flat_map(|models| &models.quotas);
+    let mut quotas = scenario.named_models().into_iter().flat_map(|models| &models.quotas);
     let all = [
         (Omitted::Faults, !scenario.faults.is_empty()),
         (Omitted::Duplicates, duplicates(loaded, topology).next().is_some()),
@@ -219,7 +219,7 @@ fn omitted(loaded: &Loaded, topology: usize, agent_count: u32) -> Vec<Omitted> {
 }
 
 fn has_shared_prompts(scenario: &Scenario) -> bool {
-    let mut models = scenario.models.iter().flat_map(|all| &all.list);
+    let mut models = scenario.models.list.iter();
     let mut bodies = scenario.bodies.iter().flat_map(|all| &all.list);
     models.any(|model| model.cache.is_some()) && bodies.any(|body| body.shared_prompt > 0)
 }

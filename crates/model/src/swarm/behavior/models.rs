@@ -1,20 +1,20 @@
 //! The models that agents call: their servers, latency, prices and prompt caches.
 
 use ceiling_core::kernel::SimDuration;
-use ceiling_core::metrics::{ByToken, Server};
+use ceiling_core::metrics::{ByToken, ResourceId, Server};
 use ceiling_core::random::Sampler;
 use ceiling_core::stations::Renewal;
 use ceiling_serving::FleetConfig;
 
 use super::quotas::{Accounting, Counted, Quota};
-use super::routes::{BreakerConfig, Route};
+use super::routes::{BreakerConfig, RetryPolicy, Route};
 use crate::swarm::token_time::TokenConfig;
 use crate::swarm::{Discipline, StationShape};
 
-/// The name of the model, server and route that `[provider]` stands for.
+/// The name of the default model, and of its server and route.
 pub const PROVIDER: &str = "provider";
 
-/// All models of a scenario.
+/// All models of a scenario. Without any, a step takes its duration, and makes no call that could wait or fail.
 #[derive(Clone, Debug, Default)]
 pub struct Models {
     /// The models.
@@ -27,8 +27,24 @@ pub struct Models {
     pub routes: Vec<Route>,
     /// The index of the route that a step without a body calls.
     pub default_route: u16,
-    /// Whether utilization includes the calls that a model has not taken. For a lone `[provider]` it does not.
-    pub counts_offered_load: bool,
+    /// What times the call of a step without a body.
+    pub timing: CallTiming,
+    /// The timeout of each model that shares the default server and has none of its own.
+    pub default_timeout: Option<Sampler>,
+    /// The retry policy of each model that shares the default server and has none of its own.
+    pub default_retry: Option<RetryPolicy>,
+    /// The prices of a million tokens that no named model bills, such as those of a supervisor.
+    pub default_prices: Option<ByToken<f64>>,
+}
+
+/// What times the model call of a step without a body.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum CallTiming {
+    /// The call takes the step's duration. There is at most one model, which only sets limits.
+    #[default]
+    ByStep,
+    /// The call takes the model's latency, unless the step's duration is drawn or recorded.
+    ByModel,
 }
 
 /// A model.
@@ -108,6 +124,28 @@ pub struct CacheConfig {
 }
 
 impl Models {
+    /// Whether there is no model to call.
+    pub fn is_empty(&self) -> bool {
+        self.list.is_empty()
+    }
+
+    /// Whether utilization includes the calls that a model has not taken.
+    #[inline]
+    pub fn counts_offered_load(&self) -> bool {
+        self.timing == CallTiming::ByModel
+    }
+
+    /// The server that models share unless they have their own, if there is one.
+    pub fn default_server(&self) -> Option<&ServerConfig> {
+        self.servers.first().filter(|server| server.id == Server::Provider)
+    }
+
+    /// The indices of the quotas of the default server.
+    pub fn default_quotas(&self) -> impl Iterator<Item = u16> {
+        let is_default = |quota: &Quota| matches!(quota.id, ResourceId::Quota(Server::Provider, _));
+        (0..).zip(&self.quotas).filter_map(move |(index, quota)| is_default(quota).then_some(index))
+    }
+
     /// The amount per minute that the first continuous quota on `counts` allows.
     pub fn allowed_per_minute(&self, counts: Counted) -> Option<f64> {
         match self.quotas.iter().find(|quota| quota.counts == counts)?.renewal {
@@ -149,11 +187,20 @@ impl Models {
             || self.routes.iter().any(|route| route.retry.is_some())
     }
 
+    /// Whether attempts can fail, or there is a default timeout or retry policy, even if every model replaces it.
+    pub fn expect_failures(&self) -> bool {
+        self.have_failures() || self.default_timeout.is_some() || self.default_retry.is_some()
+    }
+
+    /// Whether the default retry policy limits the attempts.
+    pub fn have_default_attempt_limit(&self) -> bool {
+        self.default_retry.is_some_and(|retry| retry.attempt_count_max.is_some())
+    }
+
     /// Whether a call can end without an answer.
     pub fn can_abandon(&self) -> bool {
-        let is_bounded = |retry: super::routes::RetryPolicy| {
-            retry.attempt_count_max.is_some() || retry.stops_at_long_retry_after
-        };
+        let is_bounded =
+            |retry: RetryPolicy| retry.attempt_count_max.is_some() || retry.stops_at_long_retry_after;
         self.routes.iter().filter_map(|route| route.retry).any(is_bounded)
             || self.quotas.iter().any(|quota| !quota.allows_debt && quota.counts != Counted::Requests)
             || self.quotas.iter().any(|quota| quota.renewal == Renewal::Never)

@@ -4,7 +4,7 @@ use ceiling_core::kernel::SimDuration;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use crate::swarm::{CallRetry, Retry};
+use crate::swarm::Retry;
 
 /// The models that a call may go to, and what happens if they do not answer. Each model is also a route of its own.
 #[derive(Clone, Debug)]
@@ -63,18 +63,6 @@ pub struct RetryPolicy {
     pub retry_after_max: Option<SimDuration>,
     /// Whether the caller stops retrying at a longer one. Otherwise it uses its own delay.
     pub stops_at_long_retry_after: bool,
-}
-
-impl From<CallRetry> for RetryPolicy {
-    fn from(retry: CallRetry) -> RetryPolicy {
-        RetryPolicy {
-            attempt_count_max: retry.try_count_max,
-            backoff: retry.waits,
-            heeds_retry_after: retry.heeds_provider,
-            retry_after_max: None,
-            stops_at_long_retry_after: false,
-        }
-    }
 }
 
 impl RetryPolicy {

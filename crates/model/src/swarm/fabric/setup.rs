@@ -16,7 +16,7 @@ use crate::swarm::runtime::engine::outages::Outages;
 use crate::swarm::runtime::engine::partial_cores::PartialCores;
 use crate::swarm::runtime::engine::roster::Roster;
 use crate::swarm::runtime::engine::{Agents, Engine, Optional, Pending};
-use crate::swarm::runtime::execution::{Executor, LookUps, PlainCall, Priorities};
+use crate::swarm::runtime::execution::{Executor, LookUps, Priorities};
 use crate::swarm::runtime::faults::Faults;
 use crate::swarm::runtime::inboxes::Inboxes;
 use crate::swarm::runtime::knowledge::Knowledge;
@@ -52,8 +52,7 @@ impl<P: Ports> Fabric<P> {
         let stations = stations(&config, hosts.as_ref());
         let messaging = messaging(&config, &stations);
         let sessions = sessions(&config);
-        let models = config.models.as_ref().or(config.step_model.as_ref());
-        let conversations = Conversations::new(models.map_or(0, cached_model_count));
+        let conversations = Conversations::new(cached_model_count(&config.models));
         let executor = executor(&mut config, &stations);
         let engine = Engine {
             calendar: calendar(&settings, agent_count as usize),
@@ -108,7 +107,8 @@ fn executor<P: Ports>(config: &mut Config, stations: &Stations) -> Executor<P> {
     let bodies = config.bodies.take().map(|bodies| body_runner(bodies, config, stations));
     let coalesces = config.knowledge.as_ref().and_then(|knowledge| knowledge.coalesces);
     let knowledge = |own| Knowledge::new(own, queries, first_expiries, agent_count as usize, settings.seed);
-    let (plain_call, models) = called_models(config.models.take(), config.step_model.take());
+    let call_timing = config.models.timing;
+    let models = Some(take(&mut config.models)).filter(|models| !models.is_empty());
     let calls = |models| CallClient::new(models, stations.model_server(0), body_count, settings.window);
     Executor {
         priorities: Optional::new(Priorities::new(&config.kinds, config.is_fair, agent_count)),
@@ -116,7 +116,7 @@ fn executor<P: Ports>(config: &mut Config, stations: &Stations) -> Executor<P> {
         resources: Optional::new(Resources::new(take(&mut config.held))),
         knowledge: Optional::new(config.knowledge.take().map(knowledge)),
         look_ups: Optional::new(coalesces.map(|_| LookUps::default())),
-        plain_call,
+        call_timing,
         calls: Optional::new(models.map(calls)),
         bodies: Optional::new(bodies),
     }
@@ -131,10 +131,8 @@ fn sessions(config: &Config) -> Option<Sessions> {
 }
 
 fn stations(config: &Config, hosts: Option<&Hosts>) -> Stations {
-    let servers =
-        config.models.as_ref().or(config.step_model.as_ref()).map_or(&[][..], |models| &models.servers);
     let tools = config.bodies.as_ref().map_or(&[][..], |bodies| &bodies.tools);
-    Stations::new(config, &databases(&config.results, hosts), servers, tools)
+    Stations::new(config, &databases(&config.results, hosts), &config.models.servers, tools)
 }
 
 /// The network among `stations`, with the costs of its messages.
@@ -152,11 +150,6 @@ fn databases(results: &ResultConfig, hosts: Option<&Hosts>) -> Vec<StationShape>
         let count = database.count.or(hosts.map(Hosts::count)).unwrap_or(1);
         vec![database.shape(); count as usize]
     })
-}
-
-/// The named models, or else the one that each step calls, with the timing of a step without a body.
-fn called_models(named: Option<Models>, of_steps: Option<Models>) -> (PlainCall, Option<Models>) {
-    if named.is_some() { (PlainCall::TimedByModel, named) } else { (PlainCall::TimedByStep, of_steps) }
 }
 
 fn body_runner(bodies: Bodies, config: &Config, stations: &Stations) -> BodyRunner {

@@ -20,7 +20,7 @@ use self::look_ups::LookUp;
 pub(in crate::swarm) use self::look_ups::LookUps;
 pub(in crate::swarm) use self::priorities::Priorities;
 use self::priorities::Queued;
-pub(in crate::swarm) use self::work::{FrameStop, PlainCall};
+pub(in crate::swarm) use self::work::FrameStop;
 use super::bodies::{BodyRunner, frame_of_tag};
 use super::calls::CallClient;
 use super::engine::{Engine, Optional};
@@ -30,7 +30,7 @@ use super::resources::records::Records;
 use crate::swarm::setback::Setback;
 use crate::swarm::state::job::Stage;
 use crate::swarm::work_event::WorkEvent;
-use crate::swarm::{AgentId, Message, Part, Ports, Recorder, StationId, Tag, TaskId};
+use crate::swarm::{AgentId, CallTiming, Message, Part, Ports, Recorder, StationId, Tag, TaskId};
 
 /// The subsystems that take part in an execution. Each keeps its own fields private.
 pub(in crate::swarm) struct Executor<P> {
@@ -42,7 +42,7 @@ pub(in crate::swarm) struct Executor<P> {
     pub(in crate::swarm) look_ups: Optional<P, LookUps>,
     pub(in crate::swarm) calls: Optional<P, CallClient>,
     pub(in crate::swarm) bodies: Optional<P, BodyRunner>,
-    pub(in crate::swarm) plain_call: PlainCall,
+    pub(in crate::swarm) call_timing: CallTiming,
 }
 
 /// The meaning of the tag of an execution's job.

@@ -87,7 +87,7 @@ fn hatch<'a>(
 }
 
 fn reason_to_hatch(study: &RunStudy<'_>, cell: &CellResult) -> Option<&'static str> {
-    study.loaded.scenario.models.as_ref()?;
+    study.loaded.scenario.named_models()?;
     let failure = study.failed_requests(cell).map(|_| "requests fail (abandoned ones are counted)");
     failure.or((cell.status() == RunStatus::NoSteadyState).then_some("no steady state"))
 }

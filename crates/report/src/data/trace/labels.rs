@@ -34,7 +34,7 @@ pub(crate) enum Callee<'a> {
 impl TraceLabels {
     /// The labels for the traces of `scenario`.
     pub fn of(scenario: &Scenario) -> TraceLabels {
-        if scenario.models.is_none() {
+        if scenario.named_models().is_none() {
             return TraceLabels::default();
         }
         let steps = scenario.workload.graph.steps.iter();

@@ -34,7 +34,7 @@ pub(crate) fn cost(study: &RunStudy<'_>) -> Option<String> {
         return Some(notes).filter(|notes| !notes.is_empty());
     }
     let row_count = rows.len();
-    if row_count > ROW_COUNT_MAX || study.loaded.scenario.models.is_none() {
+    if row_count > ROW_COUNT_MAX || study.loaded.scenario.named_models().is_none() {
         let cells: Vec<_> = rows.iter().map(|row| row.cell.cell).collect();
         rows.retain(|row| {
             let own = row.cell.cell;
@@ -140,7 +140,7 @@ fn gaps(study: &RunStudy<'_>, is_priced: bool) -> String {
 impl RunStudy<'_> {
     /// The percentage of failed requests with which the cost of a cell is marked, if the scenario has named models.
     pub(crate) fn failed_requests(&self, cell: &CellResult) -> Option<String> {
-        let ratio = failed_ratio(&cell.runs).filter(|_| self.loaded.scenario.models.is_some())?;
+        let ratio = failed_ratio(&cell.runs).filter(|_| self.loaded.scenario.named_models().is_some())?;
         Some(Notation::Percent.number(ratio, 2))
     }
 }

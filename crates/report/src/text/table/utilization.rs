@@ -30,7 +30,7 @@ pub(super) fn utilization(study: &RunStudy<'_>) -> Option<String> {
     let has_gates = types.iter().any(|(kind, _)| *kind == ResourceKind::Gate);
     let has_wait = |id: &&ResourceId| study.cells.iter().any(|cell| cell.wait_at(id).is_some());
     let held: Vec<&ResourceId> = types.iter().map(|(_, id)| *id).filter(has_wait).collect();
-    let has_models = study.loaded.scenario.models.is_some();
+    let has_models = study.loaded.scenario.named_models().is_some();
     // The limits of named models have long names, so "utilization" is then written once.
     let names = types.iter().map(|(_, id)| {
         match has_models && !matches!(id, ResourceId::Agents(None) | ResourceId::Workers) {

@@ -6,10 +6,7 @@ use ceiling_core::kernel::SimDuration;
 use ceiling_core::metrics::{ByToken, Server};
 use ceiling_core::quantities::{Number, Share};
 use ceiling_core::random::{Distribution, Sampler};
-use ceiling_model::swarm::{
-    CacheConfig, CallMishaps, Counted, MONEY_UNITS, ModelConfig, Models, PROVIDER, ProviderConfig,
-    ServerConfig,
-};
+use ceiling_model::swarm::{CacheConfig, Counted, MONEY_UNITS, ModelConfig, Models, PROVIDER, ServerConfig};
 use ceiling_model::workload::TokenConfig;
 
 use super::{Context, hosting, quotas, routes};
@@ -17,6 +14,7 @@ use crate::file::ScenarioFile;
 use crate::file::body::BodyFile;
 use crate::file::model::{ModelFile, TokenPricesFile};
 use crate::presets::Presets;
+use crate::resolve::provider::unlimited;
 use crate::resolve::workload::token_config;
 
 /// The largest price of a million tokens.
@@ -49,9 +47,9 @@ pub(super) fn models(context: &mut Context<'_>, provider: Option<&Models>) -> Op
         let path = format!("model[{index}]");
         let mut model = model(context, &path, written);
         let shared = shorthand.as_ref().map(|one| &one.list[0]);
-        if let Some(shared) = shared.filter(|_| written.shares_provider(file)) {
+        if written.shares_provider(file) && shared.is_some() {
             check_server_keys(context, &path, written);
-            model.timeout = model.timeout.or_else(|| shared.timeout.clone());
+            model.timeout = model.timeout.or_else(|| models.default_timeout.clone());
         } else {
             model.server = models.servers.len() as u16;
             let mut own = server(context, &path, written, model.timeout.is_some());
@@ -88,26 +86,26 @@ pub(super) fn models(context: &mut Context<'_>, provider: Option<&Models>) -> Op
         }
         models.list.push(model);
     }
-    let shorthand_route = shorthand.as_ref().map(|shorthand| shorthand.routes[0].clone());
     models
         .list
         .extend(shorthand.filter(|one| is_shorthand_called(context, one)).map(|mut one| one.list.remove(0)));
-    routes::add_routes(context, &mut models, shorthand_route.and_then(|route| route.retry))?;
+    routes::add_routes(context, &mut models)?;
     Some(Some(models))
+}
+
+/// The one list of a scenario: its `named` models, or else that of `[provider]`, with the prices of the workload.
+pub(super) fn all(file: &ScenarioFile, named: Option<Models>, provider: Option<&Models>) -> Models {
+    let default_prices = default_prices(file).map(|prices| {
+        let input = prices.input.get();
+        ByToken { input, cache_write: input, cache_read: input, output: prices.output.get() }
+    });
+    Models { default_prices, ..named.or_else(|| provider.cloned()).unwrap_or_default() }
 }
 
 /// The model that `[provider]` stands for. Without that table, it has no limits.
 fn shorthand(context: &mut Context<'_>, provider: Option<&Models>) -> Models {
-    let unlimited = ProviderConfig {
-        concurrency: None,
-        slowdown: 0.0,
-        queue_places: None,
-        tokens: None,
-        requests: None,
-        retry_after: context.sampler(PROVIDER, "retry_after", &RETRY_AFTER),
-        mishaps: CallMishaps::default(),
-    };
-    let mut models = provider.cloned().unwrap_or_else(|| unlimited.to_models());
+    let retry_after = context.sampler(PROVIDER, "retry_after", &RETRY_AFTER);
+    let mut models = provider.cloned().unwrap_or_else(|| unlimited(retry_after));
     models.list[0].latency = token_config(&context.file.workload.tokens);
     models.list[0].prices = prices(context, "workload.prices", default_prices(context.file), [None, None]);
     models

@@ -4,7 +4,9 @@ use std::num::{NonZeroU16, NonZeroU32};
 
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::quantities::{Positive, Share};
-use ceiling_model::swarm::{Balancing, BreakerConfig, Deployment, Models, Retry, RetryPolicy, Route};
+use ceiling_model::swarm::{
+    Balancing, BreakerConfig, CallTiming, Deployment, Models, Retry, RetryPolicy, Route,
+};
 
 use super::Context;
 use crate::file::body::BodyFile;
@@ -18,12 +20,8 @@ struct Client<'a> {
     fallback: Option<&'a str>,
 }
 
-/// Adds a route for each model, and then those of the scenario. `of_provider` is the retry policy of `[provider]`.
-pub(super) fn add_routes(
-    context: &mut Context<'_>,
-    models: &mut Models,
-    of_provider: Option<RetryPolicy>,
-) -> Option<()> {
+/// Adds a route for each model, and then those of the scenario.
+pub(super) fn add_routes(context: &mut Context<'_>, models: &mut Models) -> Option<()> {
     let file = context.file;
     let route_names: Vec<&str> = file.route.iter().map(|route| route.name.as_str()).collect();
     context.check_names("route", &route_names)?;
@@ -31,7 +29,7 @@ pub(super) fn add_routes(
     let (mut routes, mut clients) = (Vec::new(), Vec::new());
     for (index, model) in models.list.iter().enumerate() {
         let written = file.model.get(index);
-        let retry = of_provider.filter(|_| written.is_none_or(|model| model.shares_provider(file)));
+        let retry = models.default_retry.filter(|_| written.is_none_or(|model| model.shares_provider(file)));
         let (name, deployments) = (model.name.clone(), vec![Deployment { model: index as u16, weight: 1.0 }]);
         routes.push(Route { name, deployments, balancing: Balancing::Random, retry, fallback: None });
         let (retry, fallback) =
@@ -66,7 +64,7 @@ pub(super) fn add_routes(
     let is_acyclic = check_fallbacks(context, &routes, &clients);
     models.default_route = if file.route.is_empty() { 0 } else { models.list.len() as u16 };
     models.routes = routes;
-    models.counts_offered_load = true;
+    models.timing = CallTiming::ByModel;
     if !is_acyclic || models.routes.iter().any(|route| route.deployments.is_empty()) {
         return None;
     }

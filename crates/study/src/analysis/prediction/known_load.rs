@@ -70,7 +70,7 @@ fn agents(scenario: &Scenario, topology: &Topology, agent_count: u32, rate_hz: f
 
 /// Returns the load on the provider's concurrency limit. It is unknown if the scenario has agent classes or epochs.
 fn provider_calls(scenario: &Scenario, rate_hz: f64) -> Option<KnownLoad> {
-    let server = &scenario.step_model.as_ref()?.servers[0];
+    let server = &scenario.called_models()?.servers[0];
     let concurrency = f64::from(server.concurrency?);
     // If concurrent calls slow each other down, the concurrency limit does not determine the throughput.
     let has_no_slowdown = server.slowdown == 0.0;
@@ -82,14 +82,14 @@ fn provider_calls(scenario: &Scenario, rate_hz: f64) -> Option<KnownLoad> {
 
 /// Returns the load on the provider's token rate limit.
 fn provider_tokens(scenario: &Scenario, rate_hz: f64) -> Option<KnownLoad> {
-    let limit = scenario.step_model.as_ref()?.allowed_per_minute(Counted::Tokens)?;
+    let limit = scenario.called_models()?.allowed_per_minute(Counted::Tokens)?;
     let load = rate_hz * scenario.workload.tokens_mean()? * 60.0 / limit;
     Some(KnownLoad { name: "provider (tokens)", metrics: &[MetricKey::ProviderTokens], load })
 }
 
 /// Returns the load on the provider's request rate limit.
 fn provider_requests(scenario: &Scenario, rate_hz: f64) -> Option<KnownLoad> {
-    let limit = scenario.step_model.as_ref()?.allowed_per_minute(Counted::Requests)?;
+    let limit = scenario.called_models()?.allowed_per_minute(Counted::Requests)?;
     let load = rate_hz * 60.0 / limit;
     Some(KnownLoad { name: "provider (requests)", metrics: &[MetricKey::ProviderRequests], load })
 }

@@ -79,7 +79,7 @@ pub(super) fn approximation(
     mix: Mix,
 ) -> Option<Approximation> {
     // Message loss with retries, and two stations in series, have no closed form here.
-    if !queues_only_at_stations(scenario, topology, agent_count) || scenario.step_model.is_some() {
+    if !queues_only_at_stations(scenario, topology, agent_count) || !scenario.models.is_empty() {
         return None;
     }
     // Agents with correlated step durations reach a hub in bursts.

@@ -86,7 +86,7 @@ pub(in crate::analysis) fn is_surely_steady(
     let ArrivalPlan::Open { gap, .. } = &scenario.workload.arrivals else { return false };
     let is_known =
         queues_only_at_stations(scenario, topology, agent_count) && has_only_simple_tasks(scenario);
-    if !is_known || scenario.step_model.is_some() || scenario.workload.epoch.is_some() {
+    if !is_known || !scenario.models.is_empty() || scenario.workload.epoch.is_some() {
         return false;
     }
     let Some(rate_hz) = scenario.workload.arrivals.rate_hz(agent_count) else { return false };

@@ -151,7 +151,7 @@ fn demanded_cores(scenario: &Scenario, cycle: &Cycle, bottleneck: &Bottleneck) -
 /// Returns the agent count at which the provider reaches its concurrency, token or request limit, assuming no other
 /// queueing.
 fn saturation_of_provider(scenario: &Scenario, topology: &Topology) -> Option<f64> {
-    let model = scenario.step_model.as_ref()?;
+    let model = scenario.called_models()?;
     let workload = &scenario.workload;
     if !has_only_simple_tasks(scenario) || topology.transport.loss_ratio > 0.0 {
         return None;

@@ -18,7 +18,7 @@ pub(super) fn notes(observed: &Observed<'_>) -> Vec<Note> {
     let holds = observed.answer.judgement.as_ref().is_some_and(Judgement::holds_in_simulation);
     let has_ceiling = observed.found().is_some_and(|found| found.holds_at.is_some());
     let priced = if holds { observed.focus() } else { observed.at_ceiling().filter(|_| has_ceiling) };
-    let priced = priced.filter(|_| observed.scenario().models.is_some());
+    let priced = priced.filter(|_| observed.scenario().named_models().is_some());
     Vec::from_iter(priced.and_then(|one| at_load(observed, &one)).map(|cost| Note::Cost { cost }))
 }
 

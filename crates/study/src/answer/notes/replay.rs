@@ -107,7 +107,7 @@ fn per_request(replay: &Replay, amount: fn(f64, f64) -> f64) -> f64 {
 
 /// The gap if recorded cache hits are billed like new input.
 pub fn unpriced_cache(scenario: &Scenario) -> Option<Gap> {
-    let models = scenario.models.as_ref()?;
+    let models = scenario.named_models()?;
     let model = scenario.recording.as_ref()?.replay.ops.iter().find_map(|op| match op {
         ReplayOp::Call { route, tokens, .. } if tokens.cache_read > 0 => Some(models.first_of(*route))
             .filter(|model| {

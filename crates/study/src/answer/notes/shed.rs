@@ -37,7 +37,7 @@ fn oversized(loaded: &Loaded, simulated: &Simulated<'_>) -> Option<Shed> {
     let mut servers = loaded.scenario.hosted().filter(|(server, _)| rejects(server));
     let cause = match servers.find_map(|(server, hosting)| Some((server, hosting.fleet.kv_tokens?))) {
         Some((server, kv_tokens)) => ShedCause::KvCache { server: server.clone(), kv_tokens },
-        None => of_quotas(loaded, &suspected_quotas(loaded.scenario.models.as_ref()?, &rejecting)),
+        None => of_quotas(loaded, &suspected_quotas(loaded.scenario.named_models()?, &rejecting)),
     };
     Some(Shed { cause, ratio })
 }

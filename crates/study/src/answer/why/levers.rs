@@ -159,7 +159,7 @@ impl Keys<'_> {
     fn of_failed_attempts(&self, name: &str) -> Option<Lever> {
         let scenario = self.0.scenario();
         let runs = self.0.measured;
-        let models = scenario.models.as_ref().or(scenario.step_model.as_ref())?;
+        let models = scenario.called_models()?;
         let model = models.list.iter().find(|model| model.name == name)?;
         let table = self.table_of(name);
         let is_set = |key: &str| self.file_parameter(&format!("{table}.{key}")).is_some();

@@ -129,5 +129,5 @@ fn station_of(scenario: &Scenario, resource: &ResourceLoad) -> Option<FaultTarge
 /// The models, unless no step calls any.
 fn models(scenario: &Scenario) -> Option<&Models> {
     let are_called = scenario.bodies.as_ref().is_none_or(Bodies::may_call_models);
-    scenario.models.as_ref().or(scenario.step_model.as_ref()).filter(|_| are_called)
+    scenario.called_models().filter(|_| are_called)
 }

@@ -241,7 +241,7 @@ impl Sample<'_> {
             matches!(queue.resource.kind, ResourceKind::ProviderRequests | ResourceKind::ProviderTokens)
                 && queue.resource.utilization >= SATURATED_RATIO
         };
-        let mut routes = self.scenario.models.iter().flat_map(|models| &models.routes);
+        let mut routes = self.scenario.named_models().into_iter().flat_map(|models| &models.routes);
         self.scenario.recording.is_some()
             && routes.all(|route| route.retry.is_none())
             && queues.iter().any(is_saturated_quota)

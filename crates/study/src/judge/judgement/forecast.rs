@@ -135,7 +135,7 @@ impl ForecastChecks {
 
 /// The quotas that a model lacks, if `need` exceeds `ratio_max` of what the real model has answered at once.
 fn unstated_quotas(scenario: &Scenario, need: &Need, ratio_max: f64) -> Vec<Counted> {
-    let (NeedSubject::Model(name), Some(models)) = (&need.subject, &scenario.models) else {
+    let (NeedSubject::Model(name), Some(models)) = (&need.subject, scenario.named_models()) else {
         return Vec::new();
     };
     let real = scenario.origin.written.reached.as_ref().and_then(|reached| reached.real_calls.get(name));

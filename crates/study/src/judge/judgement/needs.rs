@@ -55,7 +55,7 @@ impl Stretch {
         let started_s = latency_s - mean(MetricKey::WaitForAgentMean);
         let served_s = started_s - mean(MetricKey::StationWaitMean) - mean(MetricKey::ProviderMean);
         let calls_s = |is_slowed: bool| {
-            replay.mean_total(|op| match (*op, &scenario.models) {
+            replay.mean_total(|op| match (*op, scenario.named_models()) {
                 (ReplayOp::Call { route, time, .. }, Some(models))
                     if slows_down(scenario, models.first_of(route)) == is_slowed =>
                 {
@@ -95,7 +95,7 @@ impl Stretch {
         if matches!(scenario.workload.arrivals, ArrivalPlan::Bursts { .. }) {
             return;
         }
-        let mut models = scenario.models.iter().flat_map(|models| &models.list);
+        let mut models = scenario.named_models().into_iter().flat_map(|models| &models.list);
         need.count *= match &need.subject {
             NeedSubject::Requests => self.by_calls * self.by_waits,
             NeedSubject::Model(name) if models.any(|one| one.name == *name && slows_down(scenario, one)) => {
@@ -127,7 +127,7 @@ impl Need {
 
 /// Whether the calls of `model` take longer if more run at once.
 fn slows_down(scenario: &Scenario, model: &ModelConfig) -> bool {
-    let server = scenario.models.as_ref().map(|models| &models.servers[usize::from(model.server)]);
+    let server = scenario.named_models().map(|models| &models.servers[usize::from(model.server)]);
     server.is_some_and(|server| server.hosting.is_some() || server.slowdown > 0.0)
 }
 
@@ -166,7 +166,7 @@ pub(super) fn needs(scenario: &Scenario, peak_hz: f64, agent_count: u32) -> Vec<
         peak_hz * windows.iter().map(of_window).fold(0.0, f64::max)
     };
     let of_calls = |(name, count): (&String, &u32)| {
-        let models = scenario.models.as_ref();
+        let models = scenario.named_models();
         let of_model = |op: &ReplayOp| match *op {
             ReplayOp::Call { route, time, .. }
                 if models.is_some_and(|all| all.first_of(route).name == *name) =>

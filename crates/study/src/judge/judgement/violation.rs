@@ -198,9 +198,9 @@ fn nothing_completes(sample: Sample<'_>) -> Option<Violation> {
     doubt.filter(|doubt| matches!(doubt, Doubt::TooShort { cause: Shortfall::NoCompletions, .. }))?;
     let workload = &sample.scenario.workload;
     let workflow_s = think_s(sample) + sample.scenario.workflow_s_max();
-    let timeout = sample.scenario.step_model.as_ref().and_then(|model| model.list[0].timeout.as_ref());
+    let timeout = sample.scenario.models.default_timeout.as_ref();
     // With bodies or named models, a step is not one call to the provider.
-    let timeout = timeout.filter(|_| sample.scenario.models.is_none());
+    let timeout = timeout.filter(|_| sample.scenario.named_models().is_none());
     let timeout_s = timeout.map(Sampler::mean).filter(|timeout_s| *timeout_s <= workload.step_s_max());
     let (opens_s, closes_s) = sample.window_s();
     let has_none = sample.runs.iter().all(|run| run.summary.counts.completed == 0);
@@ -223,7 +223,7 @@ fn think_s(sample: Sample<'_>) -> f64 {
 /// because waiting clients submit no more work and no queue grows.
 fn unfinished(sample: Sample<'_>, has_failures: bool) -> Option<Violation> {
     let scenario = sample.scenario;
-    let calls_can_fail = scenario.step_model.iter().chain(&scenario.models).any(Models::have_failures);
+    let calls_can_fail = scenario.models.expect_failures();
     let has_priorities = scenario.workload.kinds.0.iter().any(|kind| kind.priority != 0);
     // Without faults, call failures or priorities, slow work is just the tail of its distribution.
     if scenario.faults.is_empty() && !calls_can_fail && !has_priorities {
@@ -279,11 +279,11 @@ fn outage(sample: Sample<'_>, fault: &FaultConfig) -> Option<Violation> {
         // A backlog may be done before the fault begins.
         _ if sample.scenario.lasts_until_done() => stuck(sample).is_some(),
         // Failed work or a growing queue shows whether other models make up for the outage.
-        (None, target) if target.is_model() && sample.scenario.models.is_some() => {
+        (None, target) if target.is_model() && sample.scenario.named_models().is_some() => {
             let has_alternative = |route: &Route| route.fallback.is_some() || route.deployments.len() > 1;
             let is_sole =
                 |models: &Models| models.list.len() == 1 && !models.routes.iter().any(has_alternative);
-            *target == FaultTarget::Provider || sample.scenario.models.as_ref().is_some_and(is_sole)
+            *target == FaultTarget::Provider || sample.scenario.named_models().is_some_and(is_sole)
         }
         (None, target) if target.is_database() => {
             sample.scenario.database_of(&sample.scenario.topologies[sample.topology]).is_some()

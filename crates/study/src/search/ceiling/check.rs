@@ -5,7 +5,6 @@
 
 use std::borrow::Cow;
 
-use ceiling_model::swarm::Models;
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::{CeilingQuestion, Scenario};
 
@@ -173,8 +172,7 @@ impl FoundCeiling {
         let fills_slowly = scenario.workload.sessions.is_some()
             || scenario.workload.history.is_some()
             || !LongQuotas::of(scenario).is_empty();
-        let may_hang = scenario.step_model.iter().chain(&scenario.models).any(Models::have_failures)
-            || scenario.can_cancel();
+        let may_hang = scenario.models.expect_failures() || scenario.can_cancel();
         let has_no_losses = |one: &Evaluation| one.runs.iter().all(|run| run.summary.counts.lost == 0);
         self.is_over_agents()
             && follows_demands(scenario)

@@ -3,7 +3,7 @@
 //! Failed work leaves the queues, and quotas cap the cost. Limits on latency or cost therefore hold at any load.
 
 use ceiling_core::metrics::MetricKey;
-use ceiling_model::swarm::{AdmissionConfig, Models};
+use ceiling_model::swarm::AdmissionConfig;
 use ceiling_scenario::{CeilingQuestion, Limit, Scenario};
 
 use super::found::FoundCeiling;
@@ -50,9 +50,11 @@ pub(super) fn with_failure_limit(
 fn can_abandon(scenario: &Scenario) -> bool {
     let Scenario { models, bodies, workload, admission, .. } = scenario;
     let can_reject = admission.as_ref().is_some_and(AdmissionConfig::can_reject);
-    let can_fail = models.iter().chain(&scenario.step_model).any(Models::can_abandon)
+    let can_fail = models.can_abandon()
+        || models.have_default_attempt_limit()
         || workload.held.resources.iter().any(|resource| resource.kills);
     can_reject
         || scenario.can_abandon()
-        || (can_fail && (models.is_some() || bodies.is_some() || workload.sessions.is_some()))
+        || (can_fail
+            && (scenario.named_models().is_some() || bodies.is_some() || workload.sessions.is_some()))
 }

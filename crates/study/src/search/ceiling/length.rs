@@ -111,7 +111,7 @@ impl Volume {
 
     /// Estimates the events of the largest body.
     fn of_bodies(scenario: &Scenario) -> f64 {
-        let Some((bodies, models)) = scenario.bodies.as_ref().zip(scenario.models.as_ref()) else {
+        let Some((bodies, models)) = scenario.bodies.as_ref().zip(scenario.named_models()) else {
             return 0.0;
         };
         let estimates = (0..bodies.list.len() as u16).map(|body| Estimate::of(bodies, models, body));

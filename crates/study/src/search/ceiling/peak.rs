@@ -81,7 +81,7 @@ impl PeakSearch<'_> {
         let start = range.nearest(self.start);
         let (scenario, _) = self.variable.at(start)?;
         let is_known = scenario.hosted().all(|(_, hosting)| !hosting.is_prefill_guessed);
-        if !scenario.models.as_ref()?.has_kv_limit() || !is_known || scenario.lasts_until_done() {
+        if !scenario.named_models()?.has_kv_limit() || !is_known || scenario.lasts_until_done() {
             return None;
         }
         let load = |value: f64| {

@@ -56,7 +56,7 @@ impl LoneRun {
             () if has_cpu => agent_count,
             () => agent_count.min(small_count),
         };
-        let has_cache = scenario.models.iter().flat_map(|all| &all.list).any(|model| model.cache.is_some());
+        let has_cache = scenario.models.list.iter().any(|model| model.cache.is_some());
         let gap_factor = if has_cpu && !has_cache { GAP_FACTOR } else { SHORT_GAP_FACTOR };
         let calm = Calm {
             scenario: scenario.changed(remove_disturbances),
@@ -131,10 +131,8 @@ fn remove_disturbances(scenario: &mut Scenario) {
     if let Some(knowledge) = &mut scenario.knowledge {
         knowledge.policy.time_to_live_ns = Some(1);
     }
-    for models in scenario.models.iter_mut().chain(&mut scenario.step_model) {
-        for quota in &mut models.quotas {
-            quota.renewal =
-                Renewal::Continuous { amount: quota.capacity, period: SimDuration::from_s(LATENCY_S_MIN) };
-        }
+    for quota in &mut scenario.models.quotas {
+        quota.renewal =
+            Renewal::Continuous { amount: quota.capacity, period: SimDuration::from_s(LATENCY_S_MIN) };
     }
 }

@@ -276,7 +276,7 @@ impl Providers {
         fallback: Option<u16>,
     ) {
         let Call { request, attempt, .. } = call;
-        if !self.config.counts_offered_load
+        if !self.config.counts_offered_load()
             || !engine.is_measuring()
             || engine.is_down(self.station(attempt.model))
         {

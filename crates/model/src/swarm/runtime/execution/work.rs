@@ -11,16 +11,7 @@ use crate::swarm::runtime::engine::Engine;
 use crate::swarm::state::job::Stage;
 use crate::swarm::task::Tokens;
 use crate::swarm::work_event::WorkEvent;
-use crate::swarm::{Event, Message, Ports, Tag, TaskId, Workload};
-
-/// The model call of a step without a body.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(in crate::swarm) enum PlainCall {
-    /// The call takes the step's duration.
-    TimedByStep,
-    /// The call takes the model's latency, unless the step's duration is drawn or recorded.
-    TimedByModel,
-}
+use crate::swarm::{CallTiming, Event, Message, Ports, Tag, TaskId, Workload};
 
 /// What the event loop has to do for a frame that has stopped.
 #[derive(Clone, Copy, Debug)]
@@ -98,7 +89,7 @@ impl<P: Ports> Executor<P> {
         let task = engine.message(execution).task;
         let state = engine.tasks.get(task);
         let tokens = self.tokens(engine, task);
-        let is_timed_by_model = self.plain_call == PlainCall::TimedByModel
+        let is_timed_by_model = self.call_timing == CallTiming::ByModel
             && !time.solve.is_zero()
             && engine.workload.is_timed_by_tokens(&state.work);
         let request = CallRequest {
