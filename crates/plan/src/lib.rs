@@ -66,7 +66,7 @@ use self::note::PlanNote;
 pub use self::note::note_kinds;
 use self::performance::Performance;
 pub use self::query_fit::QueryFit;
-pub use self::question::{answer_page, answer_page_with};
+pub use self::question::answer_page;
 pub use self::request::PlanRequest;
 pub use self::requirement_rows::Threshold;
 use self::runner::Runner;

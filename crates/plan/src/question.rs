@@ -18,13 +18,8 @@ struct Question {
     plan: PlanRequest,
 }
 
-/// Handles a JSON request of any page: one for a plan here, and all others as [`ceiling_report::page::answer`] does.
-pub fn answer_page(request: &str) -> String {
-    answer_page_with(request, Host::NONE)
-}
-
-/// Handles a request as [`answer_page`] does, with the means of a page.
-pub fn answer_page_with(request: &str, host: Host<'_>) -> String {
+/// Handles a JSON request of any page: one for a plan here, and all others as [`answer_with`] does.
+pub fn answer_page(request: &str, host: Host<'_>) -> String {
     if !serde_json::from_str::<Kind>(request).is_ok_and(|kind| kind.ask == "plan") {
         return answer_with(request, host);
     }

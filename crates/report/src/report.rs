@@ -12,18 +12,16 @@ pub use crate::charts::pictures::{pictures, sensitivity_pictures, time_parts_pic
 #[cfg(feature = "charts")]
 pub use crate::charts::sweep_pictures::sweep_pictures;
 pub use crate::data::ceilings::{
-    ceilings, ceilings_csv, ceilings_json, crossings, crossings_csv, crossovers, crossovers_csv, evaluations,
-    evaluations_csv,
+    ceilings, ceilings_csv, ceilings_json, crossings, crossovers, evaluations, evaluations_csv,
 };
 pub use crate::data::dataset::{Column, Dataset, Sort, Values};
-pub use crate::data::decisions::{decisions, decisions_csv};
+pub use crate::data::decisions::decisions;
 pub use crate::data::explanation::{explanation, explanation_csv, explanation_json};
 pub use crate::data::groups::groups;
 pub use crate::data::records::{
-    propagation, propagation_csv, runs, runs_csv, summary, summary_csv, summary_json, synthesis_paths,
-    synthesis_paths_csv, timeline, timeline_csv, timing, timing_csv,
+    propagation, runs, runs_csv, summary, summary_json, synthesis_paths, timeline, timing,
 };
-pub use crate::data::sensitivity::{sensitivity, sensitivity_csv, sensitivity_json};
+pub use crate::data::sensitivity::{sensitivity, sensitivity_json};
 pub use crate::data::sweep::DatasetOf;
 pub use crate::data::trace::{SpanNames, TraceLabels, perfetto_json, spans_jsonl, trace_entries};
 pub use crate::data::verdicts::{Judged, verdicts, verdicts_csv};
@@ -34,9 +32,7 @@ pub use crate::directory::manifest::{
 };
 pub use crate::directory::output_directory::{OutputDirectory, OutputError, OutputFile, new_file_in};
 pub use crate::directory::recorded::{ResultsError, is_hash_of, recorded_studies};
-pub use crate::directory::result_directory::{
-    DirectoryScan, ResultDirectory, result_directories, scan_result_directories,
-};
+pub use crate::directory::result_directory::{DirectoryScan, ResultDirectory, scan_result_directories};
 pub use crate::directory::saved_ceilings::saved_ceilings;
 pub use crate::directory::saved_scenario::{SCENARIO_DIRECTORIES, SavedScenario, ScenarioSource};
 pub use crate::studies::latency_components::latency_part_names;
@@ -48,10 +44,7 @@ pub use crate::text::cell_list::CellList;
 pub use crate::text::claims::{CLAIMS_TITLE, TestedScenario, claims_markdown};
 pub use crate::text::comparison::report::ComparisonReport;
 pub use crate::text::comparison::sentences::comparison_stage;
-pub use crate::text::comparison::{
-    comparison_annotations, comparison_json, comparison_junit, comparison_lacking, comparison_markdown,
-    comparison_table, failure_markdown,
-};
+pub use crate::text::comparison::{comparison_annotations, comparison_lacking, failure_markdown};
 pub use crate::text::coverage::{Coverage, CoverageSearch, coverage_csv, coverage_table};
 pub use crate::text::expectation_report::ExpectationReport;
 pub use crate::text::explanation::explanation_table;
@@ -60,4 +53,3 @@ pub use crate::text::markdown_text::escaped as escaped_markdown;
 pub use crate::text::overview::overview;
 pub use crate::text::sensitivity::sensitivity_table;
 pub use crate::text::table::table;
-pub use crate::text::trace::trace_table;

@@ -84,7 +84,7 @@ impl Measurements<'_, '_> {
             }
             ResourceId::Server(_, ServerLimit::Calls) => self.use_of_server(id)?,
             ResourceId::Quota(..) | ResourceId::SharedQuota(_) => self.use_of_quota(id)?,
-            ResourceId::Server(..) | ResourceId::Named(_) => return None,
+            ResourceId::Server(..) => return None,
             ResourceId::Coordinator(_)
             | ResourceId::Store(_)
             | ResourceId::Database

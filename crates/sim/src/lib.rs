@@ -57,7 +57,7 @@ mod without_faults;
 
 pub use demands::stated_load;
 pub use difference::{Difference, first_difference};
-pub use pilot::{pilot_with_end, run_pilot};
+pub use pilot::run_pilot;
 pub use planes::begin_with_recorder;
 pub use request::{RunError, RunRequest, replicate_seed};
 pub use summarize::{run, run_planes};

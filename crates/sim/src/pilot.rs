@@ -7,20 +7,12 @@ use super::planes::{Planes, with_fastest_loop};
 use super::recorder::StandardRecorder;
 use super::request::{RunError, RunRequest};
 
-/// Runs a request to the end of its window, and returns the latencies in order of completion. A run that exceeds its
-/// budget returns the latencies recorded until then.
+/// Runs a request to the end of its window. Returns the latencies in order of completion, and whether the run has exceeded
+/// its budget and so ended early.
 ///
 /// # Errors
 /// Returns an error if the workload cannot be read.
-pub fn run_pilot(request: &RunRequest<'_>) -> Result<LatencyBatches, RunError> {
-    Ok(pilot_with_end(request)?.0)
-}
-
-/// Like [`run_pilot`], and also returns whether the run has exceeded its budget.
-///
-/// # Errors
-/// Returns an error if the workload cannot be read.
-pub fn pilot_with_end(request: &RunRequest<'_>) -> Result<(LatencyBatches, bool), RunError> {
+pub fn run_pilot(request: &RunRequest<'_>) -> Result<(LatencyBatches, bool), RunError> {
     request.as_run(|request| with_fastest_loop(request, |planes| pilot(request, planes)))
 }
 

@@ -12,14 +12,12 @@ use ceiling_core::random::ColumnReader;
 use ceiling_model::workload::RecordedRequests;
 use ceiling_model::workload::column::{ColumnDefect, read_cells};
 use ceiling_model::workload::trace::{TraceFormat, TraceReader, TraceSummary};
-use ceiling_report::report::{
-    comparison_annotations, comparison_json, comparison_junit, comparison_markdown, comparison_table,
-    recorded_studies,
-};
+use ceiling_report::report::{ComparisonReport, recorded_studies};
 use ceiling_scenario::document::{Sources, decode};
 use ceiling_scenario::{AxisFile, Combine, LoadedSweep, ScenarioFile, ScenarioFiles, TraceOpener};
 use ceiling_study::analysis::{Comparison, Gate, RecordedStudy};
 use ceiling_study::cache::{Program, RunStore};
+use ceiling_study::compare::Findings;
 use ceiling_study::run::{SweepPlan, decoded_run};
 use coordination_ceiling::import::Import;
 use coordination_ceiling::session::Study;
@@ -137,15 +135,13 @@ pub(crate) fn results(directory: &Path, bytes: &[u8]) -> bool {
             deltas_min: Vec::new(),
             allows_missing: false,
         };
-        let comparison = Comparison::of(&[("study".to_owned(), Some(base), Some(study.clone()))], gate);
-        comparison_annotations(&comparison, |_, _| None);
-        for report in [
-            comparison_table(&comparison),
-            comparison_json(&comparison),
-            comparison_junit(&comparison),
-            comparison_markdown(&comparison, 1000),
-        ] {
-            rejected_with(&report);
+        let comparison =
+            Comparison::of(&[("study".to_owned(), Some(base), Some(study.clone()))], gate.clone());
+        let findings = Findings { metrics: Some(comparison), ..Findings::of(&[], gate) };
+        let report = ComparisonReport { findings, is_accepted: false };
+        report.annotations(|_, _| None);
+        for text in [report.text(), report.json(), report.junit(), report.markdown(1000)] {
+            rejected_with(&text);
         }
     }
     true

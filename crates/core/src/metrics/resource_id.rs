@@ -49,8 +49,6 @@ pub enum ResourceId {
     Quota(Server, OwnQuota),
     /// A `[[quota]]`, which several models can share.
     SharedQuota(String),
-    /// A resource of which only the name is known, because a released type has described it.
-    Named(String),
 }
 
 /// What serves model calls.
@@ -137,10 +135,9 @@ impl ResourceId {
             ResourceId::Admission | ResourceId::AdmissionOf(_) => "admission".to_owned(),
             ResourceId::Server(server, _) | ResourceId::Quota(server, _) => server.to_string(),
             ResourceId::SharedQuota(name) => format!("quota {name}"),
-            ResourceId::Coordinator(name)
-            | ResourceId::Store(name)
-            | ResourceId::Pool { name, .. }
-            | ResourceId::Named(name) => name.clone(),
+            ResourceId::Coordinator(name) | ResourceId::Store(name) | ResourceId::Pool { name, .. } => {
+                name.clone()
+            }
         }
     }
 

@@ -24,7 +24,7 @@ pub(crate) use self::deck::Deck;
 pub(crate) use self::structure::{Part, Structure};
 pub(crate) use self::windows::Phase;
 use crate::common::{ImportCaveat, Sample, distinct};
-use crate::limits::{Limits, Subject};
+use crate::limits::Limits;
 use crate::read::record::Record;
 use crate::requests::load::{Arrivals, Load, Profile, Schedule};
 use crate::requests::{Label, ModelUse, WorkKind, Workload};
@@ -251,14 +251,6 @@ impl System {
     pub(crate) fn scenario_rate_hz(&self) -> Option<f64> {
         let Arrivals::Open { rate_hz, busiest_hz, .. } = &self.arrivals else { return None };
         Some(busiest_hz.unwrap_or(rate_hz.mean))
-    }
-
-    /// Returns the number of closed-loop users at which the CPU of a process would saturate, if it is a known limit.
-    pub fn full_at(&self) -> Option<u32> {
-        let Arrivals::Closed { think, .. } = &self.arrivals else { return None };
-        let cpus = self.limits.list.iter().filter(|limit| matches!(limit.subject, Subject::Cpu(_)));
-        let capacity_hz = cpus.map(|cpu| 1.0 / cpu.mean_demand_s()).reduce(f64::min)?;
-        Some((capacity_hz * (self.structure.latency.mean + think.mean_s())).round() as u32)
     }
 
     /// Returns the agent counts that the scenario simulates: the recorded ones, and multiples for users and the workers of jobs.

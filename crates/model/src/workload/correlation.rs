@@ -7,15 +7,6 @@
 use ceiling_core::kernel::{SimDuration, SimTime};
 use ceiling_core::random::{Address, Purpose, normal_cdf, normal_quantile, uniform};
 
-/// The correlation within rounds and within epochs.
-#[derive(Clone, Copy, Debug, Default, PartialEq)]
-pub struct Correlation {
-    /// Correlation among the tasks of a round, or the steps of a workflow.
-    pub round: Option<Round>,
-    /// Correlation among steps that start in the same epoch.
-    pub epoch: Option<Epoch>,
-}
-
 /// Correlation among the tasks of a round.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Round {
@@ -33,11 +24,6 @@ pub struct Epoch {
 }
 
 impl Round {
-    /// Correlates a task's random draw with those of the other tasks of its round.
-    pub fn correlate(&self, seed: u64, round: u32, draw: u64) -> u64 {
-        self.correlate_in(Self::of_tasks(seed, round), draw)
-    }
-
     /// The address of the draw that the `round`-th tasks of all clients share.
     pub(super) fn of_tasks(seed: u64, round: u32) -> Address {
         Address { seed, purpose: Purpose::Round, entity: 0, index: round.into() }
@@ -76,15 +62,21 @@ mod tests {
     #[test]
     fn full_correlation_makes_the_draws_of_a_round_equal() {
         let round = Round { correlation: 1.0 };
-        assert_eq!(round.correlate(1, 7, 123 << 40), round.correlate(1, 7, 999 << 50));
-        assert_ne!(round.correlate(1, 7, 123 << 40), round.correlate(1, 8, 123 << 40));
+        assert_eq!(
+            round.correlate_in(Round::of_tasks(1, 7), 123 << 40),
+            round.correlate_in(Round::of_tasks(1, 7), 999 << 50)
+        );
+        assert_ne!(
+            round.correlate_in(Round::of_tasks(1, 7), 123 << 40),
+            round.correlate_in(Round::of_tasks(1, 8), 123 << 40)
+        );
     }
 
     #[test]
     fn zero_correlation_leaves_a_draw_unchanged() {
         let round = Round { correlation: 0.0 };
         for draw in [1_u64 << 60, 3 << 61, 0xABCD << 40] {
-            let difference = uniform(round.correlate(1, 7, draw)) - uniform(draw);
+            let difference = uniform(round.correlate_in(Round::of_tasks(1, 7), draw)) - uniform(draw);
             assert!(difference.abs() < 1e-12, "{difference}");
         }
     }

@@ -15,7 +15,7 @@ pub mod trace;
 pub use crate::swarm::phases::{Phase, Phases};
 pub use catalog::{Catalog, ENTRIES_MAX, Pace};
 pub use ceiling_tables::{NumberDoubt, column, source};
-pub use correlation::{Correlation, Epoch, Round};
+pub use correlation::{Epoch, Round};
 pub use generator::{Generator, GeneratorConfig};
 pub use interests::Interests;
 pub use kinds::{WorkKind, WorkKinds};

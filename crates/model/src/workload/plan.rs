@@ -187,11 +187,6 @@ impl WorkloadPlan {
             .map_or_else(|| self.mean_of_tasks(TaskConfig::solve_s_mean), |trace| trace.solve_s_mean)
     }
 
-    /// The mean duration of the shortest agent step or kind of task, in seconds.
-    pub fn step_s_min(&self) -> f64 {
-        self.decided().map(TaskConfig::solve_s_mean).reduce(f64::min).unwrap_or(0.0)
-    }
-
     /// The mean duration of the longest step or, without workflows, of a task, in seconds.
     pub fn step_s_max(&self) -> f64 {
         let longest_step_s = self.steps.iter().map(TaskConfig::solve_s_mean).reduce(f64::max);

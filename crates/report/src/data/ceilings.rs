@@ -187,11 +187,6 @@ pub fn crossovers(study: &CeilingStudy<'_>) -> Dataset {
         .finish()
 }
 
-/// `crossovers.csv`: a row per metric and pair of topologies.
-pub fn crossovers_csv(study: &CeilingStudy<'_>) -> Vec<u8> {
-    crossovers(study).to_csv()
-}
-
 /// Returns the value at which each replicate crosses the first violated limit. Replicates with the same number get the
 /// same work under every topology, so their ceilings can be compared in pairs.
 pub fn crossings(study: &CeilingStudy<'_>) -> Dataset {
@@ -209,11 +204,6 @@ pub fn crossings(study: &CeilingStudy<'_>) -> Dataset {
             Some(*crossing)
         })
         .finish()
-}
-
-/// Returns [`crossings`] as the contents of `crossings.csv`.
-pub fn crossings_csv(study: &CeilingStudy<'_>) -> Vec<u8> {
-    crossings(study).to_csv()
 }
 
 /// Returns a row for each value that the search evaluated, with the mean of every metric.

@@ -45,8 +45,3 @@ pub fn decisions(study: &RunStudy<'_>) -> Option<Dataset> {
         .finish();
     (rows.row_count() > 0).then_some(rows)
 }
-
-/// `decisions.csv`; `None` if nothing was recorded.
-pub fn decisions_csv(study: &RunStudy<'_>) -> Option<Vec<u8>> {
-    Some(decisions(study)?.to_csv())
-}

@@ -139,11 +139,6 @@ pub fn summary(study: &RunStudy<'_>) -> Dataset {
         .finish()
 }
 
-/// Returns [`summary`] as the contents of `summary.csv`.
-pub fn summary_csv(study: &RunStudy<'_>) -> Vec<u8> {
-    summary(study).to_csv()
-}
-
 /// A metric of a cell, estimated over its replicates.
 struct CellMetric {
     name: &'static str,
@@ -235,11 +230,6 @@ pub fn timeline(study: &RunStudy<'_>) -> Dataset {
     rows.finish()
 }
 
-/// Returns [`timeline`] as the contents of `timeline.csv`.
-pub fn timeline_csv(study: &RunStudy<'_>) -> Vec<u8> {
-    timeline(study).to_csv()
-}
-
 /// Returns the fraction of interested agents that an outcome has reached, by time since its publication. Runs without
 /// interested agents are omitted.
 pub fn propagation(study: &RunStudy<'_>) -> Dataset {
@@ -257,11 +247,6 @@ pub fn propagation(study: &RunStudy<'_>) -> Dataset {
             Some(*ratio)
         })
         .finish()
-}
-
-/// Returns [`propagation`] as the contents of `propagation.csv`.
-pub fn propagation_csv(study: &RunStudy<'_>) -> Vec<u8> {
-    propagation(study).to_csv()
 }
 
 /// Returns the realized paths of each run at every doubling of the tasks per agent, so that topologies can be compared
@@ -283,11 +268,6 @@ pub fn synthesis_paths(study: &RunStudy<'_>) -> Dataset {
             |(_, (_, count))| count.realised,
         )
         .finish()
-}
-
-/// Returns [`synthesis_paths`] as the contents of `synthesis_paths.csv`.
-pub fn synthesis_paths_csv(study: &RunStudy<'_>) -> Vec<u8> {
-    synthesis_paths(study).to_csv()
 }
 
 /// The runs that are not unstable, with their cells.
@@ -331,11 +311,6 @@ pub fn timing(study: &RunStudy<'_>, memory_bytes_max: Option<u64>) -> Dataset {
         .finish()
 }
 
-/// Returns [`timing`] as the contents of `timing.csv`.
-pub fn timing_csv(study: &RunStudy<'_>, memory_bytes_max: Option<u64>) -> Vec<u8> {
-    timing(study, memory_bytes_max).to_csv()
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -356,7 +331,7 @@ mod tests {
     #[test]
     fn wait_due_to_binding_is_paired_by_replicate_and_needs_a_reference() {
         let rows_of = |sample: &Sample| {
-            let rows = rows(summary_csv(&sample.study())).into_iter();
+            let rows = rows(summary(&sample.study()).to_csv()).into_iter();
             rows.filter(|row| row.contains(Derived::WAIT_DUE_TO_BINDING)).collect::<Vec<String>>()
         };
         // The peer topology has no late-binding counterpart, so it has no row.
@@ -375,7 +350,7 @@ mod tests {
         for cell in sample.cells.iter_mut().filter(|cell| cell.cell.topology == 1) {
             cell.runs[0].summary.status = RunStatus::Unstable;
         }
-        let rows = rows(summary_csv(&sample.study()));
+        let rows = rows(summary(&sample.study()).to_csv());
         let row = rows.iter().find(|row| row.contains(Derived::WAIT_DUE_TO_BINDING));
         assert_eq!(
             row.map(String::as_str),
@@ -385,7 +360,7 @@ mod tests {
 
     #[test]
     fn propagation_lists_only_runs_with_interested_agents() {
-        let rows = rows(propagation_csv(&Sample::with_problems().study()));
+        let rows = rows(propagation(&Sample::with_problems().study()).to_csv());
         assert_eq!(rows.len(), 1 + 2 * 3 * 2 * Propagation::BOUNDS_S.len());
         assert_eq!(rows[0], "topology,agents,replicate,after_s,reached_ratio");
         assert_eq!(rows[1], "hub that remembers,10,0,0.001,0");
@@ -394,7 +369,7 @@ mod tests {
 
     #[test]
     fn paths_are_reported_at_each_doubling_of_the_work() {
-        let rows = rows(synthesis_paths_csv(&Sample::with_problems().study()));
+        let rows = rows(synthesis_paths(&Sample::with_problems().study()).to_csv());
         let of_run: Vec<&String> =
             rows.iter().filter(|row| row.starts_with("hub that remembers,100,1,")).collect();
         assert_eq!(of_run, ["hub that remembers,100,1,1,100", "hub that remembers,100,1,2,200"]);
@@ -406,7 +381,7 @@ mod tests {
         for run in sample.cells.iter_mut().flat_map(|cell| &mut cell.runs) {
             run.summary.status = RunStatus::Unstable;
         }
-        assert_eq!(rows(propagation_csv(&sample.study())).len(), 1);
-        assert_eq!(rows(synthesis_paths_csv(&sample.study())).len(), 1);
+        assert_eq!(rows(propagation(&sample.study()).to_csv()).len(), 1);
+        assert_eq!(rows(synthesis_paths(&sample.study()).to_csv()).len(), 1);
     }
 }

@@ -203,11 +203,6 @@ struct Varied<'a> {
     moved: Option<Estimate>,
 }
 
-/// Returns [`sensitivity`] as the contents of `sensitivity.csv`.
-pub fn sensitivity_csv(study: &RunStudy<'_>, sensitivities: &[Sensitivity]) -> Vec<u8> {
-    sensitivity(study, sensitivities).to_csv()
-}
-
 fn ceiling_mean(found: Option<&FoundBeside>, base: &FoundCeiling) -> Option<f64> {
     match found? {
         FoundBeside::Unmoved => base.estimate.map(|estimate| estimate.mean),

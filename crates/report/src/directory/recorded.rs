@@ -116,7 +116,7 @@ fn study(directory: &Path) -> Result<RecordedStudy, ResultsError> {
     Ok(RecordedStudy { scenario, seed, version, columns, axis_count, cells })
 }
 
-pub(crate) const MISSING: &str = "the file is missing";
+const MISSING: &str = "the file is missing";
 
 pub(crate) const DAMAGED: &str = "the file does not match its hash in manifest.json: it is corrupt, comes \
                                   from another run, or was saved by a spreadsheet";

@@ -7,7 +7,7 @@ use std::{fs, io};
 use serde_json::Value;
 
 use super::manifest::{CHARTS, HASHED, MANIFEST, OTHERS};
-use super::recorded::{DAMAGED, MISSING, ResultsError, is_hash_of, text};
+use super::recorded::{DAMAGED, ResultsError, is_hash_of, text};
 use crate::data::models::MODELS;
 
 /// The summary of a run.
@@ -58,19 +58,8 @@ pub struct DirectoryScan {
     pub missing_figures: Vec<PathBuf>,
 }
 
-/// Reads the results of `ceiling run` and `ceiling find` in `directory`, or in its subdirectories in sorted order.
-///
-/// # Errors
-/// Fails if there are no results, if a table is missing, or if a file is corrupt.
-pub fn result_directories(directory: &Path) -> Result<Vec<ResultDirectory>, ResultsError> {
-    let scan = scan_result_directories(directory)?;
-    match scan.missing_summaries.into_iter().next() {
-        Some(path) => Err(ResultsError::Invalid { path, what: MISSING.to_owned() }),
-        None => Ok(scan.directories),
-    }
-}
-
-/// Like [`result_directories`], but lists missing summaries instead of failing.
+/// Reads the results of `ceiling run` and `ceiling find` in `directory`, or in its subdirectories in sorted order. Lists
+/// the missing summaries.
 ///
 /// # Errors
 /// If there are no results, if another table is missing, or if a file is damaged.

@@ -15,13 +15,8 @@ fn station_label(name: &str) -> String {
     name.strip_prefix("mind ").map_or_else(|| name.to_owned(), |number| format!("agent {number}"))
 }
 
-/// Formats the segments as a table with a total, followed by the outcomes that agents reused.
-pub fn trace_table(trace: &Trace) -> String {
-    TraceLabels::default().table(trace)
-}
-
 impl TraceLabels {
-    /// Like [`trace_table`], with the names of steps and calls.
+    /// Formats the segments as a table with a total, followed by the outcomes that agents reused.
     pub fn table(&self, trace: &Trace) -> String {
         let task = &trace.task;
         // Enough decimals for six significant digits of the latency.

@@ -4,7 +4,7 @@ use ceiling_core::kernel::{SimDuration, SimTime};
 use ceiling_core::metrics::{LatencyBatches, RunStatus, RunSummary, Truncation, truncation_by_mser5};
 use ceiling_model::swarm::FaultSchedule;
 use ceiling_scenario::Scenario;
-use ceiling_sim::{RunError, pilot_with_end};
+use ceiling_sim::{RunError, run_pilot};
 use serde::{Deserialize, Serialize};
 
 use super::memory::within_memory;
@@ -75,7 +75,7 @@ pub(super) fn pilot(
     execution.observer.on_piece_started(work.cell.piece(true));
     let began_ns = (execution.clock)();
     let request = work.request(execution, replicate, SimTime::ZERO);
-    let ((latencies, _), _) = within_memory(&request, execution.job_count, pilot_with_end, |pilot| pilot.1)?;
+    let ((latencies, _), _) = within_memory(&request, execution.job_count, run_pilot, |pilot| pilot.1)?;
     let wall_ns = (execution.clock)() - began_ns;
     execution.observer.on_piece_done(work.cell.piece(true), wall_ns, 0);
     Ok(latencies)

@@ -10,7 +10,7 @@ use ceiling_tables::reopen;
 use ceiling_tables::source::SourceError;
 use thiserror::Error;
 
-use super::original::{Original, Text};
+use super::original::Original;
 use super::{ExperimentError, FileHash, Plan, PlanError, SweepError};
 
 /// A loaded scenario that is ready to run.
@@ -133,11 +133,6 @@ impl Study {
     pub fn at(&self, combination: usize) -> Result<Study, StudyError> {
         let loaded = self.loaded.combination(combination);
         self.with_sources(self.original(&loaded).resolved().unwrap_or_else(|| self.sources.clone()))
-    }
-
-    /// Applies one more override to `loaded`, a combination of this study. Returns `None` if the result is invalid.
-    pub fn with_assignment(&self, loaded: &Loaded, assignment: &str) -> Option<Loaded> {
-        self.original(loaded).load(Text::Resolved, &[assignment.to_owned()])
     }
 
     pub(crate) fn original<'a>(&'a self, loaded: &'a Loaded) -> Original<'a> {

@@ -59,7 +59,7 @@ pub use crossover::{FoundCrossover, find_crossover};
 pub use ending::Ending;
 pub use evaluation::Evaluation;
 pub(crate) use find::find;
-pub use find::{Purpose, find_ceiling, find_ceiling_and_law, find_enough_agents};
+pub use find::{Purpose, find_ceiling, find_enough_agents};
 pub use found::{Criterion, FoundCeiling, SizeVerdict};
 pub(crate) use from_known::has_same_runs;
 pub use from_known::{FoundBeside, find_ceiling_beside};

@@ -25,7 +25,7 @@ pub use ceiling::steadiness::follows_demands;
 pub use ceiling::steadiness::is_steady_replay;
 pub use ceiling::{
     Criterion, Ending, Evaluation, FoundBeside, FoundCeiling, FoundCrossover, Purpose, SPARSE_REPLICATES_MAX,
-    SizeVerdict, VariedScenario, find_ceiling, find_ceiling_and_law, find_ceiling_beside, find_crossover,
-    find_enough_agents, find_load, find_need,
+    SizeVerdict, VariedScenario, find_ceiling, find_ceiling_beside, find_crossover, find_enough_agents,
+    find_load, find_need,
 };
 pub use sizes::{SizeJudgement, SupportedSizes};

@@ -100,7 +100,7 @@ pub(crate) fn one_of(id: &ResourceId) -> String {
         ResourceId::Server(Server::Provider, _) => "a slot of the provider".to_owned(),
         ResourceId::Server(server, _) => format!("a slot of {server}"),
         ResourceId::Quota(..) => format!("the quota of {id}"),
-        ResourceId::SharedQuota(_) | ResourceId::Pool { .. } | ResourceId::Named(_) => id.to_string(),
+        ResourceId::SharedQuota(_) | ResourceId::Pool { .. } => id.to_string(),
         ResourceId::SerialPart => "the hub's serial part".to_owned(),
         ResourceId::Inbox => "an agent's CPU for messages".to_owned(),
         ResourceId::Coordinator(_) | ResourceId::Store(_) | ResourceId::Database | ResourceId::Host => {

@@ -114,20 +114,9 @@ impl Sampler {
     /// is exact.
     #[inline(always)]
     pub fn duration(&self, draw: u64) -> SimDuration {
-        self.duration_at_lazily(|| uniform(draw))
-    }
-
-    /// The quantile as a duration in whole nanoseconds, for base units of seconds.
-    #[inline]
-    pub fn duration_at(&self, u: f64) -> SimDuration {
-        self.duration_at_lazily(|| u)
-    }
-
-    #[inline(always)]
-    fn duration_at_lazily(&self, u: impl FnOnce() -> f64) -> SimDuration {
         match &self.function {
             QuantileFunction::Constant { duration, .. } => *duration,
-            _ => SimDuration::from_s(self.quantile(u())),
+            _ => SimDuration::from_s(self.quantile(uniform(draw))),
         }
     }
 

@@ -18,7 +18,8 @@ pub fn beta_upper(a: f64, b: f64, x: f64) -> f64 {
 }
 
 /// The x with I_x(a, b) = `u`.
-pub fn beta_quantile(a: f64, b: f64, u: f64) -> f64 {
+#[cfg(test)]
+fn beta_quantile(a: f64, b: f64, u: f64) -> f64 {
     from_log_odds(Beta::of_shapes(a, b).log_odds(u, 1.0 - u)).0
 }
 

@@ -8,17 +8,20 @@ use super::normal::normal_quantile;
 use super::stirling::{below_peak, gamma_peak};
 
 /// P(a, x): the probability that a gamma variable of shape `a` > 0 is at most `x` ≥ 0.
-pub fn gamma_lower(a: f64, x: f64) -> f64 {
+#[cfg(test)]
+pub(crate) fn gamma_lower(a: f64, x: f64) -> f64 {
     Gamma::of_shape(a).lower_and_upper(x).0
 }
 
 /// Q(a, x) = 1 − P(a, x), accurate where it is small.
-pub fn gamma_upper(a: f64, x: f64) -> f64 {
+#[cfg(test)]
+fn gamma_upper(a: f64, x: f64) -> f64 {
     Gamma::of_shape(a).lower_and_upper(x).1
 }
 
 /// The x with P(a, x) = `u`; 0 at 0, ∞ at 1. Shapes from 0.003 to 1e6 are tested.
-pub fn gamma_quantile(a: f64, u: f64) -> f64 {
+#[cfg(test)]
+fn gamma_quantile(a: f64, u: f64) -> f64 {
     let distribution = Gamma::of_shape(a);
     exp(distribution.log_quantile(u, 1.0 - u, || distribution.guess(u)))
 }
@@ -47,6 +50,7 @@ impl Gamma {
         self.peak * exp(below_peak(self.shape, x, self.shape))
     }
 
+    #[cfg(test)]
     fn lower_and_upper(&self, x: f64) -> (f64, f64) {
         if x <= 0.0 {
             return (0.0, 1.0);

@@ -12,8 +12,9 @@ mod stirling;
 mod student;
 
 pub(super) use beta::BetaQuantile;
-pub use beta::{beta_lower, beta_quantile, beta_upper};
+pub use beta::{beta_lower, beta_upper};
 pub(super) use gamma::GammaQuantile;
-pub use gamma::{gamma_lower, gamma_quantile, gamma_upper};
+#[cfg(test)]
+pub(crate) use gamma::gamma_lower;
 pub use normal::{normal_cdf, normal_quantile};
 pub use student::{student_cdf, student_quantile};

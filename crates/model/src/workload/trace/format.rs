@@ -182,11 +182,6 @@ pub(super) trait RowSyntax: Sized {
 }
 
 impl TraceFormat {
-    /// Looks up a format by its name in scenario files.
-    pub fn from_name(name: &str) -> Option<TraceFormat> {
-        Self::ALL.into_iter().find(|format| format.name() == name)
-    }
-
     /// Detects the format from the first line of a file.
     pub fn from_first_line(first_line: &str) -> Option<TraceFormat> {
         Self::ALL.into_iter().find(|format| format.matches_first_line(first_line))

@@ -41,10 +41,7 @@ fn readers_and_errors_are_send() {
 }
 
 #[test]
-fn formats_are_found_by_their_names_and_by_their_first_lines() {
-    for format in TraceFormat::ALL {
-        assert_eq!(TraceFormat::from_name(format.name()), Some(format));
-    }
+fn formats_are_found_by_their_first_lines() {
     assert_eq!(TraceFormat::from_first_line("work,arrival_s"), Some(TraceFormat::Csv));
     for published in [TraceFormat::AzureLlm, TraceFormat::Burstgpt, TraceFormat::Mooncake] {
         assert_eq!(TraceFormat::from_first_line(published.first_line()), Some(published));

@@ -10,13 +10,6 @@ use serde_json::{Map, Value, json};
 use super::rows::verdict_name;
 use super::sentences::verdict;
 
-/// Returns every compared cell and metric as JSON. An infinite number, such as a relative change from zero, becomes
-/// `null`.
-pub fn comparison_json(comparison: &Comparison) -> String {
-    serde_json::to_string_pretty(&document(comparison)).expect("numbers and names can be written as JSON")
-        + "\n"
-}
-
 pub(super) fn document(comparison: &Comparison) -> Value {
     let gate = &comparison.gate;
     let deltas = gate.metrics.iter().map(|metric| (*metric, gate.delta_min(*metric)));

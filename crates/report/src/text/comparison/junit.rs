@@ -5,14 +5,7 @@ use ceiling_study::analysis::{CellKey, Comparison, ComparisonVerdict, Incomparab
 use ceiling_wording::terms::AS_NEEDED;
 
 use super::rows::regressions;
-use super::sentences::verdict;
-use crate::text::junit::{Case, CaseOutcome, Suite, report};
-
-/// Returns a JUnit report with a test case per cell. A cell or study that could not be compared fails if the
-/// comparison does for that reason, and is skipped otherwise.
-pub fn comparison_junit(comparison: &Comparison) -> String {
-    report(&format!("ceiling compare: {}", verdict(comparison)), &suites(comparison))
-}
+use crate::text::junit::{Case, CaseOutcome, Suite};
 
 fn missing_cell() -> CaseOutcome {
     CaseOutcome::Failed("missing", vec!["the cell is missing from the new results".to_owned()])

@@ -7,12 +7,6 @@ use super::rows::{Row, rows};
 use super::sentences::{lacking, notes, verdict};
 use crate::text::markdown_text::{escaped, truncated};
 
-/// Returns the verdict, the changes and the notes as GitHub-flavored Markdown of at most `bytes_max` bytes. Lines that
-/// do not fit are counted instead. Changes within the threshold are collapsed.
-pub fn comparison_markdown(comparison: &Comparison, bytes_max: usize) -> String {
-    heading(comparison) + &changes_markdown(comparison, bytes_max)
-}
-
 /// The summary of a command that has failed for another reason than its verdict.
 pub fn failure_markdown(message: &str) -> String {
     let line = message.split_whitespace().collect::<Vec<_>>().join(" ");

@@ -11,8 +11,5 @@ pub(crate) mod sentences;
 mod table;
 
 pub use annotations::comparison_annotations;
-pub use json::comparison_json;
-pub use junit::comparison_junit;
-pub use markdown::{comparison_markdown, failure_markdown};
+pub use markdown::failure_markdown;
 pub use sentences::comparison_lacking;
-pub use table::comparison_table;

@@ -4,15 +4,10 @@ use ceiling_study::analysis::Comparison;
 use ceiling_wording::columns::aligned;
 
 use super::rows::{Row, rows};
-use super::sentences::{lacking, notes, verdict};
+use super::sentences::{lacking, notes};
 
 /// Further changes are counted instead of listed.
 const ROWS_MAX: usize = 20;
-
-/// The verdict, the worst changes, and the notes.
-pub fn comparison_table(comparison: &Comparison) -> String {
-    verdict(comparison) + "\n" + &changes_table(comparison)
-}
 
 /// What follows the line of the verdict.
 pub(super) fn changes_table(comparison: &Comparison) -> String {

@@ -51,21 +51,6 @@ pub fn find_ceiling(
     find(scenario, topology, question, execution, Purpose::Comparison, &[])
 }
 
-/// Searches like [`find_ceiling`], but for an answer of its own instead of a comparison. It measures enough agent counts to
-/// fit the Universal Scalability Law. A large ceiling may rest on one replicate, and the absence of a distant one on a
-/// [projection](FoundCeiling::projected_from).
-///
-/// # Errors
-/// Returns an error if a run fails.
-pub fn find_ceiling_and_law(
-    scenario: &Scenario,
-    topology: usize,
-    question: &CeilingQuestion,
-    execution: &Execution<'_>,
-) -> Result<FoundCeiling, ExperimentError> {
-    find(scenario, topology, question, execution, Purpose::Law, &[])
-}
-
 /// What a search is for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Purpose {
@@ -75,7 +60,8 @@ pub enum Purpose {
     Part,
     /// It is the answer of `ceiling find`.
     Answer,
-    /// It is that answer, with a fit of the scalability law. See [`find_ceiling_and_law`].
+    /// It is that answer, with enough agent counts to fit the Universal Scalability Law. A large ceiling may rest on one
+    /// replicate, and the absence of a distant one on a [projection](FoundCeiling::projected_from).
     Law,
 }
 
@@ -473,7 +459,7 @@ mod tests {
     #[test]
     fn capacity_is_extrapolated_from_light_load() {
         let scenario = hubs(&["ceiling.precision=2 %", "duration=3600 s"]);
-        let found = find_ceiling_and_law(&scenario, 0, &scenario.ceiling, &SINGLE_THREADED);
+        let found = find(&scenario, 0, &scenario.ceiling, &SINGLE_THREADED, Purpose::Law, &[]);
         let capacity = found.unwrap_or_else(|error| panic!("{error}")).capacity();
         assert!(capacity.is_some_and(|capacity| (capacity / 32.2 - 1.0).abs() < 0.05), "{capacity:?}");
     }

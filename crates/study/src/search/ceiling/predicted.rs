@@ -109,7 +109,7 @@ impl<'m> Line<'m> {
 
 #[cfg(test)]
 mod tests {
-    use crate::search::ceiling::find::find_ceiling_and_law;
+    use crate::search::ceiling::find::{Purpose, find};
     use crate::search::ceiling::fixtures::{SINGLE_THREADED, hubs};
 
     /// Each agent sends a result of 5 ms every 30.08 s, so 8 cores are 80 % utilized with 38,502 agents.
@@ -123,7 +123,8 @@ mod tests {
             "knowledge.memory=0",
             "duration=200 s",
         ]);
-        let found = find_ceiling_and_law(&scenario, 0, &scenario.ceiling, &SINGLE_THREADED).expect("it runs");
+        let found =
+            find(&scenario, 0, &scenario.ceiling, &SINGLE_THREADED, Purpose::Law, &[]).expect("it runs");
         let estimate = found.estimate.expect("the hub is a bottleneck");
         let half_width = estimate.half_width.expect("the small runs give an interval");
         assert!(

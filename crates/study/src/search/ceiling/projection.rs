@@ -75,7 +75,7 @@ fn first_usage(one: &Evaluation) -> Usage {
 #[cfg(test)]
 mod tests {
     use crate::search::ceiling::ending::Ending;
-    use crate::search::ceiling::find::find_ceiling_and_law;
+    use crate::search::ceiling::find::{self, Purpose};
     use crate::search::ceiling::fixtures::{SINGLE_THREADED, hubs};
     use crate::search::ceiling::found::{FoundCeiling, SizeVerdict};
 
@@ -85,7 +85,7 @@ mod tests {
         let think = "workload.arrivals.closed.think={ exponential = { mean = '24 s' } }";
         let usual = [peers, steps, think, "agent.send=50 us", "agents=[80]", "ceiling.agents_max=80000"];
         let scenario = hubs(&[&usual, settings].concat());
-        find_ceiling_and_law(&scenario, 0, &scenario.ceiling, &SINGLE_THREADED).expect("it runs")
+        find::find(&scenario, 0, &scenario.ceiling, &SINGLE_THREADED, Purpose::Law, &[]).expect("it runs")
     }
 
     #[test]

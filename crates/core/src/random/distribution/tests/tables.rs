@@ -42,7 +42,7 @@ fn observed_values_are_equally_likely() {
 fn a_column_is_scaled_by_its_unit() {
     let sampler = table("file = \"x.csv\", column = \"ms\", unit = \"ms\"").expect("a good table");
     assert_eq!(sampler.mean(), 0.02);
-    assert_eq!(sampler.duration_at(0.1), SimDuration::from_ms(10));
+    assert_eq!(sampler.duration(u64::MAX / 10), SimDuration::from_ms(10));
 }
 
 #[test]
