@@ -204,7 +204,9 @@ pub(super) fn obstacle(obstacle: &Obstacle) -> String {
                 .to_owned()
         }
         Obstacle::OtherVersion(version) => {
-            format!("a result is from version {version}, and this is {VERSION}")
+            format!(
+                "a result is from version {version}, and this is {VERSION}; delete it, and run its scenario again"
+            )
         }
         Obstacle::OtherBuild => "this build of the simulator does not reproduce the stored runs".to_owned(),
         Obstacle::NoRun => {
