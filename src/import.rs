@@ -10,9 +10,9 @@
 //! use coordination_ceiling::session::Study;
 //!
 //! // A job log: one job arrives every 10 s, and one of two workers takes 12 s for it.
-//! let folder = tempfile::tempdir()?;
+//! let directory = tempfile::tempdir()?;
 //! let rows = (0..200).map(|job| format!("{0},{0},{1},worker-{2}\n", 10 * job, 10 * job + 12, job % 2));
-//! let log = folder.path().join("jobs.csv");
+//! let log = directory.path().join("jobs.csv");
 //! fs::write(&log, "queued,started,ended,worker\n".to_owned() + &rows.collect::<String>())?;
 //!
 //! let imported = Import::default().run(&[log], &[], "times.csv")?;
@@ -21,8 +21,8 @@
 //! }
 //!
 //! // The scenario draws its durations from a table, which must be in the same directory.
-//! fs::write(folder.path().join("times.csv"), &imported.scenario.table)?;
-//! let study = Study::from_text(&imported.scenario.text, folder.path())?;
+//! fs::write(directory.path().join("times.csv"), &imported.scenario.table)?;
+//! let study = Study::from_text(&imported.scenario.text, directory.path())?;
 //! assert!(study.run()?.summary().row_count() > 0);
 //! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```

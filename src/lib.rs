@@ -28,7 +28,7 @@
 //! # Stability
 //!
 //! A program that follows this documentation keeps working with the next release. The crates `ceiling-*` are internal and
-//! may change in any release, except `ceiling-outcome`.
+//! may change in any release, except `ceiling-outcome`. So may a type that none of these modules exports.
 
 #[cfg(feature = "command")]
 #[doc(hidden)]

@@ -16,7 +16,7 @@
 //! ```
 //! use ceiling_charts::*;
 //!
-//! let hub = Series::new("central_hub", Colour::Topology(0))
+//! let hub = Series::new("central_hub", Color::Topology(0))
 //!     .with_points([(10.0, 2.1), (100.0, 2.2), (1000.0, 7.8)].map(|(x, y)| Point::at(x, y)));
 //! let panel = Panel::new("p50", Axis::log("time per task", Unit::Seconds)).with_series([hub]);
 //! let chart = Chart::lines(

@@ -36,7 +36,7 @@ pub enum ImportError {
     /// The generated scenario cannot be run.
     #[error("the generated scenario cannot be run: {0}")]
     Scenario(String),
-    /// Unused, because the backtest needs no temporary file. The variant remains for compatibility.
+    /// Unused, because the backtest needs no temporary file. The documentation of 0.6.0 shows the variant.
     #[error("cannot write a temporary file for the forecast: {0}")]
     TemporaryFile(String),
     /// Queries have no column with the given name.

@@ -9,7 +9,7 @@ use super::{HubParameters, PlaneParameters};
 use crate::feedback::StrategyLoop;
 use crate::key_roles::KeyRoles;
 
-/// Implemented by the parameters of each registered strategy. [`PlaneParameters`] is released, so it cannot require more.
+/// Implemented by the parameters of each registered strategy.
 pub(super) trait DescribedCoordination: PlaneParameters {
     /// What holds for any parameters.
     const DESCRIPTION: CoordinationDescription;

@@ -9,8 +9,7 @@ use ceiling_core::metrics::ResourceKind;
 use super::{LearningChoice, LearningParameters};
 use crate::key_roles::KeyRoles;
 
-/// Implemented by the parameters of each registered strategy. [`LearningParameters`] is released, so it cannot require
-/// more.
+/// Implemented by the parameters of each registered strategy.
 pub(super) trait DescribedLearning: LearningParameters {
     /// What holds for any parameters.
     const DESCRIPTION: LearningDescription;

@@ -1,4 +1,4 @@
-//! What the runtime requires of a built-in plane, in addition to the released traits.
+//! What the runtime requires of a built-in plane, in addition to the documented traits.
 //!
 //! No member has a default. A strategy implements every member of a duty, or declines the whole duty with a reason:
 //!

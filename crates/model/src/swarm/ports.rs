@@ -3,7 +3,7 @@
 //! A plane has no clock, queue or random generator of its own. It receives callbacks and calls methods of the
 //! [`Fabric`]. Its code therefore reads like its sequence diagram, and any two planes can be compared on the same work.
 //!
-//! [`Coordination`] and [`Learning`] are released, so a new member would need a default. It belongs in `duties.rs` instead.
+//! Users implement [`Coordination`] and [`Learning`], so a new member would need a default. It belongs in `duties.rs` instead.
 
 mod workload;
 

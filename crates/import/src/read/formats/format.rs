@@ -1,4 +1,4 @@
-//! The released names of input formats. The enum is closed, so later formats are only in the table of readers.
+//! The documented names of input formats. Programs may match the enum exhaustively, so later formats are only in the table of readers.
 
 use ceiling_core::quantities::did_you_mean;
 

@@ -116,7 +116,7 @@ pub(crate) fn extent(spans: &[Span]) -> (i64, i64) {
     spans.iter().fold((i64::MAX, i64::MIN), |all, span| (all.0.min(span.start_ns), all.1.max(span.end_ns)))
 }
 
-/// The further fields of a span. [`Span`] is released, and cannot gain any.
+/// The fields that many spans lack. They are stored apart from the [`Span`], and only if one has a value.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub(crate) struct Detail {
     pub(crate) trace: u64,

@@ -3,7 +3,7 @@
 use super::{DeclinesConnections, DeclinesPooling, DeclinesRelaying, Duties, Failover, LearningDuties};
 use crate::swarm::{AgentId, Fabric, Message, Ports, TaskId};
 
-/// Answers for a plane that implements only a released trait. Such a plane runs without `takeover`.
+/// Answers for a plane that implements only a documented trait. Such a plane runs without `takeover`.
 pub(in crate::swarm) struct CustomPlane;
 
 impl CustomPlane {
@@ -26,7 +26,7 @@ impl DeclinesPooling for CustomPlane {
 }
 
 impl DeclinesRelaying for CustomPlane {
-    const REASON: &str = "the released trait names no way for a post";
+    const REASON: &str = "the documented trait names no way for a post";
 }
 
 impl DeclinesConnections for CustomPlane {
