@@ -104,6 +104,12 @@ fn no_file_has_a_marker_for_unfinished_work() {
 }
 
 #[test]
+fn nothing_is_deprecated_and_only_the_entry_points_are_hidden() {
+    assert_none(lines_with(&["#[deprecated", "mod internal"], |_| false));
+    assert_none(lines_with(&["doc(hidden)"], |file| file.name == "src/lib.rs"));
+}
+
+#[test]
 fn only_the_allowed_layers_access_files() {
     let allowed = [
         "crates/tables/",

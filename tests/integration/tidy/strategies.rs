@@ -19,8 +19,7 @@ const SHARED_TYPE: &str = "HubParameters";
 const ORDINARY_WORDS: [&str; 2] = ["hub", "none"];
 
 /// The paths that may name a strategy, each with the reason.
-const EXEMPT: [(&str, &str); 9] = [
-    ("src/released/", "frozen copies"),
+const EXEMPT: [(&str, &str); 8] = [
     ("src/fuzz/parts/", "generates the keys of each strategy"),
     ("src/fuzz/extras/catalog.rs", "generates the keys of each strategy"),
     ("src/fuzz/verdicts/scenario.rs", "writes topologies whose ceilings are known"),
