@@ -1,8 +1,8 @@
 //! A validated scenario, as a program sees it.
 
 use ceiling_core::metrics::ResourceId;
-use ceiling_scenario::DefaultLimit;
 use ceiling_scenario::document::Mistakes;
+use ceiling_scenario::{DefaultLimit, Topology};
 
 /// A validated scenario, ready to simulate. New versions add fields.
 #[derive(Clone, Debug)]
@@ -35,7 +35,7 @@ impl Model {
             seed: scenario.seed,
             replicate_count: scenario.replicate_count,
             agent_counts: scenario.agent_counts.clone(),
-            default_limits: scenario.default_limits.clone(),
+            default_limits: scenario.topologies.iter().flat_map(named_limits).collect(),
             scenario,
         })
     }
@@ -55,4 +55,8 @@ impl Model {
             scenario.agent_counts.clone_from(&self.agent_counts);
         })
     }
+}
+
+fn named_limits(topology: &Topology) -> impl Iterator<Item = (String, DefaultLimit)> {
+    topology.default_limits.iter().map(|limit| (topology.name.clone(), *limit))
 }

@@ -174,7 +174,7 @@ fn topologies(survey: &Survey<'_>) -> Vec<(String, Proposal)> {
 fn unlimited_in(survey: &Survey<'_>, index: usize) -> &'static str {
     let scenario = survey.runner.scenario();
     let [Some(own), Some(other)] =
-        [survey.runner.topology, index].map(|index| scenario.cpu_of(&scenario.topologies[index]))
+        [survey.runner.topology, index].map(|index| scenario.topologies[index].cpu.as_ref())
     else {
         return "";
     };

@@ -13,7 +13,7 @@ mod tables;
 use std::sync::Arc;
 
 use ceiling_core::kernel::SimDuration;
-use ceiling_model::swarm::{CallWork, Costs, DatabaseConfig, ResultConfig};
+use ceiling_model::swarm::{CallWork, Costs, ResultConfig};
 
 pub(crate) use self::measured::MeasuredCpu;
 pub(crate) use self::stated::hub_of;
@@ -26,8 +26,6 @@ pub(crate) const RESULT_KEY: &str = "workload.result.cpu";
 /// The CPU times of one topology that its strategies do not hold.
 #[derive(Clone, Debug, Default)]
 pub struct TopologyCpu {
-    /// The name of the topology.
-    pub(crate) topology: String,
     /// The mean of the stated work for each result, unless a hub replaces it.
     pub result: Option<SimDuration>,
     /// Whether a hub does that work. Otherwise the agents do.
@@ -51,34 +49,30 @@ impl TopologyCpu {
 }
 
 impl Scenario {
-    /// The CPU times of `topology` that its strategies do not hold, if it has any.
-    pub fn cpu_of(&self, topology: &Topology) -> Option<&TopologyCpu> {
-        self.cpu.iter().find(|cpu| cpu.topology == topology.name)
+    /// The CPU times of the topologies that have any.
+    pub fn cpu_times(&self) -> impl Iterator<Item = &TopologyCpu> {
+        self.topologies.iter().flat_map(|topology| &topology.cpu)
     }
 
     /// The CPU costs of the agents in `topology`, including the work for each result if they do it.
     pub fn costs_of(&self, topology: &Topology) -> Costs {
-        let result_cpu = match self.cpu_of(topology) {
+        let result_cpu = match &topology.cpu {
             Some(cpu) if !cpu.is_at_hub => cpu.result.unwrap_or_default(),
             _ => SimDuration::ZERO,
         };
         Costs { step_cpu: self.costs.step_cpu + result_cpu, ..self.costs }
     }
 
-    /// The database of `topology`, if it has a limit.
-    pub fn database_of(&self, topology: &Topology) -> Option<&DatabaseConfig> {
-        self.cpu_of(topology)?.results.database.as_ref()
-    }
-
     /// Whether the work for a result grows with its conversation in any topology.
     pub fn has_growing_results(&self) -> bool {
-        self.cpu.iter().any(|cpu| !cpu.results.growth.is_zero())
+        self.cpu_times().any(|cpu| !cpu.results.growth.is_zero())
     }
 
     /// The model in which the work that follows each model call in `original` does so too, although its time is another.
     #[must_use]
     pub fn with_work_per_call(mut self, original: &[CallWork]) -> Scenario {
-        for (cpu, work) in self.cpu.iter_mut().zip(original) {
+        let cpu_times = self.topologies.iter_mut().flat_map(|topology| &mut topology.cpu);
+        for (cpu, work) in cpu_times.zip(original) {
             cpu.results.per_call = *work;
         }
         self

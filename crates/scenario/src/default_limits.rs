@@ -116,11 +116,3 @@ fn calls_per_agent(scenario: &Scenario) -> f64 {
     let means = estimates.map(|one| one.call_count / (1.0 + one.subagent_count));
     means.chain(bodies.actions().map(of_loop)).fold(0.0, f64::max)
 }
-
-impl Scenario {
-    /// The default limits of the systems that the topology at `index` names.
-    pub fn default_limits_in(&self, index: usize) -> impl Iterator<Item = DefaultLimit> {
-        let name = &self.topologies[index].name;
-        self.default_limits.iter().filter(move |(topology, _)| topology == name).map(|(_, limit)| *limit)
-    }
-}

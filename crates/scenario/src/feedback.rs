@@ -139,7 +139,7 @@ impl Loaded {
         let is_open = !matches!(scenario.workload.arrivals, ArrivalPlan::Closed { .. });
         let own = &scenario.topologies[topology];
         let stores_nothing =
-            own.learning.description().is_baseline && scenario.memories.contains(&(own.name.clone(), 0));
+            own.learning.description().is_baseline && self.file.topology[topology].memory == Some(0);
         let knowledge = scenario.knowledge_of(own).filter(|_| is_open && !stores_nothing);
         if let Some(lifetime_ns) = knowledge.and_then(|knowledge| knowledge.policy.time_to_live_ns) {
             let lifetime = SimDuration::from_ns(lifetime_ns);

@@ -100,11 +100,3 @@ fn has_plain_steps(file: &ScenarioFile, bodies: Option<&Bodies>) -> bool {
         all.of_steps.iter().any(|steps| steps.iter().filter(|body| body.is_none()).count() > gate_count)
     })
 }
-
-impl Scenario {
-    /// The features that ignore each other in the topology at `index`.
-    pub fn ignored_in(&self, index: usize) -> impl Iterator<Item = Ignored> {
-        let name = &self.topologies[index].name;
-        self.ignored.iter().filter(move |(topology, _)| topology == name).map(|(_, pair)| *pair)
-    }
-}

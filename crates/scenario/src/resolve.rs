@@ -69,7 +69,7 @@ use super::file::warm_up::WarmUp;
 use super::files::ScenarioFiles;
 use crate::default_limits::DefaultLimit;
 use crate::ignored::Ignored;
-use crate::subagents::with_free_agents;
+use crate::subagents::takes_free_agents;
 use crate::{Horizon, Scenario, Topology};
 
 /// The maximum length of a directory name on common file systems.
@@ -105,8 +105,9 @@ pub(super) fn resolve(
     arrivals::check_time_advances(file, findings);
     let ceiling = question(file, findings);
     check_names(&file.topology, findings);
-    let topologies: Vec<Topology> =
-        (0..file.topology.len()).map(|index| topology(file, index, findings, files)).collect();
+    let topologies: Vec<Topology> = (0..file.topology.len())
+        .map(|index| topology(file, index, knowledge.as_ref(), findings, files))
+        .collect();
     let faults = faults(file, &topologies, findings, files);
     let recovery = recovery::recovery(file, &topologies, findings);
     let mut scenario = Scenario {
@@ -119,11 +120,6 @@ pub(super) fn resolve(
         horizon: horizon(file),
         budget: Budget { events: file.budget.events, in_flight: file.budget.in_flight as usize },
         costs: file.agent.costs(),
-        cpu: Vec::new(),
-        memories: memories(file),
-        ignored: Vec::new(),
-        default_limits: Vec::new(),
-        with_free_agents: Vec::new(),
         model_slot_cpu_ratio: file.agent.mind_cpu_ratio.get(),
         classes: classes(file),
         roles,
@@ -143,7 +139,7 @@ pub(super) fn resolve(
     };
     check_trace_length(&scenario, findings);
     check_clients(&scenario, findings);
-    scenario.cpu = cpu::of_topologies(file, &scenario, findings, files);
+    cpu::resolve(file, &mut scenario, findings, files);
     scenario.hosts = cpu::hosts(file, findings);
     completed(file, scenario, behavior?, findings)
 }
@@ -169,9 +165,11 @@ fn completed(
     }
     check_cores(&scenario, findings);
     queries::check_limits(&scenario, findings);
-    scenario.with_free_agents = with_free_agents(file, &scenario);
-    scenario.ignored = by_topology(file, |index| Ignored::all(file, &scenario, index));
-    scenario.default_limits = by_topology(file, |index| DefaultLimit::all(file, &scenario, index));
+    for (index, written) in file.topology.iter().enumerate() {
+        scenario.topologies[index].takes_free_agents = takes_free_agents(written, &scenario);
+        scenario.topologies[index].ignored = Ignored::all(file, &scenario, index);
+        scenario.topologies[index].default_limits = DefaultLimit::all(file, &scenario, index);
+    }
     findings.is_empty().then_some(scenario)
 }
 
@@ -207,13 +205,6 @@ fn settle_horizon(file: &ScenarioFile, scenario: &mut Scenario, findings: &mut F
         findings
             .report(error.help("set the time for which the quota must last, such as `duration = \"8 h\"`"));
     }
-}
-
-/// The items of all topologies, each with the name of its own.
-fn by_topology<Item>(file: &ScenarioFile, items: impl Fn(usize) -> Vec<Item>) -> Vec<(String, Item)> {
-    let of_topology =
-        |index: usize| items(index).into_iter().map(move |item| (file.topology[index].name.clone(), item));
-    (0..file.topology.len()).flat_map(of_topology).collect()
 }
 
 fn classes(file: &ScenarioFile) -> Vec<AgentClass> {
@@ -358,14 +349,9 @@ fn check_cores(scenario: &Scenario, findings: &mut Findings) {
         for (plane, cores) in planes {
             check(cores, format!("topology[{index}].{plane}"));
         }
-        let database = scenario.cpu_of(topology).and_then(|cpu| cpu.results.database.as_ref());
+        let database = topology.database();
         check(database.map_or(0, |one| one.cores.ceil() as u32), format!("topology[{index}].database.cores"));
     }
-}
-
-/// The capacity of each topology that sets its own `memory`, by name.
-fn memories(file: &ScenarioFile) -> Vec<(String, usize)> {
-    file.topology.iter().filter_map(|one| Some((one.name.clone(), one.memory? as usize))).collect()
 }
 
 #[cfg(test)]

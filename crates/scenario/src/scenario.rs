@@ -7,11 +7,8 @@ use ceiling_model::swarm::{
 };
 use ceiling_model::workload::WorkloadPlan;
 
-use super::cpu::TopologyCpu;
-use super::default_limits::DefaultLimit;
 use super::document::{Mistakes, Sources};
 use super::file::recovery::RecoveryQuestion;
-use super::ignored::Ignored;
 use super::omitted_agents::OmittedAgents;
 use super::origin::Origin;
 use super::recording::Recording;
@@ -38,16 +35,6 @@ pub struct Scenario {
     pub budget: Budget,
     /// The CPU costs of messages and steps.
     pub costs: Costs,
-    /// The CPU times of the topologies that have a stated work for each result, or a measured time.
-    pub cpu: Vec<TopologyCpu>,
-    /// The name of each topology that sets its own `memory`, with that number of outcomes.
-    pub memories: Vec<(String, usize)>,
-    /// The features that ignore each other, each after the name of its topology.
-    pub ignored: Vec<(String, Ignored)>,
-    /// The default limits of the named systems, each with the name of its topology.
-    pub default_limits: Vec<(String, DefaultLimit)>,
-    /// The names of the topologies whose subagents take free agents under any assignment.
-    pub with_free_agents: Vec<String>,
     /// The CPU seconds that the cluster spends per second of a model call: 0 for a hosted model, 1 for a local one.
     pub model_slot_cpu_ratio: f64,
     /// The classes of agents. If empty, all agents have the same speed.
@@ -116,9 +103,9 @@ impl Scenario {
             .with(Feature::Behavior, self.has_behavior())
             .with(Feature::Hosts, self.hosts.is_some())
             .with(Feature::Drops, self.topologies.iter().any(|topology| topology.failover.has_heartbeats))
-            .with(Feature::MeasuredCosts, self.cpu.iter().any(|cpu| cpu.measured.is_some()))
-            .with(Feature::Database, self.cpu.iter().any(|cpu| cpu.results.database.is_some()))
-            .with(Feature::GrowingResults, self.cpu.iter().any(|cpu| !cpu.results.growth.is_zero()))
+            .with(Feature::MeasuredCosts, self.cpu_times().any(|cpu| cpu.measured.is_some()))
+            .with(Feature::Database, self.cpu_times().any(|cpu| cpu.results.database.is_some()))
+            .with(Feature::GrowingResults, self.has_growing_results())
     }
 
     /// Whether the scenario has named models, bodies, sessions or admission control.

@@ -3,13 +3,11 @@
 use ceiling_model::swarm::Assignment;
 
 use crate::Scenario;
-use crate::file::{ScenarioFile, TopologyFile};
+use crate::file::TopologyFile;
 
-/// The names of the topologies whose subagents take free agents. The agents of a replay are no limit.
-pub(crate) fn with_free_agents(file: &ScenarioFile, scenario: &Scenario) -> Vec<String> {
-    let is_everywhere = scenario.recording.is_some() || scenario.holds_resources_across_spawns();
-    let topologies = file.topology.iter().filter(|topology| is_everywhere || is_plain_baseline(topology));
-    topologies.map(|topology| topology.name.clone()).collect()
+/// Whether the subagents of `topology` take free agents. The agents of a replay are no limit.
+pub(crate) fn takes_free_agents(topology: &TopologyFile, scenario: &Scenario) -> bool {
+    scenario.recording.is_some() || scenario.holds_resources_across_spawns() || is_plain_baseline(topology)
 }
 
 /// Whether a topology has no coordination, and names no assignment.
@@ -22,7 +20,7 @@ impl Scenario {
     pub fn queues_subagents_behind_parents(&self, index: usize) -> bool {
         let topology = &self.topologies[index];
         matches!(topology.assignment, Assignment::Fixed | Assignment::RoundRobin)
-            && !self.with_free_agents.contains(&topology.name)
+            && !topology.takes_free_agents
             && self.bodies.as_ref().is_some_and(|all| all.mix_parents_and_subagents(&self.workload.graph))
     }
 

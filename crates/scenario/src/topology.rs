@@ -3,8 +3,11 @@
 use ceiling_model::coordination::CoordinationPlane;
 use ceiling_model::learning::LearningPlane;
 use ceiling_model::swarm::{
-    Assignment, ContextFlow, Coordination, FailoverConfig, Learning, LearningDuties, Transport,
+    Assignment, ContextFlow, Coordination, DatabaseConfig, FailoverConfig, Learning, LearningDuties,
+    Transport,
 };
+
+use crate::{CostCurve, DefaultLimit, Ignored, TopologyCpu};
 
 /// A named combination of a coordination strategy, a learning strategy and a network.
 #[derive(Clone, Debug)]
@@ -23,6 +26,16 @@ pub struct Topology {
     pub transport: Transport,
     /// How it handles the failures of agents and coordinators.
     pub failover: FailoverConfig,
+    /// The CPU times that its strategies do not hold. `None` without a stated work for each result, a measured time or a scan.
+    pub cpu: Option<TopologyCpu>,
+    /// The number of outcomes that each agent remembers. It is 0 if tasks have no problems.
+    pub memory: usize,
+    /// Whether subagents take free agents under any assignment.
+    pub takes_free_agents: bool,
+    /// The features that ignore each other.
+    pub ignored: Vec<Ignored>,
+    /// The default limits of the systems that it names.
+    pub default_limits: Vec<DefaultLimit>,
 }
 
 impl Topology {
@@ -52,6 +65,29 @@ impl Topology {
     /// Whether agents ask other agents for outcomes.
     pub fn has_holders(&self) -> bool {
         self.learning.asks_agents()
+    }
+
+    /// Whether its learning strategy gives agents the outcomes of others.
+    pub(crate) fn shares_outcomes(&self) -> bool {
+        !self.learning.description().is_baseline
+    }
+
+    /// Whether its agents can reuse any outcome.
+    pub fn reuses(&self) -> bool {
+        self.shares_outcomes() || self.memory > 0
+    }
+
+    /// Its database, if that has a limit.
+    pub fn database(&self) -> Option<&DatabaseConfig> {
+        self.cpu.as_ref()?.results.database.as_ref()
+    }
+
+    /// Its measured CPU times.
+    pub fn curves(&self) -> &[CostCurve] {
+        match self.cpu.as_ref().and_then(|cpu| cpu.measured.as_deref()) {
+            Some(measured) => &measured.curves,
+            None => &[],
+        }
     }
 
     /// Whether each partition of its log feeds one agent.

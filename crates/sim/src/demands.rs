@@ -107,7 +107,7 @@ impl Measurements<'_, '_> {
         let is_own = |station: &&BusyStation| station_load(station).is_some_and(|load| load.id == *id);
         let BusyStation { utilization, all, .. } = self.remains.busiest.iter().find(is_own)?;
         let mean_ratio = all.busy_ns as f64 / all.core_count as f64 / self.length_ns();
-        let speed = match self.request.scenario.database_of(self.request.topology) {
+        let speed = match self.request.topology.database() {
             Some(database) if *id == ResourceId::Database => database.speed(),
             _ => 1.0,
         };

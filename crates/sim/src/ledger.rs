@@ -30,7 +30,7 @@ impl Measurements<'_, '_> {
             false => busy_s(stations.model_servers.iter()),
         };
         let local_model_s = scenario.model_slot_cpu_ratio * processing_s;
-        let cpu = scenario.cpu_of(self.request.topology).cloned().unwrap_or_default();
+        let cpu = self.request.topology.cpu.clone().unwrap_or_default();
         let (database_s, database_growth_s) = self.database_s(&cpu);
         metrics.set(MetricKey::CoordinationCpu, self.per_task(coordination_s));
         metrics.set(

@@ -118,7 +118,7 @@ impl Measurements<'_, '_> {
             Kind::POST => bodies.is_some_and(Bodies::have_posts),
             Kind::SUBAGENT_RESULT => bodies.is_some_and(Bodies::has_subagents),
             Kind::CALL => {
-                let cpu = scenario.cpu_of(self.request.topology);
+                let cpu = self.request.topology.cpu.as_ref();
                 cpu.is_some_and(|cpu| cpu.results.per_call.process_call_count.is_some())
             }
             Kind::CONNECT => {

@@ -9,7 +9,7 @@ use ceiling_model::swarm::{
     WorkloadError,
 };
 use ceiling_model::workload::{Generator, GeneratorConfig, WorkKind};
-use ceiling_scenario::{Scenario, Topology};
+use ceiling_scenario::{Scenario, Topology, TopologyCpu};
 
 use crate::enough_agents::with_enough_agents;
 use crate::summarize::run_with_its_agents;
@@ -222,12 +222,12 @@ impl<'a> RunRequest<'a> {
             first_expiries: self.first_expiries(workload.topics()),
             models: scenario.models.clone(),
             bodies: scenario.bodies.clone(),
-            takes_free_agents: scenario.with_free_agents.contains(&topology.name),
+            takes_free_agents: topology.takes_free_agents,
             sessions: plan.sessions.clone(),
             staggers_sessions: scenario.staggers_sessions(),
             admission: scenario.admission.clone(),
             hosts: scenario.hosts,
-            results: scenario.cpu_of(topology).map(|cpu| cpu.result_config()).unwrap_or_default(),
+            results: topology.cpu.as_ref().map(TopologyCpu::result_config).unwrap_or_default(),
             held: plan.held.clone(),
             records: plan.records.clone(),
             faults: scenario.faults.clone(),

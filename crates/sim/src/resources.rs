@@ -51,7 +51,7 @@ impl Measurements<'_, '_> {
     /// without faults, their mean is the load of each. That of the fullest would be too high by chance.
     fn database(&self, fullest: ResourceLoad) -> ResourceLoad {
         let (scenario, instances) = (self.request.scenario, &self.remains.stations.databases);
-        let is_divided = scenario.database_of(self.request.topology).is_some_and(|one| one.count > Some(1));
+        let is_divided = self.request.topology.database().is_some_and(|one| one.count > Some(1));
         let (instance, utilization) = if is_divided && scenario.faults.is_empty() {
             let sum: f64 = instances.iter().map(|account| account.utilisation(self.window)).sum();
             (None, sum / instances.len() as f64)

@@ -27,7 +27,7 @@ pub(crate) struct MeasuredCpu {
 impl Scenario {
     /// The model and the topology with the measured CPU times at `agent_count` agents. Returns `None` if there are none.
     pub fn at_load(&self, topology: &Topology, agent_count: u32) -> Option<(Scenario, Topology)> {
-        let cpu = self.cpu_of(topology)?;
+        let cpu = topology.cpu.as_ref()?;
         let tables = self.tables_at(cpu.measured.as_deref()?, agent_count);
         let mut no_files = NoFiles;
         let mut samplers = Samplers::of_table("", &mut no_files);
@@ -38,7 +38,14 @@ impl Scenario {
         if cpu.result.is_some() {
             cpu.result = Some(tables.result_mean(&mut samplers));
         }
-        Some((Scenario { costs: tables.agent_costs(), cpu: vec![cpu], ..self.clone() }, topology))
+        topology.cpu = Some(cpu);
+
+        let mut scenario = Scenario { costs: tables.agent_costs(), ..self.clone() };
+        // The CPU times of the other topologies play no part in this run.
+        for one in &mut scenario.topologies {
+            one.cpu = topology.cpu.clone().filter(|_| one.name == topology.name);
+        }
+        Some((scenario, topology))
     }
 
     /// The stated tables, with the time of each curve at `agent_count` agents.
@@ -63,22 +70,14 @@ impl Scenario {
     /// The measured times that add to the utilization of `resource` in `topology`.
     pub fn curves_at(&self, topology: &Topology, resource: &ResourceLoad) -> Vec<CostCurve> {
         let runs_servers = self.hosts.is_some_and(|hosts| hosts.runs_servers);
-        let curves = self.curves_of(topology).iter();
+        let curves = topology.curves().iter();
         curves.filter(|curve| curve.affects(resource, runs_servers)).cloned().collect()
-    }
-
-    /// The measured times of `topology`.
-    pub fn curves_of(&self, topology: &Topology) -> &[CostCurve] {
-        match self.cpu_of(topology).and_then(|cpu| cpu.measured.as_deref()) {
-            Some(measured) => &measured.curves,
-            None => &[],
-        }
     }
 
     /// The model in which each measured time takes an `end` of its range: 0 for the lower, and 1 for the upper.
     #[must_use]
     pub fn at_measured_end(mut self, end: usize) -> Scenario {
-        for measured in self.cpu.iter_mut().filter_map(|cpu| cpu.measured.as_mut()) {
+        for measured in self.topologies.iter_mut().filter_map(|one| one.cpu.as_mut()?.measured.as_mut()) {
             for curve in &mut Arc::make_mut(measured).curves {
                 curve.end = Some(end);
             }

@@ -56,13 +56,13 @@ pub(super) fn hosts(file: &ScenarioFile, findings: &mut Findings) -> Option<Host
     })
 }
 
-/// Returns the CPU times of the topologies that have a stated work for each result, or a measured time.
-pub(super) fn of_topologies(
+/// Sets the CPU times of the topologies that have a stated work for each result, or a measured time.
+pub(super) fn resolve(
     file: &ScenarioFile,
-    scenario: &Scenario,
+    scenario: &mut Scenario,
     findings: &mut Findings,
     files: &mut dyn ScenarioFiles,
-) -> Vec<TopologyCpu> {
+) {
     file.workload.result.iter().for_each(|result| check_result(file, result, "workload.result", findings));
     let mut curves = vec![Vec::new(); file.topology.len()];
     for (index, measured) in file.measured.iter().enumerate() {
@@ -71,7 +71,6 @@ pub(super) fn of_topologies(
         }
         check_not_varied(file, measured, index, findings);
     }
-    let mut all = Vec::new();
     for (index, (topology, curves)) in file.topology.iter().zip(curves).enumerate() {
         let own_path = topology.result.as_ref().map(|result| {
             let path = format!("topology[{index}].result");
@@ -91,8 +90,7 @@ pub(super) fn of_topologies(
         let database = SimDuration::from_s(database_cpu.as_ref().map_or(0.0, Sampler::mean));
         let results = results::of_topology(file, index, database_cpu, findings);
         if file.result_of(index).is_some() || !curves.is_empty() || scanned_count_max.is_some() {
-            all.push(TopologyCpu {
-                topology: topology.name.clone(),
+            scenario.topologies[index].cpu = Some(TopologyCpu {
                 result: Some(result).filter(|_| file.does_stated_work(index)),
                 is_at_hub: file.hub_of(index).is_some(),
                 database,
@@ -102,7 +100,6 @@ pub(super) fn of_topologies(
             });
         }
     }
-    all
 }
 
 fn check_result(file: &ScenarioFile, result: &ResultFile, path: &str, findings: &mut Findings) {

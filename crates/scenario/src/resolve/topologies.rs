@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use ceiling_core::quantities::listed;
 use ceiling_model::coordination::CoordinationChoice;
-use ceiling_model::swarm::{Assignment, ContextFlow, Retry, Transport};
+use ceiling_model::swarm::{Assignment, ContextFlow, KnowledgeConfig, Retry, Transport};
 
 use super::samplers::with_samplers;
 use crate::Topology;
@@ -45,9 +45,11 @@ pub(super) fn check_names(topologies: &[TopologyFile], findings: &mut Findings) 
     }
 }
 
+/// The topology at `index`, without the parts that depend on the whole scenario.
 pub(super) fn topology(
     file: &ScenarioFile,
     index: usize,
+    knowledge: Option<&KnowledgeConfig>,
     findings: &mut Findings,
     files: &mut dyn ScenarioFiles,
 ) -> Topology {
@@ -69,6 +71,11 @@ pub(super) fn topology(
         context_flow: context_flow(file, index, findings),
         learning,
         transport: transport(&topology.transport, &format!("{path}.transport"), findings, files),
+        cpu: None,
+        memory: knowledge.map_or(0, |all| topology.memory.map_or(all.policy.capacity, |own| own as usize)),
+        takes_free_agents: false,
+        ignored: Vec::new(),
+        default_limits: Vec::new(),
     }
 }
 

@@ -32,7 +32,7 @@ impl Saving {
     pub fn of(grid: Grid<'_>, topology: usize) -> Option<Saving> {
         let scenario = &grid.loaded.scenario;
         let files = &grid.loaded.file.topology;
-        let reuses = |index: usize| scenario.reuses(&scenario.topologies[index]);
+        let reuses = |index: usize| scenario.topologies[index].reuses();
         let is_reference =
             |other: &usize| !reuses(*other) && files[*other].coordination == files[topology].coordination;
         let reference = grid.topologies().into_iter().find(is_reference).filter(|_| reuses(topology))?;
@@ -176,7 +176,7 @@ impl Sweep<'_> {
         let metric = if is_daily { MetricKey::CostPerDay } else { MetricKey::CostPerRequest };
         let saving = first.topologies().into_iter().find_map(|other| Saving::of(first, other))?;
         let cell = first.of_topology(topology).find(|cell| cell.cell.agent_count == saving.agent_count)?;
-        let cost = cell.estimate_of(metric).filter(|_| !scenario.reuses(&scenario.topologies[topology]))?;
+        let cost = cell.estimate_of(metric).filter(|_| !scenario.topologies[topology].reuses())?;
         Some(Verdict::Costs { cost, is_daily })
     }
 }

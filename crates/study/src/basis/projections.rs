@@ -55,7 +55,7 @@ fn is_sized_by(key: &VariedKey, variants: [&Variant<'_>; 2], id: &ResourceId) ->
         let topology = &loaded.scenario.topologies[cell.topology];
         let coordinator_count = matches!(id, ResourceId::Coordinator(_))
             .then(|| topology.coordination.coordinator_count(cell.agent_count));
-        let database = loaded.scenario.database_of(topology).filter(|_| *id == ResourceId::Database);
+        let database = topology.database().filter(|_| *id == ResourceId::Database);
         let text = loaded.file.size_of(cell.topology, id).map(|size| size.text);
         Some((text, coordinator_count, database.map(|one| one.count)))
     };

@@ -378,7 +378,7 @@ pub(crate) fn grows_with_agents(sample: Sample<'_>, resource: &ResourceLoad) -> 
             _ => {
                 resource.is_database()
                     && hosts_grow
-                    && scenario.database_of(topology).is_some_and(|one| one.count.is_none())
+                    && topology.database().is_some_and(|one| one.count.is_none())
             }
         }
 }
@@ -389,11 +389,7 @@ fn unlimited(sample: Sample<'_>) -> Vec<(Unlimited, f64)> {
     let has_call_limit =
         models.is_some_and(|models| models.servers.iter().any(|server| server.concurrency.is_some()));
     let all: [(Unlimited, &[Payer], bool); 3] = [
-        (
-            Unlimited::Database,
-            &[Payer::Database],
-            scenario.database_of(&scenario.topologies[sample.topology]).is_some(),
-        ),
+        (Unlimited::Database, &[Payer::Database], scenario.topologies[sample.topology].database().is_some()),
         (Unlimited::Agents, &Payer::OF_AGENTS, scenario.hosts.is_some()),
         (Unlimited::LocalModel, &[Payer::LocalModel], has_call_limit),
     ];
@@ -408,7 +404,7 @@ fn unlimited(sample: Sample<'_>) -> Vec<(Unlimited, f64)> {
 pub fn cpu_fractions(sample: Sample<'_>, bottleneck: &ResourceLoad) -> Vec<(String, f64)> {
     let scenario = sample.scenario;
     let runs_servers = scenario.hosts.is_some_and(|hosts| hosts.runs_servers);
-    let database = scenario.database_of(&scenario.topologies[sample.topology]);
+    let database = scenario.topologies[sample.topology].database();
     let is_on_hosts = |payer| match payer {
         Payer::Inboxes | Payer::Bodies => true,
         Payer::Coordinators | Payer::Stores => runs_servers,

@@ -114,6 +114,8 @@ impl CacheKeys {
     /// Creates the keys for a scenario that a search has modified. It has no source file, so the resolved scenario is
     /// hashed.
     pub(super) fn of_resolved(Plan { scenario, cells }: &Plan<'_>, files: &[FileHash]) -> Self {
+        // Results that grow in one topology stagger the sessions of all.
+        let cpu_times: Vec<_> = scenario.cpu_times().collect();
         let topology_hash = |(index, topology): (usize, &Topology)| {
             // Hashing a large catalog takes milliseconds, so only the topologies that run get a hash.
             if cells.iter().all(|cell| cell.topology != index) {
@@ -125,13 +127,18 @@ impl CacheKeys {
                 copy.agent_counts.clear();
                 copy.replicate_count = 0;
                 copy.ceiling = NO_QUESTION;
-                // The CPU times of a topology are found by its name.
-                let name = if copy.cpu.is_empty() { String::new() } else { topology.name.clone() };
-                copy.topologies = vec![Topology { name, ..topology.clone() }];
+                // A measurement can select a topology by its name. The two lists only cause notes.
+                let name = if cpu_times.is_empty() { String::new() } else { topology.name.clone() };
+                copy.topologies = vec![Topology {
+                    name,
+                    ignored: Vec::new(),
+                    default_limits: Vec::new(),
+                    ..topology.clone()
+                }];
             });
             let mut hasher = Hasher::new();
             add(&mut hasher, SOURCES_BLAKE3.as_bytes());
-            add(&mut hasher, format!("{normalized:?}").as_bytes());
+            add(&mut hasher, format!("{normalized:?}{cpu_times:?}").as_bytes());
             for file in files {
                 add(&mut hasher, &file.blake3);
             }

@@ -29,7 +29,7 @@ pub(in crate::answer) fn notes(all: &[Observed<'_>]) -> Vec<Note> {
     let name = |topology: usize| loaded.scenario.topologies[topology].name.clone();
     let cores: Vec<(f64, String)> =
         near.clone().filter_map(|side| Some((busy_cores(loaded, side)?.mean, name(side.0)))).collect();
-    let has_database = loaded.scenario.cpu.iter().any(|cpu| !cpu.database.is_zero());
+    let has_database = loaded.scenario.cpu_times().any(|cpu| !cpu.database.is_zero());
     let cores = (near.count() > 1 && !cores.is_empty()).then(|| Note::BusyCores {
         agent_count,
         at: at(),

@@ -33,8 +33,7 @@ pub(super) fn notes(observed: &Observed<'_>) -> Vec<Note> {
         })
     };
     let scenario = observed.scenario();
-    let reuses =
-        scenario.workload.queries.is_some() && scenario.reuses(&scenario.topologies[observed.topology]);
+    let reuses = scenario.workload.queries.is_some() && scenario.topologies[observed.topology].reuses();
     Vec::from_iter(observed.focus().filter(|_| reuses).and_then(of_runs))
 }
 

@@ -50,7 +50,7 @@ pub fn ranged_inputs(loaded: &Loaded) -> Vec<RangedInput> {
         let Some((time, factors)) = times.cpu.or(times.database).filter(|_| !all.iter().any(is_known)) else {
             continue;
         };
-        let cpu = loaded.scenario.cpu_of(topology).filter(|_| times.cpu.is_some());
+        let cpu = topology.cpu.as_ref().filter(|_| times.cpu.is_some());
         let call_count = cpu.and_then(|cpu| cpu.results.per_call.process_call_count);
         all.push(RangedInput::Preset {
             name: times.name.to_owned(),
@@ -93,7 +93,7 @@ impl RangedTopology<'_> {
     /// `variant` with the `moved` inputs.
     pub(super) fn moved<'v>(&self, variant: &Variant<'v>, moved: &[(&RangedInput, Position)]) -> Variant<'v> {
         let mut variant = variant.with(moved.iter().flat_map(|(input, at)| self.assignments(input, *at)));
-        let per_call: Vec<_> = self.loaded.scenario.cpu.iter().map(|cpu| cpu.results.per_call).collect();
+        let per_call: Vec<_> = self.loaded.scenario.cpu_times().map(|cpu| cpu.results.per_call).collect();
         if per_call.iter().any(|work| work.is_any()) {
             variant = variant.edited(Edit::WorkPerCall(per_call));
         }
@@ -112,9 +112,7 @@ impl RangedTopology<'_> {
             RangedInput::Preset { name, .. } => {
                 PresetTimes::of(self.loaded, self.topology).is_some_and(|times| times.name == name)
             }
-            RangedInput::Measured { .. } => {
-                !scenario.curves_of(&scenario.topologies[self.topology]).is_empty()
-            }
+            RangedInput::Measured { .. } => !scenario.topologies[self.topology].curves().is_empty(),
         }
     }
 

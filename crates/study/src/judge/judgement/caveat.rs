@@ -205,7 +205,7 @@ pub(super) fn of_scenario(
         .chain(super::crossed_defaults::rules(sample).map(Caveat::CrossedDefault))
         .chain(scenario.models_with_own_limits().map(|name| Caveat::OwnLimits(name.to_owned())))
         .chain(bottleneck.and_then(|queue| BeyondMeasured::at(sample, queue)).map(Caveat::BeyondMeasured))
-        .chain(scenario.ignored_in(sample.topology).map(Caveat::Ignored))
+        .chain(scenario.topologies[sample.topology].ignored.iter().copied().map(Caveat::Ignored))
         .chain(imported.map(|one| Caveat::Imported(one.text.clone())))
         .collect()
 }
@@ -234,7 +234,7 @@ fn has_tail_of_retries(sample: Sample<'_>) -> bool {
 
 fn searches_grow(sample: Sample<'_>) -> Option<Caveat> {
     let scenario = sample.scenario;
-    let count_max = scenario.cpu_of(&scenario.topologies[sample.topology])?.scanned_count_max?;
+    let count_max = scenario.topologies[sample.topology].cpu.as_ref()?.scanned_count_max?;
     let stored_count =
         sample.mean(MetricKey::Throughput)? * sample.mean(MetricKey::Solves)? * sample.window_s().0;
     (stored_count < f64::from(count_max) && !scenario.lasts_until_done()).then_some(Caveat::SearchesGrow)

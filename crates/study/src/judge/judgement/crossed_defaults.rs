@@ -20,7 +20,8 @@ pub(super) fn rules(sample: Sample<'_>) -> impl Iterator<Item = &'static str> {
         };
         limit.stated.max(measured.unwrap_or(0.0)) > limit.max
     };
-    sample.scenario.default_limits_in(sample.topology).filter(is_crossed).map(|limit| limit.rule)
+    let limits = &sample.scenario.topologies[sample.topology].default_limits;
+    limits.iter().copied().filter(is_crossed).map(|limit| limit.rule)
 }
 
 /// The mean number of steps in progress for each process. Without a hub, each core of a host has one, or there is only one.

@@ -269,7 +269,7 @@ fn has_target(sample: Sample<'_>, fault: &FaultConfig) -> bool {
             topology.has_coordinator(name.as_deref(), sample.agent_count)
         }
         FaultTarget::Store => topology.has_store(),
-        target if target.is_database() => sample.scenario.database_of(topology).is_some(),
+        target if target.is_database() => topology.database().is_some(),
         _ => true,
     }
 }

@@ -286,7 +286,7 @@ fn outage(sample: Sample<'_>, fault: &FaultConfig) -> Option<Violation> {
             *target == FaultTarget::Provider || sample.scenario.named_models().is_some_and(is_sole)
         }
         (None, target) if target.is_database() => {
-            sample.scenario.database_of(&sample.scenario.topologies[sample.topology]).is_some()
+            sample.scenario.topologies[sample.topology].database().is_some()
         }
         (None, target) if target.resource().is_some() => true,
         (None, FaultTarget::Coordinator(_)) => {

@@ -238,7 +238,9 @@ pub(crate) fn needs_check(scenario: &Scenario, agent_count: u32) -> bool {
     let mut rest = scenario.without_distant_limits(agent_count).into_owned();
     if !rest.ceiling.limits.is_empty() && rest.ceiling.is_of_busy_shares() {
         rest.hosts = None;
-        rest.cpu.iter_mut().for_each(|cpu| cpu.results.database = None);
+        for cpu in rest.topologies.iter_mut().flat_map(|topology| &mut topology.cpu) {
+            cpu.results.database = None;
+        }
     }
     differs_from_search(&rest)
 }

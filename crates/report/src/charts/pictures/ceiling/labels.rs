@@ -182,9 +182,7 @@ pub(super) fn law(study: &RunStudy<'_>, topology: usize) -> Option<String> {
     let is_one_machine = match resource.id {
         ResourceId::Host => hosts?.count(last.agent_count()) == 1,
         ResourceId::Coordinator(_) => is_alone && file.hub_of(topology)?.supervisor.is_none(),
-        ResourceId::Database => {
-            is_alone && scenario.database_of(&scenario.topologies[topology])?.count == Some(1)
-        }
+        ResourceId::Database => is_alone && scenario.topologies[topology].database()?.count == Some(1),
         ResourceId::Store(_) => is_alone,
         _ => false,
     };
