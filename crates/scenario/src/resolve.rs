@@ -103,13 +103,13 @@ pub(super) fn resolve(
 
     check_sweep(file, findings);
     arrivals::check_time_advances(file, findings);
-    let ceiling = question(file, findings);
+    let mut ceiling = question(file, findings);
     check_names(&file.topology, findings);
     let topologies: Vec<Topology> = (0..file.topology.len())
         .map(|index| topology(file, index, knowledge.as_ref(), findings, files))
         .collect();
     let faults = faults(file, &topologies, findings, files);
-    let recovery = recovery::recovery(file, &topologies, findings);
+    ceiling.recovery = recovery::recovery(file, &topologies, findings);
     let mut scenario = Scenario {
         name: file.name.clone().unwrap_or_else(|| default_name.to_owned()),
         question: file.question.clone(),
@@ -131,7 +131,6 @@ pub(super) fn resolve(
         hosts: None,
         recording: None,
         faults,
-        recovery,
         origin: crate::origin::Origin::of(file),
         is_steady_load: false,
         ceiling,

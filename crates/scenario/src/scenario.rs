@@ -8,7 +8,6 @@ use ceiling_model::swarm::{
 use ceiling_model::workload::WorkloadPlan;
 
 use super::document::{Mistakes, Sources};
-use super::file::recovery::RecoveryQuestion;
 use super::omitted_agents::OmittedAgents;
 use super::origin::Origin;
 use super::recording::Recording;
@@ -64,8 +63,6 @@ pub struct Scenario {
     pub is_steady_load: bool,
     /// The limits that define the ceiling, and the settings of the search.
     pub ceiling: CeilingQuestion,
-    /// The stall that the scenario asks about, if it does.
-    pub recovery: Option<RecoveryQuestion>,
     /// The topologies to compare.
     pub topologies: Vec<Topology>,
 }

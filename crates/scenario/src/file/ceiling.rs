@@ -7,6 +7,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::ScenarioFile;
+use super::recovery::RecoveryQuestion;
 use crate::Scenario;
 use crate::document::{Findings, Mistake};
 use crate::limit::Limit;
@@ -64,6 +65,8 @@ pub struct CeilingQuestion {
     pub precision: f64,
     /// The maximum number of events in all runs of a search.
     pub event_count_max: u64,
+    /// The stall from which a supported load must recover, if the scenario asks about one.
+    pub recovery: Option<RecoveryQuestion>,
 }
 
 impl CeilingQuestion {
@@ -79,7 +82,7 @@ impl Scenario {
         let times = [
             ("deadline", self.workload.graph.deadline),
             ("start_within", self.workload.start_within),
-            ("recovery.stall", self.recovery.as_ref().and_then(|recovery| recovery.stall)),
+            ("recovery.stall", self.ceiling.recovery.as_ref().and_then(|recovery| recovery.stall)),
         ];
         let times = times.into_iter().filter_map(|(key, time)| Some(format!("{key} = {}", time?)));
         let stability = (!self.ceiling.is_stability_asked).then(|| "stable = false".to_owned());
@@ -131,5 +134,6 @@ pub(crate) fn question(scenario: &ScenarioFile, findings: &mut Findings) -> Ceil
         agent_count_max: file.agents_max.get(),
         precision: file.precision.get(),
         event_count_max: file.events_max,
+        recovery: None,
     }
 }

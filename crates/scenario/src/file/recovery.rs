@@ -20,7 +20,7 @@ pub struct RecoveryFile {
 }
 
 /// The validated `[recovery]` table.
-#[derive(Clone, Debug, Default)]
+#[derive(Clone, Debug, Default, PartialEq)]
 pub struct RecoveryQuestion {
     /// What stalls, unless it is the bottleneck.
     pub target: Option<FaultTarget>,

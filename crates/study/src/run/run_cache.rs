@@ -42,6 +42,7 @@ const NO_QUESTION: CeilingQuestion = CeilingQuestion {
     agent_count_max: 0,
     precision: 0.0,
     event_count_max: 0,
+    recovery: None,
 };
 
 /// The key of an entry in a run cache.
@@ -126,7 +127,7 @@ impl CacheKeys {
                 copy.question.clear();
                 copy.agent_counts.clear();
                 copy.replicate_count = 0;
-                copy.ceiling = NO_QUESTION;
+                copy.ceiling = CeilingQuestion { recovery: copy.ceiling.recovery.take(), ..NO_QUESTION };
                 // A measurement can select a topology by its name. The two lists only cause notes.
                 let name = if cpu_times.is_empty() { String::new() } else { topology.name.clone() };
                 copy.topologies = vec![Topology {

@@ -23,7 +23,7 @@ pub(super) fn notes(observed: &Observed<'_>) -> Vec<Note> {
 impl Observed<'_> {
     /// Whether the user has asked for the test.
     fn asks_for_recovery(&self) -> bool {
-        self.scenario().recovery.is_some()
+        self.scenario().ceiling.recovery.is_some()
             || matches!(&self.question, Question::Target(target) if target.is_recovery_required)
     }
 }

@@ -18,7 +18,7 @@ const TIMER_FACTOR: f64 = 3.0;
 
 /// The stall that the scenario states, or else one of the bottleneck of `runs`.
 pub(super) fn chosen(scenario: &Scenario, loops: &[FeedbackLoop], runs: &[RunResult]) -> Stall {
-    let RecoveryQuestion { target, stall } = scenario.recovery.clone().unwrap_or_default();
+    let RecoveryQuestion { target, stall } = scenario.ceiling.recovery.clone().unwrap_or_default();
     let timer_s = loops.iter().map(|one| one.timer.as_s()).fold(0.0, f64::max);
     let unit_s = if TIMER_FACTOR * timer_s < 7_200.0 { 60.0 } else { 3_600.0 };
     let by_timers = SimDuration::from_s(unit_s * rounded(TIMER_FACTOR * timer_s / unit_s, 2));
@@ -52,7 +52,7 @@ pub(super) fn of_coordinator(scenario: &Scenario, loops: &[FeedbackLoop], first:
 }
 
 fn has_stated_target(scenario: &Scenario) -> bool {
-    scenario.recovery.as_ref().is_some_and(|recovery| recovery.target.is_some())
+    scenario.ceiling.recovery.as_ref().is_some_and(|recovery| recovery.target.is_some())
 }
 
 /// What the `outcome` of a stall assumes, if that stall silences the agents of a coordinator.

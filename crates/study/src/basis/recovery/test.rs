@@ -67,8 +67,11 @@ impl Study {
         execution: &Execution<'_>,
     ) -> Result<Option<Recovery>, ExperimentError> {
         let RecoveryRequest { loaded, cell, runs, .. } = *request;
-        let budget =
-            if loaded.scenario.recovery.is_some() { RecoveryBudget::Required } else { request.budget };
+        let budget = if loaded.scenario.ceiling.recovery.is_some() {
+            RecoveryBudget::Required
+        } else {
+            request.budget
+        };
         let loops = loaded.feedback_loops(cell.topology);
         let is_required = budget == RecoveryBudget::Required;
         let is_suspected = is_required || !loops.is_empty() || has_wait_cycle(&loaded.scenario);
