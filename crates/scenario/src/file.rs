@@ -192,10 +192,10 @@ pub struct ScenarioFile {
     #[serde(default)]
     pub topology: Vec<TopologyFile>,
     /// Expectations: conditions that the results must meet. Default: none.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[serde(default, deserialize_with = "check::read_checks", skip_serializing_if = "Vec::is_empty")]
     pub expect: Vec<CheckFile>,
     /// Claims from other sources to test against the results. Default: none.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[serde(default, deserialize_with = "check::read_checks", skip_serializing_if = "Vec::is_empty")]
     pub claim: Vec<CheckFile>,
 }
 
