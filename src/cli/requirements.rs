@@ -9,6 +9,7 @@ use std::collections::BTreeMap;
 use ceiling_report::report::{Judged, SweepStudy};
 use ceiling_scenario::Limit;
 use ceiling_scenario::document::Mistake;
+use ceiling_scenario::migrate;
 use ceiling_study::analysis::Verdict;
 use ceiling_study::answer::Bounds;
 use ceiling_study::judge::Support;
@@ -91,7 +92,8 @@ impl Requirements {
         if let Some(limits) =
             of_first.filter(|_| chosen.iter().all(|one| sorted.own_limits.get(one) == of_first))
         {
-            *input = with_list(input, "ceiling.limits", limits.iter().map(Limit::to_string).collect())?;
+            let key = migrate::stored_path("ceiling.requirements");
+            *input = with_list(input, &key, limits.iter().map(Limit::to_string).collect())?;
             sorted.own_limits.clear();
         }
         Ok(sorted)

@@ -145,7 +145,7 @@ fn plain_closed() -> impl Strategy<Value = Drawn> {
             result: format!("\"{RESULT_MS} ms\""),
             serial: None,
             instruction: format!("\"{INSTRUCTION_MS} ms\""),
-            queue_places: None,
+            queue_capacity: None,
             has_heartbeats: false,
             ..drawn.hub
         },
@@ -170,7 +170,7 @@ fn plain_open() -> impl Strategy<Value = Drawn> {
             discipline: "fifo",
             serial: None,
             instruction: String::from("\"0 s\""),
-            queue_places: None,
+            queue_capacity: None,
             has_heartbeats: false,
             ..drawn.hub
         },

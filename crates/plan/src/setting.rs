@@ -1,7 +1,6 @@
 //! Finds the scenario key that sets the size of a resource.
 
 use ceiling_core::metrics::ResourceLoad;
-use ceiling_scenario::document::Spelling;
 use ceiling_study::analysis::round_up;
 use ceiling_wording::phrases::integer;
 
@@ -33,15 +32,15 @@ impl Setting {
             });
         };
         let is_by_name = is_addressable(&parameter.label);
-        let label = Spelling::standard_path(if is_by_name { &parameter.label } else { &parameter.path });
+        let label = if is_by_name { parameter.label } else { parameter.path.clone() };
         let value = parameter.text.parse::<f64>().ok()?;
         let key = match (parameter.path.starts_with("topology"), &loaded.scenario.topologies[..]) {
             (false, _) => label,
             (true, [_]) if is_by_name => format!("topology.{label}"),
-            (true, _) => Spelling::standard_path(&parameter.path),
+            (true, _) => parameter.path.clone(),
         };
         let is_whole = value.fract() == 0.0 && !key.ends_with("budget_per_day");
-        Some(Setting { key, path: Spelling::standard_path(&parameter.path), value, is_whole })
+        Some(Setting { key, path: parameter.path, value, is_whole })
     }
 
     /// The setting with the least round value that is at least `value`.

@@ -2,7 +2,6 @@
 
 use toml::Value;
 
-use crate::document::spelling::Spelling;
 use crate::file::ScenarioFile;
 
 /// A path with this many keys, such as `coordination.hub.result`, is a parameter even if it holds a table.
@@ -31,6 +30,6 @@ impl ScenarioFile {
             values = child(key);
             path.push(key);
         }
-        Some(Spelling::standard_path(&path.join(".")))
+        Some(path.join("."))
     }
 }

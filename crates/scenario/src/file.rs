@@ -384,8 +384,7 @@ pub struct RetryFile {
     /// The factor by which the delay grows with each retransmission, at least 1. Default: 2 (assumed).
     pub factor: Positive,
     /// The maximum delay, before jitter is added. Default: 1 min (assumed).
-    #[serde(rename(deserialize = "max_delay"), alias = "longest")]
-    pub longest: SimDuration,
+    pub max_delay: SimDuration,
     /// The maximum random addition to a delay, as a fraction of the delay. Default: 0.5 (assumed).
     pub jitter: Share,
 }
@@ -395,7 +394,7 @@ impl Default for RetryFile {
         RetryFile {
             timeout: SimDuration::from_ms(1_000),
             factor: positive(2.0),
-            longest: SimDuration::from_ms(60_000),
+            max_delay: SimDuration::from_ms(60_000),
             jitter: Share::new(0.5).expect("0.5 is a valid fraction"),
         }
     }

@@ -2,7 +2,6 @@
 
 use toml::Value;
 
-use crate::document::spelling::Spelling;
 use crate::file::ScenarioFile;
 
 impl ScenarioFile {
@@ -22,7 +21,7 @@ impl ScenarioFile {
                 segments.push(value.and_then(segment_of).unwrap_or_else(|| index.to_owned()));
             }
         }
-        Spelling::standard_path(&segments.join("."))
+        segments.join(".")
     }
 }
 

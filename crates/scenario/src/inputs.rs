@@ -5,8 +5,7 @@ use ceiling_core::quantities::Bytes;
 use ceiling_numbers::rounded;
 
 use crate::document::Document;
-use crate::document::spelling::Spelling;
-use crate::{Loaded, Parameter, implied, number_and_unit};
+use crate::{Loaded, Parameter, implied, migrate, number_and_unit};
 
 /// The families of distributions, whose name stands between a key and its parameters.
 const FAMILIES: [&str; 9] =
@@ -20,10 +19,10 @@ const DEFINITIONS: [&str; 7] = ["clients_per_agent", "share", "weight", "speed",
 
 /// A key with one of these words in its path is a limit, or acts only when something fails.
 #[rustfmt::skip]
-const LIMIT_WORDS: [&str; 37] = [
+const LIMIT_WORDS: [&str; 35] = [
     "attempts", "backoff", "breaker", "budget", "burst", "capacity", "compact", "concurrency", "cores", "deadline",
-    "delay", "fails", "failure", "fault", "hosts", "lease", "lifetime", "limit", "live", "longest",
-    "loss", "max", "memory", "min", "minute", "packets", "places", "quota", "replicas", "retry",
+    "delay", "fails", "failure", "fault", "hosts", "lease", "lifetime", "limit", "live",
+    "loss", "max", "memory", "min", "minute", "packets", "quota", "replicas", "retry",
     "scaling", "server", "timeout", "units", "wait", "window", "within",
 ];
 
@@ -71,7 +70,7 @@ impl From<Parameter> for Input {
         };
         let table = if path.starts_with("topology") { "topology." } else { "" };
         let key = format!("{table}{}", without_distribution(&label));
-        Input { key: Spelling::standard_path(&key), is_set: false, path, text, kind, siblings: None }
+        Input { key: migrate::standard_path(&key), is_set: false, path, text, kind, siblings: None }
     }
 }
 

@@ -40,6 +40,7 @@ mod length;
 mod limit;
 mod load;
 mod measurable;
+pub mod migrate;
 mod omitted_agents;
 mod origin;
 mod overflow;

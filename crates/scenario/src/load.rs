@@ -12,6 +12,7 @@ use super::file::ScenarioFile;
 use super::file::cpu::ResultFile;
 use super::file::workload::ArrivalsFile;
 use super::files::ScenarioFiles;
+use super::migrate;
 use super::resolve::checks::checks;
 use super::resolve::resolve;
 use super::sweep::load::{Checked, check};
@@ -84,6 +85,7 @@ impl Loaded {
 
     /// Returns the scenario as TOML, with all defaults filled in. Loading that text gives the same scenario. It omits the
     /// values that follow from the work for each result, so that they follow an override of it too.
+    /// Keys have the spellings in which they are stored.
     pub fn as_toml(&self) -> String {
         let mut file = self.file.clone();
         // A hub's `result` is not optional, so an impossible time marks the lines to drop.
@@ -99,7 +101,7 @@ impl Loaded {
             topology.result.iter_mut().for_each(ResultFile::forget_preset_values);
         }
         file.workload.result.iter_mut().for_each(ResultFile::forget_preset_values);
-        file.to_toml().replace(&format!("\nresult = \"{marker}\"\n"), "\n")
+        migrate::stored_text(&file.to_toml()).replace(&format!("\nresult = \"{marker}\"\n"), "\n")
     }
 }
 

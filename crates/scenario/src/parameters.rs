@@ -8,6 +8,7 @@ use ceiling_core::quantities::{Bandwidth, Bytes, Rate, Share};
 use toml::Value;
 
 use super::file::ScenarioFile;
+use super::migrate;
 
 /// A numeric value in the scenario that can be varied.
 #[derive(Clone, Debug, PartialEq)]
@@ -20,6 +21,17 @@ pub struct Parameter {
     pub text: String,
     /// The lower value, then the higher one. An integer that is 1 has only the higher one.
     pub variations: Vec<Variation>,
+}
+
+impl Parameter {
+    /// The label as results store it.
+    pub fn stored_label(&self) -> String {
+        let stored = migrate::stored_path(&self.path);
+        let [key, stored_key] = [&self.path, &stored].map(|path| path.rsplit('.').next().unwrap_or_default());
+        self.label
+            .strip_suffix(key)
+            .map_or_else(|| self.label.clone(), |tables| format!("{tables}{stored_key}"))
+    }
 }
 
 /// An alternative value of a parameter.
@@ -63,7 +75,7 @@ const RECORDED_KEYS: [&str; 5] =
 pub const VARIATION_RATIO: f64 = 0.1;
 
 impl ScenarioFile {
-    /// Returns the parameters that affect a topology, in the order of the serialized scenario. Zeros are skipped,
+    /// Returns the parameters that affect a topology, in the alphabetical order of their stored keys. Zeros are skipped,
     /// because a relative change has no effect on them.
     pub fn parameters(&self, topology: usize) -> Vec<Parameter> {
         let mut all = self.numbers(topology);
@@ -82,10 +94,10 @@ impl ScenarioFile {
             match (key.as_str(), value) {
                 ("topology", Value::Array(topologies)) => {
                     if let Some(selected) = topologies.get(topology) {
-                        collector.visit(&format!("topology[{topology}]"), "", selected);
+                        collector.visit(key, &format!("topology[{topology}]"), "", selected);
                     }
                 }
-                _ => collector.visit(key, key, value),
+                _ => collector.visit(key, key, key, value),
             }
         }
         collector.found.retain(|found| {
@@ -120,19 +132,29 @@ struct Collector {
 }
 
 impl Collector {
-    fn visit(&mut self, path: &str, label: &str, value: &Value) {
+    /// Adds the parameters in `value`. The `header` is the `path` without its indices.
+    fn visit(&mut self, header: &str, path: &str, label: &str, value: &Value) {
         match value {
             Value::Table(table) => {
-                for (key, value) in table.iter().filter(|(key, _)| *key != "name") {
-                    let segment = quoted(key);
-                    self.visit(&format!("{path}.{segment}"), &joined(label, &segment), value);
+                let mut entries: Vec<_> = table.iter().filter(|(key, _)| *key != "name").collect();
+                entries.sort_by_key(|&(key, _)| migrate::stored_key(header, key));
+                for (key, value) in entries {
+                    // A label names a distribution as `show` names its table.
+                    let shown = if value.is_table() { migrate::stored_key(header, key) } else { key };
+                    let inner_path = format!("{path}.{}", quoted(key));
+                    self.visit(
+                        &format!("{header}.{key}"),
+                        &inner_path,
+                        &joined(label, &quoted(shown)),
+                        value,
+                    );
                 }
             }
             Value::Array(elements) => {
                 for (index, element) in elements.iter().enumerate() {
                     let name = element.get("name").and_then(Value::as_str);
                     let segment = name.map_or_else(|| index.to_string(), quoted);
-                    self.visit(&format!("{path}[{index}]"), &joined(label, &segment), element);
+                    self.visit(header, &format!("{path}[{index}]"), &joined(label, &segment), element);
                 }
             }
             Value::Integer(number) => self.add(path, label, number.to_string(), vary_integer(*number)),

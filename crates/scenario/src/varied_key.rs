@@ -2,8 +2,8 @@
 
 use toml::Value;
 
-use super::document::spelling::Spelling;
 use super::file::ScenarioFile;
+use super::migrate;
 
 /// A numeric scenario key with its current value and unit.
 #[derive(Clone, Debug, PartialEq)]
@@ -63,7 +63,7 @@ impl VariedKey {
         let key = if key == "workload.arrivals.rate" { rate(root)? } else { key.to_owned() };
         let segments: Vec<&str> =
             key.split(['.', '[']).map(|segment| segment.trim_matches(SEGMENT_DELIMITERS)).collect();
-        let (value, unit, is_whole) = match value_at(root, &segments)? {
+        let (value, unit, is_whole) = match value_at(root, &segments, 0)? {
             Value::Integer(number) => (*number as f64, String::new(), true),
             Value::Float(number) => (*number, String::new(), false),
             Value::String(text) => {
@@ -104,20 +104,20 @@ fn rate(root: &Value) -> Option<String> {
     Some(format!("workload.arrivals.{process}.{rate}"))
 }
 
-fn value_at<'v>(value: &'v Value, segments: &[&str]) -> Option<&'v Value> {
-    let [segment, rest @ ..] = segments else { return Some(value) };
+/// Follows the `segments` from the one at `depth` on.
+fn value_at<'v>(value: &'v Value, segments: &[&str], depth: usize) -> Option<&'v Value> {
+    let Some(segment) = segments.get(depth) else { return Some(value) };
     match value {
         Value::Table(table) => {
-            // A serialized scenario has the old spellings.
-            let old = || table.get(Spelling::named(segment).next()?.old);
-            value_at(table.get(*segment).or_else(old)?, rest)
+            let standard = migrate::standard_step(segments[..depth].iter().rev().copied(), segment);
+            value_at(table.get(*segment).or_else(|| table.get(standard?))?, segments, depth + 1)
         }
         Value::Array(elements) => {
             let is_named = |element: &&Value| element.get("name").and_then(Value::as_str) == Some(*segment);
             let chosen = segment.parse().ok().and_then(|index: usize| elements.get(index));
             match chosen.or_else(|| elements.iter().find(is_named)) {
-                Some(element) => value_at(element, rest),
-                None => elements.iter().find_map(|element| value_at(element, segments)),
+                Some(element) => value_at(element, segments, depth + 1),
+                None => elements.iter().find_map(|element| value_at(element, segments, depth)),
             }
         }
         _ => None,

@@ -11,6 +11,7 @@ use std::sync::Arc;
 use ceiling_model::swarm::PROVIDER;
 use ceiling_report::report::{CeilingStudy, OutputDirectory};
 use ceiling_scenario::Scenario;
+use ceiling_scenario::migrate;
 use ceiling_study::answer::Bounds;
 use ceiling_study::judge::{Support, is_of_cost, may_deadlock};
 use ceiling_study::run::{is_of_speedup, topologies_named};
@@ -109,8 +110,10 @@ pub(super) struct QuestionOptions {
 impl QuestionOptions {
     /// `changes`, preceded by the overrides of these options.
     pub(super) fn added_to(&self, changes: &Changes) -> Changes {
-        let limits = (!self.limit.is_empty())
-            .then(|| format!("ceiling.limits={}", toml::Value::from(self.limit.clone())));
+        // Results store the text of each override.
+        let key = migrate::stored_path("ceiling.requirements");
+        let limits =
+            (!self.limit.is_empty()).then(|| format!("{key}={}", toml::Value::from(self.limit.clone())));
         let precision = self.precision.as_ref().map(|fraction| format!("ceiling.precision={fraction:?}"));
         let agents_max = self.agents_max.map(|count| format!("ceiling.agents_max={count}"));
         let events_max = self.events_max.map(|count| format!("ceiling.events_max={count}"));

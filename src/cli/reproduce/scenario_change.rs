@@ -1,6 +1,5 @@
 //! Says why a scenario no longer resolves to the one that saved results hold.
 
-use ceiling_scenario::document::Spelling;
 use toml::Value;
 
 use crate::cli::files::input::Input;
@@ -22,7 +21,7 @@ pub(super) fn cause(saved: &str, input: &Input, is_of_other_version: bool) -> Op
     collect("", [before.as_ref(), now.as_ref()], &mut all);
     let is_edited = |one: &Difference| {
         let is_removed = one.values[1].is_none() && !is_of_other_version;
-        one.path.is_empty() || is_removed || is_written(input, &one.path)
+        one.path.is_empty() || is_removed || input.loaded.states(&one.path)
     };
     if all.iter().any(is_edited) {
         return Some("the scenario has changed since these results were written".to_owned());
@@ -35,13 +34,6 @@ pub(super) fn cause(saved: &str, input: &Input, is_of_other_version: bool) -> Op
         None => "unset".to_owned(),
     });
     Some(format!("`{path}` is {now} by default, but was {before} for these results"))
-}
-
-/// Whether the scenario states the key at `path`, in any spelling.
-fn is_written(input: &Input, path: &str) -> bool {
-    let (tables, key) = path.rsplit_once('.').unwrap_or(("", path));
-    let others = Spelling::named(key).flat_map(|spelling| [spelling.standard, spelling.old]);
-    input.loaded.states(path) || others.into_iter().any(|key| input.loaded.states(&format!("{tables}.{key}")))
 }
 
 /// Adds the innermost keys below `path` whose values differ.

@@ -20,7 +20,6 @@ use schemars::{Schema, schema_for};
 use serde_json::Value;
 
 use super::search::search;
-use super::spellings::standardized;
 use crate::cli::terminal::exit::Outcome;
 use crate::cli::terminal::output::print_text;
 
@@ -168,7 +167,7 @@ fn parameters_text(schema: &Schema) -> String {
             None | Some(Value::Null) if is_required(key) => "(required)".to_owned(),
             None | Some(Value::Null) => "(unset)".to_owned(),
             Some(Value::String(default)) => format!("\"{default}\""),
-            Some(default) => standardized(key, default).to_string(),
+            Some(default) => default.to_string(),
         };
         let description = parameter.get("description").and_then(Value::as_str).unwrap_or_default();
         let _ = writeln!(text, "    {key} = {default}");

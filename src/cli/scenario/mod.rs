@@ -8,4 +8,3 @@ pub(super) mod list;
 pub(super) mod schema;
 mod search;
 pub(super) mod show;
-pub(super) mod spellings;

@@ -1,10 +1,10 @@
 //! `ceiling schema`: the JSON Schema of scenario files.
 
 use ceiling_scenario::ScenarioFile;
+use ceiling_scenario::migrate::add_old_spellings;
 use schemars::generate::SchemaSettings;
 use serde_json::Value;
 
-use super::spellings::add_old_spellings;
 use crate::cli::terminal::exit::{Failure, Outcome};
 use crate::cli::terminal::output::print;
 

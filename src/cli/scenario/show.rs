@@ -2,9 +2,9 @@
 
 use std::path::PathBuf;
 
+use ceiling_scenario::migrate::annotated;
 use clap::Args;
 
-use super::spellings::annotated;
 use crate::cli::files::input::load;
 use crate::cli::options::Changes;
 use crate::cli::terminal::exit::Outcome;

@@ -31,7 +31,7 @@ pub struct Hub {
     /// The queueing discipline.
     pub discipline: &'static str,
     /// The queue capacity, in messages.
-    pub queue_places: Option<u32>,
+    pub queue_capacity: Option<u32>,
     /// Whether agents send heartbeats.
     pub has_heartbeats: bool,
 }
@@ -40,11 +40,11 @@ impl Hub {
     /// Formats the hub's keys as TOML.
     pub fn text(&self) -> String {
         let Hub { cores, result, serial, instruction, dispatch, discipline, .. } = self;
-        let Hub { queue_places, has_heartbeats, .. } = self;
+        let Hub { queue_capacity, has_heartbeats, .. } = self;
         let serial = serial.as_ref().filter(|_| *discipline == "fifo");
         let serial = serial.map_or_else(String::new, |serial| format!("serial = {serial}\n"));
         let capacity =
-            queue_places.map_or_else(String::new, |capacity| format!("queue_places = {capacity}\n"));
+            queue_capacity.map_or_else(String::new, |capacity| format!("queue_places = {capacity}\n"));
         let beats = if *has_heartbeats { "heartbeat_interval = \"3 s\"\nheartbeat = \"1 ms\"\n" } else { "" };
         format!(
             "cores = {cores}\nresult = {result}\ninstruction = {instruction}\ndispatch = \"{dispatch}\"\n\
@@ -62,10 +62,10 @@ prop_compose! {
         instruction in duration_or_none(instruction_ms),
         dispatch in prop::sample::select(&["with_result", "separate"][..]),
         discipline in prop::sample::select(&["fifo", "processor_sharing"][..]),
-        queue_places in prop::option::weighted(0.2, 0..4_u32),
+        queue_capacity in prop::option::weighted(0.2, 0..4_u32),
         has_heartbeats in prop::bool::weighted(0.3),
     ) -> Hub {
-        Hub { cores, result, serial, instruction, dispatch, discipline, queue_places, has_heartbeats }
+        Hub { cores, result, serial, instruction, dispatch, discipline, queue_capacity, has_heartbeats }
     }
 }
 

@@ -12,7 +12,7 @@ pub struct Provider {
     /// The percentage by which each additional concurrent call slows down the others.
     pub slowdown_pct: u32,
     /// The queue capacity.
-    pub queue_places: Option<u32>,
+    pub queue_capacity: Option<u32>,
     /// The request limit per minute and agent.
     pub requests: Option<u32>,
     /// The token limit per minute and agent, expressed in calls. Applies only if the workload counts tokens.
@@ -37,7 +37,7 @@ impl Provider {
         let concurrency = self.concurrency.or(has_no_effect.then_some(10));
         if let Some(concurrency) = concurrency {
             lines.push(format!("concurrency = {}", (concurrency * agent_count).div_ceil(10)));
-            lines.extend(self.queue_places.map(|capacity| format!("queue_places = {capacity}")));
+            lines.extend(self.queue_capacity.map(|capacity| format!("queue_places = {capacity}")));
         }
         lines.extend(self.requests.map(|calls| format!("requests_per_minute = {}", calls * agent_count)));
         if let (Some(calls), Some(tokens)) = (self.tokens, call_tokens) {
@@ -64,13 +64,13 @@ prop_compose! {
     pub fn provider()(
         concurrency in prop::option::of(1..15_u32),
         slowdown_pct in prop_oneof![4 => Just(0_u32), 1 => 1..80_u32],
-        queue_places in prop::option::weighted(0.3, 0..5_u32),
+        queue_capacity in prop::option::weighted(0.3, 0..5_u32),
         requests in prop::option::weighted(0.3, 10..200_u32),
         tokens in prop::option::weighted(0.3, 10..200_u32),
         failures_pct in prop_oneof![Just(0_u32), 1..30_u32],
         hangs in prop::option::of((0..20_u32, prop_oneof![duration(20_000), duration(3_000)])),
         retry in prop::option::of((prop::option::of(2..6_u32), any::<bool>())),
     ) -> Provider {
-        Provider { concurrency, slowdown_pct, queue_places, requests, tokens, failures_pct, hangs, retry }
+        Provider { concurrency, slowdown_pct, queue_capacity, requests, tokens, failures_pct, hangs, retry }
     }
 }

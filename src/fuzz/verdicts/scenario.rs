@@ -205,7 +205,7 @@ impl Draft {
             _ => format!("\"peak utilization <= 90 %\", {latency}"),
         };
         self.lines.push(format!(
-            "ceiling = {{ limits = [{limits}], agents_max = 150, precision = 0.05, events_max = 400000 }}"
+            "ceiling = {{ requirements = [{limits}], agents_max = 150, precision = 0.05, events_max = 400000 }}"
         ));
         if self.chance(0.12) {
             let event_count = self.between(2e3, 2e4).round();

@@ -125,3 +125,42 @@ fn a_swept_key_conflicts_with_its_other_spelling() {
         assert!(output.stderr.contains(message), "{}", output.stderr);
     }
 }
+
+#[test]
+fn a_key_that_never_had_an_old_spelling_is_stored_in_the_standard_one() {
+    let [standard, _] = scenarios();
+    let record = "[[record]]\nname = \"plan\"\nretry = { max_attempts = 6, max_delay = \"5 s\" }\n";
+    let scenario = standard.replace("[provider]", "task.updates = \"plan\"\n[provider]") + record;
+    let shown = show(&scenario, &[]);
+    assert!(shown.contains("\nmax_attempts = 6") && shown.contains("\nmax_delay = \"5 s\""), "{shown}");
+}
+
+#[test]
+fn every_nested_hub_has_both_spellings() {
+    for strategy in ["sharded_hub", "hierarchy"] {
+        let [standard, old] = scenarios().map(|scenario| {
+            show(&scenario.replace("coordination.hub]", &format!("coordination.{strategy}.hub]")), &[])
+        });
+        assert_eq!(standard, old);
+        assert!(old.contains("\nqueue_places = 40 ") && old.contains("\nlongest = 800 "), "{old}");
+    }
+}
+
+#[test]
+fn a_sweep_names_its_key_as_it_is_written() {
+    for scenario in scenarios() {
+        for key in ["provider.retry.max_attempts", "provider.retry.tries"] {
+            let swept = format!("{scenario}[[sweep.axis]]\nkey = \"{key}\"\nvalues = [2, 3]\n");
+            let shown = show(&swept, &[]);
+            assert!(shown.contains("\ntries = 2 ") && shown.contains(&format!("key = \"{key}\"")), "{shown}");
+        }
+    }
+}
+
+#[test]
+fn a_hint_for_an_override_keeps_its_spelling() {
+    for scenario in scenarios() {
+        let output = Sandbox::with(scenario).ceiling(&["check", "scenario.toml", "--set", "tries=3"]);
+        assert!(output.stderr.contains("did you mean `provider.retry.tries`?"), "{}", output.stderr);
+    }
+}

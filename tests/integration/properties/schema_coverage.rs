@@ -5,7 +5,8 @@ use std::collections::BTreeSet;
 use ceiling_model::coordination::CoordinationChoice;
 use ceiling_model::learning::LearningChoice;
 use ceiling_scenario::Loaded;
-use ceiling_scenario::document::{Sources, Spelling};
+use ceiling_scenario::document::Sources;
+use ceiling_scenario::migrate::Spelling;
 use ceiling_testing::{record, sized, two_forms};
 use coordination_ceiling::fuzz::{DrawnFiles, scenario_texts};
 use serde_json::Value;
@@ -58,7 +59,7 @@ impl Labels<'_> {
         }
         for (key, inner) in entries(value) {
             if let Some(property) = node["properties"].get(key) {
-                // Both spellings of a key are one field. `cli/scenario/spellings.rs` tests that they are equivalent.
+                // Both spellings of a key are one field. `cli/spellings.rs` tests that they are equivalent.
                 let spellings = Spelling::named(key).flat_map(|spelling| [spelling.standard, spelling.old]);
                 for key in spellings.chain([key.as_str()]) {
                     let path = format!("{path}.{key}");

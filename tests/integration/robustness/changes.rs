@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ceiling_scenario::{Input, InputKind, ScenarioCheck};
+use ceiling_scenario::{Input, InputKind, ScenarioCheck, migrate};
 use ceiling_study::run::{Study, Text};
 use ceiling_study::search::what_if::Variant;
 
@@ -68,7 +68,7 @@ pub(super) fn changes<'a>(
             inputs.push(input);
         }
         for input in inputs.into_iter().filter(|input| !is_structure(input)) {
-            let key = input.path.replace(&format!("topology[{topology}]"), "topology");
+            let key = migrate::stored_path(&input.path).replace(&format!("topology[{topology}]"), "topology");
             by_key.entry(key).or_default().push((topology, input));
         }
     }

@@ -24,7 +24,7 @@ const EXEMPT: [(&str, &str); 8] = [
     ("src/fuzz/extras/catalog.rs", "generates the keys of each strategy"),
     ("src/fuzz/verdicts/scenario.rs", "writes topologies whose ceilings are known"),
     ("crates/charts/src/samples/", "labels of sample charts"),
-    ("crates/scenario/src/document/spelling.rs", "the spellings of version 0.1.0"),
+    ("crates/scenario/src/migrate.rs", "the spellings of version 0.1.0"),
     ("crates/scenario/src/document/hints.rs", "suggests a table for a misplaced key"),
     ("crates/report/src/studies/samples.rs", "sample results for tests"),
     ("crates/import/src/read/vocabulary/names.rs", "span attributes, such as `peer.service`"),

@@ -189,7 +189,7 @@ impl<L: Layout> Coordination for Hubs<L> {
     }
 
     fn coordinators(&self, _agent_count: u32) -> Vec<StationShape> {
-        let HubParameters { cores, discipline, queue_places: places, send, .. } = self.parameters;
+        let HubParameters { cores, discipline, queue_capacity: places, send, .. } = self.parameters;
         let shape = StationShape { name: L::HUB, cores: cores.get(), discipline, places, send };
         vec![shape; self.queues.len()]
     }

@@ -261,7 +261,7 @@ impl Learning for SharedStore {
     }
 
     fn stores(&self, _agent_count: u32) -> Vec<StationShape> {
-        let SharedStoreParameters { cores, queue_places: places, send, .. } = self.parameters;
+        let SharedStoreParameters { cores, queue_capacity: places, send, .. } = self.parameters;
         let discipline = Discipline::Fifo;
         vec![StationShape { name: "shared_store", cores: cores.get(), discipline, places, send }]
     }

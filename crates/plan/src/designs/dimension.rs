@@ -2,7 +2,6 @@
 
 use ceiling_core::metrics::{ResourceId, ResourceLoad};
 use ceiling_scenario::Loaded;
-use ceiling_scenario::document::Spelling;
 use ceiling_study::analysis::round_up;
 use ceiling_study::judge::{Outlook, Unlimited, allowed_utilization};
 use ceiling_study::search::what_if::Size;
@@ -75,7 +74,7 @@ impl Dimension {
         let is_coordinator = matches!(resource.id, ResourceId::Coordinator(_));
         let partitions = || size_of(&ResourceId::Consumers(None)).filter(|_| is_coordinator);
         let (key, value) = match size_of(&resource.id).or_else(partitions) {
-            Some(parameter) => (Spelling::standard_path(&parameter.path), parameter.text.parse().ok()?),
+            Some(parameter) => (parameter.path, parameter.text.parse().ok()?),
             None if are_agents_free && resource.is_of_agents() => {
                 (AGENTS.to_owned(), point.cell.agent_count.into())
             }

@@ -158,7 +158,7 @@ pub fn sensitivity(study: &RunStudy<'_>, sensitivities: &[Sensitivity]) -> Datas
         .text("topology", "The topology's name.", |row| {
             &study.loaded.scenario.topologies[row.one.topology].name
         })
-        .text("parameter", "The parameter that is changed.", |row| &row.tried.parameter.label)
+        .text("parameter", "The parameter that is changed.", |row| row.tried.parameter.stored_label())
         .text("value", "The parameter's value in the scenario.", |row| &row.tried.parameter.text)
         .text("varied_value", "The changed value.", |row| &row.variation.text)
         .number("parameter_change_ratio", "1", "Relative change in the parameter.", |row| {
@@ -226,7 +226,7 @@ pub fn sensitivity_json(study: &RunStudy<'_>, sensitivities: &[Sensitivity]) -> 
                 })
             });
             json!({
-                "parameter": tried.parameter.label,
+                "parameter": tried.parameter.stored_label(),
                 "value": tried.parameter.text,
                 "variations": variations.collect::<Vec<Value>>(),
             })

@@ -3,8 +3,7 @@
 use std::collections::BTreeSet;
 
 use ceiling_core::metrics::MetricKey;
-use ceiling_scenario::document::Spelling;
-use ceiling_scenario::{Loaded, Parameter, Scenario};
+use ceiling_scenario::{Loaded, Parameter, Scenario, migrate};
 use ceiling_study::run::{Cell, QueueLoad, Study, Text, execution, pooled_estimate, queue_loads};
 use ceiling_study::search::what_if::{Budget, Effort, Part, Variant};
 use serde_json::{Value, json};
@@ -70,9 +69,9 @@ pub(super) fn slider_parameters(study: &Study) -> Vec<Value> {
     let to_json = |(_, topology, Parameter { path, label, text, .. }): &(f64, usize, Parameter)| {
         let topology =
             if path.starts_with("topology") { &loaded.scenario.topologies[*topology].name } else { "" };
-        let label = Spelling::standard_path(label);
-        let key = Spelling::standard_path(path);
-        json!({ "path": path, "key": key, "label": label, "text": text, "topology": topology, "action": action(&written, path) })
+        let stored = migrate::stored_path(path);
+        let key = migrate::standard_path(&stored);
+        json!({ "path": stored, "key": key, "label": label, "text": text, "topology": topology, "action": action(&written, path) })
     };
     limits.iter().chain(&found).map(to_json).collect()
 }

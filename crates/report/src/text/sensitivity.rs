@@ -1,6 +1,5 @@
 //! Reports how each parameter affects the ceiling, as a table.
 
-use ceiling_scenario::document::Spelling;
 use ceiling_study::basis::Sensitivity;
 use ceiling_study::search::{Ending, FoundCeiling};
 use ceiling_wording::ceiling_value::in_agents;
@@ -21,7 +20,7 @@ const LARGE_CHANGE: f64 = 0.25;
 fn omitted(name: &str, sensitivity: &Sensitivity, moving_count: usize) -> String {
     let refused =
         sensitivity.tried.iter().filter(|tried| tried.found.iter().all(|(_, found)| found.is_none()));
-    let refused: Vec<String> = refused.map(|tried| Spelling::standard_path(&tried.parameter.label)).collect();
+    let refused: Vec<String> = refused.map(|tried| tried.parameter.label.clone()).collect();
     let count = sensitivity.tried.len();
     let small_count = count - moving_count - refused.len();
     let mut text = String::new();
@@ -38,11 +37,8 @@ fn omitted(name: &str, sensitivity: &Sensitivity, moving_count: usize) -> String
 
 impl Row<'_> {
     fn fields(&self, topology: &str) -> Vec<String> {
-        let mut fields = vec![
-            topology.to_owned(),
-            Spelling::standard_path(&self.tried.parameter.label),
-            self.tried.parameter.text.clone(),
-        ];
+        let mut fields =
+            vec![topology.to_owned(), self.tried.parameter.label.clone(), self.tried.parameter.text.clone()];
         for is_higher in [false, true] {
             let found = self.effects.iter().find(|(variation, _)| (variation.change > 0.0) == is_higher);
             fields.extend(match found {

@@ -3,7 +3,6 @@
 mod at_load;
 
 use ceiling_core::metrics::ResourceLoad;
-use ceiling_scenario::document::Spelling;
 use ceiling_study::answer::{self, Answer, Load};
 use ceiling_study::search::{SizeJudgement, SupportedSizes, follows_demands};
 use ceiling_wording::ceiling_value::{CeilingValue, estimated, range_of_estimate};
@@ -74,7 +73,7 @@ impl Resource {
         Resource {
             name: terms.resource(resource),
             station: resource.id.owner(),
-            key: size.map(|size| Spelling::standard_path(&size.path)),
+            key: size.map(|size| size.path),
         }
     }
 }

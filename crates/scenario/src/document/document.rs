@@ -35,6 +35,7 @@ impl Document {
     /// top-level keys of `defaults` that it lacks, so that overrides can change them too.
     pub(crate) fn with_schema(sources: Sources, schema: SchemaSource, defaults: &Table) -> Self {
         let (mut tree, mut recovery) = syntax::read(sources.text());
+        tree.migrate(Tree::ROOT);
         tree.add_missing_entries(defaults);
         let assignments = overrides::parse_all(&sources, &mut recovery);
         if !recovery.is_unreadable {

@@ -8,7 +8,6 @@ use super::bare;
 use super::error::Mistake;
 use super::hints;
 use super::rejection::{Found, Rejection};
-use super::spelling::Spelling;
 use super::suggest;
 use super::tree::{Content, Entry, NodeId, Tree};
 
@@ -32,7 +31,7 @@ impl Rejection {
                 ))
             }
             Self::MissingKey(key) => missing_key(key, id == Tree::ROOT),
-            Self::DuplicateKey(key) => duplicate_key(key),
+            Self::DuplicateKey(key) => duplicate_key(tree, id, key),
             Self::Bare { raw, as_text } => unquoted_value(&raw, as_text, tree, id)?,
             Self::Custom(text) => custom(&text),
         };
@@ -41,10 +40,11 @@ impl Rejection {
 }
 
 /// The error for a key that a table has twice, possibly in its two spellings.
-fn duplicate_key(key: &str) -> Mistake {
+fn duplicate_key(tree: &Tree, table: NodeId, key: &str) -> Mistake {
     let error = Mistake::new(format!("`{key}` is defined twice"));
-    match Spelling::named(key).next() {
-        Some(Spelling { old, .. }) => error.help(format!("`{old}` is another spelling of it: remove one")),
+    let mut entries = tree.entries(table).iter().filter(|entry| entry.key == key);
+    match entries.find_map(|entry| entry.old_key.as_ref()) {
+        Some(old) => error.help(format!("`{old}` is another spelling of it: remove one")),
         None => error,
     }
 }

@@ -1,6 +1,6 @@
 //! Decodes TOML text into a value, and reports every error with its source location.
 //!
-//! Only `hints` and `spelling` know the scenario format. The rest works with any `Deserialize` type whose structs and
+//! Only `hints` and `migrate` know the scenario format. The rest works with any `Deserialize` type whose structs and
 //! enums are plain (externally tagged; no `flatten`, `untagged` or `toml::Spanned`). Cross-field checks locate their
 //! errors by key path, so the types need not store spans.
 //!
@@ -40,7 +40,6 @@ mod repair;
 mod schema;
 mod setting;
 mod sources;
-pub(crate) mod spelling;
 mod statements;
 pub mod suggest;
 mod syntax;
@@ -59,4 +58,3 @@ pub use readings::Readings;
 pub use records::ErrorRecord;
 pub use setting::{Setting, SettingValue};
 pub use sources::Sources;
-pub use spelling::Spelling;

@@ -20,7 +20,7 @@ use super::recovery::Recovery;
 use super::schema::{MissingTable, SchemaSource, missing_table};
 use super::sources::Sources;
 use super::suggest;
-use super::tree::{Content, NodeId, Tree};
+use super::tree::{Content, Entry, NodeId, Tree};
 
 /// Decides which elements of a list a value applies to.
 #[derive(Clone, Copy)]
@@ -72,6 +72,7 @@ pub(super) fn put(
 ) -> Result<(), Mistake> {
     let [step, rest @ ..] = steps else {
         tree.replace(id, value);
+        tree.migrate(id);
         return Ok(());
     };
     match tree.node(id).content.clone() {
@@ -79,7 +80,11 @@ pub(super) fn put(
         Content::Table(_) => {
             let child = match tree.child(id, step) {
                 Some(child) => child,
-                None => tree.add_entry(id, &step.text, &step.span),
+                None => {
+                    let added = tree.add_entry(id, &step.text, &step.span);
+                    tree.migrate_last_entry(id);
+                    added
+                }
             };
             put(tree, child, rest, value, reach)
         }
@@ -173,8 +178,7 @@ fn no_matching_element(tree: &Tree, id: NodeId, elements: &[NodeId], steps: &[St
     let ends: Vec<(usize, NodeId)> = elements.iter().map(|element| follow(tree, *element, steps)).collect();
     let depth = ends.iter().map(|(depth, _)| *depth).max().unwrap_or(0).min(steps.len() - 1);
     let deepest = ends.iter().filter(|(reached, _)| *reached == depth).map(|(_, end)| *end);
-    let mut known: Vec<&str> =
-        deepest.flat_map(|end| tree.entries(end)).map(|entry| entry.key.as_str()).collect();
+    let mut known: Vec<&str> = deepest.flat_map(|end| tree.entries(end)).map(Entry::written_key).collect();
     if depth == 0 {
         known.extend(elements.iter().filter_map(|element| tree.element_name(*element)));
     }

@@ -5,16 +5,26 @@
 use std::ops::Range;
 
 use super::error::Mistake;
+use crate::migrate;
 
 /// One step of a path, with its byte range in the path.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct Step {
     pub(super) text: String,
+    /// The standard spelling, if the step is a key that has two.
+    pub(super) standard: Option<&'static str>,
     pub(super) span: Range<usize>,
     /// The step as an array index, if it is an unquoted number.
     pub(super) index: Option<usize>,
     /// An index in brackets cannot be a key.
     pub(super) is_bracketed: bool,
+}
+
+impl Step {
+    /// The step in the standard spelling.
+    pub(super) fn key(&self) -> &str {
+        self.standard.unwrap_or(&self.text)
+    }
 }
 
 /// Splits a path into steps. Error spans are relative to the start of the path.
@@ -67,7 +77,8 @@ fn key(path: &str, start: usize, steps: &mut Vec<Step>) -> Result<usize, Mistake
     }
     let index = if length == text.len() { text.parse().ok() } else { None };
     let span = start..start + length;
-    steps.push(Step { text: text.to_owned(), span, index, is_bracketed: false });
+    let standard = migrate::standard_step(steps.iter().rev().map(|step| step.text.as_str()), text);
+    steps.push(Step { text: text.to_owned(), standard, span, index, is_bracketed: false });
     Ok(start + length)
 }
 
@@ -81,7 +92,7 @@ fn index(path: &str, start: usize, steps: &mut Vec<Step>) -> Result<usize, Mista
             .label("expected a number")
             .help(EXAMPLE));
     };
-    steps.push(Step { text: text.to_owned(), span, index: Some(index), is_bracketed: true });
+    steps.push(Step { text: text.to_owned(), standard: None, span, index: Some(index), is_bracketed: true });
     Ok(start + length + 1)
 }
 

@@ -10,7 +10,6 @@ use super::messages;
 use super::placeholder;
 use super::rejection::Rejection;
 use super::schema::SchemaSource;
-use super::spelling::Spelling;
 use super::suggest;
 use super::tree::{Content, Entry, NodeId, Tree};
 
@@ -126,8 +125,6 @@ impl Recovery {
 
     /// Reports an unknown key, with the most specific hint available.
     pub(super) fn reject_key(&mut self, tree: &Tree, table: NodeId, entry: &Entry, known: &[&'static str]) {
-        let is_standard = |name: &&str| Spelling::ALL.iter().all(|spelling| spelling.old != *name);
-        let known: &[&'static str] = &known.iter().copied().filter(is_standard).collect::<Vec<_>>();
         let is_unused = |name: &&&'static str| tree.entry(table, name).is_none();
         let header = tree.header(table);
         let is_misplaced_table = self.root_keys.contains(&entry.key.as_str())

@@ -9,7 +9,6 @@ use super::document::Document;
 use super::error::{Mistake, Place};
 use super::overrides;
 use super::path::{self, Step};
-use super::spelling::Spelling;
 use super::syntax;
 use super::tree::{Content, NodeId, Tree};
 
@@ -132,11 +131,7 @@ impl Document {
 
     /// Rejects a swept key that the command line also sets, because the sweep would silently replace that value.
     fn reject_conflicting_override(&self, steps: &[Step], location: &Range<usize>) -> Result<(), Mistake> {
-        let standard = |steps: &[Step]| {
-            let keys: Vec<&str> = steps.iter().map(|step| step.text.as_str()).collect();
-            Spelling::standard_path(&keys.join("."))
-        };
-        let is_same = |other: &[Step]| other.len() == steps.len() && standard(other) == standard(steps);
+        let is_same = |other: &[Step]| other.iter().map(Step::key).eq(steps.iter().map(Step::key));
         let given = self.sources.assignments().filter_map(|(text, base)| assignment::parse(text, base).ok());
         match given.map(|assignment| assignment.steps).find(|other| is_same(other)) {
             None => Ok(()),

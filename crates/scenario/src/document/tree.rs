@@ -12,7 +12,7 @@ use toml::{Spanned, Table, Value};
 
 use super::error::Place;
 use super::path::Step;
-use super::spelling::Spelling;
+use crate::migrate;
 
 /// A document: the root table and everything below it.
 #[derive(Debug, Clone)]
@@ -58,8 +58,17 @@ pub(super) enum Content {
 #[derive(Debug, Clone)]
 pub(super) struct Entry {
     pub(super) key: String,
+    /// The key as it is written, if that is an old spelling.
+    pub(super) old_key: Option<String>,
     pub(super) key_span: Range<usize>,
     pub(super) node: NodeId,
+}
+
+impl Entry {
+    /// The key for messages.
+    pub(super) fn written_key(&self) -> &str {
+        self.old_key.as_ref().unwrap_or(&self.key)
+    }
 }
 
 impl Tree {
@@ -152,7 +161,7 @@ impl Tree {
     pub(super) fn add_entry(&mut self, table: NodeId, key: &str, key_span: &Range<usize>) -> NodeId {
         let node = self.push(table, key_span.clone(), Content::Table(Vec::new()));
         if let Content::Table(entries) = &mut self.node_mut(table).content {
-            entries.push(Entry { key: key.to_owned(), key_span: key_span.clone(), node });
+            entries.push(Entry { key: key.to_owned(), old_key: None, key_span: key_span.clone(), node });
         }
         node
     }
@@ -179,6 +188,41 @@ impl Tree {
         }
         let node = self.node_mut(id);
         (node.span, node.content) = (span, content);
+    }
+
+    /// Gives the standard spellings to all keys at or below the node `id`.
+    pub(super) fn migrate(&mut self, id: NodeId) {
+        self.migrate_under(id, &self.header(id));
+    }
+
+    fn migrate_under(&mut self, id: NodeId, header: &str) {
+        if let Content::Array(elements) = &self.node(id).content {
+            for element in elements.clone() {
+                self.migrate_under(element, header);
+            }
+        }
+        for index in 0..self.entries(id).len() {
+            self.migrate_entry(id, index, header);
+            let Entry { key, node, .. } = &self.entries(id)[index];
+            if matches!(self.node(*node).content, Content::Array(_) | Content::Table(_)) {
+                let inner = if header.is_empty() { key.clone() } else { format!("{header}.{key}") };
+                self.migrate_under(*node, &inner);
+            }
+        }
+    }
+
+    /// Gives the standard spelling to the key that was last added to `table`.
+    pub(super) fn migrate_last_entry(&mut self, table: NodeId) {
+        self.migrate_entry(table, self.entries(table).len() - 1, &self.header(table));
+    }
+
+    fn migrate_entry(&mut self, table: NodeId, index: usize, header: &str) {
+        if let Some(standard) = migrate::standard_key(header, &self.entries(table)[index].key)
+            && let Content::Table(entries) = &mut self.node_mut(table).content
+        {
+            let entry = &mut entries[index];
+            entry.old_key = Some(std::mem::replace(&mut entry.key, standard.to_owned()));
+        }
     }
 
     /// Moves the nodes into shared storage, which makes the tree cheap to clone.
@@ -225,6 +269,7 @@ impl Tree {
             .iter()
             .map(|(key, value)| Entry {
                 key: key.get_ref().to_string(),
+                old_key: None,
                 key_span: key.span().start + base..key.span().end + base,
                 node: self.add(id, value, base),
             })
@@ -266,16 +311,9 @@ impl Tree {
         }
     }
 
-    /// The entry of `table` for `key`, in either spelling if the key has two.
+    /// The entry of `table` for `key`.
     pub(super) fn entry(&self, table: NodeId, key: &str) -> Option<&Entry> {
-        let spelled = |key: &str| self.entries(table).iter().find(|entry| entry.key == key);
-        spelled(key).or_else(|| {
-            // Finding the table's own key takes a search, which most keys do not need.
-            Spelling::named(key).next()?;
-            let own = self.ancestors(table).find_map(|id| self.entry_of(id))?;
-            let spelling = Spelling::of(&own.key, key)?;
-            spelled(spelling.standard).or_else(|| spelled(spelling.old))
-        })
+        self.entries(table).iter().find(|entry| entry.key == key)
     }
 
     /// The table entry whose value is this node. Array elements have none.
@@ -299,7 +337,9 @@ impl Tree {
     /// Follows one step: a key of a table, or the index or name of an array element.
     pub(super) fn child(&self, id: NodeId, step: &Step) -> Option<NodeId> {
         match &self.node(id).content {
-            Content::Table(_) if !step.is_bracketed => self.entry(id, &step.text).map(|entry| entry.node),
+            Content::Table(_) if !step.is_bracketed => {
+                self.entry(id, &step.text).or_else(|| self.entry(id, step.standard?)).map(|entry| entry.node)
+            }
             Content::Array(elements) => match step.index {
                 Some(index) => elements.get(index).copied(),
                 None => elements.iter().copied().find(|id| self.element_name(*id) == Some(&step.text)),
@@ -316,15 +356,22 @@ impl Tree {
     /// The header of a table without its brackets, such as `topology.coordination.hub`.
     pub(super) fn header(&self, id: NodeId) -> String {
         let mut keys: Vec<&str> =
-            self.ancestors(id).filter_map(|id| self.entry_of(id)).map(|entry| entry.key.as_str()).collect();
+            self.ancestors(id).filter_map(|id| self.entry_of(id)).map(Entry::written_key).collect();
         keys.reverse();
         keys.join(".")
     }
 
     /// The full paths of all occurrences of `key` in nested tables.
     pub(super) fn paths_to(&self, key: &str) -> Vec<String> {
-        let has_key = |id: &NodeId| *id != Self::ROOT && self.entry(*id, key).is_some();
-        self.ids().filter(has_key).map(|id| format!("{}.{key}", self.header(id))).collect()
+        let path_in = |id: NodeId| {
+            let header = self.header(id);
+            let standard = migrate::standard_step(header.rsplit('.'), key);
+            self.entry(id, key).or_else(|| self.entry(id, standard?)).map(|_| format!("{header}.{key}"))
+        };
+        self.ids()
+            .filter(|id| *id != Self::ROOT && !self.entries(*id).is_empty())
+            .filter_map(path_in)
+            .collect()
     }
 
     /// Returns `true` if `span` is inside a string value, such as the key path of a sweep axis.
@@ -341,7 +388,7 @@ impl Tree {
                 let index = elements.iter().position(|element| *element == id).unwrap_or(0);
                 format!("{}[{index}]", self.label(parent))
             }
-            _ => self.entry_of(id).map_or_else(String::new, |entry| entry.key.clone()),
+            _ => self.entry_of(id).map_or_else(String::new, |entry| entry.written_key().to_owned()),
         }
     }
 }

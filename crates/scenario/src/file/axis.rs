@@ -5,7 +5,6 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::range::RangeFile;
-use crate::document::spelling::Spelling;
 use crate::document::{Findings, Mistake};
 use crate::sweep::axes::Axis;
 use crate::sweep::keys::SweptKeys;
@@ -116,8 +115,8 @@ impl AxisFile {
         let errors =
             keys_and_paths.filter_map(|(key, path_of)| Some(unsweepable_key_error(key)?.at(path_of.clone())));
         let path_of = |index: usize| paths[index].clone();
-        let standard: Vec<String> = keys.iter().map(|key| Spelling::standard_path(key)).collect();
-        let repeated = repeated(&standard, path_of, |key| format!("the key `{key}` is swept twice"));
+        let repeated =
+            repeated(&self.key.standard(), path_of, |key| format!("the key `{key}` is swept twice"));
         errors.chain(repeated).collect()
     }
 }

@@ -31,8 +31,7 @@ pub struct PhaseFile {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub name: Option<String>,
     /// The duration of the phase.
-    #[serde(rename(deserialize = "duration"), alias = "lasts")]
-    pub lasts: SimDuration,
+    pub duration: SimDuration,
     /// The factor that multiplies the arrival rate during the phase.
     pub load: Number,
 }

@@ -25,8 +25,7 @@ pub struct CeilingFile {
     /// `"p99 coordination latency < 30 s"`. It may start with a kind of work, or end with `during` and a phase or `the fault`. In `"efficiency >= 50 %"`, efficiency is the throughput of N agents divided
     /// by N times the throughput per agent at the smallest possible agent count. Default: peak utilization of at most
     /// 80 %, or the deadline of the backlog if it has one.
-    #[serde(rename(deserialize = "requirements"), alias = "limits")]
-    pub limits: Vec<String>,
+    pub requirements: Vec<String>,
     /// Also require a stable system, in which the backlog does not grow. Default: true.
     pub stable: bool,
     /// The largest agent count to try. Default: 100,000.
@@ -42,7 +41,7 @@ pub struct CeilingFile {
 impl Default for CeilingFile {
     fn default() -> Self {
         CeilingFile {
-            limits: vec!["busiest resource <= 80 %".to_owned()],
+            requirements: vec!["busiest resource <= 80 %".to_owned()],
             stable: true,
             agents_max: NonZeroU32::new(100_000).unwrap_or(NonZeroU32::MAX),
             precision: Share::new(0.015).expect("0.015 is a valid fraction"),
@@ -96,25 +95,25 @@ pub(crate) fn question(scenario: &ScenarioFile, findings: &mut Findings) -> Ceil
     let default = CeilingFile::default();
     let mut file = scenario.ceiling.clone().unwrap_or_else(|| default.clone());
     if let Some(deadline) = scenario.workload.backlog.and_then(|backlog| backlog.deadline)
-        && file.limits == default.limits
+        && file.requirements == default.requirements
     {
         let metric = if scenario.workload.is_backlog_only() { "backlog done" } else { "caught up" };
-        file.limits = vec![format!("{metric} <= {deadline}")];
+        file.requirements = vec![format!("{metric} <= {deadline}")];
     }
     let names: Vec<&str> = scenario.topology.iter().map(|topology| topology.name.as_str()).collect();
     let groups = scenario.groups();
     let mut limits = Vec::new();
-    for (index, text) in file.limits.iter().enumerate() {
+    for (index, text) in file.requirements.iter().enumerate() {
         // With the names, the error can say that a topology is out of place.
         let with_names =
             |error| Requirement::parse(text, &names, &groups).map_or(Err(error), Requirement::into_limit);
         match Requirement::parse(text, &[], &groups).and_then(Requirement::into_limit).or_else(with_names) {
             Ok(limit) => limits.push(limit),
-            Err(error) => findings.report(error.at(format!("ceiling.limits[{index}]"))),
+            Err(error) => findings.report(error.at(format!("ceiling.requirements[{index}]"))),
         }
     }
-    if file.limits.is_empty() && !file.stable {
-        let error = Mistake::new("the ceiling has no requirements").at("ceiling.limits");
+    if file.requirements.is_empty() && !file.stable {
+        let error = Mistake::new("the ceiling has no requirements").at("ceiling.requirements");
         findings.report(
             error.help("add a requirement such as \"peak utilization <= 80 %\", or set `stable = true`"),
         );

@@ -26,8 +26,7 @@ pub struct FaultFile {
     /// The distribution of the fault's duration. For a coordinator with a standby, it is the failover time, and
     /// otherwise the time of a restart. Set either this or `mttr`. Default: until the end of the run.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[serde(rename(deserialize = "duration"), alias = "lasts")]
-    pub lasts: Option<Distribution<SimDuration>>,
+    pub duration: Option<Distribution<SimDuration>>,
     /// The mean time from a repair to the next failure, exponentially distributed. Agents fail independently. Set
     /// either this or `at`.
     #[serde(default, skip_serializing_if = "Option::is_none")]

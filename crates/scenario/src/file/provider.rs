@@ -25,8 +25,7 @@ pub struct ProviderFile {
     /// The maximum number of calls that wait in the FIFO queue. Further calls are rejected. Requires `concurrency`.
     /// Default: unlimited.
     #[serde(skip_serializing_if = "Option::is_none")]
-    #[serde(rename(deserialize = "queue_capacity"), alias = "queue_places")]
-    pub queue_places: Option<u32>,
+    pub queue_capacity: Option<u32>,
     /// The rate limit on input plus output tokens per minute (TPM). A call is rejected (HTTP 429) if too few tokens are
     /// available. Default: unlimited.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -68,15 +67,13 @@ pub struct CallRetryFile {
     /// The maximum number of attempts, including the first. If the last attempt fails, the work is abandoned. Default:
     /// unlimited.
     #[serde(skip_serializing_if = "Option::is_none")]
-    #[serde(rename(deserialize = "max_attempts"), alias = "tries")]
-    pub tries: Option<NonZeroU16>,
+    pub max_attempts: Option<NonZeroU16>,
     /// The backoff delay before the second attempt. Default: 2 s (assumed).
     pub wait: SimDuration,
     /// The backoff factor by which the delay grows with each attempt, at least 1. Default: 2 (assumed).
     pub factor: Positive,
     /// The maximum delay, before jitter is added. Default: 1 min (assumed).
-    #[serde(rename(deserialize = "max_delay"), alias = "longest")]
-    pub longest: SimDuration,
+    pub max_delay: SimDuration,
     /// The maximum random addition to a delay, as a fraction of the delay. Default: 0.5 (assumed).
     pub jitter: Share,
     /// If true, a rejected caller waits for the provider's `retry_after` when that is longer than the backoff delay.
@@ -87,10 +84,10 @@ pub struct CallRetryFile {
 impl Default for CallRetryFile {
     fn default() -> Self {
         CallRetryFile {
-            tries: None,
+            max_attempts: None,
             wait: SimDuration::from_ms(2_000),
             factor: positive(2.0),
-            longest: SimDuration::from_ms(60_000),
+            max_delay: SimDuration::from_ms(60_000),
             jitter: Share::new(0.5).expect("0.5 is a valid fraction"),
             heeds_retry_after: true,
         }
@@ -102,7 +99,7 @@ impl Default for ProviderFile {
         ProviderFile {
             concurrency: None,
             slowdown: Share::ZERO,
-            queue_places: None,
+            queue_capacity: None,
             tokens_per_minute: None,
             burst_tokens: None,
             requests_per_minute: None,

@@ -7,7 +7,6 @@ use serde::{Deserialize, Serialize};
 use super::axis::{AxisFile, repeated};
 use super::sweep_map::SweepMapFile;
 use super::threshold::unknown_metric;
-use crate::document::spelling::Spelling;
 use crate::document::{Findings, Mistake};
 use crate::sweep::axes::{Axes, Axis, COMBINATIONS_MAX};
 use crate::sweep::filter::Filter;
@@ -145,13 +144,8 @@ impl SweepFile {
     /// Reports keys that two axes sweep. Duplicates within one axis are reported by that axis.
     fn repeated_keys(&self) -> Vec<Mistake> {
         let keys_of_axis = |(index, axis): (usize, &AxisFile)| {
-            let mut keys: Vec<(String, String)> = axis
-                .key
-                .all()
-                .iter()
-                .map(|key| Spelling::standard_path(key))
-                .zip(axis.key.paths(&path_of(index)))
-                .collect();
+            let mut keys: Vec<(String, String)> =
+                axis.key.standard().into_iter().zip(axis.key.paths(&path_of(index))).collect();
             keys.dedup_by(|one, other| one.0 == other.0);
             keys
         };

@@ -301,8 +301,7 @@ pub struct HistoryFile {
     pub turns: Option<NonZeroU32>,
     /// The history is compacted when it exceeds this number of tokens. Default: unlimited.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[serde(rename(deserialize = "max_tokens"), alias = "longest")]
-    pub longest: Option<Positive>,
+    pub max_tokens: Option<Positive>,
     /// The number of tokens that remain after compaction. Default: 0.
     #[serde(default)]
     pub compacted: Number,

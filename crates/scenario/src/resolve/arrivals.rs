@@ -93,9 +93,9 @@ pub(crate) fn phases(scenario: &ScenarioFile, findings: &mut Findings) -> Phases
                 .help("use [workload.arrivals.poisson], or remove the phases"),
         );
     }
-    if let Some(index) = file.phase.iter().position(|phase| phase.lasts.is_zero()) {
+    if let Some(index) = file.phase.iter().position(|phase| phase.duration.is_zero()) {
         let error =
-            Mistake::new("the duration of a phase must be above zero").at(format!("{AT}[{index}].lasts"));
+            Mistake::new("the duration of a phase must be above zero").at(format!("{AT}[{index}].duration"));
         findings.report(error.help("use a duration such as \"8 h\""));
     }
     if !file.phase.is_empty() && file.phase.iter().all(|phase| phase.load.get() <= 0.0) {
@@ -104,7 +104,7 @@ pub(crate) fn phases(scenario: &ScenarioFile, findings: &mut Findings) -> Phases
     }
     let phase = |(index, phase): (usize, &PhaseFile)| {
         let name = phase.name.clone().unwrap_or_else(|| format!("phase {}", index + 1));
-        Phase { name, lasts: phase.lasts, load: phase.load.get() }
+        Phase { name, lasts: phase.duration, load: phase.load.get() }
     };
     Phases::of(file.phase.iter().enumerate().map(phase))
 }

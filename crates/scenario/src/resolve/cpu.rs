@@ -19,6 +19,7 @@ use crate::file::ScenarioFile;
 use crate::file::cpu::{HostsRun, MeasuredFile, ResultFile};
 use crate::files::ScenarioFiles;
 use crate::hub_presets::HubPresets;
+use crate::migrate;
 use crate::{NoFiles, Scenario};
 
 /// The beginnings of the keys that can be measured, other than [`RESULT_KEY`].
@@ -141,7 +142,7 @@ fn add_curves(
         let error = Mistake::new(format!("there is no topology `{name}`")).at(format!("{path}.topology"));
         return Err(error.help(remedy(name, &names)));
     }
-    if is_other_duration(key)
+    if is_other_duration(&migrate::standard_path(key))
         || (key != RESULT_KEY && !MEASURED_TABLES.iter().any(|table| key.starts_with(table)))
     {
         return Err(error(format!("`{key}` cannot depend on the load"), example));

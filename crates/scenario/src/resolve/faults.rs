@@ -236,7 +236,7 @@ fn schedule(
         }
         _ => (),
     }
-    if fault.lasts.is_some() && fault.mttr.is_some() {
+    if fault.duration.is_some() && fault.mttr.is_some() {
         reject("mttr", "the fault has both `duration` and `mttr`", "remove one of them");
         return None;
     }
@@ -244,7 +244,7 @@ fn schedule(
         reject("mtbf", "`mtbf` must be above zero", "use a duration such as \"1 h\"");
         return None;
     }
-    if fault.mtbf.is_some() && fault.lasts.is_none() && fault.mttr.is_none() {
+    if fault.mtbf.is_some() && fault.duration.is_none() && fault.mttr.is_none() {
         reject(
             "",
             "a recurring fault needs `mttr` or `duration`",
@@ -253,9 +253,9 @@ fn schedule(
         return None;
     }
     let mean = |mean: SimDuration| Distribution::Exponential { mean };
-    let lasts = fault.lasts.clone().or(fault.mttr.map(mean));
+    let lasts = fault.duration.clone().or(fault.mttr.map(mean));
     with_samplers(path, findings, files, |samplers| {
-        let lasts = lasts.as_ref().map(|lasts| samplers.make("lasts", lasts));
+        let lasts = lasts.as_ref().map(|lasts| samplers.make("duration", lasts));
         match (fault.mtbf, lasts) {
             (Some(mtbf), Some(lasts)) => {
                 Some(FaultSchedule::Repeated { between: samplers.make("mtbf", &mean(mtbf)), lasts })

@@ -45,7 +45,7 @@ pub(super) fn provider(
     let server = ServerConfig {
         concurrency: file.concurrency.map(NonZeroU32::get),
         slowdown: file.slowdown.get(),
-        queue_capacity: file.queue_places,
+        queue_capacity: file.queue_capacity,
         failure_ratio: file.failures.get(),
         hang_ratio: file.hangs.get(),
         ..unlimited_server(retry_after)
@@ -132,10 +132,10 @@ fn check_limits(scenario: &ScenarioFile, file: &ProviderFile, findings: &mut Fin
              remove the table";
         reject("", "`[provider]` has no effect: it sets no limit", help);
     }
-    if file.concurrency.is_none() && file.queue_places.is_some() {
+    if file.concurrency.is_none() && file.queue_capacity.is_some() {
         let help = "set `concurrency`, or remove `queue_capacity`";
         reject(
-            "queue_places",
+            "queue_capacity",
             "`queue_capacity` has no effect: without `concurrency`, calls never wait",
             help,
         );
@@ -156,8 +156,9 @@ fn check_limits(scenario: &ScenarioFile, file: &ProviderFile, findings: &mut Fin
 
 /// Whether a task can arrive, be rejected and end in the same instant. A call that fails or hangs takes time.
 fn rejects_at_once(scenario: &ScenarioFile, file: &ProviderFile) -> bool {
-    let has_limit =
-        file.queue_places.is_some() || file.tokens_per_minute.is_some() || file.requests_per_minute.is_some();
+    let has_limit = file.queue_capacity.is_some()
+        || file.tokens_per_minute.is_some()
+        || file.requests_per_minute.is_some();
     let crashes = scenario.fault.iter().any(|fault| {
         let has_other_effect = fault.speed.is_some() || fault.failures.is_some() || fault.hangs.is_some();
         (fault.of == "provider" || fault.of.starts_with("model ")) && !fault.keeps_work && !has_other_effect
@@ -186,21 +187,21 @@ fn check_failures(scenario: &ScenarioFile, file: &ProviderFile, findings: &mut F
         if retry.factor.get() < 1.0 {
             reject("retry.factor", "`factor` is below 1, so retry delays would shrink", "use 1 or more");
         }
-        if retry.wait.is_zero() && retry.tries.is_none_or(|tries| tries.get() > 1) {
+        if retry.wait.is_zero() && retry.max_attempts.is_none_or(|count| count.get() > 1) {
             reject("retry.wait", "the retry `wait` must be above zero", "use a duration such as \"2 s\"");
         }
         let has_think_time = match &scenario.workload.arrivals {
             ArrivalsFile::Closed(closed) => closed.think != Distribution::Constant(SimDuration::ZERO),
             _ => true,
         };
-        if retry.tries.is_some_and(|tries| tries.get() == 1)
+        if retry.max_attempts.is_some_and(|count| count.get() == 1)
             && !has_think_time
             && rejects_at_once(scenario, file)
         {
             let message = "with no think time and no retries, a rejected client resubmits immediately and \
                      simulated time never advances";
             reject(
-                "retry.tries",
+                "retry.max_attempts",
                 message,
                 "set `max_attempts` to 2 or more, or set a think time in \
                      `workload.arrivals.closed.think`",
@@ -212,11 +213,11 @@ fn check_failures(scenario: &ScenarioFile, file: &ProviderFile, findings: &mut F
 fn retry_policy(file: &ProviderFile) -> Option<RetryPolicy> {
     let retry = file.retry?;
     Some(RetryPolicy {
-        attempt_count_max: retry.tries.map(NonZeroU16::get),
+        attempt_count_max: retry.max_attempts.map(NonZeroU16::get),
         backoff: Retry {
             timeout: retry.wait,
             factor: retry.factor.get(),
-            longest: retry.longest,
+            longest: retry.max_delay,
             jitter: retry.jitter.get(),
         },
         heeds_retry_after: retry.heeds_retry_after,

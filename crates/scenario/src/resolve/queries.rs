@@ -167,6 +167,6 @@ pub(super) fn check_limits(scenario: &Scenario, findings: &mut Findings) {
             _ => continue,
         };
         let error = Mistake::new(format!("this limit cannot be checked: {cause}"));
-        findings.report(error.at(format!("ceiling.limits[{index}]")).help(help));
+        findings.report(error.at(format!("ceiling.requirements[{index}]")).help(help));
     }
 }

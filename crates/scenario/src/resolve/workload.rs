@@ -124,14 +124,14 @@ fn history(file: &WorkloadFile, findings: &mut Findings) -> Option<History> {
         findings.report(Mistake::new(message).at(AT).help(help));
     }
     let compacted_tokens = written.compacted.get();
-    if written.longest.is_some_and(|longest| longest.get() <= compacted_tokens) {
+    if written.max_tokens.is_some_and(|tokens| tokens.get() <= compacted_tokens) {
         let error = Mistake::new("compaction would not shrink the history");
         findings.report(error.at(format!("{AT}.compacted")).help("set `compacted` below `max_tokens`"));
     }
     Some(History {
         tokens_per_turn: written.per_turn.get(),
         turn_count: written.turns.map(std::num::NonZeroU32::get),
-        tokens_max: written.longest.map(ceiling_core::quantities::Positive::get),
+        tokens_max: written.max_tokens.map(ceiling_core::quantities::Positive::get),
         compacted_tokens,
         uncached_ratio: 1.0 - written.cached.get(),
     })

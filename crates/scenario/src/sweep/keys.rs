@@ -9,6 +9,8 @@ use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde::de::{SeqAccess, Visitor};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
+use crate::migrate;
+
 /// The keys that an axis sets, in the form that `--set` accepts.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum SweptKeys {
@@ -25,6 +27,11 @@ impl SweptKeys {
             SweptKeys::One(key) => std::slice::from_ref(key),
             SweptKeys::Several(keys) => keys,
         }
+    }
+
+    /// Returns the keys in the spelling in which they are compared.
+    pub(crate) fn standard(&self) -> Vec<String> {
+        self.all().iter().map(|key| migrate::standard_path(key)).collect()
     }
 
     /// Returns the path of each key in the scenario. `axis` is the path of the axis.

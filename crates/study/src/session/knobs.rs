@@ -116,7 +116,7 @@ fn cheapest_along(
         directions.iter().zip(steps).map(|(direction, count)| direction.value(*count)).collect()
     };
     let limits: Vec<String> = loaded.scenario.ceiling.limits.iter().map(|limit| limit.text.clone()).collect();
-    let original = original.with([format!("ceiling.limits={}", toml::Value::from(limits))]);
+    let original = original.with([format!("ceiling.requirements={}", toml::Value::from(limits))]);
     let found = cheapest_sizes::<ExperimentError>(&sizes, &mut |steps| {
         let variant = knobs.iter().zip(values(steps)).fold(original.clone(), |variant, (knob, value)| {
             match VariedKey::is_size(&knob.key.key) {

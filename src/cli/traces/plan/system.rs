@@ -7,6 +7,7 @@ use ceiling_import::summary::{GENERATED, ImportSummary};
 use ceiling_import::{Import, told_to_programs};
 use ceiling_report::report::OutputFile;
 use ceiling_scenario::document::Sources;
+use ceiling_scenario::migrate;
 use ceiling_scenario::{FilesIn, is_of_recovery};
 use ceiling_study::run::Study;
 
@@ -40,8 +41,9 @@ impl System {
         let those = |is_meant: fn(&str) -> bool| {
             options.limit.iter().filter(|text| is_meant(text)).cloned().collect::<Vec<_>>()
         };
-        let lists =
-            [("ceiling.limits", those(is_common_limit)), ("require", those(is_of_recovery))].into_iter();
+        // Results store the text of each override.
+        let key = migrate::stored_path("ceiling.requirements");
+        let lists = [(key.as_str(), those(is_common_limit)), ("require", those(is_of_recovery))].into_iter();
         let limits = lists
             .filter(|(_, list)| !list.is_empty())
             .map(|(key, list)| format!("{key}={}", toml::Value::from(list)));

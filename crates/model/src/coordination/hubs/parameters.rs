@@ -60,8 +60,7 @@ pub struct HubParameters {
     /// CPU time for the hub to send any message. Default: the same as for agent inboxes.
     pub send: Option<SimDuration>,
     /// Maximum number of messages queued at the hub. Further messages are rejected and resent. Default: unlimited.
-    #[serde(rename(deserialize = "queue_capacity"), alias = "queue_places")]
-    pub queue_places: Option<u32>,
+    pub queue_capacity: Option<u32>,
     /// Size of a submitted task. Default: 512 B (assumed).
     pub submit_bytes: Bytes,
     /// Size of a result. Default: 512 B, the size of an outcome packet.
@@ -121,10 +120,10 @@ impl HubParameters {
             return Some(("serial", message, "remove `serial`, or set `discipline = \"fifo\"`"));
         }
         let supervisor = self.supervisor.as_ref()?;
-        if supervisor.tokens_per_turn > 0 && supervisor.longest <= supervisor.compacted {
+        if supervisor.tokens_per_turn > 0 && supervisor.max_tokens <= supervisor.compacted {
             let message = "the supervisor's history would grow without limit";
             let help = "set `max_tokens` to more than `compacted`";
-            return Some(("supervisor.longest", message, help));
+            return Some(("supervisor.max_tokens", message, help));
         }
         // An unset `result` cannot be distinguished from one that is set to the default.
         if self.result != HubParameters::default().result {
@@ -148,7 +147,7 @@ impl HubParameters {
             "connection_bytes" => "hub.connection_bytes",
             "result" => "hub.result",
             "serial" => "hub.serial",
-            "supervisor.longest" => "hub.supervisor.longest",
+            "supervisor.max_tokens" => "hub.supervisor.max_tokens",
             _ => "hub.per_agent",
         };
         Some((key, message, help))
@@ -174,7 +173,7 @@ impl Default for HubParameters {
             connection_bytes: Bytes::new(0),
             handle: None,
             send: None,
-            queue_places: None,
+            queue_capacity: None,
             submit_bytes: Bytes::new(512),
             result_bytes: Bytes::new(512),
             instruction_bytes: Bytes::new(512),
@@ -202,8 +201,7 @@ pub struct SupervisorParameters {
     /// Maximum length of the history, in tokens. A longer history is compacted. Required if `tokens_per_turn` is
     /// greater than 0.
     #[serde(skip_serializing_if = "is_zero")]
-    #[serde(rename(deserialize = "max_tokens"), alias = "longest")]
-    pub longest: u32,
+    pub max_tokens: u32,
     /// Length of the history after compaction, in tokens. Default: 0.
     #[serde(skip_serializing_if = "is_zero")]
     pub compacted: u32,
@@ -223,7 +221,7 @@ impl Default for SupervisorParameters {
             prompt_tokens: 2_000,
             tokens_per_agent: 50,
             tokens_per_turn: 0,
-            longest: 0,
+            max_tokens: 0,
             compacted: 0,
             output_tokens: Distribution::Constant(Number::new(100.0).expect("100 is a valid number")),
             base: SimDuration::from_ms(2_870),

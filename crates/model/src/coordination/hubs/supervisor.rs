@@ -65,9 +65,9 @@ impl Supervisor {
 
     /// The length of the history after one more call, given its current length `tokens`.
     fn next_history(&self, tokens: u32) -> u32 {
-        let SupervisorParameters { tokens_per_turn, longest, compacted, .. } = self.parameters;
+        let SupervisorParameters { tokens_per_turn, max_tokens, compacted, .. } = self.parameters;
         let grown = tokens.saturating_add(tokens_per_turn);
-        if grown > longest { compacted } else { grown }
+        if grown > max_tokens { compacted } else { grown }
     }
 
     /// Whether all prompts have the same length, because no history accumulates.

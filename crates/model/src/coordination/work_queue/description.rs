@@ -30,7 +30,6 @@ impl DescribedCoordination for WorkQueueParameters {
                 "claim_gap",
                 "every",
                 "lease",
-                "longest",
                 "max_delay",
                 "oldest",
                 "start",
@@ -72,10 +71,10 @@ impl DescribedCoordination for WorkQueueParameters {
 
     fn adjust_defaults(&mut self, is_default: &dyn Fn(&str) -> bool) {
         let Fetch::Poll(poll) = &mut self.fetch else { return };
-        if is_default("fetch.poll.longest") {
-            poll.longest = poll.longest.max(poll.interval);
-        } else if is_default("fetch.poll.interval") && !poll.longest.is_zero() {
-            poll.interval = poll.interval.min(poll.longest);
+        if is_default("fetch.poll.max_delay") {
+            poll.max_delay = poll.max_delay.max(poll.interval);
+        } else if is_default("fetch.poll.interval") && !poll.max_delay.is_zero() {
+            poll.interval = poll.interval.min(poll.max_delay);
         }
     }
 

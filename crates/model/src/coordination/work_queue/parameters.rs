@@ -75,8 +75,7 @@ pub struct PollParameters {
     /// Backoff factor by which the delay grows after each further empty reply. Default: 1.
     pub factor: Positive,
     /// Maximum delay between polls. Must be at least `interval`. Default: 1 min, or `interval` if that is longer.
-    #[serde(rename(deserialize = "max_delay"), alias = "longest")]
-    pub longest: SimDuration,
+    pub max_delay: SimDuration,
     /// Shortens each delay by a random fraction of up to this value, which must be less than 1. Default: 0.
     pub jitter: Share,
 }
@@ -86,7 +85,7 @@ impl Default for PollParameters {
         PollParameters {
             interval: SimDuration::from_ms(1_000),
             factor: Positive::new(1.0).expect("1 is positive"),
-            longest: SimDuration::from_ms(60_000),
+            max_delay: SimDuration::from_ms(60_000),
             jitter: Share::ZERO,
         }
     }
@@ -142,9 +141,9 @@ impl WorkQueueParameters {
             Fetch::Poll(poll) if poll.interval.is_zero() => {
                 Some(("fetch.poll.interval", zero_delay, above_zero))
             }
-            Fetch::Poll(poll) if poll.longest < poll.interval => {
+            Fetch::Poll(poll) if poll.max_delay < poll.interval => {
                 let message = "`max_delay` is shorter than `interval`";
-                Some(("fetch.poll.longest", message, "set `max_delay` to at least `interval`"))
+                Some(("fetch.poll.max_delay", message, "set `max_delay` to at least `interval`"))
             }
             Fetch::Poll(poll) if poll.factor.get() < 1.0 => Some((
                 "fetch.poll.factor",

@@ -134,7 +134,7 @@ impl Worker {
         random: impl FnOnce(SimDuration) -> SimDuration,
     ) -> SimDuration {
         let wait = self.wait;
-        self.wait = wait.scaled(poll.factor.get()).min(poll.longest);
+        self.wait = wait.scaled(poll.factor.get()).min(poll.max_delay);
         wait.saturating_sub(random(wait.scaled(poll.jitter.get())))
     }
 

@@ -44,8 +44,7 @@ pub struct SharedStoreParameters {
     /// Which outcome a full store evicts: the least recently used (`lru`) or the oldest (`age`). Default: `lru`.
     pub eviction: Eviction,
     /// Maximum number of messages queued at the store. Further messages are rejected. Default: unlimited.
-    #[serde(rename(deserialize = "queue_capacity"), alias = "queue_places")]
-    pub queue_places: Option<u32>,
+    pub queue_capacity: Option<u32>,
     /// Size of a query, and of an answer without its packets. Default: 64 B (assumed).
     pub request_bytes: Bytes,
     /// Whether lost or rejected inserts are resent: `at_most_once` or `repeated`. Default: `at_most_once`.
@@ -88,7 +87,7 @@ impl Default for SharedStoreParameters {
             send: None,
             capacity: NonZeroU32::MIN.saturating_add(99_999),
             eviction: Eviction::Lru,
-            queue_places: None,
+            queue_capacity: None,
             request_bytes: Bytes::new(64),
             delivery: Delivery::AtMostOnce,
             profile: None,

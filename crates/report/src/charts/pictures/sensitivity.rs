@@ -4,7 +4,6 @@ use ceiling_charts::{
     Axis, BarRow, Chart, ChartError, Color, IntervalBar, IntervalBars, Key, Part, Sample, Unit,
 };
 use ceiling_scenario::Variation;
-use ceiling_scenario::document::Spelling;
 use ceiling_study::analysis::Estimate;
 use ceiling_study::basis::Sensitivity;
 use ceiling_wording::ceiling_value::in_agents;
@@ -72,7 +71,7 @@ fn row(row: &Row<'_>) -> BarRow {
     let values: Vec<String> = row.effects.iter().map(|(variation, _)| changed(variation)).collect();
     let detail = format!("{} changed to {}", row.tried.parameter.text, values.join(" or ")).replace('-', "−");
     // Drop the common prefix, because the chart shortens long labels in the middle, where they differ.
-    let label = Spelling::standard_path(row.tried.parameter.label.trim_start_matches("workload."));
+    let label = row.tried.parameter.label.trim_start_matches("workload.").to_owned();
     BarRow::new(label, row.effects.iter().map(bar)).with_detail(detail)
 }
 

@@ -2,7 +2,6 @@
 
 use ceiling_core::metrics::MetricKey;
 use ceiling_numbers::{price, rounded};
-use ceiling_scenario::document::Spelling;
 use ceiling_study::answer::failed_ratio;
 use ceiling_study::judge::{
     AfterFaults, Caveat, FaultLoss, Sample, Support, allowed_utilization, cpu_fractions,
@@ -109,9 +108,7 @@ impl Bar {
             resource: Resource::of(study, sample.topology, resource, terms),
             ratio: rounded(resource.utilization, DIGIT_COUNT),
             level: allowed_utilization(sample.scenario, resource),
-            cpu_keys: keys
-                .map(|(key, fraction)| (Spelling::standard_path(&key), rounded(fraction, DIGIT_COUNT)))
-                .collect(),
+            cpu_keys: keys.map(|(key, fraction)| (key, rounded(fraction, DIGIT_COUNT))).collect(),
         }
     }
 }

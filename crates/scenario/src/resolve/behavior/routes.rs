@@ -162,7 +162,7 @@ fn check_fallbacks(context: &mut Context<'_>, routes: &[Route], clients: &[Clien
 
 fn retry_policy(context: &mut Context<'_>, path: &str, file: RetryPolicyFile) -> RetryPolicy {
     let defaults = CallRetryFile::default();
-    let (wait, longest) = (file.wait.unwrap_or(defaults.wait), file.max_delay.unwrap_or(defaults.longest));
+    let (wait, longest) = (file.wait.unwrap_or(defaults.wait), file.max_delay.unwrap_or(defaults.max_delay));
     let factor = Positive::get(file.factor.unwrap_or(defaults.factor));
     let (above, below) =
         (file.jitter.unwrap_or(defaults.jitter).get(), file.negative_jitter.map_or(0.0, Share::get));

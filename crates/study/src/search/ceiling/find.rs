@@ -466,7 +466,7 @@ mod tests {
 
     #[test]
     fn the_first_violated_limit_sets_the_ceiling() {
-        let limits = "ceiling.limits=[\"hub CPU <= 80 %\", \"efficiency >= 98 %\"]";
+        let limits = "ceiling.requirements=[\"hub CPU <= 80 %\", \"efficiency >= 98 %\"]";
         let found = found(&[limits, "ceiling.precision=40 %", "duration=3600 s"]);
         assert_eq!(found.broke_first.map(|first| first.to_string()), Some("efficiency >= 98 %".to_owned()));
         assert!(found.estimate.is_some_and(|estimate| estimate.mean < 26.0), "{:?}", found.estimate);
@@ -484,7 +484,7 @@ mod tests {
         assert!(found.estimate.is_some_and(|one| (one.mean - 27.8).abs() < 2.0), "{:?}", found.estimate);
         // With a limit on a latency, the search leaves the warm-up to pilot runs.
         scenario.ceiling.limits =
-            hubs(&["ceiling.limits=['hub CPU <= 80 %', 'mean task latency < 1 h']"]).ceiling.limits;
+            hubs(&["ceiling.requirements=['hub CPU <= 80 %', 'mean task latency < 1 h']"]).ceiling.limits;
         let bracket_at_ends = (1.0, 1000.0);
         let enough = find_enough_agents(&scenario, 0, bracket_at_ends, &scenario.ceiling, &SINGLE_THREADED);
         let enough = enough.unwrap_or_else(|error| panic!("{error}"));
@@ -501,7 +501,7 @@ mod tests {
 
     #[test]
     fn a_limit_can_be_violated_with_a_single_agent() {
-        let found = found(&["ceiling.limits=[\"coordination latency p99 < 10 ms\"]"]);
+        let found = found(&["ceiling.requirements=[\"coordination latency p99 < 10 ms\"]"]);
         assert_eq!((found.ending, found.breaks_at), (Ending::NeverHolds, Some(1.0)));
         assert!(matches!(found.broke_first, Some(Criterion::Limit(_))), "{:?}", found.broke_first);
     }
