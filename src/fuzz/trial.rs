@@ -182,7 +182,7 @@ fn is_too_long(request: &RunRequest<'_>, summary: &RunSummary, budget_max: u64) 
     let cancels = request.scenario.workload.records.iter().any(|record| record.cancels_waiting);
     let is_storm = cancels && summary.counts.lost * STORM_EVENTS_PER_LOSS >= request.scenario.budget.events;
     let recurs_or_stays =
-        |fault: &FaultConfig| !matches!(fault.schedule, FaultSchedule::Once { lasts: Some(_), .. });
+        |fault: &FaultConfig| !matches!(fault.schedule, FaultSchedule::Once { duration: Some(_), .. });
     let is_crash = |fault: &FaultConfig| fault.effect.is_outage() && recurs_or_stays(fault);
     let may_be_stuck = request.scenario.lasts_until_done() && request.scenario.faults.iter().any(is_crash);
     let budgets = [request.scenario.budget.events, budget_max];

@@ -56,7 +56,7 @@ fn of_model(document: &Document, models: &Models, index: usize) -> Vec<Input> {
         ("retry_after", server.queue_capacity.map(|_| SimDuration::from_s(server.retry_after.mean()))),
         ("cache.lifetime", model.cache.filter(|_| !has("preset")).map(|cache| cache.lifetime)),
         ("retry.wait", backoff.map(|backoff| backoff.timeout)),
-        ("retry.max_delay", backoff.map(|backoff| backoff.longest)),
+        ("retry.max_delay", backoff.map(|backoff| backoff.max_delay)),
         (
             "breaker.cooldown",
             model.breaker.as_ref().filter(|_| has("breaker")).map(|breaker| breaker.cooldown),

@@ -142,7 +142,7 @@ impl Scenario {
             _ => CYCLE_COUNT_MIN * latency_s,
         };
         let repairs_s = self.faults.iter().map(|fault| match &fault.schedule {
-            FaultSchedule::Repeated { lasts, .. } => REPAIR_COUNT * lasts.mean(),
+            FaultSchedule::Repeated { duration, .. } => REPAIR_COUNT * duration.mean(),
             FaultSchedule::Once { .. } => 0.0,
         });
         let provider_s = self.quotas_in_reach(agent_count).next().map(|_| PROVIDER_WARM_UP_S);
@@ -174,7 +174,7 @@ impl Scenario {
         let warm_up_s =
             rounded_up(warm_up_s.min(YEAR_S)).max(heaviest.map_or(0.0, |(_, span)| span.start as f64 / 1e9));
         let starts = self.faults.iter().filter_map(|fault| match &fault.schedule {
-            FaultSchedule::Once { at, lasts } if !at.is_zero() || lasts.is_some() => Some(*at),
+            FaultSchedule::Once { at, duration } if !at.is_zero() || duration.is_some() => Some(*at),
             _ => None,
         });
         starts.fold(SimDuration::from_s(warm_up_s), SimDuration::min)
@@ -185,7 +185,7 @@ impl Scenario {
         let warm_up = self.horizon.warm_up.unwrap_or_default();
         let steady_s = self.window_s_min(warm_up.as_s()).max(wanted_s);
         let until_s = |fault: &FaultConfig| match &fault.schedule {
-            FaultSchedule::Once { at, lasts: None } => at.as_s() + steady_s,
+            FaultSchedule::Once { at, duration: None } => at.as_s() + steady_s,
             _ => self.caught_up_s(fault).unwrap_or(0.0) + WINDOW_CYCLE_COUNT * self.cycle_s(),
         };
         let window_s =
@@ -211,10 +211,10 @@ impl Scenario {
             if let ArrivalPlan::Bursts { every, .. } = workload.arrivals { Some(every) } else { None };
         let faults_s = self.faults.iter().filter_map(|fault| match &fault.schedule {
             // Agents fail independently, so that a large team sees many faults within a short time.
-            FaultSchedule::Repeated { between, lasts } if fault.target.is_agents() => {
-                Some(lasts.mean() + between.mean() / RECURRENCE_COUNT)
+            FaultSchedule::Repeated { between, duration } if fault.target.is_agents() => {
+                Some(duration.mean() + between.mean() / RECURRENCE_COUNT)
             }
-            FaultSchedule::Repeated { between, lasts } => Some(lasts.mean() + between.mean()),
+            FaultSchedule::Repeated { between, duration } => Some(duration.mean() + between.mean()),
             FaultSchedule::Once { .. } => None,
         });
         let faults_s = faults_s.map(|time_s| (RECURRENCE_COUNT * time_s).min(DAY_S));
@@ -231,8 +231,8 @@ impl Scenario {
 
     /// When the work that has waited during a one-time fault is done. Returns `None` if the fault recurs or never ends.
     fn caught_up_s(&self, fault: &FaultConfig) -> Option<f64> {
-        let FaultSchedule::Once { at, lasts: Some(lasts) } = &fault.schedule else { return None };
-        Some(at.as_s() + (1.0 + CATCH_UP_FACTOR) * lasts.mean())
+        let FaultSchedule::Once { at, duration: Some(duration) } = &fault.schedule else { return None };
+        Some(at.as_s() + (1.0 + CATCH_UP_FACTOR) * duration.mean())
     }
 
     /// The time from one task of a client to its next, or the latency of open arrivals.
@@ -289,7 +289,7 @@ impl Scenario {
         };
         let mut all: Vec<(f64, f64, f64)> = (phases.spans_ns().enumerate())
             .map(|(index, (phase, _))| {
-                (phase.load, phase.lasts.as_s(), time_s(index, closes_s) - time_s(index, opens_s))
+                (phase.load, phase.duration.as_s(), time_s(index, closes_s) - time_s(index, opens_s))
             })
             .collect();
         all.sort_by(|one, other| other.0.total_cmp(&one.0).then(other.2.total_cmp(&one.2)));
@@ -304,9 +304,9 @@ impl Scenario {
     /// Whether a one-time fault lies outside the window.
     pub fn misses_fault(&self, opens_s: f64, closes_s: f64) -> bool {
         let is_outside = |fault: &FaultConfig| match &fault.schedule {
-            FaultSchedule::Once { at, lasts } => {
+            FaultSchedule::Once { at, duration } => {
                 at.as_s() >= closes_s
-                    || lasts.as_ref().is_some_and(|lasts| at.as_s() + lasts.mean() <= opens_s)
+                    || duration.as_ref().is_some_and(|duration| at.as_s() + duration.mean() <= opens_s)
             }
             FaultSchedule::Repeated { .. } => false,
         };
@@ -317,8 +317,8 @@ impl Scenario {
     pub fn cuts_catch_up(&self, closes_s: f64) -> bool {
         // An outage of most of a run stands for a lasting one.
         let is_brief = |fault: &&FaultConfig| match &fault.schedule {
-            FaultSchedule::Once { lasts: Some(lasts), .. } => {
-                self.passes(fault) || 2.0 * lasts.mean() < closes_s
+            FaultSchedule::Once { duration: Some(duration), .. } => {
+                self.passes(fault) || 2.0 * duration.mean() < closes_s
             }
             _ => false,
         };

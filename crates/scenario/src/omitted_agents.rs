@@ -50,7 +50,7 @@ impl Scenario {
     pub fn first_spare_count(&self, topology: &Topology) -> u32 {
         let factor = if topology.binds_early() { EARLY_BINDING_SPARE_FACTOR } else { SPARE_FACTOR };
         let lasts_s = |fault: &FaultConfig| match &fault.schedule {
-            FaultSchedule::Once { lasts: Some(lasts), .. } => lasts.mean(),
+            FaultSchedule::Once { duration: Some(duration), .. } => duration.mean(),
             _ => 0.0,
         };
         let outage_s = self.passing_outages().map(lasts_s).fold(0.0, f64::max);

@@ -63,7 +63,7 @@ impl Scenario {
         scenario.ceiling.limits.extend(Limit::from_text("peak utilization <= 80 %"));
         scenario.faults.retain(|fault| self.persistence(fault) == Persistence::Lasting);
         let mut steady = scenario.as_searched(&scenario.ceiling).into_owned();
-        if self.workload.phases.peak().is_some_and(|(phase, _)| phase.lasts.as_s() < LASTING_PEAK_S_MIN) {
+        if self.workload.phases.peak().is_some_and(|(phase, _)| phase.duration.as_s() < LASTING_PEAK_S_MIN) {
             steady.workload.phases = scenario.workload.phases;
             steady.workload.arrivals = scenario.workload.arrivals;
         }
@@ -81,11 +81,11 @@ impl Scenario {
         let quotas = self.quotas_in_reach(question.agent_count_max);
         let quota_s = quotas.map(|quota| quota.capacity as f64 / quota.allowed_in(1.0)).fold(0.0, f64::max);
         let is_timed = |fault: &FaultConfig| match &fault.schedule {
-            FaultSchedule::Once { at, lasts } => !at.is_zero() || lasts.is_some(),
+            FaultSchedule::Once { at, duration } => !at.is_zero() || duration.is_some(),
             FaultSchedule::Repeated { .. } => false,
         };
         let least_s = (PEAK_WORKFLOW_COUNT_MIN * self.workflow_s_max()).max(quota_s);
-        self.workload.phases.peak().is_some_and(|(phase, _)| phase.lasts.as_s() >= least_s)
+        self.workload.phases.peak().is_some_and(|(phase, _)| phase.duration.as_s() >= least_s)
             && !self.faults.iter().any(is_timed)
             && self.recording.as_ref().is_none_or(|recording| recording.replay.schedule.1.is_empty())
     }
@@ -98,8 +98,7 @@ impl Scenario {
 
     /// Returns how the steady load treats `fault`.
     pub fn persistence(&self, fault: &FaultConfig) -> Persistence {
-        let (FaultSchedule::Once { at, lasts }, Some(duration)) = (&fault.schedule, self.duration_min())
-        else {
+        let (FaultSchedule::Once { at, duration }, Some(run)) = (&fault.schedule, self.duration_min()) else {
             return Persistence::Averaged;
         };
         let is_outage = fault.effect.is_outage();
@@ -108,10 +107,10 @@ impl Scenario {
             FaultTarget::Agent(_) | FaultTarget::Agents(_) => self.workload.arrivals.rate_hz(1).is_some(),
             _ => !is_outage,
         };
-        match lasts {
+        match duration {
             _ if matches!(fault.effect, FaultEffect::NewForm(_)) => Persistence::Brief,
-            Some(lasts) if at.as_s() + lasts.mean() < duration.as_s() => Persistence::Averaged,
-            _ if takes_capacity && *at < duration => Persistence::Lasting,
+            Some(duration) if at.as_s() + duration.mean() < run.as_s() => Persistence::Averaged,
+            _ if takes_capacity && *at < run => Persistence::Lasting,
             _ => Persistence::Averaged,
         }
     }
@@ -122,7 +121,7 @@ impl Scenario {
     pub fn up_ratio(&self, share_of: impl Fn(&FaultTarget) -> f64) -> f64 {
         let duration_s = || self.duration_min().map_or(f64::INFINITY, SimDuration::as_s);
         let down_ratio = |fault: &FaultConfig| match &fault.schedule {
-            FaultSchedule::Repeated { between, lasts } => 1.0 / (1.0 + between.mean() / lasts.mean()),
+            FaultSchedule::Repeated { between, duration } => 1.0 / (1.0 + between.mean() / duration.mean()),
             FaultSchedule::Once { .. } if !self.is_steady_load || self.passes(fault) => 0.0,
             FaultSchedule::Once { at, .. } => (1.0 - at.as_s() / duration_s()).max(0.0),
         };
@@ -136,8 +135,8 @@ impl Scenario {
 
     /// Whether `fault` occurs once, and ends within a run.
     pub fn passes(&self, fault: &FaultConfig) -> bool {
-        let FaultSchedule::Once { at, lasts: Some(lasts) } = &fault.schedule else { return false };
-        self.horizon.duration.is_none_or(|duration| at.as_s() + lasts.mean() < duration.as_s())
+        let FaultSchedule::Once { at, duration: Some(duration) } = &fault.schedule else { return false };
+        self.horizon.duration.is_none_or(|run| at.as_s() + duration.mean() < run.as_s())
     }
 
     fn outages(&self) -> impl Iterator<Item = &FaultConfig> {
@@ -154,7 +153,7 @@ impl Scenario {
     fn steady_fault(&self, fault: &FaultConfig) -> Option<FaultConfig> {
         let schedule = match self.persistence(fault) {
             Persistence::Brief => return None,
-            Persistence::Lasting => FaultSchedule::Once { at: SimDuration::ZERO, lasts: None },
+            Persistence::Lasting => FaultSchedule::Once { at: SimDuration::ZERO, duration: None },
             Persistence::Averaged => fault.schedule.clone(),
         };
         Some(FaultConfig { schedule, ..fault.clone() })

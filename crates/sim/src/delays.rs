@@ -45,15 +45,15 @@ impl FaultTimes {
         let mut ended_at = SimTime::ZERO;
         let mut loses_agents = false;
         for fault in faults {
-            let FaultSchedule::Once { at, lasts } = &fault.schedule else { return None };
+            let FaultSchedule::Once { at, duration } = &fault.schedule else { return None };
             let began_at = SimTime::ZERO + *at;
-            let duration = match lasts {
-                Some(lasts) => SimDuration::from_s(lasts.mean()),
+            let length = match duration {
+                Some(duration) => SimDuration::from_s(duration.mean()),
                 None => takeover.unwrap_or_default(),
             };
             starts.push(began_at);
-            ended_at = ended_at.max(began_at + duration);
-            loses_agents |= fault.target.is_agents() && lasts.is_none();
+            ended_at = ended_at.max(began_at + length);
+            loses_agents |= fault.target.is_agents() && duration.is_none();
         }
         let began_at = starts.into_iter().min()?;
         Some(FaultTimes { began_at, replaced_at: loses_agents.then_some(ended_at) })

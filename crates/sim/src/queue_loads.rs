@@ -270,7 +270,7 @@ fn is_of_others(scenario: &Scenario, queue: &MeteredQueue, faults: &[u16]) -> bo
 
 fn is_endless(scenario: &Scenario, fault: u16) -> bool {
     let fault = &scenario.faults[usize::from(fault)];
-    matches!(fault.schedule, FaultSchedule::Once { lasts: None, .. })
+    matches!(fault.schedule, FaultSchedule::Once { duration: None, .. })
         || scenario.persistence(fault) == Persistence::Lasting
 }
 

@@ -17,12 +17,12 @@ impl Slowdown {
     pub(super) fn add_recurring(&mut self, scenario: &Scenario, queue: &MeteredQueue) {
         let episode = |index: &u16| {
             let fault = &scenario.faults[usize::from(*index)];
-            let (FaultEffect::Slow(speed), FaultSchedule::Repeated { lasts, .. }) =
+            let (FaultEffect::Slow(speed), FaultSchedule::Repeated { duration, .. }) =
                 (&fault.effect, &fault.schedule)
             else {
                 return None;
             };
-            (*speed < 1.0).then_some((*index, *speed, 1e9 * lasts.mean()))
+            (*speed < 1.0).then_some((*index, *speed, 1e9 * duration.mean()))
         };
         let worst = queue.faults.iter().filter_map(episode).min_by(|one, other| one.1.total_cmp(&other.1));
         if let Some((index, _, lasts_ns)) = worst {

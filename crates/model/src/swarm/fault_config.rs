@@ -126,13 +126,13 @@ pub enum FaultSchedule {
         /// The start time, measured from the start of the run.
         at: SimDuration,
         /// The duration. With `None` the fault continues to the end of the run.
-        lasts: Option<Sampler>,
+        duration: Option<Sampler>,
     },
     /// The fault recurs, independently for each affected agent.
     Repeated {
         /// The time from the end of one occurrence to the start of the next.
         between: Sampler,
         /// The duration of each occurrence.
-        lasts: Sampler,
+        duration: Sampler,
     },
 }

@@ -10,7 +10,7 @@ pub struct Phase {
     /// The phase's name.
     pub name: String,
     /// The phase's duration.
-    pub lasts: SimDuration,
+    pub duration: SimDuration,
     /// The phase's arrival rate, as a multiple of the base rate.
     pub load: f64,
 }
@@ -30,8 +30,8 @@ impl Phases {
     /// Creates a sequence of phases. At least one must have a positive duration and a positive load.
     pub fn of(phases: impl IntoIterator<Item = Phase>) -> Phases {
         let list: Vec<Phase> = phases.into_iter().collect();
-        let period = list.iter().fold(SimDuration::ZERO, |sum, phase| sum + phase.lasts);
-        let weighted_s = list.iter().map(|phase| phase.lasts.as_s() * phase.load).sum();
+        let period = list.iter().fold(SimDuration::ZERO, |sum, phase| sum + phase.duration);
+        let weighted_s = list.iter().map(|phase| phase.duration.as_s() * phase.load).sum();
         Phases { list, period, weighted_s }
     }
 
@@ -42,7 +42,7 @@ impl Phases {
     /// Each phase with its start and end within the cycle, in nanoseconds.
     pub fn spans_ns(&self) -> impl Iterator<Item = (&Phase, Range<u64>)> {
         self.list.iter().scan(0_u64, |end_ns, phase| {
-            let start_ns = std::mem::replace(end_ns, end_ns.saturating_add(phase.lasts.as_ns()));
+            let start_ns = std::mem::replace(end_ns, end_ns.saturating_add(phase.duration.as_ns()));
             Some((phase, start_ns..*end_ns))
         })
     }
@@ -50,16 +50,17 @@ impl Phases {
     /// The longest of the phases with the highest load, with its start and end within the cycle.
     pub fn peak(&self) -> Option<(&Phase, Range<u64>)> {
         let phases = self.spans_ns().filter(|(_, span)| !span.is_empty());
-        phases
-            .max_by(|(one, _), (other, _)| one.load.total_cmp(&other.load).then(one.lasts.cmp(&other.lasts)))
+        phases.max_by(|(one, _), (other, _)| {
+            one.load.total_cmp(&other.load).then(one.duration.cmp(&other.duration))
+        })
     }
 
     /// The index of the phase at `instant`, or `None` if there are no phases.
     pub fn at(&self, instant: SimTime) -> Option<usize> {
         let mut offset = SimDuration::from_ns(instant.as_ns().checked_rem(self.period.as_ns())?);
         self.list.iter().position(|phase| {
-            let is_inside = offset < phase.lasts;
-            offset = offset.saturating_sub(phase.lasts);
+            let is_inside = offset < phase.duration;
+            offset = offset.saturating_sub(phase.duration);
             is_inside
         })
     }
@@ -85,8 +86,8 @@ impl Phases {
             while left_s > 0.0
                 && let Some(phase) = phases.next()
             {
-                total += phase.load * (phase.lasts.as_s().min(left_s) / span_s);
-                left_s -= phase.lasts.as_s();
+                total += phase.load * (phase.duration.as_s().min(left_s) / span_s);
+                left_s -= phase.duration.as_s();
             }
             total
         };
@@ -100,8 +101,8 @@ impl Phases {
 
     /// The total time spent in the phase at `index` before `until`.
     pub fn time_in(&self, index: usize, until: SimTime) -> SimDuration {
-        let begins_ns: u64 = self.list[..index].iter().map(|phase| phase.lasts.as_ns()).sum();
-        let (duration_ns, period_ns) = (self.list[index].lasts.as_ns(), self.period.as_ns());
+        let begins_ns: u64 = self.list[..index].iter().map(|phase| phase.duration.as_ns()).sum();
+        let (duration_ns, period_ns) = (self.list[index].duration.as_ns(), self.period.as_ns());
         let last_ns = (until.as_ns() % period_ns).saturating_sub(begins_ns).min(duration_ns);
         SimDuration::from_ns(until.as_ns() / period_ns * duration_ns + last_ns)
     }
@@ -127,11 +128,11 @@ impl Phases {
         let mut at = last + SimDuration::from_ns(periods_ns);
         let mut offset = SimDuration::from_ns(last.as_ns() % self.period.as_ns());
         for phase in self.list.iter().cycle() {
-            if offset >= phase.lasts {
-                offset = offset.saturating_sub(phase.lasts);
+            if offset >= phase.duration {
+                offset = offset.saturating_sub(phase.duration);
                 continue;
             }
-            let rest = phase.lasts.saturating_sub(offset);
+            let rest = phase.duration.saturating_sub(offset);
             offset = SimDuration::ZERO;
             let weighted_s = rest.as_s() * phase.load;
             if left_s < weighted_s {
@@ -153,8 +154,8 @@ mod tests {
 
     fn day() -> Phases {
         let phase = |seconds: u64, load| {
-            let lasts = SimDuration::from_ms(seconds * 1_000);
-            Phase { name: seconds.to_string(), lasts, load }
+            let duration = SimDuration::from_ms(seconds * 1_000);
+            Phase { name: seconds.to_string(), duration, load }
         };
         Phases::of([phase(10, 2.0), phase(5, 0.0), phase(5, 0.5)])
     }
@@ -185,7 +186,7 @@ mod tests {
 
     #[test]
     fn nothing_arrives_at_a_load_near_zero() {
-        let phase = Phase { name: "night".to_owned(), lasts: SimDuration::from_ms(1_000), load: 1e-12 };
+        let phase = Phase { name: "night".to_owned(), duration: SimDuration::from_ms(1_000), load: 1e-12 };
         assert_eq!(Phases::of([phase]).next(at(5), 1e6), SimTime::MAX);
     }
 

@@ -22,7 +22,7 @@ pub struct Transport {
     pub retry: Retry,
 }
 
-/// Exponential backoff. Retry k, counted from zero, waits min(`timeout` × `factor`^k, `longest`) × (1 + `jitter` × U),
+/// Exponential backoff. Retry k, counted from zero, waits min(`timeout` × `factor`^k, `max_delay`) × (1 + `jitter` × U),
 /// where U is uniform between 0 and 1.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Retry {
@@ -31,7 +31,7 @@ pub struct Retry {
     /// The factor by which each further delay grows.
     pub factor: f64,
     /// The maximum delay, before jitter.
-    pub longest: SimDuration,
+    pub max_delay: SimDuration,
     /// The maximum random addition to a delay, as a fraction of that delay.
     pub jitter: f64,
 }
@@ -40,7 +40,7 @@ impl Retry {
     /// The delay before the retry number `attempt`, counted from zero. `chance` is a uniform draw between 0 and 1.
     pub(super) fn wait(&self, attempt: u16, chance: f64) -> SimDuration {
         let growth = libm::pow(self.factor, f64::from(attempt));
-        let wait_s = (self.timeout.as_s() * growth).min(self.longest.as_s());
+        let wait_s = (self.timeout.as_s() * growth).min(self.max_delay.as_s());
         SimDuration::from_s(wait_s * (1.0 + self.jitter * chance))
     }
 }

@@ -18,7 +18,7 @@ pub(super) fn loops(loaded: &Loaded, topology: usize) -> Vec<FeedbackLoop> {
         let retry = own.transport.retry;
         let jitter =
             (retry.jitter < 1.0).then(|| vec![format!("{}=\"100 %\"", key("transport.retry.jitter"))]);
-        let delays = longer(&key("transport.retry.max_delay"), retry.longest, &[4.0, 12.0]);
+        let delays = longer(&key("transport.retry.max_delay"), retry.max_delay, &[4.0, 12.0]);
         let cures = jitter.into_iter().chain(delays).chain(drops.cures.clone()).collect();
         FeedbackLoop {
             timer: takeover,

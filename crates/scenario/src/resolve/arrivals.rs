@@ -104,7 +104,7 @@ pub(crate) fn phases(scenario: &ScenarioFile, findings: &mut Findings) -> Phases
     }
     let phase = |(index, phase): (usize, &PhaseFile)| {
         let name = phase.name.clone().unwrap_or_else(|| format!("phase {}", index + 1));
-        Phase { name, lasts: phase.duration, load: phase.load.get() }
+        Phase { name, duration: phase.duration, load: phase.load.get() }
     };
     Phases::of(file.phase.iter().enumerate().map(phase))
 }

@@ -253,14 +253,14 @@ fn schedule(
         return None;
     }
     let mean = |mean: SimDuration| Distribution::Exponential { mean };
-    let lasts = fault.duration.clone().or(fault.mttr.map(mean));
+    let duration = fault.duration.clone().or(fault.mttr.map(mean));
     with_samplers(path, findings, files, |samplers| {
-        let lasts = lasts.as_ref().map(|lasts| samplers.make("duration", lasts));
-        match (fault.mtbf, lasts) {
-            (Some(mtbf), Some(lasts)) => {
-                Some(FaultSchedule::Repeated { between: samplers.make("mtbf", &mean(mtbf)), lasts })
+        let duration = duration.as_ref().map(|duration| samplers.make("duration", duration));
+        match (fault.mtbf, duration) {
+            (Some(mtbf), Some(duration)) => {
+                Some(FaultSchedule::Repeated { between: samplers.make("mtbf", &mean(mtbf)), duration })
             }
-            (_, lasts) => Some(FaultSchedule::Once { at: fault.at.unwrap_or_default(), lasts }),
+            (_, duration) => Some(FaultSchedule::Once { at: fault.at.unwrap_or_default(), duration }),
         }
     })
 }

@@ -217,7 +217,7 @@ fn retry_policy(file: &ProviderFile) -> Option<RetryPolicy> {
         backoff: Retry {
             timeout: retry.wait,
             factor: retry.factor.get(),
-            longest: retry.max_delay,
+            max_delay: retry.max_delay,
             jitter: retry.jitter.get(),
         },
         heeds_retry_after: retry.heeds_retry_after,

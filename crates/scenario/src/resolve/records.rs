@@ -61,13 +61,13 @@ pub(crate) fn records(file: &ScenarioFile, findings: &mut Findings) -> Vec<Recor
 
 fn retry_policy(record: &RecordFile) -> Option<RetryPolicy> {
     let retry = record.retry?;
-    let longest = retry.max_delay.unwrap_or(retry.wait.scaled(DELAY_FACTOR_MAX));
+    let max_delay = retry.max_delay.unwrap_or(retry.wait.scaled(DELAY_FACTOR_MAX));
     Some(RetryPolicy {
         attempt_count_max: retry.max_attempts.map(NonZeroU16::get),
         backoff: Retry {
             timeout: retry.wait,
             factor: retry.factor.get(),
-            longest,
+            max_delay,
             jitter: retry.jitter.get(),
         },
         heeds_retry_after: false,

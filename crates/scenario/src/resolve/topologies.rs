@@ -171,7 +171,7 @@ fn transport(
         retry: Retry {
             timeout: file.retry.timeout,
             factor: file.retry.factor.get(),
-            longest: file.retry.max_delay,
+            max_delay: file.retry.max_delay,
             jitter: file.retry.jitter.get(),
         },
     }

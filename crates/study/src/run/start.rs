@@ -54,7 +54,7 @@ impl Start {
 /// scenario declares no change. An early fault that never ends belongs to the warm-up.
 fn latest_start(scenario: &Scenario, closes_at: SimTime) -> Option<SimTime> {
     let faults = scenario.faults.iter().filter_map(|fault| match &fault.schedule {
-        FaultSchedule::Once { at, lasts } if lasts.is_some() || at.as_ns() >= closes_at.as_ns() / 4 => {
+        FaultSchedule::Once { at, duration } if duration.is_some() || at.as_ns() >= closes_at.as_ns() / 4 => {
             Some(SimTime::ZERO + *at)
         }
         _ => None,

@@ -129,10 +129,10 @@ impl Faults {
             .draw(0);
         Some(match &config.schedule {
             FaultSchedule::Once { at, .. } if index == 0 => *at,
-            FaultSchedule::Once { lasts: Some(lasts), .. } if index == 1 => lasts.duration(draw),
+            FaultSchedule::Once { duration: Some(repair), .. } if index == 1 => repair.duration(draw),
             FaultSchedule::Once { .. } => return None,
             FaultSchedule::Repeated { between, .. } if index.is_multiple_of(2) => between.duration(draw),
-            FaultSchedule::Repeated { lasts, .. } => lasts.duration(draw),
+            FaultSchedule::Repeated { duration: repair, .. } => repair.duration(draw),
         })
     }
 
@@ -150,8 +150,9 @@ impl Faults {
             match config.schedule {
                 _ if entities.is_empty() || matches!(config.effect, FaultEffect::NewForm(_)) => (),
                 FaultSchedule::Once { at, .. } => {
-                    let end =
-                        |entity| delay(entity, 1).map_or(SimTime::MAX, |lasts| SimTime::ZERO + at + lasts);
+                    let end = |entity| {
+                        delay(entity, 1).map_or(SimTime::MAX, |duration| SimTime::ZERO + at + duration)
+                    };
                     let mut ends: Vec<SimTime> = entities.into_iter().map(end).collect();
                     ends.sort_unstable();
                     spans.push((config_index, SimTime::ZERO + at..ends[ends.len() / 2]));

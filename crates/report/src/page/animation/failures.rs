@@ -53,12 +53,12 @@ pub(super) fn bring_forward(
     length: SimDuration,
 ) -> SimDuration {
     let once = scenario.faults.iter().filter_map(|fault| match &fault.schedule {
-        FaultSchedule::Once { at, lasts } => {
-            Some((*at, lasts.as_ref().map(|lasts| SimDuration::from_s(lasts.mean()))))
+        FaultSchedule::Once { at, duration } => {
+            Some((*at, duration.as_ref().map(|duration| SimDuration::from_s(duration.mean()))))
         }
         FaultSchedule::Repeated { .. } => None,
     });
-    let Some((first_at, lasts)) = once.min() else { return length };
+    let Some((first_at, duration)) = once.min() else { return length };
     let lead = first_at.saturating_sub(warm_up + length.scaled(START_RATIO));
     for fault in &mut scenario.faults {
         if let FaultSchedule::Once { at, .. } = &mut fault.schedule {
@@ -66,7 +66,7 @@ pub(super) fn bring_forward(
         }
     }
     let takeover = scenario.topologies.iter().filter_map(|topology| topology.failover.takeover).max();
-    length + lasts.or(takeover).unwrap_or_default().min(length.scaled(EXTENSION_FACTOR_MAX))
+    length + duration.or(takeover).unwrap_or_default().min(length.scaled(EXTENSION_FACTOR_MAX))
 }
 
 /// Marks the agents that are down or reconnect. `states` has the state of each agent in each frame.

@@ -162,7 +162,8 @@ fn check_fallbacks(context: &mut Context<'_>, routes: &[Route], clients: &[Clien
 
 fn retry_policy(context: &mut Context<'_>, path: &str, file: RetryPolicyFile) -> RetryPolicy {
     let defaults = CallRetryFile::default();
-    let (wait, longest) = (file.wait.unwrap_or(defaults.wait), file.max_delay.unwrap_or(defaults.max_delay));
+    let (wait, max_delay) =
+        (file.wait.unwrap_or(defaults.wait), file.max_delay.unwrap_or(defaults.max_delay));
     let factor = Positive::get(file.factor.unwrap_or(defaults.factor));
     let (above, below) =
         (file.jitter.unwrap_or(defaults.jitter).get(), file.negative_jitter.map_or(0.0, Share::get));
@@ -180,13 +181,13 @@ fn retry_policy(context: &mut Context<'_>, path: &str, file: RetryPolicyFile) ->
         "above zero",
         "use a duration such as \"2 s\", or set `max_attempts`",
     );
-    check(is_unbounded && longest.is_zero(), "max_delay", "above zero", "use a duration such as \"1 min\"");
+    check(is_unbounded && max_delay.is_zero(), "max_delay", "above zero", "use a duration such as \"1 min\"");
     // A delay between (1 − below) and (1 + above) times the nominal one is an addition to the shortest delay.
     let shortest = 1.0 - below;
-    let (timeout, longest) = (wait.scaled(shortest), longest.scaled(shortest));
+    let (timeout, max_delay) = (wait.scaled(shortest), max_delay.scaled(shortest));
     RetryPolicy {
         attempt_count_max: file.max_attempts.map(NonZeroU16::get),
-        backoff: Retry { timeout, factor, longest, jitter: (above + below) / shortest },
+        backoff: Retry { timeout, factor, max_delay, jitter: (above + below) / shortest },
         heeds_retry_after: file.heeds_retry_after.unwrap_or(defaults.heeds_retry_after),
         retry_after_max: file.max_retry_after,
         stops_at_long_retry_after: file.stops_at_long_retry_after.unwrap_or(false),

@@ -309,7 +309,7 @@ fn of_better_runs(focus: &Focus<'_>, sum: &Sum) -> Option<GapCause> {
     let memory_s = demand.size.period_s.unwrap_or(0.0).max(runs.latency_s());
     let peak = focus.scenario().workload.phases.peak().filter(|_| focus.at.is_as_written);
     let peak_s =
-        peak.map(|(phase, _)| phase.lasts.as_s()).filter(|time_s| *time_s < SHORT_PEAK_FACTOR * memory_s);
+        peak.map(|(phase, _)| phase.duration.as_s()).filter(|time_s| *time_s < SHORT_PEAK_FACTOR * memory_s);
     match () {
         () if ratio >= PART_RATIO_MIN && used.served_ratio < used.offered_ratio => {
             Some(GapCause::Fallback { ratio })

@@ -135,11 +135,11 @@ impl StalledRun {
         let [duration, warm_up, drain] = [closes_s, opens_s, DRAIN_LATENCY_COUNT * latency_s]
             .map(|time_s| Some(SimDuration::from_s(time_s)));
         scenario.horizon = Horizon { duration, warm_up, drain };
-        let lasts = Some(Sampler::constant(stall.duration));
+        let duration = Some(Sampler::constant(stall.duration));
         let fault = FaultConfig {
             target: stall.target.clone(),
             effect: FaultEffect::Crash { keeps_work: true },
-            schedule: FaultSchedule::Once { at: SimDuration::from_s(starts_s), lasts },
+            schedule: FaultSchedule::Once { at: SimDuration::from_s(starts_s), duration },
         };
         let tick_s =
             (span_s.min(period_s) / SPAN_TICK_COUNT).max(closes_s / TICK_COUNT_MAX).min(span_s / 2.0);

@@ -189,7 +189,7 @@ fn outage(sample: Sample<'_>, faults: &[&FaultConfig], checks: &[LimitCheck]) ->
 }
 
 fn is_lasting_outage(fault: &FaultConfig) -> bool {
-    fault.effect.is_outage() && matches!(fault.schedule, FaultSchedule::Once { lasts: None, .. })
+    fault.effect.is_outage() && matches!(fault.schedule, FaultSchedule::Once { duration: None, .. })
 }
 
 fn recurs(fault: &FaultConfig) -> bool {
@@ -210,7 +210,8 @@ pub(super) fn mean_of(sample: Sample<'_>, value: impl Fn(&FaultReport) -> f64) -
 fn after_faults(sample: Sample<'_>, faults: &[&FaultConfig]) -> Option<AfterFaults> {
     let has_time = sample.runs.iter().all(|run| run.summary.figures.value(MetricKey::NormalAfter).is_some());
     let is_recurring = sample.scenario.faults.iter().any(recurs);
-    let is_endless = |fault: &&FaultConfig| matches!(fault.schedule, FaultSchedule::Once { lasts: None, .. });
+    let is_endless =
+        |fault: &&FaultConfig| matches!(fault.schedule, FaultSchedule::Once { duration: None, .. });
     let tally = match () {
         () if sample.scenario.is_one_job() => Tally::InAll,
         () if is_recurring || (!has_time && faults.iter().any(is_endless)) => Tally::PerHour,

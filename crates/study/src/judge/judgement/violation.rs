@@ -257,11 +257,11 @@ fn unfinished(sample: Sample<'_>, has_failures: bool) -> Option<Violation> {
 
 /// Returns a violation if `fault` lasts until the end of the run and stops work.
 fn outage(sample: Sample<'_>, fault: &FaultConfig) -> Option<Violation> {
-    let FaultSchedule::Once { at, lasts } = &fault.schedule else { return None };
+    let FaultSchedule::Once { at, duration } = &fault.schedule else { return None };
     let (opens_s, closes_s) = sample.window_s();
     let ends_s = closes_s + sample.scenario.horizon.drain.map_or(closes_s - opens_s, SimDuration::as_s);
-    let is_permanent =
-        at.as_s() < closes_s && lasts.as_ref().is_none_or(|lasts| at.as_s() + lasts.mean() >= ends_s);
+    let is_permanent = at.as_s() < closes_s
+        && duration.as_ref().is_none_or(|duration| at.as_s() + duration.mean() >= ends_s);
     let is_worked_around = match fault.target {
         FaultTarget::Store => matches!(fault.effect, FaultEffect::Crash { keeps_work: false }),
         _ => fault.target.is_coordinator() && survives_shard_outages(sample),

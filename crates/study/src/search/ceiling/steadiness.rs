@@ -41,7 +41,7 @@ pub(super) fn has_constant_work(scenario: &Scenario) -> bool {
 /// precision.
 pub(super) fn has_common_shocks(scenario: &Scenario) -> bool {
     let is_even = |fault: &FaultConfig| match &fault.schedule {
-        FaultSchedule::Once { at, lasts } => at.is_zero() && lasts.is_none(),
+        FaultSchedule::Once { at, duration } => at.is_zero() && duration.is_none(),
         // With exponential times between failures, the failure rate is constant from the start.
         FaultSchedule::Repeated { between, .. } => {
             matches!(fault.target, FaultTarget::Agents(_)) && between.cv() == 1.0

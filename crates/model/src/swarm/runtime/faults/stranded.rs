@@ -13,7 +13,7 @@ impl Faults {
             let config = &self.configs[usize::from(config_index)];
             config.target.is_agents()
                 && config.effect.is_outage()
-                && matches!(config.schedule, FaultSchedule::Once { lasts: None, .. })
+                && matches!(config.schedule, FaultSchedule::Once { duration: None, .. })
         };
         let endless = has_begun.map(|(fault, _)| fault).filter(|fault| is_endless(fault.config_index));
         endless.map(|fault| AgentId(fault.entity)).collect()

@@ -285,7 +285,7 @@ mod tests {
     #[test]
     fn work_is_split_by_fault_and_folded_over_the_phases() {
         let phase =
-            |name: &str, seconds| Phase { name: name.to_owned(), lasts: at(seconds) - at(0), load: 1.0 };
+            |name: &str, seconds| Phase { name: name.to_owned(), duration: at(seconds) - at(0), load: 1.0 };
         let phases = Phases::of([phase("calm", 90), phase("spike", 10)]);
         let axis = TimeAxis::new(
             Window::new(at(50), at(1_000)),
