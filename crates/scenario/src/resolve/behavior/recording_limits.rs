@@ -115,7 +115,6 @@ fn divide(
         let part = |number: u16| ResourceConfig {
             name: id(number).to_string(),
             units: whole.units.div_ceil(count.into()),
-            wait_max: whole.wait_max.filter(|_| number == 1),
             ..whole.clone()
         };
         divided.insert(first, Lanes { first, second: configs.len() as u16, count });

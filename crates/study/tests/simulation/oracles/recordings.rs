@@ -131,6 +131,19 @@ fn the_units_of_each_replica_are_an_m_m_c_of_their_own() {
     assert_disagrees(&simulate(&groups, &whole), "only", 4, &claims);
 }
 
+/// With hardly any wait, a replica's two units are Erlang's loss system.
+#[test]
+fn the_maximum_wait_for_a_pool_applies_to_each_of_its_replicas() {
+    let pool = "resource=[{ name = 'pool', units = 4, max_wait = '1 ms' }]";
+    let overrides = [pool, POOL[1], POOL[2], "recording.replicas.pool=2", "replicates=1", "duration=600 s"];
+    let offered = 20.0 * GROUP.task_s;
+    let theory_hz = 20.0 * (1.0 + offered) / (1.0 + offered + offered * offered / 2.0);
+    for replica in [1, 2] {
+        let found_hz = simulate(&[Group { replica, ..GROUP }], &overrides).mean("only", 4, Throughput);
+        assert!((found_hz / theory_hz - 1.0).abs() < 0.05, "replica {replica}: {found_hz}, not {theory_hz}");
+    }
+}
+
 /// The phase with fewer arrivals has the higher utilization, because its requests are longer.
 #[test]
 fn each_phase_has_the_utilization_and_the_latency_of_its_window() {
