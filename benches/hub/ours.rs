@@ -17,7 +17,7 @@ impl Ours {
         let request = RunRequest {
             scenario,
             topology: &scenario.topologies[0],
-            agent_count: scenario.agent_counts[0],
+            agent_count: scenario.agents.of_first_cell(),
             replicate: 0,
             opens_at: SimTime::ZERO,
             timeline_bin_count: 0,

@@ -90,7 +90,7 @@ impl Work {
             panic!("the topology must be a hub");
         };
         let scenario = &loaded.scenario;
-        let agent_count = scenario.agent_counts[0];
+        let agent_count = scenario.agents.of_first_cell();
         Work {
             agent_count,
             cores: hub.cores.get(),

@@ -197,7 +197,7 @@ impl Study {
     /// The agent counts.
     #[getter]
     fn agents(&self) -> Vec<u32> {
-        self.0.base().scenario.agent_counts.clone()
+        self.0.base().scenario.agents.of_cells().to_vec()
     }
 
     /// The scenario as TOML, with all defaults filled in.

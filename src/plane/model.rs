@@ -2,7 +2,7 @@
 
 use ceiling_core::metrics::ResourceId;
 use ceiling_scenario::document::Mistakes;
-use ceiling_scenario::{DefaultLimit, Topology};
+use ceiling_scenario::{Agents, DefaultLimit, Topology};
 
 /// A validated scenario, ready to simulate. New versions add fields.
 #[derive(Clone, Debug)]
@@ -34,7 +34,7 @@ impl Model {
             question: scenario.question.clone(),
             seed: scenario.seed,
             replicate_count: scenario.replicate_count,
-            agent_counts: scenario.agent_counts.clone(),
+            agent_counts: scenario.agents.of_cells().to_vec(),
             default_limits: scenario.topologies.iter().flat_map(named_limits).collect(),
             scenario,
         })
@@ -52,7 +52,9 @@ impl Model {
             scenario.question.clone_from(&self.question);
             scenario.seed = self.seed;
             scenario.replicate_count = self.replicate_count;
-            scenario.agent_counts.clone_from(&self.agent_counts);
+            if let Agents::Counts(counts) = &mut scenario.agents {
+                counts.clone_from(&self.agent_counts);
+            }
         })
     }
 }

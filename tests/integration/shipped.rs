@@ -52,7 +52,7 @@ fn cells(check: &ScenarioCheck, scenario: &Scenario) -> Vec<Cell> {
         Sizes::Between(from, to) => (from..=to).contains(&count),
         Sizes::None => false,
     };
-    let counts = || scenario.agent_counts.iter().copied().filter(is_stated);
+    let counts = || scenario.agents.of_cells().iter().copied().filter(is_stated);
     let topologies = check.subject.topologies().into_iter();
     topologies.flat_map(|topology| counts().map(move |agent_count| Cell { topology, agent_count })).collect()
 }

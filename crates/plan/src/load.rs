@@ -88,8 +88,8 @@ impl LoadAxis {
         let recorded = recorded.filter(|_| scenario.counts_users()).map(|users| users.get() as u32);
         let recorded = recorded.or(report.and_then(|report| report.agents));
         let agent_count = recorded
-            .filter(|count| scenario.agent_counts.contains(count))
-            .unwrap_or(scenario.agent_counts[0]);
+            .filter(|count| scenario.agents.of_cells().contains(count))
+            .unwrap_or(scenario.agents.of_first_cell());
         let arrivals = &scenario.workload.arrivals;
         let peak_hz = |count: u32| Some(arrivals.rate_hz(count)? * scenario.peak_load().unwrap_or(1.0));
         if scenario.grows_with_agents() && !scenario.lasts_until_done() {

@@ -78,7 +78,7 @@ pub(crate) struct Pace {
 /// A scenario that asks for its users gets those of the target.
 pub(crate) fn with_stated_users(study: &Study, request: &PlanRequest) -> Result<Option<Study>, RequestError> {
     let scenario = &study.base().scenario;
-    if !scenario.asks_for_count() || scenario.is_one_job() {
+    if !scenario.agents.are_searched() || scenario.is_one_job() {
         return Ok(None);
     }
     let Target::Users(count) = request.target else {
@@ -96,7 +96,7 @@ pub(crate) fn prepared(study: &Study, request: &PlanRequest) -> Result<Study, Re
     let scenario = &study.base().scenario;
     let axis = LoadAxis::of(study.base(), request.report.as_ref())?;
     let mut sources = study.sources().clone().with_overrides(["expect=[]", "claim=[]"]);
-    if !scenario.has_agents_as_needed() {
+    if !scenario.agents.are_as_needed() {
         sources = sources.with_override(&format!("agents=[{}]", axis.agent_count));
     }
 
@@ -149,7 +149,7 @@ impl<'a> Runner<'a> {
             } else {
                 scenario.replicate_count.max(2)
             },
-            has_several_counts: scenario.agent_counts.len() > 1,
+            has_several_counts: scenario.agents.has_several_counts(),
             horizon: scenario.long_enough().horizon,
             written_replicate_count: written_replicate_count(scenario),
             is_quick: request.is_quick,
@@ -274,7 +274,7 @@ impl<'a> Runner<'a> {
         let variant = variant.with(self.axis.assignment(load));
         // If the load is a rate, the variant may set the agents.
         let agent_count = match variant.loaded() {
-            Some(loaded) if self.axis.key.is_some() => loaded.scenario.agent_counts[0],
+            Some(loaded) if self.axis.key.is_some() => loaded.scenario.agents.of_first_cell(),
             _ => load as u32,
         };
         variant.with_agents(agent_count)

@@ -174,7 +174,7 @@ fn invalid_table() -> RequestError {
 
 fn stated_users(study: &Study) -> Option<f64> {
     let is_stated = study.sources().changes().any(|(_, change)| change.starts_with("agents"));
-    is_stated.then(|| study.base().scenario.agent_counts[0].into())
+    is_stated.then(|| study.base().scenario.agents.of_first_cell().into())
 }
 
 /// The verdict on each requirement, as a function of the users. The rows do not decide it for a changed system.

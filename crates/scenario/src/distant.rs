@@ -16,7 +16,7 @@ impl Scenario {
     /// `agent_count` agents.
     pub fn without_distant_limits(&self, agent_count: u32) -> Cow<'_, Scenario> {
         let mut scenario = Cow::Borrowed(self);
-        if self.has_agents_as_needed() {
+        if self.agents.are_as_needed() {
             return scenario;
         }
         if self.admission.as_ref().is_some_and(|admission| self.admits_all(admission, agent_count)) {
@@ -56,7 +56,7 @@ impl Scenario {
 
     /// The quotas, without those that are distant at `agent_count` agents. No quota of named models counts as distant.
     pub fn quotas_in_reach(&self, agent_count: u32) -> impl Iterator<Item = &Quota> {
-        let agent_count = if self.has_agents_as_needed() { u32::MAX } else { agent_count };
+        let agent_count = if self.agents.are_as_needed() { u32::MAX } else { agent_count };
         let calls_hz = DISTANCE_FACTOR * f64::from(agent_count) / self.workload.solve_s_mean();
         let is_in_reach = move |quota: &&Quota| {
             let per_call =

@@ -17,6 +17,7 @@
 //! - **Sweep combinations are loaded on demand**, so a sweep can exceed memory. All are validated before anything runs.
 //!   Cells are numbered by combination, topology and agent count.
 
+mod agents;
 mod cascades;
 mod check;
 mod cost_curve;
@@ -61,6 +62,7 @@ mod unbilled;
 mod varied_key;
 mod write;
 
+pub use agents::Agents;
 pub use check::{Bound, Bounds, CheckKind, Measure, ScenarioCheck, Sizes, Subject};
 pub use cost_curve::CostCurve;
 pub use cpu::TopologyCpu;
@@ -118,7 +120,7 @@ pub use length::{
 pub use limit::{Limit, Limited, Relation};
 pub use load::Loaded;
 pub use measurable::Lack;
-pub use omitted_agents::{OmittedAgents, SPARE_COUNT_MAX};
+pub use omitted_agents::SPARE_COUNT_MAX;
 pub use parameters::{Parameter, VARIATION_RATIO, Variation};
 pub use presets::{Preset, Presets};
 pub use recording::Recording;

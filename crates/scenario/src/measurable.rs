@@ -36,7 +36,7 @@ impl Scenario {
     /// Why no run can measure `limit`. Returns `None` if some may.
     pub fn lack_for(&self, limit: &Limit) -> Option<Lack> {
         use MetricKey::*;
-        let Some(metric) = limit.figure() else { return self.has_agents_as_needed().then_some(Lack::Agents) };
+        let Some(metric) = limit.figure() else { return self.agents.are_as_needed().then_some(Lack::Agents) };
         if limit.of.as_ref().is_some_and(|group| !group.has_value_of(metric)) {
             return Some(Lack::ValueOfGroup);
         }
@@ -56,7 +56,7 @@ impl Scenario {
             PropagationMean | PropagationP50 | PropagationP90 | PropagationP99 | Coverage | Copies
             | RoutingHops | PathsPotential | PathsRealised | PathsInWindow | Solves | AvoidableWork
             | RightPerMind => (self.knowledge.is_some(), Lack::Problems),
-            AgentsBusy => (!self.has_agents_as_needed(), Lack::Agents),
+            AgentsBusy => (!self.agents.are_as_needed(), Lack::Agents),
             OfferedLoad => {
                 (!matches!(self.workload.arrivals, ArrivalPlan::Closed { .. }), Lack::OpenArrivals)
             }

@@ -1,4 +1,4 @@
-//! What a scenario means if it omits `agents`.
+//! The agents that a run gets if they come as needed.
 
 use ceiling_model::swarm::{Assignment, FaultConfig, FaultSchedule};
 use ceiling_model::workload::ArrivalPlan;
@@ -15,26 +15,7 @@ pub(crate) const EARLY_BINDING_SPARE_FACTOR: f64 = 100.0;
 /// The most agents that a run is given.
 pub const SPARE_COUNT_MAX: u32 = 1_000_000;
 
-/// What stands in place of the agent counts.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum OmittedAgents {
-    /// The load is a rate or a log, and no request waits for an agent.
-    AsNeeded,
-    /// The load is users or a backlog with a deadline, so their number is the question.
-    Searched,
-}
-
 impl Scenario {
-    /// Whether each run gets as many agents as it needs, whatever its cell says.
-    pub fn has_agents_as_needed(&self) -> bool {
-        self.omitted_agents == Some(OmittedAgents::AsNeeded)
-    }
-
-    /// Whether the scenario asks for its agent count.
-    pub fn asks_for_count(&self) -> bool {
-        self.omitted_agents == Some(OmittedAgents::Searched)
-    }
-
     /// The workflows in progress at the peak of open arrivals, if nothing waits.
     pub fn unqueued_count(&self) -> f64 {
         let workload = &self.workload;
@@ -57,12 +38,5 @@ impl Scenario {
         let waiting_count = outage_s * self.workload.arrivals.rate_hz(1).unwrap_or(0.0);
         ((factor * self.unqueued_count() + SPARE_FACTOR * waiting_count + SPARE_COUNT) as u32)
             .min(SPARE_COUNT_MAX)
-    }
-}
-
-impl Topology {
-    /// Whether work may wait for a busy agent while another is idle.
-    pub fn binds_early(&self) -> bool {
-        self.assignment != Assignment::AnyIdle || self.coordination.description().has_shards
     }
 }

@@ -54,7 +54,7 @@ impl Scenario {
     /// Whether `agent_count` only stands for as many agents as open arrivals need.
     pub fn assumes_agents(&self, agent_count: u32) -> bool {
         let assumed = self.recording.as_ref().and_then(|recording| recording.assumed_agent_count);
-        self.has_agents_as_needed() || (assumed == Some(agent_count) && !self.grows_with_agents())
+        self.agents.are_as_needed() || (assumed == Some(agent_count) && !self.grows_with_agents())
     }
 
     /// Whether the scenario replays requests, and nothing that they use under `topology` has a limit.
@@ -65,7 +65,7 @@ impl Scenario {
             ReplayOp::Acquire { resource, .. } => recording.worker_pool != Some((*resource).into()),
             _ => false,
         };
-        (self.counts_users() || self.agent_counts.iter().all(|count| self.assumes_agents(*count)))
+        (self.counts_users() || self.agents.stated().iter().all(|count| self.assumes_agents(*count)))
             && topology.coordination.description().is_baseline
             && topology.learning.description().is_baseline
             && self.admission.is_none()

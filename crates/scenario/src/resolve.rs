@@ -70,7 +70,7 @@ use super::files::ScenarioFiles;
 use crate::default_limits::DefaultLimit;
 use crate::ignored::Ignored;
 use crate::subagents::takes_free_agents;
-use crate::{Horizon, Scenario, Topology};
+use crate::{Agents, Horizon, Scenario, Topology};
 
 /// The maximum length of a directory name on common file systems.
 const NAME_BYTES_MAX: usize = 255;
@@ -84,7 +84,7 @@ pub(super) fn resolve(
     files: &mut dyn ScenarioFiles,
 ) -> Option<Scenario> {
     check_name(file, findings);
-    let agent_counts = agent_counts(file, findings);
+    let agents = agents(file, findings);
     check_horizon(file, findings);
     let roles = roles(file, findings);
     let (mut workload, step_indices) = workload(file, findings, files).unzip();
@@ -115,8 +115,7 @@ pub(super) fn resolve(
         question: file.question.clone(),
         seed: file.seed,
         replicate_count: file.replicates.get(),
-        agent_counts,
-        omitted_agents: None,
+        agents,
         horizon: horizon(file),
         budget: Budget { events: file.budget.events, in_flight: file.budget.in_flight as usize },
         costs: file.agent.costs(),
@@ -185,7 +184,7 @@ fn horizon(file: &ScenarioFile) -> Horizon {
 fn settle_horizon(file: &ScenarioFile, scenario: &mut Scenario, findings: &mut Findings) {
     if scenario.is_one_job() {
         // Only `duration` ends a backlog whose posts never do.
-        let is_endless = scenario.agent_counts.iter().any(|count| scenario.has_endless_posts(*count));
+        let is_endless = scenario.agents.of_cells().iter().any(|count| scenario.has_endless_posts(*count));
         scenario.horizon.duration = file.duration.filter(|_| is_endless);
         if scenario.horizon.warm_up.is_some_and(|warm_up| !warm_up.is_zero()) {
             let error =
@@ -238,10 +237,10 @@ fn is_forbidden_on_windows(name: &str) -> bool {
     is_device || name.contains(['<', '>', ':', '"', '|', '?', '*'])
 }
 
-/// Validates the agent counts and returns them in ascending order.
-fn agent_counts(file: &ScenarioFile, findings: &mut Findings) -> Vec<u32> {
+/// Validates the agent counts. Omitted agents are searched, unless `omitted_agents` finds that they come as needed.
+fn agents(file: &ScenarioFile, findings: &mut Findings) -> Agents {
     if file.agents.is_empty() && !findings.is_written("agents") {
-        return vec![1];
+        return Agents::Searched;
     }
     if file.agents.is_empty() {
         let help = "list the agent counts to simulate, such as `agents = [10, 100, 1000]`";
@@ -262,7 +261,7 @@ fn agent_counts(file: &ScenarioFile, findings: &mut Findings) -> Vec<u32> {
         }
     }
     counts.sort_unstable();
-    counts
+    Agents::Counts(counts)
 }
 
 fn check_horizon(file: &ScenarioFile, findings: &mut Findings) {
@@ -296,9 +295,9 @@ fn check_sweep(file: &ScenarioFile, findings: &mut Findings) {
 /// Limits the number of closed-loop clients, because each always has a task in memory.
 fn check_clients(scenario: &Scenario, findings: &mut Findings) {
     let ArrivalPlan::Closed { clients_per_agent, .. } = scenario.workload.arrivals else { return };
-    let largest = scenario.agent_counts.last().copied().unwrap_or(0);
+    let largest = scenario.agents.of_cells().last().copied().unwrap_or(0);
     let client_count = u64::from(largest) * u64::from(clients_per_agent);
-    // Too many agents are reported by `agent_counts`.
+    // Too many agents are reported by `agents`.
     if largest <= AGENT_COUNT_MAX && client_count > u64::from(AGENT_COUNT_MAX) {
         let message = format!("too many clients: {clients_per_agent} for each of {largest} agents");
         let help = format!("a run supports at most {AGENT_COUNT_MAX} clients");
@@ -313,7 +312,8 @@ fn check_trace_length(scenario: &Scenario, findings: &mut Findings) {
     if !matches!(scenario.workload.arrivals, ArrivalPlan::Trace(_)) || scenario.is_one_job() {
         return;
     }
-    let ends = scenario.agent_counts.iter().map(|count| (count, scenario.closes_at(*count) - SimTime::ZERO));
+    let ends =
+        scenario.agents.of_cells().iter().map(|count| (count, scenario.closes_at(*count) - SimTime::ZERO));
     if let Some((count, end)) = ends.into_iter().find(|(_, end)| *end <= warm_up) {
         let error = Mistake::new("the warm-up is longer than the trace").at("warm_up");
         let error = error.label(format!("with {count} agents the trace ends after {end}"));
@@ -328,7 +328,7 @@ fn check_cores(scenario: &Scenario, findings: &mut Findings) {
     let max_cores = |shapes: &[StationShape]| shapes.iter().map(|shape| shape.cores).max().unwrap_or(0);
     // The fewest agents have the slowest load, and so the longest runs.
     let fewest =
-        scenario.agent_counts.iter().min().filter(|_| findings.is_empty() && scenario.chooses_length());
+        scenario.agents.of_cells().iter().min().filter(|_| findings.is_empty() && scenario.chooses_length());
     let longest = fewest.map(|count| scenario.chosen_duration_at(*count));
     let Some(duration) = scenario.horizon.duration.or(longest) else { return };
     let mut check = |cores: u32, at: String| {

@@ -8,10 +8,9 @@ use ceiling_model::swarm::{
 use ceiling_model::workload::WorkloadPlan;
 
 use super::document::{Mistakes, Sources};
-use super::omitted_agents::OmittedAgents;
 use super::origin::Origin;
 use super::recording::Recording;
-use super::{CeilingQuestion, Horizon, Loaded, NoFiles, Topology};
+use super::{Agents, CeilingQuestion, Horizon, Loaded, NoFiles, Topology};
 
 /// A validated scenario, ready to simulate. New versions add fields.
 #[derive(Clone, Debug)]
@@ -24,10 +23,8 @@ pub struct Scenario {
     pub seed: u64,
     /// The number of independent runs of each cell.
     pub replicate_count: u32,
-    /// The agent counts to simulate, in ascending order.
-    pub agent_counts: Vec<u32>,
-    /// What stands in place of the agent counts, if the file has none. `agent_counts` then has one that names its cells.
-    pub omitted_agents: Option<OmittedAgents>,
+    /// How many agents there are.
+    pub agents: Agents,
     /// The duration, warm-up and drain time of a run.
     pub horizon: Horizon,
     /// The limits at which a run is stopped as unstable.

@@ -90,6 +90,11 @@ impl Topology {
         }
     }
 
+    /// Whether work may wait for a busy agent while another is idle.
+    pub fn binds_early(&self) -> bool {
+        self.assignment != Assignment::AnyIdle || self.coordination.description().has_shards
+    }
+
     /// Whether each partition of its log feeds one agent.
     pub fn has_consumer_groups(&self) -> bool {
         self.assignment == Assignment::Fixed && self.coordination.can_bind_to_partitions()

@@ -84,7 +84,7 @@ impl<'a> RunRequest<'a> {
     /// their values at this load.
     pub(super) fn as_run<T>(&self, simulate: impl FnOnce(&RunRequest<'_>) -> T) -> T {
         let enough =
-            self.scenario.has_agents_as_needed().then(|| with_enough_agents(self, run_with_its_agents));
+            self.scenario.agents.are_as_needed().then(|| with_enough_agents(self, run_with_its_agents));
         let agent_count = enough.and_then(Result::ok).map_or(self.agent_count, |(count, _)| count);
         RunRequest { agent_count, ..*self }.at_its_load(simulate)
     }
@@ -102,7 +102,7 @@ impl<'a> RunRequest<'a> {
 
     /// Whether the run has so many agents that their utilization means nothing.
     pub(super) fn has_spare_agents(&self) -> bool {
-        self.scenario.has_agents_as_needed()
+        self.scenario.agents.are_as_needed()
             || self.scenario.recording.as_ref().is_some_and(|recording| recording.has_spare_agents)
     }
 

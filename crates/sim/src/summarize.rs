@@ -38,7 +38,7 @@ const PERIOD_LATENCY_COUNT: f64 = 10.0;
 /// # Errors
 /// Returns an error if a conservation check fails or the workload cannot be read.
 pub fn run(request: &RunRequest<'_>) -> Result<RunSummary, RunError> {
-    match request.scenario.has_agents_as_needed() {
+    match request.scenario.agents.are_as_needed() {
         true => Ok(with_enough_agents(request, run_with_its_agents)?.1),
         false => run_with_its_agents(request),
     }

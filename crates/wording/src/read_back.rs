@@ -94,7 +94,7 @@ pub fn rows(scenario: &Scenario, all: &[ReadBack]) -> String {
 fn load(scenario: &Scenario, read: &ReadBack, terms: &Terms) -> String {
     let workload = &scenario.workload;
     let work = terms.work();
-    let listed = match scenario.agent_counts.len() {
+    let listed = match scenario.agents.stated().len() {
         ..=1 => String::new(),
         count => format!(" (one of {count} counts)"),
     };
@@ -146,7 +146,7 @@ fn load(scenario: &Scenario, read: &ReadBack, terms: &Terms) -> String {
             .extend(backlog.deadline.map(|deadline| format!("The deadline is {}", time(deadline.as_s()))));
     }
     sentences.extend(
-        scenario.asks_for_count().then(|| format!("A run searches for the number of {}s", terms.noun())),
+        scenario.agents.are_searched().then(|| format!("A run searches for the number of {}s", terms.noun())),
     );
     sentences.extend(read.early_binding.map(|rule| {
         let agent =

@@ -54,10 +54,10 @@ impl Terms {
             has_requests: has_calls
                 || scenario.admission.is_some()
                 || scenario.has_prices()
-                || scenario.has_agents_as_needed(),
+                || scenario.agents.are_as_needed(),
             has_provider: has_limits_of_provider(&scenario.models),
-            has_agents_as_needed: scenario.has_agents_as_needed(),
-            has_rate_in_phases: scenario.has_agents_as_needed() && !scenario.workload.phases.is_empty(),
+            has_agents_as_needed: scenario.agents.are_as_needed(),
+            has_rate_in_phases: scenario.agents.are_as_needed() && !scenario.workload.phases.is_empty(),
             ..Terms::default()
         }
     }

@@ -73,7 +73,7 @@ pub(super) fn single_agent_count(agents: Arg) -> Arg {
 pub(super) fn explain(options: &ExplainOptions) -> Outcome {
     let input = load(&options.scenario, &options.changes)?;
     let mut loaded = input.loaded.combination(0);
-    if loaded.scenario.agent_counts.len() != 1 {
+    if loaded.scenario.agents.has_several_counts() {
         let message = "`explain` takes a single agent count";
         return Err(Failure::usage(message).help("pass one number, such as `--agents 200`"));
     }
@@ -117,7 +117,7 @@ pub(super) fn explain(options: &ExplainOptions) -> Outcome {
 /// threads.
 fn fit_into_memory(loaded: &mut Loaded, options: &ExplainOptions) -> Result<usize, Failure> {
     let topologies = topologies_named(&loaded.scenario, &options.topology)?;
-    let mut capacity = Capacity::for_size(loaded, &topologies, loaded.scenario.agent_counts[0])?;
+    let mut capacity = Capacity::for_size(loaded, &topologies, loaded.scenario.agents.of_first_cell())?;
     if !options.no_sensitivity {
         capacity = capacity.min(Capacity::for_search(loaded, &topologies)?);
     }

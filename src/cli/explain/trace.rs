@@ -97,7 +97,7 @@ fn duration(text: &str) -> Result<SimDuration, String> {
 pub(in crate::cli) fn trace_task(options: &TraceOptions) -> Outcome {
     let input = load(&options.scenario, &options.changes)?;
     let loaded = input.loaded.combination(0);
-    if loaded.scenario.agent_counts.len() != 1 {
+    if loaded.scenario.agents.has_several_counts() {
         let message = "`trace` takes a single agent count";
         return Err(Failure::usage(message).help("pass one number, such as `--agents 200`"));
     }
@@ -172,11 +172,12 @@ fn request<'a>(loaded: &'a Loaded, options: &TraceOptions) -> Result<RunRequest<
             Failure::usage("the scenario has several topologies, but `trace` takes only one").help(help)
         );
     };
-    let job_count = Capacity::for_size(loaded, &[topology], scenario.agent_counts[0])?.job_count(None, true);
+    let job_count =
+        Capacity::for_size(loaded, &[topology], scenario.agents.of_first_cell())?.job_count(None, true);
     Ok(RunRequest {
         scenario,
         topology: &scenario.topologies[topology],
-        agent_count: scenario.agent_counts[0],
+        agent_count: scenario.agents.of_first_cell(),
         replicate: options.replicate,
         opens_at: opens_at(scenario, topology, job_count, options)?,
         timeline_bin_count: 0,
@@ -196,7 +197,8 @@ fn opens_at(
     if options.task.is_some() {
         return Ok(SimTime::ZERO);
     }
-    let plan = Plan { scenario, cells: vec![Cell { topology, agent_count: scenario.agent_counts[0] }] };
+    let plan =
+        Plan { scenario, cells: vec![Cell { topology, agent_count: scenario.agents.of_first_cell() }] };
     let execution = Execution { job_count, ..execution() };
     let starts = measuring_starts(&plan, &execution).map_err(|error| failed(&error, ""))?;
     Ok(starts[0])

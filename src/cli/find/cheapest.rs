@@ -59,7 +59,7 @@ impl Knob {
     fn priced(&self, loaded: &Loaded) -> Result<PricedKnob, Failure> {
         let (key, ends) = knob_range(&loaded.file, &self.text)?;
         let current = match VariedKey::is_size(&key.key) {
-            true => loaded.scenario.agent_counts[0].into(),
+            true => loaded.scenario.agents.of_first_cell().into(),
             false => {
                 VariedKey::in_file(&loaded.file, &key.key).map_or(0.0, |written| in_unit(&written, &key.unit))
             }

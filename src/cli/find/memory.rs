@@ -18,7 +18,7 @@ pub(super) fn fit(
     options: &FindOptions,
 ) -> Result<usize, Failure> {
     let topologies = topologies_named(&loaded.scenario, &options.question.topology)?;
-    let size = loaded.scenario.agent_counts[0];
+    let size = loaded.scenario.agents.of_first_cell();
     let mut capacity = match searched {
         Searched::Agents => Capacity::for_search(loaded, &topologies)?,
         Searched::Need(key, (_, max)) if VariedKey::is_size(&key.key) => {

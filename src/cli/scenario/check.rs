@@ -128,7 +128,7 @@ fn run_count_text(input: &Input) -> Result<String, Failure> {
     let loaded = &input.loaded;
     let plan = SweepPlan::new(loaded, &[])?;
     let scenario = &loaded.base().scenario;
-    let (topologies, sizes) = (scenario.topologies.len(), scenario.agent_counts.len());
+    let (topologies, sizes) = (scenario.topologies.len(), scenario.agents.of_cells().len());
     let replicates = scenario.replicate_count as usize;
     let combinations = match loaded.axes() {
         [] => None,

@@ -152,7 +152,10 @@ impl Answers {
 fn failure_in_longer_runs(study: &Study) -> Result<Option<String>, Failed> {
     let scenario = &study.base().scenario;
     let settings = [
-        format!("duration=\"{} s\"", LONGER_FACTOR * scenario.closes_at(scenario.agent_counts[0]).as_s()),
+        format!(
+            "duration=\"{} s\"",
+            LONGER_FACTOR * scenario.closes_at(scenario.agents.of_first_cell()).as_s()
+        ),
         format!("seed={}", scenario.seed + 1_000),
         "budget.events=100000000".to_owned(),
     ];

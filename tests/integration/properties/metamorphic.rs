@@ -36,7 +36,7 @@ fn checked(name: &str, text: &str, overrides: &[&str]) -> Result<(), String> {
     let request = RunRequest {
         scenario,
         topology: &scenario.topologies[0],
-        agent_count: scenario.agent_counts[0],
+        agent_count: scenario.agents.of_first_cell(),
         replicate: 0,
         opens_at: SimTime::ZERO + scenario.horizon.warm_up.unwrap_or_default(),
         timeline_bin_count: 0,

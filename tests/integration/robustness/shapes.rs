@@ -91,7 +91,7 @@ fn agent_counts<'a>(
     label: &str,
     factor: f64,
 ) -> Option<Change<'a>> {
-    let all = &original.loaded()?.scenario.agent_counts;
+    let all = original.loaded()?.scenario.agents.of_cells();
     let own: Vec<u32> = match &check.sizes {
         Sizes::Each(counts) => counts.clone(),
         Sizes::Between(from, to) => {

@@ -35,7 +35,7 @@ pub(super) fn sweep_best(
     heading: Heading,
 ) -> Option<TileChart> {
     let first_study = panels.iter().flat_map(|panel| &panel.studies).flatten().next()?;
-    let agent_counts = &first_study.loaded.scenario.agent_counts;
+    let agent_counts = first_study.loaded.scenario.agents.of_cells();
     let column_labels = agent_counts.iter().map(|count| integer(*count)).collect();
     let row_labels = axis.values.iter().rev().map(SweptValue::text).collect();
     let grids = panels.iter().map(|panel| (panel.title.clone(), tiles(panel, agent_counts, criterion)));

@@ -35,7 +35,7 @@ pub(super) fn sweep_map(
 ) -> Option<Chart> {
     let map = written.resolve()?;
     let first = studies.iter().flatten().next()?;
-    let sizes = &first.loaded.scenario.agent_counts;
+    let sizes = first.loaded.scenario.agents.of_cells();
     let rows = Rows::of(axis);
     let panels = panels(first, studies, &map, &rows);
     let has_value = panels.iter().flat_map(|panel| &panel.cells).any(|cell| cell.value.is_some());
@@ -126,7 +126,7 @@ fn panels(
     let panel = |topology: usize| {
         let of_row = |value: &usize| {
             let study = studies[*value].as_ref();
-            scenario.agent_counts.iter().map(move |size| cell(study, map.metric, topology, *size))
+            scenario.agents.of_cells().iter().map(move |size| cell(study, map.metric, topology, *size))
         };
         MapPanel {
             title: scenario.topologies[topology].name.clone(),

@@ -110,7 +110,7 @@ struct SweepCharts<'a> {
 impl<'a> SweepCharts<'a> {
     /// The charts of a subject, with their names.
     fn charts(&self, subject: &Subject) -> Vec<(String, Chart)> {
-        let sizes = &self.studies[0].loaded.scenario.agent_counts;
+        let sizes = self.studies[0].loaded.scenario.agents.of_cells();
         let Some(largest) = sizes.last() else { return Vec::new() };
         let is_of_models = subject.name == "provider" && !self.first.file.model.is_empty();
         let title = if is_of_models { super::pictures::TITLE_OF_MODELS } else { subject.title };
@@ -166,7 +166,7 @@ impl<'a> SweepCharts<'a> {
 
     /// The chart of the headline metric, at the largest agent count. If it `has_title`, it marks the expectations behind that.
     fn answer(&self, has_title: bool) -> Option<Chart> {
-        let largest = *self.studies[0].loaded.scenario.agent_counts.last()?;
+        let largest = self.studies[0].loaded.scenario.agents.of_last_cell();
         let cells = || self.studies.iter().flat_map(|study| study.cells);
         let values = |metric: MetricKey| cells().flat_map(move |cell| cell.values_of(metric));
         let is_nonzero = |metric: MetricKey| values(metric).any(|value| value != 0.0);

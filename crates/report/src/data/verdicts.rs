@@ -140,7 +140,7 @@ impl<'a> SweepStudy<'a> {
             Ruling::of_cells(&all[index], all, scenario, &self.results[combination])
         };
         let mut rulings = found.map_or_else(read, |found| vec![found]);
-        if self.first().loaded.scenario.has_agents_as_needed() {
+        if self.first().loaded.scenario.agents.are_as_needed() {
             rulings.iter_mut().for_each(|ruling| ruling.agent_counts.clear());
         }
         (self.loaded.words(combination), rulings)

@@ -81,7 +81,7 @@ fn document(
         "resolved_scenario": resolved,
     });
     let scenario = &study.loaded.scenario;
-    if scenario.has_agents_as_needed() {
+    if scenario.agents.are_as_needed() {
         document["agents_as_needed"] = true.into();
     }
     if scenario.chooses_length() {
@@ -99,7 +99,7 @@ fn document(
 /// The length that the rule has chosen for each agent count.
 fn run_lengths(scenario: &Scenario) -> impl Iterator<Item = Value> {
     let warm_up_s = scenario.horizon.warm_up.unwrap_or_default().as_s();
-    scenario.agent_counts.iter().filter(|_| scenario.chooses_length()).map(move |count| {
+    scenario.agents.of_cells().iter().filter(|_| scenario.chooses_length()).map(move |count| {
         json!({ "agents": count, "warm_up_s": warm_up_s, "duration_s": scenario.closes_at(*count).as_s() })
     })
 }

@@ -35,7 +35,7 @@ impl SweepStudy<'_> {
                 // The one cell of a scenario without agents stands for its rate.
                 let rate_hz = Variable::PeakRate
                     .rate_in(study.loaded)
-                    .filter(|_| study.loaded.scenario.has_agents_as_needed());
+                    .filter(|_| study.loaded.scenario.agents.are_as_needed());
                 let load = |count: f64| rate_hz.unwrap_or(count);
                 let unit = if rate_hz.is_some() { Variable::RATE_UNIT } else { study.size_noun() };
                 let bounds = sizes.answer().map(|answer| answer.ceiling).unwrap_or_default();

@@ -66,7 +66,7 @@ impl SavedScenario {
             resolved_scenario: study.base().as_toml(),
             trace: trace_record(&study.traces),
             tables_blake3: table_hashes(study),
-            agents_as_needed: study.base().scenario.has_agents_as_needed(),
+            agents_as_needed: study.base().scenario.agents.are_as_needed(),
         }
     }
 

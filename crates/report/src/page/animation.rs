@@ -7,7 +7,7 @@ mod window;
 
 use ceiling_core::kernel::{QueueKind, SimTime, TieOrder};
 use ceiling_model::swarm::{Fate, ServedJob};
-use ceiling_scenario::Scenario;
+use ceiling_scenario::{Agents, Scenario};
 use ceiling_sim::{RunRequest, Trace, TraceRequest, trace};
 use ceiling_wording::phrases::agents;
 use serde::Serialize;
@@ -54,9 +54,9 @@ impl Animation {
     ) -> Result<Animation, String> {
         let mut scenario = scenario.clone();
         let window = Window::cut_from(&mut scenario, agent_count, span_s);
-        let own = scenario.topologies.get(topology).filter(|_| scenario.has_agents_as_needed());
+        let own = scenario.topologies.get(topology).filter(|_| scenario.agents.are_as_needed());
         let agent_count = own.map_or(agent_count, |own| scenario.first_spare_count(own));
-        scenario.omitted_agents = None;
+        scenario.agents = Agents::Counts(vec![agent_count]);
         if agent_count == 0 || !scenario.can_hold(agent_count) {
             return Err(format!("this scenario cannot run with {}", agents(agent_count)));
         }

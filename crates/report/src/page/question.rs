@@ -154,7 +154,7 @@ impl Question {
             }
             Ask::Replay => {
                 let scenario = &study.base().scenario;
-                let agent_count = self.agents.unwrap_or(scenario.agent_counts[0]);
+                let agent_count = self.agents.unwrap_or(scenario.agents.of_first_cell());
                 Animation::of(scenario, self.topology, agent_count, self.span_s)
                     .map(|animation| json!(animation))
             }
@@ -167,9 +167,9 @@ fn contents(study: &Study) -> Value {
     let topologies: Vec<&str> = scenario.topologies.iter().map(|topology| topology.name.as_str()).collect();
     json!({
         "name": scenario.name,
-        "agents": scenario.agent_counts,
-        "agents_as_needed": scenario.has_agents_as_needed(),
-        "asks_for_count": scenario.asks_for_count(),
+        "agents": scenario.agents.of_cells(),
+        "agents_as_needed": scenario.agents.are_as_needed(),
+        "asks_for_count": scenario.agents.are_searched(),
         "replicates": scenario.replicate_count,
         "topologies": topologies,
         "has_coordinator": scenario.topologies.iter().any(|one| one.coordination.coordinator_count(1) > 0),

@@ -34,7 +34,7 @@ const SKIPPED_KEYS: [&str; 6] = ["result.history", ".cv", ".sigma", ".lower", ".
 pub(super) fn slider_parameters(study: &Study) -> Vec<Value> {
     let loaded = study.base();
     let written = toml::Value::Table(loaded.as_toml().parse().unwrap_or_default());
-    let sizes = &loaded.scenario.agent_counts;
+    let sizes = loaded.scenario.agents.of_cells();
     let agent_count = sizes.iter().copied().filter(|size| *size <= AGENT_COUNT_MAX).max().unwrap_or(sizes[0]);
     let original = study.variant(loaded, 0, &execution()).in_text(Text::Resolved);
 

@@ -146,7 +146,7 @@ impl<'a> RunStudy<'a> {
     pub(crate) fn agents_label(&self, count: u32) -> String {
         use ceiling_wording::{phrases, terms};
 
-        match self.loaded.scenario.has_agents_as_needed() {
+        match self.loaded.scenario.agents.are_as_needed() {
             true => terms::AS_NEEDED.to_owned(),
             false => phrases::agents(count),
         }

@@ -24,7 +24,7 @@ pub(crate) fn form(study: &SweepStudy<'_>, has_reuse: bool) -> Form {
 /// Returns a heading and a line per topology, from the cells that are done. Later runs may change it.
 pub fn preliminary_answers(study: &SweepStudy<'_>) -> String {
     let largest = study.results.iter().flatten().map(|cell| cell.cell.agent_count).max();
-    let awaits_larger = study.loaded.base().scenario.agent_counts.last().copied() > largest;
+    let awaits_larger = Some(study.loaded.base().scenario.agents.of_last_cell()) > largest;
     let source = if awaits_larger { "from the smaller runs" } else { "before the searches" };
     let form = sentences(&study.sweep().preliminary_answers(awaits_larger), &study.terms());
     format!("Preliminary answer, {source}:\n{}", form.full())

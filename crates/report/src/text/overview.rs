@@ -19,7 +19,7 @@ const TOPOLOGY_COUNT_MAX: usize = 5;
 impl RunStudy<'_> {
     /// Returns `true` if the study has several topologies and several agent counts.
     pub(crate) fn is_comparison(&self) -> bool {
-        self.topologies().len() > 1 && self.loaded.scenario.agent_counts.len() > 1
+        self.topologies().len() > 1 && self.loaded.scenario.agents.has_several_counts()
     }
 
     /// Returns `true` if the overview chart answers the study's question: it has a `[ceiling]` table and compares a few

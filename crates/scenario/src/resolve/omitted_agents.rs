@@ -2,17 +2,16 @@
 
 use ceiling_model::workload::ArrivalPlan;
 
-use crate::Scenario;
 use crate::document::{Findings, Mistake};
 use crate::file::ScenarioFile;
 use crate::file::workload::ArrivalsFile;
-use crate::omitted_agents::OmittedAgents;
+use crate::{Agents, Scenario};
 
 const HELP: &str = "list the agent counts to simulate, such as `agents = [10, 100, 1000]`";
 
 /// Sets the meaning of the omitted key.
 pub(super) fn resolve(file: &ScenarioFile, scenario: &mut Scenario, findings: &mut Findings) {
-    if !file.agents.is_empty() || findings.is_written("agents") || findings.is_mistyped("agents") {
+    if scenario.agents.are_stated() {
         return;
     }
     let workload = &scenario.workload;
@@ -30,8 +29,9 @@ pub(super) fn resolve(file: &ScenarioFile, scenario: &mut Scenario, findings: &m
         let message = format!("`agents` is missing, but {what} depends on their number");
         return findings.report(Mistake::new(message).help(HELP));
     }
-    scenario.omitted_agents =
-        Some(if is_question { OmittedAgents::Searched } else { OmittedAgents::AsNeeded });
+    if !is_question {
+        scenario.agents = Agents::AsNeeded;
+    }
 }
 
 /// The first part of the scenario that counts the agents.

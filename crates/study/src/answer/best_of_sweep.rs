@@ -61,7 +61,8 @@ impl Sweep<'_> {
             rankings.extend(
                 grid.loaded
                     .scenario
-                    .agent_counts
+                    .agents
+                    .of_cells()
                     .iter()
                     .filter_map(|count| Ranking::of(grid, metric, *count)),
             );

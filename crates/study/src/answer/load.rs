@@ -72,7 +72,7 @@ impl Axis {
             Searched::Agents => Axis::of_count(scenario),
             Searched::Load(key)
                 if key.is_total_rate()
-                    && (scenario.recording.is_some() || scenario.has_agents_as_needed()) =>
+                    && (scenario.recording.is_some() || scenario.agents.are_as_needed()) =>
             {
                 Axis::Requests { unit: key.unit.clone() }
             }
@@ -103,7 +103,7 @@ impl Load {
     /// The load of a scenario at an agent count. It is the rate of open arrivals that are recorded, or have no agents.
     pub fn of_count(scenario: &Scenario, agent_count: u32) -> Load {
         let is_rate =
-            scenario.has_agents_as_needed() || scenario.recording.is_some() && !scenario.counts_users();
+            scenario.agents.are_as_needed() || scenario.recording.is_some() && !scenario.counts_users();
         match scenario.workload.arrivals.rate_hz(agent_count).filter(|hz| is_rate && *hz > 0.0) {
             Some(rate_hz) => Axis::Rate.at(rate_hz).served_by(scenario, agent_count),
             None => Axis::of_count(scenario).at(agent_count),
@@ -114,7 +114,7 @@ impl Load {
     pub(super) fn served_by(self, scenario: &Scenario, agent_count: u32) -> Load {
         let is_named = match self.axis {
             Axis::Agents | Axis::Users => false,
-            Axis::Key { .. } => !scenario.has_agents_as_needed(),
+            Axis::Key { .. } => !scenario.agents.are_as_needed(),
             Axis::Rate | Axis::Requests { .. } => {
                 scenario.recording.is_some() && !scenario.assumes_agents(agent_count)
             }

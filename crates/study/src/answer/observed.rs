@@ -78,7 +78,8 @@ impl<'a> Observed<'a> {
     pub fn of_counts(grid: Grid<'a>, topology: usize) -> Option<Observed<'a>> {
         let scenario = &grid.loaded.scenario;
         let own = grid.follow_ups.iter().find(|one| one.topology == topology);
-        if let Some(found) = own.and_then(|one| one.found.as_ref()).filter(|_| scenario.asks_for_count()) {
+        if let Some(found) = own.and_then(|one| one.found.as_ref()).filter(|_| scenario.agents.are_searched())
+        {
             let limits = &scenario.ceiling.limits;
             return Some(Observed::of_search((grid.loaded, topology), &Searched::Agents, limits, found));
         }
@@ -97,7 +98,7 @@ impl<'a> Observed<'a> {
 
     /// The answer in the unit that a search has. Where agents come as needed, the one cell of a grid stands for the load.
     pub(super) fn stated_answer(&self) -> Answer {
-        let is_of_load = self.counts().is_some() && self.loaded.scenario.has_agents_as_needed();
+        let is_of_load = self.counts().is_some() && self.loaded.scenario.agents.are_as_needed();
         match Searched::key_of_rate(self.loaded).filter(|_| is_of_load) {
             Some(key) => Answer { is_need: false, ..self.answer.clone().scaled(key.value) },
             None => self.answer.clone(),
@@ -112,7 +113,7 @@ impl<'a> Observed<'a> {
         found: &'a FoundCeiling,
     ) -> Observed<'a> {
         let scenario = &loaded.scenario;
-        let agent_count = scenario.agent_counts[0];
+        let agent_count = scenario.agents.of_first_cell();
         let runs = found.check().map(|check| &check.own_runs[..]).filter(|runs| !runs.is_empty());
         let load = Load::of_count(scenario, agent_count);
         let covers_all = |limit: &Limit| {
@@ -215,7 +216,7 @@ impl<'a> Observed<'a> {
             }
             Question::Ceiling { .. } => None,
         };
-        let agent_count = agent_count.unwrap_or(self.scenario().agent_counts[0]);
+        let agent_count = agent_count.unwrap_or(self.scenario().agents.of_first_cell());
         (Load::of_count(self.scenario(), agent_count), agent_count)
     }
 

@@ -264,7 +264,7 @@ pub(super) fn search_for_check(
     agent_count_max: u32,
     execution: &Execution<'_>,
 ) -> Result<FoundCeiling, ExperimentError> {
-    let cell = Cell { topology, agent_count: scenario.agent_counts[0] };
+    let cell = Cell { topology, agent_count: scenario.agents.of_first_cell() };
     let effort = SearchEffort { agent_count_max, ..SearchEffort::FULL };
     let mut scenario = scenario.clone();
     if scenario.ceiling.has_default_precision() {

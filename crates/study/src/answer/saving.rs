@@ -125,7 +125,7 @@ impl Observed<'_> {
     /// Whether the question is what a cache saves, because the scenario has no loads to choose among.
     pub(super) fn asks_for_saving(&self) -> bool {
         let scenario = self.scenario();
-        self.combination.is_none() && (scenario.agent_counts.len() == 1 || !scenario.grows_with_agents())
+        self.combination.is_none() && (!scenario.agents.has_several_counts() || !scenario.grows_with_agents())
     }
 }
 

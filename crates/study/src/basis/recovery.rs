@@ -30,7 +30,7 @@ impl Study {
         else {
             return Ok(None);
         };
-        let counts = &loaded.scenario.agent_counts;
+        let counts = loaded.scenario.agents.of_cells();
         let setting = searched.setting(check.value);
         let agent_count = match setting {
             Some(_) => counts[0],

@@ -89,7 +89,7 @@ fn has_ceiling_in_agents(variant: &Variant<'_>) -> bool {
     variant.scenario().is_some_and(|scenario| {
         let is_open_replay = scenario.recording.is_some() && !scenario.grows_with_agents();
         !is_open_replay
-            && !scenario.has_agents_as_needed()
+            && !scenario.agents.are_as_needed()
             && !scenario.replays_without_limit(&scenario.topologies[variant.cell().topology])
     })
 }

@@ -74,7 +74,7 @@ impl CommonLoad {
             Variable::Count => base.chosen_count(counts[0], target).max(scenario.agent_count_min()),
             _ => counts[0][0],
         };
-        let as_needed = sides.map(|side| side.scenario.has_agents_as_needed());
+        let as_needed = sides.map(|side| side.scenario.agents.are_as_needed());
         let mut load = CommonLoad::of_count(base, agent_count, as_needed);
         if scenario.grows_with_agents() {
             return load;

@@ -9,7 +9,7 @@ pub(super) fn factor([before, after]: [&Scenario; 2]) -> Option<f64> {
     if before.grows_with_agents() || after.grows_with_agents() {
         return None;
     }
-    let of_agents = match [before, after].map(Scenario::has_agents_as_needed) {
+    let of_agents = match [before, after].map(|scenario| scenario.agents.are_as_needed()) {
         // The rate of a recording only says when it was made.
         [_, true] if before.recording.is_some() => return None,
         [_, true] => f64::INFINITY,
@@ -22,7 +22,7 @@ pub(super) fn factor([before, after]: [&Scenario; 2]) -> Option<f64> {
 
 /// Whether the agents are the load, and all their counts have grown by one factor, apart from rounding.
 pub(super) fn scales_counts([before, after]: [&Scenario; 2]) -> bool {
-    let [counts, new_counts] = [before, after].map(|scenario| &scenario.agent_counts);
+    let [counts, new_counts] = [before, after].map(|scenario| scenario.agents.of_cells());
     let factor = most_agents(after) / most_agents(before);
     let is_scaled = |(count, new): (&u32, &u32)| (factor * f64::from(*count) - f64::from(*new)).abs() < 1.0;
     before.grows_with_agents()
@@ -37,7 +37,7 @@ pub(super) fn grown_count(count: f64, factor: f64) -> f64 {
 }
 
 fn most_agents(scenario: &Scenario) -> f64 {
-    scenario.agent_counts.iter().max().map_or(1.0, |count| f64::from(*count))
+    scenario.agents.of_last_cell().into()
 }
 
 /// The arrivals per second in the peak phase or, without any, the jobs of a backlog.

@@ -109,8 +109,8 @@ impl ResultPair {
     fn note_growth(&mut self, scenarios: [&Scenario; 2]) {
         let factor = growth::factor(scenarios);
         self.sides[1].ceilings.growth_factor = factor;
-        if let [[before], [after]] = scenarios.map(|scenario| &scenario.agent_counts[..]) {
-            let are_stated = !scenarios.iter().any(|scenario| scenario.asks_for_count());
+        if let [[before], [after]] = scenarios.map(|scenario| scenario.agents.of_cells()) {
+            let are_stated = !scenarios.iter().any(|scenario| scenario.agents.are_searched());
             self.grown_counts = (are_stated && growth::scales_counts(scenarios)).then_some([*before, *after]);
         }
         let Some(Ok(paired)) = &mut self.runs else { return };
@@ -118,7 +118,7 @@ impl ResultPair {
             let compared: BTreeSet<_> =
                 paired.cells.iter().map(|cell| (&cell.key.topology, &cell.key.axes)).collect();
             paired.missing.retain(|one| !compared.contains(&(&one.key.topology, &one.key.axes)));
-        } else if factor.is_some() && scenarios[0].agent_counts != scenarios[1].agent_counts {
+        } else if factor.is_some() && scenarios[0].agents.of_cells() != scenarios[1].agents.of_cells() {
             // A count that both sides have now gets more load.
             self.runs = Some(Err(Incomparable::NoCommonRuns));
             self.loads.clear();
@@ -176,7 +176,7 @@ impl ResultPair {
             let scenario = &base.base().scenario;
             let axes = self.sides[0].runs.as_ref().map(|runs| runs.axes().to_vec()).unwrap_or_default();
             let paired = PairedStudy::without_cells(&scenario.name, scenario.seed, VERSION, gate);
-            PairedStudy { axes, has_agents_as_needed: scenario.has_agents_as_needed(), ..paired }
+            PairedStudy { axes, has_agents_as_needed: scenario.agents.are_as_needed(), ..paired }
         });
         match index {
             Some(index) => paired.cells[index] = cell,

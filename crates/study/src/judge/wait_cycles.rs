@@ -23,7 +23,7 @@ impl Sample<'_> {
     pub(crate) fn can_deadlock(&self) -> bool {
         let is_coordinated = !self.scenario.topologies[self.topology].coordination.description().is_baseline;
         let mut graph = WaitGraph::of(self.scenario, is_coordinated, true);
-        if self.scenario.has_agents_as_needed() && !self.scenario.topologies[self.topology].binds_early() {
+        if self.scenario.agents.are_as_needed() && !self.scenario.topologies[self.topology].binds_early() {
             graph.edges.remove(&(Supply::Role(0), Supply::Role(0)));
         }
         if self.has_stray_steps() {

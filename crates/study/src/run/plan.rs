@@ -68,8 +68,9 @@ impl<'a> Plan<'a> {
         }
         let is_wanted =
             |topology: &usize| names.is_empty() || names.contains(&scenario.topologies[*topology].name);
-        let sizes =
-            |topology| scenario.agent_counts.iter().map(move |count| Cell { topology, agent_count: *count });
+        let sizes = |topology| {
+            scenario.agents.of_cells().iter().map(move |count| Cell { topology, agent_count: *count })
+        };
         let cells = (0..scenario.topologies.len()).filter(is_wanted).flat_map(sizes).collect();
         Ok(Plan { scenario, cells })
     }

@@ -94,7 +94,7 @@ impl CacheKeys {
         let mut common = Hasher::new();
         add(&mut common, SOURCES_BLAKE3.as_bytes());
         add(&mut common, whole.to_string().as_bytes());
-        add(&mut common, &[loaded.scenario.has_agents_as_needed().into()]);
+        add(&mut common, &[loaded.scenario.agents.are_as_needed().into()]);
         for file in files {
             add(&mut common, file.name.as_bytes());
             add(&mut common, &file.blake3);
@@ -125,7 +125,8 @@ impl CacheKeys {
             let normalized = scenario.changed(|copy| {
                 copy.name.clear();
                 copy.question.clear();
-                copy.agent_counts.clear();
+                // The key of each run has its count.
+                copy.agents.set_count(0);
                 copy.replicate_count = 0;
                 copy.ceiling = CeilingQuestion { recovery: copy.ceiling.recovery.take(), ..NO_QUESTION };
                 // A measurement can select a topology by its name. The two lists only cause notes.

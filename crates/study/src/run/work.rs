@@ -47,7 +47,7 @@ impl<'a> Work<'a> {
         opens_at: SimTime,
     ) -> RunRequest<'a> {
         let Work { scenario, cell: Cell { topology, agent_count }, timelines, .. } = *self;
-        let is_largest = scenario.agent_counts.iter().max() == Some(&agent_count);
+        let is_largest = scenario.agents.of_last_cell() == agent_count;
         let has_timeline = is_largest && timelines == Timelines::LargestOnly;
         RunRequest {
             scenario,

@@ -29,7 +29,7 @@ impl Study {
             }
         })?;
         for (own, basis) in follow_ups.iter_mut().zip(bases) {
-            if let Some(found) = own.found.as_mut().filter(|_| self.base().scenario.asks_for_count()) {
+            if let Some(found) = own.found.as_mut().filter(|_| self.base().scenario.agents.are_searched()) {
                 found.basis = basis.clone();
             }
             own.basis = basis;

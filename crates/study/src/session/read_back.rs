@@ -100,7 +100,7 @@ impl ReadBack {
         let loaded = study.base();
         let scenario = &loaded.scenario;
         let own = &scenario.topologies[topology];
-        let counts = &scenario.agent_counts;
+        let counts = scenario.agents.of_cells();
         let agent_count = *counts.iter().rfind(|count| **count <= AGENT_COUNT_MAX).unwrap_or(&counts[0]);
         let load = stated_load(scenario, agent_count);
         let omitted = omitted(loaded, topology, agent_count);
@@ -115,10 +115,10 @@ impl ReadBack {
             .and_then(|single| LoneRun::of(&single, topology, agent_count, has_cpu));
         let has_own_agents =
             scenario.workload.graph.is_a_task_alone() && matches!(load, StatedLoad::Clients { .. });
-        let is_shared = !has_own_agents && (agent_count > 1 || scenario.asks_for_count());
+        let is_shared = !has_own_agents && (agent_count > 1 || scenario.agents.are_searched());
         ReadBack {
             topology: own.name.clone(),
-            agent_count: scenario.omitted_agents.is_none().then_some(agent_count),
+            agent_count: scenario.agents.are_stated().then_some(agent_count),
             load,
             early_binding: Some(own.assignment).filter(|rule| is_shared && *rule != Assignment::AnyIdle),
             request: run.map(|run| LoneRequest::of(scenario, agent_count, &run, has_cpu)),
@@ -179,7 +179,7 @@ fn demand(scenario: &Scenario, agent_count: u32, runs: Measured<'_>, load: &Reso
     let mut quotas = scenario.models.quotas.iter();
     let size = match (quotas.find(|quota| quota.id == load.id), &load.id) {
         (Some(quota), _) => quota.size()?,
-        (None, ResourceId::Agents(_)) if scenario.omitted_agents.is_some() => return None,
+        (None, ResourceId::Agents(_)) if !scenario.agents.are_stated() => return None,
         (None, ResourceId::Agents(_)) => {
             let team = Role::divide(&scenario.roles, agent_count)[scenario.role_index(&load.id)?];
             Size { count: team.count.into(), ..used.size }
@@ -198,7 +198,7 @@ fn on_only_role(scenario: &Scenario, agent_count: u32, runs: Measured<'_>) -> Op
     let agents = ResourceLoad::new(ResourceKind::Agents, ResourceId::Agents(None), 0.0);
     let size = Size { count: agent_count.into(), unit: SizeUnit::Agents, period_s: None };
     Demand::new(scenario, &agents, size, runs.mean_of(|report| report.agent_s))
-        .filter(|_| scenario.roles.len() == 1 && scenario.omitted_agents.is_none() && !has_own_agents)
+        .filter(|_| scenario.roles.len() == 1 && scenario.agents.are_stated() && !has_own_agents)
 }
 
 fn omitted(loaded: &Loaded, topology: usize, agent_count: u32) -> Vec<Omitted> {

@@ -156,7 +156,7 @@ impl<'a> Session<'a> {
         let execution = Execution { observer: &uncounted, keeping, ..self.execution };
         let depth = self.stage_depth.unwrap_or(Depth::Full);
         let mut searched = self.search_for_checks(plan, &execution)?;
-        if self.study.base().scenario.asks_for_count() {
+        if self.study.base().scenario.agents.are_searched() {
             searched.follow_ups = self.search_counts(&cells[0], &execution).map_err(StudyError::Search)?;
         } else if self.study.loaded.axes().is_empty() {
             searched.follow_ups = self.study.narrow(&cells[0], &execution).map_err(StudyError::Search)?;
@@ -206,7 +206,8 @@ impl<'a> Session<'a> {
 
     fn report_preliminary(&self, cells: Vec<Vec<CellResult>>) {
         // The conditions of a sweep can leave a combination without small cells.
-        let has_answer = !cells.iter().any(Vec::is_empty) && !self.study.base().scenario.asks_for_count();
+        let has_answer =
+            !cells.iter().any(Vec::is_empty) && !self.study.base().scenario.agents.are_searched();
         if let Some(receive) = self.on_preliminary.filter(|_| has_answer) {
             receive(&Runs { cells, searched: None, precision: None });
         }

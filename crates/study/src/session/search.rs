@@ -45,14 +45,14 @@ impl Study {
         }
         let mut row = CeilingRow { topology, found, own_limits: None };
         self.add_basis((loaded, topology), searched, &mut row.found, execution)?;
-        let own_load = match (searched, &loaded.scenario.agent_counts[..]) {
-            _ if loaded.scenario.asks_for_count() => None,
+        let own_load = match (searched, loaded.scenario.agents.of_cells()) {
+            _ if loaded.scenario.agents.are_searched() => None,
             (Searched::Agents, [agent_count]) => Some(f64::from(*agent_count)),
             (Searched::Load(key), [_]) if *searched == Searched::load_of(loaded) => Some(key.value),
             _ => None,
         };
         if let Some(value) = own_load {
-            let cell = Cell { topology, agent_count: loaded.scenario.agent_counts[0] };
+            let cell = Cell { topology, agent_count: loaded.scenario.agents.of_first_cell() };
             row.found.judge_own_load(&loaded.scenario, cell, value, execution)?;
         }
         let remedy = row.found.remedy.as_mut();

@@ -41,7 +41,7 @@ impl Study {
         knob: Option<&str>,
         has_crossover: bool,
     ) -> Result<Searched, RequestError> {
-        let (file, agent_counts) = (&self.base().file, &self.base().scenario.agent_counts);
+        let (file, agent_counts) = (&self.base().file, self.base().scenario.agents.stated());
         // Loading a value reports a mistyped key or an invalid value with its location.
         let load = |key: &VariedKey, value| {
             self.with_sources(self.sources().clone().with_override(&key.assignment(value)))

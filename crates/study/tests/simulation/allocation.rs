@@ -104,7 +104,7 @@ fn run_of(scenario: &Scenario) -> RunSummary {
     let request = RunRequest {
         scenario,
         topology: &scenario.topologies[0],
-        agent_count: scenario.agent_counts[0],
+        agent_count: scenario.agents.of_first_cell(),
         replicate: 0,
         opens_at: SimTime::from_ns(1),
         timeline_bin_count: 200,

@@ -221,9 +221,9 @@ fn all_event_queues_give_the_same_result_for_every_shipped_scenario() {
         };
         let mut scenario = load_file(&file, trace).scenario;
         scenario.budget.events = event_count;
-        let sizes = scenario.agent_counts.clone();
+        let sizes = scenario.agents.of_cells().to_vec();
         for agent_count in [sizes[0], sizes[sizes.len() - 1]].into_iter().take(size_count) {
-            scenario.agent_counts = vec![agent_count];
+            scenario.agents.set_count(agent_count);
             for topology in &scenario.topologies {
                 let heap = run_of(&scenario, topology, QueueKind::Heap);
                 for queue_kind in [QueueKind::Buckets, QueueKind::Auto] {

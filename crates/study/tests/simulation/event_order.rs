@@ -38,7 +38,7 @@ fn run_and_observe(text: &str, tie_order: TieOrder) -> OrderLog {
     let request = RunRequest {
         scenario: &scenario,
         topology: &scenario.topologies[0],
-        agent_count: scenario.agent_counts[0],
+        agent_count: scenario.agents.of_first_cell(),
         replicate: 0,
         opens_at: SimTime::ZERO,
         timeline_bin_count: 0,

@@ -165,7 +165,7 @@ pub(crate) fn first_request<'a>(scenario: &'a Scenario, topology: &'a Topology) 
     RunRequest {
         scenario,
         topology,
-        agent_count: scenario.agent_counts[0],
+        agent_count: scenario.agents.of_first_cell(),
         replicate: 0,
         opens_at: SimTime::ZERO + scenario.horizon.warm_up.unwrap_or_default(),
         timeline_bin_count: 0,

@@ -39,7 +39,7 @@ pub(super) fn answer(study: &RunStudy<'_>) -> Option<Chart> {
     }
     let saves = |topology| Saving::of(study.grid(), topology).is_some();
     let asks_for_saving =
-        loaded.scenario.agent_counts.len() == 1 && study.topologies().into_iter().any(saves);
+        !loaded.scenario.agents.has_several_counts() && study.topologies().into_iter().any(saves);
     if let Some(chart) = asks_for_saving.then(|| super::cost::cost(study)).flatten() {
         return Some(Chart { heading: with_question_as_title(chart.heading), ..chart });
     }
@@ -51,7 +51,7 @@ pub(super) fn answer(study: &RunStudy<'_>) -> Option<Chart> {
         let chart = super::supported::supported(study);
         return Some(Chart { heading: with_question_as_title(chart.heading), ..chart });
     }
-    match loaded.scenario.agent_counts[..] {
+    match *loaded.scenario.agents.stated() {
         [_, .., largest] if topology_count > LINE_COUNT_MAX => {
             let cells = study.cells.iter().filter(|cell| cell.cell.agent_count == largest);
             let cells: Vec<CellResult> = cells.cloned().collect();

@@ -23,7 +23,7 @@ const NEAR_FACTOR: f64 = 1.1;
 pub(super) fn overview(study: &RunStudy<'_>, title: Option<&str>) -> Option<Overview> {
     let (scenario, topologies) = (&study.loaded.scenario, study.topologies());
     let is_of_load =
-        scenario.agent_counts.len() > 1 && !scenario.is_one_job() && scenario.recording.is_none();
+        scenario.agents.has_several_counts() && !scenario.is_one_job() && scenario.recording.is_none();
     if !(is_of_load || study.is_comparison()) || topologies.len() > LINE_COUNT_MAX {
         return None;
     }

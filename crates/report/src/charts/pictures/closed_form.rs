@@ -11,7 +11,7 @@ use crate::studies::RunStudy;
 /// A curve for each topology that has a closed form, with enough points to show the bend at saturation.
 pub(super) fn closed_forms(study: &RunStudy<'_>, value: impl Fn(Prediction) -> Option<f64>) -> Vec<Series> {
     let scenario = &study.loaded.scenario;
-    let sizes = fine_sizes(&scenario.agent_counts);
+    let sizes = fine_sizes(scenario.agents.of_cells());
     let line = |index: usize| {
         let topology = &scenario.topologies[index];
         let at = |count: &u32| Some((f64::from(*count), value(predict(scenario, topology, *count)?)?));

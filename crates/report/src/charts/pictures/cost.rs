@@ -37,7 +37,7 @@ pub(super) fn cost(study: &RunStudy<'_>) -> Option<Chart> {
     let largest = cells().map(|cell| cell.cell.agent_count).max().filter(|_| !segments.is_empty())?;
     let mut periods: Vec<Period> = vec![|model| model.cost, |model| model.cost_per_day];
     periods.truncate(if study.grid().has_daily_cost() { 2 } else { 1 });
-    let is_by_agent_count = study.loaded.scenario.agent_counts.len() > 1
+    let is_by_agent_count = study.loaded.scenario.agents.has_several_counts()
         && segments.len() <= SEGMENT_COUNT_MAX
         && cells().all(|cell| cell.estimate_of(MetricKey::CostPerRequest).is_some());
     let mut bars = match is_by_agent_count {
@@ -122,7 +122,7 @@ fn by_agent_count(study: &RunStudy<'_>, segments: &[Segment<'_>], periods: &[Per
     };
     StackedBars {
         category_label: "agents".to_owned(),
-        categories: study.loaded.scenario.agent_counts.iter().copied().map(short_count).collect(),
+        categories: study.loaded.scenario.agents.of_cells().iter().copied().map(short_count).collect(),
         parts: segments.iter().enumerate().map(part).collect(),
         measures: measures(periods),
         panels: panels(study, periods, |topology, period| {

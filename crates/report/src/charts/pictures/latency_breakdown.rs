@@ -57,7 +57,7 @@ pub(super) fn bars_of_cells(
     });
     let bars = StackedBars {
         category_label: "agents".to_owned(),
-        categories: study.loaded.scenario.agent_counts.iter().copied().map(short_count).collect(),
+        categories: study.loaded.scenario.agents.of_cells().iter().copied().map(short_count).collect(),
         measures: vec![measure],
         panels: panels.collect(),
         parts,

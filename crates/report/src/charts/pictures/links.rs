@@ -13,7 +13,7 @@ pub(super) fn links(study: &RunStudy<'_>) -> Option<Chart> {
     let series = topology_series(study, MetricKey::Links);
     let sends_any =
         |line: &Series| line.points.iter().any(|point| point.value().is_some_and(|links| links > 0.0));
-    if study.loaded.scenario.agent_counts.len() < 2 || !series.iter().any(sends_any) {
+    if !study.loaded.scenario.agents.has_several_counts() || !series.iter().any(sends_any) {
         return None;
     }
     let has_hub = study.cells.iter().any(|cell| !cell.values_of(MetricKey::HubCpu).is_empty());
@@ -57,7 +57,7 @@ pub(super) fn links_of_hub(study: &RunStudy<'_>) -> Series {
 }
 
 fn guide(study: &RunStudy<'_>, label: &str, count_of: fn(f64) -> f64) -> Series {
-    let sizes = fine_sizes(&study.loaded.scenario.agent_counts).into_iter().map(f64::from);
+    let sizes = fine_sizes(study.loaded.scenario.agents.of_cells()).into_iter().map(f64::from);
     let points = sizes.map(|size| Point::at(size, count_of(size)));
     let points = points.filter(|point| point.value().is_some_and(|count| count > 0.0));
     Series::new(label, Color::Ideal).with_points(points.collect::<Vec<Point>>()).dotted()

@@ -179,7 +179,7 @@ const AS_BARS: [&str; 5] = ["answer", "latency", "hub_cpu", "resources", "throug
 fn charts(study: &RunStudy<'_>) -> Vec<(&'static str, Chart)> {
     let learning = LEARNING_CHARTS.into_iter().filter(|_| study.has_problems());
     let all = CHARTS.into_iter().chain(learning);
-    let fitting = |name, chart| match study.loaded.scenario.agent_counts[..] {
+    let fitting = |name, chart| match *study.loaded.scenario.agents.of_cells() {
         [agent_count] if AS_BARS.contains(&name) => single_agent_count::as_bars(study, chart, agent_count),
         _ => chart,
     };
@@ -189,7 +189,7 @@ fn charts(study: &RunStudy<'_>) -> Vec<(&'static str, Chart)> {
 /// An agent count as text, or the load that it stands for in a replay or without agents.
 fn size(study: &RunStudy<'_>, agent_count: u32) -> String {
     let scenario = &study.loaded.scenario;
-    if scenario.recording.is_some() || scenario.has_agents_as_needed() {
+    if scenario.recording.is_some() || scenario.agents.are_as_needed() {
         return loads::load(&Load::of_count(scenario, agent_count), &Terms::default());
     }
     ceiling_numbers::counted(agent_count, if scenario.agents_are_users() { "user" } else { "agent" })
@@ -204,14 +204,14 @@ fn by_count(study: &RunStudy<'_>) -> String {
 fn relabeled(study: &RunStudy<'_>, mut chart: Chart) -> Chart {
     let scenario = &study.loaded.scenario;
     let noun =
-        if scenario.has_agents_as_needed() { "multiple of the stated load" } else { study.size_noun() };
+        if scenario.agents.are_as_needed() { "multiple of the stated load" } else { study.size_noun() };
     let label = match &mut chart.body {
         Body::Lines(LineChart { x, .. }) | Body::Intervals(IntervalBars { x, .. }) => Some(&mut x.label),
         Body::Bars(bars) => Some(&mut bars.category_label),
         Body::Map(_) => None,
     };
     label.into_iter().filter(|label| *label == "agents").for_each(|label| *label = noun.to_owned());
-    if scenario.has_agents_as_needed() {
+    if scenario.agents.are_as_needed() {
         let Heading { title, subtitle, .. } = &mut chart.heading;
         for text in [title, subtitle] {
             *text = text.replace(&by_count(study), &format!(", {}", size(study, 1)));

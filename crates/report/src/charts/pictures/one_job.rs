@@ -19,7 +19,7 @@ const USE_COLORS: [usize; 6] = [6, 1, 2, 3, 5, 0];
 
 pub(super) fn speedup(study: &RunStudy<'_>) -> Option<Chart> {
     let scenario = &study.loaded.scenario;
-    let [first, .., last] = scenario.agent_counts[..] else { return None };
+    let [first, .., last] = *scenario.agents.stated() else { return None };
     let compared = study.cells.iter().find(|cell| cell.estimate_of(MetricKey::Speedup).is_some())?;
     let fewest = scenario.agent_count_min();
     let ideal = [first, last].map(|count| Point::at(count.into(), f64::from(count) / f64::from(fewest)));

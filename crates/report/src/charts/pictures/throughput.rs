@@ -28,7 +28,8 @@ pub(super) fn throughput(study: &RunStudy<'_>) -> Option<Chart> {
 /// so the line is not labeled as ideal for them.
 fn proportional(study: &RunStudy<'_>) -> Option<Series> {
     let scenario = &study.loaded.scenario;
-    let (first, last) = (*scenario.agent_counts.first()?, *scenario.agent_counts.last()?);
+    let first = scenario.agents.of_first_cell();
+    let last = scenario.agents.of_last_cell();
     let smallest = study.cells.iter().filter(|cell| cell.cell.agent_count == first);
     let rates = smallest.filter_map(|cell| Some(study.estimate(cell, MetricKey::Throughput)?.mean));
     let best = rates.fold(0.0, f64::max);

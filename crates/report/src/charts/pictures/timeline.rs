@@ -27,7 +27,7 @@ pub(super) fn timeline(study: &RunStudy<'_>) -> Option<Chart> {
         convert_panel(study.rate_unit(), panel.with_series(series))
     });
     let panels: Vec<Panel> = panels.filter(is_visible).collect();
-    let largest = study.loaded.scenario.agent_counts.last().copied().unwrap_or(0);
+    let largest = study.loaded.scenario.agents.of_last_cell();
     let runs = cells().flat_map(|cell| &cell.runs);
     let warm_up_s = runs.map(|run| run.summary.warm_up_s).fold(0.0, f64::max);
     if panels.is_empty() {

@@ -39,7 +39,7 @@ pub(super) fn traffic(study: &RunStudy<'_>) -> Option<Chart> {
     });
     let chart = StackedBars {
         category_label: "agents".to_owned(),
-        categories: study.loaded.scenario.agent_counts.iter().copied().map(short_count).collect(),
+        categories: study.loaded.scenario.agents.of_cells().iter().copied().map(short_count).collect(),
         parts: kinds.iter().enumerate().map(|(index, kind)| Part::new(kind_label(kind), index)).collect(),
         measures: vec![
             Measure::amounts("messages per task", Unit::Count),

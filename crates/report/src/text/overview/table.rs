@@ -48,7 +48,7 @@ const PATHS: Column = ("paths", MetricKey::PathsInWindow);
 /// Returns `None` if even one row for each topology and swept value would be too many, or if a search has chosen the counts.
 pub(super) fn table(swept: &SweepStudy<'_>) -> Option<Table> {
     let (first, rate_unit) = (swept.first(), swept.rate_unit());
-    if first.loaded.scenario.asks_for_count() {
+    if first.loaded.scenario.agents.are_searched() {
         return None;
     }
     let line_count = first.topologies().len() * swept.results.len();
@@ -216,7 +216,7 @@ fn cut(name: &str) -> String {
 /// Chooses at most `count_max` agent counts, in this priority: the largest, the nearest within every ceiling, the smallest,
 /// and then the rest in descending order.
 fn shown_sizes(study: &RunStudy<'_>, count_max: usize) -> Vec<u32> {
-    let all = &study.loaded.scenario.agent_counts;
+    let all = study.loaded.scenario.agents.of_cells();
     let within = study.topologies().into_iter().filter_map(|topology| {
         let sizes = study.supported_sizes(topology);
         Some(sizes.beyond().and(sizes.last())?.agent_count())

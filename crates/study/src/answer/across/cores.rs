@@ -27,7 +27,7 @@ impl UnequalCores {
     /// Returns `None` if the cores are equal, or limit no topology.
     pub fn of(all: &[Observed<'_>]) -> Option<Self> {
         let loaded = all.first()?.loaded;
-        let largest = *loaded.scenario.agent_counts.last()?;
+        let largest = loaded.scenario.agents.of_last_cell();
         let mut agent_count = all[0].counts().map(|_| largest);
         let mut names_by_cores: BTreeMap<u32, Vec<String>> = BTreeMap::new();
         let mut is_limiting = false;

@@ -32,7 +32,7 @@ pub(in crate::answer) fn notes(all: &[Observed<'_>]) -> Vec<Note> {
 impl Observed<'_> {
     /// Whether topologies are compared at the results of their searches. One listed agent count is compared by latency.
     pub(super) fn is_ranked_by_search(&self) -> bool {
-        self.asks_for_ceiling() || self.scenario().agent_counts.len() > 1
+        self.asks_for_ceiling() || self.scenario().agents.has_several_counts()
     }
 }
 
@@ -104,7 +104,7 @@ fn ratios_in_range(pair: [&Observed<'_>; 2], number: fn(&Headline) -> Option<f64
 /// Compares the mean latency, or the time to finish a backlog, at the largest listed agent count. Runs are paired by replicate.
 fn by_latency(all: &[Observed<'_>]) -> Option<Note> {
     let loaded = all.first()?.loaded;
-    let count = *loaded.scenario.agent_counts.last()?;
+    let count = loaded.scenario.agents.of_last_cell();
     let metric = end_of_backlog(&loaded.scenario).unwrap_or(MetricKey::TaskLatencyMean);
     let mut ranked: Vec<_> = all.iter().filter_map(|one| with_mean(one, count, metric)).collect();
     ranked.sort_by(|one, other| one.2.total_cmp(&other.2));

@@ -51,7 +51,7 @@ fn compared_count(all: &[Observed<'_>]) -> Option<u32> {
         let mut sizes = one.counts().into_iter().flat_map(|counts| &counts.sizes.all);
         sizes.any(|size| size.agent_count() == count && size.judgement.support() == Support::Supported)
     };
-    let counts = first.scenario().agent_counts.iter().copied();
+    let counts = first.scenario().agents.of_cells().iter().copied();
     let fallback =
         if first.counts()?.sizes.grows { counts.clone().next() } else { counts.clone().next_back() };
     counts.rev().find(|count| all.iter().all(|one| supports(one, *count))).or(fallback)

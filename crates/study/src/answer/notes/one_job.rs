@@ -91,7 +91,7 @@ fn last_helpful(done: &[&CellResult]) -> Option<usize> {
 pub fn helpful_count_max(grid: Grid<'_>, topology: usize) -> Option<u32> {
     let done = finished(&grid.sizes(topology));
     Some(done[last_helpful(&done)?].cell.agent_count)
-        .filter(|count| Some(count) < grid.loaded.scenario.agent_counts.last())
+        .filter(|count| *count < grid.loaded.scenario.agents.of_last_cell())
 }
 
 /// How many times as fast `more` agents are as `fewer`, paired by replicate.

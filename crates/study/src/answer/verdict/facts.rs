@@ -48,7 +48,7 @@ impl JudgedLoad {
     pub(super) fn of(scenario: &Scenario, size: &SizeJudgement<'_>) -> JudgedLoad {
         let judgement = &size.judgement;
         let is_replay = scenario.recording.is_some();
-        let is_load = is_replay || scenario.has_agents_as_needed() || scenario.grows_with_agents();
+        let is_load = is_replay || scenario.agents.are_as_needed() || scenario.grows_with_agents();
         let fails = judgement.violations.first().is_some_and(|first| !first.is_overload());
         // More agents would relieve neither a coordinator that is overloaded, nor a database or a log's partitions.
         let is_elsewhere = judgement.bottleneck.as_ref().is_some_and(|QueueLoad { resource, .. }| {

@@ -12,7 +12,7 @@ use crate::search::{SizeJudgement, SupportedSizes};
 pub(super) fn line(observed: &Observed<'_>, counts: &Counts<'_>) -> Option<VerdictLine> {
     let scenario = observed.scenario();
     let sizes = &counts.sizes;
-    if scenario.recording.is_some() || scenario.has_agents_as_needed() {
+    if scenario.recording.is_some() || scenario.agents.are_as_needed() {
         let next = sizes.beyond().map(|size| JudgedLoad::of(scenario, size));
         return Some(VerdictLine::new(Verdict::AtLoad {
             judged: JudgedLoad::of(scenario, sizes.reported()?),

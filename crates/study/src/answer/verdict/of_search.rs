@@ -80,13 +80,13 @@ pub(super) fn estimate(observed: &Observed<'_>, search: &Search<'_>) -> Option<V
 /// The requests per second that the speed of a log or the size of a burst stands for, in a scenario without agents.
 fn rate_hz_at(observed: &Observed<'_>, load: &Load) -> Option<f64> {
     let scenario = observed.scenario();
-    let own = Searched::key_of_rate(observed.loaded).filter(|_| scenario.has_agents_as_needed())?;
+    let own = Searched::key_of_rate(observed.loaded).filter(|_| scenario.agents.are_as_needed())?;
     matches!(&load.axis, Axis::Key { key, .. } if *key == own.key)
         .then_some(scenario.workload.arrivals.rate_hz(1)? * load.value / own.value)
 }
 
 fn served(scenario: &Scenario, load: Load) -> Load {
-    load.served_by(scenario, scenario.agent_counts[0])
+    load.served_by(scenario, scenario.agents.of_first_cell())
 }
 
 /// What is known about a ceiling without an estimate.

@@ -172,7 +172,7 @@ impl Sum {
         let scenario = focus.scenario();
         let peak_ratio = demand.as_ref().map_or(1.0, |demand| demand.peak_ratio);
         let (rate_hz, clients) = match focus.measured.load()? {
-            StatedLoad::Rate { peak_hz } if demand.is_some() || scenario.has_agents_as_needed() => {
+            StatedLoad::Rate { peak_hz } if demand.is_some() || scenario.agents.are_as_needed() => {
                 (peak_ratio * peak_hz, None)
             }
             StatedLoad::Clients { count, think_s } => {

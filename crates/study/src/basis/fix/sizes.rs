@@ -153,7 +153,7 @@ impl<'a> Sizes<'a> {
 
     fn change(&self) -> Change {
         let scenario = self.focus.scenario();
-        let has_free_count = !scenario.grows_with_agents() && !scenario.has_agents_as_needed();
+        let has_free_count = !scenario.grows_with_agents() && !scenario.agents.are_as_needed();
         let mut values = BTreeMap::new();
         let mut agent_count = None;
         for (id, factor) in &self.factors {

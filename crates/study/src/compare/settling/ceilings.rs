@@ -132,7 +132,7 @@ impl Settling<'_> {
             (precision_ratio * self.gate.increase_max).max(PRECISION_MIN);
 
         let scenario = &subject.loaded.scenario;
-        let own_count = self.pair.ceilings()[side].agent_count.unwrap_or(scenario.agent_counts[0]);
+        let own_count = self.pair.ceilings()[side].agent_count.unwrap_or(scenario.agents.of_first_cell());
         let counts =
             saved.iter().filter(|one| one.variable == Variable::Count && searched == Searched::Agents);
         let largest =
@@ -140,7 +140,7 @@ impl Settling<'_> {
         let agent_count_max = largest.map_or(own_count, |count| own_count.max((REACH_FACTOR * count) as u32));
         let Some(execution) = self.execution(&subject, agent_count_max) else { return Ok(None) };
         let effort = SearchEffort {
-            agent_count_max: match scenario.has_agents_as_needed() {
+            agent_count_max: match scenario.agents.are_as_needed() {
                 true => scenario.ceiling.agent_count_max,
                 false => agent_count_max,
             },

@@ -71,7 +71,7 @@ impl<'a> Settling<'a> {
         let sides = subjects.each_ref().map(|subject| &subject.loaded);
         let counts = [0, 1].map(|side| match &saved[side].agent_count {
             Some(count) if !sides[side].scenario.grows_with_agents() => std::slice::from_ref(count),
-            _ => &sides[side].scenario.agent_counts[..],
+            _ => sides[side].scenario.agents.of_cells(),
         });
         let judged = [&base.supported, &base.unsupported, &base.unconfirmed].into_iter().flatten();
         let target = judged.copied().next().filter(|_| saved[0].command == Command::Plan);

@@ -76,7 +76,7 @@ pub(crate) fn find(
     grid: &[CellResult],
 ) -> Result<FoundCeiling, ExperimentError> {
     let range = sizes(scenario, question);
-    let (searched, start) = (scenario.as_searched(question), scenario.agent_counts[0].into());
+    let (searched, start) = (scenario.as_searched(question), scenario.agents.of_first_cell().into());
     let grid = if matches!(searched, Cow::Borrowed(_)) { grid } else { &[] };
     let peak =
         PeakSearch { variable: &Size { grid, ..Size::of(&searched) }, topology, question, execution, start };
@@ -95,7 +95,7 @@ pub(crate) fn find(
     let range = Range { max: runaway.map_or(range.max, |count| (count - 1).into()), ..range };
     let mut found = find_in(range)?;
     if let Some(count) = most_without_losses(&mut found, scenario, topology, execution)? {
-        let second = find_from(&scenario.changed(|copy| copy.agent_counts = vec![count]), range)?;
+        let second = find_from(&scenario.changed(|copy| copy.agents.set_count(count)), range)?;
         let event_count = found.event_count + second.event_count;
         found = FoundCeiling { event_count, ..if second.holds_at.is_some() { second } else { found } };
     }
@@ -113,7 +113,7 @@ pub(crate) fn find(
     let failing = failing.map(|check| check.value as u32);
     let mut search = RemedySearch {
         scenario,
-        cell: Cell { topology, agent_count: scenario.agent_counts[scenario.agent_counts.len() - 1] },
+        cell: Cell { topology, agent_count: scenario.agents.of_last_cell() },
         execution,
         agent_count_max: question.agent_count_max,
         event_count_max: question.event_count_max,
@@ -210,7 +210,7 @@ fn first_count(scenario: &Scenario, range: Range) -> f64 {
     let arrivals = &scenario.workload.arrivals;
     let is_fixed = arrivals.rate_hz(1).is_some_and(|hz| arrivals.rate_hz(2) == Some(hz));
     let best = is_fixed.then(|| scenario.agent_count_of_highest_capacity(range.max as u32)).flatten();
-    best.map_or(scenario.agent_counts[0].into(), |count| range.nearest(count.into()))
+    best.map_or(scenario.agents.of_first_cell().into(), |count| range.nearest(count.into()))
 }
 
 /// Searches between `ends` for the smallest whole agent count that meets all criteria. The result is in
@@ -251,7 +251,7 @@ pub(super) fn sizes(scenario: &Scenario, question: &CeilingQuestion) -> Range {
 
 /// The fewest agents of whom each failing fraction is at least one. A smaller team would pass only because it escapes the fault.
 fn fewest_with_faults(scenario: &Scenario) -> u32 {
-    let own_count = scenario.agent_counts.last().copied().unwrap_or_default();
+    let own_count = scenario.agents.of_last_cell();
     let of_fault = |fault: &FaultConfig| match fault.target {
         FaultTarget::Agents(ratio) if scenario.grows_with_agents() => Some((1.0 / ratio).ceil() as u32),
         _ => None,

@@ -78,7 +78,7 @@ impl<'a> LargerTeams<'a> {
         (shared_ratio < STRAINED_RATIO).then_some(())?;
         Some(LargerTeams {
             judgement: judge(sample),
-            own_count: scenario.agent_counts[0].into(),
+            own_count: scenario.agents.of_first_cell().into(),
             variant: Variant::of_model(scenario, Cell { topology, agent_count }, execution),
             failing,
             shared_ratio,

@@ -40,7 +40,7 @@ pub(super) fn too_many_max(scenario: &Scenario, topology: usize, enough: f64, is
         return f64::INFINITY;
     }
     let factor = if topology.failover.has_heartbeats { IDLE_SEARCH_FACTOR } else { ANSWER_SEARCH_FACTOR };
-    scenario.agent_counts.iter().copied().map(f64::from).fold(factor * enough, f64::max)
+    scenario.agents.of_cells().iter().copied().map(f64::from).fold(factor * enough, f64::max)
 }
 
 /// Whether the `bottleneck` of a `cell` is a coordinator beyond its limit, which more agents would not relieve. They would if

@@ -14,7 +14,7 @@ impl Study {
         topology: usize,
         execution: &Execution<'a>,
     ) -> Variant<'a> {
-        let cell = Cell { topology, agent_count: loaded.scenario.agent_counts[0] };
+        let cell = Cell { topology, agent_count: loaded.scenario.agents.of_first_cell() };
         Variant::of(self.original(loaded), cell, execution)
     }
 }

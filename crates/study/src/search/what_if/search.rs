@@ -91,7 +91,7 @@ impl Variant<'_> {
         let Cell { topology, agent_count } = self.cell;
         // Agents that come as needed still end at the most that the search may try.
         let count_max = scenario.unqueued_count().max(question.agent_count_max.into());
-        let is_in_range = |own: &Scenario| !own.has_agents_as_needed() || own.unqueued_count() <= count_max;
+        let is_in_range = |own: &Scenario| !own.agents.are_as_needed() || own.unqueued_count() <= count_max;
         let read = &|value: f64| {
             self.with(searched.setting(value)).edited(Edit::LongEnough).scenario().filter(is_in_range)
         };
@@ -100,7 +100,7 @@ impl Variant<'_> {
         let mut found = match searched {
             Searched::Agents => {
                 if let Some(start) = effort.start {
-                    scenario.agent_counts = vec![(start as u32).min(question.agent_count_max)];
+                    scenario.agents.set_count((start as u32).min(question.agent_count_max));
                 }
                 find(&scenario, topology, question, execution, effort.purpose, grid)
             }

@@ -21,7 +21,7 @@ impl Searched {
         let scenario = &loaded.scenario;
         let is_replay = scenario.recording.as_ref().is_some_and(|recording| !recording.has_jobs);
         let key =
-            (is_replay || scenario.has_agents_as_needed()).then(|| Searched::key_of_rate(loaded)).flatten();
+            (is_replay || scenario.agents.are_as_needed()).then(|| Searched::key_of_rate(loaded)).flatten();
         key.filter(|key| key.is_total_rate() || !is_replay).map_or(Searched::Agents, Searched::Load)
     }
 

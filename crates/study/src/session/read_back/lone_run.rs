@@ -52,7 +52,7 @@ impl LoneRun {
         let small_count = if is_single { SINGLE_STEP_AGENT_COUNT } else { SMALL_AGENT_COUNT }
             .max(scenario.agent_count_min());
         let agent_count = match () {
-            () if scenario.asks_for_count() => small_count,
+            () if scenario.agents.are_searched() => small_count,
             () if has_cpu => agent_count,
             () => agent_count.min(small_count),
         };

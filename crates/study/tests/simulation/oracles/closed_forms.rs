@@ -90,7 +90,7 @@ fn ceiling(text: &str, overrides: &[&str]) -> Option<f64> {
 fn assert_prediction_holds(text: &str, overrides: &[&str]) {
     let sweep = Sweep::of_text(text, overrides);
     let topology = &sweep.scenario.topologies[0];
-    for agent_count in &sweep.scenario.agent_counts {
+    for agent_count in sweep.scenario.agents.of_cells() {
         let theory = predict(&sweep.scenario, topology, *agent_count).expect("there is a closed form");
         let claims = [(HottestStation, theory.utilisation), (Throughput, theory.throughput_hz)];
         assert_agrees(&sweep, &topology.name, *agent_count, &claims);

@@ -50,7 +50,7 @@ fn the_comparison_detects_fewer_contacts_and_more_agents() {
     for change in ["topology.learning.outcome_routing.prefix_contacts=10", "agents=[1500]"] {
         let settings = ["agents=[1000]", "replicates=20", change];
         let sweep = Sweep::of_file(CONTACTS, &settings);
-        let agent_count = sweep.scenario.agent_counts[0];
+        let agent_count = sweep.scenario.agents.of_first_cell();
         assert_disagrees(&sweep, "contacts", agent_count, &[(RoutingHops, HOPS[0].2)]);
     }
 }

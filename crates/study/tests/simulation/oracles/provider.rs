@@ -192,7 +192,7 @@ fn assert_exact(overrides: &[&str], claims: &[(MetricKey, f64)]) {
         topology = [{ name = "only", coordination.independent = {} }]
     "#;
     let sweep = Sweep::of_text(text, overrides);
-    let agent_count = sweep.scenario.agent_counts[0];
+    let agent_count = sweep.scenario.agents.of_first_cell();
     for (metric, expected) in claims {
         let found = sweep.mean("only", agent_count, *metric);
         let name = metric.name();

@@ -88,7 +88,7 @@ fn storms_and_cascades_begin_between_the_known_agent_counts() {
     for name in ["storm_without_jitter", "storm_with_jitter", "cascade"] {
         let sweep = simulate(&format!("failures/{name}"), sized(&["replicates=2"][..], &[]));
         let [fewer, more] = [0, 1].map(|index| {
-            let agent_count = sweep.scenario.agent_counts[index];
+            let agent_count = sweep.scenario.agents.of_cells()[index];
             sweep.mean("design", agent_count, Throughput) / (0.005 * f64::from(agent_count))
         });
         assert!(fewer > 0.8 && more < 0.7, "{name}: {fewer} and {more} of the arrivals complete");

@@ -16,7 +16,7 @@ fn simulate(name: &str, overrides: &[&str]) -> Sweep {
 }
 
 fn mean(sweep: &Sweep, metric: MetricKey) -> f64 {
-    sweep.mean(&sweep.scenario.topologies[0].name, sweep.scenario.agent_counts[0], metric)
+    sweep.mean(&sweep.scenario.topologies[0].name, sweep.scenario.agents.of_first_cell(), metric)
 }
 
 #[track_caller]

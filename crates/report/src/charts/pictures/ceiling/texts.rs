@@ -37,7 +37,7 @@ fn by_completed_work(study: &RunStudy<'_>, findings: &[Finding]) -> Option<Strin
 
 fn by_agent_count(study: &RunStudy<'_>, findings: &[Finding]) -> String {
     let (scenario, noun) = (&study.loaded.scenario, study.size_noun());
-    let (grows, largest) = (scenario.grows_with_agents(), scenario.agent_counts.last().copied().unwrap_or(0));
+    let (grows, largest) = (scenario.grows_with_agents(), scenario.agents.of_last_cell());
     let rank = |finding: &Finding| finding.at.map_or(f64::MIN, |count| if grows { count } else { -count });
     let bounded = findings.iter().filter(|one| one.is_bounded);
     let worst = bounded.min_by(|one, other| rank(one).total_cmp(&rank(other)));
