@@ -94,7 +94,7 @@ impl Work {
         Work {
             agent_count,
             cores: hub.cores.get(),
-            closes_at: scenario.closes_at(agent_count),
+            closes_at: scenario.length().closes_at(agent_count),
             task_config: scenario.workload.task.clone(),
             demand: hub.result.sampler(&mut NoTables).expect("the scenario was resolved"),
             seed: replicate_seed(scenario.seed, 0),

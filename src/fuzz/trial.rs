@@ -203,7 +203,7 @@ fn is_slow_backlog(request: &RunRequest<'_>, budget: u64) -> bool {
     };
     // A run that exhausts its budget reports its counts only if it has a fixed duration.
     let completed_after = |events: u64| {
-        let duration = Some(request.scenario.closes_at(request.agent_count) - SimTime::ZERO);
+        let duration = Some(request.scenario.length().closes_at(request.agent_count) - SimTime::ZERO);
         changed(&|scenario| (scenario.horizon.duration, scenario.budget.events) = (duration, events))
             .map(|run| run.counts.completed)
     };

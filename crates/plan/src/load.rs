@@ -85,7 +85,7 @@ impl LoadAxis {
     pub(crate) fn of(loaded: &Loaded, report: Option<&ImportSummary>) -> Result<LoadAxis, RequestError> {
         let scenario = &loaded.scenario;
         let recorded = loaded.file.recording.as_ref().and_then(|recording| recording.load);
-        let recorded = recorded.filter(|_| scenario.counts_users()).map(|users| users.get() as u32);
+        let recorded = recorded.filter(|_| scenario.replay().counts_users()).map(|users| users.get() as u32);
         let recorded = recorded.or(report.and_then(|report| report.agents));
         let agent_count = recorded
             .filter(|count| scenario.agents.of_cells().contains(count))

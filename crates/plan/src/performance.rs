@@ -38,7 +38,7 @@ impl Performance {
             (_, false) => offered_hz * (1.0 - point.map_or(0.0, Point::failure_ratio)),
         };
         // With posts to all agents, a request takes other amounts at another load.
-        let is_known = source.load == load || !survey.runner.scenario().has_growing_posts();
+        let is_known = source.load == load || !survey.runner.scenario().cascades().has_growing_posts();
         let amount = |metric| mean_per_request(survey, source, metric).filter(|_| is_known);
         let per_request = |metrics: &[MetricKey]| {
             Some(metrics.iter().filter_map(|metric| amount(*metric)).sum::<f64>()).filter(|sum| *sum > 0.0)

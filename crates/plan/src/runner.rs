@@ -110,9 +110,9 @@ pub(crate) fn prepared(study: &Study, request: &PlanRequest) -> Result<Study, Re
     let is_shortened = (request.is_quick || is_oversized)
         && is_stationary(scenario)
         && scenario.peak_load().is_none()
-        && !scenario.chooses_length();
+        && !scenario.length().is_chosen();
     if let Some(warm_up_s) = scenario.horizon.warm_up.filter(|_| is_shortened).map(SimDuration::as_s) {
-        let window_s = scenario.closes_at(axis.agent_count).as_s() - warm_up_s;
+        let window_s = scenario.length().closes_at(axis.agent_count).as_s() - warm_up_s;
         let window_s = (ratio * window_s).max(shortest_window_s(window_s, warm_up_s));
         sources = sources.with_override(&format!("duration={}ms", (1e3 * (warm_up_s + window_s)).ceil()));
     }
@@ -150,7 +150,7 @@ impl<'a> Runner<'a> {
                 scenario.replicate_count.max(2)
             },
             has_several_counts: scenario.agents.has_several_counts(),
-            horizon: scenario.long_enough().horizon,
+            horizon: scenario.length().long_enough().horizon,
             written_replicate_count: written_replicate_count(scenario),
             is_quick: request.is_quick,
         })
@@ -204,7 +204,7 @@ impl<'a> Runner<'a> {
 
         // Fewer long runs measure as many requests, but the target needs all for its verdict.
         let warm_up_s = model.horizon.warm_up.unwrap_or_default().as_s();
-        let window_ratio = 1.0 - warm_up_s / model.closes_at(variant.cell().agent_count).as_s();
+        let window_ratio = 1.0 - warm_up_s / model.length().closes_at(variant.cell().agent_count).as_s();
         let measured = pace.zip(event_count).filter(|_| load != self.target);
         let request_count =
             measured.map_or(0.0, |(pace, count)| window_ratio * count / pace.events_per_request);
@@ -228,8 +228,8 @@ impl<'a> Runner<'a> {
         model.horizon = self.horizon;
         let offered_hz = load * pace.hz_per_load / peak_to_mean(&model);
         let hz = if self.is_closed() { offered_hz.min(pace.capacity_hz) } else { offered_hz };
-        let event_count =
-            (hz * model.closes_at(agent_count).as_s() + f64::from(agent_count)) * pace.events_per_request;
+        let event_count = (hz * model.length().closes_at(agent_count).as_s() + f64::from(agent_count))
+            * pace.events_per_request;
         let part = if self.is_quick { Part::QuickWrittenLoad } else { Part::WrittenLoad };
         if event_count * f64::from(self.written_replicate_count) > Budget::INITIAL.of(part) {
             return Ok(None);
@@ -246,7 +246,12 @@ impl<'a> Runner<'a> {
 
     /// The expected events of one run of the unchanged scenario.
     pub(crate) fn event_count(&self, load: f64, pace: Pace) -> f64 {
-        self.resize(&mut self.scenario().long_enough().into_owned(), &Proposal::default(), load, pace)
+        self.resize(
+            &mut self.scenario().length().long_enough().into_owned(),
+            &Proposal::default(),
+            load,
+            pace,
+        )
     }
 
     /// The first limit that the recorded requests violate even if nothing waits, with their latency in seconds.
@@ -291,9 +296,9 @@ impl<'a> Runner<'a> {
         let offered_hz = load * pace.hz_per_load;
         let hz = if self.is_closed() { offered_hz.min(pace.capacity_hz) } else { offered_hz };
         let written_warm_up_s = scenario.horizon.warm_up.map_or(0.0, SimDuration::as_s);
-        let is_by_count = scenario.chooses_length() && self.axis.key.is_none();
+        let is_by_count = scenario.length().is_chosen() && self.axis.key.is_none();
         let agent_count = if is_by_count { load as u32 } else { self.axis.agent_count };
-        let written_s = scenario.closes_at(agent_count).as_s() - written_warm_up_s;
+        let written_s = scenario.length().closes_at(agent_count).as_s() - written_warm_up_s;
 
         // Beyond the capacity, each closed-loop client waits for all others.
         let is_saturated = hz < offered_hz;

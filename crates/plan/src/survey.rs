@@ -73,12 +73,12 @@ impl<'a> Survey<'a> {
         let hz_per_load = match runner.scenario().workload.arrivals.rate_hz(light.cell.agent_count) {
             _ if runner.axis.key.is_some() => 1.0,
             Some(hz) => hz * runner.scenario().peak_load().unwrap_or(1.0) / light.load,
-            None if light.throughput_hz == 0.0 => 1.0 / runner.scenario().workflow_s_max(),
+            None if light.throughput_hz == 0.0 => 1.0 / runner.scenario().steady().workflow_s_max(),
             None => light.offered_hz() / light.load,
         };
         let counts = light.runs[0].summary.counts;
         let request_count =
-            hz_per_load * light.load * light.scenario.closes_at(light.cell.agent_count).as_s();
+            hz_per_load * light.load * light.scenario.length().closes_at(light.cell.agent_count).as_s();
         let pace = Pace {
             hz_per_load,
             capacity_hz: f64::INFINITY,
@@ -330,7 +330,8 @@ impl<'a> Survey<'a> {
         // Clients whose calls slow down send fewer of them, by an amount that no curve follows.
         let is_slowed = self.runner.is_closed() && self.found.has_slowing_calls();
         // Posts to all agents raise the work for a request without bound, which only the search follows.
-        let is_unbounded = self.runner.scenario().has_growing_posts() && self.found.capacity().is_none();
+        let is_unbounded =
+            self.runner.scenario().cascades().has_growing_posts() && self.found.capacity().is_none();
         demand.saturation.filter(|_| {
             !is_slowed && !is_unbounded && !self.is_busy_with_polls() && !self.found.has_many_duplicates()
         })
@@ -360,7 +361,7 @@ impl<'a> Survey<'a> {
         let is_off_curve = self.runner.is_closed()
             || self.found.has_many_duplicates()
             || self.is_busy_with_polls()
-            || self.runner.scenario().has_growing_posts() && self.steady(load).is_some();
+            || self.runner.scenario().cascades().has_growing_posts() && self.steady(load).is_some();
         let measured = self.measured_at(load).filter(|_| is_served && !is_of_peak && is_off_curve);
         measured.map_or_else(
             || demand.curve.at(load * self.pace.hz_per_load),

@@ -81,7 +81,7 @@ pub(crate) fn of(
     } else {
         evidence.decisive.clone()
     });
-    let is_unpriced = !scenario.has_prices() && at_target.tokens_per_minute.is_some();
+    let is_unpriced = !scenario.billing().has_prices() && at_target.tokens_per_minute.is_some();
     let cause = notes.iter().find_map(missing_cost).cloned().or(is_unpriced.then_some(MissingCost::Prices));
     gaps.extend(cause.map(|cause| Gap::Cost { cause }));
     // Failed requests have their own warning.
@@ -151,7 +151,7 @@ fn missing_limit(survey: &Survey<'_>) -> Option<Gap> {
         return Some(Gap::NoLimitSeen);
     }
     let is_missing =
-        survey.has_no_limit() || scenario.exceeds_recorded_calls(survey.offered_hz(survey.target));
+        survey.has_no_limit() || scenario.replay().exceeds_recorded_calls(survey.offered_hz(survey.target));
     is_missing.then_some(Gap::NoKnownLimit { peak_call_count })
 }
 

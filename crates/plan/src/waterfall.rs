@@ -56,7 +56,7 @@ pub(crate) fn typical_and_slow(survey: &Survey<'_>) -> Vec<Waterfall> {
     };
     let request =
         TraceRequest { run, task: None, finds_lost: false, from: None, until: None, job_count_max: 0 };
-    let until = Some(scenario.closes_at(agent_count));
+    let until = Some(scenario.length().closes_at(agent_count));
     let whole = trace(&TraceRequest { from: Some(opens_at), until, job_count_max: JOB_COUNT_MAX, ..request });
     let mut tasks: Vec<CompletedTask> = whole.ok().flatten().map(|trace| trace.tasks).unwrap_or_default();
     tasks.retain(|task| task.fate == Fate::Open && task.released_at >= opens_at);

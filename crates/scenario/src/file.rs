@@ -342,6 +342,13 @@ pub struct TopologyFile {
     pub transport: TransportFile,
 }
 
+impl TopologyFile {
+    /// Whether it has no coordination, and names no assignment.
+    pub(crate) fn is_plain_baseline(&self) -> bool {
+        self.coordination.description().is_baseline && self.assignment.is_none()
+    }
+}
+
 /// The network: latency, bandwidth, message loss and retries.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]

@@ -1,6 +1,5 @@
 //! The parts of the work that a run measures separately: each kind, each phase, and the times with an active fault.
 
-use crate::Scenario;
 use crate::file::ScenarioFile;
 
 /// The name of the group of all times with an active fault.
@@ -19,7 +18,7 @@ pub struct Group {
 }
 
 impl ScenarioFile {
-    /// The groups, in the order of [`Scenario::group_names`].
+    /// The groups, in the order of [`crate::Scenario::group_names`].
     pub(crate) fn groups(&self) -> Vec<Group> {
         let kinds = self.workload.kind.iter().map(|kind| (kind.name.clone(), false));
         let phases = self.workload.phase.iter().enumerate();
@@ -28,19 +27,5 @@ impl ScenarioFile {
         let periods = phases.chain((!self.fault.is_empty()).then(|| THE_FAULT.to_owned()));
         let all = kinds.chain(periods.map(|name| (name, true))).enumerate();
         all.map(|(index, (name, is_period))| Group { index, name, is_period }).collect()
-    }
-}
-
-impl Scenario {
-    /// The names of the groups: the kinds, the phases, and then `the fault` if the scenario has any.
-    pub fn group_names(&self) -> Vec<String> {
-        let mut names = self.workload.groups();
-        names.extend((!self.faults.is_empty()).then(|| THE_FAULT.to_owned()));
-        names
-    }
-
-    pub(crate) fn group(&self, index: usize) -> Option<Group> {
-        let name = self.group_names().into_iter().nth(index)?;
-        Some(Group { index, name, is_period: index >= self.workload.kinds.0.len() })
     }
 }

@@ -4,7 +4,6 @@ use ceiling_model::swarm::{Action, Assignment, Bodies};
 
 use crate::Scenario;
 use crate::file::ScenarioFile;
-use crate::subagents::is_plain_baseline;
 
 /// A feature that ignores another.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -55,7 +54,7 @@ impl Ignored {
         let has_hand_offs = file.workload.workflow.as_ref().is_some_and(|workflow| workflow.step.len() > 1);
         let has_supervisor = file.hub_of(index).is_some_and(|hub| hub.supervisor.is_some());
         let has_rule =
-            scenario.topologies[index].assignment != Assignment::AnyIdle && !is_plain_baseline(topology);
+            scenario.topologies[index].assignment != Assignment::AnyIdle && !topology.is_plain_baseline();
         let pairs = [
             (Ignored::AssignmentByHeldResource, has_rule && scenario.holds_resources_across_spawns()),
             (Ignored::OrderByLog(order_key), has_order && effects.ignores_priority),

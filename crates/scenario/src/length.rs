@@ -7,18 +7,18 @@
 //! A search by utilization starts from this length, and adapts it to the latencies that its runs show.
 
 pub(crate) mod session_start;
-pub(crate) mod start_up;
 
 use std::borrow::Cow;
 
 use ceiling_core::kernel::{SimDuration, SimTime};
 use ceiling_core::metrics::MetricKey;
+use ceiling_core::stations::Window;
 use ceiling_model::swarm::{FaultConfig, FaultSchedule};
 use ceiling_model::workload::ArrivalPlan;
 
 use self::session_start::SessionStart;
+use crate::Scenario;
 use crate::file::default_replicates;
-use crate::{Horizon, Scenario};
 
 /// The fewest workflows from which one run measures a utilization to about 2 %.
 pub const WORKFLOW_COUNT_MIN: f64 = 3_000.0;
@@ -67,7 +67,23 @@ const RECURRENCE_COUNT: f64 = 10.0;
 const CATCH_UP_FACTOR: f64 = 6.0;
 
 /// The drain of a chosen length lasts up to this many mean latencies, for the slowest tasks.
-pub(crate) const DRAIN_LATENCY_COUNT: f64 = 50.0;
+const DRAIN_LATENCY_COUNT: f64 = 50.0;
+
+/// The time limit of a run that lasts until its backlog is done: 100 years.
+const DURATION_MAX: SimDuration = SimDuration::from_ns(100 * 365 * 86_400 * 1_000_000_000);
+
+/// The duration, warm-up and drain time of a run.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Horizon {
+    /// The time from the start to the end of measurement. `None` means until a log or a backlog is done, and
+    /// otherwise a length that suits the load.
+    pub duration: Option<SimDuration>,
+    /// The initial time that is excluded from measurement. `None` means that MSER-5 detects it.
+    pub warm_up: Option<SimDuration>,
+    /// How long the run continues after the window so that its workflows can finish. `None` means the length of the
+    /// window.
+    pub drain: Option<SimDuration>,
+}
 
 /// Why runs are too short to judge.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -92,88 +108,126 @@ pub enum Shortfall {
     Log,
 }
 
-impl Scenario {
+/// The length of the runs of a scenario.
+#[derive(Clone, Copy, Debug)]
+pub struct RunLength<'a> {
+    pub(crate) scenario: &'a Scenario,
+}
+
+impl<'a> RunLength<'a> {
     /// Whether the rule sets the length of the runs. A log and a backlog have their own.
-    pub fn chooses_length(&self) -> bool {
-        self.horizon.duration.is_none()
-            && !self.is_one_job()
-            && !matches!(self.workload.arrivals, ArrivalPlan::Trace(_))
+    pub fn is_chosen(self) -> bool {
+        let scenario = self.scenario;
+        scenario.horizon.duration.is_none()
+            && !scenario.is_one_job()
+            && !matches!(scenario.workload.arrivals, ArrivalPlan::Trace(_))
     }
 
     /// Whether the scenario leaves both the length and the number of its runs open.
-    pub fn chooses_replicates(&self) -> bool {
-        self.chooses_length() && self.replicate_count == default_replicates().get()
+    pub fn chooses_replicates(self) -> bool {
+        self.is_chosen() && self.scenario.replicate_count == default_replicates().get()
+    }
+
+    /// Returns `true` if the window of a run ends only when the last job of its log is done.
+    pub fn measures_whole_log(self) -> bool {
+        let scenario = self.scenario;
+        matches!(&scenario.workload.arrivals, ArrivalPlan::Trace(trace) if !trace.is_repeated)
+            && scenario.horizon.duration.is_none()
+            && !scenario.is_one_job()
+    }
+
+    /// Returns the end of the measurement window for `agent_count` agents. That of a log is the earliest.
+    pub fn closes_at(self, agent_count: u32) -> SimTime {
+        let scenario = self.scenario;
+        let duration = scenario.horizon.duration.unwrap_or_else(|| match &scenario.workload.arrivals {
+            _ if scenario.is_one_job() => DURATION_MAX,
+            ArrivalPlan::Trace(trace) => trace.period.scaled(1.0 / trace.speedup(agent_count)),
+            _ => self.chosen_duration_at(agent_count),
+        });
+        SimTime::ZERO + duration
+    }
+
+    /// Returns the measurement window for `agent_count` agents, which opens at `opens_at`, and the time at which the
+    /// drain ends.
+    pub fn window(self, agent_count: u32, opens_at: SimTime) -> (Window, SimTime) {
+        let closes_at = self.closes_at(agent_count);
+        let window = Window::new(opens_at, closes_at);
+        let tail_s =
+            if self.is_chosen() { DRAIN_LATENCY_COUNT * self.scenario.unqueued().latency_s() } else { 0.0 };
+        (
+            window,
+            closes_at
+                + self.scenario.horizon.drain.unwrap_or(window.length().max(SimDuration::from_s(tail_s))),
+        )
+    }
+
+    /// The scenario without an end of its window.
+    pub fn endless(self) -> Scenario {
+        self.scenario.changed(|scenario| scenario.horizon.duration = Some(DURATION_MAX))
     }
 
     /// The written duration or, without one, the shortest that the rule chooses at any load.
-    pub fn duration_min(&self) -> Option<SimDuration> {
-        self.horizon.duration.or_else(|| self.chooses_length().then(|| self.chosen_duration(0.0)))
+    pub fn duration_min(self) -> Option<SimDuration> {
+        self.scenario.horizon.duration.or_else(|| self.is_chosen().then(|| self.chosen_duration(0.0)))
     }
 
     /// The duration that the rule chooses for `agent_count` agents.
-    pub(crate) fn chosen_duration_at(&self, agent_count: u32) -> SimDuration {
-        let rate_hz = self.unqueued_rate_hz(agent_count);
+    pub(crate) fn chosen_duration_at(self, agent_count: u32) -> SimDuration {
+        let rate_hz = self.scenario.unqueued().rate_hz(agent_count);
         let precise_s = (WORKFLOW_COUNT_MIN / rate_hz).min(DAY_S);
-        let backlog = self.workload.backlog.filter(|backlog| backlog.deadline.is_none());
+        let backlog = self.scenario.workload.backlog.filter(|backlog| backlog.deadline.is_none());
         let backlog_s =
             backlog.map_or(0.0, |backlog| CATCH_UP_FACTOR * f64::from(backlog.job_count) / rate_hz);
         self.chosen_duration(precise_s.max(TASK_COUNT_MIN / rate_hz).max(backlog_s).min(YEAR_S))
     }
 
-    /// The workflows per second with `agent_count` agents, if nothing waits.
-    pub fn unqueued_rate_hz(&self, agent_count: u32) -> f64 {
-        let arrivals = &self.workload.arrivals;
-        let mean_load =
-            self.workload.phases.peak_ratio().zip(self.peak_load()).map(|(ratio, peak)| peak / ratio);
-        match arrivals.rate_hz(agent_count) {
-            Some(rate_hz) => rate_hz * mean_load.unwrap_or(1.0),
-            None => arrivals.client_count(agent_count) as f64 / self.cycle_s(),
-        }
-    }
-
     /// The minimum warm-up for effects that latencies do not reveal: think times, repairs, the provider's burst allowance
     /// and agent memory.
-    pub fn warm_up_s_min(&self, latency_s: f64, agent_count: u32) -> f64 {
-        let cycles_s = match &self.workload.arrivals {
+    pub fn warm_up_s_min(self, latency_s: f64, agent_count: u32) -> f64 {
+        let scenario = self.scenario;
+        let cycles_s = match &scenario.workload.arrivals {
             ArrivalPlan::Closed { think, .. } => {
                 let think_s = think.mean() * libm::pow(think.cv(), 4.0).clamp(1.0, PAUSE_COUNT_MAX);
                 CYCLE_COUNT_MIN * (latency_s + think_s)
             }
             _ => CYCLE_COUNT_MIN * latency_s,
         };
-        let repairs_s = self.faults.iter().map(|fault| match &fault.schedule {
+        let repairs_s = scenario.faults.iter().map(|fault| match &fault.schedule {
             FaultSchedule::Repeated { duration, .. } => REPAIR_COUNT * duration.mean(),
             FaultSchedule::Once { .. } => 0.0,
         });
-        let provider_s = self.quotas_in_reach(agent_count).next().map(|_| PROVIDER_WARM_UP_S);
-        let memory_s = self.knowledge.as_ref().and(self.horizon.warm_up).map(SimDuration::as_s);
+        let provider_s =
+            scenario.service_limits().quotas_in_reach(agent_count).next().map(|_| PROVIDER_WARM_UP_S);
+        let memory_s = scenario.knowledge.as_ref().and(scenario.horizon.warm_up).map(SimDuration::as_s);
         repairs_s.chain(provider_s).chain(memory_s).fold(cycles_s, f64::max)
     }
 
     /// The warm-up that the rule chooses. It ends before the first fault that a run must measure.
-    pub(crate) fn chosen_warm_up(&self) -> SimDuration {
-        if self.workload.backlog.is_some() {
+    pub(crate) fn chosen_warm_up(self) -> SimDuration {
+        let scenario = self.scenario;
+        if scenario.workload.backlog.is_some() {
             return SimDuration::ZERO;
         }
-        let latency_s = self.unqueued_latency_s();
-        let sessions_s = SessionStart::of(self, latency_s).map_or(0.0, SessionStart::warm_up_s);
+        let latency_s = scenario.unqueued().latency_s();
+        let sessions_s = SessionStart::of(scenario, latency_s).map_or(0.0, SessionStart::warm_up_s);
         // The outcomes that exist after one lifetime come from a time without reuse.
         let least_s = self.warm_up_s_min(latency_s, u32::MAX).max(sessions_s).max(2.0 * self.lifetime_s());
-        let latencies = self.unqueued_latencies();
+        let latencies = scenario.unqueued().latencies();
         let is_filled = |at_s: f64| {
             let missing_s = latencies.iter().map(|one| one.missing_s(at_s, f64::MAX)).fold(0.0, f64::max);
-            missing_s <= CHOSEN_BIAS_MAX * (2.0 * at_s).max(WINDOW_CYCLE_COUNT * self.cycle_s())
+            missing_s
+                <= CHOSEN_BIAS_MAX * (2.0 * at_s).max(WINDOW_CYCLE_COUNT * scenario.unqueued().cycle_s())
         };
         let mut warm_up_s = least_s;
         while !is_filled(warm_up_s) && warm_up_s < LONGER_FACTOR_MAX * least_s {
             warm_up_s *= WARM_UP_STEP;
         }
         // The work that the heaviest phase leaves behind must reach the next one within the window.
-        let phases = self.workload.phases.spans_ns();
+        let phases = scenario.workload.phases.spans_ns();
         let heaviest = phases.min_by(|one, other| other.0.load.total_cmp(&one.0.load));
         let warm_up_s =
             rounded_up(warm_up_s.min(YEAR_S)).max(heaviest.map_or(0.0, |(_, span)| span.start as f64 / 1e9));
-        let starts = self.faults.iter().filter_map(|fault| match &fault.schedule {
+        let starts = scenario.faults.iter().filter_map(|fault| match &fault.schedule {
             FaultSchedule::Once { at, duration } if !at.is_zero() || duration.is_some() => Some(*at),
             _ => None,
         });
@@ -181,18 +235,19 @@ impl Scenario {
     }
 
     /// The duration after the model's warm-up, with a window of at least `wanted_s`.
-    fn chosen_duration(&self, wanted_s: f64) -> SimDuration {
-        let warm_up = self.horizon.warm_up.unwrap_or_default();
+    fn chosen_duration(self, wanted_s: f64) -> SimDuration {
+        let scenario = self.scenario;
+        let warm_up = scenario.horizon.warm_up.unwrap_or_default();
         let steady_s = self.window_s_min(warm_up.as_s()).max(wanted_s);
         let until_s = |fault: &FaultConfig| match &fault.schedule {
             FaultSchedule::Once { at, duration: None } => at.as_s() + steady_s,
-            _ => self.caught_up_s(fault).unwrap_or(0.0) + WINDOW_CYCLE_COUNT * self.cycle_s(),
+            _ => self.caught_up_s(fault).unwrap_or(0.0) + WINDOW_CYCLE_COUNT * scenario.unqueued().cycle_s(),
         };
         let window_s =
-            self.faults.iter().map(|fault| until_s(fault) - warm_up.as_s()).fold(steady_s, f64::max);
-        let period_s = match self.workload.arrivals {
+            scenario.faults.iter().map(|fault| until_s(fault) - warm_up.as_s()).fold(steady_s, f64::max);
+        let period_s = match scenario.workload.arrivals {
             ArrivalPlan::Bursts { every, .. } => Some(every.as_s()),
-            _ => self.workload.phases.spans_ns().last().map(|(_, last)| last.end as f64 / 1e9),
+            _ => scenario.workload.phases.spans_ns().last().map(|(_, last)| last.end as f64 / 1e9),
         };
         let window_s =
             period_s.map_or(rounded_up(window_s), |period_s| (window_s / period_s).ceil() * period_s);
@@ -200,16 +255,17 @@ impl Scenario {
     }
 
     /// The shortest window after a warm-up of `warm_up_s`, at any load.
-    fn window_s_min(&self, warm_up_s: f64) -> f64 {
-        let workload = &self.workload;
-        let latency_s = self.unqueued_latency_s();
-        let latencies = self.unqueued_latencies().into_iter().filter(|_| workload.backlog.is_none());
+    fn window_s_min(self, warm_up_s: f64) -> f64 {
+        let scenario = self.scenario;
+        let workload = &scenario.workload;
+        let latency_s = scenario.unqueued().latency_s();
+        let latencies = scenario.unqueued().latencies().into_iter().filter(|_| workload.backlog.is_none());
         let unbiased_s = latencies.map(|one| one.missing_s(warm_up_s, f64::MAX) / CHOSEN_BIAS_MAX);
         let unbiased_s = unbiased_s.map(|time_s| time_s.min(LONGER_FACTOR_MAX * latency_s.max(warm_up_s)));
-        let sessions_s = SessionStart::of(self, latency_s).map(SessionStart::window_s);
+        let sessions_s = SessionStart::of(scenario, latency_s).map(SessionStart::window_s);
         let burst =
             if let ArrivalPlan::Bursts { every, .. } = workload.arrivals { Some(every) } else { None };
-        let faults_s = self.faults.iter().filter_map(|fault| match &fault.schedule {
+        let faults_s = scenario.faults.iter().filter_map(|fault| match &fault.schedule {
             // Agents fail independently, so that a large team sees many faults within a short time.
             FaultSchedule::Repeated { between, duration } if fault.target.is_agents() => {
                 Some(duration.mean() + between.mean() / RECURRENCE_COUNT)
@@ -225,45 +281,42 @@ impl Scenario {
             .chain(cycles.map(|cycle| RECURRENCE_COUNT * cycle.as_s()))
             .chain(faults_s)
             .chain(backlog_s)
-            .chain([WINDOW_CYCLE_COUNT * self.cycle_s(), self.lifetime_s()])
+            .chain([WINDOW_CYCLE_COUNT * scenario.unqueued().cycle_s(), self.lifetime_s()])
             .fold(1.0, f64::max)
     }
 
     /// When the work that has waited during a one-time fault is done. Returns `None` if the fault recurs or never ends.
-    fn caught_up_s(&self, fault: &FaultConfig) -> Option<f64> {
+    fn caught_up_s(self, fault: &FaultConfig) -> Option<f64> {
         let FaultSchedule::Once { at, duration: Some(duration) } = &fault.schedule else { return None };
         Some(at.as_s() + (1.0 + CATCH_UP_FACTOR) * duration.mean())
     }
 
-    /// The time from one task of a client to its next, or the latency of open arrivals.
-    fn cycle_s(&self) -> f64 {
-        let think_s = match &self.workload.arrivals {
-            ArrivalPlan::Closed { think, .. } => think.mean(),
-            _ => 0.0,
-        };
-        self.unqueued_latency_s() + think_s
-    }
-
     /// The lifetime of outcomes, or 0 if it has no limit.
-    fn lifetime_s(&self) -> f64 {
-        self.knowledge.as_ref().and_then(|one| one.policy.time_to_live_ns).map_or(0.0, |ns| ns as f64 / 1e9)
+    fn lifetime_s(self) -> f64 {
+        self.scenario
+            .knowledge
+            .as_ref()
+            .and_then(|one| one.policy.time_to_live_ns)
+            .map_or(0.0, |ns| ns as f64 / 1e9)
     }
 
     /// The fraction of the load that is missing between `opens_s` and `closes_s`, by the durations that the scenario states.
-    pub fn start_up_bias(&self, opens_s: f64, closes_s: f64) -> f64 {
-        if self.workload.backlog.is_some() || matches!(self.workload.arrivals, ArrivalPlan::Trace(_)) {
+    pub fn start_up_bias(self, opens_s: f64, closes_s: f64) -> f64 {
+        let scenario = self.scenario;
+        if scenario.workload.backlog.is_some() || matches!(scenario.workload.arrivals, ArrivalPlan::Trace(_))
+        {
             return 0.0;
         }
         // The duration of a body has no known distribution.
-        let latencies = self.unqueued_latencies();
-        let known = if self.bodies.is_some() { &latencies[latencies.len() - 1..] } else { &latencies };
+        let latencies = scenario.unqueued().latencies();
+        let known = if scenario.bodies.is_some() { &latencies[latencies.len() - 1..] } else { &latencies };
         known.iter().map(|one| one.missing_s(opens_s, closes_s)).fold(0.0, f64::max) / (closes_s - opens_s)
     }
 
     /// Why the window from `opens_s` to `closes_s` does not cover the phases, the faults or the log.
-    pub fn uncovered(&self, opens_s: f64, closes_s: f64) -> Option<Shortfall> {
+    pub fn uncovered(self, opens_s: f64, closes_s: f64) -> Option<Shortfall> {
         match () {
-            () if self.lasts_until_done() => None,
+            () if self.scenario.lasts_until_done() => None,
             () if self.misses_log(closes_s) => Some(Shortfall::Log),
             () if self.misses_peak(opens_s, closes_s) => Some(Shortfall::Phase),
             () => self.misses_fault(opens_s, closes_s).then_some(Shortfall::Fault),
@@ -271,19 +324,20 @@ impl Scenario {
     }
 
     /// Whether the window cuts a log off or, for a requirement on utilization, adds idle time to it.
-    fn misses_log(&self, closes_s: f64) -> bool {
-        let ArrivalPlan::Trace(trace) = &self.workload.arrivals else { return false };
+    fn misses_log(self, closes_s: f64) -> bool {
+        let scenario = self.scenario;
+        let ArrivalPlan::Trace(trace) = &scenario.workload.arrivals else { return false };
         let ratio = closes_s / (trace.period.as_s() / trace.speed);
-        let is_diluted = self.ceiling.limits.iter().any(|limit| limit.limited.is_busy_share());
-        self.horizon.duration.is_some()
+        let is_diluted = scenario.ceiling.limits.iter().any(|limit| limit.limited.is_busy_share());
+        scenario.horizon.duration.is_some()
             && !trace.is_repeated
             && trace.recorded_for.is_none()
             && (ratio < 1.0 - JUDGED_BIAS_MAX || is_diluted && ratio > 1.0 + JUDGED_BIAS_MAX)
     }
 
     /// Whether the window has some phase, or heavier ones, for less than half of that phase's length.
-    fn misses_peak(&self, opens_s: f64, closes_s: f64) -> bool {
-        let phases = &self.workload.phases;
+    fn misses_peak(self, opens_s: f64, closes_s: f64) -> bool {
+        let phases = &self.scenario.workload.phases;
         let time_s = |index: usize, until_s: f64| {
             phases.time_in(index, SimTime::ZERO + SimDuration::from_s(until_s)).as_s()
         };
@@ -302,7 +356,7 @@ impl Scenario {
     }
 
     /// Whether a one-time fault lies outside the window.
-    pub fn misses_fault(&self, opens_s: f64, closes_s: f64) -> bool {
+    pub fn misses_fault(self, opens_s: f64, closes_s: f64) -> bool {
         let is_outside = |fault: &FaultConfig| match &fault.schedule {
             FaultSchedule::Once { at, duration } => {
                 at.as_s() >= closes_s
@@ -310,49 +364,51 @@ impl Scenario {
             }
             FaultSchedule::Repeated { .. } => false,
         };
-        !self.lasts_until_done() && self.faults.iter().any(is_outside)
+        !self.scenario.lasts_until_done() && self.scenario.faults.iter().any(is_outside)
     }
 
     /// Whether a run that closes at `closes_s` may end before open arrivals have caught up with an outage.
-    pub fn cuts_catch_up(&self, closes_s: f64) -> bool {
+    pub fn cuts_catch_up(self, closes_s: f64) -> bool {
+        let scenario = self.scenario;
         // An outage of most of a run stands for a lasting one.
         let is_brief = |fault: &&FaultConfig| match &fault.schedule {
             FaultSchedule::Once { duration: Some(duration), .. } => {
-                self.passes(fault) || 2.0 * duration.mean() < closes_s
+                scenario.steady().passes(fault) || 2.0 * duration.mean() < closes_s
             }
             _ => false,
         };
-        let mut outages = self.faults.iter().filter(|fault| fault.effect.is_outage()).filter(is_brief);
-        matches!(self.workload.arrivals, ArrivalPlan::Open { .. })
+        let mut outages = scenario.faults.iter().filter(|fault| fault.effect.is_outage()).filter(is_brief);
+        matches!(scenario.workload.arrivals, ArrivalPlan::Open { .. })
             && outages.any(|fault| self.caught_up_s(fault) > Some(closes_s))
     }
 
     /// The scenario with runs that are long enough to judge. They measure for at least as long as the written ones.
-    pub fn long_enough(&self) -> Cow<'_, Scenario> {
-        let Some(duration) = self.horizon.duration.filter(|_| !self.is_one_job()) else {
-            return Cow::Borrowed(self);
+    pub fn long_enough(self) -> Cow<'a, Scenario> {
+        let scenario = self.scenario;
+        let Some(duration) = scenario.horizon.duration.filter(|_| !scenario.is_one_job()) else {
+            return Cow::Borrowed(scenario);
         };
-        let (opens_s, closes_s) = (self.horizon.warm_up.unwrap_or_default().as_s(), duration.as_s());
+        let (opens_s, closes_s) = (scenario.horizon.warm_up.unwrap_or_default().as_s(), duration.as_s());
         // A longer run would dilute the failures of a one-time fault.
         let limits_failures = [MetricKey::GivenUp, MetricKey::Lost, MetricKey::Rejected]
             .into_iter()
-            .any(|metric| self.ceiling.limits.iter().any(|limit| limit.covers(metric)));
+            .any(|metric| scenario.ceiling.limits.iter().any(|limit| limit.covers(metric)));
         let is_short = self.uncovered(opens_s, closes_s).is_some()
             || self.start_up_bias(opens_s, closes_s) >= JUDGED_BIAS_MAX
             || self.cuts_catch_up(closes_s) && !limits_failures;
         // The allowance of a quota that is never restored is meant for the written time.
-        if !is_short || self.has_final_quota() {
-            return Cow::Borrowed(self);
+        if !is_short || scenario.service_limits().has_final_quota() {
+            return Cow::Borrowed(scenario);
         }
-        Cow::Owned(self.changed(|scenario| {
-            if matches!(self.workload.arrivals, ArrivalPlan::Trace(_)) {
-                scenario.horizon.duration = self.horizon.duration.filter(|_| !self.misses_log(closes_s));
+        Cow::Owned(scenario.changed(|copy| {
+            if matches!(scenario.workload.arrivals, ArrivalPlan::Trace(_)) {
+                copy.horizon.duration = scenario.horizon.duration.filter(|_| !self.misses_log(closes_s));
                 return;
             }
-            let written = self.horizon.warm_up.filter(|_| !self.misses_fault(opens_s, f64::MAX));
-            scenario.horizon =
+            let written = scenario.horizon.warm_up.filter(|_| !self.misses_fault(opens_s, f64::MAX));
+            copy.horizon =
                 Horizon { duration: None, warm_up: written.max(Some(self.chosen_warm_up())), drain: None };
-            scenario.horizon.duration = Some(scenario.chosen_duration(closes_s - opens_s));
+            copy.horizon.duration = Some(copy.length().chosen_duration(closes_s - opens_s));
         }))
     }
 }

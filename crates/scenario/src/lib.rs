@@ -18,6 +18,7 @@
 //!   Cells are numbered by combination, topology and agent count.
 
 mod agents;
+mod billing;
 mod cascades;
 mod check;
 mod cost_curve;
@@ -25,14 +26,12 @@ mod cpu;
 mod default_limits;
 mod defaults;
 mod differences;
-mod distant;
 pub mod document;
 mod feedback;
 mod file;
 mod files;
 mod flag_key;
 mod group;
-mod horizon;
 mod hub_presets;
 mod ignored;
 mod implied;
@@ -42,9 +41,7 @@ mod limit;
 mod load;
 mod measurable;
 pub mod migrate;
-mod omitted_agents;
 mod origin;
-mod overflow;
 mod parameters;
 mod presets;
 mod recording;
@@ -52,20 +49,21 @@ mod requirement;
 mod resolve;
 mod resource_ids;
 mod scenario;
-mod sharing;
+mod service_limits;
 mod steady;
-mod subagents;
 mod sweep;
 mod topology;
 mod topology_lines;
-mod unbilled;
+mod unqueued;
 mod varied_key;
 mod write;
 
 pub use agents::Agents;
+pub use billing::Billing;
+pub use cascades::Cascades;
 pub use check::{Bound, Bounds, CheckKind, Measure, ScenarioCheck, Sizes, Subject};
 pub use cost_curve::CostCurve;
-pub use cpu::TopologyCpu;
+pub use cpu::{MeasuredTimes, TopologyCpu};
 pub use default_limits::{DefaultLimit, LimitedByDefault};
 pub use feedback::{FeedbackLoop, Settings, Usual};
 pub use file::agent_counts::{SizeRange, StatedSizes};
@@ -107,26 +105,24 @@ pub use file::workload::{
 pub use file::{AgentClassFile, AgentFile, BudgetFile, RetryFile, ScenarioFile, TopologyFile, TransportFile};
 pub use files::{CallsFailed, FilesIn, NoFiles, ScenarioFiles, TablesRead, TraceOpener};
 pub use group::Group;
-pub use horizon::Horizon;
 pub use hub_presets::{HubPreset, HubPresets};
 pub use ignored::Ignored;
 pub use inputs::{Input, InputKind};
 pub use length::session_start::SessionStart;
-pub use length::start_up::Latencies;
 pub use length::{
-    CYCLE_COUNT_MIN, JUDGED_BIAS_MAX, LONGER_FACTOR_MAX, Shortfall, TASK_COUNT_MIN, WARM_UP_STEP,
-    WINDOW_CYCLE_COUNT, WORKFLOW_COUNT_MIN,
+    CYCLE_COUNT_MIN, Horizon, JUDGED_BIAS_MAX, LONGER_FACTOR_MAX, RunLength, Shortfall, TASK_COUNT_MIN,
+    WARM_UP_STEP, WINDOW_CYCLE_COUNT, WORKFLOW_COUNT_MIN,
 };
 pub use limit::{Limit, Limited, Relation};
 pub use load::Loaded;
 pub use measurable::Lack;
-pub use omitted_agents::SPARE_COUNT_MAX;
 pub use parameters::{Parameter, VARIATION_RATIO, Variation};
 pub use presets::{Preset, Presets};
-pub use recording::Recording;
+pub use recording::{Recording, ReplayedLoad};
 pub use requirement::is_of_recovery;
 pub use scenario::Scenario;
-pub use steady::Persistence;
+pub use service_limits::ServiceLimits;
+pub use steady::{Persistence, SteadyLoad};
 pub use sweep::axes::Axis;
 pub use sweep::keys::SweptKeys;
 pub use sweep::load::LoadedSweep;
@@ -134,5 +130,6 @@ pub use sweep::size::SweepSize;
 pub use sweep::value::SweptValue;
 pub use topology::Topology;
 pub use topology_lines::TopologyLines;
+pub use unqueued::{Latencies, SPARE_COUNT_MAX, Unqueued};
 pub use varied_key::{VariedKey, number_and_unit};
 pub use write::table;

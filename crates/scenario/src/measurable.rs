@@ -27,53 +27,55 @@ pub enum Lack {
     OpenArrivals,
 }
 
-impl Scenario {
+impl Lack {
     /// The first of `limits` that no run can measure, with the reason.
-    pub fn first_unmeasurable<'a>(&self, limits: &'a [Limit]) -> Option<(&'a Limit, Lack)> {
-        limits.iter().find_map(|limit| Some((limit, self.lack_for(limit)?)))
+    pub fn first_among<'a>(scenario: &Scenario, limits: &'a [Limit]) -> Option<(&'a Limit, Lack)> {
+        limits.iter().find_map(|limit| Some((limit, Lack::of(scenario, limit)?)))
     }
 
     /// Why no run can measure `limit`. Returns `None` if some may.
-    pub fn lack_for(&self, limit: &Limit) -> Option<Lack> {
+    pub fn of(scenario: &Scenario, limit: &Limit) -> Option<Lack> {
         use MetricKey::*;
-        let Some(metric) = limit.figure() else { return self.agents.are_as_needed().then_some(Lack::Agents) };
+        let Some(metric) = limit.figure() else {
+            return scenario.agents.are_as_needed().then_some(Lack::Agents);
+        };
         if limit.of.as_ref().is_some_and(|group| !group.has_value_of(metric)) {
             return Some(Lack::ValueOfGroup);
         }
-        let is_self_hosted = self.hosted().next().is_some();
+        let is_self_hosted = scenario.hosted().next().is_some();
         let (is_present, lack) = match metric {
             FirstTokenMean | FirstTokenP50 | FirstTokenP90 | FirstTokenP95 | FirstTokenP99 => {
-                (is_self_hosted || self.has_calls_timed_by_tokens(), Lack::TimedModel)
+                (is_self_hosted || has_calls_timed_by_tokens(scenario), Lack::TimedModel)
             }
             OutputTokenMean | OutputTokenP50 | OutputTokenP90 | OutputTokenP95 | OutputTokenP99
             | OutputRate | KvUse | MeasuredLoad => (is_self_hosted, Lack::SelfHostedModel),
             BacklogDoneP50 | BacklogDoneP90 | BacklogDoneP99 | BacklogDoneMax | CaughtUp | Speedup
             | RelativeCost | TotalCost | WorkTime | UsefulTime | DuplicatedTime | RedoneTime | WastedTime
-            | ReadingTime | WaitingTime => (self.workload.backlog.is_some(), Lack::Backlog),
+            | ReadingTime | WaitingTime => (scenario.workload.backlog.is_some(), Lack::Backlog),
             StartWaitMean | StartWaitP50 | StartWaitP90 | StartWaitP99 => {
-                (self.workload.start_within.is_some(), Lack::StartWithin)
+                (scenario.workload.start_within.is_some(), Lack::StartWithin)
             }
             PropagationMean | PropagationP50 | PropagationP90 | PropagationP99 | Coverage | Copies
             | RoutingHops | PathsPotential | PathsRealised | PathsInWindow | Solves | AvoidableWork
-            | RightPerMind => (self.knowledge.is_some(), Lack::Problems),
-            AgentsBusy => (!self.agents.are_as_needed(), Lack::Agents),
+            | RightPerMind => (scenario.knowledge.is_some(), Lack::Problems),
+            AgentsBusy => (!scenario.agents.are_as_needed(), Lack::Agents),
             OfferedLoad => {
-                (!matches!(self.workload.arrivals, ArrivalPlan::Closed { .. }), Lack::OpenArrivals)
+                (!matches!(scenario.workload.arrivals, ArrivalPlan::Closed { .. }), Lack::OpenArrivals)
             }
             _ => return None,
         };
         (!is_present).then_some(lack)
     }
+}
 
-    fn has_calls_timed_by_tokens(&self) -> bool {
-        let mut actions = self.bodies.iter().flat_map(Bodies::actions);
-        let is_logged = matches!(&self.workload.arrivals, ArrivalPlan::Trace(trace) if trace.has_tokens);
-        self.named_models().is_some()
-            && (is_logged
-                || self.recording.is_some()
-                || self.workload.decided().any(|config| matches!(config.solve, Solve::ByTokens(_)))
-                || actions.any(|action| matches!(action, Action::Call(call) if call.time.is_none())))
-    }
+fn has_calls_timed_by_tokens(scenario: &Scenario) -> bool {
+    let mut actions = scenario.bodies.iter().flat_map(Bodies::actions);
+    let is_logged = matches!(&scenario.workload.arrivals, ArrivalPlan::Trace(trace) if trace.has_tokens);
+    scenario.named_models().is_some()
+        && (is_logged
+            || scenario.recording.is_some()
+            || scenario.workload.decided().any(|config| matches!(config.solve, Solve::ByTokens(_)))
+            || actions.any(|action| matches!(action, Action::Call(call) if call.time.is_none())))
 }
 
 impl Group {

@@ -2,7 +2,6 @@
 
 use ceiling_core::metrics::ResourceLoad;
 
-use crate::Scenario;
 use crate::file::ScenarioFile;
 use crate::file::origin::OriginFile;
 use crate::file::recording::CaveatFile;
@@ -41,16 +40,5 @@ impl CaveatFile {
         self.about
             .as_ref()
             .is_none_or(|about| bottleneck.is_some_and(|load| [load.name(), load.id.owner()].contains(about)))
-    }
-}
-
-impl Scenario {
-    /// Whether the load at `agent_count` is at most the recorded one.
-    pub fn is_recorded_load(&self, agent_count: u32) -> bool {
-        let load = match self.workload.arrivals.rate_hz(agent_count).filter(|_| !self.grows_with_agents()) {
-            Some(rate_hz) => rate_hz * self.peak_load().unwrap_or(1.0),
-            None => agent_count.into(),
-        };
-        self.origin.load.is_some_and(|recorded| load <= 1.001 * recorded)
     }
 }

@@ -6,7 +6,7 @@ use ceiling_core::metrics::ResourceId;
 use ceiling_model::swarm::{Replay, ReplayOp, SubagentStep};
 use ceiling_model::workload::ArrivalPlan;
 
-use crate::omitted_agents::{EARLY_BINDING_SPARE_FACTOR, SPARE_COUNT_MAX};
+use crate::unqueued::{EARLY_BINDING_SPARE_FACTOR, SPARE_COUNT_MAX};
 use crate::{Scenario, Topology};
 
 /// A run has this multiple of the agents that are busy on average if nothing waits.
@@ -41,41 +41,42 @@ pub struct Recording {
     pub(crate) subagent: Option<SubagentStep>,
 }
 
-impl Scenario {
+/// What the recorded requests of a scenario need, if it has any.
+#[derive(Clone, Copy, Debug)]
+pub struct ReplayedLoad<'a> {
+    pub(crate) scenario: &'a Scenario,
+}
+
+impl ReplayedLoad<'_> {
     /// Whether the scenario replays requests of closed-loop users, so that `agents` is their number.
-    pub fn counts_users(&self) -> bool {
-        self.recording.is_some()
+    pub fn counts_users(self) -> bool {
+        self.scenario.recording.is_some()
             && matches!(
-                self.workload.arrivals,
+                self.scenario.workload.arrivals,
                 ArrivalPlan::Closed { clients_per_agent: 1, agents_per_client: 1, .. }
             )
     }
 
-    /// Whether `agent_count` only stands for as many agents as open arrivals need.
-    pub fn assumes_agents(&self, agent_count: u32) -> bool {
-        let assumed = self.recording.as_ref().and_then(|recording| recording.assumed_agent_count);
-        self.agents.are_as_needed() || (assumed == Some(agent_count) && !self.grows_with_agents())
-    }
-
     /// Whether the scenario replays requests, and nothing that they use under `topology` has a limit.
-    pub fn replays_without_limit(&self, topology: &Topology) -> bool {
-        let Some(recording) = &self.recording else { return false };
+    pub fn has_no_limit(self, topology: &Topology) -> bool {
+        let scenario = self.scenario;
+        let Some(recording) = &scenario.recording else { return false };
         let is_limit = |op: &ReplayOp| match op {
             ReplayOp::Call { route, .. } => self.is_route_limited(*route),
             ReplayOp::Acquire { resource, .. } => recording.worker_pool != Some((*resource).into()),
             _ => false,
         };
-        (self.counts_users() || self.agents.stated().iter().all(|count| self.assumes_agents(*count)))
+        (self.counts_users() || scenario.agents.stated().iter().all(|count| scenario.assumes_agents(*count)))
             && topology.coordination.description().is_baseline
             && topology.learning.description().is_baseline
-            && self.admission.is_none()
-            && self.workload.held.resources.len() == usize::from(recording.worker_pool.is_some())
+            && scenario.admission.is_none()
+            && scenario.workload.held.resources.len() == usize::from(recording.worker_pool.is_some())
             && !recording.replay.has(is_limit)
     }
 
     /// Whether `rate_hz` requests per second need more calls at once of the models without a limit than were recorded.
-    pub fn exceeds_recorded_calls(&self, rate_hz: f64) -> bool {
-        let Some(recording) = &self.recording else { return false };
+    pub fn exceeds_recorded_calls(self, rate_hz: f64) -> bool {
+        let Some(recording) = &self.scenario.recording else { return false };
         let unlimited_s = recording.replay.mean_total(|op| match op {
             ReplayOp::Call { route, time, .. } if !self.is_route_limited(*route) => time.as_s(),
             _ => 0.0,
@@ -83,16 +84,9 @@ impl Scenario {
         rate_hz * unlimited_s > recording.peak_call_count.into()
     }
 
-    /// Whether the agent count is a number of users: each has one agent, and either was recorded or pauses between the
-    /// requests that a body serves.
-    pub fn agents_are_users(&self) -> bool {
-        let pauses = matches!(&self.workload.arrivals, ArrivalPlan::Closed { clients_per_agent: 1, agents_per_client: 1, think } if think.mean() > 0.0);
-        self.counts_users() || (pauses && self.bodies.is_some())
-    }
-
     /// Whether the first model of a route has a limit on its concurrency, a quota, or replicas.
-    pub fn is_route_limited(&self, route: u16) -> bool {
-        self.named_models().is_some_and(|models| {
+    pub fn is_route_limited(self, route: u16) -> bool {
+        self.scenario.named_models().is_some_and(|models| {
             let model = models.first_of(route);
             !model.quotas.is_empty()
                 || models.hosting(model).is_some()
@@ -102,9 +96,10 @@ impl Scenario {
 
     /// Returns the model and the agent count that a run simulates, if the agents of a replay must not be a limit. Its
     /// handoffs and subagents then go through the coordination strategy.
-    pub fn with_spare_agents(&self, topology: &Topology, agent_count: u32) -> Option<(Scenario, u32)> {
-        let recording = self.recording.as_ref().filter(|recording| !recording.has_spare_agents)?;
-        if !self.counts_users() && !self.assumes_agents(agent_count) && recording.worker_pool.is_none() {
+    pub fn with_spare_agents(self, topology: &Topology, agent_count: u32) -> Option<(Scenario, u32)> {
+        let scenario = self.scenario;
+        let recording = scenario.recording.as_ref().filter(|recording| !recording.has_spare_agents)?;
+        if !self.counts_users() && !scenario.assumes_agents(agent_count) && recording.worker_pool.is_none() {
             return None;
         }
         let coordination = topology.coordination.description();
@@ -123,27 +118,27 @@ impl Scenario {
         };
         let binds_early = topology.binds_early();
         // A self-hosted model may be much slower than the recorded one.
-        let factor = if binds_early || self.hosted().next().is_some() {
+        let factor = if binds_early || scenario.hosted().next().is_some() {
             EARLY_BINDING_SPARE_FACTOR
         } else {
             SPARE_FACTOR
         };
-        let mut scenario = self.clone();
-        let count = if let ArrivalPlan::Closed { agents_per_client, .. } = &mut scenario.workload.arrivals {
+        let mut spare = scenario.clone();
+        let count = if let ArrivalPlan::Closed { agents_per_client, .. } = &mut spare.workload.arrivals {
             let wanted = factor * agent_s / latency_s;
             let wanted = if binds_early && subagent.is_some() { wanted } else { wanted.min(peak) };
             *agents_per_client = wanted.min(AGENT_COUNT_MAX / f64::from(agent_count)).max(1.0) as u32;
             agent_count * *agents_per_client
         } else {
-            let rate_hz =
-                self.workload.arrivals.rate_hz(agent_count).unwrap_or(0.0) * self.peak_load().unwrap_or(1.0);
-            let at_once = match self.workload.arrivals {
+            let rate_hz = scenario.workload.arrivals.rate_hz(agent_count).unwrap_or(0.0)
+                * scenario.peak_load().unwrap_or(1.0);
+            let at_once = match scenario.workload.arrivals {
                 ArrivalPlan::Bursts { count, .. } => count,
-                _ => self.workload.backlog.map_or(0, |backlog| backlog.job_count),
+                _ => scenario.workload.backlog.map_or(0, |backlog| backlog.job_count),
             };
             // A request that waits for a worker keeps its agent.
             let waiting_count = match recording.worker_pool {
-                Some(_) => rate_hz * self.closes_at(agent_count).as_s(),
+                Some(_) => rate_hz * scenario.length().closes_at(agent_count).as_s(),
                 None => 0.0,
             };
             (factor * rate_hz * agent_s
@@ -153,13 +148,14 @@ impl Scenario {
         };
         if let Some(pool) = recording.worker_pool {
             // Workers whose number is only assumed are as many as the agents that a run can have.
-            let units = if self.assumes_agents(agent_count) { AGENT_COUNT_MAX as u32 } else { agent_count };
-            scenario.workload.held.resources[pool].units = units;
-            scenario.recording.as_mut()?.assumed_agent_count =
-                self.assumes_agents(agent_count).then_some(units);
+            let units =
+                if scenario.assumes_agents(agent_count) { AGENT_COUNT_MAX as u32 } else { agent_count };
+            spare.workload.held.resources[pool].units = units;
+            spare.recording.as_mut()?.assumed_agent_count =
+                scenario.assumes_agents(agent_count).then_some(units);
         }
-        scenario.bodies.as_mut()?.list[0].subagent = subagent;
-        scenario.recording.as_mut()?.has_spare_agents = true;
-        Some((scenario, count))
+        spare.bodies.as_mut()?.list[0].subagent = subagent;
+        spare.recording.as_mut()?.has_spare_agents = true;
+        Some((spare, count))
     }
 }

@@ -69,7 +69,6 @@ use super::file::warm_up::WarmUp;
 use super::files::ScenarioFiles;
 use crate::default_limits::DefaultLimit;
 use crate::ignored::Ignored;
-use crate::subagents::takes_free_agents;
 use crate::{Agents, Horizon, Scenario, Topology};
 
 /// The maximum length of a directory name on common file systems.
@@ -163,8 +162,10 @@ fn completed(
     }
     check_cores(&scenario, findings);
     queries::check_limits(&scenario, findings);
+    // The agents of a replay are no limit.
+    let all_take_free_agents = scenario.recording.is_some() || scenario.holds_resources_across_spawns();
     for (index, written) in file.topology.iter().enumerate() {
-        scenario.topologies[index].takes_free_agents = takes_free_agents(written, &scenario);
+        scenario.topologies[index].takes_free_agents = all_take_free_agents || written.is_plain_baseline();
         scenario.topologies[index].ignored = Ignored::all(file, &scenario, index);
         scenario.topologies[index].default_limits = DefaultLimit::all(file, &scenario, index);
     }
@@ -184,7 +185,8 @@ fn horizon(file: &ScenarioFile) -> Horizon {
 fn settle_horizon(file: &ScenarioFile, scenario: &mut Scenario, findings: &mut Findings) {
     if scenario.is_one_job() {
         // Only `duration` ends a backlog whose posts never do.
-        let is_endless = scenario.agents.of_cells().iter().any(|count| scenario.has_endless_posts(*count));
+        let is_endless =
+            scenario.agents.of_cells().iter().any(|count| scenario.cascades().has_endless_posts(*count));
         scenario.horizon.duration = file.duration.filter(|_| is_endless);
         if scenario.horizon.warm_up.is_some_and(|warm_up| !warm_up.is_zero()) {
             let error =
@@ -192,13 +194,13 @@ fn settle_horizon(file: &ScenarioFile, scenario: &mut Scenario, findings: &mut F
             findings.report(error.at("warm_up").help("remove `warm_up`"));
         }
     }
-    if !scenario.chooses_length() {
+    if !scenario.length().is_chosen() {
         return;
     }
     if file.warm_up == WarmUp::Auto {
-        scenario.horizon.warm_up = Some(scenario.chosen_warm_up());
+        scenario.horizon.warm_up = Some(scenario.length().chosen_warm_up());
     }
-    if scenario.has_final_quota() {
+    if scenario.service_limits().has_final_quota() {
         let error = Mistake::new("`duration` is missing, but a quota is never restored");
         findings
             .report(error.help("set the time for which the quota must last, such as `duration = \"8 h\"`"));
@@ -312,8 +314,11 @@ fn check_trace_length(scenario: &Scenario, findings: &mut Findings) {
     if !matches!(scenario.workload.arrivals, ArrivalPlan::Trace(_)) || scenario.is_one_job() {
         return;
     }
-    let ends =
-        scenario.agents.of_cells().iter().map(|count| (count, scenario.closes_at(*count) - SimTime::ZERO));
+    let ends = scenario
+        .agents
+        .of_cells()
+        .iter()
+        .map(|count| (count, scenario.length().closes_at(*count) - SimTime::ZERO));
     if let Some((count, end)) = ends.into_iter().find(|(_, end)| *end <= warm_up) {
         let error = Mistake::new("the warm-up is longer than the trace").at("warm_up");
         let error = error.label(format!("with {count} agents the trace ends after {end}"));
@@ -327,9 +332,13 @@ fn check_cores(scenario: &Scenario, findings: &mut Findings) {
 
     let max_cores = |shapes: &[StationShape]| shapes.iter().map(|shape| shape.cores).max().unwrap_or(0);
     // The fewest agents have the slowest load, and so the longest runs.
-    let fewest =
-        scenario.agents.of_cells().iter().min().filter(|_| findings.is_empty() && scenario.chooses_length());
-    let longest = fewest.map(|count| scenario.chosen_duration_at(*count));
+    let fewest = scenario
+        .agents
+        .of_cells()
+        .iter()
+        .min()
+        .filter(|_| findings.is_empty() && scenario.length().is_chosen());
+    let longest = fewest.map(|count| scenario.length().chosen_duration_at(*count));
     let Some(duration) = scenario.horizon.duration.or(longest) else { return };
     let mut check = |cores: u32, at: String| {
         if u64::from(cores).checked_mul(duration.as_ns()).is_none() {

@@ -1,35 +1,8 @@
-//! Connects the identity of a resource with the scenario: who owns it, and which key sizes it.
+//! Finds the key that sizes a resource.
 
 use ceiling_core::metrics::{ResourceId, Server, ServerLimit};
 
-use crate::{Parameter, Scenario, ScenarioFile};
-
-impl Scenario {
-    /// The overall limit of admission control, or that of the kind of work with this index.
-    pub fn admission_id(&self, kind: Option<u8>) -> ResourceId {
-        let name = |index: u8| self.workload.kinds.0[usize::from(index)].name.clone();
-        kind.map(name).map_or(ResourceId::Admission, ResourceId::AdmissionOf)
-    }
-
-    /// The identity of the lock or pool at `index`.
-    pub fn pool_id(&self, index: usize) -> ResourceId {
-        match &self.recording {
-            Some(recording) => recording.pools[index].clone(),
-            None => ResourceId::pool(&self.workload.held.resources[index].name),
-        }
-    }
-
-    /// The owner in the identity of the agents of the role at `index`. An only role needs no name.
-    pub fn role_owner(&self, index: usize) -> Option<String> {
-        (self.roles.len() > 1).then(|| self.roles[index].name.clone())
-    }
-
-    /// The index of the role whose agents `id` stands for.
-    pub fn role_index(&self, id: &ResourceId) -> Option<usize> {
-        let (ResourceId::Agents(owner) | ResourceId::Consumers(owner)) = id else { return None };
-        (0..self.roles.len()).find(|index| self.role_owner(*index) == *owner)
-    }
-}
+use crate::{Parameter, ScenarioFile};
 
 impl ScenarioFile {
     /// The key that sizes a resource of `topology`. Returns `None` if the agent count does, or no key.

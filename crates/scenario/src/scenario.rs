@@ -1,18 +1,24 @@
 //! The validated scenario.
 
-use ceiling_core::metrics::Server;
+use ceiling_core::kernel::{SimDuration, SimTime};
+use ceiling_core::metrics::{ResourceId, Server};
 use ceiling_model::swarm::{
-    AdmissionConfig, AgentClass, Bodies, Budget, CallTiming, Costs, FaultConfig, Feature, Features, Hosting,
-    HostsConfig, InboxConfig, KnowledgeConfig, ModelConfig, Models, Role, WhenFull,
+    AdmissionConfig, AgentClass, Assignment, Bodies, Budget, CallTiming, Costs, Emission, Facts, FaultConfig,
+    Feature, Features, Hosting, HostsConfig, InboxConfig, KnowledgeConfig, Models, Role, WhenFull,
 };
-use ceiling_model::workload::WorkloadPlan;
+use ceiling_model::workload::{ArrivalPlan, WorkloadPlan};
 
-use super::document::{Mistakes, Sources};
-use super::origin::Origin;
-use super::recording::Recording;
-use super::{Agents, CeilingQuestion, Horizon, Loaded, NoFiles, Topology};
+use crate::document::{Mistakes, Sources};
+use crate::file::ceiling::AGENT_COUNT_MAX;
+use crate::group::THE_FAULT;
+use crate::origin::Origin;
+use crate::recording::Recording;
+use crate::{
+    Agents, Billing, Cascades, CeilingQuestion, Group, Horizon, Limit, Loaded, MeasuredTimes, NoFiles,
+    ReplayedLoad, RunLength, ServiceLimits, SteadyLoad, Topology, TopologyCpu, Unqueued,
+};
 
-/// A validated scenario, ready to simulate. New versions add fields.
+/// A validated scenario, ready to simulate.
 #[derive(Clone, Debug)]
 pub struct Scenario {
     /// The name of the scenario and of its results.
@@ -74,6 +80,53 @@ impl Scenario {
         Ok(Loaded::from_sources(sources, "scenario", &mut NoFiles)?.scenario)
     }
 
+    /// Returns a copy of the model with `change` applied.
+    pub fn changed(&self, change: impl FnOnce(&mut Scenario)) -> Scenario {
+        let mut scenario = self.clone();
+        change(&mut scenario);
+        scenario
+    }
+
+    /// The length of its runs.
+    pub fn length(&self) -> RunLength<'_> {
+        RunLength { scenario: self }
+    }
+
+    /// Its work if nothing waits.
+    pub fn unqueued(&self) -> Unqueued<'_> {
+        Unqueued { scenario: self }
+    }
+
+    /// Its steady load.
+    pub fn steady(&self) -> SteadyLoad<'_> {
+        SteadyLoad { scenario: self }
+    }
+
+    /// Its posts, and the turns that they cause.
+    pub fn cascades(&self) -> Cascades<'_> {
+        Cascades { scenario: self }
+    }
+
+    /// What its recorded requests need, if it has any.
+    pub fn replay(&self) -> ReplayedLoad<'_> {
+        ReplayedLoad { scenario: self }
+    }
+
+    /// Its admission control, and the limits of its models.
+    pub fn service_limits(&self) -> ServiceLimits<'_> {
+        ServiceLimits { scenario: self }
+    }
+
+    /// Its prices and token counts.
+    pub fn billing(&self) -> Billing<'_> {
+        Billing { scenario: self }
+    }
+
+    /// Its measured CPU times.
+    pub fn measured(&self) -> MeasuredTimes<'_> {
+        MeasuredTimes { scenario: self }
+    }
+
     /// The optional parts of the model that the scenario uses.
     pub fn features(&self) -> Features {
         let workload = &self.workload;
@@ -114,14 +167,6 @@ impl Scenario {
     pub fn separates_kinds(&self) -> bool {
         self.workload.is_fair
             || self.admission.as_ref().is_some_and(|admission| !admission.kind_maxima.is_empty())
-    }
-
-    /// The most requests that admission control lets be in progress, if it limits those of every kind.
-    pub fn admitted_count_max(&self) -> Option<u64> {
-        let admission = self.admission.as_ref()?;
-        let maxima = admission.kind_maxima.iter().map(|count| count.map(u64::from));
-        let of_kinds = maxima.sum::<Option<u64>>().filter(|count| *count > 0);
-        of_kinds.into_iter().chain(admission.in_progress_max.map(u64::from)).min()
     }
 
     /// Whether a write can be abandoned after its last conflict.
@@ -182,27 +227,193 @@ impl Scenario {
         self.models.hosted().map(|(server, hosting)| (&server.id, hosting))
     }
 
-    /// The names of the models to which a limit of the default server does not apply, because they have their own.
-    pub fn models_with_own_limits(&self) -> impl Iterator<Item = &str> {
-        let models = &self.models;
-        let has_concurrency = models.default_server().is_some_and(|server| server.concurrency.is_some());
-        let lacks_limit = move |model: &&ModelConfig| {
-            let has_own_server = model.server != 0 && models.hosting(model).is_none();
-            (has_own_server && has_concurrency)
-                || models.default_quotas().any(|quota| !model.quotas.contains(&quota))
+    /// Returns `true` if a run has no fixed length and lasts until its backlog is done.
+    pub fn lasts_until_done(&self) -> bool {
+        self.horizon.duration.is_none() && self.is_one_job()
+    }
+
+    /// Returns `true` if clients start at random points of their conversations. A run without a warm-up shows a cold start.
+    pub fn staggers_clients(&self) -> bool {
+        matches!(self.workload.arrivals, ArrivalPlan::Closed { .. })
+            && self.horizon.warm_up != Some(SimDuration::ZERO)
+    }
+
+    /// Returns `true` if the first session of each client ends at a random turn, because their contexts would otherwise
+    /// grow in step.
+    pub fn staggers_sessions(&self) -> bool {
+        let mut sessions = self.workload.sessions.iter();
+        let mut bodies = self.bodies.iter().flat_map(|bodies| &bodies.list);
+        self.staggers_clients()
+            && sessions.any(|sessions| sessions.recorded.is_none() && sessions.has_equal_lengths())
+            && (bodies.any(|body| body.continues_session) || self.has_growing_results())
+    }
+
+    /// Returns `true` if a backlog is the only work.
+    pub fn is_one_job(&self) -> bool {
+        self.workload.backlog.is_some() && self.workload.arrivals.rate_hz(1) == Some(0.0)
+    }
+
+    /// Returns `true` if the scenario can run with `agent_count` agents: the agents and clients are within the maximum,
+    /// every role has an agent, and the run outlasts the warm-up. More agents can replay a trace faster and so shorten
+    /// the run.
+    pub fn can_hold(&self, agent_count: u32) -> bool {
+        let client_count = self.workload.arrivals.client_count(agent_count).max(agent_count.into());
+        let length = self.length().closes_at(agent_count) - SimTime::ZERO;
+        client_count <= u64::from(AGENT_COUNT_MAX)
+            && Role::are_filled(&self.roles, agent_count)
+            && self.horizon.warm_up.is_none_or(|warm_up| warm_up < length)
+    }
+
+    /// Returns the smallest agent count at which every role has an agent.
+    pub fn agent_count_min(&self) -> u32 {
+        let mut above = 1;
+        while !Role::are_filled(&self.roles, above) && above < AGENT_COUNT_MAX {
+            above = above.saturating_mul(2).min(AGENT_COUNT_MAX);
+        }
+        let mut below = above / 2;
+        while above - below > 1 {
+            let middle = below.midpoint(above);
+            *(if Role::are_filled(&self.roles, middle) { &mut above } else { &mut below }) = middle;
+        }
+        above
+    }
+
+    /// Returns `true` if the load grows with the agent count, as it does with closed-loop clients, a rate per agent, or
+    /// posts to all agents.
+    pub fn grows_with_agents(&self) -> bool {
+        match &self.workload.arrivals {
+            _ if !self.is_one_job() && self.cascades().has_growing_posts() => true,
+            ArrivalPlan::Closed { .. } => true,
+            ArrivalPlan::Open { rate, .. } => rate.hz(2) > rate.hz(1),
+            ArrivalPlan::Bursts { .. } => false,
+            ArrivalPlan::Trace(trace) => !self.is_one_job() && trace.speedup(2) > trace.speedup(1),
+        }
+    }
+
+    /// Returns the highest load factor of the phases, or `None` without phases.
+    pub fn peak_load(&self) -> Option<f64> {
+        self.workload.phases.peak().map(|(phase, _)| phase.load)
+    }
+
+    /// Whether `agent_count` only stands for as many agents as open arrivals need.
+    pub fn assumes_agents(&self, agent_count: u32) -> bool {
+        let assumed = self.recording.as_ref().and_then(|recording| recording.assumed_agent_count);
+        self.agents.are_as_needed() || (assumed == Some(agent_count) && !self.grows_with_agents())
+    }
+
+    /// Whether the agent count is a number of users: each has one agent, and either was recorded or pauses between the
+    /// requests that a body serves.
+    pub fn agents_are_users(&self) -> bool {
+        let pauses = matches!(&self.workload.arrivals, ArrivalPlan::Closed { clients_per_agent: 1, agents_per_client: 1, think } if think.mean() > 0.0);
+        self.replay().counts_users() || (pauses && self.bodies.is_some())
+    }
+
+    /// Whether the load at `agent_count` is at most the recorded one.
+    pub fn is_recorded_load(&self, agent_count: u32) -> bool {
+        let load = match self.workload.arrivals.rate_hz(agent_count).filter(|_| !self.grows_with_agents()) {
+            Some(rate_hz) => rate_hz * self.peak_load().unwrap_or(1.0),
+            None => agent_count.into(),
         };
-        models.list.iter().filter(lacks_limit).map(|model| model.name.as_str())
+        self.origin.load.is_some_and(|recorded| load <= 1.001 * recorded)
     }
 
-    /// Returns a copy of the model with `change` applied.
-    pub fn changed(&self, change: impl FnOnce(&mut Scenario)) -> Scenario {
-        let mut scenario = self.clone();
-        change(&mut scenario);
-        scenario
+    /// Whether subagents can queue behind waiting parents in the topology at `index`, while other agents are idle.
+    pub fn queues_subagents_behind_parents(&self, index: usize) -> bool {
+        let topology = &self.topologies[index];
+        matches!(topology.assignment, Assignment::Fixed | Assignment::RoundRobin)
+            && !topology.takes_free_agents
+            && self.bodies.as_ref().is_some_and(|all| all.mix_parents_and_subagents(&self.workload.graph))
     }
 
-    /// Returns the model that a search with its own limits simulates, or `None` unless that search ignores a backlog.
-    pub fn of_steady_work(&self) -> Option<Scenario> {
-        self.ignores_backlog(&self.ceiling).then(|| self.as_searched(&self.ceiling).into_owned())
+    /// Whether a parent may hold a resource for which a busy agent waits. A replay decides that for itself.
+    pub(crate) fn holds_resources_across_spawns(&self) -> bool {
+        let bodies = self.bodies.as_ref().filter(|_| self.recording.is_none());
+        bodies.is_some_and(|all| all.hold_resources_across_spawns(&self.workload.graph, &self.workload.held))
+    }
+
+    /// The scenario's knowledge, with the memory of `topology`, and without the settings that it has no use for.
+    pub fn knowledge_of(&self, topology: &Topology) -> Option<KnowledgeConfig> {
+        let mut knowledge = self.knowledge.clone()?;
+        knowledge.policy.capacity = topology.memory;
+        knowledge.coalesces = knowledge.coalesces.filter(|_| topology.shares_outcomes());
+        // A single step has no context of its own, so its `changes` are those of the facts.
+        let graph = &self.workload.graph;
+        if graph.steps.len() == 1 && knowledge.emission != Emission::Always && !knowledge.facts.has_changes()
+        {
+            knowledge.facts = Facts::new(graph.changes_hz, None);
+        }
+        if !topology.reuses() {
+            knowledge.embedding_time = SimDuration::ZERO;
+            knowledge.embedding_cost = 0.0;
+        }
+        Some(knowledge)
+    }
+
+    /// The CPU times of the topologies that have any.
+    pub fn cpu_times(&self) -> impl Iterator<Item = &TopologyCpu> {
+        self.topologies.iter().flat_map(|topology| &topology.cpu)
+    }
+
+    /// The CPU costs of the agents in `topology`, including the work for each result if they do it.
+    pub fn costs_of(&self, topology: &Topology) -> Costs {
+        let result_cpu = match &topology.cpu {
+            Some(cpu) if !cpu.is_at_hub => cpu.result.unwrap_or_default(),
+            _ => SimDuration::ZERO,
+        };
+        Costs { step_cpu: self.costs.step_cpu + result_cpu, ..self.costs }
+    }
+
+    /// Whether the work for a result grows with its conversation in any topology.
+    pub fn has_growing_results(&self) -> bool {
+        self.cpu_times().any(|cpu| !cpu.results.growth.is_zero())
+    }
+
+    /// The names of the groups: the kinds, the phases, and then `the fault` if the scenario has any.
+    pub fn group_names(&self) -> Vec<String> {
+        let mut names = self.workload.groups();
+        names.extend((!self.faults.is_empty()).then(|| THE_FAULT.to_owned()));
+        names
+    }
+
+    pub(crate) fn group(&self, index: usize) -> Option<Group> {
+        let name = self.group_names().into_iter().nth(index)?;
+        Some(Group { index, name, is_period: index >= self.workload.kinds.0.len() })
+    }
+
+    /// The overall limit of admission control, or that of the kind of work with this index.
+    pub fn admission_id(&self, kind: Option<u8>) -> ResourceId {
+        let name = |index: u8| self.workload.kinds.0[usize::from(index)].name.clone();
+        kind.map(name).map_or(ResourceId::Admission, ResourceId::AdmissionOf)
+    }
+
+    /// The identity of the lock or pool at `index`.
+    pub fn pool_id(&self, index: usize) -> ResourceId {
+        match &self.recording {
+            Some(recording) => recording.pools[index].clone(),
+            None => ResourceId::pool(&self.workload.held.resources[index].name),
+        }
+    }
+
+    /// The owner in the identity of the agents of the role at `index`. An only role needs no name.
+    pub fn role_owner(&self, index: usize) -> Option<String> {
+        (self.roles.len() > 1).then(|| self.roles[index].name.clone())
+    }
+
+    /// The index of the role whose agents `id` stands for.
+    pub fn role_index(&self, id: &ResourceId) -> Option<usize> {
+        let (ResourceId::Agents(owner) | ResourceId::Consumers(owner)) = id else { return None };
+        (0..self.roles.len()).find(|index| self.role_owner(*index) == *owner)
+    }
+
+    /// All that a supported load must meet. Two ceilings can be compared only if these agree.
+    pub fn question(&self) -> Vec<String> {
+        let times = [
+            ("deadline", self.workload.graph.deadline),
+            ("start_within", self.workload.start_within),
+            ("recovery.stall", self.ceiling.recovery.as_ref().and_then(|recovery| recovery.stall)),
+        ];
+        let times = times.into_iter().filter_map(|(key, time)| Some(format!("{key} = {}", time?)));
+        let stability = (!self.ceiling.is_stability_asked).then(|| "stable = false".to_owned());
+        self.ceiling.limits.iter().map(Limit::to_string).chain(times).chain(stability).collect()
     }
 }

@@ -9,7 +9,7 @@ use ceiling_core::kernel::SimDuration;
 use ceiling_model::swarm::{FaultConfig, FaultEffect, FaultSchedule, FaultTarget};
 use ceiling_model::workload::{ArrivalPlan, OpenRate, Phases};
 
-use super::{CeilingQuestion, Limit, Scenario};
+use crate::{CeilingQuestion, Limit, Scenario};
 
 /// A peak phase that lasts this many workflows loads each queue within about 5 % of its steady load.
 const PEAK_WORKFLOW_COUNT_MIN: f64 = 10.0;
@@ -31,80 +31,99 @@ pub enum Persistence {
     Averaged,
 }
 
-impl Scenario {
+/// Derives the steady load of a scenario.
+#[derive(Clone, Copy, Debug)]
+pub struct SteadyLoad<'a> {
+    pub(crate) scenario: &'a Scenario,
+}
+
+impl<'a> SteadyLoad<'a> {
     /// Returns the scenario that a search for `question` simulates. If all limits are on utilization, a long peak phase
     /// and lasting faults apply throughout the run. Schema changes are removed, and so is a backlog if other work arrives.
-    pub fn as_searched(&self, question: &CeilingQuestion) -> Cow<'_, Scenario> {
-        let mut scenario = Cow::Borrowed(self);
+    pub fn as_searched(self, question: &CeilingQuestion) -> Cow<'a, Scenario> {
+        let scenario = self.scenario;
+        let mut searched = Cow::Borrowed(scenario);
         if self.ignores_backlog(question) {
-            scenario.to_mut().workload.backlog = None;
+            searched.to_mut().workload.backlog = None;
         }
-        if !question.is_of_busy_shares() || self.lasts_until_done() {
-            return scenario;
+        if !question.is_of_busy_shares() || scenario.lasts_until_done() {
+            return searched;
         }
-        if let Some(load) = self.peak_load().filter(|_| self.has_steady_peak(question))
-            && let ArrivalPlan::Open { rate, .. } = &mut scenario.to_mut().workload.arrivals
+        if let Some(load) = scenario.peak_load().filter(|_| self.has_steady_peak(question))
+            && let ArrivalPlan::Open { rate, .. } = &mut searched.to_mut().workload.arrivals
         {
             let (OpenRate::Total(hz) | OpenRate::PerAgent(hz)) = rate;
             *hz *= load;
-            scenario.to_mut().workload.phases = Phases::default();
+            searched.to_mut().workload.phases = Phases::default();
         }
-        if !self.faults.is_empty() && !self.is_steady_load {
-            let steady = scenario.to_mut();
-            steady.faults = self.faults.iter().filter_map(|fault| self.steady_fault(fault)).collect();
+        if !scenario.faults.is_empty() && !scenario.is_steady_load {
+            let steady = searched.to_mut();
+            steady.faults = scenario.faults.iter().filter_map(|fault| self.steady_fault(fault)).collect();
             steady.is_steady_load = true;
         }
-        scenario
+        searched
+    }
+
+    /// Returns the model that a search with its own limits simulates, or `None` unless that search ignores a backlog.
+    pub fn without_backlog(self) -> Option<Scenario> {
+        self.ignores_backlog(&self.scenario.ceiling)
+            .then(|| self.as_searched(&self.scenario.ceiling).into_owned())
     }
 
     /// Returns the scenario in which a stall is the only disturbance: the steady load with only the lasting faults.
-    pub fn before_stall(&self) -> Scenario {
-        let mut scenario = self.changed(|copy| copy.ceiling.limits.clear());
-        scenario.ceiling.limits.extend(Limit::from_text("peak utilization <= 80 %"));
-        scenario.faults.retain(|fault| self.persistence(fault) == Persistence::Lasting);
-        let mut steady = scenario.as_searched(&scenario.ceiling).into_owned();
-        if self.workload.phases.peak().is_some_and(|(phase, _)| phase.duration.as_s() < LASTING_PEAK_S_MIN) {
-            steady.workload.phases = scenario.workload.phases;
-            steady.workload.arrivals = scenario.workload.arrivals;
+    pub fn before_stall(self) -> Scenario {
+        let scenario = self.scenario;
+        let mut lasting = scenario.changed(|copy| copy.ceiling.limits.clear());
+        lasting.ceiling.limits.extend(Limit::from_text("peak utilization <= 80 %"));
+        lasting.faults.retain(|fault| self.persistence(fault) == Persistence::Lasting);
+        let mut steady = lasting.steady().as_searched(&lasting.ceiling).into_owned();
+        if scenario
+            .workload
+            .phases
+            .peak()
+            .is_some_and(|(phase, _)| phase.duration.as_s() < LASTING_PEAK_S_MIN)
+        {
+            steady.workload.phases = lasting.workload.phases;
+            steady.workload.arrivals = lasting.workload.arrivals;
         }
-        Scenario { ceiling: self.ceiling.clone(), ..steady }
-    }
-
-    /// Returns the highest load factor of the phases, or `None` without phases.
-    pub fn peak_load(&self) -> Option<f64> {
-        self.workload.phases.peak().map(|(phase, _)| phase.load)
+        Scenario { ceiling: scenario.ceiling.clone(), ..steady }
     }
 
     /// Whether every queue reaches a steady state in the peak phase, no fault depends on the time of that phase, and
     /// no other phase replays other requests.
-    fn has_steady_peak(&self, question: &CeilingQuestion) -> bool {
-        let quotas = self.quotas_in_reach(question.agent_count_max);
+    fn has_steady_peak(self, question: &CeilingQuestion) -> bool {
+        let scenario = self.scenario;
+        let quotas = scenario.service_limits().quotas_in_reach(question.agent_count_max);
         let quota_s = quotas.map(|quota| quota.capacity as f64 / quota.allowed_in(1.0)).fold(0.0, f64::max);
         let is_timed = |fault: &FaultConfig| match &fault.schedule {
             FaultSchedule::Once { at, duration } => !at.is_zero() || duration.is_some(),
             FaultSchedule::Repeated { .. } => false,
         };
         let least_s = (PEAK_WORKFLOW_COUNT_MIN * self.workflow_s_max()).max(quota_s);
-        self.workload.phases.peak().is_some_and(|(phase, _)| phase.duration.as_s() >= least_s)
-            && !self.faults.iter().any(is_timed)
-            && self.recording.as_ref().is_none_or(|recording| recording.replay.schedule.1.is_empty())
+        scenario.workload.phases.peak().is_some_and(|(phase, _)| phase.duration.as_s() >= least_s)
+            && !scenario.faults.iter().any(is_timed)
+            && scenario.recording.as_ref().is_none_or(|recording| recording.replay.schedule.1.is_empty())
     }
 
     /// An upper bound on the mean duration of a workflow without waits, in seconds.
-    pub fn workflow_s_max(&self) -> f64 {
-        let margin = if self.bodies.is_some() { BODY_MARGIN } else { 1.0 };
-        margin * self.workload.workflow_s_max()
+    pub fn workflow_s_max(self) -> f64 {
+        let margin = if self.scenario.bodies.is_some() { BODY_MARGIN } else { 1.0 };
+        margin * self.scenario.workload.workflow_s_max()
     }
 
     /// Returns how the steady load treats `fault`.
-    pub fn persistence(&self, fault: &FaultConfig) -> Persistence {
-        let (FaultSchedule::Once { at, duration }, Some(run)) = (&fault.schedule, self.duration_min()) else {
+    pub fn persistence(self, fault: &FaultConfig) -> Persistence {
+        let (FaultSchedule::Once { at, duration }, Some(run)) =
+            (&fault.schedule, self.scenario.length().duration_min())
+        else {
             return Persistence::Averaged;
         };
         let is_outage = fault.effect.is_outage();
         let takes_capacity = match fault.target {
             // Closed-loop clients of failed agents stop submitting, so the load falls with the capacity.
-            FaultTarget::Agent(_) | FaultTarget::Agents(_) => self.workload.arrivals.rate_hz(1).is_some(),
+            FaultTarget::Agent(_) | FaultTarget::Agents(_) => {
+                self.scenario.workload.arrivals.rate_hz(1).is_some()
+            }
             _ => !is_outage,
         };
         match duration {
@@ -118,39 +137,39 @@ impl Scenario {
     /// Returns the long-run fraction of a resource's capacity that remains after outages. `share_of` returns the
     /// fraction of the resource that a fault's target covers. A one-time outage counts only in the steady load, and only
     /// if it does not pass.
-    pub fn up_ratio(&self, share_of: impl Fn(&FaultTarget) -> f64) -> f64 {
-        let duration_s = || self.duration_min().map_or(f64::INFINITY, SimDuration::as_s);
+    pub fn up_ratio(self, share_of: impl Fn(&FaultTarget) -> f64) -> f64 {
+        let duration_s = || self.scenario.length().duration_min().map_or(f64::INFINITY, SimDuration::as_s);
         let down_ratio = |fault: &FaultConfig| match &fault.schedule {
             FaultSchedule::Repeated { between, duration } => 1.0 / (1.0 + between.mean() / duration.mean()),
-            FaultSchedule::Once { .. } if !self.is_steady_load || self.passes(fault) => 0.0,
+            FaultSchedule::Once { .. } if !self.scenario.is_steady_load || self.passes(fault) => 0.0,
             FaultSchedule::Once { at, .. } => (1.0 - at.as_s() / duration_s()).max(0.0),
         };
         self.outages().map(|fault| 1.0 - share_of(&fault.target) * down_ratio(fault)).product()
     }
 
     /// The one-time outages that end within a run.
-    pub fn passing_outages(&self) -> impl Iterator<Item = &FaultConfig> {
-        self.outages().filter(|fault| self.passes(fault))
+    pub fn passing_outages(self) -> impl Iterator<Item = &'a FaultConfig> {
+        self.outages().filter(move |fault| self.passes(fault))
     }
 
     /// Whether `fault` occurs once, and ends within a run.
-    pub fn passes(&self, fault: &FaultConfig) -> bool {
+    pub fn passes(self, fault: &FaultConfig) -> bool {
         let FaultSchedule::Once { at, duration: Some(duration) } = &fault.schedule else { return false };
-        self.horizon.duration.is_none_or(|run| at.as_s() + duration.mean() < run.as_s())
+        self.scenario.horizon.duration.is_none_or(|run| at.as_s() + duration.mean() < run.as_s())
     }
 
-    fn outages(&self) -> impl Iterator<Item = &FaultConfig> {
-        self.faults.iter().filter(|fault| fault.effect.is_outage())
+    fn outages(self) -> impl Iterator<Item = &'a FaultConfig> {
+        self.scenario.faults.iter().filter(|fault| fault.effect.is_outage())
     }
 
     /// Returns `true` if a search for `question` ignores the backlog: other work also arrives, and no limit is on
     /// anything but utilization.
-    pub(crate) fn ignores_backlog(&self, question: &CeilingQuestion) -> bool {
+    fn ignores_backlog(self, question: &CeilingQuestion) -> bool {
         let is_timed = question.limits.iter().any(|limit| !limit.limited.is_busy_share());
-        self.workload.backlog.is_some() && !self.lasts_until_done() && !is_timed
+        self.scenario.workload.backlog.is_some() && !self.scenario.lasts_until_done() && !is_timed
     }
 
-    fn steady_fault(&self, fault: &FaultConfig) -> Option<FaultConfig> {
+    fn steady_fault(self, fault: &FaultConfig) -> Option<FaultConfig> {
         let schedule = match self.persistence(fault) {
             Persistence::Brief => return None,
             Persistence::Lasting => FaultSchedule::Once { at: SimDuration::ZERO, duration: None },

@@ -20,11 +20,12 @@ pub(super) fn with_enough_agents(
     request: &RunRequest<'_>,
     run: impl Fn(&RunRequest<'_>) -> Result<RunSummary, RunError>,
 ) -> Result<(u32, RunSummary), RunError> {
-    let mut agent_count = request.scenario.first_spare_count(request.topology);
+    let mut agent_count = request.scenario.unqueued().first_spare_count(request.topology);
     let mut summary = run(&RunRequest { agent_count, ..*request })?;
     while agent_count < SPARE_COUNT_MAX && lacks_agents(request, &summary) {
         // The longest latency shows how many times the agents had to start over to clear a burst.
-        let round_count = value(&summary, MetricKey::TaskLatencyMax) / request.scenario.unqueued_latency_s();
+        let round_count =
+            value(&summary, MetricKey::TaskLatencyMax) / request.scenario.unqueued().latency_s();
         let factor = if summary.is_growing { 2.0 } else { round_count.clamp(2.0, STEP_FACTOR_MAX).max(2.0) };
         agent_count = ((factor * f64::from(agent_count)) as u32).min(SPARE_COUNT_MAX);
         let before = std::mem::replace(&mut summary, run(&RunRequest { agent_count, ..*request })?);

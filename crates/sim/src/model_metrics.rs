@@ -151,7 +151,8 @@ impl Measurements<'_, '_> {
         let lacks_tokens = |bill: &Bill<'_>| {
             bill.tokens == ByToken::default() && bill.totals.is_some_and(|totals| totals.answered_count > 0)
         };
-        let lacks_counts = bills.iter().any(lacks_tokens) && !self.request.scenario.has_all_token_counts();
+        let lacks_counts =
+            bills.iter().any(lacks_tokens) && !self.request.scenario.billing().has_all_token_counts();
         if !is_priced || used().any(|bill| bill.prices.is_none()) || lacks_counts {
             return;
         }

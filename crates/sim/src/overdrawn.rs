@@ -58,7 +58,7 @@ pub(super) fn spendable<'a>(request: &RunRequest<'a>) -> impl Iterator<Item = &'
         let has_steady_state = match &scenario.workload.arrivals {
             ArrivalPlan::Closed { .. } => true,
             ArrivalPlan::Trace(trace) if !trace.is_repeated => false,
-            _ => scenario.sheds_calls_at(*index),
+            _ => scenario.service_limits().sheds_calls_at(*index),
         };
         let is_brief = matches!(quota.renewal, Renewal::Continuous { .. }) && quota.long_period().is_none();
         has_warm_up && has_steady_state && is_brief

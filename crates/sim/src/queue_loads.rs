@@ -209,7 +209,7 @@ impl Measurements<'_, '_> {
             scenario.workload.phases.spans_ns().last().map_or(span.length_ns, |(_, last)| last.end as f64);
         let length_ns = span.length_ns.max(restored_ns).min(cycle_ns);
         let from_ns = span.from_ns + span.length_ns - length_ns;
-        let range_ns = (DELAY_FACTOR * 1e9 * scenario.workflow_s_max() + length_ns - span.length_ns)
+        let range_ns = (DELAY_FACTOR * 1e9 * scenario.steady().workflow_s_max() + length_ns - span.length_ns)
             .min(cycle_ns - length_ns);
         let step_ns = (WINDOW_STEP_RATIO * length_ns).max(range_ns / WINDOW_COUNT_MAX);
         let (first_ratio, first_ns) = measured.between(from_ns, length_ns);
@@ -271,7 +271,7 @@ fn is_of_others(scenario: &Scenario, queue: &MeteredQueue, faults: &[u16]) -> bo
 fn is_endless(scenario: &Scenario, fault: u16) -> bool {
     let fault = &scenario.faults[usize::from(fault)];
     matches!(fault.schedule, FaultSchedule::Once { duration: None, .. })
-        || scenario.persistence(fault) == Persistence::Lasting
+        || scenario.steady().persistence(fault) == Persistence::Lasting
 }
 
 fn spans(scenario: &Scenario, cycle_ns: u64) -> Vec<Span<'_>> {

@@ -91,10 +91,10 @@ impl<'a> RunRequest<'a> {
 
     /// Like [`RunRequest::as_run`], but only a replay gets other agents.
     pub(super) fn at_its_load<T>(&self, simulate: impl FnOnce(&RunRequest<'_>) -> T) -> T {
-        let spare = self.scenario.with_spare_agents(self.topology, self.agent_count);
+        let spare = self.scenario.replay().with_spare_agents(self.topology, self.agent_count);
         let (scenario, agent_count) =
             spare.as_ref().map_or((self.scenario, self.agent_count), |(model, count)| (model, *count));
-        let at_load = scenario.at_load(self.topology, self.agent_count);
+        let at_load = scenario.measured().at_load(self.topology, self.agent_count);
         let (scenario, topology) =
             at_load.as_ref().map_or((scenario, self.topology), |(model, own)| (model, own));
         simulate(&RunRequest { scenario, topology, agent_count, ..*self })
@@ -111,12 +111,12 @@ impl<'a> RunRequest<'a> {
     }
 
     pub(super) fn settings(&self) -> RunSettings {
-        let (window, drain_until) = self.scenario.window(self.agent_count, self.opens_at);
+        let (window, drain_until) = self.scenario.length().window(self.agent_count, self.opens_at);
         RunSettings {
             seed: self.seed(),
             window,
             drain_until,
-            budget: self.scenario.budget_at(self.agent_count),
+            budget: self.scenario.cascades().budget_at(self.agent_count),
             queue_kind: self.queue_kind,
             tie_order: self.tie_order,
         }

@@ -64,7 +64,7 @@ impl Measurements<'_, '_> {
     /// Rescales a utilization to the time during which the resource is up, because downtime is not spare capacity.
     fn while_up(&self, load: ResourceLoad) -> ResourceLoad {
         let scenario = self.request.scenario;
-        let up_ratio = scenario.up_ratio(|target| match (target, &load.id) {
+        let up_ratio = scenario.steady().up_ratio(|target| match (target, &load.id) {
             (FaultTarget::Agents(fraction), _) if load.kind == ResourceKind::Agents => *fraction,
             (FaultTarget::Agent(_), _) if load.kind == ResourceKind::Agents => {
                 1.0 / f64::from(self.request.agent_count)
@@ -94,7 +94,7 @@ impl Measurements<'_, '_> {
         let are_covered = |target: &FaultTarget| {
             servers.iter().all(|server| target.covers_server(&server.to_string())).into()
         };
-        rescaled(load, self.request.scenario.up_ratio(are_covered))
+        rescaled(load, self.request.scenario.steady().up_ratio(are_covered))
     }
 
     fn gates(&self) -> impl Iterator<Item = ResourceLoad> {
@@ -243,7 +243,8 @@ impl Measurements<'_, '_> {
         };
         let lasting = |load: &ResourceLoad| {
             let index = config.quotas.iter().position(|quota| quota.id == load.id);
-            let routes = index.map(|index| self.request.scenario.alternatives_to(config, index as u16));
+            let routes = index
+                .map(|index| self.request.scenario.service_limits().alternatives_to(config, index as u16));
             let of_model = |model: &&ModelConfig| model.quotas.iter().map(of_quota).fold(0.0, f64::max);
             let of_route = |others: &Vec<_>| others.iter().map(of_model).fold(load.utilization, f64::min);
             routes.iter().flatten().map(of_route).reduce(f64::max).unwrap_or(load.utilization)

@@ -73,11 +73,12 @@ pub(super) fn summary(request: &RunRequest<'_>, planes: &dyn Planes) -> Result<R
         return summary_until_done(request, planes);
     }
     let timeline = request.window().closes_at() - SimTime::ZERO;
-    let whole_log = scenario.measures_whole_log().then(|| until_log_is_done(request, planes)).transpose()?;
+    let whole_log =
+        scenario.length().measures_whole_log().then(|| until_log_is_done(request, planes)).transpose()?;
     let request = &RunRequest { scenario: whole_log.as_ref().unwrap_or(scenario), ..*request };
     let is_compared = !scenario.is_steady_load && !scenario.faults.is_empty();
     let (mut summary, completions) = measured(request, planes, timeline, is_compared)?;
-    let has_outage = request.scenario.passing_outages().next().is_some();
+    let has_outage = request.scenario.steady().passing_outages().next().is_some();
     if summary.status != RunStatus::Unstable && (is_compared || has_outage) {
         let scenario = &without_faults::scenario(request);
         let calm = RunRequest { scenario, timeline_bin_count: 0, logs_decisions: false, ..*request };
@@ -186,8 +187,8 @@ fn needs_meter(scenario: &Scenario, coordinator_count: usize) -> bool {
 
 /// The shortest period of a fault that is judged by itself. It has enough tasks, or lasts for many of them.
 fn judged_period_min(request: &RunRequest<'_>) -> SimDuration {
-    let for_tasks_s = TASK_COUNT_MIN / request.scenario.unqueued_rate_hz(request.agent_count);
-    SimDuration::from_s(for_tasks_s.min(PERIOD_LATENCY_COUNT * request.scenario.unqueued_latency_s()))
+    let for_tasks_s = TASK_COUNT_MIN / request.scenario.unqueued().rate_hz(request.agent_count);
+    SimDuration::from_s(for_tasks_s.min(PERIOD_LATENCY_COUNT * request.scenario.unqueued().latency_s()))
 }
 
 fn standard_recorder(request: &RunRequest<'_>, coordinator_count: usize) -> StandardRecorder {
@@ -225,7 +226,7 @@ fn standard_recorder(request: &RunRequest<'_>, coordinator_count: usize) -> Stan
     let teams = Role::divide(&request.scenario.roles, request.agent_count);
     recorder.setbacks = SetbackRecord::new(window, &teams, has_records || has_duplicates);
     let is_open = workload.arrivals.source(request.agent_count) == Source::Open;
-    recorder.bursts = is_open.then(|| BurstRecord::new(request.scenario.unqueued_latency_s()));
+    recorder.bursts = is_open.then(|| BurstRecord::new(request.scenario.unqueued().latency_s()));
     recorder.fault_period = (!request.scenario.faults.is_empty()).then(FaultPeriod::default);
     recorder
 }
@@ -253,7 +254,7 @@ fn metrics_and_status(end: End, measurements: &mut Measurements<'_, '_>) -> (Fig
     let status = if (is_open && is_growing(measurements.growth()))
         || is_growing(measurements.remains.poll_growth)
         || is_growing(measurements.background_growth())
-        || measurements.request.scenario.is_runaway(agent_count)
+        || measurements.request.scenario.cascades().is_runaway(agent_count)
     {
         RunStatus::NoSteadyState
     } else if measurements.remains.counts.censored > 0 || is_behind {

@@ -15,7 +15,7 @@ impl Measurements<'_, '_> {
         let ended_count = self.remains.recorder.ended_in_window();
         metrics.set(TurnRate, totals.turn_count as f64 / self.window.length().as_s());
         metrics.set(Turns, (ended_count > 0).then(|| fraction(totals.turn_count, ended_count)));
-        metrics.set(BranchingFactor, scenario.branching_factor(self.request.agent_count));
+        metrics.set(BranchingFactor, scenario.cascades().branching_factor(self.request.agent_count));
         metrics.set(
             DroppedMessages,
             inbox.capacity.map(|_| fraction(totals.dropped_count, totals.message_count)),

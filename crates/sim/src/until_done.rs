@@ -48,7 +48,7 @@ pub(super) fn until_done(
 /// If some jobs never finish, it ends with the log.
 pub(super) fn until_log_is_done(request: &RunRequest<'_>, planes: &dyn Planes) -> Result<Scenario, RunError> {
     let (done, unfinished) =
-        until_done(&RunRequest { scenario: &request.scenario.endless(), ..*request }, planes)?;
+        until_done(&RunRequest { scenario: &request.scenario.length().endless(), ..*request }, planes)?;
     let own = Some(request.window().closes_at() - SimTime::ZERO);
     let duration = if unfinished.is_some() { own } else { own.max(done.horizon.duration) };
     Ok(request.scenario.changed(|copy| copy.horizon.duration = duration))
@@ -57,7 +57,7 @@ pub(super) fn until_log_is_done(request: &RunRequest<'_>, planes: &dyn Planes) -
 /// The budget that has stopped a run with these counts. Returns `None` if it is the lower budget of posts that do not die
 /// out, for which no budget would be enough.
 pub(super) fn exhausted(request: &RunRequest<'_>, counts: &RunCounts) -> Option<Exhausted> {
-    let (own, used) = (request.scenario.budget, request.scenario.budget_at(request.agent_count));
+    let (own, used) = (request.scenario.budget, request.scenario.cascades().budget_at(request.agent_count));
     match counts.events > used.events {
         true => (used.events == own.events).then_some(Exhausted::Events),
         false => (used.in_flight == own.in_flight).then_some(Exhausted::InFlight),

@@ -53,7 +53,7 @@ impl Terms {
             has_users: scenario.agents_are_users() && scenario.recording.is_none(),
             has_requests: has_calls
                 || scenario.admission.is_some()
-                || scenario.has_prices()
+                || scenario.billing().has_prices()
                 || scenario.agents.are_as_needed(),
             has_provider: has_limits_of_provider(&scenario.models),
             has_agents_as_needed: scenario.agents.are_as_needed(),

@@ -162,7 +162,7 @@ fn search(
         check_backlog_has_deadline(&asked.scenario)?;
         check_prices(&asked.scenario)?;
     }
-    if !options.quiet && loaded.scenario.of_steady_work().is_some() {
+    if !options.quiet && loaded.scenario.steady().without_backlog().is_some() {
         eprint_text(
             "note: the search considers only ongoing arrivals; the initial backlog is ignored unless \
                  it has a `deadline`",
@@ -256,7 +256,7 @@ fn check_backlog_has_deadline(scenario: &Scenario) -> Outcome {
     let is_timed = scenario.ceiling.limits.iter().any(|limit| !limit.limited.is_busy_share());
     if scenario.workload.backlog.is_none()
         || is_timed
-        || scenario.of_steady_work().is_some()
+        || scenario.steady().without_backlog().is_some()
         || (may_deadlock(scenario) && scenario.lasts_until_done())
     {
         return Ok(());

@@ -153,7 +153,7 @@ impl Run<'_> {
     /// the coordination plane.
     fn body_bytes(&self, task_count: f64, per_task: f64) -> f64 {
         let Some(bodies) = &self.scenario.bodies else { return 0.0 };
-        let admitted_count = self.scenario.admitted_count_max().unwrap_or(u64::MAX);
+        let admitted_count = self.scenario.service_limits().admitted_count_max().unwrap_or(u64::MAX);
         let running = task_count.min(admitted_count.min(self.agent_count.into()) as f64);
         let mut branches = Branches { bodies, known: BTreeMap::new() };
         let of_steps = bodies.of_steps.iter().flatten().flatten();
@@ -183,7 +183,7 @@ impl Run<'_> {
     }
 
     fn duration_s(&self) -> f64 {
-        (self.scenario.closes_at(self.agent_count) - SimTime::ZERO).as_s()
+        (self.scenario.length().closes_at(self.agent_count) - SimTime::ZERO).as_s()
     }
 
     /// Tasks in progress at the same time: one for each closed client, otherwise by Little's law.

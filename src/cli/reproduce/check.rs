@@ -83,7 +83,7 @@ pub(super) fn check(
     let scenario = &input.base().scenario;
     let planned_count = SweepPlan::new(&input.loaded, &[])?.cell_count() * scenario.replicate_count as usize;
     let has_added_rows =
-        saved.kind == Kind::Runs && scenario.chooses_replicates() && all_count > planned_count;
+        saved.kind == Kind::Runs && scenario.length().chooses_replicates() && all_count > planned_count;
     let (row_count, difference) = if has_added_rows || events.iter().sum::<u64>() <= SMALL_EVENTS {
         (all_count, compare_all_files(saved, input, progress)?)
     } else {

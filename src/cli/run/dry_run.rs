@@ -57,7 +57,7 @@ pub(in crate::cli) fn dry_run(
     }
     if is_precise {
         text += "plus any replicates that --precision adds, which the estimate does not include\n";
-    } else if scenario.chooses_replicates() {
+    } else if scenario.length().chooses_replicates() {
         text += "plus any replicates that uncertain results get, which the estimate does not include\n";
     }
     let checks = &input.loaded.base().checks;

@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 
 use ceiling_numbers::counted_ungrouped;
-use ceiling_scenario::{CheckKind, Loaded};
+use ceiling_scenario::{CheckKind, Lack, Loaded};
 use ceiling_study::answer::gap_of_threshold;
 use ceiling_study::run::SweepPlan;
 use ceiling_study::session::ReadBack;
@@ -120,7 +120,7 @@ fn unmeasurable_requirements(input: &Input) -> Vec<String> {
     let Loaded { scenario, checks, .. } = input.base();
     let required = checks.iter().filter_map(|check| check.limit(scenario));
     let all = scenario.ceiling.limits.iter().cloned().chain(required);
-    all.filter_map(|limit| Some(unmeasurable(&limit, scenario.lack_for(&limit)?))).collect()
+    all.filter_map(|limit| Some(unmeasurable(&limit, Lack::of(scenario, &limit)?))).collect()
 }
 
 /// The number of cells, replicates and runs of a scenario, as text.

@@ -127,7 +127,8 @@ fn run_trial(
 /// The closed-form ceiling of a topology. Fails if it has none.
 fn truth(scenario: &Scenario, topology: usize) -> Result<f64, Failure> {
     let topology = &scenario.topologies[topology];
-    let truth = closed_form_ceiling(&scenario.as_searched(&scenario.ceiling), topology, &scenario.ceiling);
+    let truth =
+        closed_form_ceiling(&scenario.steady().as_searched(&scenario.ceiling), topology, &scenario.ceiling);
     truth.filter(|_| !scenario.has_behavior()).ok_or_else(|| {
         let message = format!("topology `{}` has no closed-form ceiling", topology.name);
         let help = "coverage needs a limit on hub CPU or station utilization, and a coordination strategy with a \

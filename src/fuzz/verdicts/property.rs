@@ -108,7 +108,7 @@ impl Answers {
         ];
         // `run` keeps a written length that is too short to decide. The others lengthen it, so `run` gets their length.
         let mut loaded = self.study.base().clone();
-        loaded.scenario = loaded.scenario.long_enough().into_owned();
+        loaded.scenario = loaded.scenario.length().long_enough().into_owned();
         let run =
             if self.run["verdict"] == "unknown" { &of_loaded(&self.study, &loaded)? } else { &self.run };
         let of_command = |(command, other): (&str, &Value)| {
@@ -119,7 +119,7 @@ impl Answers {
 
     fn first_infinite_number(&self) -> Result<Option<String>, Failed> {
         let scenario = &self.study.base().scenario;
-        let duration_s = SHORT_LATENCY_RATIO * scenario.unqueued_latency_s();
+        let duration_s = SHORT_LATENCY_RATIO * scenario.unqueued().latency_s();
         let settings = [format!("duration=\"{duration_s:.3} s\""), "warm_up=\"0 s\"".to_owned()];
         let short = Answers::of(changed(&self.study, settings)?)?;
         let texts = [
@@ -154,7 +154,7 @@ fn failure_in_longer_runs(study: &Study) -> Result<Option<String>, Failed> {
     let settings = [
         format!(
             "duration=\"{} s\"",
-            LONGER_FACTOR * scenario.closes_at(scenario.agents.of_first_cell()).as_s()
+            LONGER_FACTOR * scenario.length().closes_at(scenario.agents.of_first_cell()).as_s()
         ),
         format!("seed={}", scenario.seed + 1_000),
         "budget.events=100000000".to_owned(),

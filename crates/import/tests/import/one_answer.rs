@@ -146,5 +146,5 @@ fn a_search_keeps_the_window_in_which_the_work_is_slow() {
     );
     let busiest = ceiling_study::run::fullest_resource(runs).expect("the workers are a limit");
     assert!((busiest.utilization / (0.5 * 6.0 / 8.0) - 1.0).abs() < 0.15, "{busiest:?}");
-    assert_eq!(model.as_searched(&model.ceiling).workload.phases.spans_ns().count(), 3);
+    assert_eq!(model.steady().as_searched(&model.ceiling).workload.phases.spans_ns().count(), 3);
 }

@@ -195,7 +195,8 @@ impl<'a> Search<'a> {
         let is_allowed = has_repeating_load(&done.scenario)
             && self.length_factor < LENGTH_FACTOR_MAX
             && run_event_count <= Budget::INITIAL.of(Part::SizeRun);
-        let times_s = [done.runs[0].summary.warm_up_s, done.scenario.closes_at(done.cell.agent_count).as_s()];
+        let times_s =
+            [done.runs[0].summary.warm_up_s, done.scenario.length().closes_at(done.cell.agent_count).as_s()];
         let [warm_up, duration] = times_s.map(|time_s| Some(SimDuration::from_s(LENGTH_FACTOR * time_s)));
         let horizon = Some(Horizon { warm_up, duration, ..done.scenario.horizon });
         is_allowed.then(|| Effort { horizon, ..self.effort.clone() })

@@ -69,7 +69,10 @@ impl Survey<'_> {
         }
         // More agents bring their own arrivals, so theirs only seems to grow while they wait for the bottleneck.
         let scenario = self.runner.scenario();
-        if scenario.grows_with_agents() && !self.runner.is_closed() && !scenario.has_growing_posts() {
+        if scenario.grows_with_agents()
+            && !self.runner.is_closed()
+            && !scenario.cascades().has_growing_posts()
+        {
             let own = demands.iter_mut().skip(1).filter(|demand| demand.resource.is_of_agents());
             own.for_each(|demand| demand.saturation = None);
             demands.sort_by_key(|demand| demand.saturation.is_none());

@@ -227,8 +227,8 @@ pub fn evaluations(study: &CeilingStudy<'_>) -> Dataset {
             "s",
             "End of the measurement window, unless it is that of a log or a backlog.",
             |(_, one)| {
-                let scenario = &*study.loaded.scenario.long_enough();
-                scenario.duration_min().map(|_| one.closes_s(scenario))
+                let scenario = &*study.loaded.scenario.length().long_enough();
+                scenario.length().duration_min().map(|_| one.closes_s(scenario))
             },
         )
         .trailing_metrics(|(_, one), metric| mean(one, metric))

@@ -84,7 +84,7 @@ fn document(
     if scenario.agents.are_as_needed() {
         document["agents_as_needed"] = true.into();
     }
-    if scenario.chooses_length() {
+    if scenario.length().is_chosen() {
         document[RUN_LENGTHS] = run_lengths(scenario).collect();
     }
     if let Some(precision) = precision {
@@ -99,14 +99,14 @@ fn document(
 /// The length that the rule has chosen for each agent count.
 fn run_lengths(scenario: &Scenario) -> impl Iterator<Item = Value> {
     let warm_up_s = scenario.horizon.warm_up.unwrap_or_default().as_s();
-    scenario.agents.of_cells().iter().filter(|_| scenario.chooses_length()).map(move |count| {
-        json!({ "agents": count, "warm_up_s": warm_up_s, "duration_s": scenario.closes_at(*count).as_s() })
+    scenario.agents.of_cells().iter().filter(|_| scenario.length().is_chosen()).map(move |count| {
+        json!({ "agents": count, "warm_up_s": warm_up_s, "duration_s": scenario.length().closes_at(*count).as_s() })
     })
 }
 
 /// Records the chosen lengths of each combination of a sweep in the manifest among `files`.
 pub(crate) fn with_lengths_of_sweep(files: Vec<OutputFile>, runs: &SweepStudy<'_>) -> Vec<OutputFile> {
-    if !runs.is_swept() || !runs.loaded.base().scenario.chooses_length() {
+    if !runs.is_swept() || !runs.loaded.base().scenario.length().is_chosen() {
         return files;
     }
     let (mut all, mut index) = (Vec::new(), 0);

@@ -55,7 +55,7 @@ impl Animation {
         let mut scenario = scenario.clone();
         let window = Window::cut_from(&mut scenario, agent_count, span_s);
         let own = scenario.topologies.get(topology).filter(|_| scenario.agents.are_as_needed());
-        let agent_count = own.map_or(agent_count, |own| scenario.first_spare_count(own));
+        let agent_count = own.map_or(agent_count, |own| scenario.unqueued().first_spare_count(own));
         scenario.agents = Agents::Counts(vec![agent_count]);
         if agent_count == 0 || !scenario.can_hold(agent_count) {
             return Err(format!("this scenario cannot run with {}", agents(agent_count)));

@@ -110,7 +110,7 @@ impl<'a> CeilingStudy<'a> {
 
     /// The scenario as it was searched.
     pub(crate) fn scenario(&self) -> Cow<'_, Scenario> {
-        self.loaded.scenario.as_searched(&self.loaded.scenario.ceiling)
+        self.loaded.scenario.steady().as_searched(&self.loaded.scenario.ceiling)
     }
 
     pub(crate) fn name(&self, topology: usize) -> &str {

@@ -35,7 +35,8 @@ impl Windows {
         let scenario = &study.loaded.scenario;
         for cell in study.cells.iter().filter(|_| !scenario.lasts_until_done()) {
             for run in &cell.runs {
-                let length_s = scenario.closes_at(cell.cell.agent_count).as_s() - run.summary.warm_up_s;
+                let length_s =
+                    scenario.length().closes_at(cell.cell.agent_count).as_s() - run.summary.warm_up_s;
                 let (least_s, most_s) = self.range_s.unwrap_or((length_s, length_s));
                 self.range_s = Some((least_s.min(length_s), most_s.max(length_s)));
             }

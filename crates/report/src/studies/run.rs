@@ -128,8 +128,11 @@ impl<'a> RunStudy<'a> {
             return Some(estimate);
         };
         // Closed-loop users keep a saturated resource busy with any requests.
-        let idle_ratio =
-            if self.loaded.scenario.counts_users() { 1.0 - estimate.mean.min(1.0) } else { f64::MAX };
+        let idle_ratio = if self.loaded.scenario.replay().counts_users() {
+            1.0 - estimate.mean.min(1.0)
+        } else {
+            f64::MAX
+        };
         Some(SamplingError::widened(
             estimate,
             (estimate.mean * sampling.of_utilization(resource)).min(idle_ratio),

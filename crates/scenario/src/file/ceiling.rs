@@ -8,7 +8,6 @@ use serde::{Deserialize, Serialize};
 
 use super::ScenarioFile;
 use super::recovery::RecoveryQuestion;
-use crate::Scenario;
 use crate::document::{Findings, Mistake};
 use crate::limit::Limit;
 use crate::requirement::Requirement;
@@ -72,20 +71,6 @@ impl CeilingQuestion {
     /// Whether the precision is the default, which a command may adapt to what it prints.
     pub fn has_default_precision(&self) -> bool {
         self.precision == CeilingFile::default().precision.get()
-    }
-}
-
-impl Scenario {
-    /// All that a supported load must meet. Two ceilings can be compared only if these agree.
-    pub fn question(&self) -> Vec<String> {
-        let times = [
-            ("deadline", self.workload.graph.deadline),
-            ("start_within", self.workload.start_within),
-            ("recovery.stall", self.ceiling.recovery.as_ref().and_then(|recovery| recovery.stall)),
-        ];
-        let times = times.into_iter().filter_map(|(key, time)| Some(format!("{key} = {}", time?)));
-        let stability = (!self.ceiling.is_stability_asked).then(|| "stable = false".to_owned());
-        self.ceiling.limits.iter().map(Limit::to_string).chain(times).chain(stability).collect()
     }
 }
 

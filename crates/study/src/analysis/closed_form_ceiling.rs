@@ -24,7 +24,12 @@ pub fn closed_form_ceiling(
     let levels = question.limits.iter().filter(is_station_limit).map(|limit| limit.level);
     let level = levels.reduce(f64::min)?;
     let approximate = |agent_count| {
-        approximation(&scenario.without_distant_limits(agent_count), topology, agent_count, Mix::InProportion)
+        approximation(
+            &scenario.service_limits().without_distant(agent_count),
+            topology,
+            agent_count,
+            Mix::InProportion,
+        )
     };
     let utilization = |agent_count: u32| match agent_count {
         0 => Some(0.0),
@@ -33,7 +38,7 @@ pub fn closed_form_ceiling(
     let found = find_crossing(utilization, level, question.agent_count_max)?;
     let agent_count = (found as u32).max(1);
     let at_found = approximate(agent_count);
-    let scenario = &*scenario.without_distant_limits(agent_count);
+    let scenario = &*scenario.service_limits().without_distant(agent_count);
     // If a limit covers all resources, the prediction is only valid if no resource other than a station violates it
     // first.
     let covers_all_resources = |limit: &Limit| limit.limited == Limited::Metric(MetricKey::BusiestResource);

@@ -48,7 +48,7 @@ pub(crate) fn is_observed_overloaded<'r>(
     agent_count: u32,
     runs: impl IntoIterator<Item = &'r RunSummary>,
 ) -> bool {
-    let closes_at = scenario.closes_at(agent_count);
+    let closes_at = scenario.length().closes_at(agent_count);
     let work_s = scenario.workload.workflow_s_max();
     let observed: Vec<ObservedLoad> =
         runs.into_iter().filter_map(|run| ObservedLoad::of(run, closes_at, work_s)).collect();

@@ -90,7 +90,7 @@ impl Axis {
     /// Whether it is the load of a replay: its users, or its arrival rate.
     pub fn is_of_recorded_load(&self, scenario: &Scenario) -> bool {
         matches!(self, Axis::Requests { .. }) && scenario.recording.is_some()
-            || self.is_count() && scenario.counts_users()
+            || self.is_count() && scenario.replay().counts_users()
     }
 
     /// The load with this value.
@@ -102,8 +102,8 @@ impl Axis {
 impl Load {
     /// The load of a scenario at an agent count. It is the rate of open arrivals that are recorded, or have no agents.
     pub fn of_count(scenario: &Scenario, agent_count: u32) -> Load {
-        let is_rate =
-            scenario.agents.are_as_needed() || scenario.recording.is_some() && !scenario.counts_users();
+        let is_rate = scenario.agents.are_as_needed()
+            || scenario.recording.is_some() && !scenario.replay().counts_users();
         match scenario.workload.arrivals.rate_hz(agent_count).filter(|hz| is_rate && *hz > 0.0) {
             Some(rate_hz) => Axis::Rate.at(rate_hz).served_by(scenario, agent_count),
             None => Axis::of_count(scenario).at(agent_count),

@@ -254,7 +254,7 @@ impl<'a> Observed<'a> {
             load: self.search.as_ref()?.load(evaluation.value).served_by(scenario, evaluation.agent_count),
             agent_count: evaluation.agent_count,
             runs: &evaluation.runs,
-            is_as_written: matches!(scenario.as_searched(&scenario.ceiling), Cow::Borrowed(_)),
+            is_as_written: matches!(scenario.steady().as_searched(&scenario.ceiling), Cow::Borrowed(_)),
         })
     }
 

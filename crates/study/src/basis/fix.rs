@@ -133,7 +133,7 @@ impl Workbench<'_> {
         let is_affordable = variant.runnable().is_some_and(|scenario| {
             let agent_count = variant.cell().agent_count;
             let request_count =
-                scenario.unqueued_rate_hz(agent_count) * scenario.closes_at(agent_count).as_s();
+                scenario.unqueued().rate_hz(agent_count) * scenario.length().closes_at(agent_count).as_s();
             scenario.lasts_until_done()
                 || request_count * events_per_request(&goal.focus) <= effort.event_count_max as f64
         });

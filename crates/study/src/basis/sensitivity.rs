@@ -90,6 +90,6 @@ fn has_ceiling_in_agents(variant: &Variant<'_>) -> bool {
         let is_open_replay = scenario.recording.is_some() && !scenario.grows_with_agents();
         !is_open_replay
             && !scenario.agents.are_as_needed()
-            && !scenario.replays_without_limit(&scenario.topologies[variant.cell().topology])
+            && !scenario.replay().has_no_limit(&scenario.topologies[variant.cell().topology])
     })
 }

@@ -82,7 +82,7 @@ impl Subject<'_> {
     fn follows_utilization(&self) -> bool {
         let scenario = &self.loaded.scenario;
         let is_of_load = match self.searched {
-            Searched::Agents => scenario.grows_with_agents() && !scenario.has_growing_posts(),
+            Searched::Agents => scenario.grows_with_agents() && !scenario.cascades().has_growing_posts(),
             Searched::Load(key) => key.is_total_rate(),
             Searched::Need(..) => false,
         };

@@ -202,7 +202,7 @@ fn has_curve(sample: Sample<'_>, resource: &ResourceLoad) -> bool {
         && resource.utilization > 0.0
         && resource.hosting_server().is_none()
         && (scenario.origin.written.table.is_none()
-            || scenario.curves_at(&scenario.topologies[sample.topology], resource).is_empty())
+            || scenario.measured().curves_at(&scenario.topologies[sample.topology], resource).is_empty())
 }
 
 /// Whether the calls of any model take longer if more run at once.

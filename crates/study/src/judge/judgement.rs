@@ -244,7 +244,7 @@ impl Sample<'_> {
     /// The start and the end of the measured window, in seconds.
     fn window_s(&self) -> (f64, f64) {
         let opens_s = self.runs.first().map_or(0.0, |run| run.summary.warm_up_s);
-        (opens_s, self.scenario.closes_at(self.agent_count).as_s())
+        (opens_s, self.scenario.length().closes_at(self.agent_count).as_s())
     }
 
     /// Returns `true` if the initial backlog is large enough to distort the measured utilization.

@@ -319,7 +319,7 @@ pub(crate) fn is_near(resource: &ResourceLoad, factor: f64) -> bool {
 
 /// Whether the runs extrapolate a CPU time of `resource` that was measured by load.
 pub(crate) fn is_measured(sample: Sample<'_>, resource: &ResourceLoad) -> bool {
-    !sample.scenario.curves_at(&sample.scenario.topologies[sample.topology], resource).is_empty()
+    !sample.scenario.measured().curves_at(&sample.scenario.topologies[sample.topology], resource).is_empty()
 }
 
 fn has_strong_slowdown(scenario: &Scenario) -> bool {
@@ -332,8 +332,8 @@ fn has_strong_slowdown(scenario: &Scenario) -> bool {
 
 /// Posts to all agents at most square the load on a resource, unless their turns post again.
 fn grounds_without_trend(Sample { scenario, agent_count, .. }: Sample<'_>) -> Option<Grounds> {
-    let has_cascades = scenario.branching_factor(agent_count) > Some(0.0);
-    (scenario.has_growing_posts() && scenario.grows_with_agents()).then_some(if has_cascades {
+    let has_cascades = scenario.cascades().branching_factor(agent_count) > Some(0.0);
+    (scenario.cascades().has_growing_posts() && scenario.grows_with_agents()).then_some(if has_cascades {
         Grounds::Projected
     } else {
         Grounds::LowerBound

@@ -70,7 +70,7 @@ impl Sample<'_> {
         let workload = &self.scenario.workload;
         let is_closed = matches!(workload.arrivals, ArrivalPlan::Closed { .. }) && workload.backlog.is_none();
         let client_count = is_closed.then(|| workload.arrivals.client_count(self.agent_count));
-        let admitted_count = self.scenario.admitted_count_max();
+        let admitted_count = self.scenario.service_limits().admitted_count_max();
         client_count.into_iter().chain(admitted_count).min()
     }
 

@@ -14,7 +14,7 @@ use crate::analysis::{is_observed_overloaded, is_overloaded};
 /// Sets the status of the runs of an open system. If the cell is overloaded, no run has a steady state. Otherwise,
 /// backlog growth in an individual run is treated as noise.
 pub(crate) fn set_statuses(scenario: &Scenario, cell: Cell, start: Start, runs: &mut [RunResult]) {
-    let scenario = &*scenario.without_distant_limits(cell.agent_count);
+    let scenario = &*scenario.service_limits().without_distant(cell.agent_count);
     let topology = &scenario.topologies[cell.topology];
     if scenario.workload.arrivals.source(cell.agent_count) != Source::Open {
         return;
@@ -28,7 +28,7 @@ pub(crate) fn set_statuses(scenario: &Scenario, cell: Cell, start: Start, runs: 
     // Polls and background work can pile up even if tasks do not, so with either each run keeps its status.
     let has_polls = topology.coordination.description().can_pile_up_messages;
     let has_background = scenario.bodies.as_ref().is_some_and(Bodies::have_background);
-    let is_runaway = scenario.is_runaway(cell.agent_count);
+    let is_runaway = scenario.cascades().is_runaway(cell.agent_count);
     for RunSummary { status, is_growing, counts, .. } in runs.iter_mut().map(|run| &mut run.summary) {
         if *status == RunStatus::Unstable {
             continue;

@@ -133,7 +133,8 @@ fn add_replicates(
 fn next_replicates(work: &Work<'_>, start: Start, cell: &CellResult, enough: Enough<'_>) -> Range<u32> {
     let done = cell.runs.len() as u32;
     let is_noisy = || {
-        work.scenario.chooses_replicates() && with_statuses(work, start, cell.clone()).is_worth_repeating()
+        work.scenario.length().chooses_replicates()
+            && with_statuses(work, start, cell.clone()).is_worth_repeating()
     };
     let block = work.scenario.replicate_count.max(Precision::BLOCK_MIN);
     let count = match enough {

@@ -39,7 +39,7 @@ impl Start {
     /// Detects the warm-up from a cell's pilot runs with MSER-5. If it would discard more than half of the run, the
     /// cell has no steady state. A phase or a fault changes the latencies too, but is no part of the warm-up.
     pub(super) fn found(work: &Work<'_>, latencies: Vec<LatencyBatches>) -> Start {
-        let closes_at = work.scenario.closes_at(work.cell.agent_count);
+        let closes_at = work.scenario.length().closes_at(work.cell.agent_count);
         let half = SimTime::from_ns(closes_at.as_ns() / 2);
         let start = match truncation_by_mser5(latencies) {
             Truncation::At(opens_at) if opens_at <= half => Start { opens_at, is_steady: true },

@@ -41,7 +41,7 @@ impl Timing {
     }
 
     fn time_fraction(scenario: &Scenario, cell: Cell, ratio: f64, clock: Clock) -> Result<Timing, RunError> {
-        let whole = scenario.closes_at(cell.agent_count).since(SimTime::ZERO);
+        let whole = scenario.length().closes_at(cell.agent_count).since(SimTime::ZERO);
         let duration = whole.scaled(ratio).max(SimDuration::from_ns(1));
         let horizon = Horizon {
             duration: Some(duration),

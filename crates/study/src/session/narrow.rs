@@ -173,7 +173,7 @@ fn is_jammed(scenario: &Scenario, sizes: &SupportedSizes<'_>) -> bool {
     let mean = |metric| smallest.cell.estimate_of(metric).map_or(0.0, |estimate| estimate.mean);
     let arrivals = &scenario.workload.arrivals;
     let working_s = match arrivals {
-        ArrivalPlan::Closed { think, .. } => think.mean() + scenario.unqueued_latency_s(),
+        ArrivalPlan::Closed { think, .. } => think.mean() + scenario.unqueued().latency_s(),
         _ => return false,
     };
     2.0 * mean(MetricKey::Throughput) * working_s < arrivals.client_count(smallest.agent_count()) as f64

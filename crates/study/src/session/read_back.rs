@@ -111,7 +111,7 @@ impl ReadBack {
             .with(duplicates(loaded, topology).flat_map(|one| one.removal));
         let run = single
             .scenario()
-            .filter(|_| !scenario.is_runaway(agent_count))
+            .filter(|_| !scenario.cascades().is_runaway(agent_count))
             .and_then(|single| LoneRun::of(&single, topology, agent_count, has_cpu));
         let has_own_agents =
             scenario.workload.graph.is_a_task_alone() && matches!(load, StatedLoad::Clients { .. });
@@ -209,7 +209,7 @@ fn omitted(loaded: &Loaded, topology: usize, agent_count: u32) -> Vec<Omitted> {
         (Omitted::Duplicates, duplicates(loaded, topology).next().is_some()),
         (Omitted::Reuse, scenario.knowledge.is_some()),
         (Omitted::SharedPrompts, has_shared_prompts(scenario)),
-        (Omitted::Posts, scenario.has_posts_to_others()),
+        (Omitted::Posts, scenario.cascades().has_posts_to_others()),
         (Omitted::Heartbeats, has_timers(loaded, topology) && agent_count <= AGENT_COUNT_MAX),
         (Omitted::CpuOfLargeSwarm, agent_count > AGENT_COUNT_MAX),
         (Omitted::SelfHosted, scenario.hosted().next().is_some()),

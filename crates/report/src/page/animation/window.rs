@@ -42,7 +42,7 @@ impl Window {
             }
             None => usual_span(scenario, agent_count),
         };
-        scenario.horizon.duration = scenario.duration_min().map(|_| warm_up + length);
+        scenario.horizon.duration = scenario.length().duration_min().map(|_| warm_up + length);
         scenario.horizon.warm_up = Some(warm_up);
         scenario.horizon.drain = Some(length.scaled(DRAIN_FACTOR));
         scenario.budget.events = scenario.budget.events.min(EVENT_COUNT_MAX);
@@ -72,11 +72,11 @@ fn usual_span(scenario: &mut Scenario, agent_count: u32) -> (SimDuration, SimDur
         None => scenario.workload.task.solve_s_mean(),
     };
     let rate_hz = scenario.workload.arrivals.rate_hz(agent_count).filter(|hz| *hz > 0.0);
-    let of_tasks_s = STEP_COUNT * step_s.max(scenario.unqueued_latency_s()).max(0.01);
+    let of_tasks_s = STEP_COUNT * step_s.max(scenario.unqueued().latency_s()).max(0.01);
     let usual = SimDuration::from_s(
         of_tasks_s.max(rate_hz.map_or(0.0, |hz| ARRIVAL_COUNT_MIN / hz)).min(LENGTH_S_MAX),
     );
-    let duration = scenario.duration_min();
+    let duration = scenario.length().duration_min();
     let is_steady = scenario.workload.backlog.is_none() && scenario.recording.is_none();
     let warm_up = duration.filter(|_| is_steady).map_or(SimDuration::ZERO, |duration| {
         let wanted = scenario.horizon.warm_up.unwrap_or(usual.scaled(WARM_UP_FACTOR));

@@ -128,7 +128,7 @@ fn gaps(study: &RunStudy<'_>, is_priced: bool) -> String {
     let unpriced = unpriced.as_ref().map(notes::cost::missing);
     let mut text = unpriced.map(|words| format!("{}; {}\n", words.what, words.measure)).unwrap_or_default();
     let uncounted = names(study, |model| !model.has_tokens() && model.calls > Some(0.0));
-    if is_priced && !uncounted.is_empty() && !study.loaded.scenario.has_all_token_counts() {
+    if is_priced && !uncounted.is_empty() && !study.loaded.scenario.billing().has_all_token_counts() {
         text += &format!(
             "the cost omits the calls to `{}`, which have no token counts\n",
             uncounted.join("`, `")

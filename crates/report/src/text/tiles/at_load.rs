@@ -141,7 +141,9 @@ pub(super) fn latency(size: &SizeJudgement<'_>) -> Tile {
 pub(super) fn cost(study: &RunStudy<'_>, size: &SizeJudgement<'_>) -> Tile {
     const LABEL: &str = "model cost";
     match size.cell.estimate_of(MetricKey::CostPerRequest).filter(|cost| cost.mean > 0.0) {
-        _ if !study.loaded.scenario.has_prices() => Tile::new(LABEL, "unknown", "no prices are set"),
+        _ if !study.loaded.scenario.billing().has_prices() => {
+            Tile::new(LABEL, "unknown", "no prices are set")
+        }
         _ if is_in_first_wave(size) => Tile::new(LABEL, "unknown", "the overload outlasts the runs"),
         Some(cost) => Tile::new(LABEL, price(cost.mean), "per request, at the scenario's prices"),
         None => Tile::new(LABEL, "unknown", ""),

@@ -52,7 +52,7 @@ fn missing(loaded: &Loaded, simulated: &[Simulated<'_>]) -> Option<MissingCost> 
     }
     let has = |metric| simulated.iter().any(|one| one.mean(metric) > 0.0);
     let [has_input, has_output] = [MetricKey::InputTokens, MetricKey::OutputTokens].map(has);
-    if !scenario.has_prices() {
+    if !scenario.billing().has_prices() {
         let is_asked = scenario.is_one_job() && scenario.recording.is_none();
         return (is_asked && (has_input || has_output)).then_some(MissingCost::Prices);
     }
@@ -60,7 +60,7 @@ fn missing(loaded: &Loaded, simulated: &[Simulated<'_>]) -> Option<MissingCost> 
     if of_models.is_some() || scenario.recording.is_some() {
         return of_models;
     }
-    let names = scenario.work_without_tokens();
+    let names = scenario.billing().work_without_tokens();
     if names.is_empty() {
         return (has_input != has_output).then_some(if has_input {
             MissingCost::Output

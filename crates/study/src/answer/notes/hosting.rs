@@ -57,8 +57,9 @@ fn of_search(observed: &Observed<'_>, search: &Search<'_>) -> Option<Note> {
     let ceiling = found.estimate.map(|estimate| estimate.mean).or(found.holds_at);
     // A lease can expire while its session waits, and the job then runs twice.
     let can_wait = observed.is_closed() && !scenario.topologies[observed.topology].failover.has_lease;
-    let session_count = (can_wait && axis.is_count() && scenario.admitted_count_max().is_none())
-        .then(|| scenario.workload.arrivals.client_count(peak.top.value as u32));
+    let session_count =
+        (can_wait && axis.is_count() && scenario.service_limits().admitted_count_max().is_none())
+            .then(|| scenario.workload.arrivals.client_count(peak.top.value as u32));
     Some(Note::Peak {
         top: scaled(peak.top),
         beyond: scaled(peak.beyond),

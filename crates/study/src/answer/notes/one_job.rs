@@ -129,7 +129,7 @@ fn speedup(scenario: &Scenario, cell: &CellResult) -> Option<Note> {
         },
         total,
         has_unequal_agents: has_unequal_agents(scenario),
-        has_posts: scenario.has_posts_to_others(),
+        has_posts: scenario.cascades().has_posts_to_others(),
     })
 }
 
@@ -163,7 +163,9 @@ fn cost_of_failure(scenario: &Scenario, cell: &CellResult) -> Option<Note> {
     let total = cell.estimate_of(MetricKey::TotalCost)?;
     let cost = match cell.status() == RunStatus::Complete || scenario.lasts_until_done() {
         true => Cost::OfJob { agent_count, total: Some(total), failing_count: None },
-        false => Cost::OfStart { agent_count, total, duration_s: scenario.closes_at(agent_count).as_s() },
+        false => {
+            Cost::OfStart { agent_count, total, duration_s: scenario.length().closes_at(agent_count).as_s() }
+        }
     };
     Some(Note::Cost { cost })
 }

@@ -13,7 +13,7 @@ use crate::search::FoundCeiling;
 
 pub(super) fn notes(observed: &Observed<'_>) -> Vec<Note> {
     let scenario = observed.scenario();
-    let has_no_limit = scenario.replays_without_limit(&scenario.topologies[observed.topology])
+    let has_no_limit = scenario.replay().has_no_limit(&scenario.topologies[observed.topology])
         || observed.found().is_some_and(FoundCeiling::is_unknown);
     let focus = observed.focus().filter(|_| !has_no_limit);
     let notes = match &focus {
@@ -45,7 +45,7 @@ fn without_limit(observed: &Observed<'_>) -> Option<Vec<Note>> {
         arrivals => arrivals.rate_hz(agent_count).unwrap_or(0.0),
     };
     let way = match recording.replay.has(ReplayOp::is_call) {
-        _ if recording.has_jobs && !scenario.counts_users() => WayToLimit::Workers,
+        _ if recording.has_jobs && !scenario.replay().counts_users() => WayToLimit::Workers,
         true => WayToLimit::Provider,
         false => WayToLimit::Import,
     };
@@ -73,8 +73,9 @@ fn at_load(observed: &Observed<'_>, focus: &Simulated<'_>) -> Option<Vec<Note>> 
     let is_rate = matches!(load.axis, Axis::Rate);
     let rate_hz = if is_rate { load.value } else { factor * focus.mean(MetricKey::Throughput) };
     let origin = &scenario.origin.written;
-    let is_beyond =
-        scenario.exceeds_recorded_calls(rate_hz) && !origin.no_other_limits && origin.reached.is_none();
+    let is_beyond = scenario.replay().exceeds_recorded_calls(rate_hz)
+        && !origin.no_other_limits
+        && origin.reached.is_none();
     let unlimited = is_beyond.then_some(Gap::UnlimitedModels { peak_call_count: recording.peak_call_count });
     let gaps = unlimited.into_iter().chain(unpriced_cache(scenario)).map(|gap| Note::Gap { gap });
     Some(demand(scenario, &recording.replay, load, rate_hz).into_iter().chain(gaps).collect())

@@ -63,7 +63,7 @@ pub(in crate::answer) fn shared(all: &[Observed<'_>]) -> Vec<Note> {
 
 /// Whether the scenario has a cache of answers, and the prices to compare it by.
 pub(in crate::answer) fn is_cache(loaded: &Loaded) -> bool {
-    loaded.file.knowledge.hit == HitFile::Return && loaded.scenario.has_prices()
+    loaded.file.knowledge.hit == HitFile::Return && loaded.scenario.billing().has_prices()
 }
 
 /// Names the two defaults that understate the saving of a store against a topology without one.
@@ -72,7 +72,7 @@ fn adapting_cache(Loaded { scenario, file, .. }: &Loaded) -> Option<Note> {
     let plain = plain.filter(|one| one.memory.unwrap_or(file.knowledge.memory) > 0)?;
     let has_store =
         file.topology.iter().any(|one| one.learning.description().cpu_spent_at == ResourceKind::Store);
-    let compares_costs = scenario.has_prices() && has_store && scenario.workload.queries.is_some();
+    let compares_costs = scenario.billing().has_prices() && has_store && scenario.workload.queries.is_some();
     (compares_costs && file.knowledge.hit != HitFile::Return)
         .then(|| Note::AdaptingCache { baseline: plain.name.clone() })
 }
@@ -108,7 +108,7 @@ fn end_of_data(observed: &Observed<'_>) -> Option<f64> {
     let sample_count = f64::from(scenario.workload.queries?.sample_count?);
     let lifetime_s = observed.loaded.file.knowledge.time_to_live.map_or(f64::MAX, SimDuration::as_s);
     let size_and_queries = |one: Simulated<'_>| {
-        let span_s = lifetime_s.min(scenario.closes_at(one.agent_count).as_s());
+        let span_s = lifetime_s.min(scenario.length().closes_at(one.agent_count).as_s());
         let steps_per_task = one.mean(MetricKey::Solves) / (1.0 - one.mean(MetricKey::Reuse)).max(1e-9);
         let query_count = one.mean(MetricKey::Throughput) * steps_per_task.max(1.0) * span_s;
         (f64::from(one.agent_count), query_count.max(1.0))

@@ -248,7 +248,7 @@ fn scope(scenario: &Scenario) -> Option<Remark> {
         }
         () if !scenario.ceiling.is_of_busy_shares() => return None,
         () if scenario.lasts_until_done() && may_deadlock(scenario) => SearchScope::Finishes,
-        () => scenario.of_steady_work().map(|_| SearchScope::SteadyWork)?,
+        () => scenario.steady().without_backlog().map(|_| SearchScope::SteadyWork)?,
     };
     Some(Remark::Scope { scope })
 }

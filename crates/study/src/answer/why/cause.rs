@@ -326,6 +326,6 @@ fn overrun(focus: &Focus<'_>) -> Option<GapCause> {
     let count = runs.mean_of(|report| report.arrived_count);
     let log_s = count / peak_hz;
     let time_s = count / runs.mean_of(|report| report.ended_hz) - log_s;
-    (focus.scenario().measures_whole_log() && time_s > PART_RATIO_MIN * log_s)
+    (focus.scenario().length().measures_whole_log() && time_s > PART_RATIO_MIN * log_s)
         .then_some(GapCause::Overrun { time_s })
 }

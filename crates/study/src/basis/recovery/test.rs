@@ -237,7 +237,7 @@ impl<'a> Test<'a> {
 fn load_of(scenario: &Scenario, Cell { agent_count, .. }: Cell) -> (LoadUnit, f64) {
     match scenario.workload.arrivals.rate_hz(agent_count).filter(|_| !scenario.grows_with_agents()) {
         Some(hz) => (LoadUnit::Rate(agent_count), hz * scenario.peak_load().unwrap_or(1.0)),
-        None if scenario.agents_are_users() || scenario.counts_users() => {
+        None if scenario.agents_are_users() || scenario.replay().counts_users() => {
             (LoadUnit::Users, agent_count.into())
         }
         None => (LoadUnit::Agents, agent_count.into()),

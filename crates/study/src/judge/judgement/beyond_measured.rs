@@ -21,9 +21,11 @@ impl BeyondMeasured {
     /// Returns `None` if all times that `bottleneck` spends were measured around the load of `sample`.
     pub(super) fn at(sample: Sample<'_>, bottleneck: &QueueLoad) -> Option<Self> {
         let scenario = sample.scenario;
-        let curves = scenario.curves_at(&scenario.topologies[sample.topology], &bottleneck.resource);
+        let curves =
+            scenario.measured().curves_at(&scenario.topologies[sample.topology], &bottleneck.resource);
         curves.into_iter().find_map(|curve| {
-            let (load, (lowest, highest)) = (scenario.load_on(&curve, sample.agent_count), curve.loads());
+            let (load, (lowest, highest)) =
+                (scenario.measured().load_on(&curve, sample.agent_count), curve.loads());
             let is_outside = load > highest * TOLERANCE_FACTOR || load < lowest / TOLERANCE_FACTOR;
             is_outside.then_some(BeyondMeasured { curve, load })
         })

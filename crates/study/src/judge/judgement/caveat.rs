@@ -159,10 +159,10 @@ pub(super) fn all(sample: Sample<'_>, checks: &[LimitCheck], bottleneck: Option<
         !scenario.lasts_until_done() && DeadlockedRuns::of(sample.runs).is_none() && sample.can_deadlock();
     let is_open = !matches!(scenario.workload.arrivals, ArrivalPlan::Closed { .. });
     let can_fill_with_parents = is_open
-        && scenario.admitted_count_max().is_none()
+        && scenario.service_limits().admitted_count_max().is_none()
         && scenario.queues_subagents_behind_parents(sample.topology);
-    let is_sustained =
-        scenario.has_endless_posts(sample.agent_count) && !scenario.is_runaway(sample.agent_count);
+    let is_sustained = scenario.cascades().has_endless_posts(sample.agent_count)
+        && !scenario.cascades().is_runaway(sample.agent_count);
     let of_runs = [
         searches_grow(sample),
         has_tail_of_retries(sample).then_some(Caveat::UnorderedRetries),
@@ -203,7 +203,9 @@ pub(super) fn of_scenario(
     (super::faults::caveats(sample, checks).into_iter())
         .chain(never_restored)
         .chain(super::crossed_defaults::rules(sample).map(Caveat::CrossedDefault))
-        .chain(scenario.models_with_own_limits().map(|name| Caveat::OwnLimits(name.to_owned())))
+        .chain(
+            scenario.service_limits().models_with_own_limits().map(|name| Caveat::OwnLimits(name.to_owned())),
+        )
         .chain(bottleneck.and_then(|queue| BeyondMeasured::at(sample, queue)).map(Caveat::BeyondMeasured))
         .chain(scenario.topologies[sample.topology].ignored.iter().copied().map(Caveat::Ignored))
         .chain(imported.map(|one| Caveat::Imported(one.text.clone())))

@@ -154,7 +154,7 @@ pub(super) fn of_database(scenario: &Scenario, outlook: &Outlook, agent_count: u
 pub(super) fn forecast_checks(sample: Sample<'_>, bottleneck: Option<&QueueLoad>) -> Option<ForecastChecks> {
     let scenario = sample.scenario;
     scenario.origin.written.reached.as_ref()?;
-    let has_limit = !scenario.replays_without_limit(&scenario.topologies[sample.topology]);
+    let has_limit = !scenario.replay().has_no_limit(&scenario.topologies[sample.topology]);
     let utilization = has_limit.then(|| bottleneck.map_or(0.0, |load| load.resource.utilization));
     let is_recorded = scenario.is_recorded_load(sample.agent_count);
     let stretch = Stretch::of(sample).unwrap_or(Stretch::NONE);
@@ -179,7 +179,7 @@ fn of_scenario(sample: Sample<'_>, queues: &[QueueLoad], forecast: Option<&Forec
     // A recording shows the latency at its own load, but no headroom.
     let needs_limit = is_beyond || limits.iter().any(|limit| limit.limited.is_busy_share());
     let is_fitted = scenario.recording.is_none() && scenario.origin.load.is_some();
-    let has_no_limit = scenario.replays_without_limit(&scenario.topologies[sample.topology])
+    let has_no_limit = scenario.replay().has_no_limit(&scenario.topologies[sample.topology])
         || is_fitted
             && queues.iter().all(|queue| !queue.resource.is_limit() || queue.resource.utilization == 0.0);
     let mut hosted = scenario.hosted();
@@ -202,7 +202,7 @@ fn of_scenario(sample: Sample<'_>, queues: &[QueueLoad], forecast: Option<&Forec
         }
         () if let Some(check) = failed => Doubt::Failed(check),
         () if forecast.is_none()
-            && scenario.exceeds_recorded_calls(rate_hz)
+            && scenario.replay().exceeds_recorded_calls(rate_hz)
             && !scenario.origin.written.no_other_limits =>
         {
             Doubt::MoreCallsThanRecorded

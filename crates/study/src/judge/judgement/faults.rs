@@ -198,7 +198,7 @@ fn recurs(fault: &FaultConfig) -> bool {
 
 /// Whether each fault occurs once, and ends within the runs.
 pub(super) fn all_pass(sample: Sample<'_>) -> bool {
-    sample.scenario.faults.iter().all(|fault| sample.scenario.passes(fault))
+    sample.scenario.faults.iter().all(|fault| sample.scenario.steady().passes(fault))
 }
 
 /// The mean of a `value` over the runs, if all were compared with runs without faults.

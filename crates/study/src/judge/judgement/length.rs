@@ -12,12 +12,12 @@ impl Sample<'_> {
     /// What the window lacks of the phases, the faults or the log.
     pub(super) fn uncovered(&self) -> Option<Shortfall> {
         let (opens_s, closes_s) = self.window_s();
-        self.scenario.uncovered(opens_s, closes_s)
+        self.scenario.length().uncovered(opens_s, closes_s)
     }
 
     pub(super) fn misses_fault(&self) -> bool {
         let (opens_s, closes_s) = self.window_s();
-        self.scenario.misses_fault(opens_s, closes_s)
+        self.scenario.length().misses_fault(opens_s, closes_s)
     }
 }
 
@@ -44,14 +44,14 @@ pub(super) fn shortfall(
 /// The fraction by which a value may be off, because the runs are too short for the durations that the scenario states.
 pub(super) fn error_of_start(sample: Sample<'_>) -> f64 {
     let (opens_s, closes_s) = sample.window_s();
-    let bias = sample.scenario.start_up_bias(opens_s, closes_s);
+    let bias = sample.scenario.length().start_up_bias(opens_s, closes_s);
     if bias < JUDGED_BIAS_MAX { 0.0 } else { bias / (1.0 - bias).max(f64::EPSILON) }
 }
 
 /// Whether the runs end with the queue of an outage, although no resource is overloaded without it.
 pub(super) fn is_still_catching_up(sample: Sample<'_>, queues: &[QueueLoad]) -> bool {
     sample.runs.iter().any(|run| run.summary.is_growing)
-        && sample.scenario.cuts_catch_up(sample.window_s().1)
+        && sample.scenario.length().cuts_catch_up(sample.window_s().1)
         && queues.iter().all(|queue| queue.lasting_ratio() < SATURATED_RATIO)
 }
 
@@ -65,7 +65,7 @@ fn start_up_bias(sample: Sample<'_>, opens_s: f64, closes_s: f64) -> f64 {
     // With outages, the latencies reflect those rather than the start.
     let runs = sample.runs.iter().filter(|_| scenario.faults.iter().all(|fault| !fault.effect.is_outage()));
     let of_runs = runs.filter_map(of_run).sum::<f64>() / sample.runs.len() as f64;
-    scenario.start_up_bias(opens_s, closes_s).max(of_runs)
+    scenario.length().start_up_bias(opens_s, closes_s).max(of_runs)
 }
 
 /// Whether `limit` is on a percentile of a latency, and all runs together have no task beyond it.

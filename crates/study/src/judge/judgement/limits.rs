@@ -1,7 +1,7 @@
 //! Compares each limit with its metric in the worst queue and period.
 
 use ceiling_core::metrics::{MetricKey, Period};
-use ceiling_scenario::{Limit, Limited};
+use ceiling_scenario::{Lack, Limit, Limited};
 
 use super::length;
 use crate::analysis::{Estimate, SamplingError};
@@ -43,7 +43,7 @@ pub fn is_of_cost(limit: &Limit) -> bool {
 
 /// Returns `None` if the runs neither have nor imply a value for the limit's metric.
 pub(super) fn check(sample: Sample<'_>, limit: &Limit) -> Option<LimitCheck> {
-    if sample.scenario.lack_for(limit).is_some() {
+    if Lack::of(sample.scenario, limit).is_some() {
         return None;
     }
     let (value, queue, period) =

@@ -169,12 +169,13 @@ fn runaway(sample: Sample<'_>) -> Option<Violation> {
         run.summary.status == RunStatus::Unstable
             || (scenario.is_one_job() && run.summary.counts.censored > 0)
     };
-    let never_ends = scenario.has_endless_posts(agent_count)
+    let never_ends = scenario.cascades().has_endless_posts(agent_count)
         && runs.iter().any(is_left)
         && DeadlockedRuns::of(runs).is_none();
     scenario
+        .cascades()
         .branching_factor(agent_count)
-        .filter(|_| never_ends || scenario.is_runaway(agent_count))
+        .filter(|_| never_ends || scenario.cascades().is_runaway(agent_count))
         .map(Violation::Runaway)
 }
 
@@ -197,7 +198,7 @@ fn nothing_completes(sample: Sample<'_>) -> Option<Violation> {
     let doubt = sample.missing_measurement().filter(|_| !sample.runs.iter().all(is_drained));
     doubt.filter(|doubt| matches!(doubt, Doubt::TooShort { cause: Shortfall::NoCompletions, .. }))?;
     let workload = &sample.scenario.workload;
-    let workflow_s = think_s(sample) + sample.scenario.workflow_s_max();
+    let workflow_s = think_s(sample) + sample.scenario.steady().workflow_s_max();
     let timeout = sample.scenario.models.default_timeout.as_ref();
     // With bodies or named models, a step is not one call to the provider.
     let timeout = timeout.filter(|_| sample.scenario.named_models().is_none());
@@ -229,8 +230,8 @@ fn unfinished(sample: Sample<'_>, has_failures: bool) -> Option<Violation> {
     if scenario.faults.is_empty() && !calls_can_fail && !has_priorities {
         return None;
     }
-    let hung_s =
-        HUNG_TIMES_MIN * sample.mean(MetricKey::TaskLatencyP50)?.max(sample.scenario.workflow_s_max());
+    let hung_s = HUNG_TIMES_MIN
+        * sample.mean(MetricKey::TaskLatencyP50)?.max(sample.scenario.steady().workflow_s_max());
     let (opens_s, closes_s) = sample.window_s();
     let is_drained = scenario.horizon.drain.map_or(closes_s - opens_s, SimDuration::as_s) >= hung_s;
     let client_count = scenario.workload.arrivals.client_count(sample.agent_count) as f64;

@@ -119,7 +119,7 @@ impl FoundCeiling {
                 |(model, _)| Scenario { ceiling: question.clone(), ..model },
             );
             judged(
-                &one.length.applied(Cow::Owned(scenario.as_searched(question).into_owned())),
+                &one.length.applied(Cow::Owned(scenario.steady().as_searched(question).into_owned())),
                 topology,
                 one.agent_count,
                 &one.runs,
@@ -145,7 +145,7 @@ impl FoundCeiling {
             judgement
                 .violations
                 .retain(|one| !one.is_overload() || self.broke_first != Some(Criterion::Stability));
-            let is_stand_in = matches!(scenario.as_searched(question), Cow::Owned(_));
+            let is_stand_in = matches!(scenario.steady().as_searched(question), Cow::Owned(_));
             let broken = judgement.checks.iter().find(|check| is_stand_in && is_clearly_broken(check));
             judgement.violations.extend(broken.cloned().map(Box::new).map(Violation::Limit));
         } else if is_needed {
@@ -189,7 +189,7 @@ impl FoundCeiling {
         value: f64,
         execution: &Execution<'_>,
     ) -> Result<(), ExperimentError> {
-        let scenario = &*scenario.long_enough();
+        let scenario = &*scenario.length().long_enough();
         let run_event_count = match self.nearest_to(value) {
             Some(nearest) => nearest.volume().event_count * (value / nearest.value).max(1.0),
             None if self.unmeasured.is_empty() => return Ok(()),
@@ -235,7 +235,7 @@ fn is_clearly_broken(check: &LimitCheck) -> bool {
 /// Whether runs of the scenario as written must confirm a ceiling. Hosts and databases have no closed form, but the search
 /// measures their utilization like any other.
 pub(crate) fn needs_check(scenario: &Scenario, agent_count: u32) -> bool {
-    let mut rest = scenario.without_distant_limits(agent_count).into_owned();
+    let mut rest = scenario.service_limits().without_distant(agent_count).into_owned();
     if !rest.ceiling.limits.is_empty() && rest.ceiling.is_of_busy_shares() {
         rest.hosts = None;
         for cpu in rest.topologies.iter_mut().flat_map(|topology| &mut topology.cpu) {

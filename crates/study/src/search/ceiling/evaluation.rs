@@ -40,14 +40,14 @@ impl Evaluation {
     /// scenario's.
     pub fn closes_s(&self, scenario: &Scenario) -> f64 {
         let chosen = self.length.horizon.and_then(|horizon| horizon.duration);
-        chosen.map_or_else(|| scenario.closes_at(self.agent_count).as_s(), SimDuration::as_s)
+        chosen.map_or_else(|| scenario.length().closes_at(self.agent_count).as_s(), SimDuration::as_s)
     }
 
     /// Whether these are runs of the `written` scenario, with its own load and length.
     pub(crate) fn is_as_written(&self, written: &Scenario) -> bool {
         let any = Volume { event_count: 1.0, workflow_count: 1.0 };
-        matches!(written.as_searched(&written.ceiling), Cow::Borrowed(_))
-            && matches!(written.long_enough(), Cow::Borrowed(_))
+        matches!(written.steady().as_searched(&written.ceiling), Cow::Borrowed(_))
+            && matches!(written.length().long_enough(), Cow::Borrowed(_))
             && self.length.horizon == Length::whole(written, self.agent_count, any).horizon
     }
 

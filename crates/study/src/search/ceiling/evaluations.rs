@@ -98,8 +98,8 @@ impl<'a> Evaluations<'a> {
         if known_count < replicate_count {
             let (scenario, agent_count) = self.variable.at(value)?;
             // The closed forms know nothing of bodies and sessions, which decide where the load goes.
-            let scenario =
-                Some(scenario.without_distant_limits(agent_count)).filter(|near| !near.has_behavior())?;
+            let scenario = Some(scenario.service_limits().without_distant(agent_count))
+                .filter(|near| !near.has_behavior())?;
             let topology = &scenario.topologies[self.topology];
             let replicate_excess =
                 |replicate| Excess::of_placement(&scenario, topology, agent_count, replicate);

@@ -76,7 +76,7 @@ pub(crate) fn find(
     grid: &[CellResult],
 ) -> Result<FoundCeiling, ExperimentError> {
     let range = sizes(scenario, question);
-    let (searched, start) = (scenario.as_searched(question), scenario.agents.of_first_cell().into());
+    let (searched, start) = (scenario.steady().as_searched(question), scenario.agents.of_first_cell().into());
     let grid = if matches!(searched, Cow::Borrowed(_)) { grid } else { &[] };
     let peak =
         PeakSearch { variable: &Size { grid, ..Size::of(&searched) }, topology, question, execution, start };
@@ -90,6 +90,7 @@ pub(crate) fn find(
     let find_in = |range| find_from(scenario, range);
     // From this count upward posts never die out, which takes no run to show.
     let runaway = searched
+        .cascades()
         .first_runaway_count(range.min as u32..=range.max as u32)
         .filter(|_| question.is_stability_asked);
     let range = Range { max: runaway.map_or(range.max, |count| (count - 1).into()), ..range };
@@ -102,7 +103,8 @@ pub(crate) fn find(
     if let Some(larger) = LargerTeams::after(&found, &searched, topology, question, execution) {
         found = larger.searched(range, find_in)?.unwrap_or(found);
     }
-    if let Some((count, factor)) = runaway.and_then(|count| Some((count, searched.branching_factor(count)?)))
+    if let Some((count, factor)) =
+        runaway.and_then(|count| Some((count, searched.cascades().branching_factor(count)?)))
     {
         found.end_at(count.into(), Violation::Runaway(factor));
     }
@@ -144,7 +146,7 @@ fn find_in(
     purpose: Purpose,
     grid: &[CellResult],
 ) -> Result<FoundCeiling, ExperimentError> {
-    let (original, scenario) = (scenario, &*scenario.as_searched(question));
+    let (original, scenario) = (scenario, &*scenario.steady().as_searched(question));
     let variable = Size { grid, ..Size::of(scenario) };
     let is_need = variable.is_need();
     let theory = closed_form_ceiling(scenario, &scenario.topologies[topology], question);
@@ -209,7 +211,8 @@ fn find_in(
 fn first_count(scenario: &Scenario, range: Range) -> f64 {
     let arrivals = &scenario.workload.arrivals;
     let is_fixed = arrivals.rate_hz(1).is_some_and(|hz| arrivals.rate_hz(2) == Some(hz));
-    let best = is_fixed.then(|| scenario.agent_count_of_highest_capacity(range.max as u32)).flatten();
+    let best =
+        is_fixed.then(|| scenario.cascades().agent_count_of_highest_capacity(range.max as u32)).flatten();
     best.map_or(scenario.agents.of_first_cell().into(), |count| range.nearest(count.into()))
 }
 
@@ -225,7 +228,7 @@ pub fn find_enough_agents(
     question: &CeilingQuestion,
     execution: &Execution<'_>,
 ) -> Result<FoundCeiling, ExperimentError> {
-    let searched = &*scenario.as_searched(question);
+    let searched = &*scenario.steady().as_searched(question);
     let range = Range { min: ends.0.max(searched.agent_count_min().into()), max: ends.1, is_whole: true };
     let found = search(&Size::of(searched), topology, question, range, execution, |search| {
         let bracket = search.bracket(bracket_at_ends)?;

@@ -47,7 +47,7 @@ pub fn find_ceiling_beside(
     let Some(nearest) = nearest(known).filter(|_| known.per_replicate.len() != 1) else {
         return Ok(FoundBeside::Again(Box::new(find_ceiling(scenario, topology, question, execution)?)));
     };
-    let (written, scenario) = (scenario, &*scenario.as_searched(question));
+    let (written, scenario) = (scenario, &*scenario.steady().as_searched(question));
     if is_unmoved(scenario, topology, question, nearest, execution)? {
         return Ok(FoundBeside::Unmoved);
     }
@@ -115,7 +115,7 @@ pub(crate) fn has_same_runs(
 ) -> Result<bool, ExperimentError> {
     let Some(nearest) = nearest(known) else { return Ok(false) };
     let question = &scenario.ceiling;
-    is_unmoved(&scenario.as_searched(question), topology, question, nearest, execution)
+    is_unmoved(&scenario.steady().as_searched(question), topology, question, nearest, execution)
 }
 
 /// Returns `true` if the runs nearest to the ceiling are identical in the modified scenario.

@@ -50,7 +50,8 @@ impl<'a> LargerTeams<'a> {
     ) -> Option<Self> {
         let is_plain =
             question.limits.iter().all(|one| one.relation.is_upper() && one.limited != Limited::Efficiency);
-        let has_own_cause = found.has_deadlocked() || found.peak().is_some() || searched.has_growing_posts();
+        let has_own_cause =
+            found.has_deadlocked() || found.peak().is_some() || searched.cascades().has_growing_posts();
         if found.is_need || !is_plain || has_own_cause || searched.recording.is_some() {
             return None;
         }

@@ -103,7 +103,7 @@ impl Volume {
             }
             arrivals => arrivals.rate_hz(agent_count).unwrap_or(0.0),
         };
-        let workflow_count = rate_hz * scenario.duration_min().unwrap_or_default().as_s();
+        let workflow_count = rate_hz * scenario.length().duration_min().unwrap_or_default().as_s();
         let workflow_count = if workflow_count.is_finite() { workflow_count } else { 0.0 };
         let event_count = workflow_count * step_count * GUESSED_EVENTS_PER_STEP;
         Volume { event_count: event_count + workflow_count * Volume::of_bodies(scenario), workflow_count }
@@ -150,10 +150,11 @@ impl Length {
     /// Returns the length of the scenario's own runs with `agent_count` agents, if a full-length run has this volume.
     pub(super) fn whole(scenario: &Scenario, agent_count: u32, volume: Volume) -> Length {
         let pilot_count_max = ((LONG_EVENT_COUNT / volume.event_count) as u32).max(1);
-        let Some(shortest) = scenario.duration_min().filter(|_| scenario.chooses_length()) else {
+        let Some(shortest) = scenario.length().duration_min().filter(|_| scenario.length().is_chosen())
+        else {
             return Length { horizon: None, duration_ratio: 1.0, pilot_count_max };
         };
-        let (window, drained_at) = scenario.window(agent_count, SimTime::ZERO);
+        let (window, drained_at) = scenario.length().window(agent_count, SimTime::ZERO);
         let horizon = Horizon {
             duration: Some(window.length()),
             drain: Some(drained_at - window.closes_at()),
@@ -193,7 +194,7 @@ impl Length {
     /// Returns `true` if a `run` of this length shows too much initialization bias, and `better` is substantially
     /// longer.
     pub(super) fn is_too_short_for(self, scenario: &Scenario, run: &RunSummary, better: Length) -> bool {
-        let closes_s = self.duration_ratio * scenario.duration_min().unwrap_or_default().as_s();
+        let closes_s = self.duration_ratio * scenario.length().duration_min().unwrap_or_default().as_s();
         let bias = start_up(run).map_or(0.0, |start_up| start_up.bias(scenario, run.warm_up_s, closes_s));
         let bias = bias.max(SessionStart::bias_of_run(scenario, run, closes_s));
         let warm_up_s = better.horizon.unwrap_or(scenario.horizon).warm_up.unwrap_or_default().as_s();
@@ -252,7 +253,7 @@ impl LengthChoice<'_> {
     /// Returns a custom length if the scenario's own is either much longer than needed or too short.
     fn custom_length(&self) -> Option<Length> {
         let scenario = self.scenario;
-        let whole_s = scenario.duration_min().filter(|_| self.has_steady_state())?.as_s();
+        let whole_s = scenario.length().duration_min().filter(|_| self.has_steady_state())?.as_s();
         let own_ratio = self.whole().duration_ratio;
         let given_s = scenario.horizon.warm_up.unwrap_or_default().as_s();
         // After a one-off outage, work may wait for the rest of the run, so earlier latencies are no guide.
@@ -266,7 +267,7 @@ impl LengthChoice<'_> {
             start_ups
                 .iter()
                 .map(|one| one.bias(scenario, opens_s, closes_s))
-                .fold(scenario.work_bias(opens_s, closes_s), f64::max)
+                .fold(scenario.unqueued().work_bias(opens_s, closes_s), f64::max)
         };
         let step_s = scenario.workload.step_s_max();
         let latency_s = start_ups.iter().map(|one| one.latency_s.max(step_s)).reduce(f64::max);
@@ -279,13 +280,14 @@ impl LengthChoice<'_> {
         let for_sessions_s =
             |need: fn(SessionStart) -> f64, ratio: f64| sessions.map_or(0.0, need).min(ratio * longest_s);
         let least_s = scenario
+            .length()
             .warm_up_s_min(latency_s, self.agent_count)
             .max(for_sessions_s(SessionStart::warm_up_s, 0.3));
 
         let own_s = own_ratio * whole_s - given_s;
         let window_s_max = if self.has_equal_stations() {
             own_s.max(longest_s / 2.0).min(LONGER_FACTOR_MAX * own_s)
-        } else if scenario.chooses_length() {
+        } else if scenario.length().is_chosen() {
             (whole_s * self.queue_window_ratio()).min(longest_s / 2.0).max(own_s)
         } else {
             own_s
@@ -324,7 +326,7 @@ impl LengthChoice<'_> {
         // The utilization of a quota that is never restored grows with the length of the run.
         let has_history = has_history || !LongQuotas::of(scenario).never_restored.is_empty();
         // Near the threshold, cascades last far longer than those of earlier runs.
-        let has_history = has_history || scenario.branching_factor(self.agent_count) > Some(0.0);
+        let has_history = has_history || scenario.cascades().branching_factor(self.agent_count) > Some(0.0);
         has_constant_work(scenario) && !has_history && (scenario.knowledge.is_none() || learns_independently)
     }
 

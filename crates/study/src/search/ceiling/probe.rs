@@ -67,8 +67,10 @@ impl Evaluations<'_> {
         {
             return None;
         }
-        let whole =
-            scenario.duration_min().filter(|_| self.chooses_lengths && has_constant_work(scenario))?;
+        let whole = scenario
+            .length()
+            .duration_min()
+            .filter(|_| self.chooses_lengths && has_constant_work(scenario))?;
         let uncensored = self.done.iter().map(Evaluation::first).filter(|run| is_mostly_uncensored(run));
         let latency_s =
             uncensored.filter_map(|run| run.figures.value(MetricKey::TaskLatencyMean)).reduce(f64::min)?;

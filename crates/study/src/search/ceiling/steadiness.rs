@@ -20,7 +20,7 @@ pub fn follows_demands(scenario: &Scenario) -> bool {
     let may_collapse = scenario.hosted().next().is_some()
         || has_slowdown(scenario)
         || may_deadlock(scenario)
-        || scenario.branching_factor(ceiling.agent_count_max) > Some(0.0);
+        || scenario.cascades().branching_factor(ceiling.agent_count_max) > Some(0.0);
     // A forecast from a recording has its own checks at each load.
     let is_imported = scenario.recording.is_some() || origin.load.is_some() || origin.written.table.is_some();
     scenario.grows_with_agents()

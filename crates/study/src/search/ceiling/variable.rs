@@ -101,7 +101,7 @@ impl Variable for Size<'_> {
 
     fn has_constant_agent_utilization(&self) -> bool {
         let all_grow = self.scenario.roles.iter().all(|role| matches!(role.headcount, Headcount::Share(_)));
-        all_grow && self.scenario.grows_with_agents() && !self.scenario.has_growing_posts()
+        all_grow && self.scenario.grows_with_agents() && !self.scenario.cascades().has_growing_posts()
     }
 
     fn is_need(&self) -> bool {

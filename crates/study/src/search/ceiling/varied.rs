@@ -46,7 +46,7 @@ impl VariedScenario<'_> {
         begin: impl Fn(&mut Search<'_>) -> Result<Ending, Halt>,
     ) -> Result<FoundCeiling, ExperimentError> {
         let attempt = |question: &CeilingQuestion| {
-            let read = |value| Some((self.read)(value)?.as_searched(question).into_owned());
+            let read = |value| Some((self.read)(value)?.steady().as_searched(question).into_owned());
             let searched = VariedScenario { read: &read, ..self };
             let found = search(&searched, self.topology, question, range, execution, &begin)?;
             let reported = reported(&found).map(|value| range.nearest(value));
@@ -83,7 +83,7 @@ pub fn find_load(
     let min = if varied.is_whole { 1.0 } else { start / FACTOR_MAX };
     let range = Range { min, max: start * FACTOR_MAX, is_whole: varied.is_whole };
     let reported = |found: &FoundCeiling| found.estimate.map(|estimate| estimate.mean).or(found.holds_at);
-    let read = |value| Some((varied.read)(value)?.as_searched(question).into_owned());
+    let read = |value| Some((varied.read)(value)?.steady().as_searched(question).into_owned());
     let variable = &VariedScenario { read: &read, ..varied };
     PeakSearch { variable, topology: varied.topology, question, execution, start }.then(range, |range| {
         varied.search(question, range, execution, reported, |search| {

@@ -94,7 +94,7 @@ impl Variant<'_> {
             }
             _ => positive_mean(runs, MetricKey::TaskLatencyMean)?,
         };
-        let full_s = scenario.closes_at(own_agent_count).as_s();
+        let full_s = scenario.length().closes_at(own_agent_count).as_s();
         let length_s = short_length_s(&scenario, Traffic { throughput_hz, cycle_s }, wanted_count, full_s);
         let agent_ratio = wanted_count / (length_s * throughput_hz);
         let agent_count = fewer_agents(&scenario, runs, own_agent_count, agent_ratio);
@@ -126,7 +126,8 @@ fn short_length_s(scenario: &Scenario, traffic: Traffic, task_count: f64, full_s
 
 /// About `ratio` of `agent_count`, if the agents bring their own work.
 fn fewer_agents(scenario: &Scenario, runs: &[RunResult], agent_count: u32, ratio: f64) -> u32 {
-    if !scenario.grows_with_agents() || scenario.has_growing_posts() || !scenario.faults.is_empty() {
+    if !scenario.grows_with_agents() || scenario.cascades().has_growing_posts() || !scenario.faults.is_empty()
+    {
         return agent_count;
     }
     // Work that waits at a saturated resource would not wait with fewer agents.

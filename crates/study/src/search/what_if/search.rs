@@ -1,6 +1,6 @@
 //! Searches a variant for its ceiling with a stated effort. This is the only place that chooses the kind of search.
 
-use ceiling_scenario::{CeilingQuestion, Limit, Scenario, VariedKey};
+use ceiling_scenario::{CeilingQuestion, Lack, Limit, Scenario, VariedKey};
 
 use super::searched::Searched;
 use super::variant::{Edit, Variant};
@@ -81,17 +81,18 @@ impl Variant<'_> {
         let Some(written) = self.scenario().filter(|own| !self.has_nothing_to_find(own, searched)) else {
             return Ok(FoundCeiling::unknown());
         };
-        if let Some((limit, _)) = written.first_unmeasurable(&written.ceiling.limits) {
+        if let Some((limit, _)) = Lack::first_among(&written, &written.ceiling.limits) {
             return Ok(FoundCeiling { unmeasured: vec![limit.clone()], ..FoundCeiling::unknown() });
         }
-        let mut scenario = written.long_enough().into_owned();
+        let mut scenario = written.length().long_enough().into_owned();
         let grid = if scenario.horizon == written.horizon { grid } else { &[] };
         let question = &effort.question(&scenario);
         let execution = &self.execution;
         let Cell { topology, agent_count } = self.cell;
         // Agents that come as needed still end at the most that the search may try.
-        let count_max = scenario.unqueued_count().max(question.agent_count_max.into());
-        let is_in_range = |own: &Scenario| !own.agents.are_as_needed() || own.unqueued_count() <= count_max;
+        let count_max = scenario.unqueued().workflow_count().max(question.agent_count_max.into());
+        let is_in_range =
+            |own: &Scenario| !own.agents.are_as_needed() || own.unqueued().workflow_count() <= count_max;
         let read = &|value: f64| {
             self.with(searched.setting(value)).edited(Edit::LongEnough).scenario().filter(is_in_range)
         };
@@ -146,7 +147,7 @@ impl Variant<'_> {
     fn has_nothing_to_find(&self, scenario: &Scenario, searched: &Searched) -> bool {
         // A search over the agents of a job log asks how many workers it needs.
         let are_jobs = scenario.recording.as_ref().is_some_and(|recording| recording.has_jobs)
-            && !scenario.counts_users();
+            && !scenario.replay().counts_users();
         let is_of_load = match searched {
             Searched::Agents => !are_jobs,
             Searched::Load(key) if are_jobs => key.is_total_rate(),
@@ -154,7 +155,7 @@ impl Variant<'_> {
             Searched::Need(..) => false,
         };
         is_of_load
-            && scenario.replays_without_limit(&scenario.topologies[self.cell.topology])
+            && scenario.replay().has_no_limit(&scenario.topologies[self.cell.topology])
             && !scenario
                 .ceiling
                 .limits

@@ -167,11 +167,16 @@ impl<'a> Variant<'a> {
 impl Edit {
     fn applied(&self, mut scenario: Scenario) -> Option<Scenario> {
         match self {
-            Edit::MeasuredEnd(end) => scenario = scenario.at_measured_end(*end),
-            Edit::WorkPerCall(original) => scenario = scenario.with_work_per_call(original),
-            Edit::AsSearched => scenario = scenario.as_searched(&scenario.ceiling).into_owned(),
-            Edit::LongEnough => scenario = scenario.long_enough().into_owned(),
-            Edit::BeforeStall => scenario = scenario.before_stall(),
+            Edit::MeasuredEnd(end) => scenario = scenario.measured().at_end(*end),
+            Edit::WorkPerCall(original) => {
+                let cpu_times = scenario.topologies.iter_mut().flat_map(|topology| &mut topology.cpu);
+                for (cpu, work) in cpu_times.zip(original) {
+                    cpu.results.per_call = *work;
+                }
+            }
+            Edit::AsSearched => scenario = scenario.steady().as_searched(&scenario.ceiling).into_owned(),
+            Edit::LongEnough => scenario = scenario.length().long_enough().into_owned(),
+            Edit::BeforeStall => scenario = scenario.steady().before_stall(),
             Edit::Rate { from_hz, to_hz } => match &mut scenario.workload.arrivals {
                 ArrivalPlan::Open { rate: OpenRate::Total(hz), .. } => *hz *= to_hz / from_hz,
                 ArrivalPlan::Bursts { every, .. } => *every = every.scaled(from_hz / to_hz),

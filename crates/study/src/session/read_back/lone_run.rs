@@ -63,11 +63,12 @@ impl LoneRun {
             cell: Cell { topology, agent_count },
             gap_factor,
         };
-        let first = calm.run(FIRST_REQUEST_COUNT, scenario.unqueued_latency_s())?;
+        let first = calm.run(FIRST_REQUEST_COUNT, scenario.unqueued().latency_s())?;
         let counts = first.0[0].summary.counts;
         let affordable_count =
             Budget::INITIAL.of(Part::ReadBack) * counts.released as f64 / counts.events as f64;
-        let latency_s = first.measured().mean(MetricKey::TaskLatencyMean).max(scenario.unqueued_latency_s());
+        let latency_s =
+            first.measured().mean(MetricKey::TaskLatencyMean).max(scenario.unqueued().latency_s());
         let has_more = affordable_count > counts.released as f64;
         let longer = has_more.then(|| calm.run(affordable_count.min(REQUEST_COUNT), latency_s)).flatten();
         longer.into_iter().chain([first]).find(|run| run.measured().has_ended())

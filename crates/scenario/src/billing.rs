@@ -3,24 +3,31 @@
 use ceiling_model::swarm::Action;
 use ceiling_model::workload::{ArrivalPlan, TaskConfig};
 
-use super::Scenario;
+use crate::Scenario;
 
-impl Scenario {
+/// The prices and the token counts of a scenario.
+#[derive(Clone, Copy, Debug)]
+pub struct Billing<'a> {
+    pub(crate) scenario: &'a Scenario,
+}
+
+impl Billing<'_> {
     /// Whether the scenario states any price.
-    pub fn has_prices(&self) -> bool {
-        self.models.default_prices.is_some() || self.models.list.iter().any(|model| model.prices.is_some())
+    pub fn has_prices(self) -> bool {
+        self.scenario.models.default_prices.is_some()
+            || self.scenario.models.list.iter().any(|model| model.prices.is_some())
     }
 
     /// Whether every model call has token counts, so that a model that bills no tokens is free. In a recording, a call without
     /// tokens may only lack its counts.
-    pub fn has_all_token_counts(&self) -> bool {
-        let is_replay = self.bodies.as_ref().is_some_and(|bodies| bodies.replay().is_some());
-        self.recording.is_none() && !is_replay && self.work_without_tokens().is_empty()
+    pub fn has_all_token_counts(self) -> bool {
+        let is_replay = self.scenario.bodies.as_ref().is_some_and(|bodies| bodies.replay().is_some());
+        self.scenario.recording.is_none() && !is_replay && self.work_without_tokens().is_empty()
     }
 
     /// Names each step, kind of work and body whose model calls have no token counts, such as `` step `plan` ``.
-    pub fn work_without_tokens(&self) -> Vec<String> {
-        let (plan, bodies) = (&self.workload, self.bodies.as_ref());
+    pub fn work_without_tokens(self) -> Vec<String> {
+        let (plan, bodies) = (&self.scenario.workload, self.scenario.bodies.as_ref());
         let steps = &plan.graph.steps;
         let is_counted = steps.is_empty()
             && (plan.history.is_some()
