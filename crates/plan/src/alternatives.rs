@@ -5,7 +5,7 @@
 use ceiling_core::metrics::{ResourceKind, Server};
 use ceiling_model::LoopKind;
 use ceiling_model::swarm::Assignment;
-use ceiling_scenario::RouterFile;
+use ceiling_scenario::{FeedbackLoop, RouterFile};
 use ceiling_study::run::StudyError;
 use ceiling_study::search::what_if::{Bisection, Bracket};
 
@@ -106,7 +106,7 @@ fn lifetimes(survey: &Survey<'_>) -> Ladder {
 }
 
 fn leases(survey: &Survey<'_>) -> Ladder {
-    let loops = survey.runner.study.base().feedback_loops(survey.runner.topology);
+    let loops = FeedbackLoop::all(survey.runner.study.base(), survey.runner.topology);
     let cures = loops.into_iter().filter(|one| one.kind == LoopKind::Leases).flat_map(|one| one.cures);
     cures
         .map(|settings| (format!("use a longer lease (`{}`)", settings.join("`, `")), with(settings)))

@@ -7,13 +7,16 @@ use ceiling_core::random::Distribution;
 use super::Scenario;
 use super::check::ScenarioCheck;
 use super::cpu::hub_of;
-use super::document::{Draft, Mistakes, Sources};
+use super::document::{Draft, Mistake, Mistakes, Sources};
 use super::file::ScenarioFile;
 use super::file::cpu::ResultFile;
 use super::file::workload::ArrivalsFile;
 use super::files::ScenarioFiles;
+use super::limit::Limit;
 use super::migrate;
+use super::requirement::Quantity;
 use super::resolve::checks::checks;
+use super::resolve::requirements::checked;
 use super::resolve::resolve;
 use super::sweep::load::{Checked, check};
 
@@ -102,6 +105,36 @@ impl Loaded {
         }
         file.workload.result.iter_mut().for_each(ResultFile::forget_preset_values);
         migrate::stored_text(&file.to_toml()).replace(&format!("\nresult = \"{marker}\"\n"), "\n")
+    }
+
+    /// The topology, if any, and the limit of a requirement such as `"hub p95 latency < 60 s"`. Returns `None` for any other form.
+    pub fn limit_of_topology(&self, text: &str) -> Option<(Option<usize>, Limit)> {
+        checked(text, &self.file, true).ok()?.limit_of_topology()
+    }
+
+    /// The entries of `require` that apply `text` to the `chosen` topologies, or to all if there are none.
+    ///
+    /// # Errors
+    /// Fails if `text` is no valid requirement on this scenario. The error has no location.
+    pub fn requirement_entries(&self, text: &str, chosen: &[&str]) -> Result<Vec<String>, Mistake> {
+        let requirement = checked(text, &self.file, false)?;
+        if requirement.quantity == Quantity::RecoveryCeiling && !self.scenario.grows_with_agents() {
+            return Err(
+                Mistake::new("the load is fixed, so there is no ceiling").help("require \"recovers\"")
+            );
+        }
+        if requirement.quantity == Quantity::Ceiling && !self.scenario.grows_with_agents() {
+            return Err(Mistake::new("the load is fixed, so there is no ceiling")
+                .help("require \"peak utilization <= 80 % at N agents\""));
+        }
+        let other = requirement.other.map(|other| self.file.topology[other].name.as_str());
+        let own: Vec<&&str> = chosen.iter().filter(|name| Some(**name) != other).collect();
+        Ok(match requirement.topology {
+            None if !own.is_empty() => {
+                own.iter().map(|name| format!("{name}: {}", requirement.text)).collect()
+            }
+            _ => vec![requirement.text],
+        })
     }
 }
 

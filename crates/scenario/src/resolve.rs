@@ -38,7 +38,7 @@ mod queries;
 mod reads;
 mod records;
 mod recovery;
-mod requirements;
+pub(super) mod requirements;
 mod resources;
 mod results;
 mod rework;

@@ -7,22 +7,15 @@ use ceiling_core::random::Samplers;
 use ceiling_model::coordination::{CoordinationChoice, HubParameters};
 
 use super::RESULT_KEY;
+use crate::NoFiles;
 use crate::file::ScenarioFile;
 use crate::file::cpu::{MeasuredFile, ResultFile};
 use crate::hub_presets::HubPreset;
-use crate::{Loaded, NoFiles};
 
-impl Loaded {
+impl ScenarioFile {
     /// The orchestrator and the history that give the work for each result in the topology at `index`, unless the
     /// scenario replaces that time.
     pub fn measured_hub(&self, index: usize) -> Option<(&'static HubPreset, u32)> {
-        self.file.measured_hub(index)
-    }
-}
-
-impl ScenarioFile {
-    /// See [`Loaded::measured_hub`].
-    pub(crate) fn measured_hub(&self, index: usize) -> Option<(&'static HubPreset, u32)> {
         let is_measured_at_hub =
             self.hub_label(index, "result").is_some_and(|label| self.is_measured(index, &label));
         if is_measured_at_hub || self.is_measured(index, RESULT_KEY) || !self.does_stated_work(index) {

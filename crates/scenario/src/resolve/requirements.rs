@@ -1,11 +1,10 @@
 //! Validates `require`, and turns each requirement into an expectation for each of its topologies.
 
-use crate::Loaded;
 use crate::check::{Bound, Bounds, CheckKind, Measure, REQUIRE, ScenarioCheck, Sizes, Subject};
 use crate::document::{Findings, Mistake};
 use crate::file::ScenarioFile;
 use crate::file::workload::ArrivalsFile;
-use crate::limit::{Limit, Limited};
+use crate::limit::Limited;
 use crate::requirement::{Quantity, Requirement};
 
 /// The search for a required ceiling ends at this multiple of it.
@@ -24,40 +23,8 @@ pub(super) fn requirements(file: &ScenarioFile, findings: &mut Findings) -> Vec<
     all
 }
 
-impl Loaded {
-    /// The topology, if any, and the limit of a requirement such as `"hub p95 latency < 60 s"`. Returns `None` for any other form.
-    pub fn limit_of_topology(&self, text: &str) -> Option<(Option<usize>, Limit)> {
-        checked(text, &self.file, true).ok()?.limit_of_topology()
-    }
-
-    /// The entries of `require` that apply `text` to the `chosen` topologies, or to all if there are none.
-    ///
-    /// # Errors
-    /// Fails if `text` is no valid requirement on this scenario. The error has no location.
-    pub fn requirement_entries(&self, text: &str, chosen: &[&str]) -> Result<Vec<String>, Mistake> {
-        let requirement = checked(text, &self.file, false)?;
-        if requirement.quantity == Quantity::RecoveryCeiling && !self.scenario.grows_with_agents() {
-            return Err(
-                Mistake::new("the load is fixed, so there is no ceiling").help("require \"recovers\"")
-            );
-        }
-        if requirement.quantity == Quantity::Ceiling && !self.scenario.grows_with_agents() {
-            return Err(Mistake::new("the load is fixed, so there is no ceiling")
-                .help("require \"peak utilization <= 80 % at N agents\""));
-        }
-        let other = requirement.other.map(|other| self.file.topology[other].name.as_str());
-        let own: Vec<&&str> = chosen.iter().filter(|name| Some(**name) != other).collect();
-        Ok(match requirement.topology {
-            None if !own.is_empty() => {
-                own.iter().map(|name| format!("{name}: {}", requirement.text)).collect()
-            }
-            _ => vec![requirement.text],
-        })
-    }
-}
-
 /// Parses `text` as a check of the scenario's runs or, if it `is_limit`, as a part of a search.
-fn checked(text: &str, file: &ScenarioFile, is_limit: bool) -> Result<Requirement, Mistake> {
+pub(crate) fn checked(text: &str, file: &ScenarioFile, is_limit: bool) -> Result<Requirement, Mistake> {
     let names: Vec<&str> = file.topology.iter().map(|topology| topology.name.as_str()).collect();
     let requirement = Requirement::parse(text, &names, &file.groups())?;
     let Requirement { topology, quantity, other, agent_count, .. } = requirement;

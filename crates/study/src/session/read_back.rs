@@ -237,8 +237,7 @@ fn has_timers(loaded: &Loaded, topology: usize) -> bool {
 
 /// The ways in which several agents get the same job.
 fn duplicates(loaded: &Loaded, topology: usize) -> impl Iterator<Item = FeedbackLoop> {
-    loaded
-        .feedback_loops(topology)
+    FeedbackLoop::all(loaded, topology)
         .into_iter()
         .filter(|one| matches!(one.kind, LoopKind::Claims | LoopKind::Leases))
 }

@@ -29,8 +29,9 @@ pub(in crate::answer) fn shared(all: &[Observed<'_>]) -> Vec<Note> {
     let ranges: Vec<&AnswerRange> =
         bases().filter_map(|basis| basis.range.as_ref()).filter(|one| is_shown(one)).collect();
     let defaults = DecidingDefault::named(bases().flat_map(|basis| basis.defaults.clone()));
-    let is_swept =
-        |one: &Observed<'_>| one.combination.is_some() && one.loaded.measured_hub(one.topology).is_some();
+    let is_swept = |one: &Observed<'_>| {
+        one.combination.is_some() && one.loaded.file.measured_hub(one.topology).is_some()
+    };
     let queries = all.first().and_then(|first| first.scenario().workload.queries);
 
     let mut assumptions = Vec::from_iter((!defaults.is_empty()).then_some(Assumption::Defaults { defaults }));

@@ -10,7 +10,7 @@ pub(in crate::answer) fn shared(all: &[Observed<'_>]) -> Vec<Note> {
     let mut named = Vec::new();
     let mut notes = Vec::new();
     for Observed { loaded, topology, .. } in all {
-        let Some((preset, history)) = loaded.measured_hub(*topology) else { continue };
+        let Some((preset, history)) = loaded.file.measured_hub(*topology) else { continue };
         let Some(cpu) = &loaded.scenario.topologies[*topology].cpu else { continue };
         if named.contains(&(&preset.name, history)) {
             continue;

@@ -72,7 +72,7 @@ impl Study {
         } else {
             request.budget
         };
-        let loops = loaded.feedback_loops(cell.topology);
+        let loops = FeedbackLoop::all(loaded, cell.topology);
         let is_required = budget == RecoveryBudget::Required;
         let is_suspected = is_required || !loops.is_empty() || has_wait_cycle(&loaded.scenario);
         let is_wanted = is_suspected || matches!(budget, RecoveryBudget::OfDesign(_));
@@ -187,7 +187,7 @@ impl<'a> Test<'a> {
         let own = changed
             .loaded()
             .filter(|_| !settings.is_empty())
-            .map(|one| stall::chosen(&one.scenario, &one.feedback_loops(cell.topology), runs).duration);
+            .map(|one| stall::chosen(&one.scenario, &FeedbackLoop::all(one, cell.topology), runs).duration);
         Stall { duration: self.stall.duration.max(own.unwrap_or_default()), ..self.stall.clone() }
     }
 

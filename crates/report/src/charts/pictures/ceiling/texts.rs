@@ -84,7 +84,7 @@ pub(super) fn marks(study: &RunStudy<'_>, lines: &[OverviewLine]) -> String {
 /// States what the chart rests on: the measured CPU time, unequal cores that no law shows, and a missing quota.
 pub(super) fn subtitle(study: &RunStudy<'_>, lines: &[OverviewLine]) -> String {
     let file = &study.loaded.file;
-    let hub_of = |topology| study.loaded.measured_hub(topology);
+    let hub_of = |topology| study.loaded.file.measured_hub(topology);
     let name_of = |topology| hub_of(topology).map(|(preset, history)| (&preset.name, history));
     let result = hub_of(0).filter(|_| (1..file.topology.len()).all(|other| name_of(other) == name_of(0)));
     let result = result.map(|(preset, history)| {
