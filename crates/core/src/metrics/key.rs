@@ -2,8 +2,6 @@
 //!
 //! CSV columns, tables and `ceiling list` are made from this list. Add a new metric at its end.
 
-use super::better::Sense;
-
 /// Declares [`MetricKey`].
 macro_rules! metrics {
     ($($key:ident $sense:ident $name:literal $unit:literal $text:literal;)*) => {
@@ -29,7 +27,7 @@ macro_rules! metrics {
             }
 
             /// Which way is worse.
-            pub(super) fn sense(self) -> Sense {
+            fn sense(self) -> Sense {
                 static ALL: &[Sense] = &[$(Sense::$sense,)*];
                 ALL[self as usize]
             }
@@ -229,6 +227,46 @@ metrics! {
     WastedTime Lower "wasted_time_ratio" "1" "For a backlog without arrivals: the fraction of all agents' time that goes into steps and subagents that a `timeout` or a `quorum` cancels.";
 }
 
+/// The direction in which a metric improves.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Better {
+    /// Lower is better: latencies, load, wasted work, cost.
+    Lower,
+    /// Higher is better: throughput, reuse, correct answers.
+    Higher,
+}
+
+/// What the list of metrics says about each one.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Sense {
+    /// Work, messages or answers that are lost, late or wrong. It is zero where it cannot happen, and `compare` gates it.
+    Loss,
+    /// Load, waiting or waste that belongs to one component. It is zero without that component.
+    Burden,
+    /// Lower is better, and a missing value is unknown.
+    Lower,
+    /// Higher is better.
+    Higher,
+    /// It describes the work or the swarm, so neither direction is better.
+    Neither,
+}
+
+/// The percentiles of each kind of duration. The statistic in the name of a metric gives its rank.
+/// Percentiles across agents are not included: each run covers all agents, so they need no pooling.
+pub(super) const PERCENTILES: [&[MetricKey]; 8] = {
+    use MetricKey::*;
+    [
+        &[TaskLatencyP50, TaskLatencyP90, TaskLatencyP95, TaskLatencyP99],
+        &[CoordinationLatencyP50, CoordinationLatencyP90, CoordinationLatencyP95, CoordinationLatencyP99],
+        &[HubWaitP50, HubWaitP90, HubWaitP99],
+        &[PropagationP50, PropagationP90, PropagationP99],
+        &[BacklogDoneP50, BacklogDoneP90, BacklogDoneP99],
+        &[StartWaitP50, StartWaitP90, StartWaitP99],
+        &[FirstTokenP50, FirstTokenP90, FirstTokenP95, FirstTokenP99],
+        &[OutputTokenP50, OutputTokenP90, OutputTokenP95, OutputTokenP99],
+    ]
+};
+
 impl MetricKey {
     /// The mean latency components, in the order in which charts stack them.
     pub const PARTS: [MetricKey; 10] = [
@@ -268,16 +306,112 @@ impl MetricKey {
         let prefixes = ["task_latency_", "coordination_latency_", "backlog_done_", "caught_up_"];
         prefixes.iter().any(|prefix| name.starts_with(prefix)) || MetricKey::PARTS.contains(&self)
     }
+
+    /// The direction in which the metric improves; `None` if neither is better, as for the number of links or the
+    /// utilization of agents.
+    pub fn better(self) -> Option<Better> {
+        match self.sense() {
+            Sense::Loss | Sense::Burden | Sense::Lower => Some(Better::Lower),
+            Sense::Higher => Some(Better::Higher),
+            Sense::Neither => None,
+        }
+    }
+
+    /// Whether it counts work, messages or answers that are lost, late or wrong.
+    pub fn is_loss(self) -> bool {
+        self.sense() == Sense::Loss
+    }
+
+    /// The value in a run whose metrics are `value`, or what their absence implies. A run in which no work completes
+    /// implies nothing.
+    pub fn value_or_implied(self, value: impl Fn(MetricKey) -> Option<f64>) -> Option<f64> {
+        value(self).or_else(|| {
+            value(MetricKey::Throughput).filter(|hz| *hz > 0.0)?;
+            match self {
+                // Only a run with faults counts lost work.
+                MetricKey::Availability => value(MetricKey::Lost).is_none().then_some(1.0),
+                // A run that was unavailable and has no recovery time did not recover.
+                MetricKey::Recovery => {
+                    value(MetricKey::Availability).is_none_or(|ratio| ratio >= 1.0).then_some(0.0)
+                }
+                // Queries without labels have wrong answers that nobody can count.
+                MetricKey::WrongAnswers => value(MetricKey::Reuse).is_none().then_some(0.0),
+                MetricKey::WrongByReuse => (value(MetricKey::Reuse) <= Some(0.0)).then_some(0.0),
+                MetricKey::Reuse | MetricKey::CacheHits => Some(0.0),
+                _ => matches!(self.sense(), Sense::Loss | Sense::Burden).then_some(0.0),
+            }
+        })
+    }
+
+    /// Whether it is a percentile of durations. Over several replicates it is the percentile of their pooled durations.
+    pub fn is_percentile(self) -> bool {
+        self.duration_index().is_some()
+    }
+
+    pub(super) fn duration_index(self) -> Option<usize> {
+        PERCENTILES.iter().position(|percentiles| percentiles.contains(&self))
+    }
+
+    /// The fraction of the durations that do not exceed this percentile.
+    pub(super) fn rank_ratio(self) -> f64 {
+        let percent = self.name().rsplit_once("_p").and_then(|(_, percent)| percent.parse::<f64>().ok());
+        percent.expect("the name of a percentile ends with its rank") / 100.0
+    }
 }
 
 #[cfg(test)]
 mod tests {
+    use super::MetricKey::*;
     use super::*;
+    use crate::metrics::{Figures, Percentiles};
 
     #[test]
     fn names_are_unique() {
         let names: std::collections::BTreeSet<&str> =
             MetricKey::ALL.iter().map(|metric| metric.name()).collect();
         assert_eq!(names.len(), MetricKey::ALL.len());
+    }
+
+    fn implied(metric: MetricKey, run: &[(MetricKey, f64)]) -> Option<f64> {
+        metric.value_or_implied(|wanted| run.iter().find(|(own, _)| *own == wanted).map(|(_, value)| *value))
+    }
+
+    #[test]
+    fn latency_throughput_and_links_have_their_directions() {
+        let metrics = [CoordinationLatencyP99, Throughput, Links];
+        assert_eq!(metrics.map(MetricKey::better), [Some(Better::Lower), Some(Better::Higher), None]);
+    }
+
+    #[test]
+    fn what_cannot_happen_is_zero_but_what_is_not_measured_is_unknown() {
+        let metrics = [GivenUp, HubCpu, Availability, WrongByReuse, Cost];
+        let plain = metrics.map(|metric| implied(metric, &[(Throughput, 1.0)]));
+        assert_eq!(plain, [Some(0.0), Some(0.0), Some(1.0), Some(0.0), None]);
+        assert_eq!(metrics.map(|metric| implied(metric, &[(Throughput, 0.0)])), [None; 5]);
+        assert_eq!(implied(WrongByReuse, &[(Throughput, 1.0), (Reuse, 0.5)]), None);
+        assert_eq!(implied(Availability, &[(Throughput, 1.0), (Lost, 0.0)]), None);
+    }
+
+    #[test]
+    fn every_percentile_of_durations_is_known_by_its_name() {
+        for metric in MetricKey::ALL {
+            let name = metric.name();
+            let ratio = [("_s_p50", 0.5), ("_s_p90", 0.9), ("_s_p95", 0.95), ("_s_p99", 0.99)];
+            let ratio = ratio.into_iter().find(|(end, _)| name.ends_with(end)).map(|(_, ratio)| ratio);
+            assert_eq!(metric.is_percentile().then(|| metric.rank_ratio()), ratio, "{name}");
+        }
+    }
+
+    #[test]
+    fn a_distribution_is_stored_with_its_percentiles() {
+        let mut durations = Percentiles::with_room();
+        (1..=10).for_each(|second| durations.record(second * 1_000_000_000));
+        let mut figures = Figures::default();
+        figures.set_distribution(MetricKey::HubWaitP50, &mut durations);
+        assert_eq!(figures.value(MetricKey::HubWaitP90), Some(9.0));
+        let (observed, ratio) = figures.distribution(MetricKey::HubWaitP90).expect("it is kept");
+        assert_eq!((observed.count(), ratio), (10, 0.9));
+        assert_eq!(figures.distribution(MetricKey::TaskLatencyP90), None);
+        assert_eq!(figures.distribution(MetricKey::HubWaitMean), None);
     }
 }

@@ -8,7 +8,6 @@
 //! - **Per-agent sets are bounded.** Coverage and propagation observe the first 256 agents. Links and synthesis paths
 //!   are exact up to 4 million pairs, and HyperLogLog estimates beyond.
 
-mod better;
 mod decision_record;
 pub(crate) mod demand_report;
 mod error_trails;
@@ -22,7 +21,6 @@ mod level;
 mod mastery;
 pub(crate) mod model_use;
 mod observations;
-mod observed;
 mod pair_matrix;
 mod pair_set;
 mod pairs;
@@ -37,7 +35,6 @@ mod timeline;
 mod values;
 mod warm_up;
 
-pub use better::Better;
 pub use decision_record::{DecisionRecord, Manner};
 pub use demand_report::{
     Burst, Delay, DemandReport, Overhead, ResourceUse, Size, SizeUnit, StatedLoad, Tail,
@@ -46,7 +43,7 @@ pub use error_trails::{ErrorSpread, ErrorTrails};
 pub use fault_report::FaultReport;
 pub use hyper_log_log::HyperLogLog;
 pub use intraclass::Intraclass;
-pub use key::MetricKey;
+pub use key::{Better, MetricKey};
 pub use ledger::{CpuDemand, CpuLedger, Payer};
 pub use level::{BinnedLevel, TimeWeightedLevel};
 pub use mastery::Mastery;

@@ -4,9 +4,9 @@ use serde::{Deserialize, Deserializer, Serialize, de};
 
 use super::demand_report::{DemandReport, Tail};
 use super::fault_report::FaultReport;
+use super::key::PERCENTILES;
 use super::ledger::CpuLedger;
 use super::model_use::{Deadlock, ExhaustedQuota, ModelUse};
-use super::observed::PERCENTILES;
 use super::queue_use::{Exhausted, QueueReport};
 use super::{MetricKey, Observations, Percentiles, ResourceLoad};
 
