@@ -36,37 +36,26 @@ pub(super) enum Enough<'a> {
     At(&'a Precision),
 }
 
-impl CellResult {
-    /// Returns `true` if all [`Precision::METRICS`] are precise enough. An unstable cell also returns `true`, because
-    /// it has no means and more replicates would not help.
-    pub fn meets(&self, precision: &Precision) -> bool {
-        self.status() == RunStatus::Unstable
-            || Precision::METRICS.iter().all(|metric| precision.is_met(&self.values_of(*metric)))
-    }
+/// Whether more replicates are cheap, and would narrow a wide interval of a latency, a wait or a loss. The latencies
+/// of an overload depend on the length of the runs instead.
+fn is_worth_repeating(cell: &CellResult) -> bool {
+    use MetricKey::{GateWaitMean, GivenUp, LateStarts, ProviderWaitMean, ResourceWait, WaitForAgentMean};
 
-    /// Whether more replicates are cheap, and would narrow a wide interval of a latency, a wait or a loss. The latencies
-    /// of an overload depend on the length of the runs instead.
-    fn is_worth_repeating(&self) -> bool {
-        use MetricKey::{
-            GateWaitMean, GivenUp, LateStarts, ProviderWaitMean, ResourceWait, WaitForAgentMean,
-        };
-
-        let event_count: u64 = self.runs.iter().map(|run| run.summary.counts.events).sum();
-        let is_wide = |metric: MetricKey, least: f64| {
-            Estimate::of(&self.values_of(metric)).is_some_and(|Estimate { mean, half_width, .. }| {
-                half_width > Some(DEFAULT_PRECISION.half_width_ratio_max * mean.max(least))
-            })
-        };
-        let latency_s = self.estimate_of(MetricKey::TaskLatencyMean).map_or(0.0, |latency| latency.mean);
-        let groups: [(&[MetricKey], f64); 3] = [
-            (&[MetricKey::TaskLatencyMean, MetricKey::TaskLatencyP95], 0.0),
-            (&[WaitForAgentMean, ResourceWait, GateWaitMean, ProviderWaitMean], WAIT_RATIO_MIN * latency_s),
-            (&[GivenUp, LateStarts], LOSS_RATIO_MIN),
-        ];
-        event_count < EVENT_COUNT_MAX
-            && self.status() == RunStatus::Complete
-            && groups.iter().any(|(metrics, least)| metrics.iter().any(|metric| is_wide(*metric, *least)))
-    }
+    let event_count: u64 = cell.runs.iter().map(|run| run.summary.counts.events).sum();
+    let is_wide = |metric: MetricKey, least: f64| {
+        Estimate::of(&cell.values_of(metric)).is_some_and(|Estimate { mean, half_width, .. }| {
+            half_width > Some(DEFAULT_PRECISION.half_width_ratio_max * mean.max(least))
+        })
+    };
+    let latency_s = cell.estimate_of(MetricKey::TaskLatencyMean).map_or(0.0, |latency| latency.mean);
+    let groups: [(&[MetricKey], f64); 3] = [
+        (&[MetricKey::TaskLatencyMean, MetricKey::TaskLatencyP95], 0.0),
+        (&[WaitForAgentMean, ResourceWait, GateWaitMean, ProviderWaitMean], WAIT_RATIO_MIN * latency_s),
+        (&[GivenUp, LateStarts], LOSS_RATIO_MIN),
+    ];
+    event_count < EVENT_COUNT_MAX
+        && cell.status() == RunStatus::Complete
+        && groups.iter().any(|(metrics, least)| metrics.iter().any(|metric| is_wide(*metric, *least)))
 }
 
 /// Receives the results of the small cells, and `None` for each other cell.
@@ -134,7 +123,7 @@ fn next_replicates(work: &Work<'_>, start: Start, cell: &CellResult, enough: Eno
     let done = cell.runs.len() as u32;
     let is_noisy = || {
         work.scenario.length().chooses_replicates()
-            && with_statuses(work, start, cell.clone()).is_worth_repeating()
+            && is_worth_repeating(&with_statuses(work, start, cell.clone()))
     };
     let block = work.scenario.replicate_count.max(Precision::BLOCK_MIN);
     let count = match enough {

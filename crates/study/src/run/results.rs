@@ -2,8 +2,8 @@
 
 use ceiling_core::metrics::{MetricKey, ResourceId, ResourceLoad, RunStatus, RunSummary};
 
-use super::Cell;
-use crate::analysis::{Estimate, Part, Pooled};
+use super::{Cell, FailedWork};
+use crate::analysis::{Estimate, Part, Pooled, Precision};
 
 /// A finished run with its wall-clock time.
 #[derive(Clone, Debug)]
@@ -77,6 +77,13 @@ impl CellResult {
         self.estimate_of_resource(id, |load| load.wait_s)
     }
 
+    /// Returns `true` if all [`Precision::METRICS`] are precise enough. An unstable cell also returns `true`, because
+    /// it has no means and more replicates would not help.
+    pub fn meets(&self, precision: &Precision) -> bool {
+        self.status() == RunStatus::Unstable
+            || Precision::METRICS.iter().all(|metric| precision.is_met(&self.values_of(*metric)))
+    }
+
     fn estimate_of_resource(
         &self,
         id: &ResourceId,
@@ -87,6 +94,11 @@ impl CellResult {
         let is_stable = self.status() != RunStatus::Unstable;
         let ratios = self.runs.iter().map(run_value).collect::<Option<Vec<f64>>>();
         ratios.filter(|_| is_stable).and_then(|ratios| Estimate::of(&ratios))
+    }
+
+    /// Whether every run has finished its job, with no more than a negligible part failing.
+    pub fn has_finished_job(&self) -> bool {
+        self.status() == RunStatus::Complete && FailedWork::of(&self.runs).is_none()
     }
 }
 

@@ -3,11 +3,11 @@
 //!
 //! M agents *help* over N if they are faster by 10 % or by (M/N − 1)/4.
 
-use ceiling_core::metrics::{Figures, MetricKey, RunStatus};
+use ceiling_core::metrics::{Figures, MetricKey};
 use ceiling_model::swarm::{AgentClass, FaultTarget};
 use ceiling_scenario::{Limit, Scenario};
 
-use super::{Cell, CellResult, Execution, ExperimentError, FailedWork, Plan, execute};
+use super::{Cell, CellResult, Execution, ExperimentError, Plan, execute};
 
 /// What a relative cost compares. The first that all runs have applies.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -36,13 +36,6 @@ impl CostBasis {
             }
             CostBasis::WorkTime => run.value(MetricKey::WorkTime),
         }
-    }
-}
-
-impl CellResult {
-    /// Whether every run has finished its job, with no more than a negligible part failing.
-    pub fn has_finished_job(&self) -> bool {
-        self.status() == RunStatus::Complete && FailedWork::of(&self.runs).is_none()
     }
 }
 
