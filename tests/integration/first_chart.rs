@@ -97,7 +97,7 @@ fn neighboring_lines_differ_in_one_setting_and_pay_the_same_for_a_result() {
 fn the_preset_has_as_many_model_calls_as_a_task() {
     let loaded = load_file(&format!("{CHART}.toml"), &[]);
     assert!(loaded.file.body.is_empty() && loaded.file.workload.workflow.is_none());
-    assert_eq!(loaded.file.measured_hub(HUB).unwrap().0.calls, 1);
+    assert_eq!(loaded.file.stated_cpu().measured_hub(HUB).unwrap().0.calls, 1);
 }
 
 #[test]
@@ -110,7 +110,7 @@ fn every_line_saturates_and_has_a_ceiling_and_no_censored_latency() {
 #[test]
 fn the_plateau_of_each_hub_is_the_smallest_capacity_divided_by_its_demand() {
     let loaded = load_file(&format!("{CHART}.toml"), &[]);
-    let (preset, history) = loaded.file.measured_hub(HUB).unwrap();
+    let (preset, history) = loaded.file.stated_cpu().measured_hub(HUB).unwrap();
     let database_hz = 8.0 / preset.database_at(history).unwrap().as_s();
     for (line, cores) in LINES.into_iter().zip([8.0, 1.0, 1.0]) {
         assert_within(

@@ -154,8 +154,12 @@ fn compared_topologies_do_the_same_work_for_each_result() {
         let study = open(name);
         let file = &study.base().file;
         let work = |topology| {
-            let stated = file.result_of(topology);
-            let cpu = file.hub_of(topology).map(|hub| hub.result).or(stated.and_then(|one| one.cpu.clone()));
+            let stated = file.stated_cpu().result_of(topology);
+            let cpu = file
+                .stated_cpu()
+                .hub_of(topology)
+                .map(|hub| hub.result)
+                .or(stated.and_then(|one| one.cpu.clone()));
             (cpu, stated.map(|one| &one.database_cpu))
         };
         for check in sentences::published(name, &study) {

@@ -21,7 +21,7 @@ pub(crate) struct Setting {
 impl Setting {
     pub(crate) fn of(runner: &Runner<'_>, resource: &ResourceLoad) -> Option<Setting> {
         let loaded = runner.study.base();
-        let Some(parameter) = loaded.file.size_of(runner.topology, &resource.id) else {
+        let Some(parameter) = loaded.file.keys().size_of(runner.topology, &resource.id) else {
             let is_free = resource.is_of_agents() && runner.axis.key.is_some();
             let value = runner.axis.agent_count.into();
             return is_free.then(|| Setting {

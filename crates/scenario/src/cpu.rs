@@ -15,6 +15,7 @@ use ceiling_model::swarm::{CallWork, Costs, ResultConfig};
 use serde::{Deserialize, Serialize};
 use toml::{Table, Value};
 
+pub use self::stated::StatedCpu;
 pub(crate) use self::stated::hub_of;
 use crate::cost_curve::CostCurve;
 use crate::document::decode_table;
@@ -158,7 +159,7 @@ impl CpuTables {
     pub(crate) fn of(file: &ScenarioFile, index: usize) -> CpuTables {
         CpuTables {
             agent: file.agent,
-            result: file.result_of(index).cloned().unwrap_or_default(),
+            result: file.stated_cpu().result_of(index).cloned().unwrap_or_default(),
             coordination: file.topology[index].coordination.clone(),
             learning: file.topology[index].learning.clone(),
         }

@@ -65,8 +65,8 @@ pub struct DefaultLimit {
 impl DefaultLimit {
     /// The limits of the topology at `index`.
     pub(crate) fn all(file: &ScenarioFile, scenario: &Scenario, index: usize) -> Vec<DefaultLimit> {
-        let result = file.result_of(index).filter(|_| file.does_stated_work(index));
-        let process_count = file.hub_of(index).map_or(0, |hub| hub.cores.get());
+        let result = file.stated_cpu().result_of(index).filter(|_| file.stated_cpu().does_stated_work(index));
+        let process_count = file.stated_cpu().hub_of(index).map_or(0, |hub| hub.cores.get());
         let limit = |of: LimitedByDefault, max: f64, rule: &'static str| {
             let (max, stated) = match of {
                 LimitedByDefault::Steps => (max, 0.0),

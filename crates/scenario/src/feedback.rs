@@ -131,7 +131,8 @@ fn loops_of_takeover(loaded: &Loaded, topology: usize) -> Vec<FeedbackLoop> {
     };
     let key = |key: &str| format!("topology[{topology}].{key}");
     let mut drops = FeedbackLoop::of_timer(LoopKind::Drops, &key("takeover"), takeover);
-    let connect = loaded.file.hub_label(topology, "connect").filter(|_| own.failover.has_connect_cost);
+    let connect =
+        loaded.file.stated_cpu().hub_label(topology, "connect").filter(|_| own.failover.has_connect_cost);
     let reconnects = connect.map(|connect| {
         let retry = own.transport.retry;
         let jitter =

@@ -44,6 +44,7 @@ use ceiling_model::learning::LearningChoice;
 use ceiling_model::swarm::{Assignment, ContextFlow, Costs};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use toml::Table;
 
 use self::body::BodyFile;
 use self::ceiling::CeilingFile;
@@ -63,7 +64,11 @@ use self::session::{AdmissionFile, SessionFile};
 use self::sweep::SweepFile;
 use self::warm_up::WarmUp;
 use self::workflow::RoleFile;
-use self::workload::WorkloadFile;
+use self::workload::{ArrivalsFile, WorkloadFile};
+use crate::cpu::StatedCpu;
+use crate::group::{Group, THE_FAULT};
+use crate::keys::Keys;
+use crate::write;
 
 /// A scenario: the agents, the workload and the topologies to simulate.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
@@ -208,6 +213,67 @@ impl ScenarioFile {
     /// Whether any step runs a body, which may be a recording.
     pub(crate) fn has_bodies(&self) -> bool {
         !self.body.is_empty() || self.recording.is_some()
+    }
+
+    /// The file as a TOML table, with its keys in alphabetical order.
+    pub fn to_table(&self) -> Table {
+        write::table(self).expect("a parsed scenario serializes to TOML")
+    }
+
+    /// The file as TOML text, with its keys in the order of their declaration.
+    pub fn to_toml(&self) -> String {
+        toml::to_string(self as &dyn erased_serde::Serialize).expect("a parsed scenario serializes to TOML")
+    }
+
+    /// The position of a topology's color in the palette. One without a `color` takes the first that is still free.
+    pub fn color_index(&self, topology: usize) -> usize {
+        let stated = |index: usize| self.topology[index].color.map(|color| color as usize);
+        stated(topology).unwrap_or_else(|| {
+            let taken: Vec<usize> = (0..self.topology.len()).filter_map(stated).collect();
+            let earlier_count = (0..topology).filter(|index| stated(*index).is_none()).count();
+            (0..).filter(|index| !taken.contains(index)).nth(earlier_count).unwrap_or(topology)
+        })
+    }
+
+    /// Returns the warm-up, or `None` if it must be detected.
+    ///
+    /// `auto` means zero if the scenario has a backlog, a log, phases or a one-time fault. A backlog and a log are
+    /// measured from the start, and detection would treat the first phase, or the time before the fault, as warm-up.
+    pub(crate) fn known_warm_up(&self) -> Option<SimDuration> {
+        let changes = self.workload.backlog.is_some()
+            || matches!(self.workload.arrivals, ArrivalsFile::Trace(_))
+            || !self.workload.phase.is_empty()
+            || self.fault.iter().any(|fault| fault.at.is_some());
+        match self.warm_up {
+            WarmUp::Auto => changes.then_some(SimDuration::ZERO),
+            WarmUp::Given(duration) => Some(duration),
+        }
+    }
+
+    /// The groups, in the order of [`crate::Scenario::group_names`].
+    pub(crate) fn groups(&self) -> Vec<Group> {
+        let kinds = self.workload.kind.iter().map(|kind| (kind.name.clone(), false));
+        let phases = self.workload.phase.iter().enumerate();
+        let phases =
+            phases.map(|(index, phase)| phase.name.clone().unwrap_or(format!("phase {}", index + 1)));
+        let periods = phases.chain((!self.fault.is_empty()).then(|| THE_FAULT.to_owned()));
+        let all = kinds.chain(periods.map(|name| (name, true))).enumerate();
+        all.map(|(index, (name, is_period))| Group { index, name, is_period }).collect()
+    }
+
+    /// Whether the file states a model, named or not.
+    pub fn has_model(&self) -> bool {
+        self.provider.is_some() || !self.model.is_empty()
+    }
+
+    /// The paths of the file's keys.
+    pub fn keys(&self) -> Keys<'_> {
+        Keys(self)
+    }
+
+    /// The work that the file states for each result.
+    pub fn stated_cpu(&self) -> StatedCpu<'_> {
+        StatedCpu(self)
     }
 }
 

@@ -48,11 +48,12 @@ impl Ignored {
         let has_calls = bodies
             .is_some_and(|all| all.actions().any(|one| matches!(one, Action::Call(_) | Action::Replay(_))));
         let own_cpu = file
+            .stated_cpu()
             .result_of(index)
-            .filter(|result| file.does_stated_work(index) && result.measured_hub().is_none());
+            .filter(|result| file.stated_cpu().does_stated_work(index) && result.measured_hub().is_none());
         let replaced = own_cpu.and_then(crate::file::cpu::ResultFile::named_preset);
         let has_hand_offs = file.workload.workflow.as_ref().is_some_and(|workflow| workflow.step.len() > 1);
-        let has_supervisor = file.hub_of(index).is_some_and(|hub| hub.supervisor.is_some());
+        let has_supervisor = file.stated_cpu().hub_of(index).is_some_and(|hub| hub.supervisor.is_some());
         let has_rule =
             scenario.topologies[index].assignment != Assignment::AnyIdle && !topology.is_plain_baseline();
         let pairs = [

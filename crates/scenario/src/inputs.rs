@@ -128,14 +128,16 @@ impl Input {
 
 /// The numbers that `document` sets for a topology of `loaded`.
 pub(crate) fn stated(document: &Document, loaded: &Loaded, topology: usize) -> Vec<Input> {
-    let all = loaded.file.numbers(topology).into_iter().filter(|one| document.has(&one.path));
+    let all = loaded.file.keys().numbers(topology).into_iter().filter(|one| document.has(&one.path));
     all.map(|parameter| Input::of(parameter, document)).collect()
 }
 
 /// The numbers of a topology of `loaded` that `document` does not set. A preset's CPU time has a range instead.
 pub(crate) fn defaults(document: &Document, loaded: &Loaded, topology: usize) -> Vec<Input> {
-    let has_preset = loaded.file.result_of(topology).is_some_and(|result| result.preset.is_some());
-    let cores = loaded.file.hub_label(topology, "cores").map(|label| format!("topology.{label}"));
+    let has_preset =
+        loaded.file.stated_cpu().result_of(topology).is_some_and(|result| result.preset.is_some());
+    let cores =
+        loaded.file.stated_cpu().hub_label(topology, "cores").map(|label| format!("topology.{label}"));
     let is_of_preset = |input: &Input| {
         has_preset
             && (Some(&input.key) == cores.as_ref()
@@ -149,7 +151,8 @@ pub(crate) fn defaults(document: &Document, loaded: &Loaded, topology: usize) ->
         "time_per_input_token" => document.has("workload.tokens.per_input"),
         _ => input.path.starts_with("workload.workflow.") && !document.has("workload.workflow"),
     };
-    let all = loaded.file.parameters(topology).into_iter().map(|parameter| Input::of(parameter, document));
+    let all =
+        loaded.file.keys().parameters(topology).into_iter().map(|parameter| Input::of(parameter, document));
     let own = all.filter(|input| input.is_assumed() && !is_of_preset(input) && !is_copy(input));
     own.chain(implied::defaults(document, loaded, topology)).collect()
 }

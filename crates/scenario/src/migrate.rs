@@ -239,7 +239,7 @@ coordination.hub = { queue_places = 40 }
     #[test]
     fn parameters_have_the_standard_spellings_in_the_order_of_the_stored_ones() {
         let file = loaded(OLD, &[]).file;
-        let all = file.parameters(0);
+        let all = file.keys().parameters(0);
         let of_retry = || all.iter().filter(|one| one.path.starts_with("provider.retry."));
         let keys = |label: &str| label.trim_start_matches("provider.retry.").to_owned();
         let standard: Vec<String> = of_retry().map(|one| keys(&one.label)).collect();

@@ -178,10 +178,3 @@ impl<'a> SteadyLoad<'a> {
         Some(FaultConfig { schedule, ..fault.clone() })
     }
 }
-
-impl CeilingQuestion {
-    /// Returns `true` if there is at least one limit and all limits are on the utilization in any period.
-    pub fn is_of_busy_shares(&self) -> bool {
-        !self.limits.is_empty() && self.limits.iter().all(Limit::is_of_utilization)
-    }
-}

@@ -61,7 +61,7 @@ pub(super) fn changes<'a>(
     let mut by_key: BTreeMap<String, Vec<(usize, Input)>> = BTreeMap::new();
     for &topology in &topologies {
         let mut inputs = study.loaded.defaults(loaded, topology);
-        let others = loaded.file.parameters(topology).into_iter();
+        let others = loaded.file.keys().parameters(topology).into_iter();
         let others: Vec<_> = others.filter(|one| inputs.iter().all(|input| input.path != one.path)).collect();
         for mut input in others.into_iter().map(Input::from) {
             input.is_set = true;

@@ -24,7 +24,7 @@ impl Cores {
             return Cores { agents, ..Cores::default() };
         }
         // The `cores` of a hub that is a language model are calls at once.
-        let is_model = loaded.file.hub_of(index).is_some_and(|hub| hub.supervisor.is_some());
+        let is_model = loaded.file.stated_cpu().hub_of(index).is_some_and(|hub| hub.supervisor.is_some());
         let database = loaded.file.topology[index].database.filter(|database| !database.per_host);
         Cores {
             coordinators: if is_model {

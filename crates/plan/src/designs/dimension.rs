@@ -69,7 +69,7 @@ impl Dimension {
         resource: &ResourceLoad,
         are_agents_free: bool,
     ) -> Option<Dimension> {
-        let size_of = |id: &ResourceId| loaded.file.size_of(point.cell.topology, id);
+        let size_of = |id: &ResourceId| loaded.file.keys().size_of(point.cell.topology, id);
         // Each partition of a log has one core.
         let is_coordinator = matches!(resource.id, ResourceId::Coordinator(_));
         let partitions = || size_of(&ResourceId::Consumers(None)).filter(|_| is_coordinator);

@@ -83,7 +83,7 @@ fn limits(loaded: &Loaded, original: &Variant<'_>, agent_count: u32) -> Vec<(f64
         let variant = original.in_cell(Cell { topology, agent_count });
         let Ok(Some(done)) = variant.run(&Effort::of_count(1)) else { continue };
         let sized = |queue: QueueLoad| {
-            Some((queue.resource.utilization, loaded.file.size_of(topology, &queue.resource.id)?))
+            Some((queue.resource.utilization, loaded.file.keys().size_of(topology, &queue.resource.id)?))
         };
         let own: Vec<(f64, Parameter)> = queue_loads(&done.runs).into_iter().filter_map(sized).collect();
         let peak_ratio = own.iter().map(|(ratio, _)| *ratio).fold(0.0, f64::max);
@@ -100,7 +100,8 @@ fn limits(loaded: &Loaded, original: &Variant<'_>, agent_count: u32) -> Vec<(f64
 /// after a few. A parameter that topologies share is tested on the first, and on the first without a hub.
 fn candidates(loaded: &Loaded, written: &toml::Value) -> Vec<(usize, Parameter)> {
     let topologies = 0..loaded.scenario.topologies.len();
-    let without_hub = topologies.clone().find(|topology| loaded.file.hub_of(*topology).is_none());
+    let without_hub =
+        topologies.clone().find(|topology| loaded.file.stated_cpu().hub_of(*topology).is_none());
     let is_candidate = |(topology, Parameter { path, .. }): &(usize, Parameter)| {
         let is_tested = path.starts_with("topology") || *topology == 0 || Some(*topology) == without_hub;
         // A slider for a hub's `result` would cut it off from the slider for `workload.result`.
@@ -109,7 +110,8 @@ fn candidates(loaded: &Loaded, written: &toml::Value) -> Vec<(usize, Parameter)>
             && along(written, path).count() < segments(path).count();
         is_tested && !follows && !SKIPPED_KEYS.iter().any(|key| path.ends_with(key))
     };
-    let own = |topology: usize| loaded.file.parameters(topology).into_iter().map(move |one| (topology, one));
+    let own =
+        |topology: usize| loaded.file.keys().parameters(topology).into_iter().map(move |one| (topology, one));
     let mut all: Vec<(usize, Parameter)> = topologies.flat_map(own).filter(is_candidate).collect();
     all.sort_by_key(|(_, parameter)| rank(&parameter.path, &loaded.scenario));
     all

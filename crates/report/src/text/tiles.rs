@@ -69,7 +69,7 @@ struct Resource {
 
 impl Resource {
     fn of(study: &RunStudy<'_>, topology: usize, resource: &ResourceLoad, terms: &Terms) -> Resource {
-        let size = study.loaded.file.size_of(topology, &resource.id);
+        let size = study.loaded.file.keys().size_of(topology, &resource.id);
         Resource {
             name: terms.resource(resource),
             station: resource.id.owner(),

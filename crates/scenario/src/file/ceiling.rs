@@ -72,6 +72,11 @@ impl CeilingQuestion {
     pub fn has_default_precision(&self) -> bool {
         self.precision == CeilingFile::default().precision.get()
     }
+
+    /// Returns `true` if there is at least one limit and all limits are on the utilization in any period.
+    pub fn is_of_busy_shares(&self) -> bool {
+        !self.limits.is_empty() && self.limits.iter().all(Limit::is_of_utilization)
+    }
 }
 
 /// Validates `[ceiling]` and applies its defaults. If the backlog has a deadline, that deadline replaces the default

@@ -8,9 +8,6 @@ use schemars::{JsonSchema, Schema, SchemaGenerator};
 use serde::de::{self, Visitor};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
-use super::ScenarioFile;
-use super::workload::ArrivalsFile;
-
 /// The time at the start of a run that is excluded from measurement.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum WarmUp {
@@ -19,23 +16,6 @@ pub enum WarmUp {
     Auto,
     /// A fixed duration.
     Given(SimDuration),
-}
-
-impl ScenarioFile {
-    /// Returns the warm-up, or `None` if it must be detected.
-    ///
-    /// `auto` means zero if the scenario has a backlog, a log, phases or a one-time fault. A backlog and a log are
-    /// measured from the start, and detection would treat the first phase, or the time before the fault, as warm-up.
-    pub(crate) fn known_warm_up(&self) -> Option<SimDuration> {
-        let changes = self.workload.backlog.is_some()
-            || matches!(self.workload.arrivals, ArrivalsFile::Trace(_))
-            || !self.workload.phase.is_empty()
-            || self.fault.iter().any(|fault| fault.at.is_some());
-        match self.warm_up {
-            WarmUp::Auto => changes.then_some(SimDuration::ZERO),
-            WarmUp::Given(duration) => Some(duration),
-        }
-    }
 }
 
 impl Serialize for WarmUp {

@@ -41,7 +41,7 @@ pub(super) fn hosts(file: &ScenarioFile, findings: &mut Findings) -> Option<Host
         reject("`mind_cpu_ratio` does not use the cores of `[hosts]`", "agent.mind_cpu_ratio", help);
     }
     let runs_servers = hosts.runs == HostsRun::Everything;
-    let mut hubs = (0..file.topology.len()).filter_map(|index| file.hub_of(index));
+    let mut hubs = (0..file.topology.len()).filter_map(|index| file.stated_cpu().hub_of(index));
     if runs_servers
         && hubs
             .any(|hub| hub.serial.is_some() || hub.supervisor.is_some() || hub.discipline != Discipline::Fifo)
@@ -85,15 +85,16 @@ pub(super) fn resolve(
             .scanned_count_max
             .filter(|_| file.knowledge.scan.is_some_and(|scan| !scan.is_zero()));
         let (result, database_cpu) = with_samplers(path, findings, files, |samplers| {
-            let database_cpu = tables.result.database_cpu.as_ref().filter(|_| file.uses_database(index));
+            let database_cpu =
+                tables.result.database_cpu.as_ref().filter(|_| file.stated_cpu().uses_database(index));
             (tables.result_mean(samplers), database_cpu.map(|cpu| samplers.make("database_cpu", cpu)))
         });
         let database = SimDuration::from_s(database_cpu.as_ref().map_or(0.0, Sampler::mean));
         let results = results::of_topology(file, index, database_cpu, findings);
-        if file.result_of(index).is_some() || !curves.is_empty() || scanned_count_max.is_some() {
+        if file.stated_cpu().result_of(index).is_some() || !curves.is_empty() || scanned_count_max.is_some() {
             scenario.topologies[index].cpu = Some(TopologyCpu {
-                result: Some(result).filter(|_| file.does_stated_work(index)),
-                is_at_hub: file.hub_of(index).is_some(),
+                result: Some(result).filter(|_| file.stated_cpu().does_stated_work(index)),
+                is_at_hub: file.stated_cpu().hub_of(index).is_some(),
                 database,
                 results,
                 scanned_count_max,
@@ -150,7 +151,7 @@ fn add_curves(
     let mut is_used = false;
     for (index, curves) in curves.iter_mut().enumerate() {
         let is_selected = measured.topology.as_deref().is_none_or(|name| name == names[index])
-            && (key != RESULT_KEY || file.does_stated_work(index));
+            && (key != RESULT_KEY || file.stated_cpu().does_stated_work(index));
         if !is_selected {
             continue;
         }
@@ -276,7 +277,7 @@ fn points(measured: &MeasuredFile, scenario: &Scenario, path: &str) -> Result<Ve
 
 /// The kind of station that spends the time of `key` in the topology at `index`.
 fn spent_at(file: &ScenarioFile, scenario: &Scenario, index: usize, key: &str) -> ResourceKind {
-    let is_at_coordinator = (key == RESULT_KEY && file.hub_of(index).is_some())
+    let is_at_coordinator = (key == RESULT_KEY && file.stated_cpu().hub_of(index).is_some())
         || (key.starts_with("topology.coordination.")
             && scenario.topologies[index].coordination.coordinator_count(2) > 0);
     match () {

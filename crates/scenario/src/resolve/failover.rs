@@ -18,7 +18,7 @@ pub(super) fn of_topology(
     has_coordinator: bool,
     findings: &mut Findings,
 ) -> FailoverConfig {
-    let (topology, hub) = (&file.topology[index], file.hub_of(index));
+    let (topology, hub) = (&file.topology[index], file.stated_cpu().hub_of(index));
     let interval = hub.as_ref().and_then(|hub| hub.heartbeat_interval);
     let mut reject = |key: &str, message: &str, help: &str| {
         findings.report(Mistake::new(message).at(format!("topology[{index}].{key}")).help(help));
@@ -64,8 +64,10 @@ pub(super) fn of_topology(
 
 /// Whether each step is saved: as the preset with a database says, or else by a database of either durability.
 fn saves_work(file: &ScenarioFile, index: usize) -> bool {
-    let result =
-        file.result_of(index).filter(|result| result.database_cpu.is_some() && file.uses_database(index));
+    let result = file
+        .stated_cpu()
+        .result_of(index)
+        .filter(|result| result.database_cpu.is_some() && file.stated_cpu().uses_database(index));
     let preset = result.and_then(ResultFile::named_preset).filter(|preset| !preset.database_ms.is_empty());
     preset.map_or(file.topology[index].database.is_some(), |preset| preset.saves_steps)
 }

@@ -38,7 +38,7 @@ pub(super) fn resolve(file: &ScenarioFile, scenario: &mut Scenario, findings: &m
 fn counting(file: &ScenarioFile, scenario: &Scenario) -> Option<&'static str> {
     let has_growing_rate = scenario.workload.arrivals.rate_hz(1).is_some() && scenario.grows_with_agents();
     let is_trace = matches!(file.workload.arrivals, ArrivalsFile::Trace(_));
-    let hubs = || (0..file.topology.len()).filter_map(|index| file.hub_of(index));
+    let hubs = || (0..file.topology.len()).filter_map(|index| file.stated_cpu().hub_of(index));
     let topologies = || file.topology.iter();
     let all = [
         (!file.role.is_empty(), "`[[role]]`"),

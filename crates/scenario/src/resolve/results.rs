@@ -26,11 +26,13 @@ pub(super) fn of_topology(
     database_cpu: Option<Sampler>,
     findings: &mut Findings,
 ) -> ResultConfig {
-    let result = file.result_of(index);
-    let own = result.and_then(|result| result.cpu_growth).filter(|_| file.does_stated_work(index));
-    let of_database =
-        result.and_then(|result| result.database_cpu_growth).filter(|_| file.uses_database(index));
-    let (agent, hub) = if file.hub_of(index).is_some() { (None, own) } else { (own, None) };
+    let result = file.stated_cpu().result_of(index);
+    let own =
+        result.and_then(|result| result.cpu_growth).filter(|_| file.stated_cpu().does_stated_work(index));
+    let of_database = result
+        .and_then(|result| result.database_cpu_growth)
+        .filter(|_| file.stated_cpu().uses_database(index));
+    let (agent, hub) = if file.stated_cpu().hub_of(index).is_some() { (None, own) } else { (own, None) };
     let [agent, hub, database] = [agent, hub, of_database].map(Option::unwrap_or_default);
     let growth = ResultGrowth { agent, hub, database };
     let database = file.topology[index].database.and_then(|written| {
@@ -52,15 +54,16 @@ pub(super) fn of_topology(
 
 /// The times of a preset, which a body pays for each of its model calls, unless the result states them. A run fills in the time itself.
 fn per_call(file: &ScenarioFile, index: usize) -> CallWork {
-    let result = file.result_of(index).filter(|result| file.has_bodies() && result.calls.is_none());
+    let result =
+        file.stated_cpu().result_of(index).filter(|result| file.has_bodies() && result.calls.is_none());
     CallWork {
-        process_call_count: result.and(file.measured_hub(index)).map(|(preset, _)| preset.calls),
+        process_call_count: result.and(file.stated_cpu().measured_hub(index)).map(|(preset, _)| preset.calls),
         database_call_count: result
             .and_then(ResultFile::measured_database)
-            .filter(|_| file.uses_database(index))
+            .filter(|_| file.stated_cpu().uses_database(index))
             .map(|preset| preset.calls),
         process_cpu: SimDuration::ZERO,
-        is_at_hub: file.hub_of(index).is_some(),
+        is_at_hub: file.stated_cpu().hub_of(index).is_some(),
     }
 }
 

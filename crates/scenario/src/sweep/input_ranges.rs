@@ -4,7 +4,7 @@ use crate::document::{Document, Mistake, Mistakes, Readings, Setting, SettingVal
 use crate::file::ScenarioFile;
 use crate::file::input_range::InputRangeFile;
 use crate::files::ScenarioFiles;
-use crate::parameters::NON_PARAMETER_KEYS;
+use crate::keys::NON_PARAMETER_KEYS;
 use crate::{Loaded, SweptValue};
 
 /// Each range costs two searches for each topology.

@@ -56,7 +56,7 @@ fn is_sized_by(key: &VariedKey, variants: [&Variant<'_>; 2], id: &ResourceId) ->
         let coordinator_count = matches!(id, ResourceId::Coordinator(_))
             .then(|| topology.coordination.coordinator_count(cell.agent_count));
         let database = topology.database().filter(|_| *id == ResourceId::Database);
-        let text = loaded.file.size_of(cell.topology, id).map(|size| size.text);
+        let text = loaded.file.keys().size_of(cell.topology, id).map(|size| size.text);
         Some((text, coordinator_count, database.map(|one| one.count)))
     };
     let [own, other] = variants.map(size);

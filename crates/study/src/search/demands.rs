@@ -208,7 +208,8 @@ impl<'a> Demands<'a> {
 /// Posts go to more agents, polls adapt to the load, and some keys say so themselves.
 fn may_rise(original: &Variant<'_>, scenario: &Scenario) -> bool {
     let topology = original.cell().topology;
-    let parameters = original.loaded().map(|loaded| loaded.file.parameters(topology)).unwrap_or_default();
+    let parameters =
+        original.loaded().map(|loaded| loaded.file.keys().parameters(topology)).unwrap_or_default();
     scenario.cascades().has_growing_posts()
         || scenario.topologies[topology].coordination.is_asked_by_idle_agents()
         || parameters.iter().any(|one| one.path.split('.').any(|key| RISING_KEYS.contains(&key)))

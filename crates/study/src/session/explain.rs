@@ -31,7 +31,7 @@ impl Session<'_> {
     }
 
     fn sensitivity(&self, loaded: &Loaded, topology: usize) -> Result<Sensitivity, ExperimentError> {
-        let mut parameters = loaded.file.parameters(topology);
+        let mut parameters = loaded.file.keys().parameters(topology);
         // The resolved file lacks the defaults that depend on other keys, such as the duration of a task.
         for input in self.study.loaded.defaults(loaded, topology) {
             if parameters.iter().all(|known| known.path != input.path) {

@@ -230,6 +230,7 @@ fn has_timers(loaded: &Loaded, topology: usize) -> bool {
     loaded.scenario.topologies[topology].coordination.is_asked_by_idle_agents()
         || loaded
             .file
+            .keys()
             .parameters(topology)
             .iter()
             .any(|one| is_timer(&one.path) && !one.path.ends_with("index_interval"))

@@ -15,8 +15,8 @@ use crate::file::workload::ArrivalsFile;
 pub(super) fn sessions(context: &mut Context<'_>) -> Option<SessionConfig> {
     let scenario = context.file;
     let file = scenario.session.as_ref()?;
-    let mut hubs = (0..scenario.topology.len()).filter_map(|index| scenario.hub_of(index));
-    let mut results = (0..scenario.topology.len()).filter_map(|index| scenario.result_of(index));
+    let mut hubs = (0..scenario.topology.len()).filter_map(|index| scenario.stated_cpu().hub_of(index));
+    let mut results = (0..scenario.topology.len()).filter_map(|index| scenario.stated_cpu().result_of(index));
     let has_effect = scenario.body.iter().any(|body| body.continues_session)
         || hubs.any(|hub| hub.supervisor.is_some())
         || results.any(|result| result.cpu_growth.or(result.database_cpu_growth).is_some());

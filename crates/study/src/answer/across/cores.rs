@@ -75,10 +75,10 @@ impl UnequalCores {
 /// The cores of the hubs, or else those of the agents. `None` if no work is stated, the hub is a language model, or the hubs
 /// cannot be counted.
 fn cores_for_results(loaded: &Loaded, topology: usize, agent_count: u32) -> Option<u32> {
-    loaded.file.result_of(topology)?;
+    loaded.file.stated_cpu().result_of(topology)?;
     let hosts = loaded.scenario.hosts;
     let of_all_hosts = hosts.map_or(u32::MAX, |hosts| hosts.cores.saturating_mul(hosts.count(agent_count)));
-    let Some(hub) = loaded.file.hub_of(topology) else {
+    let Some(hub) = loaded.file.stated_cpu().hub_of(topology) else {
         // An agent uses one core at a time.
         return Some(agent_count.min(of_all_hosts));
     };
@@ -95,6 +95,6 @@ fn cores_for_results(loaded: &Loaded, topology: usize, agent_count: u32) -> Opti
 /// Whether a bottleneck of a topology is its cores for results.
 fn processes_results(loaded: &Loaded, topology: usize, bottleneck: &QueueLoad) -> bool {
     let kind = bottleneck.resource.kind;
-    let is_hub = kind == ResourceKind::Coordinator && loaded.file.hub_of(topology).is_some();
+    let is_hub = kind == ResourceKind::Coordinator && loaded.file.stated_cpu().hub_of(topology).is_some();
     (is_hub || kind == ResourceKind::Inbox) && bottleneck.resource.utilization >= LIMITING_UTILIZATION_MIN
 }

@@ -40,7 +40,7 @@ impl Compared<'_> {
         let added =
             MetricKey::PARTS.map(|component| (component, self.mean(component) - faster.mean(component)));
         let (component, added_s) = added.into_iter().max_by(|one, other| one.1.total_cmp(&other.1))?;
-        let only = loaded.file.only_difference([self.topology, faster.topology]);
+        let only = loaded.file.keys().only_difference([self.topology, faster.topology]);
         let key = only.or_else(|| self.key_of(component, loaded));
         let key = key.unwrap_or_else(|| self.table_of(component, faster, loaded).to_owned());
         (self.mean(latency) >= FACTOR_MIN * faster.mean(latency)).then_some(Difference {
@@ -57,10 +57,10 @@ impl Compared<'_> {
         let size_of = |is_own: fn(&ResourceLoad) -> bool| {
             let resources = queue_loads(self.runs).into_iter().map(|queue| queue.resource).filter(is_own);
             let fullest = resources.max_by(|one, other| one.utilization.total_cmp(&other.utilization))?;
-            file.size_of(self.topology, &fullest.id).map(|size| size.label)
+            file.keys().size_of(self.topology, &fullest.id).map(|size| size.label)
         };
         let containing = |word: &str| {
-            let labels = file.parameters(self.topology).into_iter().map(|parameter| parameter.label);
+            let labels = file.keys().parameters(self.topology).into_iter().map(|parameter| parameter.label);
             labels
                 .filter(|label| label.starts_with("coordination."))
                 .find_map(|label| label.find(word).map(|start| label[..start + word.len()].to_owned()))

@@ -77,7 +77,8 @@ pub fn busy_cores(loaded: &Loaded, (topology, runs): Side<'_>) -> Option<Estimat
         )
     };
     let cores = runs.iter().map(of_run).collect::<Option<Vec<f64>>>()?;
-    Estimate::of(&cores).filter(|_| loaded.file.hub_of(topology).is_none_or(|hub| hub.supervisor.is_none()))
+    Estimate::of(&cores)
+        .filter(|_| loaded.file.stated_cpu().hub_of(topology).is_none_or(|hub| hub.supervisor.is_none()))
 }
 
 /// Whether the coordination work per task depends on the agent count, as that of polling does.
@@ -102,13 +103,19 @@ pub(super) fn unequal(loaded: &Loaded, agent_count: Option<u32>, sides: &[Side<'
     }
     let file = &loaded.file;
     let name = |topology: usize| file.topology[topology].name.clone();
-    let is_left_out = file.hub_of(light).is_none() && file.result_of(light).is_none();
-    let is_own = |index: &usize| file.result_of(*index).is_some() && !file.does_stated_work(*index);
+    let is_left_out =
+        file.stated_cpu().hub_of(light).is_none() && file.stated_cpu().result_of(light).is_none();
+    let is_own = |index: &usize| {
+        file.stated_cpu().result_of(*index).is_some() && !file.stated_cpu().does_stated_work(*index)
+    };
     Some(UnequalWork {
         agent_count,
         heavy: (name(heavy), heavy_s),
         light: (name(light), light_s),
-        omitted_s: file.hub_result_s(heavy).filter(|result_s| is_left_out && *result_s >= UNEQUAL_S),
+        omitted_s: file
+            .stated_cpu()
+            .hub_result_s(heavy)
+            .filter(|result_s| is_left_out && *result_s >= UNEQUAL_S),
         with_own_work: [heavy, light].into_iter().find(is_own).map(name),
     })
 }

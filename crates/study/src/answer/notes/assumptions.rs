@@ -30,7 +30,7 @@ pub(in crate::answer) fn shared(all: &[Observed<'_>]) -> Vec<Note> {
         bases().filter_map(|basis| basis.range.as_ref()).filter(|one| is_shown(one)).collect();
     let defaults = DecidingDefault::named(bases().flat_map(|basis| basis.defaults.clone()));
     let is_swept = |one: &Observed<'_>| {
-        one.combination.is_some() && one.loaded.file.measured_hub(one.topology).is_some()
+        one.combination.is_some() && one.loaded.file.stated_cpu().measured_hub(one.topology).is_some()
     };
     let queries = all.first().and_then(|first| first.scenario().workload.queries);
 

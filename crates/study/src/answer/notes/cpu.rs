@@ -10,14 +10,15 @@ pub(in crate::answer) fn shared(all: &[Observed<'_>]) -> Vec<Note> {
     let mut named = Vec::new();
     let mut notes = Vec::new();
     for Observed { loaded, topology, .. } in all {
-        let Some((preset, history)) = loaded.file.measured_hub(*topology) else { continue };
+        let Some((preset, history)) = loaded.file.stated_cpu().measured_hub(*topology) else { continue };
         let Some(cpu) = &loaded.scenario.topologies[*topology].cpu else { continue };
         if named.contains(&(&preset.name, history)) {
             continue;
         }
         named.push((&preset.name, history));
         let CallWork { process_call_count, database_call_count, .. } = cpu.results.per_call;
-        let stated_count = loaded.file.result_of(*topology).and_then(|result| result.calls).map(u32::from);
+        let stated_count =
+            loaded.file.stated_cpu().result_of(*topology).and_then(|result| result.calls).map(u32::from);
         let call_count = process_call_count.or(stated_count);
         let per_call = |time: SimDuration| time.as_s() / f64::from(call_count.unwrap_or(1));
         // A database time of the user's own is that of a result, and has no place in a sentence about a call.

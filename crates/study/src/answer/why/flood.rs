@@ -97,7 +97,7 @@ pub(super) fn lever(focus: &Focus<'_>, name: &str, queue: &ResourceId) -> Option
     let takes_turns = matches!(queue, ResourceId::Agents(_) | ResourceId::Admission)
         && kinds.iter().any(|kind| kind.index != flood.index && kind.priority == flood.priority);
     let fair = (takes_turns && !file.workload.fair).then(|| ("workload.fair".to_owned(), "true".to_owned()));
-    let cap_key = file.flag_key(&format!("workload.kind[{}].max_in_progress", flood.index));
+    let cap_key = file.keys().flag_key(&format!("workload.kind[{}].max_in_progress", flood.index));
     let key = fair.as_ref().map_or(&cap_key, |(key, _)| key).clone();
     let cap = cap(focus, &kinds, flood, queue).map(|count| (cap_key, count.to_string()));
     Some(Lever {

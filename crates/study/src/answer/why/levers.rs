@@ -227,7 +227,7 @@ impl Keys<'_> {
     }
 
     fn of_size(&self, id: &ResourceId) -> Option<Lever> {
-        match self.file().size_of(self.0.observed.topology, id) {
+        match self.file().keys().size_of(self.0.observed.topology, id) {
             Some(size) => Some(self.scaled(&size, &[])),
             None => matches!(id, ResourceId::Agents(_) | ResourceId::Workers).then(|| Lever::named("agents")),
         }
@@ -257,13 +257,13 @@ impl Keys<'_> {
 
     /// The first of these keys of the coordination strategy that is above zero.
     fn of_strategy(&self, keys: &[&str]) -> Option<Parameter> {
-        let all = self.file().parameters(self.0.observed.topology);
+        let all = self.file().keys().parameters(self.0.observed.topology);
         let own = || all.iter().filter(|one| one.label.starts_with("coordination."));
         keys.iter().find_map(|key| own().find(|one| one.path.ends_with(&format!(".{key}")))).cloned()
     }
 
     fn file_parameter(&self, path: &str) -> Option<Parameter> {
-        self.file().parameters(self.0.observed.topology).into_iter().find(|one| one.path == path)
+        self.file().keys().parameters(self.0.observed.topology).into_iter().find(|one| one.path == path)
     }
 
     fn of_topology(&self, key: &str, values: &[&str]) -> Lever {
@@ -288,7 +288,7 @@ impl Keys<'_> {
     }
 
     fn flag_key(&self, path: &str) -> String {
-        self.file().flag_key(path)
+        self.file().keys().flag_key(path)
     }
 
     fn file(&self) -> &ScenarioFile {

@@ -147,8 +147,8 @@ impl<'a> Sizes<'a> {
     /// The key that sizes a resource, with its value.
     fn written(&self, id: &ResourceId) -> Option<(String, f64)> {
         let file = &self.focus.observed.loaded.file;
-        let size = file.size_of(self.focus.observed.topology, id)?;
-        Some((file.flag_key(&size.path), size.text.parse().ok()?))
+        let size = file.keys().size_of(self.focus.observed.topology, id)?;
+        Some((file.keys().flag_key(&size.path), size.text.parse().ok()?))
     }
 
     fn change(&self) -> Change {

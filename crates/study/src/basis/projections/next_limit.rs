@@ -102,7 +102,7 @@ impl Beyond<'_> {
         let file = &self.loaded.file;
         let size = VariedKey::in_file(
             file,
-            &file.size_of(self.original.cell().topology, &self.bottleneck.id)?.path,
+            &file.keys().size_of(self.original.cell().topology, &self.bottleneck.id)?.path,
         )?;
         Some(size.assignment((factor * size.value).ceil()))
     }

@@ -24,9 +24,9 @@ impl PresetTimes {
             let mut ranged = loaded.file.range.iter().map(|range| &range.key);
             !ranged.any(|ranged| ranged.starts_with(table) && ranged.ends_with(&format!(".result.{key}")))
         };
-        let hub = loaded.file.measured_hub(topology).filter(|_| is_open("cpu"));
-        let cpu = loaded.file.result_of(topology).and_then(ResultFile::cpu_of_preset);
-        let database = loaded.file.result_of(topology).and_then(ResultFile::preset_database);
+        let hub = loaded.file.stated_cpu().measured_hub(topology).filter(|_| is_open("cpu"));
+        let cpu = loaded.file.stated_cpu().result_of(topology).and_then(ResultFile::cpu_of_preset);
+        let database = loaded.file.stated_cpu().result_of(topology).and_then(ResultFile::preset_database);
         let database = database.filter(|_| is_open("database_cpu"));
         Some(PresetTimes {
             name: &hub.map(|(preset, _)| preset).or(database.map(|(preset, _)| preset))?.name,

@@ -181,7 +181,7 @@ pub(super) fn law(study: &RunStudy<'_>, topology: usize) -> Option<String> {
     let is_alone = resource.instance.is_none() && hosts.is_none_or(|hosts| !hosts.runs_servers);
     let is_one_machine = match resource.id {
         ResourceId::Host => hosts?.count(last.agent_count()) == 1,
-        ResourceId::Coordinator(_) => is_alone && file.hub_of(topology)?.supervisor.is_none(),
+        ResourceId::Coordinator(_) => is_alone && file.stated_cpu().hub_of(topology)?.supervisor.is_none(),
         ResourceId::Database => is_alone && scenario.topologies[topology].database()?.count == Some(1),
         ResourceId::Store(_) => is_alone,
         _ => false,
@@ -189,7 +189,7 @@ pub(super) fn law(study: &RunStudy<'_>, topology: usize) -> Option<String> {
     if !is_one_machine || resource.utilization < SATURATED_RATIO {
         return None;
     }
-    let cores: f64 = file.size_of(topology, &resource.id)?.text.parse().ok()?;
+    let cores: f64 = file.keys().size_of(topology, &resource.id)?.text.parse().ok()?;
     let demand_s = |cell: &CellResult| {
         let queue = queue_loads(&cell.runs).into_iter().find(|queue| queue.resource.id == resource.id)?;
         Some(cores * queue.resource.utilization.min(1.0) / cell.estimate_of(MetricKey::Throughput)?.mean)

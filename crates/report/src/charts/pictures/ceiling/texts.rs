@@ -84,7 +84,7 @@ pub(super) fn marks(study: &RunStudy<'_>, lines: &[OverviewLine]) -> String {
 /// States what the chart rests on: the measured CPU time, unequal cores that no law shows, and a missing quota.
 pub(super) fn subtitle(study: &RunStudy<'_>, lines: &[OverviewLine]) -> String {
     let file = &study.loaded.file;
-    let hub_of = |topology| study.loaded.file.measured_hub(topology);
+    let hub_of = |topology| study.loaded.file.stated_cpu().measured_hub(topology);
     let name_of = |topology| hub_of(topology).map(|(preset, history)| (&preset.name, history));
     let result = hub_of(0).filter(|_| (1..file.topology.len()).all(|other| name_of(other) == name_of(0)));
     let result = result.map(|(preset, history)| {
@@ -94,9 +94,9 @@ pub(super) fn subtitle(study: &RunStudy<'_>, lines: &[OverviewLine]) -> String {
     });
     // In a body, that time follows each model call, so a reuse saves some of it.
     let is_per_result =
-        file.body.is_empty() || file.result_of(0).is_some_and(|result| result.calls.is_some());
+        file.body.is_empty() || file.stated_cpu().result_of(0).is_some_and(|result| result.calls.is_some());
     let shares = is_per_result && study.topologies().into_iter().any(|topology| study.shares(topology));
-    let has_hub = |topology: &usize| file.hub_of(*topology).is_some();
+    let has_hub = |topology: &usize| file.stated_cpu().hub_of(*topology).is_some();
     let is_mixed = study.topologies().iter().any(has_hub) && !study.topologies().iter().all(has_hub);
     let reuse = result.as_ref().and(match (shares, is_mixed) {
         (true, true) => Some("A tie is assumed: it takes as much after a reuse, and without a hub."),
@@ -108,8 +108,7 @@ pub(super) fn subtitle(study: &RunStudy<'_>, lines: &[OverviewLine]) -> String {
         .filter(|_| lines.iter().any(|line| line.law.is_none()));
     let cores = cores.map(|cores| cores.range().map(integer).collect::<Vec<_>>().join(" to "));
     let cores = cores.map(|range| format!("The designs have unequal cores for results: {range}."));
-    let quota = (file.provider.is_none() && file.model.is_empty())
-        .then_some("No model quota: a real one often comes first.");
+    let quota = (!file.has_model()).then_some("No model quota: a real one often comes first.");
     // The question describes a scenario that has no preset.
     let question = result.is_none().then_some(study.loaded.scenario.question.as_str());
     let parts =

@@ -1,9 +1,11 @@
-//! Lists the numeric parameters of a topology, each with values 10 % lower and higher, for sensitivity analysis.
+//! Finds the keys of a file: the numeric parameters of a topology, each with values 10 % lower and higher, the key that
+//! sizes a resource, and the one in which two topologies differ.
 //!
 //! A parameter is any number, or number with a unit, in the serialized scenario, so new tables need no code here. Run
 //! settings and checks are excluded.
 
 use ceiling_core::kernel::SimDuration;
+use ceiling_core::metrics::{ResourceId, Server, ServerLimit};
 use ceiling_core::quantities::{Bandwidth, Bytes, Rate, Share};
 use toml::Value;
 
@@ -74,18 +76,25 @@ const RECORDED_KEYS: [&str; 5] =
 /// The fraction by which parameters are varied.
 pub const VARIATION_RATIO: f64 = 0.1;
 
-impl ScenarioFile {
+/// A path with this many keys, such as `coordination.hub.result`, is a parameter even if it holds a table.
+const PARAMETER_DEPTH: usize = 3;
+
+/// The keys of a scenario file.
+#[derive(Clone, Copy, Debug)]
+pub struct Keys<'a>(pub(crate) &'a ScenarioFile);
+
+impl Keys<'_> {
     /// Returns the parameters that affect a topology, in the alphabetical order of their stored keys. Zeros are skipped,
     /// because a relative change has no effect on them.
-    pub fn parameters(&self, topology: usize) -> Vec<Parameter> {
+    pub fn parameters(self, topology: usize) -> Vec<Parameter> {
         let mut all = self.numbers(topology);
-        all.retain(|one| self.workload.draws_problems() || !one.path.starts_with("knowledge."));
+        all.retain(|one| self.0.workload.draws_problems() || !one.path.starts_with("knowledge."));
         all
     }
 
-    /// Like [`ScenarioFile::parameters`], with those of `[knowledge]` even if no task has a problem.
-    pub(crate) fn numbers(&self, topology: usize) -> Vec<Parameter> {
-        let root = self.to_table();
+    /// Like [`Keys::parameters`], with those of `[knowledge]` even if no task has a problem.
+    pub(crate) fn numbers(self, topology: usize) -> Vec<Parameter> {
+        let root = self.0.to_table();
         let mut collector = Collector { found: Vec::new() };
         for (key, value) in &root {
             if NON_PARAMETER_KEYS.contains(&key.as_str()) {
@@ -104,26 +113,158 @@ impl ScenarioFile {
             !found.path.ends_with(".server.measured_calls") && !found.path.starts_with("workload.queries.")
         });
         // A measured time replaces the value of its key, and a hub has a copy of the stated work for each result.
-        let copy = self.hub_label(topology, "result").filter(|_| self.does_stated_work(topology));
+        let copy = self
+            .0
+            .stated_cpu()
+            .hub_label(topology, "result")
+            .filter(|_| self.0.stated_cpu().does_stated_work(topology));
         collector.found.retain(|found| {
             let within_copy = copy.as_ref().and_then(|copy| found.label.strip_prefix(copy));
             let is_copy = within_copy.is_some_and(|rest| rest.is_empty() || rest.starts_with('.'));
-            !found.path.starts_with("measured") && !self.is_measured(topology, &found.label) && !is_copy
+            !found.path.starts_with("measured")
+                && !self.0.stated_cpu().is_measured(topology, &found.label)
+                && !is_copy
         });
         // Another time than a preset's is spent for each result, so it is no variation of the time for each model call.
-        if self.has_bodies() && self.measured_hub(topology).is_some() {
+        if self.0.has_bodies() && self.0.stated_cpu().measured_hub(topology).is_some() {
             collector.found.retain(|found| !found.path.ends_with(".result.cpu"));
         }
-        if self.has_bodies()
-            && self.result_of(topology).is_some_and(|result| result.measured_database().is_some())
+        if self.0.has_bodies()
+            && self
+                .0
+                .stated_cpu()
+                .result_of(topology)
+                .is_some_and(|result| result.measured_database().is_some())
         {
             collector.found.retain(|found| !found.path.ends_with(".result.database_cpu"));
         }
-        if self.recording.is_some() {
+        if self.0.recording.is_some() {
             collector.found.retain(|found| !RECORDED_KEYS.iter().any(|key| found.path.contains(key)));
         }
         collector.found
     }
+
+    /// The key that sizes a resource of `topology`. Returns `None` if the agent count does, or no key.
+    pub fn size_of(self, topology: usize, id: &ResourceId) -> Option<Parameter> {
+        let mut parameters = self.parameters(topology).into_iter();
+        let is_cores_of = |table: &str, one: &Parameter| {
+            one.path.starts_with(&format!("topology[{topology}].{table}.")) && one.path.ends_with("cores")
+        };
+        match id {
+            ResourceId::Coordinator(station) => {
+                // A coordinator may have its own number of cores.
+                let own_cores = self.0.topology[topology].coordination.description().own_cores;
+                let is_for_others = |one: &Parameter| {
+                    own_cores.iter().any(|(own, key)| one.path.ends_with(key) != (station == own))
+                };
+                parameters.filter(|one| is_cores_of("coordination", one)).min_by_key(is_for_others)
+            }
+            ResourceId::Store(_) => parameters.find(|one| is_cores_of("learning", one)),
+            ResourceId::Consumers(_) => parameters.find(|one| one.path.ends_with(".partitions")),
+            ResourceId::Admission => parameters
+                .find(|one| ["admission.max_in_progress", "admission.max_sessions"].contains(&&*one.path)),
+            _ => {
+                let path = self.size_path(topology, id)?;
+                parameters.find(|one| one.path == path)
+            }
+        }
+    }
+
+    /// The path of the key that sizes a resource, if only one key can.
+    fn size_path(self, topology: usize, id: &ResourceId) -> Option<String> {
+        let gates = self.0.workload.workflow.iter().flat_map(|workflow| &workflow.gate);
+        Some(match id {
+            ResourceId::Database => format!("topology[{topology}].database.cores"),
+            ResourceId::AdmissionOf(name) => {
+                let index = self.0.workload.kind.iter().position(|kind| kind.name == *name)?;
+                format!("workload.kind[{index}].max_in_progress")
+            }
+            ResourceId::Host => "hosts.cores".to_owned(),
+            ResourceId::Agents(Some(name)) => {
+                format!("role[{}].count", self.0.role.iter().position(|role| role.name == *name)?)
+            }
+            ResourceId::Gate(name) => {
+                let index = gates.into_iter().position(|gate| gate.name == *name)?;
+                format!("workload.workflow.gate[{index}].staff")
+            }
+            ResourceId::Pool { name, .. } => {
+                format!("resource[{}].units", self.0.resource.iter().position(|pool| pool.name == *name)?)
+            }
+            ResourceId::Server(server, ServerLimit::Calls) => {
+                format!("{}.concurrency", self.table_of(server)?)
+            }
+            ResourceId::Server(server, _) => format!("{}.server.replicas", self.table_of(server)?),
+            ResourceId::Quota(server, quota) => format!("{}.{}", self.table_of(server)?, quota.key()),
+            ResourceId::SharedQuota(name) => {
+                format!("quota[{}].limit", self.0.quota.iter().position(|quota| quota.name == *name)?)
+            }
+            _ => return None,
+        })
+    }
+
+    fn table_of(self, server: &Server) -> Option<String> {
+        match server {
+            Server::Provider => Some("provider".to_owned()),
+            Server::Model(name) => self
+                .0
+                .model
+                .iter()
+                .position(|model| model.name == *name)
+                .map(|index| format!("model[{index}]")),
+        }
+    }
+
+    /// Replaces each index of `path` with the name of its table, as in `model.large.timeout`. A name that a shell or
+    /// an override could misread stays a number, and an only topology needs neither.
+    pub fn flag_key(self, path: &str) -> String {
+        let root = Value::Table(self.0.to_table());
+        let mut value = Some(&root);
+        let mut segments = Vec::new();
+        for segment in path.split('.') {
+            let (key, index) = segment.trim_end_matches(']').split_once('[').unwrap_or((segment, ""));
+            segments.push(key.to_owned());
+            value = value.and_then(|table| table.get(key));
+            let Ok(number) = index.parse::<usize>() else { continue };
+            value = value.and_then(|array| array.get(number));
+            if key != "topology" || self.0.topology.len() > 1 {
+                segments.push(value.and_then(segment_of).unwrap_or_else(|| index.to_owned()));
+            }
+        }
+        segments.join(".")
+    }
+
+    /// The only key in which the topologies with these indices differ, such as `coordination.hub.serial`.
+    pub fn only_difference(self, indices: [usize; 2]) -> Option<String> {
+        let [Some(one), Some(other)] =
+            indices.map(|index| crate::write::table(&self.0.topology[index]).map(Value::Table))
+        else {
+            return None;
+        };
+        let mut values = [Some(&one), Some(&other)];
+        let mut path: Vec<&str> = Vec::new();
+        while path.len() < PARAMETER_DEPTH && values.iter().flatten().any(|value| value.is_table()) {
+            let child = |key: &str| values.map(|value| value?.get(key));
+            let keys =
+                values.into_iter().flatten().filter_map(Value::as_table).flat_map(|table| table.keys());
+            let is_label = |key: &str| path.is_empty() && ["name", "color"].contains(&key);
+            let mut differing = keys.filter(|key| !is_label(key) && child(key)[0] != child(key)[1]);
+            let key = differing.next()?;
+            if differing.any(|other| other != key) {
+                return None;
+            }
+            values = child(key);
+            path.push(key);
+        }
+        Some(path.join("."))
+    }
+}
+
+fn segment_of(table: &Value) -> Option<String> {
+    let name = table.get("name")?.as_str()?;
+    let is_plain = name.starts_with(|first: char| first.is_ascii_alphabetic())
+        && name.chars().all(|one| one.is_ascii_alphanumeric() || "_-./:".contains(one));
+    let segment = if name.contains(['.', '/', ':']) { format!("\"{name}\"") } else { name.to_owned() };
+    (is_plain && table.get(name).is_none()).then_some(segment)
 }
 
 /// Collects parameters from nested tables and arrays.
@@ -265,7 +406,7 @@ mod tests {
     fn parameters(text: &str, topology: usize) -> Vec<Parameter> {
         let text = format!("agents = [10]\nduration = \"100 s\"\nwarm_up = \"20 s\"\n{text}");
         let loaded = Loaded::from_sources(Sources::from_text("test", text), "test", &mut NoFiles);
-        loaded.unwrap_or_else(|errors| panic!("{}", errors.render(false))).file.parameters(topology)
+        loaded.unwrap_or_else(|errors| panic!("{}", errors.render(false))).file.keys().parameters(topology)
     }
 
     const HUB: &str = "[[topology]]\nname = \"hub\"\n[topology.coordination.hub]\ncores = 8\nresult = \"40 ms\"\n\
