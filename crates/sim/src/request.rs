@@ -93,10 +93,10 @@ impl<'a> RunRequest<'a> {
     pub(super) fn at_its_load<T>(&self, simulate: impl FnOnce(&RunRequest<'_>) -> T) -> T {
         let spare = self.scenario.replay().with_spare_agents(self.topology, self.agent_count);
         let (scenario, agent_count) =
-            spare.as_ref().map_or((self.scenario, self.agent_count), |(model, count)| (model, *count));
+            spare.as_ref().map_or((self.scenario, self.agent_count), |(changed, count)| (changed, *count));
         let at_load = scenario.measured().at_load(self.topology, self.agent_count);
         let (scenario, topology) =
-            at_load.as_ref().map_or((scenario, self.topology), |(model, own)| (model, own));
+            at_load.as_ref().map_or((scenario, self.topology), |(changed, own)| (changed, own));
         simulate(&RunRequest { scenario, topology, agent_count, ..*self })
     }
 

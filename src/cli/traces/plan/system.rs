@@ -47,8 +47,8 @@ impl System {
         let limits = lists
             .filter(|(_, list)| !list.is_empty())
             .map(|(key, list)| format!("{key}={}", toml::Value::from(list)));
-        let statement = options.no_other_limits.then(|| "origin.no_other_limits=true".to_owned());
-        let set = limits.chain(statement).chain(options.changes.set.iter().cloned()).collect();
+        let no_other_limits = options.no_other_limits.then(|| "origin.no_other_limits=true".to_owned());
+        let set = limits.chain(no_other_limits).chain(options.changes.set.iter().cloned()).collect();
         let changes = Changes { set, ..options.changes.clone() };
         let is_scenario =
             |path: &PathBuf| path.extension().is_some_and(|extension| extension.eq_ignore_ascii_case("toml"));

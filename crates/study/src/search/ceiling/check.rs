@@ -114,10 +114,8 @@ impl FoundCeiling {
         };
         scenario.ceiling = question.clone();
         let of_search = |one: &Evaluation| {
-            let scenario = original(one.value).map_or_else(
-                || scenario.clone(),
-                |(model, _)| Scenario { ceiling: question.clone(), ..model },
-            );
+            let scenario = original(one.value)
+                .map_or_else(|| scenario.clone(), |(own, _)| Scenario { ceiling: question.clone(), ..own });
             judged(
                 &one.length.applied(Cow::Owned(scenario.steady().as_searched(question).into_owned())),
                 topology,

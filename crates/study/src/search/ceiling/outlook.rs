@@ -39,7 +39,7 @@ impl FoundCeiling {
         let value =
             self.estimate.map_or_else(|| self.projected_from().unwrap_or(value), |estimate| estimate.mean);
         let nearest = self.best_near(value)?;
-        let model_at = |value: f64| Some(Scenario { ceiling: question.clone(), ..original(value)?.0 });
+        let scenario_at = |value: f64| Some(Scenario { ceiling: question.clone(), ..original(value)?.0 });
         let outlook_of = |one: &Evaluation, scenario: &Scenario| {
             let sample = Sample {
                 scenario,
@@ -50,7 +50,7 @@ impl FoundCeiling {
             };
             Outlook::of(sample, &queue_loads(&one.runs))
         };
-        let scenario = model_at(nearest.value)?;
+        let scenario = scenario_at(nearest.value)?;
         let mut outlook = outlook_of(nearest, &scenario)?;
         let is_of_agents = self.is_over_agents();
         if is_of_agents && scenario.grows_with_agents() {
@@ -65,7 +65,7 @@ impl FoundCeiling {
                 .filter(|one| !is_by_utilization || f64::from(one.from) <= value);
             outlook.throughput_hz *= self.throughput_factor(nearest, value);
         } else if let Some((at_value, at_nearest)) =
-            model_at(value).and_then(|model| rate_hz(&model, nearest)).zip(rate_hz(&scenario, nearest))
+            scenario_at(value).and_then(|own| rate_hz(&own, nearest)).zip(rate_hz(&scenario, nearest))
         {
             outlook.throughput_hz *= at_value / at_nearest;
         }
