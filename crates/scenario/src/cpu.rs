@@ -72,7 +72,7 @@ pub struct MeasuredTimes<'a> {
 }
 
 impl MeasuredTimes<'_> {
-    /// The model and the topology with the measured CPU times at `agent_count` agents. Returns `None` if there are none.
+    /// The scenario and the topology with the measured CPU times at `agent_count` agents. Returns `None` if there are none.
     pub fn at_load(self, topology: &Topology, agent_count: u32) -> Option<(Scenario, Topology)> {
         let cpu = topology.cpu.as_ref()?;
         let tables = self.tables_at(cpu.measured.as_deref()?, agent_count);
@@ -121,7 +121,7 @@ impl MeasuredTimes<'_> {
         curves.filter(|curve| curve.affects(resource, runs_servers)).cloned().collect()
     }
 
-    /// The model in which each measured time takes an `end` of its range: 0 for the lower, and 1 for the upper.
+    /// The scenario in which each measured time takes an `end` of its range: 0 for the lower, and 1 for the upper.
     #[must_use]
     pub fn at_end(self, end: usize) -> Scenario {
         let mut scenario = self.scenario.clone();

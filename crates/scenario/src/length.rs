@@ -234,7 +234,7 @@ impl<'a> RunLength<'a> {
         starts.fold(SimDuration::from_s(warm_up_s), SimDuration::min)
     }
 
-    /// The duration after the model's warm-up, with a window of at least `wanted_s`.
+    /// The duration after the scenario's warm-up, with a window of at least `wanted_s`.
     fn chosen_duration(self, wanted_s: f64) -> SimDuration {
         let scenario = self.scenario;
         let warm_up = scenario.horizon.warm_up.unwrap_or_default();

@@ -1,7 +1,7 @@
-//! Parses scenario files and validates them into models that can be simulated.
+//! Parses scenario files and validates them into scenarios that can be simulated.
 //!
 //! ```text
-//! text ──▶ ScenarioFile (as written) ──▶ Model (valid by construction)
+//! text ──▶ ScenarioFile (as written) ──▶ Scenario (valid by construction)
 //! ```
 //!
 //! # Design

@@ -1,4 +1,4 @@
-//! Loads a scenario into its parsed file, its validated model, and its expectations and claims.
+//! Loads a scenario into its parsed file, its validated form, and its expectations and claims.
 
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::quantities::Share;
@@ -25,7 +25,7 @@ use super::sweep::load::{Checked, check};
 pub struct Loaded {
     /// The parsed file, with all defaults filled in. The path of its trace is reduced to the file name.
     pub file: ScenarioFile,
-    /// The validated model, ready to run.
+    /// The validated scenario, ready to run.
     pub scenario: Scenario,
     /// The expectations, followed by the claims. They do not affect the simulation.
     pub checks: Vec<ScenarioCheck>,

@@ -25,7 +25,7 @@ pub struct Recording {
     pub replay: Arc<Replay>,
     /// The most model calls that were in progress at once.
     pub peak_call_count: u32,
-    /// Whether this is the model of a single run, which has been given spare agents.
+    /// Whether this is the scenario of a single run, which has been given spare agents.
     pub has_spare_agents: bool,
     /// Whether the requests are those of a job log.
     pub has_jobs: bool,
@@ -94,7 +94,7 @@ impl ReplayedLoad<'_> {
         })
     }
 
-    /// Returns the model and the agent count that a run simulates, if the agents of a replay must not be a limit. Its
+    /// Returns the scenario and the agent count that a run simulates, if the agents of a replay must not be a limit. Its
     /// handoffs and subagents then go through the coordination strategy.
     pub fn with_spare_agents(self, topology: &Topology, agent_count: u32) -> Option<(Scenario, u32)> {
         let scenario = self.scenario;

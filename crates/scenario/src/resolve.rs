@@ -1,4 +1,4 @@
-//! Validates a parsed scenario and builds its model. Each error is reported with the path of its key.
+//! Validates a parsed file and builds its scenario. Each error is reported with the path of its key.
 //!
 //! Keys that have no effect, define the same thing twice, or could never finish are errors. Examples are `supervisor`
 //! with `result`, a trace with phases, and a call of constant size that exceeds a quota or KV cache without a fallback.
@@ -74,7 +74,7 @@ use crate::{Agents, Horizon, Scenario, Topology};
 /// The maximum length of a directory name on common file systems.
 const NAME_BYTES_MAX: usize = 255;
 
-/// Checks the rules between fields and builds the model. Returns `None` only if `findings` has an error. `default_name`
+/// Checks the rules between fields and builds the scenario. Returns `None` only if `findings` has an error. `default_name`
 /// is used if the scenario has no `name`.
 pub(super) fn resolve(
     file: &ScenarioFile,
@@ -141,7 +141,7 @@ pub(super) fn resolve(
     completed(file, scenario, behavior?, findings)
 }
 
-/// Adds `parts`, and then those that depend on the whole model.
+/// Adds `parts`, and then those that depend on the whole scenario.
 fn completed(
     file: &ScenarioFile,
     mut scenario: Scenario,

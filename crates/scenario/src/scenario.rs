@@ -80,7 +80,7 @@ impl Scenario {
         Ok(Loaded::from_sources(sources, "scenario", &mut NoFiles)?.scenario)
     }
 
-    /// Returns a copy of the model with `change` applied.
+    /// Returns a copy of the scenario with `change` applied.
     pub fn changed(&self, change: impl FnOnce(&mut Scenario)) -> Scenario {
         let mut scenario = self.clone();
         change(&mut scenario);

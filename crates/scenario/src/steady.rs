@@ -64,7 +64,7 @@ impl<'a> SteadyLoad<'a> {
         searched
     }
 
-    /// Returns the model that a search with its own limits simulates, or `None` unless that search ignores a backlog.
+    /// Returns the scenario that a search with its own limits simulates, or `None` unless that search ignores a backlog.
     pub fn without_backlog(self) -> Option<Scenario> {
         self.ignores_backlog(&self.scenario.ceiling)
             .then(|| self.as_searched(&self.scenario.ceiling).into_owned())

@@ -47,7 +47,7 @@ const BACKLOG_RATIO_MAX: f64 = 0.05;
 /// The runs of one topology at one agent count.
 #[derive(Clone, Copy, Debug)]
 pub struct Sample<'a> {
-    /// The model that was run.
+    /// The scenario that was run.
     pub scenario: &'a Scenario,
     /// The index of the topology.
     pub topology: usize,

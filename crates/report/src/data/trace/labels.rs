@@ -7,8 +7,8 @@ use ceiling_sim::Trace;
 /// The name of a segment in the queue of admission control. Its latency component is the wait for an agent.
 pub(crate) const ADMISSION_WAIT: &str = "wait for admission";
 
-/// What the formats need to know about a scenario besides its [`Trace`]. The default describes a scenario of version
-/// 0.1.0, in which a step is one model call.
+/// What the formats need to know about a scenario besides its [`Trace`]. The default describes a scenario without
+/// named models, in which a step is one model call.
 #[derive(Clone, Debug, Default)]
 pub struct TraceLabels {
     /// Whether calls are jobs of their own, at the stations of models and tools.

@@ -40,7 +40,7 @@ pub(super) enum Queued {
 }
 
 impl Priorities {
-    /// Takes the priority of each kind of work, and whether it preempts. Returns `None` if all have the same rank.
+    /// Returns `None` if all kinds have the same priority, and do not take turns.
     pub(in crate::swarm) fn new(kinds: &[Precedence], is_fair: bool, agent_count: u32) -> Option<Priorities> {
         let are_equal = kinds.windows(2).all(|pair| pair[0].priority == pair[1].priority);
         (is_fair || !are_equal).then(|| Priorities {
