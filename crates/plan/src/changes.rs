@@ -272,7 +272,7 @@ fn next_limit(survey: &Survey<'_>, unchanged: &[(&LimitRow, &Demand)]) -> Option
     let limits = survey
         .found
         .outlook()
-        .filter(|_| survey.runner.scenario().ceiling.is_of_busy_shares())?
+        .filter(|_| survey.runner.scenario().ceiling.is_of_utilizations())?
         .next_limits();
     limits.iter().filter(|next| next.throughput_hz <= hz_max).find_map(|next| {
         let (row, _) = unchanged.iter().find(|(_, demand)| demand.resource.id == next.resource.id)?;

@@ -101,7 +101,7 @@ pub(crate) fn prepared(study: &Study, request: &PlanRequest) -> Result<Study, Re
     }
 
     // A replay's duration suits its recorded rate, but a search by latency spends its runs near the capacity.
-    let is_oversized = scenario.recording.is_some() && !scenario.ceiling.is_of_busy_shares();
+    let is_oversized = scenario.recording.is_some() && !scenario.ceiling.is_of_utilizations();
     let ratio = match axis.key {
         _ if request.is_quick => QUICK_WINDOW_RATIO,
         Some(_) => SEARCH_WINDOW_RATIO,

@@ -45,7 +45,7 @@ impl Runner<'_> {
         let is_replay = self.scenario().recording.is_some() && !self.study.loaded.sets("ceiling.precision");
         if self.is_quick {
             return self.search_within(event_count, QUICK_PRECISION);
-        } else if !is_replay || question.is_of_busy_shares() || has_budget {
+        } else if !is_replay || question.is_of_utilizations() || has_budget {
             return self.search_within(event_count, question.precision);
         }
         let found = self.search_within(Budget::INITIAL.of(Part::ReplaySearch), REPLAY_PRECISION)?;

@@ -24,7 +24,7 @@ const SLOWDOWN_MAX: f64 = 1.25;
 pub(crate) fn judge(table: &ScalingTable, limit: &Limit, size: f64) -> Threshold {
     let column = match limit.figure() {
         // Without a throughput, the users may also have paused.
-        _ if limit.limited.is_busy_share() && table.basis().is_latency() => None,
+        _ if limit.limited.is_utilization() && table.basis().is_latency() => None,
         _ if CeilingFile::default().requirements.contains(&limit.text) => return saturation(table, size),
         // A saturated system violates any stated utilization, but the rows cannot confirm one.
         Some(MetricKey::BusiestResource)

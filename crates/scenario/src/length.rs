@@ -328,7 +328,7 @@ impl<'a> RunLength<'a> {
         let scenario = self.scenario;
         let ArrivalPlan::Trace(trace) = &scenario.workload.arrivals else { return false };
         let ratio = closes_s / (trace.period.as_s() / trace.speed);
-        let is_diluted = scenario.ceiling.limits.iter().any(|limit| limit.limited.is_busy_share());
+        let is_diluted = scenario.ceiling.limits.iter().any(|limit| limit.limited.is_utilization());
         scenario.horizon.duration.is_some()
             && !trace.is_repeated
             && trace.recorded_for.is_none()

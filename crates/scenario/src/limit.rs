@@ -87,7 +87,7 @@ impl Limited {
     }
 
     /// Returns `true` for a utilization, which grows roughly in proportion to the load.
-    pub fn is_busy_share(self) -> bool {
+    pub fn is_utilization(self) -> bool {
         let utilizations = [
             MetricKey::BusiestResource,
             MetricKey::HottestStation,
@@ -126,7 +126,7 @@ impl Limit {
 
     /// Whether it constrains a utilization in every period.
     pub fn is_of_utilization(&self) -> bool {
-        self.of.is_none() && self.limited.is_busy_share()
+        self.of.is_none() && self.limited.is_utilization()
     }
 
     /// Returns `true` if the value `figure` meets the limit.

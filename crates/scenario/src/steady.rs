@@ -46,7 +46,7 @@ impl<'a> SteadyLoad<'a> {
         if self.ignores_backlog(question) {
             searched.to_mut().workload.backlog = None;
         }
-        if !question.is_of_busy_shares() || scenario.lasts_until_done() {
+        if !question.is_of_utilizations() || scenario.lasts_until_done() {
             return searched;
         }
         if let Some(load) = scenario.peak_load().filter(|_| self.has_steady_peak(question))
@@ -165,7 +165,7 @@ impl<'a> SteadyLoad<'a> {
     /// Returns `true` if a search for `question` ignores the backlog: other work also arrives, and no limit is on
     /// anything but utilization.
     fn ignores_backlog(self, question: &CeilingQuestion) -> bool {
-        let is_timed = question.limits.iter().any(|limit| !limit.limited.is_busy_share());
+        let is_timed = question.limits.iter().any(|limit| !limit.limited.is_utilization());
         self.scenario.workload.backlog.is_some() && !self.scenario.lasts_until_done() && !is_timed
     }
 

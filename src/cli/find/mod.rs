@@ -253,7 +253,7 @@ fn check_format_for_sweep(input: &Input, options: &FindOptions) -> Outcome {
 /// Rejects a search for the agents that a backlog needs if there is no time limit, since one agent is then enough
 /// unless the work can deadlock.
 fn check_backlog_has_deadline(scenario: &Scenario) -> Outcome {
-    let is_timed = scenario.ceiling.limits.iter().any(|limit| !limit.limited.is_busy_share());
+    let is_timed = scenario.ceiling.limits.iter().any(|limit| !limit.limited.is_utilization());
     if scenario.workload.backlog.is_none()
         || is_timed
         || scenario.steady().without_backlog().is_some()

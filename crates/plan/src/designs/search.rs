@@ -108,7 +108,7 @@ impl<'a> Search<'a> {
     fn may_understate_waits(&self, done: &VariantRuns, judgement: &Judgement) -> bool {
         self.care == Care::Confirmed
             && self.length_factor == 1.0
-            && !done.scenario.ceiling.is_of_busy_shares()
+            && !done.scenario.ceiling.is_of_utilizations()
             && !matches!(done.scenario.workload.arrivals, ArrivalPlan::Closed { .. })
             && judgement
                 .bottleneck

@@ -116,7 +116,7 @@ impl<'a> Sizer<'a> {
         };
         let sizes = self.sizes(&ample);
         let follows_utilization_law =
-            ample.scenario.ceiling.is_of_busy_shares() && ample.judgement.holds_in_simulation();
+            ample.scenario.ceiling.is_of_utilizations() && ample.judgement.holds_in_simulation();
         if care == Care::Rough && follows_utilization_law {
             let guesses: Vec<f64> = sizes.iter().map(|size| size.guess).collect();
             return Ok(self.found(&guesses, ample, &self.demands, true));

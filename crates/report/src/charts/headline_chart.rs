@@ -40,7 +40,7 @@ pub(super) fn caption(metric: MetricKey) -> String {
 /// A y axis for the metric that suits `values`.
 pub(super) fn axis(metric: MetricKey, values: impl Iterator<Item = f64>) -> Axis {
     let unit = unit(metric);
-    if Limited::Metric(metric).is_busy_share() {
+    if Limited::Metric(metric).is_utilization() {
         return Axis::linear(phrase(metric), unit).covering(0.0, 1.0);
     }
     let ends = |(lowest, highest): (f64, f64), value: f64| (lowest.min(value), highest.max(value));
@@ -61,7 +61,9 @@ pub(super) fn limits(loaded: &Loaded, metric: MetricKey) -> Vec<Guide> {
         written.map(|limit| line(limit.level)).collect::<Vec<Guide>>()
     };
     match lines(metric) {
-        own if own.is_empty() && Limited::Metric(metric).is_busy_share() => lines(MetricKey::BusiestResource),
+        own if own.is_empty() && Limited::Metric(metric).is_utilization() => {
+            lines(MetricKey::BusiestResource)
+        }
         own => own,
     }
 }

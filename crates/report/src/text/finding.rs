@@ -154,7 +154,7 @@ fn cause(size: &SizeJudgement<'_>) -> Option<String> {
 /// The resource or the requirement that sets a ceiling.
 fn cause_of_search(found: &FoundCeiling) -> Option<String> {
     match found.broke_first.as_ref().filter(|_| !found.is_set_by_peak())? {
-        Criterion::Limit(limit) if !limit.limited.is_busy_share() => Some(limit_label(&limit.text)),
+        Criterion::Limit(limit) if !limit.limited.is_utilization() => Some(limit_label(&limit.text)),
         _ => bottleneck(found),
     }
 }

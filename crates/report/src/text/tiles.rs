@@ -214,7 +214,7 @@ fn bottleneck(
         return Tile::new("bottleneck", "undecided", format!("most utilized: {}", terms.queue(queue)));
     }
     let name = resource.map(|resource| terms.resource(resource));
-    let is_of_requirement = finding.limit.as_ref().is_some_and(|limit| !limit.limited.is_busy_share());
+    let is_of_requirement = finding.limit.as_ref().is_some_and(|limit| !limit.limited.is_utilization());
     let remark = name.as_ref().filter(|_| is_of_requirement).map(|name| format!("most utilized: {name}"));
     let without = if finding.is_bounded || finding.at.is_none() { "unknown" } else { "none reached" };
     Tile::new(

@@ -74,7 +74,7 @@ impl CeilingQuestion {
     }
 
     /// Returns `true` if there is at least one limit and all limits are on the utilization in any period.
-    pub fn is_of_busy_shares(&self) -> bool {
+    pub fn is_of_utilizations(&self) -> bool {
         !self.limits.is_empty() && self.limits.iter().all(Limit::is_of_utilization)
     }
 }

@@ -17,7 +17,7 @@ pub(super) fn resolve(file: &ScenarioFile, scenario: &mut Scenario, findings: &m
     let workload = &scenario.workload;
     let is_question = scenario.is_one_job() || matches!(workload.arrivals, ArrivalPlan::Closed { .. });
     let has_load = match workload.backlog.filter(|_| scenario.is_one_job()) {
-        Some(backlog) => backlog.deadline.is_some() || !scenario.ceiling.is_of_busy_shares(),
+        Some(backlog) => backlog.deadline.is_some() || !scenario.ceiling.is_of_utilizations(),
         None => findings.is_written("workload.arrivals"),
     };
     if !has_load {

@@ -58,7 +58,7 @@ impl HeadlineMetric {
     pub fn cells(&self, cells: &[CellResult]) -> Vec<CellResult> {
         let as_judged = |cell: &CellResult| {
             let mut cell = self.group.map_or_else(|| cell.clone(), |group| cell.of_group(group));
-            if Limited::Metric(self.metric).is_busy_share() {
+            if Limited::Metric(self.metric).is_utilization() {
                 let values =
                     utilizations(&cell.runs, self.metric).map_or_else(Vec::new, |(values, _)| values);
                 cell.runs
@@ -75,7 +75,7 @@ impl HeadlineMetric {
 
     /// The period to which [`cells`](Self::cells) restricts `cell`, unless that is the whole window.
     pub(super) fn period_of(&self, cell: &CellResult) -> Option<Period> {
-        let worst = match Limited::Metric(self.metric).is_busy_share() {
+        let worst = match Limited::Metric(self.metric).is_utilization() {
             true => utilizations(&cell.runs, self.metric).and_then(|(_, queue)| queue?.period),
             false => {
                 worst_period(&cell.runs, self.metric).filter(|_| self.is_limited).map(|worst| worst.period)

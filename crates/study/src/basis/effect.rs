@@ -52,7 +52,7 @@ impl Headlines {
             .ceiling
             .limits
             .iter()
-            .filter(|limit| !limit.limited.is_busy_share() && limit.relation.is_upper());
+            .filter(|limit| !limit.limited.is_utilization() && limit.relation.is_upper());
         let limited = limits.filter_map(|limit| {
             let metric = limit.figure()?;
             Some((steadier(metric), pooled_estimate(runs, metric)?.mean / limit.level))
@@ -62,7 +62,7 @@ impl Headlines {
         let has_ceiling = subject.ceiling.is_some();
         let shares = !scenario.topologies[subject.topology].learning.description().is_baseline;
         let printed = [
-            stated.filter(|metric| !Limited::Metric(*metric).is_busy_share()).map(steadier),
+            stated.filter(|metric| !Limited::Metric(*metric).is_utilization()).map(steadier),
             Some(MetricKey::Cost),
             shares.then_some(MetricKey::Reuse),
             Some(MetricKey::BacklogDoneMax),

@@ -88,9 +88,9 @@ impl Subject<'_> {
         };
         let is_by_utilization = match self.found.and_then(|found| found.broke_first.as_ref()) {
             Some(Criterion::Limit(limit)) => {
-                limit.limited.is_busy_share() && scenario.ceiling.is_of_busy_shares()
+                limit.limited.is_utilization() && scenario.ceiling.is_of_utilizations()
             }
-            _ => scenario.ceiling.is_of_busy_shares(),
+            _ => scenario.ceiling.is_of_utilizations(),
         };
         is_of_load && is_by_utilization && scenario.workload.backlog.is_none()
     }

@@ -107,7 +107,8 @@ pub fn judge(sample: Sample<'_>) -> Judgement {
     // A backlog saturates some resource at any agent count, so utilization limits do not apply.
     let has_backlog = sample.has_large_backlog();
     let limits = sample.scenario.ceiling.limits.iter();
-    let limits: Vec<&Limit> = limits.filter(|limit| !has_backlog || !limit.limited.is_busy_share()).collect();
+    let limits: Vec<&Limit> =
+        limits.filter(|limit| !has_backlog || !limit.limited.is_utilization()).collect();
     let checks: Vec<LimitCheck> = limits.iter().filter_map(|limit| limits::check(sample, limit)).collect();
     let bottleneck =
         QueueLoad::fullest(&queues).filter(|load| load.resource.utilization >= IDLE_RATIO).cloned();
@@ -167,7 +168,7 @@ impl Judgement {
     /// Checks `limit` although a backlog exempts it, because the user has asked for it.
     pub(crate) fn insist_on(&mut self, sample: Sample<'_>, limit: &Limit) {
         if sample.has_large_backlog()
-            && limit.limited.is_busy_share()
+            && limit.limited.is_utilization()
             && sample.missing_measurement().is_none()
         {
             self.checks.extend(limits::check(sample, limit));

@@ -131,8 +131,7 @@ impl<'a> SupportedSizes<'a> {
                 && self.reported().into_iter().chain(self.beyond()).all(is_on_its_side)
         };
         let is_hopeless = |found: &&FoundCeiling| {
-            let is_of_metric =
-                matches!(&found.broke_first, Some(Criterion::Limit(limit)) if !limit.limited.is_busy_share());
+            let is_of_metric = matches!(&found.broke_first, Some(Criterion::Limit(limit)) if !limit.limited.is_utilization());
             found.ending == Ending::NeverHolds && is_of_metric && self.grows && self.last().is_none()
         };
         SupportedSizes {
@@ -269,7 +268,7 @@ impl<'a> SupportedSizes<'a> {
             .iter()
             .all(|check| check.limit == *limit || check.limit.holds(check.value.mean))
             && upper.judgement.violations.iter().all(Violation::is_overload);
-        if !is_only_cause || !limit.limited.is_busy_share() || !limit.relation.is_upper() {
+        if !is_only_cause || !limit.limited.is_utilization() || !limit.relation.is_upper() {
             return None;
         }
         let (from, to) = (f64::from(lower.agent_count()), f64::from(upper.agent_count()));

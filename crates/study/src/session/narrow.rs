@@ -36,7 +36,7 @@ impl Study {
     ) -> Result<Vec<FollowUp>, ExperimentError> {
         let base = self.base();
         let only_finishes =
-            base.scenario.workload.backlog.is_some() && base.scenario.ceiling.is_of_busy_shares();
+            base.scenario.workload.backlog.is_some() && base.scenario.ceiling.is_of_utilizations();
         let is_searched = Searched::load_of(base) == Searched::Agents
             && !only_finishes
             && !base.scenario.ceiling.limits.iter().any(is_of_speedup);

@@ -87,7 +87,7 @@ fn headline(study: &RunStudy<'_>) -> Option<Chart> {
     let limits = headline_chart::limits(study.loaded, subject.metric);
     let mut panel =
         Panel::new("", headline_chart::axis(subject.metric, values)).with_series(series).with_guides(limits);
-    if subject.is_limited || Limited::Metric(subject.metric).is_busy_share() {
+    if subject.is_limited || Limited::Metric(subject.metric).is_utilization() {
         panel.guides.extend(marks(study, &findings));
     }
     let lines = lines_over(agents(), [convert_panel(rate_unit, panel)])?.with_keys(run_keys(study));

@@ -43,7 +43,7 @@ fn panel(study: &RunStudy<'_>, topology: usize, types: &[(ResourceKind, &Resourc
 fn guides(study: &RunStudy<'_>) -> Vec<Guide> {
     let of_some =
         study.loaded.scenario.ceiling.limits.iter().filter(|limit| {
-            limit.limited.is_busy_share() && limit.figure() != Some(MetricKey::BusiestResource)
+            limit.limited.is_utilization() && limit.figure() != Some(MetricKey::BusiestResource)
         });
     let of_some = of_some.map(|limit| Guide::limit(limit.level, limit_label(&limit.text)));
     limits(study.loaded, MetricKey::BusiestResource).into_iter().chain(of_some).collect()

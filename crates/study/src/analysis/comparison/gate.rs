@@ -151,7 +151,7 @@ impl Gate {
                 of(MetricKey::TaskLatencyMean).is_some_and(is_unharmed)
                     && of(MetricKey::Cost).is_none_or(is_unharmed)
             }
-            metric if Limited::Metric(metric).is_busy_share() => {
+            metric if Limited::Metric(metric).is_utilization() => {
                 let is_idle = self.has_default_metrics() && change.base.max(change.new) < IDLE_RATIO_MAX;
                 is_idle
                     || of(MetricKey::Throughput).is_some_and(|hz| {
@@ -191,7 +191,7 @@ fn usual_delta(metric: MetricKey) -> Option<f64> {
     match metric {
         MetricKey::Availability | MetricKey::RedundantSolves => Some(LOSS_DELTA_MIN),
         _ if metric.is_loss() => Some(LOSS_DELTA_MIN),
-        _ if Limited::Metric(metric).is_busy_share() => Some(UTILIZATION_DELTA_MIN),
+        _ if Limited::Metric(metric).is_utilization() => Some(UTILIZATION_DELTA_MIN),
         _ => None,
     }
 }

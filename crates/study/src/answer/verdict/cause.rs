@@ -63,7 +63,7 @@ impl Cause {
             Some(Criterion::Limit(limit)) if found.is_set_by_peak() => {
                 Reached::Collapse(limit.level.min(1.0))
             }
-            Some(Criterion::Limit(limit)) if limit.limited.is_busy_share() => match found.estimate {
+            Some(Criterion::Limit(limit)) if limit.limited.is_utilization() => match found.estimate {
                 Some(_) if found.is_need => Reached::AboveLevelWithFewer(limit.level),
                 Some(estimate) if estimate.half_width.is_some() => Reached::Level(limit.level),
                 _ => Reached::AboveLevel(limit.level),

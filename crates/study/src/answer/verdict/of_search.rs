@@ -246,7 +246,7 @@ fn scope(scenario: &Scenario) -> Option<Remark> {
         () if limits.iter().any(|limit| limit.figure() == Some(MetricKey::AvoidableWork)) => {
             SearchScope::OneRange
         }
-        () if !scenario.ceiling.is_of_busy_shares() => return None,
+        () if !scenario.ceiling.is_of_utilizations() => return None,
         () if scenario.lasts_until_done() && may_deadlock(scenario) => SearchScope::Finishes,
         () => scenario.steady().without_backlog().map(|_| SearchScope::SteadyWork)?,
     };

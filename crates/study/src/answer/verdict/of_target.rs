@@ -136,7 +136,7 @@ fn by_runs(observed: &Observed<'_>, target: &Target<'_>, found: &FoundCeiling) -
     let is_recorded = answer.verdict == Support::Supported && found.is_unknown();
     match gap {
         Some(gap) => TargetReason::Gap { gap },
-        None if is_recorded && scenario.ceiling.is_of_busy_shares() => TargetReason::Seen,
+        None if is_recorded && scenario.ceiling.is_of_utilizations() => TargetReason::Seen,
         None => TargetReason::Runs { judgement: Box::new(judgement.clone()), is_recorded },
     }
 }

@@ -200,7 +200,7 @@ impl<'a> Focus<'a> {
     }
 
     pub(crate) fn is_of_utilization(&self) -> bool {
-        self.limit.as_ref().is_some_and(|limit| limit.limited.is_busy_share())
+        self.limit.as_ref().is_some_and(|limit| limit.limited.is_utilization())
     }
 
     /// Whether what is violated follows from the load on the resources, so that a sum can differ from it.

@@ -66,7 +66,7 @@ impl Point {
         });
         let checks = judgement.checks.iter();
         let of_requirements = checks
-            .filter(|check| !check.limit.limited.is_busy_share() && check.limit.relation.is_upper())
+            .filter(|check| !check.limit.limited.is_utilization() && check.limit.relation.is_upper())
             .map(|check| {
                 (Constraint::Requirement(check.limit.text.clone()), check.value.mean / check.limit.level)
             });
@@ -189,7 +189,7 @@ fn offered_hz(sample: Sample<'_>, resource: &ResourceLoad) -> Option<f64> {
 
 fn cause(found: &FoundCeiling) -> Option<Constraint> {
     match found.broke_first.as_ref()? {
-        Criterion::Limit(limit) if !limit.limited.is_busy_share() => {
+        Criterion::Limit(limit) if !limit.limited.is_utilization() => {
             Some(Constraint::Requirement(limit.text.clone()))
         }
         _ => Some(Constraint::Resource(found.bottleneck.as_ref()?.id.clone())),

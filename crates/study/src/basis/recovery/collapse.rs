@@ -126,7 +126,7 @@ impl Test<'_> {
         };
         let judgement = judge(done.sample());
         // At a ceiling, the utilization is at its limit with or without the cure.
-        let mut checks = judgement.checks.iter().filter(|check| !check.limit.limited.is_busy_share());
+        let mut checks = judgement.checks.iter().filter(|check| !check.limit.limited.is_utilization());
         let latency_s_max = CURED_LATENCY_FACTOR_MAX * self.usual(load).latency_s;
         Ok(judgement.violations.is_empty()
             && checks.all(|check| check.standing != Standing::Broken)

@@ -176,7 +176,7 @@ impl Settling<'_> {
 /// The variable of a search for the ceiling `base`, and the factor from its values to the unit of that ceiling.
 fn variable_of(base: &SavedCeiling, Subject { loaded, .. }: &Subject) -> Option<(Searched, f64)> {
     let scenario = &loaded.scenario;
-    let only_finishes = scenario.workload.backlog.is_some() && scenario.ceiling.is_of_busy_shares();
+    let only_finishes = scenario.workload.backlog.is_some() && scenario.ceiling.is_of_utilizations();
     if only_finishes || scenario.ceiling.limits.iter().any(is_of_speedup) {
         return None;
     }

@@ -177,7 +177,7 @@ fn of_scenario(sample: Sample<'_>, queues: &[QueueLoad], forecast: Option<&Forec
     let (is_beyond, rate_hz) = (!scenario.is_recorded_load(sample.agent_count), sample.peak_hz()?);
     let failed = forecast.and_then(ForecastChecks::first_failed);
     // A recording shows the latency at its own load, but no headroom.
-    let needs_limit = is_beyond || limits.iter().any(|limit| limit.limited.is_busy_share());
+    let needs_limit = is_beyond || limits.iter().any(|limit| limit.limited.is_utilization());
     let is_fitted = scenario.recording.is_none() && scenario.origin.load.is_some();
     let has_no_limit = scenario.replay().has_no_limit(&scenario.topologies[sample.topology])
         || is_fitted
@@ -188,7 +188,7 @@ fn of_scenario(sample: Sample<'_>, queues: &[QueueLoad], forecast: Option<&Forec
             Doubt::Failed(check)
         }
         () if needs_limit && has_no_limit && (forecast.is_none() || failed.is_some()) => Doubt::NoLimitKnown,
-        () if matches!(arrivals, ArrivalPlan::Bursts { .. }) && scenario.ceiling.is_of_busy_shares() => {
+        () if matches!(arrivals, ArrivalPlan::Bursts { .. }) && scenario.ceiling.is_of_utilizations() => {
             Doubt::Batches
         }
         () if scenario.origin.caveats.iter().any(|caveat| caveat.has_failures) => Doubt::SignsOfLimit,

@@ -178,7 +178,7 @@ pub(super) fn caveats(sample: Sample<'_>, checks: &[LimitCheck]) -> Vec<Caveat> 
 /// An outage needs a caveat only if a requirement limits a utilization.
 fn outage(sample: Sample<'_>, faults: &[&FaultConfig], checks: &[LimitCheck]) -> Option<Outage> {
     let has_outage = faults.iter().any(|fault| fault.effect.is_outage() && !is_lasting_outage(fault));
-    let limits_utilization = checks.iter().any(|check| check.limit.limited.is_busy_share());
+    let limits_utilization = checks.iter().any(|check| check.limit.limited.is_utilization());
     let availability = sample
         .mean(MetricKey::Availability)
         .filter(|ratio| *ratio < AVAILABILITY_MIN && faults.iter().copied().any(recurs));

@@ -97,7 +97,7 @@ impl ForecastChecks {
         let ratio_max = utilization_max.max(KNOWN_LIMIT_FACTOR * load.utilization.unwrap_or(0.0));
         // A recording shows the latency at its own load, but no headroom.
         let is_shown = load.is_recorded
-            && (load.utilization.is_some() || limits.iter().all(|limit| !limit.limited.is_busy_share()));
+            && (load.utilization.is_some() || limits.iter().all(|limit| !limit.limited.is_utilization()));
         let unstated =
             needs.iter().filter(|_| !is_shown).map(|need| unstated_quotas(scenario, need, ratio_max));
         let unstated_quotas = unstated.max_by_key(Vec::len).unwrap_or_default();

@@ -70,7 +70,7 @@ fn measured(sample: Sample<'_>, limit: &Limit) -> Option<(Estimate, Option<Queue
         Limited::Metric(metric) if !limit.relation.is_upper() => {
             (sample.widened(metric, sample.estimate(metric)?), None, None)
         }
-        Limited::Metric(metric) if limit.limited.is_busy_share() => {
+        Limited::Metric(metric) if limit.limited.is_utilization() => {
             let (values, queue) = utilizations(sample.runs, metric)?;
             let period = queue.as_ref().and_then(|queue| queue.period.clone());
             (sample.widened(metric, Estimate::of(&values)?), queue, period)
@@ -134,7 +134,7 @@ impl Sample<'_> {
         let bottleneck = fullest_resource(self.runs);
         let of_recording = sampling.map(|one| one.of_metric(metric, estimate.mean, bottleneck.as_ref()));
         let of_server =
-            fitted.map(|one| match bottleneck.filter(|_| Limited::Metric(metric).is_busy_share()) {
+            fitted.map(|one| match bottleneck.filter(|_| Limited::Metric(metric).is_utilization()) {
                 Some(resource) => estimate.mean * one.of_utilization(&resource),
                 None => one.of_metric(metric, estimate.mean),
             });

@@ -82,7 +82,7 @@ impl FoundCeiling {
     /// Whether the agents are the most utilized resource only by their own arrivals, which more agents do not increase.
     fn has_only_own_arrivals(&self) -> bool {
         let is_by_utilization =
-            !matches!(&self.broke_first, Some(Criterion::Limit(limit)) if !limit.limited.is_busy_share());
+            !matches!(&self.broke_first, Some(Criterion::Limit(limit)) if !limit.limited.is_utilization());
         // A stall fills the agents for a while, whatever their number.
         let is_in_period =
             self.nearest_evaluation().and_then(|one| self.bottleneck_in(one)?.period).is_some();

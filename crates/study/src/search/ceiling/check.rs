@@ -234,7 +234,7 @@ fn is_clearly_broken(check: &LimitCheck) -> bool {
 /// measures their utilization like any other.
 pub(crate) fn needs_check(scenario: &Scenario, agent_count: u32) -> bool {
     let mut rest = scenario.service_limits().without_distant(agent_count).into_owned();
-    if !rest.ceiling.limits.is_empty() && rest.ceiling.is_of_busy_shares() {
+    if !rest.ceiling.limits.is_empty() && rest.ceiling.is_of_utilizations() {
         rest.hosts = None;
         for cpu in rest.topologies.iter_mut().flat_map(|topology| &mut topology.cpu) {
             cpu.results.database = None;

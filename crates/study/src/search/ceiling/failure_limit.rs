@@ -34,7 +34,7 @@ pub(super) fn with_failure_limit(
         found.unmeasured.retain(|unmeasured| *unmeasured != limit);
         Ok(found)
     };
-    if !question.is_of_busy_shares() || scenario.has_timeouts() {
+    if !question.is_of_utilizations() || scenario.has_timeouts() {
         return limited();
     }
     let first = search(question)?;

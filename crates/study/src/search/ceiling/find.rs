@@ -272,7 +272,7 @@ pub(super) fn search(
     begin: impl FnOnce(&mut Search<'_>) -> Result<Ending, Halt>,
 ) -> Result<FoundCeiling, ExperimentError> {
     let mut evaluations = Evaluations::new(variable, topology, execution, question.event_count_max);
-    evaluations.chooses_lengths = question.is_of_busy_shares();
+    evaluations.chooses_lengths = question.is_of_utilizations();
     evaluations.precision = question.precision;
     let mut criteria = Criteria {
         evaluations,
@@ -339,7 +339,7 @@ pub(super) fn search(
 /// Widens the interval of a utilization-based ceiling to at least the initialization bias, which all replicates may
 /// have in common. That of a few replicates has a minimum too.
 fn with_bias(estimate: Estimate, question: &CeilingQuestion) -> Estimate {
-    let ratio = if question.is_of_busy_shares() { BIAS_MAX.min(question.precision) } else { 0.0 };
+    let ratio = if question.is_of_utilizations() { BIAS_MAX.min(question.precision) } else { 0.0 };
     let ratio = if (LARGE_REPLICATES..=FEW_REPLICATES_MAX).contains(&(estimate.count as u32)) {
         ratio.max(fewest_width_ratio(question.precision))
     } else {

@@ -97,7 +97,7 @@ impl FoundCeiling {
         });
         let widths = [change.half_width, relative_change(&own, &references)?.half_width];
         let is_of_utilization =
-            matches!(&self.broke_first, Some(Criterion::Limit(limit)) if limit.limited.is_busy_share());
+            matches!(&self.broke_first, Some(Criterion::Limit(limit)) if limit.limited.is_utilization());
         let factor = if is_of_utilization { 1.0 } else { SKEWED_FACTOR };
         Some(Estimate {
             half_width: widths.into_iter().flatten().reduce(f64::max).map(|width| factor * width),

@@ -71,7 +71,7 @@ impl<'a> LargerTeams<'a> {
         let shared_ratio = shared.iter().map(|queue| queue.resource.utilization).reduce(f64::max)?;
         let is_exceeded =
             |resource: &ResourceLoad| resource.utilization > allowed_utilization(&scenario, resource);
-        let is_hopeless = question.is_of_busy_shares()
+        let is_hopeless = question.is_of_utilizations()
             && own.iter().any(|queue| {
                 is_exceeded(&queue.resource)
                     && queue.period.as_ref().is_some_and(|one| !one.faults.is_empty())

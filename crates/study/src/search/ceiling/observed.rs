@@ -20,13 +20,13 @@ pub(super) fn applies_to_coordinators(limit: &Limit) -> bool {
 
 /// Returns the threshold of an upper limit on utilization, or `None` for other limits.
 pub(super) fn utilization_threshold(limit: &Limit) -> Option<f64> {
-    let is_busy_share = limit.is_of_utilization() && limit.relation.is_upper() && limit.level > 0.0;
-    is_busy_share.then_some(limit.level)
+    let is_utilization = limit.is_of_utilization() && limit.relation.is_upper() && limit.level > 0.0;
+    is_utilization.then_some(limit.level)
 }
 
 /// Returns a metric in each run. A utilization is that of the worst queue and period.
 pub(super) fn values_of(runs: &[RunResult], metric: MetricKey) -> Option<Vec<f64>> {
-    if Limited::Metric(metric).is_busy_share() {
+    if Limited::Metric(metric).is_utilization() {
         return Some(utilizations(runs, metric)?.0);
     }
     let values = runs.iter().map(|run| run.summary.figures.value(metric));

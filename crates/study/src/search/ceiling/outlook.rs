@@ -60,7 +60,7 @@ impl FoundCeiling {
             let loads: Vec<_> = self.evaluations.iter().map(|one| (one.agent_count, &one.runs[..])).collect();
             // Beyond a ceiling by utilization, the bottleneck itself ends the growth.
             let is_by_utilization =
-                matches!(&self.broke_first, Some(Criterion::Limit(limit)) if limit.limited.is_busy_share());
+                matches!(&self.broke_first, Some(Criterion::Limit(limit)) if limit.limited.is_utilization());
             outlook.plateau = Plateau::first(&scenario, &loads)
                 .filter(|one| !is_by_utilization || f64::from(one.from) <= value);
             outlook.throughput_hz *= self.throughput_factor(nearest, value);
@@ -73,7 +73,7 @@ impl FoundCeiling {
             outlook.exclude_needed_agents(&scenario);
         }
         let is_of_bottleneck = match &self.broke_first {
-            Some(Criterion::Limit(limit)) => limit.limited.is_busy_share(),
+            Some(Criterion::Limit(limit)) => limit.limited.is_utilization(),
             criterion => criterion.is_some(),
         };
         // One step of a parameter can move the bottleneck, so the answer may name another than that of `nearest`.
@@ -90,7 +90,7 @@ impl FoundCeiling {
     fn throughput_factor(&self, nearest: &Evaluation, value: f64) -> f64 {
         let by_agents = value / nearest.value;
         let Some(Criterion::Limit(limit)) = &self.broke_first else { return by_agents };
-        let is_far = limit.limited.is_busy_share() && (by_agents - 1.0).abs() > STRAIGHT_RATIO_MAX;
+        let is_far = limit.limited.is_utilization() && (by_agents - 1.0).abs() > STRAIGHT_RATIO_MAX;
         let hub =
             fullest_resource(&nearest.runs).filter(|one| is_far && one.kind == ResourceKind::Coordinator);
         let by_hub = hub.map(|hub| limit.level / hub.utilization);

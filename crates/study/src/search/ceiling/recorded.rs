@@ -77,7 +77,7 @@ impl FoundCeiling {
     /// How far the `error` of a limited latency or cost moves the `ceiling`, at most by its own size.
     fn error_of_limited_metric(&self, error: impl Fn(MetricKey, f64) -> f64, ceiling: f64) -> Option<f64> {
         let Some(Criterion::Limit(limit)) = &self.broke_first else { return None };
-        let metric = limit.figure().filter(|_| !limit.limited.is_busy_share())?;
+        let metric = limit.figure().filter(|_| !limit.limited.is_utilization())?;
         let point = |one: &Evaluation| Some((one.value, pooled_estimate(&one.runs, metric)?.mean));
         let points = || self.evaluations.iter().filter_map(point);
         let below = points().rfind(|(value, _)| *value <= (1.0 - SLOPE_SPAN_MIN) * ceiling);

@@ -132,7 +132,7 @@ fn fewer_agents(scenario: &Scenario, runs: &[RunResult], agent_count: u32, ratio
     }
     // Work that waits at a saturated resource would not wait with fewer agents.
     let is_queued = positive_mean(runs, MetricKey::BusiestResource) > Some(QUEUED_RATIO)
-        || !scenario.ceiling.is_of_busy_shares();
+        || !scenario.ceiling.is_of_utilizations();
     let ratio = if is_queued { KEEPING_FACTOR_MAX * ratio } else { ratio };
     let fewest = AGENT_COUNT_MIN.max(scenario.agent_count_min()).min(agent_count);
     ((ratio.min(1.0) * f64::from(agent_count)) as u32).max(fewest)

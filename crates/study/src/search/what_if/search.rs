@@ -50,7 +50,7 @@ impl SearchEffort {
         question.precision = question.precision.max(self.precision);
         question.agent_count_max = question.agent_count_max.min(self.agent_count_max);
         // A backlog saturates some resource at any setting. Without a time limit, it only has to finish.
-        if may_deadlock(scenario) && scenario.lasts_until_done() && question.is_of_busy_shares() {
+        if may_deadlock(scenario) && scenario.lasts_until_done() && question.is_of_utilizations() {
             question.limits.clear();
         }
         question

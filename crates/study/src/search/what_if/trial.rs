@@ -78,7 +78,7 @@ impl Variant<'_> {
             let judgement = judge(done.sample());
             // Whether rare failures exceed their tolerance shows only in all replicates.
             let is_calm = done.runs.iter().all(|run| run.summary.counts.lost == 0)
-                && done.scenario.ceiling.is_of_busy_shares();
+                && done.scenario.ceiling.is_of_utilizations();
             let is_decided = is_clear(&done, &judgement) && (is_calm || !judgement.holds_in_simulation());
             if count == all_count || is_decided || !judgement.violations.is_empty() {
                 return Ok(Some((done, judgement)));

@@ -53,7 +53,7 @@ fn utilization(study: &RunStudy<'_>, findings: &[Finding]) -> Panel {
     let is_drawn =
         |finding: &&Finding| metric != MetricKey::HubCpu || finding.cause.as_deref() == Some("hub CPU");
     for finding in findings.iter().filter(is_drawn) {
-        finding.add_to(&mut series, |limit| limit.limited.is_busy_share());
+        finding.add_to(&mut series, |limit| limit.limited.is_utilization());
     }
     Panel::new(title, Axis::linear("utilization", Unit::Ratio).covering(0.0, 1.0))
         .with_series(series)
