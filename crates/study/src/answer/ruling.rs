@@ -270,7 +270,7 @@ pub(super) fn search_for_check(
     if scenario.ceiling.has_default_precision() {
         scenario.ceiling.precision = CHECK_PRECISION;
     }
-    Variant::of_model(scenario, cell, execution).search(&Searched::Agents, effort)
+    Variant::of_scenario(scenario, cell, execution).search(&Searched::Agents, effort)
 }
 
 /// The smallest agent count that meets a lower bound, or violates an upper one.

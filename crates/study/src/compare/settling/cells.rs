@@ -220,7 +220,7 @@ impl<'a> Settling<'a> {
     fn variant(&self, subject: &Subject, agent_count: u32, rate_hz: Option<f64>) -> Option<Variant<'a>> {
         let scenario = &subject.loaded.scenario;
         let cell = Cell { topology: subject.topology, agent_count };
-        let variant = Variant::of_model(scenario.clone(), cell, &self.execution(subject, agent_count)?);
+        let variant = Variant::of_scenario(scenario.clone(), cell, &self.execution(subject, agent_count)?);
         Some(match total_rate_hz(scenario).zip(rate_hz) {
             Some((from_hz, to_hz)) => variant.edited(Edit::Rate { from_hz, to_hz }),
             None => variant,

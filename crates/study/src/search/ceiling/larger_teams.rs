@@ -80,7 +80,7 @@ impl<'a> LargerTeams<'a> {
         Some(LargerTeams {
             judgement: judge(sample),
             own_count: scenario.agents.of_first_cell().into(),
-            variant: Variant::of_model(scenario, Cell { topology, agent_count }, execution),
+            variant: Variant::of_scenario(scenario, Cell { topology, agent_count }, execution),
             failing,
             shared_ratio,
             is_hopeless,

@@ -76,7 +76,7 @@ impl RemedySearch<'_> {
             resources.map(|config| Slots { resource: Some(config.name.clone()), count: config.units });
         let agents = Slots { resource: None, count: self.cell.agent_count };
         let written: Vec<Slots> = std::iter::once(agents).chain(units).collect();
-        let original = &Variant::of_model(self.scenario.clone(), self.cell, self.execution);
+        let original = &Variant::of_scenario(self.scenario.clone(), self.cell, self.execution);
         let RemedyOutcome::Deadlocked(deadlocked) = self.trial(original, &written, self.run_count())? else {
             return Ok(None);
         };

@@ -31,7 +31,7 @@ pub struct Variant<'a> {
 enum Source<'a> {
     File(Original<'a>),
     /// A scenario without its text, which takes edits but no settings.
-    Model(Arc<Scenario>),
+    Scenario(Arc<Scenario>),
 }
 
 /// How a variant's scenario differs from the original.
@@ -74,8 +74,8 @@ impl<'a> Variant<'a> {
     }
 
     /// The unchanged variant of a scenario that has no text. Any setting makes it invalid.
-    pub fn of_model(scenario: Scenario, cell: Cell, execution: &Execution<'a>) -> Self {
-        Variant::unchanged(Source::Model(Arc::new(scenario)), cell, execution)
+    pub fn of_scenario(scenario: Scenario, cell: Cell, execution: &Execution<'a>) -> Self {
+        Variant::unchanged(Source::Scenario(Arc::new(scenario)), cell, execution)
     }
 
     fn unchanged(source: Source<'a>, cell: Cell, execution: &Execution<'a>) -> Self {
@@ -151,7 +151,7 @@ impl<'a> Variant<'a> {
     /// The scenario with all changes. Returns `None` if it is invalid.
     pub fn scenario(&self) -> Option<Scenario> {
         let scenario = match &self.source {
-            Source::Model(scenario) if self.changes.settings.is_empty() => scenario,
+            Source::Scenario(scenario) if self.changes.settings.is_empty() => scenario,
             _ => &self.loaded()?.scenario,
         };
         self.changes.edits.iter().try_fold(scenario.clone(), |scenario, edit| edit.applied(scenario))

@@ -93,7 +93,7 @@ impl Calm {
             event_count_max: 3 * Budget::INITIAL.of(Part::ReadBack) as u64,
             ..Effort::of_count(1)
         };
-        Some(LoneRun([Variant::of_model(scenario, self.cell, &execution()).run_once(&effort).ok()??]))
+        Some(LoneRun([Variant::of_scenario(scenario, self.cell, &execution()).run_once(&effort).ok()??]))
     }
 
     /// Spreads the arrivals, and returns the time from one request to the next.
