@@ -21,10 +21,9 @@ pub(super) fn has_only_simple_tasks(scenario: &Scenario) -> bool {
     scenario.knowledge.is_none() && scenario.workload.graph.is_a_task_alone() && is_undisturbed(scenario)
 }
 
-/// Returns `true` if the load is constant and all work runs exactly once. A scenario without an event budget was
-/// converted from a model whose behavior it cannot hold, so its load is unknown.
+/// Returns `true` if the load is constant and all work runs exactly once.
 pub(super) fn is_undisturbed(scenario: &Scenario) -> bool {
-    scenario.is_undisturbed() && scenario.budget.events > 0 && !scenario.agents.are_as_needed()
+    scenario.is_undisturbed() && !scenario.agents.are_as_needed()
 }
 
 /// Returns the bottleneck station of each run, or a single entry if all runs have the same one.
