@@ -3,7 +3,7 @@
 
 mod page;
 
-use ceiling_report::page::{Host};
+use ceiling_report::page::Host;
 
 use crate::page::Page;
 
