@@ -99,3 +99,27 @@ fn a_plan_keeps_its_version_until_it_changes() {
     assert_same(&older, &results(&sandbox));
     assert!(plan("7").contains(OWN));
 }
+
+/// A result keeps its version when this one repeats it, so that number alone must not weaken a comparison.
+#[test]
+fn compare_simulates_the_results_of_an_earlier_version_as_its_own() {
+    let sandbox = Sandbox::with(GOOD);
+    for (out, cores) in
+        [("base", "topology.coordination.hub.cores=2"), ("new", "topology.coordination.hub.cores=1")]
+    {
+        let run = ["run", "scenario.toml", "--out", out, "--set", cores, "--quiet"];
+        sandbox.ceiling(&[&run[..], &NO_SEARCH].concat()).data();
+    }
+    let manifest = fs::read_to_string(sandbox.path("base/manifest.json")).expect("there is a manifest");
+    let simulated = |version: &str| {
+        sandbox.write("base/manifest.json", manifest.replace(OWN, version));
+        let report = sandbox.ceiling(&["compare", "base", "new", "--json", "--quiet"]).stdout;
+        serde_json::from_str::<serde_json::Value>(&report).expect("it is JSON")["simulated"].clone()
+    };
+    let own = simulated(OWN);
+    assert!(own["events"].as_u64() > Some(0), "{own}");
+    assert_eq!(simulated("0.6.0"), own);
+    for version in ["0.5.0", "99.0.0"] {
+        assert!(simulated(version)["obstacles"].to_string().contains(version), "{version}");
+    }
+}

@@ -16,6 +16,8 @@ use super::manifest::{differ_only_in_checks, trace_record};
 pub const SCENARIO_DIRECTORIES: [&str; 4] = ["", "scenarios", "scenarios/claims", "scenarios/examples"];
 
 pub(crate) const VERSION: &str = env!("CARGO_PKG_VERSION");
+/// The major and minor number of the first release whose saved scenarios this program simulates.
+const FIRST_SIMULATED_RELEASE: [u32; 2] = [0, 6];
 
 /// All that determines a result. A manifest has these fields at its top level, and a plan in `inputs`.
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -80,7 +82,7 @@ impl SavedScenario {
     /// Opens the scenario without its checks. Its input files must lie unchanged where they would for a scenario at one of
     /// the `paths`.
     fn open(&self, paths: &[PathBuf]) -> Result<Study, Obstacle> {
-        if self.version != VERSION {
+        if !is_simulated(&self.version) {
             return Err(Obstacle::OtherVersion(self.version.clone()));
         }
         paths.iter().find_map(|path| self.open_at(path)).ok_or_else(|| {
@@ -106,6 +108,16 @@ impl SavedScenario {
         (trace_record(&study.traces) == self.trace && table_hashes(&study) == self.tables_blake3)
             .then_some(study)
     }
+}
+
+/// Whether the scenarios that `version` has saved mean the same to this program. Unchanged results keep their version, so
+/// an earlier number does not show that the runs differ. A comparison checks that by their digests.
+fn is_simulated(version: &str) -> bool {
+    let release = |version: &str| -> Option<[u32; 2]> {
+        let mut numbers = version.split('.').map(|number| number.parse().ok());
+        Some([numbers.next()??, numbers.next()??])
+    };
+    (Some(FIRST_SIMULATED_RELEASE)..=release(VERSION)).contains(&release(version))
 }
 
 /// The hash of each input file that is no trace, by its name in the scenario.

@@ -47,7 +47,7 @@ pub enum Obstacle {
     Forbidden,
     /// A result rests on measurements, or has not saved its scenario.
     NoScenario,
-    /// A result is from this other version.
+    /// A result is from this version, which is too old or newer than the program.
     OtherVersion(String),
     /// This build does not reproduce the stored runs.
     OtherBuild,

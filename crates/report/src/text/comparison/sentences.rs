@@ -204,9 +204,7 @@ pub(super) fn obstacle(obstacle: &Obstacle) -> String {
                 .to_owned()
         }
         Obstacle::OtherVersion(version) => {
-            format!(
-                "a result is from version {version}, and this is {VERSION}; delete it, and run its scenario again"
-            )
+            format!("a result is from version {version}, and this is {VERSION}")
         }
         Obstacle::OtherBuild => "this build of the simulator does not reproduce the stored runs".to_owned(),
         Obstacle::NoRun => {
