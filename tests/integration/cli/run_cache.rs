@@ -173,3 +173,28 @@ fn a_repeatedly_killed_sweep_ends_with_identical_results() {
         "each process writes at most one cache file"
     );
 }
+
+#[test]
+fn a_search_gives_no_topology_the_runs_of_one_with_another_memory() {
+    let sandbox = Sandbox::with(
+        r#"
+        agents = [10]
+        duration = "400 s"
+        warm_up = "100 s"
+        workload = { task.solve = "5 s", problems.count = 30 }
+        knowledge.reuse = "0.5 s"
+        provider.concurrency = 8
+        ceiling = { requirements = ["mean latency < 6 s"], precision = 0.1 }
+        topology = [
+            { name = "forgets", coordination.hub.cores = 1, memory = 0 },
+            { name = "remembers", coordination.hub.cores = 1, memory = 100 },
+        ]"#,
+    );
+    let ceiling = |options: &[&str]| {
+        let find = ["find", "scenario.toml", "--format", "csv", "--jobs", "1", "--quiet"];
+        let table = sandbox.ceiling(&[&find[..], options].concat());
+        let row = table.data().lines().find(|row| row.starts_with("remembers,")).expect("it has a row");
+        row.split(',').nth(3).expect("it has a ceiling").to_owned()
+    };
+    assert_eq!(ceiling(&["--out", "both"]), ceiling(&["--out", "one", "--topology", "remembers"]));
+}
