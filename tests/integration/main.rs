@@ -30,6 +30,7 @@ mod starts;
 #[path = "../../crates/study/tests/simulation/sweep.rs"]
 mod sweep;
 mod tidy;
+mod versioned_files;
 
 /// Returns a command that runs the program under test.
 fn program() -> std::process::Command {
