@@ -128,7 +128,7 @@ impl<'a> ServiceLimits<'a> {
     }
 
     /// The routes that work calls, directly or as a fallback, and that have a model with this quota.
-    fn routes_through<'m>(self, models: &'m Models, quota: u16) -> Vec<&'m Route> {
+    fn routes_through(self, models: &Models, quota: u16) -> Vec<&Route> {
         let mut unseen = self.first_routes(models, models.default_route);
         let mut called = BTreeSet::new();
         while let Some(index) = unseen.pop() {
