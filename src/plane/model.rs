@@ -40,6 +40,11 @@ impl Model {
         })
     }
 
+    /// The same as `clone`.
+    pub fn copy(&self) -> Model {
+        self.clone()
+    }
+
     /// The overall limit of admission control, or that of the kind of work with this index.
     pub fn admission_id(&self, kind: Option<u8>) -> ResourceId {
         self.scenario.admission_id(kind)

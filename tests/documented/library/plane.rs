@@ -252,6 +252,7 @@ fields! { Model {
 } }
 functions! { Model {
     from_text(&str) -> Result<Model, session::Mistakes>;
+    copy(&Model) -> Model;
     admission_id(&Model, Option<u8>) -> _;
 } }
 traits! { Model: Clone + Debug + Send + Sync }
