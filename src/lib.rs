@@ -37,9 +37,6 @@
     reason = "doc comments on options are help texts that contain placeholders"
 )]
 pub mod cli;
-#[cfg(feature = "command")]
-#[doc(hidden)]
-pub mod fuzz;
 #[cfg(feature = "traces")]
 pub mod import;
 pub mod plane;

@@ -11,8 +11,8 @@ mod schema_coverage;
 
 use ceiling_core::metrics::MetricKey::*;
 use ceiling_core::metrics::{MetricKey, RunStatus, RunSummary};
+use ceiling_fuzz::parts::{Hub, duration_or_none, hub};
 use ceiling_testing::{sized, two_forms};
-use coordination_ceiling::fuzz::parts::{Hub, duration_or_none, hub};
 use proptest::prelude::*;
 use proptest::test_runner::{Config, RngSeed};
 

@@ -3,6 +3,8 @@
 use std::num::NonZeroUsize;
 use std::{io, panic};
 
+use ceiling_fuzz::verdicts::Tally;
+use ceiling_fuzz::{Finding, Fuzzing, Property, verdicts};
 use clap::Args;
 
 use crate::cli::machine::clock::{default_job_count, wall_ns};
@@ -10,9 +12,6 @@ use crate::cli::options::values::{job_count, one_or_more, whole};
 use crate::cli::terminal::exit::{Failure, Outcome};
 use crate::cli::terminal::output::print;
 use crate::cli::terminal::progress::Progress;
-use crate::fuzz;
-use crate::fuzz::verdicts::Tally;
-use crate::fuzz::{Finding, Fuzzing, Property, verdicts};
 
 /// Options of `fuzz`.
 #[derive(Args, Debug)]
@@ -27,7 +26,7 @@ pub(in crate::cli) struct FuzzOptions {
     #[arg(long, value_name = "N", value_parser = scenario_count, allow_negative_numbers = true)]
     answers: Option<u64>,
     /// Minimum number of events per run. Shorter runs test more scenarios in the same time.
-    #[arg(long, value_name = "N", value_parser = event_count, default_value_t = fuzz::EVENT_COUNT_MIN, allow_negative_numbers = true)]
+    #[arg(long, value_name = "N", value_parser = event_count, default_value_t = ceiling_fuzz::EVENT_COUNT_MIN, allow_negative_numbers = true)]
     events: u64,
     /// Number of threads. Does not affect the findings. [default: one per core]
     #[arg(long, value_name = "N", value_parser = job_count, allow_negative_numbers = true)]
@@ -78,11 +77,11 @@ pub(in crate::cli) fn fuzz(options: &FuzzOptions) -> Outcome {
     // Silence panics inside trials, because minimizing a scenario repeats its panic many times.
     let hook = panic::take_hook();
     panic::set_hook(Box::new(move |panic| {
-        if !fuzz::is_trying() {
+        if !ceiling_fuzz::is_trying() {
             hook(panic);
         }
     }));
-    let fuzzed = fuzz::fuzz(&fuzzing);
+    let fuzzed = ceiling_fuzz::fuzz(&fuzzing);
     progress.finish();
     let fuzzed = fuzzed.map_err(|error| no_threads(&error))?;
     if fuzzed.findings.is_empty() {

@@ -3,16 +3,16 @@
 
 use std::num::NonZeroU64;
 
+use ceiling_fuzz::{
+    DrawnFiles, Extent, Finding, Fuzzed, Fuzzing, Property, Trial, complaint_about, drawn_scenario, fuzz,
+    scenario_texts,
+};
 use ceiling_model::coordination::CoordinationChoice;
 use ceiling_model::learning::LearningChoice;
 use ceiling_scenario::Loaded;
 use ceiling_scenario::document::Sources;
 use ceiling_study::run::Observer;
 use ceiling_testing::{in_repository, record, sized, two_forms};
-use coordination_ceiling::fuzz::{
-    DrawnFiles, Extent, Finding, Fuzzed, Fuzzing, Property, Trial, complaint_about, drawn_scenario, fuzz,
-    scenario_texts,
-};
 use proptest::strategy::{Strategy, ValueTree};
 use proptest::test_runner::TestRunner;
 

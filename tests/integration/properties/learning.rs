@@ -2,11 +2,11 @@
 
 use ceiling_core::metrics::MetricKey::*;
 use ceiling_core::metrics::{Manner, MetricKey, RunStatus, RunSummary};
-use ceiling_study::run::Execution;
-use ceiling_testing::two_forms;
-use coordination_ceiling::fuzz::parts::{
+use ceiling_fuzz::parts::{
     broadcast, duration_or_none, gossip, hub_memory, knowledge, outcome_routing, problems, shared_store,
 };
+use ceiling_study::run::Execution;
+use ceiling_testing::two_forms;
 use proptest::prelude::*;
 
 use super::{Arrivals, WARM_UP_S, WINDOW_S, arrivals, config_of_form, metric_value};

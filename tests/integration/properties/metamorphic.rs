@@ -4,10 +4,10 @@
 //! different scenario, the property sees the same symptom as a simulator bug that treats the two versions differently.
 
 use ceiling_core::kernel::{QueueKind, SimTime, TieOrder};
+use ceiling_fuzz::{Property, Trial};
 use ceiling_scenario::document::Sources;
 use ceiling_scenario::{Loaded, NoFiles};
 use ceiling_sim::{RunRequest, run};
-use coordination_ceiling::fuzz::{Property, Trial};
 
 const TASKS: &str = r#"
 agents = [8]

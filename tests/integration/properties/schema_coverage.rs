@@ -2,13 +2,13 @@
 
 use std::collections::BTreeSet;
 
+use ceiling_fuzz::{DrawnFiles, scenario_texts};
 use ceiling_model::coordination::CoordinationChoice;
 use ceiling_model::learning::LearningChoice;
 use ceiling_scenario::Loaded;
 use ceiling_scenario::document::Sources;
 use ceiling_scenario::migrate::Spelling;
 use ceiling_testing::{record, sized, two_forms};
-use coordination_ceiling::fuzz::{DrawnFiles, scenario_texts};
 use serde_json::Value;
 
 /// Keys that no valid scenario can have, each with the reason.

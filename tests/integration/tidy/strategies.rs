@@ -20,9 +20,9 @@ const ORDINARY_WORDS: [&str; 2] = ["hub", "none"];
 
 /// The paths that may name a strategy, each with the reason.
 const EXEMPT: [(&str, &str); 8] = [
-    ("src/fuzz/parts/", "generates the keys of each strategy"),
-    ("src/fuzz/extras/catalog.rs", "generates the keys of each strategy"),
-    ("src/fuzz/verdicts/scenario.rs", "writes topologies whose ceilings are known"),
+    ("crates/fuzz/src/parts/", "generates the keys of each strategy"),
+    ("crates/fuzz/src/extras/catalog.rs", "generates the keys of each strategy"),
+    ("crates/fuzz/src/verdicts/scenario.rs", "writes topologies whose ceilings are known"),
     ("crates/charts/src/samples/", "labels of sample charts"),
     ("crates/scenario/src/migrate.rs", "the spellings of version 0.1.0"),
     ("crates/scenario/src/document/hints.rs", "suggests a table for a misplaced key"),

@@ -2,11 +2,11 @@
 
 use ceiling_core::kernel::{QueueKind, SimTime, TieOrder};
 use ceiling_core::metrics::{MetricKey, RunStatus, RunSummary};
+use ceiling_fuzz::{DrawnFiles, scenario_texts};
 use ceiling_scenario::Loaded;
 use ceiling_scenario::document::Sources;
 use ceiling_sim::{RunRequest, run};
 use ceiling_testing::{record, sized};
-use coordination_ceiling::fuzz::{DrawnFiles, scenario_texts};
 use rand::seq::IndexedRandom;
 use rand::{RngExt, SeedableRng};
 use rand_chacha::ChaCha8Rng;

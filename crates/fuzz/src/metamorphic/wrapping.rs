@@ -34,7 +34,7 @@ const TOLERANCE: f64 = 0.1;
 /// If both forms are classified by the same rule, each gets the worse result with at most this probability.
 const CHANCE: f64 = 0.5;
 
-pub(in crate::fuzz) fn check(trial: &Trial<'_>) -> Result<(), String> {
+pub(crate) fn check(trial: &Trial<'_>) -> Result<(), String> {
     let task = &trial.loaded.scenario;
     let Some(file) = wrapped(file_of(trial), task) else { return Ok(()) };
     let workflow = resolved(&file, trial)?;

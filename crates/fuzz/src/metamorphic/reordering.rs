@@ -22,7 +22,7 @@ const FACTOR_MIN: f64 = 1.2;
 /// The highest probability that one run has a larger value than an independent run of the same distribution.
 const CHANCE: f64 = 0.5;
 
-pub(in crate::fuzz) fn check(trial: &Trial<'_>) -> Result<(), String> {
+pub(crate) fn check(trial: &Trial<'_>) -> Result<(), String> {
     let mut file = file_of(trial);
     let lists = reverse(&mut file, trial);
     if lists.is_empty() {

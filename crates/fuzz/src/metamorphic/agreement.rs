@@ -8,7 +8,7 @@ use ceiling_study::search::{Ending, FoundCeiling, SizeVerdict, find_ceiling};
 
 use super::confirmation::is_confirmed;
 use super::{Trial, cell_and_support, reseeded};
-use crate::fuzz::trial::ON_ONE_THREAD;
+use crate::trial::ON_ONE_THREAD;
 
 /// The event budget of a search, as a multiple of one run's events, unless the scenario's budget is lower.
 const RUN_COUNT_MAX: u64 = 100;
@@ -29,7 +29,7 @@ enum Disagreement {
     RunSupports,
 }
 
-pub(in crate::fuzz) fn check(trial: &Trial<'_>) -> Result<(), String> {
+pub(crate) fn check(trial: &Trial<'_>) -> Result<(), String> {
     if trial.loaded.file.ceiling.is_none() {
         return Ok(());
     }

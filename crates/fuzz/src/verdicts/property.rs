@@ -22,7 +22,7 @@ const ROUNDING_RATIO: f64 = 1e-6;
 
 /// A property of the answers for one scenario.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum VerdictProperty {
+pub enum VerdictProperty {
     /// With longer runs and another seed, a supported load has no growing queue, no deadlock, and no limit whose whole
     /// interval is violated.
     Lasts,
@@ -42,10 +42,11 @@ impl VerdictProperty {
         VerdictProperty::IsFinite,
     ];
 
-    pub(crate) fn check(self) -> &'static str {
+    /// The property, as a short sentence.
+    pub fn check(self) -> &'static str {
         match self {
             VerdictProperty::Lasts => "a supported load stays supported in longer runs",
-            VerdictProperty::Agrees if cfg!(feature = "traces") => "run, find and plan agree",
+            VerdictProperty::Agrees if cfg!(feature = "plan") => "run, find and plan agree",
             VerdictProperty::Agrees => "run and find agree",
             VerdictProperty::IgnoresUnreached => "a limit that is never reached changes no answer",
             VerdictProperty::IsFinite => "every number in an answer is finite",
@@ -103,7 +104,7 @@ impl Answers {
     fn disagreement(&self) -> Result<Option<String>, Failed> {
         let others = [
             ("find", &self.find),
-            #[cfg(feature = "traces")]
+            #[cfg(feature = "plan")]
             ("plan", &about_own_load(plan(&self.study)?.record())),
         ];
         // `run` keeps a written length that is too short to decide. The others lengthen it, so `run` gets their length.
@@ -124,7 +125,7 @@ impl Answers {
         let short = Answers::of(changed(&self.study, settings)?)?;
         let texts = [
             json!([self.run, self.find, short.run, short.find]).to_string(),
-            #[cfg(feature = "traces")]
+            #[cfg(feature = "plan")]
             ceiling_plan::plan_text(&plan(&short.study)?),
         ];
         let with_context = |text: &String| {
@@ -173,7 +174,7 @@ fn of_loaded(study: &Study, loaded: &Loaded) -> Result<Value, Failed> {
     Ok(record(study, &Observed::of_counts(grid, 0).ok_or("the scenario has no agent count")?))
 }
 
-#[cfg(feature = "traces")]
+#[cfg(feature = "plan")]
 fn plan(study: &Study) -> Result<ceiling_plan::CapacityPlan, Failed> {
     let request = ceiling_plan::PlanRequest { is_quick: true, ..Default::default() };
     Ok(ceiling_plan::CapacityPlan::of(study, &request, &alone(), &|_| ())?)

@@ -19,7 +19,7 @@ pub(super) enum Maps {
     ReverseOrder,
 }
 
-pub(in crate::fuzz) fn check(trial: &Trial<'_>) -> Result<(), String> {
+pub(crate) fn check(trial: &Trial<'_>) -> Result<(), String> {
     let mut file = file_of(trial);
     let has_names =
         file.workload.workflow.is_some() || !file.workload.kind.is_empty() || !file.resource.is_empty();

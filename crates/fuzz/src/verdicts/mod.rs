@@ -7,27 +7,28 @@ use std::io;
 
 use ceiling_study::run::each_on_threads;
 
-pub(crate) use self::property::VerdictProperty;
+pub use self::property::VerdictProperty;
 use super::Fuzzing;
 use super::search::PIECE;
 
 /// The scenarios that violate one property.
 #[derive(Clone, Debug)]
-pub(crate) struct Tally {
-    pub(crate) property: VerdictProperty,
+pub struct Tally {
+    /// The property.
+    pub property: VerdictProperty,
     /// The index of each scenario, with what was observed in it.
-    pub(crate) violations: Vec<(u64, String)>,
+    pub violations: Vec<(u64, String)>,
 }
 
 impl Tally {
     /// Whether more of `count` scenarios violate the property than chance explains.
-    pub(crate) fn is_failed(&self, count: u64) -> bool {
+    pub fn is_failed(&self, count: u64) -> bool {
         self.violations.len() as f64 > (self.property.violation_ratio_max() * count as f64).ceil()
     }
 }
 
 /// Checks the properties of the answers for `fuzzing.count` scenarios.
-pub(crate) fn tallies(fuzzing: &Fuzzing<'_>) -> io::Result<Vec<Tally>> {
+pub fn tallies(fuzzing: &Fuzzing<'_>) -> io::Result<Vec<Tally>> {
     fuzzing.observer.on_started(&vec![PIECE; fuzzing.count as usize]);
     let all = each_on_threads(fuzzing.job_count, fuzzing.count as usize, |number| {
         let began_ns = (fuzzing.clock)();
@@ -45,6 +46,6 @@ pub(crate) fn tallies(fuzzing: &Fuzzing<'_>) -> io::Result<Vec<Tally>> {
 }
 
 /// Scenario `number` of a seed, as TOML.
-pub(crate) fn scenario_text(seed: u64, number: u64) -> String {
+pub fn scenario_text(seed: u64, number: u64) -> String {
     scenario::generated(seed, number).text
 }

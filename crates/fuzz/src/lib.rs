@@ -18,7 +18,7 @@ mod property;
 mod scenario;
 mod search;
 mod trial;
-pub(crate) mod verdicts;
+pub mod verdicts;
 
 pub use files::DrawnFiles;
 pub use property::Property;
