@@ -102,7 +102,7 @@ impl Ledger {
     }
 
     /// Ends an attempt that was admitted with `tokens`, and bills `billed` of them.
-    #[inline]
+    #[inline(always)]
     pub(super) fn bill(
         &mut self,
         model: &ModelConfig,

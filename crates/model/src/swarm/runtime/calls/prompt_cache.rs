@@ -98,7 +98,7 @@ impl PromptCaches {
     }
 
     /// Divides the input of a call to the model with the index `index`.
-    #[inline]
+    #[inline(always)]
     pub(super) fn look_up(
         &self,
         now: SimTime,

@@ -92,14 +92,16 @@ impl Quotas {
     }
 
     /// The time until all quotas have enough: zero if they have now, and `None` if one never will.
-    #[inline]
+    #[inline(always)]
     pub(super) fn wait(&mut self, now: SimTime, demand: Demand<'_>) -> Option<SimDuration> {
-        demand.model.quotas.iter().try_fold(SimDuration::ZERO, |longest, index| {
+        let mut longest = SimDuration::ZERO;
+        for index in &demand.model.quotas {
             let State { config, allowance, .. } = &mut self.0[usize::from(*index)];
             let amount = demand.charge(config).reserved;
             let fits = config.allows_debt || amount <= config.capacity;
-            allowance.wait(now, amount).filter(|_| fits).map(|wait| wait.max(longest))
-        })
+            longest = longest.max(allowance.wait(now, amount).filter(|_| fits)?);
+        }
+        Some(longest)
     }
 
     /// Adds what an attempt takes from those quotas of its model that `is_counted` selects.
@@ -118,7 +120,7 @@ impl Quotas {
     }
 
     /// Charges an attempt for which [`Quotas::wait`] has returned zero.
-    #[inline]
+    #[inline(always)]
     pub(super) fn take(&mut self, now: SimTime, window: Window, demand: Demand<'_>) {
         for index in &demand.model.quotas {
             let state = &mut self.0[usize::from(*index)];
