@@ -123,3 +123,21 @@ fn compare_simulates_the_results_of_an_earlier_version_as_its_own() {
         assert!(simulated(version)["obstacles"].to_string().contains(version), "{version}");
     }
 }
+
+/// A corrected simulator can move a ceiling, and the reader must not take that for a change of the system.
+#[test]
+fn compare_names_the_versions_of_two_searches_or_plans() {
+    for command in [&["find"][..], &["plan", "--agents", "5", "--users", "6"]] {
+        let sandbox = Sandbox::with(GOOD);
+        for out in ["base", "new"] {
+            sandbox.ceiling(&[command, &["scenario.toml", "--out", out, "--quiet"], &ROUGH].concat());
+        }
+        let report = || sandbox.ceiling(&["compare", "base", "new", "--quiet"]).stdout;
+        assert!(!report().contains("version"), "{command:?}");
+        let path = if command[0] == "find" { "base/manifest.json" } else { "base/plan.json" };
+        let saved = fs::read_to_string(sandbox.path(path)).expect("the result was written");
+        sandbox.write(path, saved.replace(OWN, "0.6.0"));
+        let note = format!("the baseline is from version 0.6.0, and the new results are from version {OWN}");
+        assert!(report().contains(&note), "{}", report());
+    }
+}

@@ -1,5 +1,7 @@
 //! Judges all pairs of results together, when nothing more will be simulated.
 
+use std::collections::BTreeSet;
+
 use ceiling_core::metrics::MetricKey;
 
 use super::at_load::{AtLoad, ComparedLoad};
@@ -22,6 +24,8 @@ pub struct Findings {
     pub lacking_count: usize,
     /// How the questions of each pair of results relate.
     pub questions: Vec<Questions>,
+    /// The versions of the baseline and of the new results, where they differ and no stored runs show it.
+    pub versions: BTreeSet<[String; 2]>,
     /// What has been simulated for all pairs of results.
     pub spent: Spent,
     /// Why nothing could be simulated for some of them.
@@ -47,6 +51,7 @@ impl Findings {
             metrics: None,
             lacking_count: 0,
             questions: Vec::new(),
+            versions: BTreeSet::new(),
             spent: Spent::default(),
             obstacles: Vec::new(),
             lacks_load: false,
@@ -54,6 +59,7 @@ impl Findings {
         };
         for pair in pairs {
             findings.add_simulations(pair);
+            findings.add_versions(pair);
             // Equal scenarios without runs have only their ceilings to show that they are identical.
             if has_ceilings || pair.runs.is_none() && pair.has_same_scenario {
                 let study = metrics.iter().flat_map(Comparison::paired).find(|(name, _)| *name == pair.name);
@@ -125,6 +131,15 @@ impl Findings {
         self.spent.event_count += pair.spent.event_count;
         self.spent.event_count_max += pair.spent.event_count_max;
         self.obstacles.extend(pair.obstacle.clone().filter(|one| !self.obstacles.contains(one)));
+    }
+
+    fn add_versions(&mut self, pair: &ResultPair) {
+        if let [Some(base), Some(new)] = pair.ceilings().map(|side| side.version.clone())
+            && base != new
+            && !pair.has_stored_cells
+        {
+            self.versions.insert([base, new]);
+        }
     }
 
     /// Compares the ceilings of a pair, unless they answer different questions. `cells` are its assessed cells.

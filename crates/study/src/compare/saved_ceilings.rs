@@ -96,6 +96,8 @@ pub struct SavedCeilings {
     pub event_count: u64,
     /// Whether a plan rests on measurements instead of runs.
     pub is_measured: bool,
+    /// The version of the program that has written them.
+    pub version: Option<String>,
     /// The seed of the runs.
     pub seed: Option<u64>,
     /// The question that the ceilings answer. Results of version 0.3.0 and earlier lack it.

@@ -63,10 +63,12 @@ fn of_directory(directory: &Path) -> Result<Option<(SavedCeilings, ScenarioSourc
         }
     };
     let name = source["scenario"].as_str().unwrap_or_default().to_owned();
-    let scenario = SavedScenario::deserialize(source.get("inputs").unwrap_or(&source)).ok();
+    let inputs = source.get("inputs").unwrap_or(&source);
+    let scenario = SavedScenario::deserialize(inputs).ok();
     let ceilings = SavedCeilings {
         name: name.clone(),
         has_agents_as_needed: scenario.as_ref().is_some_and(|scenario| scenario.agents_as_needed),
+        version: inputs["version"].as_str().map(str::to_owned),
         seed: source["seed"].as_u64(),
         requirements: Vec::deserialize(&source[REQUIREMENTS_KEY]).ok(),
         ..saved

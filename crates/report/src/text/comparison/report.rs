@@ -97,7 +97,7 @@ impl ComparisonReport {
         spent.into_iter().chain(obstacles).collect()
     }
 
-    /// A line for each ceiling, the worst first, and the notes on their questions.
+    /// A line for each ceiling, the worst first, and the notes on their questions and versions.
     fn lines(&self) -> Vec<String> {
         let has_studies =
             self.findings.ceilings.iter().any(|change| change.study != self.findings.ceilings[0].study);
@@ -115,7 +115,10 @@ impl ComparisonReport {
         let different = self.other_question().map(|clause| format!("ceilings not compared: {clause}"));
         let unrecorded =
             self.findings.questions.contains(&Questions::Unrecorded).then(|| UNRECORDED.to_owned());
-        all.iter().take(LINE_COUNT_MAX).map(line).chain(rest).chain(different).chain(unrecorded).collect()
+        let versions =
+            self.findings.versions.iter().map(|both| format!("note: {}", sentences::versions(both)));
+        let notes = different.into_iter().chain(unrecorded).chain(versions);
+        all.iter().take(LINE_COUNT_MAX).map(line).chain(rest).chain(notes).collect()
     }
 
     /// The text for the terminal.

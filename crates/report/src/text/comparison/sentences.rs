@@ -143,13 +143,15 @@ pub(super) fn notes(comparison: &Comparison) -> Vec<String> {
     notes
 }
 
+/// Names the versions of both sides, as a clause.
+pub(super) fn versions([base, new]: &[String; 2]) -> String {
+    format!("the baseline is from version {base}, and the new results are from version {new}")
+}
+
 fn study_notes(name: &str, paired: &PairedStudy) -> Vec<String> {
     let mut notes = Vec::new();
-    let [base, new] = &paired.versions;
-    if base != new {
-        notes.push(format!(
-            "{name}: the baseline is from version {base}, and the new results are from version {new}"
-        ));
+    if paired.versions[0] != paired.versions[1] {
+        notes.push(format!("{name}: {}", versions(&paired.versions)));
     }
     for is_of_baseline in [true, false] {
         let of_side = paired.unknown.iter().filter(|one| one.is_of_baseline == is_of_baseline);
