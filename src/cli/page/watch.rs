@@ -3,23 +3,28 @@
 //! The server listens only on the loopback interface and checks the `Host` header, so other sites that are open in the
 //! browser cannot read the page.
 
-use std::io::{BufRead, Write};
 use std::path::PathBuf;
 use std::sync::{Arc, Mutex, PoisonError};
+use std::thread;
 use std::time::Duration;
-use std::{io, thread};
 
+use axum::Router;
+use axum::body::Bytes;
+use axum::extract::{RawQuery, Request, State};
+use axum::http::StatusCode;
+use axum::http::header::{CONTENT_TYPE, HOST};
+use axum::middleware::{Next, from_fn_with_state};
+use axum::response::{Html, IntoResponse, Response};
+use axum::routing::get;
 use ceiling_report::outputs::Results;
 use ceiling_report::page::{Page, Shown};
 use ceiling_scenario::document::Sources;
 use ceiling_study::run::Study;
-use ceiling_tables::reason;
 use clap::Args;
 use serde_json::{Value, json};
 
 use crate::cli::files::input::{overrides, read, with_overridden_limits};
 use crate::cli::http;
-use crate::cli::http::{Head, ReadError, Response};
 use crate::cli::options::Changes;
 use crate::cli::terminal::exit::Outcome;
 use crate::cli::terminal::output::{eprint, eprint_text};
@@ -33,7 +38,6 @@ const HEADERS: [(&str, &str); 4] = [
     ("X-Frame-Options", "DENY"),
     ("Cross-Origin-Resource-Policy", "same-origin"),
 ];
-const PLAIN_TEXT: &str = "text/plain; charset=utf-8";
 
 /// Options of `watch`.
 #[derive(Args, Debug)]
@@ -56,7 +60,7 @@ type LatestUpdate = Arc<Mutex<(u64, Value)>>;
 /// Serves the page until the process is stopped.
 pub(in crate::cli) fn watch(options: &WatchOptions) -> Outcome {
     let first = read(&options.scenario)?;
-    let (listener, address) = http::listen(options.port)?;
+    let (server, address) = http::listen(options.port)?;
     let port = address.port();
     let address = format!("http://127.0.0.1:{port}/");
     eprint(format_args!("{address} shows {}; press Ctrl-C to stop", options.scenario.display()));
@@ -65,13 +69,15 @@ pub(in crate::cli) fn watch(options: &WatchOptions) -> Outcome {
     }
     let page = Page::playground(first.text()).watching().to_html();
     let latest: LatestUpdate = Arc::new(Mutex::new((0, json!({}))));
+    let router = Router::new()
+        .route("/", get(Html(Bytes::from(page))))
+        .route("/results", get(update))
+        .fallback((StatusCode::NOT_FOUND, "not found"))
+        .layer(from_fn_with_state(port, guard))
+        .with_state(Arc::clone(&latest));
     thread::scope(|threads| {
         threads.spawn(|| follow(options, &latest));
-        http::serve(
-            &listener,
-            |reader, writer| answer(reader, writer, |head| route(head, port, &page, &latest)),
-            |error| eprint_text(format_args!("warning: cannot accept a connection: {}", reason(error))),
-        );
+        server.serve(&router, |warning| eprint_text(format_args!("warning: {warning}")), |_| ());
     });
     Ok(())
 }
@@ -108,44 +114,20 @@ fn results(options: &WatchOptions, sources: Sources) -> Result<Value, String> {
     Ok(json!({ "results": Shown::of_runs(&results) }))
 }
 
-/// Answers one request, and returns whether the connection stays open.
-fn answer(
-    reader: &mut impl BufRead,
-    writer: &mut impl Write,
-    route: impl Fn(&Head) -> (u16, &'static str, String),
-) -> io::Result<bool> {
-    let ((status, content_type, body), head) = match Head::read(reader) {
-        Ok(head) => (route(&head), Some(head)),
-        Err(ReadError::Rejected(rejection)) => {
-            ((rejection.status, PLAIN_TEXT, "invalid request".to_owned()), None)
-        }
-        Err(ReadError::Disconnected) => return Ok(false),
-    };
-    // No route reads a body, so no request can follow one.
-    let keeps_alive = head.as_ref().is_some_and(|head| head.keeps_alive() && !head.has_body());
-    let response = Response { status, content_type, headers: &HEADERS, body: body.as_bytes(), keeps_alive };
-    let omits_body = head.is_some_and(|head| head.method == "HEAD");
-    writer.write_all(&if omits_body { response.head().into_bytes() } else { response.to_bytes() })?;
-    Ok(keeps_alive)
+/// Rejects a request for another host, and adds [`HEADERS`] to every response.
+async fn guard(State(port): State<u16>, request: Request, next: Next) -> Response {
+    let host = request.headers().get(HOST).and_then(|host| host.to_str().ok()).unwrap_or_default();
+    if !["127.0.0.1", "localhost"].iter().any(|own| host.eq_ignore_ascii_case(&format!("{own}:{port}"))) {
+        return (StatusCode::FORBIDDEN, HEADERS, "invalid Host header").into_response();
+    }
+    (HEADERS, next.run(request).await).into_response()
 }
 
-/// Returns the status, the content type and the body of the response.
-fn route(head: &Head, port: u16, page: &str, latest: &LatestUpdate) -> (u16, &'static str, String) {
-    let own = [format!("127.0.0.1:{port}"), format!("localhost:{port}")];
-    if !head.header("host").is_some_and(|host| own.iter().any(|own| own == host)) {
-        return (403, PLAIN_TEXT, "invalid Host header".to_owned());
-    }
-    match head.path.as_str() {
-        "/" => (200, "text/html; charset=utf-8", page.to_owned()),
-        "/results" => {
-            let latest = latest.lock().unwrap_or_else(PoisonError::into_inner);
-            let known = head.query.split("after=").nth(1).and_then(|known| known.parse::<u64>().ok());
-            let mut update = if known == Some(latest.0) { json!({}) } else { latest.1.clone() };
-            if let Value::Object(update) = &mut update {
-                update.insert("version".to_owned(), json!(latest.0));
-            }
-            (200, "application/json", update.to_string())
-        }
-        _ => (404, PLAIN_TEXT, "not found".to_owned()),
-    }
+/// The latest update, or only its version if the page already has it.
+async fn update(State(latest): State<LatestUpdate>, RawQuery(query): RawQuery) -> Response {
+    let latest = latest.lock().unwrap_or_else(PoisonError::into_inner);
+    let known = query.and_then(|query| query.split("after=").nth(1)?.parse::<u64>().ok());
+    let mut update = if known == Some(latest.0) { json!({}) } else { latest.1.clone() };
+    update["version"] = json!(latest.0);
+    ([(CONTENT_TYPE, "application/json")], update.to_string()).into_response()
 }

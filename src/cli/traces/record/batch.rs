@@ -8,8 +8,8 @@ use opentelemetry_proto::tonic::trace::v1::{ResourceSpans, ScopeSpans, Span};
 use prost::Message;
 use serde_json::{Value, json};
 
+use super::otlp::Rejection;
 use super::size::{VALUE_COUNT_MAX, origin_value_count, span_value_count, too_many_values, value_count};
-use crate::cli::http::Rejection;
 
 /// The protobuf size of the spans in one line. Even with JSON's escapes, they fit the import's limit for a line.
 const PORTION_BYTES_MAX: usize = LINE_BYTES_MAX / 8;

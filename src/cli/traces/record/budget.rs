@@ -1,9 +1,11 @@
 //! Bounds the memory of all request bodies that are being read or wait to be decoded.
 
-use std::sync::{Condvar, Mutex, PoisonError};
 use std::time::Duration;
 
-use crate::cli::http::BODY_BYTES_MAX;
+use tokio::sync::watch;
+use tokio::time::timeout;
+
+use super::size::BODY_BYTES_MAX;
 
 /// What large bodies may fill.
 const SHARED_BYTES: u64 = 2 * BODY_BYTES_MAX;
@@ -16,8 +18,7 @@ const PATIENCE: Duration = Duration::from_secs(2);
 /// The bytes that are reserved.
 #[derive(Default)]
 pub(super) struct Budget {
-    reserved_bytes: Mutex<u64>,
-    released: Condvar,
+    reserved_bytes: watch::Sender<u64>,
 }
 
 /// The memory of one body, which is released on drop.
@@ -33,17 +34,17 @@ impl Budget {
 }
 
 impl Reservation<'_> {
-    /// Reserves further bytes, and returns whether they were available.
-    pub(super) fn grow(&mut self, bytes: u64) -> bool {
-        let limit = SHARED_BYTES + if self.bytes + bytes <= SMALL_BYTES_MAX { SPARE_BYTES } else { 0 };
+    /// Reserves what is missing to `total_bytes`, and returns whether it was available.
+    pub(super) async fn grow_to(&mut self, total_bytes: u64) -> bool {
+        let Some(bytes @ 1..) = total_bytes.checked_sub(self.bytes) else { return true };
+        let limit = SHARED_BYTES + if total_bytes <= SMALL_BYTES_MAX { SPARE_BYTES } else { 0 };
         // Bodies that hold memory would wait for each other.
         let patience = if self.bytes == 0 { PATIENCE } else { Duration::ZERO };
-        let reserved = self.budget.reserved_bytes.lock().unwrap_or_else(PoisonError::into_inner);
-        let waited = self.budget.released.wait_timeout_while(reserved, patience, |all| *all + bytes > limit);
-        let (mut reserved, _) = waited.unwrap_or_else(PoisonError::into_inner);
-        let fits = *reserved + bytes <= limit;
+        let mut reserved = self.budget.reserved_bytes.subscribe();
+        let fits = timeout(patience, reserved.wait_for(|all| all + bytes <= limit)).await.is_ok();
+        // The server has one thread, so no other request has taken the memory in between.
         if fits {
-            *reserved += bytes;
+            self.budget.reserved_bytes.send_modify(|all| *all += bytes);
             self.bytes += bytes;
         }
         fits
@@ -52,7 +53,6 @@ impl Reservation<'_> {
 
 impl Drop for Reservation<'_> {
     fn drop(&mut self) {
-        *self.budget.reserved_bytes.lock().unwrap_or_else(PoisonError::into_inner) -= self.bytes;
-        self.budget.released.notify_all();
+        self.budget.reserved_bytes.send_modify(|all| *all -= self.bytes);
     }
 }

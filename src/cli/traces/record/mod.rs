@@ -7,6 +7,7 @@
 
 mod application;
 mod batch;
+mod body;
 mod budget;
 mod credentials;
 mod options;

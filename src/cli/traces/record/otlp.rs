@@ -13,8 +13,9 @@ use opentelemetry_proto::tonic::trace::v1::{ResourceSpans, Span};
 use prost::Message;
 use serde_json::{Map, Value, json};
 
-use super::size::{JSON_VALUE_COUNT_MAX, READ_COUNT_MAX, check_outline, too_many_values};
-use crate::cli::http::{BODY_BYTES_MAX, Rejection};
+use super::size::{
+    BODY_BYTES_MAX, JSON_VALUE_COUNT_MAX, READ_COUNT_MAX, check_outline, too_large, too_many_values,
+};
 
 pub(super) const INVALID_IDS: &str = "a span needs a trace ID of 16 bytes and a span ID of 8 bytes";
 
@@ -25,11 +26,24 @@ pub(super) enum Encoding {
     Json,
 }
 
+/// Why a request is not accepted. The message never quotes the request.
+#[derive(Debug, PartialEq, Eq)]
+pub(super) struct Rejection {
+    pub(super) status: u16,
+    pub(super) message: String,
+}
+
 /// `google.rpc.Status`, the body of every failure. OTLP uses only its message.
 #[derive(Message)]
 struct RpcStatus {
     #[prost(string, tag = "2")]
     message: String,
+}
+
+impl Rejection {
+    pub(super) fn new(status: u16, message: impl Into<String>) -> Self {
+        Rejection { status, message: message.into() }
+    }
 }
 
 impl Encoding {
@@ -94,7 +108,7 @@ pub(super) fn decompressed(body: &[u8]) -> Result<Vec<u8>, Rejection> {
     let (mut plain, mut decoder) = (Vec::new(), MultiGzDecoder::new(body));
     let read = decoder.by_ref().take(BODY_BYTES_MAX).read_to_end(&mut plain);
     match read.and_then(|_| decoder.read(&mut [0])) {
-        Ok(1..) => Err(Rejection::too_large()),
+        Ok(1..) => Err(too_large()),
         Ok(_) => Ok(plain),
         Err(_) => Err(Rejection::new(400, "the body is not valid gzip")),
     }

@@ -5,27 +5,32 @@
 //! Status 503 with `Retry-After` means a failed write, or more than 160 MiB of exports or 512 connections. An export above
 //! 64 MiB or about 300,000 attributes gets 413. A client that stalls for 30 s is disconnected.
 
-use std::io::{BufRead, Write};
-use std::net::TcpListener;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError, mpsc};
+use std::thread;
 use std::time::Duration;
-use std::{io, thread};
 
+use axum::Router;
+use axum::body::{Body, HttpBody};
+use axum::extract::State;
+use axum::http::header::{ALLOW, CONNECTION, CONTENT_ENCODING, CONTENT_TYPE, RETRY_AFTER};
+use axum::http::request::Parts;
+use axum::http::{HeaderName, Method, Response};
 use ceiling_import::RECORDED_ATTRIBUTE;
 use ceiling_tables::reason;
 use opentelemetry_proto::tonic::common::v1::any_value::Value as Typed;
 use opentelemetry_proto::tonic::trace::v1::ResourceSpans;
+use tokio::sync::oneshot;
 
 use super::batch::Batch;
+use super::body::{ReadError, read};
 use super::budget::Budget;
-use super::otlp::Encoding;
+use super::otlp::{Encoding, Rejection};
 use super::redaction::{Privacy, attribute, redact};
 use super::tally::Tally;
 use super::trace_file::TraceFile;
 use super::{POLL_INTERVAL, otlp};
-use crate::cli::http;
-use crate::cli::http::{Head, ReadError, Rejection, Response};
+use crate::cli::http::Server;
 
 /// How long the end of a recording waits for the requests that have begun.
 const GRACE: Duration = Duration::from_secs(2);
@@ -57,12 +62,12 @@ struct Export {
     encoding: Encoding,
     is_gzip: bool,
     /// Receives the number of invalid spans.
-    reply: mpsc::Sender<Result<usize, Rejection>>,
+    reply: oneshot::Sender<Result<usize, Rejection>>,
 }
 
 impl Receiver {
     pub(in crate::cli) fn start(
-        listener: TcpListener,
+        server: Server,
         file: TraceFile,
         privacy: Privacy,
         observer: Option<Arc<dyn Observer>>,
@@ -85,10 +90,12 @@ impl Receiver {
         });
         let shared = Arc::clone(&receiver);
         thread::spawn(move || {
-            http::serve(
-                &listener,
-                |reader, writer| shared.answer_while_open(reader, writer),
-                |error| shared.tally().warn(format!("cannot accept a connection: {}", reason(error))),
+            let router = Router::new().fallback(Receiver::answer).with_state(Arc::clone(&shared));
+            let warned = Arc::clone(&shared);
+            server.serve(
+                &router,
+                |warning| warned.tally().warn(warning),
+                move |error| shared.tally().reject(why_invalid(error)),
             );
         });
         receiver
@@ -120,81 +127,50 @@ impl Receiver {
         tally.clone()
     }
 
-    /// Answers one request, and includes it in `open_count` meanwhile.
-    fn answer_while_open(&self, reader: &mut impl BufRead, writer: &mut impl Write) -> io::Result<bool> {
-        self.open_count.fetch_add(1, Ordering::SeqCst);
-        let keeps_alive = self.answer(reader, writer);
-        self.open_count.fetch_sub(1, Ordering::SeqCst);
-        keeps_alive
-    }
-
-    /// Answers one request, and returns whether the connection stays open.
-    fn answer(&self, reader: &mut impl BufRead, writer: &mut impl Write) -> io::Result<bool> {
-        let (head, result) = match Head::read(reader) {
-            Ok(head) => {
-                let result = self.export(&head, reader, writer);
-                (Some(head), result)
-            }
-            Err(error) => (None, Err(error)),
-        };
-        let encoding = head.as_ref().and_then(encoding_of).unwrap_or(Encoding::Protobuf);
-        // A browser or a health check sends no spans, so its failure is no loss.
-        let is_export =
-            head.as_ref().is_none_or(|head| head.method == "POST" && other_signal(head).is_none());
-        let (status, body) = match result {
-            Ok(invalid_count) => (200, encoding.success(invalid_count)),
-            Err(ReadError::Rejected(Rejection { status, message })) => {
-                if is_export && status != 503 {
-                    self.tally().reject(&message);
+    async fn answer(State(receiver): State<Arc<Receiver>>, head: Parts, body: Body) -> Response<Body> {
+        receiver.open_count.fetch_add(1, Ordering::SeqCst);
+        let result = receiver.export(&head, body).await;
+        let encoding = encoding_of(&head).unwrap_or(Encoding::Protobuf);
+        let response = Response::builder().header(CONTENT_TYPE, encoding.content_type());
+        let response = match result {
+            Ok(invalid_count) => response.body(encoding.success(invalid_count).into()),
+            Err(Rejection { status, message }) => {
+                // A browser or a health check sends no spans, so its failure is no loss.
+                if head.method == Method::POST && other_signal(&head).is_none() && status != 503 {
+                    receiver.tally().reject(&message);
                 }
-                (status, encoding.failure(&message))
-            }
-            Err(ReadError::Disconnected) => {
-                if is_export && head.is_some() {
-                    self.tally().warn("a client stopped in the middle of an export".to_owned());
-                }
-                return Ok(false);
+                let response = match status {
+                    405 => response.header(ALLOW, "POST"),
+                    503 => response.header(RETRY_AFTER, "1"),
+                    _ => response,
+                };
+                response.status(status).header(CONNECTION, "close").body(encoding.failure(&message).into())
             }
         };
-        let keeps_alive = status == 200 && head.as_ref().is_some_and(Head::keeps_alive);
-        let body = if head.is_some_and(|head| head.method == "HEAD") { &[][..] } else { &body };
-        let headers: &[_] = match status {
-            405 => &[("Allow", "POST")],
-            503 => &[("Retry-After", "1")],
-            _ => &[],
-        };
-        let content_type = encoding.content_type();
-        writer.write_all(&Response { status, content_type, headers, body, keeps_alive }.to_bytes())?;
-        Ok(keeps_alive)
+        receiver.open_count.fetch_sub(1, Ordering::SeqCst);
+        response.expect("the status and the headers are valid")
     }
 
     /// Reads and stores an export. Returns the number of its spans that are invalid.
-    fn export(
-        &self,
-        head: &Head,
-        reader: &mut impl BufRead,
-        writer: &mut impl Write,
-    ) -> Result<usize, ReadError> {
+    async fn export(&self, head: &Parts, body: Body) -> Result<usize, Rejection> {
         let (encoding, is_gzip) = negotiate(head)?;
-        let length = head.header("content-length").and_then(|length| length.parse().ok());
+        let length = body.size_hint().exact();
         let mut reservation = self.budget.reservation();
-        let body = head.read_body(reader, writer, |bytes| {
-            if reservation.grow(bytes) {
-                return Ok(());
-            }
-            if other_signal(head).is_none() {
-                self.tally().defer(length);
-            }
-            Err(Rejection::new(503, "too many exports arrive at once; send this one again"))
-        })?;
+        let body = read(body, &mut reservation).await;
         if let Some(signal) = other_signal(head) {
+            body?;
             self.tally().other_signals.insert(signal);
             return Ok(0);
         }
+        let body = body.inspect_err(|error| match error {
+            ReadError::NoMemory => self.tally().defer(length),
+            ReadError::Stopped => self.tally().warn("a client stopped in the middle of an export".to_owned()),
+            ReadError::TooLarge | ReadError::InvalidChunk => (),
+        })?;
         self.tally().deferred.remove(&length);
-        let (reply, result) = mpsc::channel();
+        let (reply, result) = oneshot::channel();
         let _ = self.exports.send(Export { body, encoding, is_gzip, reply });
-        Ok(result.recv().unwrap_or_else(|_| Err(Rejection::new(500, "the export cannot be decoded")))?)
+        result.await.unwrap_or_else(|_| Err(Rejection::new(500, "the export cannot be decoded")))
     }
 
     fn decode_and_store(
@@ -251,29 +227,47 @@ fn mark_as_recorded(resources: &mut [ResourceSpans]) {
     }
 }
 
+fn why_invalid(error: &hyper::Error) -> &'static str {
+    if error.is_parse_version_h2() {
+        "the client uses gRPC or HTTP/2; use the OTLP/HTTP exporter"
+    } else if error.is_parse_too_large() {
+        "the headers are too long"
+    } else {
+        "the request is not valid HTTP/1.1; if the client uses TLS, use an http:// endpoint"
+    }
+}
+
 /// Checks the path, the method and the content headers. Returns the encoding, and whether the body is compressed.
-fn negotiate(head: &Head) -> Result<(Encoding, bool), Rejection> {
-    if head.path != "/v1/traces" && other_signal(head).is_none() {
+fn negotiate(head: &Parts) -> Result<(Encoding, bool), Rejection> {
+    if head.uri.path() != "/v1/traces" && other_signal(head).is_none() {
         return Err(Rejection::new(404, "the path is unknown; send spans to /v1/traces"));
     }
-    if head.method != "POST" {
+    if head.method != Method::POST {
         return Err(Rejection::new(405, "the method must be POST"));
     }
     let encoding = encoding_of(head).ok_or_else(|| {
         Rejection::new(415, "Content-Type must be application/x-protobuf or application/json")
     })?;
-    match head.header("content-encoding") {
-        None | Some("" | "identity") => Ok((encoding, false)),
-        Some("gzip") => Ok((encoding, true)),
-        Some(_) => Err(Rejection::new(415, "the only compression is gzip")),
+    match header(head, &CONTENT_ENCODING).as_str() {
+        "" | "identity" => Ok((encoding, false)),
+        "gzip" => Ok((encoding, true)),
+        _ => Err(Rejection::new(415, "the only compression is gzip")),
     }
 }
 
-fn encoding_of(head: &Head) -> Option<Encoding> {
-    Encoding::of(head.header("content-type")?)
+fn encoding_of(head: &Parts) -> Option<Encoding> {
+    Encoding::of(&header(head, &CONTENT_TYPE))
+}
+
+/// The value of a header in lowercase, which is empty if the request lacks it.
+fn header(head: &Parts, name: &HeaderName) -> String {
+    head.headers
+        .get(name)
+        .map(|value| String::from_utf8_lossy(value.as_bytes()).to_lowercase())
+        .unwrap_or_default()
 }
 
 /// The name of the signal, if the request has metrics or logs. These are acknowledged and discarded.
-fn other_signal(head: &Head) -> Option<&'static str> {
-    ["metrics", "logs"].into_iter().find(|signal| head.path.strip_prefix("/v1/") == Some(signal))
+fn other_signal(head: &Parts) -> Option<&'static str> {
+    ["metrics", "logs"].into_iter().find(|signal| head.uri.path().strip_prefix("/v1/") == Some(signal))
 }

@@ -8,8 +8,10 @@ use opentelemetry_proto::tonic::resource::v1::Resource;
 use opentelemetry_proto::tonic::trace::v1::{ResourceSpans, ScopeSpans, Span};
 use prost::Message;
 
-use crate::cli::http::Rejection;
+use super::otlp::Rejection;
 
+/// The largest request body, before and after decompression.
+pub(super) const BODY_BYTES_MAX: u64 = 64 << 20;
 /// The reads that decode an export in protobuf, and the values of one in JSON. Both allow about 300,000 attributes.
 pub(super) const READ_COUNT_MAX: usize = 3_000_000;
 pub(super) const JSON_VALUE_COUNT_MAX: usize = 4_190_000;
@@ -37,6 +39,11 @@ struct ResourceOutline {
 struct ScopeOutline {
     #[prost(message, repeated, tag = "2")]
     spans: Vec<()>,
+}
+
+pub(super) fn too_large() -> Rejection {
+    let mib = BODY_BYTES_MAX >> 20;
+    Rejection::new(413, format!("the body exceeds {mib} MiB; lower OTEL_BSP_MAX_EXPORT_BATCH_SIZE"))
 }
 
 pub(super) fn too_many_values() -> Rejection {

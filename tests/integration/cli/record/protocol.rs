@@ -1,6 +1,6 @@
 //! Tests the receiver of `ceiling record` against the specification of OTLP/HTTP.
 
-use std::io::Write;
+use std::io::{Read, Write};
 
 use flate2::Compression;
 use flate2::write::GzEncoder;
@@ -92,7 +92,7 @@ fn each_failure_has_its_status_and_a_message() {
         request("GET /v1/traces", "", b""),
         request(TRACES, "Content-Type: text/plain\r\n", b"{}"),
         request(TRACES, &format!("{JSON}Content-Encoding: zstd\r\n"), b"{}"),
-        b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".to_vec(),
+        format!("{TRACES} HTTP/1.1\r\n{PROTOBUF}Transfer-Encoding: chunked\r\n\r\nSECRET\r\n").into_bytes(),
         request(TRACES, JSON, without_id.to_string().as_bytes()),
     ];
     assert_snapshot!(requests.map(answer).concat(), @r#"
@@ -103,7 +103,7 @@ fn each_failure_has_its_status_and_a_message() {
     405 the method must be POST
     415 Content-Type must be application/x-protobuf or application/json
     415 {"message":"the only compression is gzip"}
-    400 the client uses gRPC or HTTP/2; use the OTLP/HTTP exporter
+    400 the chunked encoding is invalid
     200 {"partialSuccess":{"rejectedSpans":"1","errorMessage":"a span needs a trace ID of 16 bytes and a span ID of 8 bytes"}}
     "#);
     let output = recorder.stop();
@@ -114,12 +114,38 @@ fn each_failure_has_its_status_and_a_message() {
 }
 
 #[test]
+fn grpc_tls_and_long_headers_are_named_in_the_warnings() {
+    let sandbox = Sandbox::with("");
+    let recorder = Recorder::start(&sandbox, &[]);
+    let mut grpc = recorder.connect();
+    grpc.write(b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n");
+    grpc.0.read_to_end(&mut Vec::new()).expect("the recorder closes the connection");
+    assert_eq!(recorder.connect().exchange(b"\x16\x03\x01\x02\x00\x01").status, 400);
+    let long = request(TRACES, &format!("{JSON}Cookie: {}\r\n", "a".repeat(64 << 10)), b"{}");
+    assert_eq!(recorder.connect().exchange(&long).status, 431);
+    let output = recorder.stop();
+    for cause in ["uses gRPC or HTTP/2", "uses TLS", "the headers are too long"] {
+        assert!(output.contains(cause), "{cause}: {output}");
+    }
+}
+
+#[test]
+fn a_client_that_has_closed_its_side_still_gets_the_answer() {
+    let sandbox = Sandbox::with("");
+    let recorder = Recorder::start(&sandbox, &[]);
+    let mut connection = recorder.connect();
+    connection.write(&request(TRACES, JSON, export(0..1).to_string().as_bytes()));
+    connection.0.get_ref().shutdown(std::net::Shutdown::Write).expect("the connection is open");
+    assert_eq!(connection.exchange(b"").status, 200);
+}
+
+#[test]
 fn a_body_above_64_mib_is_rejected_however_it_is_sent() {
     let sandbox = Sandbox::with("");
     let recorder = Recorder::start(&sandbox, &[]);
     let large = vec![0; 64 * MIB + 1];
     for bytes in [
-        format!("{TRACES} HTTP/1.1\r\n{PROTOBUF}Content-Length: {}\r\n\r\n", u64::MAX).into_bytes(),
+        format!("{TRACES} HTTP/1.1\r\n{PROTOBUF}Content-Length: {}\r\n\r\n", i64::MAX).into_bytes(),
         request(TRACES, PROTOBUF, &large),
         chunked(PROTOBUF, &large, MIB),
         request(TRACES, &format!("{PROTOBUF}{GZIP}"), &gzip(&large[..MIB]).repeat(2000)),
