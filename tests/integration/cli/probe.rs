@@ -226,15 +226,84 @@ fn remote_addresses_and_provider_keys_are_rejected_before_anything_starts() {
         assert!(error(request, &[]).contains("is not a loopback address"), "{request:?}");
     }
     assert!(error(["--url", "http://127.0.0.1:1@192.0.2.1/"], &[]).contains("has a user"));
-    let (request, key) = (["--command", "true"], ("OPENAI_API_KEY", "an invented key of some length"));
-    assert!(error(request, &[key]).contains("paid provider: OPENAI_API_KEY is set"));
-    assert!(
-        error(request, &[("AWS_BEARER_TOKEN_BEDROCK", key.1)]).contains("AWS_BEARER_TOKEN_BEDROCK is set")
-    );
-    assert!(
-        error(request, &[key, ("OPENAI_BASE_URL", "http://localhost:4010/v1")]).contains("missing.jsonl")
-    );
+    // The URL is that of an application which the probe does not start.
+    let error = |variables: &[(&str, &str)]| {
+        let mut command =
+            probe(&sandbox, &["--command", "touch started http://127.0.0.1:0", "missing.jsonl"]);
+        command.envs(variables.iter().copied());
+        sandbox.capture(&command.output().expect("the program starts")).failure()
+    };
+    let key = ("OPENAI_API_KEY", "an invented key of some length");
+    let mock = ("OPENAI_BASE_URL", "http://localhost:4010/v1");
+    assert!(error(&[key]).contains("paid provider: OPENAI_API_KEY is set"));
+    assert!(error(&[mock, ("aws_bearer_token_bedrock", key.1)]).contains("aws_bearer_token_bedrock is set"));
+    assert!(error(&[key, mock]).contains("missing.jsonl"));
     assert_eq!(sandbox.names(""), ["scenario.toml"]);
+}
+
+#[test]
+fn a_program_that_already_listens_gets_no_request_while_the_shell_has_a_key() {
+    let (sandbox, service) = (Sandbox::with(""), Service::start("localhost", || "200 OK"));
+    let mut command = probe(&sandbox, &["--clients", "1", "--url", &service.url, "--", "sleep", "60"]);
+    command.env("GROQ_API_KEY", "an invented key of some length");
+    let error = sandbox.capture(&command.output().expect("the program starts")).stderr;
+    assert!(error.contains("paid provider: GROQ_API_KEY is set"), "{error}");
+    assert_eq!(service.request_count(), 0);
+}
+
+/// Returns the environments of the application and of a command, and the messages of the probe.
+fn environments(arguments: &[&str]) -> ([String; 2], String) {
+    let sandbox = Sandbox::with("");
+    sandbox.write(".env", "# Keys\nexport NOVEL_TOKEN='paid-in-a-file' # new\nSESSION_SECRET=mine\n");
+    let script = "until test -e application; do sleep 0.05; done; env > command # own-bearer";
+    let application = ["--", "sh", "-c", "env > draft; mv draft application; exec sleep 60"];
+    let options = ["--clients", "1", "--max-requests", "1", "--command", script];
+    let mut command = probe(&sandbox, &[&options, arguments, &application].concat());
+    command.envs(PAID.map(|name| (name, "paid-and-invented")));
+    command.envs([
+        ("DB_PASSWORD", "mine"),
+        ("SHOP_TOKEN", "own-bearer"),
+        ("OPENAI_BASE_URL", "http://127.0.0.1:0"),
+    ]);
+    let output = sandbox.capture(&command.output().expect("the program starts"));
+    assert_eq!(output.code, Some(0), "{}", output.stderr);
+    (["application", "command"].map(|name| text_of(&sandbox.path(name))), output.stderr)
+}
+
+const PAID: [&str; 7] = [
+    "OPENAI_API_KEY",
+    "ANTHROPIC_AUTH_TOKEN",
+    "GOOGLE_APPLICATION_CREDENTIALS",
+    "AWS_PROFILE",
+    "AWS_SHARED_CREDENTIALS_FILE",
+    "mistral_api_key",
+    "ACME_SECRET",
+];
+
+#[test]
+fn the_application_and_the_commands_get_placeholders_but_keep_their_own_secrets() {
+    let (environments, messages) = environments(&[]);
+    for environment in environments {
+        assert!(!environment.contains("paid-") && !environment.contains("SESSION_SECRET"), "{environment}");
+        for name in ["OPENAI_API_KEY", "mistral_api_key", "ACME_SECRET", "NOVEL_TOKEN", "TAVILY_API_KEY"] {
+            assert!(environment.contains(&format!("{name}=ceiling-probe-placeholder")), "{environment}");
+        }
+        for kept in ["DB_PASSWORD=mine", "SHOP_TOKEN=own-bearer", "OPENAI_BASE_URL=http://127.0.0.1:0"] {
+            assert!(environment.contains(kept), "{environment}");
+        }
+    }
+    assert!(PAID.iter().chain(&["NOVEL_TOKEN"]).all(|name| messages.contains(name)), "{messages}");
+    assert!(!messages.contains("paid-") && !messages.contains("TAVILY"), "{messages}");
+}
+
+#[test]
+fn allow_paid_leaves_the_environment_as_it_is() {
+    let (environments, messages) = environments(&["--allow-paid"]);
+    for environment in environments {
+        assert_eq!(environment.matches("=paid-and-invented").count(), PAID.len(), "{environment}");
+        assert!(!environment.contains("placeholder"), "{environment}");
+    }
+    assert!(!messages.contains("withholds"), "{messages}");
 }
 
 #[test]

@@ -46,7 +46,7 @@ impl Clients {
     }
 
     pub(super) fn are_commands(&self) -> bool {
-        matches!(self.request, Request::Command(_))
+        matches!(self.request, Request::Command(..))
     }
 
     pub(super) fn has_requests_left(&self) -> bool {

@@ -9,9 +9,11 @@
 mod address;
 mod clients;
 mod options;
+mod placeholders;
 mod provider;
 mod request;
 mod run;
+mod secrets;
 mod spans;
 mod steps;
 mod target;
@@ -24,6 +26,7 @@ use ceiling_numbers::{counted, significant};
 
 use self::options::ProbeTarget;
 pub(in crate::cli) use self::options::{EXAMPLE, ProbeOptions};
+use self::placeholders::Placeholders;
 use self::request::Request;
 use self::run::Run;
 use self::spans::Watcher;
@@ -35,14 +38,14 @@ use crate::cli::terminal::output::{eprint, eprint_text, print_text};
 use crate::cli::terminal::shell_quote;
 
 pub(in crate::cli) fn probe(options: &ProbeOptions) -> Outcome {
-    let request = Request::of(options)?;
-    let starts_processes = !options.application.is_empty() || options.command.is_some();
-    if starts_processes && !options.allow_paid {
-        provider::check_environment(&record::inherited_environment())?;
+    let placeholders = Placeholders::of(options);
+    let request = Request::of(options, &placeholders)?;
+    if options.application.is_empty() && options.command.as_deref().is_some_and(request::has_url) {
+        provider::check_environment(options)?;
     }
     let client_count = target::client_count(options)?;
     let (listener, receiver_address) = match (options.port, options.application.is_empty()) {
-        (None, true) if starts_processes => http::listen(OTLP_PORT).or_else(|_| http::listen(0)),
+        (None, true) if options.starts_processes() => http::listen(OTLP_PORT).or_else(|_| http::listen(0)),
         (port, is_running) => http::listen(port.unwrap_or(if is_running { OTLP_PORT } else { 0 })),
     }?;
     let interrupts = Interrupts::listen_with_hangup()?;
@@ -57,8 +60,10 @@ pub(in crate::cli) fn probe(options: &ProbeOptions) -> Outcome {
         counted(options.max_requests, "request"),
     ));
     eprint(format_args!("recording from http://{receiver_address} to {}", options.out.display()));
+    placeholders.announce();
     let mut steps = Steps::new(client_count, options.duration_s, options.max_requests);
-    let ended = Run::new(options, request, receiver_address, &receiver, &watcher, interrupts).run(&mut steps);
+    let ended = Run::new(options, &placeholders, request, receiver_address, &receiver, &watcher, interrupts)
+        .run(&mut steps);
     let tally = receiver.close();
     tally.warnings.iter().for_each(|warning| eprint_text(format_args!("warning: {warning}")));
     print_text(&steps.table())?;
@@ -70,9 +75,14 @@ pub(in crate::cli) fn probe(options: &ProbeOptions) -> Outcome {
 }
 
 /// Starts the application, if the user has named one.
-fn start(options: &ProbeOptions, receiver: SocketAddr) -> Result<Option<Application>, Failure> {
+fn start(
+    options: &ProbeOptions,
+    receiver: SocketAddr,
+    placeholders: &Placeholders,
+) -> Result<Option<Application>, Failure> {
     let Some((program, arguments)) = options.application.split_first() else { return Ok(None) };
     let mut command = spans::traced_command(program, receiver);
+    placeholders.apply(&mut command);
     command.args(arguments).stdout(std::io::stderr());
     Application::spawn(&mut command).map(Some)
 }

@@ -65,7 +65,7 @@ pub(in crate::cli) struct ProbeOptions {
     /// Allow an address that is not loopback.
     #[arg(long)]
     pub(super) allow_remote: bool,
-    /// Continue even if model calls seem to reach a paid provider.
+    /// Give the application the real keys, and continue if model calls reach a paid provider.
     #[arg(long)]
     pub(super) allow_paid: bool,
     /// Write the spans to FILE, without prompts and answers.
@@ -95,6 +95,12 @@ pub(super) struct ProbeTarget {
     /// Probe for RATE requests per second, or a rate such as 300/min.
     #[arg(long, value_name = "RATE", value_parser = rate_hz, allow_negative_numbers = true)]
     pub(super) rate: Option<f64>,
+}
+
+impl ProbeOptions {
+    pub(super) fn starts_processes(&self) -> bool {
+        !self.application.is_empty() || self.command.is_some()
+    }
 }
 
 fn seconds(text: &str) -> Result<f64, String> {

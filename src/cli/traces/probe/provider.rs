@@ -5,9 +5,9 @@ use opentelemetry_proto::tonic::common::v1::any_value::Value as Typed;
 use opentelemetry_proto::tonic::trace::v1::Span;
 
 use super::address::{host_of, is_loopback};
+use super::options::ProbeOptions;
 use crate::cli::terminal::exit::Failure;
-use crate::cli::terminal::output::eprint_text;
-use crate::cli::traces::record::Environment;
+use crate::cli::traces::record::inherited_environment;
 
 /// The domains of providers' APIs.
 const DOMAINS: &str = "openai.com anthropic.com openai.azure.com cognitiveservices.azure.com ai.azure.com \
@@ -19,8 +19,6 @@ const PROVIDERS: &str = "OPENAI ANTHROPIC AZURE GEMINI GOOGLE MISTRAL COHERE GRO
     DEEPSEEK XAI PERPLEXITY PPLX CEREBRAS DEEPINFRA SAMBANOVA NVIDIA MOONSHOT DASHSCOPE REPLICATE AI_GATEWAY CO_ AWS HF_";
 /// The endings of the variables with a key for models.
 const KEY_ENDINGS: [&str; 5] = ["_API_KEY", "_API_TOKEN", "_AUTH_TOKEN", "_AD_TOKEN", "_TOKEN_BEDROCK"];
-/// The credentials that serve other purposes too, so they only get a warning.
-const GENERAL_KEYS: [&str; 3] = ["AWS_ACCESS_KEY_ID", "GOOGLE_APPLICATION_CREDENTIALS", "HF_TOKEN"];
 /// The endings of the variables and attributes that have the address of an API, in lowercase.
 const BASE_ENDINGS: [&str; 4] = ["base_url", "api_base", "baseurl", "endpoint"];
 const ADDRESS_ATTRIBUTES: [&str; 5] =
@@ -33,35 +31,29 @@ const KEY_BYTES_MIN: usize = 16;
 const HELP: &str = "point the application at a mock model (docs/how-to/probe-your-service.md), or accept the cost \
     with `--allow-paid`";
 
-/// Fails if the application would inherit a provider's key without the address of a mock. Not every instrumentation
-/// records addresses, so the spans may never show it.
-pub(super) fn check_environment(environment: &Environment) -> Result<(), Failure> {
-    let hosts = |start: &str| -> Vec<String> {
-        let is_base = |name: &str| name.starts_with(start) && is_base(name) && !name.starts_with("OTEL_");
-        let bases = environment.iter().filter(|(name, url)| is_base(name) && !url.is_empty());
-        bases.map(|(_, url)| host_of(url)).collect()
+/// For requests to an application that the probe has not started, and that so has no placeholders. It may have this
+/// environment, so this fails if a provider has a key but no mock. Not every instrumentation records addresses, so the
+/// spans may never show it.
+pub(super) fn check_environment(options: &ProbeOptions) -> Result<(), Failure> {
+    let environment = inherited_environment();
+    let has_mock = |provider: &str| {
+        let is_own = |name: &str| name.to_uppercase().starts_with(provider) && is_base(name);
+        let bases = environment.iter().filter(|(name, url)| is_own(name) && !url.is_empty());
+        let hosts: Vec<String> = bases.map(|(_, url)| host_of(url)).collect();
+        !hosts.is_empty() && hosts.iter().all(|host| is_loopback(host))
     };
-    let has_mock = PROVIDERS.split(' ').flat_map(hosts).any(|host| is_loopback(&host));
-    for (name, key) in environment.iter().filter(|(_, key)| !key.is_empty()) {
-        let provider = PROVIDERS.split(' ').find(|provider| name.starts_with(provider));
-        let is_general = GENERAL_KEYS.contains(&name.as_str());
-        let is_key = is_general || KEY_ENDINGS.iter().any(|ending| name.ends_with(ending));
-        let Some(provider) = provider.filter(|_| is_key) else { continue };
-        let own = hosts(provider);
-        if !own.is_empty() && own.iter().all(|host| is_loopback(host)) {
-            continue;
-        }
-        let finding = format!("{name} is set, and no base URL of that provider is on this machine");
-        // A developer's shell has keys that the application does not use.
-        if is_general || key.len() < KEY_BYTES_MIN || has_mock && own.is_empty() {
-            eprint_text(format_args!("warning: {finding}; calls to it may cost money"));
-        } else {
-            return Err(
-                Failure::usage(format!("model calls may reach a paid provider: {finding}")).help(HELP)
-            );
-        }
+    let is_paid = |name: &str| {
+        KEY_ENDINGS.iter().any(|ending| name.ends_with(ending))
+            && PROVIDERS.split(' ').any(|provider| name.starts_with(provider) && !has_mock(provider))
+    };
+    match environment.iter().find(|(name, key)| key.len() >= KEY_BYTES_MIN && is_paid(&name.to_uppercase())) {
+        Some((name, _)) if !options.allow_paid => Err(Failure::usage(format!(
+            "the running application may reach a paid provider: {name} is set, and no base URL of that provider is on \
+             this machine"
+        ))
+        .help(format!("stop the application and name it after `--`, {HELP}"))),
+        _ => Ok(()),
     }
-    Ok(())
 }
 
 /// The host of a span that calls a known provider, or that calls a model on another machine.

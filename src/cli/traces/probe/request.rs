@@ -14,6 +14,7 @@ use ureq::http::{self, HeaderName, HeaderValue, Method, Uri};
 
 use super::address::{host_of, is_loopback, remote, resolve};
 use super::options::ProbeOptions;
+use super::placeholders::Placeholders;
 use super::spans::{traced_command, traceparent};
 use crate::cli::terminal::exit::Failure;
 
@@ -24,7 +25,7 @@ const UNREACHABLE: &str = "connection_failed";
 
 pub(super) enum Request {
     Http(Box<HttpRequest>),
-    Command(String),
+    Command(String, Placeholders),
 }
 
 pub(super) struct HttpRequest {
@@ -58,15 +59,15 @@ impl Reply {
 
 impl Request {
     /// Checks the options. Sends nothing.
-    pub(super) fn of(options: &ProbeOptions) -> Result<Request, Failure> {
+    pub(super) fn of(options: &ProbeOptions, placeholders: &Placeholders) -> Result<Request, Failure> {
         let Some(command) = &options.command else {
             return HttpRequest::of(options).map(|request| Request::Http(Box::new(request)));
         };
         let words = command.split(|one: char| one.is_whitespace() || "\"';|&()`".contains(one));
-        let urls = words.filter(|word| word.contains("http://") || word.contains("https://"));
+        let urls = words.filter(|word| has_url(word));
         match urls.map(host_of).find(|host| !is_loopback(host)) {
             Some(host) if !options.allow_remote => Err(remote(&host)),
-            _ => Ok(Request::Command(command.clone())),
+            _ => Ok(Request::Command(command.clone(), placeholders.clone())),
         }
     }
 
@@ -89,9 +90,8 @@ impl Request {
                     _ => "connection_lost",
                 })
             }),
-            Request::Command(text) => {
-                run(text, number, receiver, is_canceled).unwrap_or_else(|_| Reply::failed("not_started"))
-            }
+            Request::Command(text, placeholders) => run(text, placeholders, number, receiver, is_canceled)
+                .unwrap_or_else(|_| Reply::failed("not_started")),
         }
     }
 }
@@ -168,6 +168,10 @@ impl HttpRequest {
     }
 }
 
+pub(super) fn has_url(text: &str) -> bool {
+    text.contains("http://") || text.contains("https://")
+}
+
 /// Puts the number of a request in place of `{i}`, and of `${i}`, as a shell writes it.
 fn numbered(text: &str, number: u64) -> String {
     text.replace("${i}", "{i}").replace("{i}", &number.to_string())
@@ -201,8 +205,15 @@ fn encoded(path: &str) -> String {
     })
 }
 
-fn run(text: &str, number: u64, receiver: SocketAddr, is_canceled: &AtomicBool) -> io::Result<Reply> {
+fn run(
+    text: &str,
+    placeholders: &Placeholders,
+    number: u64,
+    receiver: SocketAddr,
+    is_canceled: &AtomicBool,
+) -> io::Result<Reply> {
     let mut command = traced_command("sh".as_ref(), receiver);
+    placeholders.apply(&mut command);
     command.args(["-c", &numbered(text, number)]);
     command.env("TRACEPARENT", traceparent(number)).stdout(Stdio::null());
     // The first request shows why a command does not work. The others would fill the screen.

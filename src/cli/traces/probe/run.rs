@@ -10,6 +10,7 @@ use rustix::process::{Resource, Rlimit, Signal, getrlimit, setrlimit};
 
 use super::clients::Clients;
 use super::options::ProbeOptions;
+use super::placeholders::Placeholders;
 use super::provider;
 use super::request::{Reply, Request};
 use super::spans::{Watcher, own_resource, request_span};
@@ -34,6 +35,7 @@ const SPARE_FILE_COUNT: u64 = 128;
 /// A probe in progress.
 pub(super) struct Run<'a> {
     options: &'a ProbeOptions,
+    placeholders: &'a Placeholders,
     /// The request, until the clients have it.
     request: Option<Request>,
     address: SocketAddr,
@@ -48,6 +50,7 @@ pub(super) struct Run<'a> {
 impl<'a> Run<'a> {
     pub(super) fn new(
         options: &'a ProbeOptions,
+        placeholders: &'a Placeholders,
         request: Request,
         address: SocketAddr,
         receiver: &'a Receiver,
@@ -55,7 +58,17 @@ impl<'a> Run<'a> {
         interrupts: Interrupts,
     ) -> Self {
         let (request, application, is_written) = (Some(request), None, Vec::new());
-        Run { options, request, address, receiver, watcher, interrupts, application, is_written }
+        Run {
+            options,
+            placeholders,
+            request,
+            address,
+            receiver,
+            watcher,
+            interrupts,
+            application,
+            is_written,
+        }
     }
 
     /// Runs all phases. The application has ended afterwards, even after a failure.
@@ -82,8 +95,9 @@ impl<'a> Run<'a> {
         let mut request = self.request.take().expect("a probe starts once");
         if self.options.url.is_some() && !self.options.application.is_empty() && request.connects() {
             eprint_text("warning: another program already listens at the URL, and will get the requests");
+            provider::check_environment(self.options)?;
         }
-        self.application = super::start(self.options, self.address)?;
+        self.application = super::start(self.options, self.address, self.placeholders)?;
         // The application must not inherit a higher limit than it usually has.
         allow_files(client_count as u64 + SPARE_FILE_COUNT)?;
         if !self.wait(deadline_ns, || request.connects())? {
