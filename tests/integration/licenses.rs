@@ -4,7 +4,7 @@ use std::fs;
 
 use ceiling_testing::in_repository;
 
-const FONTS: &str = "crates/raster/src/fonts";
+const FONTS: &str = "crates/charts/src/fonts";
 const SCRIPTS: &str = "crates/report/src/page/assets/licenses";
 
 fn text(path: &str) -> String {

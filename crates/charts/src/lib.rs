@@ -1,17 +1,17 @@
 //! Renders charts as SVG text or PNG bytes, using pure functions.
 //!
 //! Rendering has three stages. The caller describes a [`Chart`] in data values and units. Layout turns it into a
-//! private scene, which has the pixel position of every line and label. A painter then writes the scene as SVG or PNG.
-//! As a result, both formats look the same, and tests can check for clipped or overlapping text without decoding an
-//! image.
+//! private scene, which has the pixel position of every line and label. The scene is written as SVG, and
+//! `resvg` draws the PNG from that SVG. As a result, both formats look the same, and tests can check for clipped or
+//! overlapping text without decoding an image.
 //!
 //! Each module depends only on those listed before it: `description` (the public chart types), `values` (axis ranges,
 //! ticks and number formats), `canvas` (the scene and shared drawing elements), `lines`, `bars`, `intervals` and `map`
-//! (layouts), and `paint` (SVG and PNG output).
+//! (layouts), `svg` and `png_image` (output).
 //!
 //! This crate does not depend on the simulator. Callers pass numbers in base units (seconds, ratios, counts), select
-//! colors by topology index, and write the title. Output is reproducible byte for byte, because it uses no dates,
-//! system fonts or platform math functions.
+//! colors by topology index, and write the title. An SVG is reproducible byte for byte, because it uses no dates,
+//! system fonts or platform math functions. So is a PNG on one platform.
 //!
 //! ```
 //! use ceiling_charts::*;
@@ -32,21 +32,21 @@ mod description;
 mod intervals;
 mod lines;
 mod map;
-mod paint;
+mod png_image;
 #[cfg(test)]
 mod samples;
+mod svg;
 mod tiles;
 mod values;
 
 use canvas::scene::Scene;
 pub use description::*;
 pub use lines::{Overview, OverviewLine, SmallPanel};
-use paint::{png_image, svg};
 pub use tiles::{Tile, TileChart};
 
 /// Renders a chart as SVG text at its nominal size. The output is deterministic.
 pub fn render_svg(chart: &Chart) -> Result<String, ChartError> {
-    svg::render(&lay_out(chart)?, &chart.heading.title)
+    Ok(svg::render(&lay_out(chart)?, &chart.heading.title))
 }
 
 /// Returns a rendered chart as it would be if its source line began with `replacement` instead of `start`.
@@ -54,9 +54,9 @@ pub fn svg_with_source_start(rendered: &str, start: &str, replacement: &str) -> 
     svg::with_source_start(rendered, start, replacement)
 }
 
-/// Renders a chart as a PNG at twice its nominal size. The output is deterministic.
-pub fn render_png(chart: &Chart) -> Result<Vec<u8>, ChartError> {
-    png_image::render(&lay_out(chart)?)
+/// Draws the SVG of a chart as a PNG at twice its nominal size. The output is deterministic.
+pub fn render_png(svg: &str) -> Result<Vec<u8>, ChartError> {
+    png_image::render(svg)
 }
 
 /// Whether two rendered PNGs differ at most in their source lines.
@@ -67,7 +67,7 @@ pub fn is_same_png_above_source(one: &[u8], other: &[u8]) -> bool {
 /// Returns the distinct characters of `text` that no embedded font covers. A PNG shows them as boxes, while an SVG
 /// falls back to the viewer's fonts.
 pub fn lacking_letters(text: &str) -> String {
-    canvas::typography::unsupported_chars(text).into_iter().collect()
+    canvas::font::unsupported_chars(text).into_iter().collect()
 }
 
 /// Formats a value as charts do: `250 ms`, `1.5k`, `80 %`.

@@ -5,7 +5,7 @@ use crate::canvas::scene::{Anchor, Area, Ink, Position, Scene, Text};
 use crate::canvas::theme::{REGION, SUBTITLE, TICK, TITLE};
 use crate::canvas::typography::{Weight, shorten, width_px};
 use crate::description::{ChartError, Color, Heading, Size};
-use crate::paint::{png_image, svg};
+use crate::svg;
 
 const TILE_WIDTH_PX: f64 = 180.0;
 const TILE_HEIGHT_PX: f64 = 62.0;
@@ -43,10 +43,9 @@ pub struct Tile {
 }
 
 impl TileChart {
-    /// Renders the chart as SVG and as PNG, at a size that fits its tiles.
-    pub fn render(&self) -> Result<(String, Vec<u8>), ChartError> {
-        let scene = self.lay_out()?;
-        Ok((svg::render(&scene, &self.heading.title)?, png_image::render(&scene)?))
+    /// Renders the chart as SVG, at a size that fits its tiles.
+    pub fn svg(&self) -> Result<String, ChartError> {
+        Ok(svg::render(&self.lay_out()?, &self.heading.title))
     }
 
     fn lay_out(&self) -> Result<Scene, ChartError> {

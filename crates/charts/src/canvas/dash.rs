@@ -1,4 +1,4 @@
-//! Splits a line into dashes during layout, so that SVG and PNG have identical dashes.
+//! Splits a line into dashes.
 
 use crate::canvas::scene::Position;
 use crate::description::Stroke;

@@ -2,6 +2,7 @@
 
 pub(crate) mod caption;
 pub(crate) mod dash;
+pub(crate) mod font;
 pub(crate) mod frame;
 pub(crate) mod hatching;
 pub(crate) mod legend;

@@ -1,9 +1,6 @@
-//! Text measurement, wrapping and truncation.
+//! Text wrapping and truncation.
 
-pub(crate) use ceiling_raster::{Weight, unsupported_chars, width_px};
-
-/// The CSS font list for SVGs, whose viewers may not have Inter.
-pub(crate) const FAMILY: &str = "Inter, Helvetica Neue, Helvetica, Arial, sans-serif";
+pub(crate) use crate::canvas::font::{Weight, width_px};
 
 /// Wraps text at whitespace to fit `width_px_max`. A word that is wider than a whole line is shortened.
 pub(crate) fn wrap(text: &str, size_px: f64, weight: Weight, width_px_max: f64) -> Vec<String> {

@@ -82,7 +82,7 @@ pub enum ChartError {
         /// The number of rows times the number of columns.
         expected: usize,
     },
-    /// The drawing library reported a failure.
+    /// The SVG from which a PNG is drawn is invalid.
     #[error("drawing failed: {0}")]
     Drawing(String),
     /// The PNG encoder failed.

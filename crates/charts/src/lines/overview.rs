@@ -14,12 +14,12 @@ use crate::canvas::scene::{Anchor, Area, Position, Scene, Text};
 use crate::canvas::spread::{SPACING_PX, spread};
 use crate::canvas::theme::{SUBTITLE, TITLE};
 use crate::canvas::typography::{Weight, shorten, wrap};
-use crate::description::{Axis, ChartError, Heading, Key, LineChart, Panel, Series, Size};
+use crate::description::{Axis, Heading, Key, LineChart, Panel, Series, Size};
 use crate::lines::absent_rows::AbsentRows;
 use crate::lines::guides;
 use crate::lines::polylines::polylines;
 use crate::lines::ranges::{x_range, x_ticks, y_range};
-use crate::paint::{png_image, svg};
+use crate::svg;
 use crate::values::mapping::Mapping;
 use crate::values::ticks::ticks;
 
@@ -80,13 +80,8 @@ impl From<Panel> for SmallPanel {
 
 impl Overview {
     /// Renders the chart as SVG. A narrow chart, for a phone, has the notes below the large panel.
-    pub fn svg(&self, is_narrow: bool) -> Result<String, ChartError> {
+    pub fn svg(&self, is_narrow: bool) -> String {
         svg::render(&self.lay_out(is_narrow), &self.heading.title)
-    }
-
-    /// Renders the wide chart as PNG.
-    pub fn png(&self) -> Result<Vec<u8>, ChartError> {
-        png_image::render(&self.lay_out(false))
     }
 
     /// The height follows from the contents, so a first pass measures it.

@@ -114,7 +114,8 @@ fn svg_output_is_deterministic() {
 #[test]
 fn png_output_is_deterministic() {
     let (name, chart) = samples().remove(0);
-    assert_eq!(render_png(&chart).expect(name), render_png(&chart).expect(name));
+    let svg = render_svg(&chart).expect(name);
+    assert_eq!(render_png(&svg).expect(name), render_png(&svg).expect(name));
 }
 
 #[test]
@@ -140,7 +141,7 @@ fn special_characters_in_labels_are_escaped_in_svg() {
 #[test]
 fn a_png_has_twice_the_nominal_size() {
     let (_, chart) = samples().remove(0);
-    let png = render_png(&chart).expect("a sample is drawn");
+    let png = render_png(&render_svg(&chart).expect("a sample fits")).expect("a sample is drawn");
     let size_at = |from: usize| u32::from_be_bytes(png[from..from + 4].try_into().expect("four bytes"));
     assert_eq!((size_at(16), size_at(20)), (2 * chart.size.width_px, 2 * chart.size.height_px));
 }
@@ -167,7 +168,8 @@ fn gallery() {
     std::fs::create_dir_all(&directory).expect("the directory can be created");
     for (name, chart) in samples() {
         let path = |extension: &str| format!("{directory}/{name}.{extension}");
-        std::fs::write(path("svg"), render_svg(&chart).expect(name)).expect("the SVG is written");
-        std::fs::write(path("png"), render_png(&chart).expect(name)).expect("the PNG is written");
+        let svg = render_svg(&chart).expect(name);
+        std::fs::write(path("png"), render_png(&svg).expect(name)).expect("the PNG is written");
+        std::fs::write(path("svg"), svg).expect("the SVG is written");
     }
 }

@@ -19,7 +19,7 @@ use ceiling_wording::phrases::agents;
 
 use super::headline_chart;
 use super::panel_bars::sweep_bars;
-use super::pictures::{marked, rendered, titled, unsettled_key, with_question_as_title};
+use super::pictures::{marked, rendered, titled, unsettled_key, with_png, with_question_as_title};
 use super::rate_unit::{convert_map, convert_panel};
 use super::replicates::replicates;
 use super::sweep_axis::SweepAxis;
@@ -75,11 +75,7 @@ pub fn sweep_pictures(study: &SweepStudy<'_>) -> Result<(Vec<OutputFile>, Option
     let title = study.title();
     if let Some(mut best) = study.sweep().ranking_metric().and_then(|metric| charts.best(metric)) {
         best.heading.title = title.map_or(best.heading.title, str::to_owned);
-        let (svg, png) = best.render()?;
-        files.extend(
-            [("answer.svg", svg.into_bytes()), ("answer.png", png)]
-                .map(|(name, bytes)| OutputFile { name: name.to_owned(), bytes }),
-        );
+        files.extend(with_png("answer", best.svg()?)?);
     } else if let Some(answer) = answer.or_else(|| charts.answer(title.is_some())) {
         files.extend(rendered("answer", titled(answer, title))?);
     }

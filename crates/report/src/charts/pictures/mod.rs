@@ -66,12 +66,13 @@ pub(crate) fn titled_pictures(
     let overview = ceiling::overview(study, title);
     let is_answer = overview.is_some() && study.has_overview();
     if let Some(overview) = overview {
-        let (svg, png) = (overview.svg(false)?.into_bytes(), overview.png()?);
-        let names = ["ceiling"].into_iter().chain(is_answer.then_some("answer"));
-        for (name, (format, bytes)) in names.flat_map(|name| [(name, ("svg", &svg)), (name, ("png", &png))]) {
-            files.push(OutputFile { name: format!("{name}.{format}"), bytes: bytes.clone() });
+        let pair = with_png("ceiling", overview.svg(false))?;
+        files.extend(pair.clone());
+        if is_answer {
+            files
+                .extend(pair.map(|file| OutputFile { name: file.name.replace("ceiling", "answer"), ..file }));
         }
-        files.push(OutputFile { name: NARROW_CHART.to_owned(), bytes: overview.svg(true)?.into_bytes() });
+        files.push(OutputFile { name: NARROW_CHART.to_owned(), bytes: overview.svg(true).into_bytes() });
     } else if study.is_comparison() {
         files.extend(rendered("ceiling", titled(relabeled(study, supported::supported(study)), title))?);
     }
@@ -83,7 +84,7 @@ pub(crate) fn titled_pictures(
 
 /// Renders the overview chart as SVG, if the study has one.
 pub(crate) fn ceiling_svg(study: &RunStudy<'_>, title: Option<&str>, is_narrow: bool) -> Option<String> {
-    ceiling::overview(study, title)?.svg(is_narrow).ok()
+    Some(ceiling::overview(study, title)?.svg(is_narrow))
 }
 
 /// Renders the chart of a collapse as SVG, if a topology has one.
@@ -130,7 +131,12 @@ pub fn rendered(name: &str, mut chart: Chart) -> Result<[OutputFile; 2], ChartEr
             rendered => break rendered?,
         }
     };
-    let png = render_png(&chart)?;
+    with_png(name, svg)
+}
+
+/// Returns the files of a chart: its SVG, and the PNG that is drawn from it.
+pub(super) fn with_png(name: &str, svg: String) -> Result<[OutputFile; 2], ChartError> {
+    let png = render_png(&svg)?;
     Ok([
         OutputFile { name: format!("{name}.svg"), bytes: svg.into_bytes() },
         OutputFile { name: format!("{name}.png"), bytes: png },

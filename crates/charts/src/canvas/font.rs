@@ -1,7 +1,7 @@
-//! The embedded fonts, and the widths and outlines of their characters.
+//! The embedded fonts, and the widths of their characters.
 //!
-//! `fonts/` contains Inter 3.19, Regular and Semi Bold, from the Debian package `fonts-inter`, under the SIL Open Font
-//! License (`fonts/OFL.txt`). The fonts were subset with fonttools to Latin, Greek, Cyrillic and a few symbols:
+//! `src/fonts` contains Inter 3.19, Regular and Semi Bold, from the Debian package `fonts-inter`, under the SIL Open Font
+//! License (`OFL.txt`). The fonts were subset with fonttools to Latin, Greek, Cyrillic and a few symbols:
 //!
 //! ```text
 //! pyftsubset Inter-Regular.otf --layout-features='' --drop-tables+=GSUB,GPOS,GDEF,DSIG --no-hinting \
@@ -13,7 +13,7 @@
 //! ```
 //!
 //! DejaVu Sans is the fallback for rarer characters of these scripts, combining accents, Armenian, Georgian and more
-//! symbols. It comes from the Debian package `fonts-dejavu-core`, has its own license (`fonts/DejaVu-LICENSE.txt`), and
+//! symbols. It comes from the Debian package `fonts-dejavu-core`, has its own license (`DejaVu-LICENSE.txt`), and
 //! was subset in the same way to these ranges:
 //!
 //! ```text
@@ -29,14 +29,13 @@ use std::sync::LazyLock;
 
 use ttf_parser::{Face, GlyphId};
 
-use crate::outline::contours;
+pub(crate) static REGULAR_FILE: &[u8] = include_bytes!("../fonts/Inter-Regular.subset.otf");
+pub(crate) static SEMIBOLD_FILE: &[u8] = include_bytes!("../fonts/Inter-SemiBold.subset.otf");
+pub(crate) static FALLBACK_FILE: &[u8] = include_bytes!("../fonts/DejaVuSans.subset.ttf");
 
-static REGULAR: LazyLock<Face<'static>> =
-    LazyLock::new(|| embedded(include_bytes!("fonts/Inter-Regular.subset.otf")));
-static SEMIBOLD: LazyLock<Face<'static>> =
-    LazyLock::new(|| embedded(include_bytes!("fonts/Inter-SemiBold.subset.otf")));
-static FALLBACK: LazyLock<Face<'static>> =
-    LazyLock::new(|| embedded(include_bytes!("fonts/DejaVuSans.subset.ttf")));
+static REGULAR: LazyLock<Face<'static>> = LazyLock::new(|| embedded(REGULAR_FILE));
+static SEMIBOLD: LazyLock<Face<'static>> = LazyLock::new(|| embedded(SEMIBOLD_FILE));
+static FALLBACK: LazyLock<Face<'static>> = LazyLock::new(|| embedded(FALLBACK_FILE));
 
 /// Font units per em, for Inter and for DejaVu Sans.
 const EM: f64 = 2816.0;
@@ -47,19 +46,11 @@ const UNSUPPORTED_EM: [f64; 2] = [0.65, 1.0];
 
 /// A font weight.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Weight {
+pub(crate) enum Weight {
     /// For most text.
     Regular,
     /// For titles.
     Semibold,
-}
-
-/// A glyph in a line of text. Coordinates are in em, and y points up from the baseline.
-pub(crate) struct Glyph {
-    /// The offset from the start of the line.
-    pub(crate) left: f64,
-    /// The closed outlines. Holes have the opposite winding.
-    pub(crate) contours: Vec<Vec<(f64, f64)>>,
 }
 
 fn embedded(bytes: &'static [u8]) -> Face<'static> {
@@ -74,7 +65,7 @@ fn font(weight: Weight) -> &'static Face<'static> {
 }
 
 /// Returns the width of `text`.
-pub fn width_px(text: &str, size_px: f64, weight: Weight) -> f64 {
+pub(crate) fn width_px(text: &str, size_px: f64, weight: Weight) -> f64 {
     let font = font(weight);
     text.chars().map(|character| advance(font, character)).sum::<f64>() * size_px
 }
@@ -88,10 +79,13 @@ fn glyph(font: &'static Face<'static>, character: char) -> Option<(&'static Face
 }
 
 /// Returns the characters of `text` that no embedded font covers.
-pub fn unsupported_chars(text: &str) -> BTreeSet<char> {
-    text.chars()
-        .filter(|character| !character.is_control() && glyph(&REGULAR, *character).is_none())
-        .collect()
+pub(crate) fn unsupported_chars(text: &str) -> BTreeSet<char> {
+    text.chars().filter(|character| !character.is_control() && !is_supported(*character)).collect()
+}
+
+/// Whether an embedded font has the character.
+pub(crate) fn is_supported(character: char) -> bool {
+    glyph(&REGULAR, character).is_some()
 }
 
 /// Returns a character's advance width, in em.
@@ -100,33 +94,6 @@ fn advance(font: &'static Face<'static>, character: char) -> f64 {
         None => UNSUPPORTED_EM[usize::from(character.len_utf8() > 2)],
         Some((font, em, glyph)) => f64::from(font.glyph_hor_advance(glyph).unwrap_or(0)) / em,
     }
-}
-
-/// Returns the positioned glyph outlines for a line of text.
-pub(crate) fn glyphs(text: &str, weight: Weight) -> Vec<Glyph> {
-    let font = font(weight);
-    let mut left = 0.0;
-    let to_glyph = |character: char| {
-        let width = advance(font, character);
-        let contours = match glyph(font, character) {
-            None => empty_box(width),
-            Some((font, em, glyph)) => contours(font, glyph, em),
-        };
-        left += width;
-        Glyph { left: left - width, contours }
-    };
-    text.chars().map(to_glyph).collect()
-}
-
-/// Returns the outline of the box that replaces an unsupported character.
-fn empty_box(width: f64) -> Vec<Vec<(f64, f64)>> {
-    const LINE: f64 = 0.06;
-    let corners = |inset: f64| {
-        let (left, right) = (0.08 + inset, width - 0.08 - inset);
-        [(left, inset), (right, inset), (right, 0.72 - inset), (left, 0.72 - inset)]
-    };
-    let hole = corners(LINE).into_iter().rev().collect();
-    vec![corners(0.0).to_vec(), hole]
 }
 
 #[cfg(test)]
@@ -155,16 +122,5 @@ mod tests {
         assert_eq!(width("e\u{301}"), width("e"));
         assert_eq!(unsupported_chars("ἀρχή ǎ e\u{301} ★ Ђ Việt\n"), BTreeSet::new());
         assert_eq!(unsupported_chars("中 hub 中"), BTreeSet::from(['中']));
-    }
-
-    #[test]
-    fn hole_in_a_glyph_has_the_opposite_winding() {
-        let area = |contour: &Vec<(f64, f64)>| {
-            let next = contour.iter().cycle().skip(1);
-            contour.iter().zip(next).map(|(one, other)| one.0 * other.1 - other.0 * one.1).sum::<f64>()
-        };
-        let glyph = glyphs("O", Weight::Regular).remove(0);
-        let areas: Vec<f64> = glyph.contours.iter().map(area).collect();
-        assert!(areas.len() == 2 && areas[0] * areas[1] < 0.0, "{areas:?}");
     }
 }
