@@ -60,6 +60,7 @@ impl Results {
                 &self.runs(runs),
                 runs.precision.as_ref(),
                 memory_bytes_max(),
+                1,
             )?
             .0),
             Found::Ceilings(rows) => outputs::ceiling_files(&self.study, &self.ceilings(rows)),

@@ -8,9 +8,7 @@ pub use crate::charts::ceilings::ceiling_pictures;
 #[cfg(feature = "charts")]
 pub use crate::charts::pictures::rendered;
 #[cfg(feature = "charts")]
-pub use crate::charts::pictures::{pictures, sensitivity_pictures, time_parts_pictures};
-#[cfg(feature = "charts")]
-pub use crate::charts::sweep_pictures::sweep_pictures;
+pub use crate::charts::pictures::{sensitivity_pictures, time_parts_pictures};
 pub use crate::data::ceilings::{
     ceilings, ceilings_csv, ceilings_json, crossings, crossovers, evaluations, evaluations_csv,
 };

@@ -139,6 +139,7 @@ pub(in crate::cli) fn merge(options: &MergeOptions) -> Outcome {
         is_quiet: options.quiet,
         is_verbose: options.verbose,
         opens_page: false,
+        job_count: 1,
     };
     let mut expectations = Expectations::default();
     write_results(&input, &runs, &target, &mut expectations)?;

@@ -36,7 +36,7 @@ pub(super) fn files(
                 session.run(&RunSettings::default()).map_err(|error| failed_in(&input.loaded, error))?;
             let study = SweepStudy::new(&input.loaded, &runs);
             let files =
-                outputs::run_files(input, &study, None, memory_bytes_max()).map_err(Failure::internal)?;
+                outputs::run_files(input, &study, None, memory_bytes_max(), 1).map_err(Failure::internal)?;
             let overview =
                 (!study.is_swept() && study.first().has_overview()).then(|| overview(&study) + "\n");
             (files.0, overview.unwrap_or_default() + &study.table())

@@ -57,8 +57,8 @@ fn run_all(options: &RunOptions, cluster: Option<&dyn Cluster>) -> Outcome {
             directories[one].path(),
         ));
     }
+    let job_count = options.jobs.map_or_else(default_job_count, std::num::NonZeroUsize::get);
     if options.dry_run {
-        let job_count = options.jobs.map_or_else(default_job_count, std::num::NonZeroUsize::get);
         let is_precise = options.precision.is_some();
         let mut all = inputs.iter();
         return all.try_for_each(|input| dry_run(input, &options.topology, job_count, is_precise));
@@ -87,6 +87,7 @@ fn run_all(options: &RunOptions, cluster: Option<&dyn Cluster>) -> Outcome {
             is_quiet: options.quiet,
             is_verbose: options.verbose,
             opens_page: options.open,
+            job_count,
         };
         let runs = run_one(input, &caches[index], cluster, &target, options)?;
         write_results(input, &runs, &target, &mut expectations)?;

@@ -41,6 +41,8 @@ pub(in crate::cli) struct Target<'a> {
     pub(in crate::cli) is_verbose: bool,
     /// Whether to show the page in a browser.
     pub(in crate::cli) opens_page: bool,
+    /// The most threads that draw charts.
+    pub(in crate::cli) job_count: usize,
 }
 
 /// Writes the files of a scenario, prints its table, and adds the verdicts on its expectations to `expectations`.
@@ -50,11 +52,11 @@ pub(in crate::cli) fn write_results(
     target: &Target<'_>,
     expectations: &mut Expectations,
 ) -> Outcome {
-    let Target { path, directory, interrupt, format, is_quiet, is_verbose, opens_page } = target;
+    let Target { path, directory, interrupt, format, is_quiet, is_verbose, opens_page, job_count } = target;
     let results = &runs.cells;
     let precision = runs.precision.as_ref();
     let study = SweepStudy::new(&input.loaded, runs);
-    let files = outputs::run_files(input, &study, precision, memory_bytes_max());
+    let files = outputs::run_files(input, &study, precision, memory_bytes_max(), *job_count);
     let (files, note) = files.map_err(Failure::internal)?;
     let names: Vec<&str> = files.iter().map(|file| &*file.name).collect();
     let write = || directory.write(&files).map(|_| write_page(directory.path(), input, &names));

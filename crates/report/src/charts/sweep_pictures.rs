@@ -19,7 +19,7 @@ use ceiling_wording::phrases::agents;
 
 use super::headline_chart;
 use super::panel_bars::sweep_bars;
-use super::pictures::{marked, rendered, titled, unsettled_key, with_png, with_question_as_title};
+use super::pictures::{fitted_svg, marked, svg_file, titled, unsettled_key, with_question_as_title};
 use super::rate_unit::{convert_map, convert_panel};
 use super::replicates::replicates;
 use super::sweep_axis::SweepAxis;
@@ -35,12 +35,9 @@ use crate::studies::{RunStudy, SweepStudy};
 /// The most agent counts that each get a panel.
 const SIZES_MAX: usize = 3;
 
-/// Renders the charts of a sweep, each as SVG and PNG. If the sweep is too large to draw, returns a note instead.
+/// Renders the charts of a sweep as SVG. If the sweep is too large to draw, returns a note instead.
 /// Returns neither if nothing is swept.
-///
-/// # Errors
-/// Fails if a chart cannot be drawn.
-pub fn sweep_pictures(study: &SweepStudy<'_>) -> Result<(Vec<OutputFile>, Option<String>), ChartError> {
+pub(crate) fn sweep_svgs(study: &SweepStudy<'_>) -> Result<(Vec<OutputFile>, Option<String>), ChartError> {
     let axes = study.loaded.axes();
     let sweep_panels = match sweep_panels(study.loaded) {
         Ok(sweep_panels) => sweep_panels,
@@ -75,17 +72,17 @@ pub fn sweep_pictures(study: &SweepStudy<'_>) -> Result<(Vec<OutputFile>, Option
     let title = study.title();
     if let Some(mut best) = study.sweep().ranking_metric().and_then(|metric| charts.best(metric)) {
         best.heading.title = title.map_or(best.heading.title, str::to_owned);
-        files.extend(with_png("answer", best.svg()?)?);
+        files.push(svg_file("answer", best.svg()?));
     } else if let Some(answer) = answer.or_else(|| charts.answer(title.is_some())) {
-        files.extend(rendered("answer", titled(answer, title))?);
+        files.push(fitted_svg("answer", titled(answer, title))?);
     }
     for (name, chart) in SUBJECTS.iter().flat_map(|subject| charts.charts(subject)) {
         if !matches!(&chart.body, Body::Lines(lines) if !lines.panels.iter().any(Panel::shows_something)) {
-            files.extend(rendered(&name, chart)?);
+            files.push(fitted_svg(&name, chart)?);
         }
     }
     if let Some(map) = map {
-        files.extend(rendered("map", map)?);
+        files.push(fitted_svg("map", map)?);
     }
     Ok((files, None))
 }

@@ -12,9 +12,9 @@ use ceiling_wording::recovery;
 #[cfg(feature = "charts")]
 use crate::charts::ceilings::ceiling_pictures;
 #[cfg(feature = "charts")]
-use crate::charts::pictures::{sensitivity_pictures, time_parts_pictures, titled_pictures};
+use crate::charts::pictures::{run_svgs, sensitivity_pictures, time_parts_pictures, with_pngs};
 #[cfg(feature = "charts")]
-use crate::charts::sweep_pictures::sweep_pictures;
+use crate::charts::sweep_pictures::sweep_svgs;
 use crate::data::ceilings::{ceilings, crossings, crossovers, evaluations};
 use crate::data::dataset::Dataset;
 use crate::data::decisions::decisions;
@@ -40,7 +40,7 @@ use crate::text::tiles::Tiles;
 pub type NamedTable = (&'static str, Dataset);
 
 /// Builds the files of `ceiling run`, with a note if charts were skipped. `memory_bytes` is the peak memory of the
-/// process, if known.
+/// process, if known. The charts are drawn on up to `job_count` threads.
 ///
 /// # Errors
 /// Fails if a chart cannot be drawn.
@@ -49,9 +49,10 @@ pub fn run_files(
     runs: &SweepStudy<'_>,
     precision: Option<&Precision>,
     memory_bytes: Option<u64>,
+    job_count: usize,
 ) -> Result<(Vec<OutputFile>, Option<String>), StudyError> {
     let mut files = written(run_tables(runs, memory_bytes));
-    let (charts, note) = run_charts(runs, &for_charts(study, runs.loaded.base()))?;
+    let (charts, note) = run_charts(runs, &for_charts(study, runs.loaded.base()), job_count)?;
     files.extend(charts);
     let files = with_lengths_of_sweep(with_manifest(&runs.first(), &study.traces, precision, files), runs);
     let files = with_value(files, CEILINGS_KEY, serde_json::json!(runs.saved_ceilings()));
@@ -175,13 +176,14 @@ pub fn explanation_tables(cells: &RunStudy<'_>, sensitivities: Option<&[Sensitiv
 fn run_charts(
     study: &SweepStudy<'_>,
     named: &Loaded,
+    job_count: usize,
 ) -> Result<(Vec<OutputFile>, Option<String>), StudyError> {
     let charts = if study.is_swept() {
-        sweep_pictures(study)
+        sweep_svgs(study)
     } else {
-        titled_pictures(&RunStudy { loaded: named, ..study.first() }, study.title())
-            .map(|files| (files, None))
+        run_svgs(&RunStudy { loaded: named, ..study.first() }, study.title()).map(|files| (files, None))
     };
+    let charts = charts.and_then(|(svgs, note)| Ok((with_pngs(&svgs, job_count)?, note)));
     let note = || {
         Some(
             "no charts: the results do not fit in a chart; select fewer topologies with `--topology`"
@@ -223,6 +225,7 @@ fn explanation_charts(
 fn run_charts(
     _study: &SweepStudy<'_>,
     _named: &Loaded,
+    _job_count: usize,
 ) -> Result<(Vec<OutputFile>, Option<String>), StudyError> {
     Ok((Vec::new(), None))
 }

@@ -29,6 +29,8 @@ mod throughput;
 mod timeline;
 mod traffic;
 
+use std::collections::BTreeSet;
+
 pub(super) use answer::{titled, with_question_as_title};
 pub(super) use by_agent_count::{marked, unsettled_key};
 use ceiling_charts::{
@@ -36,6 +38,7 @@ use ceiling_charts::{
 };
 use ceiling_scenario::Scenario;
 use ceiling_study::answer::Load;
+use ceiling_study::run::each_on_threads;
 use ceiling_wording::loads;
 use ceiling_wording::terms::Terms;
 
@@ -49,35 +52,21 @@ pub(super) use provider::TITLE_OF_MODELS;
 pub(super) use recovery::recovery_chart;
 pub use sensitivity::sensitivity_pictures;
 
-/// Renders the charts of `study`, each as SVG and PNG.
-///
-/// # Errors
-/// Fails if a chart cannot be drawn.
-pub fn pictures(study: &RunStudy<'_>) -> Result<Vec<OutputFile>, ChartError> {
-    titled_pictures(study, None)
-}
-
-/// Like [`pictures`], with the `title` of the charts `ceiling` and `answer`.
-pub(crate) fn titled_pictures(
-    study: &RunStudy<'_>,
-    title: Option<&str>,
-) -> Result<Vec<OutputFile>, ChartError> {
+/// Renders the charts of `study` as SVG, with the `title` of the charts `ceiling` and `answer`.
+pub(crate) fn run_svgs(study: &RunStudy<'_>, title: Option<&str>) -> Result<Vec<OutputFile>, ChartError> {
     let mut files = Vec::new();
     let overview = ceiling::overview(study, title);
     let is_answer = overview.is_some() && study.has_overview();
     if let Some(overview) = overview {
-        let pair = with_png("ceiling", overview.svg(false))?;
-        files.extend(pair.clone());
-        if is_answer {
-            files
-                .extend(pair.map(|file| OutputFile { name: file.name.replace("ceiling", "answer"), ..file }));
-        }
+        let svg = overview.svg(false);
+        let names = ["ceiling"].into_iter().chain(is_answer.then_some("answer"));
+        files.extend(names.map(|name| svg_file(name, svg.clone())));
         files.push(OutputFile { name: NARROW_CHART.to_owned(), bytes: overview.svg(true).into_bytes() });
     } else if study.is_comparison() {
-        files.extend(rendered("ceiling", titled(relabeled(study, supported::supported(study)), title))?);
+        files.push(fitted_svg("ceiling", titled(relabeled(study, supported::supported(study)), title))?);
     }
     for (name, chart) in charts(study).into_iter().filter(|(name, _)| !is_answer || *name != "answer") {
-        files.extend(rendered(name, titled(chart, title.filter(|_| name == "answer")))?);
+        files.push(fitted_svg(name, titled(chart, title.filter(|_| name == "answer")))?);
     }
     Ok(files)
 }
@@ -114,11 +103,18 @@ pub(crate) fn cost_pictures(study: &RunStudy<'_>) -> Result<Vec<OutputFile>, Cha
     Ok(files.into_iter().flatten().collect())
 }
 
-/// Renders a chart as SVG and PNG, enlarging it if the labels leave too little space for the plot.
+/// Renders a chart as SVG and PNG.
 ///
 /// # Errors
 /// Fails if the chart cannot be drawn.
-pub fn rendered(name: &str, mut chart: Chart) -> Result<[OutputFile; 2], ChartError> {
+pub fn rendered(name: &str, chart: Chart) -> Result<[OutputFile; 2], ChartError> {
+    let svg = fitted_svg(name, chart)?;
+    let png = png_file(&svg, render_png(&String::from_utf8_lossy(&svg.bytes))?);
+    Ok([svg, png])
+}
+
+/// Renders a chart as SVG, enlarging it if the labels leave too little space for the plot.
+pub(super) fn fitted_svg(name: &str, mut chart: Chart) -> Result<OutputFile, ChartError> {
     let Size { width_px, height_px } = chart.size;
     if width_px.max(height_px) > 2 * SIDE_PX_MAX {
         return Err(ChartError::NoRoom { width_px, height_px });
@@ -131,17 +127,36 @@ pub fn rendered(name: &str, mut chart: Chart) -> Result<[OutputFile; 2], ChartEr
             rendered => break rendered?,
         }
     };
-    with_png(name, svg)
+    Ok(svg_file(name, svg))
 }
 
-/// Returns the files of a chart: its SVG, and the PNG that is drawn from it.
-pub(super) fn with_png(name: &str, svg: String) -> Result<[OutputFile; 2], ChartError> {
-    let png = render_png(&svg)?;
-    Ok([
-        OutputFile { name: format!("{name}.svg"), bytes: svg.into_bytes() },
-        OutputFile { name: format!("{name}.png"), bytes: png },
-    ])
+/// Adds its PNG after each SVG, except the narrow chart. Draws on up to `job_count` threads, and equal charts once.
+pub(crate) fn with_pngs(svgs: &[OutputFile], job_count: usize) -> Result<Vec<OutputFile>, ChartError> {
+    let wide = svgs.iter().filter(|svg| svg.name != NARROW_CHART);
+    let distinct = Vec::from_iter(wide.map(|svg| &svg.bytes).collect::<BTreeSet<_>>());
+    let draw = |index: usize| render_png(&String::from_utf8_lossy(distinct[index]));
+    let pngs = each_on_threads(job_count.min(DRAWING_THREADS_MAX), distinct.len(), draw)
+        .map_err(|error| ChartError::Drawing(error.to_string()))?;
+    let pngs = pngs.into_iter().collect::<Result<Vec<_>, _>>()?;
+    let mut files = Vec::new();
+    for svg in svgs {
+        files.push(svg.clone());
+        files
+            .extend(distinct.binary_search(&&svg.bytes).ok().map(|index| png_file(svg, pngs[index].clone())));
+    }
+    Ok(files)
 }
+
+pub(super) fn svg_file(name: &str, svg: String) -> OutputFile {
+    OutputFile { name: format!("{name}.svg"), bytes: svg.into_bytes() }
+}
+
+fn png_file(svg: &OutputFile, bytes: Vec<u8>) -> OutputFile {
+    OutputFile { name: format!("{}png", svg.name.trim_end_matches("svg")), bytes }
+}
+
+/// Each thread holds the pixels of a chart, which can take hundreds of megabytes.
+const DRAWING_THREADS_MAX: usize = 4;
 
 /// A chart is not enlarged further once a side reaches this size.
 const SIDE_PX_MAX: u32 = 8_000;
