@@ -62,7 +62,7 @@ impl Plan {
     }
 
     fn text(&self) -> String {
-        plan_text(&self.plan)
+        plan_text(&self.plan).to_string()
     }
 
     fn json(&self) -> String {

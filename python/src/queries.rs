@@ -58,7 +58,7 @@ impl FittedQueries {
 
     /// The summary that `ceiling import` prints.
     fn text(&self) -> String {
-        self.0.text()
+        self.0.text().to_string()
     }
 
     /// The summary as JSON.

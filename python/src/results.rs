@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use ceiling_report::outputs::{NamedTable, ceiling_tables, explanation_tables, run_tables};
 use ceiling_report::report::{
-    CeilingStudy, OutputDirectory, OutputFile, SweepStudy, brief_ceiling_table, ceiling_table,
+    CeilingStudy, OutputDirectory, OutputFile, SweepStudy, brief_ceiling_table, ceiling_answers,
     explanation_json, explanation_table, run_answers, sensitivity_table,
 };
 use ceiling_report::{outputs, report};
@@ -86,12 +86,8 @@ impl Results {
     /// The answer, with a verdict and its rows for each topology.
     fn answer(&self) -> String {
         match &self.found {
-            Found::Runs(runs) => run_answers(&self.runs(runs)),
-            Found::Ceilings(rows) => {
-                let table = ceiling_table(&self.ceilings(rows));
-                let sentences = table.lines().take_while(|line| !line.is_empty());
-                sentences.map(|line| format!("{line}\n")).collect()
-            }
+            Found::Runs(runs) => run_answers(&self.runs(runs)).to_string(),
+            Found::Ceilings(rows) => ceiling_answers(&self.ceilings(rows)).to_string(),
             Found::Explanation { cells, .. } => {
                 let explanation = explanation_json(&self.cells(cells));
                 let field = |name| {
@@ -123,14 +119,18 @@ impl Results {
             Found::Runs(runs) => {
                 let runs = self.runs(runs);
                 let answers = run_answers(&runs);
-                if answers.is_empty() { runs.table() } else { format!("{answers}\n{}", runs.table()) }
+                if answers.is_empty() {
+                    runs.table().to_string()
+                } else {
+                    format!("{answers}\n{}", runs.table())
+                }
             }
-            Found::Ceilings(rows) => brief_ceiling_table(&self.ceilings(rows)),
+            Found::Ceilings(rows) => brief_ceiling_table(&self.ceilings(rows)).to_string(),
             Found::Explanation { cells, sensitivities } => {
                 let study = self.cells(cells);
                 match sensitivities {
                     Some(all) => format!("{}\n{}", explanation_table(&study), sensitivity_table(&study, all)),
-                    None => explanation_table(&study),
+                    None => explanation_table(&study).to_string(),
                 }
             }
         }

@@ -64,6 +64,6 @@ impl Ceilings<'_> {
 
     /// The text that `ceiling find` prints.
     pub fn answer(&self) -> String {
-        ceiling_table(&self.0)
+        ceiling_table(&self.0).to_string()
     }
 }

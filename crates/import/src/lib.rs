@@ -75,7 +75,7 @@ pub use self::{
     import::{HOLDOUT_MAX, Import},
     read::formats::Format,
     read::record::{LeftOut, MeasuredLoad, Name, Names, Record, Span, SpanKind},
-    report::{Imported, told, told_to_programs},
+    report::{Imported, import_report, told, told_to_programs},
     requests::load::Arrivals,
     scenario::{ImportedScenario, Parameter},
     summary::Assumption,

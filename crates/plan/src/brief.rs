@@ -3,7 +3,7 @@
 use ceiling_numbers::rough_percent;
 use ceiling_study::answer::Note;
 use ceiling_study::judge::{Rank, StoredCaveat, StoredHeading};
-use ceiling_wording::columns::aligned;
+use ceiling_wording::document::{Document, Table};
 use ceiling_wording::form::{Brief, Entry, Form};
 use ceiling_wording::notation::Notation;
 use ceiling_wording::verdict::Line;
@@ -17,28 +17,29 @@ use crate::{CapacityPlan, PlanVerdict, Section};
 const LINE_COUNT_MAX: usize = 24;
 
 /// The text that `ceiling plan` prints without `--verbose`.
-pub fn plan_brief(plan: &CapacityPlan) -> String {
+pub fn plan_brief(plan: &CapacityPlan) -> Document {
     let table = match &plan.table {
-        Some(_) => plan.comparison().aligned(),
-        None if plan.evidence.is_contradicted => String::new(),
+        Some(_) => plan.comparison().to_table(),
+        None if plan.evidence.is_contradicted => Document::default(),
         None => table(plan),
     };
     let form = form(plan);
-    let fits = |brief: &Brief| brief.text.lines().count() + table.lines().count() + 3 <= LINE_COUNT_MAX;
+    let fits = |brief: &Brief| brief.text.line_count() + table.line_count() + 3 <= LINE_COUNT_MAX;
     let brief = (0..LINE_COUNT_MAX)
         .rev()
         .map(|count| form.within(count))
         .find(fits)
         .unwrap_or_else(|| form.within(0));
-    let gap = if table.is_empty() { "" } else { "\n" };
-    let designs = plan.designs(false).map(|section| designs(&section)).unwrap_or_default();
-    format!("{}\n{table}{gap}{designs}{}", brief.text, brief.footer("all limits, checks and assumptions"))
+    let footer = brief.footer("all limits, checks and assumptions");
+    let mut parts = vec![brief.text, table];
+    parts.extend(plan.designs(false).iter().flat_map(designs));
+    parts.push(footer.into());
+    Document::separated(parts.into_iter().filter(|part| !part.is_empty()))
 }
 
 /// The recommendation, and then its table.
-fn designs(section: &Section) -> String {
-    let table = if section.table.is_empty() { String::new() } else { section.aligned() + "\n" };
-    format!("{}\n\n{table}", section.sentences.join("\n  "))
+fn designs(section: &Section) -> [Document; 2] {
+    [section.sentences.join("\n  ").into(), section.to_table()]
 }
 
 fn form(plan: &CapacityPlan) -> Form {
@@ -122,7 +123,7 @@ fn unknowns(plan: &CapacityPlan) -> Vec<Entry> {
 }
 
 /// Today's load, the target and the target after the first change, with the columns that have values.
-fn table(plan: &CapacityPlan) -> String {
+fn table(plan: &CapacityPlan) -> Document {
     let bottleneck = plan.limits.first();
     let today = (plan.today != plan.target)
         .then(|| ("today", plan.today, &plan.at_today, bottleneck.map(|limit| limit.utilization_today)));
@@ -158,7 +159,7 @@ fn table(plan: &CapacityPlan) -> String {
             .filter(is_used)
             .map(|column| or_missing(row[column].clone()))
             .chain([String::new()])
-            .collect()
+            .collect::<Vec<String>>()
     };
-    aligned(&[&header].into_iter().chain(&rows).map(line).collect::<Vec<Vec<String>>>(), &[true])
+    Table::new([&header].into_iter().chain(&rows).map(line), &[true]).into()
 }

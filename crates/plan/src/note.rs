@@ -4,13 +4,13 @@ use ceiling_numbers::{rough_percent, rounded};
 use ceiling_study::analysis::ScalingTable;
 use ceiling_study::answer::{Gap, Note, Row};
 use ceiling_study::judge::{Effect, ForecastChecks, INPUT, NeedSubject, Rank, Support};
+use ceiling_wording::document::LabeledText;
 use ceiling_wording::flags::flags;
 use ceiling_wording::form::Entry;
 use ceiling_wording::gaps::{self, OpenQuestion};
 use ceiling_wording::notes::NoteRecord;
 use ceiling_wording::notes::values::{self, load, number};
 use ceiling_wording::phrases::{integer, sentence_case};
-use ceiling_wording::rows::with_flags;
 use ceiling_wording::terms::Terms;
 use ceiling_wording::{forecast, scaling_table};
 
@@ -79,9 +79,9 @@ impl PlanNote {
         match self {
             PlanNote::AssumedToday { .. }
             | PlanNote::Unknown { gap: Gap::AssumedValues { .. } | Gap::AssumedCount { .. } } => {
-                entry.in_row(Row::Assumed, self.words(terms))
+                entry.in_row(Row::Assumed, LabeledText::new(self.words(terms)))
             }
-            PlanNote::NeededQuotas { .. } => entry.in_row(Row::Why, self.words(terms)),
+            PlanNote::NeededQuotas { .. } => entry.in_row(Row::Why, LabeledText::new(self.words(terms))),
             _ => entry,
         }
     }
@@ -90,7 +90,8 @@ impl PlanNote {
     pub(crate) fn fix(&self, terms: &Terms) -> Option<Entry> {
         let PlanNote::Change { settings, reaches: Support::Supported, .. } = self else { return None };
         (!settings.is_empty()).then(|| {
-            self.entry(terms).in_row(Row::Fix, with_flags(&flags(settings, None), &self.words(terms)))
+            self.entry(terms)
+                .in_row(Row::Fix, LabeledText::with_flags(flags(settings, None), self.words(terms)))
         })
     }
 

@@ -5,6 +5,7 @@ use ceiling_numbers::rough_percent;
 use ceiling_study::analysis::Estimate;
 use ceiling_study::answer::{Interval, Note};
 use ceiling_study::judge::StoredHeading;
+use ceiling_wording::document::{Document, Table};
 use ceiling_wording::gaps::times;
 use ceiling_wording::notation::{Notation, money};
 use ceiling_wording::notes::words;
@@ -48,12 +49,11 @@ impl Section {
         Section { title, table: header.into_iter().chain(rows).collect(), text_column_count: 1, sentences }
     }
 
-    /// Its table as text.
-    pub(crate) fn aligned(&self) -> String {
+    /// Its table, which is empty without rows.
+    pub(crate) fn to_table(&self) -> Document {
         // The last column is aligned to the left, so an empty one follows the numbers.
-        let table: Vec<Vec<String>> =
-            self.table.iter().map(|row| [&row[..], &[String::new()]].concat()).collect();
-        ceiling_wording::columns::aligned(&table, &vec![true; self.text_column_count.max(1)])
+        let rows = self.table.iter().map(|row| row.iter().cloned().chain([String::new()]));
+        Table::new(rows, &vec![true; self.text_column_count.max(1)]).into()
     }
 
     pub(crate) fn of_sentences(title: &'static str, sentences: Vec<String>) -> Section {

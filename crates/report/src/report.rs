@@ -37,7 +37,7 @@ pub use crate::studies::latency_components::latency_part_names;
 pub use crate::studies::{CeilingStudy, Derived, RunStudy, SweepStudy};
 pub use crate::text::annotation::{Annotation, Severity};
 pub use crate::text::answer::{preliminary_answers, run_answers};
-pub use crate::text::ceilings::{brief_ceiling_table, ceiling_table, verbose_ceiling_table};
+pub use crate::text::ceilings::{brief_ceiling_table, ceiling_answers, ceiling_table, verbose_ceiling_table};
 pub use crate::text::cell_list::CellList;
 pub use crate::text::claims::{CLAIMS_TITLE, TestedScenario, claims_markdown};
 pub use crate::text::comparison::report::ComparisonReport;
@@ -47,7 +47,6 @@ pub use crate::text::coverage::{Coverage, CoverageSearch, coverage_csv, coverage
 pub use crate::text::expectation_report::ExpectationReport;
 pub use crate::text::explanation::explanation_table;
 pub use crate::text::junit::{Case, CaseOutcome, Suite, report as junit_report};
-pub use crate::text::markdown_text::escaped as escaped_markdown;
 pub use crate::text::overview::overview;
 pub use crate::text::sensitivity::sensitivity_table;
 pub use crate::text::table::table;

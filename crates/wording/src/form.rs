@@ -8,21 +8,21 @@ use ceiling_study::answer::{Answers, Note, Row};
 use ceiling_study::judge::{Effect, Rank};
 use serde::Serialize;
 
-use crate::columns::wrapped;
+use crate::document::{Document, HANGING_INDENT, LabeledText, WIDTH, wrapped};
 use crate::notes::NoteRecord;
 use crate::notes::values::Values;
-use crate::rows;
+use crate::rows::{self, RowContent};
 use crate::terms::Terms;
 use crate::verdict::Line;
-
-/// The most columns of a line.
-pub const WIDTH: usize = 100;
 
 /// With more verdicts, the short form has only their `Why` and the rows that it must not omit.
 const DETAILED_COUNT_MAX: usize = 2;
 
 /// The line before the rows that several topologies share.
-const SHARED_HEADING: &str = "All topologies:\n";
+const SHARED_HEADING: &str = "All topologies:";
+
+/// The indentation of what belongs to a verdict.
+const INDENT: usize = 2;
 
 /// Words the answer of a command.
 pub fn sentences(answers: &Answers, terms: &Terms) -> Form {
@@ -43,8 +43,7 @@ pub struct Entry {
     rank: Rank,
     effect: Effect,
     record: NoteRecord,
-    /// Its row, with the text after the label.
-    row: Option<(Row, String)>,
+    row: Option<(Row, RowContent)>,
     /// Whether it continues the line of the note before it.
     is_sequel: bool,
     /// Whether the short form has it even if it does not fit.
@@ -91,7 +90,7 @@ pub struct LineRecord {
 #[derive(Clone, Debug)]
 pub struct Brief {
     /// Its lines, within [`WIDTH`].
-    pub text: String,
+    pub text: Document,
     /// The same, without a limit on the width.
     pub lines: String,
     /// The omitted notes, apart from details.
@@ -151,7 +150,7 @@ impl Form {
                         kind: note.record.kind,
                         topology: topology.clone(),
                         text: note.record.text.clone(),
-                        row: note.row.clone().map(|(row, text)| (rows::label(row), text)),
+                        row: note.row.as_ref().map(|(row, content)| (rows::label(*row), content.to_string())),
                         values: note.record.values.clone(),
                         headline: None,
                         is_support: false,
@@ -164,8 +163,8 @@ impl Form {
         lines
     }
 
-    /// All verdicts and notes, without a limit on the width.
-    pub fn full(&self) -> String {
+    /// All verdicts and notes.
+    pub fn full(&self) -> Document {
         self.text(&self.merged().iter().collect::<Vec<_>>())
     }
 
@@ -187,8 +186,7 @@ impl Form {
         let mut used_count = 0;
         for index in ranked {
             let note = &notes[index];
-            let own_count =
-                if note.row.is_some() { 0 } else { wrapped(&note.record.text, WIDTH - 2).lines().count() };
+            let own_count = note.line_count();
             let fits = match note.row {
                 Some((row, _)) => is_detailed || row == Row::Why || note.owner.is_none(),
                 None => used_count + own_count <= line_count,
@@ -201,10 +199,10 @@ impl Form {
                 omitted.push(note.rank);
             }
         }
-        let lines = self.text(&shown.iter().map(|index| &notes[*index]).collect::<Vec<_>>());
+        let text = self.text(&shown.iter().map(|index| &notes[*index]).collect::<Vec<_>>());
         Brief {
-            text: wrapped(&lines, WIDTH),
-            lines,
+            lines: text.to_string(),
+            text: text.brief(),
             omitted_count: omitted.len(),
             has_omitted_warning: omitted.iter().any(|rank| *rank <= Rank::Warning),
             shown,
@@ -240,24 +238,24 @@ impl Form {
         merged
     }
 
-    fn text(&self, notes: &[&Entry]) -> String {
-        let of_verdicts = self.verdicts.iter().map(|verdict| line_of(verdict) + "\n");
+    fn text(&self, notes: &[&Entry]) -> Document {
+        let of_verdicts = self.verdicts.iter().map(|verdict| Document::from(line_of(verdict)));
         // Each block has the row of its last note. The common notes are the last block.
-        let mut blocks: Vec<(String, Option<Row>)> =
-            of_verdicts.chain([String::new()]).map(|text| (text, None)).collect();
+        let mut blocks: Vec<(Document, Option<Row>)> =
+            of_verdicts.chain([Document::default()]).map(|text| (text, None)).collect();
         for note in notes {
             let (block, last_row) = &mut blocks[note.owner.unwrap_or(self.verdicts.len())];
             if block.is_empty() && note.row.is_some() {
-                block.push_str(SHARED_HEADING);
+                *block += SHARED_HEADING;
             }
             match &note.row {
-                _ if note.is_sequel => block.insert_str(block.len() - 1, &format!(" {}", note.record.text)),
-                Some((Row::Groups, text)) => text.lines().for_each(|line| block.extend(["  ", line, "\n"])),
-                Some((row, text)) => {
+                _ if note.is_sequel => block.continue_with(&note.record.text),
+                Some((_, RowContent::Table(table))) => *block += table.clone().indented(INDENT),
+                Some((row, RowContent::Text(text))) => {
                     let is_first = last_row.replace(*row) != Some(*row);
-                    block.push_str(&rows::labeled(if is_first { rows::label(*row) } else { "" }, text));
+                    *block += Document::labeled(if is_first { rows::label(*row) } else { "" }, text.clone());
                 }
-                None => block.extend([if note.owner.is_some() { "  " } else { "" }, &note.record.text, "\n"]),
+                None => *block += " ".repeat(note.owner.map_or(0, |_| INDENT)) + &note.record.text,
             }
         }
         blocks.into_iter().map(|(text, _)| text).collect()
@@ -272,7 +270,7 @@ impl Entry {
             rank: note.rank(),
             effect: note.effect(),
             record: NoteRecord::of(note, terms),
-            row: note.row().map(|row| (row, rows::text(note, terms))),
+            row: note.row().map(|row| (row, RowContent::of(note, terms))),
             is_sequel: note.is_sequel(),
             is_required: note.is_required(),
         }
@@ -299,14 +297,20 @@ impl Entry {
 
     /// Puts the note into a row, where it has this `text`.
     #[must_use]
-    pub fn in_row(self, row: Row, text: String) -> Entry {
-        Entry { row: Some((row, text)), ..self }
+    pub fn in_row(self, row: Row, text: LabeledText) -> Entry {
+        Entry { row: Some((row, RowContent::Text(text))), ..self }
     }
 
     /// Leaves the note to the full form, if a row says the same.
     #[must_use]
     pub fn folded_if(self, is_replaced: bool) -> Entry {
         if is_replaced { self.ranked(Rank::Detail) } else { self }
+    }
+
+    /// The lines that it takes of the short form. Those of a row do not count.
+    fn line_count(&self) -> usize {
+        let count = |line| wrapped(&" ".repeat(INDENT), line, INDENT + HANGING_INDENT, WIDTH).len();
+        if self.row.is_some() { 0 } else { self.record.text.lines().map(count).sum() }
     }
 
     /// Alarms, warnings and results come first by rank, then the other required notes, and then the rest. Within each group,
@@ -384,11 +388,11 @@ mod tests {
         form.add(repeated(Rank::Warning, "warn", 50));
         repeated(Rank::Detail, "detail", 1).into_iter().for_each(|note| form.push(note));
         let brief = form.brief();
-        assert!(
-            brief.text.lines().count() <= 5 && brief.text.contains("warn") && !brief.text.contains("hint")
-        );
+        let text = brief.text.to_string();
+        assert!(text.lines().count() <= 5 && text.contains("warn") && !text.contains("hint"));
         assert_eq!(brief.footer("the rest"), "`--verbose` prints 1 more note, and the rest.\n");
-        assert!(form.full().contains("hint") && form.full().ends_with("detail.\n"));
+        let full = form.full().to_string();
+        assert!(full.contains("hint") && full.ends_with("detail.\n"));
         let folded: Vec<bool> = form.lines().iter().map(|line| line.is_folded).collect();
         assert_eq!(folded, [false, true, false, true]);
     }
@@ -396,7 +400,7 @@ mod tests {
     #[test]
     fn the_larger_effect_comes_first_and_a_decisive_one_is_never_omitted() {
         let shown = |ratios: [f64; 2], line_count| {
-            let text = form_of(&["a"], &warnings(ratios)).within(line_count).text;
+            let text = form_of(&["a"], &warnings(ratios)).within(line_count).lines;
             ["rejects", "fallback"].map(|word| text.contains(word))
         };
         assert_eq!(shown([0.02, 0.2], 0), [false, false]);
@@ -405,7 +409,7 @@ mod tests {
         assert_eq!(shown([0.9, 0.3], 0), [true, true]);
         let mut form = form_of(&["a"], &[]);
         form.add(warnings([0.02, 0.2]));
-        let text = form.within(1).text;
+        let text = form.within(1).lines;
         assert!(text.contains("fallback") && !text.contains("rejects"), "{text}");
     }
 
@@ -415,14 +419,14 @@ mod tests {
         form.add(repeated(Rank::Alarm, "alarm", 1));
         form.add(repeated(Rank::Warning, "cure", 30));
         form.notes[1].is_sequel = true;
-        assert_eq!(form.within(1).text, "a: yes.\n  alarm.\n");
-        assert!(form.brief().text.contains("alarm. cure"));
+        assert_eq!(form.within(1).lines, "a: yes.\n  alarm.\n");
+        assert!(form.brief().lines.contains("alarm. cure"));
     }
 
     #[test]
     fn a_warning_stands_once() {
         let notes = [repeated(Rank::Warning, "warn", 1), repeated(Rank::Warning, "warn", 1)].concat();
-        assert_eq!(form_of(&["a", "b"], &notes).full(), "a: yes.\nb: yes.\nwarn.\n");
+        assert_eq!(form_of(&["a", "b"], &notes).full().to_string(), "a: yes.\nb: yes.\nwarn.\n");
     }
 
     #[test]

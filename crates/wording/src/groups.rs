@@ -3,12 +3,12 @@
 use ceiling_numbers::rough_percent;
 use ceiling_study::answer::{GroupRow, Load, WorkPart};
 
-use crate::columns::aligned;
+use crate::document::{Document, Table};
 use crate::loads;
 use crate::terms::Terms;
 use crate::why::quantities::time;
 
-pub(crate) fn table(load: &Load, rows: &[GroupRow], omitted_count: usize, terms: &Terms) -> String {
+pub(crate) fn table(load: &Load, rows: &[GroupRow], omitted_count: usize, terms: &Terms) -> Document {
     let last = if rows.iter().any(|row| row.bottleneck.is_some()) { "bottleneck" } else { "" };
     let header =
         [&format!("with {}", loads::load(load, terms)), "fail", "p95 latency", last].map(str::to_owned);
@@ -24,9 +24,10 @@ pub(crate) fn table(load: &Load, rows: &[GroupRow], omitted_count: usize, terms:
             bottleneck.unwrap_or_default(),
         ]
     };
-    let all: Vec<Vec<String>> = [header.into()].into_iter().chain(rows.iter().map(cells)).collect();
-    aligned(&all, &[true])
-        + &if omitted_count > 0 { format!("and {omitted_count} more that do better") } else { String::new() }
+    let table = Table::new([header.into()].into_iter().chain(rows.iter().map(cells)), &[true]);
+    let mut text = Document::from(table);
+    text.extend((omitted_count > 0).then(|| format!("and {omitted_count} more that do better")));
+    text
 }
 
 pub(crate) fn sentences(load: &Load, rows: &[GroupRow], terms: &Terms) -> String {

@@ -9,11 +9,13 @@ use ceiling_study::answer::{Calls, Demand};
 use ceiling_study::session::{LoneRequest, Omitted, ReadBack};
 use serde::Serialize;
 
+use crate::document::{Document, LabeledText};
 use crate::phrases::{integer, sentence_case};
-use crate::rows::{OF_CHECKS, labeled};
 use crate::terms::Terms;
 use crate::why::DemandRecord;
 use crate::why::quantities::{number, precise, rough, size, time, time_with};
+
+const LABELS: [&str; 4] = ["Load", "Request", "Uses", "Omitted"];
 
 /// The row `Uses` has this many limits, the tightest ones.
 const LIMIT_COUNT_MAX: usize = 6;
@@ -70,23 +72,24 @@ struct UseRecord {
 }
 
 /// The rows for `all` topologies of a scenario. A row that they share stands once.
-pub fn rows(scenario: &Scenario, all: &[ReadBack]) -> String {
+pub fn rows(scenario: &Scenario, all: &[ReadBack]) -> Document {
     let terms = &Terms::of(scenario);
     let texts: Vec<[String; 4]> = all
         .iter()
         .map(|one| [load(scenario, one, terms), request(one, terms), uses(one, terms), omitted(one)])
         .collect();
-    let mut result = String::new();
-    for (index, label) in OF_CHECKS.into_iter().enumerate() {
+    let mut result = Document::default();
+    for (index, label) in LABELS.into_iter().enumerate() {
         let is_shared = texts.iter().all(|own| own[index] == texts[0][index]);
         let own = all.iter().zip(&texts).filter(|(_, own)| !own[index].is_empty());
         let named: String = own
             .map(|(one, own)| format!("In `{}`: {}\n", one.topology, own[index].replace('\n', " ")))
             .collect();
-        result += &labeled(label, if is_shared { &texts[0][index] } else { &named });
+        let text = if is_shared { texts[0][index].clone() } else { named };
+        result += Document::labeled(label, LabeledText::new(text));
     }
     if all.len() < scenario.topologies.len() {
-        result += &format!("  This describes the first {} topologies.\n", all.len());
+        result += format!("  This describes the first {} topologies.\n", all.len());
     }
     result
 }

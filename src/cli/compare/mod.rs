@@ -20,7 +20,7 @@ pub(super) use options::CompareOptions;
 use self::side::{Side, pairs};
 use crate::cli::files::reports::Report;
 use crate::cli::terminal::exit::{Failure, Outcome};
-use crate::cli::terminal::output::{eprint_text, print_as, print_text};
+use crate::cli::terminal::output::{eprint_text, print, print_document, print_text};
 
 /// Compares two sets of results and prints the comparison. Fails on a regression, or if there is no comparable
 /// baseline.
@@ -47,7 +47,7 @@ fn compare_and_report(options: &CompareOptions) -> Outcome {
             metric.spoken()
         ))?;
     }
-    print_as(!options.json, &if options.json { report.json() } else { report.text() })?;
+    if options.json { print(&report.json()) } else { print_document(&report.text()) }?;
     ci_output::deliver(&report, options, &scenarios)?;
     if options.accept { Ok(()) } else { outcome(&report, newer, &topologies, options) }
 }

@@ -28,7 +28,7 @@ use crate::cli::options::values::job_count;
 use crate::cli::options::{Changes, Format};
 use crate::cli::terminal::exit::{Failure, Outcome};
 use crate::cli::terminal::failures::{failed, unwritable};
-use crate::cli::terminal::output::{eprint, print_as};
+use crate::cli::terminal::output::{eprint, print, print_document};
 use crate::cli::terminal::progress::Progress;
 
 /// Options of `explain`.
@@ -105,7 +105,7 @@ pub(super) fn explain(options: &ExplainOptions) -> Outcome {
     let shown = (!options.no_sensitivity).then_some(&sensitivities[..]);
     let files = outputs::explanation_files(&input, &study, shown).map_err(Failure::internal)?;
     interrupt.while_writing(|| directory.write(&files)).map_err(|error| unwritable(&error))?;
-    print_as(matches!(options.format, Format::Table), &printed_text(&study, &sensitivities, options))?;
+    print_results(&study, &sensitivities, options)?;
     drop(cache);
     if !options.quiet {
         eprint(format_args!("wrote {} files to {}", files.len(), directory.path().display()));
@@ -124,15 +124,19 @@ fn fit_into_memory(loaded: &mut Loaded, options: &ExplainOptions) -> Result<usiz
     Ok(capacity.job_count(options.jobs, options.quiet))
 }
 
-/// Formats the results for stdout.
-fn printed_text(study: &RunStudy<'_>, sensitivities: &[Sensitivity], options: &ExplainOptions) -> String {
+fn print_results(study: &RunStudy<'_>, sensitivities: &[Sensitivity], options: &ExplainOptions) -> Outcome {
     match options.format {
-        Format::Table if options.no_sensitivity => explanation_table(study),
-        Format::Table => format!("{}\n{}", explanation_table(study), sensitivity_table(study, sensitivities)),
-        Format::Csv => String::from_utf8_lossy(&explanation_csv(study)).into_owned(),
+        Format::Table if options.no_sensitivity => print_document(&explanation_table(study)),
+        Format::Table => {
+            print_document(&(explanation_table(study) + "\n" + sensitivity_table(study, sensitivities)))
+        }
+        Format::Csv => print(&String::from_utf8_lossy(&explanation_csv(study))),
         Format::Json => {
             let time = explanation_json(study);
-            format!("{:#}\n", json!({ "time": time, "sensitivity": sensitivity_json(study, sensitivities) }))
+            print(&format!(
+                "{:#}\n",
+                json!({ "time": time, "sensitivity": sensitivity_json(study, sensitivities) })
+            ))
         }
     }
 }

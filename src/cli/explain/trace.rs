@@ -25,7 +25,7 @@ use crate::cli::machine::memory::Capacity;
 use crate::cli::options::{Changes, Format};
 use crate::cli::terminal::exit::{Failure, Outcome};
 use crate::cli::terminal::failures::{failed, failed_run, unknown_topology};
-use crate::cli::terminal::output::{eprint_text, print_as, write_to};
+use crate::cli::terminal::output::{eprint_text, print, print_document, write_to};
 
 /// The maximum number of jobs in an output file. Trace viewers are slow with more.
 const JOB_COUNT_MAX: usize = 1_000_000;
@@ -133,14 +133,11 @@ pub(in crate::cli) fn trace_task(options: &TraceOptions) -> Outcome {
         eprint_text(format_args!("note: {}; only tasks that end can be traced", deadlock_of_run(&deadlock)));
     }
     write_files(&trace, &run, options)?;
-    print_as(
-        matches!(options.format, Format::Table),
-        &match options.format {
-            Format::Table => TraceLabels::of(scenario).table(&trace),
-            Format::Csv => String::from_utf8_lossy(&trace_entries(&trace).to_csv()).into_owned(),
-            Format::Json => format!("{:#}\n", json!(trace_entries(&trace).to_json())),
-        },
-    )
+    match options.format {
+        Format::Table => print_document(&TraceLabels::of(scenario).table(&trace)),
+        Format::Csv => print(&String::from_utf8_lossy(&trace_entries(&trace).to_csv())),
+        Format::Json => print(&format!("{:#}\n", json!(trace_entries(&trace).to_json()))),
+    }
 }
 
 /// The deadlock of the run, if it has one. A trace does not record it, so this repeats the run.

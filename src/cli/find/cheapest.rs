@@ -9,7 +9,7 @@ use ceiling_report::report::CeilingStudy;
 use ceiling_scenario::{Loaded, VariedKey};
 use ceiling_study::search::FoundCeiling;
 use ceiling_study::session::{PricedKnob, knob_range};
-use ceiling_wording::columns::aligned;
+use ceiling_wording::document::{Document, Table};
 
 use super::files::write_files;
 use super::{FindOptions, search, suffix};
@@ -18,7 +18,7 @@ use crate::cli::machine::interrupt::Interrupt;
 use crate::cli::options::Format;
 use crate::cli::terminal::exit::{Failure, Outcome};
 use crate::cli::terminal::failures::failed;
-use crate::cli::terminal::output::{eprint, print_text};
+use crate::cli::terminal::output::{eprint, print_document};
 use crate::cli::terminal::progress::Progress;
 
 /// A `--knob` argument, split into `KEY=FROM..TO` and the price per unit.
@@ -130,7 +130,7 @@ pub(super) fn find(options: &FindOptions, interrupt: &Interrupt) -> Outcome {
         let cost = |need: &Need| need.cost().unwrap_or(f64::INFINITY);
         one.topology.cmp(&other.topology).then(cost(one).total_cmp(&cost(other)))
     });
-    print_text(&(failures + &cost_report(&needs)))?;
+    print_document(&(Document::from(failures) + cost_report(&needs)))?;
     if !options.quiet {
         eprint(format_args!("wrote one directory per knob to {}", directory.display()));
     }
@@ -195,8 +195,8 @@ fn number(value: f64) -> String {
 }
 
 /// Formats a verdict for each topology, and a table. `needs` must be sorted by topology, then by cost.
-fn cost_report(needs: &[Need]) -> String {
-    let text: String = needs.chunk_by(|one, other| one.topology == other.topology).map(verdict).collect();
+fn cost_report(needs: &[Need]) -> Document {
+    let text: Document = needs.chunk_by(|one, other| one.topology == other.topology).map(verdict).collect();
     let needed = if needs.iter().any(|need| need.together.is_some()) { "needed alone" } else { "needed" };
     let mut rows = vec![
         ["topology", "knob", "current", needed, "unit price", "added cost", ""].map(str::to_owned).to_vec(),
@@ -212,7 +212,7 @@ fn cost_report(needs: &[Need]) -> String {
             String::new(),
         ]);
     }
-    text + "\n" + &aligned(&rows, &[true, true])
+    text + Document::gap() + Table::new(rows, &[true, true])
 }
 
 /// The line on the `needs` of one topology.
@@ -259,7 +259,7 @@ mod tests {
     #[test]
     fn the_cheapest_option_is_reported_first() {
         let needs = [need_of("cores", 8.0, Some(10.0), 40.0), need_of("agents", 5.0, None, 1.0)];
-        let cost_report = cost_report(&needs);
+        let cost_report = cost_report(&needs).to_string();
         assert!(
             cost_report.starts_with(
                 "hub: the cheapest option is cores = 10 (currently 8), at an added cost of 80.\n"
@@ -267,13 +267,15 @@ mod tests {
             "{cost_report}"
         );
         assert!(
-            super::cost_report(&needs[1..]).starts_with("hub: the searches found no sufficient setting.\n")
+            super::cost_report(&needs[1..])
+                .to_string()
+                .starts_with("hub: the searches found no sufficient setting.\n")
         );
     }
 
     #[test]
     fn a_free_change_is_still_a_change() {
-        let report = cost_report(&[need_of("cores", 8.0, Some(10.0), 0.0)]);
+        let report = cost_report(&[need_of("cores", 8.0, Some(10.0), 0.0)]).to_string();
         assert!(report.starts_with("hub: the cheapest option is cores = 10 "), "{report}");
     }
 

@@ -5,6 +5,7 @@ use ceiling_report::report::{
     CeilingStudy, OutputDirectory, brief_ceiling_table, ceilings_csv, ceilings_json, verbose_ceiling_table,
     with_combination,
 };
+use ceiling_wording::document::Document;
 
 use super::FindOptions;
 use crate::cli::files::input::Input;
@@ -13,7 +14,7 @@ use crate::cli::machine::interrupt::Interrupt;
 use crate::cli::options::Format;
 use crate::cli::terminal::exit::{Failure, Outcome};
 use crate::cli::terminal::failures::unwritable;
-use crate::cli::terminal::output::{eprint, print_as};
+use crate::cli::terminal::output::{eprint, print, print_document};
 
 /// Writes the result files, and prints the results in the chosen format.
 pub(super) fn write_results(
@@ -28,15 +29,12 @@ pub(super) fn write_results(
     let table = || {
         if options.verbose || options.law { verbose_ceiling_table(study) } else { brief_ceiling_table(study) }
     };
-    print_as(
-        matches!(options.format, Format::Table),
-        &match options.format {
-            Format::Table if combination.is_empty() => table(),
-            Format::Table => format!("{combination}\n{}\n", table()),
-            Format::Csv => String::from_utf8_lossy(&ceilings_csv(study)).into_owned(),
-            Format::Json => ceilings_json(study),
-        },
-    )?;
+    match options.format {
+        Format::Table if combination.is_empty() => print_document(&table()),
+        Format::Table => print_document(&(Document::prose(combination) + table() + Document::gap())),
+        Format::Csv => print(&String::from_utf8_lossy(&ceilings_csv(study))),
+        Format::Json => print(&ceilings_json(study)),
+    }?;
     if !options.quiet {
         note_missing_glyphs(&input.loaded);
         eprint(format_args!("wrote {file_count} files to {}", directory.path().display()));

@@ -39,7 +39,7 @@ pub(super) fn files(
                 outputs::run_files(input, &study, None, memory_bytes_max(), 1).map_err(Failure::internal)?;
             let overview =
                 (!study.is_swept() && study.first().has_overview()).then(|| overview(&study) + "\n");
-            (files.0, overview.unwrap_or_default() + &study.table())
+            (files.0, overview.unwrap_or_default() + study.table())
         }
         Kind::Ceilings => {
             let found = session.find(input.base(), &saved.find_request(input));
@@ -61,7 +61,7 @@ pub(super) fn files(
         }
     };
     if saved.directory.join(TABLE).exists() {
-        files.push(OutputFile { name: TABLE.to_owned(), bytes: table.into_bytes() });
+        files.push(OutputFile { name: TABLE.to_owned(), bytes: table.to_string().into_bytes() });
     }
     if saved.has_run_hashes() {
         let runs = files.iter().find(|file| file.name == saved.kind.table());

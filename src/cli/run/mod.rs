@@ -31,7 +31,7 @@ use crate::cli::options::Format;
 use crate::cli::requirements::with_requirements;
 use crate::cli::terminal::exit::{Failure, Outcome};
 use crate::cli::terminal::failures::{failed_in, unwritable};
-use crate::cli::terminal::output::{eprint, print_as};
+use crate::cli::terminal::output::{eprint, print, print_document};
 use crate::cli::terminal::progress::Progress;
 
 /// Runs every scenario. All are validated before the first starts.
@@ -101,14 +101,11 @@ fn run_all(options: &RunOptions, cluster: Option<&dyn Cluster>) -> Outcome {
 fn list_cells(input: &Input, options: &RunOptions) -> Outcome {
     let plan = input.session().plan(&options.settings())?;
     let list = CellList { loaded: &input.loaded, plan: &plan };
-    print_as(
-        matches!(options.format, Format::Table),
-        &match options.format {
-            Format::Table => list.table(),
-            Format::Csv => String::from_utf8_lossy(&list.csv()).into_owned(),
-            Format::Json => list.json(),
-        },
-    )
+    match options.format {
+        Format::Table => print_document(&list.table()),
+        Format::Csv => print(&String::from_utf8_lossy(&list.csv())),
+        Format::Json => print(&list.json()),
+    }
 }
 
 /// Runs one scenario, on the cluster if the options name one, and shows its progress.

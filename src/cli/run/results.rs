@@ -10,8 +10,7 @@ use ceiling_report::report::{
 use ceiling_study::analysis::Precision;
 use ceiling_study::run::CellResult;
 use ceiling_study::session::Runs;
-use ceiling_wording::columns::width;
-use ceiling_wording::form::WIDTH;
+use ceiling_wording::document::{Document, WIDTH, width};
 
 use super::expectations::Expectations;
 use crate::cli::files::input::Input;
@@ -24,7 +23,7 @@ use crate::cli::options::Format;
 use crate::cli::page::report::show;
 use crate::cli::terminal::exit::{Failure, Outcome};
 use crate::cli::terminal::failures::unwritable;
-use crate::cli::terminal::output::{eprint, eprint_text, print_as, write_to};
+use crate::cli::terminal::output::{eprint, eprint_text, print, print_document, write_to};
 
 /// The chart that compares the topologies. A run that has drawn it ends by naming it.
 const OVERVIEW_CHART: &str = "ceiling.svg";
@@ -61,15 +60,12 @@ pub(in crate::cli) fn write_results(
     let names: Vec<&str> = files.iter().map(|file| &*file.name).collect();
     let write = || directory.write(&files).map(|_| write_page(directory.path(), input, &names));
     let page = interrupt.while_writing(write).map_err(|error| unwritable(&error))?;
-    print_as(
-        matches!(format, Format::Table),
-        &match *format {
-            Format::Table if *is_verbose => answer(&study) + &study.table(),
-            Format::Table => overview(&study),
-            Format::Csv => String::from_utf8_lossy(&study.dataset(&summary).to_csv()).into_owned(),
-            Format::Json => study.summary_json(),
-        },
-    )?;
+    match *format {
+        Format::Table if *is_verbose => print_document(&(answer(&study) + study.table())),
+        Format::Table => print_document(&overview(&study)),
+        Format::Csv => print(&String::from_utf8_lossy(&study.dataset(&summary).to_csv())),
+        Format::Json => print(&study.summary_json()),
+    }?;
     warn_of_unused_keys(runs.searched.iter().flat_map(|searched| &searched.unused_keys));
     if !*is_quiet {
         if !matches!(format, Format::Table) {
@@ -122,9 +118,9 @@ fn write_page(directory: &Path, input: &Input, names: &[&str]) -> Result<PathBuf
 }
 
 /// The answer to the scenario's question, which is printed above the full table.
-fn answer(study: &SweepStudy<'_>) -> String {
+fn answer(study: &SweepStudy<'_>) -> Document {
     let answers = run_answers(study);
-    if answers.is_empty() { answers } else { answers + "\n" }
+    if answers.is_empty() { answers } else { answers + Document::gap() }
 }
 
 /// Lists the first cells that did not reach the precision, and the number of the others.

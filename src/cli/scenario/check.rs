@@ -19,7 +19,7 @@ use crate::cli::files::input::{Input, load_each, load_to_run};
 use crate::cli::files::notes::{note_trace_issues, warn_of_unused_keys};
 use crate::cli::options::Changes;
 use crate::cli::terminal::exit::{Failure, Outcome};
-use crate::cli::terminal::output::{eprint, eprint_text, print, print_text};
+use crate::cli::terminal::output::{eprint, eprint_text, print, print_document};
 
 /// Options of `check`.
 #[derive(Args, Debug)]
@@ -58,7 +58,7 @@ pub(in crate::cli) fn check(options: &CheckOptions) -> Outcome {
         print(&format!("{}: valid, {}\n", path.display(), run_count_text(&input)?))?;
         let Some(all) = read_back(options, &input) else { return Ok(()) };
         let of_sweep = combination(&input).map(|values| format!("  This describes the sweep at {values}.\n"));
-        print_text(&(rows(&input.base().scenario, &all) + &of_sweep.unwrap_or_default()))
+        print_document(&(rows(&input.base().scenario, &all) + of_sweep.unwrap_or_default()))
     })
 }
 

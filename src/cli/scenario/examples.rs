@@ -1,7 +1,7 @@
 //! The example scenarios that are bundled with the program.
 
 use ceiling_core::quantities::closest;
-use ceiling_wording::columns::aligned;
+use ceiling_wording::document::{Document, Table};
 
 use crate::cli::terminal::exit::Failure;
 
@@ -102,20 +102,24 @@ pub(in crate::cli) fn is_named(name: &str) -> bool {
 pub(in crate::cli) const ALL: &str = "all";
 
 /// A line for each template and, if `has_worked`, for each worked example: its name and its question.
-pub(in crate::cli) fn listed(has_worked: bool) -> String {
+pub(in crate::cli) fn listed(has_worked: bool) -> Document {
     let lines = |examples: Vec<Example>| {
         let row = |example: &Example| vec![example.name.to_owned(), question(example.text).to_owned()];
-        aligned(&examples.iter().map(row).collect::<Vec<_>>(), &[true])
+        Table::list(examples.iter().map(row), &[true])
     };
     let worked = match has_worked {
-        true => format!("Worked examples:\n{}", lines(all().skip(TEMPLATES.len()).collect())),
-        false => format!("`ceiling init --example {ALL}` also lists the worked examples."),
+        true => {
+            Document::prose("Worked examples:")
+                + lines(all().skip(TEMPLATES.len()).collect())
+                + Document::gap()
+        }
+        false => format!("`ceiling init --example {ALL}` also lists the worked examples.").into(),
     };
-    format!(
-        "Templates of common systems (replace the numbers with your own):\n{}\n{worked}\n\
-         Run `ceiling init --example NAME` to write NAME.toml.\n",
-        lines(TEMPLATES.to_vec())
-    )
+    Document::prose("Templates of common systems (replace the numbers with your own):")
+        + lines(TEMPLATES.to_vec())
+        + Document::gap()
+        + worked
+        + "Run `ceiling init --example NAME` to write NAME.toml."
 }
 
 fn question(text: &str) -> &str {

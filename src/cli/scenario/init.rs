@@ -11,7 +11,7 @@ use ceiling_tables::reason;
 use super::examples::{ALL, is_named, listed, named};
 use super::schema::schema_text;
 use crate::cli::terminal::exit::{Failure, Outcome};
-use crate::cli::terminal::output::{eprint, eprint_text, print_text};
+use crate::cli::terminal::output::{eprint, eprint_text, print_document};
 use crate::cli::terminal::shell_quote;
 
 /// The schema next to a scenario. Editors read it offline if the scenario's first line names it.
@@ -27,7 +27,7 @@ pub(in crate::cli) fn init(file: Option<&Path>, example: Option<&str>, is_forced
         return Ok(());
     };
     if name.is_empty() || name == ALL {
-        return print_text(&listed(name == ALL));
+        return print_document(&listed(name == ALL));
     }
     let example = named(name)?;
     let default_name = format!("{}.toml", example.name);

@@ -14,6 +14,7 @@ use ceiling_scenario::{
     QuotaFile, RetryPolicyFile, RoleFile, RouteFile, ServerFile, SessionFile, StepFile, TokenPricesFile,
     TraceFile, WorkflowFile,
 };
+use ceiling_wording::document::{Document, Table};
 use clap::builder::{PossibleValue, StringValueParser, TypedValueParser};
 use clap::{Arg, Command, ValueEnum};
 use schemars::{Schema, schema_for};
@@ -21,7 +22,7 @@ use serde_json::Value;
 
 use super::search::search;
 use crate::cli::terminal::exit::Outcome;
-use crate::cli::terminal::output::print_text;
+use crate::cli::terminal::output::print_document;
 
 /// A topic of `ceiling list`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
@@ -86,44 +87,44 @@ fn topics() -> impl Iterator<Item = PossibleValue> {
 /// Prints one topic, or all.
 fn print_topic(topic: Option<ListTopic>) -> Outcome {
     let is_wanted = |listed| topic.is_none_or(|topic| topic == listed);
-    let mut sections = Vec::new();
+    let mut sections: Vec<Document> = Vec::new();
     if is_wanted(ListTopic::Planes) {
-        sections.push(planes());
+        sections.push(planes().into());
     }
     if is_wanted(ListTopic::Distributions) {
         sections.push(distributions());
     }
     if is_wanted(ListTopic::Arrivals) {
-        sections.push(arrivals());
+        sections.push(arrivals().into());
     }
     if is_wanted(ListTopic::Traces) {
-        sections.push(traces());
+        sections.push(traces().into());
     }
     if is_wanted(ListTopic::Workflows) {
-        sections.push(workflows());
+        sections.push(workflows().into());
     }
     if is_wanted(ListTopic::Roles) {
-        sections.push(format!("Roles: [[role]]\n\n{}", table_text(&schema_for!(RoleFile))));
+        sections.push(format!("Roles: [[role]]\n\n{}", table_text(&schema_for!(RoleFile))).into());
     }
     if is_wanted(ListTopic::Provider) {
-        sections.push(format!("Provider: [provider]\n\n{}", table_text(&schema_for!(ProviderFile))));
+        sections.push(format!("Provider: [provider]\n\n{}", table_text(&schema_for!(ProviderFile))).into());
     }
     if is_wanted(ListTopic::Models) {
-        sections.push(models());
+        sections.push(models().into());
     }
     if is_wanted(ListTopic::Presets) {
-        sections.push(presets());
+        sections.push(presets().into());
     }
     if is_wanted(ListTopic::Bodies) {
-        sections.push(bodies());
+        sections.push(bodies().into());
     }
     if is_wanted(ListTopic::Sessions) {
-        sections.push(sessions());
+        sections.push(sessions().into());
     }
     if is_wanted(ListTopic::Metrics) {
-        sections.push(metrics());
+        sections.push(metrics().into());
     }
-    print_text(&sections.join("\n"))
+    print_document(&Document::separated(sections))
 }
 
 fn planes() -> String {
@@ -298,20 +299,16 @@ fn preset_text(Preset { name, source, date, note, values }: &Preset) -> String {
     text + &provenance(note, source, date)
 }
 
-fn distributions() -> String {
-    let mut text = String::from(
-        "Distributions: `key = { NAME = { … } }`, or a plain value such as `\"1 s\"` for a constant\n\n",
-    );
-    for family in Family::ALL {
+fn distributions() -> Document {
+    let row = |family: &Family| {
         let forms: Vec<String> = family.forms().iter().map(|form| form.required.join(", ")).collect();
         let optional: Vec<&str> = family.forms().iter().flat_map(|form| form.optional).copied().collect();
-        let _ = write!(text, "  {:<18}{}", family.name(), forms.join("  or  "));
-        if !optional.is_empty() {
-            let _ = write!(text, "  (optional: {})", optional.join(", "));
-        }
-        text.push('\n');
-    }
-    text
+        let optional = (!optional.is_empty()).then(|| format!("  (optional: {})", optional.join(", ")));
+        [family.name().to_owned(), forms.join("  or  ") + &optional.unwrap_or_default()]
+    };
+    let title = "Distributions: `key = { NAME = { … } }`, or a plain value such as `\"1 s\"` for a constant";
+    let table = Table::list(Family::ALL.iter().map(row), &[true]);
+    Document::prose(title) + Document::gap() + Document::from(table).indented(2)
 }
 
 fn traces() -> String {

@@ -22,7 +22,7 @@ use crate::cli::options::Changes;
 use crate::cli::options::values::{job_count, one_or_more};
 use crate::cli::terminal::exit::{Failure, Outcome};
 use crate::cli::terminal::failures::{failed, unwritable};
-use crate::cli::terminal::output::{eprint, print_text};
+use crate::cli::terminal::output::{eprint, print_document};
 use crate::cli::terminal::progress::Progress;
 
 /// Options of `coverage`.
@@ -73,7 +73,7 @@ pub(in crate::cli) fn coverage(options: &CoverageOptions) -> Outcome {
     drop(cache);
     let files = coverage_files(&coverages, &input);
     interrupt.while_writing(|| directory.write(&files)).map_err(|error| unwritable(&error))?;
-    print_text(&coverage_table(&coverages))?;
+    print_document(&coverage_table(&coverages))?;
     if !options.quiet {
         eprint(format_args!("wrote {} files to {}", files.len(), directory.path().display()));
     }

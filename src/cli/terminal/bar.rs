@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use ceiling_wording::columns::wrapped;
+use ceiling_wording::document::Document;
 use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
 use terminal_size::{Height, Width, terminal_size_of};
 
@@ -14,9 +14,6 @@ const TICK: Duration = Duration::from_millis(200);
 
 /// The length of the bar, whose position is the fraction of the expected work.
 const STEP_COUNT: u64 = 1_000;
-
-/// The most columns of a line of the answer.
-const WIDTH_MAX: usize = 100;
 
 /// The rows of the terminal that the answer leaves for an empty row above it, the bar and the cursor.
 const OTHER_ROW_COUNT: usize = 4;
@@ -44,12 +41,12 @@ impl Bar {
     }
 
     /// Shows `answer` above the bar, in place of an earlier one. Omits the lines that do not fit on the screen.
-    pub(super) fn show_answer(&self, answer: &str) {
+    pub(super) fn show_answer(&self, answer: &Document) {
         let (width, height) = match terminal_size_of(std::io::stderr()) {
             Some((Width(width), Height(height))) => (usize::from(width), usize::from(height)),
             None => (80, 24),
         };
-        let answer = wrapped(&sanitized(answer, false), width.min(WIDTH_MAX));
+        let answer = sanitized(&answer.fitted(width), false).into_owned();
         let mut lines: Vec<&str> = answer.lines().collect();
         let row_count = height.saturating_sub(OTHER_ROW_COUNT).max(1);
         if lines.len() > row_count {

@@ -5,7 +5,7 @@ use std::io::IsTerminal;
 
 use anstyle::{AnsiColor, Style};
 use ceiling_scenario::document::{ErrorRecord, Mistakes};
-use ceiling_wording::columns::width;
+use ceiling_wording::document::width;
 
 use super::output::{column_count, eprint, eprint_text};
 
@@ -182,7 +182,7 @@ fn eprint_part(line: &str) {
     let plain = anstream::adapter::strip_str(line).to_string();
     let is_sentence = ["error", "= help", "= note"].iter().any(|start| plain.trim_start().starts_with(start));
     if is_sentence && width(&plain) > column_count() && std::io::stderr().is_terminal() {
-        eprint_text(plain);
+        eprint_text(line);
     } else {
         eprint(line);
     }

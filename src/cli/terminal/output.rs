@@ -8,8 +8,8 @@ use std::path::Path;
 
 use ceiling_report::report::{Annotation, write_file};
 use ceiling_tables::reason;
-use ceiling_wording::fit::fitted;
-use ceiling_wording::form::WIDTH;
+use ceiling_wording::document::{Document, WIDTH};
+use terminal_size::terminal_size_of;
 use unicode_width::UnicodeWidthChar;
 
 use super::exit::{Failure, Outcome};
@@ -21,19 +21,24 @@ pub(in crate::cli) fn print(text: &str) -> Outcome {
     write_stdout(&guarded(sanitized(text, false)))
 }
 
-/// Prints text for people, within 100 columns or the larger number in `COLUMNS`.
+/// Prints text for people, within the larger number in `COLUMNS`, or else within 100 columns or a narrower terminal.
+pub(in crate::cli) fn print_document(document: &Document) -> Outcome {
+    let count = match (column_count(), terminal_size_of(io::stdout())) {
+        (WIDTH, Some((width, _))) => WIDTH.min(width.0.into()),
+        (count, _) => count,
+    };
+    print(&document.fitted(count))
+}
+
+/// Prints paragraphs with [`print_document`].
 pub(in crate::cli) fn print_text(text: &str) -> Outcome {
-    print(&fitted(text, column_count()))
+    print_document(&Document::prose(text))
 }
 
-/// Prints `text` with [`print_text`] if it `is_for_people`, and otherwise as it is.
-pub(in crate::cli) fn print_as(is_for_people: bool, text: &str) -> Outcome {
-    if is_for_people { print_text(text) } else { print(text) }
-}
-
-/// Prints a note or a warning on stderr, within the same columns as [`print_text`].
+/// Prints a note or a warning on stderr, within 100 columns or the larger number in `COLUMNS`. A narrower terminal
+/// breaks the lines itself, so that a path with spaces can still be copied.
 pub(in crate::cli) fn eprint_text(line: impl Display) {
-    eprint(fitted(&line.to_string(), column_count()).trim_end());
+    eprint(Document::from(line.to_string()).fitted(column_count()).trim_end());
 }
 
 pub(super) fn column_count() -> usize {

@@ -6,6 +6,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 
 use ceiling_study::run::{Observer, Piece, Study};
 use ceiling_study::session::{Session, Stage, Watcher};
+use ceiling_wording::document::Document;
 
 use super::bar::Bar;
 use super::output::eprint;
@@ -75,7 +76,7 @@ impl Progress {
     }
 
     /// Shows a preliminary answer until the work is finished, or until the next one.
-    pub(in crate::cli) fn show_answer(&self, answer: &str) {
+    pub(in crate::cli) fn show_answer(&self, answer: &Document) {
         if let Output::Bar(bar) = &self.output {
             bar.show_answer(answer);
         }

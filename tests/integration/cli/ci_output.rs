@@ -144,3 +144,35 @@ fn scenario_text_cannot_inject_github_workflow_commands() {
     }
     assert!(annotation_count > 0, "the failed expectation is annotated");
 }
+
+/// Two kinds of work, whose names are Markdown, HTML and two spaces.
+const KINDS: &str = r#"
+agents = [20]
+replicates = 2
+duration = "5 min"
+warm_up = "30 s"
+ceiling = { precision = "10 %", events_max = 100000 }
+[workload]
+arrivals.poisson.rate = "40 /min"
+kind = [{ name = "a|b  `c`", share = 3, solve = "15 s" }, { name = "<b>*日本*", share = 1, solve = "5 s" }]
+[[topology]]
+name = "workers"
+[topology.coordination.work_queue]
+"#;
+
+#[test]
+fn a_table_keeps_its_columns_in_the_summary() {
+    let rows = [
+        "| --- | ---: | ---: |",
+        r"| of kind \`a\|b  \`c\`\` | 0 % | 15 s |",
+        r"| of kind \`&lt;b&gt;\*日本\*\` | 0 % | 5 s |",
+    ];
+    let table = format!("| fail | p95 latency |\n{}\n", rows.join("\n"));
+    for command in [["run", "--require=latency < 20 s"], ["plan", "--scale=1.1"]] {
+        let sandbox = Sandbox::with(KINDS);
+        let mut program = sandbox.command(&[command[0], "scenario.toml", command[1]]);
+        let output = program.env("GITHUB_STEP_SUMMARY", "summary.md").output().expect("the program starts");
+        let summary = fs::read_to_string(sandbox.path("summary.md")).unwrap_or_else(|_| panic!("{output:?}"));
+        assert!(summary.contains("\n\n| with ") && summary.contains(&table), "{summary}");
+    }
+}

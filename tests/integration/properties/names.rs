@@ -175,8 +175,8 @@ fn numbers_of_answers(scenario: &str) -> Vec<String> {
     let request = PlanRequest { target: Target::Scale(2.0), ..PlanRequest::default() };
     let plan = CapacityPlan::of(&study, &request, &session.execution(), &|_| ()).unwrap();
     let answers = json!({
-        "run": [runs.first().answers(), run_answers(&runs)],
-        "find": [ceilings.answers(), ceiling_table(&ceilings)],
+        "run": [runs.first().answers(), run_answers(&runs).to_string()],
+        "find": [ceilings.answers(), ceiling_table(&ceilings).to_string()],
         "plan": plan,
     });
     let mut numbers = Vec::new();

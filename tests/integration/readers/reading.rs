@@ -140,7 +140,7 @@ pub(crate) fn results(directory: &Path, bytes: &[u8]) -> bool {
         let findings = Findings { metrics: Some(comparison), ..Findings::of(&[], gate) };
         let report = ComparisonReport { findings, is_accepted: false };
         report.annotations(|_, _| None);
-        for text in [report.text(), report.json(), report.junit(), report.markdown(1000)] {
+        for text in [report.text().to_string(), report.json(), report.junit(), report.markdown(1000)] {
             rejected_with(&text);
         }
     }

@@ -126,7 +126,7 @@ impl Answers {
         let texts = [
             json!([self.run, self.find, short.run, short.find]).to_string(),
             #[cfg(feature = "plan")]
-            ceiling_plan::plan_text(&plan(&short.study)?),
+            ceiling_plan::plan_text(&plan(&short.study)?).to_string(),
         ];
         let with_context = |text: &String| {
             let words: Vec<&str> =

@@ -2,7 +2,7 @@
 
 use ceiling_core::kernel::SimDuration;
 use ceiling_numbers::RateUnit;
-use ceiling_wording::columns::aligned;
+use ceiling_wording::document::Table;
 
 /// Formats a duration with four significant digits, in scenario syntax.
 pub(crate) fn duration(seconds: f64) -> String {
@@ -29,14 +29,14 @@ pub(crate) fn unique(name: &str, is_taken: impl Fn(&str) -> bool) -> String {
     names.find(|name| !is_taken(name)).expect("some numbered name is free")
 }
 
-/// Formats `rows` as aligned columns under a `heading`.
+/// A table of `rows` under a `heading`.
 pub(crate) fn table(
     heading: &[&str],
     rows: impl IntoIterator<Item = Vec<String>>,
     is_left: &[bool],
-) -> String {
+) -> Table {
     let heading = heading.iter().copied().map(str::to_owned).collect();
-    aligned(&Vec::from_iter([heading].into_iter().chain(rows)), is_left)
+    Table::new([heading].into_iter().chain(rows), is_left)
 }
 
 /// Formats numbers as a list, such as "1, 2 and 3".

@@ -2,27 +2,28 @@
 
 use ceiling_numbers::{counted, rough_percent, with_separators};
 use ceiling_queries::{DEFAULT_THRESHOLD_INDEX, Estimate, Evidence, FORECAST_FACTOR, ThresholdFit};
-use ceiling_wording::columns::aligned;
+use ceiling_wording::document::{Document, Table};
 
 use super::FittedQueries;
 
 impl FittedQueries {
     /// The hits and wrong hits by threshold, with the warnings and assumptions.
-    pub fn text(&self) -> String {
+    pub fn text(&self) -> Document {
         let lines = |title: &str, clauses: Vec<String>| -> String {
             clauses.iter().map(|clause| format!("{title}: {clause}.\n")).collect()
         };
         let skipped = self.source.left_out().iter().map(super::Skipped::clause).collect();
         let assumed: String = self.assumptions().iter().map(|clause| format!("  {clause}\n")).collect();
-        format!(
-            "{}\n{}\n{}{}\n{}\n{}\n\nassumed:\n{assumed}",
-            self.headline(),
-            self.input_line(),
-            lines("Input", skipped),
-            lines("Warning", self.warnings()),
-            self.table(),
-            self.legend(),
-        )
+        let head = Document::from(self.headline())
+            + self.input_line()
+            + lines("Input", skipped)
+            + lines("Warning", self.warnings());
+        Document::separated([
+            head,
+            self.table().into(),
+            self.legend().into(),
+            format!("assumed:\n{assumed}").into(),
+        ])
     }
 
     pub(super) fn headline(&self) -> String {
@@ -60,7 +61,7 @@ impl FittedQueries {
         format!("Input: embeddings of {values}, with {labels}{pairs}.{sampled}")
     }
 
-    fn table(&self) -> String {
+    fn table(&self) -> Table {
         let count = self.source.sample.query_count();
         let now = with_separators(&count.to_string());
         let later = format!("forecast: {}", with_separators(&(FORECAST_FACTOR * count).to_string()));
@@ -76,9 +77,7 @@ impl FittedQueries {
             let judged = with_separators(&row.judged_count.to_string());
             [threshold, hits, fitted, wrong, judged, interval(row.forecast_hits), later_fitted, later_wrong]
         };
-        let rows: Vec<Vec<String>> =
-            header.into_iter().chain(self.fit.thresholds.iter().map(row)).map(Vec::from).collect();
-        aligned(&rows, &[true; 8])
+        Table::new(header.into_iter().chain(self.fit.thresholds.iter().map(row)), &[true; 8])
     }
 
     fn legend(&self) -> String {

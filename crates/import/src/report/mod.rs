@@ -4,6 +4,7 @@ mod summary;
 
 use ceiling_numbers::RateUnit;
 use ceiling_study::judge::INPUT;
+use ceiling_wording::document::{Document, Table};
 use ceiling_wording::scaling_table;
 use serde_json::{Value, json};
 
@@ -28,9 +29,13 @@ pub struct Imported {
     pub backtest: Option<Backtest>,
 }
 
-/// Returns the text report of an import: its verdict and warnings, the input, the backtest, the parameters and the
-/// assumptions.
+/// The text of [`import_report`], without a limit on the width.
 pub fn told(imported: &Imported) -> String {
+    import_report(imported).to_string()
+}
+
+/// The report of an import: its verdict and warnings, the input, the backtest, the parameters and the assumptions.
+pub fn import_report(imported: &Imported) -> Document {
     let Imported { record, system, scenario, backtest } = imported;
     let rate_unit = rate_unit(imported);
     let table_lines = system.plain_table().map(|table| {
@@ -45,33 +50,33 @@ pub fn told(imported: &Imported) -> String {
         }
         format!("{}\n{}\n", scaling_table::ceiling(&table, "agent"), scaling_table::shape(&table, "agent"))
     });
-    let mut text = table_lines.unwrap_or_else(|| system.headline());
+    let mut text = Document::from(table_lines.unwrap_or_else(|| system.headline()));
     text.extend(system.origin.warnings.iter().map(|clause| format!("{INPUT}{clause}.\n")));
     text.extend(system.warning().map(|warning| warning + "\n"));
-    text += &format!("\n{}: {}.\n", record.formats.join(", "), record.counts());
+    text += format!("\n{}: {}.\n", record.formats.join(", "), record.counts());
     if system.is_plain_table() {
         return text;
     }
-    text += &(system.sentence() + "\n");
+    text += system.sentence();
     if system.kind == WorkKind::Workflows {
-        text += &system.structure.text();
+        text += system.structure.text();
     }
-    text += "\n";
-    text += &match backtest {
-        Some(backtest) => verdict(backtest) + &holdout_section(backtest, system, rate_unit),
-        None => format!("No backtest: {}.\n", why_no_backtest(system)),
+    text += Document::gap();
+    text += match backtest {
+        Some(backtest) => Document::from(verdict(backtest)) + holdout_section(backtest, system, rate_unit),
+        None => format!("No backtest: {}.\n", why_no_backtest(system)).into(),
     };
     for rows in system.limits.servers.iter().map(FittedServer::forecasts).filter(|rows| !rows.is_empty()) {
         let heading = ["calls at once", "forecast latency", "90 % interval"];
-        text += &format!("\n{}", table(&heading, rows, &[false, false, true]));
+        text += Document::gap() + table(&heading, rows, &[false, false, true]);
     }
     if !scenario.parameters.is_empty() {
-        text += &format!("\n{}", parameter_table(&scenario.parameters, rate_unit));
+        text += Document::gap() + parameter_table(&scenario.parameters, rate_unit);
     }
     if !scenario.assumptions.is_empty() {
         text += "\nAssumptions:\n";
         for assumption in &scenario.assumptions {
-            text += &format!("  - {}\n    to check: {}\n", assumption.what, assumption.measure);
+            text += format!("  - {}\n    to check: {}\n", assumption.what, assumption.measure);
         }
     }
     text
@@ -110,7 +115,7 @@ fn verdict(backtest: &Backtest) -> String {
 }
 
 /// Describes the holdout, and compares each measured metric with its forecast in a table.
-fn holdout_section(backtest: &Backtest, system: &System, rate_unit: RateUnit) -> String {
+fn holdout_section(backtest: &Backtest, system: &System, rate_unit: RateUnit) -> Document {
     let Backtest { agent_count, work_count, length_s, .. } = backtest;
     let load = match (backtest.is_load_given, system.kind == WorkKind::Requests) {
         (true, true) => "with their own arrival times",
@@ -122,6 +127,7 @@ fn holdout_section(backtest: &Backtest, system: &System, rate_unit: RateUnit) ->
     };
     let text =
         format!("\nHoldout: {work_count} {} in {length_s:.0} s, simulated {load}.\n", system.work_name());
+    let text = Document::from(text);
     if backtest.comparisons.is_empty() {
         return text;
     }
@@ -138,10 +144,10 @@ fn holdout_section(backtest: &Backtest, system: &System, rate_unit: RateUnit) ->
         ]
     };
     let heading = ["", "measured", "replayed", "", "error", ""];
-    text + &table(&heading, backtest.comparisons.iter().map(row), &[true, false, false, true, false, true])
+    text + table(&heading, backtest.comparisons.iter().map(row), &[true, false, false, true, false, true])
 }
 
-fn parameter_table(parameters: &[Parameter], rate_unit: RateUnit) -> String {
+fn parameter_table(parameters: &[Parameter], rate_unit: RateUnit) -> Table {
     let row = |parameter: &Parameter| {
         let formatted = |value: f64| quantity(value, parameter.mean, parameter.unit, rate_unit);
         let interval = parameter.half_width.map(|half| format!("± {}", formatted(half))).unwrap_or_default();

@@ -6,6 +6,7 @@ use ceiling_core::metrics::ByToken;
 use ceiling_model::workload::RowKind;
 use ceiling_numbers::{dot, nonnegative_least_squares, significant};
 use ceiling_study::analysis::Estimate;
+use ceiling_wording::document::Document;
 use serde_json::{Value, json};
 
 use super::deck::Deck;
@@ -102,7 +103,7 @@ impl Structure {
     }
 
     /// A table of the agents, models and tools, and a sentence with the totals of a request.
-    pub(crate) fn text(&self) -> String {
+    pub(crate) fn text(&self) -> Document {
         let heading = ["", "", "per request", "mean time", "input tokens", "cached", "output tokens", ""];
         let kinds = self.parts.chunk_by(|one, next| one.kind == next.kind);
         let rows = kinds.flat_map(|parts| parts.iter().take(ROW_COUNT_MAX).map(Part::row));
@@ -120,7 +121,12 @@ impl Structure {
         let time = duration(ceiling_numbers::rounded(self.latency.mean, 3));
         let text =
             format!("A request makes {calls}. Without waits it takes {time}{}.\n", cost.unwrap_or_default());
-        if self.parts.is_empty() { text } else { text + "\n" + &table(&heading, rows, &[true, true]) }
+        let text = Document::from(text);
+        if self.parts.is_empty() {
+            text
+        } else {
+            text + Document::gap() + table(&heading, rows, &[true, true])
+        }
     }
 
     pub(crate) fn json(&self) -> Value {

@@ -159,7 +159,9 @@ fn a_row_of_totals_is_skipped_only_at_the_end() {
 #[test]
 fn only_the_pairs_have_texts() {
     let fitted = fitted(json_lines());
-    for output in [fitted.scenario(), fitted.text(), fitted.json().to_string(), fitted.pairs_table(false)] {
+    for output in
+        [fitted.scenario(), fitted.text().to_string(), fitted.json().to_string(), fitted.pairs_table(false)]
+    {
         assert!(!output.contains("secret") && !output.contains(&rows(1, 1)[0].label), "{output}");
     }
     assert!(fitted.pairs_table(true).contains("secret"));

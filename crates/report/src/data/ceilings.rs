@@ -86,7 +86,7 @@ fn with_answer_columns<'a>(study: &CeilingStudy<'_>, rows: Rows<&'a CeilingRow>)
             |row| Some(row.found.too_many.as_ref()?.estimate?.mean),
         )
         .text("answer", "The answer that `ceiling find` prints.", |row| {
-            study.form(std::slice::from_ref(row)).full().trim_end().to_owned()
+            study.form(std::slice::from_ref(row)).full().to_string().trim_end().to_owned()
         })
         .text("violation", "Why the work fails at the reported value. Empty if it succeeds.", |row| {
             row.found

@@ -2,6 +2,7 @@
 
 use ceiling_study::answer::Answers;
 use ceiling_study::run::CellResult;
+use ceiling_wording::document::Document;
 use ceiling_wording::sentences;
 use ceiling_wording::terms::Terms;
 use serde_json::{Value, json};
@@ -13,9 +14,8 @@ use crate::studies::RunStudy;
 use crate::studies::latency_components::{LatencyPart, latency_components, sentence};
 
 /// States whether the cell's topology supports its agent count.
-pub(crate) fn verdict_of(study: &RunStudy<'_>, cell: &CellResult) -> String {
-    let form = sentences(&Answers::of_cell(study.grid(), cell), &Terms::of(&study.loaded.scenario));
-    form.full().trim_end().to_owned()
+pub(crate) fn verdict_of(study: &RunStudy<'_>, cell: &CellResult) -> Document {
+    sentences(&Answers::of_cell(study.grid(), cell), &Terms::of(&study.loaded.scenario)).full()
 }
 
 /// Returns a row per topology and latency component.
@@ -57,7 +57,7 @@ pub fn explanation_json(study: &RunStudy<'_>) -> Value {
             "status": cell.status().name(),
             "sentence": sentence(study, cell),
             "parts": latency_components(study, cell).into_iter().map(part).collect::<Vec<Value>>(),
-            "verdict": verdict_of(study, cell),
+            "verdict": verdict_of(study, cell).to_string().trim_end(),
             "answer": RunStudy { loaded: study.loaded, cells: std::slice::from_ref(cell), found: &[] }.answers().pop(),
         });
         with_models(object, study, cell)

@@ -62,7 +62,7 @@ pub fn run_files(
     let form = form(runs, false);
     let files = with_value(files, ANSWER_LINES, serde_json::json!(form.lines()));
     let files = with_text(files, "brief_answer", form.brief().lines.trim_end());
-    Ok((with_inputs(study, with_text(files, "answer", form.full().trim_end())), note))
+    Ok((with_inputs(study, with_text(files, "answer", form.full().to_string().trim_end())), note))
 }
 
 /// The files of `ceiling find`.
@@ -86,7 +86,7 @@ pub fn ceiling_files(study: &Study, found: &CeilingStudy<'_>) -> Result<Vec<Outp
     let files = with_value(files, FITS_LAW, found.ceilings.iter().any(|row| row.found.is_for_law).into());
     let files = with_value(files, SEARCH_LINES, serde_json::json!(found.verdict_lines()));
     let files = with_value(files, SEARCH_NOTES, serde_json::json!(found.note_lines()));
-    let files = with_text(files, "answer", found.form(&found.ceilings).full().trim_end());
+    let files = with_text(files, "answer", found.form(&found.ceilings).full().to_string().trim_end());
     Ok(with_inputs(study, with_value(files, REQUIREMENTS_KEY, found.requirements().into())))
 }
 

@@ -56,7 +56,7 @@ impl<'a> Results<'a> {
 
     /// The answer for each topology, as `ceiling run` prints it.
     pub fn answer(&self) -> String {
-        run_answers(&self.study())
+        run_answers(&self.study()).to_string()
     }
 
     /// A row for each run.

@@ -135,7 +135,7 @@ impl Shown {
         let tables = [summary, timeline].into_iter().chain(verdicts).chain(models);
         let mut shown = Shown::of_study(&results.study().first(), tables);
         let form = form(&results.study(), false);
-        shown.manifest["answer"] = form.full().trim_end().into();
+        shown.manifest["answer"] = form.full().to_string().trim_end().into();
         shown.manifest["brief_answer"] = form.brief().lines.trim_end().into();
         shown.manifest[ANSWER_LINES] = json!(form.lines());
         shown.manifest[TILES] = json!(Tiles::of(&results.study()));

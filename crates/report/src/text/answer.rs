@@ -1,6 +1,7 @@
 //! The answer of `ceiling run`: what the study has decided, in its terms.
 
 use ceiling_study::answer::Note;
+use ceiling_wording::document::Document;
 use ceiling_wording::form::Form;
 use ceiling_wording::sentences;
 
@@ -8,7 +9,7 @@ use crate::studies::SweepStudy;
 
 /// Returns a line per topology: the number of agents it supports, the time to finish a backlog, or the metric that the
 /// scenario's expectations and claims test. The notes on CPU and on reuse follow.
-pub fn run_answers(study: &SweepStudy<'_>) -> String {
+pub fn run_answers(study: &SweepStudy<'_>) -> Document {
     form(study, false).full()
 }
 
@@ -22,10 +23,10 @@ pub(crate) fn form(study: &SweepStudy<'_>, has_reuse: bool) -> Form {
 }
 
 /// Returns a heading and a line per topology, from the cells that are done. Later runs may change it.
-pub fn preliminary_answers(study: &SweepStudy<'_>) -> String {
+pub fn preliminary_answers(study: &SweepStudy<'_>) -> Document {
     let largest = study.results.iter().flatten().map(|cell| cell.cell.agent_count).max();
     let awaits_larger = Some(study.loaded.base().scenario.agents.of_last_cell()) > largest;
     let source = if awaits_larger { "from the smaller runs" } else { "before the searches" };
     let form = sentences(&study.sweep().preliminary_answers(awaits_larger), &study.terms());
-    format!("Preliminary answer, {source}:\n{}", form.full())
+    (Document::from(format!("Preliminary answer, {source}:")) + form.full()).brief()
 }

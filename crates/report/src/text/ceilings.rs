@@ -6,37 +6,41 @@ use ceiling_study::judge::is_of_cost;
 use ceiling_study::search::what_if::Searched;
 use ceiling_study::search::{Ending, FoundCeiling, SPARSE_REPLICATES_MAX};
 use ceiling_study::session::{CeilingRow, CrossoverRow};
-use ceiling_wording::columns::{aligned, width, wrapped};
-use ceiling_wording::form::WIDTH;
+use ceiling_wording::document::{Document, Table, WIDTH};
 use ceiling_wording::notation::{ceiling_estimate, exact};
 use ceiling_wording::phrases::limit_label;
 
 use crate::studies::CeilingStudy;
 use crate::studies::ceiling::bottleneck;
 
+/// The verdicts and notes of `ceiling find`.
+pub fn ceiling_answers(study: &CeilingStudy<'_>) -> Document {
+    study.form(&study.ceilings).full()
+}
+
 /// Formats the answer and a table row for each topology, followed by any crossovers and notes.
-pub fn ceiling_table(study: &CeilingStudy<'_>) -> String {
-    [study.form(&study.ceilings).full(), main_table(study), crossovers(study), notes(study)].concat()
+pub fn ceiling_table(study: &CeilingStudy<'_>) -> Document {
+    ceiling_answers(study) + main_table(study) + crossovers(study) + notes(study)
 }
 
 /// Like [`ceiling_table`], for one screen: the answer has only the notes that fit, and no line is too wide.
-pub fn brief_ceiling_table(study: &CeilingStudy<'_>) -> String {
+pub fn brief_ceiling_table(study: &CeilingStudy<'_>) -> Document {
     let brief = study.form(&study.ceilings).brief();
     let footer = if brief.omitted_count > 0 {
         format!("\n{}", brief.footer("the details of the search"))
     } else {
         String::new()
     };
-    [brief.text, main_table(study), wrapped(&(crossovers(study) + &notes(study)), WIDTH), footer].concat()
+    brief.text + main_table(study) + (crossovers(study) + notes(study)).brief() + footer
 }
 
 /// Like [`ceiling_table`], with details on the searches, the predictions of theory and the fitted scalability law.
-pub fn verbose_ceiling_table(study: &CeilingStudy<'_>) -> String {
-    let details = details_table(study) + &scalability_table(study);
-    [study.form(&study.ceilings).full(), main_table(study), crossovers(study), details, notes(study)].concat()
+pub fn verbose_ceiling_table(study: &CeilingStudy<'_>) -> Document {
+    let details = details_table(study) + scalability_table(study);
+    ceiling_answers(study) + main_table(study) + crossovers(study) + details + notes(study)
 }
 
-fn main_table(study: &CeilingStudy<'_>) -> String {
+fn main_table(study: &CeilingStudy<'_>) -> Document {
     let is_users = study.searched == Searched::Agents && study.loaded.scenario.agents_are_users();
     // The trailing empty column keeps the capacity right-aligned.
     let heading =
@@ -58,16 +62,16 @@ fn main_table(study: &CeilingStudy<'_>) -> String {
         ]
     });
     let mut rows: Vec<Vec<String>> = std::iter::once(heading.to_vec()).chain(rows).collect();
-    let text = aligned(&rows, &[true, false, true, true]);
-    if text.lines().all(|line| width(line) <= WIDTH) {
-        return format!("\n{text}");
+    let table = Table::new(rows.clone(), &[true, false, true, true]);
+    if table.width() <= WIDTH {
+        return Document::gap() + table;
     }
     // The answer also names a requirement other than the default one.
     rows.iter_mut().for_each(|row| drop(row.remove(2)));
-    format!("\n{}", aligned(&rows, &[true, false, true]))
+    Document::gap() + Table::new(rows, &[true, false, true])
 }
 
-fn details_table(study: &CeilingStudy<'_>) -> String {
+fn details_table(study: &CeilingStudy<'_>) -> Document {
     // Theory predicts only agent counts.
     let theory_column_count = if study.searched == Searched::Agents { 2 } else { 0 };
     let line = |name: &str, theory: [String; 2], replicates: &str, ending: &str| {
@@ -90,7 +94,7 @@ fn details_table(study: &CeilingStudy<'_>) -> String {
         };
         rows.push(line(study.name(row.topology), theory, &replicates, ending));
     }
-    format!("\n{}", aligned(&rows, &[true]))
+    Document::gap() + Table::new(rows, &[true])
 }
 
 fn value_heading(study: &CeilingStudy<'_>) -> String {
@@ -165,7 +169,7 @@ fn ending_label(ending: Ending) -> &'static str {
 const FIT_ERROR_RATIO_MAX: f64 = 0.1;
 
 /// The Universal Scalability Law fitted to each topology, with a note on poor fits.
-fn scalability_table(study: &CeilingStudy<'_>) -> String {
+fn scalability_table(study: &CeilingStudy<'_>) -> Document {
     let rate_unit = study.rate_unit();
     let [gamma, peak] = ["γ", "peak"].map(|name| format!("{name} ({})", study.terms().rate_label()));
     let names =
@@ -174,7 +178,7 @@ fn scalability_table(study: &CeilingStudy<'_>) -> String {
         study.ceilings.iter().filter_map(|row| Some((study.name(row.topology), study.scalability_fit(row)?)));
     let laws: Vec<(&str, ScalabilityLaw)> = laws.collect();
     if laws.is_empty() {
-        return String::new();
+        return Document::default();
     }
     let rows = laws.iter().map(|(name, law)| {
         let peak = law.peak().filter(|_| law.error_ratio_max <= FIT_ERROR_RATIO_MAX);
@@ -191,7 +195,6 @@ fn scalability_table(study: &CeilingStudy<'_>) -> String {
         fields
     });
     let rows: Vec<Vec<String>> = [names.map(str::to_owned).to_vec()].into_iter().chain(rows).collect();
-    let is_left: Vec<bool> = (0..rows[0].len()).map(|column| column == 0).collect();
     let unfit = laws.iter().filter(|(_, law)| law.error_ratio_max > FIT_ERROR_RATIO_MAX);
     let unfit: Vec<&str> = unfit.map(|(name, _)| *name).collect();
     let note = match unfit.is_empty() {
@@ -202,7 +205,8 @@ fn scalability_table(study: &CeilingStudy<'_>) -> String {
         ),
     };
     let title = "Universal Scalability Law for N agents (standard errors in parentheses)";
-    format!("\n{title}\nthroughput = γN ÷ (1 + α(N − 1) + βN(N − 1))\n{}{note}", aligned(&rows, &is_left))
+    let heading = format!("\n{title}\nthroughput = γN ÷ (1 + α(N − 1) + βN(N − 1))");
+    Document::from(heading) + Table::new(rows, &[true]) + note
 }
 
 /// Formats a coefficient and its standard error, both multiplied by `factor`.
@@ -226,9 +230,9 @@ fn in_digits(value: f64, digits: usize) -> String {
 }
 
 /// The table of the agent counts at which two topologies swap rank.
-fn crossovers(study: &CeilingStudy<'_>) -> String {
+fn crossovers(study: &CeilingStudy<'_>) -> Document {
     if study.crossovers.is_empty() {
-        return String::new();
+        return Document::default();
     }
     let names = [
         "metric",
@@ -240,7 +244,7 @@ fn crossovers(study: &CeilingStudy<'_>) -> String {
     ];
     let rows = study.crossovers.iter().map(|row| crossover(study, row));
     let rows: Vec<Vec<String>> = [names.map(str::to_owned).to_vec()].into_iter().chain(rows).collect();
-    format!("\n{}", aligned(&rows, &[true, true, true, false, false, true]))
+    Document::gap() + Table::new(rows, &[true, true, true, false, false, true])
 }
 
 fn crossover(study: &CeilingStudy<'_>, row: &CrossoverRow) -> Vec<String> {

@@ -2,7 +2,7 @@
 
 use ceiling_scenario::{Axis, LoadedSweep, SweptValue};
 use ceiling_study::run::{SweepCell, SweepPlan};
-use ceiling_wording::columns::width;
+use ceiling_wording::document::{Document, Table};
 use serde_json::{Map, Value, json};
 
 use crate::data::dataset::Rows;
@@ -18,28 +18,14 @@ pub struct CellList<'a> {
 
 impl CellList<'_> {
     /// Formats the cells as an aligned table.
-    pub fn table(&self) -> String {
+    pub fn table(&self) -> Document {
         let heading = self.columns();
-        let rows = || self.plan.cells().enumerate().map(|(index, cell)| self.fields(index, cell));
-        let mut widths: Vec<usize> = heading.iter().map(|name| width(name)).collect();
-        for row in rows() {
-            for (widest, field) in widths.iter_mut().zip(&row) {
-                *widest = (*widest).max(width(field));
-            }
-        }
-        let text_columns = 1..widths.len() - 2;
-        let line = |row: &[String]| {
-            let fields = row.iter().zip(&widths).enumerate().map(|(column, (field, widest))| {
-                let padding = " ".repeat(widest - width(field));
-                if text_columns.contains(&column) {
-                    format!("{field}{padding}")
-                } else {
-                    format!("{padding}{field}")
-                }
-            });
-            fields.collect::<Vec<String>>().join("  ") + "\n"
-        };
-        line(&heading) + &rows().map(|row| line(&row)).collect::<String>()
+        let text_columns = 1..heading.len() - 2;
+        let is_left: Vec<bool> = (0..heading.len()).map(|column| text_columns.contains(&column)).collect();
+        let rows = self.plan.cells().enumerate().map(|(index, cell)| self.fields(index, cell));
+        // A trailing empty column keeps the numbers right-aligned.
+        let rows = std::iter::once(heading).chain(rows).map(|row| row.into_iter().chain([String::new()]));
+        Table::new(rows, &is_left).into()
     }
 
     /// Formats the cells as CSV.

@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 use ceiling_numbers::RateUnit;
 use ceiling_scenario::{CheckKind, Measure, ScenarioCheck, Subject};
 use ceiling_study::analysis::Verdict;
+use ceiling_wording::document::markdown::escaped;
 
-use super::markdown_text::escaped;
 use super::table::VerdictFields;
 use crate::data::verdicts::Judged;
 

@@ -2,7 +2,7 @@
 
 use ceiling_study::analysis::Estimate;
 use ceiling_study::search::{Ending, FoundCeiling};
-use ceiling_wording::columns::aligned;
+use ceiling_wording::document::{Document, Table};
 use ceiling_wording::notation::Notation;
 
 use crate::data::dataset::{Dataset, Rows};
@@ -84,7 +84,7 @@ pub fn coverage_csv(coverages: &[Coverage]) -> Vec<u8> {
 }
 
 /// Formats a row per topology: how many intervals contained the theoretical value, and their mean half-width.
-pub fn coverage_table(coverages: &[Coverage]) -> String {
+pub fn coverage_table(coverages: &[Coverage]) -> Document {
     let names =
         ["topology", "theory", "mean ceiling", "mean half-width", "seeds", "covered"].map(str::to_owned);
     let rows = coverages.iter().map(|coverage| {
@@ -107,7 +107,7 @@ pub fn coverage_table(coverages: &[Coverage]) -> String {
         ]
     });
     let rows: Vec<Vec<String>> = [names.to_vec()].into_iter().chain(rows).collect();
-    aligned(&rows, &[true, false, false, false, false, false])
+    Table::new(rows, &[true]).into()
 }
 
 #[cfg(test)]
@@ -131,7 +131,7 @@ mod tests {
         let coverage = [Coverage { topology: "hub".to_owned(), truth: 27.8, trials }];
         let csv = String::from_utf8(coverage_csv(&coverage)).expect("the CSV is UTF-8");
         assert_eq!(csv.lines().nth(1), Some("hub,1,27.9,0.3,10,precise,27.8,true,7"));
-        let table = coverage_table(&coverage);
+        let table = coverage_table(&coverage).to_string();
         assert!(table.contains("1 (50.0 %)") && table.contains("1.08 %"), "{table}");
     }
 }

@@ -2,10 +2,11 @@
 
 use ceiling_scenario::CheckKind;
 use ceiling_study::analysis::Verdict;
+use ceiling_wording::document::markdown::escaped;
 
 use super::answer::run_answers;
 use super::junit::{Case, CaseOutcome, Suite, report};
-use super::markdown_text::{escaped, truncated};
+use super::markdown_text::truncated;
 use crate::data::verdicts::Judged;
 use crate::studies::SweepStudy;
 
@@ -45,8 +46,7 @@ impl ExpectationReport {
         self.markdown_lines.extend(
             expectations.iter().map(|one| format!("- {} {}\n", mark(one), escaped(&one.sentence(rate_unit)))),
         );
-        self.markdown_lines
-            .extend(run_answers(study).lines().map(|line| format!("\n{}\n", escaped(line.trim()))));
+        self.markdown_lines.extend(run_answers(study).markdown_blocks());
     }
 
     /// A test suite for each scenario, with a case for each expectation. An undecided one that does not fail is skipped.

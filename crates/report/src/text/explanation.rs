@@ -1,6 +1,7 @@
 //! The latency breakdown of `ceiling explain`, as a table.
 
 use ceiling_study::run::CellResult;
+use ceiling_wording::document::Document;
 use ceiling_wording::notation::Notation;
 
 use super::table::{cost, grouped};
@@ -10,7 +11,7 @@ use crate::studies::latency_components::{LatencyPart, latency_components, senten
 
 /// Formats the verdict on each topology, a table of its latency components with their 95 % intervals, a summary
 /// sentence, and the cost by model.
-pub fn explanation_table(study: &RunStudy<'_>) -> String {
+pub fn explanation_table(study: &RunStudy<'_>) -> Document {
     let mut rows = vec![
         ["topology", study.size_noun(), "time per task", "% of latency", "component"]
             .map(|name| study.label(name))
@@ -19,15 +20,9 @@ pub fn explanation_table(study: &RunStudy<'_>) -> String {
     for cell in study.cells {
         rows.extend(latency_components(study, cell).iter().map(|line| row(study, cell, line)));
     }
-    let summaries = study.cells.iter().map(|cell| format!("{}\n", sentence(study, cell)));
-    let verdicts = study.cells.iter().map(|cell| format!("{}\n", verdict_of(study, cell)));
-    format!(
-        "{}\n{}\n{}{}",
-        verdicts.collect::<String>(),
-        grouped(&rows, &[true]),
-        summaries.collect::<String>(),
-        cost(study).map(|table| format!("\n{table}")).unwrap_or_default()
-    )
+    let verdicts: Document = study.cells.iter().map(|cell| verdict_of(study, cell)).collect();
+    let summaries: Document = study.cells.iter().map(|cell| sentence(study, cell)).collect();
+    Document::separated([verdicts, grouped(rows, &[true]), summaries].into_iter().chain(cost(study)))
 }
 
 fn row(study: &RunStudy<'_>, cell: &CellResult, line: &LatencyPart) -> Vec<String> {

@@ -2,6 +2,7 @@
 
 use ceiling_core::metrics::MetricKey;
 use ceiling_numbers::RateUnit;
+use ceiling_wording::document::Document;
 use ceiling_wording::notation::Notation;
 
 use super::table::grouped;
@@ -16,7 +17,7 @@ const COLUMNS: [(&str, MetricKey, Notation); 4] = [
 ];
 
 /// Formats a row per cell and group. A trailing empty column keeps the numbers right-aligned.
-pub(super) fn groups_table(study: &RunStudy<'_>, rate_unit: RateUnit) -> Option<String> {
+pub(super) fn groups_table(study: &RunStudy<'_>, rate_unit: RateUnit) -> Option<Document> {
     let names = study.loaded.scenario.group_names();
     if names.is_empty() {
         return None;
@@ -41,5 +42,5 @@ pub(super) fn groups_table(study: &RunStudy<'_>, rate_unit: RateUnit) -> Option<
         })
     });
     let rows: Vec<Vec<String>> = std::iter::once(heading).chain(rows).collect();
-    Some(grouped(&rows, &[true, false, true]))
+    Some(grouped(rows, &[true, false, true]))
 }

@@ -1,24 +1,6 @@
-//! Escapes user-supplied text for Markdown reports.
+//! Keeps Markdown reports within a size limit.
 
 use ceiling_numbers::counted;
-
-/// Escapes every character that has a meaning in Markdown or HTML.
-pub fn escaped(text: &str) -> String {
-    let mut safe = String::new();
-    for character in text.chars() {
-        match character {
-            '<' => safe += "&lt;",
-            '>' => safe += "&gt;",
-            '&' => safe += "&amp;",
-            '\\' | '`' | '*' | '_' | '[' | ']' | '|' | '~' | '$' | '#' | '@' => {
-                safe.extend(['\\', character]);
-            }
-            character if character.is_control() => safe.push(' '),
-            character => safe.push(character),
-        }
-    }
-    safe
-}
 
 /// An upper bound on the size of the line that counts omitted lines.
 const OMISSION_NOTE_BYTES: usize = 60;
@@ -45,12 +27,6 @@ pub(super) fn truncated(lines: &[String], available_bytes: usize, noun: &str) ->
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn markdown_and_html_syntax_is_escaped() {
-        let text = escaped("a|b_c\n<script> `x` & [l](u) $1 \\");
-        assert_eq!(text, "a\\|b\\_c &lt;script&gt; \\`x\\` &amp; \\[l\\](u) \\$1 \\\\");
-    }
 
     #[test]
     fn lines_that_do_not_fit_are_counted() {

@@ -5,8 +5,8 @@ pub(super) mod table;
 use ceiling_numbers::counted;
 use ceiling_scenario::CheckKind;
 use ceiling_study::analysis::Verdict;
-use ceiling_wording::columns::wrapped;
-use ceiling_wording::form::{Form, WIDTH};
+use ceiling_wording::document::Document;
+use ceiling_wording::form::Form;
 
 use super::answer::form;
 use super::table::VerdictFields;
@@ -33,22 +33,18 @@ impl RunStudy<'_> {
 }
 
 /// Returns the screen.
-pub fn overview(study: &SweepStudy<'_>) -> String {
+pub fn overview(study: &SweepStudy<'_>) -> Document {
     let (form, table) = form_and_table(study);
     let brief = form.brief();
-    format!(
-        "{}{table}\n{}{}",
-        brief.text,
-        wrapped(&checks(study), WIDTH),
-        brief.footer("all agent counts and metrics")
-    )
+    let footer = brief.footer("all agent counts and metrics");
+    brief.text + table + Document::gap() + Document::from(checks(study)).brief() + footer
 }
 
-/// The answer without what the table shows, and the text of that table.
-pub(super) fn form_and_table(study: &SweepStudy<'_>) -> (Form, String) {
+/// The answer without what the table shows, and that table.
+pub(super) fn form_and_table(study: &SweepStudy<'_>) -> (Form, Document) {
     let table = table::table(study);
     let form = form(study, table.as_ref().is_some_and(|table| table.has_reuse));
-    (form, table.map(|table| format!("\n{}", table.text)).unwrap_or_default())
+    (form, table.map(|table| Document::gap() + table.text).unwrap_or_default())
 }
 
 /// A line for each requirement of the command line and each expectation that does not hold, and the number of the rest.

@@ -3,6 +3,7 @@
 use ceiling_study::basis::Sensitivity;
 use ceiling_study::search::{Ending, FoundCeiling};
 use ceiling_wording::ceiling_value::in_agents;
+use ceiling_wording::document::Document;
 use ceiling_wording::notation::ceiling_estimate;
 use ceiling_wording::phrases::{agents, limit_label};
 use ceiling_wording::terms::Terms;
@@ -53,7 +54,7 @@ impl Row<'_> {
 
 /// Formats a table of the parameters that affect each ceiling, followed by the ceilings and a count of the other
 /// parameters.
-pub fn sensitivity_table(study: &RunStudy<'_>, sensitivities: &[Sensitivity]) -> String {
+pub fn sensitivity_table(study: &RunStudy<'_>, sensitivities: &[Sensitivity]) -> Document {
     let columns = [
         "topology",
         "parameter",
@@ -81,8 +82,11 @@ pub fn sensitivity_table(study: &RunStudy<'_>, sensitivities: &[Sensitivity]) ->
         legend += "elasticity is averaged over the change shown: a ceiling that halves as the parameter doubles \
                    has -0.50\n";
     }
-    let table = if rows.len() > 1 { grouped(&rows, &[true, true]) + &legend + "\n" } else { String::new() };
-    table + &notes
+    if rows.len() > 1 {
+        grouped(rows, &[true, true]) + legend + Document::gap() + notes
+    } else {
+        notes.into()
+    }
 }
 
 /// States the ceiling of a topology, or why it has none.

@@ -3,7 +3,7 @@
 use ceiling_core::kernel::SimTime;
 use ceiling_model::swarm::{Fate, Incident, Occupation, Part, StationId, TraceEntry};
 use ceiling_sim::Trace;
-use ceiling_wording::columns::aligned;
+use ceiling_wording::document::{Document, Table};
 use ceiling_wording::metrics::component_label;
 use ceiling_wording::notation::Notation;
 
@@ -17,7 +17,7 @@ fn station_label(name: &str) -> String {
 
 impl TraceLabels {
     /// Formats the segments as a table with a total, followed by the outcomes that agents reused.
-    pub fn table(&self, trace: &Trace) -> String {
+    pub fn table(&self, trace: &Trace) -> Document {
         let task = &trace.task;
         // Enough decimals for six significant digits of the latency.
         let decimals = (5 - libm::log10(latency_s(task).max(1e-9)).floor() as i32).clamp(0, 9) as usize;
@@ -54,7 +54,7 @@ impl TraceLabels {
             cells.iter_mut().for_each(|row| drop(row.remove(STEP_COLUMN)));
             is_text.remove(STEP_COLUMN);
         }
-        head(trace) + &aligned(&cells, &is_text) + &reuses(trace)
+        Document::from(head(trace)) + Table::new(cells, &is_text) + reuses(trace)
     }
 
     /// The row of a segment, without its times.

@@ -8,15 +8,16 @@ use std::path::{Path, PathBuf};
 use ceiling_core::quantities::{HELP_SEPARATOR, Share};
 use ceiling_import::queries::QueryImport;
 use ceiling_import::summary::companion_path;
-use ceiling_import::{HOLDOUT_MAX, ImportError, Imported, System, told, told_to_programs};
+use ceiling_import::{HOLDOUT_MAX, ImportError, Imported, System, import_report, told_to_programs};
 use ceiling_report::report::OutputFile;
 use ceiling_tables::reason;
+use ceiling_wording::document::Document;
 use clap::Args;
 
 use super::recordings::{ReadingOptions, StatedOptions, all_files, failure};
 use crate::cli::files::overwrite::{FileType, is_same_file};
 use crate::cli::terminal::exit::{Failure, Outcome};
-use crate::cli::terminal::output::{eprint_text, print_text};
+use crate::cli::terminal::output::{eprint_text, print_document};
 use crate::cli::terminal::shell_quote;
 
 /// Options of `import`.
@@ -121,7 +122,7 @@ pub(in crate::cli) fn import(options: &ImportOptions) -> Outcome {
         );
     }
     write(options, &table, &imported)?;
-    print_text(&(told(&imported) + &next_commands(options, &imported.system)))?;
+    print_document(&(import_report(&imported) + next_commands(options, &imported.system)))?;
     if !options.quiet {
         imported.record.notes.iter().for_each(|note| eprint_text(format_args!("note: {note}")));
         if files.first().is_some_and(|file| QueryImport::has_embeddings(file)) {
@@ -193,18 +194,20 @@ fn table_path(scenario: &Path, read: &[PathBuf]) -> PathBuf {
 }
 
 /// Suggests next commands that suit the imported system.
-fn next_commands(options: &ImportOptions, system: &System) -> String {
+fn next_commands(options: &ImportOptions, system: &System) -> Document {
     let path = shell_quote::path(&options.out);
+    let next = Document::gap() + "next:";
     if system.is_plain_table() {
-        return format!("\nnext:\n  ceiling plan {path} --scale 2\n");
+        return next + command(&format!("plan {path} --scale 2"));
     }
+    let next = next + command(&format!("run {path}"));
     if system.backlog().is_some() {
         let deadline = shell_quote::argument("workload.backlog.deadline=10 min");
         let sized = match system.is_queue() || system.can_be_full() {
             true => format!("find {path}"),
             false => format!("run {path} --agents 10"),
         };
-        return format!("\nnext:\n  ceiling run {path}\n  ceiling {sized} --set {deadline}\n");
+        return next + command(&format!("{sized} --set {deadline}"));
     }
     let size = system.agent_counts().last().copied().unwrap_or(1);
     let has_external_arrivals = system.is_open() && !system.is_queue();
@@ -213,15 +216,16 @@ fn next_commands(options: &ImportOptions, system: &System) -> String {
     } else {
         "   # add your limits, such as --set provider.concurrency=N"
     };
-    let find = format!("ceiling find {path}{limit}");
+    let next = next + command(&format!("find {path}{limit}"));
     let Some(twice) = system.more_work_setting(2.0).map(shell_quote::argument) else {
-        return format!(
-            "\nnext:\n  ceiling run {path}\n  {find}\n  ceiling explain {path} --agents {size}\n"
-        );
+        return next + command(&format!("explain {path} --agents {size}"));
     };
     // With external arrivals, the load does not grow with the agent count.
-    let command = if has_external_arrivals { "run" } else { "find" };
-    format!(
-        "\nnext:\n  ceiling run {path}\n  {find}\nto test twice the load:\n  ceiling {command} {path} --set {twice}\n"
-    )
+    let name = if has_external_arrivals { "run" } else { "find" };
+    next + "to test twice the load:" + command(&format!("{name} {path} --set {twice}"))
+}
+
+/// A suggested command, below the line that introduces it.
+fn command(arguments: &str) -> Document {
+    Document::command(format!("ceiling {arguments}")).indented(2)
 }

@@ -5,11 +5,12 @@ use std::path::{Path, PathBuf};
 use ceiling_import::queries::{QueryImport, has_only_unjudged_pairs};
 use ceiling_import::summary::companion_path;
 use ceiling_numbers::counted;
+use ceiling_wording::document::Document;
 
-use super::{ImportOptions, write_files};
+use super::{ImportOptions, command, write_files};
 use crate::cli::files::overwrite::{FileType, is_same_file};
 use crate::cli::terminal::exit::{Failure, Outcome};
-use crate::cli::terminal::output::{eprint_text, print_text};
+use crate::cli::terminal::output::{eprint_text, print_document};
 use crate::cli::terminal::shell_quote;
 use crate::cli::traces::recordings::{all_files, failure};
 
@@ -37,13 +38,13 @@ pub(super) fn import(options: &ImportOptions, import: &QueryImport) -> Outcome {
     let fitted = import.run(&options.files, options.judged.as_deref()).map_err(|error| failure(&error))?;
     let mut files = vec![(summary, format!("{:#}\n", fitted.json()).into_bytes())];
     let pair_count = if fitted.needs_judgements() { fitted.pairs().len() } else { 0 };
-    let mut next = format!("\nnext:\n  ceiling run {}\n", shell_quote::path(&options.out));
+    let mut next = Document::gap() + "next:" + command(&format!("run {}", shell_quote::path(&options.out)));
     if pair_count > 0 {
         // Even `--force` does not discard judgements, which are a person's work.
         if !pairs.exists() || options.force && has_only_unjudged_pairs(&pairs) {
             let table = fitted.pairs_table(!options.reading.is_anonymous());
             files.push((pairs.clone(), table.into_bytes()));
-            next += &how_to_judge(options, &pairs, pair_count);
+            next += how_to_judge(options, &pairs, pair_count);
         } else {
             eprint_text(format_args!(
                 "warning: {} already exists, so no pairs are written. Read its judgements with `--judged`, or remove it",
@@ -52,18 +53,18 @@ pub(super) fn import(options: &ImportOptions, import: &QueryImport) -> Outcome {
         }
     }
     write_files(files, &options.out, &fitted.scenario(), &[])?;
-    print_text(&(fitted.text() + &next))
+    print_document(&(fitted.text() + next))
 }
 
-fn how_to_judge(options: &ImportOptions, pairs: &Path, count: usize) -> String {
+fn how_to_judge(options: &ImportOptions, pairs: &Path, count: usize) -> Document {
     let files = options.files.iter().map(PathBuf::as_path).map(shell_quote::path);
     let words: Vec<String> =
         files.map(|file| file.to_string()).chain(options.reading.query_arguments()).collect();
     let (pairs, out) = (shell_quote::path(pairs), shell_quote::path(&options.out));
-    format!(
-        "to estimate the wrong hits, write yes or no under `same_answer` for the {} in {pairs}, and then run:\n  \
-         ceiling import {} --judged {pairs} --out {out} --force\n",
+    let request = format!(
+        "to estimate the wrong hits, write yes or no under `same_answer` for the {} in {pairs}, and then run:",
         counted(count, "pair"),
-        words.join(" "),
-    )
+    );
+    Document::from(request)
+        + command(&format!("import {} --judged {pairs} --out {out} --force", words.join(" ")))
 }

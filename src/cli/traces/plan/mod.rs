@@ -36,7 +36,7 @@ use crate::cli::requirements::Requirements;
 use crate::cli::terminal::exit::{Failure, Outcome};
 use crate::cli::terminal::failures::unwritable;
 use crate::cli::terminal::github;
-use crate::cli::terminal::output::{eprint, eprint_annotation, eprint_text, print_as, write_to};
+use crate::cli::terminal::output::{eprint, eprint_annotation, eprint_text, print, print_document, write_to};
 use crate::cli::terminal::progress::Progress;
 use crate::cli::terminal::shell_quote;
 
@@ -196,16 +196,13 @@ fn plan_and_report(options: &PlanOptions) -> Outcome {
     let json = OutputFile { name: "plan.json".to_owned(), bytes: plan_json(&plan).into_bytes() };
     let (files, html) = ([&system.files[..], &[json]].concat(), plan_html(&plan, &system.study));
     interrupt.while_writing(|| write(&files, &page, &html))?;
-    print_as(
-        matches!(options.printed, PlanFormat::Table),
-        &match options.printed {
-            PlanFormat::Table if options.verbose => plan_text(&plan),
-            PlanFormat::Table => plan_brief(&plan),
-            PlanFormat::Json => plan_json(&plan),
-            PlanFormat::Markdown => plan_markdown(&plan),
-            PlanFormat::Junit => plan_junit(&plan),
-        },
-    )?;
+    match options.printed {
+        PlanFormat::Table if options.verbose => print_document(&plan_text(&plan)),
+        PlanFormat::Table => print_document(&plan_brief(&plan)),
+        PlanFormat::Json => print(&plan_json(&plan)),
+        PlanFormat::Markdown => print(&plan_markdown(&plan)),
+        PlanFormat::Junit => print(&plan_junit(&plan)),
+    }?;
     deliver(&plan, options)?;
     if !options.quiet {
         system.notes.iter().for_each(|note| eprint_text(format_args!("note: {note}")));

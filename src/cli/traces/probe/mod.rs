@@ -34,7 +34,7 @@ use self::steps::{Finding, Steps};
 use super::record::{self, Application, Interrupts, OTLP_PORT, Privacy, Receiver, Tally, TraceFile};
 use crate::cli::http;
 use crate::cli::terminal::exit::{Failure, Outcome};
-use crate::cli::terminal::output::{eprint, eprint_text, print_text};
+use crate::cli::terminal::output::{eprint, eprint_text, print_document, print_text};
 use crate::cli::terminal::shell_quote;
 
 pub(in crate::cli) fn probe(options: &ProbeOptions) -> Outcome {
@@ -66,7 +66,7 @@ pub(in crate::cli) fn probe(options: &ProbeOptions) -> Outcome {
         .run(&mut steps);
     let tally = receiver.close();
     tally.warnings.iter().for_each(|warning| eprint_text(format_args!("warning: {warning}")));
-    print_text(&steps.table())?;
+    print_document(&steps.table())?;
     if tally.span_count > 0 {
         eprint(format_args!("wrote {} to {}", counted(tally.span_count, "span"), options.out.display()));
     }

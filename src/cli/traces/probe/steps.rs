@@ -2,9 +2,8 @@
 //!
 //! The finding decides when to stop. It is printed only if the import finds no limit in the spans.
 
-use std::fmt::Write;
-
 use ceiling_numbers::significant;
+use ceiling_wording::document::{Document, Table};
 
 use super::clients::{BACKOFF, Sent};
 
@@ -191,10 +190,11 @@ impl Steps {
 
     /// One row for each step. Its throughput follows from its clients and its latency, because a step is too short to
     /// count completions.
-    pub(super) fn table(&self) -> String {
-        let mut text = String::new();
+    pub(super) fn table(&self) -> Document {
+        let mut rows = Vec::new();
         if !self.begun.is_empty() {
-            text.push_str("clients  requests  failed  mean latency  throughput\n");
+            // A trailing empty column keeps the numbers right-aligned.
+            rows.push(["clients", "requests", "failed", "mean latency", "throughput", ""].map(str::to_owned));
         }
         for Step { client_count, request_count, success_count, failure_count, latency, .. } in &self.begun {
             let [mut mean, mut throughput] = ["-", "-"].map(str::to_owned);
@@ -206,12 +206,11 @@ impl Steps {
                 let below = if *failure_count > 0 { "< " } else { below };
                 throughput = format!("{below}{} /s", significant(*client_count as f64 / cycle_s, 3));
             }
-            let _ = writeln!(
-                text,
-                "{client_count:7}  {request_count:8}  {failure_count:6}  {mean:>12}  {throughput:>10}"
-            );
+            let [clients, requests, failures] =
+                [client_count, request_count, failure_count].map(usize::to_string);
+            rows.push([clients, requests, failures, mean, throughput, String::new()]);
         }
-        text
+        Table::new(rows, &[]).into()
     }
 }
 

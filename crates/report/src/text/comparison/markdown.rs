@@ -2,10 +2,11 @@
 
 use ceiling_numbers::counted;
 use ceiling_study::analysis::{Comparison, ComparisonVerdict, Standing};
+use ceiling_wording::document::markdown::{escaped, paragraph};
 
 use super::rows::{Row, rows};
 use super::sentences::{lacking, notes, verdict};
-use crate::text::markdown_text::{escaped, truncated};
+use crate::text::markdown_text::truncated;
 
 /// The summary of a command that has failed for another reason than its verdict.
 pub fn failure_markdown(message: &str) -> String {
@@ -22,7 +23,7 @@ pub(super) fn changes_markdown(comparison: &Comparison, bytes_max: usize) -> Str
     let heading_bytes = heading(comparison).len();
     let mut text = String::new();
     let listed = |lines: Vec<String>| -> Vec<String> {
-        lines.into_iter().map(|line| format!("- {}\n", escaped(&line))).collect()
+        lines.into_iter().map(|line| format!("- {}\n", paragraph(&line))).collect()
     };
     let lacking =
         truncated(&listed(lacking(comparison)), (bytes_max / 4).saturating_sub(heading_bytes), "note");

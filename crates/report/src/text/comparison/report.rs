@@ -3,6 +3,8 @@
 use ceiling_numbers::{counted, counted_as, significant};
 use ceiling_study::analysis::{Comparison, ComparisonVerdict, Standing};
 use ceiling_study::compare::{CeilingChange, Findings, Questions, Spent};
+use ceiling_wording::document::Document;
+use ceiling_wording::document::markdown::{escaped, paragraph};
 use serde_json::{Value, json};
 
 use super::annotations::comparison_annotations;
@@ -13,7 +15,7 @@ use super::table::changes_table;
 use super::{junit, sentences};
 use crate::text::annotation::{Annotation, Severity};
 use crate::text::junit::{Case, CaseOutcome, Suite, report};
-use crate::text::markdown_text::{escaped, truncated};
+use crate::text::markdown_text::truncated;
 
 /// Further ceilings are counted instead of listed.
 const LINE_COUNT_MAX: usize = 12;
@@ -122,11 +124,11 @@ impl ComparisonReport {
     }
 
     /// The text for the terminal.
-    pub fn text(&self) -> String {
-        let lines: String = self.lines().into_iter().map(|line| line + "\n").collect();
-        let table = self.findings.metrics.as_ref().map(changes_table).unwrap_or_default();
-        let notes: String = self.notes().into_iter().map(|note| note + "\n").collect();
-        format!("{lines}{}\n{table}{notes}", self.sentence())
+    pub fn text(&self) -> Document {
+        let mut text: Document = self.lines().into_iter().chain([self.sentence()]).collect();
+        text.extend(self.findings.metrics.as_ref().map(changes_table));
+        text.extend(self.notes());
+        text
     }
 
     /// Markdown of at most `bytes_max` bytes.
@@ -134,7 +136,7 @@ impl ComparisonReport {
         let mark = if self.is_overruled() { "⚠️" } else { mark(self.findings.verdict()) };
         let head = format!("### {mark} ceiling: {}\n", escaped(&self.sentence()));
         let lines: Vec<String> =
-            self.lines().iter().chain(&self.notes()).map(|line| format!("- {}\n", escaped(line))).collect();
+            self.lines().iter().chain(&self.notes()).map(|line| format!("- {}\n", paragraph(line))).collect();
         let lines = truncated(&lines, bytes_max / 4, "ceiling");
         let head = if lines.is_empty() { head } else { format!("{head}\n{lines}") };
         let metrics = self

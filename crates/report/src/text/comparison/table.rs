@@ -1,7 +1,7 @@
 //! Formats a comparison for the terminal, with the verdict first.
 
 use ceiling_study::analysis::Comparison;
-use ceiling_wording::columns::aligned;
+use ceiling_wording::document::{Document, Table};
 
 use super::rows::{Row, rows};
 use super::sentences::{lacking, notes};
@@ -10,25 +10,24 @@ use super::sentences::{lacking, notes};
 const ROWS_MAX: usize = 20;
 
 /// What follows the line of the verdict.
-pub(super) fn changes_table(comparison: &Comparison) -> String {
+pub(super) fn changes_table(comparison: &Comparison) -> Document {
     let rows = rows(comparison);
-    let mut text = String::new();
+    let mut text = Document::default();
     let lacking: String = lacking(comparison).into_iter().map(|line| line + "\n").collect();
     if !lacking.is_empty() {
-        text += &format!("\n{lacking}");
+        text += format!("\n{lacking}");
     }
     if !rows.is_empty() {
         let has_studies = comparison.studies.len() > 1;
         let head = ["cell", "metric", "baseline", "new", "change", ""].map(str::to_owned).to_vec();
         let shown = rows.iter().take(ROWS_MAX).map(|row| fields(row, has_studies));
-        let lines = aligned(&std::iter::once(head).chain(shown).collect::<Vec<_>>(), &[true, true]);
-        text += &format!("\n{lines}");
+        text += Document::gap() + Table::new(std::iter::once(head).chain(shown), &[true, true]);
     }
     if let Some(hidden) = rows.len().checked_sub(ROWS_MAX).filter(|hidden| *hidden > 0) {
-        text += &format!("and {hidden} more, none more severe\n");
+        text += format!("and {hidden} more, none more severe\n");
     }
     let notes: String = notes(comparison).into_iter().map(|note| note + "\n").collect();
-    if notes.is_empty() { text } else { format!("{text}\n{notes}") }
+    if notes.is_empty() { text } else { text + Document::gap() + notes }
 }
 
 fn fields(row: &Row<'_>, has_studies: bool) -> Vec<String> {

@@ -6,8 +6,7 @@ use ceiling_study::analysis::Estimate;
 use ceiling_study::judge::{Doubt, Support};
 use ceiling_study::run::CellResult;
 use ceiling_study::search::SizeJudgement;
-use ceiling_wording::columns::{aligned, width, wrapped};
-use ceiling_wording::form::WIDTH;
+use ceiling_wording::document::{Document, Table, WIDTH, width};
 use ceiling_wording::metrics::TIME_USES;
 use ceiling_wording::notation::Notation;
 use ceiling_wording::phrases::integer;
@@ -25,9 +24,9 @@ const NAME_LENGTH_MAX: usize = 32;
 /// A time that is less certain than this shows its interval.
 const HALF_WIDTH_RATIO_MAX: f64 = 0.15;
 
-/// The text of the table.
-pub(super) struct Table {
-    pub(super) text: String,
+/// The table with its legend.
+pub(super) struct Shown {
+    pub(super) text: Document,
     /// Whether it shows the reuse.
     pub(super) has_reuse: bool,
 }
@@ -46,7 +45,7 @@ const WRONG: Column = ("wrong", MetricKey::WrongByReuse);
 const PATHS: Column = ("paths", MetricKey::PathsInWindow);
 
 /// Returns `None` if even one row for each topology and swept value would be too many, or if a search has chosen the counts.
-pub(super) fn table(swept: &SweepStudy<'_>) -> Option<Table> {
+pub(super) fn table(swept: &SweepStudy<'_>) -> Option<Shown> {
     let (first, rate_unit) = (swept.first(), swept.rate_unit());
     if first.loaded.scenario.agents.are_searched() {
         return None;
@@ -75,13 +74,13 @@ pub(super) fn table(swept: &SweepStudy<'_>) -> Option<Table> {
                 rows.extend(sizes.map(|size| row(study, values, size, &columns, &units)));
             }
         });
-        let text = aligned(&rows, &vec![true; swept.loaded.axes().len() + 1]);
-        if text.lines().all(|line| width(line) <= WIDTH) {
+        let table = Table::new(rows, &vec![true; swept.loaded.axes().len() + 1]);
+        if table.width() <= WIDTH {
             let has_reuse = columns.contains(&REUSE);
-            let legend = if has_reuse { legend(&first) } else { String::new() };
-            let paths =
-                if columns.contains(&PATHS) { wrapped(&windows.note(), WIDTH) } else { String::new() };
-            return Some(Table { text: text + &legend + &paths, has_reuse });
+            let mut text = Document::from(table);
+            text.extend(has_reuse.then(|| legend(&first)));
+            text.extend(columns.contains(&PATHS).then(|| windows.note()));
+            return Some(Shown { text: text.brief(), has_reuse });
         }
         // Reuse never appears without its wrong answers.
         if columns.pop()? == WRONG {
@@ -95,7 +94,7 @@ fn legend(study: &RunStudy<'_>) -> String {
         "reuse: of all answers, those taken from an earlier, similar task (shown for designs that share)\nwrong: {}\n",
         if study.has_values(WRONG.1) { wrong_by_reuse_note(study) } else { "unknown for these queries" }
     );
-    wrapped(&study.label(&text), WIDTH)
+    study.label(&text)
 }
 
 /// The columns that have values, in order of importance.

@@ -2,6 +2,7 @@
 
 use ceiling_core::metrics::MetricKey;
 use ceiling_numbers::RateUnit;
+use ceiling_wording::document::Document;
 use ceiling_wording::metrics::TIME_USES;
 use ceiling_wording::notation::Notation;
 
@@ -43,18 +44,18 @@ const JOB_COLUMNS: [MetricColumn; 3] = [
 ];
 
 /// Formats the `columns` that have values, or returns `None` if none has.
-fn table_of(study: &RunStudy<'_>, columns: impl IntoIterator<Item = MetricColumn>) -> Option<String> {
+fn table_of(study: &RunStudy<'_>, columns: impl IntoIterator<Item = MetricColumn>) -> Option<Document> {
     let columns: Vec<MetricColumn> =
         columns.into_iter().filter(|(metric, ..)| study.has_values(*metric)).collect();
     (!columns.is_empty()).then(|| metric_table(study, "topology", &columns))
 }
 
 /// Formats the metrics of self-hosted models and of a limit on sessions.
-pub(super) fn hosted(study: &RunStudy<'_>) -> Option<String> {
+pub(super) fn hosted(study: &RunStudy<'_>) -> Option<Document> {
     table_of(study, HOSTED_COLUMNS)
 }
 
-pub(super) fn posts(study: &RunStudy<'_>) -> Option<String> {
+pub(super) fn posts(study: &RunStudy<'_>) -> Option<Document> {
     Some(
         table_of(study, POST_COLUMNS)?
             + "\nbranching factor: the turns that each turn causes, without batches or limits\n",
@@ -62,13 +63,13 @@ pub(super) fn posts(study: &RunStudy<'_>) -> Option<String> {
 }
 
 /// Formats the speed-up and the cost of one job, and where the agents' time goes.
-pub(super) fn one_job(study: &RunStudy<'_>) -> Option<String> {
+pub(super) fn one_job(study: &RunStudy<'_>) -> Option<Document> {
     let uses = TIME_USES.map(|(metric, label)| (metric, label, Notation::Percent));
     table_of(study, JOB_COLUMNS.into_iter().chain(uses))
 }
 
 /// Formats a row per cell with the metrics that apply, or returns `None` if none does.
-pub(super) fn activity(study: &RunStudy<'_>) -> Option<String> {
+pub(super) fn activity(study: &RunStudy<'_>) -> Option<Document> {
     let note = match study.has_values(MetricKey::RefusedSubagents) {
         true => "\nnot started: subagents beyond `max_running`\n",
         false => "",

@@ -5,6 +5,7 @@ use ceiling_numbers::price;
 use ceiling_study::analysis::utilization::OVERLOADED_RATIO;
 use ceiling_study::answer::{failed_ratio, unpriced_models};
 use ceiling_study::run::CellResult;
+use ceiling_wording::document::Document;
 use ceiling_wording::notation::{Notation, count, money};
 use ceiling_wording::notes;
 
@@ -26,12 +27,12 @@ struct Column {
 }
 
 /// Formats a row per cell and model, with notes on any cost that is unknown. Returns `None` if there is neither.
-pub(crate) fn cost(study: &RunStudy<'_>) -> Option<String> {
+pub(crate) fn cost(study: &RunStudy<'_>) -> Option<Document> {
     let mut rows: Vec<Row<'_>> = study.cells.iter().flat_map(|cell| rows_of(study, cell)).collect();
     let is_priced = rows.iter().any(|row| row.model.cost.is_some());
     let mut notes = gaps(study, is_priced);
     if !is_priced && rows.iter().all(|row| row.model.name == rows[0].model.name) {
-        return Some(notes).filter(|notes| !notes.is_empty());
+        return Some(notes).filter(|notes| !notes.is_empty()).map(Document::from);
     }
     let row_count = rows.len();
     if row_count > ROW_COUNT_MAX || study.loaded.scenario.named_models().is_none() {
@@ -74,7 +75,7 @@ pub(crate) fn cost(study: &RunStudy<'_>) -> Option<String> {
         notes.insert_str(0, &format!("{}: cost per request for this kind of token\n", kinds.join(", ")));
     }
     let separator = if notes.is_empty() { "" } else { "\n" };
-    Some(format!("{}{separator}{notes}", grouped(&lines, &[true, false, true])))
+    Some(grouped(lines, &[true, false, true]) + separator + notes)
 }
 
 /// A row for each model that is used, and one for their sum if there are several.

@@ -1,6 +1,7 @@
 //! The table of failures and wasted work, which is shown only if any occurred.
 
 use ceiling_core::metrics::MetricKey;
+use ceiling_wording::document::Document;
 use ceiling_wording::notation::Notation;
 
 use super::{MetricColumn, metric_table};
@@ -26,7 +27,7 @@ const COLUMNS: [MetricColumn; 15] = [
 ];
 
 /// Formats a row per cell, or returns `None` if nothing failed.
-pub(super) fn losses(study: &RunStudy<'_>) -> Option<String> {
+pub(super) fn losses(study: &RunStudy<'_>) -> Option<Document> {
     let is_nonzero = |metric: MetricKey| {
         study.cells.iter().any(|cell| {
             cell.values_of(metric).into_iter().any(|value| value != 0.0)
@@ -63,7 +64,7 @@ mod tests {
         set(&mut sample, MetricKey::GivenUp, 0.0);
         assert_eq!(losses(&sample.study()), None);
         set(&mut sample, MetricKey::Lost, 0.25);
-        let table = losses(&sample.study()).expect("a quarter was lost");
+        let table = losses(&sample.study()).expect("a quarter was lost").to_string();
         let heading = table.lines().next().unwrap_or_default();
         assert!(heading.split_whitespace().skip(2).eq(["availability", "work", "lost"]), "{table}");
         assert!(table.lines().nth(1).is_some_and(|row| row.trim_end().ends_with("25.0 %")), "{table}");

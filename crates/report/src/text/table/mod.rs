@@ -12,7 +12,7 @@ use activity::{activity, hosted, one_job, posts};
 use ceiling_core::metrics::{MetricKey, RunStatus};
 use ceiling_numbers::RateUnit;
 use ceiling_study::run::CellResult;
-use ceiling_wording::columns::aligned;
+use ceiling_wording::document::{Document, Table};
 use ceiling_wording::notation::Notation;
 use columns::{Column, columns_of_backlog, columns_of_coordination, columns_of_learning, in_rate_unit};
 use losses::losses;
@@ -31,12 +31,12 @@ pub(super) use verdicts::{VerdictFields, verdicts};
 const NO_ARRIVALS: &str = "no arrivals";
 
 /// Formats a row per cell, with means and the half-widths of their 95 % confidence intervals.
-pub fn table(study: &RunStudy<'_>) -> String {
+pub fn table(study: &RunStudy<'_>) -> Document {
     table_in(study, study.rate_unit())
 }
 
 /// Like [`table`], with rates in `rate_unit`.
-pub(super) fn table_in(study: &RunStudy<'_>, rate_unit: RateUnit) -> String {
+pub(super) fn table_in(study: &RunStudy<'_>, rate_unit: RateUnit) -> Document {
     let columns = match study.has_problems() {
         true => columns_of_learning(study),
         false if study.has_backlog() => columns_of_backlog(study),
@@ -56,8 +56,8 @@ pub(super) fn table_in(study: &RunStudy<'_>, rate_unit: RateUnit) -> String {
         losses(study),
         cost(study),
     ];
-    let further: String = further.into_iter().flatten().map(|table| format!("\n{table}")).collect();
-    grouped(&rows, &[true]) + &footnotes(study, &columns) + &further
+    let main = grouped(rows, &[true]) + footnotes(study, &columns);
+    Document::separated([main].into_iter().chain(further.into_iter().flatten()))
 }
 
 fn heading(study: &RunStudy<'_>, columns: &[Column]) -> Vec<String> {
@@ -81,7 +81,7 @@ fn row(study: &RunStudy<'_>, cell: &CellResult, columns: &[Column]) -> Vec<Strin
 type MetricColumn = (MetricKey, &'static str, Notation);
 
 /// Formats a row per cell, with `title` above the topologies. A trailing empty column keeps the numbers right-aligned.
-fn metric_table(study: &RunStudy<'_>, title: &str, columns: &[MetricColumn]) -> String {
+fn metric_table(study: &RunStudy<'_>, title: &str, columns: &[MetricColumn]) -> Document {
     let headings = columns.iter().map(|(_, heading, _)| *heading);
     let heading = [title, study.size_noun()]
         .into_iter()
@@ -104,15 +104,12 @@ fn metric_table(study: &RunStudy<'_>, title: &str, columns: &[MetricColumn]) -> 
         first.into_iter().chain(columns.iter().map(field)).chain([String::new()]).collect()
     });
     let rows: Vec<Vec<String>> = std::iter::once(heading).chain(rows).collect();
-    grouped(&rows, &[true])
+    grouped(rows, &[true])
 }
 
-/// Like [`aligned`] for a table with a header, but with a blank line wherever the first field changes.
-pub(super) fn grouped(rows: &[Vec<String>], is_left: &[bool]) -> String {
-    let text = aligned(rows, is_left);
-    let begins = |index: usize| index > 1 && rows[index][0] != rows[index - 1][0];
-    let line = |(index, line): (usize, &str)| format!("{}{line}\n", if begins(index) { "\n" } else { "" });
-    text.lines().enumerate().map(line).collect()
+/// A table with an empty line between its topologies.
+pub(super) fn grouped(rows: Vec<Vec<String>>, is_left: &[bool]) -> Document {
+    Table::new(rows, is_left).grouped().into()
 }
 
 /// Footnotes for the columns and statuses that need one.
@@ -156,7 +153,7 @@ mod tests {
     use crate::studies::samples::Sample;
 
     fn headings(sample: &Sample) -> Vec<String> {
-        let table = table(&sample.study());
+        let table = table(&sample.study()).to_string();
         let heading = table.lines().next().unwrap_or_default().split("  ");
         heading.map(str::trim).filter(|name| !name.is_empty()).map(str::to_owned).collect()
     }
@@ -181,7 +178,7 @@ mod tests {
 
     #[test]
     fn binding_delay_is_shown_if_early_and_late_binding_are_compared() {
-        let table = table(&Sample::with_steps().study());
+        let table = table(&Sample::with_steps().study()).to_string();
         assert!(table.lines().next().is_some_and(|heading| heading.contains("binding delay")), "{table}");
         assert!(table.contains("\nbinding delay: extra wait for an agent"), "{table}");
         let row_of =
@@ -195,7 +192,7 @@ mod tests {
 
     #[test]
     fn a_table_fits_in_150_columns() {
-        let table = table(&Sample::with_problems().study());
+        let table = table(&Sample::with_problems().study()).to_string();
         assert!(table.lines().all(|line| line.chars().count() <= 150), "{table}");
     }
 
@@ -205,7 +202,7 @@ mod tests {
         for run in &mut sample.cells[0].runs {
             run.summary.status = RunStatus::Unstable;
         }
-        let table = table(&sample.study());
+        let table = table(&sample.study()).to_string();
         let row = table.lines().nth(1).unwrap_or_default();
         assert_eq!(row.matches('–').count(), columns_of_learning(&sample.study()).len(), "{row}");
     }
@@ -217,7 +214,7 @@ mod tests {
         for run in sample.cells.iter_mut().flat_map(|cell| &mut cell.runs) {
             run.summary.figures.set(MetricKey::Throughput, 0.005);
         }
-        let table = table(&sample.study());
+        let table = table(&sample.study()).to_string();
         assert!(table.contains("tasks/h") && table.contains(" 18.0 "), "{table}");
     }
 }

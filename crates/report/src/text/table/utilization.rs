@@ -3,7 +3,7 @@
 
 use ceiling_core::metrics::{MetricKey, ResourceId, ResourceKind};
 use ceiling_study::run::queue_loads;
-use ceiling_wording::columns::width;
+use ceiling_wording::document::{Document, Table};
 use ceiling_wording::notation::Notation;
 
 use super::grouped;
@@ -20,7 +20,7 @@ const WIDTH_MAX: usize = 130;
 
 /// Formats a row per cell with the utilization of each resource, followed by the waits at gates, locks and pools.
 /// Returns `None` if the main table has all of that. A trailing empty column keeps the numbers right-aligned.
-pub(super) fn utilization(study: &RunStudy<'_>) -> Option<String> {
+pub(super) fn utilization(study: &RunStudy<'_>) -> Option<Document> {
     let types = resource_types(study);
     let has_periods =
         study.cells.iter().any(|cell| queue_loads(&cell.runs).iter().any(|load| load.period.is_some()));
@@ -60,25 +60,25 @@ pub(super) fn utilization(study: &RunStudy<'_>) -> Option<String> {
             .collect()
     });
     let rows: Vec<Vec<String>> = std::iter::once(heading).chain(rows).collect();
-    let table = if has_models { split(&rows) } else { grouped(&rows, &[true]) };
+    let table = if has_models { split(&rows) } else { grouped(rows, &[true]) };
     Some(table + if has_periods { PERIODS } else { "" })
 }
 
 /// Formats `rows` as several tables of at most [`WIDTH_MAX`] characters, each with the first two columns and the last.
-fn split(rows: &[Vec<String>]) -> String {
+fn split(rows: &[Vec<String>]) -> Document {
     let end = rows[0].len() - 1;
     let table = |from: usize, to: usize| {
         let part = |row: &Vec<String>| [&row[..2], &row[from..to], &row[end..]].concat();
-        grouped(&rows.iter().map(part).collect::<Vec<_>>(), &[true])
+        Table::new(rows.iter().map(part), &[true]).grouped()
     };
     let (mut tables, mut from) = (Vec::new(), 2);
     while from < end {
-        let fits = |to: &usize| table(from, *to).lines().all(|line| width(line) <= WIDTH_MAX);
+        let fits = |to: &usize| table(from, *to).width() <= WIDTH_MAX;
         let to = (from + 2..=end).take_while(fits).last().unwrap_or(from + 1);
-        tables.push(table(from, to));
+        tables.push(table(from, to).into());
         from = to;
     }
-    tables.join("\n")
+    Document::separated(tables)
 }
 
 #[cfg(test)]
@@ -97,7 +97,7 @@ mod tests {
             run.summary.figures.set_loads(vec![gate]);
             run.summary.figures.set(MetricKey::GateWaitMean, 90.0);
         }
-        let table = utilization(&sample.study()).expect("a gate is not a station");
+        let table = utilization(&sample.study()).expect("a gate is not a station").to_string();
         let heading = table.lines().next().unwrap_or_default();
         assert!(heading.contains("gate (editors)  wait at gate"), "{table}");
         assert!(table.lines().nth(1).is_some_and(|row| row.ends_with("50.0 %        90.0 s")), "{table}");

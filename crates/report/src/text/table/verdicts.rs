@@ -4,7 +4,7 @@ use ceiling_core::metrics::MetricKey;
 use ceiling_numbers::RateUnit;
 use ceiling_scenario::{CheckKind, Measure, ScenarioCheck, Subject};
 use ceiling_study::analysis::{Judgement, Side, Verdict};
-use ceiling_wording::columns::aligned;
+use ceiling_wording::document::{Document, Table};
 use ceiling_wording::metrics::is_event_rate;
 use ceiling_wording::notation::{Notation, ceiling_estimate};
 use ceiling_wording::phrases::{agents, integer};
@@ -12,34 +12,42 @@ use ceiling_wording::phrases::{agents, integer};
 use crate::data::verdicts::Judged;
 
 /// The indent of the quote and the source below a row.
-const INDENT: &str = "   ";
+const INDENT: usize = 3;
 
 /// Formats the expectations, and then the claims with their sources. Empty if there are none.
-pub(crate) fn verdicts(judged: &[Judged<'_>], rate_unit: RateUnit) -> String {
-    let rows: Vec<Vec<String>> = judged.iter().map(|judged| row(judged, rate_unit)).collect();
-    let lines = aligned(&rows, &[true, true, true, false, true, true]);
-    let mut text = String::new();
-    for (kind, heading) in [(CheckKind::Expectation, "expectations"), (CheckKind::Claim, "claims")] {
-        let mut of_kind =
-            judged.iter().zip(lines.lines()).filter(|(judged, _)| judged.check.kind == kind).peekable();
-        if of_kind.peek().is_some() {
-            text += &format!("\n{heading}\n");
-        }
-        for (judged, line) in of_kind {
-            text += &format!("{line}\n");
-            for more in [&judged.check.quote, &judged.check.source].into_iter().flatten() {
-                text += &format!("{INDENT}— {more}\n");
-            }
-            if !judged.cause.is_empty() {
-                text += &format!("{INDENT}{}\n", judged.cause);
-            }
-            if !judged.holds_at.is_empty() && judged.judgement.verdict != Verdict::Holds {
-                text += &format!("{INDENT}holds at {}\n", judged.holds_at);
-            }
+pub(crate) fn verdicts(judged: &[Judged<'_>], rate_unit: RateUnit) -> Document {
+    let mut sorted: Vec<&Judged<'_>> = judged.iter().collect();
+    sorted.sort_by_key(|one| one.check.kind == CheckKind::Claim);
+    let Some(first) = sorted.first() else { return Document::default() };
+    // Both kinds share their columns.
+    let rows = sorted.iter().map(|one| row(one, rate_unit));
+    let mut table = Table::list(rows, &[true, true, true, false, true, true]);
+    for (index, one) in sorted.iter().enumerate() {
+        table.add_below(index, remarks(one));
+        if let Some(next) = sorted.get(index + 1).filter(|next| next.check.kind != one.check.kind) {
+            table.add_below(index, heading(next.check.kind));
         }
     }
-    text += &footnotes(judged);
-    text
+    heading(first.check.kind) + table + footnotes(judged)
+}
+
+fn heading(kind: CheckKind) -> Document {
+    Document::gap()
+        + match kind {
+            CheckKind::Expectation => "expectations",
+            CheckKind::Claim => "claims",
+        }
+}
+
+/// The lines below a row.
+fn remarks(judged: &Judged<'_>) -> Document {
+    let quoted = [&judged.check.quote, &judged.check.source].into_iter().flatten();
+    let mut text: Document = quoted.map(|more| format!("— {more}")).collect();
+    text += judged.cause.as_str();
+    if !judged.holds_at.is_empty() && judged.judgement.verdict != Verdict::Holds {
+        text += format!("holds at {}", judged.holds_at);
+    }
+    text.indented(INDENT)
 }
 
 /// The fields of a row: the mark, the statement, the setting, the measured value, the bounds and the margin.
