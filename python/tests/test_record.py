@@ -225,7 +225,7 @@ logs = LoggerProvider()
 logs.add_log_record_processor(BatchLogRecordProcessor(OTLPLogExporter()))
 logs.get_logger("app").emit(body="CANARY")
 for index in range(1200):
-    attributes = {"gen_ai.request.seed": index, "text": "CANARY"}
+    attributes = {"gen_ai.request.max_tokens": index, "text": "CANARY"}
     with trace.get_tracer("app").start_as_current_span("chat small", attributes=attributes) as span:
         if index == 0:
             span.record_exception(ValueError("CANARY got 429"))
@@ -238,12 +238,9 @@ def test_the_sdk_exports_every_signal_without_an_error(compression: str, tmp_pat
     assert run(command, tmp_path, {"OTEL_EXPORTER_OTLP_COMPRESSION": compression}).stderr == ""
     spans = recorded(tmp_path)
     assert [span["attributes"] for span in spans] == [
-        [{"key": "gen_ai.request.seed", "value": {"intValue": str(index)}}] for index in range(1200)
+        [{"key": "gen_ai.request.max_tokens", "value": {"intValue": str(index)}}] for index in range(1200)
     ]
-    assert [pair["value"]["stringValue"] for pair in spans[0]["events"][0]["attributes"]] == [
-        "ValueError",
-        "rate limit",
-    ]
+    assert [pair["value"]["stringValue"] for pair in spans[0]["events"][0]["attributes"]] == ["ValueError"]
 
 
 INTERRUPTED = """

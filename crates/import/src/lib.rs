@@ -55,14 +55,14 @@ pub use self::chart::backtest_picture;
 #[cfg(feature = "pipeline")]
 pub use self::read::input::{BoundedError, decode_bounded, has_more_values};
 #[cfg(feature = "pipeline")]
-pub use self::read::record::{PROBE_SERVICE, is_rate_limit};
+pub use self::read::record::{PROBE_SERVICE, PROBE_SPAN, hashed_trace_id};
 #[cfg(feature = "pipeline")]
 pub use self::read::vocabulary::{
-    RECORDED_ATTRIBUTE, SIGNATURE_ATTRIBUTE, has_read_members, input_signature, is_model_call,
-    is_read_attribute,
+    HiddenName, Identity, RECORDED_ATTRIBUTE, Redaction, SIGNATURE_ATTRIBUTE, error_cause, input_signature,
+    is_model_call, sampling_state,
 };
 #[cfg(feature = "pipeline")]
-pub use self::read::{repaired_json, without_credentials, without_free_text};
+pub use self::read::{Alias, NAMES_ATTRIBUTE, repaired_json, revealed, without_credentials, words_of};
 #[cfg(feature = "pipeline")]
 pub use self::system::{LATENCY_COUNT_MIN, REQUEST_COUNT_MIN};
 #[cfg(feature = "pipeline")]

@@ -150,7 +150,7 @@ fn a_service_without_a_limit_supports_the_target_of_a_recording() {
     let text = text_of(&sandbox.path("probe.jsonl.gz"));
     // The warm-up is not written.
     assert_eq!(
-        ["probe request", "chat small"].map(|name| text.matches(name).count()),
+        ["\"probe request", "\"chat "].map(|name| text.matches(name).count()),
         [service.request_count() - 1; 2]
     );
 }
@@ -332,7 +332,11 @@ fn a_command_gets_its_number_and_its_parent() {
     let log = text_of(&sandbox.path("log"));
     let last: Vec<&str> = log.lines().last().expect("a line").split([' ', '-']).collect();
     assert_eq!([last[0], last[5]], ["3", "always_on"]);
-    assert!(text_of(&sandbox.path("probe.jsonl.gz")).contains(last[3]));
+    // The file has the hash of the IDs of the trace and the span.
+    let trace = u128::from_str_radix(last[2], 16).expect("a trace ID").to_be_bytes();
+    let span = u64::from_str_radix(last[3], 16).expect("a span ID").to_be_bytes();
+    let hash = blake3::keyed_hash(&[0; 32], &[&trace[..], &span].concat()).to_hex();
+    assert!(text_of(&sandbox.path("probe.jsonl.gz")).contains(&hash[..16]));
 }
 
 #[test]

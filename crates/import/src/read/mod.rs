@@ -13,8 +13,11 @@ use std::path::PathBuf;
 
 pub(crate) use self::clock::Clock;
 use self::formats::ReadOptions;
-pub(crate) use self::privacy::{public_name, public_span_name};
-pub use self::privacy::{without_credentials, without_free_text};
+pub(crate) use self::privacy::aliases::has_alias;
+pub use self::privacy::aliases::{Alias, NAMES_ATTRIBUTE, revealed};
+pub use self::privacy::without_credentials;
+pub use self::privacy::words::words_of;
+pub(crate) use self::privacy::{model_name, public_name, public_span_name, service_stem, without_formula};
 use self::record::{KnownServer, Record};
 pub use self::repair::repaired_json;
 use crate::error::ImportError;

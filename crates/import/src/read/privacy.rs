@@ -1,6 +1,8 @@
 //! Removes private data from span names, which often contain addresses, files, queries or prompts.
 
+pub(crate) mod aliases;
 mod credentials;
+pub(crate) mod words;
 
 use std::borrow::Cow;
 
@@ -11,21 +13,8 @@ const WORDS_MAX: usize = 6;
 const CHARACTERS_MAX: usize = 60;
 /// A word of a script without spaces is treated as free text if it has more characters.
 const UNSPACED_COUNT_MAX: usize = 8;
-/// A longer word is no name of a model or a function.
-const WORD_BYTES_MAX: usize = 200;
-/// A longer text is no name.
-const NAME_BYTES_MAX: usize = 2000;
 /// A text with more credentials is hashed as a whole, which bounds the memory.
 const CREDENTIAL_COUNT_MAX: usize = 10_000;
-/// The words that start a span name, and whether a name of several words may follow.
-const OPERATIONS: [(&str, bool); 6] = [
-    ("chat", false),
-    ("text_completion", false),
-    ("execute_tool", false),
-    ("execute_task", true),
-    ("invoke_agent", true),
-    ("invoke_workflow", true),
-];
 /// The words that instrumentations put before or after a dot.
 const KINDS: [&str; 6] = ["agent", "chain", "llm", "task", "tool", "workflow"];
 /// The suffixes that identify a host name with only one dot.
@@ -56,34 +45,27 @@ pub(crate) fn public_span_name(name: &str) -> Option<String> {
     })
 }
 
-/// Replaces the part of a name or an ID that may be a prompt, a credential or an email address with a hash, for a recording.
-///
-/// Different names stay different. Hosts and paths remain, because the import needs them to tell models and processes
-/// apart. It truncates a name no later than at the hash.
-pub fn without_free_text(name: &str) -> String {
-    if name.len() > NAME_BYTES_MAX {
-        let operation =
-            OPERATIONS.into_iter().find(|(operation, _)| name.split(' ').next() == Some(operation));
-        return operation
-            .map_or_else(|| hashed(name), |(operation, _)| format!("{operation} {}", hashed(name)));
+/// Removes the vendor, the owner of a fine-tuned model, and a revision. An address or a path stays, and counts as private.
+pub(crate) fn model_name(text: &str) -> &str {
+    let text = aliases::without_tail(text);
+    if text.contains("://") || text.starts_with('/') {
+        return text;
     }
-    let all: Vec<&str> = name.split_whitespace().collect();
-    let operation = OPERATIONS.into_iter().find(|(operation, _)| all.first() == Some(operation));
-    let (operation_words, words) = all.split_at(usize::from(operation.is_some()));
-    let count_max = match operation {
-        Some(("execute_tool", _)) => 1,
-        Some((_, false)) if words.len() > 1 => 0,
-        _ if words.len() > WORDS_MAX || name.trim_end().ends_with('?') => 0,
-        _ => WORDS_MAX,
-    };
-    let before_count = before_credentials(name).split_whitespace().count();
-    let count_max = count_max.min(before_count.saturating_sub(operation_words.len()));
-    let public: Vec<&str> =
-        words.iter().copied().take(count_max).take_while(|word| !is_free_text(word)).collect();
-    if public.len() == words.len() {
-        return name.to_owned();
-    }
-    [operation_words, &public, &[&hashed(&words.join(" "))]].concat().join(" ")
+    let name = text.rsplit('/').next().unwrap_or(text);
+    let name = name.strip_prefix("ft:").and_then(|rest| rest.split(':').next()).unwrap_or(name);
+    let vendors = ["amazon.", "anthropic.", "cohere.", "deepseek.", "meta.", "mistral.", "openai.", "qwen."];
+    let of_bedrock = vendors.into_iter().find_map(|vendor| name.split_once(vendor)?.1.split(':').next());
+    of_bedrock.unwrap_or(name)
+}
+
+/// Removes the number of an instance from the name of a service.
+pub(crate) fn service_stem(name: &str) -> &str {
+    name.trim_end_matches(|last: char| last.is_ascii_digit()).trim_end_matches([' ', '-', '_'])
+}
+
+/// Removes what starts a formula in CSV.
+pub(crate) fn without_formula(name: &str) -> &str {
+    name.trim_start_matches(|first: char| first.is_whitespace() || matches!(first, '=' | '+' | '-' | '@'))
 }
 
 /// Replaces each credential in the value of the attribute `key` with a hash, and leaves the rest of the text.
@@ -115,15 +97,6 @@ fn hashed(text: &str) -> String {
 fn before_credentials(name: &str) -> &str {
     credentials::first_in_name(name)
         .map_or(name, |start| name[..start].trim_end_matches(|character: char| !character.is_whitespace()))
-}
-
-fn is_free_text(word: &str) -> bool {
-    let is_email = word.split_once('@').is_some_and(|(user, host)| !user.is_empty() && host.contains('.'));
-    is_email
-        || word.len() > WORD_BYTES_MAX
-        || word.contains(['=', '?', '"', '\''])
-        || word.split(['/', ':']).any(is_key)
-        || is_unspaced_text(word)
 }
 
 fn truncated(name: &str, is_private: impl Fn(&str) -> bool) -> Option<String> {
@@ -196,26 +169,6 @@ mod tests {
         }
     }
 
-    #[test]
-    fn a_recording_keeps_names_but_not_free_text() {
-        for name in
-            ["chat openai/gpt-4o", "claude-3@2024", "invoke_agent Senior Analyst", "ai.generateText", ""]
-        {
-            assert_eq!(without_free_text(name), name);
-        }
-        for (name, start) in [
-            ("invoke_agent Write a summary of the file of Ann", "invoke_agent "),
-            ("chat tell me more", "chat "),
-            ("execute_tool search Ann", "execute_tool search "),
-            ("mail ann@example.com now", "mail "),
-            ("Is Ann ill?", ""),
-            ("sk-abc", ""),
-        ] {
-            assert_eq!(without_free_text(name).split_once("id=").map(|(start, _)| start), Some(start));
-        }
-        assert_ne!(without_free_text("ann@example.com"), without_free_text("bob@example.com"));
-    }
-
     /// Invented credentials, in parts so that no scanner takes them for real ones.
     const CREDENTIALS: [[&str; 2]; 14] = [
         ["AK", "IAFAKE0EXAMPLE0KEY"],
@@ -242,7 +195,7 @@ mod tests {
                 serde_json::json!({ "text": format!("a\n{credential} b"), "next_token": 5 }).to_string();
             let text = without_credentials("input.value", &json).into_owned();
             assert!(serde_json::from_str::<serde_json::Value>(&text).is_ok(), "{text}");
-            for public in [without_free_text(&name), public_name(&name).expect("a word remains"), text] {
+            for public in [public_name(&name).expect("a word remains"), text] {
                 assert!(!public.to_lowercase().contains("fake"), "{public}");
             }
         }
@@ -256,10 +209,7 @@ mod tests {
         let names = "hf_hub_download,token refresh,auth:login,reset password,task-runner,Basic Agent,xai-grok-4,\
             ChatPromptTemplateWithHistory,Qwen3-235B-A22B-Instruct-2507-FP8,RunActivity:call_model,apiGatewayHandler";
         for name in names.split(',') {
-            assert_eq!(
-                (without_free_text(name), public_name(name)),
-                (name.to_owned(), Some(name.to_owned()))
-            );
+            assert_eq!(public_name(name).as_deref(), Some(name));
         }
     }
 

@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::common::unique;
 use crate::read::record::{Name, Names, Span};
-use crate::read::{public_name, public_span_name};
+use crate::read::{has_alias, model_name, public_name, public_span_name, service_stem, without_formula};
 
 /// The most names of one noun. Further names share one.
 const COUNT_MAX: usize = 120;
@@ -93,7 +93,8 @@ impl Labels {
         let public = if noun == Noun::Job { public_name(text) } else { public_span_name(text) };
         let public = public.filter(|public| !is_data && !is_host && public != "provider");
         // A private name is numbered only where it matters that it differs from others.
-        let is_numbered = self.is_anonymous || (public.is_none() && !text.is_empty() && noun == Noun::Model);
+        let is_numbered =
+            self.is_anonymous || public.as_deref().map_or(!text.is_empty() && noun == Noun::Model, has_alias);
         let key = match public {
             _ if self.counts[noun as usize] >= COUNT_MAX => format!("other {}", noun.text()),
             Some(public) => public,
@@ -136,24 +137,10 @@ impl Labels {
 fn shortened(noun: Noun, text: &str) -> &str {
     let text = match noun {
         Noun::Model => model_name(text),
-        Noun::Service => {
-            text.trim_end_matches(|last: char| last.is_ascii_digit()).trim_end_matches([' ', '-', '_'])
-        }
+        Noun::Service => service_stem(text),
         _ => text.strip_prefix("execute_task ").unwrap_or(text),
     };
-    text.trim_start_matches(|first: char| first.is_whitespace() || matches!(first, '=' | '+' | '-' | '@'))
-}
-
-/// Removes the vendor, the owner of a fine-tuned model, and a revision. An address or a path stays, and counts as private.
-fn model_name(text: &str) -> &str {
-    if text.contains("://") || text.starts_with('/') {
-        return text;
-    }
-    let name = text.rsplit('/').next().unwrap_or(text);
-    let name = name.strip_prefix("ft:").and_then(|rest| rest.split(':').next()).unwrap_or(name);
-    let vendors = ["amazon.", "anthropic.", "cohere.", "deepseek.", "meta.", "mistral.", "openai.", "qwen."];
-    let of_bedrock = vendors.into_iter().find_map(|vendor| name.split_once(vendor)?.1.split(':').next());
-    of_bedrock.unwrap_or(name)
+    without_formula(text)
 }
 
 #[cfg(test)]

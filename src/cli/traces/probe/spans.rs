@@ -8,7 +8,7 @@ use std::sync::OnceLock;
 use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering};
 use std::time::UNIX_EPOCH;
 
-use ceiling_import::PROBE_SERVICE;
+use ceiling_import::{PROBE_SERVICE, PROBE_SPAN};
 use opentelemetry_proto::tonic::common::v1::any_value::Value as Typed;
 use opentelemetry_proto::tonic::resource::v1::Resource;
 use opentelemetry_proto::tonic::trace::v1::span::SpanKind;
@@ -22,8 +22,6 @@ use crate::cli::traces::record::{Application, Observer, attribute};
 
 /// The attribute of each resource that marks a probe, and has its number of clients so far.
 const CLIENTS_ATTRIBUTE: &str = "ceiling.probe.clients";
-
-const SPAN_NAME: &str = "probe request";
 
 /// The settings of the SDK. Spans must arrive before the load rises, and none may be dropped.
 const SETTINGS: [(&str, &str); 3] = [
@@ -121,7 +119,7 @@ pub(super) fn request_span(number: u64, start_ns: u64, end_ns: u64, answer: &Rep
         trace_id,
         span_id,
         flags: 1 | SpanFlags::ContextHasIsRemoteMask as u32,
-        name: SPAN_NAME.to_owned(),
+        name: PROBE_SPAN.to_owned(),
         kind: SpanKind::Client as i32,
         start_time_unix_nano: unix_ns(start_ns),
         end_time_unix_nano: unix_ns(end_ns),

@@ -207,7 +207,7 @@ mod tests {
     use ceiling_tables::mutations;
 
     use super::super::batch::Batch;
-    use super::super::redaction::{Privacy, redact};
+    use super::super::redaction::{Privacy, Redactor};
     use super::*;
 
     /// Uses the alternative forms of the JSON mapping, and fields of a future version.
@@ -257,7 +257,7 @@ mod tests {
             let mut accepted_count = 0;
             for mut resources in mutations(sample, 1, 2000).filter_map(|body| encoding.decode(body).ok()) {
                 remove_invalid(&mut resources);
-                redact(&mut resources, Privacy::Signatures);
+                Redactor::new(Privacy::Signatures).redact(&mut resources);
                 let written =
                     Encoding::Json.decode(Batch::of(&resources).expect("the export is small").lines);
                 assert_eq!(spans(&written.expect("the line is valid")).count(), spans(&resources).count());

@@ -26,7 +26,7 @@ use super::batch::Batch;
 use super::body::{ReadError, read};
 use super::budget::Budget;
 use super::otlp::{Encoding, Rejection};
-use super::redaction::{Privacy, attribute, redact};
+use super::redaction::{Privacy, Redactor, attribute};
 use super::tally::Tally;
 use super::trace_file::TraceFile;
 use super::{POLL_INTERVAL, otlp};
@@ -45,7 +45,7 @@ pub(in crate::cli) trait Observer: Send + Sync {
 
 /// The state that the connections share.
 pub(in crate::cli) struct Receiver {
-    privacy: Privacy,
+    redactor: Mutex<Redactor>,
     observer: Option<Arc<dyn Observer>>,
     /// `None` once the recording has ended.
     file: Mutex<Option<TraceFile>>,
@@ -74,7 +74,7 @@ impl Receiver {
     ) -> Arc<Receiver> {
         let (exports, queue) = mpsc::channel();
         let receiver = Arc::new(Receiver {
-            privacy,
+            redactor: Mutex::new(Redactor::new(privacy)),
             observer,
             file: Mutex::new(Some(file)),
             tally: Mutex::default(),
@@ -107,7 +107,13 @@ impl Receiver {
 
     /// Writes spans of this process. The tally reports a failure.
     pub(in crate::cli) fn add_own(&self, resource: ResourceSpans) {
-        let _ = self.store(&mut [resource]);
+        let mut resources = vec![resource];
+        self.redact(&mut resources);
+        let _ = self.store(&mut resources);
+    }
+
+    fn redact(&self, resources: &mut Vec<ResourceSpans>) {
+        self.redactor.lock().unwrap_or_else(PoisonError::into_inner).redact(resources);
     }
 
     /// Ends the recording, and returns the final counts. Later exports get the status 503.
@@ -190,7 +196,7 @@ impl Receiver {
             otlp::remove_invalid(&mut resources);
         }
         if !resources.is_empty() {
-            redact(&mut resources, self.privacy);
+            self.redact(&mut resources);
             mark_as_recorded(&mut resources);
             self.store(&mut resources)?;
         }

@@ -1,6 +1,6 @@
 //! Tests that `ceiling record` drops all text that may be private, and nothing that the import needs.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use ceiling_testing::{first_or_all, two_forms};
 use serde_json::{Value, json};
@@ -81,6 +81,19 @@ fn record_and_import(export: &Value, options: &[&str]) -> (String, BTreeMap<Stri
     (text_of(&sandbox.path("traces.jsonl")), files.into_iter().chain([report]).collect())
 }
 
+/// The rows of an import's table, without the numbers of requests and sessions, whose order follows their hashes.
+fn rows(import: &BTreeMap<String, String>) -> Vec<&str> {
+    let mut rows: Vec<&str> =
+        import["mine.csv"].lines().filter_map(|row| row.splitn(3, ',').last()).collect();
+    rows.sort_unstable();
+    rows
+}
+
+fn assert_same_import(one: &BTreeMap<String, String>, other: &BTreeMap<String, String>) {
+    assert_eq!(rows(one), rows(other));
+    assert_eq!(one["mine.toml"], other["mine.toml"]);
+}
+
 #[test]
 fn no_private_text_is_written_and_the_import_is_the_same() {
     let export = private_export();
@@ -101,10 +114,90 @@ fn no_private_text_is_written_and_the_import_is_the_same() {
         );
     }
     assert!(signed.contains("signature") && !bare.contains("signature"));
-    assert_eq!(of_signed, of_whole);
-    assert_eq!(of_bare["mine.csv"], of_whole["mine.csv"]);
+    assert_same_import(&of_signed, &of_whole);
+    assert_eq!(rows(&of_bare), rows(&of_whole));
     assert!(of_bare["report"].contains("rate-limited"), "{}", of_bare["report"]);
     assert!(of_signed["mine.toml"].contains("repetition") && !of_bare["mine.toml"].contains("repetition"));
+}
+
+/// A request of `user`, with an agent, a model and a tool of the application, and a step with the name `step`.
+fn request_of(user: &str, index: u64, step: &str) -> [Value; 4] {
+    let call = json!({ "gen_ai.request.model": "house", "gen_ai.usage.input_tokens": 100 });
+    [
+        span(index, 1, "invoke_agent clerk", &attributes(&json!({ "user.id": user }))),
+        span(index, 2, "chat house", &attributes(&call)),
+        span(index, 3, "execute_tool lookup", &json!([])),
+        span(index, 4, step, &json!([])),
+    ]
+}
+
+/// The distinct names in the table of the import of `files`, each after its kind.
+fn imported_names(sandbox: &Sandbox, files: &[&str]) -> Vec<String> {
+    sandbox.ceiling(&[&["import", "--force", "--out", "mine.toml"], files].concat()).data();
+    let table = text_of(&sandbox.path("mine.csv"));
+    let mut lines =
+        table.lines().filter(|line| !line.starts_with('#')).map(|line| line.split(',').collect::<Vec<_>>());
+    let header = lines.next().expect("a header");
+    let [kind, name] =
+        ["kind", "name"].map(|own| header.iter().position(|column| *column == own).expect(own));
+    let names: BTreeSet<String> = lines.map(|row| format!("{}: {}", row[kind], row[name])).collect();
+    names.into_iter().filter(|name| name.starts_with("model") || name.starts_with("tool")).collect()
+}
+
+#[test]
+fn a_detail_that_one_user_repeats_stays_hidden() {
+    let steps = [
+        "greet quill",
+        "GET /users/quill@a.example/orders",
+        "open /home/quill/x",
+        "quill",
+        "invoke_agent quill",
+    ];
+    let request = |index: u64| match index % 2 {
+        0 => request_of("4815162342", index, steps[index as usize / 2 % steps.len()]),
+        _ => request_of(&format!("u{index}"), index, "notify 4815162342"),
+    };
+    let sandbox = Sandbox::with("");
+    let recorder = Recorder::start(&sandbox, &[]);
+    // The roots, which alone state the user, arrive last. Each export arrives twice.
+    for part in [1..4, 1..4, 0..1, 0..1] {
+        recorder.send(&of_spans(&(0..100).flat_map(|index| request(index)[part.clone()].to_vec()).collect()));
+    }
+    let text = text_of(&sandbox.path("traces.jsonl.gz"));
+    assert!(!text.contains("quill") && !text.contains("4815162342"), "{text}");
+    assert_eq!(imported_names(&sandbox, &["traces.jsonl.gz"]), ["model: house", "tool: lookup"]);
+}
+
+#[test]
+fn a_name_is_one_name_before_and_after_it_is_readable_also_after_a_kill() {
+    let sandbox = Sandbox::with("");
+    let mut recorder = Recorder::start(&sandbox, &[]);
+    for index in 0..8 {
+        let export = of_spans(&json!(request_of(&format!("u{index}"), index, "check")));
+        recorder.send(&export);
+        recorder.send(&export);
+        assert_eq!(text_of(&sandbox.path("traces.jsonl.gz")).contains("lookup"), index >= 4, "{index}");
+    }
+    recorder.process.kill().expect("the recorder runs");
+    recorder.wait();
+    assert_eq!(imported_names(&sandbox, &["traces.jsonl.gz"]), ["model: house", "tool: lookup"]);
+}
+
+#[test]
+fn a_hidden_name_is_one_name_in_several_files_but_a_user_has_a_hash_for_each() {
+    let sandbox = Sandbox::with("");
+    let export = |first: u64| {
+        of_spans(&(first..first + 2).flat_map(|index| request_of("ann", index, "check")).collect())
+    };
+    let user_hashes = [("a.jsonl", 0), ("b.jsonl", 2)].map(|(name, first)| {
+        Recorder::start(&sandbox, &["--out", name]).send(&export(first));
+        let line: Value = serde_json::from_str(&text_of(&sandbox.path(name))).expect("a line is JSON");
+        line["resourceSpans"][0]["scopeSpans"][0]["spans"][0]["attributes"][0]["value"].clone()
+    });
+    assert_ne!(user_hashes[0], user_hashes[1]);
+    assert_eq!(imported_names(&sandbox, &["a.jsonl", "b.jsonl"]), ["model: model 1", "tool: tool 1"]);
+    sandbox.write("raw.jsonl", export(4).to_string());
+    assert_eq!(imported_names(&sandbox, &["a.jsonl", "raw.jsonl"]), ["model: house", "tool: lookup"]);
 }
 
 #[test]
@@ -126,7 +219,7 @@ fn no_field_retains_a_credential() {
         let sandbox = Sandbox::with("");
         Recorder::start(&sandbox, options).send(&export);
         let text = text_of(&sandbox.path("traces.jsonl.gz"));
-        assert!(text.contains("login") && !text.contains("Fake"), "{text}");
+        assert!(text.contains("spanId") && !text.contains("Fake"), "{text}");
     }
 }
 
@@ -169,7 +262,7 @@ fn recordings_of_real_frameworks_import_the_same_without_their_text() {
         let export = exported(name);
         let (signed, whole) =
             (record_and_import(&export, &["--signatures"]), record_and_import(&export, &["--keep-text"]));
-        assert_eq!(signed.1, whole.1, "{name}");
-        ceiling_testing::record(&signed.1["mine.csv"]);
+        assert_same_import(&signed.1, &whole.1);
+        ceiling_testing::record(&whole.1["mine.csv"]);
     }
 }

@@ -27,8 +27,7 @@ pub(crate) use self::load_test::{
     LoadTest, Pacing, Request, Resolution, check_status, interpolated, is_near, refuse_empty,
 };
 pub use self::measured_load::MeasuredLoad;
-pub use self::outcome::is_rate_limit;
-pub(crate) use self::outcome::{OUTCOME_FIELDS, Outcome, SUCCEEDED};
+pub(crate) use self::outcome::{OUTCOME_FIELDS, Outcome, SUCCEEDED, is_rate_limit};
 pub(crate) use self::overlap::remove_repeated_jobs;
 use self::repetition::Inputs;
 pub(crate) use self::repetition::Problem;
@@ -191,6 +190,10 @@ impl Names {
     pub fn text(&self, name: Name) -> &str {
         &self.texts[name.0 as usize]
     }
+
+    pub(crate) fn all(&self) -> impl Iterator<Item = (Name, &str)> {
+        (0..).map(Name).zip(self.texts.iter().map(String::as_str))
+    }
 }
 
 /// The data read from one or more input files.
@@ -278,6 +281,8 @@ pub(crate) struct Pending {
     pub(crate) health_checks: BTreeSet<u64>,
     /// By trace: the hash of its HTTP route.
     pub(crate) routes: BTreeMap<u64, u64>,
+    /// The names that a recording has made readable, by their aliases.
+    pub(crate) aliases: BTreeMap<String, String>,
 }
 
 impl Record {
@@ -366,6 +371,8 @@ impl Record {
 
 /// The service of the spans that `ceiling probe` makes itself.
 pub const PROBE_SERVICE: &str = "ceiling probe";
+/// The name of those spans.
+pub const PROBE_SPAN: &str = "probe request";
 /// The most spans that a record stores. An import of this many fits into 2 GB.
 pub(crate) const ENTRIES_MAX: usize = 4_000_000;
 const YEAR_NS: i64 = 366 * 86_400_000_000_000;
@@ -373,10 +380,25 @@ const YEAR_NS: i64 = 366 * 86_400_000_000_000;
 /// placeholders, and differences within it cannot overflow.
 const TIMES_NS: RangeInclusive<i64> = -YEAR_NS..=i64::MAX / 2;
 
+/// The first half of a trace ID whose second half is already its hash.
+const HASHED_ID: &str = "ce11ce11ce11ce11";
+
+/// A trace ID that holds only the import's hash of `id`, and that the import reads as it reads `id`. The order of requests
+/// follows these hashes, and so do the samples that the import draws.
+pub fn hashed_trace_id(id: u128) -> u128 {
+    let mark = u128::from_str_radix(HASHED_ID, 16).expect("the mark is hexadecimal");
+    mark << 64 | u128::from(id_of(&format!("{id:032x}")))
+}
+
 /// Hashes an ID of any format. Returns zero if the ID is empty or all zeros.
 pub(crate) fn id_of(text: &str) -> u64 {
     if text.bytes().all(|byte| byte == b'0') {
         return 0;
+    }
+    if let Some(hex) = text.strip_prefix(HASHED_ID).filter(|hex| hex.len() == HASHED_ID.len())
+        && let Ok(hash @ 1..) = u64::from_str_radix(hex, 16)
+    {
+        return hash;
     }
     // FNV-1a. Among a million 64-bit IDs, the probability of a collision is about 1 in 40 million.
     let hash = text.bytes().fold(0xcbf2_9ce4_8422_2325, |hash: u64, byte| {

@@ -110,7 +110,7 @@ impl Outcome {
 }
 
 /// Returns `true` if an error's code, type or message names a rate limit.
-pub fn is_rate_limit(text: &str) -> bool {
+pub(crate) fn is_rate_limit(text: &str) -> bool {
     let text = text.to_lowercase();
     let phrases = ["ratelimit", "rate limit", "rate_limit", "too many requests"];
     text.split(|character: char| !character.is_ascii_alphanumeric()).any(|word| word == "429")

@@ -18,6 +18,12 @@ const OTHER_MODELS: &[&str] = &[
     "llama", "qwen", "mistral", "mixtral", "deepseek", "gemma", "glm", "kimi", "minimax", "grok", "gpt-oss",
     "phi-", "nemotron",
 ];
+/// All that [`preset`] looks for in the name of a model, apart from [`OTHER_MODELS`], and in that of a provider.
+const MODEL_CUES: [&str; 5] = ["@", "/", "anthropic.claude", "claude", "gemini"];
+const PROVIDER_CUES: [&str; 9] =
+    ["vertex", "bedrock", "aws", "azure", "az.ai", "anthropic", "gemini", "google", "gcp.gen_ai"];
+/// The words in the name of a policy that keeps every trace of its kind.
+const POLICY_WORDS: [&str; 5] = ["slow", "latency", "err", "fail", "status"];
 /// From this value, a `sampleRate` is that of audio.
 const AUDIO_RATE_MIN: f64 = 8e3;
 /// A lower sampling rate is ignored as invalid.
@@ -26,8 +32,8 @@ const SAMPLED_RATIO_MIN: f64 = 1e-9;
 /// The preset of the provider that has served a call. A client library names its own maker for any compatible server.
 pub(super) fn preset(facts: &Facts<'_>) -> Option<&'static str> {
     let address = facts.text(Field::Address);
-    let host = HOSTS.iter().find(|(part, _)| address.is_some_and(|address| address.contains(part)));
-    let provider = host.map(|(_, provider)| *provider).or(facts.text(Field::Provider))?.to_lowercase();
+    let host = address.and_then(known_host);
+    let provider = host.map(|(_, provider)| provider).or(facts.text(Field::Provider))?.to_lowercase();
     let model = facts.text(Field::Model).unwrap_or_default().to_lowercase();
     let is = |words: &[&str]| words.iter().any(|word| provider.contains(word));
     let is_model = |words: &[&str]| words.iter().any(|word| model.contains(word));
@@ -51,6 +57,36 @@ pub(super) fn preset(facts: &Facts<'_>) -> Option<&'static str> {
     }
 }
 
+fn known_host(address: &str) -> Option<(&'static str, &'static str)> {
+    HOSTS.into_iter().find(|(part, _)| address.contains(part))
+}
+
+/// The part of an address that identifies its provider.
+pub(super) fn host_cue(address: &str) -> Option<&'static str> {
+    known_host(address).map(|(part, _)| part)
+}
+
+/// The parts of a model's name that decide its preset.
+pub(super) fn model_cues(model: &str) -> impl Iterator<Item = &'static str> {
+    let model = model.to_lowercase();
+    MODEL_CUES.iter().chain(OTHER_MODELS).copied().filter(move |cue| model.contains(cue))
+}
+
+/// A name of known words that gives the same preset as `provider`.
+pub(super) fn provider_cues(provider: &str) -> String {
+    let provider = provider.to_lowercase();
+    let first = if provider.starts_with("openai") { "openai" } else { "other" };
+    let cues = PROVIDER_CUES.into_iter().filter(|cue| provider.contains(cue));
+    std::iter::once(first).chain(cues).collect::<Vec<_>>().join(":")
+}
+
+/// A name of known words that means the same as `sampler`.
+pub(super) fn sampler_cues(sampler: &str) -> String {
+    let policy = POLICY_WORDS.into_iter().find(|word| sampler.to_lowercase().contains(word));
+    let ending = ["traceidratio", "always_on"].into_iter().find(|ending| sampler.ends_with(ending));
+    std::iter::once("other").chain(policy).chain(ending).collect::<Vec<_>>().join(":")
+}
+
 /// The number of traces that a sampled one stands for, or 0 if no rate is stated. Notes a sampler without a rate.
 pub(super) fn weight(facts: &Facts<'_>, record: &mut Record) -> f32 {
     let sampler = facts.text(Field::Sampler);
@@ -70,7 +106,7 @@ pub(super) fn weight(facts: &Facts<'_>, record: &mut Record) -> f32 {
 /// Whether the named policy of a tail sampler keeps every trace of its kind.
 pub(super) fn is_preferred(facts: &Facts<'_>) -> Option<bool> {
     let policy = facts.text(Field::Sampler)?.to_lowercase();
-    Some(["slow", "latency", "err", "fail", "status"].iter().any(|word| policy.contains(word)))
+    Some(POLICY_WORDS.iter().any(|word| policy.contains(word)))
 }
 
 /// The probability in a W3C trace state: `th` is the rejected fraction in hexadecimal, and `p` a negative power of two.
@@ -89,19 +125,50 @@ fn ratio_of_state(state: &str) -> Option<f64> {
 pub(super) const FRAMEWORKS: [&str; 9] =
     ["fastapi", "celery", "temporal", "sqlalchemy", "httpx", "aiohttp", "gunicorn", "flask", "django"];
 
+/// The starts of span names, each with its framework and whether the span is the work of a queue's worker.
+const FRAMEWORK_STARTS: [(&str, &str, bool); 6] = [
+    ("RunActivity:", "temporal", true),
+    ("StartActivity:", "temporal", false),
+    ("RunWorkflow:", "temporal", false),
+    ("run/", "celery", true),
+    ("apply_async/", "celery", false),
+    ("fastapi.", "fastapi", false),
+];
+const FASTAPI_ENDING: &str = " http send";
+
 /// The framework that gives a span this name, and whether the span is the work of a queue's worker.
 pub(super) fn framework_of_span(name: &str) -> Option<(&'static str, bool)> {
-    match name.split_at(name.bytes().position(|byte| b":/.".contains(&byte))? + 1) {
-        ("RunActivity:", _) => Some(("temporal", true)),
-        ("StartActivity:" | "RunWorkflow:", _) => Some(("temporal", false)),
-        ("run/", _) => Some(("celery", true)),
-        ("apply_async/", _) => Some(("celery", false)),
-        (first, rest) => (first == "fastapi." || rest.ends_with(" http send")).then_some(("fastapi", false)),
+    match FRAMEWORK_STARTS.into_iter().find(|(start, ..)| name.starts_with(start)) {
+        Some((_, framework, is_worker)) => Some((framework, is_worker)),
+        None => (!framework_ending(name).is_empty()).then_some(("fastapi", false)),
     }
+}
+
+/// The start of a span's name that shows its framework.
+pub(super) fn framework_start(name: &str) -> Option<&'static str> {
+    FRAMEWORK_STARTS.into_iter().map(|(start, ..)| start).find(|start| name.starts_with(start))
+}
+
+/// The end of a span's name that shows its framework, or an empty text.
+pub(super) fn framework_ending(name: &str) -> &'static str {
+    let has_ending = name.strip_suffix(FASTAPI_ENDING).is_some_and(|rest| rest.contains([':', '/', '.']));
+    if has_ending { FASTAPI_ENDING } else { "" }
 }
 
 /// Whether a request with this route or name comes from a health check or a scraper of metrics.
 pub(super) fn is_health_check(route: &str, facts: &Facts<'_>) -> bool {
+    !health_cue(route).is_empty() || facts.text(Field::UserAgent).and_then(client_cue).is_some()
+}
+
+/// The part of a user agent that shows a health check.
+pub(super) fn client_cue(client: &str) -> Option<&'static str> {
+    ["kube-probe", "HealthCheck", "Health Check", "GoogleHC", "Prometheus"]
+        .into_iter()
+        .find(|name| client.contains(name))
+}
+
+/// The end of a health check's route if `route` is one, or else an empty text.
+pub(super) fn health_cue(route: &str) -> &'static str {
     const PATHS: &[&str] = &[
         "health",
         "healthz",
@@ -117,10 +184,8 @@ pub(super) fn is_health_check(route: &str, facts: &Facts<'_>) -> bool {
         "ping",
         "metrics",
     ];
-    const CLIENTS: [&str; 5] = ["kube-probe", "HealthCheck", "Health Check", "GoogleHC", "Prometheus"];
     let last = route.split('?').next().and_then(|path| path.trim_end_matches('/').rsplit_once('/'));
-    last.is_some_and(|(_, last)| PATHS.contains(&last.trim_start_matches('_')))
-        || facts.text(Field::UserAgent).is_some_and(|client| CLIENTS.iter().any(|name| client.contains(name)))
+    if last.is_some_and(|(_, last)| PATHS.contains(&last.trim_start_matches('_'))) { "/health" } else { "" }
 }
 
 #[cfg(test)]

@@ -6,6 +6,7 @@
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
+use crate::read::privacy::aliases::without_tail;
 use crate::read::record::{DEPTH_MAX, Detail, Name, Names, Record, Span, SpanKind};
 
 /// A report is compared with this many that start after it.
@@ -145,8 +146,8 @@ fn distance(
     let has_same_tokens =
         first_tokens == second_tokens || has_other_scope && lacks_tokens && !second.has_failed;
     // One report may name the model with its vendor or its date.
-    let first_model = names.text(own.model);
-    let second_model = names.text(other.model);
+    let first_model = without_tail(names.text(own.model));
+    let second_model = without_tail(names.text(other.model));
     let has_same_model = first_model.contains(second_model) || second_model.contains(first_model);
     let start_offset_ns = (second.start_ns - first.start_ns).abs();
     let end_offset_ns = (second.end_ns - first.end_ns).abs();

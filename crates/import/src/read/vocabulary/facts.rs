@@ -81,8 +81,7 @@ impl<'v> Facts<'v> {
         let Some(message) = message else { return };
         let message = message.as_ref();
         self.names_rate_limit |= is_rate_limit(message);
-        // LangGraph raises exceptions to wait for a human, and to hand over to another graph.
-        self.is_control_flow |= ["GraphInterrupt", "ParentCommand"].iter().any(|name| message.contains(name));
+        self.is_control_flow |= CONTROL_FLOW.iter().any(|name| message.contains(name));
     }
 
     pub(super) fn has_failed(&self) -> bool {
@@ -164,6 +163,8 @@ impl<'v> Facts<'v> {
     }
 }
 
+/// The exceptions that LangGraph raises to wait for a human, and to hand over to another graph.
+pub(super) const CONTROL_FLOW: [&str; 2] = ["GraphInterrupt", "ParentCommand"];
 /// The statuses and levels that mean a failure. `2` is OTLP's code, and `429` that of HTTP.
-const FAILURES: [&str; 7] =
+pub(super) const FAILURES: [&str; 7] =
     ["2", "429", "error", "status_code_error", "statuscode.error", "failure", "failed"];

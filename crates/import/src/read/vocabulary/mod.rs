@@ -12,10 +12,12 @@ mod deployment;
 mod duplicates;
 mod facts;
 pub(crate) mod hedges;
+mod hidden_names;
 mod input_text;
 mod links;
 mod lone_calls;
 mod names;
+mod redaction;
 mod sessions;
 mod source_span;
 mod strays;
@@ -26,8 +28,9 @@ mod usage_names;
 
 pub(crate) use self::attributes::Attributes;
 pub(crate) use self::facts::Facts;
-pub(crate) use self::names::Field;
-pub use self::names::{RECORDED_ATTRIBUTE, SIGNATURE_ATTRIBUTE, has_read_members, is_read_attribute};
+pub(crate) use self::names::{Field, is_read_attribute};
+pub use self::names::{RECORDED_ATTRIBUTE, SIGNATURE_ATTRIBUTE};
+pub use self::redaction::{HiddenName, Identity, Redaction, error_cause, sampling_state};
 pub(crate) use self::source_span::{Origin, SourceSpan};
 pub use self::source_span::{input_signature, is_model_call};
 pub(crate) use self::transcript::{Call, Transcript};
@@ -36,7 +39,8 @@ use super::record::{Pending, Record};
 /// Joins the spans that belong together, and removes those that belong to no request. All files must have been read.
 /// `request` is the name of the spans that are requests, if the user has given it.
 pub(crate) fn complete(request: Option<&str>, record: &mut Record) {
-    let Pending { totals, links, health_checks, routes } = std::mem::take(&mut record.pending);
+    let Pending { mut totals, links, health_checks, routes, aliases } = std::mem::take(&mut record.pending);
+    hidden_names::resolve(aliases, &mut totals, record);
     agent_totals::distribute(totals, record);
     links::join(&links, record);
     std::mem::take(&mut record.subagents).join(record);

@@ -273,23 +273,9 @@ pub(super) fn meaning(name: &str) -> Meaning {
     }
 }
 
-/// Returns `true` if the import reads the attribute `name`, for another purpose than to compare inputs. The keys inside
-/// an attribute that holds an object count as `attribute.key`. Paths and user agents are excluded, because they may
-/// identify a user, and health checks are recognized without them.
-pub fn is_read_attribute(name: &str) -> bool {
-    match meaning(name) {
-        Meaning::Field(Field::Route, _) => name.ends_with("route"),
-        Meaning::Field(field, _) => !matches!(field, Field::UserAgent | Field::TraceState),
-        _ => {
-            HOST.contains(&name)
-                || [SERVICE, EXCEPTION_TYPE, PROBE_CLIENTS, RECORDED_ATTRIBUTE].contains(&name)
-        }
-    }
-}
-
-/// Returns `true` if the import reads keys inside the attribute `name`, as it does in `metadata`.
-pub fn has_read_members(name: &str) -> bool {
-    matches!(meaning(name), Meaning::Container)
+/// Returns `true` if the attribute `name` states a [`Field`].
+pub(crate) fn is_read_attribute(name: &str) -> bool {
+    matches!(meaning(name), Meaning::Field(..))
 }
 
 /// The kind that a word stands for. [`SpanKind::Other`] is the kind of every unknown word.

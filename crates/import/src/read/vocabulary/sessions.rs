@@ -9,11 +9,12 @@ use ceiling_core::random::mixed;
 use ceiling_tables::excerpt;
 
 use crate::common::{grouped, quantile_of, sorted};
+use crate::read::privacy::aliases::without_tail;
 use crate::read::public_span_name;
 use crate::read::record::{DEPTH_MAX, LeftOut, Name, Record, Span, SpanKey, SpanKind};
 
 /// The words by which a root names a session.
-const SESSION_WORDS: [&str; 5] = ["session", "chat", "conversation", "websocket", "thread"];
+pub(super) const SESSION_WORDS: [&str; 5] = ["session", "chat", "conversation", "websocket", "thread"];
 /// Fewer pauses show no pattern.
 const PAUSE_COUNT_MIN: usize = 10;
 /// A person's median pause is at least this long, and few are shorter than a twentieth of it. Waits for a limit often are.
@@ -40,7 +41,19 @@ fn named(text: &str, record: &mut Record) -> BTreeSet<Name> {
         let own = record.names.text(*name).to_lowercase();
         own == text || text.starts_with(&format!("{own} ")) || public_span_name(&own).as_ref() == Some(&text)
     };
-    let names: BTreeSet<Name> = all.into_iter().filter(is_named).collect();
+    let mut names: BTreeSet<Name> = all.iter().copied().filter(is_named).collect();
+    if names.is_empty() {
+        // A recording hides the end of a name such as `POST /ask`.
+        let is_cut = |name: &Name| {
+            let own = record.names.text(*name);
+            without_tail(own) != own && Some(without_tail(own).to_lowercase()) == public_span_name(&text)
+        };
+        // Several such names may be different routes.
+        names = all.into_iter().filter(is_cut).collect();
+        if names.len() > 1 {
+            names.clear();
+        }
+    }
     if names.is_empty() && record.load_tests.is_empty() {
         let message = format!("the recording has no span `{}`", excerpt(&text));
         record.refuse(message, "pass the name of the spans that are requests to `--column request=`");

@@ -10,6 +10,7 @@ use super::facts::Facts;
 use super::input_text;
 use super::names::{Field, HOST, PROBE_CLIENTS, RECORDED_ATTRIBUTE, SERVICE, kind_of};
 use crate::read::fields::string;
+use crate::read::privacy::aliases::NAMES_ATTRIBUTE;
 use crate::read::record::{Detail, LeftOut, Name, Problem, Record, Span, SpanKind, id_of};
 
 /// The span type that every reader fills. IDs are hashes, and zero means no ID.
@@ -49,11 +50,7 @@ impl Origin {
         record: &mut Record,
     ) -> Self {
         let service = resource.text(&[SERVICE]).unwrap_or(service.into());
-        // An unnamed service is reported as `unknown_service:PATH`. Keep only the file name.
-        let service = match service.strip_prefix("unknown_service:") {
-            Some(path) => path.rsplit(['/', '\\']).next().unwrap_or_default(),
-            None => &service,
-        };
+        let service = service_name(&service);
         let parts = HOST.iter().filter_map(|name| resource.text(&[name]));
         let host = parts.fold(String::new(), |all, part| all + "=" + &part);
         record.frameworks.extend(FRAMEWORKS.into_iter().find(|name| scope.contains(name)));
@@ -63,6 +60,10 @@ impl Origin {
         }
         if resource.text(&[RECORDED_ATTRIBUTE]).is_some() {
             record.recorded_files.insert(record.file_count);
+        }
+        if let Some(Value::Object(texts)) = resource.get(&[NAMES_ATTRIBUTE]).as_deref() {
+            let entry = |(alias, text): (&String, &Value)| Some((alias.clone(), text.as_str()?.to_owned()));
+            record.pending.aliases.extend(texts.iter().filter_map(entry));
         }
         let hash = |text: &str| (id_of(text) >> 16) as u32;
         let host = hash(&host);
@@ -77,8 +78,18 @@ impl Origin {
     }
 }
 
+/// An unnamed service is reported as `unknown_service:PATH`. Its name is that of the file.
+pub(super) fn service_name(reported: &str) -> &str {
+    let path = reported.strip_prefix("unknown_service:");
+    path.map_or(reported, |path| path.rsplit(['/', '\\']).next().unwrap_or_default())
+}
+
+/// The names of spans that are kinds.
+pub(super) const KIND_NAMES: [&str; 2] = ["agent run", "running tool"];
+/// The end of the name of a call that stays open while its tools run.
+pub(super) const AWAITS_TOOLS: &str = ".doStream";
 /// The operations with which the name of a span may start. The rest may be a model, a path or a prompt.
-const OPERATIONS: [&str; 6] =
+pub(super) const OPERATIONS: [&str; 6] =
     ["chat", "invoke_agent", "create_agent", "execute_tool", "invoke_workflow", "text_completion"];
 
 impl SourceSpan<'_> {
@@ -177,7 +188,7 @@ impl SourceSpan<'_> {
             max_tokens: facts.number(Field::MaxTokens).filter(|_| is_call).unwrap_or(0.0) as u32,
             is_rate_limited: facts.has_failed() && facts.names_rate_limit,
             is_accepted: facts.is_accepted,
-            awaits_tools: is_call && self.name.ends_with(".doStream"),
+            awaits_tools: is_call && self.name.ends_with(AWAITS_TOOLS),
             is_graph_node: facts.text(Field::Node) == Some(&self.name),
             ..Detail::default()
         };
@@ -193,8 +204,7 @@ impl SourceSpan<'_> {
     fn kind(&self) -> SpanKind {
         let declared = self.facts.text(Field::Kind);
         let first_word = self.name.split(' ').next().filter(|word| OPERATIONS.contains(word));
-        let first_word =
-            first_word.or(["agent run", "running tool"].into_iter().find(|name| *name == self.name));
+        let first_word = first_word.or(KIND_NAMES.into_iter().find(|name| *name == self.name));
         let mut kinds = [declared, first_word].into_iter().flatten().map(kind_of);
         let is_call =
             || declared.is_none() && self.facts.text(Field::Model).is_some() && self.facts.has_tokens();
