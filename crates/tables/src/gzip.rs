@@ -1,7 +1,7 @@
 //! Decompresses all members of a gzip file as one stream, like `gzip --decompress`.
 //!
 //! Logs that are compressed incrementally have several members. Tapes and block devices pad the last block with zeros,
-//! which are ignored.
+//! which are ignored. `MultiGzDecoder` would report those zeros like a damaged or truncated member.
 
 use std::io::{self, BufRead, Read};
 

@@ -25,4 +25,4 @@ pub use table::{
     DecimalMark, Decimals, Notation, NumberDoubt, SeenMarks, Table, TableDefect, is_rule, is_same_name,
     readings,
 };
-pub use text::{text_of, utf_16};
+pub use text::{decode, text_of, windows_1252};

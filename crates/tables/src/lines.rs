@@ -7,10 +7,8 @@ use std::borrow::Cow;
 use std::io::{BufRead, Read};
 use std::str::Utf8Error;
 
-use encoding_rs::WINDOWS_1252;
-
 use super::source::{Source, SourceError};
-use super::text::decoded;
+use super::text::{decoded, windows_1252};
 
 /// Size limit of a line, in bytes. It is large, since some fields hold whole prompts.
 pub const LINE_BYTES_MAX: usize = 16 << 20;
@@ -119,8 +117,7 @@ impl<'bytes> Lines<'bytes> {
     /// The current line, without its end. If it is not UTF-8 it is decoded as Windows-1252, in which every byte is
     /// valid. Numbers and separators are the same in all code pages, so results do not depend on this.
     pub fn text(&self) -> Cow<'_, str> {
-        let from_windows_1252 = |_| WINDOWS_1252.decode_without_bom_handling(&self.buffer).0;
-        self.utf_8().map_or_else(from_windows_1252, Cow::Borrowed)
+        self.utf_8().map_or_else(|_| windows_1252(&self.buffer), Cow::Borrowed)
     }
 
     /// Reads the next line into the buffer, even if it is blank. Returns `false` at the end of the file.
@@ -187,6 +184,16 @@ mod tests {
             parts.push((lines.line(), lines.bytes().len(), lines.is_terminated()));
         }
         assert_eq!(parts, [(1, LINE_BYTES_MAX + 1, false), (1, 9, true), (2, 4, false)]);
+    }
+
+    #[test]
+    fn a_late_line_may_be_in_utf_8_or_in_windows_1252() {
+        for last in ["5 µs, 3 €".as_bytes(), b"5 \xb5s, 3 \x80"] {
+            let text = ["1,2\n".repeat(100_000).as_bytes(), last].concat();
+            let mut lines = Lines::new(Box::new(&text[..]));
+            while lines.advance().unwrap() && lines.is_terminated() {}
+            assert_eq!(lines.text(), "5 µs, 3 €");
+        }
     }
 
     #[test]

@@ -52,6 +52,9 @@ pub enum SourceError {
     /// A gzip stream is corrupt.
     #[error("the gzip stream is damaged: {0}")]
     GzipDamaged(io::Error),
+    /// Nothing states the byte order of a text in UTF-16.
+    #[error("the file is UTF-16 without a byte order mark")]
+    UnmarkedUtf16,
     /// A pipe delivers more data than the in-memory cache allows.
     #[error("the piped input is larger than {mib_max} MiB")]
     PipeTooLong {
@@ -78,6 +81,7 @@ impl SourceError {
                 "confirm this with `gzip --test`, then download the file again or use an uncompressed \
                      copy"
             }
+            SourceError::UnmarkedUtf16 => "save it as UTF-8, or as UTF-16 with a byte order mark",
             SourceError::PipeTooLong { .. } => {
                 "save the data to a file, optionally gzipped, and pass its path: files have no such \
                      limit"
@@ -95,7 +99,7 @@ impl From<io::Error> for SourceError {
             io::ErrorKind::InvalidInput | io::ErrorKind::InvalidData => SourceError::GzipDamaged(error),
             io::ErrorKind::IsADirectory => SourceError::Directory,
             io::ErrorKind::NotFound => SourceError::Missing,
-            _ => SourceError::Unreadable(error),
+            _ => error.downcast().unwrap_or_else(SourceError::Unreadable),
         }
     }
 }

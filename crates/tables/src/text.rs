@@ -1,34 +1,49 @@
 //! Converts the encoding and line endings of a file to UTF-8 with line feeds.
 //!
-//! UTF-16 is recognized by its byte order mark, or by the zero bytes in its ASCII characters. Lone carriage returns,
-//! which old programs write, become line feeds. Anything else passes unchanged; Windows code pages are decoded later,
-//! line by line.
+//! A byte order mark states the encoding. The bytes of a file without one pass unchanged, and lone carriage returns,
+//! which old programs write, become line feeds.
 
+use std::borrow::Cow;
 use std::io::{self, BufReader, Cursor, Read};
 
-use encoding_rs::{Encoding, UTF_16BE, UTF_16LE};
+use encoding_rs::WINDOWS_1252;
 use encoding_rs_io::DecodeReaderBytesBuilder;
 
-use super::source::{BUFFER_BYTES, Source};
+use super::source::{BUFFER_BYTES, Source, SourceError};
 
 /// Size of the beginning of a file from which its layout is detected.
 const HEAD_BYTES: u64 = 64 * 1024;
 
-/// U+FEFF in UTF-8: some programs put it before the first character of a file.
-const BYTE_ORDER_MARK: &[u8] = b"\xef\xbb\xbf";
+/// The text of a file in memory, whether UTF-8 or UTF-16; `None` if it is in another encoding.
+pub fn text_of(bytes: &[u8]) -> Option<String> {
+    String::from_utf8(decode(bytes).ok()?).ok()
+}
+
+/// Converts a file in memory. The result is UTF-8, unless the file is in a code page or binary.
+///
+/// # Errors
+/// If the file is UTF-16 without a byte order mark.
+pub fn decode(bytes: &[u8]) -> Result<Vec<u8>, SourceError> {
+    let mut text = Vec::new();
+    decoded(Box::new(bytes)).1.read_to_end(&mut text)?;
+    Ok(text)
+}
+
+/// Reads bytes as Windows-1252, in which every byte is valid.
+pub fn windows_1252(bytes: &[u8]) -> Cow<'_, str> {
+    WINDOWS_1252.decode_without_bom_handling(bytes).0
+}
 
 /// Converts `source`. Returns a copy of its first lines, and a reader for the whole text.
 pub(super) fn decoded(source: Source<'_>) -> (Vec<u8>, Source<'_>) {
-    let (start, rest) = split_start(source, 4);
-    let encoding = utf_16(&start);
-    let mut source: Source<'_> = Box::new(Cursor::new(start).chain(rest));
-    if encoding.is_some() {
-        let utf_8 = DecodeReaderBytesBuilder::new().encoding(encoding).build(source);
-        source = Box::new(BufReader::with_capacity(BUFFER_BYTES, utf_8));
+    let utf_8 = DecodeReaderBytesBuilder::new().utf8_passthru(true).strip_bom(true).build(source);
+    let mut rest: Source<'_> = Box::new(BufReader::with_capacity(BUFFER_BYTES, utf_8));
+    let mut head = Vec::new();
+    if let Err(error) = rest.by_ref().take(HEAD_BYTES).read_to_end(&mut head) {
+        rest = failing(error);
     }
-    let (mut head, mut rest) = split_start(source, HEAD_BYTES);
-    if head.starts_with(BYTE_ORDER_MARK) {
-        head.drain(..BYTE_ORDER_MARK.len());
+    if is_unmarked_utf_16(&head) {
+        return (Vec::new(), failing(io::Error::other(SourceError::UnmarkedUtf16)));
     }
     if head.contains(&b'\r') && !head.contains(&b'\n') {
         end_with_line_feeds(&mut head);
@@ -37,40 +52,18 @@ pub(super) fn decoded(source: Source<'_>) -> (Vec<u8>, Source<'_>) {
     (whole_lines(&head).to_vec(), Box::new(Cursor::new(head).chain(rest)))
 }
 
-/// The text of a file in memory, whether UTF-8 or UTF-16; `None` if it is in another encoding.
-pub fn text_of(bytes: &[u8]) -> Option<String> {
-    let (_, mut source) = decoded(Box::new(bytes));
-    let mut text = String::new();
-    source.read_to_string(&mut text).ok()?;
-    Some(text)
+/// Whether the first characters alternate with zero bytes. A binary file also has zero bytes in pairs.
+fn is_unmarked_utf_16(head: &[u8]) -> bool {
+    matches!(head, [b'\t'..=255, 0, b'\t'..=255, 0, ..] | [0, b'\t'..=255, 0, b'\t'..=255, ..])
+        && !head.as_chunks().0.contains(&[0, 0])
 }
 
 /// `head` without its last line, if that may be incomplete.
 fn whole_lines(head: &[u8]) -> &[u8] {
-    let is_all = head.len() + BYTE_ORDER_MARK.len() < HEAD_BYTES as usize;
+    let is_all = head.len() < HEAD_BYTES as usize;
     match head.iter().rposition(|byte| *byte == b'\n') {
         Some(end) if !is_all => &head[..=end],
         _ => head,
-    }
-}
-
-/// The first `size` bytes, and a reader for the rest. If reading fails, the rest returns the error.
-fn split_start(mut source: Source<'_>, size: u64) -> (Vec<u8>, Source<'_>) {
-    let mut start = Vec::new();
-    match source.by_ref().take(size).read_to_end(&mut start) {
-        Ok(_) => (start, source),
-        Err(error) => (start, Box::new(BufReader::with_capacity(1, FailingReader(Some(error))))),
-    }
-}
-
-/// Detects UTF-16 and its byte order from the first bytes of a file.
-pub fn utf_16(start: &[u8]) -> Option<&'static Encoding> {
-    match *start {
-        [0xff, 0xfe, ..] => Some(UTF_16LE),
-        [0xfe, 0xff, ..] => Some(UTF_16BE),
-        [1..=255, 0, 1..=255, 0, ..] => Some(UTF_16LE),
-        [0, 1..=255, 0, 1..=255, ..] => Some(UTF_16BE),
-        _ => None,
     }
 }
 
@@ -88,6 +81,10 @@ impl Read for LineFeeds<'_> {
         end_with_line_feeds(&mut target[..size]);
         Ok(size)
     }
+}
+
+fn failing(error: io::Error) -> Source<'static> {
+    Box::new(BufReader::with_capacity(1, FailingReader(Some(error))))
 }
 
 /// A reader that returns an error once, and then the end.
@@ -118,12 +115,25 @@ mod tests {
     }
 
     #[test]
-    fn utf_16_is_converted_with_or_without_a_byte_order_mark() {
+    fn a_byte_order_mark_states_the_encoding_and_is_removed() {
         let marked = format!("\u{feff}{TEXT}");
-        for text in [TEXT, &marked] {
-            assert_eq!(text_of(&utf_16_of(text, u16::to_le_bytes)), TEXT);
-            assert_eq!(text_of(&utf_16_of(text, u16::to_be_bytes)), TEXT);
-            assert_eq!(text_of(text.as_bytes()), TEXT);
+        assert_eq!(text_of(&utf_16_of(&marked, u16::to_le_bytes)), TEXT);
+        assert_eq!(text_of(&utf_16_of(&marked, u16::to_be_bytes)), TEXT);
+        assert_eq!(text_of(marked.as_bytes()), TEXT);
+        assert_eq!(text_of(TEXT.as_bytes()), TEXT);
+    }
+
+    #[test]
+    fn utf_16_without_a_byte_order_mark_is_an_error() {
+        for to_bytes in [u16::to_le_bytes, u16::to_be_bytes] {
+            assert!(matches!(decode(&utf_16_of(TEXT, to_bytes)), Err(SourceError::UnmarkedUtf16)));
+        }
+    }
+
+    #[test]
+    fn code_pages_and_binary_files_pass_unchanged() {
+        for bytes in [&b"\xb5s,Gr\xf6\xdfe\n"[..], b"a\0b\0\0\0"] {
+            assert_eq!(decode(bytes).unwrap(), bytes);
         }
     }
 

@@ -99,12 +99,20 @@ fn variants(text: &str) -> Vec<(&'static str, Vec<u8>)> {
         files.into_iter().map(|(name, text)| (name, text.into_bytes())).collect();
     files.extend([
         ("UTF-16 with a byte order mark", utf_16(&with_bom, u16::to_le_bytes)),
-        ("UTF-16 without a byte order mark", utf_16(text, u16::to_le_bytes)),
         ("UTF-16, big-endian", utf_16(&with_bom, u16::to_be_bytes)),
         ("Windows-1252", [b"Gr\xf6\xdfen\n", text.as_bytes()].concat()),
         ("multi-member gzip with padding", [gzip(&text[..30]), gzip(&text[30..]), vec![0; 1_000]].concat()),
     ]);
     files
+}
+
+#[test]
+fn utf_16_without_a_byte_order_mark_is_named_as_the_cause() {
+    for (scenario, text) in [(replay("csv"), CSV_TRACE), (EMPIRICAL.into(), TIMES)] {
+        let bytes: Vec<u8> = text.encode_utf16().flat_map(u16::to_le_bytes).collect();
+        let report = digest(&scenario, &bytes).expect_err("the byte order is unknown");
+        assert!(report.contains("the file is UTF-16 without a byte order mark"), "{report}");
+    }
 }
 
 #[test]

@@ -25,8 +25,8 @@ impl Sources {
         if bytes.len() as u64 > SIZE_BYTES_MAX {
             return Err(reject(too_large()));
         }
-        let text = encoding::text(bytes).map_err(reject)?;
-        if text.trim_start_matches('\u{feff}').trim().is_empty() {
+        let text = encoding::text(&bytes).map_err(reject)?;
+        if text.trim().is_empty() {
             return Err(reject(
                 Mistake::new("the file is empty").help("`ceiling init` writes a scenario to start from"),
             ));

@@ -7,7 +7,7 @@ mod json_rows;
 
 use std::io::Read;
 
-use ceiling_tables::{is_rule, text_of};
+use ceiling_tables::{decode, is_rule};
 
 use super::containers::Content;
 
@@ -30,8 +30,7 @@ pub(super) fn as_csv(content: &mut dyn Content) -> Option<Vec<u8>> {
         return None;
     }
     let rows = json_rows::split(&mut bytes).or_else(|| {
-        let text = text_of(&bytes).unwrap_or_else(|| String::from_utf8_lossy(&bytes).into_owned());
-        let text = without_colors(&text);
+        let text = without_colors(&String::from_utf8_lossy(&decode(&bytes).ok()?));
         let lines: Vec<&str> =
             text.lines().map(|line| if is_rule(line) || has_only_types(line) { "" } else { line }).collect();
         boxed(&lines).or_else(|| aligned::split(&lines))

@@ -4,7 +4,7 @@ use std::io::{self, BufRead, BufReader, Cursor, Read};
 use std::path::{Path, PathBuf};
 
 use ceiling_tables::source::{Source, SourceError, decompressed};
-use ceiling_tables::{Lines, Seekable, files_below, reopen, reopen_seekable, utf_16};
+use ceiling_tables::{Lines, Seekable, decode, files_below, reopen, reopen_seekable};
 use ruzstd::decoding::errors::{FrameDecoderError::ReadFrameHeaderError, ReadFrameHeaderError::SkipFrame};
 use ruzstd::decoding::{BlockDecodingStrategy::UptoBlocks, FrameDecoder};
 use zip::ZipArchive;
@@ -108,7 +108,8 @@ pub(super) fn head(source: impl Read) -> FileResult<Vec<u8>> {
     Ok(head)
 }
 
-pub(super) fn check_is_text(head: &[u8]) -> FileResult {
+/// The text of a head. Fails if the content is binary.
+pub(super) fn head_text(head: &[u8]) -> FileResult<String> {
     if head.get(257..262) == Some(b"ustar") && head[..257].contains(&0) {
         let help = "unpack it with `tar -xf FILE`, and pass its directory";
         return Err(FileError::unreadable("this is a tar archive", help));
@@ -120,11 +121,12 @@ pub(super) fn check_is_text(head: &[u8]) -> FileResult {
              `ceiling.import_queries(texts, embeddings=np.load(FILE))` in Python",
         ));
     }
-    if utf_16(head).is_none() && head.iter().filter(|byte| **byte < b'\t').count() > CONTROL_COUNT_MAX {
+    let text = decode(head)?;
+    if text.iter().filter(|byte| **byte < b'\t').count() > CONTROL_COUNT_MAX {
         let message = "the file is binary, but not OTLP protobuf with spans";
         return Err(FileError::foreign(message, "export the data as JSON, CSV or xlsx"));
     }
-    Ok(())
+    Ok(String::from_utf8_lossy(&text).into_owned())
 }
 
 /// A reader whose errors name its container.

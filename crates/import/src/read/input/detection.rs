@@ -61,9 +61,8 @@ pub(super) fn content_format(content: &mut dyn Content, options: &ReadOptions) -
     if protobuf::is_otlp(&head) {
         return Ok((Syntax::Protobuf, OTLP));
     }
-    containers::check_is_text(&head)?;
+    let text = containers::head_text(&head)?;
     let first_byte = first_byte(content.lines()?)?;
-    let text = String::from_utf8_lossy(&head).replace('\0', "");
     if let Some(error) = definitions::diagram_error(&text) {
         return Err(error);
     }

@@ -42,7 +42,7 @@ pub(super) fn explained(error: FileError, content: &mut dyn Content, options: &R
 
 /// Whether the first object, or a possible header, has a name such as `query`.
 fn has_texts(content: &mut dyn Content) -> Option<bool> {
-    containers::check_is_text(&containers::head(content.open().ok()?).ok()?).ok()?;
+    containers::head_text(&containers::head(content.open().ok()?).ok()?).ok()?;
     if let Next::Document(object) = Documents::new(content.lines().ok()?).advance().ok()? {
         return Some(object.as_object()?.keys().any(|key| is_query_text(key)));
     }
@@ -60,7 +60,7 @@ pub(super) enum Syntax {
 
 /// `None` if the content has no embeddings.
 pub(super) fn syntax(content: &mut dyn Content, columns: &QueryColumns) -> Option<Syntax> {
-    containers::check_is_text(&containers::head(content.open().ok()?).ok()?).ok()?;
+    containers::head_text(&containers::head(content.open().ok()?).ok()?).ok()?;
     let first_byte = first_byte(content.lines().ok()?).ok()?;
     // JSON may start with a comment or a Markdown fence, and so may a table.
     if b"{[#/`".contains(&first_byte) {
@@ -112,10 +112,10 @@ fn is_bare(line: &str) -> bool {
 
 pub(super) fn no_embedding(content: &mut dyn Content, columns: &QueryColumns) -> FileError {
     let head = content.open().and_then(containers::head);
-    match (head.and_then(|head| containers::check_is_text(&head)), &columns.embedding) {
+    match (head.and_then(|head| containers::head_text(&head)), &columns.embedding) {
         (Err(error), _) => error,
-        (Ok(()), Some(name)) => no_column(name),
-        (Ok(()), None) => FileError::new(
+        (Ok(_), Some(name)) => no_column(name),
+        (Ok(_), None) => FileError::new(
             "there is no column `embedding`, and there are no numbered columns such as `e0`, `e1`",
             EMBEDDING_HELP,
         ),

@@ -269,7 +269,7 @@ fn mutated_traces_do_not_panic() {
         (TraceFormat::Mooncake, MOONCAKE),
     ];
     for (format, sample) in samples {
-        let utf_16: Vec<u8> = sample.encode_utf16().flat_map(u16::to_le_bytes).collect();
+        let utf_16: Vec<u8> = format!("\u{feff}{sample}").encode_utf16().flat_map(u16::to_le_bytes).collect();
         for sample in [sample.as_bytes(), &utf_16, &gzip(sample)] {
             mutations(sample, 7, 200).for_each(|bytes| drop(rows(bytes, format)));
         }
