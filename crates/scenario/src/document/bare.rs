@@ -18,6 +18,11 @@ pub(super) fn rejection(raw: &str, as_text: Option<Rejection>) -> Rejection {
     Rejection::Bare { raw: raw.to_owned(), as_text: as_text.map(Box::new) }
 }
 
+/// An unquoted value with single spaces between its words.
+pub(super) fn collapsed(raw: &str) -> String {
+    raw.split_whitespace().collect::<Vec<&str>>().join(" ")
+}
+
 /// The error for a value that would be valid in quotes.
 pub(super) fn unquoted(raw: &str) -> Mistake {
     Mistake::new("the quotes are missing").help(format!("write `{}`", quotes::text(raw)))

@@ -14,8 +14,10 @@
 
 mod assignment;
 mod bare;
+mod brackets;
 mod cursor;
 mod decode;
+mod diagnosis;
 mod disk;
 #[expect(clippy::module_inception, reason = "the module is named after its main type")]
 mod document;
@@ -24,6 +26,7 @@ mod error;
 mod findings;
 mod hints;
 mod homes;
+mod line;
 mod messages;
 mod other_formats;
 mod overrides;
@@ -36,11 +39,9 @@ pub(crate) mod records;
 mod recovery;
 mod rejection;
 mod render;
-mod repair;
 mod schema;
 mod setting;
 mod sources;
-mod statements;
 pub mod suggest;
 mod syntax;
 #[cfg(test)]

@@ -2,17 +2,17 @@
 //! line.
 
 use super::error::Mistake;
-use super::statements::Statement;
+use super::line::Line;
 
 /// Merge conflict markers.
 const CONFLICT: [&str; 2] = ["<<<<<<< ", ">>>>>>> "];
 
 /// Returns an error if the text is in another format or has a merge conflict.
-pub(super) fn detect(text: &str, statements: &[Statement]) -> Option<Mistake> {
-    let first = statements.first()?.span.clone();
-    let line = first.start..text[first.start..].find('\n').map_or(text.len(), |end| first.start + end);
+pub(super) fn detect(text: &str) -> Option<Mistake> {
+    let first = Line::all(text).next()?;
+    let line = first.span.start..first.end;
     let example = "write keys like `agents = [10, 30]`, and table headers like `[workload.task]`";
-    let begin = text[first.start..].trim_start();
+    let begin = text[line.start..].trim_start();
     if begin.starts_with('{') {
         return Some(Mistake::new("expected TOML, but the file is JSON").at(line).help(example));
     }
@@ -20,32 +20,29 @@ pub(super) fn detect(text: &str, statements: &[Statement]) -> Option<Mistake> {
         let help = "download the raw file instead of the page that displays it";
         return Some(Mistake::new("expected TOML, but the file is a web page").at(line).help(help));
     }
-    if is_table(begin, statements) && !is_yaml(text, statements) {
+    if is_table(begin) && !is_yaml(text) {
         let help = "`ceiling plan` and `ceiling import` read load tests and job logs";
         return Some(Mistake::new("expected TOML, but the file is a table").at(line).help(help));
     }
-    if is_yaml(text, statements) {
+    if is_yaml(text) {
         return Some(Mistake::new("expected TOML, but the file is YAML").at(line).help(example));
     }
-    conflict(text, statements)
+    conflict(text)
 }
 
 /// Returns `true` if the text has no assignment, and its first lines have the same number of separators.
-fn is_table(text: &str, statements: &[Statement]) -> bool {
+fn is_table(text: &str) -> bool {
     let is_separator = |separator: char| {
         let counts: Vec<usize> = text.lines().take(3).map(|line| line.matches(separator).count()).collect();
         counts.len() > 1 && counts.iter().all(|count| *count > 0 && *count == counts[0])
     };
-    statements.iter().all(|statement| statement.equals.is_none()) && ",;\t|".chars().any(is_separator)
+    ",;\t|".chars().any(is_separator) && Line::all(text).all(|line| line.equals.is_none())
 }
 
 /// Returns `true` if the text has several `key:` lines and no TOML assignment or header.
-fn is_yaml(text: &str, statements: &[Statement]) -> bool {
-    let is_toml = |statement: &Statement| {
-        statement.equals.is_some()
-            || text[statement.span.clone()].trim_end().ends_with(']')
-                && text[statement.span.clone()].starts_with('[')
-    };
+fn is_yaml(text: &str) -> bool {
+    let is_toml =
+        |line: Line<'_>| line.equals.is_some() || line.code.starts_with('[') && line.code.ends_with(']');
     let is_entry = |line: &&str| {
         let key = line.trim_start().trim_start_matches("- ").split_once(':').map(|(key, _)| key);
         key.is_some_and(|key| {
@@ -53,16 +50,13 @@ fn is_yaml(text: &str, statements: &[Statement]) -> bool {
                 && key.chars().all(|character| character.is_alphanumeric() || "_-\" ".contains(character))
         })
     };
-    !statements.iter().any(is_toml) && text.lines().filter(is_entry).count() > 1
+    !Line::all(text).any(is_toml) && text.lines().filter(is_entry).count() > 1
 }
 
 /// Returns an error if the text has merge conflict markers.
-fn conflict(text: &str, statements: &[Statement]) -> Option<Mistake> {
-    let is_marker = |statement: &&Statement| {
-        let line = &text[statement.span.start..];
-        CONFLICT.iter().any(|mark| line.starts_with(mark))
-    };
-    let mut markers = statements.iter().filter(is_marker).map(|statement| statement.span.clone());
+fn conflict(text: &str) -> Option<Mistake> {
+    let is_marker = |line: &Line<'_>| CONFLICT.iter().any(|mark| text[line.span.start..].starts_with(mark));
+    let mut markers = Line::all(text).filter(is_marker).map(|line| line.span);
     let first = markers.next()?;
     let error = Mistake::new("the file has an unresolved merge conflict").at(first);
     let error =

@@ -63,9 +63,9 @@ fn invalid_content(raw: &str, span: &Range<usize>) -> Mistake {
     error.at(span.clone()).help(format!("write `{}`", text(content)))
 }
 
-/// Returns `true` if `raw` is a valid quoted string.
-pub(super) fn is_quoted(raw: &str) -> bool {
-    raw.starts_with(['"', '\'']) && DeValue::parse(raw).is_ok()
+/// Returns `true` if `raw` is a valid TOML value.
+pub(super) fn is_value(raw: &str) -> bool {
+    DeValue::parse(raw).is_ok()
 }
 
 /// Formats `content` as a TOML string. Prefers a quoting style that needs no escapes.
@@ -78,7 +78,7 @@ pub(super) fn text(content: &str) -> String {
 /// Returns `raw` if it is a valid TOML value, and otherwise formats it as a string.
 pub(super) fn as_value(raw: &str) -> String {
     let raw = raw.trim_end_matches([',', ';', ' ']);
-    if DeValue::parse(raw).is_ok() {
+    if is_value(raw) {
         return raw.to_owned();
     }
     let is_quote = |character: char| LOOK_ALIKES.contains(&character) || matches!(character, '"' | '\'');

@@ -70,9 +70,9 @@ impl Slot {
 }
 
 impl Recovery {
-    /// Starts with the syntax errors of a text.
-    pub(super) fn from_syntax_errors(errors: Vec<Mistake>, is_unreadable: bool) -> Self {
-        Self { errors, is_unreadable, ..Self::default() }
+    /// The state of a text that `error` makes impossible to decode.
+    pub(super) fn unreadable(error: Mistake) -> Self {
+        Self { errors: vec![error], is_unreadable: true, ..Self::default() }
     }
 
     /// Records why a value was rejected, and skips it in later passes.

@@ -1,7 +1,4 @@
-//! Parses TOML text into a tree, and reports syntax errors.
-//!
-//! A duplicate key, or an error inside one value (`think = 1s`), affects only that value, and decoding continues. After
-//! other syntax errors it is unclear which table the following lines belong to, so the document is not decoded.
+//! Parses TOML text into a tree, and words the parser's errors.
 
 use std::ops::Range;
 
@@ -9,11 +6,11 @@ use toml::Spanned;
 use toml::de::{DeTable, DeValue, Error};
 use toml_parser::lexer::TokenKind;
 
-use super::bare;
+use super::diagnosis::diagnose;
 use super::error::Mistake;
+use super::other_formats;
 use super::recovery::{Duplicate, ERRORS_MAX, Recovery};
-use super::repair::{self, Repaired};
-use super::tree::{Content, NodeId, Tree};
+use super::tree::Tree;
 use super::whitespace;
 
 /// The maximum number of dots in a key. Deeper nesting could overflow the parser's stack.
@@ -21,62 +18,46 @@ pub(super) const DOTS_MAX: usize = 32;
 /// The TOML parser's message for a duplicate key.
 const DUPLICATE: &str = "duplicate key";
 /// The TOML parser's message for an unquoted or missing value.
-const UNQUOTED: &str = "string values must be quoted";
+pub(super) const UNQUOTED: &str = "string values must be quoted";
 
 /// Parses a document.
 pub(super) fn read(text: &str) -> (Tree, Recovery) {
+    let unreadable = |error| (Tree::from_toml(&DeTable::new(), text.len()), Recovery::unreadable(error));
     if let Some(error) = too_deep_key(text) {
-        let recovery = Recovery::from_syntax_errors(vec![error], true);
-        return (Tree::from_toml(&DeTable::new(), text.len()), recovery);
+        return unreadable(error);
     }
     let text = whitespace::plain(text);
     let (table, parse_errors) = DeTable::parse_recoverable(&text);
-    let (duplicates, parse_errors) = split_duplicates(parse_errors);
-    if parse_errors.is_empty() {
-        let mut recovery = Recovery::default();
-        recovery.duplicates = duplicates_in(&text, &duplicates);
-        return (Tree::from_toml(table.get_ref(), text.len()), recovery);
-    }
-    read_repaired(&text, repair::repair(&text, &parse_errors))
-}
-
-/// Parses the repaired copy of a document, and reports the errors that remain.
-fn read_repaired(text: &str, repaired: Repaired) -> (Tree, Recovery) {
-    let (table, parse_errors) = DeTable::parse_recoverable(&repaired.text);
-    let (duplicates, parse_errors) = split_duplicates(parse_errors);
+    let (duplicates, mut parse_errors): (Vec<Error>, Vec<Error>) =
+        parse_errors.into_iter().partition(|parse_error| parse_error.message() == DUPLICATE);
     let mut tree = Tree::from_toml(table.get_ref(), text.len());
-    let mut recovery = Recovery::from_syntax_errors(repaired.errors, repaired.is_unreadable);
-    for id in repaired.reported.iter().filter_map(|span| tree.scalar_at(span)) {
-        recovery.skip(id);
-    }
-    for parse_error in first_per_line(text, &parse_errors).take(ERRORS_MAX + 1) {
-        note(text, parse_error, &tree, &mut recovery);
-    }
-    for span in repaired.bare {
-        match tree.scalar_at(&span).filter(|_| !recovery.is_unreadable) {
-            Some(id) => tree.set_bare(id, &text[span]),
-            None => recovery.errors.push(bare::unquoted(&text[span.clone()]).at(span)),
+    let mut recovery = Recovery::default();
+    if !parse_errors.is_empty() {
+        if let Some(error) = other_formats::detect(&text) {
+            return unreadable(error);
         }
+        parse_errors.sort_by_key(offset);
+        recovery = diagnose(&text, &parse_errors, &mut tree);
     }
     if !recovery.is_unreadable {
-        recovery.duplicates = duplicates_in(text, &duplicates);
+        recovery.duplicates = duplicates_in(&text, &duplicates);
     }
     (tree, recovery)
 }
 
-/// Separates duplicate-key errors from the others.
-fn split_duplicates(parse_errors: Vec<Error>) -> (Vec<Error>, Vec<Error>) {
-    parse_errors.into_iter().partition(|parse_error| parse_error.message() == DUPLICATE)
+/// Where a parser error starts.
+pub(super) fn offset(parse_error: &Error) -> usize {
+    parse_error.span().map_or(0, |span| span.start)
 }
 
-/// Keeps the first error of each line, since the later ones follow from it.
-fn first_per_line<'e>(text: &str, parse_errors: &'e [Error]) -> impl Iterator<Item = &'e Error> {
-    let line_ends: Vec<usize> = text.match_indices('\n').map(|(at, _)| at).collect();
-    let mut last_line = None;
-    parse_errors.iter().filter(move |parse_error| {
-        let line = parse_error.span().map(|span| line_ends.partition_point(|end| *end < span.start));
-        last_line.replace(line) != Some(line)
-    })
+/// The message of a parser error, without what was expected.
+pub(super) fn cause(parse_error: &Error) -> &str {
+    parse_error.message().split_once(", expected ").map_or(parse_error.message(), |(cause, _)| cause)
+}
+
+/// Whether an error concerns the structure of a list or an inline table.
+pub(super) fn is_in_brackets(parse_error: &Error) -> bool {
+    ["array", "inline table", "key-value pairs"].iter().any(|part| cause(parse_error).contains(part))
 }
 
 fn duplicates_in(text: &str, parse_errors: &[Error]) -> Vec<Duplicate> {
@@ -90,24 +71,6 @@ fn duplicates_in(text: &str, parse_errors: &[Error]) -> Vec<Duplicate> {
     spans.map(duplicate).collect()
 }
 
-/// Records a parser error. Skips the value that contains it, or else marks the whole document as unreadable.
-fn note(text: &str, parse_error: &Error, tree: &Tree, recovery: &mut Recovery) {
-    let error = convert_error(text, parse_error);
-    let Some(id) = value_around(tree, parse_error) else {
-        recovery.errors.push(error);
-        recovery.is_unreadable = true;
-        return;
-    };
-    let span = tree.node(id).span.clone();
-    if text.get(span.clone()).is_none_or(|value| value.contains('\n')) {
-        recovery.errors.push(error.also(span.start..span.start + 1, "the value starts here"));
-        recovery.is_unreadable = true;
-    } else {
-        recovery.errors.push(error);
-        recovery.skip(id);
-    }
-}
-
 /// Parses a single value, such as the right side of an override.
 pub(super) fn read_value(text: &str) -> Result<Spanned<DeValue<'_>>, Mistake> {
     match too_deep_key(text) {
@@ -116,7 +79,8 @@ pub(super) fn read_value(text: &str) -> Result<Spanned<DeValue<'_>>, Mistake> {
     }
 }
 
-fn convert_error(text: &str, parse_error: &Error) -> Mistake {
+/// The parser's own error, with a hint.
+pub(super) fn convert_error(text: &str, parse_error: &Error) -> Mistake {
     let span = parse_error.span().unwrap_or(0..0);
     let is_value_absent = span.is_empty() && parse_error.message().starts_with(UNQUOTED);
     if is_value_absent && !text.is_empty() {
@@ -143,7 +107,10 @@ fn quoted(text: &str, parse_error: &Error) -> String {
 fn remedy(message: &str) -> Option<&'static str> {
     Some(match message {
         "extra comma in array" => "remove the extra comma",
-        "missing comma between key-value pairs" => "write `,` before the next key",
+        "missing comma between array elements" => "write `,` between the elements",
+        "missing comma between key-value pairs" | "extra assignment between key-value pairs" => {
+            "write `,` before the next key"
+        }
         "key with no value" => "write `key = value`, or `[name]` to start a table",
         "unquoted keys cannot be empty" => "write `key = value`, or `table.key = value` for a nested key",
         "unclosed table" | "unclosed array table" => "close the brackets: `[name]`, `[[name]]`",
@@ -184,16 +151,6 @@ fn earlier(text: &str, span: &Range<usize>) -> Option<Range<usize>> {
         }
     }
     None
-}
-
-/// The scalar value that contains a parser error.
-fn value_around(tree: &Tree, parse_error: &Error) -> Option<NodeId> {
-    let span = parse_error.span()?;
-    tree.ids().find(|id| {
-        let node = tree.node(*id);
-        let is_inside = node.span.start <= span.start && span.end <= node.span.end;
-        is_inside && *id != Tree::ROOT && !matches!(node.content, Content::Array(_) | Content::Table(_))
-    })
 }
 
 /// Returns an error if a key has more than `DOTS_MAX` dots.

@@ -243,16 +243,39 @@ impl Tree {
         }
     }
 
-    /// The string or integer node with exactly this span.
-    pub(super) fn scalar_at(&self, span: &Range<usize>) -> Option<NodeId> {
-        let is_scalar = |node: &Node| matches!(node.content, Content::String(_) | Content::Integer(_));
-        self.ids().find(|id| self.node(*id).span == *span && is_scalar(self.node(*id)))
+    /// The values of the file's key-value pairs, in source order, without those in inline tables.
+    pub(super) fn assigned_values(&self) -> Vec<NodeId> {
+        let mut values = Vec::new();
+        let mut tables = vec![Self::ROOT];
+        while let Some(id) = tables.pop() {
+            if let Content::Array(elements) = &self.node(id).content {
+                tables.extend(elements);
+            }
+            for entry in self.entries(id) {
+                // The span of a table with a header or a dotted key contains its key.
+                let is_assigned = entry.key_span.end < self.node(entry.node).span.start;
+                if is_assigned { &mut values } else { &mut tables }.push(entry.node);
+            }
+        }
+        values.sort_by_key(|id| self.node(*id).span.start);
+        values
     }
 
-    /// Marks a node as an unquoted value, and collapses the whitespace in it.
-    pub(super) fn set_bare(&mut self, id: NodeId, raw: &str) {
-        let words: Vec<&str> = raw.split_whitespace().collect();
-        self.node_mut(id).content = Content::Bare(words.join(" "));
+    /// A node and its descendants, in source order.
+    pub(super) fn below(&self, id: NodeId) -> Vec<NodeId> {
+        // The nodes of a value are added one after the other.
+        let ids = (id.0..self.node_count()).map(NodeId);
+        let mut below: Vec<NodeId> =
+            ids.take_while(|inner| self.ancestors(*inner).any(|above| above == id)).collect();
+        below.sort_by_key(|id| self.node(*id).span.start);
+        below
+    }
+
+    /// Makes a node the unquoted value `raw`.
+    pub(super) fn set_bare(&mut self, id: NodeId, raw: String, span: Range<usize>) {
+        let node = self.node_mut(id);
+        node.content = Content::Bare(raw);
+        node.span = span;
     }
 
     fn push(&mut self, parent: NodeId, span: Range<usize>, content: Content) -> NodeId {

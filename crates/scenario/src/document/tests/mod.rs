@@ -8,11 +8,11 @@ use serde::{Deserialize, Deserializer};
 
 use super::{Sources, decode};
 
+mod diagnosis;
 mod files;
 mod messages;
 mod overrides;
 mod recovery;
-mod repair;
 mod robustness;
 mod syntax;
 

@@ -7,7 +7,7 @@ use super::super::{Sources, decode};
 use super::{GOOD, Root, report};
 
 /// Each case has a fragment of `GOOD`, its invalid replacement, the expected message and the expected hint.
-const CASES: [(&str, &str, &str, &str); 54] = [
+const CASES: [(&str, &str, &str, &str); 64] = [
     ("seed = 7", "seed = 7;", "unexpected `;` after the value", "remove `;`"),
     ("seed = 7", "seed = 7,", "unexpected `,` after the value", "remove `,`"),
     ("seed = 7", "seed = 7 // seven", "comments start with `#`", "write `7  # seven`"),
@@ -91,6 +91,36 @@ const CASES: [(&str, &str, &str, &str); 54] = [
         "`0,5` is not a number",
         "write `0.5`",
     ),
+    ("seed = 7", "// seed = 8\nseed = 7", "comments start with `#`, not `//`", "write `# seed = 8`"),
+    ("seed = 7", "seed = 7\nis open = true", "the key `is open` contains a space", "write `is_open = true`"),
+    ("seed = 7", "seed = 7\nwindow = [1, 2}", "this list has no closing `]`", "write `window = [1, 2]`"),
+    (
+        "seed = 7",
+        "seed = 7\nwindow = [\n1,\n2",
+        "this list has no closing `]`",
+        "add `]` after the last element",
+    ),
+    ("seed = 7", "seed = 7\nwindow = [1,000, 2]", "`1,000` is not a number", "write `1000`"),
+    ("seed = 7", "seed = 7\nwindow = [1,, 2]", "extra comma in array", "remove the extra comma"),
+    (
+        "[topology.coordination.hub]\ncores = 4\nservice = \"2 s\"",
+        "coordination = { hub = { cores = 4, service = \"2 s\" }",
+        "this table has no closing `}`",
+        "write `coordination = { hub = { cores = 4, service = \"2 s\" }}`",
+    ),
+    (
+        "[topology.coordination.hub]\ncores = 4\nservice = \"2 s\"",
+        "coordination = { hub = { service = 2 s, cores = 4 } }",
+        "the quotes are missing",
+        "write `\"2 s\"`",
+    ),
+    (
+        "[topology.coordination.hub]\ncores = 4\nservice = \"2 s\"",
+        "coordination = { hub = { service = 2,000 s, cores = 4 } }",
+        "the quotes are missing",
+        "write `\"2000 s\"`",
+    ),
+    ("[workload]", "```toml\n[workload]", "a Markdown code fence is not valid TOML", "remove this line"),
     ("\"none\"", "none", "the quotes are missing", "write `\"none\"`"),
     (
         "lanes = 8",
@@ -158,12 +188,25 @@ fn each_syntax_error_is_reported_once_and_its_hint_fixes_it() {
     assert!(failures.is_empty(), "{}", failures.join("\n"));
 }
 
+fn messages(text: &str) -> Vec<String> {
+    errors(text).iter().flat_map(Mistakes::iter).map(|one| one.message().to_owned()).collect()
+}
+
 #[test]
-fn an_unclosed_list_does_not_hide_other_errors() {
-    let text = GOOD.replace("seed = 7", "seed = 7\nwindow = [1, 2").replace("cores = 4", "cores = 0");
-    let reported: Vec<String> =
-        errors(&text).iter().flat_map(Mistakes::iter).map(|one| one.message().to_owned()).collect();
-    assert_eq!(reported, ["this list has no closing `]`", "`cores` cannot be 0"]);
+fn an_unclosed_list_ends_the_report() {
+    let text = GOOD.replace("\"60 s\"", "60 s").replace("seed = 7", "seed = 7\nwindow = [1, 2");
+    assert_eq!(messages(&text), ["the quotes are missing", "this list has no closing `]`"]);
+}
+
+#[test]
+fn each_line_without_an_equals_sign_gets_one_error() {
+    let text = GOOD.replace("seed = 7", "seed: 7\nwindow: [\n1,\n2\n]").replace("lanes =", "lanes:");
+    assert_eq!(messages(&text), ["expected `=`, found `:`"; 3]);
+}
+
+#[test]
+fn two_keys_on_one_line_do_not_make_the_second_one_missing() {
+    assert_eq!(messages(&GOOD.replace("cores = 4\n", "cores = 4, ")), ["unexpected key or value"]);
 }
 
 #[test]
@@ -177,9 +220,7 @@ fn a_file_in_another_format_gets_one_error() {
             "the file has an unresolved merge conflict",
         ),
     ] {
-        let reported: Vec<String> =
-            errors(text).iter().flat_map(Mistakes::iter).map(|one| one.message().to_owned()).collect();
-        assert_eq!(reported, [message]);
+        assert_eq!(messages(text), [message]);
     }
 }
 
