@@ -15,7 +15,7 @@ use super::gzip::Members;
 const GZIP_MAGIC: [u8; 2] = [0x1f, 0x8b];
 
 /// Magic numbers of files that are neither text nor gzip, each with a description.
-const OTHER_FILES: [(&[u8], &str); 7] = [
+const OTHER_FILES: [(&[u8], &str); 9] = [
     (b"%PDF-", "a PDF"),
     (b"PK\x03\x04", "a spreadsheet workbook or a ZIP archive"),
     (b"\xd0\xcf\x11\xe0", "a spreadsheet workbook"),
@@ -23,6 +23,8 @@ const OTHER_FILES: [(&[u8], &str); 7] = [
     (b"\x28\xb5\x2f\xfd", "compressed with zstd"),
     (b"\xfd7zXZ\0", "compressed with xz"),
     (b"BZh91AY", "compressed with bzip2"),
+    (b"\xff\xfe\0\0", "UTF-32"),
+    (b"\0\0\xfe\xff", "UTF-32"),
 ];
 
 /// Number of bytes from which the kind of a file is detected.
@@ -188,6 +190,7 @@ mod tests {
              optionally compressed with gzip";
         assert_eq!(read(b"PK\x03\x04\x14\0\0\0\x08\0"), Err(workbook.to_owned()));
         assert!(read(b"\xfd7zXZ\0\0\x04").is_err_and(|error| error.contains("compressed with xz")));
+        assert!(read(b"\xff\xfe\0\0a\0\0\0").is_err_and(|error| error.contains("it is UTF-32")));
         assert_eq!(read(b"PK,BZh\n"), Ok("PK,BZh\n".to_owned()));
     }
 
