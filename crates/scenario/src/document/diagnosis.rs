@@ -73,7 +73,7 @@ impl Diagnosis<'_> {
         let value = &self.text[start..first.span.end];
         if let Some(rest) = value.strip_prefix(['=', '>']) {
             let error = Mistake::new("expected a single `=` between key and value").at(start..start + 1);
-            self.reject(id, error.help(assignment_hint(key, rest.trim_start())));
+            self.abandon(error.help(assignment_hint(key, rest.trim_start())));
         } else if value.starts_with(['[', '{']) {
             match brackets::end(self.text, start, at) {
                 Ok(end) if at < end => return self.collection(id, start..end, errors),
@@ -179,8 +179,10 @@ impl Diagnosis<'_> {
     /// Reports the text at `span`, which stands in place of one value or follows it.
     fn scalar(&mut self, id: Option<NodeId>, span: Range<usize>, errors: &[Error]) {
         let raw = &self.text[span.clone()];
-        if Line::starting_at(raw, 0).equals.is_some() && foreign_comment(raw).is_none() {
-            // The parser has dropped the rest of the line, which may have another key.
+        // The parser drops the rest of the line, which may have another key or a header.
+        let dropped = id.and_then(|id| self.text.get(self.span(id).end..span.end)).unwrap_or_default();
+        let has_statement = dropped.contains('[') || Line::starting_at(raw, 0).equals.is_some();
+        if has_statement && foreign_comment(raw).is_none() {
             return self.abandon(self.parser_error(errors, span.end));
         }
         let is_multi_line = raw.starts_with("\"\"\"") || raw.starts_with("'''");

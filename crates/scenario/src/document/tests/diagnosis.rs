@@ -210,6 +210,17 @@ fn two_keys_on_one_line_do_not_make_the_second_one_missing() {
 }
 
 #[test]
+fn a_header_on_the_line_of_a_value_does_not_make_its_table_missing() {
+    assert_eq!(messages(&GOOD.replace("\"hub\"\n[", "\"hub\" [")), ["unexpected key or value"]);
+}
+
+#[test]
+fn a_string_after_a_double_equals_sign_gets_one_error() {
+    let text = GOOD.replace("duration =", "duration ==");
+    assert_eq!(messages(&text), ["expected a single `=` between key and value"]);
+}
+
+#[test]
 fn a_file_in_another_format_gets_one_error() {
     for (text, message) in [
         ("question: x\nagents:\n  - 10\n  - 30\n", "expected TOML, but the file is YAML"),
