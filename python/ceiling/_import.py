@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING, Any, Protocol
 from ceiling import _native
 from ceiling._directory import Directory
 from ceiling._frames import convert_parquet, is_parquet, write_frame
+from ceiling._signals import signals_deferred
 from ceiling._stated import stated
 from ceiling._study import Study
 
@@ -18,9 +19,6 @@ if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping
 
 
-# The placeholder names of the table and the timeline, which are replaced when the scenario is saved.
-_TABLE = "times.csv"
-_TIMELINE = "times_timeline.bin"
 _COLUMNS = 'columns={"started": "BEGAN", "ended": "DONE"}'
 
 
@@ -40,7 +38,9 @@ class Imported:
         self._imported = imported
         self._no_other_limits = no_other_limits
         directory = Directory()
-        self.study = Study(self._write(directory.path / "scenario.toml"), _needs=directory)
+        path = directory.path / "scenario.toml"
+        imported.save(path, self.scenario, force=False)
+        self.study = Study(path, _needs=directory)
         """The imported scenario, ready to run."""
 
     @property
@@ -58,29 +58,15 @@ class Imported:
     def save(self, path: str | PathLike[str], *, force: bool = False) -> Study:
         """Write the scenario to `path`, with its table and its timeline next to it, and return its study.
 
-        Raises `FileExistsError` if one of the files exists, unless `force` is set.
+        Raises `FileExistsError` if one of the files exists. `force` replaces a scenario, and the
+        table and timeline of an earlier import, but no other file.
         """
         target = Path(path)
         if target.suffix.lower() != ".toml":
             raise ValueError(f"{target} is not a valid name for a scenario file; use the extension .toml")
-        table = target.with_suffix(".csv")
-        timeline = self._imported.timeline(table.name)
-        for file in (target, table, *([target.with_name(timeline[0])] if timeline else [])):
-            if file.exists() and not force:
-                raise FileExistsError(f"{file} already exists; choose another name, or pass `force=True`")
-        return Study(self._write(target))
-
-    def _write(self, target: Path) -> Path:
-        table = target.with_suffix(".csv")
-        text = self.scenario.replace(f'"{_TABLE}"', json.dumps(table.name, ensure_ascii=False))
-        if timeline := self._imported.timeline(table.name):
-            name, content = timeline
-            text = text.replace(f'"{_TIMELINE}"', json.dumps(name, ensure_ascii=False))
-            target.with_name(name).write_bytes(content)
-        target.write_text(text, encoding="utf-8", newline="\n")
-        if times := self._imported.times():
-            table.write_text(times, encoding="utf-8", newline="\n")
-        return target
+        with signals_deferred():
+            self._imported.save(target, self.scenario, force)
+        return Study(target)
 
     def __str__(self) -> str:
         """Return the summary that `ceiling import` prints."""
@@ -145,7 +131,7 @@ def import_traces(
                     names[files[index]] = name
         try:
             imported = _native.import_files(
-                files, format, renames, zone, holdout, anonymous, _TABLE, given, statements
+                files, format, renames, zone, holdout, anonymous, given, statements
             )
             return Imported(imported, no_other_limits=no_other_limits)
         except ValueError as error:

@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING, Any
 
 from ceiling import _native
 from ceiling._import import Imported, import_traces
+from ceiling._signals import signals_deferred
 from ceiling._stated import NOTHING, stated
 from ceiling._study import Study, _names, _threads
 from ceiling._values import assignment
@@ -127,9 +128,12 @@ class Plan:
         return self._plan.html()
 
     def save(self, folder: str | PathLike[str]) -> None:
-        """Write `plan.html` and `plan.json` to the directory `folder`."""
-        Path(folder).mkdir(parents=True, exist_ok=True)
-        self._plan.save(folder)
+        """Write `plan.html` and `plan.json` to the directory `folder`.
+
+        Raises `FileExistsError`, and writes nothing, if such a file is not from an earlier plan.
+        """
+        with signals_deferred():
+            self._plan.save(folder)
 
     def __str__(self) -> str:
         """Return the text that `ceiling plan` prints."""

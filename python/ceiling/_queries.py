@@ -14,6 +14,7 @@ from typing import TYPE_CHECKING, Any
 
 from ceiling import _native
 from ceiling._frames import convert_parquet, is_parquet, write_frame
+from ceiling._signals import signals_deferred
 from ceiling._study import Study
 
 if TYPE_CHECKING:
@@ -87,7 +88,8 @@ class ImportedQueries:
         target = Path(path)
         if target.suffix.lower() != ".toml":
             raise ValueError(f"{target} is not a valid name for a scenario file; use the extension .toml")
-        _write(target, self.scenario, force=force)
+        with signals_deferred():
+            self._fitted.save(target, force)
         return Study(target)
 
     def save_pairs(self, path: str | PathLike[str], *, force: bool = False) -> None:
@@ -95,7 +97,8 @@ class ImportedQueries:
 
         Raises `FileExistsError` if the file exists, unless `force` is set.
         """
-        _write(Path(path), self._fitted.pairs_table(), force=force)
+        with signals_deferred():
+            self._fitted.save_pairs(path, force)
 
     def __str__(self) -> str:
         """Return the summary that `ceiling import` prints."""
@@ -204,9 +207,3 @@ def _existing(path: str | PathLike[str]) -> Path:
     if not Path(path).exists():
         raise FileNotFoundError(f"{fspath(path)}: no such file")
     return Path(path)
-
-
-def _write(target: Path, text: str, *, force: bool) -> None:
-    if target.exists() and not force:
-        raise FileExistsError(f"{target} already exists; choose another name, or pass `force=True`")
-    target.write_text(text, encoding="utf-8", newline="\n")

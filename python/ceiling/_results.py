@@ -7,6 +7,7 @@ from functools import cached_property
 from html import escape
 from typing import TYPE_CHECKING, Any
 
+from ceiling._signals import signals_deferred
 from ceiling._table import Table
 
 if TYPE_CHECKING:
@@ -73,8 +74,12 @@ class Results:
         return self.files[first].decode() if first else ""
 
     def save(self, folder: str | PathLike[str]) -> None:
-        """Write the result files to the directory `folder`."""
-        self._results.save(folder)
+        """Write the result files to the directory `folder`.
+
+        Raises `FileExistsError`, and writes nothing, if that would replace a file that is no earlier result.
+        """
+        with signals_deferred():
+            self._results.save(folder)
 
     def to_arrow(self) -> pa.Table:
         """Return `table` as an Arrow table."""

@@ -3,16 +3,15 @@
 from __future__ import annotations
 
 import os
-import shutil
 from array import array
 from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass
 from itertools import islice
 from pathlib import Path
-from tempfile import mkstemp
 from typing import TYPE_CHECKING, Any, SupportsFloat, TypeAlias
 
 from ceiling import _native
+from ceiling._signals import signals_deferred
 
 if TYPE_CHECKING:
     from ceiling._native import Match, VectorOutcome
@@ -132,8 +131,10 @@ class VectorRouter:
         """Write the outcomes of one scope, or by default of all. If this fails, an existing file stays intact.
 
         Only its owner can read a new file, because it has the texts of the problems.
+        Raises `FileExistsError` if `path` is a file of another type.
         """
-        _replace(Path(path).resolve(), self._router.save(scope))
+        with signals_deferred():
+            self._router.save(path, scope)
 
     def load(self, path: str | os.PathLike[str], *, scope: str | None = None) -> int:
         """Add the saved outcomes of one scope, or by default of all, and return the number of new ones.
@@ -232,19 +233,3 @@ def _packed(problem: str | Vector, embed: Embed | None) -> bytes:
         return array("f", vector.tolist() if is_array else list(islice(vector, end))).tobytes()
     except TypeError as error:
         raise TypeError(f"a vector must be a flat sequence of numbers: {error}") from None
-
-
-def _replace(path: Path, content: bytes) -> None:
-    """Write a file atomically, so that a crash leaves either the old or the new content."""
-    descriptor, name = mkstemp(dir=path.parent, prefix=".ceiling-", suffix=".tmp")
-    temporary = Path(name)
-    try:
-        with os.fdopen(descriptor, "wb") as file:
-            file.write(content)
-            file.flush()
-            os.fsync(file.fileno())
-        if path.exists():
-            shutil.copymode(path, temporary)
-        temporary.replace(path)
-    finally:
-        temporary.unlink(missing_ok=True)

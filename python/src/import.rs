@@ -3,12 +3,19 @@
 use std::num::NonZeroU32;
 use std::path::PathBuf;
 
+use ceiling_import::summary::timeline_name;
 use ceiling_import::{HOLDOUT_MAX, Import, ImportError, backtest_picture, told, told_to_programs};
+use ceiling_report::report::OutputFile;
+use coordination_ceiling::cli::import_destination;
 use pyo3::exceptions::{PyRuntimeError, PyValueError};
 use pyo3::prelude::*;
 use pyo3::types::{PyBytes, PyDict};
 
 use crate::background::run_in_background;
+use crate::writing::write;
+
+/// The name of the table until the scenario is saved.
+const TABLE: &str = "times.csv";
 
 /// What the user states about a recorded system: the number of workers, the size of each pool, and the sampling rate.
 pub(crate) type Stated = (Option<NonZeroU32>, Vec<(String, NonZeroU32)>, Option<f64>);
@@ -41,14 +48,18 @@ impl Imported {
         &self.0.scenario.text
     }
 
-    /// The CSV table of measured durations; empty if the scenario needs none.
-    fn times(&self) -> &str {
-        &self.0.scenario.table
-    }
-
-    /// The name and the contents of the file with the recorded times, which belongs next to the table `table_name`.
-    fn timeline<'py>(&self, py: Python<'py>, table_name: &str) -> Option<(String, Bound<'py, PyBytes>)> {
-        self.0.system.timeline(table_name).map(|(name, bytes)| (name, PyBytes::new(py, bytes)))
+    /// Writes the scenario `text` to `path`, with its table and its timeline.
+    fn save(&self, py: Python<'_>, path: PathBuf, text: &str, force: bool) -> PyResult<()> {
+        let table = OutputFile::at(&path.with_extension("csv"), self.0.scenario.table.as_str());
+        let destination = import_destination(&path, Some(&table.name), force);
+        let quoted = |name: &str| serde_json::Value::from(name).to_string();
+        let text = text
+            .replace(&quoted(TABLE), &quoted(&table.name))
+            .replace(&quoted(&timeline_name(TABLE)), &quoted(&timeline_name(&table.name)));
+        let mut files = vec![OutputFile::at(&path, text)];
+        files.extend(self.0.system.timeline(&table.name).map(|(name, bytes)| OutputFile::new(name, bytes)));
+        files.extend(Some(table).filter(|table| !table.bytes.is_empty()));
+        write(py, &destination, &files)
     }
 
     /// The backtest chart files, by name; empty if there was no backtest.
@@ -74,7 +85,6 @@ pub(crate) fn import_files(
     zone: Option<&str>,
     holdout: f64,
     anonymous: bool,
-    table_name: String,
     limits: Vec<(String, String)>,
     stated: Stated,
 ) -> PyResult<Imported> {
@@ -95,7 +105,7 @@ pub(crate) fn import_files(
         import = import.with_setting(key, value).map_err(value_error)?;
     }
     let import = if anonymous { import.anonymous() } else { import };
-    let done = run_in_background(py, None, move |_| import.run(&files, &[], &table_name))?;
+    let done = run_in_background(py, None, move |_| import.run(&files, &[], TABLE))?;
     let imported = done.map_err(value_error)?;
     Ok(Imported(imported))
 }

@@ -16,6 +16,7 @@ mod router;
 mod study;
 mod table;
 mod vector_router;
+mod writing;
 
 pyo3::create_exception!(
     ceiling,

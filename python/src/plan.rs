@@ -7,7 +7,7 @@ use ceiling_import::summary::ImportSummary;
 use ceiling_plan::{
     CapacityPlan, PlanRequest, QueryFit, Target, plan_html, plan_json, plan_junit, plan_markdown, plan_text,
 };
-use ceiling_report::report::write_file;
+use ceiling_report::report::{Destination, OutputFile, PLAN, PLAN_PAGE};
 use ceiling_study::run;
 use pyo3::exceptions::PyValueError;
 use pyo3::prelude::*;
@@ -15,6 +15,7 @@ use pyo3::prelude::*;
 use crate::background::run_in_background;
 use crate::import::Imported;
 use crate::study::{Study, request_error};
+use crate::writing::write;
 
 /// A plan, in the formats of `ceiling plan`.
 #[pyclass(frozen, module = "ceiling._native")]
@@ -81,11 +82,10 @@ impl Plan {
         plan_html(&self.plan, &self.study)
     }
 
-    /// Writes the JSON and the page to an existing directory.
-    fn save(&self, py: Python<'_>, directory: PathBuf) -> std::io::Result<()> {
-        py.detach(move || {
-            write_file(&directory.join("plan.json"), self.json().as_bytes())?;
-            write_file(&directory.join("plan.html"), self.html().as_bytes())
-        })
+    /// Writes the JSON and the page to a directory.
+    fn save(&self, py: Python<'_>, directory: PathBuf) -> PyResult<()> {
+        let files =
+            py.detach(|| [OutputFile::new(PLAN_PAGE, self.html()), OutputFile::new(PLAN, self.json())]);
+        write(py, &Destination::plan(directory).with_inputs_of(&self.study), &files)
     }
 }

@@ -4,11 +4,14 @@ use std::path::PathBuf;
 
 use ceiling_import::ImportError;
 use ceiling_import::queries::{self, Judgement, Pair, Query, QueryImport, Sampler};
+use ceiling_report::report::{Destination, Existing, FileType, OutputFile};
+use coordination_ceiling::cli::import_destination;
 use pyo3::exceptions::PyValueError;
 use pyo3::prelude::*;
 
 use crate::background::run_in_background;
 use crate::import::value_error;
+use crate::writing::write;
 
 /// The ID of a pair, the indexes of its queries, and their texts.
 type PairTuple = (String, (u64, u64), (String, String));
@@ -82,9 +85,15 @@ impl FittedQueries {
         self.0.pairs().into_iter().map(tuple).collect()
     }
 
-    /// The pairs as CSV.
-    fn pairs_table(&self) -> String {
-        self.0.pairs_table(true)
+    /// Writes the scenario to `path`.
+    fn save(&self, py: Python<'_>, path: PathBuf, force: bool) -> PyResult<()> {
+        write(py, &import_destination(&path, None, force), &[OutputFile::at(&path, self.0.scenario())])
+    }
+
+    /// Writes the pairs to `path`, as CSV.
+    fn save_pairs(&self, py: Python<'_>, path: PathBuf, force: bool) -> PyResult<()> {
+        let destination = Destination::file(&path, FileType::Pairs, Existing::replaced_if(force));
+        write(py, &destination, &[OutputFile::at(&path, self.0.pairs_table(true))])
     }
 }
 

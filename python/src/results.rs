@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use ceiling_report::outputs::{NamedTable, ceiling_tables, explanation_tables, run_tables};
 use ceiling_report::report::{
-    CeilingStudy, OutputDirectory, OutputFile, SweepStudy, brief_ceiling_table, ceiling_answers,
+    CeilingStudy, Destination, OutputFile, SweepStudy, brief_ceiling_table, ceiling_answers,
     explanation_json, explanation_table, run_answers, sensitivity_table,
 };
 use ceiling_report::{outputs, report};
@@ -13,11 +13,12 @@ use ceiling_study::basis::Sensitivity;
 use ceiling_study::run::{CellResult, Study, StudyError};
 use ceiling_study::session::{FoundCeilings, Runs};
 use coordination_ceiling::cli::memory_bytes_max;
-use pyo3::exceptions::{PyOSError, PyRuntimeError};
+use pyo3::exceptions::PyRuntimeError;
 use pyo3::prelude::*;
 use pyo3::types::{PyBytes, PyDict};
 
 use crate::table::Table;
+use crate::writing::write;
 
 /// The results, by the method that produced them.
 pub(crate) enum Found {
@@ -159,10 +160,8 @@ impl Results {
 
     /// Writes the result files to a directory.
     fn save(&self, py: Python<'_>, directory: PathBuf) -> PyResult<()> {
-        py.detach(|| {
-            let files = self.output().map_err(|error| PyRuntimeError::new_err(error.to_string()))?;
-            let written = OutputDirectory::new(directory).write(&files);
-            written.map_err(|error| PyOSError::new_err(format!("{error}; {}", error.help())))
-        })
+        let files =
+            py.detach(|| self.output()).map_err(|error| PyRuntimeError::new_err(error.to_string()))?;
+        write(py, &Destination::results(directory, []).with_inputs_of(&self.study), &files)
     }
 }

@@ -3,12 +3,16 @@
 //! Vectors arrive as the bytes of `array("f")`, because the stable ABI of Python 3.10 has no buffer protocol. The router
 //! holds no Python object, so every call that takes its lock releases the GIL.
 
+use std::path::PathBuf;
+
+use ceiling_report::report::{Destination, Existing, FileType, OutputFile};
 use coordination_ceiling::outcome::{self, Solution, VectorPolicy};
 use pyo3::exceptions::{PyTypeError, PyValueError};
 use pyo3::prelude::*;
 use pyo3::types::{PyBytes, PyDict};
 
 use crate::router::{adjustments_dict, now_ns, time_to_live_ns, to_adjustment};
+use crate::writing::write;
 
 /// The outcome of a solved problem in a `VectorRouter`.
 #[pyclass(frozen, subclass, module = "ceiling")]
@@ -166,8 +170,9 @@ impl VectorRouter {
         py.detach(|| self.0.receive(message, scope)).map_err(value_error)
     }
 
-    fn save<'py>(&self, py: Python<'py>, scope: Option<&str>) -> Bound<'py, PyBytes> {
-        PyBytes::new(py, &py.detach(|| self.0.save(scope)))
+    fn save(&self, py: Python<'_>, path: PathBuf, scope: Option<&str>) -> PyResult<()> {
+        let file = OutputFile::at(&path, py.detach(|| self.0.save(scope)));
+        write(py, &Destination::file(&path, FileType::Router, Existing::Replaced), &[file])
     }
 
     fn load(&self, py: Python<'_>, saved: &[u8], scope: Option<&str>) -> PyResult<usize> {

@@ -167,3 +167,14 @@ def test_workers_pools_and_sampling_can_be_stated() -> None:
 def test_an_impossible_statement_is_rejected(wrong: dict[str, Any]) -> None:
     with pytest.raises(ValueError, match=f"`{next(iter(wrong))}` must be"):
         ceiling.import_traces(jobs(), **wrong)
+
+
+def test_force_replaces_an_earlier_import_but_not_a_users_table(tmp_path: Path) -> None:
+    imported, directory = ceiling.import_traces(jobs()), tmp_path / "new"
+    imported.save(directory / "mine.toml")
+    imported.save(directory / "mine.toml", force=True)
+    (directory / "sales.csv").write_text("quarter,revenue")
+    with pytest.raises(FileExistsError, match=r"sales\.csv"):
+        imported.save(directory / "sales.toml", force=True)
+    assert (directory / "sales.csv").read_text() == "quarter,revenue"
+    assert not (directory / "sales.toml").exists()

@@ -112,6 +112,14 @@ def test_a_saved_router_loads_with_its_scopes(tmp_path: Path) -> None:
     assert list(tmp_path.iterdir()) == [path]
 
 
+def test_a_router_does_not_replace_a_file_of_another_type(tmp_path: Path) -> None:
+    path = tmp_path / "notes.txt"
+    path.write_text("mine")
+    with pytest.raises(FileExistsError, match="not a saved router"):
+        new_router().save(path)
+    assert path.read_text() == "mine"
+
+
 def test_a_foreign_or_damaged_file_adds_nothing(tmp_path: Path) -> None:
     router, path = new_router(model="small"), tmp_path / "outcomes"
     router.emit("agent", LOST, "", 0.9)

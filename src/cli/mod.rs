@@ -36,6 +36,8 @@ use arguments::{Arguments, CliCommand};
 use clap::FromArgMatches;
 pub use machine::clock::{memory_bytes_max, wall_ns};
 pub use run::cluster::{Cluster, ClusterWork};
+#[cfg(feature = "traces")]
+pub use traces::import::destination::import_destination;
 
 /// Executes the command line and returns its exit code.
 pub fn main() -> ExitCode {

@@ -22,6 +22,7 @@ mod properties;
 mod questions;
 mod readers;
 mod readme;
+mod replacing_files;
 mod robustness;
 mod shipped;
 mod shipped_checks;

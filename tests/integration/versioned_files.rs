@@ -4,7 +4,7 @@ use std::fs;
 
 use ceiling_report::page::Page;
 use ceiling_report::report::charts::{Axis, BarRow, Chart, Color, Heading, IntervalBar, IntervalBars, Unit};
-use ceiling_report::report::{OutputFile, rendered, write_file};
+use ceiling_report::report::{Destination, Existing, FileType, OutputFile, rendered};
 
 const OWN: &str = env!("CARGO_PKG_VERSION");
 
@@ -19,7 +19,8 @@ fn chart(title: &str, version: &str) -> [OutputFile; 2] {
 fn a_chart_keeps_its_version_until_its_contents_change() {
     let directory = tempfile::tempdir().expect("a temporary directory");
     let write = |files: &[OutputFile; 2]| {
-        OutputFile::write_beside(files, &directory.path().join("main"), b"", &[]).expect("it is writable");
+        let destination = Destination::default_file(&directory.path().join("chart.svg"), FileType::Chart);
+        destination.write(files).expect("it is writable");
         files.each_ref().map(|file| {
             let bytes = fs::read(directory.path().join(&file.name)).expect("the file exists");
             OutputFile { name: file.name.clone(), bytes }
@@ -41,7 +42,8 @@ fn a_page_keeps_its_version_until_its_contents_change() {
     let directory = tempfile::tempdir().expect("a temporary directory");
     let path = directory.path().join("plan.html");
     let write = |page: &str| {
-        write_file(&path, page.as_bytes()).expect("it is writable");
+        let destination = Destination::file(&path, FileType::Page, Existing::Replaced);
+        destination.write(&[OutputFile::at(&path, page)]).expect("it is writable");
         fs::read_to_string(&path).expect("the file exists")
     };
     let page = |load: u32, version: &str| {

@@ -104,6 +104,11 @@ pub fn companion_path(scenario: &Path, name: &str) -> PathBuf {
     }
 }
 
+/// The name of the file with the recorded times, which belongs next to the table `table_name`.
+pub fn timeline_name(table_name: &str) -> String {
+    format!("{}_timeline.bin", table_name.strip_suffix(".csv").unwrap_or(table_name))
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -2,15 +2,15 @@
 
 use std::path::Path;
 
-use ceiling_report::report::ComparisonReport;
+use ceiling_report::report::{ComparisonReport, FileType};
 use ceiling_scenario::TopologyLines;
 use ceiling_scenario::document::Sources;
 
 use super::CompareOptions;
-use crate::cli::files::overwrite::FileType;
+use crate::cli::files::writing::write_to;
 use crate::cli::terminal::exit::{Failure, Outcome};
 use crate::cli::terminal::github;
-use crate::cli::terminal::output::{eprint_annotation, print_annotation, write_to};
+use crate::cli::terminal::output::{eprint_annotation, print_annotation};
 
 /// Finds the line of each topology in the `--scenario` files, for annotations.
 ///

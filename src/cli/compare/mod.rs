@@ -31,6 +31,8 @@ pub(super) fn compare(options: &CompareOptions) -> Outcome {
 }
 
 fn compare_and_report(options: &CompareOptions) -> Outcome {
+    Report::Markdown.check(options.markdown.as_deref(), &[])?;
+    Report::Junit.check(options.junit.as_deref(), &[])?;
     let scenarios = ci_output::topology_lines(options)?;
     let (report, topologies) = report(options)?;
     for metric in options.metric.iter().filter(|metric| metric.better().is_none()) {

@@ -8,7 +8,7 @@ use std::sync::Arc;
 
 use ceiling_report::outputs;
 use ceiling_report::report::{
-    OutputDirectory, RunStudy, explanation_csv, explanation_json, explanation_table, sensitivity_json,
+    Destination, RunStudy, explanation_csv, explanation_json, explanation_table, sensitivity_json,
     sensitivity_table,
 };
 use ceiling_scenario::Loaded;
@@ -19,15 +19,15 @@ use serde_json::json;
 
 use crate::cli::files::input::{Input, load};
 use crate::cli::files::notes::note_trace_issues;
-use crate::cli::files::overwrite::check_directory;
 use crate::cli::files::replacement_warning::warn_of_replacement;
 use crate::cli::files::run_cache::{ResultsCache, opening};
+use crate::cli::files::writing::{check_directory, write_directory};
 use crate::cli::machine::interrupt::Interrupt;
 use crate::cli::machine::memory::Capacity;
 use crate::cli::options::values::job_count;
 use crate::cli::options::{Changes, Format};
 use crate::cli::terminal::exit::{Failure, Outcome};
-use crate::cli::terminal::failures::{failed, unwritable};
+use crate::cli::terminal::failures::failed;
 use crate::cli::terminal::output::{eprint, print, print_document};
 use crate::cli::terminal::progress::Progress;
 
@@ -79,16 +79,15 @@ pub(super) fn explain(options: &ExplainOptions) -> Outcome {
     }
     let job_count = fit_into_memory(&mut loaded, options)?;
     let directory = directory(&input, options);
-    check_directory(&input, directory.path())?;
     if !options.quiet {
         note_trace_issues(&input);
     }
     let interrupt = Interrupt::listen()?;
-    interrupt.while_deferred(|| directory.probe()).map_err(|error| unwritable(&error))?;
-    warn_of_replacement(&directory, &input, &loaded, &options.topology);
-    let cache = ResultsCache::open(directory.path(), opening(options.fresh), options.quiet, &interrupt)?;
+    check_directory(&directory, &interrupt)?;
+    warn_of_replacement(directory.directory(), &input, &loaded, &options.topology);
+    let cache = ResultsCache::open(directory.directory(), opening(options.fresh), options.quiet, &interrupt)?;
     let progress = Arc::new(Progress::new(options.quiet, job_count));
-    interrupt.set_work(&progress, directory.path());
+    interrupt.set_work(&progress, directory.directory());
     let cells = progress.session(&input).with_cache(cache.runs()).break_down(&loaded, &options.topology)?;
     progress.finish();
     let study = RunStudy { loaded: &loaded, cells: &cells, found: &[] };
@@ -96,7 +95,7 @@ pub(super) fn explain(options: &ExplainOptions) -> Outcome {
         Vec::new()
     } else {
         let progress = Arc::new(Progress::of_search(options.quiet, NonZeroUsize::new(job_count)));
-        interrupt.set_work(&progress, directory.path());
+        interrupt.set_work(&progress, directory.directory());
         let found = progress.session(&input).with_cache(cache.runs()).sensitivities(&loaded, &cells);
         let found = found.map_err(|error| failed(&error, "sensitivity analysis: "))?;
         progress.finish();
@@ -104,11 +103,11 @@ pub(super) fn explain(options: &ExplainOptions) -> Outcome {
     };
     let shown = (!options.no_sensitivity).then_some(&sensitivities[..]);
     let files = outputs::explanation_files(&input, &study, shown).map_err(Failure::internal)?;
-    interrupt.while_writing(|| directory.write(&files)).map_err(|error| unwritable(&error))?;
+    write_directory(&directory, &files, &interrupt)?;
     print_results(&study, &sensitivities, options)?;
     drop(cache);
     if !options.quiet {
-        eprint(format_args!("wrote {} files to {}", files.len(), directory.path().display()));
+        eprint(format_args!("wrote {} files to {}", files.len(), directory.directory().display()));
     }
     Ok(())
 }
@@ -142,8 +141,9 @@ fn print_results(study: &RunStudy<'_>, sensitivities: &[Sensitivity], options: &
 }
 
 /// The output directory. It differs from that of `run`, which writes charts with the same file names.
-fn directory(input: &Input, options: &ExplainOptions) -> OutputDirectory {
+fn directory(input: &Input, options: &ExplainOptions) -> Destination {
     let name = &input.loaded.base().scenario.name;
     let default = || PathBuf::from("results").join(format!("{name}_explain"));
-    OutputDirectory::new(options.out.clone().unwrap_or_else(default))
+    let names = outputs::explanation_names(input.base(), !options.no_sensitivity);
+    Destination::results(options.out.clone().unwrap_or_else(default), names).with_inputs_of(input)
 }

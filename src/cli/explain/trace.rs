@@ -11,7 +11,7 @@ use ceiling_core::quantities::Quantity;
 use ceiling_core::random::mixed;
 use ceiling_model::swarm::{Role, Source, TaskAddress};
 use ceiling_model::workload::ArrivalPlan;
-use ceiling_report::report::{SpanNames, TraceLabels, trace_entries};
+use ceiling_report::report::{FileType, SpanNames, TraceLabels, trace_entries};
 use ceiling_scenario::{Loaded, Scenario};
 use ceiling_sim::{RunRequest, Trace, TraceRequest, trace};
 use ceiling_study::run::{Cell, Execution, Plan, execution, measuring_starts};
@@ -19,13 +19,13 @@ use ceiling_wording::notes::remedies::{against_deadlock, deadlock_of_run};
 use clap::{Arg, Args};
 use serde_json::json;
 
-use crate::cli::files::input::load;
-use crate::cli::files::overwrite::FileType;
+use crate::cli::files::input::{Input, load};
+use crate::cli::files::writing::{check_file, write_to};
 use crate::cli::machine::memory::Capacity;
 use crate::cli::options::{Changes, Format};
 use crate::cli::terminal::exit::{Failure, Outcome};
 use crate::cli::terminal::failures::{failed, failed_run, unknown_topology};
-use crate::cli::terminal::output::{eprint_text, print, print_document, write_to};
+use crate::cli::terminal::output::{eprint_text, print, print_document};
 
 /// The maximum number of jobs in an output file. Trace viewers are slow with more.
 const JOB_COUNT_MAX: usize = 1_000_000;
@@ -102,7 +102,7 @@ pub(in crate::cli) fn trace_task(options: &TraceOptions) -> Outcome {
         return Err(Failure::usage(message).help("pass one number, such as `--agents 200`"));
     }
     let scenario = &loaded.scenario;
-    check_outputs(options)?;
+    check_outputs(&input, options)?;
     let run = request(&loaded, options)?;
     let source = scenario.workload.arrivals.source(run.agent_count);
     if let (Some(TaskAddress { client: None, .. }), Source::Closed { client_count }) = (options.task, source)
@@ -149,10 +149,11 @@ fn deadlock(run: &RunRequest<'_>) -> Result<Option<Deadlock>, Failure> {
     Ok(summary.figures.deadlock().cloned())
 }
 
-/// Rejects output paths that hold files of another type.
-fn check_outputs(options: &TraceOptions) -> Outcome {
-    options.perfetto.iter().try_for_each(|path| FileType::Perfetto.check(path, "--perfetto"))?;
-    options.spans.iter().try_for_each(|path| FileType::Spans.check(path, "--spans"))
+/// Checks the output files before the run.
+fn check_outputs(input: &Input, options: &TraceOptions) -> Outcome {
+    let inputs: Vec<PathBuf> = input.files.iter().map(|file| input.place(&file.name)).collect();
+    check_file(options.perfetto.as_deref(), FileType::Perfetto, "--perfetto", &inputs)?;
+    check_file(options.spans.as_deref(), FileType::Spans, "--spans", &inputs)
 }
 
 /// Builds the request for the run to trace.

@@ -1,8 +1,9 @@
 //! Warns before a command overwrites results that came from different inputs.
 
 use std::fs;
+use std::path::Path;
 
-use ceiling_report::report::{OutputDirectory, differ_only_in_checks};
+use ceiling_report::report::differ_only_in_checks;
 use ceiling_scenario::Loaded;
 use serde_json::Value;
 
@@ -12,12 +13,12 @@ use crate::cli::terminal::output::eprint_text;
 /// Warns if `directory` holds results from other scenario values or another trace, or may hold topologies other than the
 /// `chosen` ones.
 pub(in crate::cli) fn warn_of_replacement(
-    directory: &OutputDirectory,
+    directory: &Path,
     input: &Input,
     loaded: &Loaded,
     chosen: &[String],
 ) {
-    let manifest = fs::read(directory.path().join("manifest.json")).ok();
+    let manifest = fs::read(directory.join("manifest.json")).ok();
     let Some(manifest) = manifest.and_then(|bytes| serde_json::from_slice::<Value>(&bytes).ok()) else {
         return;
     };
@@ -32,7 +33,7 @@ pub(in crate::cli) fn warn_of_replacement(
     } else {
         return;
     };
-    let directory = directory.path().display();
+    let directory = directory.display();
     eprint_text(format_args!(
         "warning: overwriting the results in {directory}, {difference}; use `--out DIR` to keep both"
     ));

@@ -1,13 +1,14 @@
 //! Makes the files of `--junit` and `--markdown` fail whenever their command does.
 
 use std::ffi::OsString;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
-use ceiling_report::report::{CaseOutcome, Suite, failure_markdown, junit_report};
+use ceiling_report::report::{
+    CaseOutcome, FileType, Suite, byte_count, failure_markdown, is_stream, junit_report,
+};
 
-use super::overwrite::{FileType, is_stream, is_summary};
+use super::writing::{check_file, write_to};
 use crate::cli::terminal::exit::{Failure, Outcome};
-use crate::cli::terminal::output::write_to;
 
 /// A file with a command's verdict, which CI shows.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -46,9 +47,14 @@ impl Report {
         })
     }
 
+    /// Checks `path` before the work starts. It must not be one of the `inputs`.
+    pub(in crate::cli) fn check(self, path: Option<&Path>, inputs: &[PathBuf]) -> Outcome {
+        check_file(path, self.file_type(), self.flag(), inputs)
+    }
+
     /// Other Markdown may be the user's own text, which only a verdict replaces.
     fn is_replaceable(self, path: &Path) -> bool {
-        let is_own = || std::fs::read_to_string(path).is_ok_and(|text| text.is_empty() || is_summary(&text));
+        let is_own = || byte_count(path) == 0 || FileType::Markdown.is_recognized_at(path);
         !is_stream(path) && (!path.exists() || path.is_file() && (self == Report::Junit || is_own()))
     }
 

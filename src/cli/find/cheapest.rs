@@ -12,7 +12,7 @@ use ceiling_study::session::{PricedKnob, knob_range};
 use ceiling_wording::document::{Document, Table};
 
 use super::files::write_files;
-use super::{FindOptions, search, suffix};
+use super::{FindOptions, destinations, load_input, search, suffix};
 use crate::cli::files::input::Input;
 use crate::cli::machine::interrupt::Interrupt;
 use crate::cli::options::Format;
@@ -107,6 +107,10 @@ pub(super) fn find(options: &FindOptions, interrupt: &Interrupt) -> Outcome {
     let name = options.scenario.file_stem().unwrap_or_default().to_string_lossy().into_owned();
     let default = || PathBuf::from("results").join(format!("{name}_{}", suffix(options)));
     let directory = options.out.clone().unwrap_or_else(default);
+    let input = load_input(options)?;
+    for number in 1..=knobs.len() {
+        destinations(&input, &directory.join(number.to_string()), options, interrupt)?;
+    }
     let (mut needs, mut failures): (Vec<Need>, _) = (Vec::new(), String::new());
     for (number, knob) in (1_usize..).zip(&knobs) {
         let out = Some(directory.join(number.to_string()));
@@ -119,7 +123,7 @@ pub(super) fn find(options: &FindOptions, interrupt: &Interrupt) -> Outcome {
             }
             if number > 1 && number == knobs.len() {
                 let progress = Arc::new(Progress::of_search(options.quiet, options.jobs));
-                interrupt.set_work(&progress, directory.path());
+                interrupt.set_work(&progress, directory.directory());
                 add_together(study, input, &progress, &knobs, &mut needs)?;
                 progress.finish();
             }

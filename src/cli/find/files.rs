@@ -2,7 +2,7 @@
 
 use ceiling_report::outputs;
 use ceiling_report::report::{
-    CeilingStudy, OutputDirectory, brief_ceiling_table, ceilings_csv, ceilings_json, verbose_ceiling_table,
+    CeilingStudy, Destination, brief_ceiling_table, ceilings_csv, ceilings_json, verbose_ceiling_table,
     with_combination,
 };
 use ceiling_wording::document::Document;
@@ -10,17 +10,17 @@ use ceiling_wording::document::Document;
 use super::FindOptions;
 use crate::cli::files::input::Input;
 use crate::cli::files::missing_glyphs::note_missing_glyphs;
+use crate::cli::files::writing::write_directory;
 use crate::cli::machine::interrupt::Interrupt;
 use crate::cli::options::Format;
 use crate::cli::terminal::exit::{Failure, Outcome};
-use crate::cli::terminal::failures::unwritable;
 use crate::cli::terminal::output::{eprint, print, print_document};
 
 /// Writes the result files, and prints the results in the chosen format.
 pub(super) fn write_results(
     study: &CeilingStudy<'_>,
     input: &Input,
-    directory: &OutputDirectory,
+    directory: &Destination,
     combination: &str,
     options: &FindOptions,
     interrupt: &Interrupt,
@@ -37,7 +37,7 @@ pub(super) fn write_results(
     }?;
     if !options.quiet {
         note_missing_glyphs(&input.loaded);
-        eprint(format_args!("wrote {file_count} files to {}", directory.path().display()));
+        eprint(format_args!("wrote {file_count} files to {}", directory.directory().display()));
     }
     Ok(())
 }
@@ -46,12 +46,12 @@ pub(super) fn write_results(
 pub(super) fn write_files(
     study: &CeilingStudy<'_>,
     input: &Input,
-    directory: &OutputDirectory,
+    directory: &Destination,
     combination: &str,
     interrupt: &Interrupt,
 ) -> Result<usize, Failure> {
     let files =
         with_combination(outputs::ceiling_files(input, study).map_err(Failure::internal)?, combination);
-    interrupt.while_writing(|| directory.write(&files)).map_err(|error| unwritable(&error))?;
+    write_directory(directory, &files, interrupt)?;
     Ok(files.len())
 }

@@ -9,7 +9,8 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use ceiling_model::swarm::PROVIDER;
-use ceiling_report::report::{CeilingStudy, OutputDirectory};
+use ceiling_report::outputs::ceiling_names;
+use ceiling_report::report::{CeilingStudy, Destination};
 use ceiling_scenario::Scenario;
 use ceiling_scenario::migrate;
 use ceiling_study::answer::Bounds;
@@ -24,12 +25,13 @@ use crate::cli::files::input::{Input, load};
 use crate::cli::files::notes::{note_ignored_options, note_trace_issues, warn_of_unused_keys};
 use crate::cli::files::replacement_warning::warn_of_replacement;
 use crate::cli::files::run_cache::{ResultsCache, opening};
+use crate::cli::files::writing::check_directory;
 use crate::cli::machine::interrupt::Interrupt;
 use crate::cli::options::values::{job_count, whole};
 use crate::cli::options::{Changes, Format};
 use crate::cli::requirements::{Checked, Requirements, is_common_limit};
 use crate::cli::terminal::exit::{Failure, Outcome};
-use crate::cli::terminal::failures::{failed, unwritable};
+use crate::cli::terminal::failures::failed;
 use crate::cli::terminal::output::{eprint_text, print_text};
 use crate::cli::terminal::progress::Progress;
 
@@ -137,11 +139,9 @@ pub(super) fn find(options: &FindOptions) -> Outcome {
 fn search(
     options: &FindOptions,
     interrupt: &Interrupt,
-    mut on_result: impl FnMut(&CeilingStudy<'_>, &Input, &OutputDirectory, &str) -> Outcome,
+    mut on_result: impl FnMut(&CeilingStudy<'_>, &Input, &Destination, &str) -> Outcome,
 ) -> Outcome {
-    let mut common = options.question.clone();
-    common.limit.retain(|text| is_common_limit(text));
-    let mut input = load(&options.scenario, &common.added_to(&options.changes))?;
+    let mut input = load_input(options)?;
     let topologies = topologies_named(&input.base().scenario, &options.question.topology)?;
     let requirements =
         Requirements::sorted(&mut input, &options.question.limit, &topologies, Failure::invalid)?;
@@ -168,25 +168,23 @@ fn search(
                  it has a `deadline`",
         );
     }
-    let directory = OutputDirectory::new(match &options.out {
+    let directory = match &options.out {
         None => Path::new("results").join(format!("{}_{}", loaded.scenario.name, suffix(options))),
         Some(out) => out.clone(),
-    });
+    };
     warn_of_unused_keys(input.unread_keys());
     if !options.quiet {
         note_trace_issues(&input);
         note_ignored_options(&options.changes, request.searched == Searched::Agents);
     }
-    crate::cli::files::overwrite::check_directory(&input, directory.path())?;
-    interrupt.while_deferred(|| directory.probe()).map_err(|error| unwritable(&error))?;
-    let cache = ResultsCache::open(directory.path(), opening(options.fresh), options.quiet, interrupt)?;
-    (0..input.loaded.combination_count()).try_for_each(|combination| {
+    let destinations = destinations(&input, &directory, options, interrupt)?;
+    let cache = ResultsCache::open(&directory, opening(options.fresh), options.quiet, interrupt)?;
+    destinations.iter().enumerate().try_for_each(|(combination, directory)| {
         let mut loaded = input.loaded.combination(combination);
         let job_count = memory::fit(&input, &mut loaded, &request.searched, options)?;
-        let directory = combination_directory(&input, combination, &directory);
-        warn_of_replacement(&directory, &input, &loaded, &options.question.topology);
+        warn_of_replacement(directory.directory(), &input, &loaded, &options.question.topology);
         let progress = Arc::new(Progress::of_search(options.quiet, NonZeroUsize::new(job_count)));
-        interrupt.set_work(&progress, directory.path());
+        interrupt.set_work(&progress, directory.directory());
         let found = progress.session(&input).with_cache(cache.runs()).find(&loaded, &request);
         let study = CeilingStudy::new(&loaded, found.map_err(|error| failed(&error, ""))?);
         let checked = match requirements.has_checks() {
@@ -196,9 +194,16 @@ fn search(
             false => Vec::new(),
         };
         progress.finish();
-        on_result(&study, &input, &directory, &input.loaded.words(combination))?;
+        on_result(&study, &input, directory, &input.loaded.words(combination))?;
         print_checks(&checked, options.format)
     })
+}
+
+/// Loads the scenario with the requirements that apply to all of its topologies.
+fn load_input(options: &FindOptions) -> Result<Input, Failure> {
+    let mut common = options.question.clone();
+    common.limit.retain(|text| is_common_limit(text));
+    load(&options.scenario, &common.added_to(&options.changes))
 }
 
 fn ceilings_in_agents(study: &CeilingStudy<'_>) -> Vec<(usize, Bounds)> {
@@ -231,12 +236,21 @@ fn suffix(options: &FindOptions) -> &'static str {
     }
 }
 
-/// The output directory of a combination: a numbered subdirectory if the scenario has a sweep.
-fn combination_directory(input: &Input, combination: usize, directory: &OutputDirectory) -> OutputDirectory {
-    match input.loaded.combination_count() {
-        1 => OutputDirectory::new(directory.path().to_owned()),
-        _ => OutputDirectory::new(directory.path().join((combination + 1).to_string())),
-    }
+/// The destination of each combination, checked: a numbered subdirectory if the scenario has a sweep.
+fn destinations(
+    input: &Input,
+    directory: &Path,
+    options: &FindOptions,
+    interrupt: &Interrupt,
+) -> Result<Vec<Destination>, Failure> {
+    let count = input.loaded.combination_count();
+    let checked = (1..=count).map(|number| {
+        let own = if count == 1 { directory.to_owned() } else { directory.join(number.to_string()) };
+        let destination =
+            Destination::results(own, ceiling_names(!options.crossover.is_empty())).with_inputs_of(input);
+        check_directory(&destination, interrupt).map(|()| destination)
+    });
+    checked.collect()
 }
 
 /// Rejects CSV and JSON on stdout for a sweep, which has one table per combination. Programs expect a single table.

@@ -1,4 +1,4 @@
-//! Handles Ctrl-C and SIGTERM. They end the command immediately, unless result files are being written.
+//! Handles Ctrl-C and SIGTERM. They end the command immediately, unless files are being written.
 
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -28,7 +28,12 @@ struct State {
     stores: Vec<Arc<RunStore>>,
     /// Directories whose results are complete.
     written: Vec<PathBuf>,
+    /// Whether any other file has been written.
+    has_changed_files: bool,
 }
+
+/// The handler of the process, once it listens.
+static LISTENER: OnceLock<Interrupt> = OnceLock::new();
 
 /// Whether a signal ends the process without a message. This is the case until `listen` is called.
 static EXITS_SILENTLY: OnceLock<Arc<AtomicBool>> = OnceLock::new();
@@ -53,8 +58,11 @@ pub(in crate::cli) fn stop_exiting_silently() {
 }
 
 impl Interrupt {
-    /// Starts handling signals.
+    /// Starts handling signals, unless that has been done.
     pub(in crate::cli) fn listen() -> Result<Self, Failure> {
+        if let Some(interrupt) = LISTENER.get() {
+            return Ok(interrupt.clone());
+        }
         let state = Arc::new(Mutex::new(State::default()));
         let wait_for_signal = next_signal()
             .map_err(|error| Failure::input_output(format!("cannot listen for signals: {error}")))?;
@@ -68,7 +76,7 @@ impl Interrupt {
                 std::process::exit(if state.is_resumable() { RESUMABLE } else { 128 + signal });
             }
         });
-        Ok(Interrupt { state })
+        Ok(LISTENER.get_or_init(|| Interrupt { state }).clone())
     }
 
     /// Records the running scenario's progress, and its result directory if it has one.
@@ -93,7 +101,15 @@ impl Interrupt {
         work()
     }
 
-    /// Delays an interrupt until all files are written.
+    /// Delays an interrupt until files that are not the results of a scenario are written.
+    pub(in crate::cli) fn while_replacing<E>(&self, write: impl FnOnce() -> Result<(), E>) -> Result<(), E> {
+        let mut state = self.lock();
+        write()?;
+        state.has_changed_files = true;
+        Ok(())
+    }
+
+    /// Delays an interrupt until the results of the running scenario are written.
     pub(in crate::cli) fn while_writing<T, E>(&self, write: impl FnOnce() -> Result<T, E>) -> Result<T, E> {
         let mut state = self.lock();
         let outcome = write()?;
@@ -116,7 +132,10 @@ impl State {
     /// Reports which results are complete and which runs are cached.
     fn report(&self) {
         let Some(progress) = &self.progress else {
-            return eprint("interrupted before any run started; no files were changed");
+            return eprint(match self.has_changed_files {
+                true => "interrupted",
+                false => "interrupted before any run started; no files were changed",
+            });
         };
         progress.finish();
         let (done, total) = progress.counts();
@@ -128,8 +147,9 @@ impl State {
         for directory in &self.written {
             eprint(format_args!("the results in {} are complete", directory.display()));
         }
+        let is_complete = self.directory.is_some() && self.written.last() == self.directory.as_ref();
         match &self.directory {
-            Some(directory) if self.written.last() == Some(directory) => (),
+            _ if is_complete => (),
             Some(directory) => {
                 let state = if directory.exists() { "is unchanged" } else { "was not created" };
                 let directory = directory.display();
@@ -140,7 +160,7 @@ impl State {
         for store in &self.stores {
             store.clear_away();
         }
-        if self.is_resumable() {
+        if self.is_resumable() && !is_complete {
             eprint("  = help: finished runs are cached; repeat the command to resume");
         }
     }

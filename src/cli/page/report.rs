@@ -3,12 +3,14 @@
 use std::path::{Path, PathBuf};
 
 use ceiling_report::page::{Page, Shown};
-use ceiling_report::report::{DirectoryScan, ResultsError, scan_result_directories};
+use ceiling_report::report::{
+    Destination, DirectoryScan, FileType, OutputFile, ResultsError, scan_result_directories,
+};
 use clap::Args;
 
-use crate::cli::files::overwrite::FileType;
+use crate::cli::files::writing::{write, write_to};
 use crate::cli::terminal::exit::{Failure, Outcome};
-use crate::cli::terminal::output::{eprint, eprint_text, write_to};
+use crate::cli::terminal::output::{eprint, eprint_text};
 use crate::cli::terminal::shell_quote;
 
 /// Options of `report`.
@@ -46,18 +48,23 @@ pub(in crate::cli) fn report(options: &ReportOptions) -> Outcome {
     }
     let has_results = !results.is_empty();
     let page = Page::of(results);
-    let (path, flag) = match (&options.site, &options.out) {
-        (Some(site), _) => {
-            std::fs::create_dir_all(site)
-                .map_err(|error| Failure::input_output(format!("--site {}: {error}", site.display())))?;
-            (site.join("index.html"), "--site")
+    let html = page.to_html();
+    let path = match (&options.site, &options.out) {
+        (None, Some(out)) => write_to(out, &html, FileType::Page, "--out").map(|()| out.clone())?,
+        (Some(site), _) => write_default(site.join("index.html"), html, "--site DIR")?,
+        (None, None) => {
+            let name = if has_results { "report.html" } else { "simulator.html" };
+            write_default(name.into(), html, "--out FILE")?
         }
-        (None, Some(out)) => (out.clone(), "--out"),
-        (None, None) => (PathBuf::from(if has_results { "report.html" } else { "simulator.html" }), "--out"),
     };
-    write_to(&path, &page.to_html(), FileType::Html, flag)?;
     eprint(format_args!("wrote {}", path.display()));
     if options.open { show(&path) } else { Ok(()) }
+}
+
+/// Writes the page to a `path` that the user has not named, and returns it.
+fn write_default(path: PathBuf, html: String, option: &str) -> Result<PathBuf, Failure> {
+    write(&Destination::default_file(&path, FileType::Page), &[OutputFile::at(&path, html)], Some(option))?;
+    Ok(path)
 }
 
 /// The text of the scenario with this name, in the current directory or in `scenarios`.

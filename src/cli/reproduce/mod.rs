@@ -13,21 +13,19 @@ use std::num::NonZeroUsize;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use ceiling_report::report::{
-    CLAIMS_TITLE, Judged, OutputDirectory, TestedScenario, claims_markdown, write_file,
-};
+use ceiling_report::report::{Destination, FileType, Judged, OutputFile, TestedScenario, claims_markdown};
 use ceiling_study::cache::Opening;
 use ceiling_tables::reason;
 use clap::Args;
 
 use crate::cli::files::input::{Input, load};
 use crate::cli::files::run_cache::ResultsCache;
+use crate::cli::files::writing::{unwritable, write};
 use crate::cli::machine::interrupt::Interrupt;
 use crate::cli::options::Changes;
 use crate::cli::options::values::job_count;
 use crate::cli::run::expectations::Expectations;
 use crate::cli::terminal::exit::{Failure, Outcome};
-use crate::cli::terminal::failures::unwritable;
 use crate::cli::terminal::output::{eprint, eprint_text, print};
 use crate::cli::terminal::progress::Progress;
 use crate::cli::terminal::shell_quote;
@@ -68,6 +66,10 @@ pub(super) fn reproduce(options: &ReproduceOptions) -> Outcome {
     let loaded: Vec<Option<Input>> =
         all.iter().map(|saved| read(saved, options, 0)).collect::<Result<_, _>>()?;
     let interrupt = Interrupt::listen()?;
+    for (saved, input) in all.iter().zip(&loaded).filter(|_| !options.check) {
+        let checked = input.iter().try_for_each(|input| regenerate::destination(saved, input).check());
+        checked.map_err(|error| unwritable(&error, None))?;
+    }
     let (mut checked, mut expectations) = (Vec::new(), Expectations::default());
     for (saved, input) in all.iter().zip(&loaded) {
         let Some(input) = input else {
@@ -97,8 +99,8 @@ pub(super) fn reproduce(options: &ReproduceOptions) -> Outcome {
         } else {
             let files = regenerate::files(saved, input, cache.runs(), &progress)?;
             progress.finish();
-            let directory = OutputDirectory::new(&*saved.directory);
-            interrupt.while_writing(|| directory.write(&files)).map_err(|error| unwritable(&error))?;
+            let directory = regenerate::destination(saved, input);
+            interrupt.while_writing(|| directory.write(&files)).map_err(|error| unwritable(&error, None))?;
             if !options.quiet {
                 eprint(format_args!("{}: {} files", saved.directory.display(), files.len()));
             }
@@ -185,12 +187,12 @@ fn claims(all: &[SavedResults], options: &ReproduceOptions) -> Result<Option<Pat
         }
         let path = parent.join(CLAIMS);
         let (before, text) = (std::fs::read_to_string(&path).ok(), claims_markdown(&tested));
-        if before.as_ref().is_some_and(|before| !before.starts_with(CLAIMS_TITLE)) {
+        if path.symlink_metadata().is_ok() && !FileType::Claims.is_recognized_at(&path) {
             eprint_text(format_args!("note: skipping {}: ceiling did not generate it", path.display()));
         } else if options.check && before.is_some() && before != text {
             return Ok(Some(path));
         } else if let Some(text) = text.filter(|_| !options.check) {
-            write_file(&path, text.as_bytes()).map_err(|error| unreadable(&path, &error))?;
+            write(&Destination::default_file(&path, FileType::Claims), &[OutputFile::at(&path, text)], None)?;
         }
     }
     Ok(None)

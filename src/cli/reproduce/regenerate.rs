@@ -1,7 +1,9 @@
 //! Regenerates the files of a result directory, including the printed table and the hashes of the runs if it has them.
 
 use ceiling_report::outputs;
-use ceiling_report::report::{CeilingStudy, OutputFile, SweepStudy, ceiling_table, coverage_table, overview};
+use ceiling_report::report::{
+    CeilingStudy, Destination, OutputFile, SweepStudy, ceiling_table, coverage_table, overview,
+};
 use ceiling_study::run::RunCache;
 use ceiling_study::session::RunSettings;
 
@@ -20,6 +22,18 @@ const TABLE: &str = "table.txt";
 /// Whether a file is identical on every machine. PNG charts are not, but their SVG versions are compared.
 pub(super) fn is_compared(name: &str) -> bool {
     name != "timing.csv" && !name.ends_with(".png")
+}
+
+/// The files that [`files`] may return.
+pub(super) fn destination(saved: &SavedResults, input: &Input) -> Destination {
+    let mut names = match saved.kind {
+        Kind::Runs => outputs::run_names(&input.loaded, false),
+        Kind::Ceilings => outputs::ceiling_names(false),
+        Kind::Coverage => vec![saved.kind.table().to_owned()],
+    };
+    names.push(TABLE.to_owned());
+    names.extend(saved.has_run_hashes().then(|| RUN_HASHES.to_owned()));
+    Destination::results(&saved.directory, names).with_inputs_of(input)
 }
 
 /// Reruns the command that wrote a result directory, and returns its files.

@@ -5,12 +5,12 @@
 
 use std::fs;
 
+use ceiling_report::report::RUN_HASHES_HEADING as HEADING;
+
 use super::saved::SavedResults;
 use super::table::{Row, Table};
 
 pub(in crate::cli) const RUN_HASHES: &str = "run_hashes.csv";
-
-const HEADING: &str = "# Rows of runs.csv with the BLAKE3 hash ";
 
 /// The hexadecimal digits of a row's hash.
 const DIGIT_COUNT: usize = 12;

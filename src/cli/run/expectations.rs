@@ -2,14 +2,14 @@
 
 use std::path::Path;
 
-use ceiling_report::report::{Annotation, ExpectationReport, Judged, Severity, SweepStudy};
+use ceiling_report::report::{Annotation, ExpectationReport, FileType, Judged, Severity, SweepStudy};
 use ceiling_scenario::CheckKind;
 use ceiling_study::analysis::Verdict;
 
-use crate::cli::files::overwrite::FileType;
+use crate::cli::files::writing::write_to;
 use crate::cli::terminal::exit::{Failure, Outcome};
 use crate::cli::terminal::github;
-use crate::cli::terminal::output::{eprint, eprint_annotation, eprint_text, write_to};
+use crate::cli::terminal::output::{eprint, eprint_annotation, eprint_text};
 
 /// The verdicts on the expectations of the scenarios so far.
 #[derive(Debug, Default)]

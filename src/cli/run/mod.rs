@@ -9,7 +9,7 @@ pub(super) mod results;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use ceiling_report::report::{CellList, OutputDirectory, SweepStudy, preliminary_answers};
+use ceiling_report::report::{CellList, Destination, SweepStudy, preliminary_answers};
 use ceiling_study::run::MemoryCache;
 use ceiling_study::session::Runs;
 
@@ -17,20 +17,20 @@ use self::cluster::{Cluster, Remote};
 use self::dry_run::dry_run;
 use self::expectations::Expectations;
 pub(super) use self::options::RunOptions;
-use self::results::{Target, write_results};
+use self::results::{Target, destination, write_results};
 use crate::cli::files::input::{Input, load_all};
 use crate::cli::files::notes::note_trace_issues;
-use crate::cli::files::overwrite::{FileType, check_directory};
 use crate::cli::files::replacement_warning::warn_of_replacement;
 use crate::cli::files::reports::Report;
 use crate::cli::files::run_cache::{ResultsCache, opening};
+use crate::cli::files::writing::check_directory;
 use crate::cli::machine::clock::default_job_count;
 use crate::cli::machine::interrupt::Interrupt;
 use crate::cli::machine::memory::Capacity;
 use crate::cli::options::Format;
 use crate::cli::requirements::with_requirements;
 use crate::cli::terminal::exit::{Failure, Outcome};
-use crate::cli::terminal::failures::{failed_in, unwritable};
+use crate::cli::terminal::failures::failed_in;
 use crate::cli::terminal::output::{eprint, print, print_document};
 use crate::cli::terminal::progress::Progress;
 
@@ -45,16 +45,16 @@ fn run_all(options: &RunOptions, cluster: Option<&dyn Cluster>) -> Outcome {
     let inputs =
         inputs.into_iter().map(|input| with_requirements(input, &options.require, &options.topology));
     let inputs = inputs.collect::<Result<Vec<Input>, Failure>>()?;
-    options.junit.iter().try_for_each(|path| FileType::Junit.check(path, "--junit"))?;
+    Report::Junit.check(options.junit.as_deref(), &[])?;
     if options.list_cells {
         return inputs.iter().try_for_each(|input| list_cells(input, options));
     }
-    let directories: Vec<OutputDirectory> = inputs.iter().map(|input| directory(input, options)).collect();
+    let directories: Vec<Destination> = inputs.iter().map(|input| directory(input, options)).collect();
     if let Some((one, other)) = same_directory(&directories) {
         return Err(output_collision(
             &options.scenarios[one],
             &options.scenarios[other],
-            directories[one].path(),
+            directories[one].directory(),
         ));
     }
     let job_count = options.jobs.map_or_else(default_job_count, std::num::NonZeroUsize::get);
@@ -69,12 +69,11 @@ fn run_all(options: &RunOptions, cluster: Option<&dyn Cluster>) -> Outcome {
     let interrupt = Interrupt::listen()?;
     for (input, directory) in inputs.iter().zip(&directories) {
         Capacity::for_plan(input, &input.session().plan(&options.settings())?)?;
-        check_directory(input, directory.path())?;
-        interrupt.while_deferred(|| directory.probe()).map_err(|error| unwritable(&error))?;
-        warn_of_replacement(directory, input, input.base(), &options.topology);
+        check_directory(directory, &interrupt)?;
+        warn_of_replacement(directory.directory(), input, input.base(), &options.topology);
     }
-    let open = |directory: &OutputDirectory| {
-        ResultsCache::open(directory.path(), opening(options.fresh), options.quiet, &interrupt)
+    let open = |directory: &Destination| {
+        ResultsCache::open(directory.directory(), opening(options.fresh), options.quiet, &interrupt)
     };
     let caches = directories.iter().map(open).collect::<Result<Vec<_>, Failure>>()?;
     let mut expectations = Expectations::default();
@@ -122,12 +121,12 @@ fn run_one(
     let memory = MemoryCache::default();
     let mut finished_runs = cache.runs();
     if let Some(address) = &options.dask {
-        let remote = Remote { cluster, address, interrupt, directory: directory.path(), is_quiet };
+        let remote = Remote { cluster, address, interrupt, directory: directory.directory(), is_quiet };
         cluster::compute(input, &plan, &settings, *finished_runs.get_or_insert(&memory), &remote)?;
     }
     let job_count = Capacity::for_plan(input, &plan)?.job_count(options.jobs, is_quiet);
     let progress = Arc::new(Progress::new(is_quiet, job_count));
-    interrupt.set_work(&progress, directory.path());
+    interrupt.set_work(&progress, directory.directory());
     let show =
         |runs: &Runs| progress.show_answer(&preliminary_answers(&SweepStudy::new(&input.loaded, runs)));
     let session = progress.session(input).with_cache(finished_runs);
@@ -146,20 +145,22 @@ fn run_one(
 }
 
 /// The output directory of a scenario.
-fn directory(input: &Input, options: &RunOptions) -> OutputDirectory {
+fn directory(input: &Input, options: &RunOptions) -> Destination {
     let name = &input.loaded.base().scenario.name;
-    OutputDirectory::new(match &options.out {
+    let directory = match &options.out {
         None => PathBuf::from("results").join(name),
         Some(out) if options.scenarios.len() > 1 => out.join(name),
         Some(out) => out.clone(),
-    })
+    };
+    destination(input, directory, options.decisions)
 }
 
 /// The indices of the first two scenarios that have the same output directory.
-fn same_directory(directories: &[OutputDirectory]) -> Option<(usize, usize)> {
+fn same_directory(directories: &[Destination]) -> Option<(usize, usize)> {
     (1..directories.len()).find_map(|other| {
-        let earlier =
-            directories[..other].iter().position(|directory| directory.path() == directories[other].path());
+        let earlier = directories[..other]
+            .iter()
+            .position(|directory| directory.directory() == directories[other].directory());
         earlier.map(|one| (one, other))
     })
 }

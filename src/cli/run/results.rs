@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use ceiling_report::outputs;
 use ceiling_report::page::{Page, Shown};
 use ceiling_report::report::{
-    OutputDirectory, SweepStudy, overview, run_answers, scan_result_directories, summary,
+    Destination, OutputFile, ResultDirectory, SweepStudy, overview, run_answers, summary, with_saved_version,
 };
 use ceiling_study::analysis::Precision;
 use ceiling_study::run::CellResult;
@@ -16,23 +16,24 @@ use super::expectations::Expectations;
 use crate::cli::files::input::Input;
 use crate::cli::files::missing_glyphs::note_missing_glyphs;
 use crate::cli::files::notes::{note_empty_cells, warn_of_unused_keys};
-use crate::cli::files::overwrite::FileType;
+use crate::cli::files::writing::write_directory;
 use crate::cli::machine::clock::memory_bytes_max;
 use crate::cli::machine::interrupt::Interrupt;
 use crate::cli::options::Format;
 use crate::cli::page::report::show;
 use crate::cli::terminal::exit::{Failure, Outcome};
-use crate::cli::terminal::failures::unwritable;
-use crate::cli::terminal::output::{eprint, eprint_text, print, print_document, write_to};
+use crate::cli::terminal::output::{eprint, eprint_text, print, print_document};
 
 /// The chart that compares the topologies. A run that has drawn it ends by naming it.
 const OVERVIEW_CHART: &str = "ceiling.svg";
+
+const PAGE: &str = "report.html";
 
 /// The source, destination and print options of a scenario's results.
 pub(in crate::cli) struct Target<'a> {
     /// The scenario file.
     pub(in crate::cli) path: &'a Path,
-    pub(in crate::cli) directory: &'a OutputDirectory,
+    pub(in crate::cli) directory: &'a Destination,
     pub(in crate::cli) interrupt: &'a Interrupt,
     pub(in crate::cli) format: Format,
     pub(in crate::cli) is_quiet: bool,
@@ -42,6 +43,12 @@ pub(in crate::cli) struct Target<'a> {
     pub(in crate::cli) opens_page: bool,
     /// The most threads that draw charts.
     pub(in crate::cli) job_count: usize,
+}
+
+/// The files that the results of `input` may have in `directory`.
+pub(in crate::cli) fn destination(input: &Input, directory: PathBuf, logs_decisions: bool) -> Destination {
+    let names = outputs::run_names(&input.loaded, logs_decisions).into_iter().chain([PAGE.to_owned()]);
+    Destination::results(directory, names).with_inputs_of(input)
 }
 
 /// Writes the files of a scenario, prints its table, and adds the verdicts on its expectations to `expectations`.
@@ -57,9 +64,12 @@ pub(in crate::cli) fn write_results(
     let study = SweepStudy::new(&input.loaded, runs);
     let files = outputs::run_files(input, &study, precision, memory_bytes_max(), *job_count);
     let (files, note) = files.map_err(Failure::internal)?;
-    let names: Vec<&str> = files.iter().map(|file| &*file.name).collect();
-    let write = || directory.write(&files).map(|_| write_page(directory.path(), input, &names));
-    let page = interrupt.while_writing(write).map_err(|error| unwritable(&error))?;
+    let mut files = with_saved_version(files, directory.directory());
+    let linked_count = files.len();
+    let has_chart = files.iter().any(|file| file.name == OVERVIEW_CHART);
+    files.insert(0, page(input, &files));
+    write_directory(directory, &files, interrupt)?;
+    let page = directory.directory().join(PAGE);
     match *format {
         Format::Table if *is_verbose => print_document(&(answer(&study) + study.table())),
         Format::Table => print_document(&overview(&study)),
@@ -79,42 +89,30 @@ pub(in crate::cli) fn write_results(
             eprint(format_args!("{note}"));
         }
         note_missing_glyphs(&input.loaded);
-        let mut clauses = match &page {
-            Ok(page) => {
-                vec![format!("wrote the page {}, which links {} more files", page.display(), names.len())]
-            }
-            Err(_) => vec![format!("wrote {} files to {}", names.len(), directory.path().display())],
-        };
-        if names.contains(&OVERVIEW_CHART) {
-            clauses.push(format!("the chart is {}", directory.path().join(OVERVIEW_CHART).display()));
+        let mut clauses =
+            vec![format!("wrote the page {}, which links {linked_count} more files", page.display())];
+        if has_chart {
+            clauses.push(format!("the chart is {}", directory.directory().join(OVERVIEW_CHART).display()));
         }
         // A path must not be broken at its spaces.
         eprint(clauses.join(if width(&clauses.join("; ")) > WIDTH { ";\n    " } else { "; " }));
     }
-    match page {
-        Ok(page) if *opens_page => show(&page)?,
-        Err(failure) if *opens_page => return Err(failure),
-        Err(_) if !*is_quiet => {
-            eprint_text("note: the page was not written; `ceiling report` says why, and takes another path");
-        }
-        _ => (),
+    if *opens_page {
+        show(&page)?;
     }
     expectations.note(path, &study);
     Ok(())
 }
 
-/// Writes the page of the results in `directory`, beside them. It is not among the files of the manifest, because it embeds
-/// the simulator, and so differs between versions that give the same results.
-fn write_page(directory: &Path, input: &Input, names: &[&str]) -> Result<PathBuf, Failure> {
-    let (scan, path) =
-        (scan_result_directories(directory).map_err(Failure::input_output)?, directory.join("report.html"));
+/// The page of the results. It is not among the files of the manifest, because it embeds the simulator, and so differs
+/// between versions that give the same results.
+fn page(input: &Input, files: &[OutputFile]) -> OutputFile {
     // With overrides, the file alone would give other results.
     let is_as_written = input.sources().changes().all(|(flag, _)| flag.starts_with("--require"));
     let source = is_as_written.then(|| input.sources().text());
-    let page = Page::of(
-        scan.directories.into_iter().map(|directory| Shown::of_directory(directory).with_source(source)),
-    );
-    write_to(&path, &page.linking(names).to_html(), FileType::Html, "--out").map(|()| path)
+    let page = Page::of([Shown::of_directory(ResultDirectory::of_files(files)).with_source(source)]);
+    let names: Vec<&str> = files.iter().map(|file| &*file.name).collect();
+    OutputFile::new(PAGE, page.linking(&names).to_html())
 }
 
 /// The answer to the scenario's question, which is printed above the full table.

@@ -1,15 +1,13 @@
 //! `ceiling init`: writes a commented starter scenario, or a bundled example.
 
-use std::io;
-use std::io::{ErrorKind, Write};
 use std::path::Path;
 
 use ceiling_report::outputs::STARTER;
-use ceiling_report::report::{new_file_in, write_file};
-use ceiling_tables::reason;
+use ceiling_report::report::{Destination, Existing, FileType, OutputFile};
 
 use super::examples::{ALL, is_named, listed, named};
 use super::schema::schema_text;
+use crate::cli::files::writing::write;
 use crate::cli::terminal::exit::{Failure, Outcome};
 use crate::cli::terminal::output::{eprint, eprint_text, print_document};
 use crate::cli::terminal::shell_quote;
@@ -34,21 +32,26 @@ pub(in crate::cli) fn init(file: Option<&Path>, example: Option<&str>, is_forced
     write_all(file.unwrap_or(Path::new(&default_name)), example.text, example.table, is_forced)
 }
 
-/// Writes the scenario's data file, if it has one, relative to `file`, and then the scenario and its schema.
+/// Writes the scenario, its schema, and its data file if it has one.
 fn write_all(file: &Path, text: &str, table: Option<(&str, &str)>, is_forced: bool) -> Outcome {
-    if let Some((name, rows)) = table {
-        let path = file.with_file_name("").join(name);
-        let directory = path.parent().map_or(Ok(()), std::fs::create_dir_all);
-        let written = directory.and_then(|()| write(&path, rows, is_forced));
-        written.or_else(|error| match std::fs::read_to_string(&path) {
-            Ok(existing) if existing == rows => Ok(()),
-            _ => Err(write_error(&path, &error)),
-        })?;
+    if file.is_dir() {
+        let example = shell_quote::path(&file.join("scenario.toml"));
+        return Err(Failure::input_output(format!("{} is a directory", file.display()))
+            .help(format!("pass a file name, as in `ceiling init {example}`")));
     }
-    let text = format!("#:schema ./{SCHEMA_FILE}\n{text}");
-    write(file, &text, is_forced).map_err(|error| write_error(file, &error))?;
-    let schema = file.with_file_name(SCHEMA_FILE);
-    write(&schema, &schema_text()?, true).map_err(|error| write_error(&schema, &error))?;
+    let destination = Destination::file(file, FileType::Scenario, Existing::replaced_if(is_forced));
+    let destination = destination.with(SCHEMA_FILE, FileType::Schema, Existing::Replaced);
+    let mut files = vec![
+        OutputFile::at(file, format!("#:schema ./{SCHEMA_FILE}\n{text}")),
+        OutputFile::new(SCHEMA_FILE, schema_text()?),
+    ];
+    // A data file with other contents is the user's.
+    let is_there = |(name, rows): &(&str, &str)| {
+        let path = destination.directory().join(name);
+        path.is_file() && std::fs::read_to_string(path).is_ok_and(|text| text.lines().eq(rows.lines()))
+    };
+    files.extend(table.filter(|table| !is_there(table)).map(|(name, rows)| OutputFile::new(name, rows)));
+    write(&destination, &files, None)?;
     eprint(format_args!("wrote {}; next: ceiling run {}", file.display(), shell_quote::path(file)));
     Ok(())
 }
@@ -61,33 +64,4 @@ fn suggest_example(file: &Path) {
     let force = if has_extension { " --force" } else { "" };
     eprint_text("note: this is the starter scenario; the file name does not select an example");
     eprint(format_args!("  = help: run `ceiling init --example {name}{force}` to write the example"));
-}
-
-fn write_error(file: &Path, error: &io::Error) -> Failure {
-    match error.kind() {
-        ErrorKind::AlreadyExists => Failure::input_output(format!("{} already exists", file.display()))
-            .help("choose another name, or overwrite it with `--force`"),
-        ErrorKind::IsADirectory => {
-            Failure::input_output(format!("{} is a directory", file.display())).help(format!(
-                "pass a file name, as in `ceiling init {}`",
-                shell_quote::path(&file.join("scenario.toml"))
-            ))
-        }
-        _ => Failure::input_output(format!("cannot write {}: {}", file.display(), reason(error)))
-            .help("choose a writable path with `ceiling init FILE`"),
-    }
-}
-
-/// Writes through a temporary file and a rename, so that the file is replaced atomically.
-fn write(file: &Path, text: &str, is_forced: bool) -> io::Result<()> {
-    if file.is_dir() {
-        return Err(ErrorKind::IsADirectory.into());
-    }
-    if is_forced {
-        return write_file(file, text.as_bytes());
-    }
-    let mut written = new_file_in(file.parent())?;
-    written.write_all(text.as_bytes())?;
-    written.persist_noclobber(file)?;
-    Ok(())
 }

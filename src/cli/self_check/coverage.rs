@@ -5,8 +5,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use ceiling_report::report::{
-    Coverage, CoverageSearch, OutputDirectory, OutputFile, RunStudy, coverage_csv, coverage_table,
-    with_manifest,
+    Coverage, CoverageSearch, Destination, OutputFile, RunStudy, coverage_csv, coverage_table, with_manifest,
 };
 use ceiling_scenario::Scenario;
 use ceiling_study::analysis::closed_form_ceiling;
@@ -16,14 +15,17 @@ use clap::Args;
 
 use crate::cli::files::input::{Input, load};
 use crate::cli::files::run_cache::{ResultsCache, opening};
+use crate::cli::files::writing::{check_directory, write_directory};
 use crate::cli::find::QuestionOptions;
 use crate::cli::machine::interrupt::Interrupt;
 use crate::cli::options::Changes;
 use crate::cli::options::values::{job_count, one_or_more};
 use crate::cli::terminal::exit::{Failure, Outcome};
-use crate::cli::terminal::failures::{failed, unwritable};
+use crate::cli::terminal::failures::failed;
 use crate::cli::terminal::output::{eprint, print_document};
 use crate::cli::terminal::progress::Progress;
+
+const TABLE: &str = "coverage.csv";
 
 /// Options of `coverage`.
 #[derive(Args, Clone, Debug)]
@@ -56,26 +58,26 @@ pub(in crate::cli) fn coverage(options: &CoverageOptions) -> Outcome {
     let input = load(&options.scenario, &options.question.added_to(&options.changes))?;
     let loaded = input.loaded.base();
     let scenario = &loaded.scenario;
-    let directory = OutputDirectory::new(match &options.out {
+    let directory = match &options.out {
         None => Path::new("results").join(format!("{}_coverage", scenario.name)),
         Some(out) => out.clone(),
-    });
-    crate::cli::files::overwrite::check_directory(&input, directory.path())?;
+    };
+    let directory = Destination::results(directory, [TABLE.to_owned()]).with_inputs_of(&input);
     let interrupt = Interrupt::listen()?;
-    interrupt.while_deferred(|| directory.probe()).map_err(|error| unwritable(&error))?;
+    check_directory(&directory, &interrupt)?;
     let progress = Arc::new(Progress::of_search(options.quiet, options.jobs));
-    interrupt.set_work(&progress, directory.path());
-    let cache = ResultsCache::open(directory.path(), opening(options.fresh), options.quiet, &interrupt)?;
+    interrupt.set_work(&progress, directory.directory());
+    let cache = ResultsCache::open(directory.directory(), opening(options.fresh), options.quiet, &interrupt)?;
     let execution = progress.session(&input).with_cache(cache.runs()).execution();
     let chosen = topologies_named(scenario, &options.question.topology)?;
     let coverages = searches(scenario, &chosen, options.seeds, &execution, &progress)?;
     progress.finish();
     drop(cache);
     let files = coverage_files(&coverages, &input);
-    interrupt.while_writing(|| directory.write(&files)).map_err(|error| unwritable(&error))?;
+    write_directory(&directory, &files, &interrupt)?;
     print_document(&coverage_table(&coverages))?;
     if !options.quiet {
-        eprint(format_args!("wrote {} files to {}", files.len(), directory.path().display()));
+        eprint(format_args!("wrote {} files to {}", files.len(), directory.directory().display()));
     }
     Ok(())
 }
@@ -106,7 +108,7 @@ pub(in crate::cli) fn searches(
 
 /// Builds `coverage.csv` and its manifest.
 pub(in crate::cli) fn coverage_files(coverages: &[Coverage], input: &Input) -> Vec<OutputFile> {
-    let records = OutputFile { name: "coverage.csv".to_owned(), bytes: coverage_csv(coverages) };
+    let records = OutputFile::new(TABLE, coverage_csv(coverages));
     let without_cells = RunStudy { loaded: input.loaded.base(), cells: &[], found: &[] };
     with_manifest(&without_cells, &input.traces, None, vec![records])
 }

@@ -1,7 +1,6 @@
 //! Maps library errors to exit codes and hints.
 
 use ceiling_core::quantities::did_you_mean;
-use ceiling_report::report::OutputError;
 use ceiling_scenario::LoadedSweep;
 use ceiling_sim::RunError;
 use ceiling_study::run::{ExperimentError, PlanError, StudyError, SweepError};
@@ -63,8 +62,4 @@ pub(in crate::cli) fn failed(error: &ExperimentError, prefix: &str) -> Failure {
         ExperimentError::Run { error, .. } => failed_run(error, message),
         ExperimentError::Threads(_) => Failure::input_output(message).help("use fewer threads with `--jobs`"),
     }
-}
-
-pub(in crate::cli) fn unwritable(error: &OutputError) -> Failure {
-    Failure::input_output(error).help(error.help())
 }

@@ -1,12 +1,11 @@
-//! Writes data to stdout or to files, and messages to stderr.
+//! Writes data to stdout, and messages to stderr.
 
 use std::borrow::Cow;
 use std::fmt::Display;
 use std::io;
 use std::io::Write;
-use std::path::Path;
 
-use ceiling_report::report::{Annotation, write_file};
+use ceiling_report::report::Annotation;
 use ceiling_tables::reason;
 use ceiling_wording::document::{Document, WIDTH};
 use terminal_size::terminal_size_of;
@@ -14,7 +13,6 @@ use unicode_width::UnicodeWidthChar;
 
 use super::exit::{Failure, Outcome};
 use super::github;
-use crate::cli::files::overwrite::{FileType, is_stream};
 
 /// Prints `text` on stdout. A broken pipe is not an error, and the command continues.
 pub(in crate::cli) fn print(text: &str) -> Outcome {
@@ -57,21 +55,6 @@ fn write_stdout(text: &str) -> Outcome {
     }
 }
 
-/// Writes `text` to `path`, the value of `flag`, and creates its directory. Does not overwrite a file of another type.
-pub(in crate::cli) fn write_to(path: &Path, text: &str, file_type: FileType, flag: &str) -> Outcome {
-    file_type.check(path, flag)?;
-    // If the directory cannot be created, writing the file reports the cause.
-    _ = path.parent().map(std::fs::create_dir_all);
-    let text = if is_stream(path) { guarded(text.into()) } else { text.into() };
-    write_file(path, text.as_bytes()).map_err(|error| {
-        let message = format!("cannot write {}: {}", path.display(), reason(&error));
-        let is_full = matches!(error.kind(), io::ErrorKind::StorageFull | io::ErrorKind::QuotaExceeded);
-        let hint =
-            if is_full { "free up disk space, or choose another disk" } else { "choose a writable path" };
-        Failure::input_output(message).help(format!("{hint} with `{flag} FILE`"))
-    })
-}
-
 /// Prints a line on stderr, with colors only if the terminal supports them. Ignores write errors, since there is
 /// nowhere to report them.
 pub(in crate::cli) fn eprint(line: impl Display) {
@@ -90,7 +73,7 @@ pub(in crate::cli) fn eprint_annotation(annotation: &Annotation) {
 }
 
 /// Under GitHub Actions, neutralizes any workflow commands in `text`.
-fn guarded(text: Cow<'_, str>) -> Cow<'_, str> {
+pub(in crate::cli) fn guarded(text: Cow<'_, str>) -> Cow<'_, str> {
     if github::is_active() { without_workflow_commands(&text).into() } else { text }
 }
 

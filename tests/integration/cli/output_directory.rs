@@ -116,12 +116,10 @@ fn init_does_not_overwrite_a_directory() {
 }
 
 #[test]
-fn init_fails_if_the_parent_directory_is_missing() {
-    assert_snapshot!(Sandbox::with(OLD).ceiling(&["init", "gone/scenario.toml"]).failure(), @"
-    exit code: 74
-    error: cannot write gone/scenario.toml: no such file or directory
-      = help: choose a writable path with `ceiling init FILE`
-    ");
+fn init_creates_a_missing_directory() {
+    let sandbox = Sandbox::with(OLD);
+    sandbox.ceiling(&["init", "new/deep/scenario.toml"]).data();
+    assert_eq!(sandbox.names("new/deep"), [".ceiling.schema.json", "scenario.toml"]);
 }
 
 /// Mounts a tmpfs with `options`, puts previous results on it, runs the shell command `remount`, and runs the scenario
@@ -133,6 +131,7 @@ fn run_on_tmpfs(options: &str, remount: &str) -> super::CommandOutput {
     let script = format!(
         "mount -t tmpfs -o {options} tmpfs disk || exit 125
         mkdir disk/results && printf '{OLD}' > disk/results/runs.csv
+        echo '{{\"program\": \"coordination-ceiling\"}}' > disk/results/manifest.json
         {remount}
         \"$1\" run scenario.toml --quiet --out disk/results
         code=$?
@@ -155,14 +154,15 @@ fn a_full_disk_preserves_the_previous_results_with_namespaces() {
     let output = run_on_tmpfs("size=64k", "");
     assert_snapshot!(output.failure(), @"
     exit code: 74
-    error: disk/results: cannot write the results: no space left on device
-      = help: free some disk space, or choose a directory on another disk with `--out DIR`
+    error: cannot write disk/results/report.html: no space left on device
+      = help: free some disk space, or choose a path on another disk with `--out DIR`
 
     disk:
     results
     results.cells
 
     disk/results:
+    manifest.json
     runs.csv
     the results of before
     ");
@@ -182,6 +182,7 @@ fn a_read_only_disk_is_detected_before_the_run_with_namespaces() {
     results
 
     disk/results:
+    manifest.json
     runs.csv
     the results of before
     ");

@@ -192,10 +192,11 @@ fn a_remote_model_or_a_redirect_stops_the_probe_after_one_request() {
         ("localhost", "307 Moved\r\nLocation: /other", "the first request has failed: status 307"),
     ] {
         let (sandbox, service) = (Sandbox::with("mine"), Service::start(host, move || status));
+        sandbox.write("old.jsonl", "mine");
         let (code, output) =
-            service.probe(&sandbox, &["--clients", "8", "--force", "--out", "scenario.toml"], drop);
+            service.probe(&sandbox, &["--clients", "8", "--force", "--out", "old.jsonl"], drop);
         assert!(code == Some(65) && output.contains(message), "{output}");
-        assert_eq!((service.request_count(), &*text_of(&sandbox.path("scenario.toml"))), (1, "mine"));
+        assert_eq!((service.request_count(), &*text_of(&sandbox.path("old.jsonl"))), (1, "mine"));
     }
 }
 

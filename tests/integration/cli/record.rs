@@ -102,15 +102,16 @@ fn a_signal_reaches_the_command_and_spans_are_received_until_it_exits() {
 fn a_recording_that_cannot_start_changes_no_file() {
     let sandbox = Sandbox::with("mine");
     let record = |arguments: &[&str]| sandbox.ceiling(&[&["record", "-q"], arguments].concat()).failure();
+    sandbox.write("old.jsonl", "mine");
     let taken = TcpListener::bind("127.0.0.1:0").expect("a port is free");
     let port = taken.local_addr().expect("an address").port().to_string();
     let outputs = [
         record(&["--out", "scenario.toml", "--", "true"]),
-        record(&["--out", "scenario.toml", "--force", "--", "./missing"]),
-        record(&["--out", "scenario.toml", "--force", "--port", &port]).replace(&port, "[PORT]"),
+        record(&["--out", "old.jsonl", "--force", "--", "./missing"]),
+        record(&["--out", "old.jsonl", "--force", "--port", &port]).replace(&port, "[PORT]"),
         record(&["--", "./scenario.toml"]),
         record(&["--out", ".", "--force", "--", "true"]),
-        record(&["--out", "missing/traces.jsonl", "--", "true"]),
+        record(&["--out", "scenario.toml/traces.jsonl", "--", "true"]),
     ];
     assert_snapshot!(outputs.concat(), @"
     exit code: 2
@@ -129,12 +130,12 @@ fn a_recording_that_cannot_start_changes_no_file() {
     error: . is not a regular file
       = help: name a file, as in `--out traces.jsonl.gz`
     exit code: 74
-    error: cannot write missing/traces.jsonl: no such file or directory
+    error: cannot write scenario.toml/traces.jsonl: not a directory
       = help: choose a writable path with `--out FILE`
     ");
     assert_eq!(
         sandbox.contents("").into_iter().collect::<Vec<_>>(),
-        [("scenario.toml".to_owned(), b"mine".to_vec())]
+        ["old.jsonl", "scenario.toml"].map(|name| (name.to_owned(), b"mine".to_vec()))
     );
 }
 
@@ -203,7 +204,7 @@ fn force_leaves_the_old_file_if_the_first_write_fails() {
     assert_eq!(recorder.connect().exchange(&large).status, 503);
     recorder.stop();
     let files: Vec<_> = sandbox.contents("").into_iter().collect();
-    assert_eq!(files, [("scenario.toml".to_owned(), b"mine".to_vec())]);
+    assert_eq!(files, ["old.jsonl", "scenario.toml"].map(|name| (name.to_owned(), b"mine".to_vec())));
 }
 
 #[cfg(target_os = "linux")]

@@ -162,9 +162,9 @@ fn a_repeatedly_killed_sweep_ends_with_identical_results() {
         cached_bytes = bytes;
     }
     assert!(run("out").wait().expect("the process exits").success());
-    // A kill while results are being written leaves a hidden directory, which is removed only after a day.
+    // A kill while results are being written leaves hidden drafts, which are removed only after a day.
     for hidden in sandbox.names("out").iter().filter(|name| name.starts_with(".ceiling-")) {
-        fs::remove_dir_all(sandbox.path("out").join(hidden)).expect("the entry is a directory");
+        fs::remove_file(sandbox.path("out").join(hidden)).expect("the entry is a file");
     }
     record_numbers(&String::from_utf8_lossy(&sandbox.contents("out")["runs.csv"]));
     assert!(read_results(&sandbox, "out") == read_results(&sandbox, "whole"));

@@ -130,3 +130,21 @@ fn assert_matches_manifest(sandbox: &Sandbox) {
         assert_eq!(hash.as_str(), Some(found.as_str()), "{name}");
     }
 }
+
+/// The test holds the lock of the directory, so the signal arrives while the command is about to replace its files.
+#[test]
+fn a_signal_waits_until_a_group_of_files_is_replaced() {
+    let sandbox = Sandbox::with("old");
+    let directory = fs::File::open(sandbox.path("")).expect("the sandbox exists");
+    directory.lock().expect("the directory has no writer");
+    let child = sandbox.command(&["init", "--force"]).stderr(Stdio::null()).spawn();
+    let mut child = child.expect("the program starts");
+    std::thread::sleep(Duration::from_millis(500));
+    assert_eq!(sandbox.names(""), ["scenario.toml"], "a second writer waits");
+    send(&child, "-TERM");
+    drop(directory);
+    child.wait().expect("the process exits");
+    let files = sandbox.contents("");
+    let is_old = files["scenario.toml"] == b"old";
+    assert_eq!(files.len(), if is_old { 1 } else { 2 }, "{:?}", files.keys());
+}

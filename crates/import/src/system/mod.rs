@@ -28,6 +28,7 @@ use crate::limits::Limits;
 use crate::read::record::Record;
 use crate::requests::load::{Arrivals, Load, Profile, Schedule};
 use crate::requests::{Label, ModelUse, WorkKind, Workload};
+use crate::summary::timeline_name;
 use ceiling_study::judge::REQUESTS_FAILED;
 
 /// The value of `agents` that stands for as many agents as open arrivals need.
@@ -279,7 +280,6 @@ impl System {
 
     /// Returns the name and the contents of the file with the recorded times, which belongs next to the table `table_name`.
     pub fn timeline(&self, table_name: &str) -> Option<(String, &[u8])> {
-        let name = format!("{}_timeline.bin", table_name.strip_suffix(".csv").unwrap_or(table_name));
-        (!self.origin.timeline.is_empty()).then_some((name, &self.origin.timeline[..]))
+        (!self.origin.timeline.is_empty()).then(|| (timeline_name(table_name), &self.origin.timeline[..]))
     }
 }

@@ -14,7 +14,7 @@ use ceiling_wording::phrases::limit_label;
 
 use super::pictures::{heading_of_search, recovery_chart, rendered, with_question_as_title};
 use super::rate_unit::convert_panel;
-use crate::directory::output_directory::OutputFile;
+use crate::directory::file::OutputFile;
 use crate::studies::CeilingStudy;
 
 /// If the largest ceiling exceeds the smallest by this factor, they are drawn as dots on a log axis.

@@ -29,7 +29,7 @@ use super::sweep_panels::{SweepPanel, sweep_panels, x_of};
 use super::sweep_savings::saving_against_wrong_answers;
 use super::sweep_subjects::{Measure, SUBJECTS, Subject};
 use super::turnover::turnover;
-use crate::directory::output_directory::OutputFile;
+use crate::directory::file::OutputFile;
 use crate::studies::{RunStudy, SweepStudy};
 
 /// The most agent counts that each get a panel.
@@ -85,6 +85,13 @@ pub(crate) fn sweep_svgs(study: &SweepStudy<'_>) -> Result<(Vec<OutputFile>, Opt
         files.push(fitted_svg("map", map)?);
     }
     Ok((files, None))
+}
+
+/// The names of the charts that [`sweep_pictures`] may draw.
+pub(crate) fn chart_names() -> impl Iterator<Item = String> {
+    let of_measures =
+        SUBJECTS.iter().flat_map(|subject| subject.measures.iter().map(|measure| subject.file_name(measure)));
+    SUBJECTS.iter().map(|subject| subject.name).chain(["answer", "map"]).map(str::to_owned).chain(of_measures)
 }
 
 /// The inputs that all charts of a sweep share.

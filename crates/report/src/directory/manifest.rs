@@ -2,15 +2,12 @@
 //!
 //! If another command writes to the directory of a run, that run's manifest becomes `runs_manifest.json`.
 
-use std::fs;
-use std::path::{Path, PathBuf};
-
 use ceiling_scenario::Scenario;
 use ceiling_study::analysis::Precision;
 use ceiling_study::run::TraceRecord;
 use serde_json::{Map, Value, json};
 
-use super::output_directory::OutputFile;
+use super::file::OutputFile;
 use super::saved_ceilings::CEILINGS_KEY;
 use crate::studies::{RunStudy, SweepStudy};
 
@@ -46,7 +43,7 @@ pub(crate) const CHARTS: &str = "charts_blake3";
 pub(crate) const OTHERS: &str = "other_files";
 
 /// The file with wall-clock times. It differs between runs, so it is not hashed.
-const TIMING: &str = "timing.csv";
+pub(super) const TIMING: &str = "timing.csv";
 
 /// Text in the footer of every chart, by which generated charts are recognized.
 pub(super) const CHART_FOOTER: &str = "coordination-ceiling ";
@@ -230,68 +227,6 @@ pub fn differ_only_in_checks(one: &str, other: &str) -> bool {
 pub fn file_hashes(manifest: &Value) -> impl Iterator<Item = (&str, &str)> {
     let entries = [HASHED, CHARTS].into_iter().filter_map(|key| manifest[key].as_object()).flatten();
     entries.map(|(name, hash)| (name.as_str(), hash.as_str().unwrap_or_default()))
-}
-
-/// Returns the files that an earlier run of the same command wrote to `directory` and that are not among `files`.
-pub(crate) fn stale_files(directory: &Path, files: &[OutputFile]) -> Vec<PathBuf> {
-    let new = files.iter().find(|file| file.name == MANIFEST).and_then(|file| ListedFiles::of(&file.bytes));
-    let is_displaced = files.iter().any(|file| file.name == RUNS) && directory.join(RUNS_MANIFEST).is_file();
-    let old_name = if is_displaced { RUNS_MANIFEST } else { MANIFEST };
-    let old = fs::read(directory.join(old_name)).ok().and_then(|bytes| ListedFiles::of(&bytes));
-    let (Some(new), Some(old)) = (new, old) else { return Vec::new() };
-    if old.hashed.first() != new.hashed.first() {
-        return Vec::new();
-    }
-    let others = old.others.unwrap_or_else(|| unhashed_files_in(directory));
-    let is_stale = |name: &String| files.iter().all(|file| file.name != *name);
-    // Ignore paths outside the directory, in case the manifest was edited.
-    let is_plain_name = |name: &String| Path::new(name).file_name().is_some_and(|only| only == name.as_str());
-    let names = old
-        .hashed
-        .into_iter()
-        .chain(others)
-        .chain([old_name.to_owned()])
-        .filter(is_stale)
-        .filter(is_plain_name);
-    names.map(PathBuf::from).collect()
-}
-
-/// If `files` would replace the manifest of `ceiling run` but not its tables, returns that manifest renamed to
-/// [`RUNS_MANIFEST`].
-pub(crate) fn displaced_manifest(directory: &Path, files: &[OutputFile]) -> Option<OutputFile> {
-    let has = |name: &str| files.iter().any(|file| file.name == name);
-    let bytes = fs::read(directory.join(MANIFEST)).ok().filter(|_| has(MANIFEST) && !has(RUNS))?;
-    let lists_runs = ListedFiles::of(&bytes)?.hashed.iter().any(|name| name == RUNS);
-    lists_runs.then(|| OutputFile { name: RUNS_MANIFEST.to_owned(), bytes })
-}
-
-/// The files that a manifest lists. The first hashed file identifies the command that wrote them.
-struct ListedFiles {
-    hashed: Vec<String>,
-    /// `None` for older manifests, which do not list these files.
-    others: Option<Vec<String>>,
-}
-
-impl ListedFiles {
-    fn of(manifest: &[u8]) -> Option<ListedFiles> {
-        let document: Value = serde_json::from_slice(manifest).ok()?;
-        let hashed = document[HASHED].as_object()?.keys().cloned().collect();
-        let names =
-            |list: &Vec<Value>| list.iter().filter_map(|name| Some(name.as_str()?.to_owned())).collect();
-        Some(ListedFiles { hashed, others: document[OTHERS].as_array().map(names) })
-    }
-}
-
-/// Finds the unhashed files for an older manifest: the charts, which are recognized by their footer, and `timing.csv`.
-fn unhashed_files_in(directory: &Path) -> Vec<String> {
-    let paths = fs::read_dir(directory).into_iter().flatten().flatten().map(|entry| entry.path());
-    let is_chart = |path: &PathBuf| {
-        path.extension().is_some_and(|extension| extension == "svg")
-            && fs::read(path).is_ok_and(|svg| memchr::memmem::find(&svg, CHART_FOOTER.as_bytes()).is_some())
-    };
-    let charts = paths.filter(is_chart).flat_map(|path| [path.with_extension("png"), path]);
-    let names = charts.filter_map(|path| Some(path.file_name()?.to_str()?.to_owned()));
-    names.chain([TIMING.to_owned()]).collect()
 }
 
 /// The name and hash of the trace, or a list of them for a sweep with several.

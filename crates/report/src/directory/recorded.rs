@@ -78,7 +78,7 @@ pub fn recorded_studies(directory: &Path) -> Result<Vec<(String, RecordedStudy)>
     if studies.is_empty() { Err(missing()) } else { Ok(studies) }
 }
 
-/// Hidden directories are skipped, because a killed run can leave its staging directory.
+/// Hidden directories are skipped, because a killed run of version 0.6.0 or older can leave one.
 fn is_hidden(path: &Path) -> bool {
     path.file_name().is_some_and(|name| name.to_string_lossy().starts_with('.'))
 }

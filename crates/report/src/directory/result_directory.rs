@@ -6,6 +6,7 @@ use std::{fs, io};
 
 use serde_json::Value;
 
+use super::file::OutputFile;
 use super::manifest::{CHARTS, HASHED, MANIFEST, OTHERS};
 use super::recorded::{DAMAGED, ResultsError, is_hash_of, text};
 use crate::data::models::MODELS;
@@ -45,6 +46,24 @@ pub struct ResultDirectory {
     pub(crate) narrow_figure: Option<String>,
     /// `recovery.svg`, if it is there.
     pub(crate) recovery_figure: Option<String>,
+}
+
+impl ResultDirectory {
+    /// The directory that `files` make.
+    pub fn of_files(files: &[OutputFile]) -> ResultDirectory {
+        let text = |name: &str| {
+            let file = files.iter().find(|file| file.name == name)?;
+            Some(String::from_utf8_lossy(&file.bytes).into_owned())
+        };
+        let tables = TABLES.into_iter().chain(OPTIONAL_TABLES);
+        ResultDirectory {
+            manifest: text(MANIFEST).and_then(|text| serde_json::from_str(&text).ok()).unwrap_or_default(),
+            tables: tables.filter_map(|name| Some((name.to_owned(), text(name)?))).collect(),
+            figure: text(OVERVIEW_CHART),
+            narrow_figure: text(NARROW_CHART),
+            recovery_figure: text(RECOVERY_CHART),
+        }
+    }
 }
 
 /// The result directories under a path, and the files that their manifests list but that are missing.

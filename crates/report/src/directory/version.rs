@@ -9,10 +9,9 @@ use std::path::Path;
 
 use serde_json::Value;
 
+use super::destination::PLAN;
+use super::file::OutputFile;
 use super::manifest::{CHART_FOOTER, CHARTS, MANIFEST, chart_of_version, hash_entry, with_version};
-use super::output_directory::OutputFile;
-
-const PLAN: &str = "plan.json";
 
 /// The contents, by file name, to write in place of new files that differ from the saved ones only in the version.
 pub(super) struct Unchanged(BTreeMap<String, Vec<u8>>);
@@ -21,13 +20,13 @@ impl Unchanged {
     /// Compares `files` with those in `directory`. A manifest and its charts keep their version only together, because
     /// it has their hashes.
     pub(super) fn among(files: &[OutputFile], directory: &Path) -> Unchanged {
-        let mut contents = BTreeMap::new();
-        if files.iter().any(|file| file.name == MANIFEST) {
-            let results = results_of_saved_version(files, directory).into_iter().flatten();
-            contents.extend(results.map(|file| (file.name, file.bytes)));
-        } else {
-            let saved = |file: &OutputFile| saved_if_same(&directory.join(&file.name), &file.bytes);
-            contents.extend(files.iter().filter_map(|file| Some((file.name.clone(), saved(file)?))));
+        let has_manifest = files.iter().any(|file| file.name == MANIFEST);
+        let results = has_manifest.then(|| results_of_saved_version(files, directory)).flatten();
+        let mut contents: BTreeMap<_, _> =
+            results.into_iter().flatten().map(|file| (file.name, file.bytes)).collect();
+        for file in files.iter().filter(|file| !(has_manifest && file.name.ends_with(".svg"))) {
+            let saved = saved_if_same(&directory.join(&file.name), &file.bytes);
+            contents.extend(saved.map(|saved| (file.name.clone(), saved)));
         }
         for file in files {
             let has_unchanged_svg = file
@@ -50,6 +49,16 @@ impl Unchanged {
     }
 }
 
+/// Returns the results `files` as they will be in `directory`, so that a page can embed them before they are written.
+pub fn with_saved_version(mut files: Vec<OutputFile>, directory: &Path) -> Vec<OutputFile> {
+    for saved in results_of_saved_version(&files, directory).into_iter().flatten() {
+        if let Some(file) = files.iter_mut().find(|file| file.name == saved.name) {
+            *file = saved;
+        }
+    }
+    files
+}
+
 /// Returns the manifest and the SVG charts with the version of the saved manifest, if that is all that differs. The saved
 /// charts need not exist.
 fn results_of_saved_version(files: &[OutputFile], directory: &Path) -> Option<Vec<OutputFile>> {
@@ -67,7 +76,7 @@ fn results_of_saved_version(files: &[OutputFile], directory: &Path) -> Option<Ve
 }
 
 /// Returns the SVG chart, plan or page at `path` if it differs from `bytes` only in the version.
-pub(super) fn saved_if_same(path: &Path, bytes: &[u8]) -> Option<Vec<u8>> {
+fn saved_if_same(path: &Path, bytes: &[u8]) -> Option<Vec<u8>> {
     let is_same: fn(&str, &str) -> Option<bool> = match path.extension()?.to_str()? {
         "svg" => is_same_chart,
         "json" if path.ends_with(PLAN) => is_same_json,

@@ -24,11 +24,11 @@ use crate::data::models::{MODELS, models};
 use crate::data::records::{propagation, runs, summary, synthesis_paths, timeline, timing};
 use crate::data::sensitivity::sensitivity;
 use crate::data::verdicts::verdicts;
+use crate::directory::file::OutputFile;
 use crate::directory::manifest::{
     ANSWER_LINES, FITS_LAW, INPUT_TABLES, SEARCH_LINES, SEARCH_NOTES, TILES, with_lengths_of_sweep,
     with_manifest, with_text, with_value,
 };
-use crate::directory::output_directory::OutputFile;
 use crate::directory::saved_ceilings::{CEILINGS_KEY, REQUIREMENTS_KEY, WORK_KEY};
 use crate::directory::saved_scenario::table_hashes;
 use crate::studies::rate_unit::manifest_value;

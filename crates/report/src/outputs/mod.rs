@@ -3,6 +3,8 @@
 #[cfg(feature = "files")]
 mod files;
 #[cfg(feature = "files")]
+mod names;
+#[cfg(feature = "files")]
 mod program;
 mod results;
 
@@ -10,6 +12,8 @@ mod results;
 pub use files::{
     NamedTable, ceiling_files, ceiling_tables, explanation_files, explanation_tables, run_files, run_tables,
 };
+#[cfg(feature = "files")]
+pub use names::{ceiling_names, explanation_names, run_names};
 #[cfg(feature = "files")]
 pub use program::this_program;
 pub use results::Results;

@@ -9,6 +9,7 @@ use ceiling_wording::document::markdown::escaped;
 
 use super::table::VerdictFields;
 use crate::data::verdicts::Judged;
+use crate::directory::file_type::CLAIMS_TITLE;
 
 /// A scenario with the verdicts on its expectations and claims.
 pub struct TestedScenario<'a> {
@@ -19,9 +20,6 @@ pub struct TestedScenario<'a> {
     /// The expectations and claims, with their verdicts.
     pub judged: Vec<Judged<'a>>,
 }
-
-/// The first line of `claims.md`. It distinguishes a generated file from a handwritten one.
-pub const CLAIMS_TITLE: &str = "# Claims put to the test\n";
 
 const TABLE_HEADER: &str =
     "| verdict | statement | condition | measured | explanation |\n| --- | --- | --- | ---: | --- |\n";

@@ -5,7 +5,7 @@ use std::io::{BufReader, Read, Seek, SeekFrom, Write};
 use std::path::{Path, PathBuf};
 use std::{fs, io};
 
-use super::format::{HEADER_BYTES, Next, Program, extent, next, record};
+use super::format::{HEADER_BYTES, MAGIC_OF_ANY_FORMAT, Next, Program, extent, next, record};
 use super::lock;
 use crate::run::Key;
 
@@ -21,7 +21,7 @@ pub(super) struct PayloadLocation {
 pub(super) struct Contents {
     /// The program that wrote the file, or `None` if its format is unknown.
     pub(super) program: Option<Program>,
-    /// Whether the header is incomplete, because the writer has just started or was killed.
+    /// Whether the file is not a cache file, or its writer has just started or was killed.
     pub(super) is_without_header: bool,
     /// All records before the first truncated or corrupt one.
     pub(super) records: Vec<(Key, PayloadLocation)>,
@@ -37,7 +37,8 @@ impl Contents {
         let mut header = Vec::new();
         reader.by_ref().take(HEADER_BYTES as u64).read_to_end(&mut header)?;
         let Some(program) = Program::of_header(&header) else {
-            return Ok(Contents { is_without_header: header.len() < HEADER_BYTES, ..Contents::default() });
+            let is_without_header = header.len() < HEADER_BYTES || !header.starts_with(MAGIC_OF_ANY_FORMAT);
+            return Ok(Contents { is_without_header, ..Contents::default() });
         };
         let mut contents = Contents { program: Some(program), ..Contents::default() };
         // Get the length after reading the header. The file may still be growing, so an earlier length could be less

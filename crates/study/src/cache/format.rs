@@ -14,6 +14,9 @@ use crate::run::Key;
 /// The first bytes of every cache file in this format.
 const MAGIC: &[u8; 16] = b"ceiling-cells 1\n";
 
+/// The first bytes of a cache file of any version.
+pub(super) const MAGIC_OF_ANY_FORMAT: &[u8] = b"ceiling-cells ";
+
 pub(super) const HEADER_BYTES: usize = MAGIC.len() + 32 + 32;
 
 /// The size of a record without its payload.

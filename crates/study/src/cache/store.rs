@@ -200,7 +200,7 @@ impl OpenedStore {
     fn load_or_remove(&mut self, path: PathBuf, opening: Opening) -> io::Result<()> {
         let contents = Contents::of(&path)?;
         if contents.is_without_header {
-            // Another process may have just created the file, and not locked it yet.
+            // The file is the user's, or another process has just created it and not locked it yet.
             return Ok(());
         }
         let is_same = contents.program == Some(self.store.program);

@@ -1,24 +1,25 @@
 //! `ceiling import`: builds a scenario from a recording of a real system, and backtests it on held-out data.
 
+pub(in crate::cli) mod destination;
 mod queries;
 
-use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 
 use ceiling_core::quantities::{HELP_SEPARATOR, Share};
 use ceiling_import::queries::QueryImport;
-use ceiling_import::summary::companion_path;
 use ceiling_import::{HOLDOUT_MAX, ImportError, Imported, System, import_report, told_to_programs};
-use ceiling_report::report::OutputFile;
-use ceiling_tables::reason;
+use ceiling_report::report::{OutputFile, is_same_file};
 use ceiling_wording::document::Document;
 use clap::Args;
 
+use self::destination::{SUMMARY, companion_name, import_destination, with_descriptions};
 use super::recordings::{ReadingOptions, StatedOptions, all_files, failure};
-use crate::cli::files::overwrite::{FileType, is_same_file};
+use crate::cli::files::writing::{unwritable, write};
 use crate::cli::terminal::exit::{Failure, Outcome};
 use crate::cli::terminal::output::{eprint_text, print_document};
 use crate::cli::terminal::shell_quote;
+
+const OUT_FILE: Option<&str> = Some("--out FILE");
 
 /// Options of `import`.
 #[derive(Args, Debug)]
@@ -51,7 +52,7 @@ pub(in crate::cli) struct ImportOptions {
     /// Estimate the wrong hits of queries from FILE: the pairs that an earlier import wrote, with your judgements.
     #[arg(long, value_name = "FILE")]
     judged: Option<PathBuf>,
-    /// Overwrite existing output files.
+    /// Overwrite an existing scenario, and the files that an earlier import wrote beside it.
     #[arg(long)]
     force: bool,
     /// Do not print notes.
@@ -97,23 +98,11 @@ pub(in crate::cli) fn import(options: &ImportOptions) -> Outcome {
     let (files, holdout_files) = (all_files(&options.files)?, all_files(&options.holdout_file)?);
     let table = table_path(&options.out, &[&files[..], &holdout_files].concat());
     let table_name = table.file_name().map_or_else(|| "times.csv".into(), |name| name.to_string_lossy());
-    let summary = companion_path(&options.out, "import.json");
-    for path in [&options.out, &table, &summary] {
-        if files.iter().chain(&holdout_files).any(|file| is_same_file(path, file)) {
-            return Err(Failure::usage(format!(
-                "the output would overwrite the input file {}",
-                path.display()
-            ))
-            .help("choose another name with `--out FILE`; the durations go in a `.csv` file of that name"));
-        }
-        if *path != summary && path.exists() && !options.force {
-            return Err(Failure::input_output(format!("{} already exists", path.display()))
-                .help("choose another path with `--out FILE`, or overwrite it with `--force`"));
-        }
-    }
-    if !options.force {
-        FileType::ImportSummary.check(&summary, "--out")?;
-    }
+    let has_backtest = options.holdout > 0.0 || !holdout_files.is_empty();
+    let destination = import_destination(&options.out, Some(&table_name), options.force);
+    let destination = with_descriptions(destination, &options.out, has_backtest)
+        .with_inputs(files.iter().cloned().chain(holdout_files));
+    destination.check().map_err(|error| unwritable(&error, OUT_FILE))?;
     let imported =
         import.run(&options.files, &options.holdout_file, &table_name).map_err(|error| failure(&error))?;
     if let Some(reason) = imported.system.why_no_scenario() {
@@ -121,7 +110,7 @@ pub(in crate::cli) fn import(options: &ImportOptions) -> Outcome {
             Failure::invalid(reason).help("pass the table to `ceiling plan`, which answers from its rows")
         );
     }
-    write(options, &table, &imported)?;
+    write(&destination, &files_of(options, &table_name, &imported)?, OUT_FILE)?;
     print_document(&(import_report(&imported) + next_commands(options, &imported.system)))?;
     if !options.quiet {
         imported.record.notes.iter().for_each(|note| eprint_text(format_args!("note: {note}")));
@@ -132,40 +121,23 @@ pub(in crate::cli) fn import(options: &ImportOptions) -> Outcome {
     Ok(())
 }
 
-/// Writes the scenario, its table of durations, the JSON summary and the chart.
-fn write(options: &ImportOptions, table: &Path, imported: &Imported) -> Outcome {
-    let mut files = vec![(
-        companion_path(&options.out, "import.json"),
-        format!("{:#}\n", told_to_programs(imported)).into_bytes(),
-    )];
+/// The scenario, its table of durations, its timeline, the JSON summary and the chart.
+fn files_of(
+    options: &ImportOptions,
+    table_name: &str,
+    imported: &Imported,
+) -> Result<Vec<OutputFile>, Failure> {
+    let companion = |name: &str, bytes: Vec<u8>| OutputFile::new(companion_name(&options.out, name), bytes);
+    let mut files = vec![
+        OutputFile::at(&options.out, imported.scenario.text.as_str()),
+        companion(SUMMARY, format!("{:#}\n", told_to_programs(imported)).into_bytes()),
+    ];
     if !imported.scenario.table.is_empty() {
-        files.push((table.to_owned(), imported.scenario.table.clone().into_bytes()));
+        files.push(OutputFile::new(table_name, imported.scenario.table.as_str()));
     }
-    let timeline = imported.system.timeline(&table.file_name().unwrap_or_default().to_string_lossy());
-    files.extend(timeline.map(|(name, bytes)| (table.with_file_name(name), bytes.to_vec())));
-    let charts = chart(options, imported)?.into_iter();
-    files.extend(charts.map(|(name, bytes)| (companion_path(&options.out, &name), bytes)));
-    // Remove the chart of an earlier import, which shows a different recording.
-    let mut stale =
-        vec![companion_path(&options.out, "backtest.svg"), companion_path(&options.out, "backtest.png")];
-    stale.retain(|old| options.force && files.iter().all(|(path, _)| path != old));
-    write_files(files, &options.out, &imported.scenario.text, &stale)
-}
-
-/// Writes the scenario `text` to `out` and `files` next to it, and removes the `stale` ones.
-fn write_files(files: Vec<(PathBuf, Vec<u8>)>, out: &Path, text: &str, stale: &[PathBuf]) -> Outcome {
-    let name = |path: &Path| path.file_name().unwrap_or_default().to_string_lossy().into_owned();
-    let files: Vec<OutputFile> =
-        files.into_iter().map(|(path, bytes)| OutputFile { name: name(&path), bytes }).collect();
-    OutputFile::write_beside(&files, out, text.as_bytes(), stale).map_err(|(path, error)| {
-        let help = match error.kind() {
-            ErrorKind::StorageFull | ErrorKind::QuotaExceeded | ErrorKind::FileTooLarge => {
-                "free up disk space, or choose a path on another disk with `--out FILE`"
-            }
-            _ => "choose a writable path with `--out FILE`",
-        };
-        Failure::input_output(format!("cannot write {}: {}", path.display(), reason(&error))).help(help)
-    })
+    files.extend(imported.system.timeline(table_name).map(|(name, bytes)| OutputFile::new(name, bytes)));
+    files.extend(chart(options, imported)?.into_iter().map(|(name, bytes)| companion(&name, bytes)));
+    Ok(files)
 }
 
 #[cfg(feature = "drawing")]

@@ -5,10 +5,12 @@ use std::path::{Path, PathBuf};
 use ceiling_import::queries::{QueryImport, has_only_unjudged_pairs};
 use ceiling_import::summary::companion_path;
 use ceiling_numbers::counted;
+use ceiling_report::report::{Existing, FileType, OutputFile};
 use ceiling_wording::document::Document;
 
-use super::{ImportOptions, command, write_files};
-use crate::cli::files::overwrite::{FileType, is_same_file};
+use super::destination::{SUMMARY, companion_name, import_destination, with_descriptions};
+use super::{ImportOptions, OUT_FILE, command};
+use crate::cli::files::writing::{unwritable, write};
 use crate::cli::terminal::exit::{Failure, Outcome};
 use crate::cli::terminal::output::{eprint_text, print_document};
 use crate::cli::terminal::shell_quote;
@@ -20,30 +22,25 @@ pub(super) fn import(options: &ImportOptions, import: &QueryImport) -> Outcome {
         return Err(Failure::usage("`--holdout-file` and `--set` apply to recordings, not to queries")
             .help("remove them, and edit the scenario instead"));
     }
-    let [summary, pairs] = ["import.json", "pairs.csv"].map(|name| companion_path(&options.out, name));
-    let mut inputs = all_files(&options.files)?;
-    inputs.extend(options.judged.clone());
-    let is_input = |path: &Path| inputs.iter().any(|input| is_same_file(path, input));
-    if let Some(path) = [&options.out, &summary].into_iter().find(|path| is_input(path)) {
-        let message = format!("the output would overwrite the input file {}", path.display());
-        return Err(Failure::usage(message).help("choose another name with `--out FILE`"));
-    }
-    if !options.force {
-        if options.out.exists() {
-            return Err(Failure::input_output(format!("{} already exists", options.out.display()))
-                .help("choose another path with `--out FILE`, or overwrite it with `--force`"));
-        }
-        FileType::ImportSummary.check(&summary, "--out")?;
-    }
+    let pairs = companion_path(&options.out, "pairs.csv");
+    let destination = import_destination(&options.out, None, options.force);
+    let destination = with_descriptions(destination, &options.out, false)
+        .with_inputs(all_files(&options.files)?)
+        .with_inputs(options.judged.clone());
+    destination.check().map_err(|error| unwritable(&error, OUT_FILE))?;
     let fitted = import.run(&options.files, options.judged.as_deref()).map_err(|error| failure(&error))?;
-    let mut files = vec![(summary, format!("{:#}\n", fitted.json()).into_bytes())];
+    let mut files = vec![
+        OutputFile::at(&options.out, fitted.scenario()),
+        OutputFile::new(companion_name(&options.out, SUMMARY), format!("{:#}\n", fitted.json())),
+    ];
     let pair_count = if fitted.needs_judgements() { fitted.pairs().len() } else { 0 };
     let mut next = Document::gap() + "next:" + command(&format!("run {}", shell_quote::path(&options.out)));
     if pair_count > 0 {
         // Even `--force` does not discard judgements, which are a person's work.
-        if !pairs.exists() || options.force && has_only_unjudged_pairs(&pairs) {
+        let is_unjudged = || FileType::Pairs.is_recognized_at(&pairs) && has_only_unjudged_pairs(&pairs);
+        if !pairs.exists() || options.force && is_unjudged() {
             let table = fitted.pairs_table(!options.reading.is_anonymous());
-            files.push((pairs.clone(), table.into_bytes()));
+            files.push(OutputFile::at(&pairs, table));
             next += how_to_judge(options, &pairs, pair_count);
         } else {
             eprint_text(format_args!(
@@ -52,7 +49,12 @@ pub(super) fn import(options: &ImportOptions, import: &QueryImport) -> Outcome {
             ));
         }
     }
-    write_files(files, &options.out, &fitted.scenario(), &[])?;
+    let destination = destination.with(
+        companion_name(&options.out, "pairs.csv"),
+        FileType::Pairs,
+        Existing::replaced_if(options.force),
+    );
+    write(&destination, &files, OUT_FILE)?;
     print_document(&(fitted.text() + next))
 }
 

@@ -17,26 +17,24 @@ use ceiling_plan::{
     CapacityPlan, PlanRequest, PlanVerdict, QueryFit, Target, plan_brief, plan_html, plan_json, plan_junit,
     plan_markdown, plan_text,
 };
-use ceiling_report::report::{Annotation, OutputDirectory, OutputFile, Severity};
+use ceiling_report::report::{Annotation, FileType, OutputFile, PLAN, PLAN_PAGE, Severity};
 use ceiling_scenario::is_of_recovery;
 use ceiling_study::run::topologies_named;
-use ceiling_tables::reason;
 use clap::{Args, ValueEnum};
 
 use self::system::System;
 use super::recordings::{ReadingOptions, StatedOptions};
 use crate::cli::files::input::load;
-use crate::cli::files::overwrite::FileType;
 use crate::cli::files::reports::Report;
+use crate::cli::files::writing::{write_directory, write_to};
 use crate::cli::machine::interrupt::Interrupt;
 use crate::cli::options::Changes;
 use crate::cli::options::values::{job_count, one_or_more};
 use crate::cli::page::report;
 use crate::cli::requirements::Requirements;
 use crate::cli::terminal::exit::{Failure, Outcome};
-use crate::cli::terminal::failures::unwritable;
 use crate::cli::terminal::github;
-use crate::cli::terminal::output::{eprint, eprint_annotation, eprint_text, print, print_document, write_to};
+use crate::cli::terminal::output::{eprint, eprint_annotation, eprint_text, print, print_document};
 use crate::cli::terminal::progress::Progress;
 use crate::cli::terminal::shell_quote;
 
@@ -165,11 +163,7 @@ impl PlanOptions {
             )
             .help("set the target with `--users`, `--rate` or `--scale`"));
         }
-        let reports =
-            [(&self.markdown, FileType::Markdown, "--markdown"), (&self.junit, FileType::Junit, "--junit")];
-        reports.into_iter().try_for_each(|(path, file_type, flag)| {
-            path.iter().try_for_each(|path| file_type.check(path, flag))
-        })
+        Ok(())
     }
 }
 
@@ -192,10 +186,12 @@ fn plan_and_report(options: &PlanOptions) -> Outcome {
     let planned = planned(options, &interrupt, &progress, &on_stage);
     progress.finish();
     let (system, plan) = planned?;
-    let page = system.directory.join("plan.html");
-    let json = OutputFile { name: "plan.json".to_owned(), bytes: plan_json(&plan).into_bytes() };
-    let (files, html) = ([&system.files[..], &[json]].concat(), plan_html(&plan, &system.study));
-    interrupt.while_writing(|| write(&files, &page, &html))?;
+    let page = system.destination.directory().join(PLAN_PAGE);
+    let own = [
+        OutputFile::new(PLAN_PAGE, plan_html(&plan, &system.study)),
+        OutputFile::new(PLAN, plan_json(&plan)),
+    ];
+    write_directory(&system.destination, &[&system.files[..], &own].concat(), &interrupt)?;
     match options.printed {
         PlanFormat::Table if options.verbose => print_document(&plan_text(&plan)),
         PlanFormat::Table => print_document(&plan_brief(&plan)),
@@ -208,8 +204,10 @@ fn plan_and_report(options: &PlanOptions) -> Outcome {
         system.notes.iter().for_each(|note| eprint_text(format_args!("note: {note}")));
         if let Some(settings) = plan.first_change() {
             // With a recording, `--set` would state what the limit was while it was recorded.
-            let scenario =
-                system.files.first().map(|file| shell_quote::path(&system.directory.join(&file.name)));
+            let scenario = system
+                .files
+                .first()
+                .map(|file| shell_quote::path(&system.destination.directory().join(&file.name)));
             let start = scenario
                 .map(|path| format!("pass {path}\n    in place of the recording, and "))
                 .unwrap_or_default();
@@ -250,10 +248,7 @@ fn planned(
     let topology = topologies_named(&system.study.base().scenario, options.topology.as_slice())?[0];
     let texts: Vec<String> = options.limit.iter().filter(|text| !is_of_recovery(text)).cloned().collect();
     let requirements = Requirements::sorted(&mut system.study, &texts, &[topology], Failure::usage)?;
-    interrupt
-        .while_deferred(|| OutputDirectory::new(&system.directory).probe())
-        .map_err(|error| unwritable(&error))?;
-    interrupt.set_work(progress, system.directory.as_path());
+    interrupt.set_work(progress, system.destination.directory());
     let request = PlanRequest {
         target: options.target.target(),
         topology: options.topology.clone(),
@@ -285,17 +280,6 @@ fn query_fit(path: &Path) -> Result<QueryFit, Failure> {
             "write one with `ceiling import`, from a table or JSON lines with an embedding for each request",
         )
     })
-}
-
-fn write(files: &[OutputFile], page: &Path, html: &str) -> Outcome {
-    let directory = page.parent().unwrap_or(Path::new(""));
-    let created = std::fs::create_dir_all(directory).map_err(|error| (directory.to_owned(), error));
-    created.and_then(|()| OutputFile::write_beside(files, page, html.as_bytes(), &[])).map_err(
-        |(path, error)| {
-            Failure::input_output(format!("cannot write {}: {}", path.display(), reason(&error)))
-                .help("choose a writable directory on a disk with free space with `--out DIR`")
-        },
-    )
 }
 
 /// Writes the `--markdown` and `--junit` files and, under GitHub Actions, the step summary and an annotation.

@@ -3,9 +3,9 @@
 use std::num::NonZeroU32;
 use std::path::{Path, PathBuf};
 
-use ceiling_import::summary::{GENERATED, ImportSummary};
+use ceiling_import::summary::{ImportSummary, timeline_name};
 use ceiling_import::{Import, told_to_programs};
-use ceiling_report::report::OutputFile;
+use ceiling_report::report::{Destination, Existing, FileType, OutputFile};
 use ceiling_scenario::document::Sources;
 use ceiling_scenario::migrate;
 use ceiling_scenario::{FilesIn, is_of_recovery};
@@ -13,7 +13,8 @@ use ceiling_study::run::Study;
 
 use super::PlanOptions;
 use crate::cli::files::input::{as_written, overrides, read};
-use crate::cli::files::overwrite::is_same_file;
+use crate::cli::files::reports::Report;
+use crate::cli::files::writing::{OUT_DIRECTORY, unwritable};
 use crate::cli::options::Changes;
 use crate::cli::requirements::is_common_limit;
 use crate::cli::terminal::exit::{Failure, Outcome};
@@ -29,8 +30,7 @@ const REPORT: &str = "plan_import.json";
 pub(super) struct System {
     pub(super) study: Study,
     pub(super) report: Option<ImportSummary>,
-    /// The output directory.
-    pub(super) directory: PathBuf,
+    pub(super) destination: Destination,
     /// The files and the notes of an import.
     pub(super) files: Vec<OutputFile>,
     pub(super) notes: Vec<String>,
@@ -60,12 +60,13 @@ impl System {
             [path] if options.reading == ReadingOptions::default() => {
                 let study = as_written(read(path)?, &overrides(&changes)?, path)?;
                 let study = with_later_limits(study, &stated(options, Import::default())?)?;
-                let directory = directory(options, &study.base().scenario.name);
-                check_directory(&directory, &["plan.json"], &[])?;
+                let destination = destination(options, &study.base().scenario.name).with_inputs_of(&study);
+                let inputs: Vec<PathBuf> = study.files.iter().map(|file| study.place(&file.name)).collect();
+                check_outputs(options, &destination, &inputs)?;
                 Ok(System {
                     report: ImportSummary::saved_beside(&study),
                     study,
-                    directory,
+                    destination,
                     files: Vec::new(),
                     notes: Vec::new(),
                 })
@@ -97,8 +98,14 @@ impl System {
         }
         let name =
             if options.reading.is_anonymous() { "recording".to_owned() } else { name_of(&options.files[0]) };
-        let (files, directory) = (all_files(&options.files)?, directory(options, &name));
-        check_directory(&directory, &[SCENARIO, TABLE, REPORT, "plan.json"], &files)?;
+        let inputs = all_files(&options.files)?;
+        let destination = destination(options, &name)
+            .with(SCENARIO, FileType::Scenario, Existing::Replaced)
+            .with(TABLE, FileType::Requests, Existing::Replaced)
+            .with(REPORT, FileType::ImportSummary, Existing::Replaced)
+            .with(timeline_name(TABLE), FileType::Timeline, Existing::Replaced)
+            .with_inputs(inputs.iter().chain(&options.queries).cloned());
+        check_outputs(options, &destination, &inputs)?;
         let imported = import.run(&options.files, &[], TABLE).map_err(|error| failure(&error))?;
         let (report, summary) = (told_to_programs(&imported), ImportSummary::from(&imported));
         let timeline =
@@ -125,7 +132,7 @@ impl System {
         let notes = [format!("{}: {}", imported.record.formats.join(", "), imported.record.counts())]
             .into_iter()
             .chain(imported.record.notes);
-        Ok(System { study, report: Some(summary), directory, files, notes: notes.collect() })
+        Ok(System { study, report: Some(summary), destination, files, notes: notes.collect() })
     }
 }
 
@@ -143,30 +150,14 @@ fn name_of(path: &Path) -> String {
     name.split('.').find(|part| !part.is_empty() && *part != "-").unwrap_or("recording").to_owned()
 }
 
-fn directory(options: &PlanOptions, name: &str) -> PathBuf {
-    options.out.clone().unwrap_or_else(|| Path::new("results").join(format!("{name}_plan")))
+fn destination(options: &PlanOptions, name: &str) -> Destination {
+    Destination::plan(
+        options.out.clone().unwrap_or_else(|| Path::new("results").join(format!("{name}_plan"))),
+    )
 }
 
-/// Rejects a directory in which the files with these `names` would overwrite an input, or are not of an earlier plan.
-fn check_directory(directory: &Path, names: &[&str], inputs: &[PathBuf]) -> Outcome {
-    let starts = |name: &str, start: &str| {
-        std::fs::read_to_string(directory.join(name)).is_ok_and(|text| text.starts_with(start))
-    };
-    let has_plan = starts("plan.json", "{\n  \"verdict\"");
-    let has_import = directory.join(REPORT).exists() && starts(SCENARIO, GENERATED);
-    let is_foreign = |path: &PathBuf| {
-        let is_of_import = [SCENARIO, TABLE, REPORT].iter().any(|name| path.ends_with(name));
-        path.exists()
-            && (!has_plan
-                || is_of_import && !has_import
-                || inputs.iter().any(|input| is_same_file(path, input)))
-    };
-    match names.iter().chain(&["plan.html"]).map(|name| directory.join(name)).find(is_foreign) {
-        Some(path) => Err(Failure::input_output(format!(
-            "refusing to overwrite {}, which no plan has written",
-            path.display()
-        ))
-        .help("choose another directory with `--out DIR`")),
-        None => Ok(()),
-    }
+fn check_outputs(options: &PlanOptions, destination: &Destination, inputs: &[PathBuf]) -> Outcome {
+    Report::Markdown.check(options.markdown.as_deref(), inputs)?;
+    Report::Junit.check(options.junit.as_deref(), inputs)?;
+    destination.check().map_err(|error| unwritable(&error, OUT_DIRECTORY))
 }

@@ -1,12 +1,14 @@
 //! Derives the number of clients from the target and the recording.
 
+use std::path::PathBuf;
+
 use ceiling_import::{Arrivals, Import, System};
 use ceiling_numbers::counted;
+use ceiling_report::report::is_same_file;
 
 use super::options::{ProbeOptions, ProbeTarget};
-use crate::cli::files::overwrite::is_same_file;
 use crate::cli::terminal::exit::Failure;
-use crate::cli::traces::recordings::failure;
+use crate::cli::traces::recordings::{all_files, failure};
 
 /// The utilization that a plan allows by default.
 const UTILIZATION_MAX: f64 = 0.8;
@@ -17,7 +19,9 @@ const THREAD_COUNT_MAX: u64 = 4000;
 const PROCESS_COUNT_MAX: u64 = 500;
 
 pub(super) fn client_count(options: &ProbeOptions) -> Result<usize, Failure> {
-    if options.recordings.iter().any(|recording| is_same_file(recording, &options.out)) {
+    let mut inputs = all_files(&options.recordings)?;
+    inputs.extend(options.body.iter().filter_map(|body| body.strip_prefix('@')).map(PathBuf::from));
+    if inputs.iter().any(|input| is_same_file(input, &options.out)) {
         return Err(Failure::usage(format!("the probe would overwrite {}", options.out.display()))
             .help("choose another name with `--out FILE`"));
     }

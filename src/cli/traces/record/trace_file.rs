@@ -5,10 +5,12 @@ use std::io::{ErrorKind, Seek, SeekFrom, Write};
 use std::path::{Path, PathBuf};
 use std::{fs, io};
 
+use ceiling_report::report::{Destination, Existing, FileType, OutputFile};
 use ceiling_tables::reason;
 use flate2::Compression;
 use flate2::write::GzEncoder;
 
+use crate::cli::files::writing::unwritable;
 use crate::cli::terminal::exit::Failure;
 
 /// The open output file. If it is new and no span is written, it is removed again.
@@ -32,6 +34,11 @@ impl TraceFile {
             return Err(Failure::usage(format!("{name} is not a regular file"))
                 .help("name a file, as in `--out traces.jsonl.gz`"));
         }
+        if may_replace {
+            destination(path).check().map_err(|error| unwritable(&error, Some("--out FILE")))?;
+        }
+        // If the directory cannot be created, creating the file reports the cause.
+        let _ = path.parent().map(fs::create_dir_all);
         let opened = match File::create_new(path) {
             Err(error) if error.kind() == ErrorKind::AlreadyExists && !may_replace => {
                 return Err(Failure::usage(format!("{name} already exists"))
@@ -89,19 +96,13 @@ impl TraceFile {
 
     /// Writes `bytes` to a new file, which takes the name of the earlier recording once they are on the disk.
     fn replace(&mut self, bytes: &[u8]) -> io::Result<()> {
-        let path = fs::canonicalize(&self.path).unwrap_or_else(|_| self.path.clone());
-        let draft = path.with_file_name(format!(".ceiling-{}.part", std::process::id()));
-        let mut file = File::create_new(&draft)?;
-        // Not every file system has locks and permissions.
-        let _ = file.try_lock();
-        let _ = self.file.metadata().and_then(|earlier| file.set_permissions(earlier.permissions()));
-        let written = file.write_all(bytes).and_then(|()| file.sync_data());
-        if let Err(error) = written.and_then(|()| fs::rename(&draft, &path)) {
-            let _ = fs::remove_file(&draft);
-            return Err(error);
-        }
-        sync_directory_of(&path);
-        (self.file, self.is_earlier, self.length_bytes) = (file, false, bytes.len() as u64);
+        destination(&self.path).write(&[OutputFile::at(&self.path, bytes)])?;
+        self.file = OpenOptions::new().write(true).open(&self.path)?;
+        // Not every file system has locks.
+        let _ = self.file.try_lock();
+        self.length_bytes = self.file.seek(SeekFrom::End(0))?;
+        self.is_earlier = false;
+        sync_directory_of(&self.path);
         Ok(())
     }
 
@@ -113,6 +114,10 @@ impl TraceFile {
         }
         Ok(())
     }
+}
+
+fn destination(path: &Path) -> Destination {
+    Destination::file(path, FileType::Recording, Existing::Replaced)
 }
 
 /// Makes a new name durable. Not every file system can sync a directory.

@@ -44,12 +44,13 @@ use ceiling_wording::terms::Terms;
 
 use super::replicates::replicates;
 use super::turnover::turnover;
-use crate::directory::output_directory::OutputFile;
+use crate::directory::file::OutputFile;
 use crate::directory::result_directory::NARROW_CHART;
 use crate::studies::RunStudy;
 
 pub(super) use provider::TITLE_OF_MODELS;
 pub(super) use recovery::recovery_chart;
+pub(crate) use sensitivity::sensitivity_name;
 pub use sensitivity::sensitivity_pictures;
 
 /// Renders the charts of `study` as SVG, with the `title` of the charts `ceiling` and `answer`.
@@ -193,6 +194,12 @@ const LEARNING_CHARTS: [(&str, ChartBuilder); 6] = [
     ("traffic", traffic::traffic),
     ("propagation", propagation::propagation),
 ];
+
+/// The names of the charts that [`pictures`] may draw.
+pub(crate) fn chart_names(has_problems: bool) -> impl Iterator<Item = String> {
+    let charts = CHARTS.into_iter().chain(LEARNING_CHARTS.into_iter().filter(move |_| has_problems));
+    charts.map(|(name, _)| name).chain(["ceiling"]).map(str::to_owned)
+}
 
 /// The charts that are drawn as bars if there is only one agent count.
 const AS_BARS: [&str; 5] = ["answer", "latency", "hub_cpu", "resources", "throughput"];

@@ -11,7 +11,7 @@ use ceiling_wording::notation::ceiling_estimate;
 
 use super::{heading_of_search, rendered};
 use crate::data::sensitivity::{Effect, Row, changed, moving};
-use crate::directory::output_directory::OutputFile;
+use crate::directory::file::OutputFile;
 use crate::studies::RunStudy;
 
 /// The most parameters in a chart. The table lists all of them.
@@ -31,7 +31,7 @@ pub fn sensitivity_pictures(
     let mut files: Vec<OutputFile> = Vec::new();
     for sensitivity in sensitivities {
         let Some(chart) = chart(study, sensitivity) else { continue };
-        let mut name = file_name(&study.loaded.scenario.topologies[sensitivity.topology].name);
+        let mut name = sensitivity_name(&study.loaded.scenario.topologies[sensitivity.topology].name);
         // The file systems of macOS and Windows ignore case.
         if files.iter().any(|file| file.name.to_lowercase() == format!("{name}.svg").to_lowercase()) {
             name = format!("{name}_{}", sensitivity.topology);
@@ -42,7 +42,7 @@ pub fn sensitivity_pictures(
 }
 
 /// A file name for a topology, with only letters, digits and underscores.
-fn file_name(topology: &str) -> String {
+pub(crate) fn sensitivity_name(topology: &str) -> String {
     let sanitize = |character: char| if character.is_alphanumeric() { character } else { '_' };
     format!("sensitivity_{}", topology.chars().map(sanitize).collect::<String>())
 }
