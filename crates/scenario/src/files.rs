@@ -6,7 +6,7 @@ use std::sync::Arc;
 use ceiling_core::quantities::with_help;
 use ceiling_core::random::{ColumnReader, PreparedTables};
 use ceiling_model::workload::RecordedRequests;
-use ceiling_model::workload::trace::{TraceError, TraceFormat, TraceReader, TraceSummary};
+use ceiling_model::workload::trace::{Expected, ScannedTrace, TraceError, TraceFormat, TraceReader};
 use ceiling_tables::reopen;
 use ceiling_tables::source::Source;
 
@@ -19,7 +19,7 @@ pub trait ScenarioFiles: ColumnReader {
     /// access is available.
     fn trace(&self, file: &str, format: TraceFormat) -> Option<TraceOpener>;
 
-    /// Reads a whole trace and summarizes it.
+    /// Reads a whole trace. The readers of `open` have the requirements `expected`.
     ///
     /// # Errors
     /// Fails if the trace cannot be read or is invalid.
@@ -27,9 +27,10 @@ pub trait ScenarioFiles: ColumnReader {
         &mut self,
         _file: &str,
         _format: TraceFormat,
+        _expected: &Expected,
         open: &TraceOpener,
-    ) -> Result<TraceSummary, TraceError> {
-        open().and_then(TraceSummary::scan)
+    ) -> Result<Arc<ScannedTrace>, TraceError> {
+        ScannedTrace::read(&**open).map(Arc::new)
     }
 
     /// Reads a table of recorded requests.
@@ -47,8 +48,8 @@ pub(super) struct FileCache {
     /// Keyed by file and column.
     columns: BTreeMap<(String, String), Vec<Option<f64>>>,
     prepared: PreparedTables,
-    /// Keyed by file and format name.
-    traces: BTreeMap<(String, String), TraceSummary>,
+    /// Keyed by file, format and requirements.
+    traces: BTreeMap<(String, TraceFormat, Expected), Arc<ScannedTrace>>,
 }
 
 /// Wraps [`ScenarioFiles`] so that each file is read only once.
@@ -86,15 +87,16 @@ impl ScenarioFiles for CachedFiles<'_> {
         &mut self,
         file: &str,
         format: TraceFormat,
+        expected: &Expected,
         open: &TraceOpener,
-    ) -> Result<TraceSummary, TraceError> {
-        let key = (file.to_owned(), format!("{format:?}"));
-        if let Some(summary) = self.cache.traces.get(&key) {
-            return Ok(*summary);
+    ) -> Result<Arc<ScannedTrace>, TraceError> {
+        let key = (file.to_owned(), format, expected.clone());
+        if let Some(scanned) = self.cache.traces.get(&key) {
+            return Ok(Arc::clone(scanned));
         }
-        let summary = self.files.scan(file, format, open)?;
-        self.cache.traces.insert(key, summary);
-        Ok(summary)
+        let scanned = self.files.scan(file, format, expected, open)?;
+        self.cache.traces.insert(key, Arc::clone(&scanned));
+        Ok(scanned)
     }
 }
 
@@ -271,13 +273,13 @@ impl ScenarioFiles for FilesIn {
         &mut self,
         file: &str,
         _format: TraceFormat,
+        _expected: &Expected,
         open: &TraceOpener,
-    ) -> Result<TraceSummary, TraceError> {
-        let mut rows = open()?;
-        let summary = TraceSummary::scan(rows.by_ref())?;
-        if rows.failed_count() > 0 {
-            self.failures.record(file, rows.failed_count());
+    ) -> Result<Arc<ScannedTrace>, TraceError> {
+        let scanned = ScannedTrace::read(&**open)?;
+        if scanned.failed_count > 0 {
+            self.failures.record(file, scanned.failed_count);
         }
-        Ok(summary)
+        Ok(Arc::new(scanned))
     }
 }

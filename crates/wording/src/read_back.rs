@@ -1,6 +1,7 @@
 //! Words what `ceiling check` has understood, as rows and as JSON. A short run gives only two digits.
 
 use ceiling_core::metrics::{ResourceId, SizeUnit, StatedLoad};
+use ceiling_core::quantities::listed;
 use ceiling_model::swarm::Assignment;
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_numbers::{RateUnit, counted, rough_percent, rounded};
@@ -140,6 +141,7 @@ fn load(scenario: &Scenario, read: &ReadBack, terms: &Terms) -> String {
         }
         StatedLoad::Jobs { count } => format!("{} at once{agents}", counted(count, "job")),
     }];
+    sentences.extend(ignored_columns(&workload.arrivals));
     if let Some(backlog) = workload.backlog {
         sentences.extend(
             (!scenario.is_one_job())
@@ -160,6 +162,15 @@ fn load(scenario: &Scenario, read: &ReadBack, terms: &Terms) -> String {
         )
     }));
     sentences.join(". ") + "."
+}
+
+/// Names the columns of a replayed log, if it has any that are ignored.
+fn ignored_columns(arrivals: &ArrivalPlan) -> Option<String> {
+    let ArrivalPlan::Trace(trace) = arrivals else { return None };
+    let columns = &trace.scanned.columns;
+    let [used, ignored] = [&columns.used, &columns.ignored]
+        .map(|names| listed(&names.iter().map(String::as_str).collect::<Vec<&str>>(), "and"));
+    (!ignored.is_empty()).then(|| format!("The replay uses {used} of the log, and ignores {ignored}"))
 }
 
 fn request(read: &ReadBack, terms: &Terms) -> String {

@@ -10,11 +10,21 @@ use super::input::Input;
 use crate::cli::options::Changes;
 use crate::cli::terminal::output::{eprint, eprint_text};
 
-/// Reports the failed calls that were skipped in a trace, and a long gap before its first arrival.
+/// Reports the failed calls that were skipped in a trace, a long gap before its first arrival, and its ignored columns if
+/// one of them might be the duration.
 pub(in crate::cli) fn note_trace_issues(input: &Input) {
     for (file, count) in &input.calls_failed {
         let calls = if *count == 1 { "failed call" } else { "failed calls" };
         eprint_text(format_args!("note: {file}: skipped {count} {calls}"));
+    }
+    if let ArrivalPlan::Trace(trace) = &input.loaded.base().scenario.workload.arrivals
+        && trace.scanned.summary.work_s_mean.is_none()
+        && let ignored @ [_, ..] = &trace.scanned.columns.ignored[..]
+    {
+        eprint_text(format_args!(
+            "note: the trace has no `work_s`; ignored columns: `{}`",
+            ignored.join("`, `")
+        ));
     }
     if let Some(initial_gap) = initial_gap(input) {
         eprint_text(format_args!("note: the trace has no arrivals in its first {initial_gap}"));

@@ -128,16 +128,33 @@ fn a_truncated_line_is_rejected() {
 }
 
 #[test]
-fn an_out_of_order_row_is_reported_with_its_line() {
-    assert_snapshot!(trace_error(format!("{ROWS}2024-02-28 23:59:00.5000000,3,4\n")), @r#"
+fn an_unsorted_log_with_other_columns_has_the_results_of_the_plain_one() {
+    let scenario = SCENARIO.replace("\"azure_llm\"", "\"csv\"\nrepeat = true\nquantum = \"1 s\"");
+    let output = |text: &str, arguments: &[&str]| {
+        let sandbox = Sandbox::with(format!("duration = \"60 s\"\n{scenario}"));
+        sandbox.write("trace.csv", text);
+        sandbox.ceiling(arguments).stdout
+    };
+    let plain = "arrival_s,work_s\n1780000000,4\n1780000001,6\n1780000009,3\n";
+    let ordinary = "id,work_s,arrival_s\nc,3,1780000009\na,4,1780000000\nb,6,1780000001\n";
+    let run = ["run", "scenario.toml", "--format", "csv"];
+    let expected = output(plain, &run);
+    assert!(expected.contains("task_latency_s_mean"), "{expected}");
+    assert_eq!(output(ordinary, &run), expected);
+    assert!(output(ordinary, &["check", "scenario.toml"]).contains("`id`"));
+}
+
+#[test]
+fn a_placeholder_date_is_reported_with_its_line() {
+    assert_snapshot!(trace_error(format!("{ROWS}1970-01-01 00:00:00,3,4\n")), @r#"
     exit code: 65
-    error: trace.csv, line 5: the arrival `2024-02-28 23:59:00.5000000` is earlier than `2024-02-28 23:59:00.8345446` on line 4
+    error: trace.csv, line 5: the arrival is 19781 days before the rest of the trace
      --> scenario.toml:4:8
       |
     4 | file = "trace.csv"
       |        ^^^^^^^^^^^
       |
-      = help: sort the rows by arrival
+      = help: correct or remove the row; if its time is right, sort the rows by arrival
     "#);
 }
 

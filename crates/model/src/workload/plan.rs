@@ -5,7 +5,7 @@ use std::sync::Arc;
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::random::Sampler;
 
-use super::trace::{TraceError, TraceReader};
+use super::trace::{ScannedTrace, TraceError, TraceReader};
 use super::{Catalog, Epoch, History, Phases, QueriesConfig, Reading, TaskConfig, WorkKinds};
 use crate::swarm::{Gate, HeldResources, RecordConfig, SessionConfig, Source, StepSet, WorkflowGraph};
 
@@ -107,6 +107,8 @@ pub enum OpenRate {
 pub struct TracePlan {
     /// Opens the trace from its start. Each run has its own reader.
     pub open: Arc<dyn Fn() -> Result<TraceReader, TraceError> + Send + Sync>,
+    /// The statistics and the columns of the trace.
+    pub scanned: Arc<ScannedTrace>,
     /// The number of agents that the recorded rate corresponds to. With N agents, the replay is N ÷ `recorded_for`
     /// times as fast. With `None`, the rate does not depend on N.
     pub recorded_for: Option<f64>,

@@ -6,9 +6,10 @@ use std::sync::Arc;
 use ceiling_core::kernel::{SimDuration, SimTime};
 use ceiling_core::quantities::{Number, Positive, Rate};
 use ceiling_core::random::{Distribution, Sampler};
-use ceiling_model::workload::trace::{TraceError, TraceReader, TraceSummary};
+use ceiling_model::workload::trace::{Expected, ScannedTrace, TraceError, TraceReader, TraceSummary};
 use ceiling_model::workload::{ArrivalPlan, Backlog, OpenRate, Phase, Phases, TokenConfig, TracePlan};
 
+use super::logged_work::states_work;
 use super::samplers::with_samplers;
 use super::workload::token_config;
 use crate::document::{Findings, Mistake};
@@ -62,17 +63,9 @@ pub(crate) fn backlog(scenario: &ScenarioFile, findings: &mut Findings) -> Optio
 }
 
 /// The backlog that a log is if all its jobs arrive at once.
-pub(crate) fn backlog_of_log(
-    scenario: &ScenarioFile,
-    arrivals: &ArrivalPlan,
-    files: &mut dyn ScenarioFiles,
-) -> Option<Backlog> {
-    let (ArrivalsFile::Trace(file), ArrivalPlan::Trace(trace)) = (&scenario.workload.arrivals, arrivals)
-    else {
-        return None;
-    };
-    let name = file.file.as_ref().filter(|_| trace.period.is_zero())?;
-    let row_count = files.scan(name, file.format, &trace.open).ok()?.row_count;
+pub(crate) fn backlog_of_log(arrivals: &ArrivalPlan) -> Option<Backlog> {
+    let ArrivalPlan::Trace(trace) = arrivals else { return None };
+    let row_count = trace.period.is_zero().then_some(trace.scanned.summary.row_count)?;
     Some(Backlog { job_count: u32::try_from(row_count).unwrap_or(u32::MAX), deadline: None })
 }
 
@@ -255,9 +248,11 @@ fn trace_arrivals(
         findings.report(Mistake::new("cannot read the trace: file access is not available").at(at));
         return None;
     };
-    let open = expecting(open, scenario);
-    let scanned = files.scan(name, file.format, &open);
-    let summary = scanned.map_err(|error| findings.report(trace_error(&error, &at))).ok()?;
+    let expected = expected(scenario);
+    let open = expecting(open, expected.clone());
+    let scanned = files.scan(name, file.format, &expected, &open);
+    let scanned = scanned.map_err(|error| findings.report(trace_error(&error, &at))).ok()?;
+    let summary = scanned.summary;
     // A repetition starts one mean interarrival time after the last arrival.
     let gap = summary.rate_hz.map_or(SimDuration::ZERO, |hz| SimDuration::from_s(1.0 / hz));
     // It also waits at least one `quantum`, over which the last arrivals are spread.
@@ -268,7 +263,8 @@ fn trace_arrivals(
         return None;
     }
     let mut plan = TracePlan {
-        open,
+        open: in_order(open, Arc::clone(&scanned)),
+        scanned,
         recorded_for: file.recorded_for.map(Positive::get),
         speed: file.speed.get(),
         is_repeated: file.repeat,
@@ -299,11 +295,26 @@ fn first_arrival_limit(scenario: &ScenarioFile, plan: &TracePlan, span: SimDurat
     }
 }
 
-/// Wraps `open` so that its reader accepts the scenario's kinds of work.
-fn expecting(open: TraceOpener, scenario: &ScenarioFile) -> TraceOpener {
-    let kinds: Arc<[String]> = scenario.workload.kind.iter().map(|kind| kind.name.clone()).collect();
-    let needs_work = scenario.workload.workflow.is_none() && kinds.is_empty() && scenario.body.is_empty();
-    Arc::new(move || open().map(|reader| reader.expecting(Arc::clone(&kinds), needs_work)))
+/// What the scenario needs from the rows of its trace.
+fn expected(scenario: &ScenarioFile) -> Expected {
+    let workload = &scenario.workload;
+    let needs_work = workload.workflow.is_none() && workload.kind.is_empty() && scenario.body.is_empty();
+    Expected {
+        kinds: workload.kind.iter().map(|kind| kind.name.clone()).collect(),
+        needs_work,
+        states_work: !needs_work && states_work(scenario),
+        counts_tokens: scenario.provider.is_some() || !scenario.model.is_empty() || workload.prices.is_some(),
+    }
+}
+
+/// Wraps `open` so that its reader checks the rows against `expected`.
+fn expecting(open: TraceOpener, expected: Expected) -> TraceOpener {
+    Arc::new(move || open().map(|reader| reader.expecting(expected.clone())))
+}
+
+/// Wraps `open` so that the rows come in order of arrival.
+fn in_order(open: TraceOpener, scanned: Arc<ScannedTrace>) -> TraceOpener {
+    Arc::new(move || scanned.sorted().map_or_else(|| open(), Ok))
 }
 
 /// Wraps `open` so that the first row arrives at time zero.

@@ -23,8 +23,7 @@ pub(super) fn logged_steps(
     findings: &mut Findings,
     files: &mut dyn ScenarioFiles,
 ) -> Option<StepSet> {
-    let (ArrivalsFile::Trace(written), ArrivalPlan::Trace(trace)) = (&file.workload.arrivals, &plan.arrivals)
-    else {
+    let ArrivalPlan::Trace(trace) = &plan.arrivals else {
         return None;
     };
     if !trace.has_work || file.recording.is_some() || (step_indices.is_empty() && file.body.is_empty()) {
@@ -37,8 +36,7 @@ pub(super) fn logged_steps(
         }
         return None;
     };
-    let summary = files.scan(written.file.as_ref()?, written.format, &trace.open).ok()?;
-    let config = mean_config(&summary, trace.solve_s_mean, &plan.task, findings, files);
+    let config = mean_config(&trace.scanned.summary, trace.solve_s_mean, &plan.task, findings, files);
     let numbers = (0..).zip(step_indices).filter(|(_, own)| **own == index).map(|(number, _)| number);
     let steps = numbers.fold(StepSet::EMPTY, StepSet::with);
     for configs in plan.kinds.0.iter_mut().map(|kind| &mut kind.steps).chain([&mut plan.steps]) {
@@ -54,6 +52,21 @@ pub(crate) fn is_work_of_log_ignored(file: &ScenarioFile) -> bool {
         && (file.workload.workflow.is_some() || !file.body.is_empty())
         && file.recording.is_none()
         && open_steps(file).is_empty()
+}
+
+/// Whether the scenario states all work, so that a log may give only arrivals.
+pub(super) fn states_work(file: &ScenarioFile) -> bool {
+    let workload = &file.workload;
+    if workload.workflow.is_some() || file.has_bodies() {
+        return file.recording.is_some() || open_steps(file).is_empty();
+    }
+    workload.task.solve.is_some()
+        || workload.tokens.input.is_some()
+        || workload.tokens.output.is_some()
+        || workload
+            .kind
+            .iter()
+            .all(|kind| kind.solve.is_some() || kind.input.is_some() || kind.output.is_some())
 }
 
 /// The indices of the steps of agents that state no work, and inherit none from the workload.

@@ -51,7 +51,7 @@ pub(crate) fn workload(
     let records = records(scenario, findings);
     let arrivals = arrivals?;
     let plan = WorkloadPlan {
-        backlog: backlog.or_else(|| backlog_of_log(scenario, &arrivals, files)),
+        backlog: backlog.or_else(|| backlog_of_log(&arrivals)),
         arrivals,
         sessions: None,
         phases,

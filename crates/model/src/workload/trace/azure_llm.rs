@@ -43,6 +43,15 @@ impl RowSyntax for AzureLlm {
         let instant_ns = Date::parse_exact(stamp.text).ok_or_else(|| stamp.broken_stamp())?.ns;
         let tokens = Some((input.tokens()?, output.tokens()?));
         let (line, stamp) = (lines.line(), stamp.text);
-        Ok(Some(Fields { line, stamp, instant_ns, tokens, work: None, problem: None, signature: None }))
+        Ok(Some(Fields {
+            line,
+            stamp,
+            instant_ns,
+            tokens,
+            work: None,
+            problem: None,
+            signature: None,
+            blocks: &[],
+        }))
     }
 }

@@ -60,6 +60,7 @@ impl RowSyntax for Burstgpt {
             work: None,
             problem: None,
             signature: None,
+            blocks: &[],
         }))
     }
 

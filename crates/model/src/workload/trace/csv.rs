@@ -9,39 +9,16 @@
 //! defines the work, a row needs `work_s` (or `work`) in seconds, or `input_tokens` and `output_tokens`, or all three.
 //! `problem` and `kind` are optional.
 //!
-//! Columns may come in any order, and unnamed columns are ignored. An unknown column is an error, because a misspelled
-//! `problem` would otherwise be silently ignored.
+//! Columns may come in any order, and among others.
 
 use ceiling_core::kernel::SimDuration;
-use ceiling_core::quantities::closest;
-use ceiling_tables::{Lines, Table, excerpt, is_same_name, readings};
+use ceiling_tables::{Lines, Table, readings};
 
 use super::arrival_unit::ArrivalUnit;
 use super::columns::{Field, open_table};
+use super::csv_names::{Column, ColumnUse, Positions};
 use super::error::TraceDefect;
 use super::format::{Expected, Fields, Origin, RowSyntax};
-
-/// The meaning of a column.
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum Column {
-    Arrival,
-    Work,
-    Problem,
-    InputTokens,
-    OutputTokens,
-    Kind,
-}
-
-/// The names that a header may use.
-const COLUMNS: [(&str, Column); 7] = [
-    ("arrival_s", Column::Arrival),
-    ("work_s", Column::Work),
-    ("work", Column::Work),
-    ("problem", Column::Problem),
-    ("input_tokens", Column::InputTokens),
-    ("output_tokens", Column::OutputTokens),
-    ("kind", Column::Kind),
-];
 
 /// The largest problem ID. `u64::MAX` is reserved for "no problem".
 const PROBLEM_MAX: u64 = u64::MAX - 1;
@@ -49,8 +26,7 @@ const PROBLEM_MAX: u64 = u64::MAX - 1;
 /// The positions of the columns, and the unit of arrivals.
 pub(super) struct Csv {
     table: Table,
-    /// Indexed by [`Column`].
-    positions: [Option<usize>; 6],
+    positions: Positions,
     /// Unknown before the first row.
     arrival_unit: Option<ArrivalUnit>,
     expected: Expected,
@@ -68,10 +44,11 @@ impl RowSyntax for Csv {
     }
 
     fn open(lines: &mut Lines<'static>) -> Result<Option<Self>, TraceDefect> {
-        let named = |names: &[String]| (0..names.len()).filter(|index| !names[*index].is_empty()).collect();
-        let numbers_of = |names: &[String]| has_arrivals(names).then(|| named(names));
+        let known =
+            |names: &[String]| (0..names.len()).filter(|at| Column::named(&names[*at]).is_some()).collect();
+        let numbers_of = |names: &[String]| has_arrivals(names).then(|| known(names));
         let Some(table) = open_table(lines, numbers_of)? else { return Ok(None) };
-        let positions = positions(table.names())?;
+        let positions = Positions::find(table.names())?;
         Ok(Some(Csv { table, positions, arrival_unit: None, expected: Expected::default(), kind: None }))
     }
 
@@ -83,18 +60,21 @@ impl RowSyntax for Csv {
         self.kind
     }
 
+    fn columns(&self) -> ColumnUse {
+        ColumnUse::of(self.table.names(), &self.expected)
+    }
+
     fn read<'row>(
         &'row mut self,
         lines: &'row mut Lines<'static>,
     ) -> Result<Option<Fields<'row>>, TraceDefect> {
-        let has_work = [Column::Work, Column::InputTokens].map(|column| self.positions[column as usize]);
-        if self.expected.needs_work && has_work == [None; 2] {
-            return Err(TraceDefect::MissingColumn { column: "work_s" });
+        if self.arrival_unit.is_none() {
+            self.positions.check(self.table.names(), &self.expected)?;
         }
         if !self.table.advance(lines)? {
             return Ok(None);
         }
-        let field = |name, column: Column| Field::of(&self.table, name, self.positions[column as usize]);
+        let field = |name, column: Column| Field::of(&self.table, name, self.positions.of(column));
         let arrival = field("arrival_s", Column::Arrival);
         let instant_ns =
             self.arrival_unit.get_or_insert_with(|| ArrivalUnit::of(arrival.text)).instant_ns(arrival)?;
@@ -111,36 +91,10 @@ impl RowSyntax for Csv {
         }
         self.kind = self.expected.kind_named(field("kind", Column::Kind).text)?;
         let (line, stamp) = (lines.line(), arrival.text);
-        Ok(Some(Fields { line, stamp, instant_ns, tokens, work, problem, signature: None }))
+        Ok(Some(Fields { line, stamp, instant_ns, tokens, work, problem, signature: None, blocks: &[] }))
     }
 }
 
 fn has_arrivals(names: &[String]) -> bool {
-    names.iter().any(|name| is_same_name(name, "arrival_s"))
-}
-
-/// The positions of the columns. Fails if a required one is missing.
-fn positions(names: &[String]) -> Result<[Option<usize>; 6], TraceDefect> {
-    let mut positions = [None; 6];
-    for (index, name) in names.iter().enumerate().filter(|(_, name)| !name.is_empty()) {
-        let position = &mut positions[column_named(name)? as usize];
-        if position.replace(index).is_some() {
-            return Err(TraceDefect::RepeatedColumn { column: excerpt(name) });
-        }
-    }
-    let has = |column: Column| positions[column as usize].is_some();
-    match (has(Column::InputTokens), has(Column::OutputTokens)) {
-        (true, false) => Err(TraceDefect::MissingColumn { column: "output_tokens" }),
-        (false, true) => Err(TraceDefect::MissingColumn { column: "input_tokens" }),
-        _ => Ok(positions),
-    }
-}
-
-/// The meaning of the column `name`.
-fn column_named(name: &str) -> Result<Column, TraceDefect> {
-    let known = COLUMNS.iter().find(|(known, _)| is_same_name(name, known));
-    known.map(|(_, column)| *column).ok_or_else(|| TraceDefect::UnknownColumn {
-        column: excerpt(name),
-        nearest: closest(name, COLUMNS.iter().map(|(known, _)| *known)),
-    })
+    names.iter().any(|name| Column::named(name) == Some(Column::Arrival))
 }

@@ -50,13 +50,13 @@ pub enum TraceDefect {
         /// The format that the first line matches, if any.
         looks_like: Option<TraceFormat>,
     },
-    /// The header has an unknown column.
+    /// The header has an unknown column that probably stands for a missing one.
     #[error("unknown column `{column}`")]
     UnknownColumn {
         /// The name in the header.
         column: String,
         /// The name that was probably meant.
-        nearest: Option<&'static str>,
+        nearest: &'static str,
     },
     /// The header names a column twice, perhaps under two names.
     #[error("the column `{column}` appears twice")]
@@ -208,6 +208,20 @@ pub enum TraceDefect {
         /// The previous row's arrival as written.
         stamp_before: String,
     },
+    /// An arrival that is far from most others, in a file that is not sorted.
+    #[error("the arrival is {gap} {side} the rest of the trace")]
+    Outlier {
+        /// The distance, with its unit.
+        gap: String,
+        /// `before` or `after`.
+        side: &'static str,
+    },
+    /// Times of day that pass midnight.
+    #[error("the arrivals jump by almost a day, like a time of day at midnight")]
+    WrappedClock,
+    /// Local times at the end of daylight saving time.
+    #[error("the arrivals go back by an hour, like a local time when daylight saving time ends")]
+    RepeatedHour,
     /// Bytes that are not UTF-8.
     #[error("byte {byte} of the line is not valid UTF-8")]
     NotUtf8 {
@@ -259,9 +273,11 @@ impl TraceDefect {
                 "convert the JSON array to one object per line: `jq -c '.[]' FILE > NEW_FILE`".to_owned()
             }
             TraceDefect::DoubtfulNumber { doubt, .. } => doubt.help(),
-            TraceDefect::UnknownColumn { nearest: Some(near), .. } => format!("did you mean `{near}`?"),
-            TraceDefect::UnknownColumn { .. } => {
-                format!("remove the column; the header of a `csv` trace is {}", TraceFormat::Csv.first_line())
+            TraceDefect::UnknownColumn { nearest, .. } => {
+                let unit = if nearest.ends_with("_s") { ", and give it in seconds" } else { "" };
+                format!(
+                    "did you mean `{nearest}`? rename the column{unit}; if it is something else, remove it"
+                )
             }
             TraceDefect::MissingKey { .. } | TraceDefect::BrokenJson { .. } => {
                 format!("a row looks like {}", TraceFormat::Mooncake.first_line())
@@ -305,6 +321,12 @@ impl TraceDefect {
             }
             TraceDefect::NothingToDo => "fill in `work_s`, or `input_tokens` and `output_tokens`",
             TraceDefect::OutOfOrder { .. } => "sort the rows by arrival",
+            TraceDefect::Outlier { .. } => {
+                "correct or remove the row; if its time is right, sort the rows by arrival"
+            }
+            TraceDefect::WrappedClock | TraceDefect::RepeatedHour => {
+                "write Unix times, or full dates in UTC; if the times are right, sort the rows by arrival"
+            }
             TraceDefect::NotUtf8 { .. } => "save the file as UTF-8 text",
             TraceDefect::LineTooLong { .. } => "check that the file is a trace with one row per line",
             _ => "correct the field or remove the row",

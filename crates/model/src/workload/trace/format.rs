@@ -2,14 +2,14 @@
 
 use std::sync::Arc;
 
-use ceiling_core::kernel::SimDuration;
+use ceiling_core::kernel::{SimDuration, SimTime};
 use ceiling_outcome::Signature;
 use ceiling_tables::{Lines, excerpt};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::error::TraceDefect;
-use super::{azure_llm, burstgpt, csv, mooncake};
+use super::{ColumnUse, TraceRow, azure_llm, burstgpt, csv, mooncake};
 
 /// Generates [`TraceFormat`] and the enum of their readers from one line per format.
 macro_rules! formats {
@@ -69,6 +69,10 @@ macro_rules! formats {
                 match self { $(Syntax::$format(syntax) => syntax.failed_count(),)+ }
             }
 
+            pub(super) fn columns(&self) -> ColumnUse {
+                match self { $(Syntax::$format(syntax) => syntax.columns(),)+ }
+            }
+
             pub(super) fn expect(&mut self, expected: Expected) {
                 match self { $(Syntax::$format(syntax) => syntax.expect(expected),)+ }
             }
@@ -104,17 +108,21 @@ pub(super) enum Origin {
 }
 
 /// A scenario's requirements for the rows of its trace.
-#[derive(Clone, Debug)]
-pub(super) struct Expected {
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Expected {
     /// The names of the scenario's kinds of work.
-    pub(super) kinds: Arc<[String]>,
+    pub kinds: Arc<[String]>,
     /// Whether each row must give a work duration or token counts.
-    pub(super) needs_work: bool,
+    pub needs_work: bool,
+    /// Whether the scenario states the work of a row that has none. Otherwise a default applies.
+    pub states_work: bool,
+    /// Whether a quota or a price may depend on the tokens of a row.
+    pub counts_tokens: bool,
 }
 
 impl Default for Expected {
     fn default() -> Self {
-        Expected { kinds: Arc::new([]), needs_work: true }
+        Expected { kinds: Arc::new([]), needs_work: true, states_work: false, counts_tokens: false }
     }
 }
 
@@ -143,6 +151,15 @@ pub(super) struct Fields<'row> {
     pub(super) work: Option<SimDuration>,
     pub(super) problem: Option<u64>,
     pub(super) signature: Option<Signature>,
+    /// The blocks of the prompt, if the format lists them. `tokens` includes those that are cached.
+    pub(super) blocks: &'row [u64],
+}
+
+impl Fields<'_> {
+    pub(super) fn row(&self, arrival: SimTime) -> TraceRow {
+        let Fields { line, tokens, work, problem, signature, .. } = *self;
+        TraceRow { arrival, tokens, work, problem, signature, line }
+    }
 }
 
 /// The reader of a format.
@@ -170,6 +187,11 @@ pub(super) trait RowSyntax: Sized {
     /// The number of failed calls skipped so far.
     fn failed_count(&self) -> u64 {
         0
+    }
+
+    /// The columns that are used and ignored, if the user chooses them.
+    fn columns(&self) -> ColumnUse {
+        ColumnUse::default()
     }
 
     /// Sets the scenario's requirements for rows.

@@ -1,21 +1,26 @@
-//! Reads recorded workloads row by row, in constant memory.
+//! Reads recorded workloads row by row.
 //!
-//! A row has a task's arrival time and its cost in seconds or tokens. Rows are streamed through one reused line buffer,
-//! so even a week of arrivals is never held in memory. Each [`TraceFormat`] has its own module and one line in
-//! `format.rs`. This module has the parts that all formats share: the check of the arrival order, and errors with line
-//! numbers.
+//! A row has a task's arrival time and its cost in seconds or tokens. A sorted file is streamed through one reused line
+//! buffer, so even a week of arrivals is never held in memory. [`ScannedTrace`] sorts any other file once, and all runs
+//! share its rows. Each [`TraceFormat`] has its own module and one line in `format.rs`.
 
 mod arrival_unit;
 mod azure_llm;
 mod burstgpt;
+mod clock_faults;
 mod columns;
 mod csv;
+mod csv_names;
 mod error;
 mod format;
 mod mooncake;
 mod number;
 mod order;
+mod prefix_cache;
+mod scan;
+mod sorted;
 mod spread;
+mod stream;
 mod summary;
 
 #[cfg(test)]
@@ -23,19 +28,20 @@ mod tests;
 
 use std::io::BufRead;
 use std::path::Path;
-use std::sync::Arc;
 
 use ceiling_core::kernel::{SimDuration, SimTime};
 use ceiling_outcome::Signature;
 use ceiling_tables::source::decompressed;
 use ceiling_tables::{Lines, reopen};
+pub use csv_names::ColumnUse;
 pub use error::{TraceDefect, TraceError};
-pub use format::TraceFormat;
+pub use format::{Expected, TraceFormat};
+pub use scan::ScannedTrace;
 pub use spread::Spread;
 pub use summary::TraceSummary;
 
-use self::format::{Expected, Fields, Origin, Syntax};
-use self::order::Order;
+use self::sorted::SortedRows;
+use self::stream::Stream;
 
 /// One recorded task. Unless the scenario defines the work, at least one of `tokens` and `work` is set.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -54,14 +60,18 @@ pub struct TraceRow {
     pub line: u64,
 }
 
-/// Reads a trace: an iterator over its rows that ends at the last row or at the first error.
+/// Reads a trace: an iterator over its rows that ends at the last row or at the first error. In a file, a row that is out
+/// of order is an error; [`ScannedTrace::sorted`] has the reader for such a file.
 pub struct TraceReader {
     name: String,
     format: TraceFormat,
-    syntax: Syntax,
-    lines: Lines<'static>,
-    order: Order,
-    is_finished: bool,
+    rows: Rows,
+}
+
+/// Where the rows of a [`TraceReader`] come from.
+enum Rows {
+    File(Box<Stream>),
+    Sorted(SortedRows),
 }
 
 impl TraceReader {
@@ -88,16 +98,13 @@ impl TraceReader {
         format: TraceFormat,
     ) -> Result<TraceReader, TraceError> {
         let name = name.into();
-        let mut lines = match decompressed(reader) {
+        let lines = match decompressed(reader) {
             Ok(source) => Lines::new(source),
             Err(error) => return Err(TraceError { name, line: 0, defect: error.into() }),
         };
-        match Syntax::open(format, &mut lines) {
-            Ok(syntax) => {
-                let order = Order::new(format.origin());
-                Ok(TraceReader { name, format, syntax, lines, order, is_finished: false })
-            }
-            Err(defect) => Err(TraceError { name, line: lines.line(), defect }),
+        match Stream::open(format, lines) {
+            Ok(stream) => Ok(TraceReader { name, format, rows: Rows::File(Box::new(stream)) }),
+            Err((line, defect)) => Err(TraceError { name, line, defect }),
         }
     }
 
@@ -112,39 +119,28 @@ impl TraceReader {
     }
 
     /// Shifts all arrivals so that the first row is at zero. Must be called before any row is read.
-    pub fn counted_from_first_row(self) -> Self {
-        TraceReader { order: Order::new(Origin::FirstRow), ..self }
-    }
-
-    /// Sets the names that the `kind` column may contain, and whether each row must give a work duration or token
-    /// counts.
-    pub fn expecting(mut self, kinds: Arc<[String]>, needs_work: bool) -> Self {
-        self.syntax.expect(Expected { kinds, needs_work });
+    pub fn counted_from_first_row(mut self) -> Self {
+        match &mut self.rows {
+            Rows::File(stream) => stream.count_from_first_row(),
+            Rows::Sorted(rows) => rows.count_from_first_row(),
+        }
         self
     }
 
-    /// The most recent row's kind of work, as an index into the `kinds` passed to [`TraceReader::expecting`].
+    /// Sets the scenario's requirements for the rows of a file.
+    pub fn expecting(mut self, expected: Expected) -> Self {
+        if let Rows::File(stream) = &mut self.rows {
+            stream.syntax.expect(expected);
+        }
+        self
+    }
+
+    /// The most recent row's kind of work, as an index into [`Expected::kinds`].
     pub fn kind(&self) -> Option<u8> {
-        self.syntax.kind()
-    }
-
-    /// The number of failed calls so far. They are skipped and create no tasks.
-    pub fn failed_count(&self) -> u64 {
-        self.syntax.failed_count()
-    }
-
-    /// The next row, `None` after the last.
-    fn read_row(&mut self) -> Result<Option<TraceRow>, TraceDefect> {
-        let Some(fields) = self.syntax.read(&mut self.lines)? else {
-            return match self.syntax.failed_count() {
-                _ if !self.order.is_empty() => Ok(None),
-                0 => Err(TraceDefect::NoRows),
-                _ => Err(TraceDefect::OnlyFailures),
-            };
-        };
-        let arrival = self.order.admit(&fields)?;
-        let Fields { line, tokens, work, problem, signature, .. } = fields;
-        Ok(Some(TraceRow { arrival, tokens, work, problem, signature, line }))
+        match &self.rows {
+            Rows::File(stream) => stream.syntax.kind(),
+            Rows::Sorted(rows) => rows.kind(),
+        }
     }
 }
 
@@ -152,12 +148,17 @@ impl Iterator for TraceReader {
     type Item = Result<TraceRow, TraceError>;
 
     fn next(&mut self) -> Option<Self::Item> {
-        if self.is_finished {
-            return None;
+        match &mut self.rows {
+            Rows::File(stream) => {
+                let row = stream.next_row();
+                row.map_err(|defect| TraceError {
+                    name: self.name.clone(),
+                    line: stream.lines.line(),
+                    defect,
+                })
+                .transpose()
+            }
+            Rows::Sorted(rows) => rows.next().map(Ok),
         }
-        let row = self.read_row();
-        self.is_finished = !matches!(row, Ok(Some(_)));
-        let line = self.lines.line();
-        row.map_err(|defect| TraceError { name: self.name.clone(), line, defect }).transpose()
     }
 }

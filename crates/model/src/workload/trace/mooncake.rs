@@ -16,8 +16,7 @@
 //! subtracts the leading blocks that occurred in an earlier row. This models the shared prefix cache of the recorded
 //! service. The cache is assumed to be unlimited, because the trace does not record evictions.
 //!
-//! The problem ID and signature are computed while the block IDs are parsed, so rows need no allocation; only the set
-//! of IDs seen so far is stored. Keys are compared as written, so a key with an escape sequence is not recognized.
+//! Keys are compared as written, so a key with an escape sequence is not recognized.
 
 mod blocks;
 #[cfg(test)]
@@ -27,7 +26,7 @@ mod whole_number;
 use std::fmt;
 use std::iter;
 
-use blocks::{BlockList, BlockSummary, Cache};
+use blocks::{BlockList, BlockSummary};
 use ceiling_tables::{Lines, excerpt};
 use serde::de::{DeserializeSeed, Deserializer, Error, IgnoredAny, MapAccess, Visitor};
 use whole_number::WholeNumber;
@@ -36,8 +35,8 @@ use super::error::TraceDefect;
 use super::format::{Fields, Origin, RowSyntax};
 use super::number::{digits_of, whole};
 
-/// The reader, with the prefix cache of all rows so far.
-pub(super) struct Mooncake(Cache);
+/// The reader, with the blocks of the current row.
+pub(super) struct Mooncake(Vec<u64>);
 
 /// The numeric keys, each with its maximum value.
 const NUMBERS: [(&str, u64); 3] =
@@ -63,7 +62,7 @@ impl RowSyntax for Mooncake {
         lines.advance()?;
         let is_match = Self::matches_first_line(text(lines)?);
         lines.unread();
-        Ok(is_match.then(|| Mooncake(Cache::default())))
+        Ok(is_match.then(|| Mooncake(Vec::new())))
     }
 
     fn read<'row>(
@@ -100,27 +99,16 @@ struct Row<'line> {
     blocks: Option<BlockSummary>,
     /// The key whose value is being parsed, and the rest of the line from the start of that value.
     reading: Option<(&'static str, &'line str)>,
-    /// How many blocks have been read.
-    block_count: usize,
-    /// The blocks of earlier rows.
-    cache: &'line mut Cache,
+    block_ids: &'line mut Vec<u64>,
     /// The error, if the line is valid JSON but not a valid row.
     defect: Option<TraceDefect>,
 }
 
 impl<'line> Row<'line> {
-    fn new(text: &'line str, cache: &'line mut Cache) -> Self {
+    fn new(text: &'line str, block_ids: &'line mut Vec<u64>) -> Self {
+        block_ids.clear();
         let numbers = [None; 3];
-        Row {
-            line: text,
-            stamp: "",
-            numbers,
-            blocks: None,
-            reading: None,
-            block_count: 0,
-            cache,
-            defect: None,
-        }
+        Row { line: text, stamp: "", numbers, blocks: None, reading: None, block_ids, defect: None }
     }
 
     /// The values of the row, once its line is read.
@@ -131,9 +119,18 @@ impl<'line> Row<'line> {
         let (input_length, output_length) = (number(1)?, number(2)?);
         let blocks = self.blocks.ok_or_else(|| missing(BLOCKS))?;
         // The casts are safe, because `read_value` checked the limits.
-        let tokens = Some((input_length.saturating_sub(blocks.cached_tokens) as u32, output_length as u32));
+        let tokens = Some((input_length as u32, output_length as u32));
         let (problem, signature) = (Some(blocks.problem), Some(blocks.signature));
-        Ok(Fields { line, stamp: self.stamp, instant_ns, tokens, work: None, problem, signature })
+        Ok(Fields {
+            line,
+            stamp: self.stamp,
+            instant_ns,
+            tokens,
+            work: None,
+            problem,
+            signature,
+            blocks: self.block_ids,
+        })
     }
 
     /// Reads the value of the key `name`, which is a slice of the line.
@@ -151,9 +148,9 @@ impl<'line> Row<'line> {
             }
         } else if name == BLOCKS {
             self.begin(BLOCKS, name, self.blocks.is_some())?;
-            let list = BlockList { count: &mut self.block_count, cache: self.cache };
+            let list = BlockList(self.block_ids);
             self.blocks = Some(map.next_value_seed(list)?);
-            if self.block_count == 0 {
+            if self.block_ids.is_empty() {
                 return Err(self.reject(TraceDefect::EmptyList { column: BLOCKS }));
             }
         } else {
@@ -194,7 +191,7 @@ impl<'line> Row<'line> {
         if error.is_eof() {
             return TraceDefect::OpenObject { text: tail(self.line) };
         }
-        let in_value = self.reading.and_then(|(key, value)| value_defect(key, value, self.block_count));
+        let in_value = self.reading.and_then(|(key, value)| value_defect(key, value, self.block_ids.len()));
         in_value.unwrap_or_else(|| {
             let byte = error.column().clamp(1, self.line.len());
             let text = excerpt(&self.line[self.line.floor_char_boundary(byte - 1)..]);

@@ -49,14 +49,14 @@ impl Spread {
         }
     }
 
-    /// The most recent row's kind of work, as an index into the `kinds` passed to [`TraceReader::expecting`].
+    /// The most recent row's kind of work, as an index into [`Expected::kinds`](super::Expected::kinds).
     pub fn kind(&self) -> Option<u8> {
         self.kind
     }
 
     /// Whether the first pending row is the next in order: no unread row can arrive before it.
     fn is_first_due(&self) -> bool {
-        // An unread row with the same arrival comes after it, since its line is later.
+        // An unread row with the same arrival comes after it, since it is read later.
         let is_reached = |first: &Reverse<PendingRow>| first.0.0.arrival <= self.read_until;
         self.is_exhausted || self.pending.peek().is_some_and(is_reached)
     }
@@ -68,7 +68,11 @@ impl Spread {
                 self.read_until = row.arrival;
                 let arrival = (row.arrival + self.delay()).min(SimTime::MAX);
                 self.row_count += 1;
-                self.pending.push(Reverse(PendingRow(TraceRow { arrival, ..row }, self.rows.kind())));
+                self.pending.push(Reverse(PendingRow(
+                    TraceRow { arrival, ..row },
+                    self.rows.kind(),
+                    self.row_count,
+                )));
             }
             end => {
                 self.error = end.and_then(Result::err);
@@ -92,7 +96,7 @@ impl Iterator for Spread {
             self.read_next();
         }
         match self.pending.pop() {
-            Some(Reverse(PendingRow(row, kind))) => {
+            Some(Reverse(PendingRow(row, kind, _))) => {
                 self.kind = kind;
                 Some(Ok(row))
             }
@@ -101,12 +105,12 @@ impl Iterator for Spread {
     }
 }
 
-/// A row with its new arrival, and its kind. Sorted by arrival, then by line.
-struct PendingRow(TraceRow, Option<u8>);
+/// A row with its new arrival, its kind and its number. Sorted by arrival, then by number.
+struct PendingRow(TraceRow, Option<u8>, u64);
 
 impl PendingRow {
     fn sort_key(&self) -> (SimTime, u64) {
-        (self.0.arrival, self.0.line)
+        (self.0.arrival, self.2)
     }
 }
 

@@ -17,7 +17,12 @@ fn reader(bytes: &[u8], format: TraceFormat) -> Result<TraceReader, TraceError> 
 }
 
 fn rows(bytes: impl AsRef<[u8]>, format: TraceFormat) -> Result<Vec<TraceRow>, TraceError> {
-    reader(bytes.as_ref(), format)?.collect()
+    rows_for(bytes.as_ref(), format, &Expected::default())
+}
+
+fn rows_for(bytes: &[u8], format: TraceFormat, expected: &Expected) -> Result<Vec<TraceRow>, TraceError> {
+    let open = || Ok(reader(bytes, format)?.expecting(expected.clone()));
+    ScannedTrace::read(&open)?.sorted().map_or_else(open, Ok)?.collect()
 }
 
 /// The error message and hint for reading `bytes`.
@@ -103,10 +108,6 @@ fn invalid_json_rows_report_their_line() {
     let cases = [
         (MOONCAKE.replace("3001", "-1").into_bytes(), "t, line 3: `-1` in column `timestamp` is negative"),
         (
-            format!("{MOONCAKE}\n{MOONCAKE}").into_bytes(),
-            "t, line 4: the arrival `0` is earlier than `3001` on line 3 | sort the rows by arrival",
-        ),
-        (
             MOONCAKE[..MOONCAKE.len() - 1].into(),
             "t, line 3: the trace ends in the middle of this JSON object",
         ),
@@ -169,7 +170,6 @@ fn invalid_headers_are_rejected() {
         ("arrival_s,work_s\n", "t, line 1: the trace has a header but no rows"),
         ("0,1\n", "t, line 1: expected a trace that begins"),
         ("arrival_s,wrok_s\n0,1\n", "t, line 1: unknown column `wrok_s` | did you mean `work_s`?"),
-        ("arrival_s,colour\n0,1\n", "t, line 1: unknown column `colour` | remove the column"),
         ("arrival_s,work,work_s\n0,1,1\n", "t, line 1: the column `work_s` appears twice"),
         ("arrival_s,problem\n0,1\n", "t, line 1: the column `work_s` is missing"),
         ("arrival_s,input_tokens\n0,1\n", "t, line 1: the column `output_tokens` is missing"),
@@ -199,11 +199,118 @@ fn invalid_rows_are_rejected() {
     }
 }
 
+/// A `csv` trace with these arrivals, in which a row's work follows from its arrival.
+fn arrivals(seconds: impl IntoIterator<Item = u64>) -> String {
+    seconds.into_iter().fold("arrival_s,work_s\n".to_owned(), |text, at| text + &format!("{at},{}\n", at % 7))
+}
+
+#[track_caller]
+fn without_lines(text: &str, format: TraceFormat) -> Vec<TraceRow> {
+    rows(text, format).unwrap().into_iter().map(|row| TraceRow { line: 0, ..row }).collect()
+}
+
 #[test]
-fn an_out_of_order_row_reports_both_lines_and_timestamps() {
-    let text = "arrival_s,work\n1.5,1\n\n1.25,1\n";
-    let message = "t, line 4: the arrival `1.25` is earlier than `1.5` on line 2 | sort the rows by arrival";
-    assert_eq!(error_for(text, TraceFormat::Csv), message);
+fn the_order_of_the_lines_does_not_change_the_rows_of_any_format() {
+    let azure = AZURE.replace('\r', "");
+    let dates =
+        azure.replace("TIMESTAMP,ContextTokens,GeneratedTokens", "arrival_s,input_tokens,output_tokens");
+    let mooncake = MOONCAKE.replacen(": 0, \"input_length\": 7322", ": 9, \"input_length\": 7322", 1);
+    let samples = [
+        (TraceFormat::Csv, &*arrivals([5, 6, 7, 100]), 1),
+        (TraceFormat::Csv, &*dates, 1),
+        (TraceFormat::AzureLlm, &*azure, 1),
+        (TraceFormat::Burstgpt, "Timestamp,Request tokens,Response tokens\n2,7,0\n5,7,18\n9,3,4", 1),
+        (TraceFormat::Mooncake, &*mooncake, 0),
+    ];
+    for (format, text, header_count) in samples {
+        let mut lines: Vec<&str> = text.lines().collect();
+        lines[header_count..].reverse();
+        assert_eq!(without_lines(&lines.join("\n"), format), without_lines(text, format), "{text}");
+    }
+}
+
+#[test]
+fn sorted_rows_keep_their_kinds_and_the_order_of_ties() {
+    let text = b"arrival_s,kind\n9,a\n4,b\n9,b\n4,a\n";
+    let expected =
+        Expected { kinds: ["a", "b"].map(str::to_owned).into(), needs_work: false, ..Expected::default() };
+    let scanned = ScannedTrace::read(&|| Ok(reader(text, TraceFormat::Csv)?.expecting(expected.clone())));
+    let mut sorted = scanned.unwrap().sorted().unwrap().counted_from_first_row();
+    let found: Vec<_> =
+        std::iter::from_fn(|| sorted.next()?.ok().map(|row| (row.arrival.as_ns(), row.line, sorted.kind())))
+            .collect();
+    let later_ns = 5_000_000_000;
+    assert_eq!(found, [(0, 3, Some(1)), (0, 5, Some(0)), (later_ns, 2, Some(0)), (later_ns, 4, Some(1))]);
+}
+
+#[test]
+fn shuffled_and_joined_logs_are_not_taken_for_a_wrong_clock() {
+    let shuffled_day = (0..1_440).map(|index| index * 617 % 1_440 * 60).collect();
+    let same_hour_twice = (0..3_600).step_by(2).chain((1..3_600).step_by(2)).collect();
+    let two_mornings = (86_400..87_000).chain(0..600).collect();
+    for seconds in [shuffled_day, same_hour_twice, two_mornings] {
+        let mut seconds: Vec<u64> = seconds;
+        let found = without_lines(&arrivals(seconds.clone()), TraceFormat::Csv);
+        seconds.sort_unstable();
+        assert_eq!(found, without_lines(&arrivals(seconds), TraceFormat::Csv));
+    }
+}
+
+#[test]
+fn a_wrong_clock_is_reported_with_its_line() {
+    let cases = [
+        (arrivals([1_780_000_000, 0, 1_780_000_009]), "t, line 3: the arrival is 20601 days before the rest"),
+        (arrivals((0..50).chain([50_000]).chain(51..99)), "t, line 52: the arrival is 13 h after the rest"),
+        (arrivals((86_390..86_400).chain(0..10)), "t, line 12: the arrivals jump by almost a day"),
+        (arrivals((0..2 * 1_440).map(|minute| minute % 1_440 * 60)), "t, line 1442: the arrivals jump by"),
+        (
+            arrivals((0..180).chain(120..240).map(|minute| minute * 60)),
+            "t, line 182: the arrivals go back by",
+        ),
+    ];
+    for (text, start) in cases {
+        let found = error_for(text, TraceFormat::Csv);
+        assert!(found.starts_with(start), "{found}");
+    }
+}
+
+#[test]
+fn other_columns_are_ignored() {
+    let text = "id,,note,arrival_s,worker,note,work_s,latency_ms,total_tokens\n\
+                r0,0,\"a, \"\"b\"\"\nc\",5,w1,\"1,5\",1.500,9,9\nr1,1,,6,,5\" disk,2,,\n";
+    let plain = "arrival_s,work_s\n5,1.5\n6,2\n";
+    assert_eq!(without_lines(text, TraceFormat::Csv), without_lines(plain, TraceFormat::Csv));
+    let columns = ScannedTrace::read(&|| reader(text.as_bytes(), TraceFormat::Csv)).unwrap().columns;
+    assert_eq!(columns.used, ["arrival_s", "work_s"]);
+    assert_eq!(columns.ignored, ["id", "note", "worker", "note", "latency_ms", "total_tokens"]);
+}
+
+#[test]
+fn a_column_that_stands_for_a_missing_one_is_rejected() {
+    let open = Expected { needs_work: false, ..Expected::default() };
+    let stated = Expected { states_work: true, ..open.clone() };
+    let priced = Expected { counts_tokens: true, ..open.clone() };
+    let kinds = Expected { kinds: ["1".to_owned()].into(), ..open.clone() };
+    let cases = [
+        ("work_sec", &stated, Some("work_s")),
+        ("Work (ms)", &stated, Some("work_s")),
+        ("input_tokens,output_tokens,workMs", &open, Some("work_s")),
+        ("input_tokens,output_tokens,worker,latency_ms,total_tokens", &priced, None),
+        ("latency_ms", &open, Some("work_s")),
+        ("latency_ms", &stated, None),
+        ("work_s,problme", &open, Some("problem")),
+        ("work_s,problem_id", &open, Some("problem")),
+        ("input_tokens,ouput_tokens", &open, Some("output_tokens")),
+        ("work_s,completion_tokens", &priced, Some("output_tokens")),
+        ("work_s,prompt_tokens", &priced, Some("input_tokens")),
+        ("work_s,prompt_tokens,job_type,knd", &open, None),
+        ("work_s,job_type", &kinds, Some("kind")),
+    ];
+    for (names, expected, meant) in cases {
+        let text = format!("arrival_s,{names}\n0{}\n", ",1".repeat(names.split(',').count()));
+        let help = rows_for(text.as_bytes(), TraceFormat::Csv, expected).err().map(|error| error.help());
+        assert_eq!(help.as_deref().and_then(|help| help.split('`').nth(1)), meant, "{names}");
+    }
 }
 
 #[test]
