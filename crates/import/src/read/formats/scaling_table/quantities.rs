@@ -13,6 +13,12 @@ use super::role::{Role, THROUGHPUT};
 use super::words::{Word, Words};
 use super::{DIFFERENT_FACTOR, Refusal, refusal};
 
+/// The least fraction of the users that have a request in progress, in the test with the most. The others pause.
+const BUSY_RATIO_MIN: f64 = 0.03;
+/// A percentile is at most this many times the time per request and user.
+const TAIL_FACTOR_MAX: f64 = 10.0;
+/// A user gets more tokens per second than this, so a lower rate counts requests.
+const TOKEN_HZ_MIN: f64 = 5.0;
 /// The range of a measurement in seconds or per second.
 const VALUES: std::ops::Range<f64> = 1e-9..1e12;
 
@@ -69,7 +75,10 @@ pub(super) fn read(grid: &Grid, numbers: &Numbers, sizes: &[f64]) -> Result<Quan
         });
         let rates = all.get(&TableColumn::Throughput).filter(|_| is_of_requests);
         let per_cycle = |row: usize| Some(cells[row].as_ref()?.value * rates?.values[row]? / sizes[row]);
-        let quantity = quantity(column, &cells, (0..sizes.len()).find_map(per_cycle))?;
+        let near_s = (0..sizes.len()).find_map(per_cycle).and_then(near_unit_s);
+        let unit_s = near_s
+            .or_else(|| unit_by_little_s(grid, kind, &cells, sizes, all.get(&TableColumn::Throughput)?));
+        let quantity = quantity(column, &cells, unit_s)?;
         if !quantity.values.iter().flatten().all(|value| VALUES.contains(value)) {
             return refusal(
                 format!("a value of {} is zero, negative or implausibly large", column.name()),
@@ -83,20 +92,49 @@ pub(super) fn read(grid: &Grid, numbers: &Numbers, sizes: &[f64]) -> Result<Quan
     Ok(all)
 }
 
-/// A latency without a unit gets the one with which it is near the time per request and user. `per_cycle` is its first
-/// number divided by the seconds of that time.
-fn quantity(column: &Column, rows: &[Option<Cell>], per_cycle: Option<f64>) -> Result<Quantity, Refusal> {
+/// The unit with which a latency is near the time per request and user. `per_cycle` is its number divided by the seconds of
+/// that time.
+fn near_unit_s(per_cycle: f64) -> Option<f64> {
+    [1.0, 1e-3]
+        .into_iter()
+        .find(|unit_s| (unit_s * per_cycle).max(1.0 / (unit_s * per_cycle)) <= 2.0 * DIFFERENT_FACTOR)
+}
+
+/// The only unit with which a latency gives a plausible number of requests in progress for the users of all rows.
+fn unit_by_little_s(
+    grid: &Grid,
+    kind: TableColumn,
+    cells: &[Option<Cell>],
+    sizes: &[f64],
+    rates: &Quantity,
+) -> Option<f64> {
+    let words = &grid.column(THROUGHPUT)?.words;
+    if !kind.is_latency() || words.has(Word::Parts) || grid.column(Role::Size)?.words.has(Word::Machines) {
+        return None;
+    }
+    let user_hz = |row: usize| Some(rates.values[row]? / sizes[row]);
+    let per_cycle = (0..sizes.len()).filter_map(|row| Some(cells[row].as_ref()?.value * user_hz(row)?));
+    let most = per_cycle.reduce(f64::max)?;
+    let ratio_max = if kind <= TableColumn::LatencyP50 { DIFFERENT_FACTOR } else { TAIL_FACTOR_MAX };
+    // A bare `throughput` may count tokens, or be per minute, which would pass for a smaller unit and users who pause.
+    let (ratio_min, unit_count) = match words.has(Word::Requests) {
+        true => (BUSY_RATIO_MIN, 4),
+        false if (0..sizes.len()).filter_map(user_hz).all(|hz| hz < TOKEN_HZ_MIN) => {
+            (0.5 / DIFFERENT_FACTOR, 2)
+        }
+        false => (0.5 / DIFFERENT_FACTOR, 1),
+    };
+    let mut units_s = [1.0, 1e-3, 1e-6, 1e-9].into_iter().take(unit_count);
+    units_s.find(|unit_s| (ratio_min..=ratio_max).contains(&(unit_s * most)))
+}
+
+/// A time that states no unit is in units of `inferred_s`.
+fn quantity(column: &Column, rows: &[Option<Cell>], inferred_s: Option<f64>) -> Result<Quantity, Refusal> {
     let cells: Vec<&Cell> = rows.iter().flatten().collect();
     let is_rate = column.role == Some(THROUGHPUT);
     let stated_s = |cell: &Cell| cell.words.units_s().pop().or(column.words.units_s().pop());
-    let is_near = |unit_s: &f64| {
-        per_cycle
-            .map(|per_cycle| unit_s * per_cycle)
-            .is_some_and(|ratio| ratio.max(1.0 / ratio) <= 2.0 * DIFFERENT_FACTOR)
-    };
     let is_stated = cells.iter().any(|cell| stated_s(cell).is_some());
-    let assumed_s =
-        if is_rate { Some(1.0) } else { [1.0, 1e-3].into_iter().find(is_near) }.filter(|_| !is_stated);
+    let assumed_s = if is_rate { Some(1.0) } else { inferred_s }.filter(|_| !is_stated);
     let is_clear =
         |cell: &Cell| !is_rate || column.words.divides_only_by_time() && cell.words.divides_only_by_time();
     let units_s: Option<Vec<f64>> =
