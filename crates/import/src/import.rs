@@ -293,7 +293,9 @@ impl Import {
     /// # Errors
     /// If a file cannot be read, or the files contain no durations.
     pub fn record(&self, files: &[PathBuf]) -> Result<Record, ImportError> {
-        let mut record = read::record(files, &self.options, self.known_server, self.is_anonymous)?;
+        let worker_count = self.given.worker_count.or(self.given.agent_count).or(self.given.concurrency);
+        let mut record =
+            read::record(files, &self.options, self.known_server, worker_count, self.is_anonymous)?;
         sampling::weigh_policies(self.given.sampled_ratio, &mut record);
         Ok(record)
     }

@@ -22,15 +22,18 @@ use self::record::{KnownServer, Record};
 pub use self::repair::repaired_json;
 use crate::error::ImportError;
 
-/// Reads `files`. The values of `known_server` take precedence over those in the files.
+/// Reads `files`. The values of `known_server` take precedence over those in the files. `worker_count` is the stated
+/// number of requests that run at once.
 pub(crate) fn record(
     files: &[PathBuf],
     options: &ReadOptions,
     known_server: KnownServer,
+    worker_count: Option<u32>,
     is_anonymous: bool,
 ) -> Result<Record, ImportError> {
     let mut record = Record { is_anonymous, ..Record::default() };
     input::read(files, options, &mut record)?;
+    record::place_lone_times(worker_count, &mut record);
     record.known_server = known_server.or(record.known_server);
     record::remove_repeated_jobs(&mut record);
     record::remove_unlike_tests(&mut record);

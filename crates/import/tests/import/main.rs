@@ -24,6 +24,7 @@ mod one_answer;
 #[path = "../../../queries/tests/queries/population.rs"]
 mod population;
 mod queries;
+mod request_logs;
 mod runs;
 mod samples;
 mod servers;

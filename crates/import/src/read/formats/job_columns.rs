@@ -11,8 +11,9 @@ use super::job_numbers::DecimalMarks;
 use super::job_units::{
     duration_ns, header_matches, is_iso_duration, is_stem_of, unit_warning, without_unit,
 };
+use super::{request_log, scaling_table};
 use crate::read::clock::{Clock, Instant, parse_in_unit};
-use crate::read::record::Record;
+use crate::read::record::{LoneTime, Naming, Record};
 
 /// A number is a spreadsheet's day count from this value, which is in 1982.
 const DAY_COUNT_MIN: f64 = 30_000.0;
@@ -28,12 +29,44 @@ pub(super) struct Columns {
     /// For time columns whose date is in a separate column, the index of that column.
     dates: BTreeMap<JobColumn, usize>,
     pub(super) decimal_marks: DecimalMarks,
+    /// Whether a column has one of the names of a request log.
+    pub(super) is_of_requests: bool,
+    /// What the header says about the timestamp, if there is only one.
+    naming: Option<Naming>,
+    /// Whether the unit of the durations has to be inferred.
+    lacks_unit: bool,
+    concurrency_index: Option<usize>,
 }
 
 impl Columns {
     /// Finds the columns in a header. Returns `None` if a mapped column is missing, or if start and end times cannot be
     /// derived.
     pub(super) fn find(names: &[String], named: &[NamedColumn]) -> Option<Columns> {
+        let mut columns = Columns::of_jobs(names, named)?;
+        let headers: Vec<(String, Option<i64>)> = names.iter().map(|name| without_unit(name)).collect();
+        if !named.is_empty() || !scaling_table::has_aggregates(names) {
+            columns.add_those_of_requests(&headers);
+        }
+        columns.find_dates(&headers);
+        let stamp = request_log::lone_stamp(|column| columns.has(column))
+            .filter(|stamp| columns.has(Duration) && (*stamp == Ended || !columns.has(Wait)));
+        columns.naming = stamp.map(|stamp| {
+            let stem = Some(&*headers[columns.indices[&stamp].0].0).filter(|_| !is_named(named, stamp));
+            request_log::naming(stamp, stem, columns.is_of_requests)
+        });
+        columns.lacks_unit =
+            columns.is_of_requests && columns.unit_ns(Duration).is_none() && !is_named(named, Duration);
+        columns.complete()
+    }
+
+    /// Like [`Columns::find`], without the names of a request log.
+    pub(super) fn find_without_requests(names: &[String], named: &[NamedColumn]) -> Option<Columns> {
+        let mut columns = Columns::of_jobs(names, named)?;
+        columns.find_dates(&names.iter().map(|name| without_unit(name)).collect::<Vec<_>>());
+        columns.complete()
+    }
+
+    fn of_jobs(names: &[String], named: &[NamedColumn]) -> Option<Columns> {
         let mut columns = Columns::default();
         let headers: Vec<(String, Option<i64>)> = names.iter().map(|name| without_unit(name)).collect();
         let mut taken: Vec<usize> = Vec::new();
@@ -55,15 +88,38 @@ impl Columns {
                 columns.indices.insert(column, (index, headers[index].1));
             }
         }
+        Some(columns)
+    }
+
+    fn add_those_of_requests(&mut self, headers: &[(String, Option<i64>)]) {
+        let position = |name: &str| {
+            let is_free = |index: &usize| self.indices.values().all(|(taken, _)| taken != index);
+            (0..headers.len()).filter(is_free).find(|index| is_stem_of(&headers[*index].0, name))
+        };
+        let added = request_log::missing_columns(|column| self.has(column), position);
+        self.concurrency_index = request_log::CONCURRENCIES.iter().copied().find_map(position);
+        self.is_of_requests = !added.is_empty();
+        self.indices.extend(added.into_iter().map(|(column, index)| (column, (index, headers[index].1))));
+        // A latency includes the wait.
+        if self.is_of_requests {
+            self.indices.remove(&Wait);
+        }
+    }
+
+    fn find_dates(&mut self, headers: &[(String, Option<i64>)]) {
         for (column, usual) in DATE_NAMES {
             let position = |usual| headers.iter().position(|(stem, _)| is_stem_of(stem, usual));
-            let is_apart = |index: &usize| columns.indices.get(&column).is_some_and(|(own, _)| own != index);
+            let is_apart = |index: &usize| self.indices.get(&column).is_some_and(|(own, _)| own != index);
             if let Some(index) = usual.iter().copied().find_map(position).filter(is_apart) {
-                columns.dates.insert(column, index);
+                self.dates.insert(column, index);
             }
         }
-        let has_start = columns.has(Started) || columns.has(Queued);
-        (columns.has(Ended) || has_start && columns.has(Duration)).then_some(columns)
+    }
+
+    /// The columns, if they give a start and an end.
+    fn complete(self) -> Option<Columns> {
+        let has_start = self.has(Started) || self.has(Queued);
+        (self.has(Ended) || has_start && self.has(Duration)).then_some(self)
     }
 
     /// The indices of the columns with timestamps.
@@ -91,15 +147,37 @@ impl Columns {
         if is_none { "" } else { text }
     }
 
+    /// A duration that lacks its unit is provisional, and only shows that it is above zero.
     pub(super) fn elapsed_ns(&self, table: &Table, column: JobColumn) -> Option<i64> {
-        let (_, unit_ns) = self.indices.get(&column)?;
-        let text = self.text(table, column);
+        if column == Duration && self.unitless_number(table).is_some() {
+            return Some(1);
+        }
+        duration_ns(&self.plain_text(table, column)?, self.unit_ns(column))
+    }
+
+    /// The text of a duration, with a decimal point and without thousands separators.
+    fn plain_text<'t>(&self, table: &'t Table, column: JobColumn) -> Option<Cow<'t, str>> {
+        let text = Some(self.text(table, column)).filter(|_| self.has(column))?;
         let mark = self.decimal_marks.get(&column).filter(|_| !text.contains(':') && !is_iso_duration(text));
-        let number = match mark {
-            Some(mark) => Cow::Owned(mark.plain_numbers(text)),
-            None => table.decimals().number(text).ok()?,
-        };
-        duration_ns(&number, *unit_ns)
+        match mark {
+            Some(mark) => Some(Cow::Owned(mark.plain_numbers(text))),
+            None => table.decimals().number(text).ok(),
+        }
+    }
+
+    fn unitless_number(&self, table: &Table) -> Option<f64> {
+        self.lacks_unit.then(|| request_log::unitless_number(&self.plain_text(table, Duration)?))?
+    }
+
+    /// What is open about the job in the current row, if it has only one timestamp.
+    pub(super) fn lone_time<'t>(&self, table: &'t Table) -> Option<LoneTime<'t>> {
+        Some(LoneTime {
+            naming: self.naming?,
+            unitless: self
+                .unitless_number(table)
+                .map(|number| (&*table.names()[self.indices[&Duration].0], number)),
+            concurrency: self.concurrency_index.and_then(|index| table.field(index).parse().ok()),
+        })
     }
 
     /// Returns the text of a timestamp. A bare time of day is combined with the date from its date column.
@@ -153,7 +231,7 @@ impl Columns {
             let number =
                 table.decimals().number(text).map_or_else(|_| text.replace(',', "."), Cow::into_owned);
             let is_read = match column {
-                Duration => !(self.has(Started) && self.has(Ended)),
+                Duration => !(self.lacks_unit || self.has(Started) && self.has(Ended)),
                 Wait => !(self.has(Queued) && self.has(Started)),
                 _ => {
                     !column.is_text()
@@ -183,14 +261,6 @@ pub(super) fn report_guesses(columns: &Columns, table: &Table, named: &[NamedCol
     let names = columns.without_units(table);
     if !names.is_empty() && !columns.counts_days(table) {
         record.warn(unit_warning(&names, record.is_anonymous));
-    }
-    // These names do not say whether the only timestamp of a job is its start or its end.
-    let is_plain = ["time", "timestamp", "t"].contains(&&*without_unit(&columns.name(table, Ended)).0);
-    let is_only = columns.has(Duration) && !columns.has(Started);
-    if is_plain && is_only && !is_named(named, Ended) {
-        record.warn(
-            "the timestamp of a job is read as its end; if it is the start, use `--column started=NAME`",
-        );
     }
     if columns.has(Parent) && !is_named(named, Parent) {
         record.guessed_parent = Some(columns.name(table, Parent));

@@ -6,6 +6,7 @@ use ceiling_core::kernel::SimDuration;
 use ceiling_core::quantities::Quantity;
 
 use super::job_names::JobColumn;
+use super::request_log;
 
 /// Splits a header into a base name of lowercase letters and digits, and a unit in nanoseconds. `duration_ms`,
 /// `Duration (ms)`, `durationMs` and `DURATIONMS` are the same.
@@ -13,7 +14,7 @@ pub(super) fn without_unit(name: &str) -> (String, Option<i64>) {
     const S: i64 = 1_000_000_000;
     const UNITS: [(&[&str], i64); 6] = [
         (&["ms", "msec", "millis", "milliseconds"], S / 1_000),
-        (&["us", "µs", "usec", "micros", "microseconds"], S / 1_000_000),
+        (&["us", "µs", "μs", "usec", "micros", "microseconds"], S / 1_000_000),
         (&["ns", "nanos", "nanoseconds"], 1),
         (&["s", "sec", "secs", "seconds", "sekunden"], S),
         (&["min", "mins", "minutes", "minuten"], 60 * S),
@@ -52,7 +53,9 @@ pub(super) fn is_stem_of(stem: &str, usual: &str) -> bool {
 }
 
 fn is_usual(stem: &str) -> bool {
-    let mut names = JobColumn::ALL.into_iter().filter(|one| !one.is_text()).flat_map(JobColumn::usual_names);
+    let of_jobs = JobColumn::ALL.into_iter().filter(|one| !one.is_text()).flat_map(JobColumn::usual_names);
+    let mut names =
+        of_jobs.chain(request_log::NAMES.into_iter().flat_map(|(_, names)| names.iter().copied()));
     stem.len() > 1 && names.any(|usual| is_stem_of(stem, usual))
 }
 

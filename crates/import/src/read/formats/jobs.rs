@@ -20,7 +20,7 @@ use super::lifecycle::Lifecycle;
 use super::{ReadOptions, Rows};
 use crate::read::clock::{Instant, slash_date_prefix};
 use crate::read::record::{
-    Detail, JobLink, LeftOut, Name, OUTCOME_FIELDS, Outcome, Record, SUCCEEDED, Span, SpanKind,
+    Detail, JobLink, LeftOut, LoneTime, Name, OUTCOME_FIELDS, Outcome, Record, SUCCEEDED, Span, SpanKind,
     UNREADABLE_DURATIONS, UNREADABLE_TIMES, id_of,
 };
 
@@ -40,6 +40,8 @@ pub(super) struct Job<'t> {
     pub(super) link: JobLink,
     /// Whether the job is listed under a later attempt of its run.
     pub(super) is_of_rerun: bool,
+    /// What is open about its times, if it has only one timestamp.
+    pub(super) lone_time: Option<LoneTime<'t>>,
 }
 
 impl Job<'_> {
@@ -136,12 +138,21 @@ pub(super) fn add_job(job: &Job<'_>, record: &mut Record) {
         tokens: (0, 0),
         file: 0,
     };
+    let span_index = record.spans.len();
     record.add(span, Detail { is_rate_limited: result == Outcome::Rejected, ..Detail::default() });
+    if let Some(lone_time) = job.lone_time.as_ref().filter(|_| record.spans.len() > span_index) {
+        record.lone_times.add(span_index, lone_time);
+    }
 }
 
 pub(crate) fn is_job_log(names: &[String], named: &[NamedColumn]) -> bool {
     let is_of_measurements = named.is_empty() && super::scaling_table::takes_precedence(names);
     Columns::find(names, named).is_some() && !is_of_measurements
+}
+
+/// Whether only the names of a request log make a job log of this header.
+pub(crate) fn is_request_log(names: &[String], named: &[NamedColumn]) -> bool {
+    Columns::find(names, named).is_some_and(|columns| columns.is_of_requests)
 }
 
 /// The order of day and month in a table's dates with slashes.
@@ -168,10 +179,6 @@ pub(crate) fn read_jobs(
     let mut clock = options.clock.clone();
     let mut columns = Columns::find(table.names(), named).expect("the header is that of a job log");
     columns.decimal_marks.clone_from(marks);
-    // The note contains column names.
-    if !record.is_anonymous && !record.notes.contains(&columns.sentence(table)) {
-        record.notes.push(columns.sentence(table));
-    }
     // Slurm lists the steps of a job as extra rows, with a dot in the ID.
     let slurm_id = slurm_id(table.names());
     let before = record.spans.len();
@@ -182,6 +189,13 @@ pub(crate) fn read_jobs(
     while rows.advance(record)? {
         let table = &rows.table;
         let meaning = meaning.get_or_insert_with(|| {
+            if let Some(of_events) = columns_of_events(&columns, table, named) {
+                columns = of_events;
+            }
+            // The note contains column names.
+            if !record.is_anonymous && !record.notes.contains(&columns.sentence(table)) {
+                record.notes.push(columns.sentence(table));
+            }
             report_guesses(&columns, table, named, record);
             clock.counts_days = columns.counts_days(table);
             Meaning::new(table, &columns, named)
@@ -216,6 +230,14 @@ pub(crate) fn read_jobs(
         add_job(&job_of_row(table, &columns, &extra, meaning, own), record);
     }
     Ok(dates)
+}
+
+/// The columns without the latency, if the first row is an event that precedes the end of a job.
+fn columns_of_events(columns: &Columns, table: &Table, named: &[NamedColumn]) -> Option<Columns> {
+    let kind = columns.text(table, Kind).to_lowercase();
+    let begins = Lifecycle::recognize(table).is_some() || kind.contains("start") || kind.contains("begin");
+    let is_event = columns.is_of_requests && begins && !has_time(columns.text(table, Duration));
+    is_event.then(|| Columns::find_without_requests(table.names(), named))?
 }
 
 /// The indices of the columns that `--column` cannot map.
@@ -272,6 +294,7 @@ fn job_of_row<'t>(
             JobLink::default()
         },
         is_of_rerun: is_rerun(attempt),
+        lone_time: columns.lone_time(table),
     }
 }
 

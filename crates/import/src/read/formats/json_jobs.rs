@@ -10,13 +10,13 @@ use ceiling_tables::excerpt;
 use serde_json::Value;
 
 use super::job_columns::is_named;
-use super::job_names::JobColumn::{Duration, Ended, Kind, Parent, Queued, Started, Worker};
+use super::job_names::JobColumn::{Duration, Ended, Kind, Parent, Queued, Started, Wait, Worker};
 use super::job_names::{ATTEMPT, JOB_IDS, JobColumn, NamedColumn, PIPELINE};
-use super::job_units::{duration_ns, header_matches, unit_warning, without_unit};
+use super::job_units::{duration_ns, header_matches, is_stem_of, unit_warning, without_unit};
 use super::jobs::{Job, Times, add_job, is_rerun, link};
-use super::{Parser, ReadOptions, Reader, Tables};
-use crate::read::fields::{entries, field, plain_text, string, text};
-use crate::read::record::{Outcome, Record, id_of};
+use super::{Parser, ReadOptions, Reader, Tables, request_log, scaling_table};
+use crate::read::fields::{entries, field, number, plain_text, string, text};
+use crate::read::record::{LoneTime, Outcome, Record, id_of};
 
 pub(super) const GITHUB: &Reader = &Reader {
     is_generic: true,
@@ -28,7 +28,7 @@ pub(super) const GITHUB: &Reader = &Reader {
     ..Reader::new("github", "GitHub Actions jobs", |_| Box::<JobKeys>::default())
 };
 
-pub(super) const READER: &Reader = &Reader {
+pub(crate) const READER: &Reader = &Reader {
     fits: |document, options| {
         entries(document, &["jobs"]).first().is_some_and(|job| is_job(job, &options.columns))
     },
@@ -50,10 +50,47 @@ pub(super) fn is_job(document: &Value, named: &[NamedColumn]) -> bool {
     has_start && (has(Ended) || has(Duration))
 }
 
+/// Whether a document is a row of a request log.
+pub(crate) fn is_request(document: &Value, named: &[NamedColumn]) -> bool {
+    let mut keys = JobKeys::default();
+    let mut fields = keys.fields(document, named);
+    keys.add_those_of_requests(document, &mut fields);
+    let has = |column: JobColumn| best_field(&fields, column).is_some();
+    has(Duration)
+        && request_log::lone_stamp(has).is_some()
+        && document.as_object().is_some_and(|row| !scaling_table::has_aggregates(row.keys()))
+}
+
+/// What is open about a job, if it has only one timestamp. `has_request_key` says whether it needs the names of a request log.
+fn lone_time<'j>(
+    job: &Value,
+    fields: &[Field<'j>],
+    has_request_key: bool,
+    options: &ReadOptions,
+) -> Option<LoneTime<'j>> {
+    let named = &options.columns;
+    let has = |column: JobColumn| best_field(fields, column).is_some();
+    let stamp = request_log::lone_stamp(has).filter(|stamp| *stamp == Ended || !has(Wait))?;
+    let (name, text) = best_field(fields, Duration)?;
+    let (stem, _) = without_unit(best_field(fields, stamp)?.0);
+    // An end and a duration are a job only if the user says so.
+    let is_request =
+        has_request_key || stamp == Ended && !has(Wait) && named.is_empty() && options.reader.is_none();
+    let lacks_unit = is_request && without_unit(name).1.is_none() && !is_named(named, Duration);
+    let unitless = request_log::unitless_number(&text).filter(|_| lacks_unit).map(|number| (name, number));
+    Some(LoneTime {
+        naming: request_log::naming(stamp, Some(&*stem).filter(|_| !is_named(named, stamp)), is_request),
+        unitless,
+        concurrency: unitless.and_then(|_| number(job, request_log::CONCURRENCIES)),
+    })
+}
+
 fn add(job: &Value, options: &ReadOptions, keys: &mut JobKeys, record: &mut Record) {
     let named = &options.columns;
     let clock = &options.clock;
-    let fields = keys.fields(job, named);
+    let mut fields = keys.fields(job, named);
+    let has_request_key = keys.add_those_of_requests(job, &mut fields);
+    let lone_time = lone_time(job, &fields, has_request_key, options);
     if let Some(key) = nested_parent(job, &fields) {
         let help = "export the spans as OTLP, for example with `ceiling record`; if they are jobs, name a plain field with `--column parent=NAME`";
         return record.refuse(
@@ -65,14 +102,7 @@ fn add(job: &Value, options: &ReadOptions, keys: &mut JobKeys, record: &mut Reco
         );
     }
     let at = |column: JobColumn| clock.read(&best_field(&fields, column)?.1);
-    let mut duration_of = |column: JobColumn| {
-        let (name, text) = best_field(&fields, column)?;
-        let (_, unit_ns) = without_unit(name);
-        if unit_ns.is_none() && text.parse::<f64>().is_ok() && record.warnings.len() < WARNINGS_MAX {
-            record.warn(unit_warning(&[excerpt(name)], record.is_anonymous));
-        }
-        duration_ns(&text, unit_ns)
-    };
+    let mut duration_of = |column: JobColumn| elapsed_ns(&fields, column, lone_time.as_ref(), record);
     let text_of = |column: JobColumn| best_field(&fields, column).map(|(_, text)| text).unwrap_or_default();
     // In GitHub's format, `status` says whether a job has finished, and `conclusion` gives the outcome.
     let outcome = text(job, &["conclusion"]).unwrap_or_else(|| text_of(JobColumn::Outcome));
@@ -104,7 +134,30 @@ fn add(job: &Value, options: &ReadOptions, keys: &mut JobKeys, record: &mut Reco
     let cause = Outcome::from_fields(job, false);
     let has_id = id != 0;
     let is_of_rerun = is_rerun(&attempt);
-    add_job(&Job { times, worker, was_taken, kind, outcome, cause, id, has_id, link, is_of_rerun }, record);
+    add_job(
+        &Job { times, worker, was_taken, kind, outcome, cause, id, has_id, link, is_of_rerun, lone_time },
+        record,
+    );
+}
+
+/// A duration that lacks its unit is provisional, and only shows that it is above zero.
+fn elapsed_ns(
+    fields: &[Field<'_>],
+    column: JobColumn,
+    lone_time: Option<&LoneTime<'_>>,
+    record: &mut Record,
+) -> Option<i64> {
+    if column == Duration && lone_time.is_some_and(|lone| lone.unitless.is_some()) {
+        return Some(1);
+    }
+    let (name, text) = best_field(fields, column)?;
+    let (_, unit_ns) = without_unit(name);
+    let is_request = lone_time.is_some_and(|lone| lone.naming.is_request);
+    let is_guess = unit_ns.is_none() && text.parse::<f64>().is_ok_and(|number| number > 0.0 || !is_request);
+    if is_guess && record.warnings.len() < WARNINGS_MAX {
+        record.warn(unit_warning(&[excerpt(name)], record.is_anonymous));
+    }
+    duration_ns(&text, unit_ns)
 }
 
 /// The key of a parent that is an object, and has the same fields as an object that identifies the job itself.
@@ -134,7 +187,13 @@ struct Field<'j> {
 
 /// A cache of the candidate columns and ranks for each key. The jobs of a file usually have the same keys.
 #[derive(Default)]
-struct JobKeys(BTreeMap<String, Vec<(JobColumn, usize)>>);
+struct JobKeys(BTreeMap<String, Key>);
+
+struct Key {
+    /// The key without its unit.
+    stem: String,
+    columns: Vec<(JobColumn, usize)>,
+}
 
 /// The size at which the cache is cleared. A file with more distinct keys uses data, such as IDs, as keys.
 const KEYS_MAX: usize = 10_000;
@@ -146,13 +205,38 @@ impl JobKeys {
         });
         let mut fields: Vec<Field> = given.collect();
         for (key, value) in job.as_object().into_iter().flatten() {
-            let usual = self.columns(key).iter().filter(|(column, _)| !is_named(named, *column));
+            let usual = self.of(key).columns.iter().filter(|(column, _)| !is_named(named, *column));
             fields.extend(usual.map(|&(column, rank)| Field { column, rank, key, value }));
         }
         fields
     }
 
-    fn columns(&mut self, key: &str) -> &[(JobColumn, usize)] {
+    /// Completes `fields` with those of a request log. Returns whether there are any.
+    fn add_those_of_requests<'j>(&mut self, job: &'j Value, fields: &mut Vec<Field<'j>>) -> bool {
+        let has = |column: JobColumn| fields.iter().any(|field| field.column == column);
+        if has(Ended) && (has(Started) || has(Duration)) {
+            return false;
+        }
+        let entries = job.as_object().into_iter().flatten().filter(|(_, value)| plain_text(value).is_some());
+        let stems: Vec<(String, &'j str)> =
+            entries.map(|(key, _)| (self.of(key).stem.clone(), &**key)).collect();
+        let find = |name: &str| stems.iter().find(|(stem, _)| is_stem_of(stem, name)).map(|(_, key)| *key);
+        let added = request_log::missing_columns(has, find);
+        if added.is_empty() {
+            return false;
+        }
+        // A latency includes the wait.
+        fields.retain(|field| field.column != Wait);
+        fields.extend(added.into_iter().map(|(column, key)| Field {
+            column,
+            rank: 0,
+            key,
+            value: &job[key],
+        }));
+        true
+    }
+
+    fn of(&mut self, key: &str) -> &Key {
         if self.0.len() > KEYS_MAX {
             self.0.clear();
         }
@@ -160,7 +244,9 @@ impl JobKeys {
             let header = without_unit(key);
             let rank =
                 |one: JobColumn| one.usual_names().position(|usual| header_matches(&header, one, usual));
-            JobColumn::ALL.into_iter().filter_map(|column| Some((column, rank(column)?))).collect()
+            let columns =
+                JobColumn::ALL.into_iter().filter_map(|column| Some((column, rank(column)?))).collect();
+            Key { stem: header.0, columns }
         })
     }
 }

@@ -20,6 +20,8 @@ pub(crate) struct ReadOptions {
     pub(crate) clock: Clock,
     /// The name of the spans that are requests, if their roots are not.
     pub(crate) request: Option<String>,
+    /// Whether request logs are rejected, because a directory may have a better recording of the same requests.
+    pub(crate) skips_request_logs: bool,
 }
 
 /// The fields that together identify a format. `a|b` requires either field, and `a=text` that value.

@@ -122,7 +122,20 @@ pub(super) fn takes_precedence(names: &[String]) -> bool {
         names.iter().any(|name| Role::of(name) > Some(Role::Measured(TableColumn::LatencyMean)));
     let are_clear = |job: Columns| job.timestamps().all(|index| Role::of(&names[index]).is_some());
     is_header(names, &Choices::default())
-        && (has_percentile || Columns::find(names, &[]).is_none_or(are_clear))
+        && (has_percentile || Columns::find_without_requests(names, &[]).is_none_or(are_clear))
+}
+
+/// Whether a column has a rate, a percentile or a number of requests, so that a row is no single request.
+pub(super) fn has_aggregates<Name: AsRef<str>>(names: impl IntoIterator<Item = Name>) -> bool {
+    names.into_iter().any(|name| {
+        let name = name.as_ref().to_lowercase();
+        match Role::of(&name) {
+            Some(Role::Count) => name.ends_with('s') || name.contains("count"),
+            Some(Role::Measured(TableColumn::Throughput)) => Words::of(&name).has(Word::Requests),
+            Some(Role::Measured(column)) => column > TableColumn::LatencyMean,
+            _ => name == "count",
+        }
+    })
 }
 
 /// Whether a row has the values of one quantity in at least three tests.

@@ -15,13 +15,15 @@ use super::protobuf;
 use super::rows::nested;
 use crate::read::fields::{at, entries};
 use crate::read::formats::{
-    Layout, OTLP, READERS, ReadLines, ReadOptions, Reader, Tables, is_job_column, is_job_log,
-    job_column_names, scaling_table,
+    JOBS, Layout, OTLP, READERS, ReadLines, ReadOptions, Reader, Tables, is_job_column, is_job_log,
+    is_request, is_request_log, job_column_names, scaling_table,
 };
 
 /// The search gives up after this many documents or lines that fit no format.
 const ATTEMPT_COUNT_MAX: usize = 10_000;
 const HEADER_LINE_MAX: u64 = 100;
+/// The help of a request log that is skipped.
+pub(super) const REQUEST_LOG_HELP: &str = "import it separately";
 
 /// How the entries of a file are encoded.
 #[derive(Clone, Copy, Debug)]
@@ -108,11 +110,13 @@ fn first_json_line(mut lines: Lines<'_>) -> u64 {
     u64::MAX
 }
 
-/// The format of the first JSON document that fits any.
+/// The format of the first JSON document that fits any. A program's messages may look like a request log, so that is the
+/// last choice.
 fn document_format(lines: Lines<'_>, options: &ReadOptions) -> FileResult<&'static Reader> {
     let mut documents = Documents::new(lines);
     let mut unknown: Option<FileError> = None;
     let mut broken: Option<Broken> = None;
+    let mut has_requests = false;
     for _ in 0..ATTEMPT_COUNT_MAX {
         match documents.advance()? {
             Next::End => break,
@@ -136,9 +140,13 @@ fn document_format(lines: Lines<'_>, options: &ReadOptions) -> FileResult<&'stat
                     };
                     return Ok(other.ok().flatten().filter(is_plain).unwrap_or(given));
                 }
+                has_requests = has_requests || is_request(&document, &options.columns);
                 unknown = unknown.or_else(|| Some(unknown_document(&document, documents.line())));
             }
         }
+    }
+    if has_requests {
+        return request_log(options);
     }
     // The parts of a document that follow its syntax error are documents too, but of no format.
     let broken = broken.filter(|one| unknown.is_none() || !matches!(one.flaw, Flaw::NotJson));
@@ -156,7 +164,8 @@ fn table_format(mut lines: Lines<'_>, end: u64, options: &ReadOptions) -> FileRe
     candidates.sort_by_key(|(line, _)| *line);
     for (line, names) in candidates {
         if let Some(reader) = only(&|reader| is_header(reader, names, options), *line, options)? {
-            return Ok(reader);
+            let has_requests = reader.name == JOBS.name && is_request_log(names, &options.columns);
+            return if has_requests { request_log(options) } else { Ok(reader) };
         }
     }
     headers.reverse();
@@ -164,6 +173,13 @@ fn table_format(mut lines: Lines<'_>, end: u64, options: &ReadOptions) -> FileRe
         headers.into_iter().max_by_key(|(_, names)| names.iter().filter(|name| !name.is_empty()).count());
     let (line, names) = widest.unwrap_or((1, Vec::new()));
     Err(unknown_table(&names, line, options))
+}
+
+fn request_log(options: &ReadOptions) -> FileResult<&'static Reader> {
+    if options.skips_request_logs {
+        return Err(FileError::foreign("it is a request log beside other recordings", REQUEST_LOG_HELP));
+    }
+    Ok(JOBS)
 }
 
 /// Whether `names` are the columns of a table of this format.

@@ -39,24 +39,17 @@ use super::formats::{OTLP, Parser, ReadOptions, Reader, add_otlp_line};
 use super::record::{LeftOut, Record};
 use crate::error::ImportError;
 
-/// Reads `paths` into `record`. A file inside a directory or an archive is skipped if it has no known format.
+/// Reads `paths` into `record`. A file inside a directory or an archive is skipped if it has no known format, or if it is a
+/// request log and there are other recordings.
 pub(crate) fn read(paths: &[PathBuf], options: &ReadOptions, record: &mut Record) -> Result<(), ImportError> {
-    let mut reading = Reading { options, record, current: None };
-    let mut skipped = Vec::new();
-    containers::each_content_below(paths, &mut |name, content, is_part| {
-        let detected = definitions::check_name(name).and_then(|()| {
-            let format = detection::format_and_cells(content, options);
-            format.map_err(|error| query_syntax::explained(error, content, options))
-        });
-        match detected {
-            Err(error) if error.is_skippable && is_part => skipped.push((name.to_owned(), error)),
-            Err(error) => return Err(error.at(name)),
-            Ok((format, Some(mut csv))) => reading.read(name, format, &mut csv)?,
-            Ok((format, None)) => reading.read(name, format, content)?,
-        }
-        Ok(())
-    })?;
-    reading.finish()?;
+    let of_parts = ReadOptions {
+        skips_request_logs: options.columns.is_empty() && options.reader.is_none(),
+        ..options.clone()
+    };
+    let mut skipped = read_contents(paths, options, &of_parts, record)?;
+    if record.file_count == 0 && skipped.iter().any(|(_, error)| error.help == detection::REQUEST_LOG_HELP) {
+        skipped = read_contents(paths, options, options, record)?;
+    }
     // Files that may have data come first, and then the definitions in a project's directory.
     skipped.sort_by_key(|(_, error)| (error.is_foreign, error.help != definitions::HELP));
     if record.file_count > 0 {
@@ -72,6 +65,33 @@ pub(crate) fn read(paths: &[PathBuf], options: &ReadOptions, record: &mut Record
             error.after(&format!("none of {count} files has a known format; {}", base_name(&file))).at(name)
         }
     })
+}
+
+/// Returns the files that are skipped. `of_parts` are the options for detecting a file inside a directory or an archive.
+fn read_contents(
+    paths: &[PathBuf],
+    options: &ReadOptions,
+    of_parts: &ReadOptions,
+    record: &mut Record,
+) -> Result<Vec<(String, FileError)>, ImportError> {
+    let mut reading = Reading { options, record, current: None };
+    let mut skipped = Vec::new();
+    containers::each_content_below(paths, &mut |name, content, is_part| {
+        let options = if is_part { of_parts } else { options };
+        let detected = definitions::check_name(name).and_then(|()| {
+            let format = detection::format_and_cells(content, options);
+            format.map_err(|error| query_syntax::explained(error, content, options))
+        });
+        match detected {
+            Err(error) if error.is_skippable && is_part => skipped.push((name.to_owned(), error)),
+            Err(error) => return Err(error.at(name)),
+            Ok((format, Some(mut csv))) => reading.read(name, format, &mut csv)?,
+            Ok((format, None)) => reading.read(name, format, content)?,
+        }
+        Ok(())
+    })?;
+    reading.finish()?;
+    Ok(skipped)
 }
 
 const NAMED_COUNT_MAX: usize = 3;

@@ -5,7 +5,7 @@ use ceiling_tables::{Table, excerpt};
 use serde_json::Value;
 
 use super::containers::{self, Content};
-use super::detection::first_byte;
+use super::detection::{REQUEST_LOG_HELP, first_byte};
 use super::documents::{Broken, Documents, Flaw, Next};
 use super::file_error::FileError;
 use super::query_fields::{Fields, QueryColumns, is_query_text, rows_of};
@@ -20,7 +20,7 @@ const EMBEDDING_HELP: &str =
 
 /// Replaces the error of a content that is no recording, if it has queries. Extends it if there are only their texts.
 pub(super) fn explained(error: FileError, content: &mut dyn Content, options: &ReadOptions) -> FileError {
-    if !error.is_skippable {
+    if !error.is_skippable || error.help == REQUEST_LOG_HELP {
         return error;
     }
     if syntax(content, &QueryColumns::default()).is_none() {

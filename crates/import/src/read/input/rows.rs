@@ -72,6 +72,7 @@ fn checkpoint(record: &Record) -> impl Fn(&mut Record) + use<> {
     let refusal = record.refusal.clone();
     move |record| {
         record.spans.truncate(span_count);
+        record.lone_times.truncate(span_count);
         record.details.truncate(detail_count);
         record.load_tests.truncate(test_count);
         record.notes.truncate(note_count);

@@ -5,6 +5,7 @@
 mod closed_loop;
 mod generation;
 mod load_test;
+mod lone_times;
 mod measured_load;
 mod outcome;
 mod overlap;
@@ -26,6 +27,8 @@ pub(crate) use self::load_test::{
     COUNT_ONCE, DURATION_S_MAX, DURATION_S_MIN, FAILURE_RATIO_MIN, Failures, KEPT_RATIO, LOAD_MAX, Load,
     LoadTest, Pacing, Request, Resolution, check_status, interpolated, is_near, refuse_empty,
 };
+use self::lone_times::LoneTimes;
+pub(crate) use self::lone_times::{LoneTime, Naming, Side, place_lone_times};
 pub use self::measured_load::MeasuredLoad;
 pub(crate) use self::outcome::{OUTCOME_FIELDS, Outcome, SUCCEEDED, is_rate_limit};
 pub(crate) use self::overlap::remove_repeated_jobs;
@@ -228,6 +231,8 @@ pub struct Record {
     pub(crate) inputs: Inputs,
     /// The link to a run or parent for each job ID.
     pub(crate) job_links: BTreeMap<u64, JobLink>,
+    /// The jobs whose times are provisional, until all files have been read.
+    pub(crate) lone_times: LoneTimes,
     /// The calls and the turns of subagents, until they are joined.
     pub(crate) subagents: Subagents,
     pub(crate) pending: Pending,
