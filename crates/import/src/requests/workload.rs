@@ -11,7 +11,7 @@ use super::request::Requests;
 use super::tree::TreeBuilder;
 use super::{cached_answers, own_clocks, probe, runs, sampling, unanswered, unlike, users, workflow};
 use crate::error::ImportError;
-use crate::read::record::{LeftOut, LoadTest, Record, Span, SpanKind};
+use crate::read::record::{FileSampling, LeftOut, LoadTest, Record, Span, SpanKind};
 
 /// The ends of a recording cut off fewer spans than this fraction.
 const LOST_RATIO_MAX: f64 = 0.25;
@@ -62,10 +62,6 @@ impl Workload {
             let message = "a probe cannot be combined with a job log";
             return Err(ImportError::file(record.formats.join(", "), message, help));
         }
-        let is_own = |span: &Span| {
-            record.recorded_files.contains(&span.file) || record.probe_clients.contains_key(&span.file)
-        };
-        record.is_unsampled = record.has_whole_sessions || record.spans.iter().all(is_own);
         let are_jobs = record.spans.iter().all(|span| span.kind == SpanKind::Job);
         let mut workload = Workload {
             kind: if are_jobs { WorkKind::Jobs } else { WorkKind::Workflows },
@@ -83,7 +79,8 @@ impl Workload {
             return Err(ImportError::NothingUsed { counts: record.counts_with_times() });
         }
         let lost_ratio = record.count_of(LeftOut::Unfinished) as f64 / record.read_count as f64;
-        if record.has_unstated_sampling && !workload.recordings.iter().any(Recording::is_sampled) {
+        let is_scaled = workload.recordings.iter().any(Recording::is_sampled);
+        if record.sampling.values().any(|file| file.lacks_ratio() || file.has_other_sampler && !is_scaled) {
             workload.gap = Some("the traces were sampled, but do not say at which rate".to_owned());
         } else if lost_ratio > LOST_RATIO_MAX {
             let pct = 100.0 * lost_ratio;
@@ -101,10 +98,17 @@ impl Workload {
         users::join_conversations(record);
         let mut spans = workflow::prepared_spans(record);
         record.sort_details();
+        sampling::find_callers(&spans, record);
+        let is_complete = |span: &Span| {
+            record.probe_clients.contains_key(&span.file)
+                || record.sampling.get(&span.file).is_some_and(FileSampling::is_complete)
+        };
+        record.is_unsampled = record.has_whole_sessions
+            || spans.chunk_by(|one, next| one.file == next.file).all(|run| is_complete(&run[0]));
         probe::remove_own_spans(&mut spans, record);
         cached_answers::remove(&mut spans, record);
         own_clocks::line_up(&mut spans, record);
-        let weight = sampling::equalize(&mut spans, record);
+        let file_weights = sampling::equalize(&mut spans, record);
         let details = std::mem::take(&mut record.details);
         let is_multiple =
             |tick: &i64| spans.iter().all(|span| span.start_ns % tick == 0 && span.end_ns % tick == 0);
@@ -119,11 +123,13 @@ impl Workload {
         builder.awaited.remove_unbegun(&mut spans, record);
         let names = std::mem::take(&mut record.names);
         let clients = record.probe_clients.clone();
+        let mut weights = Vec::new();
         let workflows = workflow::by_recording(&spans, record, |trace| {
             match &jobs {
                 Some(jobs) => jobs.add(trace, &names, requests),
                 None => builder.add(trace, &names, requests),
             }
+            weights.resize(requests.list.len(), file_weights.get(&trace[0].file).copied().unwrap_or(1.0));
             requests.last_workflow(trace.len(), clients.get(&trace[0].file).copied())
         });
         record.names = names;
@@ -140,7 +146,8 @@ impl Workload {
             if are_batches { all } else { all.into_iter().flat_map(Recording::split_at_pauses).collect() };
         for recording in &mut self.recordings {
             recording.is_whole = record.has_whole_sessions;
-            recording.weight = if recording.is_probe() { 1.0 } else { weight };
+            recording.weight =
+                recording.workflows.first().map_or(1.0, |first| weights[first.request as usize]);
         }
     }
 

@@ -144,7 +144,7 @@ impl System {
             weight: workload.recordings[load.peak_index].weight,
             may_be_sampled: workload.kind == WorkKind::Workflows
                 && !record.is_unsampled
-                && !workload.recordings[load.peak_index].is_sampled(),
+                && workload.real().iter().any(|recording| !recording.is_sampled()),
             reached: reached::measure(workload, &load, &limits, &structure, &caveats),
             frameworks: record.frameworks.iter().map(|name| (*name).to_owned()).collect(),
             warnings: losses.chain(record.warnings.iter().cloned()).collect(),

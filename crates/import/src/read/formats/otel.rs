@@ -61,8 +61,11 @@ pub(crate) fn otlp_origin(resource: &Value, scope: &Value, record: &mut Record) 
 }
 
 pub(crate) fn add_otlp_span(span: &Value, origin: Origin, options: &ReadOptions, record: &mut Record) {
-    SourceSpan { origin, ..span_of(span, Attributes::read(span.get("attributes")), options) }
-        .add_entry(record);
+    let source = SourceSpan { origin, ..span_of(span, Attributes::read(span.get("attributes")), options) };
+    if source.parent == 0 {
+        origin.add_trace(&string(span, "trace_id"), record);
+    }
+    source.add_entry(record);
 }
 
 /// A span that contains its own resource. In a table, each attribute may have a column.

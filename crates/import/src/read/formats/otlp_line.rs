@@ -107,6 +107,9 @@ impl Span<'_> {
         let trace = hash(self.trace_id);
         let id = hash(self.span_id);
         let parent = id_of(self.parent_span_id);
+        if parent == 0 {
+            origin.add_trace(self.trace_id, record);
+        }
         SourceSpan {
             trace,
             id,

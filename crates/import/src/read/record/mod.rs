@@ -3,6 +3,7 @@
 //! A span takes about 100 bytes. Names are interned, and prompts, responses and paths are not stored.
 
 mod closed_loop;
+mod file_sampling;
 mod generation;
 mod load_test;
 mod lone_times;
@@ -12,6 +13,7 @@ mod overlap;
 mod repetition;
 mod skipped;
 mod subagents;
+mod trace_ids;
 mod unlike_tests;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -20,6 +22,7 @@ use std::ops::RangeInclusive;
 use ceiling_scenario::MeasuredTableFile;
 
 pub(crate) use self::closed_loop::ClosedLoop;
+pub(crate) use self::file_sampling::FileSampling;
 pub(crate) use self::generation::{
     CALL_COUNT_MAX, GeneratedCall, Generation, KnownServer, Lengths, Tool, levels,
 };
@@ -38,6 +41,7 @@ pub use self::skipped::LeftOut;
 pub(crate) use self::skipped::{UNREADABLE_DURATIONS, UNREADABLE_TIMES};
 use self::subagents::Subagents;
 pub(crate) use self::subagents::{Link, Response};
+pub use self::trace_ids::TraceIds;
 pub(crate) use self::unlike_tests::remove_unlike_tests;
 
 /// The type of activity that a span represents.
@@ -258,10 +262,8 @@ pub struct Record {
     pub(crate) guessed_parent: Option<String>,
     /// The answered requests whose work had not begun when their recording ended.
     pub(crate) unbegun_count: usize,
-    /// Whether the spans show that traces were sampled, but not at which rate.
-    pub(crate) has_unstated_sampling: bool,
-    /// The files that `ceiling record` has written.
-    pub(crate) recorded_files: BTreeSet<u16>,
+    /// By file: the signs of sampling.
+    pub(crate) sampling: BTreeMap<u16, FileSampling>,
     /// Whether no sampler can have dropped traces without a sign, or the user has stated its rate.
     pub(crate) is_unsampled: bool,
     /// The frameworks that have recorded spans, such as `fastapi`.
@@ -297,6 +299,11 @@ impl Record {
         if !self.warnings.contains(&text) {
             self.warnings.push(text);
         }
+    }
+
+    /// The signs of sampling in the current file.
+    pub(crate) fn file_sampling(&mut self) -> &mut FileSampling {
+        self.sampling.entry(self.file_count).or_default()
     }
 
     /// Notes what no forecast can be confirmed without.

@@ -99,7 +99,13 @@ pub(super) fn weight(facts: &Facts<'_>, record: &mut Record) -> f32 {
         .filter(|ratio| (SAMPLED_RATIO_MIN..=1.0).contains(ratio));
     let is_explained =
         |name: &str| name == "const" || name.ends_with("always_on") || is_random && ratio.is_some();
-    record.has_unstated_sampling |= !sampler.is_none_or(is_explained);
+    if sampler.is_some() || ratio.is_some() {
+        let file = record.file_sampling();
+        file.has_ratio |= ratio.is_some();
+        file.is_parent_based |=
+            sampler == Some("parentbased_traceidratio") && ratio.is_some_and(|ratio| ratio < 1.0);
+        file.has_other_sampler |= !sampler.is_none_or(is_explained);
+    }
     ratio.map_or(0.0, |ratio| (1.0 / ratio) as f32)
 }
 
@@ -230,7 +236,7 @@ mod tests {
             (json!({ "sampleRate": 16_000 }), 0.0, false),
         ] {
             let mut record = Record::default();
-            let found = (weight(&facts(&attributes), &mut record), record.has_unstated_sampling);
+            let found = (weight(&facts(&attributes), &mut record), record.file_sampling().has_other_sampler);
             assert_eq!(found, (expected, is_unstated), "{attributes}");
         }
     }

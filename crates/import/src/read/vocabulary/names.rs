@@ -68,7 +68,7 @@ impl Field {
 
 /// The attribute that stands for the input of a span whose text was dropped.
 pub const SIGNATURE_ATTRIBUTE: &str = "ceiling.input.signature";
-/// The attribute of a resource that says that `ceiling record` has received its spans.
+/// The attribute of a resource that says that `ceiling record` has started its process, and that sampling was off.
 pub const RECORDED_ATTRIBUTE: &str = "ceiling.recorded";
 pub(super) const SERVICE: &str = "service.name";
 /// The attributes of a resource that together identify a process. Only their hash is kept.

@@ -39,6 +39,8 @@ pub(crate) struct Origin {
     host: u32,
     scope: u32,
     weight: f32,
+    /// Whether `ceiling record` has found no sampler in the environment of the process.
+    is_marked: bool,
 }
 
 impl Origin {
@@ -58,17 +60,27 @@ impl Origin {
             let most = record.probe_clients.entry(record.file_count).or_default();
             *most = u32::max(*most, count);
         }
-        if resource.text(&[RECORDED_ATTRIBUTE]).is_some() {
-            record.recorded_files.insert(record.file_count);
-        }
         if let Some(Value::Object(texts)) = resource.get(&[NAMES_ATTRIBUTE]).as_deref() {
             let entry = |(alias, text): (&String, &Value)| Some((alias.clone(), text.as_str()?.to_owned()));
             record.pending.aliases.extend(texts.iter().filter_map(entry));
         }
+        let is_marked = resource.text(&[RECORDED_ATTRIBUTE]).is_some();
+        let file = record.file_sampling();
+        file.has_mark |= is_marked;
+        file.lacks_mark |= !is_marked;
         let hash = |text: &str| (id_of(text) >> 16) as u32;
         let host = hash(&host);
         let scope = hash(scope);
-        Origin { service: record.names.of(service), host, scope, weight: 0.0 }
+        Origin { service: record.names.of(service), host, scope, weight: 0.0, is_marked }
+    }
+
+    /// Notes the hexadecimal ID of a trace that the process has begun. Version 0.6.0 has marked sampled recordings too.
+    pub(crate) fn add_trace(self, id: &str, record: &mut Record) {
+        if self.is_marked
+            && let Ok(id) = u128::from_str_radix(id, 16)
+        {
+            record.file_sampling().marked_ids.add(id);
+        }
     }
 
     /// Takes the sampling that the attributes of a resource or a scope state for all their spans.
