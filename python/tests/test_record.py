@@ -243,6 +243,31 @@ def test_the_sdk_exports_every_signal_without_an_error(compression: str, tmp_pat
     assert [pair["value"]["stringValue"] for pair in spans[0]["events"][0]["attributes"]] == ["ValueError"]
 
 
+def test_the_backend_gets_every_signal_with_its_key(tmp_path: Path) -> None:
+    exports: list[tuple[str, str, int]] = []
+
+    class Backend(BaseHTTPRequestHandler):
+        def do_POST(self) -> None:
+            body = self.rfile.read(int(self.headers["Content-Length"]))
+            exports.append((self.path, self.headers["Authorization"], body.count(b"chat small")))
+            self.send_response(200)
+            self.end_headers()
+
+    command = [*RECORD, "--quiet", "--", sys.executable, "-c", recipe("Every Python framework") + SPANS]
+    with ThreadingHTTPServer(("127.0.0.1", 0), Backend) as server:
+        threading.Thread(target=server.serve_forever, daemon=True).start()
+        environment = {
+            "OTEL_EXPORTER_OTLP_ENDPOINT": f"http://127.0.0.1:{server.server_port}",
+            "OTEL_EXPORTER_OTLP_HEADERS": "Authorization=Bearer%20CANARY",
+        }
+        assert run(command, tmp_path, environment).stderr == ""
+        server.shutdown()
+    assert {(path, key) for path, key, _ in exports} == {
+        (f"/v1/{signal}", "Bearer CANARY") for signal in ("traces", "logs", "metrics")
+    }
+    assert sum(count for _, _, count in exports) == len(recorded(tmp_path)) == 1200
+
+
 INTERRUPTED = """
 import time
 try:

@@ -175,6 +175,15 @@ impl Sandbox {
         for variable in terminal_variables.into_iter().chain(ci_variables) {
             command.env_remove(variable);
         }
+        // A recorder would forward the tests' spans to the developer's backend.
+        let is_of_tracing = |name: &std::ffi::OsString| {
+            ["OTEL_", "LANGSMITH_", "LANGCHAIN_"]
+                .iter()
+                .any(|prefix| name.to_string_lossy().starts_with(prefix))
+        };
+        for name in std::env::vars_os().map(|(name, _)| name).filter(is_of_tracing) {
+            command.env_remove(name);
+        }
         // `form.rs` tests the default width. The other tests look for phrases and rows, which must stay on one line.
         if !command.get_args().any(|argument| ["help", "--help", "-h"].iter().any(|one| argument == *one)) {
             command.env("COLUMNS", "10000");

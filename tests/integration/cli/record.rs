@@ -1,8 +1,10 @@
 //! Tests `ceiling record` as a process: its command, its signals, its file and its messages.
 
 pub(super) mod client;
+mod forwarding;
 mod privacy;
 mod protocol;
+mod sampling;
 
 use std::io::Write;
 use std::net::TcpListener;
@@ -35,14 +37,14 @@ fn a_recording_says_when_it_is_enough_and_what_to_run_next() {
 }
 
 #[test]
-fn the_command_gets_the_endpoint_but_not_the_users_backend() {
+fn only_the_variables_for_traces_change() {
     let sandbox = Sandbox::with("");
-    let mut command = sandbox.command(&["record", "--", "sh", "-c", "export -p"]);
+    let mut command = sandbox.command(&["record", "--no-forward", "--", "sh", "-c", "export -p"]);
     command.envs([
-        ("OTEL_EXPORTER_OTLP_TRACES_ENDPOINT", "BACKEND"),
-        ("OTEL_EXPORTER_OTLP_LOGS_PROTOCOL", "BACKEND"),
+        ("OTEL_EXPORTER_OTLP_ENDPOINT", "BACKEND"),
+        ("OTEL_EXPORTER_OTLP_PROTOCOL", "grpc"),
         ("OTEL_EXPORTER_OTLP_HEADERS", "key=BACKEND"),
-        ("OTEL_TRACES_EXPORTER", "BACKEND"),
+        ("OTEL_TRACES_EXPORTER", "none"),
         ("OTEL_TRACES_SAMPLER", "always_off"),
         ("OTEL_BSP_SCHEDULE_DELAY", "77"),
     ]);
@@ -50,7 +52,10 @@ fn the_command_gets_the_endpoint_but_not_the_users_backend() {
     let (variables, url) =
         (output.stdout.replace(['"', '\''], ""), output.stderr.split(' ').nth(2).expect("a URL"));
     for variable in [
-        &format!("OTEL_EXPORTER_OTLP_ENDPOINT={url}\n"),
+        "OTEL_EXPORTER_OTLP_ENDPOINT=BACKEND\n",
+        "OTEL_EXPORTER_OTLP_PROTOCOL=grpc\n",
+        "OTEL_EXPORTER_OTLP_HEADERS=key=BACKEND\n",
+        "OTEL_TRACES_SAMPLER=always_off\n",
         &format!("OTEL_EXPORTER_OTLP_TRACES_ENDPOINT={url}/v1/traces\n"),
         "OTEL_EXPORTER_OTLP_TRACES_PROTOCOL=http/protobuf\n",
         "OTEL_TRACES_EXPORTER=otlp\n",
@@ -58,14 +63,11 @@ fn the_command_gets_the_endpoint_but_not_the_users_backend() {
     ] {
         assert!(variables.contains(variable), "{variable}");
     }
-    assert!(
-        url.starts_with("http://127.0.0.1:") && !url.ends_with(":4318") && !variables.contains("BACKEND")
-    );
+    assert!(url.starts_with("http://127.0.0.1:") && !url.ends_with(":4318"));
     assert_snapshot!(output.code_and_stderr().replace(url, "[URL]"), @"
     exit code: 65
     recording from [URL] to traces.jsonl.gz, without prompts and answers
-    warning: OTEL_TRACES_SAMPLER drops traces, so the recorded load will be too low; set it to always_on
-    warning: the OTLP endpoint in the environment is replaced, and receives nothing during the recording
+    note: the sampler keeps an unknown fraction of the traces, so a plan needs `--sampled`; to see queueing too, use the sampler always_on
     error: no span arrived; traces.jsonl.gz was not created
       = help: the application needs an OpenTelemetry SDK with an OTLP/HTTP exporter that takes its endpoint from the environment, and must flush it before it exits; see docs/how-to/record-traces.md
     ");

@@ -51,7 +51,7 @@ pub(in crate::cli) fn probe(options: &ProbeOptions) -> Outcome {
     let interrupts = Interrupts::listen_with_hangup()?;
     let file = TraceFile::open(&options.out, options.force)?;
     let watcher = Arc::new(Watcher::new(!options.allow_paid));
-    let receiver = Receiver::start(listener, file, Privacy::DropText, Some(watcher.clone()));
+    let receiver = Receiver::start(listener, file, Privacy::DropText, Some(watcher.clone()), None);
     eprint(format_args!(
         "probing with up to {}, for at most {} s and {}\n\
          warning: the application's tools will really run; point them and the model at mocks or test systems",

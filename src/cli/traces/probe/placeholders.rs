@@ -4,12 +4,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::process::Command;
-use std::{env, fs};
 
 use super::options::ProbeOptions;
 use super::secrets::{PLACEHOLDER, is_in, replacement};
 use crate::cli::terminal::output::eprint_text;
-use crate::cli::traces::record::{Environment, inherited_environment};
+use crate::cli::traces::record::{Environment, dotenv_variables, inherited_environment};
 
 /// The keys that get a placeholder even if they are not set. The SDKs prefer them to a login that is stored in a file.
 const KNOWN_KEYS: &str = "OPENAI_API_KEY AZURE_OPENAI_API_KEY AZURE_OPENAI_AD_TOKEN AZURE_API_KEY AZURE_AI_API_KEY \
@@ -33,8 +32,6 @@ const WITHOUT_LOGINS: [(&str, &str); 5] = [
     ("AZURE_CONFIG_DIR", "/dev/null"),
     ("AZURE_TOKEN_CREDENTIALS", "EnvironmentCredential"),
 ];
-/// The files of dotenv loaders. The first takes precedence.
-const DOTENV_NAMES: [&str; 2] = [".env.local", ".env"];
 /// A shorter value could be in a request by chance.
 const OWN_TOKEN_BYTES_MIN: usize = 6;
 
@@ -110,27 +107,4 @@ fn presets(environment: &Environment) -> BTreeMap<String, Option<String>> {
     let unset = defaults.into_iter().filter(|(name, _)| value(name).is_none());
     let presets = KNOWN_KEYS.split(' ').map(|name| (name, PLACEHOLDER)).chain(WITHOUT_LOGINS).chain(unset);
     presets.map(|(name, value)| (name.to_owned(), Some(value.to_owned()))).collect()
-}
-
-/// The variables that a dotenv loader may find in the working directory or above it.
-fn dotenv_variables() -> Environment {
-    let directory = env::current_dir().unwrap_or_default();
-    let paths = directory.ancestors().flat_map(|directory| DOTENV_NAMES.map(|name| directory.join(name)));
-    let mut variables = Environment::new();
-    for bytes in paths.filter(|path| path.is_file()).filter_map(|path| fs::read(path).ok()) {
-        let text = String::from_utf8_lossy(&bytes);
-        // The last assignment of a file counts.
-        for (name, value) in text.trim_start_matches('\u{feff}').lines().rev().filter_map(assignment) {
-            variables.entry(name.to_owned()).or_insert_with(|| value.to_owned());
-        }
-    }
-    variables
-}
-
-fn assignment(line: &str) -> Option<(&str, &str)> {
-    let (name, value) = line.split_once('=').filter(|_| !line.contains('\0'))?;
-    let name = name.trim().trim_start_matches("export ").trim();
-    let value = value.split(" #").next()?.trim().trim_matches(['"', '\'']);
-    let is_name = !name.is_empty() && name.chars().all(|one| one.is_alphanumeric() || "_.-".contains(one));
-    is_name.then_some((name, value))
 }

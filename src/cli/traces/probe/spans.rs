@@ -89,7 +89,8 @@ impl Observer for Watcher {
     }
 }
 
-/// A command that exports all its spans to `receiver`. It gets a process group, so that its children can be stopped.
+/// A command that exports all its spans to `receiver`, and nothing to the user's backend, which a synthetic load would flood.
+/// It gets a process group, so that its children can be stopped.
 pub(super) fn traced_command(program: &OsStr, receiver: SocketAddr) -> Command {
     let mut command = Application::command(program, receiver);
     command.envs(SETTINGS).stdin(Stdio::null()).process_group(0);

@@ -2,37 +2,52 @@
 //!
 //! The recorder keeps text by an allowlist that the import owns, and acknowledges an export only after it is synced.
 //!
+//! It changes only the variables for traces, and forwards the spans of its command to the backend that those have named.
+//!
 //! Unless the command fails, the exit code is 74 if spans could not be written, and 65 if an export was rejected or no span
 //! arrived.
 
 mod application;
+mod backend;
 mod batch;
 mod body;
 mod budget;
 mod credentials;
+mod dotenv;
+mod endpoint;
+mod forwarder;
 mod key;
 mod known_names;
+mod launch;
 mod options;
 mod otlp;
 mod receiver;
 mod recent;
 mod redaction;
+mod redirection;
+mod sampling;
 mod size;
 mod status;
 mod tally;
 mod trace_file;
 
-use std::ffi::OsString;
 use std::net::SocketAddr;
 use std::path::Path;
+use std::sync::Arc;
 use std::time::Duration;
 
 use ceiling_numbers::{counted, counted_as};
 
-pub(in crate::cli) use self::application::{Application, Environment, Interrupts, inherited_environment};
+pub(in crate::cli) use self::application::{Application, Interrupts};
+use self::backend::Backend;
+pub(in crate::cli) use self::dotenv::dotenv_variables;
+use self::forwarder::{Counts, Forwarder};
+use self::launch::Launch;
+pub(in crate::cli) use self::launch::{Environment, inherited_environment};
 pub(in crate::cli) use self::options::{EXAMPLE, RecordOptions};
 pub(in crate::cli) use self::receiver::{Observer, Receiver};
 pub(in crate::cli) use self::redaction::{Privacy, attribute};
+use self::sampling::{Marker, Sampling};
 use self::status::Status;
 pub(in crate::cli) use self::tally::Tally;
 pub(in crate::cli) use self::trace_file::TraceFile;
@@ -61,16 +76,29 @@ pub(in crate::cli) fn record(options: &RecordOptions) -> Outcome {
         } else {
             0
         }))?;
+    let launch = Launch::new(&options.command, inherited_environment());
+    let forwarded = launch.as_ref().filter(|_| !options.no_forward);
+    let backend = forwarded.map(|launch| Backend::of(launch, address)).transpose()?.flatten();
+    let sampling = launch.as_ref().map_or(Sampling::Unknown, Sampling::of);
     let mut interrupts = Interrupts::listen()?;
     let file = TraceFile::open(&options.out, options.force)?;
-    let receiver = Receiver::start(listener, file, options.privacy(), None);
+    let marker = Arc::new(Marker::new(sampling));
+    let forwarder = backend.map(Forwarder::start);
+    let receiver =
+        Receiver::start(listener, file, options.privacy(), Some(marker.clone()), forwarder.clone());
     if !options.quiet {
-        announce(options, address);
+        announce(options, address, forwarder.as_deref(), sampling);
     }
     let mut status = Status::new(options.quiet);
-    let code = supervise(&options.command, address, &mut interrupts, || status.update(&receiver));
+    let code = supervise(launch.as_ref(), address, &mut interrupts, || status.update(&receiver));
     let tally = receiver.close();
     status.finish(&receiver);
+    if let Some(note) = marker.sampling().note().filter(|_| marker.sampling() != sampling && !options.quiet) {
+        eprint_text(format_args!("note: {note}"));
+    }
+    if let Some(forwarder) = &forwarder {
+        flush(forwarder, &mut interrupts);
+    }
     let (code, outcome) = (code?, summarize(options, &tally, address));
     if code != 0 && tally.span_count == 0 {
         eprint_text(format_args!("note: the command has failed with exit code {code}"));
@@ -82,13 +110,19 @@ pub(in crate::cli) fn record(options: &RecordOptions) -> Outcome {
     }
 }
 
-fn announce(options: &RecordOptions, address: SocketAddr) {
+fn announce(options: &RecordOptions, address: SocketAddr, forwarder: Option<&Forwarder>, sampling: Sampling) {
     let content = match options.privacy() {
         Privacy::DropText => "without prompts and answers",
         Privacy::Signatures => "with signatures in place of prompts",
         Privacy::KeepText => "with prompts and answers",
     };
     eprint(format_args!("recording from http://{address} to {}, {content}", options.out.display()));
+    if let Some(forwarder) = forwarder {
+        eprint(format_args!("forwarding the unchanged spans to {}", forwarder.backend().name()));
+    }
+    if let Some(note) = sampling.note() {
+        eprint_text(format_args!("note: {note}"));
+    }
     if options.command.is_empty() {
         eprint(format_args!("  = help: {}. Ctrl-C ends the recording", how_to_connect(address)));
     }
@@ -96,22 +130,23 @@ fn announce(options: &RecordOptions, address: SocketAddr) {
 
 fn how_to_connect(address: SocketAddr) -> String {
     format!(
-        "start the application with OTEL_EXPORTER_OTLP_ENDPOINT=http://{address} and \
-         OTEL_EXPORTER_OTLP_PROTOCOL=http/protobuf"
+        "start the application with OTEL_EXPORTER_OTLP_TRACES_ENDPOINT=http://{address}/v1/traces and \
+         OTEL_EXPORTER_OTLP_TRACES_PROTOCOL=http/protobuf"
     )
 }
 
-/// Runs `command` until it exits, and returns its exit code. Without a command, waits for a signal.
+/// Runs the application until it exits, and returns its exit code. Without one, waits for a signal.
 fn supervise(
-    command: &[OsString],
+    launch: Option<&Launch>,
     address: SocketAddr,
     interrupts: &mut Interrupts,
     mut on_poll: impl FnMut(),
 ) -> Result<u8, Failure> {
-    let application = command.split_first();
-    let application = application
-        .map(|(program, arguments)| Application::start(program, arguments, address))
-        .transpose()?;
+    if launch.and_then(|launch| launch.choice("OTEL_SDK_DISABLED")).is_some_and(|value| value == "true") {
+        eprint_text("warning: OTEL_SDK_DISABLED is true, so the application will export no spans");
+    }
+    let command = launch.map(|launch| redirection::of_traces(launch, address));
+    let application = command.map(|mut command| Application::spawn(&mut command)).transpose()?;
     loop {
         for interrupt in interrupts.pending() {
             let Some(application) = &application else { return Ok(0) };
@@ -122,6 +157,20 @@ fn supervise(
         }
         on_poll();
         std::thread::sleep(POLL_INTERVAL);
+    }
+}
+
+/// Sends the remaining exports, unless a further signal arrives. Like an exporter, it only warns if the backend fails.
+fn flush(forwarder: &Forwarder, interrupts: &mut Interrupts) {
+    // A signal that has ended the application does not count.
+    interrupts.pending().for_each(drop);
+    let Counts { received, confirmed } = forwarder.flush(|| interrupts.pending().next().is_some());
+    if confirmed < received {
+        let name = forwarder.backend().name();
+        eprint_text(format_args!(
+            "warning: {name} has confirmed only {confirmed} of {}",
+            counted(received, "export")
+        ));
     }
 }
 
@@ -163,8 +212,9 @@ pub(in crate::cli) fn check_losses(path: &Path, tally: &Tally) -> Outcome {
 
 fn unwritten(path: &Path, span_count: u64, cause: &str) -> Failure {
     let spans = counted(span_count, "span");
-    Failure::input_output(format!("cannot write {spans} to {}: {cause}", path.display()))
-        .help("all acknowledged spans are in the file; free some disk space, or choose another disk with `--out FILE`")
+    Failure::input_output(format!("cannot write {spans} to {}: {cause}", path.display())).help(
+        "the other spans are in the file; free some disk space, or choose another disk with `--out FILE`",
+    )
 }
 
 fn nothing_recorded(options: &RecordOptions, tally: &Tally, address: SocketAddr) -> Failure {

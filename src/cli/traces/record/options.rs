@@ -29,6 +29,9 @@ pub(in crate::cli) struct RecordOptions {
     /// Write the spans with prompts, answers and all other text. Only credentials are hashed.
     #[arg(long, conflicts_with = "signatures")]
     pub(super) keep_text: bool,
+    /// Do not forward the spans to the application's own backend, which then gets no traces.
+    #[arg(long)]
+    pub(super) no_forward: bool,
     /// Print only warnings and errors.
     #[arg(long, short)]
     pub(super) quiet: bool,

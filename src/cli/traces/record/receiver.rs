@@ -1,4 +1,4 @@
-//! The OTLP/HTTP server. An export is acknowledged only after it is on disk.
+//! The OTLP/HTTP server. An export is acknowledged only after it is on disk, or if the disk fails and it is forwarded.
 //!
 //! The memory is bounded: the bodies share a [`Budget`], and one thread decodes and writes them in turn.
 //!
@@ -16,17 +16,16 @@ use axum::extract::State;
 use axum::http::header::{ALLOW, CONNECTION, CONTENT_ENCODING, CONTENT_TYPE, RETRY_AFTER};
 use axum::http::request::Parts;
 use axum::http::{HeaderName, Method, Response};
-use ceiling_import::RECORDED_ATTRIBUTE;
 use ceiling_tables::reason;
-use opentelemetry_proto::tonic::common::v1::any_value::Value as Typed;
 use opentelemetry_proto::tonic::trace::v1::ResourceSpans;
 use tokio::sync::oneshot;
 
 use super::batch::Batch;
 use super::body::{ReadError, read};
 use super::budget::Budget;
+use super::forwarder::Forwarder;
 use super::otlp::{Encoding, Rejection};
-use super::redaction::{Privacy, Redactor, attribute};
+use super::redaction::{Privacy, Redactor};
 use super::tally::Tally;
 use super::trace_file::TraceFile;
 use super::{POLL_INTERVAL, otlp};
@@ -47,6 +46,7 @@ pub(in crate::cli) trait Observer: Send + Sync {
 pub(in crate::cli) struct Receiver {
     redactor: Mutex<Redactor>,
     observer: Option<Arc<dyn Observer>>,
+    forwarder: Option<Arc<Forwarder>>,
     /// `None` once the recording has ended.
     file: Mutex<Option<TraceFile>>,
     tally: Mutex<Tally>,
@@ -71,11 +71,13 @@ impl Receiver {
         file: TraceFile,
         privacy: Privacy,
         observer: Option<Arc<dyn Observer>>,
+        forwarder: Option<Arc<Forwarder>>,
     ) -> Arc<Receiver> {
         let (exports, queue) = mpsc::channel();
         let receiver = Arc::new(Receiver {
             redactor: Mutex::new(Redactor::new(privacy)),
             observer,
+            forwarder,
             file: Mutex::new(Some(file)),
             tally: Mutex::default(),
             open_count: 0.into(),
@@ -174,9 +176,16 @@ impl Receiver {
             ReadError::TooLarge | ReadError::InvalidChunk => (),
         })?;
         self.tally().deferred.remove(&length);
+        if let Some(forwarder) = &self.forwarder {
+            forwarder.push(&head.headers, &body);
+        }
         let (reply, result) = oneshot::channel();
         let _ = self.exports.send(Export { body, encoding, is_gzip, reply });
-        result.await.unwrap_or_else(|_| Err(Rejection::new(500, "the export cannot be decoded")))
+        match result.await.unwrap_or_else(|_| Err(Rejection::new(500, "the export cannot be decoded"))) {
+            // Retries would reach the backend twice, and hold up later spans. The tally reports the failed write.
+            Err(Rejection { status: 503, .. }) if self.forwarder.is_some() => Ok(0),
+            stored => stored,
+        }
     }
 
     fn decode_and_store(
@@ -197,7 +206,6 @@ impl Receiver {
         }
         if !resources.is_empty() {
             self.redact(&mut resources);
-            mark_as_recorded(&mut resources);
             self.store(&mut resources)?;
         }
         if invalid_count > 0 {
@@ -218,18 +226,10 @@ impl Receiver {
                 Ok(())
             }
             Err(error) => {
-                self.tally().add_unwritten(batch, reason(&error));
+                self.tally().add_unwritten(batch, reason(&error), self.forwarder.is_none());
                 Err(Rejection::new(503, format!("cannot write the spans: {}", reason(&error))))
             }
         }
-    }
-}
-
-/// Lets an import know that no backend has sampled these spans.
-fn mark_as_recorded(resources: &mut [ResourceSpans]) {
-    for attributes in resources.iter_mut().map(|one| &mut one.resource.get_or_insert_default().attributes) {
-        attributes.retain(|one| one.key != RECORDED_ATTRIBUTE);
-        attributes.push(attribute(RECORDED_ATTRIBUTE.to_owned(), Typed::StringValue("true".to_owned())));
     }
 }
 

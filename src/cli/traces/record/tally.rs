@@ -88,9 +88,14 @@ impl Tally {
         self.period_ns = Some((first_ns.min(start_ns), last_ns.max(end_ns)));
     }
 
-    pub(super) fn add_unwritten(&mut self, batch: &Batch<'_>, cause: String) {
+    pub(super) fn add_unwritten(&mut self, batch: &Batch<'_>, cause: String, is_retried: bool) {
         self.unwritten.insert(first_id(batch), spans(batch.resources).count() as u64);
-        self.warn(format!("cannot write spans: {cause}; the application is asked to send them again"));
+        let effect = if is_retried {
+            "the application is asked to send them again"
+        } else {
+            "they are only forwarded"
+        };
+        self.warn(format!("cannot write spans: {cause}; {effect}"));
         self.write_error = cause;
     }
 

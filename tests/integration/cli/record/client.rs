@@ -17,7 +17,7 @@ use crate::cli::{Sandbox, kill};
 pub(in crate::cli) const JSON: &str = "Content-Type: application/json\r\n";
 pub(super) const PROTOBUF: &str = "Content-Type: application/x-protobuf\r\n";
 /// Turns a hang into a failure.
-const PATIENCE: Duration = Duration::from_secs(60);
+pub(super) const PATIENCE: Duration = Duration::from_secs(60);
 
 pub(super) struct Recorder {
     pub(super) process: Child,
