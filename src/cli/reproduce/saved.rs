@@ -6,6 +6,7 @@ use std::path::{Path, PathBuf};
 
 use ceiling_report::report::{FITS_LAW, OutputFile, file_hashes, is_hash_of, with_keys_of, with_version};
 use ceiling_study::session::FindRequest;
+use ceiling_tables::files_below;
 use serde_json::Value;
 
 use super::run_hashes::RUN_HASHES;
@@ -142,17 +143,14 @@ pub(super) fn find_saved(
             return Err(Failure::input_output(format!("no such directory: {}", root.display())).help(help));
         }
     }
-    let mut known = Vec::new();
-    collect(scenarios, &|path| path.extension().is_some_and(|extension| extension == "toml"), &mut known)?;
+    let mut known =
+        files_in(scenarios, |path| path.extension().is_some_and(|extension| extension == "toml"))?;
     // If two scenarios have the same name, prefer the one that is less deeply nested.
     known.sort_by_key(|path| (path.components().count(), path.clone()));
     let known: Vec<(String, PathBuf)> = known.into_iter().map(|path| (name_of(&path), path)).collect();
     let mut all = Vec::new();
     for root in roots {
-        let mut manifests = Vec::new();
-        collect(root, &|path| path.file_name().is_some_and(|name| name == "manifest.json"), &mut manifests)?;
-        manifests.sort();
-        for path in manifests {
+        for path in files_in(root, |path| path.ends_with("manifest.json"))? {
             match read_manifest(&path, &known)? {
                 Ok(saved) => all.push(saved),
                 Err(_) if !prints_notes => (),
@@ -201,21 +199,10 @@ fn read_manifest(path: &Path, known: &[(String, PathBuf)]) -> Result<Result<Save
     Ok(Ok(SavedResults { directory, kind, scenario: scenario.clone(), manifest }))
 }
 
-/// Recursively collects the files that `is_wanted` accepts. Skips hidden directories and run caches.
-fn collect(
-    directory: &Path,
-    is_wanted: &dyn Fn(&Path) -> bool,
-    found: &mut Vec<PathBuf>,
-) -> Result<(), Failure> {
-    let entries = fs::read_dir(directory).map_err(|error| unreadable(directory, &error))?;
-    for path in entries.flatten().map(|entry| entry.path()) {
-        let is_hidden = path.file_name().is_some_and(|name| name.to_string_lossy().starts_with('.'));
-        let is_cache = path.extension().is_some_and(|extension| extension == "cells");
-        if path.is_dir() && !is_hidden && !is_cache {
-            collect(&path, is_wanted, found)?;
-        } else if is_wanted(&path) {
-            found.push(path);
-        }
-    }
-    Ok(())
+/// The files below `directory` that `is_wanted` accepts, in the order of their paths.
+fn files_in(directory: &Path, is_wanted: fn(&Path) -> bool) -> Result<Vec<PathBuf>, Failure> {
+    let mut files =
+        files_below(&[directory.to_owned()]).map_err(|(path, error)| unreadable(&path, &error))?;
+    files.retain(|path| is_wanted(path));
+    Ok(files)
 }
