@@ -3,75 +3,46 @@
 //! The guard of memory uses the installed memory, not the part that is free now. So other programs do not change which
 //! runs it accepts, and the limit means the same on every system.
 
+use sysinfo::{MemoryRefreshKind, RefreshKind, System};
+
 /// The memory of the machine, or the limit of the container, in bytes; `None` where the system does not report it.
 pub fn physical_memory_bytes() -> Option<u64> {
-    system::physical_memory_bytes()
+    let memory = RefreshKind::nothing().with_memory(MemoryRefreshKind::nothing().with_ram());
+    let system = System::new_with_specifics(memory).ok()?;
+    Some(system.cgroup_limits().map_or(system.total_memory(), |container| container.total_memory))
 }
 
 /// The peak resident memory of this process, in bytes; `None` where the system does not report it.
+#[cfg(not(any(target_os = "macos", windows)))]
 pub fn peak_memory_bytes() -> Option<u64> {
-    system::peak_memory_bytes()
+    // `getrusage` would include the peak of the parent before it started this program.
+    Some(number_after("VmHWM:", "/proc/self/status")? * 1024)
+}
+
+/// The peak resident memory of this process, in bytes; `None` where the system does not report it.
+#[cfg(target_os = "macos")]
+pub fn peak_memory_bytes() -> Option<u64> {
+    use nix::sys::resource::{UsageWho, getrusage};
+
+    // Unlike other systems, macOS gives this size in bytes.
+    getrusage(UsageWho::RUSAGE_SELF).ok()?.max_rss().try_into().ok()
+}
+
+/// The peak resident memory of this process, in bytes; `None` where the system does not report it.
+#[cfg(windows)]
+pub fn peak_memory_bytes() -> Option<u64> {
+    winsafe::HPROCESS::GetCurrentProcess().GetProcessMemoryInfo().ok()?.PeakWorkingSetSize.try_into().ok()
 }
 
 /// The limit of this process's address space (`ulimit -v`) on Linux, in bytes; `None` if there is none.
 pub fn address_space_bytes_max() -> Option<u64> {
-    let limits = std::fs::read_to_string("/proc/self/limits").ok()?;
-    limits
-        .lines()
-        .find_map(|line| line.strip_prefix("Max address space")?.split_whitespace().next()?.parse().ok())
+    number_after("Max address space", "/proc/self/limits")
 }
 
-#[cfg(not(any(target_os = "macos", windows)))]
-mod system {
-    use std::fs::read_to_string;
-
-    pub(super) fn physical_memory_bytes() -> Option<u64> {
-        const LIMITS: [&str; 2] =
-            ["/sys/fs/cgroup/memory.max", "/sys/fs/cgroup/memory/memory.limit_in_bytes"];
-        let container_limits =
-            LIMITS.iter().filter_map(|path| read_to_string(path).ok()?.trim().parse::<u64>().ok());
-        container_limits.chain(field_bytes("/proc/meminfo", "MemTotal:")).min()
-    }
-
-    pub(super) fn peak_memory_bytes() -> Option<u64> {
-        field_bytes("/proc/self/status", "VmHWM:")
-    }
-
-    /// Reads the field `name` from a file that lists sizes in KiB, and returns it in bytes.
-    fn field_bytes(path: &str, name: &str) -> Option<u64> {
-        let text = read_to_string(path).ok()?;
-        let line = text.lines().find_map(|line| line.strip_prefix(name))?;
-        let kib: u64 = line.trim().trim_end_matches("kB").trim().parse().ok()?;
-        Some(kib * 1024)
-    }
-}
-
-#[cfg(target_os = "macos")]
-mod system {
-    use nix::sys::resource::{UsageWho, getrusage};
-    use sysctl::{Ctl, Sysctl};
-
-    pub(super) fn physical_memory_bytes() -> Option<u64> {
-        Ctl::new("hw.memsize").ok()?.value_string().ok()?.parse().ok()
-    }
-
-    pub(super) fn peak_memory_bytes() -> Option<u64> {
-        // Unlike other systems, macOS gives this size in bytes.
-        getrusage(UsageWho::RUSAGE_SELF).ok()?.max_rss().try_into().ok()
-    }
-}
-
-#[cfg(windows)]
-mod system {
-    use winsafe::{GlobalMemoryStatusEx, HPROCESS};
-
-    pub(super) fn physical_memory_bytes() -> Option<u64> {
-        Some(GlobalMemoryStatusEx().ok()?.ullTotalPhys)
-    }
-
-    pub(super) fn peak_memory_bytes() -> Option<u64> {
-        HPROCESS::GetCurrentProcess().GetProcessMemoryInfo().ok()?.PeakWorkingSetSize.try_into().ok()
-    }
+/// The number that follows `label` in a line of the file at `path`.
+fn number_after(label: &str, path: &str) -> Option<u64> {
+    let text = std::fs::read_to_string(path).ok()?;
+    text.lines().find_map(|line| line.strip_prefix(label)?.split_whitespace().next()?.parse().ok())
 }
 
 #[cfg(test)]
