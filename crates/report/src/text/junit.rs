@@ -1,10 +1,14 @@
 //! Writes JUnit XML.
 //!
-//! The XML is written by hand so that it satisfies both schemas in `tests/data/junit`. Libraries write a `disabled`
-//! attribute, which one of the schemas rejects. Times are 0 and no host is named, so the output is reproducible.
+//! The XML satisfies both schemas in `tests/data/junit`. The crate `quick-junit` always writes the attribute `skipped` of
+//! `testsuites`, which both reject. Times are 0 and no host is named, so the output is reproducible.
 
 use std::collections::BTreeMap;
-use std::fmt::Write;
+use std::io;
+
+use quick_xml::events::{BytesDecl, BytesText, Event};
+
+type Writer = quick_xml::Writer<Vec<u8>>;
 
 /// A named group of test cases.
 #[derive(Clone, Debug)]
@@ -42,17 +46,32 @@ pub fn report(name: &str, suites: &[Suite]) -> String {
         suites.push(Suite::of_command(CaseOutcome::Passed));
     }
     number_duplicates(&mut suites);
+    let mut writer = Writer::new_with_indent(Vec::new(), b' ', 2);
+    write(name, &suites, &mut writer).expect("memory can be written");
+    // XML 1.0 allows most control characters in no form.
+    let is_forbidden = |character: char| {
+        character.is_control() && !matches!(character, '\n' | '\t')
+            || matches!(character, '\u{fffe}' | '\u{ffff}')
+    };
+    String::from_utf8_lossy(&writer.into_inner()).replace(is_forbidden, "\u{fffd}") + "\n"
+}
+
+fn write(name: &str, suites: &[Suite], writer: &mut Writer) -> io::Result<()> {
     let cases = || suites.iter().flat_map(|suite| &suite.cases);
-    let mut text = String::from("<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n");
-    let (tests, failures) = (cases().count(), cases().filter(|case| case.is_failed()).count());
-    text += &format!(
-        "<testsuites name=\"{}\" tests=\"{tests}\" failures=\"{failures}\" errors=\"0\" time=\"0\">\n",
-        escaped(name)
-    );
-    for suite in &suites {
-        suite.write(&mut text);
-    }
-    text + "</testsuites>\n"
+    let tests = cases().count().to_string();
+    let failures = cases().filter(|case| case.is_failed()).count().to_string();
+    writer.write_event(Event::Decl(BytesDecl::new("1.0", Some("UTF-8"), None)))?;
+    writer
+        .create_element("testsuites")
+        .with_attributes([
+            ("name", name),
+            ("tests", &tests),
+            ("failures", &failures),
+            ("errors", "0"),
+            ("time", "0"),
+        ])
+        .write_inner_content(|writer| suites.iter().try_for_each(|suite| suite.write(writer)))?;
+    Ok(())
 }
 
 /// GitLab ignores a case whose class and name an earlier one has, so a failure could go unseen.
@@ -75,18 +94,22 @@ impl Suite {
         Suite { name: "ceiling".to_owned(), cases: vec![Case { name: "completes".to_owned(), outcome }] }
     }
 
-    fn write(&self, text: &mut String) {
-        let count = |is: fn(&Case) -> bool| self.cases.iter().filter(|case| is(case)).count();
-        let (failures, skipped) = (count(Case::is_failed), count(Case::is_skipped));
-        let name = escaped(&self.name);
-        let tests = self.cases.len();
-        *text += &format!(
-            "  <testsuite name=\"{name}\" tests=\"{tests}\" failures=\"{failures}\" errors=\"0\" skipped=\"{skipped}\" time=\"0\">\n"
-        );
-        for case in &self.cases {
-            case.write(&name, text);
-        }
-        *text += "  </testsuite>\n";
+    fn write(&self, writer: &mut Writer) -> io::Result<()> {
+        let count = |is: fn(&Case) -> bool| self.cases.iter().filter(|case| is(case)).count().to_string();
+        writer
+            .create_element("testsuite")
+            .with_attributes([
+                ("name", self.name.as_str()),
+                ("tests", &count(|_| true)),
+                ("failures", &count(Case::is_failed)),
+                ("errors", "0"),
+                ("skipped", &count(Case::is_skipped)),
+                ("time", "0"),
+            ])
+            .write_inner_content(|writer| {
+                self.cases.iter().try_for_each(|case| case.write(&self.name, writer))
+            })?;
+        Ok(())
     }
 }
 
@@ -99,43 +122,27 @@ impl Case {
         matches!(self.outcome, CaseOutcome::Skipped(_))
     }
 
-    fn write(&self, suite: &str, text: &mut String) {
-        *text += &format!("    <testcase name=\"{}\" classname=\"{suite}\" time=\"0\"", escaped(&self.name));
-        *text += &match &self.outcome {
-            CaseOutcome::Passed => "/>\n".to_owned(),
-            CaseOutcome::Failed(kind, lines) => format!(
-                ">\n      <failure type=\"{kind}\" message=\"{}\">{}</failure>\n    </testcase>\n",
-                escaped(&lines[0]),
-                escaped(&lines.join("\n"))
-            ),
-            CaseOutcome::Skipped(reason) => {
-                format!(">\n      <skipped message=\"{}\"/>\n    </testcase>\n", escaped(reason))
-            }
+    fn write(&self, suite: &str, writer: &mut Writer) -> io::Result<()> {
+        let attributes = [("name", self.name.as_str()), ("classname", suite), ("time", "0")];
+        let case = writer.create_element("testcase").with_attributes(attributes);
+        match &self.outcome {
+            CaseOutcome::Passed => case.write_empty()?,
+            CaseOutcome::Failed(kind, lines) => case.write_inner_content(|writer| {
+                let failure = writer
+                    .create_element("failure")
+                    .with_attributes([("type", *kind), ("message", &lines[0])]);
+                failure.write_text_content(BytesText::new(&lines.join("\n"))).map(drop)
+            })?,
+            CaseOutcome::Skipped(reason) => case.write_inner_content(|writer| {
+                writer
+                    .create_element("skipped")
+                    .with_attribute(("message", reason.as_str()))
+                    .write_empty()
+                    .map(drop)
+            })?,
         };
+        Ok(())
     }
-}
-
-/// Escapes text for XML 1.0. Most control characters are not allowed there, and are replaced.
-fn escaped(text: &str) -> String {
-    let mut safe = String::new();
-    for character in text.chars() {
-        match character {
-            '<' => safe += "&lt;",
-            '>' => safe += "&gt;",
-            '&' => safe += "&amp;",
-            '"' => safe += "&quot;",
-            '\'' => safe += "&apos;",
-            '\n' | '\t' | '\r' => {
-                // A character reference preserves whitespace in attributes too.
-                let _ = write!(safe, "&#{};", u32::from(character));
-            }
-            character if character.is_control() || matches!(character, '\u{fffe}' | '\u{ffff}') => {
-                safe.push('\u{fffd}');
-            }
-            character => safe.push(character),
-        }
-    }
-    safe
 }
 
 #[cfg(test)]
@@ -154,6 +161,7 @@ mod tests {
 
     #[test]
     fn markup_and_control_characters_are_escaped() {
-        assert_eq!(escaped("<a b=\"c\"> & \u{1b}[1m\n"), "&lt;a b=&quot;c&quot;&gt; &amp; \u{fffd}[1m&#10;");
+        let text = report("<a b=\"c\"> & \u{1b}[1m\n", &[]);
+        assert!(text.contains("name=\"&lt;a b=&quot;c&quot;&gt; &amp; \u{fffd}[1m&#10;\""), "{text}");
     }
 }
