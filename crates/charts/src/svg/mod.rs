@@ -1,32 +1,38 @@
 //! Renders a scene as an SVG document. The output is deterministic, so it can be committed.
 
+mod painter;
+
+use plotters::backend::SVGBackend;
+
+use self::painter::Painter;
 use crate::canvas::frame::SOURCE_PX;
-use crate::canvas::scene::{Anchor, Ink, Mark, Position, Scene, Text};
+use crate::canvas::scene::{Mark, Scene};
 use crate::canvas::typography::{Weight, width_px};
-use crate::description::Rgb;
 
 /// The CSS font list. A viewer may not have Inter.
 const FAMILY: &str = "Inter, Helvetica Neue, Helvetica, Arial, sans-serif";
 
-/// Coordinates are integers, so the scene is drawn ten times larger and the `viewBox` scales it back.
+/// plotters writes integer coordinates, so the scene is drawn ten times larger and the `viewBox` scales it back.
 const UNITS_PER_PX: u32 = 10;
-
-/// The distance from a text's `y` down to its baseline, in em.
-const BASELINE_EM: f64 = 0.76;
 
 /// A shorter text, such as a tick label, has room to spare.
 const FITTED_LENGTH_MIN: usize = 8;
 
 /// Renders a scene as SVG text.
 pub(crate) fn render(scene: &Scene, title: &str) -> String {
-    let elements: String = scene.marks.iter().map(element).collect();
-    format!("{}{elements}</svg>\n", head(scene, title))
+    let (width, height) = (scene.width_px * UNITS_PER_PX, scene.height_px * UNITS_PER_PX);
+    let mut drawn = String::new();
+    let painter = Painter { units_per_px: f64::from(UNITS_PER_PX) };
+    painter
+        .paint(scene, &mut SVGBackend::with_string(&mut drawn, (width, height)))
+        .expect("plotters can write to memory");
+    let body = drawn.split_once('\n').map_or("", |(_, body)| body);
+    format!("{}{}", head(scene, width, height, title), with_widths(&tidied(body), scene))
 }
 
 /// Returns the opening tag with the nominal size and shared attributes, a title for screen readers, and a white
 /// background.
-fn head(scene: &Scene, title: &str) -> String {
-    let [width, height] = [scene.width_px, scene.height_px].map(|length| length * UNITS_PER_PX);
+fn head(scene: &Scene, width: u32, height: u32, title: &str) -> String {
     format!(
         "<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"{}\" height=\"{}\" viewBox=\"0 0 {width} {height}\" \
          role=\"img\" stroke-linejoin=\"round\" font-family=\"{FAMILY}\">\n<title>{}</title>\n\
@@ -37,69 +43,43 @@ fn head(scene: &Scene, title: &str) -> String {
     )
 }
 
-/// Returns the line of the document that draws `mark`.
-fn element(mark: &Mark) -> String {
-    match mark {
-        Mark::Path { points, ink, width_px } => format!(
-            "<polyline fill=\"none\" {} stroke-width=\"{}\" points=\"{}\"/>\n",
-            paint("stroke", *ink),
-            units(*width_px),
-            point_list(points),
-        ),
-        Mark::Fill { points, ink } => {
-            format!("<polygon {} points=\"{}\"/>\n", paint("fill", *ink), point_list(points))
+/// Cleans up the output of plotters: removes line breaks around text, trailing spaces in point lists, repeated font
+/// families and default attributes, and changes bold to semibold.
+///
+/// The caller only supplies text between tags, and plotters escapes the quotes in it, so the attribute replacements
+/// cannot match that text.
+fn tidied(body: &str) -> String {
+    let mut tidied = String::with_capacity(body.len());
+    for line in body.lines() {
+        tidied.push_str(line);
+        let is_open_text = line.starts_with("<text ") && line.ends_with("\">");
+        if !is_open_text {
+            tidied.push('\n');
         }
-        Mark::Disc { center, radius_px, ink } => format!(
-            "<circle cx=\"{}\" cy=\"{}\" r=\"{}\" {} stroke=\"none\" stroke-width=\"0\"/>\n",
-            units(center.x),
-            units(center.y),
-            units(*radius_px).max(1),
-            paint("fill", *ink),
-        ),
-        Mark::Text(label) => text_element(label),
     }
+    tidied
+        .replace("\n</text>", "</text>")
+        .replace(" \"/>", "\"/>")
+        .replace(" opacity=\"1\"", "")
+        .replace(" text-anchor=\"start\"", "")
+        .replace(&format!(" font-family=\"{FAMILY}\""), "")
+        .replace("font-weight=\"bold\"", "font-weight=\"600\"")
 }
 
-/// A longer text gets the width that its layout assumed, so that it fits in whatever font the viewer has.
-fn text_element(label: &Text) -> String {
-    let width = match label.text.chars().count() >= FITTED_LENGTH_MIN {
-        true => format!("{} lengthAdjust=\"spacingAndGlyphs\" ", text_length(label.area().width())),
-        false => String::new(),
-    };
-    let anchor = match label.anchor {
-        Anchor::Start => "",
-        Anchor::Middle => " text-anchor=\"middle\"",
-        Anchor::End => " text-anchor=\"end\"",
-    };
-    let weight = match label.weight {
-        Weight::Regular => "",
-        Weight::Semibold => " font-weight=\"600\"",
-    };
-    format!(
-        "<text {width}x=\"{}\" y=\"{}\" dy=\"{BASELINE_EM}em\"{anchor} font-size=\"{}\" {}{weight}>{}</text>\n",
-        units(label.at.x),
-        units(label.at.y - BASELINE_EM * label.size_px),
-        units(label.size_px),
-        paint("fill", Ink::solid(label.rgb)),
-        escaped(&label.text).replace('"', "&quot;").replace('\'', "&apos;"),
-    )
-}
-
-/// Returns the attributes that give an element's `property`, which is `fill` or `stroke`, the color of `ink`.
-fn paint(property: &str, ink: Ink) -> String {
-    let Rgb(red, green, blue) = ink.rgb;
-    let color = format!("{property}=\"#{red:02X}{green:02X}{blue:02X}\"");
-    if ink.opacity < 1.0 { format!("opacity=\"{}\" {color}", ink.opacity) } else { color }
-}
-
-fn point_list(points: &[Position]) -> String {
-    let pairs: Vec<String> = points.iter().map(|at| format!("{},{}", units(at.x), units(at.y))).collect();
-    pairs.join(" ")
-}
-
-fn units(px: f64) -> i32 {
-    // Charts are only a few thousand pixels wide, so the cast is exact.
-    libm::round(px * f64::from(UNITS_PER_PX)) as i32
+/// Gives each longer text the width that its layout assumed, so that it fits in whatever font the viewer has.
+fn with_widths(body: &str, scene: &Scene) -> String {
+    let texts =
+        scene.marks.iter().filter_map(|mark| if let Mark::Text(text) = mark { Some(text) } else { None });
+    let mut pieces = body.split("<text ");
+    let mut result = pieces.next().unwrap_or_default().to_owned();
+    for (piece, text) in pieces.zip(texts) {
+        let width = match text.text.chars().count() >= FITTED_LENGTH_MIN {
+            true => format!("{} lengthAdjust=\"spacingAndGlyphs\" ", text_length(text.area().width())),
+            false => String::new(),
+        };
+        result.extend(["<text ", &width, piece]);
+    }
+    result
 }
 
 /// Replaces the `start` of the source line in a rendered chart, and gives that line the width of its new text.
@@ -123,6 +103,7 @@ fn text_length(width_px: f64) -> String {
     format!("textLength=\"{:.0}\"", width_px * f64::from(UNITS_PER_PX))
 }
 
+/// Undoes the escapes of plotters.
 fn unescaped(text: &str) -> String {
     let entities = [("&lt;", "<"), ("&gt;", ">"), ("&quot;", "\""), ("&apos;", "'"), ("&amp;", "&")];
     entities.iter().fold(text.to_owned(), |text, (entity, character)| text.replace(entity, character))
@@ -135,6 +116,7 @@ fn escaped(text: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::canvas::scene::{Position, Text};
     use crate::canvas::theme::TITLE;
 
     #[test]
