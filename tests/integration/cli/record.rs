@@ -199,8 +199,9 @@ fn a_partial_write_is_undone_and_reported() {
 #[test]
 fn force_leaves_the_old_file_if_the_first_write_fails() {
     let sandbox = Sandbox::with("mine");
+    sandbox.write("old.jsonl", "mine");
     let mut command = Command::new("sh");
-    command.args(["-c", "ulimit -f 16; exec \"$0\" record --port 0 --force --out scenario.toml", CEILING]);
+    command.args(["-c", "ulimit -f 16; exec \"$0\" record --port 0 --force --out old.jsonl", CEILING]);
     let recorder = Recorder::of(sandbox.isolate(command));
     let large = request("POST /v1/traces", JSON, export(0..300).to_string().as_bytes());
     assert_eq!(recorder.connect().exchange(&large).status, 503);
