@@ -6,12 +6,12 @@ use std::net::{SocketAddr, ToSocketAddrs};
 
 use ureq::http::Uri;
 
+use super::collector::GRPC_PORT;
 use super::launch::Launch;
 use crate::cli::terminal::exit::Failure;
 
 const GENERAL: &str = "OTEL_EXPORTER_OTLP_ENDPOINT";
 const OF_TRACES: &str = "OTEL_EXPORTER_OTLP_TRACES_ENDPOINT";
-const GRPC_PORT: u16 = 4317;
 pub(super) const USE_HTTP: &str = "set OTEL_EXPORTER_OTLP_TRACES_ENDPOINT to the backend's URL for OTLP/HTTP, and \
     OTEL_EXPORTER_OTLP_TRACES_PROTOCOL to http/protobuf";
 
@@ -30,8 +30,8 @@ pub(super) fn find(launch: &Launch, receiver: SocketAddr) -> Result<Option<Uri>,
     }
     check_late_settings(launch, receiver)?;
     let Some((name, text)) = launch.option("ENDPOINT") else {
-        let Some(sign) = sign_of_default(launch) else { return Ok(None) };
-        return Err(cannot_forward(&format!("{sign} is set, but no variable has the endpoint"), USE_HTTP));
+        let Some(sign) = sign_of_default(launch, receiver) else { return Ok(None) };
+        return Err(cannot_forward(&format!("{sign}, but no variable has the endpoint"), USE_HTTP));
     };
     let url = if name == GENERAL { with_path_of_traces(text) } else { text.to_owned() };
     let is_http = |url: &Uri| matches!(url.scheme_str(), Some("http" | "https")) && !host(url).is_empty();
@@ -57,8 +57,8 @@ fn check_late_settings(launch: &Launch, receiver: SocketAddr) -> Result<(), Fail
     Ok(())
 }
 
-/// A variable which shows that the traces go to an address that only the exporter knows.
-fn sign_of_default(launch: &Launch) -> Option<String> {
+/// A clause which says why the traces seem to go to the exporter's default address.
+fn sign_of_default(launch: &Launch, receiver: SocketAddr) -> Option<String> {
     let is = |name: &str, values: &[&str]| launch.choice(name).is_some_and(|value| values.contains(&&*value));
     // In these modes, LangSmith exports to its own service unless an OTLP endpoint replaces that.
     let of_langsmith = ["LANGSMITH", "LANGCHAIN"].into_iter().flat_map(|prefix| {
@@ -68,11 +68,11 @@ fn sign_of_default(launch: &Launch) -> Option<String> {
         ]
     });
     let mut of_langsmith = of_langsmith.filter(|(name, values)| is(name, *values)).map(|(name, _)| name);
-    let grpc = launch.option("PROTOCOL").filter(|(_, protocol)| protocol.eq_ignore_ascii_case("grpc"));
     let option =
         ["HEADERS", "CERTIFICATE", "CLIENT_KEY"].into_iter().find_map(|option| launch.option(option));
-    let exporter = launch.value("OTEL_TRACES_EXPORTER").map(|_| "OTEL_TRACES_EXPORTER".to_owned());
-    of_langsmith.next().or(grpc.or(option).map(|(name, _)| name)).or(exporter)
+    let variable = of_langsmith.next().or(option.map(|(name, _)| name)).map(|name| format!("{name} is set"));
+    let collector = launch.collector_port(receiver);
+    variable.or(collector.map(|port| format!("a program listens at the default address localhost:{port}")))
 }
 
 fn with_path_of_traces(base: &str) -> String {
@@ -155,9 +155,19 @@ mod tests {
             "*ENDPOINT=http://a.test OTEL_TRACES_EXPORTER=none",
             "*ENDPOINT=http://a.test:4317 OTEL_TRACES_EXPORTER=zipkin",
             "*ENDPOINT=http://localhost:9",
+            "OTEL_TRACES_EXPORTER=otlp *PROTOCOL=grpc",
         ] {
             assert_eq!(found(variables, "app"), "", "{variables}");
         }
+    }
+
+    #[test]
+    fn a_collector_at_the_default_address_is_a_backend_unless_it_is_the_receiver() {
+        let mut launch = Launch::of("", "app");
+        launch.collector_ports.push(4318);
+        let found = |port: u16| find(&launch, SocketAddr::from(([127, 0, 0, 1], port)));
+        assert!(found(9).is_err_and(|failure| failure.message().contains("localhost:4318")));
+        assert!(matches!(found(4318), Ok(None)));
     }
 
     #[test]
@@ -172,7 +182,6 @@ mod tests {
                 "opentelemetry-instrument uses gRPC",
             ),
             ("*HEADERS=key=1", "app", "*HEADERS is set, but no variable"),
-            ("OTEL_TRACES_EXPORTER=otlp", "app", "OTEL_TRACES_EXPORTER is set, but no variable"),
             ("LANGSMITH_OTEL_ENABLED=true", "app", "LANGSMITH_OTEL_ENABLED is set, but no variable"),
             ("", "sh -c OTEL_EXPORTER_OTLP_ENDPOINT=http://a.test app", "the command sets *ENDPOINT"),
         ] {

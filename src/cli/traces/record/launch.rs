@@ -3,9 +3,11 @@
 use std::collections::BTreeMap;
 use std::ffi::{OsStr, OsString};
 use std::fs;
+use std::net::SocketAddr;
 use std::path::Path;
 use std::process::Command;
 
+use super::collector::collector_ports;
 use super::dotenv::dotenv_variables;
 
 pub(in crate::cli) type Environment = BTreeMap<String, String>;
@@ -20,6 +22,8 @@ pub(super) struct Launch {
     /// The variables that a leading `env` has assigned. They are not in `words`, where they would override ours.
     assigned: Environment,
     pub(super) environment: Environment,
+    /// The default ports of OTLP that were in use at the start.
+    pub(super) collector_ports: Vec<u16>,
 }
 
 /// A setting that applies only after the start, so that the recorder can neither rely on it nor replace it.
@@ -45,7 +49,7 @@ impl Launch {
             }
         }
         environment.extend(assigned.clone());
-        Some(Launch { words, assigned, environment })
+        Some(Launch { words, assigned, environment, collector_ports: collector_ports() })
     }
 
     /// The command as the user has given it.
@@ -81,6 +85,11 @@ impl Launch {
     pub(super) fn exporters(&self) -> Vec<String> {
         let list = self.choice("OTEL_TRACES_EXPORTER").unwrap_or_default();
         list.split(',').map(str::trim).filter(|name| !name.is_empty()).map(str::to_owned).collect()
+    }
+
+    /// The port of a collector that gets the signals for which no variable has an endpoint.
+    pub(super) fn collector_port(&self, receiver: SocketAddr) -> Option<u16> {
+        self.collector_ports.iter().copied().find(|port| *port != receiver.port())
     }
 
     /// The values that the command, its shell scripts or `.env` give to the variable `name`.
@@ -143,7 +152,8 @@ impl Launch {
         let pairs = variables.split(' ').filter_map(|pair| pair.split_once('='));
         let environment = pairs.map(|(name, value)| (name.to_owned(), value.to_owned())).collect();
         let command: Vec<OsString> = command.split(' ').map(OsString::from).collect();
-        Launch::new(&command, environment).expect("the command has a program")
+        let launch = Launch::new(&command, environment).expect("the command has a program");
+        Launch { collector_ports: Vec::new(), ..launch }
     }
 }
 

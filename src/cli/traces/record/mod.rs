@@ -12,6 +12,7 @@ mod backend;
 mod batch;
 mod body;
 mod budget;
+mod collector;
 mod credentials;
 mod dotenv;
 mod endpoint;

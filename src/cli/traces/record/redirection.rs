@@ -31,6 +31,7 @@ pub(super) fn of_traces(launch: &Launch, receiver: SocketAddr) -> Command {
     let is_exported = |name: &&str| launch.choice(name).is_some_and(|exporters| exporters.contains("otlp"));
     let has_backend = backend_variables(launch).any(|name| launch.value(name).is_some())
         || ["OTEL_LOGS_EXPORTER", "OTEL_METRICS_EXPORTER"].iter().any(is_exported)
+        || launch.collector_port(receiver).is_some()
         || !launch.late_settings("OTEL_EXPORTER_OTLP_ENDPOINT").is_empty();
     if !has_backend {
         // Some exporters read only these, and those of logs and metrics would report that nothing listens.
@@ -140,5 +141,9 @@ mod tests {
         ] {
             assert_eq!(endpoint(variables), None, "{variables}");
         }
+        let mut launch = Launch::of("", "app");
+        launch.collector_ports.push(4317);
+        let command = of_traces(&launch, SocketAddr::from(([127, 0, 0, 1], 1)));
+        assert!(command.get_envs().all(|(name, _)| name != "OTEL_EXPORTER_OTLP_ENDPOINT"));
     }
 }
