@@ -76,7 +76,7 @@ class Results:
     def save(self, folder: str | PathLike[str]) -> None:
         """Write the result files to the directory `folder`.
 
-        Raises `FileExistsError`, and writes nothing, if that would replace a file that is no earlier result.
+        Raises `FileExistsError`, and writes nothing, if that would replace a file other than an earlier result.
         """
         with signals_deferred():
             self._results.save(folder)

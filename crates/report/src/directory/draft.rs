@@ -60,7 +60,7 @@ impl<'b> Draft<'b> {
         Ok(Draft { path, bytes, copy })
     }
 
-    /// Removes the drafts that killed processes have left beside this one. Their age is measured against this draft, so
+    /// Removes the drafts that killed processes have left next to this one. Their age is measured against this draft, so
     /// only the file system's clock matters.
     pub(super) fn remove_abandoned(&self) {
         let modified = |path: &Path| path.symlink_metadata().and_then(|metadata| metadata.modified()).ok();

@@ -49,8 +49,8 @@ impl Listing {
         Some(OutputFile::new(RUNS_MANIFEST, fs::read(self.directory.join(MANIFEST)).ok()?))
     }
 
-    /// The files that an earlier run of the same command wrote, that are unchanged since, and that `files` do not replace.
-    /// A manifest without the list of charts has those among `fixed_names`.
+    /// The files that an earlier run of the same command wrote, and that `files` do not replace. A table must be unchanged,
+    /// but a chart has no hash. A manifest without the list of charts has those among `fixed_names`.
     pub(super) fn stale(&self, files: &[OutputFile], fixed_names: &[&str]) -> Vec<PathBuf> {
         let file = |name: &str| files.iter().find(|file| file.name == name);
         let (old, old_name) = match &self.displaced {

@@ -13,7 +13,7 @@ pub enum OutputError {
     /// The file exists, and the user has not allowed replacing it.
     #[error("{} already exists", .0.display())]
     Exists(PathBuf),
-    /// The file has the name of an output, but the user has not named it, and it is no earlier output.
+    /// The file has the name of an output, but the user has not named it, and it is not an earlier output.
     #[error("refusing to overwrite {}, which ceiling does not recognize as its own", .0.display())]
     Foreign(PathBuf),
     /// The user has named a file of another type.

@@ -97,7 +97,7 @@ impl Diagnosis<'_> {
         line.end
     }
 
-    /// Reports a line that is no key-value pair.
+    /// Reports a line that is not a key-value pair.
     fn statement(&mut self, parse_error: &Error, line: &Line<'_>) -> usize {
         let follows_error =
             self.explained_end.is_some_and(|end| self.text[end..line.span.start.max(end)].trim().is_empty());
@@ -121,7 +121,7 @@ impl Diagnosis<'_> {
         line.end
     }
 
-    /// Whether the line after one with an open bracket is no part of its value.
+    /// Whether the line after one with an open bracket is not part of its value.
     fn is_followed_by_error(&self, line: &Line<'_>, errors: &[Error]) -> bool {
         let is_there = |next: Line<'_>| {
             let is_local = |error: &&Error| !syntax::cause(error).starts_with("unclosed");

@@ -1,4 +1,4 @@
-//! One line of invalid TOML, and the error for a line that is no key-value pair.
+//! One line of invalid TOML, and the error for a line that is not a key-value pair.
 
 use std::ops::Range;
 
@@ -52,7 +52,7 @@ impl<'t> Line<'t> {
         is_key(key).then_some((key, self.span.end - value.len()))
     }
 
-    /// The error for a line that is no assignment, if it is a common one.
+    /// The error for a line that is not an assignment, if it is a common one.
     pub(super) fn error(&self) -> Option<Mistake> {
         if let Some(sign) = ["//", "/*", ";", "--", "%"].into_iter().find(|sign| self.code.starts_with(sign))
         {

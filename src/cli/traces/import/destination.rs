@@ -32,7 +32,7 @@ pub fn import_destination(path: &Path, table: Option<&str>, is_forced: bool) -> 
     )
 }
 
-/// Adds the summary that the command writes beside the scenario at `path`, and the chart if it `has_backtest`.
+/// Adds the summary that the command writes next to the scenario at `path`, and the chart if it `has_backtest`.
 pub(super) fn with_descriptions(
     mut destination: Destination,
     path: &Path,

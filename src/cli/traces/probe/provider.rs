@@ -31,9 +31,9 @@ const KEY_BYTES_MIN: usize = 16;
 const HELP: &str = "point the application at a mock model (docs/how-to/probe-your-service.md), or accept the cost \
     with `--allow-paid`";
 
-/// For requests to an application that the probe has not started, and that so has no placeholders. It may have this
-/// environment, so this fails if a provider has a key but no mock. Not every instrumentation records addresses, so the
-/// spans may never show it.
+/// Fails if the environment has a provider's key but no mock of that provider. An application that is already running has
+/// no placeholders, and may have this environment. Not every instrumentation records addresses, so its spans may never
+/// show a paid call.
 pub(super) fn check_environment(options: &ProbeOptions) -> Result<(), Failure> {
     let environment = inherited_environment();
     let has_mock = |provider: &str| {

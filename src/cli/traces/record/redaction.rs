@@ -157,7 +157,7 @@ impl Redactor {
     }
 }
 
-/// Tells the traces of one recording apart.
+/// A hash that distinguishes the traces of one recording.
 fn trace_of(span: &Span) -> u64 {
     span.trace_id.iter().fold(0, |hash, byte| ceiling_core::random::mixed(hash, (*byte).into()))
 }

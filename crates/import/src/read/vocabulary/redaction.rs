@@ -72,7 +72,7 @@ pub struct HiddenName {
 /// Redacts texts, and collects what it has hidden.
 pub struct Redaction<'h> {
     hash: &'h dyn Fn(&str) -> u64,
-    /// The names that have got an alias.
+    /// The names that have been replaced with an alias.
     pub names: Vec<HiddenName>,
     /// The values that identify someone.
     pub identities: Vec<(Identity, String)>,
@@ -327,7 +327,7 @@ fn error_type(text: &str) -> String {
     error_cause(text).unwrap_or_else(|| if is_timeout { "timeout" } else { "error" }.to_owned())
 }
 
-/// What the import reads in the message of an error: a rate limit, or an exception that is no failure.
+/// What the import reads in the message of an error: a rate limit, or an exception that is not a failure.
 pub fn error_cause(message: &str) -> Option<String> {
     let flow = CONTROL_FLOW.into_iter().find(|name| message.contains(name));
     let causes: Vec<&str> = is_rate_limit(message).then_some("rate limit").into_iter().chain(flow).collect();

@@ -74,7 +74,7 @@ impl Origin {
         Origin { service: record.names.of(service), host, scope, weight: 0.0, is_marked }
     }
 
-    /// Notes the hexadecimal ID of a trace that the process has begun. Version 0.6.0 has marked sampled recordings too.
+    /// Notes the hexadecimal ID of a trace that the process has begun. A file of 0.6.0 has the mark even if it is sampled.
     pub(crate) fn add_trace(self, id: &str, record: &mut Record) {
         if self.is_marked
             && let Ok(id) = u128::from_str_radix(id, 16)

@@ -24,12 +24,13 @@ const UNITS: [Unit; 4] = [
 
 /// The plausible mean durations of a request.
 const MEANS_S: std::ops::Range<f64> = 1.5e-3..6.0 * 3_600.0;
-/// A log that is too short for steady traffic may be one batch, unless its arrivals go on for this long, and more requests pile up than a batch has.
+/// The arrivals of one batch span at most this time. A shorter log may be a batch, whatever its unit.
 const BATCH_S_MAX: f64 = 30.0;
+/// The most requests in progress that are plausible in a log that is shorter than one request.
 const BATCH_COUNT_MAX: f64 = 500.0;
-/// If the log outlasts a request, this many may also be the first rounds of a large pool.
+/// The most that are plausible in a longer log, which may show the first rounds of a large pool.
 const POOL_COUNT_MAX: f64 = 1_000.0;
-/// That rules out only durations above this, since a busy server has short logs and many requests in progress.
+/// Too many requests in progress rule out only a mean duration above this, because a busy server also has many.
 const PILED_S_MIN: f64 = 60.0;
 /// The plausible requests in progress per unit of a stated limit. Those that wait count too.
 const LOAD_RATIOS: std::ops::Range<f64> = 0.002..100.0;
@@ -110,7 +111,7 @@ impl Load {
     fn is_plausible(&self, unit: Unit) -> bool {
         let mean_s = self.mean_s(unit);
         let count_max = if self.span_s < mean_s { BATCH_COUNT_MAX } else { POOL_COUNT_MAX };
-        // This tells seconds from milliseconds. It is too weak a reason for one of the rarer units.
+        // This distinguishes seconds from milliseconds. It is too weak a reason for one of the rarer units.
         let piles_up = unit.ns == UNITS[0].ns
             && (BATCH_S_MAX..DURATION_COUNT_MIN * mean_s).contains(&self.span_s)
             && mean_s > PILED_S_MIN
