@@ -6,6 +6,8 @@ const MINUTE_NS: i128 = 60_000_000_000;
 const HOUR_NS: i128 = 60 * MINUTE_NS;
 const DAY_NS: i128 = 24 * HOUR_NS;
 
+/// A larger number is a Unix time, which is never set back.
+const UNIX_NS_MIN: i128 = 20 * 365 * DAY_NS;
 /// No trace pauses for longer, but a placeholder or a wrong year does.
 const GAP_NS_MAX: i128 = 180 * DAY_NS;
 /// At most one row in this many is an outlier, at each end of the trace.
@@ -20,9 +22,9 @@ pub(super) struct Stamp {
     pub(super) line: u64,
 }
 
-/// Checks `stamps`, which are in the order of the file. An error has its line.
-pub(super) fn check(mut stamps: Vec<Stamp>) -> Result<(), (u64, TraceDefect)> {
-    if let Some(line) = midnight(&stamps) {
+/// Checks `stamps`, which are in the order of the file. `has_dates` says whether the file has them as dates. An error has its line.
+pub(super) fn check(mut stamps: Vec<Stamp>, has_dates: bool) -> Result<(), (u64, TraceDefect)> {
+    if let Some(line) = midnight(&stamps).filter(|_| !has_dates) {
         return Err((line, TraceDefect::WrappedClock));
     }
     if let Some(line) = repeated_hour(&stamps) {
@@ -32,12 +34,12 @@ pub(super) fn check(mut stamps: Vec<Stamp>) -> Result<(), (u64, TraceDefect)> {
     outlier(&stamps).map_or(Ok(()), Err)
 }
 
-/// The line at which times of day pass midnight. Shuffled rows of a whole day also differ by a third of a day.
+/// The line at which the seconds of a day pass midnight. Shuffled rows of a whole day also differ by a third of a day.
 fn midnight(stamps: &[Stamp]) -> Option<u64> {
-    let (first_ns, last_ns) = extent(stamps)?;
+    let (_, last_ns) = extent(stamps)?;
     let is_shuffled = steps(stamps).any(|(step_ns, _)| (6 * HOUR_NS..12 * HOUR_NS).contains(&step_ns.abs()));
     let (_, after) = steps(stamps).find(|(step_ns, _)| step_ns.abs() > 23 * HOUR_NS)?;
-    (last_ns - first_ns < DAY_NS && !is_shuffled).then_some(after.line)
+    (last_ns < DAY_NS && !is_shuffled).then_some(after.line)
 }
 
 /// The line at which a local clock is set back by an hour, and continues from there. Two logs of the same hour that were
@@ -49,7 +51,9 @@ fn repeated_hour(stamps: &[Stamp]) -> Option<u64> {
     let is_an_hour = (55 * MINUTE_NS..=HOUR_NS).contains(&-step_ns);
     let continues = stamps.get(index + 2).is_some_and(|next| next.ns - after.ns < HOUR_NS / 2);
     let is_longer = last_ns - first_ns > 2 * HOUR_NS;
-    (is_an_hour && continues && is_longer && steps_back.next().is_none()).then_some(after.line)
+    let is_unix_time = first_ns > UNIX_NS_MIN;
+    (is_an_hour && continues && is_longer && !is_unix_time && steps_back.next().is_none())
+        .then_some(after.line)
 }
 
 /// The row next to a gap that separates it from most other rows.

@@ -216,6 +216,12 @@ pub enum TraceDefect {
         /// `before` or `after`.
         side: &'static str,
     },
+    /// A file that is not sorted, and too large to sort in memory.
+    #[error("the rows are not sorted, and there are more than {row_count_max}")]
+    TooManyUnsorted {
+        /// The maximum number of rows.
+        row_count_max: usize,
+    },
     /// Times of day that pass midnight.
     #[error("the arrivals jump by almost a day, like a time of day at midnight")]
     WrappedClock,
@@ -320,7 +326,9 @@ impl TraceDefect {
                 "check the unit: `csv` traces use seconds, and `mooncake` traces use milliseconds"
             }
             TraceDefect::NothingToDo => "fill in `work_s`, or `input_tokens` and `output_tokens`",
-            TraceDefect::OutOfOrder { .. } => "sort the rows by arrival",
+            TraceDefect::OutOfOrder { .. } | TraceDefect::TooManyUnsorted { .. } => {
+                "sort the rows by arrival"
+            }
             TraceDefect::Outlier { .. } => {
                 "correct or remove the row; if its time is right, sort the rows by arrival"
             }

@@ -12,6 +12,9 @@ use super::format::Origin;
 use super::prefix_cache::PrefixCache;
 use super::stream::Stream;
 
+/// Bounds the memory of the rows.
+const ROW_COUNT_MAX: usize = 10_000_000;
+
 /// An iterator over the rows. Its copies share them.
 #[derive(Clone, Debug)]
 pub(super) struct SortedRows {
@@ -35,9 +38,10 @@ impl SortedRows {
     /// Reads all rows of `file`. An error has its line.
     pub(super) fn read(file: &mut Stream, origin: Origin) -> Result<SortedRows, (u64, TraceDefect)> {
         let mut blocks = Vec::new();
-        let mut rows = unplaced_rows(file, &mut blocks).map_err(|defect| (file.lines.line(), defect))?;
+        let (mut rows, has_dates) =
+            unplaced_rows(file, &mut blocks).map_err(|defect| (file.lines.line(), defect))?;
         let stamp = |one: &UnplacedRow| Stamp { ns: one.instant_ns, line: one.row.line };
-        clock_faults::check(rows.iter().map(stamp).collect())?;
+        clock_faults::check(rows.iter().map(stamp).collect(), has_dates)?;
         rows.sort_unstable_by_key(stamp);
         let first_ns = rows.first().ok_or((0, TraceDefect::NoRows))?.instant_ns;
         // The dates of a `csv` trace count from its first line, so earlier ones are negative.
@@ -71,17 +75,22 @@ impl Iterator for SortedRows {
     }
 }
 
-/// The rows in the order of the file. Appends their blocks to `blocks`.
-fn unplaced_rows(file: &mut Stream, blocks: &mut Vec<u64>) -> Result<Vec<UnplacedRow>, TraceDefect> {
+/// The rows in the order of the file, and whether their arrivals are dates. Appends their blocks to `blocks`.
+fn unplaced_rows(file: &mut Stream, blocks: &mut Vec<u64>) -> Result<(Vec<UnplacedRow>, bool), TraceDefect> {
     let mut rows = Vec::new();
+    let mut has_dates = false;
     while let Some(fields) = file.syntax.read(&mut file.lines)? {
+        if rows.len() == ROW_COUNT_MAX {
+            return Err(TraceDefect::TooManyUnsorted { row_count_max: ROW_COUNT_MAX });
+        }
+        has_dates |= fields.stamp.contains(':');
         let first = blocks.len();
         blocks.extend(fields.blocks);
         let instant_ns = fields.instant_ns;
         let row = fields.row(SimTime::ZERO);
         rows.push(UnplacedRow { instant_ns, row, kind: file.syntax.kind(), blocks: first..blocks.len() });
     }
-    Ok(rows)
+    Ok((rows, has_dates))
 }
 
 fn arrival_after(ns: i128) -> Result<SimTime, TraceDefect> {

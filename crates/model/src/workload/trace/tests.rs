@@ -248,12 +248,22 @@ fn shuffled_and_joined_logs_are_not_taken_for_a_wrong_clock() {
     let shuffled_day = (0..1_440).map(|index| index * 617 % 1_440 * 60).collect();
     let same_hour_twice = (0..3_600).step_by(2).chain((1..3_600).step_by(2)).collect();
     let two_mornings = (86_400..87_000).chain(0..600).collect();
-    for seconds in [shuffled_day, same_hour_twice, two_mornings] {
+    let unix = |minute: u64| 1_780_000_000 + 60 * minute;
+    let two_hosts = (0..1_440).chain(0..1_440).map(unix).collect();
+    let overlapping_files = (0..180).chain(120..240).map(unix).collect();
+    for seconds in [shuffled_day, same_hour_twice, two_mornings, two_hosts, overlapping_files] {
         let mut seconds: Vec<u64> = seconds;
         let found = without_lines(&arrivals(seconds.clone()), TraceFormat::Csv);
         seconds.sort_unstable();
         assert_eq!(found, without_lines(&arrivals(seconds), TraceFormat::Csv));
     }
+}
+
+#[test]
+fn the_dated_logs_of_two_hosts_can_be_joined() {
+    let day: String =
+        (0..1_440).map(|minute| format!("2026-03-02 {:02}:{:02}:00,1\n", minute / 60, minute % 60)).collect();
+    assert_eq!(without_lines(&format!("arrival_s,work_s\n{day}{day}"), TraceFormat::Csv).len(), 2 * 1_440);
 }
 
 #[test]
