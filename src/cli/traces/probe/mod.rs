@@ -40,7 +40,9 @@ use crate::cli::terminal::shell_quote;
 pub(in crate::cli) fn probe(options: &ProbeOptions) -> Outcome {
     let placeholders = Placeholders::of(options);
     let request = Request::of(options, &placeholders)?;
-    if options.application.is_empty() && options.command.as_deref().is_some_and(request::has_url) {
+    if let Some(command) = &options.command
+        && request::calls_running_server(command, !options.application.is_empty())
+    {
         provider::check_environment(options)?;
     }
     let client_count = target::client_count(options)?;

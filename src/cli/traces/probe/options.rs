@@ -71,7 +71,7 @@ pub(in crate::cli) struct ProbeOptions {
     /// Write the spans to FILE, without prompts and answers.
     #[arg(long, value_name = "FILE", default_value = "probe.jsonl.gz")]
     pub(super) out: PathBuf,
-    /// Overwrite FILE if it exists, once the load begins.
+    /// Overwrite FILE if it is a recording, once the load begins.
     #[arg(long)]
     pub(super) force: bool,
     /// Port on which to receive spans. [default: a free port, or 4318 without an application]

@@ -17,6 +17,7 @@ use super::options::ProbeOptions;
 use super::placeholders::Placeholders;
 use super::spans::{traced_command, traceparent};
 use crate::cli::terminal::exit::Failure;
+use crate::cli::traces::record::has_listener;
 
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(1);
 const COMMAND_POLL_INTERVAL: Duration = Duration::from_millis(5);
@@ -63,8 +64,7 @@ impl Request {
         let Some(command) = &options.command else {
             return HttpRequest::of(options).map(|request| Request::Http(Box::new(request)));
         };
-        let words = command.split(|one: char| one.is_whitespace() || "\"';|&()`".contains(one));
-        let urls = words.filter(|word| has_url(word));
+        let urls = words_in(command).filter(|word| has_url(word));
         match urls.map(host_of).find(|host| !is_loopback(host)) {
             Some(host) if !options.allow_remote => Err(remote(&host)),
             _ => Ok(Request::Command(command.clone(), placeholders.clone())),
@@ -168,7 +168,18 @@ impl HttpRequest {
     }
 }
 
-pub(super) fn has_url(text: &str) -> bool {
+/// Whether a shell command seems to call a server that the probe does not start, and that therefore has its keys.
+pub(super) fn calls_running_server(command: &str, starts_application: bool) -> bool {
+    let port_of = |word: &str| word.split('/').find_map(|part| part.rsplit_once(':')?.1.parse().ok());
+    let is_served = |word: &str| is_loopback(&host_of(word)) && port_of(word).is_some_and(has_listener);
+    words_in(command).any(|word| !starts_application && has_url(word) || is_served(word))
+}
+
+fn words_in(command: &str) -> impl Iterator<Item = &str> {
+    command.split(|one: char| one.is_whitespace() || "\"';|&()`".contains(one))
+}
+
+fn has_url(text: &str) -> bool {
     text.contains("http://") || text.contains("https://")
 }
 
@@ -232,5 +243,25 @@ fn run(
             None => (),
         }
         thread::sleep(COMMAND_POLL_INTERVAL);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_command_calls_a_running_server_with_or_without_a_scheme() {
+        let server = std::net::TcpListener::bind("127.0.0.1:0").expect("a port is free");
+        let port = server.local_addr().expect("an address").port();
+        for command in [format!("curl localhost:{port}/ask"), format!("curl 'http://127.0.0.1:{port}'")] {
+            assert!(
+                calls_running_server(&command, true) && calls_running_server(&command, false),
+                "{command}"
+            );
+        }
+        assert!(!calls_running_server("python agent.py --at 12:30", false));
+        drop(server);
+        assert!(!calls_running_server(&format!("curl http://127.0.0.1:{port}"), true));
     }
 }

@@ -15,7 +15,8 @@ pub(super) fn collector_ports() -> Vec<u16> {
     [OTLP_PORT, GRPC_PORT].into_iter().filter(|port| has_listener(*port)).collect()
 }
 
-fn has_listener(port: u16) -> bool {
+/// Whether a program of this machine listens on `port`.
+pub(in crate::cli) fn has_listener(port: u16) -> bool {
     // On macOS, only a socket with the same address conflicts.
     let addresses: [IpAddr; 4] = [
         Ipv4Addr::LOCALHOST.into(),

@@ -48,7 +48,7 @@ pub(super) fn find(launch: &Launch, receiver: SocketAddr) -> Result<Option<Uri>,
 fn check_late_settings(launch: &Launch, receiver: SocketAddr) -> Result<(), Failure> {
     let overriding = if launch.value(OF_TRACES).is_some() { &[OF_TRACES][..] } else { &[OF_TRACES, GENERAL] };
     for name in overriding {
-        let is_ours = |value: &str| value.contains(&format!(":{}", receiver.port()));
+        let is_ours = |value: &str| value.parse().is_ok_and(|url: Uri| is_at(&url, receiver));
         if let Some(setting) = launch.late_settings(name).iter().find(|setting| !is_ours(&setting.value)) {
             let remedy = "set it in the environment of `ceiling record` instead";
             return Err(cannot_forward(&format!("{} sets {name}", setting.source), remedy));
@@ -163,8 +163,7 @@ mod tests {
 
     #[test]
     fn a_collector_at_the_default_address_is_a_backend_unless_it_is_the_receiver() {
-        let mut launch = Launch::of("", "app");
-        launch.collector_ports.push(4318);
+        let launch = Launch::of("", "app").with_collector_ports(vec![4318]);
         let found = |port: u16| find(&launch, SocketAddr::from(([127, 0, 0, 1], port)));
         assert!(found(9).is_err_and(|failure| failure.message().contains("localhost:4318")));
         assert!(matches!(found(4318), Ok(None)));
@@ -184,6 +183,7 @@ mod tests {
             ("*HEADERS=key=1", "app", "*HEADERS is set, but no variable"),
             ("LANGSMITH_OTEL_ENABLED=true", "app", "LANGSMITH_OTEL_ENABLED is set, but no variable"),
             ("", "sh -c OTEL_EXPORTER_OTLP_ENDPOINT=http://a.test app", "the command sets *ENDPOINT"),
+            ("", "sh -c OTEL_EXPORTER_OTLP_ENDPOINT=http://192.0.2.1:9 app", "the command sets *ENDPOINT"),
         ] {
             let cause = found(variables, command);
             assert!(cause.starts_with(expected), "{cause}");

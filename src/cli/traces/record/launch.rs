@@ -7,7 +7,6 @@ use std::net::SocketAddr;
 use std::path::Path;
 use std::process::Command;
 
-use super::collector::collector_ports;
 use super::dotenv::dotenv_variables;
 
 pub(in crate::cli) type Environment = BTreeMap<String, String>;
@@ -23,7 +22,7 @@ pub(super) struct Launch {
     assigned: Environment,
     pub(super) environment: Environment,
     /// The default ports of OTLP that were in use at the start.
-    pub(super) collector_ports: Vec<u16>,
+    collector_ports: Vec<u16>,
 }
 
 /// A setting that applies only after the start, so that the recorder can neither rely on it nor replace it.
@@ -49,7 +48,12 @@ impl Launch {
             }
         }
         environment.extend(assigned.clone());
-        Some(Launch { words, assigned, environment, collector_ports: collector_ports() })
+        Some(Launch { words, assigned, environment, collector_ports: Vec::new() })
+    }
+
+    /// Adds the ports of the collectors on this machine.
+    pub(super) fn with_collector_ports(self, collector_ports: Vec<u16>) -> Launch {
+        Launch { collector_ports, ..self }
     }
 
     /// The command as the user has given it.
@@ -152,8 +156,7 @@ impl Launch {
         let pairs = variables.split(' ').filter_map(|pair| pair.split_once('='));
         let environment = pairs.map(|(name, value)| (name.to_owned(), value.to_owned())).collect();
         let command: Vec<OsString> = command.split(' ').map(OsString::from).collect();
-        let launch = Launch::new(&command, environment).expect("the command has a program");
-        Launch { collector_ports: Vec::new(), ..launch }
+        Launch::new(&command, environment).expect("the command has a program")
     }
 }
 

@@ -41,6 +41,7 @@ use ceiling_numbers::{counted, counted_as};
 
 pub(in crate::cli) use self::application::{Application, Interrupts};
 use self::backend::Backend;
+pub(in crate::cli) use self::collector::has_listener;
 pub(in crate::cli) use self::dotenv::dotenv_variables;
 use self::forwarder::{Counts, Forwarder};
 use self::launch::Launch;
@@ -77,7 +78,8 @@ pub(in crate::cli) fn record(options: &RecordOptions) -> Outcome {
         } else {
             0
         }))?;
-    let launch = Launch::new(&options.command, inherited_environment());
+    let launch = Launch::new(&options.command, inherited_environment())
+        .map(|launch| launch.with_collector_ports(collector::collector_ports()));
     let forwarded = launch.as_ref().filter(|_| !options.no_forward);
     let backend = forwarded.map(|launch| Backend::of(launch, address)).transpose()?.flatten();
     let sampling = launch.as_ref().map_or(Sampling::Unknown, Sampling::of);

@@ -17,7 +17,7 @@ pub(in crate::cli) struct RecordOptions {
     /// Write the spans to FILE as OTLP JSON lines, with gzip if the name ends in .gz.
     #[arg(long, value_name = "FILE", default_value = "traces.jsonl.gz")]
     pub(super) out: PathBuf,
-    /// Overwrite FILE if it exists, once the first span arrives.
+    /// Overwrite FILE if it is a recording, once the first span arrives.
     #[arg(long)]
     pub(super) force: bool,
     /// Port to listen on at 127.0.0.1. 0 picks a free port. [default: a free port, or 4318 without a command]
@@ -26,7 +26,7 @@ pub(in crate::cli) struct RecordOptions {
     /// Write a signature in place of each input, so that `ceiling plan` can measure repetition.
     #[arg(long)]
     pub(super) signatures: bool,
-    /// Write the spans with prompts, answers and all other text. Only credentials are hashed.
+    /// Write the spans with prompts, answers, user IDs and all other text. Only credentials are hashed.
     #[arg(long, conflicts_with = "signatures")]
     pub(super) keep_text: bool,
     /// Do not forward the spans to the application's own backend, which then gets no traces.

@@ -141,8 +141,7 @@ mod tests {
         ] {
             assert_eq!(endpoint(variables), None, "{variables}");
         }
-        let mut launch = Launch::of("", "app");
-        launch.collector_ports.push(4317);
+        let launch = Launch::of("", "app").with_collector_ports(vec![4317]);
         let command = of_traces(&launch, SocketAddr::from(([127, 0, 0, 1], 1)));
         assert!(command.get_envs().all(|(name, _)| name != "OTEL_EXPORTER_OTLP_ENDPOINT"));
     }
