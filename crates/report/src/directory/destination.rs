@@ -156,7 +156,12 @@ impl Destination {
         let (listing, mut names) = (self.listing(), self.names());
         let displaced = listing.displaced_by(&names);
         names.extend(displaced.iter().map(|file| file.name.as_str()));
-        names.iter().try_for_each(|name| self.permit(name, &listing).map(drop))
+        let mut errors = names.iter().filter_map(|name| self.permit(name, &listing).err());
+        let Some(first) = errors.next() else { return Ok(()) };
+        match (first, errors.filter(|error| matches!(error, OutputError::Foreign(_))).count()) {
+            (OutputError::Foreign(path), count @ 1..) => Err(OutputError::SeveralForeign(path, count)),
+            (first, _) => Err(first),
+        }
     }
 
     /// Writes `files`, creates their directories, and removes the stale files of an earlier run. Files that differ from the

@@ -3,6 +3,7 @@
 use std::io::{self, ErrorKind};
 use std::path::PathBuf;
 
+use ceiling_numbers::counted;
 use ceiling_tables::reason;
 
 use super::file_type::FileType;
@@ -16,6 +17,9 @@ pub enum OutputError {
     /// The file has the name of an output, but the user has not named it, and it is not an earlier output.
     #[error("refusing to overwrite {}, which ceiling does not recognize as its own", .0.display())]
     Foreign(PathBuf),
+    /// Several files are foreign: this one, and this many others.
+    #[error("refusing to overwrite {} and {}, which ceiling does not recognize as its own", .0.display(), counted(*.1, "other file"))]
+    SeveralForeign(PathBuf, usize),
     /// The user has named a file of another type.
     #[error("refusing to overwrite {}, which is not {}", .0.display(), .1.description())]
     WrongType(PathBuf, FileType),
@@ -56,6 +60,7 @@ impl OutputError {
             (OutputError::Foreign(_) | OutputError::WrongType(..), _) => {
                 format!("choose {other}, or move the file away")
             }
+            (OutputError::SeveralForeign(..), _) => format!("choose {other}, or move the files away"),
             (OutputError::Input(_), _) => format!("choose {other}, or rename the file"),
             (_, ErrorKind::StorageFull | ErrorKind::QuotaExceeded | ErrorKind::FileTooLarge) => {
                 format!("free some disk space, or choose a path on another disk{with}")
