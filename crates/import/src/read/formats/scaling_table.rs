@@ -4,6 +4,7 @@
 //! Changing that hub says nothing about the real system.
 
 mod cell;
+mod cycles;
 mod failures;
 mod grid;
 mod quantities;

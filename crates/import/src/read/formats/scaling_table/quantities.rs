@@ -8,17 +8,14 @@ use ceiling_tables::excerpt;
 use ceiling_wording::scaling_table::label;
 
 use super::cell::{Cell, Numbers, compound_s};
+use super::cycles::{Cycle, Cycles, UNITS_S};
 use super::grid::{Column, Grid};
 use super::role::{Role, THROUGHPUT};
 use super::words::{Word, Words};
 use super::{DIFFERENT_FACTOR, Refusal, refusal};
 
-/// The least fraction of the users that have a request in progress, in the test with the most. The others pause.
-const BUSY_RATIO_MIN: f64 = 0.03;
-/// A percentile is at most this many times the time per request and user.
-const TAIL_FACTOR_MAX: f64 = 10.0;
-/// A user gets more tokens per second than this, so a lower rate counts requests.
-const TOKEN_HZ_MIN: f64 = 5.0;
+/// The ratios of one statistic of a latency to the previous one.
+const STATISTIC_RATIOS: std::ops::Range<f64> = 0.2..50.0;
 /// The range of a measurement in seconds or per second.
 const VALUES: std::ops::Range<f64> = 1e-9..1e12;
 
@@ -68,16 +65,12 @@ pub(super) fn read(grid: &Grid, numbers: &Numbers, sizes: &[f64]) -> Result<Quan
     for kind in TableColumn::ALL {
         let Some(column) = grid.column(Role::Measured(kind)) else { continue };
         let cells = cells(column, numbers)?;
-        // A bare `throughput` may count tokens, unless the table also counts its requests.
-        let is_of_requests = grid.column(THROUGHPUT).is_some_and(|rates| {
-            rates.words.has(Word::Requests)
-                || !rates.words.has(Word::Parts) && grid.column(Role::Count).is_some()
-        });
-        let rates = all.get(&TableColumn::Throughput).filter(|_| is_of_requests);
-        let per_cycle = |row: usize| Some(cells[row].as_ref()?.value * rates?.values[row]? / sizes[row]);
-        let near_s = (0..sizes.len()).find_map(per_cycle).and_then(near_unit_s);
-        let unit_s = near_s
-            .or_else(|| unit_by_little_s(grid, kind, &cells, sizes, all.get(&TableColumn::Throughput)?));
+        let unit_s = match kind {
+            TableColumn::Throughput => Some(1.0),
+            _ if cells.iter().flatten().any(|cell| stated_s(column, cell).is_some()) => None,
+            _ => unit_by_latency_s(&cells, &all)
+                .or_else(|| unit_by_little_s(grid, numbers, sizes, (kind, &cells), &mut all)),
+        };
         let quantity = quantity(column, &cells, unit_s)?;
         if !quantity.values.iter().flatten().all(|value| VALUES.contains(value)) {
             return refusal(
@@ -92,53 +85,81 @@ pub(super) fn read(grid: &Grid, numbers: &Numbers, sizes: &[f64]) -> Result<Quan
     Ok(all)
 }
 
-/// The unit with which a latency is near the time per request and user. `per_cycle` is its number divided by the seconds of
-/// that time.
-fn near_unit_s(per_cycle: f64) -> Option<f64> {
-    [1.0, 1e-3]
-        .into_iter()
-        .find(|unit_s| (unit_s * per_cycle).max(1.0 / (unit_s * per_cycle)) <= 2.0 * DIFFERENT_FACTOR)
+/// The unit with which `cells` are near the previous statistic of the latency.
+fn unit_by_latency_s(cells: &[Option<Cell>], all: &Quantities) -> Option<f64> {
+    let (_, other) = all.range(TableColumn::LatencyMean..).next_back()?;
+    let ratio =
+        cells.iter().zip(&other.values).find_map(|(cell, time_s)| Some(cell.as_ref()?.value / (*time_s)?))?;
+    UNITS_S.into_iter().find(|unit_s| STATISTIC_RATIOS.contains(&(unit_s * ratio)))
 }
 
-/// The only unit with which a latency gives a plausible number of requests in progress for the users of all rows.
+/// The unit that Little's law gives to the `times` of a column. If it shows that a throughput without a unit is per minute,
+/// that is converted in `all`.
 fn unit_by_little_s(
     grid: &Grid,
-    kind: TableColumn,
-    cells: &[Option<Cell>],
+    numbers: &Numbers,
     sizes: &[f64],
-    rates: &Quantity,
+    (kind, times): (TableColumn, &[Option<Cell>]),
+    all: &mut Quantities,
 ) -> Option<f64> {
-    let words = &grid.column(THROUGHPUT)?.words;
-    if !kind.is_latency() || words.has(Word::Parts) || grid.column(Role::Size)?.words.has(Word::Machines) {
-        return None;
-    }
-    let user_hz = |row: usize| Some(rates.values[row]? / sizes[row]);
-    let per_cycle = (0..sizes.len()).filter_map(|row| Some(cells[row].as_ref()?.value * user_hz(row)?));
-    let most = per_cycle.reduce(f64::max)?;
-    let ratio_max = if kind <= TableColumn::LatencyP50 { DIFFERENT_FACTOR } else { TAIL_FACTOR_MAX };
-    // A bare `throughput` may count tokens, or be per minute, which would pass for a smaller unit and users who pause.
-    let (ratio_min, unit_count) = match words.has(Word::Requests) {
-        true => (BUSY_RATIO_MIN, 4),
-        false if (0..sizes.len()).filter_map(user_hz).all(|hz| hz < TOKEN_HZ_MIN) => {
-            (0.5 / DIFFERENT_FACTOR, 2)
-        }
-        false => (0.5 / DIFFERENT_FACTOR, 1),
+    let column = grid.column(THROUGHPUT)?;
+    let rate_cells = cells(column, numbers).ok()?;
+    let rates = all.get(&TableColumn::Throughput)?;
+    let thinks_s = think_times_s(grid, numbers);
+    let cycle = |row: usize| {
+        let whole_s = sizes[row] / rates.values[row]?;
+        Some(Cycle {
+            number: times[row].as_ref()?.value,
+            time_s: whole_s - thinks_s.as_ref().and_then(|thinks_s| thinks_s[row]).unwrap_or(0.0),
+            rounding_s: whole_s * rounding_ratio(rate_cells[row].as_ref()?.value),
+        })
     };
-    let mut units_s = [1.0, 1e-3, 1e-6, 1e-9].into_iter().take(unit_count);
-    units_s.find(|unit_s| (ratio_min..=ratio_max).contains(&(unit_s * most)))
+    let cycles = Cycles::new((0..sizes.len()).filter_map(cycle).collect(), kind)?;
+    let is_of_parts = column.words.has(Word::Parts);
+    // A bare `throughput` may count tokens, unless the table also counts its requests.
+    let is_of_requests =
+        column.words.has(Word::Requests) || !is_of_parts && grid.column(Role::Count).is_some();
+    let near_s = cycles.near_unit_s().filter(|_| is_of_requests);
+    if !kind.is_latency() || is_of_parts || grid.column(Role::Size)?.words.has(Word::Machines) {
+        return near_s;
+    }
+    let unit_s = cycles.unit_s(is_of_requests).or(near_s);
+    if unit_s.is_some() || rates.is_stated || thinks_s.is_some() || all.keys().any(|kind| kind.is_latency()) {
+        return unit_s;
+    }
+    let unit_s = cycles.unit_per_minute_s()?;
+    all.insert(TableColumn::Throughput, quantity(column, &rate_cells, Some(60.0)).ok()?);
+    Some(unit_s)
 }
 
-/// A time that states no unit is in units of `inferred_s`.
+/// The think time of each row, if a column states it with a unit.
+fn think_times_s(grid: &Grid, numbers: &Numbers) -> Option<Vec<Option<f64>>> {
+    let column = grid.columns.iter().find(|column| column.header.to_lowercase().contains("think"))?;
+    let cells = cells(column, numbers).ok().filter(|cells| cells.iter().any(Option::is_some))?;
+    Some(quantity(column, &cells, None).ok()?.values)
+}
+
+/// The relative standard error of a number that was rounded to its last digit.
+fn rounding_ratio(value: f64) -> f64 {
+    let digits: f64 = value.to_string().replace('.', "").parse().unwrap_or(f64::INFINITY);
+    1.0 / (12_f64.sqrt() * digits)
+}
+
+/// The unit of time that a cell or its header states.
+fn stated_s(column: &Column, cell: &Cell) -> Option<f64> {
+    cell.words.units_s().pop().or(column.words.units_s().pop())
+}
+
+/// A column that states no unit of time has that of `inferred_s`.
 fn quantity(column: &Column, rows: &[Option<Cell>], inferred_s: Option<f64>) -> Result<Quantity, Refusal> {
     let cells: Vec<&Cell> = rows.iter().flatten().collect();
     let is_rate = column.role == Some(THROUGHPUT);
-    let stated_s = |cell: &Cell| cell.words.units_s().pop().or(column.words.units_s().pop());
-    let is_stated = cells.iter().any(|cell| stated_s(cell).is_some());
-    let assumed_s = if is_rate { Some(1.0) } else { inferred_s }.filter(|_| !is_stated);
+    let is_stated = cells.iter().any(|cell| stated_s(column, cell).is_some());
+    let assumed_s = inferred_s.filter(|_| !is_stated);
     let is_clear =
         |cell: &Cell| !is_rate || column.words.divides_only_by_time() && cell.words.divides_only_by_time();
     let units_s: Option<Vec<f64>> =
-        cells.iter().map(|cell| stated_s(cell).or(assumed_s).filter(|_| is_clear(cell))).collect();
+        cells.iter().map(|cell| stated_s(column, cell).or(assumed_s).filter(|_| is_clear(cell))).collect();
     let has_one_unit = column.words.units_s().windows(2).all(|pair| pair[0] == pair[1]);
     let Some(units_s) = units_s.filter(|_| has_one_unit) else {
         let help = if is_rate {
