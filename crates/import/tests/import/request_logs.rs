@@ -82,28 +82,46 @@ fn the_order_of_the_rows_or_a_limit_shows_the_side_and_the_unit() {
     }
 }
 
+fn with_workers(count: u32) -> Import {
+    Import::default().with_workers(NonZeroU32::new(count).unwrap())
+}
+
 #[test]
-fn a_unit_is_inferred_only_if_no_other_is_plausible() {
-    let plain = requests(800, 100);
-    assert_eq!(read(&table("start,latency", &plain), &Import::default()), Ok(sorted(plain)));
-    let slow = requests(3_000, 100);
-    let text = table("start,latency", &slow);
-    let error = read(&text, &Import::default()).unwrap_err();
-    assert!(
-        error.contains("in milliseconds, or") && error.contains("--column 'duration=latency'"),
-        "{error}"
-    );
-    assert_eq!(read(&text, &Import::default().with_workers(NonZeroU32::new(30).unwrap())), Ok(sorted(slow)));
-    let batch: Vec<(u64, u64)> = (0..100).map(|index| (EPOCH_MS + 20 * index, 90 + index % 13)).collect();
-    assert!(read(&table("start,latency", &batch), &Import::default()).is_err());
+fn a_log_without_evidence_of_the_requests_in_progress_is_refused() {
+    for mean_ms in [2, 80, 800, 3_000, 50_000] {
+        let error = read(&table("start,latency", &requests(mean_ms, 2_000)), &Import::default()).unwrap_err();
+        assert!(error.contains("in seconds, or") && error.contains("--column 'duration=latency'"), "{error}");
+    }
+}
+
+#[test]
+fn workers_rule_a_unit_out_but_never_in() {
+    let busy = requests(3_000, 100);
+    assert_eq!(read(&table("start,latency", &busy), &with_workers(30)), Ok(sorted(busy)));
+    // Seconds are possible, milliseconds leave the workers idle or exceed them, and microseconds are usual.
+    for (mean_ms, worker_count) in [(4, 32), (40, 32), (3_000, 2), (20_000, 200)] {
+        let text = table("start,latency", &requests(mean_ms, 2_000));
+        assert!(read(&text, &with_workers(worker_count)).is_err(), "{mean_ms}");
+    }
+}
+
+#[test]
+fn a_column_of_requests_in_progress_settles_the_unit() {
+    let rows = requests(3_000, 100);
+    for scale in [1, 1_000] {
+        let lines =
+            rows.iter().map(|(start_ms, duration_ms)| format!("{start_ms},{},16\n", scale * duration_ms));
+        let text = "start,latency,in_flight\n".to_owned() + &lines.collect::<Vec<_>>().concat();
+        assert_eq!(read(&text, &Import::default()), Ok(sorted(rows.clone())));
+    }
 }
 
 #[test]
 fn the_rows_of_several_files_decide_together() {
     let rows = requests(300, 100);
-    let [most, few] = [&rows[..1_995], &rows[1_995..]].map(|rows| table("start,latency", rows));
+    let [most, few] = [&rows[..1_999], &rows[1_999..]].map(|rows| table("start,latency", rows));
     let files = Files::of(&[("a.csv", most.as_bytes()), ("b.csv", few.as_bytes())]);
-    let spans = Import::default().record(&[files.directory.path().to_owned()]).unwrap().spans;
+    let spans = with_workers(4).record(&[files.directory.path().to_owned()]).unwrap().spans;
     assert!(spans.len() == 2_000 && spans.iter().all(|span| (0.001..0.7).contains(&span.seconds())));
 }
 
@@ -127,17 +145,35 @@ fn events_and_aggregates_with_a_latency_are_no_requests() {
 #[test]
 fn littles_law_gives_a_table_the_unit_of_its_latency() {
     let cases = [
-        ("users,throughput,latency\n1,1.25,800\n10,11,900\n40,16,2500\n", Some("ms")),
-        ("users,throughput,latency\n1,1.25,0.8\n10,11,0.9\n40,16,2.5\n", Some("s")),
-        ("users,rps,latency\n10,0.9,800\n100,9,900\n400,32,2500\n", Some("ms")),
-        ("users,rps,latency\n1,1.25,800000\n10,11,900000\n40,16,2500000\n", Some("µs")),
-        // These may be 1,000 tokens in 20 s.
-        ("users,throughput,latency\n1,50,20\n10,400,25\n40,1000,40\n", None),
+        ("users,throughput,latency\n1,19.6,51\n4,74,54\n8,129,62\n16,152,105\n32,152,210\n", "in ms"),
+        ("clients,tps,avg latency\n1,19.6,51000\n8,129,62000\n32,152,210000\n", "in µs"),
+        ("users,throughput,latency\n1,1.25,0.8\n10,11,0.9\n40,16,2.5\n", "latency in s"),
+        ("users,throughput,latency\n1,1176,51\n8,7740,62\n32,9120,210\n", "per min"),
+        // A constant latency without a think time, and with a stated one.
+        ("users,throughput,latency\n1,20,50\n2,40,50\n4,79,50\n", "in ms"),
+        ("users,throughput,latency,think (s)\n10,4.0,500,2\n20,8.0,500,2\n40,16,500,2\n", "in ms"),
+        // Users think for 10 s.
+        ("users,rps,latency\n100,9.99,8\n5000,499,12\n20000,1670,2000\n", "in ms"),
+        ("users,rps,latency,p95\n100,9.99,8,11\n5000,499,12,15\n20000,1670,2000,2600\n", "p95 latency in ms"),
+        ("users,rps,p95\n2,2,1.15\n10,5,2.3\n30,3,11.5\n", "latency in s"),
     ];
     for (text, unit) in cases {
+        let report = told(&imported(text)).split_whitespace().collect::<Vec<_>>().join(" ");
+        assert!(report.contains(&format!("{unit} (assumed)")), "{text}{report}");
+    }
+}
+
+#[test]
+fn a_table_whose_unit_littles_law_leaves_open_is_refused() {
+    for text in [
+        // 8 ms with a think time of 10 s resemble 8 s without one.
+        "users,throughput,latency\n100,9.992,8.9\n1000,99.91,9.5\n6000,599.4,10.4\n",
+        "users,requests/s,latency\n100,9.992,8.01\n1000,99.92,8.08\n6000,599.5,8.48\n",
+        // The throughput counts 300 tokens per request.
+        "users,throughput,latency\n1,50,6\n10,400,7.5\n40,1000,12\n",
+        "users,throughput,latency\n10,9.5,50\n20,19,50\n40,38,50\n",
+    ] {
         let found = Import::default().run(&Files::of(&[("table", text.as_bytes())]).paths, &[], "times.csv");
-        let report = found.map_or_else(|error| error.to_string(), |imported| imported.scenario.text);
-        let expected = unit.map_or("has no unit".to_owned(), |unit| format!("in {unit} (assumed)"));
-        assert!(report.contains(&expected), "{report}");
+        assert!(found.is_err_and(|error| error.to_string().contains("has no unit")), "{text}");
     }
 }

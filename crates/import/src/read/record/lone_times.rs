@@ -90,8 +90,7 @@ impl Log {
         let evidence = Evidence::new(&rows);
         let mut unit_ns = 1.0;
         if let Some(name) = &self.unitless {
-            let limit = worker_count.map(f64::from).or_else(|| self.concurrency());
-            match unit::infer(&evidence, sides, limit) {
+            match unit::infer(&evidence, sides, self.concurrency(), worker_count) {
                 Ok((unit, reason)) => {
                     record.warn(format!(
                         "`{name}` has no unit, and is read as {}, because {reason}",

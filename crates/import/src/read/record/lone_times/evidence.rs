@@ -18,7 +18,7 @@ const EXCESS_DIVISOR: usize = 20;
 /// Their number must also be this many times the limit, which one burst cannot cause.
 const EXCESS_FACTOR: usize = 3;
 /// A log of steady traffic lasts this many mean durations.
-pub(super) const DURATION_COUNT_MIN: f64 = 5.0;
+const DURATION_COUNT_MIN: f64 = 5.0;
 /// A row gets the duration of the one this many places later, which has met a similar load.
 const EXCHANGE_DISTANCE: usize = 7;
 
@@ -90,12 +90,6 @@ impl<'r> Evidence<'r> {
         } else {
             None
         }
-    }
-
-    /// The most jobs in progress at once.
-    pub(super) fn peak(&self, side: Side, unit_ns: f64) -> u32 {
-        Occupancy::new(middle(&self.by_time).iter().map(|row| row.interval(side, row.duration_ns(unit_ns))))
-            .peak()
     }
 }
 
