@@ -7,7 +7,7 @@ use std::net::{SocketAddr, ToSocketAddrs};
 use ureq::http::Uri;
 
 use super::collector::GRPC_PORT;
-use super::launch::Launch;
+use super::launch::{LateSetting, Launch};
 use crate::cli::terminal::exit::Failure;
 
 const GENERAL: &str = "OTEL_EXPORTER_OTLP_ENDPOINT";
@@ -49,7 +49,10 @@ fn check_late_settings(launch: &Launch, receiver: SocketAddr) -> Result<(), Fail
     let overriding = if launch.value(OF_TRACES).is_some() { &[OF_TRACES][..] } else { &[OF_TRACES, GENERAL] };
     for name in overriding {
         let is_ours = |value: &str| value.parse().is_ok_and(|url: Uri| is_at(&url, receiver));
-        if let Some(setting) = launch.late_settings(name).iter().find(|setting| !is_ours(&setting.value)) {
+        // The recorder's endpoint for traces takes precedence over a general one, to which it forwards them.
+        let is_forwarded = |setting: &LateSetting| *name == GENERAL && launch.repeats(name, setting);
+        let settings = launch.late_settings(name);
+        if let Some(setting) = settings.iter().find(|one| !is_ours(&one.value) && !is_forwarded(one)) {
             let remedy = "set it in the environment of `ceiling record` instead";
             return Err(cannot_forward(&format!("{} sets {name}", setting.source), remedy));
         }
@@ -142,6 +145,10 @@ mod tests {
                 "*ENDPOINT=http://a.test:4317 *PROTOCOL=grpc *TRACES_PROTOCOL=HTTP/JSON",
                 "http://a.test:4317/v1/traces",
             ),
+            (
+                "*ENDPOINT=http://a.test A=-Dotel.exporter.otlp.endpoint=http://a.test",
+                "http://a.test/v1/traces",
+            ),
             ("*ENDPOINT=http://a.test OTEL_TRACES_EXPORTER=console,otlp", "http://a.test/v1/traces"),
         ] {
             assert_eq!(found(variables, "app"), expected);
@@ -180,6 +187,7 @@ mod tests {
                 "opentelemetry-instrument app",
                 "opentelemetry-instrument uses gRPC",
             ),
+            ("JAVA_OPTS=-Dotel.exporter.otlp.endpoint=http://a.test", "app", "JAVA_OPTS sets *ENDPOINT"),
             ("*HEADERS=key=1", "app", "*HEADERS is set, but no variable"),
             ("LANGSMITH_OTEL_ENABLED=true", "app", "LANGSMITH_OTEL_ENABLED is set, but no variable"),
             ("", "sh -c OTEL_EXPORTER_OTLP_ENDPOINT=http://a.test app", "the command sets *ENDPOINT"),

@@ -2,12 +2,12 @@
 
 use std::collections::BTreeMap;
 use std::ffi::{OsStr, OsString};
-use std::fs;
 use std::net::SocketAddr;
 use std::path::Path;
 use std::process::Command;
 
 use super::dotenv::dotenv_variables;
+use super::{assignments, scripts};
 
 pub(in crate::cli) type Environment = BTreeMap<String, String>;
 
@@ -96,52 +96,36 @@ impl Launch {
         self.collector_ports.iter().copied().find(|port| *port != receiver.port())
     }
 
-    /// The values that the command, its shell scripts or `.env` give to the variable `name`.
+    /// Whether `setting` gives the variable `name` the value that it has already.
+    pub(super) fn repeats(&self, name: &str, setting: &LateSetting) -> bool {
+        self.choice(name).is_some_and(|value| value == setting.value)
+    }
+
+    /// The values that the command, its scripts, another variable such as `JAVA_OPTS`, or `.env` give to the variable `name`.
     pub(super) fn late_settings(&self, name: &str) -> Vec<LateSetting> {
-        let line = self.words.join(OsStr::new(" ")).to_string_lossy().into_owned();
-        let scripts = line.split_whitespace().map(Path::new);
-        let scripts = scripts.filter(|path| path.extension().is_some_and(|extension| extension == "sh"));
-        let files = scripts.filter(|path| path.is_file());
-        let texts =
-            files.filter_map(|path| Some((path.display().to_string(), fs::read_to_string(path).ok()?)));
+        let in_script = |text: &str| assignments::in_script(text, name, self.value(name).is_some());
         let mut settings = Vec::new();
-        for (source, text) in texts.chain([("the command".to_owned(), line.clone())]) {
-            let values = values_in(&text, name).into_iter();
-            settings.extend(values.map(|value| LateSetting { source: source.clone(), value }));
+        let mut add = |source: &str, values: Vec<String>| {
+            settings.extend(values.into_iter().map(|value| LateSetting { source: source.to_owned(), value }));
+        };
+        add("the command", in_script(&self.words.join(OsStr::new(" ")).to_string_lossy()));
+        for script in scripts::of_command(&self.words, OsStr::new(self.value("PATH").unwrap_or_default())) {
+            let values = if script.is_source() {
+                assignments::in_source(&script.text, name)
+            } else {
+                in_script(&script.text)
+            };
+            add(&script.path.to_string_lossy(), values);
+        }
+        for (variable, text) in &self.environment {
+            add(variable, in_script(text));
         }
         // A dotenv loader does not replace a variable.
         let loaded =
             dotenv_variables().remove(name).filter(|value| !value.is_empty() && self.value(name).is_none());
-        settings.extend(
-            loaded
-                .map(|value| LateSetting { source: "a `.env` file".to_owned(), value: value.to_lowercase() }),
-        );
+        add("a `.env` file", loaded.iter().map(|value| value.to_lowercase()).collect());
         settings
     }
-}
-
-/// The values of `name` in a command or a script, in lowercase. It may be a variable, a property of Java such as
-/// `-Dotel.traces.sampler=…`, or an option of `opentelemetry-instrument` such as `--traces_sampler …`.
-fn values_in(text: &str, name: &str) -> Vec<String> {
-    let variable = name.to_lowercase();
-    let property = format!("-d{}", variable.replace('_', "."));
-    let option = variable.replacen("otel_", "--", 1);
-    let mut values = Vec::new();
-    for line in text.to_lowercase().lines().filter(|line| !line.trim_start().starts_with('#')) {
-        let line = line.replace(['"', '\''], "").replace(" = ", "=");
-        let mut words = line.split([' ', '\t', ';', '(']);
-        while let Some(word) = words.next() {
-            let value = match word.split_once('=') {
-                Some((key, value)) if key == variable || key == property || key == option => Some(value),
-                None if word == option => words.next(),
-                _ => None,
-            };
-            let is_passed_on =
-                |value: &str| value.replace('{', "").starts_with("$otel_") && !value.contains(':');
-            values.extend(value.filter(|value| !value.is_empty() && !is_passed_on(value)).map(str::to_owned));
-        }
-    }
-    values
 }
 
 pub(in crate::cli) fn inherited_environment() -> Environment {
@@ -172,9 +156,31 @@ mod tests {
     }
 
     #[test]
-    fn a_setting_is_found_in_each_spelling_but_not_where_it_is_only_read() {
-        let text = "export OTEL_TRACES_SAMPLER=\"a\"; java -Dotel.traces.sampler=b\n# OTEL_TRACES_SAMPLER=no\n\
-            run --traces_sampler c --traces_sampler_arg 1 $OTEL_TRACES_SAMPLER\nOTEL_TRACES_SAMPLER=${OTEL_TRACES_SAMPLER}";
-        assert_eq!(values_in(text, "OTEL_TRACES_SAMPLER"), ["a", "b", "c"]);
+    fn a_setting_is_found_in_each_file_that_the_command_runs() {
+        let directory = tempfile::tempdir().unwrap();
+        for (name, text) in [
+            ("wrapper", "#!/bin/sh\nexport OTEL_X=wrapper"),
+            ("outer", "#!/bin/sh\n. \"$(dirname \"$0\")/inner.sh\"; cat notes.md"),
+            ("inner.sh", "OTEL_X=inner; ./outer"),
+            ("notes.md", "OTEL_X=notes"),
+            ("Makefile", "run:\n\tOTEL_X=make app"),
+            ("package.json", r#"{"scripts": {"start": "OTEL_X=npm node app.js"}}"#),
+            ("reader", "#!/usr/bin/env python3\nOTEL_X = os.getenv('OTEL_X')"),
+            ("writer.py", "os.environ['OTEL_X'] = 'python'"),
+        ] {
+            std::fs::write(directory.path().join(name), text).unwrap();
+        }
+        let root = directory.path().to_str().unwrap();
+        let values = |command: &[&str]| {
+            let command: Vec<OsString> = command.iter().map(OsString::from).collect();
+            let launch = Launch::new(&command, [("PATH".to_owned(), root.to_owned())].into()).unwrap();
+            launch.late_settings("OTEL_X").into_iter().map(|setting| setting.value).collect::<Vec<_>>()
+        };
+        assert_eq!(values(&["wrapper"]), ["wrapper"]);
+        assert_eq!(values(&["sh", "-c", "true && outer"]), ["inner"]);
+        assert_eq!(values(&["make", "-C", root]), ["make"]);
+        assert_eq!(values(&["npm", "--prefix", root, "start"]), ["npm"]);
+        assert_eq!(values(&["python", &format!("{root}/writer.py")]), ["python"]);
+        assert!(values(&["reader"]).is_empty());
     }
 }

@@ -8,6 +8,7 @@
 //! arrived.
 
 mod application;
+mod assignments;
 mod backend;
 mod batch;
 mod body;
@@ -27,6 +28,7 @@ mod recent;
 mod redaction;
 mod redirection;
 mod sampling;
+mod scripts;
 mod size;
 mod status;
 mod tally;

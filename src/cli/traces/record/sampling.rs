@@ -38,14 +38,19 @@ impl Sampling {
     pub(super) fn of(launch: &Launch) -> Sampling {
         let sampler = launch.choice(SAMPLER).unwrap_or_else(|| "always_on".to_owned());
         let root = sampler.trim_start_matches("parentbased_");
-        let late = launch.late_settings(SAMPLER);
+        let changes = |name: &str| {
+            let mut settings = launch.late_settings(name);
+            settings.retain(|setting| !launch.repeats(name, setting));
+            settings
+        };
+        let late = changes(SAMPLER);
         if late.iter().any(|setting| !setting.value.ends_with("always_on")) {
             return Sampling::UnknownRatio;
         }
         if root == "always_on" {
             return Sampling::Off;
         }
-        if root != "traceidratio" || !late.is_empty() || !launch.late_settings(ARGUMENT).is_empty() {
+        if root != "traceidratio" || !late.is_empty() || !changes(ARGUMENT).is_empty() {
             return Sampling::UnknownRatio;
         }
         match launch.value(ARGUMENT).map_or(Ok(1.0), str::parse::<f64>) {
@@ -165,6 +170,7 @@ mod tests {
         let of = |variables: &str, command: &str| Sampling::of(&Launch::of(variables, command));
         assert_eq!(of("", "sh -c OTEL_TRACES_SAMPLER=traceidratio app"), Sampling::UnknownRatio);
         assert_eq!(of("", "sh -c OTEL_TRACES_SAMPLER=always_on app"), Sampling::Off);
+        assert_eq!(of("JAVA_TOOL_OPTIONS=-Dotel.traces.sampler=traceidratio", "app"), Sampling::UnknownRatio);
         let ratio = "OTEL_TRACES_SAMPLER=traceidratio";
         assert_eq!(of(ratio, "sh -c OTEL_TRACES_SAMPLER_ARG=0.1 app"), Sampling::UnknownRatio);
     }
