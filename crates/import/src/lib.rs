@@ -55,7 +55,7 @@ pub use self::chart::backtest_picture;
 #[cfg(feature = "pipeline")]
 pub use self::read::input::{BoundedError, decode_bounded, has_more_values};
 #[cfg(feature = "pipeline")]
-pub use self::read::record::{PROBE_SERVICE, PROBE_SPAN, TraceIds, hashed_trace_id};
+pub use self::read::record::{CONTRADICTED_SAMPLER, PROBE_SERVICE, PROBE_SPAN, TraceIds, hashed_trace_id};
 #[cfg(feature = "pipeline")]
 pub use self::read::vocabulary::{
     HiddenName, Identity, RECORDED_ATTRIBUTE, Redaction, SIGNATURE_ATTRIBUTE, error_cause, input_signature,

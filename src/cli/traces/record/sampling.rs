@@ -4,7 +4,7 @@
 
 use std::sync::{Mutex, PoisonError};
 
-use ceiling_import::{RECORDED_ATTRIBUTE, TraceIds};
+use ceiling_import::{CONTRADICTED_SAMPLER, RECORDED_ATTRIBUTE, TraceIds};
 use ceiling_numbers::exact_percent;
 use opentelemetry_proto::tonic::common::v1::KeyValue;
 use opentelemetry_proto::tonic::common::v1::any_value::Value as Typed;
@@ -28,6 +28,8 @@ pub(super) enum Sampling {
     Off,
     /// It keeps a random fraction of the traces.
     Ratio { ratio: f64, is_parent_based: bool },
+    /// The trace IDs contradict the ratio in its settings.
+    Contradicted,
     /// It drops an unknown fraction of the traces.
     UnknownRatio,
     /// It may or may not drop traces.
@@ -71,6 +73,9 @@ impl Sampling {
             Sampling::Ratio { ratio, .. } => {
                 format!("keeps {} of the traces, so a plan scales the load up", exact_percent(ratio))
             }
+            Sampling::Contradicted => {
+                format!("has kept trace IDs that contradict {ARGUMENT}, so a plan needs `--sampled`")
+            }
             Sampling::UnknownRatio => {
                 "keeps an unknown fraction of the traces, so a plan needs `--sampled`".to_owned()
             }
@@ -89,6 +94,7 @@ impl Sampling {
                 ),
                 attribute(ARGUMENT_ATTRIBUTE.to_owned(), Typed::DoubleValue(ratio)),
             ],
+            Sampling::Contradicted => vec![text(SAMPLER_ATTRIBUTE, CONTRADICTED_SAMPLER)],
             Sampling::UnknownRatio => vec![text(SAMPLER_ATTRIBUTE, "unknown")],
             Sampling::Unknown => Vec::new(),
         }
@@ -107,11 +113,12 @@ impl Marker {
         Marker { stated, ids: Mutex::default() }
     }
 
-    /// The stated sampling, unless the traces so far show a sampler that the settings do not.
+    /// The stated sampling, unless the IDs of the traces so far contradict it.
     pub(super) fn sampling(&self) -> Sampling {
-        let are_sampled = self.ids.lock().unwrap_or_else(PoisonError::into_inner).are_sampled();
+        let ids = self.ids.lock().unwrap_or_else(PoisonError::into_inner);
         match self.stated {
-            Sampling::Off | Sampling::Unknown if are_sampled => Sampling::UnknownRatio,
+            Sampling::Off | Sampling::Unknown if ids.are_sampled() => Sampling::UnknownRatio,
+            Sampling::Ratio { ratio, .. } if ids.contradict(ratio) => Sampling::Contradicted,
             stated => stated,
         }
     }

@@ -89,6 +89,31 @@ fn a_sampler_in_the_code_shows_in_the_trace_ids() {
 }
 
 #[test]
+fn a_ratio_that_the_trace_ids_contradict_is_unknown_until_the_user_states_it() {
+    // The IDs of a sampler that keeps a quarter.
+    let id = |number: u128| (number * 0x9e37_79b9_7f4a_7c15) % (1 << 62);
+    let spans = changed(|number, span| span["traceId"] = json!(format!("{:032x}", id(number))));
+    assert!(!scenario_of(("traceidratio", "0.25"), &spans, &[]).contains(NO_RATE));
+    for claim in ["0.5", "0.1"] {
+        let sandbox = Sandbox::with("");
+        let mut command = sandbox.command(&[&["record", "--out", "a.jsonl"], &WAITING[1..]].concat());
+        command.envs([("OTEL_TRACES_SAMPLER", "traceidratio"), ("OTEL_TRACES_SAMPLER_ARG", claim)]);
+        let recorder = Recorder::of(command);
+        // The first export is too short to contradict anything, so it has the claimed ratio.
+        let mut first = export(100..101);
+        for span in first["resourceSpans"][0]["scopeSpans"][0]["spans"].as_array_mut().expect("a list") {
+            span["traceId"] = json!(format!("{:032x}", id(101)));
+        }
+        recorder.send(&first);
+        recorder.send(&spans);
+        finish(recorder);
+        assert!(imported(&sandbox, &["a.jsonl"]).contains(NO_RATE), "{claim}");
+        let scenario = imported(&sandbox, &["a.jsonl", "--sampled", "25%"]);
+        assert!(scenario.contains("are 25 % of all") && !scenario.contains(NO_RATE), "{scenario}");
+    }
+}
+
+#[test]
 fn a_caller_that_is_not_recorded_overrules_the_sampler() {
     let spans = changed(|_, span| {
         if span["parentSpanId"].is_null() {

@@ -12,6 +12,8 @@ pub(crate) struct FileSampling {
     pub(crate) has_ratio: bool,
     /// Whether that fraction applies only to the traces that no caller has begun.
     pub(crate) is_parent_based: bool,
+    /// Whether `ceiling record` has found that the trace IDs contradict that fraction.
+    pub(crate) is_contradicted: bool,
     /// Whether a sampler is named that drops an unstated fraction.
     pub(crate) has_other_sampler: bool,
     /// Whether most traces have begun in a caller that is not recorded, whose sampler has decided on them.
@@ -28,7 +30,7 @@ impl FileSampling {
 
     /// Whether the stated fraction is not the one that was kept.
     pub(crate) fn is_overruled(&self) -> bool {
-        self.is_parent_based && self.has_callers
+        self.is_contradicted || self.is_parent_based && self.has_callers
     }
 
     /// Whether traces were dropped, and nothing says how many.

@@ -41,7 +41,7 @@ pub use self::skipped::LeftOut;
 pub(crate) use self::skipped::{UNREADABLE_DURATIONS, UNREADABLE_TIMES};
 use self::subagents::Subagents;
 pub(crate) use self::subagents::{Link, Response};
-pub use self::trace_ids::TraceIds;
+pub use self::trace_ids::{CONTRADICTED_SAMPLER, TraceIds};
 pub(crate) use self::unlike_tests::remove_unlike_tests;
 
 /// The type of activity that a span represents.
@@ -400,6 +400,11 @@ const HASHED_ID: &str = "ce11ce11ce11ce11";
 pub fn hashed_trace_id(id: u128) -> u128 {
     let mark = u128::from_str_radix(HASHED_ID, 16).expect("the mark is hexadecimal");
     mark << 64 | u128::from(id_of(&format!("{id:032x}")))
+}
+
+/// Whether `text` is the hexadecimal form of a [`hashed_trace_id`].
+pub(crate) fn is_hashed_id(text: &str) -> bool {
+    text.starts_with(HASHED_ID)
 }
 
 /// Hashes an ID of any format. Returns zero if the ID is empty or all zeros.

@@ -1,7 +1,7 @@
 //! Recognizes how a system is deployed: its provider, its frameworks, its health checks and the sampling of its traces.
 
 use super::{Facts, Field};
-use crate::read::record::Record;
+use crate::read::record::{CONTRADICTED_SAMPLER, Record};
 
 /// The parts of a host name that identify a provider.
 const HOSTS: [(&str, &str); 7] = [
@@ -104,6 +104,7 @@ pub(super) fn weight(facts: &Facts<'_>, record: &mut Record) -> f32 {
         file.has_ratio |= ratio.is_some();
         file.is_parent_based |=
             sampler == Some("parentbased_traceidratio") && ratio.is_some_and(|ratio| ratio < 1.0);
+        file.is_contradicted |= sampler == Some(CONTRADICTED_SAMPLER);
         file.has_other_sampler |= !sampler.is_none_or(is_explained);
     }
     ratio.map_or(0.0, |ratio| (1.0 / ratio) as f32)

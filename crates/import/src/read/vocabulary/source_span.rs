@@ -11,7 +11,7 @@ use super::input_text;
 use super::names::{Field, HOST, PROBE_CLIENTS, RECORDED_ATTRIBUTE, SERVICE, kind_of};
 use crate::read::fields::string;
 use crate::read::privacy::aliases::NAMES_ATTRIBUTE;
-use crate::read::record::{Detail, LeftOut, Name, Problem, Record, Span, SpanKind, id_of};
+use crate::read::record::{Detail, LeftOut, Name, Problem, Record, Span, SpanKind, id_of, is_hashed_id};
 
 /// The span type that every reader fills. IDs are hashes, and zero means no ID.
 #[derive(Clone, Debug, Default)]
@@ -77,6 +77,7 @@ impl Origin {
     /// Notes the hexadecimal ID of a trace that the process has begun. A file of 0.6.0 has the mark even if it is sampled.
     pub(crate) fn add_trace(self, id: &str, record: &mut Record) {
         if self.is_marked
+            && !is_hashed_id(id)
             && let Ok(id) = u128::from_str_radix(id, 16)
         {
             record.file_sampling().marked_ids.add(id);
