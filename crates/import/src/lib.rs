@@ -58,8 +58,8 @@ pub use self::read::input::{BoundedError, decode_bounded, has_more_values};
 pub use self::read::record::{CONTRADICTED_SAMPLER, PROBE_SERVICE, PROBE_SPAN, TraceIds, hashed_trace_id};
 #[cfg(feature = "pipeline")]
 pub use self::read::vocabulary::{
-    HiddenName, Identity, RECORDED_ATTRIBUTE, Redaction, SIGNATURE_ATTRIBUTE, error_cause, input_signature,
-    is_model_call, sampling_state,
+    HiddenName, Identity, NameForm, RECORDED_ATTRIBUTE, Redaction, SIGNATURE_ATTRIBUTE, error_cause,
+    input_signature, is_model_call, sampling_state,
 };
 #[cfg(feature = "pipeline")]
 pub use self::read::{Alias, NAMES_ATTRIBUTE, repaired_json, revealed, without_credentials, words_of};

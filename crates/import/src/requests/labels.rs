@@ -44,6 +44,9 @@ pub(crate) struct Labels {
     #[serde(skip)]
     rare: BTreeSet<Name>,
     is_anonymous: bool,
+    /// Whether a label stands for a name that a recording has hidden.
+    #[serde(skip)]
+    pub(crate) has_hidden: bool,
 }
 
 impl Label {
@@ -93,6 +96,7 @@ impl Labels {
         let public = if noun == Noun::Job { public_name(text) } else { public_span_name(text) };
         let public = public.filter(|public| !is_data && !is_host && public != "provider");
         // A private name is numbered only where it matters that it differs from others.
+        self.has_hidden |= public.as_deref().is_some_and(has_alias);
         let is_numbered =
             self.is_anonymous || public.as_deref().map_or(!text.is_empty() && noun == Noun::Model, has_alias);
         let key = match public {

@@ -1,4 +1,5 @@
-//! Decides which names a recording may show: those that several traces of several users share, and that contain no ID.
+//! Decides which names a recording may show: those that several traces share, and that contain no ID. Unless a
+//! programmer has written the name, the traces must be of several users.
 //!
 //! The user is often stated only by a trace's root, which arrives last. So a trace counts once its root has arrived.
 
@@ -6,13 +7,13 @@ use std::collections::{BTreeSet, VecDeque};
 use std::mem::take;
 
 use ceiling_core::random::mixed;
-use ceiling_import::{Alias, HiddenName, Identity, words_of};
+use ceiling_import::{Alias, HiddenName, Identity, NameForm, words_of};
 
 use super::recent::Recent;
 
 /// A name is readable once it has occurred in this many traces.
 const TRACE_COUNT_MIN: usize = 5;
-/// If these traces state users, or else sessions, they must also have this many different ones.
+/// A text needs this many users. Among this many users or sessions, a name that only one of them has is personal.
 const SENDER_COUNT_MIN: usize = 3;
 /// If the caller of a service records no spans, the root never arrives. Its trace counts after this time.
 const ROOT_WAIT_NS: u64 = 30_000_000_000;
@@ -54,8 +55,10 @@ pub(super) enum Position {
 pub(super) struct KnownNames {
     names: Recent<Alias, Evidence>,
     traces: Recent<u64, Trace>,
-    /// The hashes of the IDs, and of the words in those of persons.
-    ids: Recent<u64, ()>,
+    /// The hashes of the IDs, and of the words in those of persons. Each says whether it also hides a declared name.
+    ids: Recent<u64, bool>,
+    /// The senders of all traces.
+    senders: Senders,
     /// The traces that have changed since they were last counted.
     changed: BTreeSet<u64>,
     /// The traces that have an entry, each with the time at which it counts without a root.
@@ -76,24 +79,36 @@ struct Trace {
 #[derive(Default)]
 struct Evidence {
     text: String,
+    form: NameForm,
     traces: Vec<u64>,
+    senders: Senders,
+}
+
+impl Evidence {
+    /// `all` has the senders of the whole recording.
+    fn is_enough(&self, all: &Senders) -> bool {
+        let Senders { users, sessions } = &self.senders;
+        let (own, all) = if users.is_empty() { (sessions, &all.sessions) } else { (users, &all.users) };
+        let is_personal = own.len() == 1 && all.len() == SENDER_COUNT_MIN;
+        self.traces.len() == TRACE_COUNT_MIN
+            && (users.len() == SENDER_COUNT_MIN || self.form >= NameForm::Code && !is_personal)
+    }
+}
+
+/// The first few distinct users of some traces, and the sessions of those that state no user.
+#[derive(Default)]
+struct Senders {
     users: Vec<u64>,
     sessions: Vec<u64>,
 }
 
-impl Evidence {
-    fn add(&mut self, trace: u64, sender: Option<(Identity, u64)>) {
-        add_distinct(&mut self.traces, trace, TRACE_COUNT_MIN);
+impl Senders {
+    fn add(&mut self, sender: Option<(Identity, u64)>) {
         match sender {
             Some((Identity::Session, session)) => add_distinct(&mut self.sessions, session, SENDER_COUNT_MIN),
             Some((_, user)) => add_distinct(&mut self.users, user, SENDER_COUNT_MIN),
             None => (),
         }
-    }
-
-    fn is_enough(&self) -> bool {
-        let senders = if self.users.is_empty() { &self.sessions } else { &self.users };
-        self.traces.len() == TRACE_COUNT_MIN && [0, SENDER_COUNT_MIN].contains(&senders.len())
     }
 }
 
@@ -103,6 +118,7 @@ impl KnownNames {
             names: Recent::new(NAME_COUNT_MAX),
             traces: Recent::new(TRACE_COUNT_MAX),
             ids: Recent::new(ID_COUNT_MAX),
+            senders: Senders::default(),
             changed: BTreeSet::new(),
             waiting: VecDeque::new(),
         }
@@ -111,15 +127,17 @@ impl KnownNames {
     /// Takes the names and the identities of a span of `trace`, or of its resource.
     pub(super) fn add(&mut self, trace: u64, names: &[HiddenName], identities: &[(Identity, String)]) {
         let own = self.traces.entry(trace);
-        for name in names.iter().filter(|name| name.may_be_code) {
-            self.names.entry(name.alias).text.clone_from(&name.text);
+        for name in names.iter().filter(|name| name.form > NameForm::Data) {
+            let evidence = self.names.entry(name.alias);
+            evidence.text.clone_from(&name.text);
+            evidence.form = evidence.form.max(name.form);
             add_distinct(&mut own.names, name.alias, TRACE_NAME_COUNT_MAX);
         }
         for (identity, text) in identities {
             let sender = (*identity <= Identity::Session).then(|| (*identity, extended(0, text)));
             own.sender = own.sender.into_iter().chain(sender).min();
             for part in identifying_parts(*identity, text) {
-                self.ids.entry(extended(0, &part));
+                *self.ids.entry(extended(0, &part)) |= *identity != Identity::Server;
             }
         }
         self.changed.insert(trace);
@@ -146,11 +164,13 @@ impl KnownNames {
         let mut recurring = BTreeSet::new();
         for id in take(&mut self.changed) {
             let Some(trace) = self.traces.get(&id).filter(|trace| trace.is_complete) else { continue };
+            self.senders.add(trace.sender);
             for alias in &trace.names {
                 let evidence = self.names.entry(*alias);
-                let was_enough = evidence.is_enough();
-                evidence.add(id, trace.sender);
-                if evidence.is_enough() && !was_enough {
+                let was_enough = evidence.is_enough(&self.senders);
+                add_distinct(&mut evidence.traces, id, TRACE_COUNT_MIN);
+                evidence.senders.add(trace.sender);
+                if evidence.is_enough(&self.senders) && !was_enough {
                     recurring.insert(*alias);
                 }
             }
@@ -160,18 +180,18 @@ impl KnownNames {
 
     /// The text of a name, if it may be shown.
     pub(super) fn readable(&self, alias: Alias) -> Option<&str> {
-        let evidence = self.names.get(&alias).filter(|evidence| evidence.is_enough())?;
-        Some(&*evidence.text).filter(|text| !text.is_empty() && !self.has_id(text))
+        let evidence = self.names.get(&alias).filter(|evidence| evidence.is_enough(&self.senders))?;
+        Some(&*evidence.text).filter(|text| !text.is_empty() && !self.has_id(text, evidence.form))
     }
 
     /// Whether any consecutive words of a name are an ID.
-    fn has_id(&self, name: &str) -> bool {
+    fn has_id(&self, name: &str, form: NameForm) -> bool {
         let words = words_of(name);
         (0..words.len()).any(|first| {
             let mut hash = 0;
             words[first..].iter().any(|word| {
                 hash = extended(hash, word);
-                self.ids.get(&hash).is_some()
+                self.ids.get(&hash).is_some_and(|hides_all| *hides_all || form < NameForm::Declared)
             })
         })
     }
@@ -179,7 +199,7 @@ impl KnownNames {
 
 /// An ID without its punctuation. For a person or a group, also its words, apart from the domain of an email address.
 fn identifying_parts(identity: Identity, id: &str) -> Vec<String> {
-    let has_names = !matches!(identity, Identity::Session | Identity::Host);
+    let has_names = !matches!(identity, Identity::Session | Identity::Host | Identity::Server);
     let mut parts = words_of(id.split('@').next().filter(|_| has_names).unwrap_or(id));
     let whole = parts.concat();
     parts.retain(|_| has_names);
@@ -223,16 +243,43 @@ mod tests {
     }
 
     #[test]
-    fn a_name_needs_five_traces_and_three_of_their_users_or_else_sessions() {
+    fn a_name_from_code_needs_five_traces_and_a_text_also_three_users() {
         assert!(is_readable("plan", vec![Vec::new(); 5]) && !is_readable("plan", vec![Vec::new(); 4]));
+        assert!(!is_readable("greet ann", vec![Vec::new(); 50]));
         for identity in [Identity::User, Identity::Person, Identity::Session] {
             let senders =
                 |count: u32| (0..50).map(move |index| vec![(identity, format!("u{}", index % count))]);
-            assert!(is_readable("plan", senders(3)) && !is_readable("plan", senders(2)));
+            assert!((1..=3).all(|count| is_readable("plan", senders(count))));
+            assert!(!is_readable("greet ann", senders(2)));
+            assert_eq!(is_readable("greet ann", senders(3)), identity != Identity::Session);
         }
         let of_one_user =
             |index: u32| vec![(Identity::Session, format!("s{index}")), (Identity::User, "u".to_owned())];
-        assert!(!is_readable("plan", (0..50).map(of_one_user)));
+        assert!(!is_readable("greet ann", (0..50).map(of_one_user)));
+    }
+
+    #[test]
+    fn a_name_is_hidden_again_once_its_id_is_known() {
+        let traces = |count| ["a", "b", "c", "d", "e", "ann"].into_iter().take(count);
+        let is_shown = |count| {
+            is_readable("greet ann", traces(count).map(|user| vec![(Identity::User, user.to_owned())]))
+        };
+        assert!(is_shown(5) && !is_shown(6));
+    }
+
+    #[test]
+    fn the_first_label_of_a_host_hides_a_span_but_no_tool_that_calls_it() {
+        let traces = |key: &str, host: &str| {
+            let mut redaction = Redaction::new(&|_| 0);
+            redaction.attribute(key, &host.into(), &mut Vec::new());
+            vec![redaction.identities; 5]
+        };
+        for key in ["server.address", "host.name"] {
+            assert!(!is_readable("connect db7", traces(key, "db7.corp.example")));
+            assert!(is_readable("search", traces(key, "search.corp.example")));
+        }
+        let calls = traces("server.address", "https://app@quill:8443/v1");
+        assert!(!is_readable("ping_quill", calls.clone()) && is_readable("execute_tool quill", calls));
     }
 
     #[test]

@@ -169,6 +169,22 @@ fn a_detail_that_one_user_repeats_stays_hidden() {
 }
 
 #[test]
+fn a_developer_who_tests_alone_can_name_models_tools_and_tables_but_no_text() {
+    let sandbox = Sandbox::with("");
+    let step = |index: u64| if index.is_multiple_of(2) { "SELECT documents" } else { "greet quill" };
+    let spans = (0..40).flat_map(|index| request_of("ann", index, step(index)));
+    Recorder::start(&sandbox, &["--out", "a.jsonl"]).send(&of_spans(&spans.collect()));
+    assert!(!text_of(&sandbox.path("a.jsonl")).contains("quill"));
+    assert_eq!(imported_names(&sandbox, &["a.jsonl"]), ["model: house", "tool: lookup"]);
+    let import =
+        |pool| sandbox.ceiling(&["import", "a.jsonl", "--force", "--out", "mine.toml", "--pool", pool]);
+    import("SELECT documents=8").data();
+    assert!(text_of(&sandbox.path("mine.toml")).contains("SELECT documents"));
+    let error = import("greet quill=8").stderr;
+    assert!(error.contains("--keep-text"), "{error}");
+}
+
+#[test]
 fn a_name_is_one_name_before_and_after_it_is_readable_also_after_a_kill() {
     let sandbox = Sandbox::with("");
     let mut recorder = Recorder::start(&sandbox, &[]);

@@ -18,6 +18,7 @@ const INSIDE_RATIO_MIN: f64 = 0.9;
 const WORKER_TIME_RATIO_MIN: f64 = 0.5;
 /// The most names that the help for an unknown name lists.
 const SUGGESTED_COUNT_MAX: usize = 12;
+const HIDDEN_NAMES: &str = ". The recording hides some names; `ceiling record --keep-text` writes them all";
 
 impl Finder<'_> {
     /// Adds the given limits to those of load tests, in which `reached` requests were served at once.
@@ -109,8 +110,9 @@ impl Finder<'_> {
                 )
                 .join(", ");
                 let message = format!("the recording has no span, tool or model `{name}`");
+                let hidden = if self.requests.labels.has_hidden { HIDDEN_NAMES } else { "" };
                 let help = format!(
-                    "name the spans that hold a unit of the pool; those with the most time are {main}"
+                    "name the spans that hold a unit of the pool; those with the most time are {main}{hidden}"
                 );
                 ImportError::file(format!("--pool {names}"), message, &help)
             })

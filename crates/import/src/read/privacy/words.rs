@@ -27,6 +27,27 @@ const TECHNICAL_WORDS: &str = "opentelemetry openinference instrumentation sdk p
     process publish send receive settle error exception timeout timed out rate limit api status connection connect \
     read write pool lost not started unreachable value key type runtime cancelled canceled internal bad request found \
     permission denied authentication overloaded unavailable service http os io validation other exit";
+/// The other words of which programmers compose the names of steps, in the singular. None is a common name of a person.
+const STEP_WORDS: &str = "a an the to from for of in with and by all new first final next main sub pre post \
+    access acquire action add aggregate analysis analyze answer app apply approval approve assemble assistant audio auth \
+    authenticate backend batch billing body browse browser build cache calculate catalog check checkout checkpoint chunk \
+    classification classify clean close code collect commit compose compress compute config content context conversation \
+    convert cpu crawl created crew critic critique customer data database db decide decode delegate delete detect dispatch \
+    doc document download draft edit email embedding encode end engine enqueue enrich entity eval evaluate evaluation \
+    execution export external extract extraction fetch file filter find finish flow format function gateway get gpu grade \
+    graph graphql grpc handle handler handoff history image ingest init input insert intent inventory invoice item job \
+    json kafka kb knowledge list load local localhost lock log login lookup loop memory merge message metadata moderate \
+    moderation mongo mongodb mysql node notify ocr open order output page parse payment persist pipeline plan planner \
+    planning policy poll postgres postgresql prepare product profile put query question queue rag rank reason reasoning \
+    record redis refine reflect release render reply report rerank reranker research resolve response result retrieval \
+    retrieve retriever retry review rewrite round route router routing rpc run safety sandbox save scan schedule score \
+    scrape search select semantic session setup shell similarity slot speech split sql stage start state step storage \
+    store submit summarize summary supervisor support sync synthesize table team template test think ticket token \
+    tokenize transaction transcribe transform translate triage turn update upload upsert usage user validate vector verify \
+    wait web webhook work worker www";
+/// What instrumentations put before the name of a table or an agent.
+const OPERATION_WORDS: [&str; 8] =
+    ["SELECT", "INSERT", "INSERT INTO", "UPDATE", "DELETE", "CALL", "handoff to", "goto"];
 
 /// The words of a name in lowercase. A word ends at punctuation, before a capital, and between letters and digits.
 pub fn words_of(name: &str) -> Vec<String> {
@@ -61,6 +82,26 @@ pub(crate) fn may_be_code(name: &str, digit_count_max: usize) -> bool {
     name.chars().filter(|character| character.is_numeric()).count() <= digit_count_max
         && (words.len() == 1
             || words.len() <= WORD_COUNT_MAX && !has_proper_noun && !words.iter().any(is_of_sentence))
+}
+
+/// Whether a name is one identifier, as `lookup_invoice` and `Crew.kickoff` are.
+pub(crate) fn is_identifier(name: &str) -> bool {
+    name.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"_-.:".contains(&byte))
+}
+
+/// Whether a name is an operation and an identifier, as `SELECT documents` and `handoff to tech` are.
+pub(crate) fn is_operation(name: &str) -> bool {
+    name.rsplit_once(' ').is_some_and(|(start, last)| OPERATION_WORDS.contains(&start) && is_identifier(last))
+}
+
+/// Whether a text has only numbers and words that are common in programs, as `vector search` does.
+pub(crate) fn is_common(text: &str) -> bool {
+    let is_known = |word: &str| is_in(STEP_WORDS, word) || is_joined(word);
+    let is_plural = |word: &str| {
+        let singular = |(ending, own)| Some(format!("{}{own}", word.strip_suffix(ending)?));
+        [("s", ""), ("ies", "y")].into_iter().filter_map(singular).any(|word| is_known(&word))
+    };
+    words_of(text).iter().all(|word| word.starts_with(char::is_numeric) || is_known(word) || is_plural(word))
 }
 
 /// Whether a name has only the words and versions of a public model, as `openai/gpt-4o-2024-08-06` does.

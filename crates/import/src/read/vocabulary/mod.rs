@@ -30,7 +30,7 @@ pub(crate) use self::attributes::Attributes;
 pub(crate) use self::facts::Facts;
 pub(crate) use self::names::{Field, is_read_attribute};
 pub use self::names::{RECORDED_ATTRIBUTE, SIGNATURE_ATTRIBUTE};
-pub use self::redaction::{HiddenName, Identity, Redaction, error_cause, sampling_state};
+pub use self::redaction::{HiddenName, Identity, NameForm, Redaction, error_cause, sampling_state};
 pub(crate) use self::source_span::{Origin, SourceSpan};
 pub use self::source_span::{input_signature, is_model_call};
 pub(crate) use self::transcript::{Call, Transcript};

@@ -13,7 +13,9 @@ use super::sessions::SESSION_WORDS;
 use super::source_span::{AWAITS_TOOLS, KIND_NAMES, OPERATIONS, service_name};
 use crate::read::fields::{decoded, plain_text};
 use crate::read::privacy::aliases::{Alias, TAIL, spelled};
-use crate::read::privacy::words::{is_public_model, is_technical, may_be_code, split_date, words_of};
+use crate::read::privacy::words::{
+    is_common, is_identifier, is_operation, is_public_model, is_technical, may_be_code, split_date, words_of,
+};
 use crate::read::privacy::{model_name, public_span_name, service_stem, without_formula};
 use crate::read::record::{PROBE_SERVICE, PROBE_SPAN, Problem, SpanKind, id_of, is_rate_limit};
 
@@ -26,6 +28,19 @@ const SETTINGS: [&str; 4] = [
 ];
 /// The names whose text the import compares.
 const KNOWN_NAMES: [&str; 6] = ["agent", "model", "tools", "provider", PROBE_SERVICE, PROBE_SPAN];
+/// The attributes that name a database, a table, a queue or an operation, which the name of their span repeats.
+const COLLECTIONS: [&str; 8] = [
+    "db.name",
+    "db.namespace",
+    "db.collection.name",
+    "db.sql.table",
+    "db.mongodb.collection",
+    "db.operation.name",
+    "db.operation",
+    "messaging.destination.name",
+];
+/// Only this many names of a span's attributes are looked for in its own name, which bounds the work.
+const DECLARED_COUNT_MAX: usize = 16;
 const METHODS: [&str; 7] = ["GET", "POST", "PUT", "PATCH", "DELETE", "HEAD", "OPTIONS"];
 /// A name with more digits has an ID or a number of the application's data. The name of a model has versions and sizes.
 const DIGIT_COUNT_MAX: usize = 2;
@@ -56,6 +71,22 @@ pub enum Identity {
     Group,
     /// A host or a process.
     Host,
+    /// A host that the application calls. A tool or an agent often has the same name.
+    Server,
+}
+
+/// What shows that a programmer has written a name. A later variant shows it better.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub enum NameForm {
+    /// A sentence or a long number, which never becomes readable.
+    #[default]
+    Data,
+    /// A few words, any of which may be data, such as `greet ann`.
+    Text,
+    /// The name of a span that is one identifier, or has only common words and declared names.
+    Code,
+    /// What an attribute or an operation states as the name of a model, a tool, an agent, a node, a table or a service.
+    Declared,
 }
 
 /// A name that has been replaced with an alias.
@@ -65,8 +96,8 @@ pub struct HiddenName {
     pub alias: Alias,
     /// The name.
     pub text: String,
-    /// Whether the name may come from the application's code. No other may become readable.
-    pub may_be_code: bool,
+    /// What the name can be.
+    pub form: NameForm,
 }
 
 /// Redacts texts, and collects what it has hidden.
@@ -76,12 +107,22 @@ pub struct Redaction<'h> {
     pub names: Vec<HiddenName>,
     /// The values that identify someone.
     pub identities: Vec<(Identity, String)>,
+    /// The names that the attributes have stated.
+    declared: Vec<String>,
+    /// Whether the attributes have stated that their span is an agent or a tool.
+    is_agent_or_tool: bool,
 }
 
 impl<'h> Redaction<'h> {
     /// `hash` is the keyed hash of the recording.
     pub fn new(hash: &'h dyn Fn(&str) -> u64) -> Self {
-        Redaction { hash, names: Vec::new(), identities: Vec::new() }
+        Redaction {
+            hash,
+            names: Vec::new(),
+            identities: Vec::new(),
+            declared: Vec::new(),
+            is_agent_or_tool: false,
+        }
     }
 
     /// Adds what remains of an attribute to `retained`. The members of an object in a text become attributes of their own.
@@ -106,12 +147,18 @@ impl<'h> Redaction<'h> {
         }
         let text = &*plain_text(value).filter(|text| !text.is_empty())?;
         let is_code = text.len() <= 3 && text.parse::<u16>().is_ok();
+        if matches!(field, Field::Node | Field::Agent | Field::Entity | Field::Tool | Field::Model) {
+            self.declare(text);
+        }
         let retained = match field {
             Field::Error | Field::Status if is_code => return Some(value.clone()),
             Field::Error => error_type(text),
             Field::Status if FAILURES.iter().any(|word| text.eq_ignore_ascii_case(word)) => text.to_owned(),
             Field::Status => error_cause(text)?,
-            Field::Kind => kind(text),
+            Field::Kind => {
+                self.is_agent_or_tool |= matches!(kind_of(text), SpanKind::Agent | SpanKind::Tool);
+                kind(text)
+            }
             Field::Node => self.name(Role::Span, text),
             Field::Agent | Field::Entity | Field::Peer | Field::Step => self.name(Role::Agent, text),
             Field::Tool => self.name(Role::Tool, text),
@@ -119,7 +166,9 @@ impl<'h> Redaction<'h> {
             Field::User => self.identity(Identity::User, text),
             Field::Session => self.identity(Identity::Session, text),
             Field::Instance => self.hashed(text),
-            Field::Address => deployment::host_cue(text).map_or_else(|| self.hashed(text), str::to_owned),
+            Field::Address => {
+                deployment::host_cue(text).map_or_else(|| self.host(Identity::Server, text), str::to_owned)
+            }
             Field::Route => self.hashed(text) + deployment::health_cue(text),
             Field::UserAgent => deployment::client_cue(text)?.to_owned(),
             Field::TraceState => Some(sampling_state(text)).filter(|state| !state.is_empty())?,
@@ -138,6 +187,10 @@ impl<'h> Redaction<'h> {
         if key == PROBE_CLIENTS || SETTINGS.contains(&key) {
             return if value.is_boolean() { Some(value.clone()) } else { number(value) };
         }
+        if COLLECTIONS.contains(&key) {
+            self.declare(value.as_str()?);
+            return None;
+        }
         if ![SERVICE, EXCEPTION_TYPE].contains(&key) && !HOST.contains(&key) {
             self.note_identity(key, &plain_text(value)?);
             return None;
@@ -147,7 +200,10 @@ impl<'h> Redaction<'h> {
         let retained = match key {
             SERVICE => self.name(Role::Service, service_name(&text)),
             EXCEPTION_TYPE => error_type(&text),
-            _ => self.identity(Identity::Host, &text),
+            _ => {
+                self.identity(Identity::Host, &text);
+                self.host(Identity::Host, &text)
+            }
         };
         Some(retained.into())
     }
@@ -176,6 +232,24 @@ impl<'h> Redaction<'h> {
         self.hashed(text)
     }
 
+    /// Hashes a host or a URL, and collects the first label of the host.
+    fn host(&mut self, identity: Identity, address: &str) -> String {
+        let rest = address.split_once("://").map_or(address, |(_, rest)| rest);
+        let host = rest.split('/').next().and_then(|authority| authority.rsplit('@').next());
+        let label = host.and_then(|host| host.split(['.', ':']).next()).unwrap_or_default();
+        // A number makes a common word the name of one machine, as in `db7`.
+        if label.len() <= IDENTITY_BYTES_MAX && (label.contains(char::is_numeric) || !is_common(label)) {
+            self.identities.push((identity, label.to_owned()));
+        }
+        self.hashed(address)
+    }
+
+    fn declare(&mut self, name: &str) {
+        if self.declared.len() < DECLARED_COUNT_MAX && (1..=IDENTITY_BYTES_MAX).contains(&name.len()) {
+            self.declared.push(name.to_owned());
+        }
+    }
+
     /// What remains of the name of an instrumentation.
     pub fn scope_name(&self, name: &str) -> String {
         if is_technical(name) {
@@ -184,7 +258,7 @@ impl<'h> Redaction<'h> {
         self.hashed(name) + &cues(FRAMEWORKS.into_iter().find(|framework| name.contains(framework)))
     }
 
-    /// What remains of the name of a span.
+    /// What remains of the name of a span. Its attributes come first, because they show what the name can be.
     pub fn span_name(&mut self, name: &str) -> String {
         self.name(Role::Span, name)
     }
@@ -197,7 +271,7 @@ impl<'h> Redaction<'h> {
             (Role::Model, _) => self.model(name),
             (Role::Service, _) => {
                 let public = public_span_name(name).and_then(|_| public_span_name(service_stem(name)));
-                self.head_and_tail(name, public.as_deref(), "")
+                self.head_and_tail(role, name, public.as_deref(), "")
             }
             (Role::Span, Some((operation @ ("chat" | "text_completion"), model))) => {
                 format!("{operation} {}", self.name(Role::Model, model))
@@ -222,17 +296,17 @@ impl<'h> Redaction<'h> {
             return name.to_owned();
         }
         let cues = if role == Role::Span { span_cues(name) } else { String::new() };
-        self.head_and_tail(name, public_span_name(without_formula(name)).as_deref(), &cues)
+        self.head_and_tail(role, name, public_span_name(without_formula(name)).as_deref(), &cues)
     }
 
     /// `public` is the part of `name` that an import would show.
-    fn head_and_tail(&mut self, name: &str, public: Option<&str>, cues: &str) -> String {
+    fn head_and_tail(&mut self, role: Role, name: &str, public: Option<&str>, cues: &str) -> String {
         let Some(public) = public else { return format!("{}{}{cues}", known_start(name), self.hashed(name)) };
         let (start, rest) = public.split_at(known_start(public).len());
         let head = if rest.is_empty() || METHODS.contains(&rest) {
             public.to_owned()
         } else {
-            format!("{start}{}", self.alias(rest, may_be_code(public, DIGIT_COUNT_MAX)))
+            format!("{start}{}", self.alias(rest, self.form(role, public)))
         };
         self.with_tail(head, name, public == name, cues)
     }
@@ -246,10 +320,10 @@ impl<'h> Redaction<'h> {
             Some(public) if is_public_model(&public) => public,
             Some(public) => {
                 let (stem, date) = split_date(&public);
-                let alias = self.alias(stem, may_be_code(stem, MODEL_DIGIT_COUNT_MAX));
+                let alias = self.alias(stem, self.form(Role::Model, stem));
                 return self.with_tail(format!("{alias}{date}"), name, public == name, &model_cues(name));
             }
-            None => self.alias(own, false).to_string(),
+            None => self.alias(own, NameForm::Data).to_string(),
         };
         self.with_tail(head, name, false, &model_cues(name))
     }
@@ -263,13 +337,36 @@ impl<'h> Redaction<'h> {
         }
     }
 
-    fn alias(&mut self, text: &str, may_be_code: bool) -> Alias {
+    fn form(&self, role: Role, name: &str) -> NameForm {
+        if !may_be_code(name, if role == Role::Model { MODEL_DIGIT_COUNT_MAX } else { DIGIT_COUNT_MAX }) {
+            return NameForm::Data;
+        }
+        let is_declared = match role {
+            Role::Span => is_operation(name) || self.is_agent_or_tool && self.declared.is_empty(),
+            // What follows `chat` in the name of a span may be a prompt.
+            Role::Model => is_identifier(name),
+            Role::Agent | Role::Tool | Role::Service => true,
+        };
+        // The public part of a name may end early.
+        if is_declared || self.declared.iter().any(|own| own.starts_with(name)) {
+            return NameForm::Declared;
+        }
+        // A kind or a method may follow a declared name, as in `Research Analyst.agent`.
+        let rest = self.declared.iter().fold(name.to_owned(), |rest, own| rest.replacen(own, " ", 1));
+        let is_code = |word: &str| is_common(word) || word.starts_with('.') && is_identifier(word);
+        if is_identifier(name) || rest.split(' ').all(is_code) { NameForm::Code } else { NameForm::Text }
+    }
+
+    fn alias(&mut self, text: &str, form: NameForm) -> Alias {
         // Anyone can compute the check byte, so it covers only the first word of what may be data.
-        let checked =
-            if may_be_code { text.to_owned() } else { words_of(text).into_iter().take(1).collect() };
+        let checked = if form > NameForm::Data {
+            text.to_owned()
+        } else {
+            words_of(text).into_iter().take(1).collect()
+        };
         let check = ceiling_core::random::mixed(0, id_of(&checked)) as u8;
         let alias = Alias::new((self.hash)(text), check);
-        self.names.push(HiddenName { alias, text: text.to_owned(), may_be_code });
+        self.names.push(HiddenName { alias, text: text.to_owned(), form });
         alias
     }
 
@@ -382,6 +479,37 @@ mod tests {
             retained(&json!({ "user.id": 4711, "enduser.id": "4711", "mlflow.trace.user": "\"4711\"" }));
         assert_eq!([&ids["enduser.id"], &ids["mlflow.trace.user"]], [&ids["user.id"]; 2]);
         assert!(!ids.to_string().contains("4711"));
+    }
+
+    #[test]
+    fn the_form_of_a_name_follows_from_its_words_and_the_attributes_of_its_span() {
+        let analyst =
+            json!({ "graph.node.id": "Senior Research Analyst", "openinference.span.kind": "AGENT" });
+        for (name, attributes, expected) in [
+            ("SELECT documents", json!({}), NameForm::Declared),
+            ("handoff to tech", json!({}), NameForm::Declared),
+            ("chat house", json!({}), NameForm::Declared),
+            ("Flight Desk", json!({ "openinference.span.kind": "AGENT" }), NameForm::Declared),
+            ("fact checker", json!({ "langgraph_node": "fact checker" }), NameForm::Declared),
+            ("Senior Research Analyst._execute_core", analyst.clone(), NameForm::Declared),
+            ("Senior Research Analyst.agent", analyst.clone(), NameForm::Code),
+            ("find parcels", json!({ "db.collection.name": "parcels" }), NameForm::Code),
+            ("lookup_parcel", json!({}), NameForm::Code),
+            ("Agent workflow", json!({}), NameForm::Code),
+            ("rewrite queries", json!({}), NameForm::Code),
+            ("greet ann", analyst, NameForm::Text),
+            ("find ann", json!({ "db.collection.name": "parcels" }), NameForm::Text),
+            ("chat with ann", json!({}), NameForm::Text),
+            ("张伟", json!({}), NameForm::Text),
+            ("cancel my order", json!({}), NameForm::Data),
+        ] {
+            let mut redaction = Redaction::new(&id_of);
+            for (key, value) in attributes.as_object().expect("an object") {
+                redaction.attribute(key, value, &mut Vec::new());
+            }
+            redaction.span_name(name);
+            assert_eq!(redaction.names.pop().map(|hidden| hidden.form), Some(expected), "{name}");
+        }
     }
 
     #[test]
