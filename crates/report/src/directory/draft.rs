@@ -79,13 +79,12 @@ impl<'b> Draft<'b> {
 
     /// Gives the file its new contents. A closed pipe counts as success.
     pub(super) fn commit(self) -> io::Result<()> {
-        match self.copy.map(|copy| copy.persist(&self.path).map_err(io::Error::from)) {
-            // The file is a mount point.
-            Some(Err(error)) if self.path.is_file() && !self.path.is_symlink() && is_of_directory(&error) => {
-                ()
+        if let Some(copy) = self.copy {
+            let Err(error) = copy.persist(&self.path).map_err(io::Error::from) else { return Ok(()) };
+            let is_mount_point = self.path.is_file() && !self.path.is_symlink() && is_of_directory(&error);
+            if !is_mount_point {
+                return Err(error);
             }
-            Some(renamed) => return renamed,
-            None => (),
         }
         match write_in_place(&self.path, self.bytes) {
             Err(error) if error.kind() == io::ErrorKind::BrokenPipe => Ok(()),

@@ -255,8 +255,7 @@ mod tests {
             ("ALL_PROXY=any NO_PROXY=b.test,10.1.0.0/16", "http://10.1.2.3", None),
             ("ALL_PROXY=any", "http://[::1]:1", None),
         ] {
-            let found =
-                proxy(&Launch::of(variables, "app"), &Uri::from_static(url)).ok().expect("a valid proxy");
+            let found = proxy(&Launch::of(variables, "app"), &Uri::from_static(url)).expect("a valid proxy");
             assert_eq!(found.as_ref().map(Proxy::host), expected, "{variables} {url}");
         }
     }
