@@ -97,6 +97,7 @@ pub(super) struct ProbeTarget {
     pub(super) rate: Option<f64>,
 }
 
+#[cfg(unix)]
 impl ProbeOptions {
     pub(super) fn starts_processes(&self) -> bool {
         !self.application.is_empty() || self.command.is_some()

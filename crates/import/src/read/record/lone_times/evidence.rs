@@ -144,9 +144,10 @@ fn disorder(rows: &[Row], key: impl Fn(&Row) -> i64, tolerance_ns: i64) -> usize
 }
 
 /// The resolution of some times: a power of ten from a millisecond to a second.
-fn tick_ns(times_ns: impl Iterator<Item = i64> + Clone) -> i64 {
-    let divides_all = |tick_ns: &i64| times_ns.clone().all(|ns| ns % tick_ns == 0);
-    [1_000_000_000, 100_000_000, 10_000_000].into_iter().find(divides_all).unwrap_or(1_000_000)
+fn tick_ns(times_ns: impl Iterator<Item = i64>) -> i64 {
+    let ticks_ns = [1_000_000_000, 100_000_000, 10_000_000];
+    let of_one = |ns: i64| ticks_ns.into_iter().find(|tick_ns| ns % tick_ns == 0).unwrap_or(1_000_000);
+    times_ns.map(of_one).min().unwrap_or(ticks_ns[0])
 }
 
 fn middle(rows: &[Row]) -> &[Row] {
