@@ -240,9 +240,10 @@ fn no_field_retains_a_credential() {
 }
 
 /// Converts the first spans of a file from Python's `ConsoleSpanExporter` to an export.
+/// Each name occurs in enough of their traces to become readable.
 fn exported(name: &str) -> Value {
     let text = text_of(&repo_path(&format!("tests/data/recordings/{name}.jsonl.gz")));
-    let resources = text.lines().take(600).map(|line| {
+    let resources = text.lines().take(900).map(|line| {
         let span: Value = serde_json::from_str(line).expect("a line is a span");
         let id = |id: &Value| id.as_str().map(|id| id.trim_start_matches("0x").to_owned());
         let event = |event: &Value| json!({ "name": event["name"], "attributes": attributes(&event["attributes"]) });
