@@ -10,6 +10,7 @@
 //! The directory itself is never replaced, because it may be a mount point or be watched by a server. If the process is
 //! killed during the renames, the files do not match their manifest, and `ceiling compare` rejects them.
 
+use std::collections::BTreeSet;
 use std::fs::{self, File};
 use std::io;
 use std::path::{Path, PathBuf};
@@ -156,6 +157,9 @@ impl Destination {
         let (listing, mut names) = (self.listing(), self.names());
         let displaced = listing.displaced_by(&names);
         names.extend(displaced.iter().map(|file| file.name.as_str()));
+        // A list of the possible names may repeat one.
+        let mut seen = BTreeSet::new();
+        names.retain(|name| seen.insert(*name));
         let mut errors = names.iter().filter_map(|name| self.permit(name, &listing).err());
         let Some(first) = errors.next() else { return Ok(()) };
         match (first, errors.filter(|error| matches!(error, OutputError::Foreign(_))).count()) {
