@@ -8,8 +8,8 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::thread;
 use std::time::Duration;
 
-use ceiling_study::run::{Observer, Piece, Study};
-use ceiling_study::session::{Session, Watcher};
+use ceiling_answer::session::{Session, Watcher};
+use ceiling_experiment::run::{Observer, Piece, Study};
 use coordination_ceiling::cli::wall_ns;
 use pyo3::prelude::*;
 
@@ -27,7 +27,7 @@ pub(crate) struct Watch {
 impl Watch {
     /// A session of `study` that reports to this watch, on `jobs` threads or on all cores.
     pub(crate) fn session<'a>(&'a self, study: &'a Study, jobs: Option<usize>) -> Session<'a> {
-        let session = study.session().with_clock(wall_ns).with_watcher(self);
+        let session = Session::new(study).with_clock(wall_ns).with_watcher(self);
         jobs.map_or(session, |job_count| session.with_jobs(job_count))
     }
 

@@ -1,7 +1,7 @@
 //! An in-memory run cache whose entries can be sent between processes.
 
+use ceiling_experiment::run::{Key, MemoryCache, RunCache};
 use ceiling_report::outputs::this_program;
-use ceiling_study::run::{Key, MemoryCache, RunCache};
 use pyo3::exceptions::{PyRuntimeError, PyValueError};
 use pyo3::prelude::*;
 use pyo3::types::PyBytes;

@@ -2,7 +2,7 @@
 
 use std::ffi::OsString;
 
-use ceiling_study::run::Key;
+use ceiling_experiment::run::Key;
 use coordination_ceiling::cli::{self, Cluster, ClusterWork};
 use pyo3::prelude::*;
 

@@ -3,12 +3,12 @@
 use std::path::PathBuf;
 use std::sync::Arc;
 
+use ceiling_experiment::run;
 use ceiling_import::summary::ImportSummary;
 use ceiling_plan::{
     CapacityPlan, PlanRequest, QueryFit, Target, plan_html, plan_json, plan_junit, plan_markdown, plan_text,
 };
 use ceiling_report::report::{Destination, OutputFile, PLAN, PLAN_PAGE};
-use ceiling_study::run;
 use pyo3::exceptions::PyValueError;
 use pyo3::prelude::*;
 

@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
+use ceiling_experiment::run;
 use ceiling_import::{Import, Refit, refitted};
-use ceiling_study::run;
 use pyo3::prelude::*;
 
 use crate::import::{Stated, value_error, with_stated};

@@ -3,15 +3,15 @@
 use std::path::PathBuf;
 use std::sync::Arc;
 
+use ceiling_answer::basis::Sensitivity;
+use ceiling_answer::session::{FoundCeilings, Runs};
+use ceiling_experiment::run::{CellResult, Study, StudyError};
 use ceiling_report::outputs::{NamedTable, ceiling_tables, explanation_tables, run_tables};
 use ceiling_report::report::{
     CeilingStudy, Destination, OutputFile, SweepStudy, brief_ceiling_table, ceiling_answers,
     explanation_json, explanation_table, run_answers, sensitivity_table,
 };
 use ceiling_report::{outputs, report};
-use ceiling_study::basis::Sensitivity;
-use ceiling_study::run::{CellResult, Study, StudyError};
-use ceiling_study::session::{FoundCeilings, Runs};
 use coordination_ceiling::cli::memory_bytes_max;
 use pyo3::exceptions::PyRuntimeError;
 use pyo3::prelude::*;

@@ -3,13 +3,15 @@
 use std::path::PathBuf;
 use std::sync::Arc;
 
+use ceiling_answer::session::{
+    FindRequest, RequestError, RunSettings, Session, metric_named, search_variable,
+};
 use ceiling_core::quantities::did_you_mean;
+use ceiling_experiment::analysis::Precision;
+use ceiling_experiment::run;
+use ceiling_experiment::run::{PlanError, Portion, RunCache, StudyError, topologies_named};
 use ceiling_scenario::FilesIn;
 use ceiling_scenario::document::Sources;
-use ceiling_study::analysis::Precision;
-use ceiling_study::run;
-use ceiling_study::run::{PlanError, Portion, RunCache, StudyError, topologies_named};
-use ceiling_study::session::{FindRequest, RequestError, RunSettings, metric_named};
 use coordination_ceiling::cli::wall_ns;
 use pyo3::exceptions::{PyFileNotFoundError, PyOSError, PyRuntimeError, PyValueError};
 use pyo3::prelude::*;
@@ -269,7 +271,7 @@ impl Study {
             .map(|label| metric_named(label))
             .collect::<Result<_, _>>()
             .map_err(request_error)?;
-        let searched = study.search_variable(over, knob, !metrics.is_empty()).map_err(request_error)?;
+        let searched = search_variable(&study, over, knob, !metrics.is_empty()).map_err(request_error)?;
         let found = run_in_background(py, progress.as_ref(), move |watch| -> Result<Found, CallError> {
             let topologies = topologies_named(&study.base().scenario, &topologies)?;
             let request = FindRequest {
@@ -316,7 +318,7 @@ impl Study {
         let study = &self.0;
         let missing = py.detach(|| -> Result<Vec<PortionParts>, CallError> {
             let settings = remote_settings(topologies, decisions);
-            let session = study.session().with_cache(Some(&cache.get().0));
+            let session = Session::new(&study).with_cache(Some(&cache.get().0));
             let plan = session.plan(&settings)?;
             let parts = |one: &Portion| {
                 let Portion { cell, replicates } = one;
@@ -338,7 +340,7 @@ impl Study {
         let study = &self.0;
         let entries = py.detach(|| -> Result<_, CallError> {
             let settings = remote_settings(topologies, decisions);
-            let session = study.session().with_jobs(1).with_clock(wall_ns);
+            let session = Session::new(&study).with_jobs(1).with_clock(wall_ns);
             let plan = session.plan(&settings)?;
             let for_one = |(cell, first, end): (usize, u32, u32)| {
                 Ok(session.run_portion(&plan, &Portion { cell, replicates: first..end }, &settings)?)

@@ -6,15 +6,15 @@
 
 use std::collections::BTreeMap;
 
+use ceiling_answer::answer::Bounds;
+use ceiling_answer::session::{RunSettings, Session};
+use ceiling_experiment::analysis::Verdict;
+use ceiling_experiment::run::topologies_named;
 use ceiling_report::report::{Judged, SweepStudy};
 use ceiling_scenario::Limit;
 use ceiling_scenario::document::Mistake;
 use ceiling_scenario::migrate;
-use ceiling_study::analysis::Verdict;
-use ceiling_study::answer::Bounds;
-use ceiling_study::judge::Support;
-use ceiling_study::run::topologies_named;
-use ceiling_study::session::RunSettings;
+use ceiling_search::judge::Support;
 use toml::Value;
 
 use super::files::input::Input;
@@ -118,7 +118,7 @@ impl Requirements {
             let with_settings =
                 input.with_sources(sources.clone().with_overrides(settings.iter().map(String::as_str)));
             let study = with_settings.or_else(|_| input.with_sources(sources))?;
-            Capacity::for_plan(&study, &study.session().plan(&RunSettings::default())?)?;
+            Capacity::for_plan(&study, &Session::new(&study).plan(&RunSettings::default())?)?;
             progress.begin_search(entry);
             let runs = progress.session(&study).run_checks(ceilings)?;
             let results = SweepStudy::new(&study.loaded, &runs);

@@ -3,7 +3,7 @@
 use std::ffi::OsString;
 use std::path::Path;
 
-use ceiling_study::run::Study;
+use ceiling_experiment::run::Study;
 use clap::{Args, Subcommand};
 
 use crate::cli::terminal::exit::{Failure, Outcome};

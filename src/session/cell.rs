@@ -1,6 +1,6 @@
 //! The runs of one topology at one agent count, as a program sees them.
 
-use ceiling_study::run;
+use ceiling_experiment::run;
 
 use super::{Cell, Estimate, MetricKey};
 use crate::plane::{RunStatus, RunSummary};

@@ -41,13 +41,13 @@ mod study;
 #[doc(inline)]
 pub use ceiling_core::metrics::MetricKey;
 #[doc(inline)]
+pub use ceiling_experiment::analysis::Estimate;
+#[doc(inline)]
+pub use ceiling_experiment::run::{Cell, StudyError};
+#[doc(inline)]
 pub use ceiling_report::report::{Column, Dataset, Values};
 #[doc(inline)]
 pub use ceiling_scenario::document::{Mistakes, Sources};
-#[doc(inline)]
-pub use ceiling_study::analysis::Estimate;
-#[doc(inline)]
-pub use ceiling_study::run::{Cell, StudyError};
 
 pub use self::cell::{CellResult, RunResult};
 pub use self::results::{Ceilings, Results};

@@ -2,15 +2,15 @@
 
 use std::path::Path;
 
+use ceiling_answer::session::{FindRequest, Session};
 use ceiling_report::outputs;
 use ceiling_report::report::CeilingStudy;
 use ceiling_scenario::document::Sources;
-use ceiling_study::session::FindRequest;
 
 use super::{Ceilings, Results, StudyError};
 
 /// A loaded scenario that is ready to run.
-pub struct Study(ceiling_study::run::Study);
+pub struct Study(ceiling_experiment::run::Study);
 
 impl Study {
     /// Opens the scenario at `path`.
@@ -18,7 +18,7 @@ impl Study {
     /// # Errors
     /// Fails if the file cannot be read, or the scenario is invalid.
     pub fn from_path(path: impl AsRef<Path>) -> Result<Study, StudyError> {
-        ceiling_study::run::Study::from_path(path).map(Study)
+        ceiling_experiment::run::Study::from_path(path).map(Study)
     }
 
     /// Opens a scenario from its text. Relative paths in the scenario are resolved against `directory`.
@@ -26,7 +26,7 @@ impl Study {
     /// # Errors
     /// Fails if the scenario is invalid.
     pub fn from_text(text: &str, directory: impl AsRef<Path>) -> Result<Study, StudyError> {
-        ceiling_study::run::Study::from_text(text, directory).map(Study)
+        ceiling_experiment::run::Study::from_text(text, directory).map(Study)
     }
 
     /// Opens a scenario from `sources`, with their overrides, as if it were at `path`.
@@ -34,7 +34,7 @@ impl Study {
     /// # Errors
     /// Fails if the scenario is invalid.
     pub fn from_sources(sources: Sources, path: &Path) -> Result<Study, StudyError> {
-        ceiling_study::run::Study::from_sources(sources, path).map(Study)
+        ceiling_experiment::run::Study::from_sources(sources, path).map(Study)
     }
 
     /// Reloads the study from different `sources`, for example with more overrides.
@@ -69,7 +69,7 @@ impl Study {
     pub fn find_ceilings(&self) -> Result<Ceilings<'_>, StudyError> {
         let loaded = self.0.base();
         let request = FindRequest { fits_law: true, ..FindRequest::all(loaded) };
-        let found = self.0.session().find(loaded, &request);
+        let found = Session::new(&self.0).find(loaded, &request);
         Ok(Ceilings(CeilingStudy::new(loaded, found.map_err(StudyError::Search)?)))
     }
 }

@@ -1,7 +1,7 @@
 //! Checks the expectations of the scenarios whose results are not committed. The quick form runs the start of each topology.
 
-use ceiling_study::run::execution;
-use ceiling_study::search::what_if::Effort;
+use ceiling_experiment::run::execution;
+use ceiling_search::search::what_if::{Effort, Variant};
 use ceiling_testing::{public_data, record, sized, two_forms};
 
 use crate::shipped::{judged, open, path};
@@ -69,7 +69,7 @@ fn assert_meets_expectations(name: &str) {
     }
     for combination in 0..study.loaded.combination_count() {
         let loaded = study.loaded.combination(combination);
-        let variant = study.variant(&loaded, 0, &execution());
+        let variant = Variant::new(&study, &loaded, 0, &execution());
         for statement in statements.iter().filter(|one| study.loaded.is_at(combination, &one.at)) {
             let judgement =
                 judged(statement, &variant, &Effort::of_count(loaded.scenario.replicate_count)).unwrap();

@@ -27,8 +27,8 @@ mod robustness;
 mod shipped;
 mod shipped_checks;
 mod starts;
-#[expect(dead_code, reason = "the tests of ceiling-study use the rest")]
-#[path = "../../crates/study/tests/simulation/sweep.rs"]
+#[expect(dead_code, reason = "the tests of ceiling-answer use the rest")]
+#[path = "../../crates/answer/tests/simulation/sweep.rs"]
 mod sweep;
 mod tidy;
 mod versioned_files;

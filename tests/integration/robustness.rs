@@ -14,9 +14,9 @@ use std::fs;
 
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::metrics::MetricKey;
+use ceiling_experiment::run::{Study, execution};
 use ceiling_scenario::{Horizon, Loaded, ScenarioCheck};
-use ceiling_study::run::{Study, execution};
-use ceiling_study::search::what_if::{Effort, Variant};
+use ceiling_search::search::what_if::{Effort, Variant};
 use ceiling_testing::{in_repository, record, sized, two_forms};
 
 use self::changes::{Change, changes};
@@ -91,7 +91,7 @@ fn assert_has_its_conditions(name: &str) {
 
 /// A row for each change that takes a statement's value across its bound. One replicate tries it, and all confirm it.
 fn overturning(study: &Study, loaded: &Loaded, checks: &[&ScenarioCheck]) -> String {
-    let original = study.variant(loaded, 0, &execution());
+    let original = Variant::new(&study, loaded, 0, &execution());
     let full = Effort::of_count(loaded.scenario.replicate_count);
     let all = changes(study, &original, checks);
     let mut rows = String::new();

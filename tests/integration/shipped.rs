@@ -3,12 +3,12 @@
 use std::fs;
 use std::path::PathBuf;
 
+use ceiling_answer::answer::Ruling;
+use ceiling_experiment::analysis::Judgement;
+use ceiling_experiment::run::{Cell, CellResult, Study};
 use ceiling_scenario::document::Sources;
 use ceiling_scenario::{Scenario, ScenarioCheck, Sizes};
-use ceiling_study::analysis::Judgement;
-use ceiling_study::answer::Ruling;
-use ceiling_study::run::{Cell, CellResult, Study};
-use ceiling_study::search::what_if::{Effort, Variant};
+use ceiling_search::search::what_if::{Effort, Variant};
 use ceiling_testing::in_repository;
 
 const DIRECTORIES: [&str; 3] = ["scenarios", "scenarios/claims", "scenarios/examples"];

@@ -6,10 +6,10 @@ use std::collections::BTreeMap;
 use std::fs;
 
 use ceiling_core::metrics::{Figures, MetricKey, RunCounts, RunStatus, RunSummary};
+use ceiling_experiment::analysis::Verdict;
+use ceiling_experiment::run::{Cell, CellResult, RunResult};
 use ceiling_report::report::{Judged, SweepStudy};
 use ceiling_scenario::{CheckKind, LoadedSweep};
-use ceiling_study::analysis::Verdict;
-use ceiling_study::run::{Cell, CellResult, RunResult};
 use ceiling_testing::in_repository;
 
 use crate::committed_results::DIRECTORIES;

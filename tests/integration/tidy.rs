@@ -115,8 +115,8 @@ fn only_the_allowed_layers_access_files() {
         "crates/tables/",
         "crates/scenario/",
         "crates/charts/",
-        "crates/study/src/cache/",
-        "crates/study/src/run/machine.rs",
+        "crates/experiment/src/cache/",
+        "crates/experiment/src/run/machine.rs",
         "crates/report/src/directory/",
         "src/cli/",
     ];

@@ -12,7 +12,7 @@ import { command, type State, TEXT_LENGTH_MAX, type Trial } from "./state";
 
 const OUTDATED = "The simulator in this page is older than the command, which may accept this scenario.";
 
-/** The stages of an answer, as `crates/study/src/basis/depth.rs` describes them. */
+/** The stages of an answer, as `crates/answer/src/basis/depth.rs` describes them. */
 const DEPTHS = ["ceilings", "verdicts", "full"];
 
 /** How the answer on the page relates to the user's choices. While it is `examining`, its ceilings are confirmed. */

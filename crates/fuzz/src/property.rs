@@ -1,16 +1,16 @@
 //! The properties that every run must satisfy, whatever its scenario.
 
+use ceiling_answer::answer::Evidence;
 use ceiling_core::kernel::{SimDuration, SimTime};
 use ceiling_core::metrics::{ByToken, MetricKey, ResourceKind, ResourceLoad, RunSummary, Server};
+use ceiling_experiment::analysis::Judgement;
+use ceiling_experiment::run::{CellResult, Execution, Plan, execute};
 use ceiling_model::swarm::Source;
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_report::report::{RunStudy, runs_csv};
 use ceiling_scenario::LoadedSweep;
 use ceiling_scenario::document::Sources;
 use ceiling_sim::{RunRequest, TraceRequest, run, trace};
-use ceiling_study::analysis::Judgement;
-use ceiling_study::answer::Evidence;
-use ceiling_study::run::{CellResult, Execution, Plan, execute};
 
 use super::files::DrawnFiles;
 use super::metamorphic;

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use std::io;
 
 use ceiling_core::random::{Address, Purpose};
-use ceiling_study::run::{Clock, Observer, Piece, each_on_threads};
+use ceiling_experiment::run::{Clock, Observer, Piece, each_on_threads};
 use proptest::strategy::{Strategy, ValueTree};
 use proptest::test_runner::{Config, RngAlgorithm, TestRng, TestRunner};
 

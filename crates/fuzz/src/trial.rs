@@ -7,10 +7,12 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 
 use ceiling_core::kernel::{QueueKind, SimTime, TieOrder};
 use ceiling_core::metrics::{RunStatus, RunSummary};
+use ceiling_experiment::run::{
+    Cell as PlanCell, Execution, ExperimentError, Plan, Unobserved, measuring_starts,
+};
 use ceiling_model::swarm::{FaultConfig, FaultSchedule, Source};
 use ceiling_scenario::{Loaded, Scenario};
 use ceiling_sim::{RunRequest, run};
-use ceiling_study::run::{Cell as PlanCell, Execution, ExperimentError, Plan, Unobserved, measuring_starts};
 
 use super::Property;
 use super::files::load;

@@ -3,7 +3,7 @@
 
 use std::path::{Path, PathBuf};
 
-use ceiling_study::run::Study;
+use ceiling_experiment::run::Study;
 use ceiling_tables::reopen;
 use serde::{Deserialize, Serialize};
 

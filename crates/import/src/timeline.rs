@@ -9,9 +9,9 @@
 use std::io::Read;
 use std::path::Path;
 
+use ceiling_experiment::run::Study;
 use ceiling_scenario::FilesIn;
 use ceiling_scenario::document::Sources;
-use ceiling_study::run::Study;
 use ceiling_tables::reopen;
 use toml::Value;
 

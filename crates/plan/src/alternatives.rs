@@ -3,11 +3,11 @@
 //! None of them skips any work.
 
 use ceiling_core::metrics::{ResourceKind, Server};
+use ceiling_experiment::run::StudyError;
 use ceiling_model::LoopKind;
 use ceiling_model::swarm::Assignment;
 use ceiling_scenario::{FeedbackLoop, RouterFile};
-use ceiling_study::run::StudyError;
-use ceiling_study::search::what_if::{Bisection, Bracket};
+use ceiling_search::search::what_if::{Bisection, Bracket};
 
 use crate::changes::{Change, TriedChange};
 use crate::designs::Sizing;

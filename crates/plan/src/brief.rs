@@ -1,8 +1,8 @@
 //! Formats a plan for one screen: the verdict, the notes that matter most, and a small table.
 
+use ceiling_answer::answer::Note;
 use ceiling_numbers::rough_percent;
-use ceiling_study::answer::Note;
-use ceiling_study::judge::{Rank, StoredCaveat, StoredHeading};
+use ceiling_search::judge::{Rank, StoredCaveat, StoredHeading};
 use ceiling_wording::document::{Document, Table};
 use ceiling_wording::form::{Brief, Entry, Form};
 use ceiling_wording::notation::Notation;

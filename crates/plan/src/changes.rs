@@ -2,12 +2,12 @@
 
 use std::cmp::Ordering;
 
+use ceiling_answer::answer::{Answer, Place};
 use ceiling_core::metrics::ResourceKind;
-use ceiling_study::analysis::utilization::SATURATED_RATIO;
-use ceiling_study::answer::{Answer, Place};
-use ceiling_study::judge::{Caveat, Doubt, Judgement, Support};
-use ceiling_study::run::StudyError;
-use ceiling_study::search::what_if::{Bisection, Bracket, Scale};
+use ceiling_experiment::analysis::utilization::SATURATED_RATIO;
+use ceiling_experiment::run::StudyError;
+use ceiling_search::judge::{Caveat, Doubt, Judgement, Support};
+use ceiling_search::search::what_if::{Bisection, Bracket, Scale};
 use ceiling_wording::caveats::sentence;
 use ceiling_wording::outlook::load_at;
 use ceiling_wording::phrases::integer;

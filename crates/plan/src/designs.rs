@@ -15,10 +15,10 @@ mod search;
 mod section;
 mod sizer;
 
-use ceiling_study::answer::{Note, notes_on_designs};
-use ceiling_study::basis::{RangedTopology, ranged_inputs};
-use ceiling_study::judge::RangedInput;
-use ceiling_study::run::{ExperimentError, search_each};
+use ceiling_answer::answer::{Note, notes_on_designs};
+use ceiling_answer::basis::{RangedTopology, ranged_inputs};
+use ceiling_experiment::run::{ExperimentError, search_each};
+use ceiling_search::judge::RangedInput;
 use serde::Serialize;
 
 use self::choice::{Basis, Choice};

@@ -1,9 +1,9 @@
 //! The five checks of a forecast, and what the target needs.
 
+use ceiling_answer::answer::{Answer, Gap, LoadTest, OpenQuotas, Unreached};
 use ceiling_model::swarm::Counted;
 use ceiling_scenario::{CaveatFile, EvidenceCheck};
-use ceiling_study::answer::{Answer, Gap, LoadTest, OpenQuotas, Unreached};
-use ceiling_study::judge::{
+use ceiling_search::judge::{
     CheckedLoad, Doubt, ForecastChecks, Need, NeedSubject, Reach, StoredCaveat, StoredHeading, Stretch,
     Support, contesting,
 };

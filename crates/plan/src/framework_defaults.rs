@@ -1,7 +1,7 @@
 //! The defaults of recorded frameworks that may limit a target.
 
 use ceiling_scenario::Scenario;
-use ceiling_study::judge::{ForecastChecks, Need, NeedSubject};
+use ceiling_search::judge::{ForecastChecks, Need, NeedSubject};
 
 use crate::note::PlanNote;
 

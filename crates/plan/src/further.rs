@@ -1,9 +1,9 @@
 //! The requirements that define no ceiling, but must hold for a yes.
 
-use ceiling_study::answer::Bounds;
-use ceiling_study::judge::Support;
-use ceiling_study::run::Study;
-use ceiling_study::session::RequestError;
+use ceiling_answer::answer::Bounds;
+use ceiling_answer::session::RequestError;
+use ceiling_experiment::run::Study;
+use ceiling_search::judge::Support;
 
 use crate::load::{LoadAxis, Unit};
 use crate::verdict::Wording;

@@ -2,11 +2,11 @@
 
 use std::collections::BTreeMap;
 
+use ceiling_answer::answer::Interval;
 use ceiling_core::metrics::{MetricKey, ResourceKind, ResourceLoad};
 use ceiling_core::quantities::Number;
-use ceiling_study::analysis::{DemandCurve, Estimate, SamplingError};
-use ceiling_study::answer::Interval;
-use ceiling_study::judge::{Trend, Usage};
+use ceiling_experiment::analysis::{DemandCurve, Estimate, SamplingError};
+use ceiling_search::judge::{Trend, Usage};
 use ceiling_wording::phrases;
 use serde::Serialize;
 

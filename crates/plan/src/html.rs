@@ -1,7 +1,7 @@
 //! The page of a plan, with the scenario and its tables for the sliders.
 
+use ceiling_experiment::run::Study;
 use ceiling_report::page::Page;
-use ceiling_study::run::Study;
 use serde_json::{Value, json};
 
 use crate::{CapacityPlan, PlanRequest};

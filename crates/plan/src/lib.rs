@@ -41,11 +41,11 @@ mod verdict;
 mod view;
 mod waterfall;
 
-use ceiling_study::answer::{Cost, Gap, Interval, Note, TopologyAnswer};
-use ceiling_study::judge::{Caveat, Support};
-use ceiling_study::judge::{Recovery, StoredCaveat};
-use ceiling_study::run::{Execution, Study, StudyError};
-use ceiling_study::session::RequestError;
+use ceiling_answer::answer::{Cost, Gap, Interval, Note, TopologyAnswer};
+use ceiling_answer::session::RequestError;
+use ceiling_experiment::run::{Execution, Study, StudyError};
+use ceiling_search::judge::{Caveat, Support};
+use ceiling_search::judge::{Recovery, StoredCaveat};
 use ceiling_wording::answer::AnswerRecord;
 use ceiling_wording::phrases::limit_label;
 use ceiling_wording::terms::Terms;
@@ -103,7 +103,7 @@ pub struct CapacityPlan {
     /// What the ceiling must meet, so that `compare` can tell whether two plans answer the same question.
     requirements: Vec<String>,
     /// What `compare` judges besides the ceiling.
-    work: ceiling_study::compare::SavedWork,
+    work: ceiling_compare::SavedWork,
     #[serde(flatten)]
     evidence: Evidence,
     limits: Vec<LimitRow>,

@@ -1,13 +1,13 @@
 //! The load of a scenario in the user's unit, and the key that sets it.
 
+use ceiling_answer::answer::{Axis, Interval};
+use ceiling_answer::session::RequestError;
+use ceiling_experiment::run::StudyError;
 use ceiling_import::summary::ImportSummary;
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::document::{Mistake, Mistakes};
 use ceiling_scenario::{Loaded, VariedKey};
-use ceiling_study::answer::{Axis, Interval};
-use ceiling_study::run::StudyError;
-use ceiling_study::search::what_if::Searched;
-use ceiling_study::session::RequestError;
+use ceiling_search::search::what_if::Searched;
 use ceiling_wording::loads;
 use ceiling_wording::terms::Terms;
 use serde::{Deserialize, Serialize};

@@ -1,9 +1,9 @@
 //! The notes that only a plan has: its changes, its needs, and what it does not know.
 
+use ceiling_answer::answer::{Gap, Note, Row};
+use ceiling_experiment::analysis::ScalingTable;
 use ceiling_numbers::{rough_percent, rounded};
-use ceiling_study::analysis::ScalingTable;
-use ceiling_study::answer::{Gap, Note, Row};
-use ceiling_study::judge::{Effect, ForecastChecks, INPUT, NeedSubject, Rank, Support};
+use ceiling_search::judge::{Effect, ForecastChecks, INPUT, NeedSubject, Rank, Support};
 use ceiling_wording::document::LabeledText;
 use ceiling_wording::flags::flags;
 use ceiling_wording::form::Entry;
@@ -14,7 +14,7 @@ use ceiling_wording::phrases::{integer, sentence_case};
 use ceiling_wording::terms::Terms;
 use ceiling_wording::{forecast, scaling_table};
 
-ceiling_study::note_table! {
+ceiling_answer::note_table! {
     open
     /// One thing that a plan says besides the answer that every command has.
     pub(crate) enum PlanNote {

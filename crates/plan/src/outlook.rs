@@ -1,7 +1,7 @@
 //! The pace of closed-loop clients, and what it projects: the next limits and the needs at the target.
 
 use ceiling_core::metrics::MetricKey;
-use ceiling_study::judge::Outlook;
+use ceiling_search::judge::Outlook;
 
 use crate::point::Point;
 use crate::survey::{LIGHT_RATIO, Survey};

@@ -1,8 +1,8 @@
 //! The latency, the failures, the tokens and the cost at one load.
 
+use ceiling_answer::answer::Interval;
 use ceiling_core::metrics::MetricKey;
-use ceiling_study::analysis::Estimate;
-use ceiling_study::answer::Interval;
+use ceiling_experiment::analysis::Estimate;
 use serde::Serialize;
 
 use crate::point::Point;

@@ -1,10 +1,10 @@
 //! The runs at one load, and what a plan reads from them.
 
 use ceiling_core::metrics::{MetricKey, ResourceLoad};
+use ceiling_experiment::analysis::Estimate;
+use ceiling_experiment::run::{Cell, QueueLoad, RunResult, pooled_estimate, queue_loads};
 use ceiling_scenario::Scenario;
-use ceiling_study::analysis::Estimate;
-use ceiling_study::judge::{Doubt, Extrapolation, Judgement, LimitCheck, Sample, Standing, Usage, judge};
-use ceiling_study::run::{Cell, QueueLoad, RunResult, pooled_estimate, queue_loads};
+use ceiling_search::judge::{Doubt, Extrapolation, Judgement, LimitCheck, Sample, Standing, Usage, judge};
 
 use crate::runner::peak_to_mean;
 use crate::survey::{FAILURE_RATIO_MAX, HOPELESS_RATIO};

@@ -1,9 +1,9 @@
 //! A fit to a system's own queries, which is the evidence that similar requests can share an outcome.
 
+use ceiling_answer::answer::gap_of_threshold;
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::random::{AnswerMix, QueryMix};
 use ceiling_scenario::Loaded;
-use ceiling_study::answer::gap_of_threshold;
 use ceiling_wording::gaps::warning;
 use ceiling_wording::terms::Terms;
 use serde::Serialize;

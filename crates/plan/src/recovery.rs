@@ -1,11 +1,11 @@
 //! Tests whether the target recovers from a stall. That changes the verdict only if it is required.
 
+use ceiling_answer::answer::Answer;
+use ceiling_answer::basis::{RecoveryBudget, RecoveryRequest, recovery};
+use ceiling_experiment::run::{Cell, Study, StudyError};
 use ceiling_scenario::{Measure, is_of_recovery};
-use ceiling_study::answer::Answer;
-use ceiling_study::basis::{RecoveryBudget, RecoveryRequest};
-use ceiling_study::judge::{Judgement, Recovery, Support};
-use ceiling_study::run::{Cell, Study, StudyError};
-use ceiling_study::search::what_if::Budget;
+use ceiling_search::judge::{Judgement, Recovery, Support};
+use ceiling_search::search::what_if::Budget;
 use ceiling_wording::recovery::{finding, sentences};
 
 use crate::survey::Survey;
@@ -26,7 +26,7 @@ pub(crate) fn at_target(survey: &Survey<'_>, answer: &Answer) -> Result<Option<R
     };
     let cell = Cell { topology: runner.topology, agent_count };
     let request = RecoveryRequest { loaded: runner.study.base(), cell, setting, runs: &point.runs, budget };
-    let recovery = runner.study.recovery(&request, runner.execution()).map_err(StudyError::Search)?;
+    let recovery = recovery(runner.study, &request, runner.execution()).map_err(StudyError::Search)?;
     // If the real system may have further limits, only a collapse is a finding.
     Ok(recovery.filter(|one| answer.verdict == Support::Supported || one.collapse().is_some()))
 }

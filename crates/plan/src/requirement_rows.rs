@@ -1,12 +1,12 @@
 //! Words the answer's verdict on each requirement at the target. It decides nothing.
 
+use ceiling_answer::answer::Answer;
 use ceiling_core::metrics::{MetricKey, ResourceKind};
+use ceiling_experiment::analysis::utilization::SATURATED_RATIO;
 use ceiling_numbers::rough_percent;
 use ceiling_scenario::{Limit, Scenario};
-use ceiling_study::analysis::utilization::SATURATED_RATIO;
-use ceiling_study::answer::Answer;
-use ceiling_study::judge::{Doubt, LimitCheck, Support, Violation};
-use ceiling_study::search::Criterion;
+use ceiling_search::judge::{Doubt, LimitCheck, Support, Violation};
+use ceiling_search::search::Criterion;
 use ceiling_wording::metrics::{unit_written_in, value};
 use ceiling_wording::phrases;
 use ceiling_wording::phrases::limit_label;

@@ -1,18 +1,18 @@
 //! Runs a scenario at one load, for about as long as a plan needs.
 
+use ceiling_answer::session::RequestError;
 use ceiling_core::kernel::{SimDuration, SimTime};
 use ceiling_core::metrics::{Exhausted, MetricKey};
+use ceiling_experiment::analysis::SamplingError;
+use ceiling_experiment::run::{Cell, Execution, Plan, Study, StudyError};
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::{Horizon, Limit, Scenario};
-use ceiling_study::analysis::SamplingError;
-use ceiling_study::judge::{Doubt, LongQuotas};
-use ceiling_study::run::{Cell, Execution, Plan, Study, StudyError};
-use ceiling_study::search::is_steady_replay;
-use ceiling_study::search::what_if::{
+use ceiling_search::judge::{Doubt, LongQuotas};
+use ceiling_search::search::is_steady_replay;
+use ceiling_search::search::what_if::{
     Budget, Edit, Effort, Part, Traffic, Variant, VariantRuns, WARM_UP_CYCLE_COUNT, WINDOW_CYCLE_COUNT,
     Window,
 };
-use ceiling_study::session::RequestError;
 
 use crate::PlanRequest;
 use crate::load::{LoadAxis, Target};
@@ -91,7 +91,10 @@ pub(crate) fn with_stated_users(study: &Study, request: &PlanRequest) -> Result<
 /// The scenario at today's load, without its checks, and with the length and the replicates of a plan's first runs.
 pub(crate) fn prepared(study: &Study, request: &PlanRequest) -> Result<Study, RequestError> {
     if study.loaded.combination_count() > 1 {
-        return Err(study.sweep_error("a plan needs a single system, but this scenario has a sweep"));
+        return Err(RequestError::of_sweep(
+            study,
+            "a plan needs a single system, but this scenario has a sweep",
+        ));
     }
     let scenario = &study.base().scenario;
     let axis = LoadAxis::of(study.base(), request.report.as_ref())?;
@@ -140,7 +143,7 @@ impl<'a> Runner<'a> {
         let axis = LoadAxis::of(written.base(), request.report.as_ref())?;
         Ok(Runner {
             study,
-            original: study.variant(study.base(), topology, execution).edited(Edit::LongEnough),
+            original: Variant::new(study, study.base(), topology, execution).edited(Edit::LongEnough),
             target: axis.load(request.target)?,
             axis,
             topology,
@@ -266,8 +269,11 @@ impl<'a> Runner<'a> {
 
     /// The scenario at a load, with its own length and replicates.
     pub(crate) fn as_written_at(&self, load: f64) -> Variant<'a> {
-        self.at_load(&self.study.variant(self.study.base(), self.topology, self.original.execution()), load)
-            .edited(Edit::LongEnough)
+        self.at_load(
+            &Variant::new(self.study, self.study.base(), self.topology, self.original.execution()),
+            load,
+        )
+        .edited(Edit::LongEnough)
     }
 
     fn variant(&self, proposal: &Proposal, load: f64) -> Variant<'a> {

@@ -1,9 +1,9 @@
 //! What a plan saves for `compare`.
 
+use ceiling_answer::answer::Answer;
+use ceiling_compare::SavedWork;
+use ceiling_experiment::run::Study;
 use ceiling_report::report::SavedScenario;
-use ceiling_study::answer::Answer;
-use ceiling_study::compare::SavedWork;
-use ceiling_study::run::Study;
 use ceiling_wording::recovery;
 use serde::Serialize;
 

@@ -1,9 +1,10 @@
 //! Searches for the ceiling, as precisely as a plan needs it.
 
+use ceiling_answer::basis::add_basis;
+use ceiling_experiment::run::StudyError;
 use ceiling_scenario::CeilingFile;
-use ceiling_study::run::StudyError;
-use ceiling_study::search::what_if::{Budget, Part, SearchEffort, Searched};
-use ceiling_study::search::{Criterion, Ending, FoundCeiling, Purpose};
+use ceiling_search::search::what_if::{Budget, Part, SearchEffort, Searched};
+use ceiling_search::search::{Criterion, Ending, FoundCeiling, Purpose};
 
 use crate::runner::Runner;
 
@@ -18,8 +19,7 @@ impl Runner<'_> {
     pub(crate) fn search(&self) -> Result<FoundCeiling, StudyError> {
         let mut found = self.search_ceiling()?;
         let subject = (self.study.base(), self.topology);
-        self.study
-            .add_basis(subject, &self.searched(), &mut found, self.execution())
+        add_basis(self.study, subject, &self.searched(), &mut found, self.execution())
             .map_err(StudyError::Search)?;
         Ok(found)
     }

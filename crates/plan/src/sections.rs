@@ -1,10 +1,10 @@
 //! Words a plan as titled tables and sentences, which the terminal, Markdown and the page share.
 
+use ceiling_answer::answer::{Interval, Note};
+use ceiling_experiment::analysis::Estimate;
 use ceiling_import::summary::Compared;
 use ceiling_numbers::rough_percent;
-use ceiling_study::analysis::Estimate;
-use ceiling_study::answer::{Interval, Note};
-use ceiling_study::judge::StoredHeading;
+use ceiling_search::judge::StoredHeading;
 use ceiling_wording::document::{Document, Table};
 use ceiling_wording::gaps::times;
 use ceiling_wording::notation::{Notation, money};

@@ -1,7 +1,7 @@
 //! Finds the scenario key that sets the size of a resource.
 
 use ceiling_core::metrics::ResourceLoad;
-use ceiling_study::analysis::round_up;
+use ceiling_experiment::analysis::round_up;
 use ceiling_wording::phrases::integer;
 
 use crate::runner::Runner;

@@ -9,9 +9,9 @@
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::metrics::MetricKey;
 use ceiling_core::quantities::Number;
+use ceiling_experiment::run::StudyError;
 use ceiling_model::swarm::ReplayOp;
 use ceiling_scenario::RepetitionFile;
-use ceiling_study::run::StudyError;
 use serde::Serialize;
 
 use crate::QueryFit;

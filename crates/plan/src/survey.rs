@@ -2,16 +2,16 @@
 
 mod demands;
 
+use ceiling_answer::answer::Answer;
+use ceiling_answer::answer::Interval;
+use ceiling_answer::session::RequestError;
 use ceiling_core::metrics::{ResourceKind, ResourceLoad};
+use ceiling_experiment::analysis::utilization::CONGESTED_RATIO;
+use ceiling_experiment::run::{QueueLoad, StudyError};
 use ceiling_import::summary::ImportSummary;
-use ceiling_study::analysis::utilization::CONGESTED_RATIO;
-use ceiling_study::answer::Answer;
-use ceiling_study::answer::Interval;
-use ceiling_study::judge::{Doubt, Standing, Support};
-use ceiling_study::run::{QueueLoad, StudyError};
-use ceiling_study::search::what_if::{Budget, Part};
-use ceiling_study::search::{Ending, FoundCeiling};
-use ceiling_study::session::RequestError;
+use ceiling_search::judge::{Doubt, Standing, Support};
+use ceiling_search::search::what_if::{Budget, Part};
+use ceiling_search::search::{Ending, FoundCeiling};
 
 use crate::PlanRequest;
 use crate::headroom::Demand;

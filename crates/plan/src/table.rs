@@ -2,13 +2,13 @@
 
 use std::collections::BTreeMap;
 
+use ceiling_answer::answer::{Axis, Gap, Interval};
+use ceiling_answer::session::RequestError;
+use ceiling_compare::SavedWork;
 use ceiling_core::metrics::MetricKey;
+use ceiling_experiment::analysis::ScalingTable;
+use ceiling_experiment::run::Study;
 use ceiling_scenario::{TableColumn, VariedKey};
-use ceiling_study::analysis::ScalingTable;
-use ceiling_study::answer::{Axis, Gap, Interval};
-use ceiling_study::compare::SavedWork;
-use ceiling_study::run::Study;
-use ceiling_study::session::RequestError;
 use ceiling_wording::answer::AnswerRecord;
 use ceiling_wording::loads;
 use ceiling_wording::phrases::sentence_case;

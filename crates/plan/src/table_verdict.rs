@@ -1,8 +1,8 @@
 //! Judges a requirement by the rows of a table.
 
 use ceiling_core::metrics::MetricKey;
+use ceiling_experiment::analysis::ScalingTable;
 use ceiling_scenario::{CeilingFile, Limit, TableColumn};
-use ceiling_study::analysis::ScalingTable;
 use ceiling_wording::notation::Notation;
 use ceiling_wording::phrases::limit_label;
 use ceiling_wording::replay::amount;

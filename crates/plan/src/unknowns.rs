@@ -1,12 +1,12 @@
 //! Lists what a plan does not know, with the most decisive first.
 
-use ceiling_import::summary::ImportSummary;
-use ceiling_scenario::Scenario;
-use ceiling_study::answer::{
+use ceiling_answer::answer::{
     Answer, Assumption, Cost, Gap, MissingCost, Narrowing, Note, TopologyAnswer, gap_of_extrapolation,
     gap_of_threshold, gaps_of_parameters, unpriced_cache,
 };
-use ceiling_study::judge::{Caveat, Doubt, StoredCaveat, StoredHeading, Support};
+use ceiling_import::summary::ImportSummary;
+use ceiling_scenario::Scenario;
+use ceiling_search::judge::{Caveat, Doubt, StoredCaveat, StoredHeading, Support};
 use ceiling_wording::gaps::OpenQuestion;
 use ceiling_wording::terms::Terms;
 use serde::Serialize;

@@ -1,12 +1,12 @@
 //! The verdict of a plan: what it has observed about its target, and the words of that verdict.
 
-use ceiling_study::answer::{
+use ceiling_answer::answer::{
     Answer, Gap, Load, Note, Observed, Simulated, Target, TargetReason, TopologyAnswer, Verdict,
 };
-use ceiling_study::basis::Workbench;
-use ceiling_study::judge::{Caveat, Doubt, Support};
-use ceiling_study::run::StudyError;
-use ceiling_study::search::what_if::Budget;
+use ceiling_answer::basis::Workbench;
+use ceiling_experiment::run::StudyError;
+use ceiling_search::judge::{Caveat, Doubt, Support};
+use ceiling_search::search::what_if::Budget;
 use ceiling_wording::notes::words;
 use ceiling_wording::reasons::Ground;
 use ceiling_wording::terms::Terms;

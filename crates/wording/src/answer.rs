@@ -1,12 +1,12 @@
 //! The JSON form of an answer, which is the same for every command.
 
+use ceiling_answer::answer::{Note, Saved, TopologyAnswer};
 use ceiling_core::metrics::Period;
+use ceiling_experiment::run::QueueLoad;
 use ceiling_scenario::Scenario;
-use ceiling_study::answer::{Note, Saved, TopologyAnswer};
-use ceiling_study::judge::{
+use ceiling_search::judge::{
     AnswerRange, Basis, Judgement, LimitCheck, NextLimit, Outlook, RangedInput, Standing, Support, Unlimited,
 };
-use ceiling_study::run::QueueLoad;
 use serde::Serialize;
 
 use crate::notes::NoteRecord;
@@ -41,7 +41,7 @@ pub struct AnswerRecord {
     #[serde(skip_serializing_if = "Option::is_none")]
     saving: Option<SavingRecord>,
     #[serde(skip_serializing_if = "Option::is_none")]
-    recovery: Option<ceiling_study::compare::RecoveryRecord>,
+    recovery: Option<ceiling_compare::RecoveryRecord>,
     notes: Vec<NoteRecord>,
     demands: Vec<DemandRecord>,
 }

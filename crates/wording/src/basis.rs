@@ -1,9 +1,9 @@
 //! The sentences on what an answer rests on: the ranges of its inputs, and the defaults that decide it.
 
+use ceiling_answer::answer::Assumption;
+use ceiling_experiment::analysis::Estimate;
 use ceiling_numbers::{price, rounded};
-use ceiling_study::analysis::Estimate;
-use ceiling_study::answer::Assumption;
-use ceiling_study::judge::{DecidingDefault, PresetPart};
+use ceiling_search::judge::{DecidingDefault, PresetPart};
 
 use crate::notation::Notation;
 use crate::phrases::integer;

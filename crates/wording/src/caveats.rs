@@ -1,9 +1,9 @@
 //! The sentences of an answer's caveats.
 
+use ceiling_answer::answer::Place;
 use ceiling_numbers::{RateUnit, counted, rounded};
 use ceiling_scenario::Ignored;
-use ceiling_study::answer::Place;
-use ceiling_study::judge::{BeyondMeasured, Caveat, LeaseEffect, LeaseFinding};
+use ceiling_search::judge::{BeyondMeasured, Caveat, LeaseEffect, LeaseFinding};
 
 use crate::basis::seconds;
 use crate::faults;

@@ -1,9 +1,9 @@
 //! Formats a ceiling with its confidence interval, or with the range of its inputs if that is wider.
 
+use ceiling_answer::answer::{Amount, Axis, Counting};
+use ceiling_experiment::analysis::Estimate;
 use ceiling_numbers::{RateUnit, rounded};
-use ceiling_study::analysis::Estimate;
-use ceiling_study::answer::{Amount, Axis, Counting};
-use ceiling_study::judge::EstimatedCeiling;
+use ceiling_search::judge::EstimatedCeiling;
 
 use crate::basis::Ranged;
 use crate::notation::ceiling_estimate;

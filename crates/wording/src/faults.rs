@@ -1,7 +1,7 @@
 //! Words what faults have done, and what the runs assume about them.
 
 use ceiling_numbers::{counted, rounded, significant};
-use ceiling_study::judge::{AfterFaults, FaultAssumption, FaultImpact, FaultLoss, Tally};
+use ceiling_search::judge::{AfterFaults, FaultAssumption, FaultImpact, FaultLoss, Tally};
 
 use crate::notation::Notation;
 use crate::phrases::{duration, integer, sentence_case};

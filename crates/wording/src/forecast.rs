@@ -3,7 +3,7 @@
 use ceiling_model::swarm::{Accounting, MaxTokensRule};
 use ceiling_numbers::counted;
 use ceiling_scenario::EvidenceCheck;
-use ceiling_study::judge::{ForecastChecks, Need, NeedSubject};
+use ceiling_search::judge::{ForecastChecks, Need, NeedSubject};
 
 use crate::phrases::integer;
 

@@ -4,8 +4,8 @@
 use std::cmp::Ordering;
 use std::collections::BTreeSet;
 
-use ceiling_study::answer::{Answers, Note, Row};
-use ceiling_study::judge::{Effect, Rank};
+use ceiling_answer::answer::{Answers, Note, Row};
+use ceiling_search::judge::{Effect, Rank};
 use serde::Serialize;
 
 use crate::document::{Document, HANGING_INDENT, LabeledText, WIDTH, wrapped};

@@ -1,9 +1,9 @@
 //! Words each thing that an answer does not know, and what would settle it.
 
+use ceiling_answer::answer::{Gap, LoadTest, Narrowing, OpenQuotas, Unreached};
 use ceiling_numbers::{counted, rough_percent, rounded};
 use ceiling_scenario::TableColumn;
-use ceiling_study::answer::{Gap, LoadTest, Narrowing, OpenQuotas, Unreached};
-use ceiling_study::judge::{Extrapolation, NeedSubject, StoredCaveat, StoredHeading};
+use ceiling_search::judge::{Extrapolation, NeedSubject, StoredCaveat, StoredHeading};
 use serde::Serialize;
 
 use crate::notation::Notation;

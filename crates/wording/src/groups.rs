@@ -1,7 +1,7 @@
 //! Words the results of each kind of work and each period.
 
+use ceiling_answer::answer::{GroupRow, Load, WorkPart};
 use ceiling_numbers::rough_percent;
-use ceiling_study::answer::{GroupRow, Load, WorkPart};
 
 use crate::document::{Document, Table};
 use crate::loads;

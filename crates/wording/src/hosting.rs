@@ -1,8 +1,8 @@
 //! The sentences about self-hosted models: the collapse of a KV cache.
 
+use ceiling_answer::answer::Axis;
 use ceiling_numbers::RateUnit;
-use ceiling_study::answer::Axis;
-use ceiling_study::search::Level;
+use ceiling_search::search::Level;
 
 use crate::loads;
 use crate::replay::amount;

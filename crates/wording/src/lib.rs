@@ -1,7 +1,7 @@
 //! The phrases and number formats that the import, the plan and the reports share, so that they word a result alike.
 //!
 //! [`sentences`] words the answer of a command: [`verdict`] its verdicts, and [`notes::words`] every note. They get numbers,
-//! loads and resources from `ceiling-study`, and the nouns and units as [`terms::Terms`]. This crate reads no run or search.
+//! loads and resources from `ceiling-answer`, and the nouns and units as [`terms::Terms`]. This crate reads no run or search.
 //!
 //! This crate is internal to the workspace and may change in any release.
 

@@ -1,8 +1,8 @@
 //! Formats loads on their axes.
 
+use ceiling_answer::answer::{Axis, Interval, Load, Place};
+use ceiling_experiment::analysis::Estimate;
 use ceiling_numbers::counted;
-use ceiling_study::analysis::Estimate;
-use ceiling_study::answer::{Axis, Interval, Load, Place};
 
 use crate::basis::Ranged;
 use crate::gaps::times;

@@ -1,7 +1,7 @@
 //! Formats numbers with few digits and a suitable unit.
 
+use ceiling_experiment::analysis::Estimate;
 use ceiling_numbers::{RateUnit, price, significant, trimmed, with_separators};
-use ceiling_study::analysis::Estimate;
 
 /// How a number is written.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -7,9 +7,9 @@ pub mod remedies;
 pub mod reuse;
 pub mod values;
 
+use ceiling_answer::answer::{Note, Place};
 use ceiling_numbers::rounded;
-use ceiling_study::answer::{Note, Place};
-use ceiling_study::judge::Effect;
+use ceiling_search::judge::Effect;
 use serde::Serialize;
 
 use self::values::{Values, values};

@@ -1,9 +1,9 @@
 //! The sentences on an answer's rate, its next limit, and the resources without a limit.
 
+use ceiling_answer::answer::{Demand, NamedLoad};
 use ceiling_core::metrics::ResourceKind;
 use ceiling_numbers::{rounded, significant};
-use ceiling_study::answer::{Demand, NamedLoad};
-use ceiling_study::judge::{Grounds, NextLimit, Plateau, Unlimited};
+use ceiling_search::judge::{Grounds, NextLimit, Plateau, Unlimited};
 
 use crate::phrases::{integer, sentence_case};
 use crate::terms::Terms;

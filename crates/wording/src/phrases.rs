@@ -1,10 +1,10 @@
 //! The phrases from which the answers of `run`, `find` and `explain` are assembled.
 
 use ceiling_core::metrics::{Deadlock, Exhausted, MetricKey, Period, ResourceId, ResourceKind, ResourceLoad};
+use ceiling_experiment::run::{FailedWork, QueueLoad};
 use ceiling_numbers::{counted, percent, with_separators};
 use ceiling_scenario::{Group, Lack, Limit, Shortfall};
-use ceiling_study::judge::{DeadlockedRuns, Doubt, LimitCheck, Violation};
-use ceiling_study::run::{FailedWork, QueueLoad};
+use ceiling_search::judge::{DeadlockedRuns, Doubt, LimitCheck, Violation};
 
 use crate::metrics::{phrase, unit_written_in, value};
 use crate::notation::Notation;

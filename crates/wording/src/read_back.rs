@@ -1,13 +1,13 @@
 //! Words what `ceiling check` has understood, as rows and as JSON. A short run gives only two digits.
 
+use ceiling_answer::answer::{Calls, Demand};
+use ceiling_answer::session::{LoneRequest, Omitted, ReadBack};
 use ceiling_core::metrics::{ResourceId, SizeUnit, StatedLoad};
 use ceiling_core::quantities::listed;
 use ceiling_model::swarm::Assignment;
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_numbers::{RateUnit, counted, rough_percent, rounded};
 use ceiling_scenario::Scenario;
-use ceiling_study::answer::{Calls, Demand};
-use ceiling_study::session::{LoneRequest, Omitted, ReadBack};
 use serde::Serialize;
 
 use crate::document::{Document, LabeledText};

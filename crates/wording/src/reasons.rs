@@ -1,9 +1,9 @@
 //! Chooses the reason for a verdict, and words it.
 
 use ceiling_core::metrics::ResourceKind;
-use ceiling_study::analysis::utilization::CONGESTED_RATIO;
-use ceiling_study::judge::{Doubt, Judgement, LimitCheck, Standing, Support, Violation};
-use ceiling_study::run::QueueLoad;
+use ceiling_experiment::analysis::utilization::CONGESTED_RATIO;
+use ceiling_experiment::run::QueueLoad;
+use ceiling_search::judge::{Doubt, Judgement, LimitCheck, Standing, Support, Violation};
 
 use crate::phrases::{broken, doubt, limit_label, measured, period, utilization, violations};
 use crate::terms::Terms;

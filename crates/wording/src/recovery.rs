@@ -1,10 +1,10 @@
 //! Words whether a system recovers from a stall, as sentences and as JSON.
 
+use ceiling_compare::RecoveryRecord;
 use ceiling_model::LoopKind;
 use ceiling_model::swarm::FaultTarget;
 use ceiling_numbers::{RateUnit, counted, rounded};
-use ceiling_study::compare::RecoveryRecord;
-use ceiling_study::judge::{
+use ceiling_search::judge::{
     Collapse, CollapseCause, Cure, LoadUnit, Obstacle, Recovery, RecoveryOutcome, SilenceAssumption, Stall,
 };
 

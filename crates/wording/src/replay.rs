@@ -1,7 +1,7 @@
 //! The sentences about a scenario that replays a recording: what its load needs, and how to give it a limit.
 
+use ceiling_answer::answer::WayToLimit;
 use ceiling_numbers::with_separators;
-use ceiling_study::answer::WayToLimit;
 
 use crate::notation::Notation;
 

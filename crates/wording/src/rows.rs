@@ -2,7 +2,7 @@
 
 use std::fmt::{self, Display};
 
-use ceiling_study::answer::{Note, Row};
+use ceiling_answer::answer::{Note, Row};
 
 use crate::document::{Document, LabeledText, WIDTH};
 use crate::flags::flags;

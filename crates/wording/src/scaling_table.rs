@@ -1,8 +1,8 @@
 //! The sentences about a table of measurements. They describe its shape, and name no cause.
 
+use ceiling_experiment::analysis::{ScalingTable, TableShape};
 use ceiling_numbers::{counted, rough_percent};
 use ceiling_scenario::TableColumn;
-use ceiling_study::analysis::{ScalingTable, TableShape};
 
 use crate::phrases::integer;
 

@@ -1,10 +1,10 @@
 //! The nouns and units in which an answer is worded.
 
 use ceiling_core::metrics::ResourceLoad;
+use ceiling_experiment::run::QueueLoad;
 use ceiling_model::swarm::Models;
 use ceiling_numbers::{RateUnit, counted};
 use ceiling_scenario::Scenario;
-use ceiling_study::run::QueueLoad;
 
 use crate::phrases;
 

@@ -5,13 +5,13 @@ mod cause;
 mod remarks;
 mod target;
 
-use ceiling_core::metrics::MetricKey;
-use ceiling_numbers::{counted, significant};
-use ceiling_study::answer::{
+use ceiling_answer::answer::{
     Amount, Axis, Cause, JudgedLoad, Load, LoadOutcome, Place, Reading, SearchEnd, Setting, SettingOutcome,
     Verdict, VerdictLine,
 };
-use ceiling_study::judge::Violation;
+use ceiling_core::metrics::MetricKey;
+use ceiling_numbers::{counted, significant};
+use ceiling_search::judge::Violation;
 
 pub use self::target::of_system;
 use crate::ceiling_value::CeilingValue;

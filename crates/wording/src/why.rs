@@ -4,10 +4,10 @@ pub(crate) mod cause;
 pub(crate) mod quantities;
 pub(crate) mod sum;
 
+use ceiling_answer::answer::{Demand, Discrepancy, Load, Place, Shown, Sum, Why};
 use ceiling_core::metrics::ResourceId;
 use ceiling_numbers::rough_percent;
-use ceiling_study::answer::{Demand, Discrepancy, Load, Place, Shown, Sum, Why};
-use ceiling_study::judge::{Fix, FixOutcome, LatencyChange, Protection};
+use ceiling_search::judge::{Fix, FixOutcome, LatencyChange, Protection};
 use serde::Serialize;
 
 use self::quantities::{counted, noun, precise, rate, rough, time};

@@ -4,10 +4,10 @@ use std::num::NonZeroUsize;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
+use ceiling_answer::session::{RunSettings, Session};
+use ceiling_experiment::cache::{Opening, Origin, RunStore};
+use ceiling_experiment::run::SweepCell;
 use ceiling_numbers::counted_ungrouped;
-use ceiling_study::cache::{Opening, Origin, RunStore};
-use ceiling_study::run::SweepCell;
-use ceiling_study::session::RunSettings;
 use clap::Args;
 
 use crate::cli::files::input::{Input, load_text, overrides_from, read, relative_path};
@@ -67,7 +67,7 @@ pub(in crate::cli) fn cell(options: &CellOptions) -> Outcome {
         precision: None,
         skips_searches: false,
     };
-    let plan = input.session().plan(&settings)?;
+    let plan = Session::new(&input).plan(&settings)?;
     let index = usize::try_from(options.index).unwrap_or(usize::MAX);
     // An out-of-range index is reported when the cell is executed.
     let mut job_count = 1;

@@ -7,10 +7,10 @@ use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
+use ceiling_answer::session::{RunSettings, Session};
+use ceiling_experiment::cache::{ForeignFile, Opening, Origin, Program, RunStore};
+use ceiling_experiment::run::{FileHash, Key, RunCache, SweepPlan};
 use ceiling_scenario::document::Sources;
-use ceiling_study::cache::{ForeignFile, Opening, Origin, Program, RunStore};
-use ceiling_study::run::{FileHash, Key, RunCache, SweepPlan};
-use ceiling_study::session::RunSettings;
 use clap::Args;
 
 use super::cell::plan_hash;
@@ -107,7 +107,7 @@ pub(in crate::cli) fn merge(options: &MergeOptions) -> Outcome {
         precision: None,
         skips_searches: false,
     };
-    let plan = input.session().plan(&settings)?;
+    let plan = Session::new(&input).plan(&settings)?;
     check_complete(&current, &plan, options)?;
     check_results_of(&input, &plan)?;
     let path = options.plan.clone().unwrap_or_else(|| scenario_path(origin, store));

@@ -10,11 +10,11 @@ mod options;
 mod side;
 mod simulate;
 
+use ceiling_compare::Findings;
+use ceiling_compare::{Comparison, ComparisonVerdict};
 use ceiling_core::metrics::MetricKey;
+use ceiling_experiment::run::whole_names;
 use ceiling_report::report::{ComparisonReport, comparison_lacking};
-use ceiling_study::analysis::{Comparison, ComparisonVerdict};
-use ceiling_study::compare::Findings;
-use ceiling_study::run::whole_names;
 pub(super) use options::CompareOptions;
 
 use self::side::{Side, pairs};

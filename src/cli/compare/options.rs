@@ -3,10 +3,10 @@
 use std::num::NonZeroUsize;
 use std::path::{Path, PathBuf};
 
+use ceiling_compare::Gate;
 use ceiling_core::metrics::MetricKey;
 use ceiling_core::quantities::{Quantity, QuantityError, Share, closest, split_help};
 use ceiling_scenario::LevelFile;
-use ceiling_study::analysis::Gate;
 use clap::Args;
 
 use crate::cli::options::values::job_count;

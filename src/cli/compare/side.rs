@@ -3,10 +3,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
+use ceiling_compare::{Gate, RecordedStudy};
+use ceiling_compare::{ResultPair, SavedCeilings, SavedResult};
 use ceiling_core::quantities::listed;
 use ceiling_report::report::{ResultsError, ScenarioSource, recorded_studies, saved_ceilings};
-use ceiling_study::analysis::{Gate, RecordedStudy};
-use ceiling_study::compare::{ResultPair, SavedCeilings, SavedResult};
 
 use crate::cli::reproduce::RUN_HASHES;
 use crate::cli::terminal::exit::Failure;

@@ -3,10 +3,10 @@
 use std::io::IsTerminal;
 use std::sync::Arc;
 
+use ceiling_compare::Gate;
+use ceiling_compare::{ResultPair, Simulator};
+use ceiling_experiment::run::{Execution, execution};
 use ceiling_report::report::{ScenarioSource, comparison_stage};
-use ceiling_study::analysis::Gate;
-use ceiling_study::compare::{ResultPair, Simulator};
-use ceiling_study::run::{Execution, execution};
 
 use super::CompareOptions;
 use crate::cli::machine::clock::wall_ns;

@@ -6,14 +6,14 @@ use std::num::NonZeroUsize;
 use std::path::PathBuf;
 use std::sync::Arc;
 
+use ceiling_answer::basis::Sensitivity;
+use ceiling_experiment::run::topologies_named;
 use ceiling_report::outputs;
 use ceiling_report::report::{
     Destination, RunStudy, explanation_csv, explanation_json, explanation_table, sensitivity_json,
     sensitivity_table,
 };
 use ceiling_scenario::Loaded;
-use ceiling_study::basis::Sensitivity;
-use ceiling_study::run::topologies_named;
 use clap::{Arg, Args};
 use serde_json::json;
 

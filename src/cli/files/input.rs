@@ -3,8 +3,8 @@
 use std::fs::File;
 use std::path::{Path, PathBuf};
 
+use ceiling_experiment::run::Study;
 use ceiling_scenario::document::{Mistakes, Sources};
-use ceiling_study::run::Study;
 
 use crate::cli::machine::memory::check_sweep;
 use crate::cli::machine::system::with_forward_slashes;

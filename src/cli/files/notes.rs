@@ -1,9 +1,9 @@
 //! Notes about arrivals and ignored options, which the results do not show.
 
 use ceiling_core::kernel::{SimDuration, SimTime};
+use ceiling_experiment::run::CellResult;
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_numbers::counted_ungrouped;
-use ceiling_study::run::CellResult;
 use ceiling_wording::basis::without_effect;
 
 use super::input::Input;

@@ -3,9 +3,9 @@
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
+use ceiling_experiment::cache::{OpenedStore, Opening, Program, RunStore, StoreError};
+use ceiling_experiment::run::RunCache;
 use ceiling_report::outputs;
-use ceiling_study::cache::{OpenedStore, Opening, Program, RunStore, StoreError};
-use ceiling_study::run::RunCache;
 
 use crate::cli::machine::interrupt::Interrupt;
 use crate::cli::terminal::exit::Failure;

@@ -3,12 +3,12 @@
 use std::path::PathBuf;
 use std::sync::Arc;
 
+use ceiling_answer::session::{PricedKnob, knob_range};
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::quantities::Rate;
 use ceiling_report::report::CeilingStudy;
 use ceiling_scenario::{Loaded, VariedKey};
-use ceiling_study::search::FoundCeiling;
-use ceiling_study::session::{PricedKnob, knob_range};
+use ceiling_search::search::FoundCeiling;
 use ceiling_wording::document::{Document, Table};
 
 use super::files::write_files;

@@ -1,8 +1,8 @@
 //! Keeps a search within the machine's memory.
 
+use ceiling_experiment::run::topologies_named;
 use ceiling_scenario::{Loaded, VariedKey};
-use ceiling_study::run::topologies_named;
-use ceiling_study::search::what_if::Searched;
+use ceiling_search::search::what_if::Searched;
 
 use super::FindOptions;
 use crate::cli::files::input::Input;

@@ -8,16 +8,17 @@ use std::num::NonZeroUsize;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
+use ceiling_answer::answer::Bounds;
+use ceiling_answer::basis::unread_keys;
+use ceiling_answer::session::{FindRequest, metric_named, search_variable};
+use ceiling_experiment::run::{is_of_speedup, topologies_named};
 use ceiling_model::swarm::PROVIDER;
 use ceiling_report::outputs::ceiling_names;
 use ceiling_report::report::{CeilingStudy, Destination};
 use ceiling_scenario::Scenario;
 use ceiling_scenario::migrate;
-use ceiling_study::answer::Bounds;
-use ceiling_study::judge::{Support, is_of_cost, may_deadlock};
-use ceiling_study::run::{is_of_speedup, topologies_named};
-use ceiling_study::search::what_if::Searched;
-use ceiling_study::session::{FindRequest, metric_named};
+use ceiling_search::judge::{Support, is_of_cost, may_deadlock};
+use ceiling_search::search::what_if::Searched;
 use clap::Args;
 
 use self::files::write_results;
@@ -148,7 +149,7 @@ fn search(
     let loaded = input.loaded.base();
     let metrics = options.crossover.iter().map(|label| metric_named(label)).collect::<Result<Vec<_>, _>>()?;
     let knob = options.knob.first().map(String::as_str);
-    let searched = input.search_variable(options.over.as_deref(), knob, !metrics.is_empty())?;
+    let searched = search_variable(&input, options.over.as_deref(), knob, !metrics.is_empty())?;
     check_format_for_sweep(&input, options)?;
     let request = FindRequest {
         topologies,
@@ -172,7 +173,7 @@ fn search(
         None => Path::new("results").join(format!("{}_{}", loaded.scenario.name, suffix(options))),
         Some(out) => out.clone(),
     };
-    warn_of_unused_keys(input.unread_keys());
+    warn_of_unused_keys(unread_keys(&input));
     if !options.quiet {
         note_trace_issues(&input);
         note_ignored_options(&options.changes, request.searched == Searched::Agents);

@@ -3,7 +3,7 @@
 use std::sync::OnceLock;
 use std::time::Instant;
 
-use ceiling_study::run::peak_memory_bytes;
+use ceiling_experiment::run::peak_memory_bytes;
 
 /// Nanoseconds since the first call.
 #[expect(clippy::disallowed_methods, reason = "timing is reported separately from results")]

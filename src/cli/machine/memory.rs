@@ -2,11 +2,11 @@
 
 use std::num::NonZeroUsize;
 
-use ceiling_scenario::document::Sources;
-use ceiling_scenario::{Loaded, SweepSize};
-use ceiling_study::run::{
+use ceiling_experiment::run::{
     Cell, SweepPlan, TIMELINE_COMBINATIONS_MAX, address_space_bytes_max, physical_memory_bytes,
 };
+use ceiling_scenario::document::Sources;
+use ceiling_scenario::{Loaded, SweepSize};
 use indicatif::HumanBytes;
 
 use super::clock::default_job_count;

@@ -6,7 +6,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 use std::{io, thread};
 
-use ceiling_study::run::each_on_threads;
+use ceiling_experiment::run::each_on_threads;
 use signal_hook::consts::{SIGBREAK, SIGINT};
 
 /// How PowerShell writes `'` between single quotes.

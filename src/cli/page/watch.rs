@@ -16,10 +16,10 @@ use axum::http::header::{CONTENT_TYPE, HOST};
 use axum::middleware::{Next, from_fn_with_state};
 use axum::response::{Html, IntoResponse, Response};
 use axum::routing::get;
+use ceiling_experiment::run::Study;
 use ceiling_report::outputs::Results;
 use ceiling_report::page::{Page, Shown};
 use ceiling_scenario::document::Sources;
-use ceiling_study::run::Study;
 use clap::Args;
 use serde_json::{Value, json};
 

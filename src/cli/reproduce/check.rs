@@ -2,9 +2,9 @@
 
 use std::collections::BTreeMap;
 
+use ceiling_answer::session::{FindRequest, RunSettings};
+use ceiling_experiment::run::SweepPlan;
 use ceiling_report::report::{CeilingStudy, SweepStudy, ceilings_csv, coverage_csv};
-use ceiling_study::run::SweepPlan;
-use ceiling_study::session::{FindRequest, RunSettings};
 
 use super::regenerate::{files, is_compared};
 use super::run_hashes::{self, RUN_HASHES};

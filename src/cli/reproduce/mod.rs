@@ -13,8 +13,8 @@ use std::num::NonZeroUsize;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
+use ceiling_experiment::cache::Opening;
 use ceiling_report::report::{Destination, FileType, Judged, OutputFile, TestedScenario, claims_markdown};
-use ceiling_study::cache::Opening;
 use ceiling_tables::reason;
 use clap::Args;
 

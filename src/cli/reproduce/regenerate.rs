@@ -1,11 +1,11 @@
 //! Regenerates the files of a result directory, including the printed table and the hashes of the runs if it has them.
 
+use ceiling_answer::session::RunSettings;
+use ceiling_experiment::run::RunCache;
 use ceiling_report::outputs;
 use ceiling_report::report::{
     CeilingStudy, Destination, OutputFile, SweepStudy, ceiling_table, coverage_table, overview,
 };
-use ceiling_study::run::RunCache;
-use ceiling_study::session::RunSettings;
 
 use super::run_hashes::{self, RUN_HASHES};
 use super::saved::{Kind, SavedResults};

@@ -4,8 +4,8 @@ use std::fs;
 use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 
+use ceiling_answer::session::FindRequest;
 use ceiling_report::report::{FITS_LAW, OutputFile, file_hashes, is_hash_of, with_keys_of, with_version};
-use ceiling_study::session::FindRequest;
 use ceiling_tables::files_below;
 use serde_json::Value;
 

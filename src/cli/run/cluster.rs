@@ -2,8 +2,8 @@
 
 use std::path::Path;
 
-use ceiling_study::run::{Key, Observer, Portion, RunCache, Study, SweepPlan, decoded_run};
-use ceiling_study::session::RunSettings;
+use ceiling_answer::session::{RunSettings, Session};
+use ceiling_experiment::run::{Key, Observer, Portion, RunCache, Study, SweepPlan, decoded_run};
 
 use crate::cli::files::input::Input;
 use crate::cli::machine::interrupt::Interrupt;
@@ -73,7 +73,7 @@ pub(in crate::cli) fn compute(
         Failure::input_output(format!("{address}: {message}"))
             .help("finished runs are cached; repeat the command to resume, with or without `--dask`")
     };
-    let portions = input.session().with_cache(Some(cache)).missing_portions(plan, settings);
+    let portions = Session::new(input).with_cache(Some(cache)).missing_portions(plan, settings);
     if portions.is_empty() {
         return Ok(());
     }

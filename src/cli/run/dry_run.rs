@@ -2,8 +2,8 @@
 
 use std::time::Duration;
 
+use ceiling_experiment::run::{Cell, SweepPlan, Timings, forecast_ns};
 use ceiling_numbers::counted_ungrouped;
-use ceiling_study::run::{Cell, SweepPlan, Timings, forecast_ns};
 use indicatif::{HumanBytes, HumanDuration};
 
 use crate::cli::files::input::Input;

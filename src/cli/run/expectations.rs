@@ -2,9 +2,9 @@
 
 use std::path::Path;
 
+use ceiling_experiment::analysis::Verdict;
 use ceiling_report::report::{Annotation, ExpectationReport, FileType, Judged, Severity, SweepStudy};
 use ceiling_scenario::CheckKind;
-use ceiling_study::analysis::Verdict;
 
 use crate::cli::files::writing::write_to;
 use crate::cli::terminal::exit::{Failure, Outcome};

@@ -9,9 +9,9 @@ pub(super) mod results;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
+use ceiling_answer::session::{Runs, Session};
+use ceiling_experiment::run::MemoryCache;
 use ceiling_report::report::{CellList, Destination, SweepStudy, preliminary_answers};
-use ceiling_study::run::MemoryCache;
-use ceiling_study::session::Runs;
 
 use self::cluster::{Cluster, Remote};
 use self::dry_run::dry_run;
@@ -68,7 +68,7 @@ fn run_all(options: &RunOptions, cluster: Option<&dyn Cluster>) -> Outcome {
     }
     let interrupt = Interrupt::listen()?;
     for (input, directory) in inputs.iter().zip(&directories) {
-        Capacity::for_plan(input, &input.session().plan(&options.settings())?)?;
+        Capacity::for_plan(input, &Session::new(input).plan(&options.settings())?)?;
         check_directory(directory, &interrupt)?;
         warn_of_replacement(directory.directory(), input, input.base(), &options.topology);
     }
@@ -98,7 +98,7 @@ fn run_all(options: &RunOptions, cluster: Option<&dyn Cluster>) -> Outcome {
 
 /// Prints the cells that would be run.
 fn list_cells(input: &Input, options: &RunOptions) -> Outcome {
-    let plan = input.session().plan(&options.settings())?;
+    let plan = Session::new(input).plan(&options.settings())?;
     let list = CellList { loaded: &input.loaded, plan: &plan };
     match options.format {
         Format::Table => print_document(&list.table()),
@@ -117,7 +117,7 @@ fn run_one(
 ) -> Result<Runs, Failure> {
     let Target { directory, interrupt, is_quiet, .. } = *target;
     let settings = options.settings();
-    let plan = input.session().plan(&settings)?;
+    let plan = Session::new(input).plan(&settings)?;
     let memory = MemoryCache::default();
     let mut finished_runs = cache.runs();
     if let Some(address) = &options.dask {

@@ -3,8 +3,8 @@
 use std::num::NonZeroUsize;
 use std::path::PathBuf;
 
-use ceiling_study::analysis::Precision;
-use ceiling_study::session::RunSettings;
+use ceiling_answer::session::RunSettings;
+use ceiling_experiment::analysis::Precision;
 use clap::Args;
 
 use crate::cli::options::values::{job_count, one_or_more, positive_fraction};

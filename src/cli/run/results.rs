@@ -2,14 +2,14 @@
 
 use std::path::{Path, PathBuf};
 
+use ceiling_answer::session::Runs;
+use ceiling_experiment::analysis::Precision;
+use ceiling_experiment::run::CellResult;
 use ceiling_report::outputs;
 use ceiling_report::page::{Page, Shown};
 use ceiling_report::report::{
     Destination, OutputFile, ResultDirectory, SweepStudy, overview, run_answers, summary, with_saved_version,
 };
-use ceiling_study::analysis::Precision;
-use ceiling_study::run::CellResult;
-use ceiling_study::session::Runs;
 use ceiling_wording::document::{Document, WIDTH, width};
 
 use super::expectations::Expectations;

@@ -2,11 +2,12 @@
 
 use std::path::PathBuf;
 
+use ceiling_answer::answer::gap_of_threshold;
+use ceiling_answer::basis::unread_keys;
+use ceiling_answer::session::ReadBack;
+use ceiling_experiment::run::SweepPlan;
 use ceiling_numbers::counted_ungrouped;
 use ceiling_scenario::{CheckKind, Lack, Loaded};
-use ceiling_study::answer::gap_of_threshold;
-use ceiling_study::run::SweepPlan;
-use ceiling_study::session::ReadBack;
 use ceiling_wording::basis::without_effect;
 use ceiling_wording::gaps::warning;
 use ceiling_wording::phrases::unmeasurable;
@@ -50,7 +51,7 @@ pub(in crate::cli) fn check(options: &CheckOptions) -> Outcome {
     }
     load_each(&options.scenarios, &options.changes, &[], |path, input| {
         note_trace_issues(&input);
-        warn_of_unused_keys(input.unread_keys());
+        warn_of_unused_keys(unread_keys(&input));
         threshold_warning(&input).into_iter().for_each(eprint);
         for text in unmeasurable_requirements(&input) {
             eprint_text(format_args!("warning: {text}"));
@@ -95,7 +96,7 @@ fn describe(options: &CheckOptions, input: &Input, record: &mut Value) -> Outcom
     record["runs"] =
         (SweepPlan::new(&input.loaded, &[])?.cell_count() * scenario.replicate_count as usize).into();
     record["valid"] = true.into();
-    let unused = input.unread_keys().into_iter().map(|key| without_effect(&key));
+    let unused = unread_keys(input).into_iter().map(|key| without_effect(&key));
     record["warnings"] =
         unused.chain(threshold_warning(input)).chain(unmeasurable_requirements(input)).collect();
     record["combination"] = combination(input).into();

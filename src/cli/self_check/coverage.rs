@@ -4,13 +4,13 @@ use std::num::NonZeroUsize;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
+use ceiling_experiment::analysis::closed_form_ceiling;
+use ceiling_experiment::run::{Execution, each_on_threads, topologies_named};
 use ceiling_report::report::{
     Coverage, CoverageSearch, Destination, OutputFile, RunStudy, coverage_csv, coverage_table, with_manifest,
 };
 use ceiling_scenario::Scenario;
-use ceiling_study::analysis::closed_form_ceiling;
-use ceiling_study::run::{Execution, each_on_threads, topologies_named};
-use ceiling_study::search::find_ceiling;
+use ceiling_search::search::find_ceiling;
 use clap::Args;
 
 use crate::cli::files::input::{Input, load};

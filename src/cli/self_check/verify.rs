@@ -2,12 +2,12 @@
 
 use std::path::PathBuf;
 
+use ceiling_answer::session::{RunSettings, Session};
 use ceiling_core::kernel::{QueueKind, SimTime, TieOrder};
+use ceiling_experiment::run::{CellResult, Execution};
 use ceiling_report::report::SweepStudy;
 use ceiling_scenario::Scenario;
 use ceiling_sim::{RunRequest, first_difference};
-use ceiling_study::run::{CellResult, Execution};
-use ceiling_study::session::RunSettings;
 use clap::Args;
 
 use crate::cli::files::input::load_to_run;
@@ -38,7 +38,7 @@ pub(in crate::cli) struct VerifyOptions {
 pub(in crate::cli) fn verify(options: &VerifyOptions) -> Outcome {
     let input = load_to_run(&options.scenario, &options.changes, &options.topology)?;
     let settings = RunSettings { topologies: options.topology.clone(), ..RunSettings::default() };
-    let plan = input.session().plan(&settings)?;
+    let plan = Session::new(&input).plan(&settings)?;
     let jobs = std::num::NonZeroUsize::new(default_job_count().max(2));
     let job_count = Capacity::for_plan(&input, &plan)?.job_count(jobs, options.quiet);
     let progress = Progress::new(options.quiet, 1);

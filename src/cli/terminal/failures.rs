@@ -1,10 +1,10 @@
 //! Maps library errors to exit codes and hints.
 
+use ceiling_answer::session::RequestError;
 use ceiling_core::quantities::did_you_mean;
+use ceiling_experiment::run::{ExperimentError, PlanError, StudyError, SweepError};
 use ceiling_scenario::LoadedSweep;
 use ceiling_sim::RunError;
-use ceiling_study::run::{ExperimentError, PlanError, StudyError, SweepError};
-use ceiling_study::session::RequestError;
 
 use super::exit::Failure;
 

@@ -4,8 +4,8 @@ use std::io::IsTerminal;
 use std::num::NonZeroUsize;
 use std::sync::{Arc, Mutex, PoisonError};
 
-use ceiling_study::run::{Observer, Piece, Study};
-use ceiling_study::session::{Session, Stage, Watcher};
+use ceiling_answer::session::{Session, Stage, Watcher};
+use ceiling_experiment::run::{Observer, Piece, Study};
 use ceiling_wording::document::Document;
 
 use super::bar::Bar;
@@ -62,7 +62,7 @@ impl Progress {
 
     /// A session of `study` on the threads of this progress, which reports to it.
     pub(in crate::cli) fn session<'a>(&'a self, study: &'a Study) -> Session<'a> {
-        study.session().with_jobs(self.job_count).with_clock(wall_ns).with_watcher(self)
+        Session::new(study).with_jobs(self.job_count).with_clock(wall_ns).with_watcher(self)
     }
 
     /// Starts a search. The total number of runs is unknown, so no remaining time is shown.

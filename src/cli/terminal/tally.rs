@@ -4,8 +4,8 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::thread::{self, ThreadId};
 use std::time::Duration;
 
+use ceiling_experiment::run::Piece;
 use ceiling_numbers::rounded;
-use ceiling_study::run::Piece;
 use indicatif::HumanDuration;
 
 use super::time_left::{Forecast, TimeLeft};

@@ -7,7 +7,7 @@
 
 use std::collections::BTreeMap;
 
-use ceiling_study::run::Piece;
+use ceiling_experiment::run::Piece;
 
 /// The events of a run grow at most with the number of pairs of agents. With a fixed amount of work, they do not grow.
 const EXPONENT_MAX: f64 = 2.0;

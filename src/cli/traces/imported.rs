@@ -2,9 +2,9 @@
 
 use std::path::Path;
 
+use ceiling_experiment::run::Study;
 use ceiling_import::queries::QueryImport;
 use ceiling_import::{Import, Refit, refitted};
-use ceiling_study::run::Study;
 
 use super::recordings::{failure, unfitted_queries};
 use crate::cli::terminal::exit::{Failure, Outcome};

@@ -5,7 +5,7 @@ use ceiling_testing::{sized, two_forms};
 use super::Sandbox;
 
 const NESTED_SLOTS: &str =
-    include_str!("../../../crates/study/tests/simulation/systems/reported/nested_slots.toml");
+    include_str!("../../../crates/answer/tests/simulation/systems/reported/nested_slots.toml");
 
 /// Each client makes one call of 1,000 tokens every 10 s, which costs 0.01. That is 86.4 per day.
 const CALLS: &str = r#"

@@ -1,6 +1,6 @@
 //! Tests that the notes of an answer reach programs and the page by their kinds.
 
-use ceiling_study::answer::Note;
+use ceiling_answer::answer::Note;
 use ceiling_testing::in_repository;
 use serde_json::Value;
 

@@ -7,9 +7,9 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Output;
 
+use ceiling_compare::{Comparison, Gate};
 use ceiling_core::metrics::MetricKey;
 use ceiling_report::report::recorded_studies;
-use ceiling_study::analysis::{Comparison, Gate};
 use serde_json::{Value, json};
 use tempfile::TempDir;
 
@@ -109,7 +109,7 @@ fn a_loss_that_a_release_could_measure_regresses_from_zero() {
     }
 }
 
-/// A new release needs its own case in `crates/study/src/analysis/comparison/releases.rs`.
+/// A new release needs its own case in `crates/compare/src/comparison/releases.rs`.
 #[test]
 fn exactly_the_metrics_that_are_newer_than_a_release_are_unknown_in_its_results() {
     for release in releases() {

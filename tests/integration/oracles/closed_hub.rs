@@ -1,6 +1,6 @@
 //! Compares `ceiling find` for a hub with closed-loop clients against the M/M/c//N queue.
 
-use ceiling_study::analysis::FiniteSource;
+use ceiling_experiment::analysis::FiniteSource;
 use ceiling_testing::in_repository;
 
 /// A row of `ceilings.csv`.

@@ -3,6 +3,7 @@
 
 use std::num::NonZeroU64;
 
+use ceiling_experiment::run::Observer;
 use ceiling_fuzz::{
     DrawnFiles, Extent, Finding, Fuzzed, Fuzzing, Property, Trial, complaint_about, drawn_scenario, fuzz,
     scenario_texts,
@@ -11,7 +12,6 @@ use ceiling_model::coordination::CoordinationChoice;
 use ceiling_model::learning::LearningChoice;
 use ceiling_scenario::Loaded;
 use ceiling_scenario::document::Sources;
-use ceiling_study::run::Observer;
 use ceiling_testing::{in_repository, record, sized, two_forms};
 use proptest::strategy::{Strategy, ValueTree};
 use proptest::test_runner::TestRunner;

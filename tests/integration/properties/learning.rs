@@ -2,10 +2,10 @@
 
 use ceiling_core::metrics::MetricKey::*;
 use ceiling_core::metrics::{Manner, MetricKey, RunStatus, RunSummary};
+use ceiling_experiment::run::Execution;
 use ceiling_fuzz::parts::{
     broadcast, duration_or_none, gossip, hub_memory, knowledge, outcome_routing, problems, shared_store,
 };
-use ceiling_study::run::Execution;
 use ceiling_testing::two_forms;
 use proptest::prelude::*;
 

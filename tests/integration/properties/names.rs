@@ -1,9 +1,9 @@
 //! Tests that the names of resources are only printed: names that look alike change no number of an answer.
 
+use ceiling_answer::session::{FindRequest, RunSettings, Session};
+use ceiling_experiment::run::Study;
 use ceiling_plan::{CapacityPlan, PlanRequest, Target};
 use ceiling_report::report::{CeilingStudy, SweepStudy, ceiling_table, run_answers};
-use ceiling_study::run::Study;
-use ceiling_study::session::{FindRequest, RunSettings};
 use ceiling_testing::{record, sized, two_forms};
 use rand::seq::IndexedRandom;
 use rand::{RngExt, SeedableRng};
@@ -167,7 +167,7 @@ fn add_numbers(value: &Value, place: &str, numbers: &mut Vec<String>) {
 /// The numbers in the answers of `run`, `find` and `plan`.
 fn numbers_of_answers(scenario: &str) -> Vec<String> {
     let study = Study::from_text(scenario, ".").unwrap_or_else(|error| panic!("{error}\n{scenario}"));
-    let session = study.session().with_jobs(1);
+    let session = Session::new(&study).with_jobs(1);
     let loaded = study.base();
     let runs = session.run(&RunSettings::default()).unwrap();
     let runs = SweepStudy::new(study.loaded(), &runs);

@@ -8,17 +8,17 @@ use std::io::Cursor;
 use std::path::Path;
 use std::sync::{Arc, LazyLock};
 
+use ceiling_compare::Findings;
+use ceiling_compare::{Comparison, Gate, RecordedStudy};
 use ceiling_core::random::ColumnReader;
+use ceiling_experiment::cache::{Program, RunStore};
+use ceiling_experiment::run::{SweepPlan, decoded_run};
 use ceiling_model::workload::RecordedRequests;
 use ceiling_model::workload::column::{ColumnDefect, read_cells};
 use ceiling_model::workload::trace::{TraceFormat, TraceReader, TraceSummary};
 use ceiling_report::report::{ComparisonReport, recorded_studies};
 use ceiling_scenario::document::{Sources, decode};
 use ceiling_scenario::{AxisFile, Combine, LoadedSweep, ScenarioFile, ScenarioFiles, TraceOpener};
-use ceiling_study::analysis::{Comparison, Gate, RecordedStudy};
-use ceiling_study::cache::{Program, RunStore};
-use ceiling_study::compare::Findings;
-use ceiling_study::run::{SweepPlan, decoded_run};
 use coordination_ceiling::import::Import;
 use coordination_ceiling::session::Study;
 

@@ -6,12 +6,14 @@ use std::path::Path;
 use std::sync::Mutex;
 
 use ceiling_core::kernel::TieOrder;
+use ceiling_experiment::cache::{Opening, Origin, RunStore};
+use ceiling_experiment::run::{
+    CellResult, Execution, Keeping, Key, Observer, RunCache, SweepPlan, execute_sweep,
+};
 use ceiling_model::workload::trace::TraceFormat;
 use ceiling_report::report::{OutputFile, SweepStudy, with_manifest};
 use ceiling_scenario::document::Sources;
 use ceiling_scenario::{LoadedSweep, NoFiles};
-use ceiling_study::cache::{Opening, Origin, RunStore};
-use ceiling_study::run::{CellResult, Execution, Keeping, Key, Observer, RunCache, SweepPlan, execute_sweep};
 use flate2::Compression;
 use flate2::write::GzEncoder;
 
@@ -63,8 +65,8 @@ pub(crate) fn scenarios(package: &Path) -> Vec<Vec<u8>> {
         "scenarios",
         "scenarios/oracles",
         "tests/stored/0.1.0/scenarios",
-        "crates/study/tests/simulation/systems/known",
-        "crates/study/tests/simulation/systems/reported",
+        "crates/answer/tests/simulation/systems/known",
+        "crates/answer/tests/simulation/systems/reported",
     ];
     let entries = directories
         .iter()

@@ -2,9 +2,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use ceiling_experiment::run::{Study, Text};
 use ceiling_scenario::{Input, InputKind, ScenarioCheck, migrate};
-use ceiling_study::run::{Study, Text};
-use ceiling_study::search::what_if::Variant;
+use ceiling_search::search::what_if::Variant;
 
 const QUERIES: &str = "workload.queries";
 

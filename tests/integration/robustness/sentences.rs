@@ -6,8 +6,8 @@
 
 use std::fs;
 
+use ceiling_experiment::run::Study;
 use ceiling_scenario::{CheckKind, ScenarioCheck};
-use ceiling_study::run::Study;
 use ceiling_testing::in_repository;
 
 use super::SCENARIOS;

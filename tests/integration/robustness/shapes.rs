@@ -3,9 +3,9 @@
 use std::collections::BTreeSet;
 
 use ceiling_core::kernel::SimDuration;
+use ceiling_experiment::run::Study;
 use ceiling_scenario::{ScenarioCheck, Sizes};
-use ceiling_study::run::Study;
-use ceiling_study::search::what_if::Variant;
+use ceiling_search::search::what_if::Variant;
 use toml::Value;
 
 use super::changes::Change;

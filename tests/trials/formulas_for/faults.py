@@ -109,7 +109,7 @@ def interruption_s(scenario: Table, fault: Table, step_s: float) -> tuple[float,
 
 def traced_outages() -> Iterator[str]:
     """Apply the fluid queue to the runs whose tasks are known."""
-    directory = ROOT / "crates/study/tests/simulation/systems/failures"
+    directory = ROOT / "crates/answer/tests/simulation/systems/failures"
     for name, (real_mean_s, real_normal_s) in TRACED_S.items():
         scenario = toml(directory / f"{name}.toml")
         works_s = column(rows(directory / f"{name}.csv"), "work_s")

@@ -1,7 +1,7 @@
 //! What the page gives the simulator: a run cache that outlives a canceled request, and a receiver of progress.
 
-use ceiling_study::run::{Key, Observer, Piece, RunCache};
-use ceiling_study::session::Watcher;
+use ceiling_experiment::run::{Key, Observer, Piece, RunCache};
+use ceiling_answer::session::Watcher;
 
 // `web/src/instance.ts` defines these functions.
 #[link(wasm_import_module = "page")]

@@ -3,8 +3,8 @@
 //! A search takes as long as dozens of runs, so only scenarios with a `[ceiling]` table are searched.
 
 use ceiling_scenario::{CeilingQuestion, Scenario};
-use ceiling_study::judge::Support;
-use ceiling_study::search::{Ending, FoundCeiling, SizeVerdict, find_ceiling};
+use ceiling_search::judge::Support;
+use ceiling_search::search::{Ending, FoundCeiling, SizeVerdict, find_ceiling};
 
 use super::confirmation::is_confirmed;
 use super::{Trial, cell_and_support, reseeded};

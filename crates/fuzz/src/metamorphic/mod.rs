@@ -8,10 +8,10 @@ pub(super) mod wrapping;
 
 use ceiling_core::metrics::RunSummary;
 use ceiling_core::random::mixed;
+use ceiling_experiment::run::{CellResult, execute};
 use ceiling_scenario::{Scenario, ScenarioFile};
+use ceiling_search::judge::{Sample, Support, judge};
 use ceiling_sim::{RunRequest, run};
-use ceiling_study::judge::{Sample, Support, judge};
-use ceiling_study::run::{CellResult, execute};
 
 use super::files::load;
 use super::trial::{ON_ONE_THREAD, Trial, plan_at};

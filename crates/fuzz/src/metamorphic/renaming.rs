@@ -4,9 +4,9 @@
 use std::collections::BTreeMap;
 
 use ceiling_core::metrics::{Figures, MetricKey, RunSummary};
+use ceiling_experiment::run::{RunResult, queue_loads};
 use ceiling_scenario::{ActionFile, Scenario, ScenarioFile};
-use ceiling_study::judge::{Sample, Support, judge};
-use ceiling_study::run::{RunResult, queue_loads};
+use ceiling_search::judge::{Sample, Support, judge};
 
 use super::{Trial, file_of, resolved, run_like};
 

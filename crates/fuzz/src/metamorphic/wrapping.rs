@@ -5,10 +5,10 @@
 //! requires that they are classified the same way.
 
 use ceiling_core::metrics::MetricKey;
+use ceiling_experiment::run::CellResult;
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::{Limit, Scenario, ScenarioFile, StepFile, WorkflowFile};
-use ceiling_study::judge::Support;
-use ceiling_study::run::CellResult;
+use ceiling_search::judge::Support;
 use serde_json::json;
 
 use super::confirmation::is_confirmed;

@@ -5,7 +5,7 @@ mod scenario;
 
 use std::io;
 
-use ceiling_study::run::each_on_threads;
+use ceiling_experiment::run::each_on_threads;
 
 pub use self::property::VerdictProperty;
 use super::Fuzzing;

@@ -2,10 +2,11 @@
 
 use std::error::Error;
 
+use ceiling_answer::answer::{Grid, Observed, TopologyAnswer};
+use ceiling_answer::session::search_topology;
+use ceiling_experiment::run::{Execution, Plan, Study, execute, execution};
 use ceiling_scenario::Loaded;
-use ceiling_study::answer::{Grid, Observed, TopologyAnswer};
-use ceiling_study::run::{Execution, Plan, Study, execute, execution};
-use ceiling_study::search::what_if::Searched;
+use ceiling_search::search::what_if::Searched;
 use ceiling_wording::answer::AnswerRecord;
 use serde_json::{Value, json};
 
@@ -93,7 +94,7 @@ struct Answers {
 
 impl Answers {
     fn of(study: Study) -> Result<Answers, Failed> {
-        let found = study.search_topology(study.base(), 0, &Searched::Agents, &alone())?.found;
+        let found = search_topology(&study, study.base(), 0, &Searched::Agents, &alone())?.found;
         let loaded = study.base();
         let observed =
             Observed::of_search((loaded, 0), &Searched::Agents, &loaded.scenario.ceiling.limits, &found);

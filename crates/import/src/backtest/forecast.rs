@@ -2,13 +2,13 @@
 
 use std::path::Path;
 
+use ceiling_answer::session::{RunSettings, Session};
 use ceiling_core::metrics::MetricKey;
+use ceiling_experiment::analysis::{Estimate, SamplingError};
+use ceiling_experiment::run::{CellResult, RunResult, Study, StudyError};
 use ceiling_scenario::FilesIn;
 use ceiling_scenario::document::Sources;
 use ceiling_serving::fit::forecast_factor;
-use ceiling_study::analysis::{Estimate, SamplingError};
-use ceiling_study::run::{CellResult, RunResult, Study, StudyError};
-use ceiling_study::session::RunSettings;
 
 use super::metrics::HoldoutMetrics;
 use super::result::{NEGLIGIBLE_RATIO, WAIT};
@@ -80,7 +80,7 @@ impl BacktestRun<'_> {
         let files = FilesIn::new("").with_table(self.table_name, table.as_bytes());
         let study = Study::with_files(sources, Path::new("scenario.toml"), files).map_err(failed)?;
         let cells =
-            study.session().run(&RunSettings::cells_of(&["recorded".to_owned()])).map_err(failed)?.cells;
+            Session::new(&study).run(&RunSettings::cells_of(&["recorded".to_owned()])).map_err(failed)?.cells;
         let comparisons = comparisons_for(measured, &cells[0][0], system);
         let HoldoutMetrics { agent_count, work_count, length_s, .. } = *measured;
         let likely_cause = likely_cause(&comparisons, system).map(str::to_owned);

@@ -1,7 +1,7 @@
 //! A warning or an assumption of an import.
 
 use ceiling_scenario::EvidenceCheck;
-use ceiling_study::judge::StoredCaveat;
+use ceiling_search::judge::StoredCaveat;
 
 /// A warning or an assumption, which the scenario stores so that every answer can repeat it.
 #[derive(Clone, Debug, Default, PartialEq)]

@@ -1,8 +1,8 @@
 //! The statistics of a sample of observed durations.
 
 use ceiling_core::random::normal_quantile;
+use ceiling_experiment::analysis::Estimate;
 use ceiling_numbers::nearest_rank;
-use ceiling_study::analysis::Estimate;
 
 use super::{ascending, sorted};
 

@@ -6,7 +6,7 @@
 
 use std::collections::BTreeMap;
 
-use ceiling_study::analysis::Estimate;
+use ceiling_experiment::analysis::Estimate;
 
 use super::token_fit::{TokenFit, terms};
 use crate::common::{Occupancy, Sample, mean_of, normal_scores};

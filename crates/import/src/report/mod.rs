@@ -3,7 +3,7 @@
 mod summary;
 
 use ceiling_numbers::RateUnit;
-use ceiling_study::judge::INPUT;
+use ceiling_search::judge::INPUT;
 use ceiling_wording::document::{Document, Table};
 use ceiling_wording::scaling_table;
 use serde_json::{Value, json};

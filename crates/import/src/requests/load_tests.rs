@@ -7,8 +7,8 @@ use std::ops::Range;
 
 use ceiling_core::metrics::ByToken;
 use ceiling_core::random::mixed;
+use ceiling_experiment::analysis::Estimate;
 use ceiling_model::workload::RowKind;
-use ceiling_study::analysis::Estimate;
 
 use super::labels::{Labels, Noun};
 use super::load::Arrivals;

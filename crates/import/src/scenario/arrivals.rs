@@ -1,6 +1,6 @@
 //! Writes the arrival process and the load phases of an imported scenario.
 
-use ceiling_study::analysis::Estimate;
+use ceiling_experiment::analysis::Estimate;
 
 use super::{Writer, exactly};
 use crate::common::{Sample, duration, quoted};

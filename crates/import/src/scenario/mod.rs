@@ -6,7 +6,7 @@ mod origin;
 mod recording;
 mod table;
 
-use ceiling_study::analysis::Estimate;
+use ceiling_experiment::analysis::Estimate;
 use serde::Serialize;
 
 use crate::common::{Sample, duration, listed, quoted};

@@ -1,6 +1,6 @@
 //! Writes what the import has seen and assumed, so that it survives a copy of the scenario.
 
-use ceiling_study::judge::{INPUT, SAMPLING, StoredCaveat};
+use ceiling_search::judge::{INPUT, SAMPLING, StoredCaveat};
 
 use super::Writer;
 use crate::common::{ImportCaveat, quoted};

@@ -3,8 +3,8 @@
 //! The table gives only the total time, so its split is assumed. Up to the ceiling, the hub costs 1 ÷ the best throughput, and
 //! the agents take the rest. Beyond it, the agents' time is fixed.
 
+use ceiling_experiment::analysis::ScalingTable;
 use ceiling_scenario::TableColumn;
-use ceiling_study::analysis::ScalingTable;
 
 use super::Writer;
 use crate::common::ascending;

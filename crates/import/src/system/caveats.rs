@@ -3,7 +3,7 @@
 use ceiling_model::swarm::Counted;
 use ceiling_model::workload::RowKind;
 use ceiling_scenario::EvidenceCheck;
-use ceiling_study::judge::REQUESTS_FAILED;
+use ceiling_search::judge::REQUESTS_FAILED;
 
 use super::deck::Deck;
 use super::structure::Structure;

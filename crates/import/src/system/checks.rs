@@ -1,8 +1,8 @@
 //! The checks of a forecast that the recordings alone decide.
 
+use ceiling_experiment::analysis::Estimate;
 use ceiling_scenario::EvidenceCheck;
-use ceiling_study::analysis::Estimate;
-use ceiling_study::judge::REQUESTS_FAILED;
+use ceiling_search::judge::REQUESTS_FAILED;
 
 use super::reached::failure_ratio;
 use super::{Deck, Structure};

@@ -3,9 +3,9 @@
 use std::num::NonZeroU32;
 
 use ceiling_core::quantities::Number;
+use ceiling_experiment::analysis::ScalingTable;
 use ceiling_numbers::rounded;
 use ceiling_scenario::{EvidenceCheck, MeasuredTableFile, TableColumn};
-use ceiling_study::analysis::ScalingTable;
 
 use super::{AGENTS_MAX, System};
 use crate::common::{ImportCaveat, grouped, highest};

@@ -15,9 +15,9 @@ mod windows;
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use ceiling_experiment::analysis::Estimate;
 use ceiling_numbers::RateUnit;
 use ceiling_scenario::{MeasuredTableFile, ReachedFile, RepetitionFile};
-use ceiling_study::analysis::Estimate;
 
 pub use self::caveats::{LATENCY_COUNT_MIN, REQUEST_COUNT_MIN};
 pub(crate) use self::deck::Deck;
@@ -29,7 +29,7 @@ use crate::read::record::Record;
 use crate::requests::load::{Arrivals, Load, Profile, Schedule};
 use crate::requests::{Label, ModelUse, WorkKind, Workload};
 use crate::summary::timeline_name;
-use ceiling_study::judge::REQUESTS_FAILED;
+use ceiling_search::judge::REQUESTS_FAILED;
 
 /// The value of `agents` that stands for as many agents as open arrivals need.
 pub(crate) const ASSUMED_AGENT_COUNT: u32 = 10_000;

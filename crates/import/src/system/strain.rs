@@ -1,6 +1,6 @@
 //! Measures how close to its limits a recording was.
 
-use ceiling_study::analysis::Estimate;
+use ceiling_experiment::analysis::Estimate;
 
 use super::deck::REQUEST_COUNT_MIN;
 use crate::common::{ImportCaveat, highest, quantile_of};

@@ -3,9 +3,9 @@
 use std::collections::BTreeMap;
 
 use ceiling_core::metrics::ByToken;
+use ceiling_experiment::analysis::Estimate;
 use ceiling_model::workload::RowKind;
 use ceiling_numbers::{dot, nonnegative_least_squares, significant};
-use ceiling_study::analysis::Estimate;
 use ceiling_wording::document::Document;
 use serde_json::{Value, json};
 

@@ -3,7 +3,7 @@
 //! The requests are put into bins in the order of their arrival. Adjacent bins form the windows that maximize the normal
 //! log-likelihood of one property of the requests, minus a penalty for each.
 
-use ceiling_study::analysis::Estimate;
+use ceiling_experiment::analysis::Estimate;
 
 use super::checks::PEAK_S_MIN;
 use super::deck::Deck;

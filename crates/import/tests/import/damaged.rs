@@ -2,8 +2,8 @@
 //!
 //! `READERS_FILE_COUNT` raises the number of mutations of each sample in the full form.
 
+use ceiling_experiment::run::Study;
 use ceiling_import::Import;
-use ceiling_study::run::Study;
 use ceiling_testing::{record, sized, two_forms};
 
 use crate::conformance::{protobuf, workbook, zstd};

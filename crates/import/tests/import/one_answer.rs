@@ -3,12 +3,12 @@
 
 use std::path::Path;
 
+use ceiling_answer::session::{RunSettings, Session};
+use ceiling_experiment::run::Study;
 use ceiling_import::{Import, Imported};
 use ceiling_scenario::FilesIn;
 use ceiling_scenario::document::Sources;
-use ceiling_study::judge::{Sample, Support, judge};
-use ceiling_study::run::Study;
-use ceiling_study::session::RunSettings;
+use ceiling_search::judge::{Sample, Support, judge};
 use ceiling_testing::{sized, two_forms};
 
 use crate::generator::{MIDNIGHT_S, Pool, Rng, Served, span};
@@ -87,7 +87,7 @@ fn answer(texts: &[String], target_hz: f64) -> (Option<f64>, Support) {
         Study::with_files(sources, Path::new("scenario.toml"), tables).expect("the scenario is valid");
     let (model, cell) = (
         &study.base().scenario,
-        &study.session().run(&RunSettings::cells_of(&[])).expect("it runs").cells[0][0],
+        &Session::new(&study).run(&RunSettings::cells_of(&[])).expect("it runs").cells[0][0],
     );
     let sample = Sample {
         scenario: model,
@@ -142,9 +142,9 @@ fn a_search_keeps_the_window_in_which_the_work_is_slow() {
         Study::with_files(sources, Path::new("scenario.toml"), tables).expect("the scenario is valid");
     let (model, runs) = (
         &study.base().scenario,
-        &study.session().run(&RunSettings::cells_of(&[])).expect("it runs").cells[0][0].runs,
+        &Session::new(&study).run(&RunSettings::cells_of(&[])).expect("it runs").cells[0][0].runs,
     );
-    let busiest = ceiling_study::run::fullest_resource(runs).expect("the workers are a limit");
+    let busiest = ceiling_experiment::run::fullest_resource(runs).expect("the workers are a limit");
     assert!((busiest.utilization / (0.5 * 6.0 / 8.0) - 1.0).abs() < 0.15, "{busiest:?}");
     assert_eq!(model.steady().as_searched(&model.ceiling).workload.phases.spans_ns().count(), 3);
 }

@@ -1,8 +1,8 @@
 //! Counts all cores of a design.
 
+use ceiling_experiment::run::Cell;
 use ceiling_model::swarm::{Coordination, Learning};
 use ceiling_scenario::Loaded;
-use ceiling_study::run::Cell;
 use serde::Serialize;
 
 /// The cores of a design, by their use. Whatever runs on the agents' hosts counts with the agents.

@@ -1,6 +1,6 @@
 //! What the runs of one topology have shown about the demand on each of its dimensions.
 
-use ceiling_study::analysis::utilization::CONGESTED_RATIO;
+use ceiling_experiment::analysis::utilization::CONGESTED_RATIO;
 
 use super::dimension::{AGENTS, Dimension, Kind};
 use crate::point::Point;

@@ -1,10 +1,10 @@
 //! The keys that size a design, each with the demand that runs have shown.
 
 use ceiling_core::metrics::{ResourceId, ResourceLoad};
+use ceiling_experiment::analysis::round_up;
 use ceiling_scenario::Loaded;
-use ceiling_study::analysis::round_up;
-use ceiling_study::judge::{Outlook, Unlimited, allowed_utilization};
-use ceiling_study::search::what_if::Size;
+use ceiling_search::judge::{Outlook, Unlimited, allowed_utilization};
+use ceiling_search::search::what_if::Size;
 
 use crate::point::Point;
 

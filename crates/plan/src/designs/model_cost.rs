@@ -3,9 +3,9 @@
 //! Models can cost far more than cores, so their noise would otherwise decide. Replicates with the same number get the same requests.
 
 use ceiling_core::metrics::MetricKey;
-use ceiling_study::analysis::Estimate;
-use ceiling_study::run::{ExperimentError, RunResult, search_each};
-use ceiling_study::search::what_if::{Budget, Effort, Part};
+use ceiling_experiment::analysis::Estimate;
+use ceiling_experiment::run::{ExperimentError, RunResult, search_each};
+use ceiling_search::search::what_if::{Budget, Effort, Part};
 
 use super::choice::{Basis, CLEAR_FACTOR, Choice};
 use super::row::Design;

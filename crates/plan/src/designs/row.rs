@@ -1,12 +1,12 @@
 //! One design: what it needs at the target, and how it performs then.
 
+use ceiling_answer::answer::Interval;
+use ceiling_answer::basis::{RecoveryBudget, RecoveryRequest, recovery};
 use ceiling_core::metrics::MetricKey;
-use ceiling_study::analysis::round_up;
-use ceiling_study::answer::Interval;
-use ceiling_study::basis::{RecoveryBudget, RecoveryRequest};
-use ceiling_study::judge::Support;
-use ceiling_study::run::ExperimentError;
-use ceiling_study::search::what_if::Budget;
+use ceiling_experiment::analysis::round_up;
+use ceiling_experiment::run::ExperimentError;
+use ceiling_search::judge::Support;
+use ceiling_search::search::what_if::Budget;
 use ceiling_wording::reasons::reason;
 use serde::Serialize;
 
@@ -168,7 +168,7 @@ impl Design {
         let request =
             RecoveryRequest { loaded: study.base(), cell: point.cell, setting, runs: &point.runs, budget };
         let support =
-            study.recovery(&request, runner.execution())?.map_or(Support::Unknown, |one| one.support());
+            recovery(&study, &request, runner.execution())?.map_or(Support::Unknown, |one| one.support());
         self.recovers = support.into();
         if is_required && support != Support::Supported {
             self.verdict = PlanVerdict::Unknown;

@@ -2,12 +2,12 @@
 
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::metrics::MetricKey;
+use ceiling_experiment::run::{ExperimentError, pooled_estimate};
 use ceiling_model::swarm::FaultSchedule;
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::{Horizon, Scenario};
-use ceiling_study::judge::{Doubt, Judgement, LongQuotas, Violation};
-use ceiling_study::run::{ExperimentError, pooled_estimate};
-use ceiling_study::search::what_if::{Budget, Effort, Part, Size, Trial, VariantRuns, cheapest_sizes};
+use ceiling_search::judge::{Doubt, Judgement, LongQuotas, Violation};
+use ceiling_search::search::what_if::{Budget, Effort, Part, Size, Trial, VariantRuns, cheapest_sizes};
 
 use super::dimension::Kind;
 use super::sizer::{Care, Outcome, Sizer};

@@ -1,7 +1,7 @@
 //! Words the designs as a table and sentences, which the terminal, Markdown and the page share.
 
 use ceiling_numbers::{counted, rough_percent};
-use ceiling_study::judge::{Caveat, FaultAssumption, RangedInput};
+use ceiling_search::judge::{Caveat, FaultAssumption, RangedInput};
 use ceiling_wording::notation::Notation;
 use ceiling_wording::notes::words;
 use ceiling_wording::phrases::integer;

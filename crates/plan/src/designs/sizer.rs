@@ -6,9 +6,9 @@
 //!
 //! Only a run with ample sizes measures each demand, because a size that is too small limits the demand on the others.
 
-use ceiling_study::judge::Judgement;
-use ceiling_study::run::ExperimentError;
-use ceiling_study::search::what_if::{Budget, Effort, Part, Size, Variant, VariantRuns};
+use ceiling_experiment::run::ExperimentError;
+use ceiling_search::judge::Judgement;
+use ceiling_search::search::what_if::{Budget, Effort, Part, Size, Variant, VariantRuns};
 
 use super::cores::Cores;
 use super::cpu_need::CpuNeed;
@@ -101,7 +101,7 @@ impl<'a> Sizer<'a> {
         let runner = survey.runner;
         Sizer {
             survey,
-            original: runner.study.variant(runner.study.base(), topology, runner.execution()),
+            original: Variant::new(runner.study, runner.study.base(), topology, runner.execution()),
             demands: Demands { load: survey.target, dimensions: Vec::new() },
             pace: Pace { capacity_hz: f64::INFINITY, ..survey.pace },
         }

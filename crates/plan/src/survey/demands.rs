@@ -1,7 +1,7 @@
 //! Measures the demand on each resource at the highest load at which the system works normally.
 
 use ceiling_core::metrics::{ResourceKind, ResourceLoad};
-use ceiling_study::judge::{Grounds, allowed_utilization};
+use ceiling_search::judge::{Grounds, allowed_utilization};
 
 use super::{FAILURE_RATIO_MAX, REFERENCE_RATIO_MAX, Survey};
 use crate::headroom::Demand;

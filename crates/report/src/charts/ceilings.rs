@@ -1,13 +1,13 @@
 //! Charts of a search: the ceilings as bars with intervals, and throughput with the fitted scalability law.
 
+use ceiling_answer::answer::busy_cores;
+use ceiling_answer::session::CeilingRow;
 use ceiling_charts::{
     Axis, BarRow, Chart, ChartError, Color, IntervalBar, IntervalBars, Key, LineChart, Panel, Point, Sample,
     Series, Stroke, Unit,
 };
-use ceiling_study::answer::busy_cores;
-use ceiling_study::search::Ending;
-use ceiling_study::search::what_if::Searched;
-use ceiling_study::session::CeilingRow;
+use ceiling_search::search::Ending;
+use ceiling_search::search::what_if::Searched;
 use ceiling_wording::loads::projection;
 use ceiling_wording::notation::exact;
 use ceiling_wording::phrases::limit_label;

@@ -1,6 +1,6 @@
 //! The note in a chart's footer on the number of replicates.
 
-use ceiling_study::run::CellResult;
+use ceiling_experiment::run::CellResult;
 
 /// States the number of replicates per `point`. It is a range if some cells have added replicates.
 pub(super) fn replicates<'a>(cells: impl IntoIterator<Item = &'a CellResult>, point: &str) -> String {

@@ -2,11 +2,11 @@
 //!
 //! Each panel is a grid of tiles. Its columns are the agent counts, and its rows the swept values, with the first at the bottom.
 
+use ceiling_answer::answer::{MARGIN_RATIO, Ranking};
 use ceiling_charts::{Heading, Tile, TileChart};
 use ceiling_core::metrics::MetricKey;
 use ceiling_numbers::{RateUnit, exact_percent};
 use ceiling_scenario::{Axis, SweptValue};
-use ceiling_study::answer::{MARGIN_RATIO, Ranking};
 use ceiling_wording::metrics::{phrase, value};
 use ceiling_wording::phrases::integer;
 

@@ -6,15 +6,15 @@
 
 use std::sync::Arc;
 
+use ceiling_answer::answer::HeadlineMetric;
 use ceiling_charts::{
     Axis, Body, Chart, ChartError, Color, Guide, Heading, Key, LineChart, Panel, Point, Reading, Sample,
     Series, Size, TileChart,
 };
 use ceiling_core::metrics::{MetricKey, RunStatus};
+use ceiling_experiment::analysis::Estimate;
 use ceiling_numbers::RateUnit;
 use ceiling_scenario::{Axis as SweptAxis, CheckKind, Loaded};
-use ceiling_study::analysis::Estimate;
-use ceiling_study::answer::HeadlineMetric;
 use ceiling_wording::phrases::agents;
 
 use super::headline_chart;

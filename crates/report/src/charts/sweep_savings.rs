@@ -1,7 +1,7 @@
 //! The chart of a sweep over the settings of a cache: its saving against its wrong answers.
 
+use ceiling_answer::answer::Saving;
 use ceiling_charts::{Axis, Chart, Color, Guide, Heading, LineChart, Panel, Point, Series, Size, Unit};
-use ceiling_study::answer::Saving;
 use ceiling_wording::notation::Notation;
 use ceiling_wording::notes::reuse::{basis, period};
 

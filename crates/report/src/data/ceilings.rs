@@ -1,11 +1,11 @@
 //! The datasets of a search, for CSV and JSON: ceilings, crossovers, per-replicate crossings and evaluations.
 
+use ceiling_answer::session::CeilingRow;
 use ceiling_core::metrics::{MetricKey, RunStatus};
-use ceiling_study::analysis::{Fitted, ScalabilityLaw};
-use ceiling_study::run::pooled_estimate;
-use ceiling_study::search::Evaluation;
-use ceiling_study::search::what_if::Searched;
-use ceiling_study::session::CeilingRow;
+use ceiling_experiment::analysis::{Fitted, ScalabilityLaw};
+use ceiling_experiment::run::pooled_estimate;
+use ceiling_search::search::Evaluation;
+use ceiling_search::search::what_if::Searched;
 use ceiling_wording::phrases::violations;
 use ceiling_wording::terms::Terms;
 use serde_json::json;

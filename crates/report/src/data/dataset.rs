@@ -8,7 +8,7 @@ use std::fmt::Write;
 use std::sync::Arc;
 
 use ceiling_core::metrics::MetricKey;
-use ceiling_study::analysis::Estimate;
+use ceiling_experiment::analysis::Estimate;
 use csv::{ByteRecord, Terminator, WriterBuilder};
 use serde_json::{Map, Value, json};
 

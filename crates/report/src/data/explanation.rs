@@ -1,7 +1,7 @@
 //! The latency breakdown of `ceiling explain`, as CSV and JSON.
 
-use ceiling_study::answer::Answers;
-use ceiling_study::run::CellResult;
+use ceiling_answer::answer::Answers;
+use ceiling_experiment::run::CellResult;
 use ceiling_wording::document::Document;
 use ceiling_wording::sentences;
 use ceiling_wording::terms::Terms;

@@ -1,6 +1,6 @@
 //! Reports results separately for each kind of work and each period.
 
-use ceiling_study::run::CellResult;
+use ceiling_experiment::run::CellResult;
 
 use super::dataset::Dataset;
 use super::records::summary;

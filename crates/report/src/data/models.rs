@@ -1,8 +1,8 @@
 //! The calls, tokens and cost of each model in a cell, and `models.csv`.
 
 use ceiling_core::metrics::{ByToken, Figures, MetricKey, ModelUse, RunStatus};
-use ceiling_study::analysis::Estimate;
-use ceiling_study::run::CellResult;
+use ceiling_experiment::analysis::Estimate;
+use ceiling_experiment::run::CellResult;
 use serde_json::Value;
 
 use super::dataset::{Dataset, Rows};

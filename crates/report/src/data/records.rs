@@ -4,8 +4,8 @@
 //! a cell. A maximum latency is the mean of the runs' maxima, or the 99th percentile if that is higher.
 
 use ceiling_core::metrics::{MetricKey, Propagation, RunCounts, RunStatus, TimelineBin};
-use ceiling_study::analysis::Estimate;
-use ceiling_study::run::{CellResult, RunResult};
+use ceiling_experiment::analysis::Estimate;
+use ceiling_experiment::run::{CellResult, RunResult};
 use serde_json::{Value, json};
 
 use super::dataset::{Dataset, Rows};

@@ -1,9 +1,9 @@
 //! Reports how each parameter affects the ceiling, as CSV and JSON.
 
+use ceiling_answer::basis::{Sensitivity, Tried};
+use ceiling_experiment::analysis::{Estimate, could_be_zero, elasticity};
 use ceiling_scenario::Variation;
-use ceiling_study::analysis::{Estimate, could_be_zero, elasticity};
-use ceiling_study::basis::{Sensitivity, Tried};
-use ceiling_study::search::{Ending, FoundBeside, FoundCeiling};
+use ceiling_search::search::{Ending, FoundBeside, FoundCeiling};
 use serde_json::{Value, json};
 
 use super::dataset::{Dataset, Rows};

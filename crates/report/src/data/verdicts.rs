@@ -2,10 +2,10 @@
 //!
 //! A check that covers several agent counts or sweep combinations gets the worst of their verdicts.
 
+use ceiling_answer::answer::Ruling;
 use ceiling_core::metrics::MetricKey;
+use ceiling_experiment::analysis::{Estimate, Judgement, Side, Verdict};
 use ceiling_scenario::{CheckKind, ScenarioCheck, Subject};
-use ceiling_study::analysis::{Estimate, Judgement, Side, Verdict};
-use ceiling_study::answer::Ruling;
 use ceiling_wording::reasons;
 use serde::Deserialize;
 use serde_json::{Value, json};

@@ -15,7 +15,7 @@ use std::fs::{self, File};
 use std::io;
 use std::path::{Path, PathBuf};
 
-use ceiling_study::run::Study;
+use ceiling_experiment::run::Study;
 
 use super::draft::{Draft, Link};
 use super::file::{OutputFile, entry_exists, is_same_file, is_stream, name_of, or_current};

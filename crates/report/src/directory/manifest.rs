@@ -2,9 +2,9 @@
 //!
 //! If another command writes to the directory of a run, that run's manifest becomes `runs_manifest.json`.
 
+use ceiling_experiment::analysis::Precision;
+use ceiling_experiment::run::TraceRecord;
 use ceiling_scenario::Scenario;
-use ceiling_study::analysis::Precision;
-use ceiling_study::run::TraceRecord;
 use serde_json::{Map, Value, json};
 
 use super::file::OutputFile;

@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::{fs, io};
 
+use ceiling_compare::{CellKey, RecordedCell, RecordedRun, RecordedStudy};
 use ceiling_core::metrics::{MetricKey, RunStatus};
-use ceiling_study::analysis::{CellKey, RecordedCell, RecordedRun, RecordedStudy};
 use ceiling_tables::{reason, text_of};
 use csv::{Reader, StringRecord};
 use serde::Deserialize;

@@ -2,8 +2,8 @@
 
 mod read;
 
-use ceiling_study::compare::{SavedCeiling, SavedWork, Variable};
-use ceiling_study::judge::Support;
+use ceiling_compare::{SavedCeiling, SavedWork, Variable};
+use ceiling_search::judge::Support;
 use ceiling_wording::recovery;
 
 use crate::studies::SweepStudy;

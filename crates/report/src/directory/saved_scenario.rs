@@ -4,9 +4,9 @@ use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};
 
+use ceiling_compare::Obstacle;
+use ceiling_experiment::run::Study;
 use ceiling_scenario::document::Sources;
-use ceiling_study::compare::Obstacle;
-use ceiling_study::run::Study;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 

@@ -1,12 +1,12 @@
 //! Builds the files that each command writes to a result directory.
 
+use ceiling_answer::basis::Sensitivity;
 #[cfg(feature = "charts")]
 use ceiling_charts::ChartError;
+use ceiling_compare::SavedWork;
+use ceiling_experiment::analysis::Precision;
+use ceiling_experiment::run::{Study, StudyError};
 use ceiling_scenario::Loaded;
-use ceiling_study::analysis::Precision;
-use ceiling_study::basis::Sensitivity;
-use ceiling_study::compare::SavedWork;
-use ceiling_study::run::{Study, StudyError};
 use ceiling_wording::recovery;
 
 #[cfg(feature = "charts")]

@@ -1,9 +1,9 @@
 //! Identifies this build and its numerical behavior on this machine. Cached runs are reused only if both match.
 
+use ceiling_experiment::cache::Program;
+use ceiling_experiment::run::{Execution, Plan, SOURCES_BLAKE3, execute, execution};
 use ceiling_scenario::document::Sources;
 use ceiling_scenario::{LoadedSweep, NoFiles};
-use ceiling_study::cache::Program;
-use ceiling_study::run::{Execution, Plan, SOURCES_BLAKE3, execute, execution};
 
 use super::STARTER;
 use crate::studies::SweepStudy;

@@ -1,8 +1,8 @@
 //! The results of a study, as typed tables.
 
+use ceiling_answer::session::{RunSettings, Runs, Session};
+use ceiling_experiment::run::{CellResult, Study, StudyError};
 use ceiling_scenario::LoadedSweep;
-use ceiling_study::run::{CellResult, Study, StudyError};
-use ceiling_study::session::{RunSettings, Runs, Session};
 
 use crate::data::dataset::Dataset;
 use crate::data::models::{MODELS, models};
@@ -24,7 +24,7 @@ impl<'a> Results<'a> {
     /// # Errors
     /// Fails if there is no such topology, or a run fails.
     pub fn run(study: &'a Study, names: &[String]) -> Result<Self, StudyError> {
-        Ok(Results { loaded: &study.loaded, runs: study.session().run(&RunSettings::cells_of(names))? })
+        Ok(Results { loaded: &study.loaded, runs: Session::new(study).run(&RunSettings::cells_of(names))? })
     }
 
     /// Runs what `ceiling run` does.

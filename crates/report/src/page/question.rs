@@ -7,12 +7,12 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
+use ceiling_answer::basis::Depth;
+use ceiling_answer::session::{FindRequest, Session, Watcher};
 use ceiling_core::kernel::SimDuration;
+use ceiling_experiment::run::{RunCache, Study, StudyError, Unobserved};
 use ceiling_scenario::FilesIn;
 use ceiling_scenario::document::Sources;
-use ceiling_study::basis::Depth;
-use ceiling_study::run::{RunCache, Study, StudyError, Unobserved};
-use ceiling_study::session::{FindRequest, Session, Watcher};
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
@@ -100,7 +100,7 @@ impl<'a> Host<'a> {
 
     /// A session of `study` with these means.
     pub fn session(self, study: &'a Study) -> Session<'a> {
-        study.session().with_cache(self.cache).with_watcher(self.watcher)
+        Session::new(study).with_cache(self.cache).with_watcher(self.watcher)
     }
 }
 
@@ -184,7 +184,7 @@ fn contents(study: &Study) -> Value {
 mod tests {
     use std::sync::atomic::{AtomicUsize, Ordering};
 
-    use ceiling_study::run::{MemoryCache, Observer, Piece};
+    use ceiling_experiment::run::{MemoryCache, Observer, Piece};
 
     use super::*;
 

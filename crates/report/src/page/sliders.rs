@@ -3,9 +3,9 @@
 use std::collections::BTreeSet;
 
 use ceiling_core::metrics::MetricKey;
+use ceiling_experiment::run::{Cell, QueueLoad, Study, Text, execution, pooled_estimate, queue_loads};
 use ceiling_scenario::{Loaded, Parameter, Scenario, migrate};
-use ceiling_study::run::{Cell, QueueLoad, Study, Text, execution, pooled_estimate, queue_loads};
-use ceiling_study::search::what_if::{Budget, Effort, Part, Variant};
+use ceiling_search::search::what_if::{Budget, Effort, Part, Variant};
 use serde_json::{Value, json};
 
 /// The most sliders for the sizes of limits, and the most for other parameters.
@@ -36,7 +36,7 @@ pub(super) fn slider_parameters(study: &Study) -> Vec<Value> {
     let written = toml::Value::Table(loaded.as_toml().parse().unwrap_or_default());
     let sizes = loaded.scenario.agents.of_cells();
     let agent_count = sizes.iter().copied().filter(|size| *size <= AGENT_COUNT_MAX).max().unwrap_or(sizes[0]);
-    let original = study.variant(loaded, 0, &execution()).in_text(Text::Resolved);
+    let original = Variant::new(study, loaded, 0, &execution()).in_text(Text::Resolved);
 
     let limits = limits(loaded, &original, agent_count);
     let spent_count = original.spent_event_count();

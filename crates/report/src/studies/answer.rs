@@ -1,6 +1,6 @@
 //! What a study has decided, and the terms in which it is worded.
 
-use ceiling_study::answer::{Observed, Sweep, TopologyAnswer};
+use ceiling_answer::answer::{Observed, Sweep, TopologyAnswer};
 use ceiling_wording::answer::AnswerRecord;
 use ceiling_wording::notes::words;
 use ceiling_wording::terms::Terms;

@@ -2,12 +2,12 @@
 
 use std::borrow::Cow;
 
+use ceiling_answer::answer::{Amount, Answers, Axis, Observed, TopologyAnswer};
+use ceiling_answer::session::{CeilingRow, CrossoverRow, FoundCeilings};
+use ceiling_experiment::analysis::{ScalabilityLaw, closed_form_ceiling, saturation};
 use ceiling_scenario::{Loaded, Scenario};
-use ceiling_study::analysis::{ScalabilityLaw, closed_form_ceiling, saturation};
-use ceiling_study::answer::{Amount, Answers, Axis, Observed, TopologyAnswer};
-use ceiling_study::search::FoundCeiling;
-use ceiling_study::search::what_if::Searched;
-use ceiling_study::session::{CeilingRow, CrossoverRow, FoundCeilings};
+use ceiling_search::search::FoundCeiling;
+use ceiling_search::search::what_if::Searched;
 use ceiling_wording::answer::AnswerRecord;
 use ceiling_wording::ceiling_value::CeilingValue;
 use ceiling_wording::form::{Form, LineRecord};
@@ -80,7 +80,7 @@ impl<'a> CeilingStudy<'a> {
     #[cfg(feature = "files")]
     pub fn failure(&self, row: &CeilingRow) -> Option<String> {
         row.found.violation()?;
-        let line = ceiling_study::answer::VerdictLine::of(&self.observed(row));
+        let line = ceiling_answer::answer::VerdictLine::of(&self.observed(row));
         Some(ceiling_wording::verdict::Line::of(&line, &self.terms()).text())
     }
 

@@ -1,10 +1,10 @@
 //! The components of task latency: their display order, their labels, and their values in a cell.
 
 use ceiling_core::metrics::{MetricKey, RunStatus};
+use ceiling_experiment::analysis::Estimate;
+use ceiling_experiment::run::{CellResult, fullest_resource};
 use ceiling_model::swarm::Part;
 use ceiling_numbers::percent;
-use ceiling_study::analysis::Estimate;
-use ceiling_study::run::{CellResult, fullest_resource};
 use ceiling_wording::metrics::{PARTS, component_label};
 use ceiling_wording::phrases::resource;
 

@@ -5,9 +5,9 @@
 
 use ceiling_core::metrics::MetricKey;
 use ceiling_core::quantities::Kind;
+use ceiling_experiment::run::CellResult;
 use ceiling_numbers::RateUnit;
 use ceiling_scenario::{Axis, Loaded};
-use ceiling_study::run::CellResult;
 use ceiling_wording::metrics::{is_event_rate, unit_written_in};
 
 use super::{CeilingStudy, RunStudy, SweepStudy};

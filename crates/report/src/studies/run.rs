@@ -1,14 +1,14 @@
 //! A scenario with the results of its cells, which is the input of all reports.
 
+use ceiling_answer::answer::{FollowUp, Grid};
 use ceiling_core::metrics::{MetricKey, ResourceId};
+use ceiling_experiment::analysis::{Estimate, SamplingError, late_binding, without_sharing};
+use ceiling_experiment::run::{CellResult, fullest_resource};
 use ceiling_model::coordination::CoordinationChoice;
 use ceiling_model::learning::LearningChoice;
 use ceiling_model::swarm::Kind;
 use ceiling_scenario::{Loaded, Scenario};
-use ceiling_study::analysis::{Estimate, SamplingError, late_binding, without_sharing};
-use ceiling_study::answer::{FollowUp, Grid};
-use ceiling_study::run::{CellResult, fullest_resource};
-use ceiling_study::search::SupportedSizes;
+use ceiling_search::search::SupportedSizes;
 
 /// A scenario with the results of its cells.
 #[derive(Clone, Copy, Debug)]

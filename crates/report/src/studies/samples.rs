@@ -4,9 +4,9 @@ use ceiling_core::metrics::{
     Figures, KindTraffic, MetricKey, OutcomeSpread, PathCount, Propagation, ResourceId, ResourceKind,
     ResourceLoad, RunCounts, RunStatus, RunSummary, TimelineBin,
 };
+use ceiling_experiment::run::{Cell, CellResult, RunResult};
 use ceiling_scenario::document::Sources;
 use ceiling_scenario::{Loaded, NoFiles};
-use ceiling_study::run::{Cell, CellResult, RunResult};
 
 use super::RunStudy;
 

@@ -1,9 +1,9 @@
 //! How the runs of a cell have ended, for tables and charts.
 
 use ceiling_core::metrics::{Deadlock, MetricKey, RunStatus};
-use ceiling_study::analysis::utilization::SATURATED_RATIO;
-use ceiling_study::run::{CellResult, pooled_estimate};
-use ceiling_study::search::SizeJudgement;
+use ceiling_experiment::analysis::utilization::SATURATED_RATIO;
+use ceiling_experiment::run::{CellResult, pooled_estimate};
+use ceiling_search::search::SizeJudgement;
 
 /// The deadlock of the first run of the cell that has one.
 pub(crate) fn deadlock(cell: &CellResult) -> Option<&Deadlock> {

@@ -3,10 +3,10 @@
 //! Each study is formatted by the functions for a single study, preceded by its axis values. Without a sweep there is
 //! one study and no axis values.
 
+use ceiling_answer::answer::{FollowUp, FollowUps};
+use ceiling_answer::session::Runs;
+use ceiling_experiment::run::CellResult;
 use ceiling_scenario::{LoadedSweep, SweptValue};
-use ceiling_study::answer::{FollowUp, FollowUps};
-use ceiling_study::run::CellResult;
-use ceiling_study::session::Runs;
 
 use super::RunStudy;
 

@@ -1,6 +1,6 @@
 //! The answer of `ceiling run`: what the study has decided, in its terms.
 
-use ceiling_study::answer::Note;
+use ceiling_answer::answer::Note;
 use ceiling_wording::document::Document;
 use ceiling_wording::form::Form;
 use ceiling_wording::sentences;

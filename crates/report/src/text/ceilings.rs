@@ -1,11 +1,11 @@
 //! The terminal output of `ceiling find`: the answers, the table of ceilings, and the details for `--verbose`.
 
+use ceiling_answer::session::{CeilingRow, CrossoverRow};
+use ceiling_experiment::analysis::{Fitted, ScalabilityLaw};
 use ceiling_numbers::with_separators;
-use ceiling_study::analysis::{Fitted, ScalabilityLaw};
-use ceiling_study::judge::is_of_cost;
-use ceiling_study::search::what_if::Searched;
-use ceiling_study::search::{Ending, FoundCeiling, SPARSE_REPLICATES_MAX};
-use ceiling_study::session::{CeilingRow, CrossoverRow};
+use ceiling_search::judge::is_of_cost;
+use ceiling_search::search::what_if::Searched;
+use ceiling_search::search::{Ending, FoundCeiling, SPARSE_REPLICATES_MAX};
 use ceiling_wording::document::{Document, Table, WIDTH};
 use ceiling_wording::notation::{ceiling_estimate, exact};
 use ceiling_wording::phrases::limit_label;

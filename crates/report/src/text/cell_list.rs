@@ -1,7 +1,7 @@
 //! Lists the cells that a scenario would run, in plan order.
 
+use ceiling_experiment::run::{SweepCell, SweepPlan};
 use ceiling_scenario::{Axis, LoadedSweep, SweptValue};
-use ceiling_study::run::{SweepCell, SweepPlan};
 use ceiling_wording::document::{Document, Table};
 use serde_json::{Map, Value, json};
 

@@ -2,9 +2,9 @@
 
 use std::collections::BTreeMap;
 
+use ceiling_experiment::analysis::Verdict;
 use ceiling_numbers::RateUnit;
 use ceiling_scenario::{CheckKind, Measure, ScenarioCheck, Subject};
-use ceiling_study::analysis::Verdict;
 use ceiling_wording::document::markdown::escaped;
 
 use super::table::VerdictFields;

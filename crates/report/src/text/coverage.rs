@@ -1,7 +1,7 @@
 //! Reports how often, over many seeds, the confidence interval of a ceiling contains the theoretical value.
 
-use ceiling_study::analysis::Estimate;
-use ceiling_study::search::{Ending, FoundCeiling};
+use ceiling_experiment::analysis::Estimate;
+use ceiling_search::search::{Ending, FoundCeiling};
 use ceiling_wording::document::{Document, Table};
 use ceiling_wording::notation::Notation;
 

@@ -1,7 +1,7 @@
 //! Reports the verdicts on the requirements and expectations of `ceiling run` as JUnit XML and as Markdown.
 
+use ceiling_experiment::analysis::Verdict;
 use ceiling_scenario::CheckKind;
-use ceiling_study::analysis::Verdict;
 use ceiling_wording::document::markdown::escaped;
 
 use super::answer::run_answers;

@@ -1,6 +1,6 @@
 //! The latency breakdown of `ceiling explain`, as a table.
 
-use ceiling_study::run::CellResult;
+use ceiling_experiment::run::CellResult;
 use ceiling_wording::document::Document;
 use ceiling_wording::notation::Notation;
 

@@ -1,9 +1,9 @@
 //! The ceiling of one topology in a few words, for charts and tiles.
 
+use ceiling_answer::answer::{Amount, Axis, Bounds};
 use ceiling_scenario::Limit;
-use ceiling_study::answer::{Amount, Axis, Bounds};
-use ceiling_study::judge::{Support, Violation};
-use ceiling_study::search::{Criterion, FoundCeiling, SizeJudgement};
+use ceiling_search::judge::{Support, Violation};
+use ceiling_search::search::{Criterion, FoundCeiling, SizeJudgement};
 use ceiling_wording::ceiling_value::{CeilingValue, estimated};
 use ceiling_wording::phrases::{integer, limit_label, queue};
 

@@ -2,9 +2,9 @@
 
 pub(super) mod table;
 
+use ceiling_experiment::analysis::Verdict;
 use ceiling_numbers::counted;
 use ceiling_scenario::CheckKind;
-use ceiling_study::analysis::Verdict;
 use ceiling_wording::document::Document;
 use ceiling_wording::form::Form;
 

@@ -1,7 +1,7 @@
 //! Reports how each parameter affects the ceiling, as a table.
 
-use ceiling_study::basis::Sensitivity;
-use ceiling_study::search::{Ending, FoundCeiling};
+use ceiling_answer::basis::Sensitivity;
+use ceiling_search::search::{Ending, FoundCeiling};
 use ceiling_wording::ceiling_value::in_agents;
 use ceiling_wording::document::Document;
 use ceiling_wording::notation::ceiling_estimate;

@@ -2,9 +2,9 @@
 
 mod at_load;
 
+use ceiling_answer::answer::{self, Answer, Load};
 use ceiling_core::metrics::ResourceLoad;
-use ceiling_study::answer::{self, Answer, Load};
-use ceiling_study::search::{SizeJudgement, SupportedSizes, follows_demands};
+use ceiling_search::search::{SizeJudgement, SupportedSizes, follows_demands};
 use ceiling_wording::ceiling_value::{CeilingValue, estimated, range_of_estimate};
 use ceiling_wording::form::LineRecord;
 use ceiling_wording::loads;

@@ -1,8 +1,8 @@
 //! Words the ranking of topologies, and what makes their comparison unfair.
 
+use ceiling_answer::answer::{Difference, Lead, MARGIN_RATIO, Slower, UnequalWork};
 use ceiling_core::metrics::MetricKey;
 use ceiling_core::quantities::listed;
-use ceiling_study::answer::{Difference, Lead, MARGIN_RATIO, Slower, UnequalWork};
 
 use crate::basis::Ranged;
 use crate::metrics::phrase;

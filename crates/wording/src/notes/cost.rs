@@ -1,7 +1,7 @@
 //! Words the cost of an answer, and what it omits.
 
-use ceiling_study::analysis::Estimate;
-use ceiling_study::answer::{Axis, Cost, Load, MissingCost};
+use ceiling_answer::answer::{Axis, Cost, Load, MissingCost};
+use ceiling_experiment::analysis::Estimate;
 
 use super::one_job;
 use crate::gaps::{OpenQuestion, question};

@@ -1,10 +1,10 @@
 //! Words the notes on one job: its speed-up and cost, and where the agents' time goes.
 
+use ceiling_answer::answer::Speedup;
 use ceiling_core::metrics::{MetricKey, ResourceLoad};
+use ceiling_experiment::analysis::Estimate;
+use ceiling_experiment::run::CostBasis;
 use ceiling_numbers::rough_percent;
-use ceiling_study::analysis::Estimate;
-use ceiling_study::answer::Speedup;
-use ceiling_study::run::CostBasis;
 
 use crate::metrics::TIME_USES;
 use crate::notation::{Notation, ceiling_estimate, money};

@@ -1,10 +1,10 @@
 //! Words work that deadlocks, is shed or waits, and its remedies.
 
+use ceiling_answer::answer::DeadlockRemedy;
 use ceiling_core::metrics::Deadlock;
 use ceiling_numbers::rounded;
-use ceiling_study::answer::DeadlockRemedy;
-use ceiling_study::judge::{Shed, ShedCause};
-use ceiling_study::search::Slots;
+use ceiling_search::judge::{Shed, ShedCause};
+use ceiling_search::search::Slots;
 
 use crate::notation::Notation;
 use crate::phrases::{cause_of_deadlock, integer};

@@ -1,9 +1,9 @@
 //! Words what reuse saves, and what those results rest on.
 
+use ceiling_answer::answer::{Load, Rival, SAME_RATIO, Saved};
 use ceiling_core::kernel::SimDuration;
+use ceiling_experiment::analysis::Estimate;
 use ceiling_numbers::{rough_percent, rounded, significant};
-use ceiling_study::analysis::Estimate;
-use ceiling_study::answer::{Load, Rival, SAME_RATIO, Saved};
 
 use crate::loads;
 use crate::notation::{Notation, money};

@@ -4,11 +4,11 @@
 
 use std::collections::BTreeMap;
 
+use ceiling_answer::answer::{Cost, Gap, Lead, LoadTest, Narrowing, Note, Place, Why};
 use ceiling_core::metrics::MetricKey;
 use ceiling_numbers::rounded;
 use ceiling_scenario::Ignored;
-use ceiling_study::answer::{Cost, Gap, Lead, LoadTest, Narrowing, Note, Place, Why};
-use ceiling_study::judge::{Caveat, FaultImpact, LeaseFinding, Shed, ShedCause, Tally};
+use ceiling_search::judge::{Caveat, FaultImpact, LeaseFinding, Shed, ShedCause, Tally};
 use serde::Serialize;
 
 use crate::flags::flags;

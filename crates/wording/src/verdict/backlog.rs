@@ -1,7 +1,7 @@
 //! Words when a backlog is finished.
 
-use ceiling_study::answer::{BacklogOutcome, Deadline, Progress};
-use ceiling_study::judge::Support;
+use ceiling_answer::answer::{BacklogOutcome, Deadline, Progress};
+use ceiling_search::judge::Support;
 
 use super::{Line, on_load};
 use crate::loads::{self, load_is};

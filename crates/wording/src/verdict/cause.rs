@@ -1,7 +1,7 @@
 //! Words what sets a ceiling.
 
+use ceiling_answer::answer::{Cause, Reached};
 use ceiling_numbers::percent;
-use ceiling_study::answer::{Cause, Reached};
 
 use crate::loads;
 use crate::notation::Notation;

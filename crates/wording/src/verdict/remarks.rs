@@ -1,8 +1,8 @@
 //! Words the sentences that follow a verdict on its line.
 
+use ceiling_answer::answer::{OwnLoad, Remark, SearchScope};
 use ceiling_numbers::percent;
-use ceiling_study::answer::{OwnLoad, Remark, SearchScope};
-use ceiling_study::judge::{Doubt, Support};
+use ceiling_search::judge::{Doubt, Support};
 
 use super::{cause, words};
 use crate::ceiling_value::{CeilingValue, estimated, estimated_rate_hz};

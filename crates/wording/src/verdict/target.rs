@@ -1,7 +1,7 @@
 //! Words the verdict of a plan on its target.
 
-use ceiling_study::answer::{Interval, Load, TargetReason};
-use ceiling_study::judge::Support;
+use ceiling_answer::answer::{Interval, Load, TargetReason};
+use ceiling_search::judge::Support;
 
 use super::no_limit_seen;
 use crate::gaps::OpenQuestion;

@@ -1,8 +1,8 @@
 //! Words the cause of a gap between a sum and the runs, as a clause.
 
+use ceiling_answer::answer::GapCause;
 use ceiling_core::metrics::{Burst, MetricKey, Overhead, ResourceId};
 use ceiling_numbers::{counted, exact_percent, rough_percent};
-use ceiling_study::answer::GapCause;
 
 use super::quantities::{one_of, rough, time_with, use_of};
 use crate::terms::Terms;

@@ -1,7 +1,7 @@
 //! Words the arithmetic of an answer.
 
+use ceiling_answer::answer::{Calls, Clients, Demand, Sum};
 use ceiling_core::metrics::{Server, SizeUnit};
-use ceiling_study::answer::{Calls, Clients, Demand, Sum};
 
 use super::quantities::{counted, noun, number, one_of, per, percent, rate, size, time};
 use crate::outlook::throughput;

@@ -13,13 +13,13 @@ use std::sync::Arc;
 
 use ceiling_core::quantities::{HELP_SEPARATOR, Rate};
 
+use ceiling_experiment::run::topologies_named;
 use ceiling_plan::{
     CapacityPlan, PlanRequest, PlanVerdict, QueryFit, Target, plan_brief, plan_html, plan_json, plan_junit,
     plan_markdown, plan_text,
 };
 use ceiling_report::report::{Annotation, FileType, OutputFile, PLAN, PLAN_PAGE, Severity};
 use ceiling_scenario::is_of_recovery;
-use ceiling_study::run::topologies_named;
 use clap::{Args, ValueEnum};
 
 use self::system::System;

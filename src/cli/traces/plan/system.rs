@@ -3,13 +3,13 @@
 use std::num::NonZeroU32;
 use std::path::{Path, PathBuf};
 
+use ceiling_experiment::run::Study;
 use ceiling_import::summary::{ImportSummary, timeline_name};
 use ceiling_import::{Import, told_to_programs};
 use ceiling_report::report::{Destination, Existing, FileType, OutputFile};
 use ceiling_scenario::document::Sources;
 use ceiling_scenario::migrate;
 use ceiling_scenario::{FilesIn, is_of_recovery};
-use ceiling_study::run::Study;
 
 use super::PlanOptions;
 use crate::cli::files::input::{as_written, overrides, read};

@@ -1,8 +1,8 @@
 //! Infers whether the workload is closed (clients wait for each response) or open (arrivals are independent of
 //! responses).
 
+use ceiling_experiment::analysis::Estimate;
 use ceiling_numbers::upper_median;
-use ceiling_study::analysis::Estimate;
 
 use super::profile::Profile;
 use crate::common::{Sample, distinct, grouped, sorted};

@@ -5,7 +5,7 @@
 
 use std::collections::BTreeMap;
 
-use ceiling_study::analysis::Estimate;
+use ceiling_experiment::analysis::Estimate;
 
 use crate::common::{highest, lowest};
 use crate::requests::recording::Recording;

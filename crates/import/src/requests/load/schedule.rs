@@ -1,6 +1,6 @@
 //! Detects jobs that arrive in bursts at regular intervals, as from cron, in batches, or all at once.
 
-use ceiling_study::analysis::Estimate;
+use ceiling_experiment::analysis::Estimate;
 
 use crate::common::quantile_of;
 use crate::requests::recording::Recording;

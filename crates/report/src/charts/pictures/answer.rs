@@ -1,10 +1,10 @@
 //! The one chart that answers the scenario's question, sized for a slide.
 
+use ceiling_answer::answer::{HeadlineMetric, Saving};
 use ceiling_charts::{Chart, Color, Guide, Heading, Panel, Point};
 use ceiling_core::metrics::MetricKey;
+use ceiling_experiment::run::CellResult;
 use ceiling_scenario::Limited;
-use ceiling_study::answer::{HeadlineMetric, Saving};
-use ceiling_study::run::CellResult;
 use ceiling_wording::metrics::group_suffix;
 
 use super::by_agent_count::{agents, clamp_fractions, lines_over, run_keys, topology_series};

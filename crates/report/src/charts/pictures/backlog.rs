@@ -2,8 +2,8 @@
 
 use ceiling_charts::{Axis, Chart, Color, Guide, Panel, Point, Series, Unit};
 use ceiling_core::metrics::{MetricKey, Observations};
+use ceiling_experiment::run::CellResult;
 use ceiling_numbers::with_separators;
-use ceiling_study::run::CellResult;
 
 use super::by_agent_count::{lines_over, marked};
 use super::heading;

@@ -2,8 +2,8 @@
 
 use ceiling_charts::{Axis, Key, LineChart, Panel, Point, Reading, Sample, Series, Stroke, Unit};
 use ceiling_core::metrics::{MetricKey, RunStatus};
-use ceiling_study::analysis::Estimate;
-use ceiling_study::run::CellResult;
+use ceiling_experiment::analysis::Estimate;
+use ceiling_experiment::run::CellResult;
 
 use crate::studies::RunStudy;
 use crate::studies::status::status_label;

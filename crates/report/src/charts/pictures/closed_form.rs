@@ -4,7 +4,7 @@
 //! agents have learned, so there is no prediction.
 
 use ceiling_charts::{Point, Series};
-use ceiling_study::analysis::{Prediction, predict};
+use ceiling_experiment::analysis::{Prediction, predict};
 
 use crate::studies::RunStudy;
 

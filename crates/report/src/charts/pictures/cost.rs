@@ -2,7 +2,7 @@
 
 use ceiling_charts::{Bar, BarPanel, Chart, Color, Measure, Part, Size, StackedBars, Unit};
 use ceiling_core::metrics::{MetricKey, RunStatus};
-use ceiling_study::run::CellResult;
+use ceiling_experiment::run::CellResult;
 
 use super::{heading, short_count};
 use crate::data::models::{Cost, ModelSummary, TOKEN_LABELS};

@@ -33,12 +33,12 @@ use std::collections::BTreeSet;
 
 pub(super) use answer::{titled, with_question_as_title};
 pub(super) use by_agent_count::{marked, unsettled_key};
+use ceiling_answer::answer::Load;
 use ceiling_charts::{
     Body, Chart, ChartError, Heading, IntervalBars, LineChart, Size, render_png, render_svg,
 };
+use ceiling_experiment::run::each_on_threads;
 use ceiling_scenario::Scenario;
-use ceiling_study::answer::Load;
-use ceiling_study::run::each_on_threads;
 use ceiling_wording::loads;
 use ceiling_wording::terms::Terms;
 

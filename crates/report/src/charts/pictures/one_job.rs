@@ -1,9 +1,9 @@
 //! The charts of one job: its speed-up and relative cost, and where the agents' time goes.
 
+use ceiling_answer::answer::helpful_count_max;
 use ceiling_charts::{Axis, Bar, Chart, Color, Guide, Measure, Panel, Part, Point, Series, Size, Unit};
 use ceiling_core::metrics::{MetricKey, RunStatus};
-use ceiling_study::answer::helpful_count_max;
-use ceiling_study::run::{CellResult, CostBasis};
+use ceiling_experiment::run::{CellResult, CostBasis};
 use ceiling_wording::metrics::TIME_USES;
 use ceiling_wording::notes::one_job::cost_noun;
 use ceiling_wording::phrases;

@@ -3,8 +3,8 @@
 
 use ceiling_charts::{Axis, Chart, Heading, Panel, Point, Series, Size, Unit};
 use ceiling_core::metrics::{MetricKey, Propagation, RunStatus};
-use ceiling_study::analysis::Estimate;
-use ceiling_study::run::CellResult;
+use ceiling_experiment::analysis::Estimate;
+use ceiling_experiment::run::CellResult;
 
 use super::by_agent_count::{clamp_fraction, interval_key, lines_over, with_estimate};
 use super::heading;

@@ -3,7 +3,7 @@
 use ceiling_charts::{Axis, Chart, Color, LineChart, Panel, Point, Region, Series, Unit};
 use ceiling_numbers::RateUnit;
 use ceiling_scenario::Scenario;
-use ceiling_study::judge::{Basis, Course};
+use ceiling_search::judge::{Basis, Course};
 use ceiling_wording::recovery::{change, finding, load};
 use ceiling_wording::terms::Terms;
 

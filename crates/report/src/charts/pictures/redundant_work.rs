@@ -1,8 +1,8 @@
 //! Plots the work that sharing saves or could save, and the answers that it makes wrong, against the agent count.
 
+use ceiling_answer::answer::{Observed, agents_at_end_of_data};
 use ceiling_charts::{Axis, Chart, Color, Guide, Panel, Size, Unit};
 use ceiling_core::metrics::MetricKey;
-use ceiling_study::answer::{Observed, agents_at_end_of_data};
 
 use super::by_agent_count::{agents, clamp_fractions, lines_over, run_keys, topology_series};
 use super::heading;

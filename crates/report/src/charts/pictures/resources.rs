@@ -3,7 +3,7 @@
 
 use ceiling_charts::{Axis, Chart, Color, Guide, Panel, Point, Series, Size, Unit};
 use ceiling_core::metrics::{MetricKey, ResourceId, ResourceKind, RunStatus};
-use ceiling_study::run::CellResult;
+use ceiling_experiment::run::CellResult;
 use ceiling_wording::phrases::limit_label;
 
 use super::by_agent_count::{agents, clamp_fraction, lines_over, marked, unsettled_key, with_estimate};

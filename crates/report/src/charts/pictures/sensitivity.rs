@@ -1,11 +1,11 @@
 //! Charts how much a ceiling changes when each parameter is lowered or raised, with one chart per topology.
 
+use ceiling_answer::basis::Sensitivity;
 use ceiling_charts::{
     Axis, BarRow, Chart, ChartError, Color, IntervalBar, IntervalBars, Key, Part, Sample, Unit,
 };
+use ceiling_experiment::analysis::Estimate;
 use ceiling_scenario::Variation;
-use ceiling_study::analysis::Estimate;
-use ceiling_study::basis::Sensitivity;
 use ceiling_wording::ceiling_value::in_agents;
 use ceiling_wording::notation::ceiling_estimate;
 

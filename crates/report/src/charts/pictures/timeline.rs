@@ -2,8 +2,8 @@
 
 use ceiling_charts::{Axis, Chart, Panel, Point, Series, Timeline, Unit};
 use ceiling_core::metrics::TimelineBin;
-use ceiling_study::analysis::Estimate;
-use ceiling_study::run::CellResult;
+use ceiling_experiment::analysis::Estimate;
+use ceiling_experiment::run::CellResult;
 
 use super::by_agent_count::{clamp_fraction, with_estimate};
 use super::heading;

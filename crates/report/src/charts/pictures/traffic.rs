@@ -2,8 +2,8 @@
 
 use ceiling_charts::{Bar, BarPanel, Chart, Measure, Part, Size, StackedBars, Unit};
 use ceiling_core::metrics::{KindTraffic, RunStatus};
-use ceiling_study::analysis::Estimate;
-use ceiling_study::run::CellResult;
+use ceiling_experiment::analysis::Estimate;
+use ceiling_experiment::run::CellResult;
 
 use super::{heading, short_count};
 use crate::studies::RunStudy;

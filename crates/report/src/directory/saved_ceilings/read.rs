@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use ceiling_study::compare::{Command, SavedCeiling, SavedCeilings, SavedWork, Variable};
+use ceiling_compare::{Command, SavedCeiling, SavedCeilings, SavedWork, Variable};
 use serde::Deserialize;
 use serde_json::Value;
 

@@ -1,7 +1,7 @@
 //! Reports regressions as GitHub annotations at the lines that define their topologies.
 
+use ceiling_compare::{Comparison, ComparisonVerdict, Standing};
 use ceiling_numbers::counted;
-use ceiling_study::analysis::{Comparison, ComparisonVerdict, Standing};
 
 use super::rows::{Row, regressions, rows};
 use super::sentences::{comparison_lacking, lacking, verdict};
@@ -68,8 +68,8 @@ fn reasons(comparison: &Comparison) -> String {
 
 #[cfg(test)]
 mod tests {
+    use ceiling_compare::{CellKey, Gate, RecordedCell, RecordedRun, RecordedStudy};
     use ceiling_core::metrics::{MetricKey, RunStatus};
-    use ceiling_study::analysis::{CellKey, Gate, RecordedCell, RecordedRun, RecordedStudy};
     use csv::StringRecord;
 
     use super::*;

@@ -1,10 +1,10 @@
 //! Words the change of a topology in one line.
 
-use ceiling_numbers::{counted, rounded, significant, with_separators};
-use ceiling_study::analysis::{Change, Standing};
-use ceiling_study::compare::{
+use ceiling_compare::{
     AtLoad, CeilingChange, ComparedLoad, LoadFinding, RecoveryFinding, SavedCeiling, StatedLoad,
 };
+use ceiling_compare::{Change, Standing};
+use ceiling_numbers::{counted, rounded, significant, with_separators};
 use ceiling_wording::notation::Notation;
 use ceiling_wording::phrases::integer;
 use ceiling_wording::terms::AS_NEEDED;

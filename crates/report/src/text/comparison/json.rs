@@ -1,10 +1,10 @@
 //! Formats a comparison as JSON.
 
-use ceiling_core::metrics::Better;
-use ceiling_study::analysis::{
+use ceiling_compare::{
     CellComparison, CellKey, Change, Comparison, ComparisonVerdict, Incomparable, OneSided, PairedStudy,
     Standing, StudyComparison,
 };
+use ceiling_core::metrics::Better;
 use serde_json::{Map, Value, json};
 
 use super::rows::verdict_name;

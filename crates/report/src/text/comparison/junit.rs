@@ -1,7 +1,7 @@
 //! Formats a comparison as JUnit XML, with a suite per topology and a test case per cell.
 
+use ceiling_compare::{CellKey, Comparison, ComparisonVerdict, Incomparable, PairedStudy};
 use ceiling_numbers::counted_ungrouped;
-use ceiling_study::analysis::{CellKey, Comparison, ComparisonVerdict, Incomparable, PairedStudy};
 use ceiling_wording::terms::AS_NEEDED;
 
 use super::rows::regressions;

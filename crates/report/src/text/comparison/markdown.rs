@@ -1,7 +1,7 @@
 //! Formats a comparison as Markdown, for a pull request or a build summary.
 
+use ceiling_compare::{Comparison, ComparisonVerdict, Standing};
 use ceiling_numbers::counted;
-use ceiling_study::analysis::{Comparison, ComparisonVerdict, Standing};
 use ceiling_wording::document::markdown::{escaped, paragraph};
 
 use super::rows::{Row, rows};

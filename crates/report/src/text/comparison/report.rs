@@ -1,8 +1,8 @@
 //! A whole comparison in each of its forms: the ceilings first, and then the metrics of the runs.
 
+use ceiling_compare::{CeilingChange, Findings, Questions, Spent};
+use ceiling_compare::{Comparison, ComparisonVerdict, Standing};
 use ceiling_numbers::{counted, counted_as, significant};
-use ceiling_study::analysis::{Comparison, ComparisonVerdict, Standing};
-use ceiling_study::compare::{CeilingChange, Findings, Questions, Spent};
 use ceiling_wording::document::Document;
 use ceiling_wording::document::markdown::{escaped, paragraph};
 use serde_json::{Value, json};

@@ -2,11 +2,11 @@
 
 use std::cmp::Ordering;
 
-use ceiling_core::metrics::MetricKey;
-use ceiling_numbers::{fixed, price};
-use ceiling_study::analysis::{
+use ceiling_compare::{
     CellComparison, Change, Comparison, ComparisonVerdict, OneSided, PairedStudy, Standing,
 };
+use ceiling_core::metrics::MetricKey;
+use ceiling_numbers::{fixed, price};
 use ceiling_wording::notation::Notation;
 
 use super::sentences::{LIKELY, cell_label};

@@ -1,11 +1,11 @@
 //! The verdict and the notes of a comparison, as sentences.
 
-use ceiling_core::quantities::listed;
-use ceiling_numbers::{counted, counted_as, exact_percent};
-use ceiling_study::analysis::{
+use ceiling_compare::{
     CellKey, Comparison, ComparisonVerdict, Incomparable, PairedStudy, Standing, UnknownMetric,
 };
-use ceiling_study::compare::{Obstacle, Stage};
+use ceiling_compare::{Obstacle, Stage};
+use ceiling_core::quantities::listed;
+use ceiling_numbers::{counted, counted_as, exact_percent};
 use ceiling_wording::phrases::{agents, limit_label};
 
 use super::ceiling_line::stated_load;
@@ -247,7 +247,7 @@ pub(super) fn cell_label(key: &CellKey, paired: &PairedStudy) -> String {
 
 #[cfg(test)]
 mod tests {
-    use ceiling_study::analysis::Gate;
+    use ceiling_compare::Gate;
 
     use super::*;
 

@@ -1,6 +1,6 @@
 //! Formats a comparison for the terminal, with the verdict first.
 
-use ceiling_study::analysis::Comparison;
+use ceiling_compare::Comparison;
 use ceiling_wording::document::{Document, Table};
 
 use super::rows::{Row, rows};

@@ -1,11 +1,11 @@
 //! The small table of the screen of `ceiling run`. Rows and columns that do not fit are left to `--verbose`.
 
 use ceiling_core::metrics::{MetricKey, RunCounts, RunStatus};
+use ceiling_experiment::analysis::Estimate;
+use ceiling_experiment::run::CellResult;
 use ceiling_numbers::{RateUnit, price, rounded};
-use ceiling_study::analysis::Estimate;
-use ceiling_study::judge::{Doubt, Support};
-use ceiling_study::run::CellResult;
-use ceiling_study::search::SizeJudgement;
+use ceiling_search::judge::{Doubt, Support};
+use ceiling_search::search::SizeJudgement;
 use ceiling_wording::document::{Document, Table, WIDTH, width};
 use ceiling_wording::metrics::TIME_USES;
 use ceiling_wording::notation::Notation;

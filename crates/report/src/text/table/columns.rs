@@ -1,8 +1,8 @@
 //! The columns of the main results table.
 
 use ceiling_core::metrics::{EXACT_PAIRS_MAX, MetricKey};
+use ceiling_experiment::run::CellResult;
 use ceiling_numbers::{RateUnit, price};
-use ceiling_study::run::CellResult;
 use ceiling_wording::notation::{Notation, count};
 
 use crate::studies::RunStudy;

@@ -1,10 +1,10 @@
 //! The table of calls, tokens and cost by model, which is shown if prices are known or several models are used.
 
+use ceiling_answer::answer::{failed_ratio, unpriced_models};
 use ceiling_core::metrics::{ResourceKind, ResourceLoad, RunStatus};
+use ceiling_experiment::analysis::utilization::OVERLOADED_RATIO;
+use ceiling_experiment::run::CellResult;
 use ceiling_numbers::price;
-use ceiling_study::analysis::utilization::OVERLOADED_RATIO;
-use ceiling_study::answer::{failed_ratio, unpriced_models};
-use ceiling_study::run::CellResult;
 use ceiling_wording::document::Document;
 use ceiling_wording::notation::{Notation, count, money};
 use ceiling_wording::notes;

@@ -10,8 +10,8 @@ mod verdicts;
 
 use activity::{activity, hosted, one_job, posts};
 use ceiling_core::metrics::{MetricKey, RunStatus};
+use ceiling_experiment::run::CellResult;
 use ceiling_numbers::RateUnit;
-use ceiling_study::run::CellResult;
 use ceiling_wording::document::{Document, Table};
 use ceiling_wording::notation::Notation;
 use columns::{Column, columns_of_backlog, columns_of_coordination, columns_of_learning, in_rate_unit};

@@ -2,7 +2,7 @@
 //! pools or the model provider.
 
 use ceiling_core::metrics::{MetricKey, ResourceId, ResourceKind};
-use ceiling_study::run::queue_loads;
+use ceiling_experiment::run::queue_loads;
 use ceiling_wording::document::{Document, Table};
 use ceiling_wording::notation::Notation;
 

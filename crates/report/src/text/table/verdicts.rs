@@ -1,9 +1,9 @@
 //! The table of a scenario's expectations and claims: whether each holds, and by what margin.
 
 use ceiling_core::metrics::MetricKey;
+use ceiling_experiment::analysis::{Judgement, Side, Verdict};
 use ceiling_numbers::RateUnit;
 use ceiling_scenario::{CheckKind, Measure, ScenarioCheck, Subject};
-use ceiling_study::analysis::{Judgement, Side, Verdict};
 use ceiling_wording::document::{Document, Table};
 use ceiling_wording::metrics::is_event_rate;
 use ceiling_wording::notation::{Notation, ceiling_estimate};

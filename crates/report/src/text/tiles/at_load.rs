@@ -1,13 +1,13 @@
 //! What a topology does with one agent count: its verdict, the utilization of each resource, and its measures.
 
+use ceiling_answer::answer::failed_ratio;
 use ceiling_core::metrics::MetricKey;
+use ceiling_experiment::run::{QueueLoad, queue_loads};
 use ceiling_numbers::{price, rounded};
-use ceiling_study::answer::failed_ratio;
-use ceiling_study::judge::{
+use ceiling_search::judge::{
     AfterFaults, Caveat, FaultLoss, Sample, Support, allowed_utilization, cpu_fractions,
 };
-use ceiling_study::run::{QueueLoad, queue_loads};
-use ceiling_study::search::SizeJudgement;
+use ceiling_search::search::SizeJudgement;
 use ceiling_wording::faults::tasks;
 use ceiling_wording::notation::Notation;
 use ceiling_wording::phrases::{duration, integer};

@@ -1,12 +1,12 @@
 //! What the overview chart says about each line: its ceiling, its reuse, and the law of its plateau.
 
+use ceiling_answer::answer::{Observed, agents_at_end_of_data, is_reuse_growing};
 use ceiling_core::metrics::{MetricKey, ResourceId, ResourceKind};
+use ceiling_experiment::analysis::closed_loop_latency_s;
+use ceiling_experiment::analysis::utilization::SATURATED_RATIO;
+use ceiling_experiment::run::{CellResult, queue_loads};
 use ceiling_numbers::rounded;
-use ceiling_study::analysis::closed_loop_latency_s;
-use ceiling_study::analysis::utilization::SATURATED_RATIO;
-use ceiling_study::answer::{Observed, agents_at_end_of_data, is_reuse_growing};
-use ceiling_study::judge::{AnswerRange, Reuse, Sharing};
-use ceiling_study::run::{CellResult, queue_loads};
+use ceiling_search::judge::{AnswerRange, Reuse, Sharing};
 use ceiling_wording::notation::Notation;
 use ceiling_wording::phrases::{agents, integer};
 use ceiling_wording::terms::Terms;

@@ -2,8 +2,8 @@
 
 use ceiling_charts::{Axis, Guide, Panel, Point, Reading, Series, SmallPanel, Stroke, Unit};
 use ceiling_core::metrics::{MetricKey, ResourceKind};
-use ceiling_study::run::CellResult;
-use ceiling_study::search::SizeJudgement;
+use ceiling_experiment::run::CellResult;
+use ceiling_search::search::SizeJudgement;
 
 use crate::charts::headline_chart::limits;
 use crate::charts::pictures::by_agent_count::{topology_series, without_reasons};

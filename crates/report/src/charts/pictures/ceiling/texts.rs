@@ -1,9 +1,9 @@
 //! The headings of the overview chart: its finding, what it rests on, and the meaning of its dots.
 
+use ceiling_answer::answer::{Observed, UnequalCores};
 use ceiling_charts::OverviewLine;
 use ceiling_numbers::RateUnit;
 use ceiling_numbers::counted;
-use ceiling_study::answer::{Observed, UnequalCores};
 use ceiling_wording::notation::Notation;
 use ceiling_wording::outlook::throughput;
 use ceiling_wording::phrases::{integer, limit_label};

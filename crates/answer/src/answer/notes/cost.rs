@@ -1,0 +1,94 @@
+//! The notes that state the cost, or why it is unknown.
+
+use std::collections::BTreeSet;
+
+use ceiling_core::metrics::{MetricKey, RunStatus};
+use ceiling_experiment::run::{RunResult, pooled_estimate};
+use ceiling_scenario::Loaded;
+use ceiling_search::judge::Judgement;
+
+use crate::answer::{Cost, MissingCost, Note, Observed, Simulated};
+
+/// Failed requests below this fraction hardly change a cost.
+const FAILED_RATIO_MIN: f64 = 0.01;
+
+/// The cost of a request, if the scenario has named models or bodies. It is that at the ceiling, unless the question is about a
+/// load that holds.
+pub(super) fn notes(observed: &Observed<'_>) -> Vec<Note> {
+    let holds = observed.answer.judgement.as_ref().is_some_and(Judgement::holds_in_simulation);
+    let has_ceiling = observed.found().is_some_and(|found| found.holds_at.is_some());
+    let priced = if holds { observed.focus() } else { observed.at_ceiling().filter(|_| has_ceiling) };
+    let priced = priced.filter(|_| observed.scenario().named_models().is_some());
+    Vec::from_iter(priced.and_then(|one| at_load(observed, &one)).map(|cost| Note::Cost { cost }))
+}
+
+fn at_load(observed: &Observed<'_>, simulated: &Simulated<'_>) -> Option<Cost> {
+    let scenario = observed.scenario();
+    let cost = |metric| simulated.estimate(metric).filter(|cost| cost.mean > 0.0);
+    // A backlog is paid for once, and the load of a peak phase does not last all day.
+    let lasts_all_day = scenario.workload.backlog.is_none() && simulated.is_as_written;
+    Some(Cost::AtLoad {
+        load: simulated.load.clone(),
+        each: cost(MetricKey::CostPerRequest)?,
+        daily: cost(MetricKey::CostPerDay).filter(|_| lasts_all_day),
+        expired: cost(MetricKey::CacheExpiryCost),
+        failed_ratio: failed_ratio(simulated.runs),
+        follows_total: scenario.is_one_job() && observed.counts().is_some(),
+    })
+}
+
+/// Says what is missing if the cost is unknown or incomplete, although the scenario has prices or is one job with tokens.
+pub(in crate::answer) fn shared(all: &[Observed<'_>]) -> Vec<Note> {
+    let simulated: Vec<Simulated<'_>> = all.iter().flat_map(Observed::asked).collect();
+    let cause = all.first().and_then(|first| missing(first.loaded, &simulated));
+    Vec::from_iter(cause.map(|cause| Note::Cost { cost: Cost::Missing { cause } }))
+}
+
+fn missing(loaded: &Loaded, simulated: &[Simulated<'_>]) -> Option<MissingCost> {
+    let scenario = &loaded.scenario;
+    let runs = || simulated.iter().flat_map(|one| one.runs);
+    if runs().all(|run| run.summary.counts.completed == 0) {
+        return None;
+    }
+    let has = |metric| simulated.iter().any(|one| one.mean(metric) > 0.0);
+    let [has_input, has_output] = [MetricKey::InputTokens, MetricKey::OutputTokens].map(has);
+    if !scenario.billing().has_prices() {
+        let is_asked = scenario.is_one_job() && scenario.recording.is_none();
+        return (is_asked && (has_input || has_output)).then_some(MissingCost::Prices);
+    }
+    let of_models = unpriced_models(loaded, runs());
+    if of_models.is_some() || scenario.recording.is_some() {
+        return of_models;
+    }
+    let names = scenario.billing().work_without_tokens();
+    if names.is_empty() {
+        return (has_input != has_output).then_some(if has_input {
+            MissingCost::Output
+        } else {
+            MissingCost::Input
+        });
+    }
+    let is_partly_known = simulated.iter().any(|one| one.estimate(MetricKey::Cost).is_some());
+    Some(MissingCost::Tokens { names, is_partly_known, has_bodies: scenario.bodies.is_some() })
+}
+
+/// The models that use tokens in any of these runs, and have no prices.
+pub fn unpriced_models<'a>(
+    loaded: &Loaded,
+    runs: impl Iterator<Item = &'a RunResult>,
+) -> Option<MissingCost> {
+    let measured = runs.filter(|run| run.summary.status != RunStatus::Unstable);
+    let uses = measured.flat_map(|run| run.summary.figures.models());
+    let unpriced =
+        uses.filter(|one| one.cost.is_none() && one.tokens.values().iter().any(|count| *count > 0.0));
+    let names: BTreeSet<String> = unpriced.map(|one| one.name.clone()).collect();
+    let are_declared = names.iter().all(|name| loaded.file.model.iter().any(|model| model.name == *name));
+    (!names.is_empty()).then(|| MissingCost::PricesOfModels { names: Vec::from_iter(names), are_declared })
+}
+
+/// The fraction of requests that are lost, abandoned or rejected, unless it is negligible.
+pub fn failed_ratio(runs: &[RunResult]) -> Option<f64> {
+    let mean = |metric| pooled_estimate(runs, metric).map_or(0.0, |ratio| ratio.mean);
+    let ratio = mean(MetricKey::Lost) + mean(MetricKey::GivenUp);
+    (ratio >= FAILED_RATIO_MIN).then_some(ratio)
+}

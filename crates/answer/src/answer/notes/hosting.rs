@@ -1,0 +1,123 @@
+//! The notes on self-hosted models: the peak of the throughput, and what the servers leave unknown.
+
+use ceiling_core::metrics::MetricKey;
+use ceiling_experiment::run::RunResult;
+use ceiling_model::swarm::Router;
+use ceiling_scenario::Scenario;
+use ceiling_search::judge::Extrapolation;
+use ceiling_search::search::Level;
+
+use crate::answer::observed::Search;
+use crate::answer::{Axis, Gap, Note, Observed, Simulated};
+
+/// A run is too short if its closed-loop clients complete fewer tasks on average.
+const TASK_COUNT_MIN: u64 = 3;
+
+/// The interval of a forecast is stated from this multiple of the measured load upward.
+const DISTANCE_MIN: f64 = 1.2;
+
+pub(super) fn notes(observed: &Observed<'_>) -> Vec<Note> {
+    let scenario = observed.scenario();
+    if scenario.hosted().next().is_none() {
+        return Vec::new();
+    }
+    let of_search = observed.search.as_ref().and_then(|search| of_search(observed, search));
+    let is_located = matches!(of_search, Some(Note::Peak { .. }));
+    let of_counts = of_counts(observed);
+    // Any peak says more than an overflow without one.
+    let is_seen_by_counts = !is_located && matches!(of_counts, Some(Note::Peak { .. }));
+    let mut notes = Vec::from_iter(of_search.filter(|_| !is_seen_by_counts).or(of_counts));
+    notes.extend(blind_router(observed));
+    let heaviest =
+        if observed.asks_for_ceiling() { observed.at_ceiling() } else { observed.stated.last().cloned() };
+    let gaps = (is_located.then_some(Gap::Peak).into_iter())
+        .chain(gaps_of_parameters(scenario))
+        .chain(short_contexts(observed))
+        .chain(heaviest.and_then(|one| gap_of_extrapolation(one.runs)));
+    notes.extend(gaps.map(|gap| Note::Gap { gap }));
+    notes
+}
+
+/// The peak that the search has located, or else the first load at which the KV cache overflows.
+fn of_search(observed: &Observed<'_>, search: &Search<'_>) -> Option<Note> {
+    let scenario = observed.scenario();
+    let found = search.found;
+    let axis = search.axis.clone();
+    let scaled = |mut level: Level| {
+        level.value = search.load(level.value).value;
+        level
+    };
+    let Some(peak) = found.peak() else {
+        let levels =
+            found.evaluations.iter().filter_map(|one| Level::of(one.value, &one.runs, !observed.is_closed()));
+        let levels: Vec<Level> = levels.collect();
+        let index = Level::first_thrashing(&levels).filter(|_| !found.is_need)?;
+        return Some(Note::Thrashing { level: scaled(levels[index]), axis });
+    };
+    let ceiling = found.estimate.map(|estimate| estimate.mean).or(found.holds_at);
+    // A lease can expire while its session waits, and the job then runs twice.
+    let can_wait = observed.is_closed() && !scenario.topologies[observed.topology].failover.has_lease;
+    let session_count =
+        (can_wait && axis.is_count() && scenario.service_limits().admitted_count_max().is_none())
+            .then(|| scenario.workload.arrivals.client_count(peak.top.value as u32));
+    Some(Note::Peak {
+        top: scaled(peak.top),
+        beyond: scaled(peak.beyond),
+        axis,
+        is_located: true,
+        is_exceeded: ceiling.is_some_and(|ceiling| ceiling > peak.top.value + peak.half_width),
+        session_count,
+    })
+}
+
+/// The collapse that the listed agent counts show, or else the warning that they may miss one.
+fn of_counts(observed: &Observed<'_>) -> Option<Note> {
+    let scenario = observed.scenario();
+    observed.counts().filter(|_| gaps_of_parameters(scenario).next().is_none())?;
+    let levels = Some(levels(observed)).filter(|levels| !levels.is_empty())?;
+    Some(match Level::collapse(&levels).filter(|_| scenario.grows_with_agents()) {
+        Some((top, beyond)) => {
+            let axis = Axis::of_count(scenario);
+            Note::Peak { top, beyond, axis, is_located: false, is_exceeded: false, session_count: None }
+        }
+        None => Note::UnseenCollapse,
+    })
+}
+
+fn levels(observed: &Observed<'_>) -> Vec<Level> {
+    let level = |one: &Simulated<'_>| Level::of(one.agent_count.into(), one.runs, !observed.is_closed());
+    observed.stated.iter().filter_map(level).collect()
+}
+
+fn blind_router(observed: &Observed<'_>) -> Option<Note> {
+    let mut fleets = observed.scenario().hosted().map(|(_, one)| &one.fleet);
+    let is_blind = fleets.any(|fleet| fleet.replica_count > 1 && fleet.router != Router::PrefixAffinity);
+    let hit_ratio = observed.at_ceiling()?.mean(MetricKey::CacheHits);
+    (is_blind && hit_ratio > 0.0).then_some(Note::BlindRouter { hit_ratio })
+}
+
+fn short_contexts(observed: &Observed<'_>) -> Option<Gap> {
+    let is_too_short = |one: &&Simulated<'_>| {
+        let needed_count =
+            TASK_COUNT_MIN * observed.scenario().workload.arrivals.client_count(one.agent_count);
+        one.runs.iter().all(|run| run.summary.counts.completed < needed_count)
+    };
+    let first = observed.stated.iter().find(is_too_short)?;
+    (observed.is_closed() && !levels(observed).is_empty())
+        .then(|| Gap::ShortContexts { load: observed.count(first.agent_count) })
+}
+
+/// Why a collapse cannot be forecast, for each model to which that applies.
+pub fn gaps_of_parameters(scenario: &Scenario) -> impl Iterator<Item = Gap> {
+    scenario.hosted().filter_map(|(name, hosting)| match hosting.fleet.kv_tokens {
+        _ if hosting.is_prefill_guessed => Some(Gap::GuessedPrefill { server: name.to_string() }),
+        None => Some(Gap::UnsizedKvCache { server: name.to_string() }),
+        Some(_) => None,
+    })
+}
+
+/// The gap of `runs` that go beyond the load at which a server was measured.
+pub fn gap_of_extrapolation(runs: &[RunResult]) -> Option<Gap> {
+    let distance = Extrapolation::of(runs).filter(|distance| distance.load_ratio >= DISTANCE_MIN)?;
+    Some(Gap::ExtrapolatedServer { distance })
+}

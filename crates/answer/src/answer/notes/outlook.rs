@@ -1,0 +1,94 @@
+//! The notes on what comes next: the next limit, and the resources without a limit.
+
+use ceiling_core::metrics::MetricKey;
+use ceiling_scenario::Scenario;
+use ceiling_search::judge::{Grounds, NextLimit, Unlimited, allowed_utilization};
+
+use crate::answer::observed::Question;
+use crate::answer::why::focus::Focus;
+use crate::answer::{Answer, Demand, NamedLoad, Note, Observed};
+
+/// An answer names the next limit if it lies within this multiple of the throughput from which it is projected.
+const NEXT_FACTOR_MAX: f64 = 30.0;
+
+/// A next limit has a sum if that comes within this fraction of it.
+const SUM_ERROR_RATIO_MAX: f64 = 0.03;
+/// An answer names the needs of the agents and of a local model from this many cores upward.
+const CORE_COUNT_MIN: f64 = 1.0;
+
+/// A plateau without a known cause, or else the next limit.
+pub(super) fn notes(observed: &Observed<'_>) -> Vec<Note> {
+    let scenario = observed.scenario();
+    let answer = &observed.answer;
+    let plateau =
+        answer.outlook.as_ref().and_then(|one| one.plateau).filter(|_| scenario.workload.backlog.is_none());
+    let next = next_limit(scenario, answer).filter(|next| !gets_overflow(observed, next));
+    let next = next.map(|next| Note::NextLimit { sum: sum_of(observed, &next), next });
+    Vec::from_iter(plateau.map(|plateau| Note::Plateau { plateau }).or(next))
+}
+
+/// Whether a model may get the calls that a saturated one rejects. Their number does not follow the load.
+fn gets_overflow(observed: &Observed<'_>, next: &NextLimit) -> bool {
+    let Some(runs) = Focus::of(observed).map(|focus| focus.measured) else { return false };
+    let has_spare_models = !observed.loaded.file.route.is_empty() || runs.mean(MetricKey::Fallbacks) > 0.0;
+    next.resource.id.server().is_some() && has_spare_models && runs.has_saturated_model()
+}
+
+/// The demand on a next limit, and its allowed utilization. Work that changes with the load has no such sum.
+fn sum_of(observed: &Observed<'_>, next: &NextLimit) -> Option<(Box<Demand>, f64)> {
+    let demand =
+        Demand::all(&Focus::of(observed)?).into_iter().find(|one| one.resource.id == next.resource.id)?;
+    let level = allowed_utilization(observed.scenario(), &next.resource);
+    let is_same = (level * demand.capacity_hz() / next.throughput_hz - 1.0).abs() <= SUM_ERROR_RATIO_MAX;
+    (is_same && next.grounds != Grounds::LowerBound).then(|| (Box::new(demand), level))
+}
+
+/// The next limit that an answer names. A backlog has no rate to project, and a plateau reaches no further limit.
+pub fn next_limit(scenario: &Scenario, answer: &Answer) -> Option<NextLimit> {
+    let outlook =
+        answer.outlook.as_ref().filter(|one| scenario.workload.backlog.is_none() && one.plateau.is_none())?;
+    let named = answer.basis.estimate.as_ref().map(|estimate| &estimate.bottleneck.resource.id);
+    let next = outlook.next_limits().into_iter().find(|next| Some(&next.resource.id) != named)?;
+    (next.throughput_hz <= NEXT_FACTOR_MAX * outlook.simulated_hz()).then_some(next)
+}
+
+/// A note on each resource without a limit, at the load that the answer on each topology is about.
+pub(in crate::answer) fn shared(all: &[Observed<'_>]) -> Vec<Note> {
+    // The CPU times of an imported table only stand for its rows.
+    let is_measured = |one: &&Observed<'_>| {
+        one.scenario().origin.written.table.is_none() || one.scenario().recording.is_some()
+    };
+    let Some(first) = all.first().filter(is_measured) else { return Vec::new() };
+    let is_supported = |one: &Observed<'_>| one.counts().is_some_and(|counts| counts.sizes.last().is_some());
+    let load = match first.question {
+        Question::Target(_) => NamedLoad::Target,
+        _ if all.iter().all(is_supported) => NamedLoad::Supported,
+        _ => NamedLoad::OfVerdict,
+    };
+    let of_resource = |resource| {
+        let cores = Some(needed_cores(all, resource)).filter(|cores| !cores.is_empty())?;
+        Some(Note::Unlimited { resource, cores, load, at: first.combination.clone() })
+    };
+    [Unlimited::Database, Unlimited::Agents, Unlimited::LocalModel]
+        .into_iter()
+        .filter_map(of_resource)
+        .collect()
+}
+
+/// The cores that a resource needs in each topology, the most first.
+fn needed_cores(all: &[Observed<'_>], resource: Unlimited) -> Vec<(f64, Option<String>)> {
+    let count_min = if resource == Unlimited::Database { 0.0 } else { CORE_COUNT_MIN };
+    let has_several = all.iter().filter(|one| one.answer.outlook.is_some()).count() > 1;
+    let of_topology = |one: &Observed<'_>| {
+        let (_, count) = one
+            .answer
+            .outlook
+            .as_ref()?
+            .needs()
+            .find(|(own, count)| *own == resource && *count >= count_min)?;
+        Some((count, has_several.then(|| one.name().to_owned())))
+    };
+    let mut cores: Vec<_> = all.iter().filter_map(of_topology).collect();
+    cores.sort_by(|one, other| other.0.total_cmp(&one.0));
+    cores
+}

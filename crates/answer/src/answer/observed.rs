@@ -1,0 +1,303 @@
+//! The one input from which the verdict and the notes on a topology follow.
+
+use std::borrow::Cow;
+
+use ceiling_core::metrics::MetricKey;
+use ceiling_experiment::analysis::Estimate;
+use ceiling_experiment::run::{CellResult, RunResult, pooled_estimate};
+use ceiling_model::workload::ArrivalPlan;
+use ceiling_scenario::{Limit, Loaded, Scenario};
+use ceiling_search::search::what_if::Searched;
+use ceiling_search::search::{Evaluation, FoundCeiling, SupportedSizes};
+
+use super::{Answer, Axis, Grid, Load, Place, Saving, Target};
+
+/// What a command has observed of one topology.
+pub struct Observed<'a> {
+    pub(crate) loaded: &'a Loaded,
+    pub(crate) topology: usize,
+    pub(super) question: Question<'a>,
+    pub(crate) answer: Answer,
+    /// The runs at the loads that the user has stated, in ascending order.
+    pub(super) stated: Vec<Simulated<'a>>,
+    pub(super) search: Option<Search<'a>>,
+    /// What it saves by reuse, against another topology of the grid.
+    pub(super) saving: Option<Saving>,
+    /// The values of a sweep's axes.
+    pub(super) combination: Option<String>,
+}
+
+/// What the user has asked, which decides the load that the verdict names first.
+pub(super) enum Question<'a> {
+    /// Which of the listed agent counts are supported.
+    Counts(Counts<'a>),
+    /// Where the ceiling is.
+    Ceiling {
+        /// Whether a requirement limits the utilization of all resources.
+        limits_all_resources: bool,
+    },
+    /// Whether one load is supported.
+    Target(Box<Target<'a>>),
+}
+
+/// The judged agent counts of a topology, and the grid that has them.
+pub(super) struct Counts<'a> {
+    pub(super) grid: Grid<'a>,
+    pub(super) sizes: SupportedSizes<'a>,
+}
+
+/// A search, and how its values become loads.
+pub(super) struct Search<'a> {
+    pub(super) found: &'a FoundCeiling,
+    pub(super) axis: Axis,
+    /// Whether it sizes a key within a range (`--knob`).
+    pub(super) is_of_setting: bool,
+    load_per_value: f64,
+}
+
+/// The runs at one load.
+#[derive(Clone, Debug)]
+pub struct Simulated<'a> {
+    /// The load.
+    pub load: Load,
+    /// The number of agents.
+    pub agent_count: u32,
+    /// The replicates.
+    pub runs: &'a [RunResult],
+    /// Whether the scenario ran as written, and not at the steady load of its peak.
+    pub is_as_written: bool,
+}
+
+impl<'a> Observed<'a> {
+    /// What the cells of a grid show of each topology.
+    pub fn of_grid(grid: Grid<'a>) -> Vec<Observed<'a>> {
+        grid.topologies().into_iter().filter_map(|topology| Observed::of_counts(grid, topology)).collect()
+    }
+
+    /// What the cells of a grid show of one topology. Returns `None` if it has none.
+    pub fn of_counts(grid: Grid<'a>, topology: usize) -> Option<Observed<'a>> {
+        let scenario = &grid.loaded.scenario;
+        let own = grid.follow_ups.iter().find(|one| one.topology == topology);
+        if let Some(found) = own.and_then(|one| one.found.as_ref()).filter(|_| scenario.agents.are_searched())
+        {
+            let limits = &scenario.ceiling.limits;
+            return Some(Observed::of_search((grid.loaded, topology), &Searched::Agents, limits, found));
+        }
+        let sizes = grid.sizes(topology);
+        Some(Observed {
+            loaded: grid.loaded,
+            topology,
+            answer: sizes.answer()?,
+            stated: sizes.all.iter().map(|size| Simulated::of_cell(scenario, size.cell)).collect(),
+            search: sizes.found.map(|found| Search::new(scenario, &Searched::Agents, found)),
+            saving: Saving::of(grid, topology),
+            combination: None,
+            question: Question::Counts(Counts { grid, sizes }),
+        })
+    }
+
+    /// The answer in the unit that a search has. Where agents come as needed, the one cell of a grid stands for the load.
+    pub(super) fn stated_answer(&self) -> Answer {
+        let is_of_load = self.counts().is_some() && self.loaded.scenario.agents.are_as_needed();
+        match Searched::key_of_rate(self.loaded).filter(|_| is_of_load) {
+            Some(key) => Answer { is_need: false, ..self.answer.clone().scaled(key.value) },
+            None => self.answer.clone(),
+        }
+    }
+
+    /// What a search for the ceiling has `found` within these `limits`.
+    pub fn of_search(
+        (loaded, topology): (&'a Loaded, usize),
+        searched: &Searched,
+        limits: &[Limit],
+        found: &'a FoundCeiling,
+    ) -> Observed<'a> {
+        let scenario = &loaded.scenario;
+        let agent_count = scenario.agents.of_first_cell();
+        let runs = found.check().map(|check| &check.own_runs[..]).filter(|runs| !runs.is_empty());
+        let load = Load::of_count(scenario, agent_count);
+        let covers_all = |limit: &Limit| {
+            matches!(limit.figure(), Some(MetricKey::BusiestResource | MetricKey::HottestStation))
+        };
+        Observed {
+            loaded,
+            topology,
+            question: Question::Ceiling { limits_all_resources: limits.iter().any(covers_all) },
+            answer: found.answer(),
+            stated: Vec::from_iter(runs.map(|runs| Simulated {
+                load,
+                agent_count,
+                runs,
+                is_as_written: true,
+            })),
+            search: Some(Search::new(scenario, searched, found)),
+            saving: None,
+            combination: None,
+        }
+    }
+
+    /// What a plan has measured at its `target`, and what its search has `found`.
+    pub fn of_target(
+        (loaded, topology): (&'a Loaded, usize),
+        found: &'a FoundCeiling,
+        target: Target<'a>,
+    ) -> Observed<'a> {
+        let axis = target.load.axis.clone();
+        Observed {
+            loaded,
+            topology,
+            answer: target.answer.clone(),
+            stated: Vec::from_iter(target.simulated.clone()),
+            search: Some(Search {
+                found,
+                axis,
+                is_of_setting: false,
+                load_per_value: target.load_per_searched,
+            }),
+            saving: None,
+            combination: None,
+            question: Question::Target(Box::new(target)),
+        }
+    }
+
+    pub(super) fn scenario(&self) -> &'a Scenario {
+        &self.loaded.scenario
+    }
+
+    pub(super) fn name(&self) -> &'a str {
+        &self.scenario().topologies[self.topology].name
+    }
+
+    pub(super) fn counts(&self) -> Option<&Counts<'a>> {
+        if let Question::Counts(counts) = &self.question { Some(counts) } else { None }
+    }
+
+    pub(super) fn found(&self) -> Option<&'a FoundCeiling> {
+        Some(self.search.as_ref()?.found)
+    }
+
+    pub(super) fn asks_for_ceiling(&self) -> bool {
+        matches!(self.question, Question::Ceiling { .. })
+    }
+
+    /// Whether the verdict starts with the result of the search. With one agent count, or none that is supported, the
+    /// verdict on that count comes first.
+    pub(super) fn leads_with_search(&self) -> bool {
+        match self.counts() {
+            Some(Counts { sizes, .. }) => {
+                self.search.is_some() && sizes.last().is_some() && sizes.all.len() > 1
+            }
+            None => self.asks_for_ceiling(),
+        }
+    }
+
+    /// Whether an axis is the agent count or the rate of arrivals, and no other key.
+    pub(super) fn is_load(&self, axis: &Axis) -> bool {
+        let Axis::Key { key, .. } = axis else { return true };
+        Searched::key_of_rate(self.loaded).is_some_and(|own| own.key == *key)
+    }
+
+    /// Whether each client waits for its answer.
+    pub(super) fn is_closed(&self) -> bool {
+        matches!(self.scenario().workload.arrivals, ArrivalPlan::Closed { .. })
+    }
+
+    /// The stated load that the answer is about, and its agents.
+    pub(super) fn stated_load(&self) -> (Load, u32) {
+        let agent_count = match &self.question {
+            Question::Target(target) => {
+                return (
+                    target.load.clone().served_by(self.scenario(), target.agent_count),
+                    target.agent_count,
+                );
+            }
+            Question::Counts(counts) => {
+                counts.sizes.reported().map(ceiling_search::search::SizeJudgement::agent_count)
+            }
+            Question::Ceiling { .. } => None,
+        };
+        let agent_count = agent_count.unwrap_or(self.scenario().agents.of_first_cell());
+        (Load::of_count(self.scenario(), agent_count), agent_count)
+    }
+
+    /// The runs at that load.
+    pub(super) fn at_stated_load(&self) -> Option<Simulated<'a>> {
+        let (_, agent_count) = self.stated_load();
+        self.stated.iter().find(|one| one.agent_count == agent_count).cloned()
+    }
+
+    /// The runs of the search that are nearest to its result.
+    pub(super) fn at_ceiling(&self) -> Option<Simulated<'a>> {
+        let found = self.found()?;
+        let holds_at = found.holds_at.filter(|_| found.estimate.is_none());
+        let holding = found.evaluations.iter().find(|one| Some(one.value) == holds_at);
+        self.simulated(holding.or_else(|| found.nearest_evaluation())?)
+    }
+
+    /// The runs whose numbers the notes state: those that the question is about, or else the others.
+    pub(super) fn focus(&self) -> Option<Simulated<'a>> {
+        match self.asks_for_ceiling() {
+            true => self.at_ceiling().or_else(|| self.at_stated_load()),
+            false => self.at_stated_load().or_else(|| self.at_ceiling()),
+        }
+    }
+
+    /// The runs at the stated loads, and those at the ceiling if the question is about that.
+    pub(super) fn asked(&self) -> Vec<Simulated<'a>> {
+        self.stated.iter().cloned().chain(self.at_ceiling().filter(|_| self.asks_for_ceiling())).collect()
+    }
+
+    /// The runs of an evaluation of the search.
+    pub(super) fn simulated(&self, evaluation: &'a Evaluation) -> Option<Simulated<'a>> {
+        let scenario = self.scenario();
+        Some(Simulated {
+            load: self.search.as_ref()?.load(evaluation.value).served_by(scenario, evaluation.agent_count),
+            agent_count: evaluation.agent_count,
+            runs: &evaluation.runs,
+            is_as_written: matches!(scenario.steady().as_searched(&scenario.ceiling), Cow::Borrowed(_)),
+        })
+    }
+
+    /// An agent count as a load.
+    pub(super) fn count(&self, agent_count: impl Into<f64>) -> Load {
+        Axis::of_count(self.scenario()).at(agent_count)
+    }
+
+    /// The place of a fact at this `load`.
+    pub(super) fn place(&self, load: Load) -> Place {
+        Place { load: Some(load), combination: self.combination.clone() }
+    }
+}
+
+impl<'a> Search<'a> {
+    fn new(scenario: &Scenario, searched: &Searched, found: &'a FoundCeiling) -> Search<'a> {
+        let is_of_setting = matches!(searched, Searched::Need(..));
+        Search { found, axis: Axis::of_search(scenario, searched), is_of_setting, load_per_value: 1.0 }
+    }
+
+    /// The load at a value of the searched variable.
+    pub(super) fn load(&self, value: f64) -> Load {
+        self.axis.at(self.load_per_value * value)
+    }
+}
+
+impl<'a> Simulated<'a> {
+    fn of_cell(scenario: &Scenario, cell: &'a CellResult) -> Simulated<'a> {
+        let agent_count = cell.cell.agent_count;
+        Simulated {
+            load: Load::of_count(scenario, agent_count),
+            agent_count,
+            runs: &cell.runs,
+            is_as_written: true,
+        }
+    }
+
+    pub(super) fn estimate(&self, metric: MetricKey) -> Option<Estimate> {
+        pooled_estimate(self.runs, metric)
+    }
+
+    /// The mean of a metric, or 0 if the runs lack it.
+    pub(super) fn mean(&self, metric: MetricKey) -> f64 {
+        self.estimate(metric).map_or(0.0, |estimate| estimate.mean)
+    }
+}

@@ -1,0 +1,79 @@
+//! What sets a ceiling: its bottleneck, or the requirement that is violated first.
+
+use ceiling_experiment::run::QueueLoad;
+use ceiling_scenario::Limit;
+use ceiling_search::judge::{DeadlockedRuns, Judgement, Violation};
+use ceiling_search::search::{Criterion, FoundCeiling};
+
+use crate::answer::{Axis, Load};
+
+/// Why a higher load is not supported.
+#[derive(Clone, Debug)]
+#[expect(missing_docs, reason = "each variant describes its fields")]
+pub enum Cause {
+    /// A resource is the bottleneck. Its `queue` is unset if no run shows it.
+    #[non_exhaustive]
+    Bottleneck { queue: Option<Box<QueueLoad>>, reached: Reached },
+    /// Another requirement than one on utilization is violated first.
+    #[non_exhaustive]
+    Requirement { limit: Option<Limit>, most_utilized: Option<Box<QueueLoad>> },
+    /// Runs deadlock at this load.
+    #[non_exhaustive]
+    Deadlock { load: Load, runs: DeadlockedRuns },
+    /// This load has a violation that is known without a run.
+    #[non_exhaustive]
+    Violation { load: Load, violation: Box<Violation> },
+    /// The runs at the next stated load have the reason.
+    #[non_exhaustive]
+    Judgement { judgement: Box<Judgement> },
+}
+
+/// How far a bottleneck is used.
+#[derive(Clone, Debug)]
+pub enum Reached {
+    /// It has this utilization at the ceiling.
+    Level(f64),
+    /// It exceeds this utilization at the next load.
+    AboveLevel(f64),
+    /// It exceeds this utilization with fewer agents.
+    AboveLevelWithFewer(f64),
+    /// The ceiling is this fraction of the load beyond which it collapses.
+    Collapse(f64),
+    /// Its queue grows.
+    Overload,
+    /// It has these utilizations at the loads on both sides of the ceiling, at which it has the last.
+    Around([(Load, f64); 2], f64),
+    /// It has this utilization at the next load.
+    Measured(Load, f64),
+}
+
+impl Cause {
+    /// The cause of the result of a search on this `axis`.
+    pub(super) fn of_search(found: &FoundCeiling, axis: &Axis) -> Cause {
+        if let Some((runs, value)) = found.deadlocked().zip(found.breaks_at) {
+            return Cause::Deadlock { load: axis.at(value), runs };
+        }
+        if let Some((beyond, value)) =
+            found.check().and_then(|check| check.beyond.clone()).zip(found.breaks_at)
+        {
+            return Cause::Violation { load: axis.at(value), violation: Box::new(beyond) };
+        }
+        let queue = found.bottleneck_queue().map(Box::new);
+        let reached = match &found.broke_first {
+            Some(Criterion::Limit(limit)) if found.is_set_by_peak() => {
+                Reached::Collapse(limit.level.min(1.0))
+            }
+            Some(Criterion::Limit(limit)) if limit.limited.is_utilization() => match found.estimate {
+                Some(_) if found.is_need => Reached::AboveLevelWithFewer(limit.level),
+                Some(estimate) if estimate.half_width.is_some() => Reached::Level(limit.level),
+                _ => Reached::AboveLevel(limit.level),
+            },
+            Some(Criterion::Stability) => Reached::Overload,
+            Some(Criterion::Limit(limit)) => {
+                return Cause::Requirement { limit: Some(limit.clone()), most_utilized: queue };
+            }
+            None => return Cause::Requirement { limit: None, most_utilized: queue },
+        };
+        Cause::Bottleneck { queue, reached }
+    }
+}

@@ -1,0 +1,156 @@
+//! The sentences that continue the line of a verdict.
+
+use ceiling_core::metrics::{Exhausted, ExhaustedQuota, MetricKey, ResourceLoad};
+use ceiling_experiment::run::RunResult;
+use ceiling_scenario::Limit;
+use ceiling_search::judge::{Caveat, EstimatedCeiling, FaultLoss, Judgement, Support};
+use ceiling_search::search::Criterion;
+
+use super::Verdict;
+use super::cause::Cause;
+use super::facts::{Amount, JudgedLoad};
+use crate::answer::notes::caveats::placed;
+use crate::answer::{Load, Observed, Place, WorkPart};
+
+/// A quota is named if it rejects calls for this fraction of the time.
+const SHED_RATIO_MIN: f64 = 0.01;
+
+/// A sentence that follows a verdict.
+#[derive(Clone, Debug)]
+#[expect(missing_docs, reason = "each variant describes its fields")]
+pub enum Remark {
+    // Other loads.
+    /// The result of the search, which is `at_most` if the verdict has named a supported load.
+    #[non_exhaustive]
+    Ceiling { verdict: Box<Verdict>, is_at_most: bool },
+    /// The estimate of a ceiling that no search has found, with its `ends` within the ranges of the inputs.
+    #[non_exhaustive]
+    Estimate { estimate: Box<EstimatedCeiling>, ends: Option<[f64; 2]> },
+    /// The largest load that a search without a result has seen to hold.
+    #[non_exhaustive]
+    Seen { load: Load },
+    /// A stated load on the other side of the supported ones fails, with too few agents or too many.
+    #[non_exhaustive]
+    OtherSide { judged: JudgedLoad, is_too_few: bool },
+    /// The verdict on the scenario's only load.
+    #[non_exhaustive]
+    OwnLoad { load: Load, outcome: OwnLoad },
+    /// With more agents than this, a requirement is violated again.
+    #[non_exhaustive]
+    TooMany { amount: Amount, cause: Cause },
+    /// The requirements still hold at the end of the search.
+    #[non_exhaustive]
+    StillMet { load: Load },
+
+    // Resources.
+    /// This quota rejects calls at a load, or else near the ceiling.
+    #[non_exhaustive]
+    ExhaustedQuota { quota: ExhaustedQuota, load: Option<Load> },
+    /// This resource is congested at a load, and more agents would not relieve it.
+    #[non_exhaustive]
+    Congested { load: Load, resource: ResourceLoad },
+    /// These agents are highly utilized at any count, because each adds its own closed-loop clients.
+    #[non_exhaustive]
+    ConstantUtilization { resource: ResourceLoad },
+
+    // What a search leaves open.
+    /// The runs at the reported value do not confirm it.
+    #[non_exhaustive]
+    Unconfirmed { judgement: Box<Judgement> },
+    /// The search has run out of events, or its runs have exceeded this budget.
+    #[non_exhaustive]
+    CutOff { budget: Option<Exhausted> },
+    /// The search treats a backlog or a metric in this way.
+    #[non_exhaustive]
+    Scope { scope: SearchScope },
+    /// No value meets the requirements.
+    #[non_exhaustive]
+    NoValueMeets,
+    /// The search has chosen a value at which the work fails: by this criterion, or without any.
+    #[non_exhaustive]
+    ChosenBy { criterion: Option<Criterion> },
+
+    // What to do.
+    /// A requirement on this metric would make the search avoid the failure.
+    #[non_exhaustive]
+    Require { metric: MetricKey },
+    /// There are ways to end posts that do not die out.
+    #[non_exhaustive]
+    EndPosts,
+
+    // Further results.
+    /// The faults lose work at this place.
+    #[non_exhaustive]
+    Loss { loss: FaultLoss, place: Place },
+    /// A requirement on wrong answers is violated or undecided. No number of agents would mend that.
+    #[non_exhaustive]
+    Objection { limit: Limit, support: Support },
+    /// A kind or a phase loses this fraction of its requests at a load.
+    #[non_exhaustive]
+    GroupLoss { part: WorkPart, ratio: f64, load: Load },
+}
+
+impl Remark {
+    /// Whether it states a ceiling, or a bound on one.
+    pub(in crate::answer) fn is_of_ceiling(&self) -> bool {
+        matches!(self, Remark::Ceiling { .. } | Remark::Estimate { .. } | Remark::Seen { .. })
+    }
+}
+
+/// What a search says about the scenario's only load.
+#[derive(Clone, Debug)]
+pub enum OwnLoad {
+    /// It meets the requirements.
+    Holds,
+    /// It has too few agents.
+    TooFew,
+    /// It has too many.
+    TooMany,
+    /// The work fails there.
+    Fails(Box<Judgement>),
+    /// It lies within the margin of error of a requirement.
+    Borderline,
+    /// Its runs are in doubt, or it was too large to simulate.
+    Undecided(Option<Box<Judgement>>),
+}
+
+/// What a search does not cover.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum SearchScope {
+    /// Redundant work is not monotonic, so there may be other ranges.
+    OneRange,
+    /// It only requires that a backlog finishes.
+    Finishes,
+    /// It ignores the initial backlog.
+    SteadyWork,
+}
+
+/// The quota that rejects calls for the longest time, if that time matters. After a fault, it would depend on the run's length.
+pub(super) fn of_exhausted_quota(runs: &[RunResult], load: Option<Load>) -> Option<Remark> {
+    let is_of_fault = |run: &RunResult| {
+        run.summary.figures.faults().is_some_and(|one| one.failed_count > one.usual_failed_count)
+    };
+    if runs.iter().all(is_of_fault) {
+        return None;
+    }
+    let all = || runs.iter().flat_map(|run| run.summary.figures.exhausted_quotas());
+    let longest = all().max_by(|one, other| one.time_ratio.total_cmp(&other.time_ratio))?;
+    let time_ratio =
+        all().filter(|one| one.id == longest.id).map(|one| one.time_ratio).sum::<f64>() / runs.len() as f64;
+    let quota = ExhaustedQuota { time_ratio, ..longest.clone() };
+    (time_ratio >= SHED_RATIO_MIN).then_some(Remark::ExhaustedQuota { quota, load })
+}
+
+/// The estimate from the demands.
+pub(super) fn of_estimate(observed: &Observed<'_>) -> Option<Remark> {
+    let basis = &observed.answer.basis;
+    Some(Remark::Estimate { estimate: Box::new(basis.estimate.clone()?), ends: basis.ends_of_estimate() })
+}
+
+/// The work that faults lose, at the load of the caveat on them.
+pub(super) fn of_loss(observed: &Observed<'_>) -> Option<Remark> {
+    placed(observed).into_iter().find_map(|(caveat, place)| match caveat {
+        Caveat::Faults(impact) => Some(Remark::Loss { loss: impact.loss?, place }),
+        _ => None,
+    })
+}

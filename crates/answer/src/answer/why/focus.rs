@@ -1,0 +1,261 @@
+//! Chooses the runs that the arithmetic of an answer is about.
+
+use ceiling_core::metrics::MetricKey;
+use ceiling_experiment::run::{QueueLoad, queue_loads};
+use ceiling_scenario::{Limit, Scenario};
+use ceiling_search::judge::{Doubt, Judgement, Support, Violation};
+use ceiling_search::search::Criterion;
+
+use super::measured::Measured;
+use super::sum::Sum;
+use crate::answer::{Axis, Load, Observed, Simulated};
+
+/// Below this utilization, more agents would hardly shorten any wait.
+const SPARE_RATIO_MAX: f64 = 0.5;
+
+/// The runs at one load, with what the verdict says about that load.
+#[derive(Clone)]
+pub(crate) struct Focus<'a> {
+    pub(crate) observed: &'a Observed<'a>,
+    pub(crate) at: Simulated<'a>,
+    pub(crate) measured: Measured<'a>,
+    /// The runs that show the demands: these or, if work fails in them, the heaviest in which it does not.
+    pub(crate) source: Measured<'a>,
+    pub(crate) standing: Standing,
+    /// The requirement that is violated there, or just beyond.
+    pub(crate) limit: Option<Limit>,
+    pub(crate) violations: &'a [Violation],
+    pub(crate) bottleneck: Option<QueueLoad>,
+}
+
+/// Where a load lies.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub(crate) enum Standing {
+    Holds,
+    Fails,
+    /// The ceiling or the need is `factor` times the load, within `error_ratio`.
+    Edge {
+        factor: f64,
+        error_ratio: f64,
+    },
+}
+
+impl<'a> Focus<'a> {
+    /// The ceiling, or else the stated load that fails, or else the one that holds.
+    pub(crate) fn of(observed: &'a Observed<'a>) -> Option<Focus<'a>> {
+        let scenario = observed.scenario();
+        // The CPU times of an imported table only stand for its rows.
+        let is_of_table = scenario.origin.written.table.is_some() && scenario.recording.is_none();
+        let never_ends = observed.found().is_some_and(|found| {
+            let ends_in_runaway = found.check().is_some_and(|check| check.beyond.is_some());
+            found.deadlocked().is_some() || ends_in_runaway && observed.asks_for_ceiling()
+        });
+        let beyond = observed.counts().filter(|counts| counts.sizes.grows && observed.found().is_none());
+        let beyond = beyond.and_then(|counts| counts.sizes.beyond()).map(|size| &size.judgement);
+        if is_of_table || never_ends || observed.answer.judgement.iter().chain(beyond).any(has_no_arithmetic)
+        {
+            return None;
+        }
+        let failing = Focus::of_failure(observed);
+        let is_of_grid_with_job = observed.counts().is_some() && scenario.is_one_job();
+        let loses_work = failing.as_ref().is_some_and(Focus::is_of_losses) && !observed.leads_with_search();
+        let edge = Focus::of_edge(observed).filter(|_| !is_of_grid_with_job && !loses_work);
+        let focus = edge
+            .or(failing)
+            .or_else(|| Focus::of_end_of_search(observed))
+            .or_else(|| Focus::of_stated_load(observed))?;
+        let lacks_agents = focus.bottleneck.as_ref().is_some_and(|queue| queue.resource.is_of_agents());
+        lacks_agents.then(|| Focus::of_spare_agents(observed)).flatten().or(Some(focus))
+    }
+
+    /// The fewest agents of a search that are mostly idle, if no count has sufficed. A sum over fewer would advise more.
+    fn of_spare_agents(observed: &'a Observed<'a>) -> Option<Focus<'a>> {
+        let found = observed.found().filter(|found| found.is_need && found.holds_at.is_none())?;
+        let is_idle = |queue: &QueueLoad| queue.resource.utilization < SPARE_RATIO_MAX;
+        let evaluations = found.evaluations.iter().filter(|_| !observed.scenario().is_one_job());
+        let spare = evaluations.filter(|one| queue_loads(&one.runs).iter().all(is_idle));
+        let at = observed.simulated(spare.min_by_key(|one| one.agent_count)?)?;
+        Some(Focus { limit: Some(limit_of_search(observed)?), ..Focus::new(observed, at, Standing::Fails)? })
+            .filter(|focus| !focus.is_of_utilization())
+    }
+
+    /// The stated load that fails. Fewer agents than another listed count that suffices are no failure.
+    pub(crate) fn of_failure(observed: &'a Observed<'a>) -> Option<Focus<'a>> {
+        let sizes = observed.counts().map(|counts| &counts.sizes).filter(|sizes| sizes.grows);
+        let focus = match sizes.and_then(|sizes| sizes.beyond()) {
+            Some(size) => {
+                let at = observed.stated.iter().find(|one| one.agent_count == size.agent_count())?;
+                Focus::judged(observed, at.clone(), &size.judgement)
+            }
+            None => Focus::of_stated_load(observed),
+        };
+        focus.filter(|focus| focus.standing == Standing::Fails)
+    }
+
+    pub(super) fn of_stated_load(observed: &'a Observed<'a>) -> Option<Focus<'a>> {
+        Focus::judged(observed, observed.at_stated_load()?, observed.answer.judgement.as_ref()?)
+    }
+
+    fn judged(observed: &'a Observed<'a>, at: Simulated<'a>, judgement: &'a Judgement) -> Option<Focus<'a>> {
+        let exceeded = judgement.exceeded().filter(|check| !check.limit.holds(check.value.mean));
+        let fails = exceeded.is_some() || judgement.support() == Support::Unsupported;
+        let focus = Focus::new(observed, at, if fails { Standing::Fails } else { Standing::Holds })?;
+        (!has_no_arithmetic(judgement)).then(|| Focus {
+            limit: exceeded.map(|check| check.limit.clone()),
+            violations: &judgement.violations,
+            bottleneck: judgement.bottleneck.clone(),
+            ..focus
+        })
+    }
+
+    fn of_edge(observed: &'a Observed<'a>) -> Option<Focus<'a>> {
+        let Some(found) = observed.found() else {
+            let sizes = &observed.counts()?.sizes;
+            let focus = Focus::of_stated_load(observed)?;
+            let exceeded = sizes.beyond()?.judgement.exceeded()?;
+            let standing = Standing::Edge {
+                factor: sizes.ceiling()? / f64::from(focus.at.agent_count),
+                error_ratio: 0.0,
+            };
+            return Some(Focus { standing, limit: Some(exceeded.limit.clone()), ..focus });
+        };
+        let estimate =
+            found.estimate.filter(|estimate| found.violation().is_none() && estimate.mean > 0.0)?;
+        let nearest = found.nearest_evaluation()?;
+        let error_ratio = estimate.half_width.unwrap_or(0.0) / estimate.mean;
+        let standing = Standing::Edge { factor: estimate.mean / nearest.value, error_ratio };
+        let focus = Focus::new(observed, observed.simulated(nearest)?, standing)?;
+        let queues = queue_loads(focus.at.runs);
+        let named = queues
+            .into_iter()
+            .find(|queue| found.bottleneck.as_ref().is_some_and(|one| one.id == queue.resource.id));
+        Some(Focus { limit: limit_of_search(observed), bottleneck: named.or(focus.bottleneck), ..focus })
+    }
+
+    /// The last runs of a search without an estimate, unless a stated load says more.
+    fn of_end_of_search(observed: &'a Observed<'a>) -> Option<Focus<'a>> {
+        let found = observed.found().filter(|_| observed.asks_for_ceiling())?;
+        let fails = found.holds_at.is_none() || found.violation().is_some();
+        let focus = Focus::new(
+            observed,
+            observed.at_ceiling()?,
+            if fails { Standing::Fails } else { Standing::Holds },
+        )?;
+        Some(Focus {
+            limit: limit_of_search(observed).filter(|_| found.holds_at.is_none()),
+            violations: found.check().map_or(&[], |check| &check.judgement.violations),
+            ..focus
+        })
+    }
+
+    fn new(observed: &'a Observed<'a>, at: Simulated<'a>, standing: Standing) -> Option<Focus<'a>> {
+        let measured = Some(Measured(at.runs)).filter(|runs| runs.load().is_some())?;
+        let light = Some(Measured(&observed.answer.basis.light_runs)).filter(|runs| runs.has_ended());
+        // Timeouts that do not depend on the load show better in the larger sample.
+        let light = light.filter(|runs| {
+            !runs.has_timeouts() || 2.0 * runs.failed_ratio(None) < measured.failed_ratio(None)
+        });
+        let source = Some(measured)
+            .filter(|runs| shows_demands(observed, *runs))
+            .or_else(|| heaviest_typical(observed))
+            .or(light);
+        let bottleneck = QueueLoad::fullest(&queue_loads(at.runs)).cloned();
+        Some(Focus {
+            observed,
+            at,
+            measured,
+            source: source.unwrap_or(measured),
+            standing,
+            limit: None,
+            violations: &[],
+            bottleneck,
+        })
+    }
+
+    /// The nearest runs beyond an edge. They show the cause of a sudden collapse.
+    pub(super) fn beyond(&self) -> Option<Focus<'a>> {
+        let found = self.observed.found().filter(|_| matches!(self.standing, Standing::Edge { .. }))?;
+        let at = self
+            .observed
+            .simulated(found.evaluations.iter().find(|one| Some(one.value) == found.breaks_at)?)?;
+        Some(Focus { measured: Some(Measured(at.runs)).filter(|runs| runs.has_ended())?, at, ..self.clone() })
+    }
+
+    pub(crate) fn scenario(&self) -> &'a Scenario {
+        self.observed.scenario()
+    }
+
+    /// The metric of the requirement that is violated.
+    pub(super) fn metric(&self) -> Option<MetricKey> {
+        self.limit
+            .as_ref()
+            .and_then(Limit::figure)
+            .or_else(|| self.violations.iter().find_map(Violation::metric))
+    }
+
+    /// Whether failed requests violate a requirement.
+    pub(crate) fn is_of_losses(&self) -> bool {
+        matches!(self.metric(), Some(MetricKey::GivenUp | MetricKey::Lost | MetricKey::Rejected))
+            || self.violations.iter().any(|one| matches!(one, Violation::Failed(_)))
+    }
+
+    pub(crate) fn is_of_utilization(&self) -> bool {
+        self.limit.as_ref().is_some_and(|limit| limit.limited.is_utilization())
+    }
+
+    /// Whether what is violated follows from the load on the resources, so that a sum can differ from it.
+    pub(crate) fn is_of_load(&self) -> bool {
+        use MetricKey::*;
+        let has_own_cause = |one: &Violation| {
+            matches!(one, Violation::Outage { .. } | Violation::Stranded | Violation::BeyondPeak(_))
+        };
+        let is_of_queues = |metric: MetricKey| {
+            metric.is_of_latency()
+                || metric.name().contains("wait_s_")
+                || matches!(metric, Throughput | LateRatio | LateStarts | BacklogLate)
+        };
+        !self.violations.iter().any(has_own_cause)
+            && (self.is_of_losses() || self.is_of_utilization() || self.metric().is_none_or(is_of_queues))
+    }
+
+    /// The load of the runs, if a reader could not tell it from the `sum`.
+    pub(super) fn unnamed_load(&self, sum: &Sum) -> Option<Load> {
+        let is_open =
+            matches!(sum, Sum::Utilization { clients: None, .. }) && self.scenario().grows_with_agents();
+        let is_of_key = matches!(self.at.load.axis, Axis::Key { .. }) && !matches!(sum, Sum::Capacity { .. });
+        (is_open && self.at.load.axis.is_count() || is_of_key)
+            .then(|| Load { agent_count: None, ..self.at.load.clone() })
+    }
+}
+
+fn has_no_arithmetic(judgement: &Judgement) -> bool {
+    let never_ends = |one: &Violation| {
+        matches!(one, Violation::Deadlock(_) | Violation::Runaway(_) | Violation::Stuck { .. })
+    };
+    let is_too_short =
+        matches!(judgement.doubt, Some(Doubt::TooShort { .. })) && judgement.support() == Support::Unknown;
+    is_too_short || judgement.violations.iter().any(never_ends)
+}
+
+fn limit_of_search(observed: &Observed<'_>) -> Option<Limit> {
+    match observed.found()?.broke_first.clone()? {
+        Criterion::Limit(limit) => Some(limit),
+        Criterion::Stability => None,
+    }
+}
+
+/// A route passes on the calls that a saturated model rejects, which would hide that part of its demand.
+pub(crate) fn shows_demands(observed: &Observed<'_>, runs: Measured<'_>) -> bool {
+    runs.is_healthy() && (observed.loaded.file.route.is_empty() || !runs.has_saturated_model())
+}
+
+/// Another value of a searched key may change the demands, so only a search over the load counts.
+fn heaviest_typical<'a>(observed: &'a Observed<'a>) -> Option<Measured<'a>> {
+    let found = observed
+        .found()
+        .filter(|_| observed.search.as_ref().is_some_and(|search| observed.is_load(&search.axis)));
+    let searched = found.into_iter().flat_map(|found| &found.evaluations).map(|one| &one.runs[..]);
+    let all = observed.stated.iter().map(|one| one.runs).chain(searched).map(Measured);
+    let hz = |runs: &Measured<'_>| runs.mean(MetricKey::Throughput);
+    all.filter(|runs| shows_demands(observed, *runs)).max_by(|one, other| hz(one).total_cmp(&hz(other)))
+}

@@ -1,0 +1,62 @@
+//! The two steps of an explanation: the runs that break down latency, and the sensitivity of the ceilings.
+
+use ceiling_core::kernel::SimDuration;
+use ceiling_experiment::run::{CellResult, ExperimentError, Plan, StudyError, execute};
+use ceiling_scenario::{Input, Loaded, Parameter, VARIATION_RATIO, Variation};
+
+use super::{Session, Stage};
+use crate::basis::{Sensitivity, screened_sensitivity};
+
+impl Session<'_> {
+    /// Runs the topologies with these names, or all if `names` is empty. `loaded` must be a combination of the session's
+    /// study.
+    ///
+    /// # Errors
+    /// Fails if there is no such topology, or a run fails.
+    pub fn break_down(&self, loaded: &Loaded, names: &[String]) -> Result<Vec<CellResult>, StudyError> {
+        execute(&Plan::new(&loaded.scenario, names)?, &self.execution).map_err(StudyError::Search)
+    }
+
+    /// Measures how each parameter moves the ceiling of each topology in `cells`.
+    ///
+    /// # Errors
+    /// Fails if a run fails.
+    pub fn sensitivities(
+        &self,
+        loaded: &Loaded,
+        cells: &[CellResult],
+    ) -> Result<Vec<Sensitivity>, ExperimentError> {
+        let topologies = cells.chunk_by(|one, other| one.cell.topology == other.cell.topology);
+        topologies.map(|cells| self.sensitivity(loaded, cells[0].cell.topology)).collect()
+    }
+
+    fn sensitivity(&self, loaded: &Loaded, topology: usize) -> Result<Sensitivity, ExperimentError> {
+        let mut parameters = loaded.file.keys().parameters(topology);
+        // The resolved file lacks the defaults that depend on other keys, such as the duration of a task.
+        for input in self.study.loaded.defaults(loaded, topology) {
+            if parameters.iter().all(|known| known.path != input.path) {
+                parameters.extend(duration_parameter(&input));
+            }
+        }
+        self.watcher.on_stage(Stage::SensitivityStarted {
+            topology: &loaded.scenario.topologies[topology].name,
+            parameter_count: parameters.len(),
+        });
+        screened_sensitivity(self.study, (loaded, topology), &parameters, &self.execution)
+    }
+}
+
+/// Returns `None` unless `input` is a duration.
+fn duration_parameter(input: &Input) -> Option<Parameter> {
+    let time_s = input.text.parse::<SimDuration>().ok()?.as_s();
+    let variation = |change: f64| {
+        let text = SimDuration::from_s((1.0 + change) * time_s).to_string();
+        Some(Variation { text, change, assignment: input.scaled(1.0 + change)? })
+    };
+    Some(Parameter {
+        path: input.path.clone(),
+        label: input.key.trim_start_matches("topology.").to_owned(),
+        text: input.text.clone(),
+        variations: vec![variation(-VARIATION_RATIO)?, variation(VARIATION_RATIO)?],
+    })
+}

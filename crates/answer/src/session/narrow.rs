@@ -1,0 +1,182 @@
+//! Gives each topology of a run a ceiling, with a bounded number of further events.
+//!
+//! A search narrows the ceiling if the budget allows one, and otherwise the demands give an estimate. Neither adds rows to the run's
+//! files. Sweeps are not narrowed.
+
+use ceiling_core::metrics::MetricKey;
+use ceiling_experiment::run::{CellResult, Execution, ExperimentError, Study, is_of_speedup, search_each};
+use ceiling_model::workload::ArrivalPlan;
+use ceiling_scenario::Scenario;
+use ceiling_search::judge::{Basis, Caveat, Support, Violation};
+use ceiling_search::search::ceiling::check::needs_check;
+use ceiling_search::search::demands::Demands;
+use ceiling_search::search::what_if::{Budget, Part, SearchEffort, Searched, Variant};
+use ceiling_search::search::{FoundCeiling, Purpose, SizeJudgement, SupportedSizes};
+
+use crate::answer::FollowUp;
+
+/// A search beyond the largest count is only of use if it can reach this multiple of it.
+const USEFUL_FACTOR: f64 = 1.25;
+
+/// A search needs the events for this many runs at the count that it reaches.
+const RUN_COUNT_MIN: f64 = 8.0;
+
+/// The agent count at which a search starts, and the largest that it may try.
+struct Reach {
+    start: u32,
+    max: u32,
+}
+
+/// The search and the estimate of each topology among `cells`. A scenario whose load is not searched by its agents gets neither.
+pub(super) fn narrow(
+    study: &Study,
+    cells: &[CellResult],
+    execution: &Execution<'_>,
+) -> Result<Vec<FollowUp>, ExperimentError> {
+    let base = study.base();
+    let only_finishes =
+        base.scenario.workload.backlog.is_some() && base.scenario.ceiling.is_of_utilizations();
+    let is_searched = Searched::load_of(base) == Searched::Agents
+        && !only_finishes
+        && !base.scenario.ceiling.limits.iter().any(is_of_speedup);
+    let all: Vec<&[CellResult]> =
+        cells.chunk_by(|one, other| one.cell.topology == other.cell.topology).collect();
+    search_each(execution, all.len(), |index| match is_searched {
+        true => narrow_topology(study, all[index], execution),
+        false => Ok(FollowUp { topology: all[index][0].cell.topology, found: None, basis: Basis::default() }),
+    })
+}
+
+fn narrow_topology(
+    study: &Study,
+    cells: &[CellResult],
+    execution: &Execution<'_>,
+) -> Result<FollowUp, ExperimentError> {
+    let scenario = &study.base().scenario;
+    let topology = cells[0].cell.topology;
+    let variant = Variant::new(study, study.base(), topology, execution);
+    let budget = Budget::after(cells.iter().map(cell_events).sum());
+    let event_count = budget.of(Part::Narrowing);
+    let sizes = SupportedSizes::of(scenario, cells);
+    let is_near = Reach::within(&sizes).is_some() && !is_settled(&sizes) && !is_jammed(scenario, &sizes);
+    let measure = || Demands::of(&variant, cells, budget);
+    let mut demands = if is_near { None } else { measure()? };
+
+    let by_demands = |demands: &Demands<'_>| Reach::by_demands(&sizes, demands, event_count);
+    if let Some(demands) = demands.as_mut().filter(|demands| by_demands(demands).is_none()) {
+        demands.refine()?;
+    }
+    let reach = match &demands {
+        Some(demands) if demands.estimate().is_some() || !has_limit(&sizes) => by_demands(demands),
+        _ => demands.as_ref().and_then(by_demands).or_else(|| Reach::by_runs(scenario, &sizes, event_count)),
+    };
+    let search = |reach: Reach| {
+        let effort = SearchEffort {
+            agent_count_max: reach.max,
+            start: Some(reach.start.into()),
+            purpose: Purpose::Part,
+            ..SearchEffort::within(event_count)
+        };
+        variant.search_after(cells, &Searched::Agents, effort)
+    };
+    let found = reach.map(search).transpose()?;
+
+    let mut basis = Basis::default();
+    if let Some([holds, breaks]) = open_bounds(sizes, found.as_ref())
+        && let Some(mut demands) = if is_near { measure()? } else { demands }
+    {
+        if found.is_some() {
+            demands.refine()?;
+        }
+        basis.estimate = demands.estimate().and_then(|estimate| estimate.between(holds, breaks));
+    }
+    Ok(FollowUp { topology, found, basis })
+}
+
+/// The nearest counts that have held and failed, if neither the grid nor the search has found a ceiling or failing work.
+fn open_bounds<'a>(sizes: SupportedSizes<'a>, found: Option<&'a FoundCeiling>) -> Option<[Option<f64>; 2]> {
+    let answer = sizes.narrowed(found).answer().filter(|answer| answer.ceiling.value.is_none())?;
+    let unfinished = found.filter(|found| found.estimate.is_none());
+    let breaks = answer.ceiling.breaks_at.into_iter().chain(unfinished.and_then(|found| found.breaks_at));
+    let holds = answer.seen_count.or(answer.ceiling.holds_at);
+    found.is_none_or(|found| found.violation().is_none()).then(|| [holds, breaks.reduce(f64::min)])
+}
+
+/// Whether some resource has reached its requirement, or approaches it as the agents grow.
+fn has_limit(sizes: &SupportedSizes<'_>) -> bool {
+    Reach::within(sizes).is_some() || sizes.outlook().is_some_and(|outlook| !outlook.next_limits().is_empty())
+}
+
+impl Reach {
+    /// Returns `None` if no resource approaches its requirement, or if a search would cost too much.
+    fn by_demands(sizes: &SupportedSizes<'_>, demands: &Demands<'_>, event_count: f64) -> Option<Reach> {
+        // Between two counts, a search would meet the doubt or the failure of the larger.
+        let count = demands.rough().filter(|_| sizes.beyond().is_none())?.agent_count;
+        let start = sizes.last().map_or(count as u32, SizeJudgement::agent_count).max(1);
+        (RUN_COUNT_MIN * demands.run_event_count(count) <= event_count)
+            .then_some(Reach { start, max: u32::MAX })
+    }
+
+    /// Returns `None` if a search cannot add to the runs, or would cost too much.
+    fn by_runs(scenario: &Scenario, sizes: &SupportedSizes<'_>, event_count: f64) -> Option<Reach> {
+        let beyond = || {
+            let largest = sizes.all.last()?;
+            let factor = event_count / (RUN_COUNT_MIN * run_events(largest.cell)).max(1.0);
+            let max = (factor * f64::from(largest.agent_count())) as u32;
+            (factor >= USEFUL_FACTOR).then_some(Reach { start: sizes.reported()?.agent_count(), max })
+        };
+        let reach = Reach::within(sizes).or_else(beyond).filter(|_| !is_settled(sizes))?;
+        // Such a ceiling counts only if a run of the scenario's full length confirms it, and the events must cover both.
+        let is_costly = 2.0 * run_events(sizes.reported()?.cell) > event_count;
+        (!(is_costly && needs_check(scenario, reach.start))).then_some(reach)
+    }
+
+    /// The reach if the ceiling, or the need, lies below the largest count.
+    fn within(sizes: &SupportedSizes<'_>) -> Option<Reach> {
+        let is_within = if sizes.grows {
+            sizes.last().is_none() || sizes.beyond().is_some()
+        } else {
+            sizes.last().is_some()
+        };
+        let largest = sizes.all.last().filter(|_| is_within)?;
+        // It may lie just beyond a largest count that is within the margin of error.
+        let is_close = largest.judgement.support() == Support::Unknown;
+        let max = largest.agent_count() + if is_close { largest.agent_count() / 2 } else { 0 };
+        Some(Reach { start: sizes.reported()?.agent_count(), max })
+    }
+}
+
+/// More runs of the same kind would not remove a doubt, end posts, or make failing work succeed.
+fn is_settled(sizes: &SupportedSizes<'_>) -> bool {
+    sizes.reported().into_iter().chain(sizes.beyond()).any(|SizeJudgement { judgement, .. }| {
+        judgement.doubt.is_some()
+            || judgement.caveats.iter().any(|one| matches!(one, Caveat::SustainedPosts(_)))
+            || judgement
+                .violations
+                .iter()
+                .any(|one| !one.is_overload() && !matches!(one, Violation::BeyondPeak(_)))
+    })
+}
+
+/// Whether most closed-loop clients of the smallest count wait, so that its runs do not show how far below it the ceiling lies.
+fn is_jammed(scenario: &Scenario, sizes: &SupportedSizes<'_>) -> bool {
+    let Some(smallest) = sizes.all.first().filter(|_| sizes.grows && sizes.last().is_none()) else {
+        return false;
+    };
+    let mean = |metric| smallest.cell.estimate_of(metric).map_or(0.0, |estimate| estimate.mean);
+    let arrivals = &scenario.workload.arrivals;
+    let working_s = match arrivals {
+        ArrivalPlan::Closed { think, .. } => think.mean() + scenario.unqueued().latency_s(),
+        _ => return false,
+    };
+    2.0 * mean(MetricKey::Throughput) * working_s < arrivals.client_count(smallest.agent_count()) as f64
+}
+
+fn cell_events(cell: &CellResult) -> u64 {
+    cell.runs.iter().map(|run| run.summary.counts.events).sum()
+}
+
+/// The mean events of a run in a cell.
+fn run_events(cell: &CellResult) -> f64 {
+    cell_events(cell) as f64 / cell.runs.len().max(1) as f64
+}

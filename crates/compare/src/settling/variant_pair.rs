@@ -1,0 +1,78 @@
+//! Runs a baseline and a changed scenario with the same random numbers.
+
+use ceiling_core::metrics::{MetricKey, RunStatus};
+use ceiling_experiment::run::{ExperimentError, RunResult};
+use ceiling_search::judge::{Support, judge};
+use ceiling_search::search::what_if::{Effort, Variant, VariantRuns};
+
+use crate::comparison::PairedRuns;
+use crate::{CellComparison, CellKey};
+
+/// A baseline and its change.
+pub(super) struct VariantPair<'a> {
+    /// The baseline comes first.
+    pub(super) sides: [Variant<'a>; 2],
+    /// The most events of one run.
+    pub(super) event_count_max: u64,
+}
+
+/// The same replicates of both sides.
+pub(super) struct PairRuns(pub(super) [VariantRuns; 2]);
+
+impl VariantPair<'_> {
+    /// Runs those of the first `count` replicates that are new. Returns `None` if a side is invalid, or a run is too long.
+    ///
+    /// # Errors
+    /// Fails if a run fails.
+    pub(super) fn run(&self, count: u32) -> Result<Option<PairRuns>, ExperimentError> {
+        let effort = Effort {
+            event_count_max: self.event_count_max,
+            is_cached: false,
+            ..Effort::of_replicates(0..count)
+        };
+        let is_whole =
+            |done: &VariantRuns| done.runs.iter().all(|run| run.summary.counts.events < self.event_count_max);
+        let Some(base) = self.sides[0].run(&effort)?.filter(is_whole) else { return Ok(None) };
+        Ok(self.sides[1].run(&effort)?.filter(is_whole).map(|new| PairRuns([base, new])))
+    }
+
+    /// The events of all runs so far.
+    pub(super) fn spent_event_count(&self) -> u64 {
+        self.sides.iter().map(Variant::spent_event_count).sum()
+    }
+}
+
+impl PairRuns {
+    /// The changes of `metrics`, which are not assessed yet.
+    pub(super) fn compared(&self, key: CellKey, metrics: &[MetricKey]) -> CellComparison {
+        let sides = self.0.each_ref().map(|side| &side.runs);
+        let runs = PairedRuns {
+            count: sides[0].len(),
+            statuses: sides.map(|runs| typical_status(runs)),
+            is_identical: sides[0]
+                .iter()
+                .zip(sides[1])
+                .all(|(base, new)| base.summary.digest == new.summary.digest),
+            value: &|pair, side, metric| {
+                sides[side][pair].summary.figures.value(metric).filter(|one| one.is_finite())
+            },
+        };
+        runs.compared(key, metrics)
+    }
+
+    /// Whether each side supports the load.
+    pub(super) fn supports(&self) -> [Support; 2] {
+        self.0.each_ref().map(|side| judge(side.sample()).support())
+    }
+}
+
+/// The median status, because the worst of many runs is a matter of chance. So is a warm-up that was not detected.
+fn typical_status(runs: &[RunResult]) -> RunStatus {
+    let status = |run: &RunResult| match run.summary.status {
+        RunStatus::NoSteadyState if !run.summary.is_growing => RunStatus::Complete,
+        status => status,
+    };
+    let mut all: Vec<RunStatus> = runs.iter().map(status).collect();
+    all.sort();
+    all[all.len() / 2]
+}

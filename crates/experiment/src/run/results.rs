@@ -1,0 +1,194 @@
+//! The results of runs and cells, and estimates over their replicates.
+
+use ceiling_core::metrics::{MetricKey, ResourceId, ResourceLoad, RunStatus, RunSummary};
+
+use super::{Cell, FailedWork};
+use crate::analysis::{Estimate, Part, Pooled, Precision};
+
+/// A finished run with its wall-clock time.
+#[derive(Clone, Debug)]
+pub struct RunResult {
+    /// The zero-based replicate number.
+    pub replicate: u32,
+    /// The run's status and metrics.
+    pub summary: RunSummary,
+    /// The wall-clock time in nanoseconds. It is not included in any hash.
+    pub wall_ns: u64,
+}
+
+/// A finished cell.
+#[derive(Clone, Debug)]
+pub struct CellResult {
+    /// The topology and agent count.
+    pub cell: Cell,
+    /// Its runs, by replicate.
+    pub runs: Vec<RunResult>,
+}
+
+impl CellResult {
+    /// The worst status of its runs.
+    pub fn status(&self) -> RunStatus {
+        self.runs.iter().map(|run| run.summary.status).max().unwrap_or(RunStatus::Complete)
+    }
+
+    /// Returns a copy of the cell that has only the metrics of one kind of work or period, by its index among the groups.
+    pub fn of_group(&self, group: usize) -> CellResult {
+        let mut cell = self.clone();
+        for run in &mut cell.runs {
+            run.summary.figures = run.summary.groups.get(group).cloned().unwrap_or_default();
+        }
+        cell
+    }
+
+    /// Returns `true` if a task arrived in any run. A run without arrivals is complete, but has no metrics.
+    pub fn has_arrivals(&self) -> bool {
+        self.runs.iter().any(|run| run.summary.counts.released > 0)
+    }
+
+    /// The estimate of a metric over all runs, with its 95 % interval; `None` if the cell is unstable or any run lacks
+    /// it.
+    pub fn estimate_of(&self, metric: MetricKey) -> Option<Estimate> {
+        pooled_estimate(&self.runs, metric)
+    }
+
+    /// Returns a metric's value in each run. The result is empty if the cell is unstable or any run lacks the metric.
+    pub fn values_of(&self, metric: MetricKey) -> Vec<f64> {
+        figures(&self.runs, metric)
+    }
+
+    /// Whether any run has ended in its longest period of unavailability, and so has no recovery time.
+    pub fn has_not_recovered(&self) -> bool {
+        self.runs.iter().map(|run| &run.summary.figures).any(|figures| {
+            figures.value(MetricKey::Availability).is_some_and(|ratio| ratio < 1.0)
+                && figures.value(MetricKey::Recovery).is_none()
+        })
+    }
+
+    /// Returns the load on the fullest queue of a resource in its worst period, with its 95 % interval. Returns `None` if the cell
+    /// is unstable or any run lacks the resource.
+    pub fn utilization_of(&self, id: &ResourceId) -> Option<Estimate> {
+        let whole = self.estimate_of_resource(id, |load| Some(load.utilization))?;
+        let worst = super::queue_loads(&self.runs).into_iter().find(|load| load.resource.id == *id);
+        Some(worst.and_then(|load| load.estimate()).unwrap_or(whole))
+    }
+
+    /// Returns the mean wait to acquire a lock or a unit of a pool, in seconds, with its 95 % interval.
+    pub fn wait_at(&self, id: &ResourceId) -> Option<Estimate> {
+        self.estimate_of_resource(id, |load| load.wait_s)
+    }
+
+    /// Returns `true` if all [`Precision::METRICS`] are precise enough. An unstable cell also returns `true`, because
+    /// it has no means and more replicates would not help.
+    pub fn meets(&self, precision: &Precision) -> bool {
+        self.status() == RunStatus::Unstable
+            || Precision::METRICS.iter().all(|metric| precision.is_met(&self.values_of(*metric)))
+    }
+
+    fn estimate_of_resource(
+        &self,
+        id: &ResourceId,
+        value: impl Fn(&ResourceLoad) -> Option<f64>,
+    ) -> Option<Estimate> {
+        let run_value =
+            |run: &RunResult| value(run.summary.figures.loads().iter().find(|load| load.id == *id)?);
+        let is_stable = self.status() != RunStatus::Unstable;
+        let ratios = self.runs.iter().map(run_value).collect::<Option<Vec<f64>>>();
+        ratios.filter(|_| is_stable).and_then(|ratios| Estimate::of(&ratios))
+    }
+
+    /// Whether every run has finished its job, with no more than a negligible part failing.
+    pub fn has_finished_job(&self) -> bool {
+        self.status() == RunStatus::Complete && FailedWork::of(&self.runs).is_none()
+    }
+}
+
+/// Estimates a metric over replicates, with its 95 % interval. Duration percentiles pool the observations of all runs,
+/// and other metrics are averaged. Returns `None` if a run lacks the metric.
+pub fn pooled_estimate(runs: &[RunResult], metric: MetricKey) -> Option<Estimate> {
+    estimate_by(runs, metric, |run| run.digest)
+}
+
+/// Like [`pooled_estimate`], for verdicts. Tables seed their bootstrap with the digest, so that stored results can be
+/// reproduced. But the digest changes with every event, even with those of a limit that is never reached.
+pub fn judged_estimate(runs: &[RunResult], metric: MetricKey) -> Option<Estimate> {
+    estimate_by(runs, metric, judged_seed)
+}
+
+fn judged_seed(run: &RunSummary) -> u64 {
+    run.counts.released
+}
+
+fn estimate_by(runs: &[RunResult], metric: MetricKey, seed: fn(&RunSummary) -> u64) -> Option<Estimate> {
+    let figures = not_below_percentile(runs, metric);
+    let Some((parts, ratio)) = parts(runs, metric, &figures) else { return Estimate::of(&figures) };
+    Pooled::new(&parts, ratio).map(|mut pooled| pooled.estimate(seed(&runs[0].summary)))
+}
+
+/// Returns one value per replicate, such that their mean and Student-t interval equal the pooled estimate. For duration
+/// percentiles these are pseudo-values, which may be negative ([`Pooled::values`]). The result is empty if a run lacks
+/// the metric.
+pub fn pooled_values(runs: &[RunResult], metric: MetricKey) -> Vec<f64> {
+    values_by(runs, metric, |run| run.digest)
+}
+
+fn values_by(runs: &[RunResult], metric: MetricKey, seed: fn(&RunSummary) -> u64) -> Vec<f64> {
+    let figures = not_below_percentile(runs, metric);
+    let Some((parts, ratio)) = parts(runs, metric, &figures) else { return figures };
+    Pooled::new(&parts, ratio).map_or_else(Vec::new, |mut pooled| pooled.values(seed(&runs[0].summary)))
+}
+
+/// Returns the values of a [`judged_estimate`] for comparison on a log scale, with percentiles transformed to be positive. Returns
+/// `None` if a run lacks the metric.
+pub fn values_above_zero(runs: &[RunResult], metric: MetricKey) -> Option<Vec<f64>> {
+    let values = values_by(runs, metric, judged_seed);
+    let values = if metric.is_percentile() { above_zero(&values) } else { values };
+    Some(values).filter(|values| !values.is_empty())
+}
+
+/// Maps each value v to m · exp(v ÷ m − 1), where m is the mean. The results are positive, and their logarithms have
+/// the mean ln m and the relative spread of the input. If m is not positive, the values are returned unchanged.
+pub fn above_zero(values: &[f64]) -> Vec<f64> {
+    let mean = values.iter().sum::<f64>() / values.len() as f64;
+    let above_zero = |value: &f64| if mean > 0.0 { mean * libm::exp(value / mean - 1.0) } else { *value };
+    values.iter().map(above_zero).collect()
+}
+
+/// Returns a metric's value in each run. In runs with few tasks, the mean of the maximum latencies can be below the
+/// pooled 99th percentile. The maxima are then shifted up to match it.
+fn not_below_percentile(runs: &[RunResult], metric: MetricKey) -> Vec<f64> {
+    let own = figures(runs, metric);
+    let percentile = match metric {
+        MetricKey::TaskLatencyMax => MetricKey::TaskLatencyP99,
+        MetricKey::CoordinationLatencyMax => MetricKey::CoordinationLatencyP99,
+        _ => return own,
+    };
+    let pooled_s = parts(runs, percentile, &figures(runs, percentile))
+        .and_then(|(parts, ratio)| Some(Pooled::new(&parts, ratio)?.percentile_s()));
+    let shortfall_s = pooled_s.unwrap_or(0.0) - own.iter().sum::<f64>() / own.len() as f64;
+    own.into_iter().map(|largest_s| largest_s + shortfall_s.max(0.0)).collect()
+}
+
+/// Returns a metric's value in each run. The result is empty if any run is unstable or lacks the metric.
+fn figures(runs: &[RunResult], metric: MetricKey) -> Vec<f64> {
+    let run_value = |run: &RunResult| {
+        run.summary.figures.value(metric).filter(|_| run.summary.status != RunStatus::Unstable)
+    };
+    runs.iter().map(run_value).collect::<Option<Vec<f64>>>().unwrap_or_default()
+}
+
+/// Returns the observations of the runs, and the quantile that `metric` represents. Returns `None` if the metric is not
+/// a duration percentile, or if a run has no distribution.
+fn parts<'r>(runs: &'r [RunResult], metric: MetricKey, figures: &[f64]) -> Option<(Vec<Part<'r>>, f64)> {
+    // The time to finish part of a backlog is a single value per run, like the time to finish all of it, so it is not
+    // pooled.
+    let is_per_run =
+        matches!(metric, MetricKey::BacklogDoneP50 | MetricKey::BacklogDoneP90 | MetricKey::BacklogDoneP99);
+    let ([first, _, ..], false) = (runs, is_per_run) else { return None };
+    let (_, ratio) = first.summary.figures.distribution(metric)?;
+    let part = |(run, own_s): (&'r RunResult, &f64)| {
+        let (observed, _) = run.summary.figures.distribution(metric)?;
+        Some(Part { observed, own_s: *own_s })
+    };
+    let parts: Vec<Part<'r>> = runs.iter().zip(figures).map(part).collect::<Option<_>>()?;
+    Some((parts, ratio))
+}

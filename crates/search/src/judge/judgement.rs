@@ -1,0 +1,257 @@
+//! Decides whether a topology supports a load, based on the runs at that load.
+//!
+//! Every answer takes its verdict from [`judge`]. The verdict is "unknown" unless the runs earn another:
+//!
+//! 1. The way in which the runs ended comes first. Without metrics, nothing else can be judged.
+//! 2. "No" needs a violated requirement, or a limit whose whole interval is violated in some queue and period. A limit
+//!    that the import has only assumed, or that its recording contradicts, gives no "no".
+//! 3. "Yes" needs the whole interval of every limit to hold in every queue and period, and no [`Doubt`].
+
+mod beyond_measured;
+mod caveat;
+mod crossed_defaults;
+mod doubt;
+mod faults;
+mod forecast;
+mod lease;
+mod length;
+mod limits;
+mod needs;
+mod shed;
+mod spared_kind;
+mod violation;
+
+use ceiling_core::metrics::{MetricKey, ResourceKind};
+use ceiling_experiment::analysis::Estimate;
+use ceiling_experiment::run::queues::IDLE_RATIO;
+use ceiling_experiment::run::results::judged_estimate;
+use ceiling_experiment::run::{QueueLoad, RunResult, queue_loads};
+use ceiling_scenario::{Limit, Scenario};
+
+use super::Outlook;
+pub use beyond_measured::BeyondMeasured;
+pub use caveat::Caveat;
+pub use doubt::Doubt;
+pub use faults::{AfterFaults, FaultAssumption, FaultImpact, FaultLoss, Outage, Tally};
+pub use forecast::{CheckedLoad, ForecastChecks, Reach, contesting};
+pub use lease::{LeaseEffect, LeaseFinding};
+pub use limits::{LimitCheck, Standing, is_of_cost};
+pub use needs::{Need, NeedSubject, Stretch};
+pub use shed::{Shed, ShedCause};
+pub use violation::Violation;
+pub(crate) use violation::unbounded_queues;
+
+/// A backlog of up to this fraction of all work does not distort utilization.
+const BACKLOG_RATIO_MAX: f64 = 0.05;
+
+/// The runs of one topology at one agent count.
+#[derive(Clone, Copy, Debug)]
+pub struct Sample<'a> {
+    /// The scenario that was run.
+    pub scenario: &'a Scenario,
+    /// The index of the topology.
+    pub topology: usize,
+    /// The number of agents.
+    pub agent_count: u32,
+    /// The replicates.
+    pub runs: &'a [RunResult],
+    /// The throughput per agent of the smallest swarm, if it was run. A limit on efficiency needs it.
+    pub solo_throughput_hz: Option<f64>,
+}
+
+/// The verdict on an agent count.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Support {
+    /// All limits and requirements hold.
+    Supported,
+    /// A limit or a requirement is violated.
+    Unsupported,
+    /// The runs are inconclusive.
+    Unknown,
+}
+
+/// The verdict on an agent count, with its reasons.
+#[derive(Clone, Debug, Default)]
+pub struct Judgement {
+    /// The scenario's requirements that are violated, most serious first.
+    pub violations: Vec<Violation>,
+    /// The reason why the runs are inconclusive, if they are.
+    pub doubt: Option<Doubt>,
+    /// The result for each limit whose metric was measured.
+    pub checks: Vec<LimitCheck>,
+    /// The queue with the highest load in any period.
+    pub bottleneck: Option<QueueLoad>,
+    /// What a reader must know in addition to the verdict.
+    pub caveats: Vec<Caveat>,
+    /// The five checks, if the scenario was imported.
+    pub forecast: Option<ForecastChecks>,
+    /// The throughput, the next limits and the needs, if any work completes.
+    pub outlook: Option<Outlook>,
+}
+
+/// Checks the runs at one agent count against the scenario's requirements and limits.
+pub fn judge(sample: Sample<'_>) -> Judgement {
+    let queues = queue_loads(sample.runs);
+    let mut violations = violation::violations(sample, &queues);
+    if length::is_still_catching_up(sample, &queues) {
+        violations.retain(|one| !matches!(one, Violation::NoSteadyState));
+    }
+    if let Some(doubt) = sample.missing_measurement() {
+        return Judgement {
+            violations,
+            doubt: Some(doubt),
+            caveats: caveat::of_scenario(sample, &[], None),
+            ..Judgement::default()
+        };
+    }
+    // A backlog saturates some resource at any agent count, so utilization limits do not apply.
+    let has_backlog = sample.has_large_backlog();
+    let limits = sample.scenario.ceiling.limits.iter();
+    let limits: Vec<&Limit> =
+        limits.filter(|limit| !has_backlog || !limit.limited.is_utilization()).collect();
+    let checks: Vec<LimitCheck> = limits.iter().filter_map(|limit| limits::check(sample, limit)).collect();
+    let bottleneck =
+        QueueLoad::fullest(&queues).filter(|load| load.resource.utilization >= IDLE_RATIO).cloned();
+    let forecast = doubt::forecast_checks(sample, bottleneck.as_ref());
+    let outlook = Outlook::of(sample, &queues);
+    let doubt = doubt::first(sample, &limits, &checks, &queues, forecast.as_ref())
+        .or_else(|| doubt::of_database(sample.scenario, outlook.as_ref()?, sample.agent_count));
+    let caveats = caveat::all(sample, &checks, bottleneck.as_ref());
+    let mut judgement = Judgement { violations, doubt, checks, bottleneck, caveats, forecast, outlook };
+    if judgement.support() == Support::Unsupported && judgement.is_contested(sample) {
+        judgement.doubt = Some(Doubt::MayBeHigher);
+    }
+    judgement
+}
+
+impl Judgement {
+    /// Returns whether the agent count is supported.
+    pub fn support(&self) -> Support {
+        self.support_by(&self.checks)
+    }
+
+    /// The verdict if `limit` were the only one. A load at which the work fails meets no requirement.
+    pub fn support_of(&self, limit: &Limit) -> Support {
+        self.support_by(self.check_of(limit).map_or(&[], std::slice::from_ref))
+    }
+
+    fn support_by(&self, checks: &[LimitCheck]) -> Support {
+        let has = |standing| checks.iter().any(|check| check.standing == standing);
+        if self.doubt.is_some_and(Doubt::outweighs_violation) {
+            Support::Unknown
+        } else if !self.violations.is_empty() || has(Standing::Broken) {
+            Support::Unsupported
+        } else if self.doubt.is_some() || has(Standing::Borderline) {
+            Support::Unknown
+        } else {
+            Support::Supported
+        }
+    }
+
+    /// Whether the runs are in doubt, or the mean of a metric violates its limit.
+    pub fn leans_to_no(&self) -> bool {
+        self.doubt.is_some() || self.checks.iter().any(|check| !check.limit.holds(check.value.mean))
+    }
+
+    /// Whether the queues stay bounded.
+    pub fn stability(&self) -> Support {
+        let grows = |one: &Violation| matches!(one, Violation::NoSteadyState | Violation::LastingOverload(_));
+        match self.doubt {
+            _ if self.violations.iter().any(grows) && self.support() == Support::Unsupported => {
+                Support::Unsupported
+            }
+            Some(_) => Support::Unknown,
+            None => Support::Supported,
+        }
+    }
+
+    /// Checks `limit` although a backlog exempts it, because the user has asked for it.
+    pub fn insist_on(&mut self, sample: Sample<'_>, limit: &Limit) {
+        if sample.has_large_backlog()
+            && limit.limited.is_utilization()
+            && sample.missing_measurement().is_none()
+        {
+            self.checks.extend(limits::check(sample, limit));
+            self.doubt.take_if(|doubt| *doubt == Doubt::NoDeadline);
+        }
+    }
+
+    /// Makes an overload undecided.
+    pub(crate) fn doubt_measurement(&mut self) {
+        if self.support() == Support::Unsupported && self.violations.iter().all(Violation::is_overload) {
+            self.doubt = Some(Doubt::BeyondMeasured);
+        }
+    }
+
+    /// Whether more than a latency is violated.
+    pub fn exceeds_capacity(&self) -> bool {
+        let mut broken = self.checks.iter().filter(|check| check.standing == Standing::Broken);
+        !self.violations.is_empty() || broken.any(|check| !check.limit.limited.is_of_latency())
+    }
+
+    /// Whether the violation depends on a limit that may be higher. The user may have replaced an assumed number of workers.
+    fn is_contested(&self, sample: Sample<'_>) -> bool {
+        let (scenario, bottleneck) = (sample.scenario, self.bottleneck.as_ref().map(|load| &load.resource));
+        let assumed = scenario.origin.written.assumed.get("agents").map(|count| count.get());
+        assumed.is_none_or(|count| count == f64::from(sample.agent_count))
+            && contesting(scenario, bottleneck, self.exceeds_capacity()).is_some()
+    }
+
+    /// Whether the load is supported if the scenario describes the real system completely.
+    pub fn holds_in_simulation(&self) -> bool {
+        self.violations.is_empty()
+            && self.exceeded().is_none()
+            && self.doubt.is_none_or(Doubt::is_of_scenario)
+    }
+
+    /// Whether a backlog is done, and has no deadline by which to judge that.
+    pub fn only_lacks_deadline(&self) -> bool {
+        self.violations.is_empty() && self.exceeded().is_none() && self.doubt == Some(Doubt::NoDeadline)
+    }
+
+    /// The first limit with this standing.
+    pub fn first(&self, standing: Standing) -> Option<&LimitCheck> {
+        self.checks.iter().find(|check| check.standing == standing)
+    }
+
+    /// Returns the first violated limit or, if there is none, the first borderline one.
+    pub fn exceeded(&self) -> Option<&LimitCheck> {
+        self.first(Standing::Broken).or_else(|| self.first(Standing::Borderline))
+    }
+
+    /// The bottleneck, if the agents that violate `check` only wait for it.
+    pub fn behind(&self, check: &LimitCheck) -> Option<&QueueLoad> {
+        let own = &check.queue.as_ref()?.resource;
+        self.bottleneck
+            .as_ref()
+            .filter(|other| own.kind == ResourceKind::Agents && own.id != other.resource.id)
+    }
+
+    /// The check of `limit`.
+    pub fn check_of(&self, limit: &Limit) -> Option<&LimitCheck> {
+        self.checks.iter().find(|check| check.limit == *limit)
+    }
+}
+
+impl Sample<'_> {
+    fn estimate(&self, metric: MetricKey) -> Option<Estimate> {
+        judged_estimate(self.runs, metric)
+    }
+
+    fn mean(&self, metric: MetricKey) -> Option<f64> {
+        self.estimate(metric).map(|estimate| estimate.mean)
+    }
+
+    /// The start and the end of the measured window, in seconds.
+    fn window_s(&self) -> (f64, f64) {
+        let opens_s = self.runs.first().map_or(0.0, |run| run.summary.warm_up_s);
+        (opens_s, self.scenario.length().closes_at(self.agent_count).as_s())
+    }
+
+    /// Returns `true` if the initial backlog is large enough to distort the measured utilization.
+    fn has_large_backlog(&self) -> bool {
+        let Some(backlog) = self.scenario.workload.backlog else { return false };
+        let released = self.runs.iter().map(|run| run.summary.counts.released).min().unwrap_or(0);
+        f64::from(backlog.job_count) > BACKLOG_RATIO_MAX * released as f64
+    }
+}

@@ -1,0 +1,91 @@
+//! Decides whether runs are too short to judge.
+
+use ceiling_core::metrics::MetricKey;
+use ceiling_experiment::analysis::utilization::SATURATED_RATIO;
+use ceiling_experiment::run::{QueueLoad, RunResult};
+use ceiling_model::workload::ArrivalPlan;
+use ceiling_scenario::{JUDGED_BIAS_MAX, Latencies, Limit, SessionStart, Shortfall};
+
+use crate::judge::{LimitCheck, Sample};
+
+impl Sample<'_> {
+    /// What the window lacks of the phases, the faults or the log.
+    pub(super) fn uncovered(&self) -> Option<Shortfall> {
+        let (opens_s, closes_s) = self.window_s();
+        self.scenario.length().uncovered(opens_s, closes_s)
+    }
+
+    pub(super) fn misses_fault(&self) -> bool {
+        let (opens_s, closes_s) = self.window_s();
+        self.scenario.length().misses_fault(opens_s, closes_s)
+    }
+}
+
+/// Why runs that cover their scenario are still too short.
+pub(super) fn shortfall(
+    sample: Sample<'_>,
+    checks: &[LimitCheck],
+    queues: &[QueueLoad],
+) -> Option<Shortfall> {
+    let (scenario, (opens_s, closes_s)) = (sample.scenario, sample.window_s());
+    let is_finite =
+        scenario.workload.backlog.is_some() || matches!(scenario.workload.arrivals, ArrivalPlan::Trace(_));
+    let of_sessions = SessionStart::bias_of_run(scenario, &sample.runs[0].summary, closes_s);
+    Some(match () {
+        () if is_finite => return None,
+        () if of_sessions >= JUDGED_BIAS_MAX => Shortfall::Sessions,
+        () if start_up_bias(sample, opens_s, closes_s) >= JUDGED_BIAS_MAX => Shortfall::StartUp,
+        () if is_still_catching_up(sample, queues) => Shortfall::CatchUp,
+        () if checks.iter().any(|check| lacks_tail(sample, &check.limit)) => Shortfall::FewTasks,
+        () => return None,
+    })
+}
+
+/// The fraction by which a value may be off, because the runs are too short for the durations that the scenario states.
+pub(super) fn error_of_start(sample: Sample<'_>) -> f64 {
+    let (opens_s, closes_s) = sample.window_s();
+    let bias = sample.scenario.length().start_up_bias(opens_s, closes_s);
+    if bias < JUDGED_BIAS_MAX { 0.0 } else { bias / (1.0 - bias).max(f64::EPSILON) }
+}
+
+/// Whether the runs end with the queue of an outage, although no resource is overloaded without it.
+pub(super) fn is_still_catching_up(sample: Sample<'_>, queues: &[QueueLoad]) -> bool {
+    sample.runs.iter().any(|run| run.summary.is_growing)
+        && sample.scenario.length().cuts_catch_up(sample.window_s().1)
+        && queues.iter().all(|queue| queue.lasting_ratio() < SATURATED_RATIO)
+}
+
+/// The fraction of the load that is missing because the runs start empty.
+fn start_up_bias(sample: Sample<'_>, opens_s: f64, closes_s: f64) -> f64 {
+    let scenario = sample.scenario;
+    let of_run = |run: &RunResult| {
+        let (latencies, _) = run.summary.figures.distribution(MetricKey::TaskLatencyP50)?;
+        Some(Latencies(latencies.classes().collect()).missing_s(opens_s, closes_s) / (closes_s - opens_s))
+    };
+    // With outages, the latencies reflect those rather than the start.
+    let runs = sample.runs.iter().filter(|_| scenario.faults.iter().all(|fault| !fault.effect.is_outage()));
+    let of_runs = runs.filter_map(of_run).sum::<f64>() / sample.runs.len() as f64;
+    scenario.length().start_up_bias(opens_s, closes_s).max(of_runs)
+}
+
+/// Whether `limit` is on a percentile of a latency, and all runs together have no task beyond it.
+pub(super) fn lacks_tail(sample: Sample<'_>, limit: &Limit) -> bool {
+    let Some(metric) = limit.figure().filter(|_| limit.relation.is_upper() && limit.limited.is_of_latency())
+    else {
+        return false;
+    };
+    let of_run = |run: &RunResult| {
+        let of_group = limit.of.as_ref().and_then(|group| run.summary.groups.get(group.index));
+        let (latencies, ratio) = of_group.unwrap_or(&run.summary.figures).distribution(metric)?;
+        Some((1.0 - ratio) * latencies.classes().map(|(_, count)| count).sum::<f64>())
+    };
+    // A short fault has few tasks in runs of any length.
+    let is_of_period = limit.of.as_ref().is_some_and(|group| group.is_period);
+    !is_of_period
+        && sample
+            .runs
+            .iter()
+            .filter_map(of_run)
+            .reduce(|sum, count| sum + count)
+            .is_some_and(|count| count < 1.0)
+}

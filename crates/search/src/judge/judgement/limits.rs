@@ -1,0 +1,143 @@
+//! Compares each limit with its metric in the worst queue and period.
+
+use ceiling_core::metrics::{MetricKey, Period};
+use ceiling_experiment::analysis::{Estimate, SamplingError};
+use ceiling_experiment::run::queues::runs_of_group;
+use ceiling_experiment::run::results::judged_estimate;
+use ceiling_experiment::run::{QueueLoad, RunResult, fullest_resource, utilizations, worst_period};
+use ceiling_scenario::{Lack, Limit, Limited};
+
+use super::length;
+use crate::judge::{Extrapolation, Sample};
+
+/// The position of a metric's 95 % interval relative to its limit.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Standing {
+    /// The whole interval meets the limit.
+    Holds,
+    /// The interval includes the limit.
+    Borderline,
+    /// The whole interval violates the limit.
+    Broken,
+}
+
+/// One limit with the value of its metric.
+#[derive(Clone, Debug)]
+pub struct LimitCheck {
+    /// The limit that was checked.
+    pub limit: Limit,
+    /// The value of the metric. Its interval includes the errors of a recording and of a fitted server.
+    pub value: Estimate,
+    /// The outcome.
+    pub standing: Standing,
+    /// For a limit on utilization: the fullest queue that it covers.
+    pub queue: Option<QueueLoad>,
+    /// The period that has this value, unless it is that of the whole window.
+    pub period: Option<Period>,
+}
+
+/// Returns `true` for a limit on the cost per request or per day, which has no value without prices.
+pub fn is_of_cost(limit: &Limit) -> bool {
+    matches!(limit.figure(), Some(MetricKey::CostPerRequest | MetricKey::CostPerDay))
+}
+
+/// Returns `None` if the runs neither have nor imply a value for the limit's metric.
+pub(super) fn check(sample: Sample<'_>, limit: &Limit) -> Option<LimitCheck> {
+    if Lack::of(sample.scenario, limit).is_some() {
+        return None;
+    }
+    let (value, queue, period) =
+        measured(sample, limit).or_else(|| Some((implied(sample, limit)?, None, None)))?;
+    let half_width = value.half_width.unwrap_or(0.0).max(length::error_of_start(sample) * value.mean);
+    let standing = match (
+        limit.holds(sample.lower_end(limit, value.mean, half_width)),
+        limit.holds(value.mean + half_width),
+    ) {
+        (true, true) => Standing::Holds,
+        (false, false) => Standing::Broken,
+        _ => Standing::Borderline,
+    };
+    Some(LimitCheck { limit: limit.clone(), value, standing, queue, period })
+}
+
+/// The value that a limit constrains, with its queue and its period.
+fn measured(sample: Sample<'_>, limit: &Limit) -> Option<(Estimate, Option<QueueLoad>, Option<Period>)> {
+    Some(match limit.limited {
+        Limited::Metric(metric) if let Some(group) = &limit.of => {
+            let estimate = judged_estimate(&runs_of_group(sample.runs, group.index, metric), metric)?;
+            (sample.widened(metric, estimate), None, None)
+        }
+        Limited::Metric(metric) if !limit.relation.is_upper() => {
+            (sample.widened(metric, sample.estimate(metric)?), None, None)
+        }
+        Limited::Metric(metric) if limit.limited.is_utilization() => {
+            let (values, queue) = utilizations(sample.runs, metric)?;
+            let period = queue.as_ref().and_then(|queue| queue.period.clone());
+            (sample.widened(metric, Estimate::of(&values)?), queue, period)
+        }
+        Limited::Metric(metric) => {
+            let (value, period) = sample.worst_estimate(metric)?;
+            (value, None, period)
+        }
+        Limited::Efficiency => {
+            let ideal_hz = sample.solo_throughput_hz? * f64::from(sample.agent_count);
+            let Estimate { mean, half_width, count } = sample.estimate(MetricKey::Throughput)?;
+            (
+                Estimate { mean: mean / ideal_hz, half_width: half_width.map(|half| half / ideal_hz), count },
+                None,
+                None,
+            )
+        }
+    })
+}
+
+/// The value of a metric that the runs lack because it cannot occur.
+fn implied(sample: Sample<'_>, limit: &Limit) -> Option<Estimate> {
+    let metric = limit.figure()?;
+    // What the whole run has, a group lacks only because it has no work.
+    let of_run = |run: &RunResult| {
+        let figures = &run.summary.figures;
+        metric
+            .value_or_implied(|own| figures.value(own))
+            .filter(|_| limit.of.is_none() || figures.value(metric).is_none())
+    };
+    Estimate::of(&sample.runs.iter().map(of_run).collect::<Option<Vec<f64>>>()?)
+}
+
+impl Sample<'_> {
+    /// The estimate of a metric in the period where it is highest, with that period if the metric is a latency that varies.
+    pub fn worst_estimate(&self, metric: MetricKey) -> Option<(Estimate, Option<Period>)> {
+        let worst = worst_period(self.runs, metric);
+        let estimate = judged_estimate(worst.as_ref().map_or(self.runs, |worst| &worst.runs), metric)?;
+        Some((self.widened(metric, estimate), worst.map(|worst| worst.period)))
+    }
+
+    /// The lower end of an interval. The waits of a replay are uncertain by a factor, because they grow like 1 ÷ (1 − utilization).
+    fn lower_end(&self, limit: &Limit, mean: f64, half_width: f64) -> f64 {
+        let recorded = SamplingError::of(self.scenario).filter(|_| self.scenario.knowledge.is_none());
+        let least = recorded
+            .zip(limit.figure())
+            .and_then(|(recorded, metric)| recorded.latency_without_waits(metric));
+        let of_waits = least.filter(|least| least.mean < mean).map(|least| {
+            let wait_s = mean - least.mean;
+            least.mean - least.half_width.unwrap_or(0.0) + wait_s / (1.0 + half_width / wait_s)
+        });
+        of_waits.map_or(mean - half_width, |end| end.max(mean - half_width))
+    }
+
+    /// Adds the errors of the scenario's recording and of its fitted servers to the interval of a metric.
+    fn widened(&self, metric: MetricKey, estimate: Estimate) -> Estimate {
+        let (sampling, fitted) = (SamplingError::of(self.scenario), Extrapolation::of(self.runs));
+        if sampling.is_none() && fitted.is_none() {
+            return estimate;
+        }
+        let bottleneck = fullest_resource(self.runs);
+        let of_recording = sampling.map(|one| one.of_metric(metric, estimate.mean, bottleneck.as_ref()));
+        let of_server =
+            fitted.map(|one| match bottleneck.filter(|_| Limited::Metric(metric).is_utilization()) {
+                Some(resource) => estimate.mean * one.of_utilization(&resource),
+                None => one.of_metric(metric, estimate.mean),
+            });
+        SamplingError::widened(estimate, libm::hypot(of_recording.unwrap_or(0.0), of_server.unwrap_or(0.0)))
+    }
+}

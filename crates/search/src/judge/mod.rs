@@ -1,0 +1,44 @@
+//! Decides from the runs at one load whether that load is supported, and projects the demand on each resource from them.
+//!
+//! Nothing here starts a run. [`Basis`] and [`Recovery`] are only the records that a result carries; `basis` fills them.
+
+pub mod basis;
+mod deadlock;
+pub mod demand;
+pub(crate) mod estimate;
+mod extrapolation;
+mod fix;
+mod hubs;
+pub(crate) mod judgement;
+mod long_quotas;
+pub mod outlook;
+mod plateau;
+mod rank;
+mod recovery;
+mod stored_caveat;
+mod wait_cycles;
+
+pub use basis::{
+    AnswerRange, Basis, DecidingDefault, Headline, Position, PresetPart, RangedInput, Reuse, Sharing,
+};
+pub use deadlock::{DeadlockedRuns, may_deadlock};
+pub use demand::{Trend, Usage};
+pub use estimate::EstimatedCeiling;
+pub use extrapolation::Extrapolation;
+pub use fix::{Fix, FixOutcome, LatencyChange, Protection};
+pub use hubs::working_hub_count;
+pub use judgement::{
+    AfterFaults, BeyondMeasured, Caveat, CheckedLoad, Doubt, FaultAssumption, FaultImpact, FaultLoss,
+    ForecastChecks, Judgement, LeaseEffect, LeaseFinding, LimitCheck, Need, NeedSubject, Outage, Reach,
+    Sample, Shed, ShedCause, Standing, Stretch, Support, Tally, Violation, contesting, is_of_cost, judge,
+};
+pub use long_quotas::LongQuotas;
+pub use outlook::{Grounds, NextLimit, Outlook, Unlimited, allowed_utilization, cpu_fractions};
+pub use plateau::Plateau;
+pub use rank::{Effect, Rank};
+pub use recovery::{
+    Collapse, CollapseCause, Course, Cure, LoadUnit, Obstacle, Recovery, RecoveryOutcome, SilenceAssumption,
+    Stall,
+};
+pub use stored_caveat::{INPUT, REQUESTS_FAILED, SAMPLING, StoredCaveat, StoredHeading};
+pub use wait_cycles::has_wait_cycle;

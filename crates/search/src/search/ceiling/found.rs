@@ -1,0 +1,313 @@
+//! The result of a ceiling search.
+
+use std::fmt;
+
+use ceiling_core::metrics::{Exhausted, MetricKey, ResourceLoad, RunStatus};
+use ceiling_experiment::analysis::{Estimate, ScalabilityLaw};
+use ceiling_experiment::run::{FailedWork, QueueLoad, RunResult, queue_loads};
+use ceiling_scenario::Limit;
+
+use super::ending::Ending;
+use super::evaluation::Evaluation;
+use super::paired::Anchor;
+use crate::judge::{Basis, Judgement, Violation};
+use crate::search::{Peak, Remedy};
+
+/// A condition that must hold up to the ceiling.
+#[derive(Clone, Debug, PartialEq)]
+pub enum Criterion {
+    /// A metric must stay within its limit.
+    Limit(Limit),
+    /// The backlog must not grow, and no run may exceed its budget.
+    Stability,
+}
+
+/// The verdict on an agent count, based on a search over agent counts.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum SizeVerdict {
+    /// The agent count meets all criteria.
+    Holds,
+    /// There are too few agents for the work.
+    TooSmall,
+    /// The agent count is above the ceiling.
+    TooLarge,
+    /// The agent count is within the confidence interval of the crossing.
+    WithinError,
+    /// The agent count is outside the range that the search covered.
+    NotTried,
+}
+
+/// The ceiling of a topology, or the reason why none was found.
+#[derive(Clone, Debug)]
+pub struct FoundCeiling {
+    /// The value at which each replicate crosses the first violated criterion. Empty if there is no estimate.
+    pub per_replicate: Vec<f64>,
+    /// How far the first of them would move if they did not share the shape of one curve.
+    pub own_shifts: Vec<f64>,
+    /// The mean crossing with its 95 % confidence interval.
+    pub estimate: Option<Estimate>,
+    /// The criterion that is violated first.
+    pub broke_first: Option<Criterion>,
+    /// The bottleneck at the ceiling or, without one, the resource that is congested at the end of the range. It has an
+    /// instance only if all replicates agree on it.
+    pub bottleneck: Option<ResourceLoad>,
+    /// Whether the result is the smallest sufficient agent count instead of the largest supported one. This is the case
+    /// if the workload does not grow with the agent count.
+    pub is_need: bool,
+    /// If `is_need` is set: the search for the largest agent count that meets the criteria.
+    pub too_many: Option<Box<FoundCeiling>>,
+    /// How the search ended.
+    pub ending: Ending,
+    /// The value nearest to the ceiling at which all criteria held, or to which they were
+    /// [projected](FoundCeiling::projected_from).
+    pub holds_at: Option<f64>,
+    /// The value nearest to the ceiling at which a criterion was violated.
+    pub breaks_at: Option<f64>,
+    /// Whether the latencies near the crossing are lower bounds, in which case the true ceiling may be below the
+    /// estimate.
+    pub is_censored: bool,
+    /// The limits whose metric no run produced.
+    pub unmeasured: Vec<Limit>,
+    /// The total number of events that the search simulated.
+    pub event_count: u64,
+    /// All evaluations, sorted by value and agent count.
+    pub evaluations: Vec<Evaluation>,
+    /// The verification of the reported value, if there is such a value.
+    pub check: Option<Box<Check>>,
+    /// What the result rests on, with its recovery from a stall. It is empty until a session fills it.
+    pub basis: Basis,
+    /// The peak of the throughput, if a KV cache collapses beyond it.
+    pub peak: Option<Box<Peak>>,
+    /// The changes that avoid a deadlock at the scenario's own agent count, or else at the reported value.
+    pub remedy: Option<Box<Remedy>>,
+    /// The largest simulated value, if `holds_at` is projected from it.
+    pub projected_from: Option<f64>,
+    /// The scores near the crossing, from which a search in a modified scenario can start.
+    pub anchor: Option<Box<Anchor>>,
+    /// Whether a session was asked for the further counts of the scalability law.
+    pub is_for_law: bool,
+}
+
+/// The result of verifying the value that a search reports.
+#[derive(Clone, Debug, Default)]
+pub struct Check {
+    /// The number of agents, or the value of the searched key.
+    pub value: f64,
+    /// The judgement at that value. It has only the violations and doubts that the search itself does not settle.
+    pub judgement: Judgement,
+    /// The scenario's own load, if it has only one, with the judgement unless it is too large to simulate.
+    pub own: Option<(f64, Option<Judgement>)>,
+    /// The runs at that load.
+    pub own_runs: Vec<RunResult>,
+    /// The violation at the next agent count, if it is known without a run.
+    pub beyond: Option<Violation>,
+    /// A smaller agent count that is not supported, with its judgement.
+    pub too_few: Option<(u32, Judgement)>,
+}
+
+impl Criterion {
+    /// Returns the label used in tables and output files.
+    pub fn text(&self) -> &str {
+        match self {
+            Criterion::Limit(limit) => &limit.text,
+            Criterion::Stability => "stable queues",
+        }
+    }
+}
+
+impl fmt::Display for Criterion {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.text().fmt(formatter)
+    }
+}
+
+impl FoundCeiling {
+    /// Returns the result of verifying the reported value.
+    pub fn check(&self) -> Option<&Check> {
+        self.check.as_deref()
+    }
+
+    /// The most serious violation at the reported value.
+    pub fn violation(&self) -> Option<&Violation> {
+        self.check()?.judgement.violations.first()
+    }
+
+    /// What the reported value rests on, if there is such a value.
+    pub fn basis(&self) -> Option<&Basis> {
+        self.check.is_some().then_some(&self.basis)
+    }
+
+    /// The changes that avoid a deadlock, if the scenario has one as written.
+    pub fn remedy(&self) -> Option<&Remedy> {
+        self.remedy.as_deref()
+    }
+
+    /// The peak of the throughput, if a KV cache collapses beyond it.
+    pub fn peak(&self) -> Option<&Peak> {
+        self.peak.as_deref()
+    }
+
+    /// Whether the peak has set the ceiling.
+    pub fn is_set_by_peak(&self) -> bool {
+        self.peak().is_some_and(|peak| peak.sets_ceiling)
+    }
+
+    /// The name of the bottleneck in result files.
+    pub fn bottleneck_name(&self) -> Option<String> {
+        self.bottleneck.as_ref().map(ResourceLoad::name)
+    }
+
+    /// The queue of the bottleneck at the ceiling, with its worst period.
+    pub fn bottleneck_queue(&self) -> Option<QueueLoad> {
+        let resource = self.bottleneck.clone()?;
+        let queues = queue_loads(&self.nearest_evaluation()?.runs);
+        let own = queues.iter().find(|queue| queue.resource.id == resource.id);
+        let mut queue = own.or_else(|| QueueLoad::fullest(&queues))?.clone();
+        // A steady stand-in has no periods, but the runs that confirm its result do.
+        let confirmed = self.check().and_then(|check| check.judgement.bottleneck.as_ref());
+        if let Some(confirmed) = confirmed.filter(|one| one.resource.id == queue.resource.id) {
+            queue.period = confirmed.period.clone().or(queue.period);
+        }
+        Some(QueueLoad { resource, ..queue })
+    }
+
+    /// The largest simulated value, if [`FoundCeiling::holds_at`] is projected from it.
+    pub fn projected_from(&self) -> Option<f64> {
+        self.projected_from
+    }
+
+    /// Rounds the estimate to the largest supported agent count or, if `is_need` is set, to the smallest sufficient
+    /// one.
+    pub fn whole(&self) -> Option<u64> {
+        let round = if self.is_need { libm::ceil } else { libm::floor };
+        self.estimate.map(|estimate| round(estimate.mean).max(0.0) as u64)
+    }
+
+    /// Returns whether `agent_count` meets the criteria. Only meaningful for a search over agent counts.
+    pub fn verdict_on(&self, agent_count: u32) -> SizeVerdict {
+        self.verdict_at(agent_count.into())
+    }
+
+    /// Like [`FoundCeiling::verdict_on`], for a value of any searched variable.
+    pub(crate) fn verdict_at(&self, size: f64) -> SizeVerdict {
+        if self.remedy().and_then(Remedy::enough_agents).is_some_and(|enough| size < enough.into()) {
+            return SizeVerdict::TooSmall;
+        }
+        if let Some((count, _)) = self.check().and_then(|check| check.too_few.as_ref()) {
+            if size <= f64::from(*count) {
+                return SizeVerdict::TooSmall;
+            } else if self.evaluations.first().is_some_and(|smallest| size < smallest.value) {
+                return SizeVerdict::NotTried;
+            }
+        }
+        let broken = if self.is_need { SizeVerdict::TooSmall } else { SizeVerdict::TooLarge };
+        // The criteria hold above a required agent count, but below a ceiling.
+        let is_beyond = |value: f64| if self.is_need { size < value } else { size > value };
+        let verdict = match (self.estimate, self.holds_at, self.breaks_at) {
+            (Some(Estimate { mean, half_width, .. }), ..) => match is_beyond(mean) {
+                _ if half_width.is_some_and(|half| (size - mean).abs() <= half) => SizeVerdict::WithinError,
+                true => broken,
+                false => SizeVerdict::Holds,
+            },
+            (None, Some(holds_at), _) if !is_beyond(self.projected_from().unwrap_or(holds_at)) => {
+                SizeVerdict::Holds
+            }
+            (None, _, Some(breaks_at)) if size == breaks_at || is_beyond(breaks_at) => broken,
+            _ => SizeVerdict::NotTried,
+        };
+        match &self.too_many {
+            Some(too_many) if verdict == SizeVerdict::Holds => too_many.verdict_at(size),
+            _ => verdict,
+        }
+    }
+
+    /// Returns the value that a search over a setting reports as sufficient. If the limits hold throughout, this is the
+    /// lowest value tried.
+    pub fn reported_setting(&self) -> Option<f64> {
+        let crossing = self.estimate.filter(|_| !self.per_replicate.is_empty()).map(|estimate| estimate.mean);
+        let least = self.evaluations.first().filter(|_| self.ending == Ending::HoldsThroughout);
+        crossing.or(least.map(|one| one.value)).or(self.holds_at)
+    }
+
+    /// Returns the work that is lost or abandoned at the ceiling or, without an estimate, at the last value that met
+    /// the criteria.
+    pub fn failed_work(&self) -> Option<FailedWork> {
+        let value = self.estimate.map(|estimate| estimate.mean).or(self.holds_at)?;
+        let distance = |one: &&Evaluation| (one.value - value).abs();
+        let measured = self
+            .evaluations
+            .iter()
+            .filter(|one| one.runs.iter().all(|run| run.summary.status != RunStatus::Unstable));
+        FailedWork::of(&measured.min_by(|one, other| distance(one).total_cmp(&distance(other)))?.runs)
+    }
+
+    /// The budget that kept the search from a result, if the runs beyond its last value exceeded one.
+    pub fn exhausted(&self) -> Option<Exhausted> {
+        let is_cut_off = self.ending == Ending::BudgetSpent && self.estimate.is_none();
+        self.evaluations.iter().find_map(Evaluation::exhausted).filter(|_| is_cut_off)
+    }
+
+    /// Returns the values at which warm-up detection failed although the backlog was stable. Those runs discard their
+    /// first half.
+    pub fn values_without_start(&self) -> Vec<f64> {
+        let is_without =
+            |run: &RunResult| run.summary.status == RunStatus::NoSteadyState && !run.summary.is_growing;
+        let without = self.evaluations.iter().filter(|one| one.runs.iter().any(is_without));
+        let mut values: Vec<f64> = without.map(|one| one.value).collect();
+        values.dedup();
+        values
+    }
+
+    /// Returns the mean throughput at each measured agent count, in ascending order. Only meaningful for a search over
+    /// agent counts.
+    pub fn throughputs(&self) -> Vec<(f64, f64)> {
+        self.throughput_estimates().into_iter().map(|(size, estimate)| (size, estimate.mean)).collect()
+    }
+
+    fn throughput_estimates(&self) -> Vec<(f64, Estimate)> {
+        let estimate_at = |one: &Evaluation| {
+            let figures = one.runs.iter().map(|run| run.summary.figures.value(MetricKey::Throughput));
+            let figures: Vec<f64> = figures.collect::<Option<_>>()?;
+            Some((one.value, Estimate::of(&figures)?))
+        };
+        self.evaluations.iter().filter_map(estimate_at).collect()
+    }
+
+    /// Fits the Universal Scalability Law to the measured throughputs. Only meaningful for a search over agent counts.
+    pub fn law(&self) -> Option<ScalabilityLaw> {
+        ScalabilityLaw::fit_estimates(&self.throughput_estimates())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn found(is_need: bool, mean: f64) -> FoundCeiling {
+        FoundCeiling {
+            per_replicate: vec![mean - 1.0, mean + 1.0],
+            estimate: Some(Estimate { mean, half_width: Some(5.0), count: 2 }),
+            is_need,
+            ending: Ending::Precise,
+            ..FoundCeiling::unknown()
+        }
+    }
+
+    #[test]
+    fn an_agent_count_is_compared_with_the_confidence_interval() {
+        use SizeVerdict::{Holds, TooLarge, TooSmall, WithinError};
+        let supported = found(false, 200.0);
+        assert_eq!([190, 198, 210].map(|size| supported.verdict_on(size)), [Holds, WithinError, TooLarge]);
+        let needed = FoundCeiling { too_many: Some(Box::new(supported)), ..found(true, 100.0) };
+        assert_eq!([90, 150, 210].map(|size| needed.verdict_on(size)), [TooSmall, Holds, TooLarge]);
+    }
+
+    #[test]
+    fn without_a_crossing_an_agent_count_is_compared_with_the_values_tried() {
+        use SizeVerdict::{Holds, NotTried, TooLarge};
+        let none = FoundCeiling { estimate: None, holds_at: Some(50.0), ..found(false, 0.0) };
+        assert_eq!([50, 51].map(|size| none.verdict_on(size)), [Holds, NotTried]);
+        let some = FoundCeiling { breaks_at: Some(60.0), ..none };
+        assert_eq!([55, 60, 70].map(|size| some.verdict_on(size)), [NotTried, TooLarge, TooLarge]);
+    }
+}
