@@ -4,7 +4,7 @@ use std::borrow::Cow;
 
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::metrics::{Exhausted, MetricKey, RunSummary};
-use ceiling_experiment::run::RunResult;
+use ceiling_experiment::run::{RunResult, pooled_estimate};
 use ceiling_scenario::Scenario;
 
 use super::arrivals::WindowArrivals;
@@ -87,6 +87,25 @@ impl Evaluation {
             .iter()
             .find_map(|run| run.summary.figures.exhausted())
             .filter(|_| self.deadlocked().is_none())
+    }
+
+    pub(super) fn mean(&self, metric: MetricKey) -> Option<f64> {
+        Some(pooled_estimate(&self.runs, metric)?.mean)
+    }
+
+    /// The completed tasks per second, if there are any.
+    pub(super) fn throughput_hz(&self) -> Option<f64> {
+        self.mean(MetricKey::Throughput).filter(|hz| *hz > 0.0)
+    }
+
+    /// The tasks that all runs together have completed.
+    pub(super) fn completed_count(&self) -> u64 {
+        self.runs.iter().map(|run| run.summary.counts.completed).sum()
+    }
+
+    /// Whether closed-loop clients send the work.
+    pub(super) fn is_closed(&self) -> bool {
+        self.runs.iter().all(|run| run.summary.figures.value(MetricKey::OfferedLoad).is_none())
     }
 
     pub(super) fn first(&self) -> &RunSummary {
