@@ -4,7 +4,7 @@ use std::path::PathBuf;
 use std::sync::Arc;
 
 use ceiling_experiment::run;
-use ceiling_import::summary::ImportSummary;
+use ceiling_import::summary::{ImportSummary, saved_summary};
 use ceiling_plan::{
     CapacityPlan, PlanRequest, QueryFit, Target, plan_html, plan_json, plan_junit, plan_markdown, plan_text,
 };
@@ -44,7 +44,7 @@ impl Plan {
         let study = Arc::clone(&study.0);
         let target = scale.map(Target::Scale).or(users.map(Target::Users)).or(rate.map(Target::Rate));
         let report = imported.map(|imported| ImportSummary::from(&imported.0));
-        let report = report.or_else(|| ImportSummary::saved_beside(&study));
+        let report = report.or_else(|| saved_summary(&study));
         let no_fit = || PyValueError::new_err("`queries` has no fit to your own queries");
         let queries = queries.map(|study| QueryFit::of(study.0.base()).ok_or_else(no_fit)).transpose()?;
         let request = PlanRequest {

@@ -2,4 +2,5 @@
 
 pub mod answer;
 pub mod basis;
+pub mod plan;
 pub mod session;

@@ -19,55 +19,36 @@
 //! *holdout* is the data that is reserved to test the scenario's forecast, and the rest is the *training data*.
 //!
 //! A table of embedded queries is no recording. [`queries`] fits it, and shares only `read` with these stages.
-//!
-//! Without the feature `pipeline`, the crate has only [`summary`].
 
-#[cfg(feature = "pipeline")]
 mod backtest;
 #[cfg(feature = "drawing")]
 mod chart;
-#[cfg(feature = "pipeline")]
 mod common;
-#[cfg(feature = "pipeline")]
 mod error;
-#[cfg(feature = "pipeline")]
 mod import;
-#[cfg(feature = "pipeline")]
 mod limits;
-#[cfg(feature = "pipeline")]
 pub mod queries;
-#[cfg(feature = "pipeline")]
 mod read;
-#[cfg(feature = "pipeline")]
 mod report;
-#[cfg(feature = "pipeline")]
 mod requests;
-#[cfg(feature = "pipeline")]
 mod scenario;
 pub mod summary;
-#[cfg(feature = "pipeline")]
 mod system;
-#[cfg(feature = "pipeline")]
 mod timeline;
+
+pub use ceiling_answer::plan::Assumption;
 
 #[cfg(feature = "drawing")]
 pub use self::chart::backtest_picture;
-#[cfg(feature = "pipeline")]
 pub use self::read::input::{BoundedError, decode_bounded, has_more_values};
-#[cfg(feature = "pipeline")]
 pub use self::read::record::{CONTRADICTED_SAMPLER, PROBE_SERVICE, PROBE_SPAN, TraceIds, hashed_trace_id};
-#[cfg(feature = "pipeline")]
 pub use self::read::vocabulary::{
     HiddenName, Identity, NameForm, RECORDED_ATTRIBUTE, Redaction, SIGNATURE_ATTRIBUTE, error_cause,
     input_signature, is_model_call, sampling_state,
 };
-#[cfg(feature = "pipeline")]
 pub use self::read::{Alias, NAMES_ATTRIBUTE, repaired_json, revealed, without_credentials, words_of};
-#[cfg(feature = "pipeline")]
 pub use self::system::{LATENCY_COUNT_MIN, REQUEST_COUNT_MIN};
-#[cfg(feature = "pipeline")]
 pub use self::timeline::{Refit, refitted};
-#[cfg(feature = "pipeline")]
 pub use self::{
     backtest::{Backtest, Comparison},
     common::Sample,
@@ -78,6 +59,5 @@ pub use self::{
     report::{Imported, import_report, told, told_to_programs},
     requests::load::Arrivals,
     scenario::{ImportedScenario, Parameter},
-    summary::Assumption,
     system::System,
 };

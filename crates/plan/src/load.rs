@@ -1,9 +1,9 @@
 //! The load of a scenario in the user's unit, and the key that sets it.
 
 use ceiling_answer::answer::{Axis, Interval};
+use ceiling_answer::plan::ImportSummary;
 use ceiling_answer::session::RequestError;
 use ceiling_experiment::run::StudyError;
-use ceiling_import::summary::ImportSummary;
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::document::{Mistake, Mistakes};
 use ceiling_scenario::{Loaded, VariedKey};

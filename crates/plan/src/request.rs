@@ -1,6 +1,6 @@
 //! What a plan is asked.
 
-use ceiling_import::summary::ImportSummary;
+use ceiling_answer::plan::ImportSummary;
 use serde::{Deserialize, Serialize};
 
 use crate::{QueryFit, Target};

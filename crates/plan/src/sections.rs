@@ -1,8 +1,8 @@
 //! Words a plan as titled tables and sentences, which the terminal, Markdown and the page share.
 
 use ceiling_answer::answer::{Interval, Note};
+use ceiling_answer::plan::Compared;
 use ceiling_experiment::analysis::Estimate;
-use ceiling_import::summary::Compared;
 use ceiling_numbers::rough_percent;
 use ceiling_search::judge::StoredHeading;
 use ceiling_wording::document::{Document, Table};

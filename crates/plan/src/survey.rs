@@ -4,11 +4,11 @@ mod demands;
 
 use ceiling_answer::answer::Answer;
 use ceiling_answer::answer::Interval;
+use ceiling_answer::plan::ImportSummary;
 use ceiling_answer::session::RequestError;
 use ceiling_core::metrics::{ResourceKind, ResourceLoad};
 use ceiling_experiment::analysis::utilization::CONGESTED_RATIO;
 use ceiling_experiment::run::{QueueLoad, StudyError};
-use ceiling_import::summary::ImportSummary;
 use ceiling_search::judge::{Doubt, Standing, Support};
 use ceiling_search::search::what_if::{Budget, Part};
 use ceiling_search::search::{Ending, FoundCeiling};

@@ -4,7 +4,7 @@ use ceiling_answer::answer::{
     Answer, Assumption, Cost, Gap, MissingCost, Narrowing, Note, TopologyAnswer, gap_of_extrapolation,
     gap_of_threshold, gaps_of_parameters, unpriced_cache,
 };
-use ceiling_import::summary::ImportSummary;
+use ceiling_answer::plan::ImportSummary;
 use ceiling_scenario::Scenario;
 use ceiling_search::judge::{Caveat, Doubt, StoredCaveat, StoredHeading, Support};
 use ceiling_wording::gaps::OpenQuestion;

@@ -1,9 +1,10 @@
 //! Summarizes an import for a plan.
 
+use ceiling_answer::plan::{BacktestSummary, Compared, ImportSummary, ParameterSummary};
+
 use super::Imported;
 use crate::backtest::{Backtest, Comparison};
 use crate::scenario::Parameter;
-use crate::summary::{BacktestSummary, Compared, ImportSummary, ParameterSummary};
 
 impl From<&Imported> for ImportSummary {
     fn from(imported: &Imported) -> ImportSummary {

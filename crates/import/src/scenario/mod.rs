@@ -9,11 +9,12 @@ mod table;
 use ceiling_experiment::analysis::Estimate;
 use serde::Serialize;
 
+use crate::Assumption;
 use crate::common::{Sample, duration, listed, quoted};
 use crate::limits::{Placement, Subject};
 use crate::requests::load::Arrivals;
 use crate::requests::{Label, WorkKind};
-use crate::summary::{Assumption, GENERATED};
+use crate::summary::GENERATED;
 use crate::system::{ASSUMED_AGENT_COUNT, System};
 
 /// A run with open arrivals measures at least this many requests.

@@ -4,7 +4,7 @@ use std::num::NonZeroU32;
 use std::path::{Path, PathBuf};
 
 use ceiling_experiment::run::Study;
-use ceiling_import::summary::{ImportSummary, timeline_name};
+use ceiling_import::summary::{ImportSummary, saved_summary, timeline_name};
 use ceiling_import::{Import, told_to_programs};
 use ceiling_report::report::{Destination, Existing, FileType, OutputFile};
 use ceiling_scenario::document::Sources;
@@ -64,7 +64,7 @@ impl System {
                 let inputs: Vec<PathBuf> = study.files.iter().map(|file| study.place(&file.name)).collect();
                 check_outputs(options, &destination, &inputs)?;
                 Ok(System {
-                    report: ImportSummary::saved_beside(&study),
+                    report: saved_summary(&study),
                     study,
                     destination,
                     files: Vec::new(),
