@@ -90,7 +90,11 @@ impl Evidence {
             }
         };
         let contested = judgement.filter(|one| one.doubt == Some(Doubt::MayBeHigher)).and_then(|one| {
-            contesting(scenario, one.bottleneck.as_ref().map(|load| &load.resource), one.exceeds_capacity())
+            contesting(
+                scenario,
+                one.most_utilized.as_ref().map(|load| &load.resource),
+                one.exceeds_capacity(),
+            )
         });
         let needs =
             (!all.needs.is_empty()).then(|| PlanNote::NeedsOfTarget { checks: Box::new(all.clone()) });

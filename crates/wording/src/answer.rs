@@ -178,7 +178,7 @@ impl AnswerRecord {
             breaks_at: answer.ceiling.breaks_at,
             estimated_ceiling: EstimateRecord::of(&answer.basis),
             capacity: answer.capacity,
-            bottleneck: judgement.and_then(|one| one.bottleneck.as_ref()).map(of_queue),
+            bottleneck: judgement.and_then(|one| one.most_utilized.as_ref()).map(of_queue),
             checks: judgement.map_or_else(Vec::new, checks),
             caveats: Note::caveats_of(answer).iter().flat_map(CaveatRecord::of).collect(),
             throughput_hz: outlook.map(|one| one.throughput_hz),
@@ -318,7 +318,7 @@ fn checks(judgement: &Judgement) -> Vec<CheckRecord> {
     };
     let succeeds = match (
         judgement.violations.is_empty(),
-        judgement.bottleneck.is_some() || judgement.doubt.is_none(),
+        judgement.most_utilized.is_some() || judgement.doubt.is_none(),
     ) {
         (false, _) => Support::Unsupported,
         (true, true) => Support::Supported,

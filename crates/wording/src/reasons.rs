@@ -41,7 +41,7 @@ impl<'a> Ground<'a> {
 
 /// The reason for a verdict, as a clause.
 pub fn reason(judgement: &Judgement, terms: &Terms) -> String {
-    let bottleneck = judgement.bottleneck.as_ref();
+    let bottleneck = judgement.most_utilized.as_ref();
     let peak = bottleneck.map(|load| utilization(load, load.resource.utilization, terms));
     match Ground::of(judgement) {
         Ground::Doubt(Doubt::NearSaturation) => {

@@ -13,18 +13,17 @@ pub(super) mod discrepancy;
 pub(crate) mod flood;
 pub(crate) mod focus;
 pub(crate) mod levers;
-pub(crate) mod measured;
 pub(super) mod sum;
 mod waits;
 
 use ceiling_core::metrics::{MetricKey, StatedLoad};
 use ceiling_model::workload::ArrivalPlan;
+use ceiling_search::judge::measured::FAILED_RATIO_MAX;
 
 use self::cause::GapCause;
 use self::discrepancy::Discrepancy;
 use self::focus::{Focus, Standing};
 use self::levers::Lever;
-use self::measured::FAILED_RATIO_MAX;
 use self::sum::Sum;
 use super::{Load, Observed};
 

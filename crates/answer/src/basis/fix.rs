@@ -10,13 +10,13 @@ use ceiling_experiment::run::{ExperimentError, RunResult};
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_numbers::rounded;
 use ceiling_scenario::{Horizon, Settings};
+use ceiling_search::judge::measured::Measured;
 use ceiling_search::judge::{Basis, Fix, FixOutcome, Judgement};
 use ceiling_search::search::what_if::{Budget, Effort, Part, Searched, Variant, VariantRuns};
 
 use self::sizes::Sizes;
 use crate::answer::why::focus::{Focus, Standing, shows_demands};
 use crate::answer::why::levers::Lever;
-use crate::answer::why::measured::Measured;
 use crate::answer::{Discrepancy, GapCause, Load, Observed, Shown, Why};
 
 /// The changes that are simulated.
@@ -190,7 +190,7 @@ impl<'a> Goal<'a> {
             });
         };
         let throughput_hz = runs.mean(MetricKey::Throughput);
-        let utilization = judgement.bottleneck.as_ref().map_or(0.0, |queue| queue.resource.utilization);
+        let utilization = judgement.most_utilized.as_ref().map_or(0.0, |queue| queue.resource.utilization);
         let (gain, outcome) = match shown {
             Shown::Throughput(before_hz) => {
                 (throughput_hz / before_hz, FixOutcome::Throughput(throughput_hz))

@@ -10,11 +10,11 @@ use ceiling_model::LoopKind;
 use ceiling_model::swarm::{Assignment, Role};
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::{FeedbackLoop, Loaded, Scenario};
+use ceiling_search::judge::measured::Measured;
 use ceiling_search::search::what_if::Variant;
 use ceiling_sim::stated_load;
 
 use self::lone_run::{AGENT_COUNT_MAX, LoneRun};
-use crate::answer::why::measured::Measured;
 use crate::answer::{Calls, Demand};
 
 /// Only this many topologies are simulated, so that a check stays quick.

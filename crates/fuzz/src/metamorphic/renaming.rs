@@ -62,7 +62,7 @@ impl Judged {
             judge(Sample { scenario, topology: 0, agent_count, runs: &runs, solo_throughput_hz: None });
         Judged {
             support: judgement.support(),
-            bottleneck_ratio: judgement.bottleneck.map(|queue| queue.resource.utilization),
+            bottleneck_ratio: judgement.most_utilized.map(|queue| queue.resource.utilization),
             queue_ratios: queue_loads(&runs)
                 .iter()
                 .map(|queue| queue.resource.utilization.to_bits())

@@ -111,7 +111,7 @@ impl<'a> Search<'a> {
             && !done.scenario.ceiling.is_of_utilizations()
             && !matches!(done.scenario.workload.arrivals, ArrivalPlan::Closed { .. })
             && judgement
-                .bottleneck
+                .most_utilized
                 .as_ref()
                 .is_some_and(|queue| queue.resource.utilization >= SLOW_FILL_RATIO)
     }

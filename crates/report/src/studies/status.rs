@@ -23,7 +23,7 @@ pub(crate) fn status_label(cell: &CellResult) -> String {
 pub(crate) fn is_in_first_wave(size: &SizeJudgement<'_>) -> bool {
     let runs = &size.cell.runs;
     let warm_up_s = runs.iter().map(|run| run.summary.warm_up_s).fold(0.0, f64::max);
-    size.judgement.bottleneck.as_ref().is_some_and(|queue| queue.resource.utilization >= SATURATED_RATIO)
+    size.judgement.most_utilized.as_ref().is_some_and(|queue| queue.resource.utilization >= SATURATED_RATIO)
         && pooled_estimate(runs, MetricKey::TaskLatencyMean)
             .is_none_or(|latency| 2.0 * latency.mean > warm_up_s)
 }

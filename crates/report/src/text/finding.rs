@@ -147,7 +147,7 @@ fn cause(size: &SizeJudgement<'_>) -> Option<String> {
         None if judgement.doubt.is_some() && judgement.support() == Support::Unknown => {
             Some(format!("undecided at {}", integer(size.agent_count())))
         }
-        None => judgement.bottleneck.as_ref().map(queue),
+        None => judgement.most_utilized.as_ref().map(queue),
     }
 }
 

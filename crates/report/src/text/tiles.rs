@@ -209,7 +209,7 @@ fn bottleneck(
     terms: &Terms,
 ) -> Tile {
     if let Some(queue) =
-        size.judgement.bottleneck.as_ref().filter(|_| finding.is_undecided && resource.is_none())
+        size.judgement.most_utilized.as_ref().filter(|_| finding.is_undecided && resource.is_none())
     {
         return Tile::new("bottleneck", "undecided", format!("most utilized: {}", terms.queue(queue)));
     }

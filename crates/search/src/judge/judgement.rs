@@ -80,7 +80,7 @@ pub struct Judgement {
     /// The result for each limit whose metric was measured.
     pub checks: Vec<LimitCheck>,
     /// The queue with the highest load in any period.
-    pub bottleneck: Option<QueueLoad>,
+    pub most_utilized: Option<QueueLoad>,
     /// What a reader must know in addition to the verdict.
     pub caveats: Vec<Caveat>,
     /// The five checks, if the scenario was imported.
@@ -110,14 +110,14 @@ pub fn judge(sample: Sample<'_>) -> Judgement {
     let limits: Vec<&Limit> =
         limits.filter(|limit| !has_backlog || !limit.limited.is_utilization()).collect();
     let checks: Vec<LimitCheck> = limits.iter().filter_map(|limit| limits::check(sample, limit)).collect();
-    let bottleneck =
+    let most_utilized =
         QueueLoad::fullest(&queues).filter(|load| load.resource.utilization >= IDLE_RATIO).cloned();
-    let forecast = doubt::forecast_checks(sample, bottleneck.as_ref());
+    let forecast = doubt::forecast_checks(sample, most_utilized.as_ref());
     let outlook = Outlook::of(sample, &queues);
     let doubt = doubt::first(sample, &limits, &checks, &queues, forecast.as_ref())
         .or_else(|| doubt::of_database(sample.scenario, outlook.as_ref()?, sample.agent_count));
-    let caveats = caveat::all(sample, &checks, bottleneck.as_ref());
-    let mut judgement = Judgement { violations, doubt, checks, bottleneck, caveats, forecast, outlook };
+    let caveats = caveat::all(sample, &checks, most_utilized.as_ref());
+    let mut judgement = Judgement { violations, doubt, checks, most_utilized, caveats, forecast, outlook };
     if judgement.support() == Support::Unsupported && judgement.is_contested(sample) {
         judgement.doubt = Some(Doubt::MayBeHigher);
     }
@@ -191,7 +191,8 @@ impl Judgement {
 
     /// Whether the violation depends on a limit that may be higher. The user may have replaced an assumed number of workers.
     fn is_contested(&self, sample: Sample<'_>) -> bool {
-        let (scenario, bottleneck) = (sample.scenario, self.bottleneck.as_ref().map(|load| &load.resource));
+        let (scenario, bottleneck) =
+            (sample.scenario, self.most_utilized.as_ref().map(|load| &load.resource));
         let assumed = scenario.origin.written.assumed.get("agents").map(|count| count.get());
         assumed.is_none_or(|count| count == f64::from(sample.agent_count))
             && contesting(scenario, bottleneck, self.exceeds_capacity()).is_some()
@@ -222,7 +223,7 @@ impl Judgement {
     /// The bottleneck, if the agents that violate `check` only wait for it.
     pub fn behind(&self, check: &LimitCheck) -> Option<&QueueLoad> {
         let own = &check.queue.as_ref()?.resource;
-        self.bottleneck
+        self.most_utilized
             .as_ref()
             .filter(|other| own.kind == ResourceKind::Agents && own.id != other.resource.id)
     }

@@ -11,6 +11,7 @@ mod fix;
 mod hubs;
 pub(crate) mod judgement;
 mod long_quotas;
+pub mod measured;
 pub mod outlook;
 mod plateau;
 mod rank;

@@ -173,7 +173,7 @@ impl<'a> Demands<'a> {
     /// Keeps runs in which the work succeeds, and hardly waits.
     fn add(&mut self, load: Load) {
         let judgement = judge(self.sample(&load));
-        let is_light = judgement.bottleneck.as_ref().is_none_or(|queue| {
+        let is_light = judgement.most_utilized.as_ref().is_none_or(|queue| {
             let allowed = allowed_utilization(&self.scenario, &queue.resource);
             queue.resource.utilization < CONGESTED_RATIO.min(EXCESS_FACTOR_MAX * allowed)
         });

@@ -240,7 +240,7 @@ impl<'a> SupportedSizes<'a> {
         let Some(above) = self.above() else { return proportional_hz };
         let above_hz = above.judgement.outlook.as_ref().map(|outlook| outlook.throughput_hz);
         let Some(above_hz) = above_hz.filter(|hz| *hz >= last_hz) else { return proportional_hz };
-        match &above.judgement.bottleneck {
+        match &above.judgement.most_utilized {
             Some(queue) if queue.resource.utilization >= CONGESTED_RATIO => proportional_hz.min(above_hz),
             _ => {
                 let fraction = (count - last_count) / (f64::from(above.agent_count()) - last_count);

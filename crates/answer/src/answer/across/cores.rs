@@ -48,7 +48,7 @@ impl UnequalCores {
             let at_ceiling = found.filter(|_| ceiling.is_some()).and_then(FoundCeiling::nearest_evaluation);
             let queues_at_ceiling = at_ceiling.map_or_else(Vec::new, |nearest| queue_loads(&nearest.runs));
             is_limiting |= unsupported
-                .filter_map(|size| size.judgement.bottleneck.as_ref())
+                .filter_map(|size| size.judgement.most_utilized.as_ref())
                 .chain(QueueLoad::fullest(&queues_at_ceiling))
                 .any(|bottleneck| processes_results(loaded, topology, bottleneck));
         }

@@ -5,9 +5,9 @@ use ceiling_experiment::analysis::utilization::SATURATED_RATIO;
 use ceiling_experiment::run::queues::{IDLE_RATIO, runs_of_group};
 use ceiling_experiment::run::{QueueLoad, pooled_estimate, queue_loads};
 use ceiling_scenario::Scenario;
+use ceiling_search::judge::measured::{Measured, mean};
 
 use crate::answer::why::discrepancy::FACTOR_MIN;
-use crate::answer::why::measured::{Measured, mean};
 use crate::answer::{Note, Observed, Remark, Simulated};
 
 /// An answer lists this many, the worst ones.

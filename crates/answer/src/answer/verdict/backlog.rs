@@ -70,7 +70,7 @@ fn outcome(grid: Grid<'_>, size: &SizeJudgement<'_>, end: MetricKey) -> BacklogO
 }
 
 fn congested(observed: &Observed<'_>, size: &SizeJudgement<'_>) -> Option<Remark> {
-    let resource = size.judgement.bottleneck.as_ref()?.resource.clone();
+    let resource = size.judgement.most_utilized.as_ref()?.resource.clone();
     (resource.utilization >= CONGESTED_RATIO && resource.kind != ResourceKind::Agents)
         .then(|| Remark::Congested { load: observed.count(size.agent_count()), resource })
 }

@@ -51,7 +51,7 @@ impl JudgedLoad {
         let is_load = is_replay || scenario.agents.are_as_needed() || scenario.grows_with_agents();
         let fails = judgement.violations.first().is_some_and(|first| !first.is_overload());
         // More agents would relieve neither a coordinator that is overloaded, nor a database or a log's partitions.
-        let is_elsewhere = judgement.bottleneck.as_ref().is_some_and(|QueueLoad { resource, .. }| {
+        let is_elsewhere = judgement.most_utilized.as_ref().is_some_and(|QueueLoad { resource, .. }| {
             (resource.kind == ResourceKind::Coordinator && resource.utilization >= 1.0)
                 || is_overloaded_by_any_more(scenario, size.cell.cell, resource)
                 || resource.is_database()

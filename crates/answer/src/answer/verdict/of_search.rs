@@ -192,7 +192,7 @@ fn own_load(observed: &Observed<'_>, found: &FoundCeiling) -> Option<Remark> {
     let is_within_most =
         found.too_many.as_ref().is_none_or(|upper| upper.holds_at.is_none_or(|most| count <= most));
     // A search that has run out of events has not looked for the most.
-    let bottleneck = answer.judgement.as_ref().and_then(|own| own.bottleneck.as_ref());
+    let bottleneck = answer.judgement.as_ref().and_then(|own| own.most_utilized.as_ref());
     let has_spare =
         count > holds_at && bottleneck.is_some_and(|queue| queue.resource.kind == ResourceKind::Coordinator);
     let is_few = check.too_few.is_some() && count < holds_at || found.is_need && is_within_most && !has_spare;

@@ -5,11 +5,11 @@ use ceiling_core::metrics::{
 };
 use ceiling_experiment::analysis::utilization::CONGESTED_RATIO;
 use ceiling_experiment::run::queue_loads;
+use ceiling_search::judge::measured::{Measured, mean};
 
 use super::demand::Demand;
 use super::discrepancy::{Discrepancy, FACTOR_MIN, Shown};
 use super::focus::Focus;
-use super::measured::{Measured, mean};
 use super::sum::Sum;
 use super::waits;
 use crate::answer::Load;

@@ -7,9 +7,9 @@ use ceiling_core::metrics::{
 use ceiling_experiment::run::{QueueLoad, queue_loads};
 use ceiling_numbers::rounded;
 use ceiling_scenario::Scenario;
+use ceiling_search::judge::measured::{Measured, mean};
 
 use super::focus::Focus;
-use super::measured::{Measured, mean};
 
 /// If less of the use of a resource is the requests' own work, rounding would decide their demand.
 const OWN_RATIO_MIN: f64 = 1e-3;

@@ -1,11 +1,11 @@
 //! Finds the kind of work that fills a queue in which another kind waits, and the keys that protect that other kind.
 
 use ceiling_core::metrics::{Delay, MetricKey, Overhead, ResourceId};
+use ceiling_search::judge::measured::{WAITS, mean};
 
 use super::cause::GapCause;
 use super::focus::{Focus, Standing};
 use super::levers::Lever;
-use super::measured::{WAITS, mean};
 use crate::answer::Load;
 
 /// A flood has at least this fraction of the waiting work, and this multiple of that of its victim.

@@ -3,10 +3,10 @@
 use ceiling_core::metrics::MetricKey;
 use ceiling_experiment::run::{QueueLoad, queue_loads};
 use ceiling_scenario::{Limit, Scenario};
+use ceiling_search::judge::measured::Measured;
 use ceiling_search::judge::{Doubt, Judgement, Support, Violation};
 use ceiling_search::search::Criterion;
 
-use super::measured::Measured;
 use super::sum::Sum;
 use crate::answer::{Axis, Load, Observed, Simulated};
 
@@ -103,7 +103,7 @@ impl<'a> Focus<'a> {
         (!has_no_arithmetic(judgement)).then(|| Focus {
             limit: exceeded.map(|check| check.limit.clone()),
             violations: &judgement.violations,
-            bottleneck: judgement.bottleneck.clone(),
+            bottleneck: judgement.most_utilized.clone(),
             ..focus
         })
     }

@@ -7,11 +7,11 @@ use ceiling_model::swarm::Assignment;
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_numbers::rounded;
 use ceiling_scenario::{Parameter, ScenarioFile, number_and_unit};
+use ceiling_search::judge::measured::mean;
 
 use super::cause::GapCause;
 use super::flood;
 use super::focus::Focus;
-use super::measured::mean;
 
 /// The key behind a cause.
 pub(crate) struct Lever {

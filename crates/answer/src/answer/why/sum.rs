@@ -5,10 +5,10 @@ use ceiling_core::metrics::{Figures, MetricKey, ModelUse, Server, StatedLoad};
 use ceiling_experiment::run::queues::IDLE_RATIO;
 use ceiling_model::swarm::Headcount;
 use ceiling_search::judge::allowed_utilization;
+use ceiling_search::judge::measured::{Measured, mean};
 
 use super::demand::Demand;
 use super::focus::{Focus, Standing};
-use super::measured::{Measured, mean};
 
 /// The sum that answers the question of a verdict. `level` is the utilization that the requirements allow.
 #[derive(Clone, Debug)]

@@ -2,14 +2,13 @@
 
 use ceiling_core::metrics::{Burst, Delay, MetricKey, Overhead, Period, ResourceId, Tail};
 use ceiling_experiment::run::{queue_loads, worst_period};
-use ceiling_model::swarm::Part;
 use ceiling_model::workload::ArrivalPlan;
+use ceiling_search::judge::measured::{Measured, component_s, judged_components, mean};
 
 use super::cause::{GapCause, own_factors, uneven_route};
 use super::discrepancy::{Discrepancy, FACTOR_MIN, Shown};
 use super::focus::{Focus, Standing};
 use super::levers::Lever;
-use super::measured::{Measured, mean};
 
 /// A delay below this fraction of the latency explains nothing.
 const DELAY_RATIO_MIN: f64 = 0.02;
@@ -51,22 +50,9 @@ impl Slowest {
         let worst = worst.filter(|worst| worst.period.faults.is_empty() || !fails_without_faults(focus));
         let runs = worst.as_ref().map_or(focus.measured, |worst| Measured(&worst.runs));
         let value = metric.map(|metric| mean(runs.figures(group).filter_map(|run| run.value(metric))));
-        let ratio = match metric {
-            _ if matches!(shown, Shown::Time(_)) => 0.0,
-            Some(MetricKey::LateRatio | MetricKey::LateStarts) => value?,
-            Some(MetricKey::TaskLatencyMax | MetricKey::CoordinationLatencyMax) => 0.0,
-            Some(metric) => runs
-                .figures(group)
-                .find_map(|run| run.distribution(metric))
-                .map_or(1.0, |(_, quantile)| 1.0 - quantile),
-            None => 1.0,
-        };
-        let distance = |index: &usize| (Tail::RATIOS[*index] - ratio).abs();
-        let index = (0..Tail::RATIOS.len()).min_by(|one, other| distance(one).total_cmp(&distance(other)))?;
-        let tails = || runs.figures(group).filter_map(|run| run.tails().get(index));
-        let parts_s = std::array::from_fn(|part| mean(tails().map(|tail| tail.parts_s[part])));
+        let ratio = if matches!(shown, Shown::Time(_)) { 0.0 } else { runs.slowest_ratio(metric, group) };
         Some(Slowest {
-            tail: Tail { ratio: tails().next()?.ratio, parts_s },
+            tail: runs.tail(ratio, group)?,
             value_s: value.filter(|_| metric.is_some_and(MetricKey::is_of_latency)),
             period: worst.as_ref().map(|worst| worst.period.clone()),
             delays: focus.measured.delays(),
@@ -74,10 +60,7 @@ impl Slowest {
     }
 
     fn time_s(&self, component: MetricKey) -> f64 {
-        MetricKey::PARTS
-            .iter()
-            .position(|own| *own == component)
-            .map_or(0.0, |index| self.tail.parts_s[index])
+        component_s(&self.tail, component)
     }
 
     /// The delay within a latency component, with its cause if that is measured.
@@ -111,14 +94,7 @@ impl Slowest {
                 matches!(component, MetricKey::WaitForAgentMean | MetricKey::StationWaitMean);
             return is_only_waiting.then(|| (self.time_s(component), None));
         };
-        // A component also has the backoff after failed attempts, or the service at a gate.
-        let queued_ratio =
-            (queues().map(|one| one.time_s).sum::<f64>() / focus.measured.mean(component)).min(1.0);
-        let queued_ratio = if matches!(component, MetricKey::ProviderMean | MetricKey::HumanMean) {
-            queued_ratio
-        } else {
-            1.0
-        };
+        let queued_ratio = focus.measured.queued_ratio(component);
         let time_s =
             self.time_s(component) * queued_ratio * weight(longest) / queues().map(weight).sum::<f64>();
         Some((time_s, Some(self.behind(focus, longest, time_s))))
@@ -251,25 +227,6 @@ pub(super) fn inflation(focus: &Focus<'_>, id: &ResourceId) -> Option<GapCause> 
     let factors = own_factors(&queue.resource, &focus.measured.resource(id)?);
     let (factor, cause) = factors.max_by(|one, other| one.0.total_cmp(&other.0))?;
     (factor > FACTOR_MIN).then_some(cause)
-}
-
-/// The latency components that count toward a metric.
-fn judged_components(metric: Option<MetricKey>) -> Vec<MetricKey> {
-    use MetricKey::*;
-    let counts = |(component, part): &(MetricKey, Part)| match metric {
-        Some(metric) if MetricKey::PARTS.contains(&metric) => *component == metric,
-        Some(metric) if metric.name().starts_with("coordination_") => !part.is_outside_coordination(),
-        Some(metric) if metric.name().starts_with("hub_") || metric == ResourceWait => {
-            *part == Part::StationWait
-        }
-        Some(GateWaitMean) => *part == Part::Human,
-        Some(ProviderWaitMean) => *part == Part::Provider,
-        Some(metric) if metric == LateStarts || metric.name().contains("wait_s_") => {
-            !matches!(part, Part::Decide | Part::Human | Part::Provider)
-        }
-        _ => true,
-    };
-    MetricKey::PARTS.into_iter().zip(Part::ALL).filter(counts).map(|(component, _)| component).collect()
 }
 
 /// The stretch whose arrivals exceed the capacity of a resource the most, if they are far more than chance would give.

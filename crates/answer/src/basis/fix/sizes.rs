@@ -4,12 +4,12 @@ use std::collections::BTreeMap;
 
 use ceiling_core::metrics::{Overhead, ResourceId, SizeUnit, StatedLoad};
 use ceiling_experiment::analysis::round_up;
+use ceiling_search::judge::measured::Measured;
 use ceiling_search::judge::{Judgement, allowed_utilization};
 use ceiling_search::search::what_if::VariantRuns;
 
 use super::Change;
 use crate::answer::why::focus::{Focus, Standing};
-use crate::answer::why::measured::Measured;
 use crate::answer::{Demand, GapCause};
 
 /// A limit gets this multiple of what the load needs, so that noise does not decide.
@@ -132,7 +132,7 @@ impl<'a> Sizes<'a> {
             Overhead::Queue(id) => Some(id),
             _ => None,
         });
-        let bottleneck = judgement.bottleneck.as_ref().map(|queue| queue.resource.id.clone());
+        let bottleneck = judgement.most_utilized.as_ref().map(|queue| queue.resource.id.clone());
         exceeded.map(|queue| queue.resource.id.clone()).or(rejecting).or(self.culprit.clone()).or(bottleneck)
     }
 

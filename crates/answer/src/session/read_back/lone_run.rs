@@ -6,9 +6,8 @@ use ceiling_core::stations::Renewal;
 use ceiling_experiment::run::{Cell, RunResult, execution};
 use ceiling_model::workload::{ArrivalPlan, OpenRate, Phases};
 use ceiling_scenario::{Horizon, Scenario};
+use ceiling_search::judge::measured::Measured;
 use ceiling_search::search::what_if::{Budget, Effort, Part, Variant};
-
-use crate::answer::why::measured::Measured;
 
 /// More agents take too long to set up.
 pub(super) const AGENT_COUNT_MAX: u32 = 20_000;

@@ -166,7 +166,7 @@ fn field(study: &RunStudy<'_>, size: &SizeJudgement<'_>, metric: MetricKey, unit
         // The verdict rests on the worst queue and period.
         MetricKey::BusiestResource => format!(
             "{:.1} %",
-            100.0 * size.judgement.bottleneck.as_ref().map_or(mean, |queue| queue.resource.utilization)
+            100.0 * size.judgement.most_utilized.as_ref().map_or(mean, |queue| queue.resource.utilization)
         ),
         MetricKey::Throughput => Notation::BareRate(units.rate).number(mean, 3),
         MetricKey::CostPerRequest if !study.loaded.scenario.lasts_until_done() && is_in_first_wave(size) => {

@@ -164,7 +164,7 @@ impl FoundCeiling {
         let own = queues.iter().find(|queue| queue.resource.id == resource.id);
         let mut queue = own.or_else(|| QueueLoad::fullest(&queues))?.clone();
         // A steady stand-in has no periods, but the runs that confirm its result do.
-        let confirmed = self.check().and_then(|check| check.judgement.bottleneck.as_ref());
+        let confirmed = self.check().and_then(|check| check.judgement.most_utilized.as_ref());
         if let Some(confirmed) = confirmed.filter(|one| one.resource.id == queue.resource.id) {
             queue.period = confirmed.period.clone().or(queue.period);
         }

@@ -176,7 +176,7 @@ pub(super) fn law(study: &RunStudy<'_>, topology: usize) -> Option<String> {
     let is_steady =
         scenario.faults.is_empty() && scenario.workload.phases.is_empty() && !scenario.is_one_job();
     let last = sizes.all.last().filter(|_| is_steady)?;
-    let resource = &last.judgement.bottleneck.as_ref()?.resource;
+    let resource = &last.judgement.most_utilized.as_ref()?.resource;
     let hosts = scenario.hosts;
     let is_alone = resource.instance.is_none() && hosts.is_none_or(|hosts| !hosts.runs_servers);
     let is_one_machine = match resource.id {

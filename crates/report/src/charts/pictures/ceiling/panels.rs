@@ -38,7 +38,7 @@ fn utilization(study: &RunStudy<'_>, findings: &[Finding]) -> Panel {
     let has_busy_hub =
         |cell: &CellResult| cell.estimate_of(MetricKey::HubCpu).is_some_and(|cpu| cpu.mean >= VISIBLE_MIN);
     let bottleneck_of = |topology| {
-        Some(study.supported_sizes(topology).beyond()?.judgement.bottleneck.as_ref()?.resource.kind)
+        Some(study.supported_sizes(topology).beyond()?.judgement.most_utilized.as_ref()?.resource.kind)
     };
     let kinds: Vec<ResourceKind> = study.topologies().into_iter().filter_map(bottleneck_of).collect();
     let is_of_hub = kinds.is_empty() || kinds.contains(&ResourceKind::Coordinator);
@@ -67,7 +67,7 @@ fn without_label(guide: Guide) -> Guide {
 
 /// The utilization on which the verdicts rest.
 fn bottleneck(study: &RunStudy<'_>, topology: usize) -> Series {
-    let point = |size: &SizeJudgement<'_>| match &size.judgement.bottleneck {
+    let point = |size: &SizeJudgement<'_>| match &size.judgement.most_utilized {
         Some(queue) => Point::at(size.agent_count().into(), queue.resource.utilization),
         None => Point::missing(size.agent_count().into()),
     };

@@ -1,21 +1,22 @@
 //! The demands, delays and losses of the runs at one load, as means over their replicates.
 
 use ceiling_core::metrics::{
-    Delay, DemandReport, Figures, MetricKey, Overhead, ResourceId, ResourceUse, StatedLoad,
+    Delay, DemandReport, Figures, MetricKey, Overhead, ResourceId, ResourceUse, StatedLoad, Tail,
 };
 use ceiling_experiment::analysis::utilization::CONGESTED_RATIO;
 use ceiling_experiment::run::RunResult;
+use ceiling_model::swarm::Part;
 
 /// With more failures, the requests of a run do too little of their work to show their demands.
-pub(super) const FAILED_RATIO_MAX: f64 = 0.02;
+pub const FAILED_RATIO_MAX: f64 = 0.02;
 
 /// The latency components in which a request waits for a resource.
-pub(super) const WAITS: [MetricKey; 3] =
+pub const WAITS: [MetricKey; 3] =
     [MetricKey::WaitForAgentMean, MetricKey::StationWaitMean, MetricKey::ProviderMean];
 
 /// The runs at one load.
 #[derive(Clone, Copy)]
-pub(crate) struct Measured<'a>(pub(crate) &'a [RunResult]);
+pub struct Measured<'a>(pub &'a [RunResult]);
 
 impl<'a> Measured<'a> {
     /// A run in which no request has ended counts only if all are so.
@@ -25,39 +26,40 @@ impl<'a> Measured<'a> {
     }
 
     /// Whether any request has ended.
-    pub(crate) fn has_ended(self) -> bool {
+    pub fn has_ended(self) -> bool {
         self.figures(None).filter_map(Figures::demands).any(|report| report.ended_hz > 0.0)
     }
 
     /// Returns `None` if the runs have no metrics.
-    pub(crate) fn load(self) -> Option<StatedLoad> {
+    pub fn load(self) -> Option<StatedLoad> {
         Some(self.reports().next()?.load)
     }
 
     /// The mean of a metric, or 0 if the runs lack it.
-    pub(crate) fn mean(self, metric: MetricKey) -> f64 {
+    pub fn mean(self, metric: MetricKey) -> f64 {
         mean(self.0.iter().filter_map(|run| run.summary.figures.value(metric)))
     }
 
-    pub(crate) fn mean_of(self, value: impl Fn(&DemandReport) -> f64) -> f64 {
+    /// The mean of a `value` of the reports.
+    pub fn mean_of(self, value: impl Fn(&DemandReport) -> f64) -> f64 {
         mean(self.reports().map(value))
     }
 
     /// Whether work succeeds, and no queue grows.
-    pub(crate) fn is_healthy(self) -> bool {
+    pub fn is_healthy(self) -> bool {
         self.has_ended()
             && self.worst_failed_ratio() <= FAILED_RATIO_MAX
             && self.0.iter().all(|run| !run.summary.is_growing)
     }
 
     /// Whether a limit of a model is saturated, so that its calls wait or go elsewhere.
-    pub(crate) fn has_saturated_model(self) -> bool {
+    pub fn has_saturated_model(self) -> bool {
         let mut all = self.reports().flat_map(|report| &report.resources);
         all.any(|used| used.id.server().is_some() && used.served_ratio >= CONGESTED_RATIO)
     }
 
     /// The fraction that fails of the kind or period with this index, or of all requests.
-    pub(crate) fn failed_ratio(self, group: Option<usize>) -> f64 {
+    pub fn failed_ratio(self, group: Option<usize>) -> f64 {
         let of_run = |figures: &Figures| {
             [MetricKey::GivenUp, MetricKey::Lost]
                 .map(|metric| figures.value(metric).unwrap_or(0.0))
@@ -68,20 +70,20 @@ impl<'a> Measured<'a> {
     }
 
     /// The highest fraction that fails of any kind or period.
-    pub(crate) fn worst_failed_ratio(self) -> f64 {
+    pub fn worst_failed_ratio(self) -> f64 {
         let groups = 0..self.0.first().map_or(0, |run| run.summary.groups.len());
         groups.map(|index| self.failed_ratio(Some(index))).fold(self.failed_ratio(None), f64::max)
     }
 
     /// The metrics of the kind or period with this index, or of all requests, in each run.
-    pub(crate) fn figures(self, group: Option<usize>) -> impl Iterator<Item = &'a Figures> {
+    pub fn figures(self, group: Option<usize>) -> impl Iterator<Item = &'a Figures> {
         let summaries = self.0.iter().map(|run| &run.summary);
         summaries.filter_map(move |run| group.map_or(Some(&run.figures), |index| run.groups.get(index)))
     }
 
     /// The mean latency. Runs that end without a drain cut the slowest requests off, and so do timeouts. Their clients'
     /// rate still shows them.
-    pub(crate) fn latency_s(self) -> f64 {
+    pub fn latency_s(self) -> f64 {
         let recorded_s = self.mean(MetricKey::TaskLatencyMean);
         let is_cut_off = self.0.iter().any(|run| run.summary.counts.censored > 0) || self.has_timeouts();
         match self.load().filter(|_| is_cut_off) {
@@ -93,13 +95,13 @@ impl<'a> Measured<'a> {
     }
 
     /// Whether a notable part of the requests fails at the timeout of an action.
-    pub(crate) fn has_timeouts(self) -> bool {
+    pub fn has_timeouts(self) -> bool {
         let is_timeout = |cause: &Overhead| matches!(cause, Overhead::Timeout { .. });
         self.losses().iter().any(|(cause, ratio)| is_timeout(cause) && *ratio > FAILED_RATIO_MAX)
     }
 
     /// The mean latency without waits and extra work.
-    pub(crate) fn own_latency_s(self) -> f64 {
+    pub fn own_latency_s(self) -> f64 {
         let delays = self.delays();
         if self.has_timeouts() && self.mean(MetricKey::Throughput) == 0.0 {
             let waits = delays.iter().filter(|one| matches!(one.cause, Overhead::Queue(_)));
@@ -127,7 +129,7 @@ impl<'a> Measured<'a> {
     }
 
     /// The use of a resource. Its extra work has one entry for each cause, the largest first.
-    pub(crate) fn resource(self, id: &ResourceId) -> Option<ResourceUse> {
+    pub fn resource(self, id: &ResourceId) -> Option<ResourceUse> {
         let all = || self.reports().flat_map(|report| &report.resources).filter(|used| used.id == *id);
         let run_count = self.reports().count() as f64;
         Some(ResourceUse {
@@ -143,12 +145,12 @@ impl<'a> Measured<'a> {
     }
 
     /// The fraction of the requests that each cause makes fail, the largest first.
-    pub(crate) fn losses(self) -> Vec<(Overhead, f64)> {
+    pub fn losses(self) -> Vec<(Overhead, f64)> {
         self.by_cause(self.reports().flat_map(|report| report.losses.clone()))
     }
 
     /// One delay for each cause, the longest first.
-    pub(crate) fn delays(self) -> Vec<Delay> {
+    pub fn delays(self) -> Vec<Delay> {
         let all: Vec<&Delay> = self.reports().flat_map(|report| &report.delays).collect();
         let all = || all.iter().copied();
         let run_count = self.reports().count() as f64;
@@ -159,6 +161,39 @@ impl<'a> Measured<'a> {
             Delay { count: sum(|one| one.count), square_s2: sum(|one| one.square_s2), cause, time_s }
         };
         self.by_cause(all().map(|one| (one.cause.clone(), one.time_s))).into_iter().map(of_cause).collect()
+    }
+
+    /// The fraction of the requests of a `group` that decide the value of a `metric`, such as 5 % for a p95.
+    pub fn slowest_ratio(self, metric: Option<MetricKey>, group: Option<usize>) -> f64 {
+        match metric {
+            Some(metric @ (MetricKey::LateRatio | MetricKey::LateStarts)) => {
+                mean(self.figures(group).filter_map(|run| run.value(metric)))
+            }
+            Some(MetricKey::TaskLatencyMax | MetricKey::CoordinationLatencyMax) => 0.0,
+            Some(metric) => self
+                .figures(group)
+                .find_map(|run| run.distribution(metric))
+                .map_or(1.0, |(_, quantile)| 1.0 - quantile),
+            None => 1.0,
+        }
+    }
+
+    /// The latency components of the slowest requests of a `group`, for the measured fraction that is nearest to `ratio`.
+    pub fn tail(self, ratio: f64, group: Option<usize>) -> Option<Tail> {
+        let distance = |index: &usize| (Tail::RATIOS[*index] - ratio).abs();
+        let index = (0..Tail::RATIOS.len()).min_by(|one, other| distance(one).total_cmp(&distance(other)))?;
+        let tails = || self.figures(group).filter_map(|run| run.tails().get(index));
+        let parts_s = std::array::from_fn(|part| mean(tails().map(|tail| tail.parts_s[part])));
+        Some(Tail { ratio: tails().next()?.ratio, parts_s })
+    }
+
+    /// The fraction of a latency component that is a wait. The rest is the backoff after failed attempts, or the service at a gate.
+    pub fn queued_ratio(self, component: MetricKey) -> f64 {
+        if !matches!(component, MetricKey::ProviderMean | MetricKey::HumanMean) {
+            return 1.0;
+        }
+        let waits = self.delays().into_iter().filter(|one| one.cause.component() == component);
+        (waits.map(|one| one.time_s).sum::<f64>() / self.mean(component)).min(1.0)
     }
 
     fn by_cause(self, amounts: impl Iterator<Item = (Overhead, f64)>) -> Vec<(Overhead, f64)> {
@@ -175,8 +210,32 @@ impl<'a> Measured<'a> {
     }
 }
 
-/// Returns 0 without any values.
-pub(crate) fn mean(values: impl Iterator<Item = f64>) -> f64 {
+/// The seconds of a latency component in a `tail`.
+pub fn component_s(tail: &Tail, component: MetricKey) -> f64 {
+    MetricKey::PARTS.iter().position(|own| *own == component).map_or(0.0, |index| tail.parts_s[index])
+}
+
+/// The latency components that count toward a metric.
+pub fn judged_components(metric: Option<MetricKey>) -> Vec<MetricKey> {
+    use MetricKey::*;
+    let counts = |(component, part): &(MetricKey, Part)| match metric {
+        Some(metric) if MetricKey::PARTS.contains(&metric) => *component == metric,
+        Some(metric) if metric.name().starts_with("coordination_") => !part.is_outside_coordination(),
+        Some(metric) if metric.name().starts_with("hub_") || metric == ResourceWait => {
+            *part == Part::StationWait
+        }
+        Some(GateWaitMean) => *part == Part::Human,
+        Some(ProviderWaitMean) => *part == Part::Provider,
+        Some(metric) if metric == LateStarts || metric.name().contains("wait_s_") => {
+            !matches!(part, Part::Decide | Part::Human | Part::Provider)
+        }
+        _ => true,
+    };
+    MetricKey::PARTS.into_iter().zip(Part::ALL).filter(counts).map(|(component, _)| component).collect()
+}
+
+/// The mean of `values`, or 0 without any.
+pub fn mean(values: impl Iterator<Item = f64>) -> f64 {
     let (sum, count) = values.fold((0.0, 0_u32), |(sum, count), value| (sum + value, count + 1));
     sum / f64::from(count.max(1))
 }
