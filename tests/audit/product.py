@@ -55,7 +55,7 @@ class Plain:
 
     @property
     def queue(self) -> str:
-        return str((self.answer["bottleneck"] or {}).get("queue", ""))
+        return str((self.answer["most_utilized"] or {}).get("queue", ""))
 
     @property
     def resource(self) -> str:
@@ -64,7 +64,7 @@ class Plain:
 
     @property
     def utilization(self) -> float:
-        return float((self.answer["bottleneck"] or {}).get("utilization", 0.0))
+        return float((self.answer["most_utilized"] or {}).get("utilization", 0.0))
 
     def value(self, metric: str) -> float:
         """The value of a metric that a requirement mentions."""

@@ -24,7 +24,7 @@ export function threshold(standing: string, name: string, ...details: (string | 
 /** The requirement that sets the ceiling of a topology. */
 function reached(row: Row): HTMLElement[] {
   const { topology, broke_first: limit = "", ceiling, station } = row;
-  const detail = `sets the ceiling of ${topology}${station ? `; most utilized resource: ${station}` : ""}`;
+  const detail = `sets the ceiling of ${topology}${station ? `; bottleneck: ${station}` : ""}`;
   return ceiling ? [threshold("reached", limit.replace("busiest resource", "peak utilization"), detail)] : [];
 }
 

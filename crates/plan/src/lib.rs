@@ -253,10 +253,12 @@ impl CapacityPlan {
             limited_by: limited_by(survey),
             capacity: survey.capacity(),
             peak: survey.peak(),
-            bottleneck: survey.bottleneck().map(ceiling_wording::phrases::resource),
-            bottleneck_label: survey
-                .bottleneck()
-                .map(|one| names::in_system(survey, one, names::of_limit(one))),
+            bottleneck: survey
+                .named_bottleneck()
+                .map(|one| ceiling_wording::phrases::resource(&one.queue.resource)),
+            bottleneck_label: survey.named_bottleneck().map(|one| {
+                names::in_system(survey, &one.queue.resource, names::of_limit(&one.queue.resource))
+            }),
             cost_per_request: at_target.cost_per_request,
             thresholds: requirement_rows::at_target(survey, &answer, wording.ground()),
             requirements: runner.scenario().question(),

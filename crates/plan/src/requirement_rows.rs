@@ -141,9 +141,9 @@ fn observed(survey: &Survey<'_>, answer: &Answer, limit: &Limit, support: Suppor
 
 /// The measured utilization, unless a queue is saturated. It is then what the load would need.
 fn peak_utilization(survey: &Survey<'_>, check: Option<&LimitCheck>) -> Option<String> {
-    let measured = check
-        .filter(|check| check.value.mean < SATURATED_RATIO)
-        .and_then(|check| Some((check.value.mean, names::terms(survey).bottleneck(check.queue.as_ref()?))));
+    let measured = check.filter(|check| check.value.mean < SATURATED_RATIO).and_then(|check| {
+        Some((check.value.mean, names::terms(survey).queue_in_period(check.queue.as_ref()?)))
+    });
     let needed = survey
         .demands
         .iter()

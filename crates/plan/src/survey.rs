@@ -9,7 +9,7 @@ use ceiling_answer::session::RequestError;
 use ceiling_core::metrics::{ResourceKind, ResourceLoad};
 use ceiling_experiment::analysis::utilization::CONGESTED_RATIO;
 use ceiling_experiment::run::{QueueLoad, StudyError};
-use ceiling_search::judge::{Doubt, Standing, Support};
+use ceiling_search::judge::{Bottleneck, Doubt, Standing, Support};
 use ceiling_search::search::what_if::{Budget, Part};
 use ceiling_search::search::{Ending, FoundCeiling};
 
@@ -229,7 +229,7 @@ impl<'a> Survey<'a> {
     /// Names that queue.
     pub(crate) fn label(&self, resource: &ResourceLoad) -> String {
         let terms = names::terms(self);
-        self.queue(resource).map_or_else(|| terms.resource(resource), |queue| terms.bottleneck(&queue))
+        self.queue(resource).map_or_else(|| terms.resource(resource), |queue| terms.queue_in_period(&queue))
     }
 
     /// Simulates a load, unless it has enough runs.
@@ -340,6 +340,14 @@ impl<'a> Survey<'a> {
     /// The bottleneck that the search has found, as `find` names it. Without one, it is the resource that saturates first.
     pub(crate) fn bottleneck(&self) -> Option<&ResourceLoad> {
         self.found.bottleneck.as_ref().filter(|_| !self.demands.is_empty()).or(self.first_saturated())
+    }
+
+    /// The bottleneck that the judge names at the ceiling. Without a ceiling, it is the resource that saturates first.
+    pub(crate) fn named_bottleneck(&self) -> Option<Bottleneck> {
+        if self.found.breaks_at.is_some() {
+            return self.found.named_bottleneck();
+        }
+        Some(Bottleneck::among(&self.queue(self.bottleneck()?)?, []))
     }
 
     /// The resource whose saturation is the capacity.

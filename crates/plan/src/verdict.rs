@@ -94,7 +94,7 @@ fn observed<'a>(survey: &'a Survey<'_>, answer: &Answer, evidence: &Evidence) ->
         simulated,
         ceiling: survey.ceiling(),
         capacity: survey.capacity(),
-        bottleneck: survey.bottleneck().and_then(|resource| survey.queue(resource)),
+        bottleneck: survey.named_bottleneck(),
         least_latency_s: runner.unreachable_limit().map(|(_, least_s)| least_s),
         decisive: evidence.decisive.clone(),
         is_contradicted: evidence.is_contradicted,

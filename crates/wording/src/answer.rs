@@ -5,7 +5,8 @@ use ceiling_core::metrics::Period;
 use ceiling_experiment::run::QueueLoad;
 use ceiling_scenario::Scenario;
 use ceiling_search::judge::{
-    AnswerRange, Basis, Judgement, LimitCheck, NextLimit, Outlook, RangedInput, Standing, Support, Unlimited,
+    AnswerRange, Basis, Bottleneck, Judgement, LimitCheck, NextLimit, Outlook, RangedInput, Standing,
+    Support, Unlimited,
 };
 use serde::Serialize;
 
@@ -29,7 +30,8 @@ pub struct AnswerRecord {
     breaks_at: Option<f64>,
     estimated_ceiling: Option<EstimateRecord>,
     capacity: Option<f64>,
-    bottleneck: Option<QueueRecord>,
+    bottleneck: Option<BottleneckRecord>,
+    most_utilized: Option<QueueRecord>,
     checks: Vec<CheckRecord>,
     caveats: Vec<CaveatRecord>,
     throughput_hz: Option<f64>,
@@ -117,6 +119,14 @@ struct FractionRecord {
 }
 
 #[derive(Clone, Debug, Serialize)]
+struct BottleneckRecord {
+    #[serde(flatten)]
+    queue: QueueRecord,
+    /// The resources that are as utilized, within the noise.
+    ties: Vec<String>,
+}
+
+#[derive(Clone, Debug, Serialize)]
 struct QueueRecord {
     queue: String,
     period: Option<String>,
@@ -151,6 +161,10 @@ impl AnswerRecord {
             period: period(load.period.as_ref()),
             utilization: load.resource.utilization,
         };
+        let of_bottleneck = |bottleneck: &Bottleneck| BottleneckRecord {
+            queue: of_queue(&bottleneck.queue),
+            ties: bottleneck.ties.iter().map(phrases::resource).collect(),
+        };
         let outlook = answer.outlook.as_ref();
         let of_limit = |next: NextLimit| NextLimitRecord {
             queue: phrases::resource(&next.resource),
@@ -178,7 +192,8 @@ impl AnswerRecord {
             breaks_at: answer.ceiling.breaks_at,
             estimated_ceiling: EstimateRecord::of(&answer.basis),
             capacity: answer.capacity,
-            bottleneck: judgement.and_then(|one| one.most_utilized.as_ref()).map(of_queue),
+            bottleneck: judgement.and_then(|one| one.bottleneck.as_ref()).map(of_bottleneck),
+            most_utilized: judgement.and_then(|one| one.most_utilized.as_ref()).map(of_queue),
             checks: judgement.map_or_else(Vec::new, checks),
             caveats: Note::caveats_of(answer).iter().flat_map(CaveatRecord::of).collect(),
             throughput_hz: outlook.map(|one| one.throughput_hz),

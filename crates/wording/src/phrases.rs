@@ -75,11 +75,6 @@ fn group(group: Option<&Group>) -> String {
     }
 }
 
-/// A queue with its period: `` hub CPU in phase `rush` ``.
-pub fn bottleneck(load: &QueueLoad) -> String {
-    queue(load) + &period(load.period.as_ref())
-}
-
 pub(crate) fn utilization(load: &QueueLoad, ratio: f64, terms: &Terms) -> String {
     format!("{} at {} utilization{}", terms.queue(load), percent(ratio), period(load.period.as_ref()))
 }

@@ -1,9 +1,8 @@
 //! Chooses the reason for a verdict, and words it.
 
-use ceiling_core::metrics::ResourceKind;
+use ceiling_core::metrics::{ResourceKind, ResourceLoad};
 use ceiling_experiment::analysis::utilization::CONGESTED_RATIO;
-use ceiling_experiment::run::QueueLoad;
-use ceiling_search::judge::{Doubt, Judgement, LimitCheck, Standing, Support, Violation};
+use ceiling_search::judge::{Bottleneck, Doubt, Judgement, LimitCheck, Standing, Support, Violation};
 
 use crate::phrases::{broken, doubt, limit_label, measured, period, utilization, violations};
 use crate::terms::Terms;
@@ -41,8 +40,10 @@ impl<'a> Ground<'a> {
 
 /// The reason for a verdict, as a clause.
 pub fn reason(judgement: &Judgement, terms: &Terms) -> String {
-    let bottleneck = judgement.most_utilized.as_ref();
-    let peak = bottleneck.map(|load| utilization(load, load.resource.utilization, terms));
+    let bottleneck = judgement.bottleneck.as_ref().map(|one| &one.queue.resource);
+    let peak =
+        judgement.most_utilized.as_ref().map(|load| utilization(load, load.resource.utilization, terms));
+    let named = judgement.bottleneck.as_ref().map(|one| with_utilization(one, terms));
     match Ground::of(judgement) {
         Ground::Doubt(Doubt::NearSaturation) => {
             format!("{} ({})", doubt(Doubt::NearSaturation), peak.unwrap_or_default())
@@ -52,16 +53,18 @@ pub fn reason(judgement: &Judgement, terms: &Terms) -> String {
             let is_caused = match all[0] {
                 // Short runs show an overload by its arrivals, before the bottleneck has filled.
                 Violation::NoSteadyState => {
-                    bottleneck.is_some_and(|load| load.resource.utilization >= CONGESTED_RATIO)
+                    bottleneck.is_some_and(|load| load.utilization >= CONGESTED_RATIO)
                 }
                 Violation::Failed(_) => bottleneck.is_some_and(is_full_pool),
                 _ => false,
             };
-            let cause = peak.filter(|_| is_caused).map(|peak| format!(" ({peak})"));
+            let cause = named.filter(|_| is_caused).map(|named| format!(" ({named})"));
             violations(all, terms) + &cause.unwrap_or_default()
         }
         Ground::Broken(check) => {
-            let cause = judgement.behind(check).and(peak).map(|peak| format!(" (bottleneck: {peak})"));
+            let cause = check.behind().map(|one| format!(" (bottleneck: {})", with_utilization(one, terms)));
+            let tied = check.bottleneck.as_ref().filter(|one| !one.ties.is_empty());
+            let cause = cause.or(tied.map(|one| format!(" (bottleneck: {})", terms.bottleneck(one))));
             // The sum of an answer is about utilization, so a second violation must not stay hidden.
             let is_overfull = |other: &&LimitCheck| {
                 other.standing == Standing::Broken
@@ -94,8 +97,15 @@ pub fn reason(judgement: &Judgement, terms: &Terms) -> String {
     }
 }
 
-fn is_full_pool(load: &QueueLoad) -> bool {
-    load.resource.kind == ResourceKind::Held && load.resource.utilization >= CONGESTED_RATIO
+/// Such as `hub CPU and database CPU at 95.0 % utilization`.
+fn with_utilization(bottleneck: &Bottleneck, terms: &Terms) -> String {
+    let queue = &bottleneck.queue;
+    let ties: String = bottleneck.ties.iter().map(|one| format!("{} and ", terms.resource(one))).collect();
+    ties + &utilization(queue, queue.resource.utilization, terms)
+}
+
+fn is_full_pool(load: &ResourceLoad) -> bool {
+    load.kind == ResourceKind::Held && load.utilization >= CONGESTED_RATIO
 }
 
 /// What decides a requirement at a load, besides its value. `is_of_ceiling` says that the requirement is on the ceiling.

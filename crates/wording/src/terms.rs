@@ -5,6 +5,7 @@ use ceiling_experiment::run::QueueLoad;
 use ceiling_model::swarm::Models;
 use ceiling_numbers::{RateUnit, counted};
 use ceiling_scenario::Scenario;
+use ceiling_search::judge::Bottleneck;
 
 use crate::phrases;
 
@@ -119,8 +120,15 @@ impl Terms {
     }
 
     /// A queue with its period: `` hub CPU in phase `rush` ``.
-    pub fn bottleneck(&self, load: &QueueLoad) -> String {
+    pub fn queue_in_period(&self, load: &QueueLoad) -> String {
         self.queue(load) + &phrases::period(load.period.as_ref())
+    }
+
+    /// The same for a bottleneck, with the resources that tie: `hub CPU and database CPU`.
+    pub fn bottleneck(&self, bottleneck: &Bottleneck) -> String {
+        let ties = bottleneck.ties.iter().map(|resource| format!(" and {}", self.resource(resource)));
+        let period = phrases::period(bottleneck.queue.period.as_ref());
+        self.queue(&bottleneck.queue) + &ties.collect::<String>() + &period
     }
 }
 

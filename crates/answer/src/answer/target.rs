@@ -1,6 +1,6 @@
 //! What a plan has observed about its target, besides its search.
 
-use ceiling_experiment::run::QueueLoad;
+use ceiling_search::judge::Bottleneck;
 
 use super::{Answer, Gap, Interval, Load, OpenQuotas, Simulated};
 
@@ -24,7 +24,7 @@ pub struct Target<'a> {
     /// The load at which the bottleneck saturates.
     pub capacity: Option<Interval>,
     /// The bottleneck, in its worst period.
-    pub bottleneck: Option<QueueLoad>,
+    pub bottleneck: Option<Bottleneck>,
     /// The latency without any wait, if even that violates a requirement.
     pub least_latency_s: Option<f64>,
     /// The first failed check of a forecast, or a limit that may be higher.

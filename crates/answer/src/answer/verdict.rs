@@ -14,8 +14,7 @@ use ceiling_scenario::Limit;
 
 pub(super) use self::backlog::end_of_backlog;
 use ceiling_experiment::analysis::Estimate;
-use ceiling_experiment::run::QueueLoad;
-use ceiling_search::judge::{Doubt, Support, Violation};
+use ceiling_search::judge::{Bottleneck, Doubt, Support, Violation};
 
 use self::cause::Cause;
 use self::facts::{Amount, BacklogOutcome, Deadline, JudgedLoad, LoadOutcome, Reading, SearchEnd, Setting};
@@ -115,7 +114,7 @@ pub enum Verdict {
         today: f64,
         open_quotas: OpenQuotas,
         reason: TargetReason,
-        bottleneck: Option<Box<QueueLoad>>,
+        bottleneck: Option<Box<Bottleneck>>,
     },
 }
 

@@ -165,7 +165,7 @@ impl<'a> CeilingStudy<'a> {
     }
 }
 
-/// The most utilized resource at the ceiling, such as `hub CPU`, with its worst period.
+/// The bottleneck at the ceiling, such as `hub CPU`, with its worst period.
 pub(crate) fn bottleneck(found: &FoundCeiling) -> Option<String> {
-    found.bottleneck_queue().as_ref().map(ceiling_wording::phrases::bottleneck)
+    found.named_bottleneck().map(|one| ceiling_wording::terms::Terms::default().bottleneck(&one))
 }

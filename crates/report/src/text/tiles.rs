@@ -121,6 +121,7 @@ impl Row {
         let answer = sizes.answer()?;
         let finding = Finding::of(study, topology);
         let resource = limiting_resource(&sizes, &finding);
+        let resource = resource.as_ref();
         let throughput_hz = answer.outlook.as_ref().map(|outlook| outlook.throughput_hz);
         let rate = terms
             .has_agents_as_needed
@@ -160,21 +161,21 @@ impl Row {
 }
 
 /// The resource that sets the ceiling. There is none if no load has reached a ceiling, or if work fails for another cause.
-fn limiting_resource<'a>(sizes: &'a SupportedSizes<'_>, finding: &Finding) -> Option<&'a ResourceLoad> {
+fn limiting_resource(sizes: &SupportedSizes<'_>, finding: &Finding) -> Option<ResourceLoad> {
     if sizes.hopeless.is_some() {
         return None;
     }
     if let Some(found) = sizes.found.filter(|found| found.estimate.is_some()) {
         return found
-            .bottleneck
-            .as_ref()
+            .named_bottleneck()
+            .map(|bottleneck| bottleneck.queue.resource)
             .filter(|_| found.violation().is_none() && found.deadlocked().is_none());
     }
     if let Some(estimate) = sizes.basis.and_then(|basis| basis.estimate.as_ref()) {
-        return Some(&estimate.bottleneck.resource);
+        return Some(estimate.bottleneck.resource.clone());
     }
     let size = sizes.beyond().or(sizes.reported()).filter(|_| finding.is_bounded)?;
-    Some(&size.judgement.exceeded()?.queue.as_ref()?.resource)
+    Some(size.judgement.exceeded()?.bottleneck.clone()?.queue.resource)
 }
 
 fn ceiling(finding: &Finding, answer: &Answer, terms: &Terms) -> Tile {
@@ -201,7 +202,7 @@ fn ceiling(finding: &Finding, answer: &Answer, terms: &Terms) -> Tile {
     }
 }
 
-/// If a requirement other than the utilization sets the ceiling, the remark names the most utilized resource.
+/// If a requirement other than the utilization sets the ceiling, the remark names the resource that explains it.
 fn bottleneck(
     finding: &Finding,
     size: &SizeJudgement<'_>,
@@ -215,7 +216,7 @@ fn bottleneck(
     }
     let name = resource.map(|resource| terms.resource(resource));
     let is_of_requirement = finding.limit.as_ref().is_some_and(|limit| !limit.limited.is_utilization());
-    let remark = name.as_ref().filter(|_| is_of_requirement).map(|name| format!("most utilized: {name}"));
+    let remark = name.as_ref().filter(|_| is_of_requirement).map(|name| format!("by the load on {name}"));
     let without = if finding.is_bounded || finding.at.is_none() { "unknown" } else { "none reached" };
     Tile::new(
         "bottleneck",

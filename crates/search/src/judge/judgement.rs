@@ -21,14 +21,15 @@ mod shed;
 mod spared_kind;
 mod violation;
 
-use ceiling_core::metrics::{MetricKey, ResourceKind};
+use ceiling_core::metrics::MetricKey;
 use ceiling_experiment::analysis::Estimate;
 use ceiling_experiment::run::queues::IDLE_RATIO;
 use ceiling_experiment::run::results::judged_estimate;
 use ceiling_experiment::run::{QueueLoad, RunResult, queue_loads};
 use ceiling_scenario::{Limit, Scenario};
 
-use super::Outlook;
+use super::bottleneck::Suspects;
+use super::{Bottleneck, Outlook};
 pub use beyond_measured::BeyondMeasured;
 pub use caveat::Caveat;
 pub use doubt::Doubt;
@@ -38,6 +39,7 @@ pub use lease::{LeaseEffect, LeaseFinding};
 pub use limits::{LimitCheck, Standing, is_of_cost};
 pub use needs::{Need, NeedSubject, Stretch};
 pub use shed::{Shed, ShedCause};
+pub(super) use violation::TOLERANCE;
 pub use violation::Violation;
 pub(crate) use violation::unbounded_queues;
 
@@ -81,6 +83,8 @@ pub struct Judgement {
     pub checks: Vec<LimitCheck>,
     /// The queue with the highest load in any period.
     pub most_utilized: Option<QueueLoad>,
+    /// The resource that explains a failed check, if any does. If no check fails, it is the most utilized one.
+    pub bottleneck: Option<Bottleneck>,
     /// What a reader must know in addition to the verdict.
     pub caveats: Vec<Caveat>,
     /// The five checks, if the scenario was imported.
@@ -109,15 +113,22 @@ pub fn judge(sample: Sample<'_>) -> Judgement {
     let limits = sample.scenario.ceiling.limits.iter();
     let limits: Vec<&Limit> =
         limits.filter(|limit| !has_backlog || !limit.limited.is_utilization()).collect();
-    let checks: Vec<LimitCheck> = limits.iter().filter_map(|limit| limits::check(sample, limit)).collect();
+    let mut checks: Vec<LimitCheck> =
+        limits.iter().filter_map(|limit| limits::check(sample, limit)).collect();
     let most_utilized =
         QueueLoad::fullest(&queues).filter(|load| load.resource.utilization >= IDLE_RATIO).cloned();
+    let suspects = Suspects { sample, queues: &queues, most_utilized: most_utilized.as_ref() };
+    for check in &mut checks {
+        check.bottleneck = suspects.of_check(check);
+    }
+    let bottleneck = suspects.of_load(&violations, &checks);
     let forecast = doubt::forecast_checks(sample, most_utilized.as_ref());
     let outlook = Outlook::of(sample, &queues);
     let doubt = doubt::first(sample, &limits, &checks, &queues, forecast.as_ref())
         .or_else(|| doubt::of_database(sample.scenario, outlook.as_ref()?, sample.agent_count));
     let caveats = caveat::all(sample, &checks, most_utilized.as_ref());
-    let mut judgement = Judgement { violations, doubt, checks, most_utilized, caveats, forecast, outlook };
+    let mut judgement =
+        Judgement { violations, doubt, checks, most_utilized, bottleneck, caveats, forecast, outlook };
     if judgement.support() == Support::Unsupported && judgement.is_contested(sample) {
         judgement.doubt = Some(Doubt::MayBeHigher);
     }
@@ -218,14 +229,6 @@ impl Judgement {
     /// Returns the first violated limit or, if there is none, the first borderline one.
     pub fn exceeded(&self) -> Option<&LimitCheck> {
         self.first(Standing::Broken).or_else(|| self.first(Standing::Borderline))
-    }
-
-    /// The bottleneck, if the agents that violate `check` only wait for it.
-    pub fn behind(&self, check: &LimitCheck) -> Option<&QueueLoad> {
-        let own = &check.queue.as_ref()?.resource;
-        self.most_utilized
-            .as_ref()
-            .filter(|other| own.kind == ResourceKind::Agents && own.id != other.resource.id)
     }
 
     /// The check of `limit`.

@@ -3,6 +3,7 @@
 //! Nothing here starts a run. [`Basis`] and [`Recovery`] are only the records that a result carries; `basis` fills them.
 
 pub mod basis;
+mod bottleneck;
 mod deadlock;
 pub mod demand;
 pub(crate) mod estimate;
@@ -22,6 +23,7 @@ mod wait_cycles;
 pub use basis::{
     AnswerRange, Basis, DecidingDefault, Headline, Position, PresetPart, RangedInput, Reuse, Sharing,
 };
+pub use bottleneck::Bottleneck;
 pub use deadlock::{DeadlockedRuns, may_deadlock};
 pub use demand::{Trend, Usage};
 pub use estimate::EstimatedCeiling;

@@ -15,18 +15,16 @@ const DEFAULT_LEVEL: f64 = 0.8;
 /// The cause of a ceiling. One that `is_ranged` leaves no room for the default requirement.
 pub(super) fn sentence(cause: &Cause, is_ranged: bool, terms: &Terms) -> String {
     match cause {
-        Cause::Bottleneck { queue, reached, .. } => {
-            let name = queue.as_deref().map_or("unknown".to_owned(), |queue| terms.bottleneck(queue));
+        Cause::Bottleneck { bottleneck: named, reached, .. } => {
+            let name = named.as_deref().map_or("unknown".to_owned(), |one| terms.bottleneck(one));
             bottleneck(&name, &detail(reached, is_ranged, terms))
         }
-        Cause::Requirement { limit, most_utilized, .. } => {
+        Cause::Requirement { limit, bottleneck: named, .. } => {
             let limit = limit.as_ref().map(|limit| format!("Limited by \"{}\".", limit_label(&limit.text)));
-            let name = most_utilized.as_deref().map(|queue| terms.bottleneck(queue));
+            let name = named.as_deref().map(|one| terms.bottleneck(one));
             let name = name.or(limit.is_none().then(|| "unknown".to_owned()));
-            let sentences: Vec<String> = limit
-                .into_iter()
-                .chain(name.map(|name| format!("Most utilized resource: {name}.")))
-                .collect();
+            let sentences: Vec<String> =
+                limit.into_iter().chain(name.map(|name| bottleneck(&name, ""))).collect();
             sentences.join(" ")
         }
         Cause::Deadlock { load, runs, .. } => format!("At {}, {}.", loads::load(load, terms), deadlock(runs)),

@@ -2,8 +2,8 @@
 
 use ceiling_core::metrics::MetricKey;
 use ceiling_experiment::analysis::Estimate;
-use ceiling_experiment::run::{CostBasis, QueueLoad};
-use ceiling_search::judge::{Effect, Recovery, RecoveryOutcome};
+use ceiling_experiment::run::CostBasis;
+use ceiling_search::judge::{Bottleneck, Effect, Recovery, RecoveryOutcome};
 use ceiling_search::search::Slots;
 
 /// The load that the needs of a resource are about.
@@ -159,7 +159,7 @@ pub enum DeadlockRemedy {
         /// Whether the search has ended before any violation.
         is_bound: bool,
         /// The bottleneck there.
-        bottleneck: Option<Box<QueueLoad>>,
+        bottleneck: Option<Box<Bottleneck>>,
     },
     /// The search has found nothing.
     NoneFound,

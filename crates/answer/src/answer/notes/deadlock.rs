@@ -44,7 +44,7 @@ fn found_remedy(remedy: &Remedy, is_lasting: bool) -> DeadlockRemedy {
             agent_count: found.whole().map(|whole| whole as f64).or(found.holds_at).unwrap_or_default(),
             is_need: found.is_need,
             is_bound: found.breaks_at.is_none(),
-            bottleneck: found.bottleneck_queue().map(Box::new),
+            bottleneck: found.named_bottleneck().map(Box::new),
         },
         None if remedy.enough.is_empty() => DeadlockRemedy::NoneFound,
         None => DeadlockRemedy::Enough {

@@ -1,8 +1,7 @@
 //! What sets a ceiling: its bottleneck, or the requirement that is violated first.
 
-use ceiling_experiment::run::QueueLoad;
 use ceiling_scenario::Limit;
-use ceiling_search::judge::{DeadlockedRuns, Judgement, Violation};
+use ceiling_search::judge::{Bottleneck, DeadlockedRuns, Judgement, Violation};
 use ceiling_search::search::{Criterion, FoundCeiling};
 
 use crate::answer::{Axis, Load};
@@ -11,12 +10,12 @@ use crate::answer::{Axis, Load};
 #[derive(Clone, Debug)]
 #[expect(missing_docs, reason = "each variant describes its fields")]
 pub enum Cause {
-    /// A resource is the bottleneck. Its `queue` is unset if no run shows it.
+    /// A resource is the bottleneck. It is unset if no run shows it.
     #[non_exhaustive]
-    Bottleneck { queue: Option<Box<QueueLoad>>, reached: Reached },
-    /// Another requirement than one on utilization is violated first.
+    Bottleneck { bottleneck: Option<Box<Bottleneck>>, reached: Reached },
+    /// Another requirement than one on utilization is violated first. It has a `bottleneck` if a resource explains that.
     #[non_exhaustive]
-    Requirement { limit: Option<Limit>, most_utilized: Option<Box<QueueLoad>> },
+    Requirement { limit: Option<Limit>, bottleneck: Option<Box<Bottleneck>> },
     /// Runs deadlock at this load.
     #[non_exhaustive]
     Deadlock { load: Load, runs: DeadlockedRuns },
@@ -58,7 +57,7 @@ impl Cause {
         {
             return Cause::Violation { load: axis.at(value), violation: Box::new(beyond) };
         }
-        let queue = found.bottleneck_queue().map(Box::new);
+        let bottleneck = found.named_bottleneck().map(Box::new);
         let reached = match &found.broke_first {
             Some(Criterion::Limit(limit)) if found.is_set_by_peak() => {
                 Reached::Collapse(limit.level.min(1.0))
@@ -70,10 +69,10 @@ impl Cause {
             },
             Some(Criterion::Stability) => Reached::Overload,
             Some(Criterion::Limit(limit)) => {
-                return Cause::Requirement { limit: Some(limit.clone()), most_utilized: queue };
+                return Cause::Requirement { limit: Some(limit.clone()), bottleneck };
             }
-            None => return Cause::Requirement { limit: None, most_utilized: queue },
+            None => return Cause::Requirement { limit: None, bottleneck },
         };
-        Cause::Bottleneck { queue, reached }
+        Cause::Bottleneck { bottleneck, reached }
     }
 }

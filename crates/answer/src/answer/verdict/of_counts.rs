@@ -111,17 +111,18 @@ fn between(
     let [holds, breaks] = [largest, above].map(|size| observed.count(size.agent_count()));
     let throughput_hz = throughput_hz(observed);
     let limited = above.judgement.exceeded().and_then(|high| {
-        Some((Some(Box::new(high.queue.clone()?)), largest.judgement.check_of(&high.limit)?, high))
+        let bottleneck = high.queue.as_ref().and(high.bottleneck.clone())?;
+        Some((Some(Box::new(bottleneck)), largest.judgement.check_of(&high.limit)?, high))
     });
     let by_judgement = Cause::Judgement { judgement: Box::new(above.judgement.clone()) };
     match (sizes.ceiling(), limited) {
-        (Some(count), Some((queue, low, high))) => {
+        (Some(count), Some((bottleneck, low, high))) => {
             let reached =
                 Reached::Around([(holds, low.value.mean), (breaks, high.value.mean)], high.limit.level);
-            let cause = if above.judgement.behind(high).is_some() {
+            let cause = if high.behind().is_some() {
                 by_judgement
             } else {
-                Cause::Bottleneck { queue, reached }
+                Cause::Bottleneck { bottleneck, reached }
             };
             let amount = Amount::interpolated(&Axis::of_count(observed.scenario()), count, sizes.basis);
             Verdict::Ceiling { amount, is_need: false, throughput_hz, cause }
@@ -131,11 +132,11 @@ fn between(
             undecided: JudgedLoad::of(observed.scenario(), above),
             breaks: observed.answer.ceiling.breaks_at.map(|count| observed.count(count)),
         },
-        (_, Some((queue, _, high)))
-            if above.judgement.violations.is_empty() && above.judgement.behind(high).is_none() =>
+        (_, Some((bottleneck, _, high)))
+            if above.judgement.violations.is_empty() && high.behind().is_none() =>
         {
             let cause =
-                Cause::Bottleneck { queue, reached: Reached::Measured(breaks.clone(), high.value.mean) };
+                Cause::Bottleneck { bottleneck, reached: Reached::Measured(breaks.clone(), high.value.mean) };
             Verdict::Between { holds, throughput_hz, breaks, cause }
         }
         _ => Verdict::Between { holds, throughput_hz: None, breaks, cause: by_judgement },

@@ -1,6 +1,5 @@
 //! The verdict on the target of a plan, and the reason that it gives.
 
-use ceiling_core::metrics::MetricKey;
 use ceiling_search::judge::{AnswerRange, Doubt, Judgement, Support};
 use ceiling_search::search::{Criterion, Ending, FoundCeiling};
 
@@ -46,16 +45,7 @@ pub enum TargetReason {
 
 pub(super) fn line(observed: &Observed<'_>, target: &Target<'_>, found: &FoundCeiling) -> VerdictLine {
     let support = observed.answer.verdict;
-    let is_due_to_load =
-        found.violation().is_none() && target.ceiling.is_none_or(|ceiling| ceiling.upper > 0.0);
-    let exceeded = observed.answer.judgement.as_ref().and_then(Judgement::exceeded);
-    let is_of_answers = exceeded.is_some_and(|check| {
-        matches!(
-            check.limit.figure(),
-            Some(MetricKey::WrongByReuse | MetricKey::WrongAnswers | MetricKey::StaleAnswers)
-        )
-    });
-    let has_bottleneck = is_due_to_load && !is_of_answers && !target.is_contradicted;
+    let has_bottleneck = found.violation().is_none() && !target.is_contradicted;
     let reason = by_failed_check(target, found).or_else(|| by_ceiling(observed, target, found));
     VerdictLine::new(Verdict::OnTarget {
         support,

@@ -25,6 +25,7 @@ pub(crate) struct Focus<'a> {
     /// The requirement that is violated there, or just beyond.
     pub(crate) limit: Option<Limit>,
     pub(crate) violations: &'a [Violation],
+    /// The bottleneck or, if no resource explains a failure, the most utilized one. Its sum then shows that the load fits.
     pub(crate) bottleneck: Option<QueueLoad>,
 }
 
@@ -103,7 +104,7 @@ impl<'a> Focus<'a> {
         (!has_no_arithmetic(judgement)).then(|| Focus {
             limit: exceeded.map(|check| check.limit.clone()),
             violations: &judgement.violations,
-            bottleneck: judgement.most_utilized.clone(),
+            bottleneck: judgement.bottleneck.clone().map(|one| one.queue).or(judgement.most_utilized.clone()),
             ..focus
         })
     }
@@ -126,9 +127,10 @@ impl<'a> Focus<'a> {
         let standing = Standing::Edge { factor: estimate.mean / nearest.value, error_ratio };
         let focus = Focus::new(observed, observed.simulated(nearest)?, standing)?;
         let queues = queue_loads(focus.at.runs);
+        let bottleneck = found.named_bottleneck();
         let named = queues
             .into_iter()
-            .find(|queue| found.bottleneck.as_ref().is_some_and(|one| one.id == queue.resource.id));
+            .find(|queue| bottleneck.as_ref().is_some_and(|one| one.queue.resource.id == queue.resource.id));
         Some(Focus { limit: limit_of_search(observed), bottleneck: named.or(focus.bottleneck), ..focus })
     }
 

@@ -126,8 +126,9 @@ impl<'a> Sizes<'a> {
 
     /// The resource that has kept a change from working.
     fn obstacle(&self, (done, judgement): &(VariantRuns, Judgement)) -> Option<ResourceId> {
-        let exceeded =
-            judgement.exceeded().and_then(|check| judgement.behind(check).or(check.queue.as_ref()));
+        let exceeded = judgement
+            .exceeded()
+            .and_then(|check| check.behind().map(|one| &one.queue).or(check.queue.as_ref()));
         let rejecting = Measured(&done.runs).losses().into_iter().find_map(|(cause, _)| match cause {
             Overhead::Queue(id) => Some(id),
             _ => None,

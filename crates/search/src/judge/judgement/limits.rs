@@ -8,7 +8,7 @@ use ceiling_experiment::run::{QueueLoad, RunResult, fullest_resource, utilizatio
 use ceiling_scenario::{Lack, Limit, Limited};
 
 use super::length;
-use crate::judge::{Extrapolation, Sample};
+use crate::judge::{Bottleneck, Extrapolation, Sample};
 
 /// The position of a metric's 95 % interval relative to its limit.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -34,6 +34,16 @@ pub struct LimitCheck {
     pub queue: Option<QueueLoad>,
     /// The period that has this value, unless it is that of the whole window.
     pub period: Option<Period>,
+    /// The resource that brings the metric to this value, if any does.
+    pub bottleneck: Option<Bottleneck>,
+}
+
+impl LimitCheck {
+    /// The bottleneck, if the queue with this utilization only waits for it.
+    pub fn behind(&self) -> Option<&Bottleneck> {
+        let own = &self.queue.as_ref()?.resource;
+        self.bottleneck.as_ref().filter(|bottleneck| bottleneck.queue.resource.id != own.id)
+    }
 }
 
 /// Returns `true` for a limit on the cost per request or per day, which has no value without prices.
@@ -57,7 +67,7 @@ pub(super) fn check(sample: Sample<'_>, limit: &Limit) -> Option<LimitCheck> {
         (false, false) => Standing::Broken,
         _ => Standing::Borderline,
     };
-    Some(LimitCheck { limit: limit.clone(), value, standing, queue, period })
+    Some(LimitCheck { limit: limit.clone(), value, standing, queue, period, bottleneck: None })
 }
 
 /// The value that a limit constrains, with its queue and its period.

@@ -123,6 +123,7 @@ impl FoundCeiling {
                 &one.runs,
             )
         };
+        let mut bottleneck = self.judged_bottleneck(of_search);
         let mut judgement = of_search(nearest);
         judgement.violations.retain(|one| !one.is_overload());
         // The bias of the search's own runs is known best where it has the most.
@@ -160,7 +161,13 @@ impl FoundCeiling {
         // If no value meets the limits, late work is only a consequence of the violated limit.
         judgement.violations.retain(|one| reported.is_some() || !matches!(one, Violation::Late { .. }));
         judgement.outlook = self.outlook_at(value, topology, question, original);
-        self.check = Some(Box::new(Check { value, judgement, ..Check::default() }));
+        // A steady stand-in has no periods, but the runs that confirm its result do.
+        if let Some((own, confirmed)) = bottleneck.as_mut().zip(judgement.most_utilized.as_ref())
+            && own.queue.resource.id == confirmed.resource.id
+        {
+            own.queue.period = confirmed.period.clone().or(own.queue.period.take());
+        }
+        self.check = Some(Box::new(Check { value, judgement, bottleneck, ..Check::default() }));
         Ok(self)
     }
 

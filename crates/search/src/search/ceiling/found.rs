@@ -10,7 +10,7 @@ use ceiling_scenario::Limit;
 use super::ending::Ending;
 use super::evaluation::Evaluation;
 use super::paired::Anchor;
-use crate::judge::{Basis, Judgement, Violation};
+use crate::judge::{Basis, Bottleneck, Judgement, Support, Violation};
 use crate::search::{Peak, Remedy};
 
 /// A condition that must hold up to the ceiling.
@@ -48,8 +48,8 @@ pub struct FoundCeiling {
     pub estimate: Option<Estimate>,
     /// The criterion that is violated first.
     pub broke_first: Option<Criterion>,
-    /// The bottleneck at the ceiling or, without one, the resource that is congested at the end of the range. It has an
-    /// instance only if all replicates agree on it.
+    /// The most utilized resource at the ceiling or, without one, that which is congested at the end of the range. The
+    /// capacity is about it. An answer names [`FoundCeiling::named_bottleneck`].
     pub bottleneck: Option<ResourceLoad>,
     /// Whether the result is the smallest sufficient agent count instead of the largest supported one. This is the case
     /// if the workload does not grow with the agent count.
@@ -95,6 +95,8 @@ pub struct Check {
     pub value: f64,
     /// The judgement at that value. It has only the violations and doubts that the search itself does not settle.
     pub judgement: Judgement,
+    /// The resource that explains why the next value fails.
+    pub bottleneck: Option<Bottleneck>,
     /// The scenario's own load, if it has only one, with the judgement unless it is too large to simulate.
     pub own: Option<(f64, Option<Judgement>)>,
     /// The runs at that load.
@@ -154,21 +156,42 @@ impl FoundCeiling {
 
     /// The name of the bottleneck in result files.
     pub fn bottleneck_name(&self) -> Option<String> {
-        self.bottleneck.as_ref().map(ResourceLoad::name)
+        self.named_bottleneck().map(|bottleneck| bottleneck.queue.resource.name())
     }
 
-    /// The queue of the bottleneck at the ceiling, with its worst period.
-    pub fn bottleneck_queue(&self) -> Option<QueueLoad> {
-        let resource = self.bottleneck.clone()?;
+    /// The resource that explains why the next load fails, by the judge. Every answer names this one.
+    pub fn named_bottleneck(&self) -> Option<Bottleneck> {
+        let Some(peak) = self.peak().filter(|peak| peak.sets_ceiling) else {
+            return self.check()?.bottleneck.clone();
+        };
         let queues = queue_loads(&self.nearest_evaluation()?.runs);
-        let own = queues.iter().find(|queue| queue.resource.id == resource.id);
-        let mut queue = own.or_else(|| QueueLoad::fullest(&queues))?.clone();
-        // A steady stand-in has no periods, but the runs that confirm its result do.
-        let confirmed = self.check().and_then(|check| check.judgement.most_utilized.as_ref());
-        if let Some(confirmed) = confirmed.filter(|one| one.resource.id == queue.resource.id) {
-            queue.period = confirmed.period.clone().or(queue.period);
+        let queue = queues.into_iter().find(|queue| queue.resource.id == peak.cache.id)?;
+        Some(Bottleneck::among(&QueueLoad { resource: peak.cache.clone(), ..queue }, []))
+    }
+
+    /// Asks the judge for that resource.
+    pub(super) fn judged_bottleneck(&self, judged: impl Fn(&Evaluation) -> Judgement) -> Option<Bottleneck> {
+        let limit = match &self.broke_first {
+            Some(Criterion::Limit(limit)) => Some(limit),
+            None if self.breaks_at.is_none() => {
+                return judged(self.nearest_evaluation()?).bottleneck.filter(|_| self.bottleneck.is_some());
+            }
+            _ => None,
+        };
+        // A utilization changes smoothly, but waits and failures may begin only beyond the ceiling.
+        let is_smooth = limit.is_some_and(|limit| limit.limited.is_utilization());
+        let crossing = self.estimate.filter(|estimate| is_smooth && estimate.half_width.is_some());
+        let failing = self.evaluations.iter().rfind(|one| Some(one.value) == self.breaks_at);
+        let evaluations =
+            [crossing.and_then(|one| self.best_near(one.mean)), failing, self.nearest_evaluation()];
+        let judgement =
+            evaluations.into_iter().flatten().map(judged).find(|one| one.most_utilized.is_some())?;
+        match limit.and_then(|limit| judgement.check_of(limit)) {
+            Some(check) if judgement.stability() != Support::Unsupported || is_smooth => {
+                check.bottleneck.clone()
+            }
+            _ => judgement.bottleneck,
         }
-        Some(QueueLoad { resource, ..queue })
     }
 
     /// The largest simulated value, if [`FoundCeiling::holds_at`] is projected from it.
