@@ -3,6 +3,7 @@
 use std::path::PathBuf;
 use std::sync::Arc;
 
+use ceiling_answer::answer::Findings;
 use ceiling_answer::basis::Sensitivity;
 use ceiling_answer::session::{FoundCeilings, Runs};
 use ceiling_experiment::run::{CellResult, Study, StudyError};
@@ -51,7 +52,7 @@ impl Results {
     }
 
     fn cells<'a>(&'a self, cells: &'a [CellResult]) -> report::RunStudy<'a> {
-        report::RunStudy { loaded: self.study.base(), cells, found: &[] }
+        report::RunStudy::of_cells(self.study.base(), cells)
     }
 
     fn output(&self) -> Result<Vec<OutputFile>, StudyError> {
@@ -109,7 +110,10 @@ impl Results {
                 answers
             }
             Found::Ceilings(rows) => self.ceilings(rows).answers(),
-            Found::Explanation { cells, .. } => self.cells(cells).answers(),
+            Found::Explanation { cells, .. } => {
+                let findings = &Findings::of_cells(self.study.base(), cells);
+                report::RunStudy { findings, ..self.cells(cells) }.answers()
+            }
         };
         serde_json::json!(answers).to_string()
     }

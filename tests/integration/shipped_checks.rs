@@ -150,7 +150,7 @@ fn the_committed_runs_give_the_committed_verdicts() {
     for name in names() {
         let loaded = open(&name).loaded;
         let Some(results) = results(&name, &loaded) else { continue };
-        let study = SweepStudy { loaded: &loaded, results: &results, searched: None };
+        let study = SweepStudy::of_cells(&loaded, &results);
         let recorded = recorded(&name, &loaded).expect("runs have a manifest");
         for (new, old) in study.judged().iter().zip(&recorded) {
             if !new.check.measure.is_searched() {

@@ -4,10 +4,10 @@ use std::collections::BTreeMap;
 
 use ceiling_core::metrics::MetricKey;
 use ceiling_experiment::analysis::closed_loop_latency_s;
-use ceiling_experiment::run::{RunResult, pooled_estimate};
+use ceiling_experiment::run::{CellResult, RunResult, pooled_estimate};
 use ceiling_scenario::Scenario;
 use ceiling_search::judge::{Basis, Recovery, Support};
-use ceiling_search::search::{Evaluation, FoundCeiling, SupportedSizes};
+use ceiling_search::search::{Answer, Evaluation, FoundCeiling};
 use serde::{Deserialize, Serialize};
 
 use crate::{Change, Gate};
@@ -82,27 +82,32 @@ impl SavedWork {
         }
     }
 
-    /// The work at the ceiling that `run` states. An interpolated one has the latency of the nearest supported count.
-    pub fn of_sizes(sizes: &SupportedSizes<'_>, scenario: &Scenario, record: Recorder) -> SavedWork {
-        let work = match (sizes.found, sizes.ceiling().and(sizes.largest())) {
-            (Some(found), _) => SavedWork::at_ceiling(found, scenario),
-            (None, Some(size)) => SavedWork {
-                throughput_hz: sizes.outlook().map(|outlook| outlook.throughput_hz),
-                latency_s: size.cell.estimate_of(MetricKey::TaskLatencyMean).map(|latency| latency.mean),
-                ..SavedWork::default()
-            },
-            (None, None) => SavedWork::default(),
+    /// The work at the ceiling that `run` states in its `answer` on these `cells`, after any search has `narrowed` it. An
+    /// interpolated one has the latency of the nearest supported count.
+    pub fn of_cells<'a>(
+        mut cells: impl Iterator<Item = &'a CellResult>,
+        narrowed: Option<&FoundCeiling>,
+        answer: &Answer,
+        scenario: &Scenario,
+    ) -> SavedWork {
+        if let Some(found) = narrowed {
+            return SavedWork::at_ceiling(found, scenario);
+        }
+        let supported = answer.ceiling.value.and(answer.ceiling.holds_at);
+        let Some(cell) = cells.find(|cell| Some(cell.cell.agent_count.into()) == supported) else {
+            return SavedWork::default();
         };
-        work.with_recovery(sizes.basis, record)
+        SavedWork {
+            throughput_hz: answer.outlook.as_ref().map(|outlook| outlook.throughput_hz),
+            latency_s: cell.estimate_of(MetricKey::TaskLatencyMean).map(|latency| latency.mean),
+            ..SavedWork::default()
+        }
     }
 
-    /// Also has the metrics at the load that the answer is about, if the search has simulated it.
-    pub fn of_search(found: &FoundCeiling, scenario: &Scenario, record: Recorder) -> SavedWork {
-        let load = found.answer().load;
-        let own = found.evaluations.iter().find(|one| Some(one.value) == load);
-        SavedWork::at_ceiling(found, scenario)
-            .with_own_load(own.map(|one| (one.value, &one.runs[..])))
-            .with_recovery(found.basis(), record)
+    /// Also has the metrics at the load that the `answer` is about, if the search has simulated it.
+    pub fn of_search(found: &FoundCeiling, answer: &Answer, scenario: &Scenario) -> SavedWork {
+        let own = found.evaluations.iter().find(|one| Some(one.value) == answer.load);
+        SavedWork::at_ceiling(found, scenario).with_own_load(own.map(|one| (one.value, &one.runs[..])))
     }
 
     /// Adds the test of recovery that an answer has, unless it has no result and no collapse is suspected.

@@ -291,7 +291,7 @@ fn output_is_deterministic(trial: &Trial<'_>) -> Result<(), String> {
         run.summary = RunSummary { status, is_growing, ..summary.clone() };
     }
     let bytes = |cells: &[CellResult]| {
-        let study = RunStudy { loaded: trial.loaded, cells, found: &[] };
+        let study = RunStudy::of_cells(trial.loaded, cells);
         runs_csv(&study, &study.kinds())
     };
     let (one, other) = (bytes(&on_one), bytes(&on_two));

@@ -270,8 +270,9 @@ fn next_limit(survey: &Survey<'_>, unchanged: &[(&LimitRow, &Demand)]) -> Option
     let hz_max = NEXT_FACTOR_MAX * survey.target * survey.pace.hz_per_load;
     // It follows from utilizations, so another requirement may fail before it.
     let limits = survey
-        .found
-        .outlook()
+        .basis
+        .outlook
+        .as_ref()
         .filter(|_| survey.runner.scenario().ceiling.is_of_utilizations())?
         .next_limits();
     limits.iter().filter(|next| next.throughput_hz <= hz_max).find_map(|next| {

@@ -41,7 +41,7 @@ mod verdict;
 mod view;
 mod waterfall;
 
-use ceiling_answer::answer::{Cost, Gap, Interval, Note, TopologyAnswer};
+use ceiling_answer::answer::{Cost, Finding, Gap, Interval, Note};
 use ceiling_answer::session::RequestError;
 use ceiling_experiment::run::{Execution, Study, StudyError};
 use ceiling_search::judge::{Caveat, Support};
@@ -273,7 +273,7 @@ impl CapacityPlan {
             waterfalls: waterfall::typical_and_slow(survey),
             request: request.clone(),
             input: unknowns::of_input(runner.scenario(), survey.report),
-            notes: further_notes(common, &unknowns),
+            notes: further_notes(&common, &unknowns),
             unknowns,
             terms,
             inputs: (!evidence.is_contradicted).then(|| saved::Inputs::of(study, survey)),
@@ -361,13 +361,13 @@ impl CapacityPlan {
 
 /// The notes that no other part of a plan states. Unless the answer is yes, a change names the limit that follows it,
 /// and only the table has the cost at the target.
-fn further_notes(answer: TopologyAnswer, unknowns: &[Unknown]) -> Vec<Note> {
-    let holds = answer.answer.verdict == Support::Supported;
-    let is_further = |note: &Note| {
+fn further_notes(finding: &Finding, unknowns: &[Unknown]) -> Vec<Note> {
+    let holds = finding.answer().verdict == Support::Supported;
+    let is_further = |note: &&Note| {
         (holds || !matches!(note, Note::NextLimit { .. } | Note::Cost { cost: Cost::AtLoad { .. }, .. }))
             && !is_stated_elsewhere(note, unknowns)
     };
-    answer.notes.into_iter().filter(is_further).collect()
+    finding.notes().iter().filter(is_further).cloned().collect()
 }
 
 /// Whether the verdict, the unknowns, a table or a section of a plan says what a note says.

@@ -22,14 +22,14 @@ pub(crate) fn paces<'a>(usable: impl Iterator<Item = &'a Point>, reference: &Poi
 /// The outlook of the search, if its bottleneck saturates first.
 pub(crate) fn of_search<'a>(survey: &'a Survey<'_>) -> Option<&'a Outlook> {
     let is_same = survey.found.bottleneck.as_ref()?.id == survey.first_saturated()?.id;
-    survey.found.outlook().filter(|_| is_same)
+    survey.basis.outlook.as_ref().filter(|_| is_same)
 }
 
 /// The next limits of the search, and the needs at the target or, if it is too high, of the load that it offers.
 pub(crate) fn at_target(survey: &Survey<'_>) -> Option<Outlook> {
     let of_reference = survey.reference().judgement.outlook.as_ref()?;
     let offered_hz = survey.offered_hz(survey.target);
-    let mut outlook = survey.found.outlook().unwrap_or(of_reference).clone();
+    let mut outlook = survey.basis.outlook.as_ref().unwrap_or(of_reference).clone();
     outlook.throughput_hz = offered_hz;
     outlook.take_needs(of_reference, offered_hz);
     survey.bottleneck().inspect(|bottleneck| outlook.set_reached(bottleneck));

@@ -2,10 +2,10 @@
 
 use ceiling_answer::answer::Answer;
 use ceiling_answer::basis::{RecoveryBudget, RecoveryRequest, recovery};
-use ceiling_experiment::run::{Cell, Study, StudyError};
+use ceiling_experiment::run::{Study, StudyError};
 use ceiling_scenario::{Measure, is_of_recovery};
 use ceiling_search::judge::{Judgement, Recovery, Support};
-use ceiling_search::search::what_if::Budget;
+use ceiling_search::search::what_if::{Budget, Variant};
 use ceiling_wording::recovery::{finding, sentences};
 
 use crate::survey::Survey;
@@ -24,9 +24,10 @@ pub(crate) fn at_target(survey: &Survey<'_>, answer: &Answer) -> Result<Option<R
         true => RecoveryBudget::Required,
         false => RecoveryBudget::OfSearch(Budget::after(survey.found.event_count)),
     };
-    let cell = Cell { topology: runner.topology, agent_count };
-    let request = RecoveryRequest { loaded: runner.study.base(), cell, setting, runs: &point.runs, budget };
-    let recovery = recovery(runner.study, &request, runner.execution()).map_err(StudyError::Search)?;
+    let original = Variant::new(runner.study, runner.study.base(), runner.topology, runner.execution());
+    let request =
+        RecoveryRequest { original: original.with_agents(agent_count), setting, runs: &point.runs, budget };
+    let recovery = recovery(&request).map_err(StudyError::Search)?;
     // If the real system may have further limits, only a collapse is a finding.
     Ok(recovery.filter(|one| answer.verdict == Support::Supported || one.collapse().is_some()))
 }

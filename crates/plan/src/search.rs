@@ -1,9 +1,10 @@
 //! Searches for the ceiling, as precisely as a plan needs it.
 
-use ceiling_answer::basis::add_basis;
+use ceiling_answer::basis::basis_of_search;
 use ceiling_experiment::run::StudyError;
 use ceiling_scenario::CeilingFile;
-use ceiling_search::search::what_if::{Budget, Part, SearchEffort, Searched};
+use ceiling_search::judge::Basis;
+use ceiling_search::search::what_if::{Budget, Part, SearchEffort, Searched, Variant};
 use ceiling_search::search::{Criterion, Ending, FoundCeiling, Purpose};
 
 use crate::runner::Runner;
@@ -16,12 +17,12 @@ const ROUGH_PRECISION: f64 = 0.08;
 
 impl Runner<'_> {
     /// Searches as `ceiling find` does, and finds what the result rests on.
-    pub(crate) fn search(&self) -> Result<FoundCeiling, StudyError> {
-        let mut found = self.search_ceiling()?;
-        let subject = (self.study.base(), self.topology);
-        add_basis(self.study, subject, &self.searched(), &mut found, self.execution())
-            .map_err(StudyError::Search)?;
-        Ok(found)
+    pub(crate) fn search(&self) -> Result<(FoundCeiling, Basis), StudyError> {
+        let found = self.search_ceiling()?;
+        // The events of `self.original` are saved, and do not include those of the basis.
+        let original = Variant::new(self.study, self.study.base(), self.topology, self.execution());
+        let basis = basis_of_search(&original, &self.searched(), &found, None).map_err(StudyError::Search)?;
+        Ok((found, basis))
     }
 
     fn searched(&self) -> Searched {

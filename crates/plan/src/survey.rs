@@ -9,7 +9,7 @@ use ceiling_answer::session::RequestError;
 use ceiling_core::metrics::{ResourceKind, ResourceLoad};
 use ceiling_experiment::analysis::utilization::CONGESTED_RATIO;
 use ceiling_experiment::run::{QueueLoad, StudyError};
-use ceiling_search::judge::{Bottleneck, Doubt, Standing, Support};
+use ceiling_search::judge::{Basis, Bottleneck, Doubt, Standing, Support};
 use ceiling_search::search::what_if::{Budget, Part};
 use ceiling_search::search::{Ending, FoundCeiling};
 
@@ -40,6 +40,8 @@ pub(crate) struct Survey<'a> {
     pub(crate) today: f64,
     pub(crate) target: f64,
     pub(crate) found: FoundCeiling,
+    /// What its result rests on.
+    pub(crate) basis: Basis,
     pub(crate) pace: Pace,
     /// The simulated loads, in ascending order.
     pub(crate) points: Vec<Point>,
@@ -61,7 +63,8 @@ impl<'a> Survey<'a> {
         let is_fitted = request.report.is_some() && runner.scenario().recording.is_none();
         let probe = if is_fitted { runner.run(&Proposal::default(), today, None, 1)? } else { None };
         let has_no_limit = probe.is_some_and(|point| point.resources.is_empty());
-        let found = if has_no_limit { FoundCeiling::unknown() } else { runner.search()? };
+        let (found, basis) =
+            if has_no_limit { (FoundCeiling::unknown(), Basis::default()) } else { runner.search()? };
         on_stage("simulating today's load and the target");
         let ceiling = found.estimate.map(|estimate| estimate.mean).or(found.holds_at);
         let light = light_point(
@@ -90,6 +93,7 @@ impl<'a> Survey<'a> {
             today,
             target,
             found,
+            basis,
             pace,
             points: vec![light],
             reference: 0,
@@ -171,7 +175,7 @@ impl<'a> Survey<'a> {
             judgement.doubt = judgement.doubt.or(self.doubt_of_report());
         }
         let axis = &self.runner.axis;
-        let answer = self.found.answer_at(self.target / axis.of_searched(1.0), judgement);
+        let answer = self.found.answer_at(&self.basis, self.target / axis.of_searched(1.0), judgement);
         // The runs of the curve measure the capacity more precisely than those of the search.
         let capacity = self.capacity().map(|load| load.value);
         Answer { capacity, outlook: outlook::at_target(self), ..answer.scaled(axis.of_searched(1.0)) }

@@ -1,7 +1,7 @@
 //! Lists what a plan does not know, with the most decisive first.
 
 use ceiling_answer::answer::{
-    Answer, Assumption, Cost, Gap, MissingCost, Narrowing, Note, TopologyAnswer, gap_of_extrapolation,
+    Answer, Assumption, Cost, Finding, Gap, MissingCost, Narrowing, Note, gap_of_extrapolation,
     gap_of_threshold, gaps_of_parameters, unpriced_cache,
 };
 use ceiling_answer::plan::ImportSummary;
@@ -47,10 +47,12 @@ impl Unknown {
 
 pub(crate) fn of(
     survey: &Survey<'_>,
-    TopologyAnswer { answer, notes, .. }: &TopologyAnswer,
+    finding: &Finding,
     evidence: &Evidence,
     at_target: &Performance,
 ) -> Vec<Unknown> {
+    let answer = finding.answer();
+    let notes = finding.notes();
     let scenario = survey.runner.scenario();
     let has_doubt = |doubt: Doubt| answer.judgement.as_ref().is_some_and(|one| one.doubt == Some(doubt));
 

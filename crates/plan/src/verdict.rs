@@ -1,7 +1,7 @@
 //! The verdict of a plan: what it has observed about its target, and the words of that verdict.
 
 use ceiling_answer::answer::{
-    Answer, Gap, Load, Note, Observed, Simulated, Target, TargetReason, TopologyAnswer, Verdict,
+    Answer, Finding, Gap, Load, Note, Observed, Simulated, Target, TargetReason, Verdict,
 };
 use ceiling_answer::basis::Workbench;
 use ceiling_experiment::run::StudyError;
@@ -64,7 +64,7 @@ pub(crate) fn at_target(
     survey: &Survey<'_>,
     answer: &Answer,
     evidence: &Evidence,
-) -> Result<TopologyAnswer, StudyError> {
+) -> Result<Finding, StudyError> {
     let runner = survey.runner;
     let mut answer = answer.clone();
     if !evidence.is_contradicted {
@@ -73,7 +73,7 @@ pub(crate) fn at_target(
             Workbench { at: &at, budget: Budget::after(survey.found.event_count), raises_limits: false };
         answer.basis = workbench.examine(observed(survey, &answer, evidence)).map_err(StudyError::Search)?;
     }
-    Ok(TopologyAnswer::of(&observed(survey, &answer, evidence)))
+    Ok(Finding::of(&observed(survey, &answer, evidence)))
 }
 
 fn observed<'a>(survey: &'a Survey<'_>, answer: &Answer, evidence: &Evidence) -> Observed<'a> {
@@ -113,13 +113,13 @@ pub(crate) fn is_in_verdict(note: &Note) -> bool {
 
 impl Wording {
     /// Words the verdict that the study has chosen.
-    pub(crate) fn of(answer: &TopologyAnswer, terms: &Terms) -> Wording {
-        let qualifiers = answer.notes.iter().filter(|note| is_in_verdict(note)).cloned().collect();
-        let reason = match &answer.line.verdict {
+    pub(crate) fn of(finding: &Finding, terms: &Terms) -> Wording {
+        let qualifiers = finding.notes().iter().filter(|note| is_in_verdict(note)).cloned().collect();
+        let reason = match &finding.line().verdict {
             Verdict::OnTarget { reason, .. } => Some(reason.clone()),
             _ => None,
         };
-        Wording { line: Line::of(&answer.line, terms), qualifiers, reason }
+        Wording { line: Line::of(finding.line(), terms), qualifiers, reason }
     }
 
     /// The verdict on whether the system does what `verb` and `object` say, with the sentences of its `reason`.

@@ -1,6 +1,6 @@
 //! The JSON form of an answer, which is the same for every command.
 
-use ceiling_answer::answer::{Note, Saved, TopologyAnswer};
+use ceiling_answer::answer::{Finding, Note, Saved};
 use ceiling_core::metrics::Period;
 use ceiling_experiment::run::QueueLoad;
 use ceiling_scenario::Scenario;
@@ -152,8 +152,8 @@ struct CaveatRecord {
 
 impl AnswerRecord {
     /// Words the answer on a topology of this scenario.
-    pub fn of(scenario: &Scenario, whole: &TopologyAnswer) -> AnswerRecord {
-        let TopologyAnswer { name: topology, answer, saving, .. } = whole;
+    pub fn of(scenario: &Scenario, finding: &Finding) -> AnswerRecord {
+        let answer = finding.answer();
         let judgement = answer.judgement.as_ref();
         let terms = Terms::of(scenario);
         let of_queue = |load: &QueueLoad| QueueRecord {
@@ -179,7 +179,7 @@ impl AnswerRecord {
         };
         let cpu_fractions = outlook.into_iter().flat_map(|one| one.cpu_fractions.clone());
         AnswerRecord {
-            topology: topology.clone(),
+            topology: finding.name().to_owned(),
             verdict: name(answer.verdict),
             load: answer.load,
             reason: judgement
@@ -207,10 +207,10 @@ impl AnswerRecord {
                 .iter()
                 .map(|one| DefaultRecord { key: one.key.clone(), value: one.value.clone() })
                 .collect(),
-            saving: saving.as_ref().map(|saving| SavingRecord::of(saving.saved)),
-            demands: whole.demands.iter().map(DemandRecord::of).collect(),
+            saving: finding.saving().map(|saving| SavingRecord::of(saving.saved)),
+            demands: finding.demands().iter().map(DemandRecord::of).collect(),
             recovery: answer.basis.recovery.as_ref().map(crate::recovery::record),
-            notes: whole
+            notes: finding
                 .notes_and_caveats()
                 .iter()
                 .flat_map(|note| NoteRecord::of_facts(note, &terms))

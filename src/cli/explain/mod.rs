@@ -90,7 +90,7 @@ pub(super) fn explain(options: &ExplainOptions) -> Outcome {
     interrupt.set_work(&progress, directory.directory());
     let cells = progress.session(&input).with_cache(cache.runs()).break_down(&loaded, &options.topology)?;
     progress.finish();
-    let study = RunStudy { loaded: &loaded, cells: &cells, found: &[] };
+    let study = RunStudy::of_cells(&loaded, &cells);
     let sensitivities = if options.no_sensitivity {
         Vec::new()
     } else {

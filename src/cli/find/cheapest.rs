@@ -116,10 +116,10 @@ pub(super) fn find(options: &FindOptions, interrupt: &Interrupt) -> Outcome {
         let out = Some(directory.join(number.to_string()));
         let own = FindOptions { knob: vec![knob.text.clone()], out, ..options.clone() };
         search(&own, interrupt, |study, input, directory, combination| {
-            for row in &study.ceilings {
+            for row in study.searches() {
                 let topology = study.loaded.scenario.topologies[row.topology].name.clone();
                 failures.extend(study.failure(row).map(|failure| format!("{topology}: {failure}\n")));
-                needs.push(need(study.loaded, &row.found, knob, topology)?);
+                needs.push(need(study.loaded, row.found(), knob, topology)?);
             }
             if number > 1 && number == knobs.len() {
                 let progress = Arc::new(Progress::of_search(options.quiet, options.jobs));
@@ -151,7 +151,7 @@ fn add_together(
 ) -> Outcome {
     let knobs: Vec<PricedKnob> =
         knobs.iter().map(|knob| knob.priced(study.loaded)).collect::<Result<_, _>>()?;
-    for row in &study.ceilings {
+    for row in study.searches() {
         let mut loaded = study.loaded.clone();
         loaded.scenario.ceiling.limits = row.own_limits.clone().unwrap_or(loaded.scenario.ceiling.limits);
         let name = &loaded.scenario.topologies[row.topology].name;

@@ -208,8 +208,8 @@ fn load_input(options: &FindOptions) -> Result<Input, Failure> {
 }
 
 fn ceilings_in_agents(study: &CeilingStudy<'_>) -> Vec<(usize, Bounds)> {
-    let rows = study.ceilings.iter().filter(|_| study.searched == Searched::Agents);
-    rows.filter_map(|row| Some((row.topology, row.found.answer().firm_ceiling()?))).collect()
+    let findings = study.findings.all().iter().filter(|_| study.searched == Searched::Agents);
+    findings.filter_map(|finding| Some((finding.topology(), finding.answer().firm_ceiling()?))).collect()
 }
 
 /// Prints the verdicts on the checks. They go to stderr if stdout is for a program.

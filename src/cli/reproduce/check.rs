@@ -187,7 +187,7 @@ fn runs(input: &Input, single: &Input, events: &[u64], progress: &Progress) -> R
     let plan = full_plan.only(|cell| chosen.contains(&cell));
     let results = progress.session(input).run_cells(&plan, &RunSettings::default());
     let results = results.map_err(|error| failed_in(&input.loaded, error))?;
-    let study = SweepStudy { loaded: &input.loaded, results: &results, searched: None };
+    let study = SweepStudy::of_cells(&input.loaded, &results);
     let indices =
         chosen.iter().flat_map(|cell| (0..compared).map(move |run| cell * replicates + run)).collect();
     Ok(table(&study.runs_csv()).map(|table| (table, indices)))

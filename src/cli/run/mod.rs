@@ -9,9 +9,9 @@ pub(super) mod results;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use ceiling_answer::session::{Runs, Session};
+use ceiling_answer::session::{Preliminary, Runs, Session};
 use ceiling_experiment::run::MemoryCache;
-use ceiling_report::report::{CellList, Destination, SweepStudy, preliminary_answers};
+use ceiling_report::report::{CellList, Destination, preliminary_answers};
 
 use self::cluster::{Cluster, Remote};
 use self::dry_run::dry_run;
@@ -127,8 +127,7 @@ fn run_one(
     let job_count = Capacity::for_plan(input, &plan)?.job_count(options.jobs, is_quiet);
     let progress = Arc::new(Progress::new(is_quiet, job_count));
     interrupt.set_work(&progress, directory.directory());
-    let show =
-        |runs: &Runs| progress.show_answer(&preliminary_answers(&SweepStudy::new(&input.loaded, runs)));
+    let show = |so_far: &Preliminary| progress.show_answer(&preliminary_answers(&input.loaded, so_far));
     let session = progress.session(input).with_cache(finished_runs);
     let runs = session.with_preliminary(progress.can_show_answer().then_some(&show)).run(&settings);
     progress.finish();

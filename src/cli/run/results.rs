@@ -76,7 +76,7 @@ pub(in crate::cli) fn write_results(
         Format::Csv => print(&String::from_utf8_lossy(&study.dataset(&summary).to_csv())),
         Format::Json => print(&study.summary_json()),
     }?;
-    warn_of_unused_keys(runs.searched.iter().flat_map(|searched| &searched.unused_keys));
+    warn_of_unused_keys(&runs.unused_keys);
     if !*is_quiet {
         if !matches!(format, Format::Table) {
             study.sharing_notes().iter().for_each(|note| eprint_text(format_args!("note: {note}")));

@@ -109,7 +109,7 @@ pub(in crate::cli) fn searches(
 /// Builds `coverage.csv` and its manifest.
 pub(in crate::cli) fn coverage_files(coverages: &[Coverage], input: &Input) -> Vec<OutputFile> {
     let records = OutputFile::new(TABLE, coverage_csv(coverages));
-    let without_cells = RunStudy { loaded: input.loaded.base(), cells: &[], found: &[] };
+    let without_cells = RunStudy::of_cells(input.loaded.base(), &[]);
     with_manifest(&without_cells, &input.traces, None, vec![records])
 }
 

@@ -50,9 +50,7 @@ pub(in crate::cli) fn verify(options: &VerifyOptions) -> Outcome {
     let one = run(1, false)?;
     let other = run(job_count, true)?;
     progress.finish();
-    let bytes = |results: &[Vec<CellResult>]| {
-        SweepStudy { loaded: &input.loaded, results, searched: None }.runs_csv()
-    };
+    let bytes = |results: &[Vec<CellResult>]| SweepStudy::of_cells(&input.loaded, results).runs_csv();
     let (one_bytes, other_bytes) = (bytes(&one), bytes(&other));
     if one_bytes == other_bytes {
         let runs = one.iter().flatten().map(|cell| cell.runs.len()).sum::<usize>();

@@ -126,7 +126,7 @@ pub(crate) fn tables() -> Vec<Vec<u8>> {
 pub(crate) fn results() -> Vec<Vec<u8>> {
     let loaded = loaded();
     let results = executed(&loaded, None);
-    let study = SweepStudy { loaded: &loaded, results: &results, searched: None };
+    let study = SweepStudy::of_cells(&loaded, &results);
     let runs = study.runs_csv();
     let table = OutputFile { name: "runs.csv".to_owned(), bytes: runs.clone() };
     let files = with_manifest(&study.first(), &[], None, vec![table]);

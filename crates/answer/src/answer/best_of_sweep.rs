@@ -3,6 +3,7 @@
 use ceiling_core::metrics::{Better, MetricKey, RunStatus};
 use ceiling_experiment::analysis::Estimate;
 use ceiling_experiment::run::CellResult;
+use ceiling_scenario::LoadedSweep;
 
 use super::{Grid, Note, Sweep};
 
@@ -20,6 +21,11 @@ pub struct Ranking {
 }
 
 impl Ranking {
+    /// The metric of `sweep.best`.
+    pub fn metric_of(loaded: &LoadedSweep) -> Option<MetricKey> {
+        MetricKey::from_words(loaded.sweep()?.best.as_ref()?)
+    }
+
     /// Returns `None` if no topology has the metric. The latencies of runs without a steady state are not
     /// ranked, because they depend on the length of the runs.
     pub fn of(grid: Grid<'_>, metric: MetricKey, agent_count: u32) -> Option<Ranking> {
@@ -47,14 +53,9 @@ impl Ranking {
 }
 
 impl Sweep<'_> {
-    /// The metric of `sweep.best`.
-    pub fn ranking_metric(self) -> Option<MetricKey> {
-        MetricKey::from_words(self.loaded.sweep()?.best.as_ref()?)
-    }
-
     /// Counts the cases in which each topology is the only best one.
     pub(super) fn ranking_note(self) -> Option<Note> {
-        let metric = self.ranking_metric()?;
+        let metric = Ranking::metric_of(self.loaded)?;
         let first = self.first();
         let mut rankings = Vec::new();
         self.visit(|_, grid| {

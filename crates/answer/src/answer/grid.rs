@@ -5,7 +5,7 @@ use ceiling_experiment::run::CellResult;
 use ceiling_scenario::Loaded;
 use ceiling_search::search::SupportedSizes;
 
-use super::FollowUp;
+use super::Parts;
 
 /// The runs of each topology at each listed agent count.
 #[derive(Clone, Copy, Debug)]
@@ -14,11 +14,16 @@ pub struct Grid<'a> {
     pub loaded: &'a Loaded,
     /// The results, by topology and agent count.
     pub cells: &'a [CellResult],
-    /// For each topology: the search that has narrowed its ceiling, and what its answer rests on.
-    pub follow_ups: &'a [FollowUp],
+    /// What has followed the cells of each topology.
+    pub(crate) parts: &'a [Parts],
 }
 
 impl<'a> Grid<'a> {
+    /// The `cells` of `loaded`, which no search has followed.
+    pub fn new(loaded: &'a Loaded, cells: &'a [CellResult]) -> Self {
+        Grid { loaded, cells, parts: &[] }
+    }
+
     /// The indices of the topologies that have results, in the scenario's order.
     pub fn topologies(self) -> Vec<usize> {
         let mut indices: Vec<usize> = self.cells.iter().map(|cell| cell.cell.topology).collect();
@@ -31,9 +36,14 @@ impl<'a> Grid<'a> {
         self.cells.iter().filter(move |cell| cell.cell.topology == topology)
     }
 
+    /// What has followed the cells of one topology.
+    pub(super) fn parts_of(self, topology: usize) -> Option<&'a Parts> {
+        self.parts.iter().find(|one| one.topology == topology)
+    }
+
     /// Judges each agent count of a topology against the requirements.
-    pub fn sizes(self, topology: usize) -> SupportedSizes<'a> {
-        let own = self.follow_ups.iter().find(|one| one.topology == topology);
+    pub(super) fn sizes(self, topology: usize) -> SupportedSizes<'a> {
+        let own = self.parts_of(topology);
         let sizes = SupportedSizes::of(&self.loaded.scenario, self.of_topology(topology));
         sizes.narrowed(own.and_then(|one| one.found.as_ref())).with_basis(own.map(|one| &one.basis))
     }

@@ -4,7 +4,7 @@
 //!
 //! - **A command differs from another only in what it has [`Observed`].** `run` has a grid of agent counts, `find` a search,
 //!   and `plan` a search and a target.
-//! - **[`Answers`] has a [`VerdictLine`] and the [`Note`]s for each topology.** They hold numbers, loads and resources, and
+//! - **A [`Finding`] has the [`VerdictLine`] and the [`Note`]s of a topology, and is built once.** They hold numbers, loads and resources, and
 //!   `ceiling-wording` turns them into sentences. No other crate can make one.
 //! - **Each subject of the notes has a file in `notes/`.** A note that needs a search returns nothing without one.
 
@@ -12,7 +12,8 @@ mod across;
 mod answers;
 mod best_of_sweep;
 mod evidence;
-mod follow_up;
+mod finding;
+mod findings;
 mod grid;
 mod headline_metric;
 mod load;
@@ -20,6 +21,7 @@ mod note;
 mod notes;
 mod observed;
 mod ruling;
+mod rulings;
 mod saving;
 mod sweep;
 mod target;
@@ -27,11 +29,13 @@ mod verdict;
 pub(crate) mod why;
 
 pub use across::{Side, UnequalCores, busy_cores, notes_on_designs};
-pub use answers::{Answers, TopologyAnswer};
+pub use answers::Answers;
 pub use best_of_sweep::{MARGIN_RATIO, Ranking};
 pub use ceiling_search::search::{Answer, Bounds};
 pub use evidence::Evidence;
-pub use follow_up::{FollowUp, FollowUps};
+pub(crate) use finding::Parts;
+pub use finding::{Extent, Finding, JudgedCount, JudgedCounts, LimitedBy, SearchResult};
+pub use findings::Findings;
 pub use grid::Grid;
 pub use headline_metric::HeadlineMetric;
 pub use load::{Axis, Interval, Load, Place};
@@ -46,15 +50,16 @@ pub use note::row::Row;
 pub use notes::cost::{failed_ratio, unpriced_models};
 pub use notes::groups::{GroupRow, WorkPart};
 pub use notes::hosting::{gap_of_extrapolation, gaps_of_parameters};
-pub use notes::one_job::helpful_count_max;
 pub use notes::outlook::next_limit;
 pub use notes::replay::unpriced_cache;
-pub use notes::reuse::{agents_at_end_of_data, is_reuse_growing};
+pub use notes::reuse::is_reuse_growing;
 pub use notes::threshold::gap_of_threshold;
 pub use observed::{Observed, Simulated};
 pub use ruling::Ruling;
+pub use rulings::Rulings;
 pub use saving::{SAME_RATIO, Saving};
-pub use sweep::Sweep;
+pub(crate) use sweep::Sweep;
+pub use sweep::SweepFindings;
 pub use target::Target;
 pub use verdict::cause::{Cause, Reached};
 pub use verdict::facts::{

@@ -7,10 +7,11 @@ use ceiling_experiment::analysis::Estimate;
 use ceiling_experiment::run::{CellResult, RunResult, pooled_estimate};
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::{Limit, Loaded, Scenario};
+use ceiling_search::judge::Basis;
 use ceiling_search::search::what_if::Searched;
 use ceiling_search::search::{Evaluation, FoundCeiling, SupportedSizes};
 
-use super::{Answer, Axis, Grid, Load, Place, Saving, Target};
+use super::{Answer, Axis, Grid, Load, Parts, Place, Saving, Target};
 
 /// What a command has observed of one topology.
 pub struct Observed<'a> {
@@ -70,18 +71,24 @@ pub struct Simulated<'a> {
 
 impl<'a> Observed<'a> {
     /// What the cells of a grid show of each topology.
-    pub fn of_grid(grid: Grid<'a>) -> Vec<Observed<'a>> {
+    pub(super) fn of_grid(grid: Grid<'a>) -> Vec<Observed<'a>> {
         grid.topologies().into_iter().filter_map(|topology| Observed::of_counts(grid, topology)).collect()
     }
 
     /// What the cells of a grid show of one topology. Returns `None` if it has none.
-    pub fn of_counts(grid: Grid<'a>, topology: usize) -> Option<Observed<'a>> {
+    pub(crate) fn of_counts(grid: Grid<'a>, topology: usize) -> Option<Observed<'a>> {
         let scenario = &grid.loaded.scenario;
-        let own = grid.follow_ups.iter().find(|one| one.topology == topology);
-        if let Some(found) = own.and_then(|one| one.found.as_ref()).filter(|_| scenario.agents.are_searched())
+        if let Some(Parts { found: Some(found), basis, .. }) = grid.parts_of(topology)
+            && scenario.agents.are_searched()
         {
             let limits = &scenario.ceiling.limits;
-            return Some(Observed::of_search((grid.loaded, topology), &Searched::Agents, limits, found));
+            return Some(Observed::of_search(
+                (grid.loaded, topology),
+                &Searched::Agents,
+                limits,
+                found,
+                basis,
+            ));
         }
         let sizes = grid.sizes(topology);
         Some(Observed {
@@ -106,15 +113,16 @@ impl<'a> Observed<'a> {
     }
 
     /// What a search for the ceiling has `found` within these `limits`.
-    pub fn of_search(
+    pub(crate) fn of_search(
         (loaded, topology): (&'a Loaded, usize),
         searched: &Searched,
         limits: &[Limit],
         found: &'a FoundCeiling,
+        basis: &'a Basis,
     ) -> Observed<'a> {
         let scenario = &loaded.scenario;
         let agent_count = scenario.agents.of_first_cell();
-        let runs = found.check().map(|check| &check.own_runs[..]).filter(|runs| !runs.is_empty());
+        let runs = basis.own_load.as_ref().map(|own| &own.runs[..]).filter(|runs| !runs.is_empty());
         let load = Load::of_count(scenario, agent_count);
         let covers_all = |limit: &Limit| {
             matches!(limit.figure(), Some(MetricKey::BusiestResource | MetricKey::HottestStation))
@@ -123,7 +131,7 @@ impl<'a> Observed<'a> {
             loaded,
             topology,
             question: Question::Ceiling { limits_all_resources: limits.iter().any(covers_all) },
-            answer: found.answer(),
+            answer: found.answer_on(basis),
             stated: Vec::from_iter(runs.map(|runs| Simulated {
                 load,
                 agent_count,

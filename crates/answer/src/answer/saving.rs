@@ -29,7 +29,7 @@ pub struct Saving {
 impl Saving {
     /// The saving of `topology` at the largest agent count at which neither side is overloaded. There is none without
     /// prices, or without a topology that has the same coordination and reuses nothing.
-    pub fn of(grid: Grid<'_>, topology: usize) -> Option<Saving> {
+    pub(super) fn of(grid: Grid<'_>, topology: usize) -> Option<Saving> {
         let scenario = &grid.loaded.scenario;
         let files = &grid.loaded.file.topology;
         let reuses = |index: usize| scenario.topologies[index].reuses();
@@ -61,8 +61,7 @@ impl Saving {
             )
         };
         let limit = judged.ceiling.limits.iter().find(is_of_wrong_answers);
-        let [range, other_range] = [topology, reference]
-            .map(|one| grid.follow_ups.iter().find(|own| own.topology == one)?.basis.range.as_ref());
+        let [range, other_range] = [topology, reference].map(|one| grid.parts_of(one)?.basis.range.as_ref());
         let shifts = range.zip(other_range).and_then(|(own, other)| shifts_of_saving(own, other));
         let saved = Saved {
             amount: Estimate {
@@ -132,7 +131,7 @@ impl Observed<'_> {
 impl Sweep<'_> {
     /// The saving of `topology` at each setting of a cache that has one, with the index of that combination. There are none
     /// if the sweep has other axes.
-    pub fn savings(self, topology: usize) -> Vec<(usize, Saving)> {
+    pub(super) fn savings(self, topology: usize) -> Vec<(usize, Saving)> {
         let mut all = Vec::new();
         if self.tunes_reuse() {
             self.visit(|index, grid| all.extend(Saving::of(grid, topology).map(|saving| (index, saving))));

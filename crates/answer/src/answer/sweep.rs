@@ -9,31 +9,55 @@ use super::verdict::end_of_backlog;
 use super::verdict::values::{self, Point};
 use super::why::focus::Focus;
 use super::{
-    Answers, FollowUp, Grid, HeadlineMetric, Note, Observed, Place, VerdictLine, across, gaps_of_parameters,
-    notes,
+    Answers, Findings, Grid, HeadlineMetric, Note, Observed, Parts, Place, Saving, VerdictLine, across,
+    gaps_of_parameters, notes,
 };
 
 /// The most notes on measured hubs that the answer of a sweep has.
 const HUB_NOTE_COUNT_MAX: usize = 10;
 
+/// What a run has found at every combination of its sweep.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct SweepFindings {
+    /// The findings at each combination.
+    pub combinations: Vec<Findings>,
+    /// What `run` says about all of them.
+    pub answers: Answers,
+    /// What the results on reuse rest on. Each kind of note describes only the first combination that has it.
+    pub notes_on_reuse: Vec<Note>,
+    /// In a sweep over the settings of a cache: the savings of the first topology that has any, by combination.
+    pub savings: Vec<(usize, Saving)>,
+}
+
 /// The cells of a scenario at every combination of its sweep.
 #[derive(Clone, Copy)]
-pub struct Sweep<'a> {
-    /// The scenario.
-    pub loaded: &'a LoadedSweep,
+pub(crate) struct Sweep<'a> {
+    pub(crate) loaded: &'a LoadedSweep,
     /// The results of each combination.
-    pub results: &'a [Vec<CellResult>],
-    /// The narrowed ceilings. Only a scenario without axes has any.
-    pub follow_ups: &'a [FollowUp],
+    pub(crate) results: &'a [Vec<CellResult>],
+    /// What has followed the cells of the first combination.
+    pub(crate) parts: &'a [Parts],
 }
 
 impl<'a> Sweep<'a> {
     /// Decides what `run` says.
-    pub fn answers(self) -> Answers {
+    pub(crate) fn findings(self) -> SweepFindings {
+        let mut combinations = Vec::new();
+        let mut notes_on_reuse = Vec::new();
+        self.visit(|index, grid| {
+            combinations.push(Findings::of_grid(grid));
+            add_new_kinds(&mut notes_on_reuse, notes::reuse::shared(&self.observed(index, grid)));
+        });
+        let answers = if self.has_axes() { self.answers() } else { combinations[0].answers() };
+        let mut savings = self.first().topologies().into_iter().map(|topology| self.savings(topology));
+        let savings = savings.find(|all| !all.is_empty()).unwrap_or_default();
+        SweepFindings { combinations, answers, notes_on_reuse, savings }
+    }
+
+    /// One verdict for each topology, on all combinations.
+    fn answers(self) -> Answers {
         let first = self.observed(0, self.first());
-        if !self.has_axes() {
-            return Answers::of(&first);
-        }
         let of_topology = |observed: &Observed<'_>| {
             let (line, mut notes) =
                 self.line_on_cache(observed.topology).unwrap_or_else(|| self.line(observed));
@@ -46,7 +70,7 @@ impl<'a> Sweep<'a> {
 
     /// The verdicts while runs or searches are left, without a ranking. The answer `awaits_larger` agent counts while those are
     /// still being simulated.
-    pub fn preliminary_answers(self, awaits_larger: bool) -> Answers {
+    pub(crate) fn preliminary_answers(self, awaits_larger: bool) -> Answers {
         let of_topology = |observed: &Observed<'_>| {
             let is_replay = observed.scenario().recording.is_some() && !self.has_axes();
             let (line, notes) = match () {
@@ -65,25 +89,18 @@ impl<'a> Sweep<'a> {
         }
     }
 
-    /// What the results on reuse rest on. Each kind of note describes only the first combination that has it.
-    pub fn notes_on_reuse(self) -> Vec<Note> {
-        let mut all = Vec::new();
-        self.visit(|index, grid| add_new_kinds(&mut all, notes::reuse::shared(&self.observed(index, grid))));
-        all
-    }
-
     pub(super) fn has_axes(self) -> bool {
         !self.loaded.axes().is_empty()
     }
 
     pub(super) fn first(self) -> Grid<'a> {
-        Grid { loaded: self.loaded.base(), cells: &self.results[0], follow_ups: self.follow_ups }
+        Grid { loaded: self.loaded.base(), cells: &self.results[0], parts: self.parts }
     }
 
     /// Calls `visit` with the index and the grid of each combination.
     pub(super) fn visit(self, mut visit: impl FnMut(usize, Grid<'_>)) {
         for (index, cells) in self.results.iter().enumerate() {
-            visit(index, Grid { loaded: &self.loaded.shared(index), cells, follow_ups: self.follow_ups });
+            visit(index, Grid { loaded: &self.loaded.shared(index), cells, parts: self.parts });
         }
     }
 

@@ -96,7 +96,7 @@ impl Subject<'_> {
     /// The defaults of the topology, except one that a search varies or that has a range.
     fn defaults(&self) -> Vec<Input> {
         let last = |key: &str| key.rsplit('.').next().map(str::to_owned);
-        let mut all = self.study.loaded.defaults(self.loaded, self.topology);
+        let mut all = self.original.sweep().defaults(self.loaded, self.topology);
         if let Searched::Load(varied) | Searched::Need(varied, _) = self.searched {
             all.retain(|input| last(&input.key) != last(&varied.key));
         }
@@ -109,7 +109,7 @@ impl Subject<'_> {
 
     /// The constant durations that may keep agents in step.
     fn constants(&self, defaults: &[Input]) -> Vec<Input> {
-        let stated = self.study.loaded.stated(self.loaded, self.topology);
+        let stated = self.original.sweep().stated(self.loaded, self.topology);
         stated.into_iter().chain(defaults.iter().cloned()).filter(|input| input.spread().is_some()).collect()
     }
 }

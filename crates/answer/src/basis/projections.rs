@@ -6,6 +6,7 @@ use ceiling_core::metrics::{ResourceId, ResourceLoad};
 use ceiling_experiment::run::ExperimentError;
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::{Loaded, VariedKey};
+use ceiling_search::judge::Outlook;
 use ceiling_search::search::what_if::{Budget, Edit, Effort, Part, Searched, Variant, VariantRuns};
 use ceiling_search::search::{Evaluation, FoundCeiling};
 
@@ -25,25 +26,20 @@ struct Beyond<'a> {
     bottleneck: &'a ResourceLoad,
 }
 
-/// Settles the next limits of `found`, a search of `original`.
-pub(super) fn settle_next_limits(
-    loaded: &Loaded,
+/// The outlook of `found`, a search of `original`, with its next limits settled.
+pub(super) fn settled_outlook(
     original: &Variant<'_>,
     searched: &Searched,
-    found: &mut FoundCeiling,
-) -> Result<(), ExperimentError> {
-    let beyond =
-        Beyond::of(loaded, searched, original.edited(Edit::AsSearched), found).filter(Beyond::has_pace);
-    let limits = beyond.map(|beyond| beyond.next_limits()).transpose()?.flatten();
-    let Some(outlook) = found.check.as_mut().and_then(|check| check.judgement.outlook.as_mut()) else {
-        return Ok(());
-    };
-    outlook.simulated_limits = limits;
+    found: &FoundCeiling,
+) -> Result<Option<Outlook>, ExperimentError> {
+    let Some(mut outlook) = found.outlook().cloned() else { return Ok(None) };
+    let beyond = Beyond::of(original, searched, found).filter(Beyond::has_pace);
+    outlook.simulated_limits = beyond.map(|beyond| beyond.next_limits()).transpose()?.flatten();
     if let Searched::Load(key) | Searched::Need(key, _) = searched {
         let varied = original.with([key.assignment(key.value + 1.0)]);
         outlook.exclude(|resource| is_sized_by(key, [original, &varied], &resource.id));
     }
-    Ok(())
+    Ok(Some(outlook))
 }
 
 /// Whether `key` sets the size or the instances of a resource. The `variants` differ only in that key.
@@ -64,12 +60,8 @@ fn is_sized_by(key: &VariedKey, variants: [&Variant<'_>; 2], id: &ResourceId) ->
 
 impl<'a> Beyond<'a> {
     /// Returns `None` if the search has projected nothing.
-    fn of(
-        loaded: &'a Loaded,
-        searched: &'a Searched,
-        original: Variant<'a>,
-        found: &'a FoundCeiling,
-    ) -> Option<Self> {
+    fn of(original: &Variant<'a>, searched: &'a Searched, found: &'a FoundCeiling) -> Option<Self> {
+        let loaded = original.original();
         let scenario = &loaded.scenario;
         let is_of_load = match searched {
             Searched::Agents => scenario.grows_with_agents(),
@@ -80,6 +72,7 @@ impl<'a> Beyond<'a> {
         let ceiling = found.estimate.filter(|_| is_of_load && is_steady && found.violation().is_none())?.mean;
         let near = found.best_near(ceiling)?;
         let bottleneck = found.bottleneck.as_ref()?;
+        let original = original.edited(Edit::AsSearched);
         Some(Beyond { loaded, searched, original, found, ceiling, near, bottleneck })
     }
 

@@ -6,30 +6,28 @@ mod stalled_run;
 mod test;
 mod trials;
 
-use ceiling_scenario::{Loaded, Measure, ScenarioCheck};
+use ceiling_scenario::{Measure, ScenarioCheck};
 
 pub use self::test::{RecoveryBudget, RecoveryRequest, recovery};
 use ceiling_experiment::run::execute::runs_of_cell;
-use ceiling_experiment::run::{Cell, Execution, ExperimentError, Study, SweepPlan};
+use ceiling_experiment::run::{Execution, ExperimentError, Study, SweepPlan};
 use ceiling_search::judge::{Recovery, Sample, Support, judge};
-use ceiling_search::search::what_if::{Budget, Searched};
+use ceiling_search::search::what_if::{Budget, Searched, Variant};
 use ceiling_search::search::{FoundCeiling, SupportedSizes};
 
-use crate::answer::{FollowUps, Ruling};
+use crate::answer::{Ruling, Rulings};
 
 /// Tests the value that a search reports, if the work succeeds there.
 pub(crate) fn recovery_at_ceiling(
-    study: &Study,
-    (loaded, topology): (&Loaded, usize),
+    original: &Variant<'_>,
     searched: &Searched,
     found: &FoundCeiling,
-    execution: &Execution<'_>,
 ) -> Result<Option<Recovery>, ExperimentError> {
     let check = found.check().filter(|_| found.holds_at.is_some() && found.violation().is_none());
     let Some((check, nearest)) = check.and_then(|check| Some((check, found.best_near(check.value)?))) else {
         return Ok(None);
     };
-    let counts = loaded.scenario.agents.of_cells();
+    let counts = original.original().scenario.agents.of_cells();
     let setting = searched.setting(check.value);
     let agent_count = match setting {
         Some(_) => counts[0],
@@ -37,22 +35,20 @@ pub(crate) fn recovery_at_ceiling(
         None if found.is_need => counts.iter().copied().fold(check.value as u32, u32::max),
         None => found.projected_from().unwrap_or(check.value) as u32,
     };
-    let request = RecoveryRequest {
-        loaded,
-        cell: Cell { topology, agent_count },
+    let budget = RecoveryBudget::OfSearch(Budget::after(found.event_count));
+    recovery(&RecoveryRequest {
+        original: original.with_agents(agent_count),
         setting,
         runs: &nearest.runs,
-        budget: RecoveryBudget::OfSearch(Budget::after(found.event_count)),
-    };
-    recovery(study, &request, execution)
+        budget,
+    })
 }
 
 /// Tests the largest supported agent count of a run, if that is cheap.
 pub(super) fn recovery_of_cells(
-    study: &Study,
+    original: &Variant<'_>,
     sizes: &SupportedSizes<'_>,
     budget: Budget,
-    execution: &Execution<'_>,
 ) -> Result<Option<Recovery>, ExperimentError> {
     let Some(largest) = sizes.largest() else { return Ok(None) };
     // The answer states the narrowed ceiling, so a smaller count that recovers would mislead.
@@ -61,16 +57,15 @@ pub(super) fn recovery_of_cells(
         Some((count as u32, &found.best_near(count as f64)?.runs))
     });
     let (agent_count, runs) = ceiling.unwrap_or((largest.agent_count(), &largest.cell.runs));
-    let cell = Cell { agent_count, ..largest.cell.cell };
     let budget = RecoveryBudget::OfRun(budget);
-    recovery(study, &RecoveryRequest { loaded: study.base(), cell, setting: None, runs, budget }, execution)
+    recovery(&RecoveryRequest { original: original.with_agents(agent_count), setting: None, runs, budget })
 }
 
 /// Rules on the requirements on recovery whose topologies are in `plan`.
 pub(crate) fn rule_on_recovery(
     study: &Study,
     plan: &SweepPlan,
-    searched: &mut FollowUps,
+    rulings: &mut Rulings,
     execution: &Execution<'_>,
 ) -> Result<(), ExperimentError> {
     let checks = study.base().checks.iter().enumerate();
@@ -78,29 +73,26 @@ pub(crate) fn rule_on_recovery(
         let topology = check.subject.topologies()[0];
         let is_run = plan.cells().any(|cell| cell.cell.topology == topology);
         for combination in (0..plan.combination_count()).filter(|_| is_run) {
-            let ruling = ruling(study, check, (&study.loaded.combination(combination), topology), execution)?;
-            searched.add_ruling((index, combination), ruling);
+            let loaded = study.loaded.combination(combination);
+            let original = Variant::new(study, &loaded, topology, execution);
+            rulings.add_ruling((index, combination), ruling(check, &original)?);
         }
     }
     Ok(())
 }
 
 /// The required load must be supported, and recover.
-fn ruling(
-    study: &Study,
-    check: &ScenarioCheck,
-    (loaded, topology): (&Loaded, usize),
-    execution: &Execution<'_>,
-) -> Result<Ruling, ExperimentError> {
-    let scenario = &Ruling::tolerating_losses(check, loaded);
+fn ruling(check: &ScenarioCheck, original: &Variant<'_>) -> Result<Ruling, ExperimentError> {
+    let scenario = &Ruling::tolerating_losses(check, original.original());
     let Some(agent_count) = Ruling::required_count(check, scenario, &scenario.ceiling) else {
         return Ok(Ruling::without_data(check));
     };
-    let cell = Cell { topology, agent_count };
-    let runs = &runs_of_cell(scenario, cell, 0..scenario.replicate_count, execution)?;
-    let load = judge(Sample { scenario, topology, agent_count, runs, solo_throughput_hz: None });
-    let request = RecoveryRequest { loaded, cell, setting: None, runs, budget: RecoveryBudget::Required };
-    let recovery =
-        if load.support() == Support::Unsupported { None } else { recovery(study, &request, execution)? };
+    let original = original.with_agents(agent_count);
+    let cell = original.cell();
+    let runs = &runs_of_cell(scenario, cell, 0..scenario.replicate_count, original.execution())?;
+    let load =
+        judge(Sample { scenario, topology: cell.topology, agent_count, runs, solo_throughput_hz: None });
+    let request = RecoveryRequest { original, setting: None, runs, budget: RecoveryBudget::Required };
+    let recovery = if load.support() == Support::Unsupported { None } else { recovery(&request)? };
     Ok(Ruling::of_recovery(check, agent_count, load, recovery))
 }

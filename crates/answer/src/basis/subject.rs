@@ -5,7 +5,7 @@
 //! `run` warns of a number whose doubling and halving change no result, unless it is a limit. `check` and `find` warn
 //! of those that never reach the simulation.
 
-use ceiling_experiment::run::{CellResult, Execution, ExperimentError, RunResult, Study, search_each};
+use ceiling_experiment::run::{CellResult, ExperimentError, RunResult};
 use ceiling_scenario::Loaded;
 use ceiling_search::judge::{Basis, EstimatedCeiling, Sample};
 use ceiling_search::search::what_if::{Budget, Searched, Variant};
@@ -13,7 +13,6 @@ use ceiling_search::search::{FoundCeiling, SupportedSizes};
 
 use super::recovery::recovery_of_cells;
 use super::{Depth, projections};
-use crate::answer::FollowUp;
 
 /// With more topologies, no defaults, fixes or keys without an effect are sought. Loading the scenario would take too long.
 pub(crate) const TOPOLOGY_COUNT_MAX: usize = 20;
@@ -21,7 +20,6 @@ pub(crate) const TOPOLOGY_COUNT_MAX: usize = 20;
 /// The answer whose basis is sought.
 #[derive(Clone, Copy)]
 pub(super) struct Subject<'a> {
-    pub(super) study: &'a Study,
     pub(super) loaded: &'a Loaded,
     pub(super) topology: usize,
     pub(super) searched: &'a Searched,
@@ -51,52 +49,37 @@ pub(super) struct Load<'a> {
     pub(super) runs: &'a [RunResult],
 }
 
-/// Adds its basis to the result of a search. `loaded` must be a combination of `study`.
+/// What the result of a search of `original` rests on: its next limits, its ranges and the defaults that decide it. `estimate`
+/// stands for a ceiling that the search has not reached.
 ///
 /// # Errors
 /// Fails if a run fails.
-pub fn add_basis(
-    study: &Study,
-    (loaded, topology): (&Loaded, usize),
+pub fn basis_of_search(
+    original: &Variant<'_>,
     searched: &Searched,
-    found: &mut FoundCeiling,
-    execution: &Execution<'_>,
-) -> Result<(), ExperimentError> {
-    let original = &Variant::new(study, loaded, topology, execution);
-    projections::settle_next_limits(loaded, original, searched, found)?;
-    if let Some(subject) = Subject::of_search(study, loaded, original, searched, found) {
-        found.basis = subject.basis(Depth::Full)?;
-    }
-    Ok(())
-}
-
-/// Adds its basis to the answer on each topology among `cells`. `follow_ups` has one entry for each.
-pub(crate) fn add_bases(
-    study: &Study,
-    cells: &[CellResult],
-    follow_ups: &mut [FollowUp],
-    depth: Depth,
-    execution: &Execution<'_>,
-) -> Result<(), ExperimentError> {
-    let all: Vec<&[CellResult]> =
-        cells.chunk_by(|one, other| one.cell.topology == other.cell.topology).collect();
-    let bases = search_each(execution, all.len(), |index| {
-        basis_of_cells(study, all[index], &follow_ups[index], depth, execution)
-    })?;
-    follow_ups.iter_mut().zip(bases).for_each(|(own, basis)| own.basis = basis);
-    Ok(())
-}
-
-fn basis_of_cells(
-    study: &Study,
-    cells: &[CellResult],
-    follow_up: &FollowUp,
-    depth: Depth,
-    execution: &Execution<'_>,
+    found: &FoundCeiling,
+    estimate: Option<&EstimatedCeiling>,
 ) -> Result<Basis, ExperimentError> {
-    let found = follow_up.found.as_ref();
-    let sizes = SupportedSizes::of(&study.base().scenario, cells).narrowed(found);
-    let size = if study.base().scenario.is_one_job() && sizes.last().is_none() {
+    let outlook = projections::settled_outlook(original, searched, found)?;
+    let of_inputs = match Subject::of_search(original, searched, found) {
+        Some(subject) => Subject { estimate, ..subject }.basis(Depth::Full)?,
+        None => Basis::default(),
+    };
+    Ok(Basis { outlook, estimate: estimate.cloned(), ..of_inputs })
+}
+
+/// What the answer on the `cells` of `original` rests on, after a search has `found` their ceiling or the demands have given
+/// an `estimate`.
+pub(crate) fn basis_of_cells(
+    original: &Variant<'_>,
+    cells: &[CellResult],
+    found: Option<&FoundCeiling>,
+    estimate: Option<&EstimatedCeiling>,
+    depth: Depth,
+) -> Result<Basis, ExperimentError> {
+    let loaded = original.original();
+    let sizes = SupportedSizes::of(&loaded.scenario, cells).narrowed(found);
+    let size = if loaded.scenario.is_one_job() && sizes.last().is_none() {
         sizes.all.last()
     } else {
         sizes.reported()
@@ -104,31 +87,32 @@ fn basis_of_cells(
     let Some((size, answer)) = size.zip(sizes.answer()) else { return Ok(Basis::default()) };
     let reported = Load::of(size.cell);
     // The answer on one job is about its time.
-    let states_ceiling = !study.base().scenario.is_one_job();
+    let states_ceiling = !loaded.scenario.is_one_job();
     let narrowed = sizes.found.filter(|_| states_ceiling);
-    let runs = cells.iter().flat_map(|cell| &cell.runs);
-    let event_count =
-        runs.map(|run| run.summary.counts.events).sum::<u64>() + found.map_or(0, |found| found.event_count);
-    let topology = size.cell.cell.topology;
     let subject = Subject {
-        study,
-        loaded: study.base(),
-        topology,
+        loaded,
+        topology: original.cell().topology,
         searched: &Searched::Agents,
         reported,
         nearest: narrowed.and_then(Load::nearest).unwrap_or(reported),
         ceiling: answer.ceiling.value.filter(|_| states_ceiling),
         throughput_hz: answer.outlook.map(|outlook| outlook.throughput_hz),
-        estimate: follow_up.basis.estimate.as_ref(),
+        estimate,
         found: narrowed,
-        budget: Budget::after(event_count),
-        original: &Variant::new(study, study.base(), topology, execution),
+        budget: Budget::after(event_count(cells, found)),
+        original,
     };
     let recovery = match depth {
         Depth::Ceilings => None,
-        _ => recovery_of_cells(study, &sizes, subject.budget, execution)?,
+        _ => recovery_of_cells(original, &sizes, subject.budget)?,
     };
     Ok(Basis { recovery, sharing: subject.sharing(depth)?, ..subject.basis(depth)? })
+}
+
+/// The events of the `cells` of a topology, and of the search that has followed them.
+pub(crate) fn event_count(cells: &[CellResult], found: Option<&FoundCeiling>) -> u64 {
+    let runs = cells.iter().flat_map(|cell| &cell.runs);
+    runs.map(|run| run.summary.counts.events).sum::<u64>() + found.map_or(0, |found| found.event_count)
 }
 
 impl<'a> Load<'a> {
@@ -145,8 +129,6 @@ impl<'a> Load<'a> {
 impl<'a> Subject<'a> {
     /// The result of a search of `original`. Returns `None` if it has no runs.
     pub(super) fn of_search(
-        study: &'a Study,
-        loaded: &'a Loaded,
         original: &'a Variant<'a>,
         searched: &'a Searched,
         found: &'a FoundCeiling,
@@ -155,15 +137,14 @@ impl<'a> Subject<'a> {
         // A parameter that takes whole numbers has no estimate between them.
         let enough = found.breaks_at.and(found.holds_at).filter(|_| matches!(searched, Searched::Need(..)));
         Some(Subject {
-            study,
-            loaded,
+            loaded: original.original(),
             topology: original.cell().topology,
             searched,
             reported: nearest,
             nearest,
             ceiling: found.answer().ceiling.value.or(enough),
             throughput_hz: found.outlook().map(|outlook| outlook.throughput_hz),
-            estimate: found.basis.estimate.as_ref(),
+            estimate: None,
             found: Some(found),
             budget: Budget::after(found.event_count),
             original,

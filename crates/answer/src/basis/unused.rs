@@ -9,7 +9,7 @@ use ceiling_search::search::what_if::{Budget, Effort, Part, Variant};
 use ceiling_search::search::{Evaluation, FoundCeiling};
 
 use super::subject::TOPOLOGY_COUNT_MAX;
-use crate::answer::{FollowUp, unpriced_models};
+use crate::answer::{Parts, unpriced_models};
 
 /// The keys are tested if their number times the length of the scenario is at most this, because each needs a load.
 const BYTES_MAX: usize = 2_000_000;
@@ -34,7 +34,7 @@ struct Comparisons<'a> {
     /// The short runs of each topology.
     short: Vec<(Cell, Effort)>,
     cells: &'a [CellResult],
-    follow_ups: &'a [FollowUp],
+    parts: &'a [Parts],
     /// The events that are left for runs of full length.
     left_count: f64,
 }
@@ -52,7 +52,7 @@ pub fn unread_keys(study: &Study) -> Vec<String> {
 pub(crate) fn keys_without_effect(
     study: &Study,
     cells: &[CellResult],
-    follow_ups: &[FollowUp],
+    parts: &[Parts],
     execution: &Execution<'_>,
 ) -> Result<Vec<String>, ExperimentError> {
     let scenario = &study.base().scenario;
@@ -75,7 +75,7 @@ pub(crate) fn keys_without_effect(
         described: description(&original),
         original,
         cells,
-        follow_ups,
+        parts,
         left_count: budget.of(Part::UnusedKeys),
     };
     let unused = inputs.iter().map(|input| comparisons.is_unused(input)).collect::<Result<Vec<bool>, _>>()?;
@@ -166,7 +166,7 @@ impl Comparisons<'_> {
         let is_as_written = |one: &Evaluation| {
             written.as_ref().is_some_and(|own| own.horizon.warm_up.is_some() && one.is_as_written(own))
         };
-        for FollowUp { topology, found, .. } in self.follow_ups {
+        for Parts { topology, found, .. } in self.parts {
             let found = found.as_ref().filter(|found| found.estimate.is_some());
             let Some(nearest) = found.and_then(FoundCeiling::nearest_evaluation) else { continue };
             let cell = Cell { topology: *topology, agent_count: nearest.agent_count };

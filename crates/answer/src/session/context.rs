@@ -2,7 +2,7 @@
 
 use ceiling_experiment::run::{Clock, Execution, Keeping, Observer, RunCache, Study, Unobserved, execution};
 
-use super::Runs;
+use super::Preliminary;
 use crate::basis::Depth;
 
 /// A study, with the means to run it. None of them affects a result, but a stage may omit some.
@@ -11,7 +11,7 @@ pub struct Session<'a> {
     pub(super) study: &'a Study,
     pub(super) watcher: &'a dyn Watcher,
     pub(super) execution: Execution<'a>,
-    pub(super) on_preliminary: Option<&'a (dyn Fn(&Runs) + Sync)>,
+    pub(super) on_preliminary: Option<&'a (dyn Fn(&Preliminary) + Sync)>,
     /// The depth of an answer that is given in stages.
     pub(super) stage_depth: Option<Depth>,
 }
@@ -100,7 +100,7 @@ impl<'a> Session<'a> {
     /// Passes results to `receive` while a run of the scenario goes on: those of its small cells, and all cells if
     /// searches follow.
     #[must_use]
-    pub fn with_preliminary(self, receive: Option<&'a (dyn Fn(&Runs) + Sync)>) -> Self {
+    pub fn with_preliminary(self, receive: Option<&'a (dyn Fn(&Preliminary) + Sync)>) -> Self {
         Session { on_preliminary: receive, ..self }
     }
 

@@ -3,6 +3,7 @@
 use ceiling_core::kernel::SimDuration;
 use ceiling_experiment::run::{CellResult, ExperimentError, Plan, StudyError, execute};
 use ceiling_scenario::{Input, Loaded, Parameter, VARIATION_RATIO, Variation};
+use ceiling_search::search::what_if::Variant;
 
 use super::{Session, Stage};
 use crate::basis::{Sensitivity, screened_sensitivity};
@@ -42,7 +43,7 @@ impl Session<'_> {
             topology: &loaded.scenario.topologies[topology].name,
             parameter_count: parameters.len(),
         });
-        screened_sensitivity(self.study, (loaded, topology), &parameters, &self.execution)
+        screened_sensitivity(&Variant::new(self.study, loaded, topology, &self.execution), &parameters)
     }
 }
 

@@ -7,12 +7,15 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use ceiling_core::metrics::MetricKey;
 use ceiling_experiment::run::{ExperimentError, search_each};
 use ceiling_scenario::{Limit, Loaded};
+use ceiling_search::judge::Basis;
 use ceiling_search::search::Purpose;
-use ceiling_search::search::what_if::Searched;
+use ceiling_search::search::what_if::{Searched, Variant};
 
-use super::fixes::examine_search;
-use super::search::search_for;
-use super::{CeilingRow, CrossoverRow, Session, Stage, crossovers};
+use super::crossovers::crossovers;
+use super::fixes::examine;
+use super::search::search;
+use super::{CrossoverRow, Session, Stage};
+use crate::answer::{Findings, Observed, Parts};
 use crate::basis::recovery_at_ceiling;
 
 /// What to search for.
@@ -57,8 +60,10 @@ impl FindRequest {
 pub struct FoundCeilings {
     /// The variable of the searches.
     pub searched: Searched,
-    /// The result for each topology.
-    pub ceilings: Vec<CeilingRow>,
+    /// Whether the searches have simulated the further agent counts for the scalability law.
+    pub fits_law: bool,
+    /// The finding on each topology.
+    pub findings: Findings,
     /// The crossover of each pair of topologies, in each metric.
     pub crossovers: Vec<CrossoverRow>,
 }
@@ -70,32 +75,38 @@ impl Session<'_> {
     /// Fails if a run fails.
     pub fn find(&self, loaded: &Loaded, request: &FindRequest) -> Result<FoundCeilings, ExperimentError> {
         let FindRequest { topologies, searched, crossovers: metrics, own_limits, fits_law } = request;
-        let purpose = if *fits_law { Purpose::Law } else { Purpose::Answer };
         let count = topologies.len();
         let done = AtomicUsize::new(0);
-        let ceilings = search_each(&self.execution, count, |index| {
-            let loaded = &*request.asked_of(loaded, topologies[index]);
+        let parts = search_each(&self.execution, count, |index| {
+            let asked = request.asked_of(loaded, topologies[index]);
             let topology = &loaded.scenario.topologies[topologies[index]].name;
             self.watcher.on_stage(Stage::SearchStarted { topology, number: index + 1, count });
-            let mut row =
-                search_for(self.study, purpose, (loaded, topologies[index]), searched, &self.execution)?;
-            row.own_limits = own_limits.get(&row.topology).cloned();
-            row.found.basis.recovery = recovery_at_ceiling(
-                self.study,
-                (loaded, row.topology),
-                searched,
-                &row.found,
-                &self.execution,
-            )?;
-            examine_search(self.study, (loaded, row.topology), searched, &mut row.found, &self.execution)?;
+            let parts =
+                parts(&Variant::new(self.study, &asked, topologies[index], &self.execution), request)?;
             let done_count = done.fetch_add(1, Ordering::Relaxed) + 1;
             self.watcher.on_stage(Stage::SearchDone { topology, done_count, count });
-            Ok(row)
+            Ok(parts)
         })?;
-        let mut found = FoundCeilings { searched: searched.clone(), ceilings, crossovers: Vec::new() };
+        let mut rows = Vec::new();
         for metric in metrics {
-            found.crossovers.extend(crossovers(&loaded.scenario, topologies, *metric, &self.execution)?);
+            rows.extend(crossovers(&loaded.scenario, topologies, *metric, &self.execution)?);
         }
-        Ok(found)
+        let findings = Findings::of_searches(loaded, searched, own_limits, &parts);
+        Ok(FoundCeilings { searched: searched.clone(), fits_law: *fits_law, findings, crossovers: rows })
     }
+}
+
+/// Searches one topology, tests whether its ceiling recovers from a stall, and looks for a fix.
+fn parts(variant: &Variant<'_>, request: &FindRequest) -> Result<Parts, ExperimentError> {
+    let searched = &request.searched;
+    let loaded = variant.original();
+    let topology = variant.cell().topology;
+    let purpose = if request.fits_law { Purpose::Law } else { Purpose::Answer };
+
+    let (found, basis) = search(variant, searched, purpose)?;
+    let basis = Basis { recovery: recovery_at_ceiling(variant, searched, &found)?, ..basis };
+    let observed =
+        Observed::of_search((loaded, topology), searched, &loaded.scenario.ceiling.limits, &found, &basis);
+    let basis = examine(variant, observed, searched, found.event_count)?;
+    Ok(Parts { topology, found: Some(found), basis })
 }

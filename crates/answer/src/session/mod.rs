@@ -5,22 +5,23 @@
 //! [`RunSettings`].
 
 mod context;
+mod crossovers;
 mod explain;
 mod find;
 mod fixes;
+mod grid;
 mod knobs;
 mod narrow;
 mod read_back;
 mod run;
 mod search;
-mod searched;
+
 mod variable;
 
 pub use context::{Session, Stage, Watcher};
+pub use crossovers::CrossoverRow;
 pub use find::{FindRequest, FoundCeilings};
 pub use knobs::PricedKnob;
 pub use read_back::{LoneRequest, Omitted, ReadBack};
-pub use run::{RunSettings, Runs};
-pub use search::{crossovers, search_topology};
-pub use searched::{CeilingRow, CrossoverRow};
+pub use run::{Preliminary, RunSettings, Runs};
 pub use variable::{RequestError, knob_range, metric_named, search_variable};

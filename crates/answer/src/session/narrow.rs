@@ -4,16 +4,14 @@
 //! files. Sweeps are not narrowed.
 
 use ceiling_core::metrics::MetricKey;
-use ceiling_experiment::run::{CellResult, Execution, ExperimentError, Study, is_of_speedup, search_each};
+use ceiling_experiment::run::{CellResult, ExperimentError, is_of_speedup};
 use ceiling_model::workload::ArrivalPlan;
-use ceiling_scenario::Scenario;
-use ceiling_search::judge::{Basis, Caveat, Support, Violation};
+use ceiling_scenario::{Loaded, Scenario};
+use ceiling_search::judge::{Caveat, EstimatedCeiling, Support, Violation};
 use ceiling_search::search::ceiling::check::needs_check;
 use ceiling_search::search::demands::Demands;
 use ceiling_search::search::what_if::{Budget, Part, SearchEffort, Searched, Variant};
 use ceiling_search::search::{FoundCeiling, Purpose, SizeJudgement, SupportedSizes};
-
-use crate::answer::FollowUp;
 
 /// A search beyond the largest count is only of use if it can reach this multiple of it.
 const USEFUL_FACTOR: f64 = 1.25;
@@ -27,39 +25,26 @@ struct Reach {
     max: u32,
 }
 
-/// The search and the estimate of each topology among `cells`. A scenario whose load is not searched by its agents gets neither.
-pub(super) fn narrow(
-    study: &Study,
-    cells: &[CellResult],
-    execution: &Execution<'_>,
-) -> Result<Vec<FollowUp>, ExperimentError> {
-    let base = study.base();
-    let only_finishes =
-        base.scenario.workload.backlog.is_some() && base.scenario.ceiling.is_of_utilizations();
-    let is_searched = Searched::load_of(base) == Searched::Agents
-        && !only_finishes
-        && !base.scenario.ceiling.limits.iter().any(is_of_speedup);
-    let all: Vec<&[CellResult]> =
-        cells.chunk_by(|one, other| one.cell.topology == other.cell.topology).collect();
-    search_each(execution, all.len(), |index| match is_searched {
-        true => narrow_topology(study, all[index], execution),
-        false => Ok(FollowUp { topology: all[index][0].cell.topology, found: None, basis: Basis::default() }),
-    })
+/// What is known about a ceiling beyond the cells.
+#[derive(Default)]
+pub(super) struct Narrowed {
+    /// The search for it.
+    pub(super) found: Option<FoundCeiling>,
+    /// The estimate from the demands, if neither the cells nor that search have found it.
+    pub(super) estimate: Option<EstimatedCeiling>,
 }
 
-fn narrow_topology(
-    study: &Study,
-    cells: &[CellResult],
-    execution: &Execution<'_>,
-) -> Result<FollowUp, ExperimentError> {
-    let scenario = &study.base().scenario;
-    let topology = cells[0].cell.topology;
-    let variant = Variant::new(study, study.base(), topology, execution);
+/// Narrows the ceiling of `variant`, whose runs at the listed agent counts are `cells`.
+pub(super) fn narrow(variant: &Variant<'_>, cells: &[CellResult]) -> Result<Narrowed, ExperimentError> {
+    if !is_searched(variant.original()) {
+        return Ok(Narrowed::default());
+    }
+    let scenario = &variant.original().scenario;
     let budget = Budget::after(cells.iter().map(cell_events).sum());
     let event_count = budget.of(Part::Narrowing);
     let sizes = SupportedSizes::of(scenario, cells);
     let is_near = Reach::within(&sizes).is_some() && !is_settled(&sizes) && !is_jammed(scenario, &sizes);
-    let measure = || Demands::of(&variant, cells, budget);
+    let measure = || Demands::of(variant, cells, budget);
     let mut demands = if is_near { None } else { measure()? };
 
     let by_demands = |demands: &Demands<'_>| Reach::by_demands(&sizes, demands, event_count);
@@ -81,16 +66,25 @@ fn narrow_topology(
     };
     let found = reach.map(search).transpose()?;
 
-    let mut basis = Basis::default();
+    let mut estimate = None;
     if let Some([holds, breaks]) = open_bounds(sizes, found.as_ref())
         && let Some(mut demands) = if is_near { measure()? } else { demands }
     {
         if found.is_some() {
             demands.refine()?;
         }
-        basis.estimate = demands.estimate().and_then(|estimate| estimate.between(holds, breaks));
+        estimate = demands.estimate().and_then(|estimate| estimate.between(holds, breaks));
     }
-    Ok(FollowUp { topology, found, basis })
+    Ok(Narrowed { found, estimate })
+}
+
+/// Whether the load of a scenario is searched by its agents.
+fn is_searched(loaded: &Loaded) -> bool {
+    let scenario = &loaded.scenario;
+    let only_finishes = scenario.workload.backlog.is_some() && scenario.ceiling.is_of_utilizations();
+    Searched::load_of(loaded) == Searched::Agents
+        && !only_finishes
+        && !scenario.ceiling.limits.iter().any(is_of_speedup)
 }
 
 /// The nearest counts that have held and failed, if neither the grid nor the search has found a ceiling or failing work.

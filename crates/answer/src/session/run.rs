@@ -4,19 +4,14 @@ use std::sync::Once;
 
 use ceiling_experiment::analysis::Precision;
 use ceiling_experiment::run::{
-    CellResult, Execution, ExperimentError, Key, MemoryCache, Observer, OnPreliminary, Piece, PlanError,
-    Portion, StudyError, SweepPlan, execute_cell, execute_portion, execute_sweep_with, missing_portions,
-    search_each,
+    CellResult, Execution, Key, MemoryCache, Observer, OnPreliminary, Piece, PlanError, Portion, StudyError,
+    SweepPlan, execute_cell, execute_portion, execute_sweep_with, missing_portions,
 };
-use ceiling_search::search::Purpose;
-use ceiling_search::search::what_if::Searched;
 
-use super::fixes::examine_grid;
-use super::narrow::narrow;
-use super::search::search_for;
+use super::grid::parts_of_run;
 use super::{Session, Stage};
-use crate::answer::{Bounds, FollowUp, FollowUps};
-use crate::basis::{Depth, add_bases, keys_without_effect, rule_on_recovery};
+use crate::answer::{Answers, Bounds, Parts, Rulings, Sweep, SweepFindings};
+use crate::basis::{Depth, keys_without_effect, rule_on_recovery};
 
 /// What to run of a scenario, and what to record.
 #[derive(Clone, Debug, Default)]
@@ -43,10 +38,33 @@ impl RunSettings {
 pub struct Runs {
     /// The cells of each combination. A scenario without a sweep has one combination.
     pub cells: Vec<Vec<CellResult>>,
-    /// The narrowed ceilings, and the searches that expectations and claims refer to, unless the settings skip them.
-    pub searched: Option<FollowUps>,
+    /// The finding on each topology at each combination, and the answer on all.
+    pub findings: SweepFindings,
+    /// The results of the searches that expectations and claims refer to, unless the settings skip them.
+    pub rulings: Option<Rulings>,
+    /// The keys that the scenario sets without an effect.
+    pub unused_keys: Vec<String>,
     /// The precision that was requested.
     pub precision: Option<Precision>,
+}
+
+/// What the finished cells show while a run of a scenario goes on.
+#[derive(Clone, Debug)]
+pub struct Preliminary {
+    /// The finished cells of each combination.
+    pub cells: Vec<Vec<CellResult>>,
+    /// Whether larger agent counts are still being simulated. Otherwise only searches are left.
+    pub awaits_larger: bool,
+    /// The verdicts so far.
+    pub answers: Answers,
+}
+
+/// What follows the cells of a run.
+#[derive(Default)]
+struct Sequel {
+    parts: Vec<Parts>,
+    rulings: Option<Rulings>,
+    unused_keys: Vec<String>,
 }
 
 impl<'a> Session<'a> {
@@ -65,8 +83,9 @@ impl<'a> Session<'a> {
     pub fn run(&self, settings: &RunSettings) -> Result<Runs, StudyError> {
         let plan = self.plan(settings)?;
         let cells = self.run_cells(&plan, settings)?;
-        let searched = if settings.skips_searches { None } else { Some(self.search_after(&plan, &cells)?) };
-        Ok(Runs { cells, searched, precision: settings.precision })
+        let sequel =
+            if settings.skips_searches { Sequel::default() } else { self.search_after(&plan, &cells)? };
+        Ok(self.finished(cells, sequel, settings))
     }
 
     /// Runs only what the scenario's checks need. `ceilings` has those that are already known, by topology.
@@ -81,11 +100,11 @@ impl<'a> Session<'a> {
         let settings = RunSettings::cells_of(&names);
         let plan = self.plan(&settings)?;
         let cells = self.run_cells(&plan, &settings)?;
-        let mut searched = self.search_for_checks(&plan, &self.execution)?;
+        let mut rulings = self.search_for_checks(&plan, &self.execution)?;
         for (topology, ceiling) in ceilings {
-            searched.rule_by(loaded, *topology, *ceiling);
+            rulings.rule_by(loaded, *topology, *ceiling);
         }
-        Ok(Runs { cells, searched: Some(searched), precision: None })
+        Ok(self.finished(cells, Sequel { rulings: Some(rulings), ..Sequel::default() }, &settings))
     }
 
     /// Runs only the cells of `plan`, which may be a sample of all.
@@ -144,7 +163,7 @@ impl<'a> Session<'a> {
 
     /// Runs the searches that expectations and claims refer to, narrows the ceilings that `cells` bracket, and finds what
     /// the answers rest on.
-    fn search_after(&self, plan: &SweepPlan, cells: &[Vec<CellResult>]) -> Result<FollowUps, StudyError> {
+    fn search_after(&self, plan: &SweepPlan, cells: &[Vec<CellResult>]) -> Result<Sequel, StudyError> {
         let on_first_run = || {
             self.watcher.on_stage(Stage::FollowUpStarted);
             if self.on_preliminary.is_some() {
@@ -159,59 +178,44 @@ impl<'a> Session<'a> {
         let keeping = self.execution.keeping.filter(|_| self.stage_depth.is_some());
         let execution = Execution { observer: &uncounted, keeping, ..self.execution };
         let depth = self.stage_depth.unwrap_or(Depth::Full);
-        let mut searched = self.search_for_checks(plan, &execution)?;
-        if self.study.base().scenario.agents.are_searched() {
-            searched.follow_ups = self.search_counts(&cells[0], &execution).map_err(StudyError::Search)?;
-        } else if self.study.loaded.axes().is_empty() {
-            searched.follow_ups = narrow(self.study, &cells[0], &execution).map_err(StudyError::Search)?;
-            add_bases(self.study, &cells[0], &mut searched.follow_ups, depth, &execution)
-                .map_err(StudyError::Search)?;
-            if depth == Depth::Full {
-                searched.unused_keys =
-                    keys_without_effect(self.study, &cells[0], &searched.follow_ups, &execution)
-                        .map_err(StudyError::Search)?;
+        let mut rulings = self.search_for_checks(plan, &execution)?;
+        let parts = parts_of_run(self.study, &cells[0], depth, &execution).map_err(StudyError::Search)?;
+        rulings.decide_by_answers(&self.study.loaded, cells, &parts);
+        let has_one_grid =
+            self.study.loaded.axes().is_empty() && !self.study.base().scenario.agents.are_searched();
+        let unused_keys = match has_one_grid && depth == Depth::Full {
+            true => {
+                keys_without_effect(self.study, &cells[0], &parts, &execution).map_err(StudyError::Search)?
             }
-        }
-        if depth > Depth::Ceilings {
-            examine_grid(self.study, &cells[0], &mut searched.follow_ups, &execution)
-                .map_err(StudyError::Search)?;
-        }
-        searched.decide_by_answers(&self.study.loaded, cells);
-        Ok(searched)
+            false => Vec::new(),
+        };
+        Ok(Sequel { parts, rulings: Some(rulings), unused_keys })
     }
 
-    /// Searches for the agent count of each topology among `cells`, as `find` does.
-    fn search_counts(
-        &self,
-        cells: &[CellResult],
-        execution: &Execution<'_>,
-    ) -> Result<Vec<FollowUp>, ExperimentError> {
-        search_each(execution, cells.len(), |index| {
-            let topology = cells[index].cell.topology;
-            let subject = (self.study.base(), topology);
-            let found = search_for(self.study, Purpose::Answer, subject, &Searched::Agents, execution)?.found;
-            Ok(FollowUp { topology, basis: found.basis.clone(), found: Some(found) })
-        })
+    fn search_for_checks(&self, plan: &SweepPlan, execution: &Execution<'_>) -> Result<Rulings, StudyError> {
+        let mut rulings =
+            Rulings::for_checks(&self.study.loaded, plan, execution).map_err(StudyError::Run)?;
+        rule_on_recovery(self.study, plan, &mut rulings, execution).map_err(StudyError::Search)?;
+        Ok(rulings)
     }
 
-    fn search_for_checks(
-        &self,
-        plan: &SweepPlan,
-        execution: &Execution<'_>,
-    ) -> Result<FollowUps, StudyError> {
-        let mut searched =
-            FollowUps::for_checks(&self.study.loaded, plan, execution).map_err(StudyError::Run)?;
-        rule_on_recovery(self.study, plan, &mut searched, execution).map_err(StudyError::Search)?;
-        Ok(searched)
+    /// Builds the findings.
+    fn finished(&self, cells: Vec<Vec<CellResult>>, sequel: Sequel, settings: &RunSettings) -> Runs {
+        let Sequel { parts, rulings, unused_keys } = sequel;
+        let findings = Sweep { loaded: &self.study.loaded, results: &cells, parts: &parts }.findings();
+        Runs { cells, findings, rulings, unused_keys, precision: settings.precision }
     }
 
     fn report_preliminary(&self, cells: Vec<Vec<CellResult>>) {
+        let agents = &self.study.base().scenario.agents;
         // The conditions of a sweep can leave a combination without small cells.
-        let has_answer =
-            !cells.iter().any(Vec::is_empty) && !self.study.base().scenario.agents.are_searched();
-        if let Some(receive) = self.on_preliminary.filter(|_| has_answer) {
-            receive(&Runs { cells, searched: None, precision: None });
-        }
+        let has_answer = !cells.iter().any(Vec::is_empty) && !agents.are_searched();
+        let Some(receive) = self.on_preliminary.filter(|_| has_answer) else { return };
+        let largest = cells.iter().flatten().map(|cell| cell.cell.agent_count).max();
+        let awaits_larger = Some(agents.of_last_cell()) > largest;
+        let sweep = Sweep { loaded: &self.study.loaded, results: &cells, parts: &[] };
+        let answers = sweep.preliminary_answers(awaits_larger);
+        receive(&Preliminary { cells, awaits_larger, answers });
     }
 }
 

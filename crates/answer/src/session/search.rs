@@ -1,114 +1,88 @@
-//! Searches a study's topologies for ceilings (over the agent count, a load or any other key) and for crossovers.
+//! Searches one topology for its ceiling, and finds what that result rests on.
+//!
+//! Each step reads the result of the search, and returns a part of its [`Basis`]. None changes that result.
 
-use ceiling_core::metrics::MetricKey;
-use ceiling_experiment::run::{Cell, Execution, ExperimentError, Study};
-use ceiling_scenario::{Loaded, Scenario};
-use ceiling_search::judge::EstimatedCeiling;
+use ceiling_experiment::run::ExperimentError;
+use ceiling_search::judge::{Basis, EstimatedCeiling, InProcess, OwnRuns};
 use ceiling_search::search::demands::Demands;
 use ceiling_search::search::what_if::{Budget, SearchEffort, Searched, Variant};
-use ceiling_search::search::{Ending, FoundCeiling, Purpose, find_crossover};
+use ceiling_search::search::{Ending, FoundCeiling, Purpose, Remedy};
 
-use super::{CeilingRow, CrossoverRow};
-use crate::basis::add_basis;
+use crate::basis::basis_of_search;
 
-/// Searches one topology for the value at which a limit is reached, with the counts for the scalability law. `loaded` must be a
-/// combination of `study`.
-///
-/// # Errors
-/// Fails if a run fails.
-///
-/// # Panics
-/// Panics if the topology does not exist.
-pub fn search_topology(
-    study: &Study,
-    loaded: &Loaded,
-    topology: usize,
+/// Searches `variant` for the value of `searched` at which a limit is reached, with the runs that `purpose` needs.
+pub(super) fn search(
+    variant: &Variant<'_>,
     searched: &Searched,
-    execution: &Execution<'_>,
-) -> Result<CeilingRow, ExperimentError> {
-    search_for(study, Purpose::Law, (loaded, topology), searched, execution)
-}
-
-/// Like [`search_topology`], with the runs that `purpose` needs.
-pub(super) fn search_for(
-    study: &Study,
     purpose: Purpose,
-    (loaded, topology): (&Loaded, usize),
-    searched: &Searched,
-    execution: &Execution<'_>,
-) -> Result<CeilingRow, ExperimentError> {
-    let original = Variant::new(study, loaded, topology, execution);
-    let mut found = original.search(searched, SearchEffort { purpose, ..SearchEffort::FULL })?;
-    found.is_for_law = purpose == Purpose::Law;
-    if *searched == Searched::Agents {
-        found.basis.estimate = estimate(&original, &found)?;
-    }
-    let mut row = CeilingRow { topology, found, own_limits: None };
-    add_basis(study, (loaded, topology), searched, &mut row.found, execution)?;
-    let own_load = match (searched, loaded.scenario.agents.of_cells()) {
-        _ if loaded.scenario.agents.are_searched() => None,
-        (Searched::Agents, [agent_count]) => Some(f64::from(*agent_count)),
-        (Searched::Load(key), [_]) if *searched == Searched::load_of(loaded) => Some(key.value),
-        _ => None,
-    };
-    if let Some(value) = own_load {
-        let cell = Cell { topology, agent_count: loaded.scenario.agents.of_first_cell() };
-        row.found.judge_own_load(&loaded.scenario, cell, value, execution)?;
-    }
-    let remedy = row.found.remedy.as_mut();
-    if let Some(remedy) = remedy.filter(|remedy| remedy.enough.is_empty() && remedy.deadlocked.is_of_agents())
-    {
-        remedy.in_process = search_in_process(loaded, &original)?.map(Box::new);
-    }
-    Ok(row)
+) -> Result<(FoundCeiling, Basis), ExperimentError> {
+    let found = variant.search(searched, SearchEffort { purpose, ..SearchEffort::FULL })?;
+    let estimate = estimate(variant, searched, &found)?;
+    let of_ceiling = basis_of_search(variant, searched, &found, estimate.as_ref())?;
+    let own_load = own_load(variant, searched, &found)?;
+    let in_process = in_process(variant, &found)?;
+    Ok((found, Basis { own_load, in_process, ..of_ceiling }))
 }
 
-/// The estimate from the demands, if a search has ended below the ceiling.
+/// Estimates the ceiling from the demands, if a search over the agents has ended below it.
 fn estimate(
-    original: &Variant<'_>,
+    variant: &Variant<'_>,
+    searched: &Searched,
     found: &FoundCeiling,
 ) -> Result<Option<EstimatedCeiling>, ExperimentError> {
-    let has_limit = found.outlook().is_some_and(|outlook| !outlook.next_limits().is_empty());
-    let is_open = found.estimate.is_none()
-        && found.violation().is_none()
-        && (found.ending == Ending::BudgetSpent || found.ending == Ending::HoldsThroughout && has_limit);
-    let demands =
-        is_open.then(|| Demands::of(original, &[], Budget::after(found.event_count))).transpose()?;
-    let Some(mut demands) = demands.flatten() else { return Ok(None) };
-    demands.refine()?;
-    let estimate = demands.estimate();
-    Ok(estimate.and_then(|estimate| estimate.between(found.holds_at, found.breaks_at)))
-}
-
-/// Searches the agent count with all subagents in their parent's process. Returns `None` unless the work then succeeds.
-fn search_in_process(
-    loaded: &Loaded,
-    original: &Variant<'_>,
-) -> Result<Option<FoundCeiling>, ExperimentError> {
-    let settings = loaded.file.spawns().into_iter().map(|(path, _)| format!("{path}.in_process=true"));
-    let found = original.with(settings).search(&Searched::Agents, SearchEffort::FULL)?;
-    Ok((found.holds_at.is_some() && found.violation().is_none()).then_some(found))
-}
-
-/// Searches for the agent count at which each pair of `topologies` swaps rank in `metric`.
-///
-/// # Errors
-/// Fails if a run fails.
-pub fn crossovers(
-    scenario: &Scenario,
-    topologies: &[usize],
-    metric: MetricKey,
-    execution: &Execution<'_>,
-) -> Result<Vec<CrossoverRow>, ExperimentError> {
-    let question = &scenario.ceiling;
-    let mut rows = Vec::new();
-    for (index, one) in topologies.iter().enumerate() {
-        for other in &topologies[index + 1..] {
-            let pair = (*one, *other);
-            let sizes = 1..=question.agent_count_max;
-            let found = find_crossover(scenario, pair, metric, sizes, question, execution)?;
-            rows.push(CrossoverRow { topologies: pair, metric, found });
-        }
+    if *searched != Searched::Agents || !has_ended_below_ceiling(found) {
+        return Ok(None);
     }
-    Ok(rows)
+    let Some(mut demands) = Demands::of(variant, &[], Budget::after(found.event_count))? else {
+        return Ok(None);
+    };
+    demands.refine()?;
+    Ok(demands.estimate().and_then(|estimate| estimate.between(found.holds_at, found.breaks_at)))
+}
+
+/// Whether a search has run out of events, or has reached the end of its range with a limit in sight.
+fn has_ended_below_ceiling(found: &FoundCeiling) -> bool {
+    if found.estimate.is_some() || found.violation().is_some() {
+        return false;
+    }
+    let has_next_limit = found.outlook().is_some_and(|outlook| !outlook.next_limits().is_empty());
+    found.ending == Ending::BudgetSpent || found.ending == Ending::HoldsThroughout && has_next_limit
+}
+
+/// Judges the scenario's own load, if it states only one, and that load is the searched variable.
+fn own_load(
+    variant: &Variant<'_>,
+    searched: &Searched,
+    found: &FoundCeiling,
+) -> Result<Option<OwnRuns>, ExperimentError> {
+    let loaded = variant.original();
+    let agents = &loaded.scenario.agents;
+    if agents.are_searched() || agents.has_several_counts() {
+        return Ok(None);
+    }
+    match searched {
+        Searched::Agents => found.judge_own_load(variant, agents.of_first_cell().into()),
+        Searched::Load(key) if *searched == Searched::load_of(loaded) => {
+            found.judge_own_load(variant, key.value)
+        }
+        _ => Ok(None),
+    }
+}
+
+/// Searches again with all subagents in their parent's process, if agents deadlock and no number of them avoids that.
+fn in_process(variant: &Variant<'_>, found: &FoundCeiling) -> Result<Option<InProcess>, ExperimentError> {
+    let is_incurable = |remedy: &Remedy| remedy.enough.is_empty() && remedy.deadlocked.is_of_agents();
+    if !found.remedy().is_some_and(is_incurable) {
+        return Ok(None);
+    }
+    let spawns = variant.original().file.spawns();
+    let settings = spawns.iter().map(|(path, _)| format!("{path}.in_process=true"));
+    let again = variant.with(settings).search(&Searched::Agents, SearchEffort::FULL)?;
+    let Some(holds_at) = again.holds_at.filter(|_| again.violation().is_none()) else { return Ok(None) };
+    Ok(Some(InProcess {
+        agent_count: again.whole().map_or(holds_at, |whole| whole as f64),
+        is_need: again.is_need,
+        is_bound: again.breaks_at.is_none(),
+        bottleneck: again.named_bottleneck(),
+    }))
 }

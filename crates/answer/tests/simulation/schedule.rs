@@ -2,7 +2,8 @@
 
 use std::sync::Mutex;
 
-use ceiling_answer::session::{RunSettings, Runs, Session, Watcher};
+use ceiling_answer::answer::Finding;
+use ceiling_answer::session::{Preliminary, RunSettings, Runs, Session, Watcher};
 use ceiling_experiment::run::{CellResult, Observer, Piece, Study};
 
 const SCENARIO: &str = r#"
@@ -30,10 +31,14 @@ impl Watcher for Started {}
 
 /// Runs a scenario. Returns its results, each preliminary result with the number of units that had started before it, and
 /// all units.
-fn run(text: &str, job_count: usize, settings: &RunSettings) -> (Runs, Vec<(usize, Runs)>, Vec<Piece>) {
+fn run(
+    text: &str,
+    job_count: usize,
+    settings: &RunSettings,
+) -> (Runs, Vec<(usize, Preliminary)>, Vec<Piece>) {
     let study = Study::from_text(text, ".").expect("the scenario is valid");
     let (started, preliminary) = (Started::default(), Mutex::new(Vec::new()));
-    let receive = |runs: &Runs| {
+    let receive = |runs: &Preliminary| {
         let started_count = started.0.lock().expect("no thread has panicked").len();
         preliminary.lock().expect("no thread has panicked").push((started_count, runs.clone()));
     };
@@ -73,7 +78,8 @@ fn preliminary_results_are_the_final_ones_of_the_small_cells() {
 #[test]
 fn all_cells_are_preliminary_while_searches_follow() {
     let (runs, preliminary, _) = run(SCENARIO, 1, &RunSettings::default());
-    assert!(runs.searched.is_some_and(|searched| searched.follow_ups.iter().any(|one| one.found.is_some())));
+    let mut counts = runs.findings.combinations[0].all().iter().filter_map(Finding::counts);
+    assert!(counts.any(|counts| counts.narrowed().is_some()));
     assert_eq!(preliminary.len(), 2);
     assert_eq!(texts(&preliminary[1].1.cells[0]), texts(&runs.cells[0]));
 }

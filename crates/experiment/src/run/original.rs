@@ -20,7 +20,8 @@ pub enum Text {
 pub struct Original<'a> {
     /// The file's text and overrides.
     pub(crate) sources: &'a Sources,
-    pub(crate) sweep: &'a LoadedSweep,
+    /// All its combinations.
+    pub sweep: &'a LoadedSweep,
     /// The combination.
     pub loaded: &'a Loaded,
 }

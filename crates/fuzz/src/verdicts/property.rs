@@ -2,8 +2,8 @@
 
 use std::error::Error;
 
-use ceiling_answer::answer::{Grid, Observed, TopologyAnswer};
-use ceiling_answer::session::search_topology;
+use ceiling_answer::answer::Findings;
+use ceiling_answer::session::{FindRequest, Session};
 use ceiling_experiment::run::{Execution, Plan, Study, execute, execution};
 use ceiling_scenario::Loaded;
 use ceiling_search::search::what_if::Searched;
@@ -94,11 +94,14 @@ struct Answers {
 
 impl Answers {
     fn of(study: Study) -> Result<Answers, Failed> {
-        let found = search_topology(&study, study.base(), 0, &Searched::Agents, &alone())?.found;
-        let loaded = study.base();
-        let observed =
-            Observed::of_search((loaded, 0), &Searched::Agents, &loaded.scenario.ceiling.limits, &found);
-        let find = record(&study, &observed);
+        let request = FindRequest {
+            topologies: vec![0],
+            searched: Searched::Agents,
+            fits_law: true,
+            ..FindRequest::all(study.base())
+        };
+        let found = Session::new(&study).with_execution(alone()).find(study.base(), &request)?;
+        let find = record(&study, &found.findings)?;
         Ok(Answers { run: of_run(&study)?, find, study })
     }
 
@@ -171,8 +174,7 @@ fn of_run(study: &Study) -> Result<Value, Failed> {
 
 fn of_loaded(study: &Study, loaded: &Loaded) -> Result<Value, Failed> {
     let cells = execute(&Plan::new(&loaded.scenario, &[])?, &alone())?;
-    let grid = Grid { loaded, cells: &cells, follow_ups: &[] };
-    Ok(record(study, &Observed::of_counts(grid, 0).ok_or("the scenario has no agent count")?))
+    record(study, &Findings::of_cells(loaded, &cells))
 }
 
 #[cfg(feature = "plan")]
@@ -181,8 +183,10 @@ fn plan(study: &Study) -> Result<ceiling_plan::CapacityPlan, Failed> {
     Ok(ceiling_plan::CapacityPlan::of(study, &request, &alone(), &|_| ())?)
 }
 
-fn record(study: &Study, observed: &Observed<'_>) -> Value {
-    about_own_load(&AnswerRecord::of(&study.base().scenario, &TopologyAnswer::of(observed)))
+/// The answer on the first topology.
+fn record(study: &Study, findings: &Findings) -> Result<Value, Failed> {
+    let finding = findings.of_topology(0).ok_or("the scenario has no agent count")?;
+    Ok(about_own_load(&AnswerRecord::of(&study.base().scenario, finding)))
 }
 
 /// The answer about the scenario's load. A plateau is left out, because a search finds it among other loads.

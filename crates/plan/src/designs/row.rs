@@ -6,7 +6,7 @@ use ceiling_core::metrics::MetricKey;
 use ceiling_experiment::analysis::round_up;
 use ceiling_experiment::run::ExperimentError;
 use ceiling_search::judge::Support;
-use ceiling_search::search::what_if::Budget;
+use ceiling_search::search::what_if::{Budget, Variant};
 use ceiling_wording::reasons::reason;
 use serde::Serialize;
 
@@ -165,10 +165,10 @@ impl Design {
             RecoveryBudget::OfDesign(Budget::after(event_count))
         };
         let setting = runner.axis.assignment(survey.target);
-        let request =
-            RecoveryRequest { loaded: study.base(), cell: point.cell, setting, runs: &point.runs, budget };
-        let support =
-            recovery(&study, &request, runner.execution())?.map_or(Support::Unknown, |one| one.support());
+        let original =
+            Variant::new(&study, study.base(), point.cell.topology, runner.execution()).in_cell(point.cell);
+        let request = RecoveryRequest { original, setting, runs: &point.runs, budget };
+        let support = recovery(&request)?.map_or(Support::Unknown, |one| one.support());
         self.recovers = support.into();
         if is_required && support != Support::Supported {
             self.verdict = PlanVerdict::Unknown;

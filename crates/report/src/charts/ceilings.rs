@@ -1,13 +1,13 @@
 //! Charts of a search: the ceilings as bars with intervals, and throughput with the fitted scalability law.
 
-use ceiling_answer::answer::busy_cores;
-use ceiling_answer::session::CeilingRow;
+use ceiling_answer::answer::{Extent, SearchResult, busy_cores};
 use ceiling_charts::{
     Axis, BarRow, Chart, ChartError, Color, IntervalBar, IntervalBars, Key, LineChart, Panel, Point, Sample,
     Series, Stroke, Unit,
 };
 use ceiling_search::search::Ending;
 use ceiling_search::search::what_if::Searched;
+use ceiling_wording::ceiling_value::CeilingValue;
 use ceiling_wording::loads::projection;
 use ceiling_wording::notation::exact;
 use ceiling_wording::phrases::limit_label;
@@ -30,7 +30,7 @@ pub fn ceiling_pictures(study: &CeilingStudy<'_>) -> Result<Vec<OutputFile>, Cha
     let ceilings = ceilings(study);
     let answer =
         ceilings.clone().map(|chart| Chart { heading: with_question_as_title(chart.heading), ..chart });
-    let bases = study.ceilings.iter().filter_map(|row| Some((row.topology, row.found.basis()?)));
+    let bases = study.findings.all().iter().map(|finding| (finding.topology(), finding.basis()));
     let charts = [
         ("answer", answer),
         ("ceilings", ceilings),
@@ -46,11 +46,11 @@ pub fn ceiling_pictures(study: &CeilingStudy<'_>) -> Result<Vec<OutputFile>, Cha
 
 /// Draws a bar per topology. Returns `None` if no search produced an estimate.
 fn ceilings(study: &CeilingStudy<'_>) -> Option<Chart> {
-    let has_estimate = |row: &CeilingRow| row.found.estimate.is_some();
-    if !study.ceilings.iter().any(has_estimate) {
+    let has_estimate = |row: &SearchResult| row.estimate().is_some();
+    if !study.searches().any(has_estimate) {
         return None;
     }
-    let title = match study.ceilings.iter().all(|row| row.found.is_need) {
+    let title = match study.searches().all(|row| row.is_need) {
         true => "Agents needed by each topology",
         false => "Agents supported by each topology",
     };
@@ -69,15 +69,15 @@ fn ceilings(study: &CeilingStudy<'_>) -> Option<Chart> {
             format!("Value of {} at which a requirement is reached", key.key),
         ),
     };
-    let rows = study.ceilings.iter().map(|row| {
+    let rows = study.searches().map(|row| {
         // Show only the limited metric, because its level does not fit below the name.
-        let detail = row.found.broke_first.as_ref().map(|first| {
-            limit_label(first.text()).split(['<', '>', '≤', '≥']).next().unwrap_or_default().trim().to_owned()
+        let detail = row.broke_first.as_ref().map(|first| {
+            limit_label(first).split(['<', '>', '≤', '≥']).next().unwrap_or_default().trim().to_owned()
         });
         BarRow::about(study.name(row.topology), bar(study, row)).with_detail(detail.unwrap_or_default())
     });
     let mut keys = vec![Key::new("95 % interval", Sample::Interval)];
-    if study.ceilings.iter().any(|row| study.closed_form(row).is_some()) {
+    if study.searches().any(|row| row.closed_form.is_some()) {
         keys.push(Key::new("predicted by theory", Sample::Stroke));
     }
     Some(Chart::intervals(
@@ -88,7 +88,7 @@ fn ceilings(study: &CeilingStudy<'_>) -> Option<Chart> {
 
 /// Returns `true` if the ceilings differ so much that the smallest bar would be invisible on a linear axis.
 fn needs_log_axis(study: &CeilingStudy<'_>) -> bool {
-    let means = study.ceilings.iter().filter_map(|row| Some(row.found.estimate?.mean));
+    let means = study.searches().filter_map(|row| Some(row.estimate()?.mean));
     let ends = means.fold((f64::INFINITY, 0.0), |(lowest, highest): (f64, f64), mean| {
         (lowest.min(mean), highest.max(mean))
     });
@@ -96,38 +96,37 @@ fn needs_log_axis(study: &CeilingStudy<'_>) -> bool {
 }
 
 /// Names the cores that a topology keeps busy near its ceiling, because more cores may be the reason for a longer bar.
-fn cores(study: &CeilingStudy<'_>, row: &CeilingRow) -> String {
-    let nearest = row.found.nearest_evaluation().filter(|_| study.ceilings.len() > 1);
+fn cores(study: &CeilingStudy<'_>, row: &SearchResult) -> String {
+    let nearest = row.nearest_evaluation().filter(|_| study.searches().count() > 1);
     let busy = nearest.and_then(|one| busy_cores(study.loaded, (row.topology, &one.runs)));
     let several = busy.filter(|cores| cores.mean >= 1.5);
     several.map(|cores| format!(", {:.0} busy cores", cores.mean)).unwrap_or_default()
 }
 
-fn bar(study: &CeilingStudy<'_>, row: &CeilingRow) -> IntervalBar {
-    let (found, color) = (&row.found, Color::Topology(study.loaded.file.color_index(row.topology)));
-    let at = found.bottleneck_name().map(|station| format!(", {station}")).unwrap_or_default()
-        + &cores(study, row);
-    if let Some(check) = found.check().filter(|check| !check.judgement.violations.is_empty()) {
-        let value = format!("{}{}", exact(check.value), study.unit());
-        return IntervalBar::absent(format!("the work fails at {value}"), color);
+fn bar(study: &CeilingStudy<'_>, row: &SearchResult) -> IntervalBar {
+    let color = Color::Topology(study.loaded.file.color_index(row.topology));
+    let at =
+        row.station.as_ref().map(|station| format!(", {station}")).unwrap_or_default() + &cores(study, row);
+    if let Extent::FailsAt(value) = row.extent {
+        return IntervalBar::absent(format!("the work fails at {}{}", exact(value), study.unit()), color);
     }
-    match (found.estimate.zip(study.value(found)), found.ending, found.holds_at) {
+    match (row.estimate().zip(row.amount.as_ref().map(CeilingValue::of)), row.ending, row.holds_at) {
         (Some((estimate, value)), ..) => {
             let half = estimate.half_width.unwrap_or(0.0);
-            let needs = if found.is_need { "needs " } else { "" };
+            let needs = if row.is_need { "needs " } else { "" };
             let note = format!("{needs}{}{at}", value.short(&study.unit()));
             let bar = IntervalBar::to(estimate.mean, color).with_note(note);
-            bar.with_interval(estimate.mean - half, estimate.mean + half).with_marks(study.closed_form(row))
+            bar.with_interval(estimate.mean - half, estimate.mean + half).with_marks(row.closed_form)
         }
         (None, Ending::HoldsThroughout, Some(up_to)) => IntervalBar::beyond(up_to, color).with_note(format!(
             "at least {}{}",
             exact(up_to),
-            projection(found.projected_from())
+            projection(row.projected_from)
         )),
         (None, Ending::BudgetSpent, Some(up_to)) => IntervalBar::beyond(up_to, color).with_note(format!(
             "at least {}{}, event budget exhausted",
             exact(up_to),
-            projection(found.projected_from())
+            projection(row.projected_from)
         )),
         (None, Ending::NeverHolds, _) => IntervalBar::absent("requirements never met", color),
         (None, ..) => IntervalBar::absent("no estimate", color),
@@ -136,19 +135,19 @@ fn bar(study: &CeilingStudy<'_>, row: &CeilingRow) -> IntervalBar {
 
 /// Draws measured throughput against the agent count, with the fitted scalability law.
 fn scalability_chart(study: &CeilingStudy<'_>) -> Option<Chart> {
-    if study.searched != Searched::Agents || study.ceilings.iter().all(|row| row.found.is_need) {
+    if study.searched != Searched::Agents || study.searches().all(|row| row.is_need) {
         return None;
     }
     // A single point does not make a line.
-    let several = study.ceilings.iter().filter(|row| row.found.throughputs().len() > 1);
+    let several = study.searches().filter(|row| row.throughputs().len() > 1);
     let measured = several.map(|row| {
-        let points = row.found.throughputs().into_iter().map(|(size, rate)| Point::at(size, rate));
+        let points = row.throughputs().into_iter().map(|(size, rate)| Point::at(size, rate));
         Series::new(study.name(row.topology), Color::Topology(study.loaded.file.color_index(row.topology)))
             .with_points(points)
     });
-    let fitted = study.ceilings.iter().filter_map(|row| {
-        let law = study.scalability_fit(row)?;
-        let largest = row.found.throughputs().last()?.0;
+    let fitted = study.searches().filter_map(|row| {
+        let law = row.law.as_ref()?;
+        let largest = row.throughputs().last()?.0;
         let size = |step: u32| {
             let fraction = f64::from(step) / f64::from(LAW_POINT_COUNT);
             libm::exp(fraction * libm::log(largest))
@@ -167,9 +166,9 @@ fn scalability_chart(study: &CeilingStudy<'_>) -> Option<Chart> {
     let y = Axis::log("throughput", Unit::Named("tasks/s".to_owned()));
     let lines = LineChart::new(Axis::log(study.size_noun(), Unit::Count))
         .with_panels([convert_panel(study.rate_unit(), Panel::new("", y).with_series(series))]);
-    let (title, lines) = match study.ceilings.iter().all(|row| row.found.peak().is_some()) {
+    let (title, lines) = match study.searches().all(|row| row.peak.is_some()) {
         true => ("Throughput peaks, and falls when the KV cache overflows", lines),
-        false if study.ceilings.iter().all(|row| study.scalability_fit(row).is_none()) => {
+        false if study.searches().all(|row| row.law.is_none()) => {
             ("Throughput at the counts that the search tried", lines)
         }
         false => (

@@ -6,7 +6,7 @@
 
 use std::sync::Arc;
 
-use ceiling_answer::answer::HeadlineMetric;
+use ceiling_answer::answer::{HeadlineMetric, Ranking};
 use ceiling_charts::{
     Axis, Body, Chart, ChartError, Color, Guide, Heading, Key, LineChart, Panel, Point, Reading, Sample,
     Series, Size, TileChart,
@@ -48,7 +48,8 @@ pub(crate) fn sweep_svgs(study: &SweepStudy<'_>) -> Result<(Vec<OutputFile>, Opt
     let studies = variants
         .iter()
         .zip(study.results)
-        .map(|(loaded, cells)| RunStudy { loaded, cells, found: &[] })
+        .enumerate()
+        .map(|(index, (loaded, cells))| RunStudy { loaded, cells, findings: study.findings_at(index) })
         .collect();
     let x = &axes[x_of(axes)];
     let charts = SweepCharts {
@@ -70,7 +71,7 @@ pub(crate) fn sweep_svgs(study: &SweepStudy<'_>) -> Result<(Vec<OutputFile>, Opt
     let answer = answer.map(|chart| Chart { heading: with_question_as_title(chart.heading), ..chart });
     let mut files = Vec::new();
     let title = study.title();
-    if let Some(mut best) = study.sweep().ranking_metric().and_then(|metric| charts.best(metric)) {
+    if let Some(mut best) = Ranking::metric_of(study.loaded).and_then(|metric| charts.best(metric)) {
         best.heading.title = title.map_or(best.heading.title, str::to_owned);
         files.push(svg_file("answer", best.svg()?));
     } else if let Some(answer) = answer.or_else(|| charts.answer(title.is_some())) {

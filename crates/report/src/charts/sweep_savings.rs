@@ -14,9 +14,8 @@ pub(super) fn saving_against_wrong_answers(
     panels: &[SweepPanel],
     heading: impl Fn(&str) -> Heading,
 ) -> Option<Chart> {
-    let topologies = study.first().topologies().into_iter();
-    let all = topologies.map(|topology| study.sweep().savings(topology)).find(|all| !all.is_empty())?;
-    let first = Some(&all[0].1).filter(|saving| saving.saved.wrong_ratio.is_some())?;
+    let all = &study.findings?.savings;
+    let first = Some(&all.first()?.1).filter(|saving| saving.saved.wrong_ratio.is_some())?;
     let point = |saving: &Saving| Some(Point::at(saving.saved.wrong_ratio?, saving.saved.amount.mean));
     let series = panels.iter().enumerate().map(|(number, panel)| {
         let own =
@@ -27,7 +26,7 @@ pub(super) fn saving_against_wrong_answers(
     let limit = first.limit.iter().map(|(limit, _)| {
         Guide::vertical(limit.level, format!("limit: {}", Notation::Percent.level(limit.level)), Color::Guide)
     });
-    let chosen = Saving::best(&all).and_then(|(index, saving)| {
+    let chosen = Saving::best(all).and_then(|(index, saving)| {
         let values = study.loaded.axes().iter().zip(study.loaded.values(*index));
         let values: Vec<String> =
             values.map(|(axis, value)| format!("{} {}", axis.label(), value.text())).collect();

@@ -1,6 +1,6 @@
 //! The datasets of a search, for CSV and JSON: ceilings, crossovers, per-replicate crossings and evaluations.
 
-use ceiling_answer::session::CeilingRow;
+use ceiling_answer::answer::{Extent, SearchResult};
 use ceiling_core::metrics::{MetricKey, RunStatus};
 use ceiling_experiment::analysis::{Fitted, ScalabilityLaw};
 use ceiling_experiment::run::pooled_estimate;
@@ -19,7 +19,7 @@ pub fn ceilings(study: &CeilingStudy<'_>) -> Dataset {
         Searched::Agents => "agents",
         Searched::Load(key) | Searched::Need(key, _) => &key.key,
     };
-    let rows = Rows::new(&study.ceilings)
+    let rows = Rows::new(study.searches())
         .text("topology", "The topology's name.", |row| study.name(row.topology))
         .text("searched", "The search variable: `agents`, or a scenario key.", |_| searched)
         .text("unit", "The unit of the search variable.", |_| match study.searched {
@@ -30,115 +30,107 @@ pub fn ceilings(study: &CeilingStudy<'_>) -> Dataset {
             "ceiling",
             "",
             "The value of the search variable at which the first limit is reached.",
-            |row| Some(row.found.estimate?.mean),
+            |row| Some(row.estimate()?.mean),
         )
         .number("half_width", "", "Half-width of the ceiling's 95 % confidence interval.", |row| {
-            row.found.estimate?.half_width
+            row.estimate()?.half_width
         })
-        .count("replicates", "Number of replicates in the estimate.", |row| {
-            row.found.per_replicate.len() as u64
-        })
+        .count("replicates", "Number of replicates in the estimate.", |row| row.crossings().len() as u64)
         .text("ending", "How the search ended.", |row| ending(row))
         .number(
             "holds_at",
             "",
             "The value closest to the ceiling at which all limits were met. See `projected_from`.",
-            |row| row.found.holds_at,
+            |row| row.holds_at,
         )
         .number("breaks_at", "", "The value closest to the ceiling at which a limit was violated.", |row| {
-            row.found.breaks_at
+            row.breaks_at
         })
         .text("broke_first", "The first limit to be violated.", |row| {
-            row.found.broke_first.as_ref().map(|first| first.text().to_owned()).unwrap_or_default()
+            row.broke_first.clone().unwrap_or_default()
         })
-        .text("station", "The bottleneck at the ceiling.", |row| {
-            row.found.bottleneck_name().unwrap_or_default()
-        })
+        .text("station", "The bottleneck at the ceiling.", |row| row.station.clone().unwrap_or_default())
         .truth(
             "latency_is_lower_bound",
             "Whether tasks were unfinished when the runs ended, which makes latencies lower bounds.",
-            |row| row.found.is_censored,
+            |row| row.is_censored,
         )
-        .number("closed_form", "", "The ceiling predicted by theory.", |row| study.closed_form(row))
-        .number("knee", "", "The capacity predicted by theory.", |row| study.predicted_capacity(row));
-    let rows = with_answer_columns(study, with_scalability_columns(study, rows));
+        .number("closed_form", "", "The ceiling predicted by theory.", |row| row.closed_form)
+        .number("knee", "", "The capacity predicted by theory.", |row| row.predicted_capacity);
+    let rows = with_answer_columns(study, with_scalability_columns(rows));
     with_projection_column(study, rows).finish()
 }
 
 /// Adds the events, the capacity, and what the answer says.
-fn with_answer_columns<'a>(study: &CeilingStudy<'_>, rows: Rows<&'a CeilingRow>) -> Rows<&'a CeilingRow> {
-    rows.count("events", "Events simulated.", |row| row.found.event_count)
+fn with_answer_columns<'a>(study: &CeilingStudy<'_>, rows: Rows<&'a SearchResult>) -> Rows<&'a SearchResult> {
+    rows.count("events", "Events simulated.", |row| row.event_count)
         .number(
             "capacity",
             "",
             "The value of the search variable at which the bottleneck saturates.",
-            |row| study.capacity(&row.found),
+            |row| row.capacity,
         )
         .truth(
             "is_needed",
             "Whether `ceiling` is the fewest agents needed, rather than the most agents supported.",
-            |row| row.found.is_need,
+            |row| row.is_need,
         )
         .number(
             "too_many",
             "",
             "If `is_needed`: the agent count above which a limit is violated again.",
-            |row| Some(row.found.too_many.as_ref()?.estimate?.mean),
+            |row| row.too_many,
         )
         .text("answer", "The answer that `ceiling find` prints.", |row| {
-            study.form(std::slice::from_ref(row)).full().to_string().trim_end().to_owned()
+            study.form_of(row.topology).unwrap_or_default().full().to_string().trim_end().to_owned()
         })
         .text("violation", "Why the work fails at the reported value. Empty if it succeeds.", |row| {
-            row.found
-                .check()
-                .map(|check| violations(&check.judgement.violations, &Terms::default()))
-                .unwrap_or_default()
+            violations(&row.violations, &Terms::default())
         })
 }
 
 /// Adds the column `projected_from`, if a row has a value for it.
-fn with_projection_column<'a>(study: &CeilingStudy<'_>, rows: Rows<&'a CeilingRow>) -> Rows<&'a CeilingRow> {
-    if study.ceilings.iter().all(|row| row.found.projected_from().is_none()) {
+fn with_projection_column<'a>(
+    study: &CeilingStudy<'_>,
+    rows: Rows<&'a SearchResult>,
+) -> Rows<&'a SearchResult> {
+    if study.searches().all(|row| row.projected_from.is_none()) {
         return rows;
     }
     let meaning = "The largest simulated value, if `holds_at` is projected from it.";
-    rows.number("projected_from", "", meaning, |row| row.found.projected_from())
+    rows.number("projected_from", "", meaning, |row| row.projected_from)
 }
 
-fn ending(row: &CeilingRow) -> &'static str {
-    match &row.found {
-        found if found.is_unknown() => "unknown",
-        found if found.is_set_by_peak() => "peak",
-        found => found.ending.name(),
+fn ending(row: &SearchResult) -> &'static str {
+    match row.extent {
+        Extent::Unknown => "unknown",
+        _ if row.is_set_by_peak => "peak",
+        _ => row.ending.name(),
     }
 }
 
 /// Adds the columns of the Universal Scalability Law fitted to throughput.
-fn with_scalability_columns<'a>(
-    study: &CeilingStudy<'_>,
-    rows: Rows<&'a CeilingRow>,
-) -> Rows<&'a CeilingRow> {
-    let fitted =
-        |rows: Rows<&'a CeilingRow>, [name, error]: [&str; 2], unit, of: fn(&ScalabilityLaw) -> Fitted| {
-            rows.number(name, unit, "A coefficient of the fitted Universal Scalability Law.", |row| {
-                Some(of(&study.scalability_fit(row)?).value)
-            })
-            .number(error, unit, "Standard error of the coefficient.", |row| {
-                of(&study.scalability_fit(row)?).standard_error
-            })
-        };
+fn with_scalability_columns<'a>(rows: Rows<&'a SearchResult>) -> Rows<&'a SearchResult> {
+    let fitted = |rows: Rows<&'a SearchResult>,
+                  [name, error]: [&str; 2],
+                  unit,
+                  of: fn(&ScalabilityLaw) -> Fitted| {
+        rows.number(name, unit, "A coefficient of the fitted Universal Scalability Law.", |row| {
+            Some(of(row.law.as_ref()?).value)
+        })
+        .number(error, unit, "Standard error of the coefficient.", |row| of(row.law.as_ref()?).standard_error)
+    };
     let rows = fitted(rows, ["alpha", "alpha_standard_error"], "1", |law| law.alpha);
     let rows = fitted(rows, ["beta", "beta_standard_error"], "1", |law| law.beta);
     let rows = fitted(rows, ["gamma_hz", "gamma_standard_error_hz"], "1/s", |law| law.gamma);
     let meaning =
         "The load at which throughput peaks: as simulated if a KV cache collapses, and otherwise as fitted.";
-    rows.number("peak", "", meaning, |row| {
-        let simulated = row.found.peak().map(|peak| peak.top.value);
-        simulated.or_else(|| study.scalability_fit(row)?.peak())
-    })
-    .number("law_sizes", "1", "Number of agent counts used in the fit.", |row| {
-        Some(study.scalability_fit(row)?.point_count as f64)
-    })
+    rows.number("peak", "", meaning, |row| row.peak.or_else(|| row.law.as_ref()?.peak())).number(
+        "law_sizes",
+        "1",
+        "Number of agent counts used in the fit.",
+        |row| Some(row.law.as_ref()?.point_count as f64),
+    )
 }
 
 /// Returns [`ceilings`] as the contents of `ceilings.csv`.
@@ -190,12 +182,8 @@ pub fn crossovers(study: &CeilingStudy<'_>) -> Dataset {
 /// Returns the value at which each replicate crosses the first violated limit. Replicates with the same number get the
 /// same work under every topology, so their ceilings can be compared in pairs.
 pub fn crossings(study: &CeilingStudy<'_>) -> Dataset {
-    let crossings = study.ceilings.iter().flat_map(|row| {
-        row.found
-            .per_replicate
-            .iter()
-            .enumerate()
-            .map(move |(replicate, crossing)| (row, replicate, *crossing))
+    let crossings = study.searches().flat_map(|row| {
+        row.crossings().iter().enumerate().map(move |(replicate, crossing)| (row, replicate, *crossing))
     });
     Rows::new(crossings)
         .text("topology", "The topology's name.", |(row, ..)| study.name(row.topology))
@@ -208,7 +196,7 @@ pub fn crossings(study: &CeilingStudy<'_>) -> Dataset {
 
 /// Returns a row for each value that the search evaluated, with the mean of every metric.
 pub fn evaluations(study: &CeilingStudy<'_>) -> Dataset {
-    let all = study.ceilings.iter().flat_map(|row| row.found.evaluations.iter().map(move |one| (row, one)));
+    let all = study.searches().flat_map(|row| row.evaluations().iter().map(move |one| (row, one)));
     Rows::new(all)
         .text("topology", "The topology's name.", |(row, _)| study.name(row.topology))
         .number("value", "", "The value of the search variable.", |(_, one)| Some(one.value))

@@ -1,7 +1,8 @@
 //! The latency breakdown of `ceiling explain`, as CSV and JSON.
 
-use ceiling_answer::answer::Answers;
+use ceiling_answer::answer::{Answers, Findings};
 use ceiling_experiment::run::CellResult;
+use ceiling_wording::answer::AnswerRecord;
 use ceiling_wording::document::Document;
 use ceiling_wording::sentences;
 use ceiling_wording::terms::Terms;
@@ -16,6 +17,12 @@ use crate::studies::latency_components::{LatencyPart, latency_components, senten
 /// States whether the cell's topology supports its agent count.
 pub(crate) fn verdict_of(study: &RunStudy<'_>, cell: &CellResult) -> Document {
     sentences(&Answers::of_cell(study.grid(), cell), &Terms::of(&study.loaded.scenario)).full()
+}
+
+/// The typed answer on one cell by itself.
+fn record_of(study: &RunStudy<'_>, cell: &CellResult) -> Option<AnswerRecord> {
+    let findings = Findings::of_cells(study.loaded, std::slice::from_ref(cell));
+    Some(AnswerRecord::of(&study.loaded.scenario, findings.all().first()?))
 }
 
 /// Returns a row per topology and latency component.
@@ -58,7 +65,7 @@ pub fn explanation_json(study: &RunStudy<'_>) -> Value {
             "sentence": sentence(study, cell),
             "parts": latency_components(study, cell).into_iter().map(part).collect::<Vec<Value>>(),
             "verdict": verdict_of(study, cell).to_string().trim_end(),
-            "answer": RunStudy { loaded: study.loaded, cells: std::slice::from_ref(cell), found: &[] }.answers().pop(),
+            "answer": record_of(study, cell),
         });
         with_models(object, study, cell)
     };

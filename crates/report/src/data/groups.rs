@@ -11,7 +11,7 @@ pub fn groups(study: &RunStudy<'_>) -> Option<Dataset> {
     let mut joined: Option<Dataset> = None;
     for (group, name) in study.loaded.scenario.group_names().into_iter().enumerate() {
         let cells: Vec<CellResult> = study.cells.iter().map(|cell| cell.of_group(group)).collect();
-        let table = summary(&RunStudy { loaded: study.loaded, cells: &cells, found: &[] });
+        let table = summary(&RunStudy::of_cells(study.loaded, &cells));
         joined.get_or_insert_default().append(table.with_leading_columns(&["of".to_owned()], &[name]));
     }
     joined

@@ -132,7 +132,7 @@ impl<'a> SweepStudy<'a> {
     /// The rulings on a check at one combination, from a search or from the cells.
     fn rulings(&self, index: usize, combination: usize) -> (String, Vec<Ruling>) {
         let all = &self.first().loaded.checks;
-        let found = self.searched.and_then(|searched| searched.ruling(&all[index], index, combination));
+        let found = self.rulings.and_then(|rulings| rulings.ruling(&all[index], index, combination));
         let read = || {
             // Loading a combination is slow, and only a requirement reads its scenario.
             let own = all[index].is_requirement().then(|| self.loaded.shared(combination));

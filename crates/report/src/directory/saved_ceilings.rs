@@ -31,38 +31,45 @@ impl SweepStudy<'_> {
         }
         self.visit(|_, study| {
             for topology in study.topologies() {
-                let sizes = study.supported_sizes(topology);
+                let counts = study.counts(topology);
+                let answer = &counts.answer;
                 // The one cell of a scenario without agents stands for its rate.
                 let rate_hz = Variable::PeakRate
                     .rate_in(study.loaded)
                     .filter(|_| study.loaded.scenario.agents.are_as_needed());
                 let load = |count: f64| rate_hz.unwrap_or(count);
                 let unit = if rate_hz.is_some() { Variable::RATE_UNIT } else { study.size_noun() };
-                let bounds = sizes.answer().map(|answer| answer.ceiling).unwrap_or_default();
+                let bounds = answer.ceiling;
                 let with = |support: Support| {
-                    let sizes = sizes.all.iter().filter(|size| {
+                    let sizes = counts.all.iter().filter(|size| {
                         size.judgement.support() == support
                             && (support != Support::Unknown || size.judgement.leans_to_no())
                     });
-                    sizes.map(|size| load(size.agent_count().into())).collect()
+                    sizes.map(|size| load(size.agent_count.into())).collect()
                 };
                 all.push(SavedCeiling {
                     is_projected: false,
                     combination: self.loaded.words(index),
                     topology: study.loaded.scenario.topologies[topology].name.clone(),
                     unit: unit.to_owned(),
-                    is_needed: !sizes.grows && rate_hz.is_none(),
+                    is_needed: answer.is_need && rate_hz.is_none(),
                     ceiling: bounds.value,
-                    is_interpolated: bounds.value.is_some() && sizes.found.is_none(),
+                    is_interpolated: bounds.value.is_some() && counts.narrowed().is_none(),
                     variable: Variable::of_unit(unit),
                     half_width: bounds.half_width,
                     holds_at: bounds.holds_at.map(load),
                     breaks_at: bounds.breaks_at.map(load),
-                    crossings: sizes.found.map(|found| found.per_replicate.clone()).unwrap_or_default(),
+                    crossings: counts.crossings().to_vec(),
                     supported: with(Support::Supported),
                     unsupported: with(Support::Unsupported),
                     unconfirmed: with(Support::Unknown),
-                    work: SavedWork::of_sizes(&sizes, &study.loaded.scenario, recovery::record),
+                    work: SavedWork::of_cells(
+                        study.of_topology(topology),
+                        counts.narrowed(),
+                        answer,
+                        &study.loaded.scenario,
+                    )
+                    .with_recovery(Some(&answer.basis), recovery::record),
                 });
             }
             index += 1;

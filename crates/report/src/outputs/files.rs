@@ -73,20 +73,19 @@ pub fn ceiling_files(study: &Study, found: &CeilingStudy<'_>) -> Result<Vec<Outp
     let mut files = written(ceiling_tables(found));
     let loaded = &for_charts(study, found.loaded);
     files.extend(ceiling_charts(&CeilingStudy { loaded, ..found.clone() })?);
-    let without_cells = RunStudy { loaded: found.loaded, cells: &[], found: &[] };
+    let without_cells = RunStudy::of_cells(found.loaded, &[]);
     let (scenario, files) =
         (&found.loaded.scenario, with_manifest(&without_cells, &study.traces, None, files));
-    let work = found.ceilings.iter().map(|row| {
-        (
-            scenario.topologies[row.topology].name.clone(),
-            serde_json::json!(SavedWork::of_search(&row.found, scenario, recovery::record)),
-        )
+    let work = found.findings.all().iter().filter_map(|finding| {
+        let work = SavedWork::of_search(finding.search()?.found(), finding.answer(), scenario);
+        let work = work.with_recovery(Some(finding.basis()), recovery::record);
+        Some((finding.name().to_owned(), serde_json::json!(work)))
     });
     let files = with_value(files, WORK_KEY, work.collect());
-    let files = with_value(files, FITS_LAW, found.ceilings.iter().any(|row| row.found.is_for_law).into());
+    let files = with_value(files, FITS_LAW, found.fits_law.into());
     let files = with_value(files, SEARCH_LINES, serde_json::json!(found.verdict_lines()));
     let files = with_value(files, SEARCH_NOTES, serde_json::json!(found.note_lines()));
-    let files = with_text(files, "answer", found.form(&found.ceilings).full().to_string().trim_end());
+    let files = with_text(files, "answer", found.form().full().to_string().trim_end());
     Ok(with_inputs(study, with_value(files, REQUIREMENTS_KEY, found.requirements().into())))
 }
 

@@ -29,6 +29,6 @@ fn self_test() -> Result<[u8; 32], String> {
     let plan = Plan::new(&loaded.base().scenario, &[]).map_err(|error| error.to_string())?;
     let on_one_thread = Execution { job_count: 1, ..execution() };
     let results = [execute(&plan, &on_one_thread).map_err(|error| error.to_string())?];
-    let study = SweepStudy { loaded: &loaded, results: &results, searched: None };
+    let study = SweepStudy::of_cells(&loaded, &results);
     Ok(*blake3::hash(&study.runs_csv()).as_bytes())
 }

@@ -159,7 +159,7 @@ impl Shown {
 
     /// Uses the results of a search.
     pub fn from_search(study: &CeilingStudy<'_>) -> Shown {
-        let runs = RunStudy { loaded: study.loaded, cells: &[], found: &[] };
+        let runs = RunStudy::of_cells(study.loaded, &[]);
         let mut shown = Shown::of_study(
             &runs,
             [("ceilings.csv", ceilings_csv(study)), ("evaluations.csv", evaluations_csv(study))],

@@ -1,21 +1,19 @@
 //! What a study has decided, and the terms in which it is worded.
 
-use ceiling_answer::answer::{Observed, Sweep, TopologyAnswer};
 use ceiling_wording::answer::AnswerRecord;
 use ceiling_wording::notes::words;
 use ceiling_wording::terms::Terms;
 
 use super::{RunStudy, SweepStudy};
 
-impl<'a> SweepStudy<'a> {
+impl SweepStudy<'_> {
     /// The notes on reuse, as sentences.
     pub fn sharing_notes(&self) -> Vec<String> {
-        self.sweep().notes_on_reuse().iter().map(|note| words(note, &self.terms())).collect()
-    }
-
-    /// The cells, from which the study decides the answer.
-    pub(crate) fn sweep(&self) -> Sweep<'a> {
-        Sweep { loaded: self.loaded, results: self.results, follow_ups: self.first().found }
+        self.findings
+            .iter()
+            .flat_map(|all| &all.notes_on_reuse)
+            .map(|note| words(note, &self.terms()))
+            .collect()
     }
 
     /// The nouns and units of the answer.
@@ -32,7 +30,6 @@ impl RunStudy<'_> {
 
     /// The typed answer for each topology.
     pub fn answers(&self) -> Vec<AnswerRecord> {
-        let record = |observed| AnswerRecord::of(&self.loaded.scenario, &TopologyAnswer::of(observed));
-        Observed::of_grid(self.grid()).iter().map(record).collect()
+        self.findings.all().iter().map(|finding| AnswerRecord::of(&self.loaded.scenario, finding)).collect()
     }
 }

@@ -3,6 +3,7 @@
 //! The output repeats limits and sweep values as the user wrote them, so their unit takes priority. Otherwise rates are
 //! per second, or per hour if all throughputs are very low. CSV and JSON always have rates per second.
 
+use ceiling_answer::answer::SearchResult;
 use ceiling_core::metrics::MetricKey;
 use ceiling_core::quantities::Kind;
 use ceiling_experiment::run::CellResult;
@@ -31,7 +32,7 @@ impl SweepStudy<'_> {
 
 impl CeilingStudy<'_> {
     pub(crate) fn rate_unit(&self) -> RateUnit {
-        let points = self.ceilings.iter().flat_map(|row| row.found.throughputs());
+        let points = self.searches().flat_map(SearchResult::throughputs);
         unit_of_limits(self.loaded).unwrap_or_else(|| RateUnit::for_throughputs(points.map(|(_, hz)| hz)))
     }
 }

@@ -1,6 +1,6 @@
 //! A scenario with the results of its cells, which is the input of all reports.
 
-use ceiling_answer::answer::{FollowUp, Grid};
+use ceiling_answer::answer::{Finding, Findings, Grid, JudgedCounts};
 use ceiling_core::metrics::{MetricKey, ResourceId};
 use ceiling_experiment::analysis::{Estimate, SamplingError, late_binding, without_sharing};
 use ceiling_experiment::run::{CellResult, fullest_resource};
@@ -8,7 +8,7 @@ use ceiling_model::coordination::CoordinationChoice;
 use ceiling_model::learning::LearningChoice;
 use ceiling_model::swarm::Kind;
 use ceiling_scenario::{Loaded, Scenario};
-use ceiling_search::search::SupportedSizes;
+use ceiling_search::search::SizeJudgement;
 
 /// A scenario with the results of its cells.
 #[derive(Clone, Copy, Debug)]
@@ -17,8 +17,8 @@ pub struct RunStudy<'a> {
     pub loaded: &'a Loaded,
     /// The results, by topology and agent count.
     pub cells: &'a [CellResult],
-    /// For each topology: the search that has narrowed its ceiling, and what its answer rests on.
-    pub found: &'a [FollowUp],
+    /// The finding on each topology.
+    pub findings: &'a Findings,
 }
 
 /// What the agent count of a scenario counts: `agents` or `users`.
@@ -41,6 +41,11 @@ impl Derived {
 }
 
 impl<'a> RunStudy<'a> {
+    /// Only `cells`, for tables and charts that state no verdict.
+    pub fn of_cells(loaded: &'a Loaded, cells: &'a [CellResult]) -> Self {
+        RunStudy { loaded, cells, findings: Findings::none() }
+    }
+
     /// The color of a topology.
     #[cfg(feature = "charts")]
     pub(crate) fn color(&self, topology: usize) -> ceiling_charts::Color {
@@ -77,14 +82,22 @@ impl<'a> RunStudy<'a> {
         self.loaded.scenario.workload.backlog.is_some()
     }
 
-    /// The cells, from which the study decides the answer.
     pub(crate) fn grid(&self) -> Grid<'a> {
-        Grid { loaded: self.loaded, cells: self.cells, follow_ups: self.found }
+        Grid::new(self.loaded, self.cells)
     }
 
-    /// Judges each agent count of a topology against the limits.
-    pub(crate) fn supported_sizes(&self, topology: usize) -> SupportedSizes<'a> {
-        self.grid().sizes(topology)
+    /// The verdicts on the agent counts of a topology that has been run.
+    pub(crate) fn counts(&self, topology: usize) -> &'a JudgedCounts {
+        self.findings
+            .of_topology(topology)
+            .and_then(Finding::counts)
+            .expect("a run has a finding on each topology")
+    }
+
+    /// The cells of such a topology, each with its verdict.
+    pub(crate) fn sizes(&self, topology: usize) -> Vec<SizeJudgement<'a>> {
+        let all = self.of_topology(topology).zip(&self.counts(topology).all);
+        all.map(|(cell, count)| SizeJudgement { cell, judgement: count.judgement.clone() }).collect()
     }
 
     /// The message types that the scenario's coordination and learning strategies send, without duplicates, in registry

@@ -1,5 +1,6 @@
 //! Studies with invented results, for testing reports.
 
+use ceiling_answer::answer::Findings;
 use ceiling_core::metrics::{
     Figures, KindTraffic, MetricKey, OutcomeSpread, PathCount, Propagation, ResourceId, ResourceKind,
     ResourceLoad, RunCounts, RunStatus, RunSummary, TimelineBin,
@@ -72,6 +73,7 @@ name = "peers"
 pub(crate) struct Sample {
     loaded: Loaded,
     pub(crate) cells: Vec<CellResult>,
+    findings: Findings,
 }
 
 impl Sample {
@@ -111,7 +113,7 @@ impl Sample {
     }
 
     pub(crate) fn study(&self) -> RunStudy<'_> {
-        RunStudy { loaded: &self.loaded, cells: &self.cells, found: &[] }
+        RunStudy { loaded: &self.loaded, cells: &self.cells, findings: &self.findings }
     }
 
     fn of(text: &str, summary: impl Fn(usize, Run) -> RunSummary) -> Sample {
@@ -125,7 +127,8 @@ impl Sample {
             wall_ns: 1_000_000,
         };
         let cells = grid.map(|cell| CellResult { cell, runs: [0, 1].map(|at| result(at, cell)).to_vec() });
-        Sample { cells: cells.collect(), loaded }
+        let cells: Vec<CellResult> = cells.collect();
+        Sample { findings: Findings::of_cells(&loaded, &cells), cells, loaded }
     }
 }
 

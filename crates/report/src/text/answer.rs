@@ -1,6 +1,8 @@
 //! The answer of `ceiling run`: what the study has decided, in its terms.
 
 use ceiling_answer::answer::Note;
+use ceiling_answer::session::Preliminary;
+use ceiling_scenario::LoadedSweep;
 use ceiling_wording::document::Document;
 use ceiling_wording::form::Form;
 use ceiling_wording::sentences;
@@ -15,7 +17,8 @@ pub fn run_answers(study: &SweepStudy<'_>) -> Document {
 
 /// The verdicts and their notes. An answer omits the reuse if a table `has_reuse`.
 pub(crate) fn form(study: &SweepStudy<'_>, has_reuse: bool) -> Form {
-    let mut answers = study.sweep().answers();
+    let Some(findings) = study.findings else { return Form::default() };
+    let mut answers = findings.answers.clone();
     for (.., notes) in answers.topologies.iter_mut().filter(|_| has_reuse) {
         notes.retain(|note| !matches!(note, Note::Reuse { .. }));
     }
@@ -23,10 +26,8 @@ pub(crate) fn form(study: &SweepStudy<'_>, has_reuse: bool) -> Form {
 }
 
 /// Returns a heading and a line per topology, from the cells that are done. Later runs may change it.
-pub fn preliminary_answers(study: &SweepStudy<'_>) -> Document {
-    let largest = study.results.iter().flatten().map(|cell| cell.cell.agent_count).max();
-    let awaits_larger = Some(study.loaded.base().scenario.agents.of_last_cell()) > largest;
-    let source = if awaits_larger { "from the smaller runs" } else { "before the searches" };
-    let form = sentences(&study.sweep().preliminary_answers(awaits_larger), &study.terms());
+pub fn preliminary_answers(loaded: &LoadedSweep, preliminary: &Preliminary) -> Document {
+    let source = if preliminary.awaits_larger { "from the smaller runs" } else { "before the searches" };
+    let form = sentences(&preliminary.answers, &SweepStudy::of_cells(loaded, &preliminary.cells).terms());
     (Document::from(format!("Preliminary answer, {source}:")) + form.full()).brief()
 }

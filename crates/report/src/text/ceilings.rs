@@ -1,21 +1,22 @@
 //! The terminal output of `ceiling find`: the answers, the table of ceilings, and the details for `--verbose`.
 
-use ceiling_answer::session::{CeilingRow, CrossoverRow};
+use ceiling_answer::answer::{Extent, SearchResult};
+use ceiling_answer::session::CrossoverRow;
 use ceiling_experiment::analysis::{Fitted, ScalabilityLaw};
 use ceiling_numbers::with_separators;
-use ceiling_search::judge::is_of_cost;
 use ceiling_search::search::what_if::Searched;
-use ceiling_search::search::{Ending, FoundCeiling, SPARSE_REPLICATES_MAX};
+use ceiling_search::search::{Ending, SPARSE_REPLICATES_MAX};
+use ceiling_wording::ceiling_value::CeilingValue;
 use ceiling_wording::document::{Document, Table, WIDTH};
 use ceiling_wording::notation::{ceiling_estimate, exact};
 use ceiling_wording::phrases::limit_label;
+use ceiling_wording::terms::Terms;
 
 use crate::studies::CeilingStudy;
-use crate::studies::ceiling::bottleneck;
 
 /// The verdicts and notes of `ceiling find`.
 pub fn ceiling_answers(study: &CeilingStudy<'_>) -> Document {
-    study.form(&study.ceilings).full()
+    study.form().full()
 }
 
 /// Formats the answer and a table row for each topology, followed by any crossovers and notes.
@@ -25,7 +26,7 @@ pub fn ceiling_table(study: &CeilingStudy<'_>) -> Document {
 
 /// Like [`ceiling_table`], for one screen: the answer has only the notes that fit, and no line is too wide.
 pub fn brief_ceiling_table(study: &CeilingStudy<'_>) -> Document {
-    let brief = study.form(&study.ceilings).brief();
+    let brief = study.form().brief();
     let footer = if brief.omitted_count > 0 {
         format!("\n{}", brief.footer("the details of the search"))
     } else {
@@ -45,17 +46,14 @@ fn main_table(study: &CeilingStudy<'_>) -> Document {
     // The trailing empty column keeps the capacity right-aligned.
     let heading =
         ["topology", &value_heading(study), "requirement", "bottleneck", "capacity", ""].map(str::to_owned);
-    let rows = study.ceilings.iter().map(|row| {
-        let limit = row.found.broke_first.as_ref();
+    let rows = study.searches().map(|row| {
+        let limit = row.broke_first.as_deref();
         vec![
             study.name(row.topology).to_owned(),
-            value(study, row),
-            match row.found.deadlocked() {
-                Some(_) => "deadlock".to_owned(),
-                None => limit.map_or_else(dash, |limit| limit_label(limit.text())),
-            },
-            limit.and_then(|_| bottleneck(&row.found)).unwrap_or_else(dash),
-            study.capacity(&row.found).map_or_else(dash, |capacity| {
+            value(row, &study.unit()),
+            if row.ends_in_deadlock { "deadlock".to_owned() } else { limit.map_or_else(dash, limit_label) },
+            limit.and(row.bottleneck.as_ref()).map_or_else(dash, |one| Terms::default().bottleneck(one)),
+            row.capacity.map_or_else(dash, |capacity| {
                 exact(if is_users { capacity.floor() } else { capacity }) + &study.unit()
             }),
             String::new(),
@@ -83,14 +81,14 @@ fn details_table(study: &CeilingStudy<'_>) -> Document {
     };
     let theory = ["ceiling predicted by theory", "capacity predicted by theory"].map(str::to_owned);
     let mut rows: Vec<Vec<String>> = vec![line("topology", theory, "replicates", "search result")];
-    for row in &study.ceilings {
-        let theory = [study.closed_form(row), study.predicted_capacity(row)];
+    for row in study.searches() {
+        let theory = [row.closed_form, row.predicted_capacity];
         let theory = theory.map(|value| value.map_or_else(dash, exact));
         let replicates = replicate_count(row).to_string();
-        let ending = match &row.found {
-            found if found.is_unknown() => "no limit is known",
-            found if found.is_set_by_peak() => "set by the peak",
-            found => ending_label(found.ending),
+        let ending = match row.extent {
+            Extent::Unknown => "no limit is known",
+            _ if row.is_set_by_peak => "set by the peak",
+            _ => ending_label(row.ending),
         };
         rows.push(line(study.name(row.topology), theory, &replicates, ending));
     }
@@ -99,7 +97,7 @@ fn details_table(study: &CeilingStudy<'_>) -> Document {
 
 fn value_heading(study: &CeilingStudy<'_>) -> String {
     match &study.searched {
-        Searched::Agents if study.ceilings.iter().all(|row| row.found.is_need) => "agents needed".to_owned(),
+        Searched::Agents if study.searches().all(|row| row.is_need) => "agents needed".to_owned(),
         Searched::Agents => format!("ceiling ({})", study.size_noun()),
         Searched::Load(_) if study.is_of_requests() => "ceiling (requests)".to_owned(),
         Searched::Load(key) => format!("ceiling ({})", short_key(&key.key)),
@@ -108,8 +106,8 @@ fn value_heading(study: &CeilingStudy<'_>) -> String {
 }
 
 /// The largest number of replicates at any value that the search evaluated.
-fn replicate_count(row: &CeilingRow) -> usize {
-    row.found.evaluations.iter().map(|one| one.runs.len()).max().unwrap_or(0)
+fn replicate_count(row: &SearchResult) -> usize {
+    row.evaluations().iter().map(|one| one.runs.len()).max().unwrap_or(0)
 }
 
 /// The last two segments of a key, such as `hub cores`.
@@ -119,37 +117,25 @@ fn short_key(key: &str) -> String {
 }
 
 /// The ceiling with its interval, or the bounds that the search established.
-fn value(study: &CeilingStudy<'_>, row: &CeilingRow) -> String {
-    let (found, unit) = (&row.found, study.unit());
-    if found.is_unknown() {
-        return "unknown".to_owned();
-    }
-    if let Some(check) = found.check().filter(|check| !check.judgement.violations.is_empty()) {
-        return format!("work fails at {}{unit}", exact(check.value));
-    }
-    if found.unmeasured.iter().any(is_of_cost) && found.holds_at.is_some() {
-        return "undecided".to_owned();
-    }
-    if let Some(value) = study.value(found) {
-        return value.short(&unit);
-    }
+fn value(row: &SearchResult, unit: &str) -> String {
     let at = |value: Option<f64>| value.map_or_else(dash, |value| format!("{}{unit}", exact(value)));
-    let mark = if found.projected_from().is_some() { " (projected)" } else { "" };
-    let at_least = || format!("at least {}{mark}", at(found.holds_at));
-    match (found.ending, &study.searched) {
-        (Ending::BudgetSpent, _) if found.holds_at.or(found.breaks_at).is_none() => "undecided".to_owned(),
-        (Ending::HoldsThroughout, Searched::Need(_, (min, _))) => format!("{min}{unit} is enough"),
-        (Ending::HoldsThroughout, _) if found.is_need => format!("at most {}", at(found.holds_at)),
-        (Ending::HoldsThroughout, _) => at_least(),
-        (Ending::NeverHolds, Searched::Agents) if !found.is_need => {
-            format!("below {}", at(found.breaks_at))
+    match row.extent {
+        Extent::Unknown => "unknown".to_owned(),
+        Extent::FailsAt(value) => format!("work fails at {}", at(Some(value))),
+        Extent::Undecided => "undecided".to_owned(),
+        Extent::Estimated => {
+            row.amount.as_ref().map_or_else(dash, |amount| CeilingValue::of(amount).short(unit))
         }
-        (Ending::NeverHolds, _) => format!("requirements not met at {}", at(found.breaks_at)),
-        (Ending::Precise | Ending::WholeNumbers, _) => at(found.holds_at),
-        (Ending::BudgetSpent | Ending::OutOfRange | Ending::NoCurve, _) if found.breaks_at.is_some() => {
-            format!("between {} and {}", at(found.holds_at), at(found.breaks_at))
+        Extent::LeastIsEnough(least) => format!("{least}{unit} is enough"),
+        Extent::Exact => at(row.holds_at),
+        Extent::AtMost => format!("at most {}", at(row.holds_at)),
+        Extent::AtLeast if row.projected_from.is_some() => {
+            format!("at least {} (projected)", at(row.holds_at))
         }
-        (Ending::BudgetSpent | Ending::OutOfRange | Ending::NoCurve, _) => at_least(),
+        Extent::AtLeast => format!("at least {}", at(row.holds_at)),
+        Extent::Between => format!("between {} and {}", at(row.holds_at), at(row.breaks_at)),
+        Extent::Below => format!("below {}", at(row.breaks_at)),
+        Extent::NeverMet => format!("requirements not met at {}", at(row.breaks_at)),
     }
 }
 
@@ -174,9 +160,8 @@ fn scalability_table(study: &CeilingStudy<'_>) -> Document {
     let [gamma, peak] = ["γ", "peak"].map(|name| format!("{name} ({})", study.terms().rate_label()));
     let names =
         ["topology", "contention α", "coherency β", &gamma, "peak (agents)", &peak, "points", "max. error"];
-    let laws =
-        study.ceilings.iter().filter_map(|row| Some((study.name(row.topology), study.scalability_fit(row)?)));
-    let laws: Vec<(&str, ScalabilityLaw)> = laws.collect();
+    let laws = study.searches().filter_map(|row| Some((study.name(row.topology), row.law.as_ref()?)));
+    let laws: Vec<(&str, &ScalabilityLaw)> = laws.collect();
     if laws.is_empty() {
         return Document::default();
     }
@@ -276,16 +261,15 @@ fn crossover(study: &CeilingStudy<'_>, row: &CrossoverRow) -> Vec<String> {
 fn notes(study: &CeilingStudy<'_>) -> String {
     let question = &study.loaded.scenario.ceiling;
     let mut notes = Vec::new();
-    for row in &study.ceilings {
-        // A run that deadlocks has no metrics.
-        for limit in row.found.unmeasured.iter().filter(|_| !row.found.has_deadlocked()) {
+    for row in study.searches() {
+        for limit in &row.unchecked {
             notes.push(format!(
                 "{}: the requirement {limit:?} was not checked, because no run has a value for its metric",
                 study.name(row.topology),
                 limit = limit_label(&limit.text)
             ));
         }
-        let without_start = row.found.values_without_start();
+        let without_start = &row.values_without_start;
         if let (Some(first), Some(last)) = (without_start.first(), without_start.last()) {
             let (name, unit, count) = (study.name(row.topology), study.unit(), without_start.len());
             let (first, last) = (exact(*first), exact(*last));
@@ -294,7 +278,7 @@ fn notes(study: &CeilingStudy<'_>) -> String {
                  {last}{unit}), so the first half of those runs was discarded. Increase `duration`."
             ));
         }
-        if row.found.is_censored {
+        if row.is_censored {
             let name = study.name(row.topology);
             notes.push(format!(
                 "{name}: some work was unfinished at the end of the drain period, so latencies are lower bounds \
@@ -302,19 +286,15 @@ fn notes(study: &CeilingStudy<'_>) -> String {
             ));
         }
     }
-    let cut_short =
-        || study.ceilings.iter().map(|row| &row.found).filter(|found| found.ending == Ending::BudgetSpent);
-    let is_sparse = |found: &FoundCeiling| {
-        found.estimate.is_some_and(|estimate| estimate.count == SPARSE_REPLICATES_MAX as usize)
-    };
-    if cut_short().any(is_sparse) {
+    let cut_short = || study.searches().filter(|row| row.ending == Ending::BudgetSpent);
+    if cut_short().any(SearchResult::is_sparse) {
         notes.push(format!(
             "The search stopped at {} replicates, because each run completes little work. A longer `duration` \
              narrows the interval.",
             with_separators(&SPARSE_REPLICATES_MAX.to_string())
         ));
     }
-    if !cut_short().all(is_sparse) {
+    if !cut_short().all(SearchResult::is_sparse) {
         let [per_topology, per_run] = [question.event_count_max, study.loaded.scenario.budget.events]
             .map(|count| with_separators(&count.to_string()));
         notes.push(format!(

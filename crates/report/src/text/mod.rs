@@ -2,6 +2,7 @@
 
 pub(crate) mod annotation;
 pub(crate) mod answer;
+pub(crate) mod brief_ceiling;
 pub(crate) mod ceilings;
 pub(crate) mod cell_list;
 pub(crate) mod claims;
@@ -9,7 +10,6 @@ pub(crate) mod comparison;
 pub(crate) mod coverage;
 pub(crate) mod expectation_report;
 pub(crate) mod explanation;
-pub(crate) mod finding;
 mod groups;
 pub(crate) mod junit;
 pub(crate) mod markdown_text;

@@ -12,7 +12,6 @@ use ceiling_wording::verdict::fails;
 use super::table::grouped;
 use crate::data::sensitivity::{Row, changed, moving};
 use crate::studies::RunStudy;
-use crate::studies::ceiling::bottleneck;
 
 /// From this relative change of a parameter, the elasticity differs noticeably from that of a small change.
 const LARGE_CHANGE: f64 = 0.25;
@@ -100,7 +99,10 @@ fn ceiling(study: &RunStudy<'_>, base: &FoundCeiling) -> String {
     let limit =
         base.broke_first.as_ref().map(|first| format!(" Requirement: {}.", limit_label(first.text())));
     let limit = limit.unwrap_or_default();
-    let bottleneck = bottleneck(base).map(|name| format!(" Bottleneck: {name}.")).unwrap_or_default();
+    let bottleneck = base
+        .named_bottleneck()
+        .map(|one| format!(" Bottleneck: {}.", Terms::default().bottleneck(&one)))
+        .unwrap_or_default();
     if let Some(check) = base.check().filter(|check| !check.judgement.violations.is_empty()) {
         let failure = fails(&agents(check.value), &check.judgement.violations, &Terms::default()).text();
         return format!("{failure} The changes in the ceiling consider only the requirements.");

@@ -4,7 +4,7 @@ mod at_load;
 
 use ceiling_answer::answer::{self, Answer, Load};
 use ceiling_core::metrics::ResourceLoad;
-use ceiling_search::search::{SizeJudgement, SupportedSizes, follows_demands};
+use ceiling_search::search::{SizeJudgement, follows_demands};
 use ceiling_wording::ceiling_value::{CeilingValue, estimated, range_of_estimate};
 use ceiling_wording::form::LineRecord;
 use ceiling_wording::loads;
@@ -13,7 +13,7 @@ use ceiling_wording::terms::Terms;
 use serde::Serialize;
 
 use self::at_load::{AtLoad, cost, faults, is_supported, latency, wrong_answers};
-use super::finding::Finding;
+use super::brief_ceiling::BriefCeiling;
 use super::overview::form_and_table;
 use crate::studies::status::is_in_first_wave;
 use crate::studies::{RunStudy, SweepStudy};
@@ -108,27 +108,25 @@ impl Tiles {
 fn unsettled(study: &RunStudy<'_>, topology: usize) -> Vec<(String, u32)> {
     let scenario = &study.loaded.scenario;
     let has_steps = scenario.bodies.is_some() || !scenario.workload.graph.is_a_task_alone();
-    let sizes = study.supported_sizes(topology);
-    let all =
-        sizes.all.iter().filter(|size| has_steps && !scenario.lasts_until_done() && is_in_first_wave(size));
+    let sizes = study.sizes(topology);
+    let all = sizes.iter().filter(|size| has_steps && !scenario.lasts_until_done() && is_in_first_wave(size));
     all.map(|size| (study.topology_name(size.cell).to_owned(), size.agent_count())).collect()
 }
 
 impl Row {
     fn of(study: &RunStudy<'_>, topology: usize, terms: &Terms) -> Option<Row> {
-        let sizes = study.supported_sizes(topology);
-        let size = sizes.reported()?;
-        let answer = sizes.answer()?;
-        let finding = Finding::of(study, topology);
-        let resource = limiting_resource(&sizes, &finding);
-        let resource = resource.as_ref();
-        let throughput_hz = answer.outlook.as_ref().map(|outlook| outlook.throughput_hz);
+        let counts = study.counts(topology);
+        let answer = &counts.answer;
+        let sizes = study.sizes(topology);
+        let size = sizes.iter().find(|size| Some(size.agent_count().into()) == answer.load)?;
+        let brief = BriefCeiling::of(study, topology);
+        let resource = counts.limiting_resource.as_ref();
         let rate = terms
             .has_agents_as_needed
             .then(|| loads::load(&Load::of_count(&study.loaded.scenario, size.agent_count()), terms));
         let first = match &rate {
             Some(rate) => Tile::new("load", rate, "as the scenario states it"),
-            None => ceiling(&finding, &answer, terms),
+            None => ceiling(&brief, answer, terms),
         };
         let load = |size: &SizeJudgement<'_>| rate.clone().unwrap_or_else(|| terms.count(size.agent_count()));
         let at_load = |own: &SizeJudgement<'_>| {
@@ -143,96 +141,73 @@ impl Row {
             load: load(size),
             is_supported: is_supported(answer.verdict),
             follows_demands: follows_demands(&study.loaded.scenario),
-            loads: sizes.all.iter().map(at_load).collect(),
+            loads: sizes.iter().map(at_load).collect(),
             tiles: vec![
                 first,
-                bottleneck(&finding, size, resource, terms),
-                next_limit(study, &finding, &answer, terms),
+                bottleneck(&brief, size, resource, terms),
+                next_limit(study, &brief, answer, terms),
                 latency(size),
                 cost(study, size),
                 wrong_answers(size),
             ],
             faults: faults(size, terms),
-            ceiling: finding.at.filter(|_| finding.is_estimated() && sizes.grows).zip(throughput_hz),
+            ceiling: brief.at.filter(|_| brief.is_estimated() && !answer.is_need).zip(counts.throughput_hz()),
             bottleneck: resource.map(|resource| Resource::of(study, topology, resource, terms)),
-            topology: finding.name,
+            topology: brief.name,
         })
     }
 }
 
-/// The resource that sets the ceiling. There is none if no load has reached a ceiling, or if work fails for another cause.
-fn limiting_resource(sizes: &SupportedSizes<'_>, finding: &Finding) -> Option<ResourceLoad> {
-    if sizes.hopeless.is_some() {
-        return None;
-    }
-    if let Some(found) = sizes.found.filter(|found| found.estimate.is_some()) {
-        return found
-            .named_bottleneck()
-            .map(|bottleneck| bottleneck.queue.resource)
-            .filter(|_| found.violation().is_none() && found.deadlocked().is_none());
-    }
-    if let Some(estimate) = sizes.basis.and_then(|basis| basis.estimate.as_ref()) {
-        return Some(estimate.bottleneck.resource.clone());
-    }
-    let size = sizes.beyond().or(sizes.reported()).filter(|_| finding.is_bounded)?;
-    Some(size.judgement.exceeded()?.bottleneck.clone()?.queue.resource)
-}
-
-fn ceiling(finding: &Finding, answer: &Answer, terms: &Terms) -> Tile {
+fn ceiling(brief: &BriefCeiling, answer: &Answer, terms: &Terms) -> Tile {
     let label = if answer.is_need { "needs" } else { "ceiling" };
     if let Some(estimate) = &answer.basis.estimate {
         let ends = answer.basis.ends_of_estimate().and_then(|ends| range_of_estimate(estimate, ends));
         let range = ends.map(|ends| format!("; range: {ends}")).unwrap_or_default();
         return Tile::new(label, estimated(estimate, None, terms.unit()), format!("an estimate{range}"));
     }
-    match &finding.value {
+    match &brief.value {
         None if let Some(count) = answer.seen_count => {
             Tile::new(label, format!("at least {}", terms.count(count)), "the most that was seen to hold")
         }
         Some(CeilingValue::Ranged(ranged)) => {
             Tile::new(label, format!("≈ {}{}", ranged.value, terms.unit()), format!("range: {}", ranged.ends))
         }
-        None if finding.at.is_some() && !finding.is_bounded && !answer.is_need => {
-            Tile::new(label, &finding.with_noun, format!("try more{}", terms.unit()))
+        None if brief.at.is_some() && !brief.is_bounded && !answer.is_need => {
+            Tile::new(label, &brief.with_noun, format!("try more{}", terms.unit()))
         }
-        None if finding.at.is_none() && !finding.is_undecided => {
-            Tile::new(label, &finding.with_noun, "no load was seen to hold")
+        None if brief.at.is_none() && !brief.is_undecided => {
+            Tile::new(label, &brief.with_noun, "no load was seen to hold")
         }
-        _ => Tile::new(label, &finding.with_noun, ""),
+        _ => Tile::new(label, &brief.with_noun, ""),
     }
 }
 
 /// If a requirement other than the utilization sets the ceiling, the remark names the resource that explains it.
 fn bottleneck(
-    finding: &Finding,
+    brief: &BriefCeiling,
     size: &SizeJudgement<'_>,
     resource: Option<&ResourceLoad>,
     terms: &Terms,
 ) -> Tile {
     if let Some(queue) =
-        size.judgement.most_utilized.as_ref().filter(|_| finding.is_undecided && resource.is_none())
+        size.judgement.most_utilized.as_ref().filter(|_| brief.is_undecided && resource.is_none())
     {
         return Tile::new("bottleneck", "undecided", format!("most utilized: {}", terms.queue(queue)));
     }
     let name = resource.map(|resource| terms.resource(resource));
-    let is_of_requirement = finding.limit.as_ref().is_some_and(|limit| !limit.limited.is_utilization());
+    let is_of_requirement = brief.limit.as_ref().is_some_and(|limit| !limit.limited.is_utilization());
     let remark = name.as_ref().filter(|_| is_of_requirement).map(|name| format!("by the load on {name}"));
-    let without = if finding.is_bounded || finding.at.is_none() { "unknown" } else { "none reached" };
+    let without = if brief.is_bounded || brief.at.is_none() { "unknown" } else { "none reached" };
     Tile::new(
         "bottleneck",
-        finding
-            .cause
-            .as_deref()
-            .filter(|_| finding.by_demands.is_none())
-            .or(name.as_deref())
-            .unwrap_or(without),
+        brief.cause.as_deref().filter(|_| brief.by_demands.is_none()).or(name.as_deref()).unwrap_or(without),
         remark.unwrap_or_default(),
     )
 }
 
 /// Without a ceiling, no limit has been reached, so the next is the first.
-fn next_limit(study: &RunStudy<'_>, finding: &Finding, answer: &Answer, terms: &Terms) -> Tile {
-    let is_first = finding.at.is_some() && !finding.is_bounded && finding.by_demands.is_none();
+fn next_limit(study: &RunStudy<'_>, brief: &BriefCeiling, answer: &Answer, terms: &Terms) -> Tile {
+    let is_first = brief.at.is_some() && !brief.is_bounded && brief.by_demands.is_none();
     let label = if is_first { "first limit" } else { "next limit" };
     let next = answer::next_limit(&study.loaded.scenario, answer);
     let next = next.map(|next| Tile::new(label, terms.resource(&next.resource), load_at(&next, terms)));

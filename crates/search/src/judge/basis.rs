@@ -2,7 +2,10 @@
 
 use ceiling_experiment::run::RunResult;
 
-use super::{CollapseCause, Effect, EstimatedCeiling, Fix, Protection, Recovery, Support};
+use super::{
+    Bottleneck, CollapseCause, Effect, EstimatedCeiling, Fix, Judgement, Outlook, Protection, Recovery,
+    Support,
+};
 
 /// An answer names this many defaults, and every further one with a large effect.
 const DEFAULT_COUNT: usize = 2;
@@ -34,6 +37,36 @@ pub struct Basis {
     pub fix: Option<Fix>,
     /// A change that protects a kind of work from a flood.
     pub protection: Option<Protection>,
+    /// The outlook of a search, with the next limits that further runs have settled.
+    pub outlook: Option<Outlook>,
+    /// The scenario's own load, if it has only one and a search has been asked for another.
+    pub own_load: Option<OwnRuns>,
+    /// The ceiling with all subagents in their parent's process, if nothing else avoids a deadlock.
+    pub in_process: Option<InProcess>,
+}
+
+/// The scenario as written, at its own load.
+#[derive(Clone, Debug)]
+pub struct OwnRuns {
+    /// That load, as a value of the searched variable.
+    pub value: f64,
+    /// The judgement, unless the load is too large to simulate.
+    pub judgement: Option<Judgement>,
+    /// The replicates.
+    pub runs: Vec<RunResult>,
+}
+
+/// The result of a search in which all subagents run in their parent's process.
+#[derive(Clone, Debug)]
+pub struct InProcess {
+    /// The agents that are supported or, if `is_need`, that suffice.
+    pub agent_count: f64,
+    /// Whether the work is fixed, so that the count is the smallest.
+    pub is_need: bool,
+    /// Whether the search has ended before any count failed.
+    pub is_bound: bool,
+    /// The bottleneck at that count.
+    pub bottleneck: Option<Bottleneck>,
 }
 
 /// What sharing does at the simulated load that is nearest to the ceiling.

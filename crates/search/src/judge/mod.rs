@@ -21,7 +21,8 @@ mod stored_caveat;
 mod wait_cycles;
 
 pub use basis::{
-    AnswerRange, Basis, DecidingDefault, Headline, Position, PresetPart, RangedInput, Reuse, Sharing,
+    AnswerRange, Basis, DecidingDefault, Headline, InProcess, OwnRuns, Position, PresetPart, RangedInput,
+    Reuse, Sharing,
 };
 pub use bottleneck::Bottleneck;
 pub use deadlock::{DeadlockedRuns, may_deadlock};

@@ -100,17 +100,22 @@ impl SupportedSizes<'_> {
 }
 
 impl FoundCeiling {
-    /// The answer of a search: about the scenario's own load if it has only one, and otherwise about the reported value.
+    /// The answer of the search by itself, about the reported value.
     pub fn answer(&self) -> Answer {
+        self.answer_on(&Basis::default())
+    }
+
+    /// The answer with its `basis`: about the scenario's own load if that has been judged, and otherwise about the reported value.
+    pub fn answer_on(&self, basis: &Basis) -> Answer {
+        if let Some(own) = &basis.own_load {
+            return self.answer_at(basis, own.value, own.judgement.clone());
+        }
         let Some(check) = self.check() else {
             let judgement = self
                 .doubt_of_requirement()
                 .map(|doubt| Judgement { doubt: Some(doubt), ..Judgement::default() });
-            return self.answer_with(Support::Unknown, None, judgement);
+            return self.answer_with(basis, Support::Unknown, None, judgement);
         };
-        if let Some((load, judgement)) = &check.own {
-            return self.answer_at(*load, judgement.clone());
-        }
         let mut judgement = check.judgement.clone();
         // A crossing lies at its limit, where its own interval says more than the runs that confirm it.
         if self.estimate.is_some_and(|estimate| estimate.half_width.is_some()) {
@@ -122,13 +127,13 @@ impl FoundCeiling {
             Support::Unsupported => Support::Unknown,
             support => support,
         };
-        self.answer_with(verdict, Some(check.value), Some(judgement))
+        self.answer_with(basis, verdict, Some(check.value), Some(judgement))
     }
 
     /// The answer at one value of the searched variable. The runs of the scenario as written decide, as they do without a
     /// search. The search decides only what they cannot show: an efficiency, the collapse of a KV cache, or a load that
     /// is too large to simulate.
-    pub fn answer_at(&self, load: f64, judgement: Option<Judgement>) -> Answer {
+    pub fn answer_at(&self, basis: &Basis, load: f64, judgement: Option<Judgement>) -> Answer {
         let by_search = match self.verdict_at(load) {
             SizeVerdict::Holds if self.violation().is_none() => Support::Supported,
             SizeVerdict::TooSmall | SizeVerdict::TooLarge => Support::Unsupported,
@@ -142,21 +147,20 @@ impl FoundCeiling {
                 by_search
             }
             Some((_, support)) => support,
-            None if by_search == Support::Supported => return self.answer_within_ceiling(load),
+            None if by_search == Support::Supported => return self.answer_within_ceiling(basis, load),
             None => by_search,
         };
-        let range =
-            self.basis().and_then(|basis| basis.range.as_ref()).filter(|range| range.ceilings().is_some());
+        let range = basis.range.as_ref().filter(|range| range.ceilings().is_some());
         let is_within = !self.is_need && range.is_some_and(|range| range.may_support_by_measurement(load));
         if verdict == Support::Unsupported && is_within {
             let mut judgement = judgement.unwrap_or_default();
             if judgement.violations.iter().all(crate::judge::Violation::is_overload) {
                 judgement.doubt = Some(Doubt::BeyondMeasured);
-                return self.answer_with(Support::Unknown, Some(load), Some(judgement));
+                return self.answer_with(basis, Support::Unknown, Some(load), Some(judgement));
             }
-            return self.answer_with(verdict, Some(load), Some(judgement));
+            return self.answer_with(basis, verdict, Some(load), Some(judgement));
         }
-        self.answer_with(verdict, Some(load), judgement)
+        self.answer_with(basis, verdict, Some(load), judgement)
     }
 
     /// The verdict of an `answer` of this search on one of its limits.
@@ -172,7 +176,7 @@ impl FoundCeiling {
     }
 
     /// The answer at a load that was not simulated, but lies within the ceiling. It has the doubt and the caveats there.
-    fn answer_within_ceiling(&self, load: f64) -> Answer {
+    fn answer_within_ceiling(&self, basis: &Basis, load: f64) -> Answer {
         let at_ceiling = self.check().map(|check| &check.judgement);
         let judgement = at_ceiling.filter(|one| one.doubt.is_some() || !one.caveats.is_empty());
         let judgement = judgement.map(|one| Judgement {
@@ -181,13 +185,20 @@ impl FoundCeiling {
             ..Judgement::default()
         });
         self.answer_with(
+            basis,
             judgement.as_ref().map_or(Support::Supported, Judgement::support),
             Some(load),
             judgement,
         )
     }
 
-    fn answer_with(&self, verdict: Support, load: Option<f64>, judgement: Option<Judgement>) -> Answer {
+    fn answer_with(
+        &self,
+        basis: &Basis,
+        verdict: Support,
+        load: Option<f64>,
+        judgement: Option<Judgement>,
+    ) -> Answer {
         let estimate = self.estimate.filter(|_| self.violation().is_none());
         let ceiling = Bounds {
             value: estimate.map(|estimate| estimate.mean),
@@ -195,18 +206,16 @@ impl FoundCeiling {
             holds_at: self.projected_from().or(self.holds_at).filter(|_| self.violation().is_none()),
             breaks_at: self.breaks_at,
         };
-        let (capacity, outlook) = (self.capacity(), self.outlook().cloned());
-        let basis = self.basis.clone();
         Answer {
             verdict,
             load,
             ceiling,
             seen_count: None,
             is_need: self.is_need,
-            capacity,
+            capacity: self.capacity(),
             judgement,
-            outlook,
-            basis,
+            outlook: basis.outlook.as_ref().or(self.outlook()).cloned(),
+            basis: basis.clone(),
         }
     }
 }

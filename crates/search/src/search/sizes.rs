@@ -207,8 +207,9 @@ impl<'a> SupportedSizes<'a> {
 
     /// The projections at the ceiling or, if that is unknown, at the reported agent count.
     pub fn outlook(&self) -> Option<Outlook> {
-        let mut outlook =
-            self.found.and_then(FoundCeiling::outlook).cloned().or_else(|| self.outlook_of_runs())?;
+        let settled = self.basis.and_then(|basis| basis.outlook.as_ref());
+        let of_search = self.found.and_then(|found| settled.or(found.outlook()));
+        let mut outlook = of_search.cloned().or_else(|| self.outlook_of_runs())?;
         outlook.plateau = self.plateau.or(outlook.plateau);
         for other in self.all.iter().filter_map(|size| size.judgement.outlook.as_ref()) {
             outlook.adopt_approached(other);

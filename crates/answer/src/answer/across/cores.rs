@@ -16,6 +16,7 @@ use crate::answer::{Note, Observed};
 const LIMITING_UTILIZATION_MIN: f64 = 0.1;
 
 /// The cores that may process results in the topologies whose work for each result is stated.
+#[derive(Clone, Debug)]
 pub struct UnequalCores {
     /// The largest simulated count, unless a topology has other cores at its ceiling, because its hosts grow with the agents.
     agent_count: Option<u32>,
@@ -25,7 +26,7 @@ pub struct UnequalCores {
 
 impl UnequalCores {
     /// Returns `None` if the cores are equal, or limit no topology.
-    pub fn of(all: &[Observed<'_>]) -> Option<Self> {
+    pub(in crate::answer) fn of(all: &[Observed<'_>]) -> Option<Self> {
         let loaded = all.first()?.loaded;
         let largest = loaded.scenario.agents.of_last_cell();
         let mut agent_count = all[0].counts().map(|_| largest);

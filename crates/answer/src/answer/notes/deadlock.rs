@@ -1,6 +1,6 @@
 //! The note on a deadlock, with its remedy, or on one that is possible but did not occur.
 
-use ceiling_search::judge::{Caveat, DeadlockedRuns, Violation};
+use ceiling_search::judge::{Caveat, DeadlockedRuns, InProcess, Violation};
 use ceiling_search::search::{FoundCeiling, Remedy};
 
 use super::caveats;
@@ -28,24 +28,22 @@ fn of_search(observed: &Observed<'_>, found: &FoundCeiling, line: &VerdictLine) 
         return observed.leads_with_search().then_some(Note::Deadlock { runs, place: None, remedy });
     };
 
-    let is_elsewhere = observed.asks_for_ceiling()
-        && found.check().is_none_or(|check| check.value != f64::from(remedy.agent_count));
+    let basis = &observed.answer.basis;
+    let reported = found.check().map(|check| check.value).or(basis.own_load.as_ref().map(|own| own.value));
+    let is_elsewhere = observed.asks_for_ceiling() && reported != Some(remedy.agent_count.into());
     let is_stated = line.states(is_deadlock) && !is_elsewhere;
     Some(Note::Deadlock {
         runs: remedy.deadlocked.clone(),
         place: (!is_stated).then(|| observed.place(observed.count(remedy.agent_count))),
-        remedy: Some(found_remedy(remedy, is_lasting)),
+        remedy: Some(found_remedy(remedy, basis.in_process.clone(), is_lasting)),
     })
 }
 
-fn found_remedy(remedy: &Remedy, is_lasting: bool) -> DeadlockRemedy {
-    match &remedy.in_process {
-        Some(found) => DeadlockRemedy::InProcess {
-            agent_count: found.whole().map(|whole| whole as f64).or(found.holds_at).unwrap_or_default(),
-            is_need: found.is_need,
-            is_bound: found.breaks_at.is_none(),
-            bottleneck: found.named_bottleneck().map(Box::new),
-        },
+fn found_remedy(remedy: &Remedy, in_process: Option<InProcess>, is_lasting: bool) -> DeadlockRemedy {
+    match in_process {
+        Some(InProcess { agent_count, is_need, is_bound, bottleneck }) => {
+            DeadlockRemedy::InProcess { agent_count, is_need, is_bound, bottleneck: bottleneck.map(Box::new) }
+        }
         None if remedy.enough.is_empty() => DeadlockRemedy::NoneFound,
         None => DeadlockRemedy::Enough {
             slots: remedy.enough.clone(),

@@ -7,7 +7,7 @@ use ceiling_scenario::Scenario;
 use ceiling_search::judge::Violation;
 use ceiling_search::search::{SizeJudgement, SupportedSizes};
 
-use crate::answer::{Cost, Grid, Note, Observed, Speedup, VerdictLine};
+use crate::answer::{Cost, Note, Observed, Speedup, VerdictLine};
 
 /// More agents help if they make the job faster by this fraction, or by `IDEAL_GAIN_RATIO_MIN` of their ideal gain.
 const GAIN_MIN: f64 = 0.1;
@@ -88,10 +88,9 @@ fn last_helpful(done: &[&CellResult]) -> Option<usize> {
 }
 
 /// The agent count of a topology that no larger simulated count beats, unless it is the largest one simulated.
-pub fn helpful_count_max(grid: Grid<'_>, topology: usize) -> Option<u32> {
-    let done = finished(&grid.sizes(topology));
-    Some(done[last_helpful(&done)?].cell.agent_count)
-        .filter(|count| *count < grid.loaded.scenario.agents.of_last_cell())
+pub(in crate::answer) fn helpful_count_max(scenario: &Scenario, sizes: &SupportedSizes<'_>) -> Option<u32> {
+    let done = finished(sizes);
+    Some(done[last_helpful(&done)?].cell.agent_count).filter(|count| *count < scenario.agents.of_last_cell())
 }
 
 /// How many times as fast `more` agents are as `fewer`, paired by replicate.

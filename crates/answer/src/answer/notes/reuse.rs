@@ -99,7 +99,7 @@ pub fn is_reuse_growing(loaded: &Loaded) -> bool {
 
 /// The number of agents at which the lifetime of an outcome spans as many queries as the fit has seen. It is 0 if the
 /// smallest count exceeds that, and `None` if none does.
-pub fn agents_at_end_of_data(all: &[Observed<'_>]) -> Option<f64> {
+pub(in crate::answer) fn agents_at_end_of_data(all: &[Observed<'_>]) -> Option<f64> {
     all.iter().filter_map(end_of_data).reduce(f64::min)
 }
 

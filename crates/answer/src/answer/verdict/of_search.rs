@@ -3,7 +3,7 @@
 use ceiling_core::metrics::{MetricKey, ResourceKind};
 use ceiling_experiment::analysis::Estimate;
 use ceiling_scenario::Scenario;
-use ceiling_search::judge::{Doubt, Support, Violation, is_of_cost, may_deadlock};
+use ceiling_search::judge::{AnswerRange, Basis, Doubt, Support, Violation, is_of_cost, may_deadlock};
 use ceiling_search::search::what_if::Searched;
 use ceiling_search::search::{Criterion, Ending, FoundCeiling};
 
@@ -35,7 +35,7 @@ pub(super) fn line(observed: &Observed<'_>, search: &Search<'_>, limits_all_reso
 
     let is_of_team = search.axis.is_count() && !search.axis.is_of_recorded_load(scenario);
     let result = match () {
-        () if search.is_of_setting => setting(search),
+        () if search.is_of_setting => setting(search, &observed.answer.basis),
         () if is_of_team && found.is_need => {
             estimate(observed, search).unwrap_or_else(|| bounded_need(search))
         }
@@ -133,7 +133,7 @@ fn bounded_need(search: &Search<'_>) -> Verdict {
 }
 
 /// The result of a search with `--knob`.
-fn setting(search: &Search<'_>) -> Verdict {
+fn setting(search: &Search<'_>, basis: &Basis) -> Verdict {
     let found = search.found;
     let cause = Cause::of_search(found, &search.axis);
     let (value, outcome) = match (found.reported_setting(), found.breaks_at) {
@@ -148,7 +148,7 @@ fn setting(search: &Search<'_>) -> Verdict {
         (None, Some(value)) => (value, SettingOutcome::NotEnough(cause)),
         (None, None) => return Verdict::Undecided { doubt: None },
     };
-    let ends = found.basis().and_then(|basis| basis.range.as_ref()?.ceilings());
+    let ends = basis.range.as_ref().and_then(AnswerRange::ceilings);
     let ends =
         ends.filter(|[lowest, highest]| lowest < highest && highest.is_finite() && found.holds_at.is_some());
     let crossing = found.estimate.filter(|_| !found.per_replicate.is_empty());
@@ -187,7 +187,7 @@ fn too_many(search: &Search<'_>) -> Option<Remark> {
 /// The verdict on the scenario's agent count, if it has only one, as with `--agents 200`.
 fn own_load(observed: &Observed<'_>, found: &FoundCeiling) -> Option<Remark> {
     let answer = &observed.answer;
-    let check = found.check().filter(|check| check.own.is_some() && found.remedy().is_none())?;
+    let check = found.check().filter(|_| answer.basis.own_load.is_some() && found.remedy().is_none())?;
     let (count, holds_at) = answer.load.zip(found.holds_at)?;
     let is_within_most =
         found.too_many.as_ref().is_none_or(|upper| upper.holds_at.is_none_or(|most| count <= most));

@@ -89,13 +89,13 @@ impl Test<'_> {
         let peak = pooled_estimate(self.request.runs, MetricKey::BusiestResource);
         let is_near_saturation =
             peak.is_some_and(|peak| peak.mean * load / self.load > NEAR_SATURATION_RATIO);
-        let has_no_other = loops.is_empty() && !has_wait_cycle(&self.request.loaded.scenario);
+        let has_no_other = loops.is_empty() && !has_wait_cycle(&self.request.original.original().scenario);
         Ok((verdict.is_some() && (is_near_saturation || has_no_other)).then_some(CollapseCause::Backlog))
     }
 
     /// The settings with which no task waits for a resource, if tasks can deadlock on them and these are not congested.
     fn ample_units(&self) -> Option<Settings> {
-        let loaded = self.request.loaded;
+        let loaded = self.request.original.original();
         let indices = 0..loaded.file.resource.len();
         let settings: Settings =
             indices.map(|index| format!("resource[{index}].units={AMPLE_UNIT_COUNT}")).collect();
@@ -140,7 +140,7 @@ impl Test<'_> {
     fn serving_abandoned_calls(&self) -> Settings {
         let has_timeouts =
             self.loops.iter().any(|one| matches!(one.kind, LoopKind::Retries | LoopKind::Timeouts));
-        let models = self.request.loaded.file.model.iter().enumerate().filter(|(_, model)| {
+        let models = self.request.original.original().file.model.iter().enumerate().filter(|(_, model)| {
             has_timeouts && model.accounting.is_none_or(|rules| rules.serves_abandoned_calls.is_none())
         });
         models.map(|(index, _)| format!("model[{index}].accounting.serves_abandoned_calls=true")).collect()

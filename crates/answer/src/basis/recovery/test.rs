@@ -2,8 +2,8 @@
 
 use ceiling_core::metrics::{MetricKey, RunCounts};
 use ceiling_experiment::run::queues::IDLE_RATIO;
-use ceiling_experiment::run::{Cell, Execution, ExperimentError, RunResult, Study, fullest_resource};
-use ceiling_scenario::{FeedbackLoop, Loaded, Scenario, Usual};
+use ceiling_experiment::run::{Cell, ExperimentError, RunResult, fullest_resource};
+use ceiling_scenario::{FeedbackLoop, Scenario, Usual};
 use ceiling_search::judge::{Collapse, LoadUnit, Obstacle, Recovery, RecoveryOutcome, Stall, has_wait_cycle};
 use ceiling_search::search::what_if::{Budget, Edit, Part, Variant};
 
@@ -12,12 +12,10 @@ use super::stalled_run::{StalledRun, Undisturbed};
 use super::trials::{TrialEffort, Trials};
 
 /// A load whose recovery is in question.
-#[derive(Clone, Debug)]
+#[derive(Clone)]
 pub struct RecoveryRequest<'a> {
-    /// A combination of the study.
-    pub loaded: &'a Loaded,
-    /// The topology and the agent count.
-    pub cell: Cell,
+    /// The unchanged scenario, with the topology and the agent count to test.
+    pub original: Variant<'a>,
     /// The override that sets the load, unless the agent count does.
     pub setting: Option<String>,
     /// Runs without a stall at about that load.
@@ -60,12 +58,10 @@ pub(super) struct Test<'a> {
 ///
 /// # Errors
 /// Fails if a run fails.
-pub fn recovery(
-    study: &Study,
-    request: &RecoveryRequest<'_>,
-    execution: &Execution<'_>,
-) -> Result<Option<Recovery>, ExperimentError> {
-    let RecoveryRequest { loaded, cell, runs, .. } = *request;
+pub fn recovery(request: &RecoveryRequest<'_>) -> Result<Option<Recovery>, ExperimentError> {
+    let loaded = request.original.original();
+    let cell = request.original.cell();
+    let runs = request.runs;
     let budget =
         if loaded.scenario.ceiling.recovery.is_some() { RecoveryBudget::Required } else { request.budget };
     let loops = FeedbackLoop::all(loaded, cell.topology);
@@ -75,8 +71,7 @@ pub fn recovery(
     if !is_wanted && fullest_resource(runs).is_none_or(|resource| resource.utilization < IDLE_RATIO) {
         return Ok(None);
     }
-    let original =
-        Variant::new(study, loaded, cell.topology, execution).in_cell(cell).edited(Edit::BeforeStall);
+    let original = request.original.edited(Edit::BeforeStall);
     let requested = original.with(&request.setting);
     let Some(scenario) = requested.scenario() else { return Ok(None) };
 
@@ -100,6 +95,7 @@ pub fn recovery(
     let others =
         [stall::of_models(&scenario, &loops, &stall), stall::of_coordinator(&scenario, &loops, &stall)];
     let (effort, left_count) = budget.divided(loaded.scenario.ceiling.event_count_max, is_suspected);
+    let execution = request.original.execution();
     let trials = Trials { topology: &loaded.scenario.topologies[cell.topology].name, execution, left_count };
     let mut test =
         Test { original, requested, request, loops, stall, unit, load, undisturbed, trials, effort };
@@ -177,12 +173,11 @@ impl<'a> Test<'a> {
 
     /// The stall, which grows with a timer that `settings` lengthen. Otherwise any timer beyond it would pass for a cure.
     fn stall_with(&self, settings: &[String]) -> Stall {
-        let RecoveryRequest { cell, runs, .. } = *self.request;
+        let topology = self.original.cell().topology;
         let changed = self.original.with(settings);
-        let own = changed
-            .loaded()
-            .filter(|_| !settings.is_empty())
-            .map(|one| stall::chosen(&one.scenario, &FeedbackLoop::all(one, cell.topology), runs).duration);
+        let own = changed.loaded().filter(|_| !settings.is_empty()).map(|one| {
+            stall::chosen(&one.scenario, &FeedbackLoop::all(one, topology), self.request.runs).duration
+        });
         Stall { duration: self.stall.duration.max(own.unwrap_or_default()), ..self.stall.clone() }
     }
 

@@ -5,8 +5,8 @@
 
 use ceiling_experiment::analysis::{could_be_zero, relative_change};
 use ceiling_experiment::run::original::Text;
-use ceiling_experiment::run::{Execution, ExperimentError, Study, search_each};
-use ceiling_scenario::{Input, Loaded, Parameter, Variation};
+use ceiling_experiment::run::{ExperimentError, search_each};
+use ceiling_scenario::{Input, Parameter, Variation};
 use ceiling_search::search::ceiling::ANY_PRECISION;
 use ceiling_search::search::what_if::{Edit, Part, SearchEffort, Searched, Variant};
 use ceiling_search::search::{FoundBeside, FoundCeiling};
@@ -36,21 +36,21 @@ struct Screening<'a> {
     precision: f64,
 }
 
-/// Like [`sensitivity`](super::sensitivity), with screening. `loaded` must be a combination of `study`.
+/// Like [`sensitivity`](super::sensitivity), with screening.
 pub(crate) fn screened_sensitivity(
-    study: &Study,
-    (loaded, topology): (&Loaded, usize),
+    original: &Variant<'_>,
     parameters: &[Parameter],
-    execution: &Execution<'_>,
 ) -> Result<Sensitivity, ExperimentError> {
-    let original = &Variant::new(study, loaded, topology, execution).in_text(Text::Resolved);
-    let precision =
-        if study.loaded.sets("ceiling.precision") { loaded.scenario.ceiling.precision } else { PRECISION };
+    let original = &original.in_text(Text::Resolved);
+    let precision = match original.sweep().sets("ceiling.precision") {
+        true => original.original().scenario.ceiling.precision,
+        false => PRECISION,
+    };
     let base = match has_ceiling_in_agents(original) {
         true => original.search(&Searched::Agents, SearchEffort { precision, ..SearchEffort::FULL })?,
         false => FoundCeiling::unknown(),
     };
-    let subject = Subject::of_search(study, loaded, original, &Searched::Agents, &base);
+    let subject = Subject::of_search(original, &Searched::Agents, &base);
     let tried = match subject.filter(|_| base.estimate.is_some()) {
         Some(subject) => {
             let influences = influences(&subject, parameters)?;
@@ -58,7 +58,7 @@ pub(crate) fn screened_sensitivity(
         }
         None => Vec::new(),
     };
-    Ok(Sensitivity { topology, base, tried })
+    Ok(Sensitivity { topology: original.cell().topology, base, tried })
 }
 
 /// Without a short run that resembles the scenario, every parameter counts as large. No run at the ceiling
@@ -70,7 +70,7 @@ fn influences(subject: &Subject<'_>, parameters: &[Parameter]) -> Result<Vec<Inf
     let base = short.as_ref().map(|short| unchanged.run_once(&short.effort)).transpose()?.flatten();
     let Some((short, base)) = short.zip(base) else { return Ok(vec![Influence::Large; parameters.len()]) };
     let headlines = Headlines::of(subject).of_ceiling();
-    let defaults = subject.study.loaded.defaults(subject.loaded, subject.topology);
+    let defaults = subject.original.sweep().defaults(subject.loaded, subject.topology);
 
     search_each(unchanged.execution(), parameters.len(), |index| {
         let default = defaults.iter().find(|input| input.path == parameters[index].path);

@@ -1,6 +1,6 @@
 //! The one chart that answers the scenario's question, sized for a slide.
 
-use ceiling_answer::answer::{HeadlineMetric, Saving};
+use ceiling_answer::answer::{HeadlineMetric, JudgedCount};
 use ceiling_charts::{Chart, Color, Guide, Heading, Panel, Point};
 use ceiling_core::metrics::MetricKey;
 use ceiling_experiment::run::CellResult;
@@ -13,7 +13,7 @@ use super::single_agent_count::as_bars;
 use crate::charts::headline_chart;
 use crate::charts::rate_unit::convert_panel;
 use crate::studies::RunStudy;
-use crate::text::finding::Finding;
+use crate::text::brief_ceiling::BriefCeiling;
 
 /// With more topologies than this, utilization lines overlap near the limit, so ceilings are drawn as bars.
 const CEILING_LINE_COUNT_MAX: usize = 3;
@@ -37,14 +37,14 @@ pub(super) fn answer(study: &RunStudy<'_>) -> Option<Chart> {
     if let Some(chart) = asks_for_speedup.then(|| super::one_job::speedup(study)).flatten() {
         return Some(Chart { heading: with_question_as_title(chart.heading), ..chart });
     }
-    let saves = |topology| Saving::of(study.grid(), topology).is_some();
+    let saves = |topology| study.counts(topology).has_saving;
     let asks_for_saving =
         !loaded.scenario.agents.has_several_counts() && study.topologies().into_iter().any(saves);
     if let Some(chart) = asks_for_saving.then(|| super::cost::cost(study)).flatten() {
         return Some(Chart { heading: with_question_as_title(chart.heading), ..chart });
     }
     // Utilization can look healthy even though the work fails.
-    let fails = |topology| study.supported_sizes(topology).all.iter().any(crate::text::finding::fails);
+    let fails = |topology| study.counts(topology).all.iter().any(JudgedCount::has_failing_work);
     if asks_for_ceilings
         && (topology_count > CEILING_LINE_COUNT_MAX || study.topologies().into_iter().any(fails))
     {
@@ -55,7 +55,7 @@ pub(super) fn answer(study: &RunStudy<'_>) -> Option<Chart> {
         [_, .., largest] if topology_count > LINE_COUNT_MAX => {
             let cells = study.cells.iter().filter(|cell| cell.cell.agent_count == largest);
             let cells: Vec<CellResult> = cells.cloned().collect();
-            Some(as_bars(study, headline(&RunStudy { loaded, cells: &cells, found: &[] })?, largest))
+            Some(as_bars(study, headline(&RunStudy::of_cells(loaded, &cells))?, largest))
         }
         _ => headline(study),
     }
@@ -73,22 +73,22 @@ fn headline(study: &RunStudy<'_>) -> Option<Chart> {
     let subject = HeadlineMetric::of(study.loaded, has_values)?;
     let (cells, rate_unit) = (subject.cells(study.cells), study.rate_unit());
     // The agent counts that were run may only bracket a ceiling, which then gets no mark.
-    let findings = study.topologies().into_iter().map(|topology| Finding::of(study, topology));
-    let findings: Vec<Finding> = findings.filter_map(Finding::into_point).collect();
-    let study = &RunStudy { loaded: study.loaded, cells: &cells, found: &[] };
+    let briefs = study.findings.all().iter().map(|one| BriefCeiling::of(study, one.topology()));
+    let briefs: Vec<BriefCeiling> = briefs.filter_map(BriefCeiling::into_point).collect();
+    let study = &RunStudy::of_cells(study.loaded, &cells);
     let mut series = match headline_chart::is_share(subject.metric) {
         true => clamp_fractions(topology_series(study, subject.metric)),
         false => topology_series(study, subject.metric),
     };
-    for finding in findings.iter().filter(|_| subject.group.is_none()) {
-        finding.add_to(&mut series, |limit| limit.figure() == Some(subject.metric));
+    for brief in briefs.iter().filter(|_| subject.group.is_none()) {
+        brief.add_to(&mut series, |limit| limit.figure() == Some(subject.metric));
     }
     let values = series.iter().flat_map(|line| &line.points).filter_map(Point::value);
     let limits = headline_chart::limits(study.loaded, subject.metric);
     let mut panel =
         Panel::new("", headline_chart::axis(subject.metric, values)).with_series(series).with_guides(limits);
     if subject.is_limited || Limited::Metric(subject.metric).is_utilization() {
-        panel.guides.extend(marks(study, &findings));
+        panel.guides.extend(marks(study, &briefs));
     }
     let lines = lines_over(agents(), [convert_panel(rate_unit, panel)])?.with_keys(run_keys(study));
     let group = group_suffix(subject.group_name(study.loaded).as_deref());
@@ -97,31 +97,34 @@ fn headline(study: &RunStudy<'_>) -> Option<Chart> {
 }
 
 /// A vertical line at each ceiling. Topologies with the same ceiling share one.
-fn marks(study: &RunStudy<'_>, findings: &[Finding]) -> Vec<Guide> {
+fn marks(study: &RunStudy<'_>, briefs: &[BriefCeiling]) -> Vec<Guide> {
     let noun = if study.loaded.scenario.grows_with_agents() { "ceiling" } else { "needs" };
-    let mark = |same: Vec<&Finding>| {
+    let mark = |same: Vec<&BriefCeiling>| {
         let label = format!("{}: {noun} {}", names(&same, LABEL_LENGTH_MAX), same[0].summary);
         Some(Guide::vertical(same[0].at?, label, if same.len() == 1 { same[0].color } else { Color::Guide }))
     };
-    let all = groups(&findings.iter().collect::<Vec<_>>(), |finding| finding.summary.clone());
+    let all = groups(&briefs.iter().collect::<Vec<_>>(), |brief| brief.summary.clone());
     all.into_iter().filter_map(mark).collect()
 }
 
 /// Groups the findings that have the same `summary`.
-fn groups<'a>(findings: &[&'a Finding], summary: impl Fn(&Finding) -> String) -> Vec<Vec<&'a Finding>> {
-    let mut groups: Vec<Vec<&Finding>> = Vec::new();
-    for finding in findings {
-        match groups.iter_mut().find(|group| summary(group[0]) == summary(finding)) {
-            Some(group) => group.push(finding),
-            None => groups.push(vec![finding]),
+fn groups<'a>(
+    briefs: &[&'a BriefCeiling],
+    summary: impl Fn(&BriefCeiling) -> String,
+) -> Vec<Vec<&'a BriefCeiling>> {
+    let mut groups: Vec<Vec<&BriefCeiling>> = Vec::new();
+    for brief in briefs {
+        match groups.iter_mut().find(|group| summary(group[0]) == summary(brief)) {
+            Some(group) => group.push(brief),
+            None => groups.push(vec![brief]),
         }
     }
     groups
 }
 
 /// Lists the names in a group, or counts them if the list would exceed `length_max` bytes.
-fn names(group: &[&Finding], length_max: usize) -> String {
-    let names = group.iter().map(|finding| &*finding.name).collect::<Vec<_>>().join(", ");
+fn names(group: &[&BriefCeiling], length_max: usize) -> String {
+    let names = group.iter().map(|brief| &*brief.name).collect::<Vec<_>>().join(", ");
     if group.len() == 1 || names.len() <= length_max { names } else { format!("{} topologies", group.len()) }
 }
 

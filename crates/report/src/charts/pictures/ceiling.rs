@@ -13,7 +13,7 @@ use super::by_agent_count::{points, unsettled_key};
 use super::heading;
 use crate::charts::rate_unit::convert_panel;
 use crate::studies::RunStudy;
-use crate::text::finding::Finding;
+use crate::text::brief_ceiling::BriefCeiling;
 
 /// A ceiling is next to a point if both their coordinates differ by less than this factor.
 const NEAR_FACTOR: f64 = 1.1;
@@ -27,41 +27,41 @@ pub(super) fn overview(study: &RunStudy<'_>, title: Option<&str>) -> Option<Over
     if !(is_of_load || study.is_comparison()) || topologies.len() > LINE_COUNT_MAX {
         return None;
     }
-    let findings: Vec<Finding> = topologies.iter().map(|topology| Finding::of(study, *topology)).collect();
+    let briefs: Vec<BriefCeiling> =
+        topologies.iter().map(|topology| BriefCeiling::of(study, *topology)).collect();
     let (series, lines): (Vec<Series>, Vec<OverviewLine>) =
-        topologies.iter().zip(&findings).map(|(topology, finding)| line(study, *topology, finding)).unzip();
+        topologies.iter().zip(&briefs).map(|(topology, brief)| line(study, *topology, brief)).unzip();
     let y = Axis::log(texts::marks(study, &lines), Unit::Named("tasks/s".to_owned()));
     let main = Panel::new(format!("Completed work, tasks{}, log scale", study.rate_unit().symbol()), y)
         .with_series(series);
-    let title = title.map_or_else(|| texts::finding(study, &findings), str::to_owned);
+    let title = title.map_or_else(|| texts::title(study, &briefs), str::to_owned);
     main.shows_something().then(|| Overview {
         heading: Heading { subtitle: texts::subtitle(study, &lines), ..heading(study, &title) },
         x: Axis::log(study.size_noun(), Unit::Count),
         main: convert_panel(study.rate_unit(), main),
         lines,
         footnote: labels::footnote(study),
-        small: panels::small(study, &findings).into_iter().map(plain).collect(),
+        small: panels::small(study, &briefs).into_iter().map(plain).collect(),
         keys: unsettled_key(&study.cells).into_iter().collect(),
     })
 }
 
 /// The throughput of a topology, which passes through its ceiling.
-fn line(study: &RunStudy<'_>, topology: usize, finding: &Finding) -> (Series, OverviewLine) {
+fn line(study: &RunStudy<'_>, topology: usize, brief: &BriefCeiling) -> (Series, OverviewLine) {
     let mut points = points(study, topology, MetricKey::Throughput);
-    let sizes = study.supported_sizes(topology);
-    let throughput_hz = sizes.outlook().map(|outlook| outlook.throughput_hz);
-    let at = finding
+    let counts = study.counts(topology);
+    let at = brief
         .at
-        .zip(throughput_hz)
-        .filter(|_| finding.is_estimated())
-        .map(|at| on_line(&mut points, at, sizes.found.is_some()));
+        .zip(counts.throughput_hz())
+        .filter(|_| brief.is_estimated())
+        .map(|at| on_line(&mut points, at, counts.narrowed().is_some()));
     let seconds = study.rate_unit().seconds();
     let ceiling = at.map(|(x, hz)| (x, hz * seconds));
-    let series = Series::new(&finding.name, finding.color).with_points(points);
+    let series = Series::new(&brief.name, brief.color).with_points(points);
     (
         plain_series(series),
         OverviewLine {
-            notes: labels::notes(study, topology, finding),
+            notes: labels::notes(study, topology, brief),
             ceiling,
             law: labels::law(study, topology),
         },

@@ -83,7 +83,10 @@ pub(crate) fn recovery_svg(study: &RunStudy<'_>) -> Option<String> {
 }
 
 fn recovery_of_runs(study: &RunStudy<'_>) -> Option<Chart> {
-    recovery_chart(&study.loaded.scenario, study.found.iter().map(|one| (one.topology, &one.basis)))
+    recovery_chart(
+        &study.loaded.scenario,
+        study.findings.all().iter().map(|one| (one.topology(), one.basis())),
+    )
 }
 
 /// Renders the latency breakdown as SVG and PNG. Returns no files if there is no data.

@@ -1,6 +1,5 @@
 //! The charts of one job: its speed-up and relative cost, and where the agents' time goes.
 
-use ceiling_answer::answer::helpful_count_max;
 use ceiling_charts::{Axis, Bar, Chart, Color, Guide, Measure, Panel, Part, Point, Series, Size, Unit};
 use ceiling_core::metrics::{MetricKey, RunStatus};
 use ceiling_experiment::run::{CellResult, CostBasis};
@@ -27,7 +26,7 @@ pub(super) fn speedup(study: &RunStudy<'_>) -> Option<Chart> {
     speedups.push(Series::new("linear scaling", Color::Ideal).with_points(ideal).dotted());
     let cost = CostBasis::of(compared).map_or("cost", cost_noun);
     let mut ends: Vec<Option<u32>> =
-        study.topologies().into_iter().map(|index| helpful_count_max(study.grid(), index)).collect();
+        study.topologies().into_iter().map(|index| study.counts(index).helpful_count_max).collect();
     ends.dedup();
     let end = ends[0]
         .filter(|_| ends.len() == 1)

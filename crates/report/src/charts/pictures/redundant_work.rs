@@ -1,6 +1,5 @@
 //! Plots the work that sharing saves or could save, and the answers that it makes wrong, against the agent count.
 
-use ceiling_answer::answer::{Observed, agents_at_end_of_data};
 use ceiling_charts::{Axis, Chart, Color, Guide, Panel, Size, Unit};
 use ceiling_core::metrics::MetricKey;
 
@@ -45,7 +44,7 @@ fn fraction(study: &RunStudy<'_>, title: &str, metric: MetricKey, ratio_max: f64
 }
 
 fn side_by_side(study: &RunStudy<'_>, panels: [Panel; 3], title: &str) -> Option<Chart> {
-    let end_of_data = agents_at_end_of_data(&Observed::of_grid(study.grid()));
+    let end_of_data = study.findings.agents_at_end_of_data();
     let title = &format!("{title}{}", if end_of_data == Some(0.0) { " (a forecast)" } else { "" });
     let end_of_data = end_of_data.filter(|count| *count > 0.0);
     let panels = panels.map(|panel| {

@@ -6,14 +6,14 @@ use ceiling_wording::phrases::integer;
 
 use super::heading;
 use crate::studies::RunStudy;
-use crate::text::finding::Finding;
+use crate::text::brief_ceiling::BriefCeiling;
 
-impl Finding {
-    /// The finding as one agent count, if the answer states one: an estimate, or the fewest agents that are enough.
-    pub(super) fn into_point(self) -> Option<Finding> {
+impl BriefCeiling {
+    /// The ceiling as one agent count, if the answer states one: an estimate, or the fewest agents that are enough.
+    pub(super) fn into_point(self) -> Option<BriefCeiling> {
         match (self.at?, self.until) {
             (_, None) => self.is_bounded.then_some(self),
-            (at, Some(until)) => (until < at).then(|| Finding { summary: integer(at), ..self }),
+            (at, Some(until)) => (until < at).then(|| BriefCeiling { summary: integer(at), ..self }),
         }
     }
 
@@ -53,13 +53,13 @@ impl Finding {
 
 /// Draws a bar per topology.
 pub(super) fn supported(study: &RunStudy<'_>) -> Chart {
-    let findings: Vec<Finding> =
-        study.topologies().into_iter().map(|topology| Finding::of(study, topology)).collect();
-    let rows = findings.iter().map(|finding| BarRow::about(&finding.name, finding.bar()));
-    let has_ranges = findings.iter().any(|finding| finding.until.is_some());
+    let briefs: Vec<BriefCeiling> =
+        study.topologies().into_iter().map(|topology| BriefCeiling::of(study, topology)).collect();
+    let rows = briefs.iter().map(|brief| BarRow::about(&brief.name, brief.bar()));
+    let has_ranges = briefs.iter().any(|brief| brief.until.is_some());
     let key = has_ranges
         .then(|| Key::new("range between the agent counts run (ceiling find narrows it)", Sample::Interval));
-    let of_inputs = findings.iter().any(|finding| finding.range.is_some());
+    let of_inputs = briefs.iter().any(|brief| brief.range.is_some());
     let key = match (has_ranges, of_inputs) {
         (true, true) => {
             Some(Key::new("range of the inputs, or between the agent counts run", Sample::Interval))

@@ -69,8 +69,8 @@ pub(super) fn table(swept: &SweepStudy<'_>) -> Option<Shown> {
             vec![names.chain(headings.map(|heading| first.label(heading))).collect::<Vec<String>>()];
         swept.visit(|values, study| {
             for topology in study.topologies() {
-                let sizes = study.supported_sizes(topology);
-                let sizes = sizes.all.iter().filter(|size| shown.contains(&size.agent_count()));
+                let sizes = study.sizes(topology);
+                let sizes = sizes.iter().filter(|size| shown.contains(&size.agent_count()));
                 rows.extend(sizes.map(|size| row(study, values, size, &columns, &units)));
             }
         });
@@ -217,8 +217,8 @@ fn cut(name: &str) -> String {
 fn shown_sizes(study: &RunStudy<'_>, count_max: usize) -> Vec<u32> {
     let all = study.loaded.scenario.agents.of_cells();
     let within = study.topologies().into_iter().filter_map(|topology| {
-        let sizes = study.supported_sizes(topology);
-        Some(sizes.beyond().and(sizes.last())?.agent_count())
+        let counts = study.counts(topology);
+        Some(counts.beyond.as_ref().and(counts.answer.ceiling.holds_at)? as u32)
     });
     let wanted = all.last().copied().into_iter().chain(within.min()).chain(all.first().copied());
     let mut shown = Vec::new();

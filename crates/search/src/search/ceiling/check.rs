@@ -16,9 +16,10 @@ use super::found::{Check, Criterion, FoundCeiling};
 use super::length::Volume;
 use super::steadiness::follows_demands;
 use crate::judge::{
-    DeadlockedRuns, Doubt, Judgement, LimitCheck, LongQuotas, Sample, Standing, Support, Violation, judge,
+    DeadlockedRuns, Doubt, Judgement, LimitCheck, LongQuotas, OwnRuns, Sample, Standing, Support, Violation,
+    judge,
 };
-use crate::search::what_if::{Budget, Part};
+use crate::search::what_if::{Budget, Part, Variant};
 
 /// The fraction by which a metric may exceed its limit at the reported value.
 const BROKEN_MARGIN: f64 = 0.1;
@@ -186,36 +187,35 @@ impl FoundCeiling {
             && self.best_near(value).is_some_and(has_no_losses)
     }
 
-    /// Judges the scenario as written at its own load, which is `value` of the searched variable.
+    /// Judges `original`, the searched variant, at its own load, which is `value` of the searched variable.
+    ///
+    /// # Errors
+    /// Fails if a run fails.
     pub fn judge_own_load(
-        &mut self,
-        scenario: &Scenario,
-        cell: Cell,
+        &self,
+        original: &Variant<'_>,
         value: f64,
-        execution: &Execution<'_>,
-    ) -> Result<(), ExperimentError> {
-        let scenario = &*scenario.length().long_enough();
+    ) -> Result<Option<OwnRuns>, ExperimentError> {
+        let scenario = &*original.original().scenario.length().long_enough();
+        let cell = original.cell();
         let run_event_count = match self.nearest_to(value) {
             Some(nearest) => nearest.volume().event_count * (value / nearest.value).max(1.0),
-            None if self.unmeasured.is_empty() => return Ok(()),
+            None if self.unmeasured.is_empty() => return Ok(None),
             None => Volume::guessed(scenario, cell.agent_count).event_count,
         };
         let is_affordable = run_event_count * f64::from(scenario.replicate_count)
             <= Budget::after(self.event_count).of(Part::Check);
         let runs = is_affordable
-            .then(|| runs_of_cell(scenario, cell, 0..scenario.replicate_count, execution))
+            .then(|| runs_of_cell(scenario, cell, 0..scenario.replicate_count, original.execution()))
             .transpose()?;
         let judgement = runs.as_ref().map(|runs| judged(scenario, cell.topology, cell.agent_count, runs));
         // A requirement that no run can measure allows no search, but the work can still fail.
         if self.evaluations.is_empty()
             && judgement.as_ref().is_none_or(|one| one.support() != Support::Unsupported)
         {
-            return Ok(());
+            return Ok(None);
         }
-        let check = self.check.get_or_insert_with(|| Box::new(Check { value, ..Check::default() }));
-        check.own = Some((value, judgement));
-        check.own_runs = runs.unwrap_or_default();
-        Ok(())
+        Ok(Some(OwnRuns { value, judgement, runs: runs.unwrap_or_default() }))
     }
 
     /// Returns the number of runs with this many events that the check can afford.

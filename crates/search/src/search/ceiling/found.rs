@@ -10,7 +10,7 @@ use ceiling_scenario::Limit;
 use super::ending::Ending;
 use super::evaluation::Evaluation;
 use super::paired::Anchor;
-use crate::judge::{Basis, Bottleneck, Judgement, Support, Violation};
+use crate::judge::{Bottleneck, Judgement, Support, Violation};
 use crate::search::{Peak, Remedy};
 
 /// A condition that must hold up to the ceiling.
@@ -74,8 +74,6 @@ pub struct FoundCeiling {
     pub evaluations: Vec<Evaluation>,
     /// The verification of the reported value, if there is such a value.
     pub check: Option<Box<Check>>,
-    /// What the result rests on, with its recovery from a stall. It is empty until a session fills it.
-    pub basis: Basis,
     /// The peak of the throughput, if a KV cache collapses beyond it.
     pub peak: Option<Box<Peak>>,
     /// The changes that avoid a deadlock at the scenario's own agent count, or else at the reported value.
@@ -84,8 +82,6 @@ pub struct FoundCeiling {
     pub projected_from: Option<f64>,
     /// The scores near the crossing, from which a search in a modified scenario can start.
     pub anchor: Option<Box<Anchor>>,
-    /// Whether a session was asked for the further counts of the scalability law.
-    pub is_for_law: bool,
 }
 
 /// The result of verifying the value that a search reports.
@@ -97,10 +93,6 @@ pub struct Check {
     pub judgement: Judgement,
     /// The resource that explains why the next value fails.
     pub bottleneck: Option<Bottleneck>,
-    /// The scenario's own load, if it has only one, with the judgement unless it is too large to simulate.
-    pub own: Option<(f64, Option<Judgement>)>,
-    /// The runs at that load.
-    pub own_runs: Vec<RunResult>,
     /// The violation at the next agent count, if it is known without a run.
     pub beyond: Option<Violation>,
     /// A smaller agent count that is not supported, with its judgement.
@@ -132,11 +124,6 @@ impl FoundCeiling {
     /// The most serious violation at the reported value.
     pub fn violation(&self) -> Option<&Violation> {
         self.check()?.judgement.violations.first()
-    }
-
-    /// What the reported value rests on, if there is such a value.
-    pub fn basis(&self) -> Option<&Basis> {
-        self.check.is_some().then_some(&self.basis)
     }
 
     /// The changes that avoid a deadlock, if the scenario has one as written.

@@ -10,7 +10,7 @@ use super::ending::Ending;
 use super::evaluation::Evaluation;
 use super::found::{Criterion, FoundCeiling};
 use crate::judge::Doubt;
-use crate::judge::{Basis, Extrapolation};
+use crate::judge::Extrapolation;
 
 /// The slope of a latency is measured over at least this fraction of the ceiling.
 const SLOPE_SPAN_MIN: f64 = 0.05;
@@ -34,12 +34,11 @@ impl FoundCeiling {
             event_count: 0,
             evaluations: Vec::new(),
             check: None,
-            basis: Basis::default(),
+
             peak: None,
             remedy: None,
             projected_from: None,
             anchor: None,
-            is_for_law: false,
         }
     }
 

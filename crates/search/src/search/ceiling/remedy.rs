@@ -4,7 +4,6 @@ use ceiling_core::metrics::RunStatus;
 use ceiling_experiment::run::{Cell, Execution, ExperimentError};
 use ceiling_scenario::{Horizon, Scenario};
 
-use super::found::FoundCeiling;
 use crate::judge::{DeadlockedRuns, Violation, judge};
 use crate::search::what_if::{Bisection, Bracket, Edit, Effort, Variant};
 
@@ -25,8 +24,6 @@ pub struct Remedy {
     pub enough: Vec<Slots>,
     /// The number of runs that confirm those amounts.
     pub run_count: u32,
-    /// The result of a search in which all subagents run in their parent's process, if no amounts are enough.
-    pub in_process: Option<Box<FoundCeiling>>,
 }
 
 /// A number of agents, or of units of a resource.
@@ -86,13 +83,7 @@ impl RemedySearch<'_> {
         }
         amounts.retain(|slots| !written.contains(slots));
         let agent_count = self.cell.agent_count;
-        Ok(Some(Remedy {
-            agent_count,
-            deadlocked,
-            enough: amounts,
-            run_count: self.run_count(),
-            in_process: None,
-        }))
+        Ok(Some(Remedy { agent_count, deadlocked, enough: amounts, run_count: self.run_count() }))
     }
 
     fn run_count(&self) -> u32 {

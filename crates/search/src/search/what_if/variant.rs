@@ -6,7 +6,7 @@ use ceiling_experiment::run::original::{Original, Text};
 use ceiling_experiment::run::{Cell, Execution, Study};
 use ceiling_model::swarm::CallWork;
 use ceiling_model::workload::{ArrivalPlan, OpenRate};
-use ceiling_scenario::{Loaded, Scenario};
+use ceiling_scenario::{Loaded, LoadedSweep, Scenario};
 
 use super::known_runs::KnownRuns;
 
@@ -143,6 +143,27 @@ impl<'a> Variant<'a> {
     /// The means with which the variant runs.
     pub fn execution(&self) -> &Execution<'a> {
         &self.execution
+    }
+
+    /// The combination from which the variant derives, without any of its changes.
+    ///
+    /// # Panics
+    /// Panics if the variant is [of a scenario without text](Variant::of_scenario).
+    pub fn original(&self) -> &'a Loaded {
+        self.file().loaded
+    }
+
+    /// The file with all its combinations, which knows the defaults and the stated keys.
+    ///
+    /// # Panics
+    /// Panics if the variant is [of a scenario without text](Variant::of_scenario).
+    pub fn sweep(&self) -> &'a LoadedSweep {
+        self.file().sweep
+    }
+
+    fn file(&self) -> Original<'a> {
+        let Source::File(original) = self.source else { panic!("the variant has no scenario file") };
+        original
     }
 
     /// The file with the settings, but without the edits. Returns `None` if it is invalid, or there is no text.

@@ -1,25 +1,25 @@
 //! The small panels of the overview chart.
 
+use ceiling_answer::answer::JudgedCount;
 use ceiling_charts::{Axis, Guide, Panel, Point, Reading, Series, SmallPanel, Stroke, Unit};
 use ceiling_core::metrics::{MetricKey, ResourceKind};
 use ceiling_experiment::run::CellResult;
-use ceiling_search::search::SizeJudgement;
 
 use crate::charts::headline_chart::limits;
 use crate::charts::pictures::by_agent_count::{topology_series, without_reasons};
 use crate::charts::pictures::links::{all_pairs, links_of_hub};
 use crate::studies::RunStudy;
 use crate::studies::paths::in_time;
-use crate::text::finding::Finding;
+use crate::text::brief_ceiling::BriefCeiling;
 
 /// A lower utilization looks like zero.
 const VISIBLE_MIN: f64 = 0.01;
 
 /// The panels that apply.
-pub(super) fn small(study: &RunStudy<'_>, findings: &[Finding]) -> Vec<SmallPanel> {
+pub(super) fn small(study: &RunStudy<'_>, briefs: &[BriefCeiling]) -> Vec<SmallPanel> {
     let latency = Panel::new("Latency", Axis::log("mean per task", Unit::Seconds))
         .with_series(lines(study, MetricKey::TaskLatencyMean));
-    let mut all: Vec<SmallPanel> = vec![latency.into(), utilization(study, findings).into()];
+    let mut all: Vec<SmallPanel> = vec![latency.into(), utilization(study, briefs).into()];
     if study.topologies().into_iter().any(|topology| study.shares(topology)) {
         all.extend([redundant_work(study), synthesis_paths(study).into()]);
     }
@@ -34,11 +34,11 @@ fn lines(study: &RunStudy<'_>, metric: MetricKey) -> Vec<Series> {
 }
 
 /// The CPU of the hubs, or the most utilized resource if only others set ceilings, or no hub is busy enough to show.
-fn utilization(study: &RunStudy<'_>, findings: &[Finding]) -> Panel {
+fn utilization(study: &RunStudy<'_>, briefs: &[BriefCeiling]) -> Panel {
     let has_busy_hub =
         |cell: &CellResult| cell.estimate_of(MetricKey::HubCpu).is_some_and(|cpu| cpu.mean >= VISIBLE_MIN);
     let bottleneck_of = |topology| {
-        Some(study.supported_sizes(topology).beyond()?.judgement.most_utilized.as_ref()?.resource.kind)
+        Some(study.counts(topology).beyond.as_ref()?.judgement.most_utilized.as_ref()?.resource.kind)
     };
     let kinds: Vec<ResourceKind> = study.topologies().into_iter().filter_map(bottleneck_of).collect();
     let is_of_hub = kinds.is_empty() || kinds.contains(&ResourceKind::Coordinator);
@@ -51,9 +51,9 @@ fn utilization(study: &RunStudy<'_>, findings: &[Finding]) -> Panel {
         _ => study.topologies().into_iter().map(|topology| bottleneck(study, topology)).collect(),
     };
     let is_drawn =
-        |finding: &&Finding| metric != MetricKey::HubCpu || finding.cause.as_deref() == Some("hub CPU");
-    for finding in findings.iter().filter(is_drawn) {
-        finding.add_to(&mut series, |limit| limit.limited.is_utilization());
+        |brief: &&BriefCeiling| metric != MetricKey::HubCpu || brief.cause.as_deref() == Some("hub CPU");
+    for brief in briefs.iter().filter(is_drawn) {
+        brief.add_to(&mut series, |limit| limit.limited.is_utilization());
     }
     Panel::new(title, Axis::linear("utilization", Unit::Ratio).covering(0.0, 1.0))
         .with_series(series)
@@ -67,11 +67,11 @@ fn without_label(guide: Guide) -> Guide {
 
 /// The utilization on which the verdicts rest.
 fn bottleneck(study: &RunStudy<'_>, topology: usize) -> Series {
-    let point = |size: &SizeJudgement<'_>| match &size.judgement.most_utilized {
-        Some(queue) => Point::at(size.agent_count().into(), queue.resource.utilization),
-        None => Point::missing(size.agent_count().into()),
+    let point = |size: &JudgedCount| match &size.judgement.most_utilized {
+        Some(queue) => Point::at(size.agent_count.into(), queue.resource.utilization),
+        None => Point::missing(size.agent_count.into()),
     };
-    Series::new("", study.color(topology)).with_points(study.supported_sizes(topology).all.iter().map(point))
+    Series::new("", study.color(topology)).with_points(study.counts(topology).all.iter().map(point))
 }
 
 /// The gap lies between the best topology without sharing and the best with it. If the answers are unknown, so is the

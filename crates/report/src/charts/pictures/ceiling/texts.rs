@@ -1,6 +1,5 @@
 //! The headings of the overview chart: its finding, what it rests on, and the meaning of its dots.
 
-use ceiling_answer::answer::{Observed, UnequalCores};
 use ceiling_charts::OverviewLine;
 use ceiling_numbers::RateUnit;
 use ceiling_numbers::counted;
@@ -10,21 +9,20 @@ use ceiling_wording::phrases::{integer, limit_label};
 use ceiling_wording::terms::Terms;
 
 use crate::studies::RunStudy;
-use crate::text::finding::Finding;
+use crate::text::brief_ceiling::BriefCeiling;
 
 /// Topologies complete the same work at their ceilings if it differs by at most this factor.
 const SAME_FACTOR_MAX: f64 = 1.03;
 
 /// States the ceiling at which the least work completes, or else the lowest bound or the largest need.
-pub(super) fn finding(study: &RunStudy<'_>, findings: &[Finding]) -> String {
-    by_completed_work(study, findings).unwrap_or_else(|| by_agent_count(study, findings))
+pub(super) fn title(study: &RunStudy<'_>, briefs: &[BriefCeiling]) -> String {
+    by_completed_work(study, briefs).unwrap_or_else(|| by_agent_count(study, briefs))
 }
 
-fn by_completed_work(study: &RunStudy<'_>, findings: &[Finding]) -> Option<String> {
-    let with_rate =
-        |(topology, finding)| Some((finding, study.supported_sizes(topology).outlook()?.throughput_hz));
-    let all = study.topologies().into_iter().zip(findings).filter(|(_, finding)| finding.is_estimated());
-    let all: Vec<(&Finding, f64)> = all.filter_map(with_rate).collect();
+fn by_completed_work(study: &RunStudy<'_>, briefs: &[BriefCeiling]) -> Option<String> {
+    let with_rate = |(topology, brief)| Some((brief, study.counts(topology).throughput_hz()?));
+    let all = study.topologies().into_iter().zip(briefs).filter(|(_, brief)| brief.is_estimated());
+    let all: Vec<(&BriefCeiling, f64)> = all.filter_map(with_rate).collect();
     let (least, least_hz) = all.iter().min_by(|one, other| one.1.total_cmp(&other.1))?;
     let cause = least.cause.as_ref().filter(|_| study.loaded.scenario.grows_with_agents())?;
     let same = all.iter().filter(|(one, hz)| one.cause == least.cause && *hz <= SAME_FACTOR_MAX * least_hz);
@@ -35,16 +33,16 @@ fn by_completed_work(study: &RunStudy<'_>, findings: &[Finding]) -> Option<Strin
     Some(format!("{subject}. Cause: {cause}"))
 }
 
-fn by_agent_count(study: &RunStudy<'_>, findings: &[Finding]) -> String {
+fn by_agent_count(study: &RunStudy<'_>, briefs: &[BriefCeiling]) -> String {
     let (scenario, noun) = (&study.loaded.scenario, study.size_noun());
     let (grows, largest) = (scenario.grows_with_agents(), scenario.agents.of_last_cell());
-    let rank = |finding: &Finding| finding.at.map_or(f64::MIN, |count| if grows { count } else { -count });
-    let bounded = findings.iter().filter(|one| one.is_bounded);
+    let rank = |brief: &BriefCeiling| brief.at.map_or(f64::MIN, |count| if grows { count } else { -count });
+    let bounded = briefs.iter().filter(|one| one.is_bounded);
     let worst = bounded.min_by(|one, other| rank(one).total_cmp(&rank(other)));
     // Work that a fault stops has no ceiling either.
     let is_unlimited = grows
         && study.loaded.file.fault.is_empty()
-        && findings.iter().all(|one| one.at >= Some(largest.into()));
+        && briefs.iter().all(|one| one.at >= Some(largest.into()));
     match worst {
         Some(worst) => format!("{}: {}", worst.name, check(study, worst)),
         None if is_unlimited => format!("No ceiling up to {} {noun}", integer(largest)),
@@ -53,15 +51,15 @@ fn by_agent_count(study: &RunStudy<'_>, findings: &[Finding]) -> String {
 }
 
 /// What is known about the ceiling of a topology, or about the agents that it needs.
-pub(super) fn check(study: &RunStudy<'_>, finding: &Finding) -> String {
+pub(super) fn check(study: &RunStudy<'_>, brief: &BriefCeiling) -> String {
     let (grows, noun) = (study.loaded.scenario.grows_with_agents(), study.size_noun());
-    let summary = &finding.with_noun;
-    match finding.at.zip(finding.until).map(|(at, until)| (integer(at), integer(until))) {
+    let summary = &brief.with_noun;
+    match brief.at.zip(brief.until).map(|(at, until)| (integer(at), integer(until))) {
         Some((at, until)) if grows => format!("supports {at} {noun}, but not {until}"),
         Some((at, until)) => format!("{at} {noun} are enough, but not {until}"),
         None if grows => format!("ceiling: {summary}"),
-        None if finding.is_undecided => summary.clone(),
-        None if finding.at.is_none() => "no count that ran is enough".to_owned(),
+        None if brief.is_undecided => summary.clone(),
+        None if brief.at.is_none() => "no count that ran is enough".to_owned(),
         None => format!("needs {summary}"),
     }
 }
@@ -72,7 +70,7 @@ pub(super) fn marks(study: &RunStudy<'_>, lines: &[OverviewLine]) -> String {
     let limits: Vec<String> = limits.map(|limit| limit_label(&limit.text)).collect();
     let limits = if limits.is_empty() { "stable queues".to_owned() } else { limits.join(", ") };
     let noun = if study.loaded.scenario.grows_with_agents() { "ceiling" } else { "need" };
-    let ends = |topology| study.supported_sizes(topology).basis?.range.as_ref()?.ceilings();
+    let ends = |topology| study.counts(topology).answer.basis.range.as_ref()?.ceilings();
     let has_range = study.topologies().into_iter().any(|topology| ends(topology).is_some());
     match lines.iter().any(|line| line.ceiling.is_some()) {
         true if has_range => format!("● {noun}: {limits}. Its range follows from uncertain inputs."),
@@ -104,8 +102,7 @@ pub(super) fn subtitle(study: &RunStudy<'_>, lines: &[OverviewLine]) -> String {
         (false, true) => Some("A tie is assumed: it takes as much without a hub."),
         (false, false) => None,
     });
-    let cores = UnequalCores::of(&Observed::of_grid(study.grid()))
-        .filter(|_| lines.iter().any(|line| line.law.is_none()));
+    let cores = study.findings.unequal_cores().filter(|_| lines.iter().any(|line| line.law.is_none()));
     let cores = cores.map(|cores| cores.range().map(integer).collect::<Vec<_>>().join(" to "));
     let cores = cores.map(|range| format!("The designs have unequal cores for results: {range}."));
     let quota = (!file.has_model()).then_some("No model quota: a real one often comes first.");

@@ -1,18 +1,17 @@
 //! The ceiling of one topology in a few words, for charts and tiles.
 
-use ceiling_answer::answer::{Amount, Axis, Bounds};
+use ceiling_answer::answer::{Bounds, JudgedCount, LimitedBy};
 use ceiling_scenario::Limit;
-use ceiling_search::judge::{Support, Violation};
-use ceiling_search::search::{Criterion, FoundCeiling, SizeJudgement};
+use ceiling_search::judge::{AnswerRange, Support, Violation};
 use ceiling_wording::ceiling_value::{CeilingValue, estimated};
 use ceiling_wording::phrases::{integer, limit_label, queue};
+use ceiling_wording::terms::Terms;
 
 use crate::studies::RunStudy;
-use crate::studies::ceiling::bottleneck;
 
 /// The ceiling of one topology.
 #[cfg_attr(not(feature = "charts"), expect(dead_code, reason = "only the charts read all fields"))]
-pub(crate) struct Finding {
+pub(crate) struct BriefCeiling {
     pub(crate) name: String,
     #[cfg(feature = "charts")]
     pub(crate) color: ceiling_charts::Color,
@@ -40,18 +39,16 @@ pub(crate) struct Finding {
     pub(crate) range: Option<[f64; 2]>,
 }
 
-impl Finding {
-    pub(crate) fn of(study: &RunStudy<'_>, topology: usize) -> Finding {
-        let (scenario, sizes) = (&study.loaded.scenario, study.supported_sizes(topology));
-        let (grows, next) = (sizes.grows, sizes.beyond());
-        let Bounds { value: estimate, holds_at: last, breaks_at: until, .. } =
-            sizes.answer().map(|answer| answer.ceiling).unwrap_or_default();
-        let is_unknown = sizes.all.iter().any(|size| size.judgement.support() == Support::Unknown);
-        let axis = &Axis::of_count(scenario);
-        let value = estimate.map(|mean| {
-            let found = sizes.found.and_then(|found| Amount::of_search(axis, found, sizes.basis));
-            CeilingValue::of(&found.unwrap_or_else(|| Amount::interpolated(axis, mean, sizes.basis)))
-        });
+impl BriefCeiling {
+    pub(crate) fn of(study: &RunStudy<'_>, topology: usize) -> BriefCeiling {
+        let scenario = &study.loaded.scenario;
+        let counts = study.counts(topology);
+        let basis = &counts.answer.basis;
+        let grows = !counts.answer.is_need;
+        let next = counts.beyond.as_ref();
+        let Bounds { value: estimate, holds_at: last, breaks_at: until, .. } = counts.answer.ceiling;
+        let is_unknown = counts.all.iter().any(|size| size.judgement.support() == Support::Unknown);
+        let value = counts.amount.as_ref().map(CeilingValue::of);
         let [summary, with_noun] =
             ["", &format!(" {}", study.size_noun())].map(|noun| match (&value, last, until) {
                 (Some(value), ..) => value.short(noun),
@@ -61,25 +58,19 @@ impl Finding {
                 (None, Some(last), None) => {
                     format!("{} or {}{noun}", integer(last), if grows { "more" } else { "fewer" })
                 }
-                (None, None, _) if sizes.hopeless.is_some() => "none".to_owned(),
+                (None, None, _) if counts.is_hopeless => "none".to_owned(),
                 (None, None, _) if is_unknown => "undecided".to_owned(),
-                (None, None, _) => none_supported(&sizes.all, grows, noun),
+                (None, None, _) => none_supported(&counts.all, grows, noun),
             });
         // The chart marks the supported count, so a failure must name the count at which it occurs.
-        let failure = next.filter(|next| fails(next) && last.is_some() && scenario.named_models().is_some());
+        let failure = next
+            .filter(|next| next.has_failing_work() && last.is_some() && scenario.named_models().is_some());
         let failure = failure.map(|next| match next.judgement.violations.first() {
             Some(Violation::BeyondPeak(_)) => "the KV cache overflows".to_owned(),
-            _ => format!("the work fails with {}", integer(next.agent_count())),
+            _ => format!("the work fails with {}", integer(next.agent_count)),
         });
-        let limit = match sizes.found.and_then(|found| found.broke_first.as_ref()) {
-            Some(Criterion::Limit(limit)) => {
-                Some(limit).filter(|_| sizes.found.is_some_and(|found| !found.is_set_by_peak()))
-            }
-            Some(Criterion::Stability) => None,
-            None => next.and_then(|next| Some(&next.judgement.exceeded()?.limit)),
-        };
-        let easiest = if grows { next.or(sizes.all.first()) } else { sizes.all.last() };
-        Finding {
+        let easiest = if grows { next.or(counts.all.first()) } else { counts.all.last() };
+        BriefCeiling {
             name: scenario.topologies[topology].name.clone(),
             #[cfg(feature = "charts")]
             color: study.color(topology),
@@ -89,23 +80,18 @@ impl Finding {
             summary,
             with_noun,
             value,
-            by_demands: sizes.basis.and_then(|basis| {
-                Some(estimated(
-                    basis.estimate.as_ref()?,
-                    basis.ends_of_estimate(),
-                    &format!(" {}", study.size_noun()),
-                ))
+            by_demands: basis.estimate.as_ref().map(|estimate| {
+                estimated(estimate, basis.ends_of_estimate(), &format!(" {}", study.size_noun()))
             }),
             is_undecided: is_unknown && estimate.or(last).is_none(),
-            limit: limit.filter(|_| estimate.is_some()).cloned(),
-            range: sizes
-                .basis
-                .and_then(|basis| basis.range.as_ref()?.ceilings())
+            limit: counts.limit.clone(),
+            range: basis
+                .range
+                .as_ref()
+                .and_then(AnswerRange::ceilings)
                 .filter(|ends| ends[0] > 0.0 && ends[1].is_finite()),
             cause: failure
-                .or_else(|| {
-                    sizes.found.filter(|_| estimate.is_some()).or(sizes.hopeless).and_then(cause_of_search)
-                })
+                .or_else(|| counts.limited_by.as_ref().map(cause_of_search))
                 .or_else(|| easiest.filter(|_| last.is_none()).or(next).and_then(cause)),
         }
     }
@@ -117,44 +103,35 @@ impl Finding {
 }
 
 /// Describes the ceiling if no agent count is supported: `fewer than 10`, or `none`.
-fn none_supported(sizes: &[SizeJudgement<'_>], grows: bool, noun: &str) -> String {
+fn none_supported(sizes: &[JudgedCount], grows: bool, noun: &str) -> String {
     match if grows { sizes.first() } else { sizes.last() } {
         // More agents need not help.
-        Some(size) if !fails(size) && size.agent_count() > 1 => {
-            format!(
-                "{} {}{noun}",
-                if grows { "fewer than" } else { "none up to" },
-                integer(size.agent_count())
-            )
+        Some(size) if !size.has_failing_work() && size.agent_count > 1 => {
+            format!("{} {}{noun}", if grows { "fewer than" } else { "none up to" }, integer(size.agent_count))
         }
         _ => "none".to_owned(),
     }
 }
 
-/// Returns `true` if the work fails at this agent count for a reason other than overload.
-pub(crate) fn fails(size: &SizeJudgement<'_>) -> bool {
-    size.judgement.violations.iter().any(|violation| !violation.is_overload())
-}
-
 /// Briefly states why an agent count is not supported.
-fn cause(size: &SizeJudgement<'_>) -> Option<String> {
+fn cause(size: &JudgedCount) -> Option<String> {
     let judgement = &size.judgement;
-    if fails(size) {
+    if size.has_failing_work() {
         return Some("the work fails".to_owned());
     }
     match judgement.exceeded() {
         Some(check) => Some(check.queue.as_ref().map_or_else(|| limit_label(&check.limit.text), queue)),
         None if judgement.doubt.is_some() && judgement.support() == Support::Unknown => {
-            Some(format!("undecided at {}", integer(size.agent_count())))
+            Some(format!("undecided at {}", integer(size.agent_count)))
         }
         None => judgement.most_utilized.as_ref().map(queue),
     }
 }
 
 /// The resource or the requirement that sets a ceiling.
-fn cause_of_search(found: &FoundCeiling) -> Option<String> {
-    match found.broke_first.as_ref().filter(|_| !found.is_set_by_peak())? {
-        Criterion::Limit(limit) if !limit.limited.is_utilization() => Some(limit_label(&limit.text)),
-        _ => bottleneck(found),
+fn cause_of_search(limited_by: &LimitedBy) -> String {
+    match limited_by {
+        LimitedBy::Requirement(limit) => limit_label(&limit.text),
+        LimitedBy::Bottleneck(bottleneck) => Terms::default().bottleneck(bottleneck),
     }
 }

@@ -10,38 +10,22 @@ use ceiling_experiment::run::{CellResult, Execution, ExperimentError, SweepError
 use ceiling_scenario::{
     CeilingQuestion, Limited, Loaded, LoadedSweep, Measure, ScenarioCheck, Sizes, Subject,
 };
-use ceiling_search::judge::Basis;
 use ceiling_search::search::{Ending, FoundCeiling, SupportedSizes, find_crossover};
 
 use super::evidence::{joined, pairs};
 use super::ruling::{is_decided, search_for_check};
-use super::{Bounds, Evidence, Ruling};
+use super::{Bounds, Evidence, Parts, Ruling};
 
-/// The results of the searches that follow the runs of a scenario.
+/// The results of the searches that the checks of a scenario need.
 #[derive(Clone, Debug, Default)]
-pub struct FollowUps {
+pub struct Rulings {
     /// The evidence for each check that requires a search, keyed by check index and combination.
     evidence: BTreeMap<(usize, usize), Evidence>,
     /// The rulings on the requirements on a ceiling, by the same keys.
     rulings: BTreeMap<(usize, usize), Ruling>,
-    /// What has followed the cells of each topology.
-    pub follow_ups: Vec<FollowUp>,
-    /// The keys that the scenario sets without an effect.
-    pub unused_keys: Vec<String>,
 }
 
-/// What is known about a topology in addition to its cells.
-#[derive(Clone, Debug)]
-pub struct FollowUp {
-    /// The index of the topology.
-    pub topology: usize,
-    /// The search that has narrowed its ceiling.
-    pub found: Option<FoundCeiling>,
-    /// What its answer rests on.
-    pub basis: Basis,
-}
-
-impl FollowUps {
+impl Rulings {
     /// All evidence, by the indices of its check and its combination.
     pub fn all(&self) -> &BTreeMap<(usize, usize), Evidence> {
         &self.evidence
@@ -55,20 +39,20 @@ impl FollowUps {
         loaded: &LoadedSweep,
         plan: &SweepPlan,
         execution: &Execution<'_>,
-    ) -> Result<FollowUps, SweepError> {
+    ) -> Result<Rulings, SweepError> {
         let is_run = |topology: &usize| plan.cells().any(|cell| cell.cell.topology == *topology);
-        let mut searched = FollowUps::default();
+        let mut rulings = Rulings::default();
         for (index, check) in loaded.base().checks.iter().enumerate() {
             if !check.measure.is_searched() || !check.subject.topologies().iter().all(is_run) {
                 continue;
             }
             for combination in (0..plan.combination_count()).filter(|at| loaded.is_at(*at, &check.at)) {
-                searched
+                rulings
                     .add((index, combination), check, &loaded.combination(combination), execution)
                     .map_err(|error| SweepError { combination: Some(combination), error })?;
             }
         }
-        Ok(searched)
+        Ok(rulings)
     }
 
     /// Runs the searches for one check, and stores their result under `key`.
@@ -96,7 +80,12 @@ impl FollowUps {
     }
 
     /// Lets the answer of a run decide each requirement on a ceiling that its own search has left open.
-    pub(crate) fn decide_by_answers(&mut self, loaded: &LoadedSweep, cells: &[Vec<CellResult>]) {
+    pub(crate) fn decide_by_answers(
+        &mut self,
+        loaded: &LoadedSweep,
+        cells: &[Vec<CellResult>],
+        parts: &[Parts],
+    ) {
         for (&(index, combination), ruling) in &mut self.rulings {
             let check = &loaded.base().checks[index];
             if check.measure != Measure::Ceiling || is_decided(ruling.judgement.verdict) {
@@ -104,11 +93,7 @@ impl FollowUps {
             }
             let topology = check.subject.topologies()[0];
             let own = cells[combination].iter().filter(|one| one.cell.topology == topology);
-            let found = self
-                .follow_ups
-                .iter()
-                .find(|one| one.topology == topology)
-                .and_then(|one| one.found.as_ref());
+            let found = parts.iter().find(|one| one.topology == topology).and_then(|one| one.found.as_ref());
             let sizes = SupportedSizes::of(&loaded.shared(combination).scenario, own).narrowed(found);
             let ceiling = sizes.answer().and_then(|answer| answer.firm_ceiling());
             let stated = ceiling.map(|ceiling| Ruling::of_stated_ceiling(check, ceiling));

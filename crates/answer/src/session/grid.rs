@@ -1,0 +1,54 @@
+//! Finds the ceiling of each topology of a run, and what its answer rests on.
+
+use std::slice;
+
+use ceiling_experiment::run::{CellResult, Execution, ExperimentError, Study, search_each};
+use ceiling_search::search::Purpose;
+use ceiling_search::search::what_if::{Searched, Variant};
+
+use super::fixes::examine;
+use super::narrow::{Narrowed, narrow};
+use super::search::search;
+use crate::answer::{Grid, Observed, Parts};
+use crate::basis::{Depth, TOPOLOGY_COUNT_MAX, basis_of_cells, event_count};
+
+/// The parts for each topology among `cells`, the first combination of `study`. A sweep with listed agent counts has none.
+pub(super) fn parts_of_run(
+    study: &Study,
+    cells: &[CellResult],
+    depth: Depth,
+    execution: &Execution<'_>,
+) -> Result<Vec<Parts>, ExperimentError> {
+    if !study.loaded.axes().is_empty() && !study.base().scenario.agents.are_searched() {
+        return Ok(Vec::new());
+    }
+    let all: Vec<&[CellResult]> =
+        cells.chunk_by(|one, other| one.cell.topology == other.cell.topology).collect();
+    let seeks_fixes = depth > Depth::Ceilings && all.len() <= TOPOLOGY_COUNT_MAX;
+    search_each(execution, all.len(), |index| {
+        let cells = all[index];
+        let variant = Variant::new(study, study.base(), cells[0].cell.topology, execution);
+        let parts = with_ceiling(&variant, cells, depth)?;
+        if seeks_fixes { with_fix(&variant, cells, parts) } else { Ok(parts) }
+    })
+}
+
+/// Narrows the ceiling that `cells` bracket or, if the scenario lists no agents, searches as `find` does.
+fn with_ceiling(variant: &Variant<'_>, cells: &[CellResult], depth: Depth) -> Result<Parts, ExperimentError> {
+    let topology = variant.cell().topology;
+    if variant.original().scenario.agents.are_searched() {
+        let (found, basis) = search(variant, &Searched::Agents, Purpose::Answer)?;
+        return Ok(Parts { topology, found: Some(found), basis });
+    }
+    let Narrowed { found, estimate } = narrow(variant, cells)?;
+    let basis = basis_of_cells(variant, cells, found.as_ref(), estimate.as_ref(), depth)?;
+    Ok(Parts { topology, found, basis })
+}
+
+/// Adds the runs behind `Why` and `Fix`.
+fn with_fix(variant: &Variant<'_>, cells: &[CellResult], parts: Parts) -> Result<Parts, ExperimentError> {
+    let grid = Grid { loaded: variant.original(), cells, parts: slice::from_ref(&parts) };
+    let Some(observed) = Observed::of_counts(grid, parts.topology) else { return Ok(parts) };
+    let basis = examine(variant, observed, &Searched::Agents, event_count(cells, parts.found.as_ref()))?;
+    Ok(Parts { basis, ..parts })
+}
