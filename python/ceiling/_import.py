@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+from contextlib import contextmanager
 from os import PathLike, fspath
 from pathlib import Path
 from tempfile import TemporaryDirectory
@@ -16,9 +17,15 @@ from ceiling._stated import stated
 from ceiling._study import Study
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping
+    from collections.abc import Iterable, Iterator, Mapping, Sequence
+    from typing import TypeAlias
+
+    from ceiling._stated import Stated
+
+    Traces: TypeAlias = "str | PathLike[str] | Iterable[str | PathLike[str]] | Frame"
 
 
+_HOLDOUT = 1 / 3
 _COLUMNS = 'columns={"started": "BEGAN", "ended": "DONE"}'
 
 
@@ -88,7 +95,7 @@ def import_traces(
     format: str | None = None,  # noqa: A002
     columns: Mapping[str, str] | None = None,
     zone: str | None = None,
-    holdout: float = 1 / 3,
+    holdout: float = _HOLDOUT,
     anonymous: bool = False,
     limits: Mapping[str, int | str] | None = None,
     workers: int | None = None,
@@ -114,7 +121,25 @@ def import_traces(
     given = [(key, str(value)) for key, value in (limits or {}).items()]
     if any(not isinstance(value, str) and value < 1 for value in (limits or {}).values()):
         raise ValueError("each value of `limits` must be at least 1")
+    with _text_files(traces) as files:
+        imported = _native.import_files(
+            files, format, renames, zone, holdout, anonymous, given, statements, overrides=[]
+        )
+        return Imported(imported, no_other_limits=no_other_limits)
 
+
+def import_for_plan(traces: Traces, statements: Stated, overrides: Sequence[str]) -> Imported:
+    """Import with the default options, and with those of a plan's `overrides` that describe the recording."""
+    with _text_files(traces) as files:
+        imported = _native.import_files(
+            files, None, [], None, _HOLDOUT, anonymous=False, limits=[], stated=statements, overrides=overrides
+        )
+        return Imported(imported)
+
+
+@contextmanager
+def _text_files(traces: Traces) -> Iterator[list[str]]:
+    """Provide the files that the import reads, and give them their original names in its errors."""
     with TemporaryDirectory(prefix="ceiling-") as directory:
         # The text files that stand for frames and Parquet files, and their names in errors.
         names: dict[str, str] = {}
@@ -130,10 +155,7 @@ def import_traces(
                     convert_parquet(Path(name), Path(files[index]))
                     names[files[index]] = name
         try:
-            imported = _native.import_files(
-                files, format, renames, zone, holdout, anonymous, given, statements
-            )
-            return Imported(imported, no_other_limits=no_other_limits)
+            yield files
         except ValueError as error:
             message = str(error).replace("--column started=BEGAN --column ended=DONE", _COLUMNS)
             for file, name in names.items():

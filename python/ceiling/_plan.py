@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from ceiling import _native
-from ceiling._import import Imported, import_traces
+from ceiling._import import Imported, import_for_plan
 from ceiling._signals import signals_deferred
 from ceiling._stated import NOTHING, stated
 from ceiling._study import Study, _names, _threads
@@ -22,11 +22,6 @@ if TYPE_CHECKING:
     from ceiling._import import Frame
     from ceiling._native import Progress
     from ceiling._stated import Stated
-
-# The limits whose waits an import removes from a recording.
-_PROVIDER_KEYS = ("provider.concurrency", "provider.requests_per_minute", "provider.tokens_per_minute")
-# The keys that an import writes for each model, with the type of their values.
-_CLIENT_KEYS = {"model.timeout": str, "model.retry.max_attempts": int}
 
 
 class Plan:
@@ -193,15 +188,11 @@ def plan(
         written = system.study if isinstance(system, Imported) else system
         study = _with_later(written, overrides, stated(workers, pools, sampled))
     else:
-        given = {key: overrides[key] for key in _PROVIDER_KEYS if isinstance(overrides.get(key), int)}
-        client = {
-            key: overrides[key] for key, kind in _CLIENT_KEYS.items() if isinstance(overrides.get(key), kind)
-        }
-        system = import_traces(system, limits=given | client, workers=workers, pools=pools, sampled=sampled)
-        taken = client if "[[model]]" in system.scenario else {}
-        study = _overridden(
-            system.study, {key: value for key, value in overrides.items() if key not in taken}
-        )
+        assignments = {key: assignment(key, value)[1] for key, value in overrides.items()}
+        system = import_for_plan(system, stated(workers, pools, sampled), list(assignments.values()))
+        leaves = system._imported.leaves  # noqa: SLF001
+        left = {key: value for key, value in overrides.items() if leaves(assignments[key])}
+        study = _overridden(system.study, left)
     imported = system._imported if isinstance(system, Imported) else None  # noqa: SLF001
     native = study._study  # noqa: SLF001
     fitted = queries if queries is None or isinstance(queries, Study) else Study(queries)

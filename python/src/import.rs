@@ -3,6 +3,7 @@
 use std::num::NonZeroU32;
 use std::path::PathBuf;
 
+use ceiling_import::overrides::{ServerKeyError, is_left_to_scenario, with_overrides};
 use ceiling_import::summary::timeline_name;
 use ceiling_import::{HOLDOUT_MAX, Import, ImportError, backtest_picture, told, told_to_programs};
 use ceiling_report::report::OutputFile;
@@ -48,6 +49,11 @@ impl Imported {
         &self.0.scenario.text
     }
 
+    /// Whether an override that the import got must still be applied to its scenario.
+    fn leaves(&self, assignment: &str) -> bool {
+        is_left_to_scenario(assignment, &self.0.scenario)
+    }
+
     /// Writes the scenario `text` to `path`, with its table and its timeline.
     fn save(&self, py: Python<'_>, path: PathBuf, text: &str, force: bool) -> PyResult<()> {
         let table = OutputFile::at(&path.with_extension("csv"), self.0.scenario.table.as_str());
@@ -75,7 +81,7 @@ impl Imported {
     }
 }
 
-/// Builds a scenario from recordings.
+/// Builds a scenario from recordings. `overrides` are those of a plan.
 #[pyfunction]
 pub(crate) fn import_files(
     py: Python<'_>,
@@ -87,6 +93,7 @@ pub(crate) fn import_files(
     anonymous: bool,
     limits: Vec<(String, String)>,
     stated: Stated,
+    overrides: Vec<String>,
 ) -> PyResult<Imported> {
     if !(0.0..=HOLDOUT_MAX).contains(&holdout) {
         return Err(PyValueError::new_err(format!("`holdout` must be between 0 and {HOLDOUT_MAX}")));
@@ -104,6 +111,9 @@ pub(crate) fn import_files(
     for (key, value) in &limits {
         import = import.with_setting(key, value).map_err(value_error)?;
     }
+    let import = with_overrides(import, &overrides).map_err(|error| {
+        PyValueError::new_err(format!("{error}; {}", ServerKeyError::HELP).replace("`--set ", "`"))
+    })?;
     let import = if anonymous { import.anonymous() } else { import };
     let done = run_in_background(py, None, move |_| import.run(&files, &[], TABLE))?;
     let imported = done.map_err(value_error)?;

@@ -38,6 +38,16 @@ def test_a_recording_is_planned(tmp_path: Path) -> None:
     assert (tmp_path / "plan.html").read_text().startswith("<!doctype html>")
 
 
+def test_changes_describe_a_measured_server() -> None:
+    tests = Path(__file__).parents[2] / "tests/data/cases/vllm_sweep_with_burst.json"
+    server = {"server.replicas": 2, "server.kv_tokens": 461376}
+    plan = ceiling.plan(tests, changes=server | {"replicates": 1, "ceiling.events_max": 1})
+    assert "\nreplicas = 2\n" in plan.study.to_toml()
+    assert "\nkv_tokens = 461376\n" in plan.study.to_toml()
+    with pytest.raises(ValueError, match=r"`server\.gpus` does not describe a measured server"):
+        ceiling.plan(tests, changes={"server.gpus": 2})
+
+
 def test_a_saved_plan_keeps_its_version_until_it_changes(tmp_path: Path) -> None:
     plan, saved = ceiling.plan(queue(), rate=3, changes=QUICK), tmp_path / "plan.json"
     plan.save(tmp_path)

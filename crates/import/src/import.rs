@@ -181,7 +181,7 @@ impl Import {
     }
 
     /// If `key` describes the client of all models, returns it without its table.
-    pub fn client_key(key: &str) -> Option<&str> {
+    pub(crate) fn client_key(key: &str) -> Option<&str> {
         key.trim().strip_prefix("model.").filter(|rest| ["timeout", "retry.max_attempts"].contains(rest))
     }
 

@@ -27,6 +27,7 @@ mod common;
 mod error;
 mod import;
 mod limits;
+pub mod overrides;
 pub mod queries;
 mod read;
 mod report;

@@ -4,6 +4,7 @@ use std::num::NonZeroU32;
 use std::path::{Path, PathBuf};
 
 use ceiling_experiment::run::Study;
+use ceiling_import::overrides::{ServerKeyError, is_left_to_scenario, with_overrides};
 use ceiling_import::summary::{ImportSummary, saved_summary, timeline_name};
 use ceiling_import::{Import, told_to_programs};
 use ceiling_report::report::{Destination, Existing, FileType, OutputFile};
@@ -81,21 +82,8 @@ impl System {
     }
 
     fn imported(options: &PlanOptions, changes: &Changes) -> Result<System, Failure> {
-        let mut import = stated(options, options.reading.import()?)?;
-        // The recording may have met a given limit of the provider, so the import removes the waits for it.
-        for (key, value) in changes.set.iter().filter_map(|setting| setting.split_once('=')) {
-            let key = key.trim();
-            match import.clone().with_setting(key, value).ok().filter(|_| !key.starts_with("model.server.")) {
-                Some(stated) => import = stated,
-                None if key.starts_with("server.") => {
-                    return Err(Failure::usage(format!("`--set {key}` does not describe a measured server")).help(
-                        "set `server.replicas`, `server.kv_tokens` or `server.max_running` to a whole number; \
-                         `model.server.KEY` changes the fitted server",
-                    ));
-                }
-                None => (),
-            }
-        }
+        let import = with_overrides(stated(options, options.reading.import()?)?, &changes.set)
+            .map_err(|error| Failure::usage(error).help(ServerKeyError::HELP))?;
         let name =
             if options.reading.is_anonymous() { "recording".to_owned() } else { name_of(&options.files[0]) };
         let inputs = all_files(&options.files)?;
@@ -112,15 +100,8 @@ impl System {
             imported.system.timeline(TABLE).map(|(name, bytes)| OutputFile { name, bytes: bytes.to_vec() });
         let scenario = imported.scenario;
         let sources = Sources::from_text("the imported scenario", &scenario.text);
-        // The keys of `server` are no keys of a scenario, and the import has written those of the client for each model.
-        let is_imported = |text: &str| {
-            let (key, value) = text.split_once('=').unwrap_or_default();
-            let is_of_client =
-                Import::client_key(key).is_some() && Import::default().with_setting(key, value).is_ok();
-            key.trim_start().starts_with("server.") || is_of_client && scenario.text.contains("[[model]]")
-        };
         let overrides = overrides(changes)?;
-        let overrides = overrides.iter().filter(|(_, text)| !is_imported(text));
+        let overrides = overrides.iter().filter(|(_, text)| is_left_to_scenario(text, &scenario));
         let sources = overrides.fold(sources, |sources, (flag, text)| sources.with_flag(flag, text));
         let tables = FilesIn::new("").with_table(TABLE, scenario.table.as_bytes());
         let study = Study::with_files(sources, Path::new(&format!("{name}.toml")), tables)?;
