@@ -126,14 +126,13 @@ runs:
             fail "the new results would overwrite the baseline; change the input 'out'" 2
         fi
 
-        both=() run=() compare=()
+        both=() required=() run=() compare=()
         [ -z "$REPLICATES" ] || both+=("--replicates=$REPLICATES")
         [ -z "$MAX_INCREASE" ] || compare+=("--max-increase=$MAX_INCREASE")
         [ "$ACCEPT" != true ] || compare+=(--accept)
         while read -r requirement; do
-          [ -z "${requirement%$'\r'}" ] || run+=("--require=$requirement")
+          [ -z "${requirement%$'\r'}" ] || required+=("--require=$requirement")
         done <<<"$REQUIRE"
-        required_count=${#run[@]}
         if [ -n "$JUNIT" ]; then
           run+=("--junit=$JUNIT/run.xml")
           compare+=("--junit=$JUNIT/compare.xml")
@@ -141,7 +140,7 @@ runs:
 
         # A failed requirement (99) leaves complete results, so it fails the step only after the comparison.
         status=0
-        ceiling run "--out=$results" "${both[@]}" "${run[@]}" -- "$SCENARIO" || status=$?
+        ceiling run "--out=$results" "${both[@]}" "${required[@]}" "${run[@]}" -- "$SCENARIO" || status=$?
         [ "$status" = 0 ] || [ "$status" = 99 ] || exit "$status"
 
         directory=$(mktemp -d "$RUNNER_TEMP/ceiling.XXXXXX")
@@ -193,7 +192,7 @@ runs:
             not_compared "the checkout is the base branch, not the pull request" 97
           elif [ -z "$BASE$previous" ]; then
             # Without any history, only requirements can be meant.
-            [ "$required_count" = 0 ] || ACCEPT=true
+            [ "${#required[@]}" = 0 ] || ACCEPT=true
             not_compared "there is no earlier commit; set the input 'base' or 'baseline'" 97
           elif [ -z "$BASE" ] && [ "$event" = push ]; then
             [ -n "$BEFORE_PUSH" ] || BASE=$DEFAULT_BRANCH
@@ -224,10 +223,14 @@ runs:
           # `compare` may simulate the base again, and finds its input files next to it.
           compare+=("--scenario=$original")
           # The base is not under test: it may fail its expectations, and it stays out of the summary.
-          env -u GITHUB_STEP_SUMMARY ceiling run --quiet "--out=$BASELINE" "${both[@]}" -- "$original" >/dev/null 2>"$directory/log" || {
-            code=$?
-            [ "$code" = 99 ] || { cat "$directory/log" && not_compared "the scenario of ${label@Q} does not run" "$code"; }
+          run_base() {
+            code=0
+            env -u GITHUB_STEP_SUMMARY ceiling run --quiet "--out=$BASELINE" "${both[@]}" "$@" -- "$original" >/dev/null 2>"$directory/log" || code=$?
           }
+          # Requirements define the ceilings of both sides, unless they name something that the base lacks.
+          run_base "${required[@]}"
+          [ "$code" != 2 ] || run_base
+          [ "$code" = 0 ] || [ "$code" = 99 ] || { cat "$directory/log" && not_compared "the scenario of ${label@Q} does not run" "$code"; }
         fi
 
         code=0

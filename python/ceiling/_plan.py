@@ -162,8 +162,8 @@ def plan(
 
     `system` is a study, an import, a `.toml` file, or whatever `import_traces` reads. The target is `scale`
     times today's load, a number of `users`, or a `rate` per second; without one it is today's load.
-    `limits`, such as "p95 latency < 30 s", replace the scenario's, and "recovers" adds that the target
-    recovers from a stall. `changes` overrides keys, as `--set` does.
+    `limits`, such as "p95 latency < 30 s", are further requirements, as `--require` states them, and
+    "recovers" asks that the target recovers from a stall. `changes` overrides keys, as `--set` does.
     `workers`, `pools`, `sampled` and `no_other_limits` describe a recorded system, as in `import_traces`.
     `queries` is a scenario fitted to the system's queries, from which the savings on similar requests follow.
     `core_price` is the price of a core for a month, by which several topologies are compared.
@@ -174,14 +174,7 @@ def plan(
         raise ValueError("`users` must be 1 or more")
     if core_price is not None and not 0 < core_price < float("inf"):
         raise ValueError("`core_price` must be above zero")
-    required = _names(limits) if limits else []
-    of_load = [text for text in required if text.strip().lower() != "recovers"]
-    overrides = {
-        **({"ceiling.limits": of_load} if of_load else {}),
-        **({"require": ["recovers"]} if of_load != required else {}),
-        **({"origin.no_other_limits": True} if no_other_limits else {}),
-        **(changes or {}),
-    }
+    overrides = {**({"origin.no_other_limits": True} if no_other_limits else {}), **(changes or {})}
     if isinstance(system, str | PathLike) and Path(system).suffix.lower() == ".toml":
         system = Study(system)
     if isinstance(system, Study | Imported):
@@ -194,13 +187,13 @@ def plan(
         left = {key: value for key, value in overrides.items() if leaves(assignments[key])}
         study = _overridden(system.study, left)
     imported = system._imported if isinstance(system, Imported) else None  # noqa: SLF001
-    native = study._study  # noqa: SLF001
+    native = study._study.with_limits(_names(limits))  # noqa: SLF001
     fitted = queries if queries is None or isinstance(queries, Study) else Study(queries)
     fit = None if fitted is None else fitted._study  # noqa: SLF001
     planned = _native.Plan(
         native, scale, users, rate, topology, imported, fit, core_price, _threads(jobs), progress
     )
-    return Plan(planned, study)
+    return Plan(planned, Study(native, _needs=study._needs))  # noqa: SLF001
 
 
 def _overridden(study: Study, overrides: Mapping[str, Any]) -> Study:

@@ -154,18 +154,18 @@ class Study:
     ) -> Results:
         """Find how many agents each topology supports, and its bottleneck, as `ceiling find` does.
 
-        `limits`, such as "p99 latency < 30 s", replace the scenario's limits. `over` searches for the
-        largest value of a key, such as "workload.arrivals.rate". `knob` searches a range for the value that
-        is needed, such as "provider.concurrency=1..256". Both keep the number of `agents` fixed. `crossover`
-        also finds the agent count at which topologies swap rank in a metric, such as "p99 latency".
+        `limits`, such as "p99 latency < 30 s", are further requirements, as `--require` states them. `over`
+        searches for the largest value of a key, such as "workload.arrivals.rate". `knob` searches a range for
+        the value that is needed, such as "provider.concurrency=1..256". Both keep the number of `agents` fixed.
+        `crossover` also finds the agent count at which topologies swap rank in a metric, such as "p99 latency".
         `law` adds the agent counts for a fit of the Universal Scalability Law.
         """
         if over is not None and knob is not None:
             raise ValueError("`over` cannot be combined with `knob`; pass one of them")
-        given = {"limits": _names(limits) or None, "precision": precision, "agents_max": agents_max}
+        given = {"precision": precision, "agents_max": agents_max}
         changes = [assignment(f"ceiling.{key}", value) for key, value in given.items() if value is not None]
         study = self._sized(agents, None, None)
-        study = study.changed(changes) if changes else study
+        study = (study.changed(changes) if changes else study).with_limits(_names(limits))
         count = len(study.combinations())
         if count > 1:
             raise ValueError(

@@ -166,6 +166,12 @@ impl Study {
         Ok(Study(Arc::new(study), self.1.clone()))
     }
 
+    /// Returns a copy of the scenario into whose requirements `limits` are merged.
+    fn with_limits(&self, py: Python<'_>, limits: Vec<String>) -> PyResult<Study> {
+        let study = py.detach(|| self.0.with_limits(&limits)).map_err(load_error)?;
+        Ok(Study(Arc::new(study), self.1.clone()))
+    }
+
     /// Returns the scenario without the waits for later limits, or `None` if the recorded times are missing.
     fn refitted(&self, py: Python<'_>, stated: Stated) -> PyResult<Option<Study>> {
         py.detach(|| with_later_limits(self, stated))
@@ -278,7 +284,7 @@ impl Study {
                 topologies,
                 searched,
                 crossovers: metrics,
-                own_limits: Default::default(),
+                own_limits: study.base().own_limits.clone(),
                 fits_law: law,
             };
             Ok(Found::Ceilings(watch.session(&study, jobs).find(study.base(), &request).map_err(failed)?))

@@ -1,8 +1,8 @@
 //! Gives the texts of `--require` their meaning in `run`, `find` and `plan`.
 //!
-//! In `run`, each is a check. In `find` and `plan`, a bound on a metric defines the ceiling, and any other text is checked
-//! as in `run`. A check must hold in every queue and period. An undecided one fails, unless its mean holds and only
-//! replicates are lacking.
+//! In every command, a bound on a metric merges into the scenario's requirements, and so defines the verdict and the
+//! ceiling. Any other text is only checked. `run` checks each text, because they decide its exit code. A check must hold
+//! in every queue and period. An undecided one fails, unless its mean holds and only replicates are lacking.
 
 use std::collections::BTreeMap;
 
@@ -13,7 +13,6 @@ use ceiling_experiment::run::topologies_named;
 use ceiling_report::report::{Judged, SweepStudy};
 use ceiling_scenario::Limit;
 use ceiling_scenario::document::Mistake;
-use ceiling_scenario::migrate;
 use ceiling_search::judge::Support;
 use toml::Value;
 
@@ -49,54 +48,49 @@ pub(super) fn with_requirements(
     }
     let mut chosen = topologies_named(&input.base().scenario, topologies)?;
     chosen.retain(|_| !topologies.is_empty());
-    let mut all = input.base().file.require.clone();
+    let mut all = Vec::new();
     for text in texts {
         all.extend(entries(&input, text, &chosen, Failure::usage)?);
     }
-    with_list(&input, "require", all)
-}
-
-/// Whether `text` bounds a metric of all work in every topology.
-pub(super) fn is_common_limit(text: &str) -> bool {
-    Limit::from_text(text).is_ok()
+    let sources = input.sources().clone().with_flag("--require ", &input.base().override_for_checks(&all));
+    Ok(input.with_sources(sources)?)
 }
 
 impl Requirements {
-    /// Sorts the `texts` for a search of the `chosen` topologies. `input` has the common limits among them already, and
-    /// gets the others too if they are the same for all chosen topologies. `invalid` has the command's exit code.
-    pub(super) fn sorted(
+    /// Merges the `texts` for a search of the `chosen` topologies. `input` gets the limits that are the same for all of
+    /// those. `invalid` has the command's exit code.
+    pub(super) fn merged(
         input: &mut Input,
         texts: &[String],
         chosen: &[usize],
         invalid: fn(String) -> Failure,
     ) -> Result<Requirements, Failure> {
-        let common: Vec<Limit> = texts.iter().filter_map(|text| Limit::from_text(text).ok()).collect();
-        let mut sorted = Requirements::default();
-        for text in texts.iter().filter(|text| !is_common_limit(text)) {
+        let mut checks = Vec::new();
+        let mut limits = Vec::new();
+        for text in texts {
             let is_chosen =
-                |(topology, _): &(Option<usize>, Limit)| topology.is_none_or(|one| chosen.contains(&one));
-            match input.base().limit_of_topology(text).filter(is_chosen) {
-                Some((named, limit)) => {
-                    for topology in chosen.iter().filter(|one| named.is_none_or(|named| named == **one)) {
-                        sorted
-                            .own_limits
-                            .entry(*topology)
-                            .or_insert_with(|| common.clone())
-                            .push(limit.clone());
-                    }
-                }
-                None => sorted.checks.extend(entries(input, text, chosen, invalid)?),
+                |(named, _): &(Option<usize>, Limit)| named.is_none_or(|one| chosen.contains(&one));
+            match input.base().file.limit_of_topology(text).filter(is_chosen) {
+                Some(limit) => limits.push(limit),
+                None => checks.extend(entries(input, text, chosen, invalid)?),
             }
         }
-        let of_first = sorted.own_limits.values().next();
-        if let Some(limits) =
-            of_first.filter(|_| chosen.iter().all(|one| sorted.own_limits.get(one) == of_first))
-        {
-            let key = migrate::stored_path("ceiling.requirements");
-            *input = with_list(input, &key, limits.iter().map(Limit::to_string).collect())?;
-            sorted.own_limits.clear();
+        let of = |topology: Option<usize>| -> Vec<Limit> {
+            let own = limits.iter().filter(|(named, _)| named.is_none() || *named == topology);
+            own.map(|(_, limit)| limit.clone()).collect()
+        };
+        let base = input.base();
+        let all_of =
+            |one: &usize| Limit::merged(&base.asked_of(*one).scenario.ceiling.limits, &of(Some(*one)));
+        let mut own_limits: BTreeMap<usize, Vec<Limit>> =
+            chosen.iter().map(|one| (*one, all_of(one))).collect();
+        let shared = own_limits.values().next().filter(|first| own_limits.values().all(|own| own == *first));
+        let common = shared.cloned().unwrap_or_else(|| of(None));
+        if common != base.scenario.ceiling.limits {
+            *input = input.with_limits(&Limit::stated_texts(&common))?;
         }
-        Ok(sorted)
+        own_limits.retain(|_, own| *own != input.base().scenario.ceiling.limits);
+        Ok(Requirements { own_limits, checks })
     }
 
     pub(super) fn has_checks(&self) -> bool {
@@ -112,9 +106,14 @@ impl Requirements {
         progress: &Progress,
     ) -> Result<Vec<Checked>, Failure> {
         let mut all = Vec::new();
+        // Each check replaces `require`, so its limits move to `[ceiling]`.
+        let base = input.base();
+        let limits = base.overrides_for_limits(&Limit::stated_texts(&base.scenario.ceiling.limits));
+        let without_checks = limits.iter().map(String::as_str).chain(["expect=[]", "claim=[]"]);
+        let without_checks = input.sources().clone().with_overrides(without_checks);
         for entry in &self.checks {
             let require = format!("require={}", Value::from(vec![entry.as_str()]));
-            let sources = input.sources().clone().with_overrides(["expect=[]", "claim=[]", &require]);
+            let sources = without_checks.clone().with_override(&require);
             let with_settings =
                 input.with_sources(sources.clone().with_overrides(settings.iter().map(String::as_str)));
             let study = with_settings.or_else(|_| input.with_sources(sources))?;
@@ -166,9 +165,4 @@ fn entries(
         invalid(format!("--require {text:?}: {}", error.message()))
             .help(error.help_text().unwrap_or_default())
     })
-}
-
-fn with_list(input: &Input, key: &str, texts: Vec<String>) -> Result<Input, Failure> {
-    let sources = input.sources().clone().with_flag("--require ", &format!("{key}={}", Value::from(texts)));
-    Ok(input.with_sources(sources)?)
 }

@@ -66,7 +66,14 @@ impl ScenarioCheck {
             (_, bound) => (if bound?.is_strict { Relation::Below } else { Relation::AtMost }, bound?.level),
         };
         let of = self.group.and_then(|index| scenario.group(index));
-        self.is_requirement().then(|| Limit { limited, relation, level, of, text: self.says.clone() })
+        self.is_requirement().then(|| Limit {
+            limited,
+            relation,
+            level,
+            of,
+            text: self.says.clone(),
+            is_default: false,
+        })
     }
 }
 

@@ -68,6 +68,8 @@ use self::workload::{ArrivalsFile, WorkloadFile};
 use crate::cpu::StatedCpu;
 use crate::group::{Group, THE_FAULT};
 use crate::keys::Keys;
+use crate::limit::Limit;
+use crate::requirement::Requirement;
 use crate::write;
 
 /// A scenario: the agents, the workload and the topologies to simulate.
@@ -85,8 +87,8 @@ pub struct ScenarioFile {
     /// or if its mean misses its bounds. Default: derived from the results.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub title: Option<String>,
-    /// Requirements that `run` checks, such as `"hub ceiling >= 200"`. `run --require` adds to them. Unlike those in
-    /// `[ceiling]`, they do not define the ceiling. Default: none.
+    /// Requirements that `run` checks, such as `"hub ceiling >= 200"`. `run --require` adds to them. A bound on a
+    /// metric at every agent count also defines the ceiling, like those in `[ceiling]`. Default: none.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub require: Vec<String>,
     /// The seed for all random draws. Default: 1.
@@ -259,6 +261,33 @@ impl ScenarioFile {
         let periods = phases.chain((!self.fault.is_empty()).then(|| THE_FAULT.to_owned()));
         let all = kinds.chain(periods.map(|name| (name, true))).enumerate();
         all.map(|(index, (name, is_period))| Group { index, name, is_period }).collect()
+    }
+
+    /// The topology, if any, and the limit of a requirement such as `"hub p95 latency < 60 s"`. Returns `None` for any
+    /// other form.
+    pub fn limit_of_topology(&self, text: &str) -> Option<(Option<usize>, Limit)> {
+        let names: Vec<&str> = self.topology.iter().map(|topology| topology.name.as_str()).collect();
+        let (named, limit) = Requirement::parse(text, &names, &self.groups()).ok()?.limit_of_topology()?;
+        Some((named.filter(|_| names.len() > 1), limit))
+    }
+
+    /// The limits in `require` on all topologies, and those on `topology`.
+    pub(crate) fn required_limits(&self, topology: Option<usize>) -> Vec<Limit> {
+        let all = self.require.iter().filter_map(|text| self.limit_of_topology(text));
+        all.filter(|(named, _)| named.is_none() || *named == topology).map(|(_, limit)| limit).collect()
+    }
+
+    /// The entries of `require` that none of the `later` requirements replaces.
+    pub(crate) fn required_despite(&self, later: &[String]) -> Vec<String> {
+        let later: Vec<_> = later.iter().filter_map(|text| self.limit_of_topology(text)).collect();
+        let is_replaced = |(topology, limit): (Option<usize>, Limit)| {
+            later.iter().any(|(named, new)| (named.is_none() || *named == topology) && new.replaces(&limit))
+        };
+        self.require
+            .iter()
+            .filter(|text| !self.limit_of_topology(text).is_some_and(is_replaced))
+            .cloned()
+            .collect()
     }
 
     /// Whether the file states a model, named or not.

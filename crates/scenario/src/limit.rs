@@ -43,6 +43,8 @@ pub struct Limit {
     pub of: Option<Group>,
     /// The limit as written.
     pub text: String,
+    /// Whether it stands for an unstated requirement: the utilization of 80 %, or the deadline of the backlog.
+    pub is_default: bool,
 }
 
 impl Relation {
@@ -108,6 +110,26 @@ impl Limited {
             Limited::Efficiency => false,
         }
     }
+
+    /// Returns `true` if an upper bound on it bounds waiting: a utilization, a latency, a wait, or the work that is late.
+    fn is_of_waiting(self) -> bool {
+        use MetricKey::*;
+        let Limited::Metric(metric) = self else { return false };
+        match metric {
+            InboxBusyP50 | InboxBusyP99 | InboxBusyMax | KvUse | OfferedLoad => true,
+            LateRatio | LateStarts | BacklogLate | HubWaitRatio | HubTimeMean | HumanMean | ProviderMean => {
+                true
+            }
+            // No queue adds to these latency components.
+            DecideMean | StationServiceMean | WireMean | ReplicationMean | PollGapMean | RetryMean => false,
+            _ => {
+                let is_time = |part: &&str| metric.name().contains(part);
+                self.is_utilization()
+                    || metric.is_of_latency()
+                    || ["_wait_s_", "time_to_first_token_s_", "time_per_output_token_s_"].iter().any(is_time)
+            }
+        }
+    }
 }
 
 impl Limit {
@@ -144,9 +166,39 @@ impl Limit {
 
     /// Whether both limits constrain the same quantity in the same direction, at the same level.
     pub fn is_equivalent(&self, other: &Limit) -> bool {
-        (self.limited, self.relation.is_upper()) == (other.limited, other.relation.is_upper())
+        self.is_of_same_sort(other) && (self.level - other.level).abs() <= 1e-9 * self.level.abs()
+    }
+
+    /// The `later` limits, followed by the `earlier` ones that they do not replace. The default, the file and the flags
+    /// all merge in this way.
+    pub fn merged(earlier: &[Limit], later: &[Limit]) -> Vec<Limit> {
+        let remaining = earlier.iter().filter(|one| !later.iter().any(|new| new.replaces(one)));
+        later.iter().chain(remaining).cloned().collect()
+    }
+
+    /// The texts of those `limits` that are no defaults, as `ceiling.requirements` has them.
+    pub fn stated_texts(limits: &[Limit]) -> Vec<String> {
+        limits.iter().filter(|limit| !limit.is_default).map(Limit::to_string).collect()
+    }
+
+    /// Whether it takes the place of an `earlier` limit.
+    pub(crate) fn replaces(&self, earlier: &Limit) -> bool {
+        use MetricKey::{BacklogDoneMax, BacklogLate, CaughtUp};
+        if !earlier.is_default {
+            return self.is_of_same_sort(earlier);
+        }
+        let is_of_same_purpose = match earlier.limited.is_utilization() {
+            true => self.limited.is_of_waiting(),
+            false => [BacklogDoneMax, CaughtUp, BacklogLate].into_iter().any(|metric| self.covers(metric)),
+        };
+        is_of_same_purpose && self.relation.is_upper()
+    }
+
+    /// Whether both bound the same metric of the same work, from the same side.
+    fn is_of_same_sort(&self, other: &Limit) -> bool {
+        self.limited == other.limited
             && self.of == other.of
-            && (self.level - other.level).abs() <= 1e-9 * self.level.abs()
+            && self.relation.is_upper() == other.relation.is_upper()
     }
 }
 

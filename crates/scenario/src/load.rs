@@ -1,11 +1,14 @@
 //! Loads a scenario into its parsed file, its validated form, and its expectations and claims.
 
+use std::borrow::Cow;
+use std::collections::BTreeMap;
+
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::quantities::Share;
 use ceiling_core::random::Distribution;
 
 use super::Scenario;
-use super::check::ScenarioCheck;
+use super::check::{REQUIRE, ScenarioCheck};
 use super::cpu::hub_of;
 use super::document::{Draft, Mistake, Mistakes, Sources};
 use super::file::ScenarioFile;
@@ -14,7 +17,7 @@ use super::file::workload::ArrivalsFile;
 use super::files::ScenarioFiles;
 use super::limit::Limit;
 use super::migrate;
-use super::requirement::Quantity;
+use super::requirement::{Quantity, Requirement, is_of_recovery};
 use super::resolve::checks::checks;
 use super::resolve::requirements::checked;
 use super::resolve::resolve;
@@ -29,6 +32,16 @@ pub struct Loaded {
     pub scenario: Scenario,
     /// The expectations, followed by the claims. They do not affect the simulation.
     pub checks: Vec<ScenarioCheck>,
+    /// All limits of each topology that a requirement names. The others have those of the scenario.
+    pub own_limits: BTreeMap<usize, Vec<Limit>>,
+}
+
+/// Whether a reading of a scenario validates the entries of `require` as checks.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Required {
+    AsChecks,
+    /// For a combination or a variation, which may lack the agent counts that a check names.
+    OnlyAsLimits,
 }
 
 impl Loaded {
@@ -48,6 +61,7 @@ impl Loaded {
 
     pub(super) fn from_draft(
         draft: Draft<ScenarioFile>,
+        required: Required,
         default_name: &str,
         files: &mut dyn ScenarioFiles,
     ) -> Result<Loaded, Mistakes> {
@@ -60,11 +74,29 @@ impl Loaded {
             super::defaults::adjust(&mut file, findings);
             super::presets::apply(&mut file, findings);
             super::sweep::input_ranges::mistakes(&file).into_iter().for_each(|error| findings.report(error));
-            let checks = checks(&file, findings);
+            let checks = if required == Required::AsChecks { checks(&file, findings) } else { Vec::new() };
             let scenario = resolve(&file, default_name, findings, files)?;
+            let own_limits = own_limits(&file, &scenario.ceiling.limits);
             file.name = Some(scenario.name.clone());
-            Some(Loaded { file, scenario, checks })
+            // The resolved text then has the same limits without its checks.
+            if !file.required_limits(None).is_empty() {
+                file.ceiling.get_or_insert_default().requirements =
+                    Limit::stated_texts(&scenario.ceiling.limits);
+            }
+            if required == Required::OnlyAsLimits {
+                file.require.clear();
+            }
+            Some(Loaded { file, scenario, checks, own_limits })
         })
+    }
+
+    /// The scenario with the limits of one topology.
+    pub fn asked_of(&self, topology: usize) -> Cow<'_, Loaded> {
+        let mut asked = Cow::Borrowed(self);
+        if let Some(limits) = self.own_limits.get(&topology) {
+            asked.to_mut().scenario.ceiling.limits.clone_from(limits);
+        }
+        asked
     }
 
     /// Returns the path of the replayed trace, as written in the scenario.
@@ -107,9 +139,25 @@ impl Loaded {
         migrate::stored_text(&file.to_toml()).replace(&format!("\nresult = \"{marker}\"\n"), "\n")
     }
 
-    /// The topology, if any, and the limit of a requirement such as `"hub p95 latency < 60 s"`. Returns `None` for any other form.
-    pub fn limit_of_topology(&self, text: &str) -> Option<(Option<usize>, Limit)> {
-        checked(text, &self.file, true).ok()?.limit_of_topology()
+    /// The overrides that merge further requirements for all topologies into the scenario's: bounds on metrics, and
+    /// `recovers`. Loading them reports any other text.
+    pub fn overrides_for_limits(&self, further: &[String]) -> Vec<String> {
+        let (checks, bounds): (Vec<String>, Vec<String>) =
+            further.iter().cloned().partition(|text| is_of_recovery(text));
+        let parse = |text: &String| Requirement::parse(text, &[], &self.file.groups())?.into_limit();
+        let later: Vec<Limit> = bounds.iter().flat_map(parse).collect();
+        let mut all = Limit::stated_texts(&Limit::merged(&self.scenario.ceiling.limits, &later));
+        all.extend(bounds.iter().filter(|text| parse(text).is_err()).cloned());
+        // Results store the text of each override.
+        let listed = list_override(&migrate::stored_path("ceiling.requirements"), all);
+        let required = [self.file.required_despite(&bounds), checks].concat();
+        let required = (required != self.file.require).then(|| list_override(REQUIRE, required));
+        (!bounds.is_empty()).then_some(listed).into_iter().chain(required).collect()
+    }
+
+    /// The override that merges further `entries` into `require`.
+    pub fn override_for_checks(&self, entries: &[String]) -> String {
+        list_override(REQUIRE, [&self.file.required_despite(entries), entries].concat())
     }
 
     /// The entries of `require` that apply `text` to the `chosen` topologies, or to all if there are none.
@@ -117,7 +165,7 @@ impl Loaded {
     /// # Errors
     /// Fails if `text` is no valid requirement on this scenario. The error has no location.
     pub fn requirement_entries(&self, text: &str, chosen: &[&str]) -> Result<Vec<String>, Mistake> {
-        let requirement = checked(text, &self.file, false)?;
+        let requirement = checked(text, &self.file)?;
         if requirement.quantity == Quantity::RecoveryCeiling && !self.scenario.grows_with_agents() {
             return Err(
                 Mistake::new("the load is fixed, so there is no ceiling").help("require \"recovers\"")
@@ -136,6 +184,20 @@ impl Loaded {
             _ => vec![requirement.text],
         })
     }
+}
+
+/// The limits of the topologies for which `require` changes the `common` ones.
+fn own_limits(file: &ScenarioFile, common: &[Limit]) -> BTreeMap<usize, Vec<Limit>> {
+    let of_all = file.required_limits(None);
+    let own = |topology: usize| {
+        let required = file.required_limits(Some(topology));
+        (required != of_all).then(|| (topology, Limit::merged(common, &required)))
+    };
+    (0..file.topology.len()).filter_map(own).collect()
+}
+
+fn list_override(key: &str, entries: Vec<String>) -> String {
+    format!("{key}={}", toml::Value::from(entries))
 }
 
 /// Handles an empty `[workload.problems]` table. It does not ask for repeated work, which would speed up agents that

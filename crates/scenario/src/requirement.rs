@@ -154,7 +154,8 @@ impl Requirement {
     pub(crate) fn into_limit(self) -> Result<Limit, Mistake> {
         match self {
             Requirement { topology: None, quantity: Quantity::Limited(limited), other: None, agent_count: None, .. } => {
-                Ok(Limit { limited, relation: self.relation, level: self.level, of: self.of, text: self.text })
+                let Requirement { relation, level, of, text, .. } = self;
+                Ok(Limit { limited, relation, level, of, text, is_default: false })
             }
             Requirement { quantity: Quantity::Recovers | Quantity::RecoveryCeiling, .. } => {
                 Err(Mistake::new("recovery cannot define the ceiling, because it has a ceiling of its own")

@@ -161,7 +161,7 @@ fn completed(
         settle_horizon(file, &mut scenario, findings);
     }
     check_cores(&scenario, findings);
-    queries::check_limits(&scenario, findings);
+    queries::check_limits(file, &mut scenario, findings);
     // The agents of a replay are no limit.
     let all_take_free_agents = scenario.recording.is_some() || scenario.holds_resources_across_spawns();
     for (index, written) in file.topology.iter().enumerate() {

@@ -16,7 +16,6 @@ use ceiling_model::swarm::PROVIDER;
 use ceiling_report::outputs::ceiling_names;
 use ceiling_report::report::{CeilingStudy, Destination};
 use ceiling_scenario::Scenario;
-use ceiling_scenario::migrate;
 use ceiling_search::judge::{Support, is_of_cost, may_deadlock};
 use ceiling_search::search::what_if::Searched;
 use clap::Args;
@@ -30,7 +29,7 @@ use crate::cli::files::writing::check_directory;
 use crate::cli::machine::interrupt::Interrupt;
 use crate::cli::options::values::{job_count, whole};
 use crate::cli::options::{Changes, Format};
-use crate::cli::requirements::{Checked, Requirements, is_common_limit};
+use crate::cli::requirements::{Checked, Requirements};
 use crate::cli::terminal::exit::{Failure, Outcome};
 use crate::cli::terminal::failures::failed;
 use crate::cli::terminal::output::{eprint_text, print_text};
@@ -94,11 +93,11 @@ pub(super) struct QuestionOptions {
     /// Search only the named topologies. [default: all]
     #[arg(long, value_name = "NAME,…", value_delimiter = ',')]
     pub(super) topology: Vec<String>,
-    /// A requirement that must hold at the ceiling, such as "p99 coordination latency < 30 s". Can be repeated. Replaces all
-    /// of the scenario's requirements. `find` takes every text that `run --require` does, and only reports one that defines no
-    /// ceiling, such as "hub ceiling >= 200".
+    /// A requirement that must hold at the ceiling, such as "p99 coordination latency < 30 s". Can be repeated. Replaces one
+    /// of the scenario's on the same metric. `find` only reports a requirement that defines no ceiling, such as
+    /// "hub ceiling >= 200".
     #[arg(long = "require", alias = "limit", value_name = "REQUIREMENT")]
-    limit: Vec<String>,
+    pub(super) limit: Vec<String>,
     /// Stop when the 95 % confidence interval is within FRACTION of the ceiling. The default is 1.5%.
     #[arg(long, value_name = "FRACTION")]
     precision: Option<String>,
@@ -111,16 +110,12 @@ pub(super) struct QuestionOptions {
 }
 
 impl QuestionOptions {
-    /// `changes`, preceded by the overrides of these options.
+    /// `changes`, preceded by the overrides of the settings of the search.
     pub(super) fn added_to(&self, changes: &Changes) -> Changes {
-        // Results store the text of each override.
-        let key = migrate::stored_path("ceiling.requirements");
-        let limits =
-            (!self.limit.is_empty()).then(|| format!("{key}={}", toml::Value::from(self.limit.clone())));
         let precision = self.precision.as_ref().map(|fraction| format!("ceiling.precision={fraction:?}"));
         let agents_max = self.agents_max.map(|count| format!("ceiling.agents_max={count}"));
         let events_max = self.events_max.map(|count| format!("ceiling.events_max={count}"));
-        let own = [limits, precision, agents_max, events_max].into_iter().flatten();
+        let own = [precision, agents_max, events_max].into_iter().flatten();
         Changes { set: own.chain(changes.set.iter().cloned()).collect(), ..changes.clone() }
     }
 }
@@ -145,7 +140,7 @@ fn search(
     let mut input = load_input(options)?;
     let topologies = topologies_named(&input.base().scenario, &options.question.topology)?;
     let requirements =
-        Requirements::sorted(&mut input, &options.question.limit, &topologies, Failure::invalid)?;
+        Requirements::merged(&mut input, &options.question.limit, &topologies, Failure::invalid)?;
     let loaded = input.loaded.base();
     let metrics = options.crossover.iter().map(|label| metric_named(label)).collect::<Result<Vec<_>, _>>()?;
     let knob = options.knob.first().map(String::as_str);
@@ -200,11 +195,9 @@ fn search(
     })
 }
 
-/// Loads the scenario with the requirements that apply to all of its topologies.
+/// Loads the scenario with the settings of the search.
 fn load_input(options: &FindOptions) -> Result<Input, Failure> {
-    let mut common = options.question.clone();
-    common.limit.retain(|text| is_common_limit(text));
-    load(&options.scenario, &common.added_to(&options.changes))
+    load(&options.scenario, &options.question.added_to(&options.changes))
 }
 
 fn ceilings_in_agents(study: &CeilingStudy<'_>) -> Vec<(usize, Bounds)> {

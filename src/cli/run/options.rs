@@ -27,6 +27,7 @@ pub(in crate::cli) struct RunOptions {
     pub(in crate::cli) changes: Changes,
     /// Exit with code 99 unless a requirement holds: "hub ceiling >= 200", "hub p95 latency < 30 s at 100 agents", or
     /// "hub latency <= 1.1 * bus". Without a topology it applies to all, and without "at" to every agent count. Can be repeated.
+    /// A bound on a metric also defines the verdict and the ceiling, as in `find`.
     #[arg(long, value_name = "REQUIREMENT")]
     pub(in crate::cli) require: Vec<String>,
     /// Write the verdicts on requirements and expectations to FILE as JUnit XML. If GITHUB_STEP_SUMMARY is set, they are

@@ -108,7 +108,10 @@ pub(in crate::cli) fn write_results(
 /// between versions that give the same results.
 fn page(input: &Input, files: &[OutputFile]) -> OutputFile {
     // With overrides, the file alone would give other results.
-    let is_as_written = input.sources().changes().all(|(flag, _)| flag.starts_with("--require"));
+    let file = &input.base().file;
+    let adds_no_limit = file.require.iter().all(|text| file.limit_of_topology(text).is_none());
+    let is_as_written =
+        input.sources().changes().all(|(flag, _)| flag.starts_with("--require") && adds_no_limit);
     let source = is_as_written.then(|| input.sources().text());
     let page = Page::of([Shown::of_directory(ResultDirectory::of_files(files)).with_source(source)]);
     let names: Vec<&str> = files.iter().map(|file| &*file.name).collect();

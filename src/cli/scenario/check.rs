@@ -120,7 +120,9 @@ fn threshold_warning(input: &Input) -> Option<String> {
 fn unmeasurable_requirements(input: &Input) -> Vec<String> {
     let Loaded { scenario, checks, .. } = input.base();
     let required = checks.iter().filter_map(|check| check.limit(scenario));
-    let all = scenario.ceiling.limits.iter().cloned().chain(required);
+    let limits = &scenario.ceiling.limits;
+    let further = required.filter(|one| !limits.iter().any(|limit| limit.is_equivalent(one)));
+    let all = limits.iter().cloned().chain(further);
     all.filter_map(|limit| Some(unmeasurable(&limit, Lack::of(scenario, &limit)?))).collect()
 }
 

@@ -56,6 +56,7 @@ pub(in crate::cli) struct CoverageOptions {
 /// Repeats the search with consecutive seeds, and reports how often its interval contains the exact ceiling.
 pub(in crate::cli) fn coverage(options: &CoverageOptions) -> Outcome {
     let input = load(&options.scenario, &options.question.added_to(&options.changes))?;
+    let input = input.with_limits(&options.question.limit)?;
     let loaded = input.loaded.base();
     let scenario = &loaded.scenario;
     let directory = match &options.out {

@@ -56,13 +56,11 @@ impl Ruling {
             return by_evidence().collect();
         }
         let topology = check.subject.topologies()[0];
-        // The requirements replace the scenario's, as they do in `find` and `plan`. So they also set its tolerances.
         let own = all.iter().filter(|one| one.subject == Subject::Topology(topology));
-        let mut scenario = scenario.clone();
-        scenario.ceiling.limits = own.filter_map(|one| one.limit(&scenario)).collect();
+        let own: Vec<Limit> = own.filter_map(|one| one.limit(scenario)).collect();
         let (all_cells, is_own) = (cells, |cell: &&CellResult| cell.cell.topology == topology);
         let cells: Vec<&CellResult> = all_cells.iter().filter(is_own).collect();
-        let judged = SupportedSizes::of(&scenario, cells.iter().copied()).all;
+        let (scenario, judged) = judged_for_checks(scenario, &own, &cells);
         let at = |count: u32| judged.iter().find(|size| size.agent_count() == count);
         match check.limit(&scenario) {
             Some(limit) => {
@@ -252,6 +250,30 @@ impl Ruling {
         let agent_count = first_above_bound(check).max(scenario.agent_count_min());
         (agent_count <= question.agent_count_max && scenario.can_hold(agent_count)).then_some(agent_count)
     }
+}
+
+/// The verdicts on `cells` that the checks with the limits `own` rest on, and the scenario with those limits. The
+/// scenario's other limits fail no check. But where its limits on losses hold, they say how much work may fail.
+fn judged_for_checks<'c>(
+    scenario: &Scenario,
+    own: &[Limit],
+    cells: &[&'c CellResult],
+) -> (Scenario, Vec<SizeJudgement<'c>>) {
+    let with = |limits: Vec<Limit>| scenario.changed(|copy| copy.ceiling.limits = limits);
+    let strict = with(own.to_vec());
+    let mut judged = SupportedSizes::of(&strict, cells.iter().copied()).all;
+    let is_loss = |limit: &&Limit| limit.figure().is_some_and(MetricKey::is_loss);
+    let losses: Vec<Limit> = scenario.ceiling.limits.iter().filter(is_loss).cloned().collect();
+    let tolerant = with(Limit::merged(&losses, own));
+    let tolerances = &tolerant.ceiling.limits[own.len()..];
+    if !tolerances.is_empty() {
+        for (size, other) in judged.iter_mut().zip(SupportedSizes::of(&tolerant, cells.iter().copied()).all) {
+            if tolerances.iter().all(|limit| other.judgement.support_of(limit) == Support::Supported) {
+                *size = other;
+            }
+        }
+    }
+    (strict, judged)
 }
 
 /// The bound of a check is often near the ceiling, so its search is finer than the default.

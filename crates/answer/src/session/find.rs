@@ -40,7 +40,7 @@ impl FindRequest {
             topologies: (0..loaded.scenario.topologies.len()).collect(),
             searched: Searched::load_of(loaded),
             crossovers: Vec::new(),
-            own_limits: BTreeMap::new(),
+            own_limits: loaded.own_limits.clone(),
             fits_law: false,
         }
     }

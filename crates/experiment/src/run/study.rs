@@ -103,6 +103,18 @@ impl Study {
         Study::with_files(sources, &self.path, self.input_files.renewed())
     }
 
+    /// Reloads the study with further requirements for all topologies, which are bounds on metrics or `recovers`.
+    ///
+    /// # Errors
+    /// Fails if one is invalid.
+    pub fn with_limits(&self, texts: &[String]) -> Result<Study, StudyError> {
+        let overrides = self.base().overrides_for_limits(texts);
+        if overrides.is_empty() {
+            return Ok(self.clone());
+        }
+        self.with_sources(self.sources().clone().with_overrides(overrides.iter().map(String::as_str)))
+    }
+
     /// Like [`Study::from_sources`], but reads the scenario's input files through `files`.
     ///
     /// # Errors

@@ -39,6 +39,8 @@ pub struct ScenarioSource {
     pub(crate) name: String,
     pub(crate) directory: PathBuf,
     pub(crate) scenario: Option<SavedScenario>,
+    /// The requirements that the result has recorded.
+    pub(crate) requirements: Option<Vec<String>>,
 }
 
 impl ScenarioSource {
@@ -56,7 +58,14 @@ impl ScenarioSource {
         let directories = self.directory.ancestors().chain(SCENARIO_DIRECTORIES.map(Path::new));
         let usual = directories.map(|directory| directory.join(format!("{}.toml", self.name)));
         let paths: Vec<PathBuf> = scenario_files.iter().cloned().chain(usual).collect();
-        self.scenario.as_ref().ok_or(Obstacle::NoScenario)?.open(&paths)
+        let scenario = self.scenario.as_ref().ok_or(Obstacle::NoScenario)?;
+        let study = scenario.open(&paths)?;
+        // Up to version 0.6.0, any requirement removed the default. Such a scenario now asks another question.
+        let lacks = |text: &String| self.requirements.as_ref().is_some_and(|all| !all.contains(text));
+        if study.base().scenario.ceiling.limits.iter().any(|limit| limit.is_default && lacks(&limit.text)) {
+            return Err(Obstacle::OtherVersion(scenario.version.clone()));
+        }
+        Ok(study)
     }
 }
 

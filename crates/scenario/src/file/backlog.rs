@@ -15,7 +15,7 @@ pub struct BacklogFile {
     /// The number of queued jobs.
     pub jobs: NonZeroU32,
     /// The time, from the start of the run, by which all backlog jobs must be done. If other work also arrives, this is
-    /// the time by which no job may still be waiting for an agent. Requirements in `[ceiling]` replace it. To size for
+    /// the time by which no job may still be waiting for an agent. It replaces the default requirement. To size for
     /// only the backlog's jobs, require `"backlog late <= 1 %"`. Default: no deadline.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub deadline: Option<SimDuration>,

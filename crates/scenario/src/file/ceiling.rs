@@ -15,6 +15,9 @@ use crate::requirement::Requirement;
 /// The maximum number of agents. It leaves space in the event calendar for a few events per agent.
 pub(crate) const AGENT_COUNT_MAX: u32 = 4_000_000;
 
+/// A resolved scenario has a list of only this text where its file states no requirement.
+const DEFAULT_REQUIREMENT: &str = "busiest resource <= 80 %";
+
 /// The requirements that define the ceiling (the largest load that meets them all), and the settings of the search for it.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
@@ -23,7 +26,7 @@ pub struct CeilingFile {
     /// The requirements (SLOs or SLAs). Each is a metric, an operator (`<`, `<=`, `>` or `>=`) and a value, such as
     /// `"p99 coordination latency < 30 s"`. It may start with a kind of work, or end with `during` and a phase or `the fault`. In `"efficiency >= 50 %"`, efficiency is the throughput of N agents divided
     /// by N times the throughput per agent at the smallest possible agent count. Default: peak utilization of at most
-    /// 80 %, or the deadline of the backlog if it has one.
+    /// 80 %, which applies unless a requirement bounds a utilization, a latency or lateness, or the backlog has a deadline.
     pub requirements: Vec<String>,
     /// Also require a stable system, in which the backlog does not grow. Default: true.
     pub stable: bool,
@@ -40,7 +43,7 @@ pub struct CeilingFile {
 impl Default for CeilingFile {
     fn default() -> Self {
         CeilingFile {
-            requirements: vec!["busiest resource <= 80 %".to_owned()],
+            requirements: vec![DEFAULT_REQUIREMENT.to_owned()],
             stable: true,
             agents_max: NonZeroU32::new(100_000).unwrap_or(NonZeroU32::MAX),
             precision: Share::new(0.015).expect("0.015 is a valid fraction"),
@@ -79,35 +82,11 @@ impl CeilingQuestion {
     }
 }
 
-/// Validates `[ceiling]` and applies its defaults. If the backlog has a deadline, that deadline replaces the default
-/// limit.
+/// Validates `[ceiling]` and applies its defaults.
 pub(crate) fn question(scenario: &ScenarioFile, findings: &mut Findings) -> CeilingQuestion {
-    let default = CeilingFile::default();
-    let mut file = scenario.ceiling.clone().unwrap_or_else(|| default.clone());
-    if let Some(deadline) = scenario.workload.backlog.and_then(|backlog| backlog.deadline)
-        && file.requirements == default.requirements
-    {
-        let metric = if scenario.workload.is_backlog_only() { "backlog done" } else { "caught up" };
-        file.requirements = vec![format!("{metric} <= {deadline}")];
-    }
-    let names: Vec<&str> = scenario.topology.iter().map(|topology| topology.name.as_str()).collect();
-    let groups = scenario.groups();
-    let mut limits = Vec::new();
-    for (index, text) in file.requirements.iter().enumerate() {
-        // With the names, the error can say that a topology is out of place.
-        let with_names =
-            |error| Requirement::parse(text, &names, &groups).map_or(Err(error), Requirement::into_limit);
-        match Requirement::parse(text, &[], &groups).and_then(Requirement::into_limit).or_else(with_names) {
-            Ok(limit) => limits.push(limit),
-            Err(error) => findings.report(error.at(format!("ceiling.requirements[{index}]"))),
-        }
-    }
-    if file.requirements.is_empty() && !file.stable {
-        let error = Mistake::new("the ceiling has no requirements").at("ceiling.requirements");
-        findings.report(
-            error.help("add a requirement such as \"peak utilization <= 80 %\", or set `stable = true`"),
-        );
-    }
+    let file = scenario.ceiling.clone().unwrap_or_default();
+    let stated = Limit::merged(&listed_limits(scenario, &file, findings), &scenario.required_limits(None));
+    let limits = Limit::merged(default_limit(scenario).as_slice(), &stated);
     if file.precision.get() <= 0.0 {
         let error = Mistake::new("`precision` must be above zero").at("ceiling.precision");
         findings.report(error.help("use a value such as \"1 %\""));
@@ -125,4 +104,34 @@ pub(crate) fn question(scenario: &ScenarioFile, findings: &mut Findings) -> Ceil
         event_count_max: file.events_max,
         recovery: None,
     }
+}
+
+/// The limit of a scenario that states none. An invalid deadline gives none.
+fn default_limit(scenario: &ScenarioFile) -> Option<Limit> {
+    let text = match scenario.workload.backlog.and_then(|backlog| backlog.deadline) {
+        Some(deadline) if scenario.workload.is_backlog_only() => format!("backlog done <= {deadline}"),
+        Some(deadline) => format!("caught up <= {deadline}"),
+        None => DEFAULT_REQUIREMENT.to_owned(),
+    };
+    Some(Limit { is_default: true, ..Limit::from_text(&text).ok()? })
+}
+
+/// The valid entries of `ceiling.requirements`. Reports the invalid ones.
+fn listed_limits(scenario: &ScenarioFile, file: &CeilingFile, findings: &mut Findings) -> Vec<Limit> {
+    if file.requirements == [DEFAULT_REQUIREMENT] {
+        return Vec::new();
+    }
+    let names: Vec<&str> = scenario.topology.iter().map(|topology| topology.name.as_str()).collect();
+    let groups = scenario.groups();
+    let mut limits = Vec::new();
+    for (index, text) in file.requirements.iter().enumerate() {
+        // With the names, the error can say that a topology is out of place.
+        let with_names =
+            |error| Requirement::parse(text, &names, &groups).map_or(Err(error), Requirement::into_limit);
+        match Requirement::parse(text, &[], &groups).and_then(Requirement::into_limit).or_else(with_names) {
+            Ok(limit) => limits.push(limit),
+            Err(error) => findings.report(error.at(format!("ceiling.requirements[{index}]"))),
+        }
+    }
+    limits
 }

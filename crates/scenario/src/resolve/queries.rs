@@ -144,15 +144,17 @@ fn check_other_problems(file: &ScenarioFile, workload: Option<&WorkloadPlan>, fi
     }
 }
 
-/// Rejects a limit on a metric that no run can measure, because it would always hold.
-pub(super) fn check_limits(scenario: &Scenario, findings: &mut Findings) {
+/// Rejects a limit on a metric that no run can measure, because it would always hold. One from `require` remains only
+/// a check.
+pub(super) fn check_limits(file: &ScenarioFile, scenario: &mut Scenario, findings: &mut Findings) {
     use MetricKey::{AvoidableWork, RightPerMind, WrongAnswers, WrongByReuse, WrongOfOthers, WrongSpread};
     const UNLABELED: (&str, &str) = (
         "the answers of the queries are unknown",
         "fit queries with labels or with `--judged` pairs, or remove the requirement",
     );
     let workload = &scenario.workload;
-    for (index, limit) in scenario.ceiling.limits.iter().enumerate() {
+    let listed = file.ceiling.as_ref().map_or(&[][..], |ceiling| &ceiling.requirements);
+    scenario.ceiling.limits.retain(|limit| {
         let (cause, help) = match limit.figure() {
             Some(AvoidableWork | WrongByReuse) if scenario.knowledge.is_none() => (
                 "the tasks of this scenario have no problems or queries",
@@ -164,9 +166,12 @@ pub(super) fn check_limits(scenario: &Scenario, findings: &mut Findings) {
             {
                 UNLABELED
             }
-            _ => continue,
+            _ => return true,
         };
-        let error = Mistake::new(format!("this limit cannot be checked: {cause}"));
-        findings.report(error.at(format!("ceiling.requirements[{index}]")).help(help));
-    }
+        if let Some(index) = listed.iter().position(|text| text.trim() == limit.text) {
+            let error = Mistake::new(format!("this limit cannot be checked: {cause}"));
+            findings.report(error.at(format!("ceiling.requirements[{index}]")).help(help));
+        }
+        false
+    });
 }

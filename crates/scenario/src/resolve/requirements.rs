@@ -15,7 +15,7 @@ pub(super) fn requirements(file: &ScenarioFile, findings: &mut Findings) -> Vec<
     let mut all = Vec::new();
     for (index, text) in file.require.iter().enumerate() {
         let path = format!("{REQUIRE}[{index}]");
-        match checked(text, file, false) {
+        match checked(text, file) {
             Ok(requirement) => all.extend(expectations(&requirement, file, &path, findings.line(&path))),
             Err(error) => findings.report(error.at(path)),
         }
@@ -23,8 +23,8 @@ pub(super) fn requirements(file: &ScenarioFile, findings: &mut Findings) -> Vec<
     all
 }
 
-/// Parses `text` as a check of the scenario's runs or, if it `is_limit`, as a part of a search.
-pub(crate) fn checked(text: &str, file: &ScenarioFile, is_limit: bool) -> Result<Requirement, Mistake> {
+/// Parses `text` as a check of the scenario's runs.
+pub(crate) fn checked(text: &str, file: &ScenarioFile) -> Result<Requirement, Mistake> {
     let names: Vec<&str> = file.topology.iter().map(|topology| topology.name.as_str()).collect();
     let requirement = Requirement::parse(text, &names, &file.groups())?;
     let Requirement { topology, quantity, other, agent_count, .. } = requirement;
@@ -43,15 +43,10 @@ pub(crate) fn checked(text: &str, file: &ScenarioFile, is_limit: bool) -> Result
                 "write \"recovery ceiling >= 200\"",
             )
         }
-        None if is_count_searched(file)
-            && matches!(quantity, Quantity::Limited(_) | Quantity::Recovers)
-            && !is_limit =>
-        {
-            (
-                "it needs an agent count, but `agents` is missing".to_owned(),
-                "set `agents`, or search for the count: pass it to `ceiling find`, or move it to `ceiling.requirements`",
-            )
-        }
+        None if is_count_searched(file) && matches!(quantity, Quantity::Limited(_) | Quantity::Recovers) => (
+            "it needs an agent count, but `agents` is missing".to_owned(),
+            "set `agents`, or search for the count: pass it to `ceiling find`, or move it to `ceiling.requirements`",
+        ),
         _ if quantity == Quantity::Recovers => return Ok(requirement),
         Some(_) if !matches!(quantity, Quantity::Limited(_)) => {
             ("`at` applies only to a metric".to_owned(), "remove the agent count")

@@ -5,6 +5,7 @@ use crate::file::ScenarioFile;
 use crate::file::input_range::InputRangeFile;
 use crate::files::ScenarioFiles;
 use crate::keys::NON_PARAMETER_KEYS;
+use crate::load::Required;
 use crate::{Loaded, SweptValue};
 
 /// Each range costs two searches for each topology.
@@ -49,7 +50,7 @@ pub(super) fn check_ends(
     default_name: &str,
     files: &mut dyn ScenarioFiles,
 ) -> Result<(), Mistakes> {
-    let mut readings = Readings::of(document, &["range", "require", "expect", "claim"]);
+    let mut readings = Readings::of(document, &["range", "expect", "claim"]);
     let last = |key: &str| key.trim().rsplit('.').next().map(str::to_owned);
     let is_overridden = |index: &usize| {
         let mut keys = document
@@ -64,7 +65,9 @@ pub(super) fn check_ends(
     {
         let value = SettingValue::Written(format!("range[{index}].{end}"));
         let setting = Setting { keys: vec![format!("range[{index}].key")], value };
-        readings.read(&[setting], |document| Loaded::from_draft(document.decode(), default_name, files));
+        readings.read(&[setting], |document| {
+            Loaded::from_draft(document.decode(), Required::OnlyAsLimits, default_name, files)
+        });
     }
     readings.into_mistakes().map_or(Ok(()), Err)
 }

@@ -15,11 +15,11 @@ use crate::file::ScenarioFile;
 use crate::file::sweep::{Combine, SweepFile};
 use crate::files::{CachedFiles, FileCache, ScenarioFiles};
 use crate::inputs::{self, Input};
-use crate::load::Loaded;
+use crate::load::{Loaded, Required};
 use crate::resolve::checks::checks;
 
 /// The top-level keys that apply to the whole sweep, and so are not read for each combination.
-const SWEEP_WIDE_KEYS: [&str; 4] = ["sweep", "require", "expect", "claim"];
+const SWEEP_WIDE_KEYS: [&str; 3] = ["sweep", "expect", "claim"];
 
 /// The memory of a resolved combination, measured with one hub.
 const BYTES_PER_COMBINATION: u64 = 10_000;
@@ -180,7 +180,12 @@ impl LoadedSweep {
         let draft = self.document.with(&settings, &SWEEP_WIDE_KEYS).decode();
         let mut files = self.files.lock().unwrap_or_else(PoisonError::into_inner);
         let (files, cache) = &mut *files;
-        match Loaded::from_draft(draft, &self.default_name, &mut CachedFiles { files: &mut **files, cache }) {
+        match Loaded::from_draft(
+            draft,
+            Required::OnlyAsLimits,
+            &self.default_name,
+            &mut CachedFiles { files: &mut **files, cache },
+        ) {
             Ok(loaded) => loaded.without_directories(),
             Err(errors) => panic!("a validated combination failed to load: {errors}"),
         }
@@ -191,8 +196,12 @@ impl LoadedSweep {
         let draft = document(sources).with(&[], &SWEEP_WIDE_KEYS).decode();
         let mut files = self.files.lock().unwrap_or_else(PoisonError::into_inner);
         let (files, cache) = &mut *files;
-        let loaded =
-            Loaded::from_draft(draft, &self.default_name, &mut CachedFiles { files: &mut **files, cache });
+        let loaded = Loaded::from_draft(
+            draft,
+            Required::OnlyAsLimits,
+            &self.default_name,
+            &mut CachedFiles { files: &mut **files, cache },
+        );
         loaded.ok().map(Loaded::without_directories)
     }
 
@@ -277,7 +286,7 @@ fn check_document(
     let draft: Draft<ScenarioFile> = document.clone().decode();
     let valid_axes = |file: &ScenarioFile, findings: &_| SweepFile::valid_axes(file.sweep.as_ref(), findings);
     let Some(axes) = draft.look(valid_axes).flatten() else {
-        let first = Loaded::from_draft(draft, default_name, files)?;
+        let first = Loaded::from_draft(draft, Required::AsChecks, default_name, files)?;
         check_ends(document, &first.file.range, default_name, files)?;
         let traces = first.trace().map(str::to_owned).into_iter().collect();
         return Ok(Checked { first: first.without_directories(), swept: None, traces });
@@ -296,7 +305,9 @@ fn check_document(
     let mut traces: Vec<String> = Vec::new();
     for combination in &selected {
         let settings = axes.settings(&axes.indices(*combination as usize));
-        let read = |document: Document| Loaded::from_draft(document.decode(), default_name, files);
+        let read = |document: Document| {
+            Loaded::from_draft(document.decode(), Required::OnlyAsLimits, default_name, files)
+        };
         let loaded = readings.read(&settings, read);
         let trace =
             loaded.as_ref().and_then(Loaded::trace).filter(|trace| !traces.iter().any(|one| one == trace));

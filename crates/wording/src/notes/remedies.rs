@@ -83,7 +83,7 @@ pub(crate) fn shed(Shed { cause, ratio }: &Shed) -> String {
         }
         ShedCause::Fallback => format!(
             "a fallback answers {part} of the model calls. They also count in the utilization of the first model, \
-             so an intended overflow needs `ceiling.requirements` without a limit on utilization."
+             so an intended overflow needs a requirement on latency in place of one on utilization."
         ),
         ShedCause::RunningLimit => {
             format!("because of `max_running`, {part} of the subagents never start and add no load.")

@@ -46,8 +46,8 @@ pub(in crate::cli) struct PlanOptions {
     files: Vec<PathBuf>,
     #[command(flatten)]
     target: TargetOptions,
-    /// A requirement that must hold at the target, such as "p95 latency < 30 s". Can be repeated. Replaces all of the
-    /// scenario's requirements. Every other text of `run --require`, such as "recovers" or "ceiling >= 200", is added to them.
+    /// A requirement that must hold at the target, such as "p95 latency < 30 s". Can be repeated. Replaces one of the
+    /// scenario's on the same metric. It may be any text of `run --require`, such as "recovers" or "ceiling >= 200".
     /// [default: "peak utilization <= 80 %"]
     #[arg(long = "require", alias = "limit", value_name = "REQUIREMENT")]
     limit: Vec<String>,
@@ -246,8 +246,10 @@ fn planned(
     let queries = options.queries.as_deref().map(query_fit).transpose()?;
     let mut system = System::read(options, on_stage)?;
     let topology = topologies_named(&system.study.base().scenario, options.topology.as_slice())?[0];
-    let texts: Vec<String> = options.limit.iter().filter(|text| !is_of_recovery(text)).cloned().collect();
-    let requirements = Requirements::sorted(&mut system.study, &texts, &[topology], Failure::usage)?;
+    let (recovers, texts): (Vec<String>, Vec<String>) =
+        options.limit.iter().cloned().partition(|text| is_of_recovery(text));
+    system.study = system.study.with_limits(&recovers)?;
+    let requirements = Requirements::merged(&mut system.study, &texts, &[topology], Failure::usage)?;
     interrupt.set_work(progress, system.destination.directory());
     let request = PlanRequest {
         target: options.target.target(),

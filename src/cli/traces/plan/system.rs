@@ -8,16 +8,14 @@ use ceiling_import::overrides::{ServerKeyError, is_left_to_scenario, with_overri
 use ceiling_import::summary::{ImportSummary, saved_summary, timeline_name};
 use ceiling_import::{Import, told_to_programs};
 use ceiling_report::report::{Destination, Existing, FileType, OutputFile};
+use ceiling_scenario::FilesIn;
 use ceiling_scenario::document::Sources;
-use ceiling_scenario::migrate;
-use ceiling_scenario::{FilesIn, is_of_recovery};
 
 use super::PlanOptions;
 use crate::cli::files::input::{as_written, overrides, read};
 use crate::cli::files::reports::Report;
 use crate::cli::files::writing::{OUT_DIRECTORY, unwritable};
 use crate::cli::options::Changes;
-use crate::cli::requirements::is_common_limit;
 use crate::cli::terminal::exit::{Failure, Outcome};
 use crate::cli::traces::imported::with_later_limits;
 use crate::cli::traces::recordings::{ReadingOptions, all_files, failure};
@@ -39,17 +37,8 @@ pub(super) struct System {
 
 impl System {
     pub(super) fn read(options: &PlanOptions, on_stage: &dyn Fn(&str)) -> Result<System, Failure> {
-        let those = |is_meant: fn(&str) -> bool| {
-            options.limit.iter().filter(|text| is_meant(text)).cloned().collect::<Vec<_>>()
-        };
-        // Results store the text of each override.
-        let key = migrate::stored_path("ceiling.requirements");
-        let lists = [(key.as_str(), those(is_common_limit)), ("require", those(is_of_recovery))].into_iter();
-        let limits = lists
-            .filter(|(_, list)| !list.is_empty())
-            .map(|(key, list)| format!("{key}={}", toml::Value::from(list)));
         let no_other_limits = options.no_other_limits.then(|| "origin.no_other_limits=true".to_owned());
-        let set = limits.chain(no_other_limits).chain(options.changes.set.iter().cloned()).collect();
+        let set = no_other_limits.into_iter().chain(options.changes.set.iter().cloned()).collect();
         let changes = Changes { set, ..options.changes.clone() };
         let is_scenario =
             |path: &PathBuf| path.extension().is_some_and(|extension| extension.eq_ignore_ascii_case("toml"));

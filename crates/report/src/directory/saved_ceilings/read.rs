@@ -73,7 +73,8 @@ fn of_directory(directory: &Path) -> Result<Option<(SavedCeilings, ScenarioSourc
         requirements: Vec::deserialize(&source[REQUIREMENTS_KEY]).ok(),
         ..saved
     };
-    Ok(Some((ceilings, ScenarioSource { name, directory: directory.to_owned(), scenario })))
+    let requirements = ceilings.requirements.clone();
+    Ok(Some((ceilings, ScenarioSource { name, directory: directory.to_owned(), scenario, requirements })))
 }
 
 fn of_plan(plan: &Value) -> SavedCeilings {
