@@ -6,7 +6,7 @@ use ceiling_experiment::analysis;
 use ceiling_experiment::analysis::{Estimate, Side, Verdict};
 use ceiling_experiment::run::execute::runs_of_cell;
 use ceiling_experiment::run::queues::ratios_by_period;
-use ceiling_experiment::run::{Cell, CellResult, Execution, ExperimentError};
+use ceiling_experiment::run::{Cell, CellResult, ExperimentError};
 use ceiling_scenario::{CeilingQuestion, Limit, Limited, Loaded, Measure, Scenario, ScenarioCheck, Subject};
 use ceiling_search::judge::{Judgement, Recovery, Sample, Support, judge};
 use ceiling_search::search::what_if::{SearchEffort, Searched, Variant};
@@ -153,10 +153,10 @@ impl Ruling {
     /// the runs at the required load decide.
     pub(super) fn of_ceiling(
         check: &ScenarioCheck,
-        (scenario, topology): (&Scenario, usize),
+        original: &Variant<'_>,
         question: &CeilingQuestion,
-        execution: &Execution<'_>,
     ) -> Result<Ruling, ExperimentError> {
+        let scenario = &Ruling::tolerating_losses(check, original.original());
         let with =
             |value: Option<Estimate>, side| analysis::Judgement::of_estimate(value, side, &check.bounds);
         let of_search =
@@ -164,7 +164,8 @@ impl Ruling {
         if !scenario.grows_with_agents() {
             return Ok(Ruling::without_data(check));
         }
-        let found = search_for_check(scenario, topology, question.agent_count_max, execution)?;
+        let tolerant = Variant::of_scenario(scenario.clone(), original.cell(), original.execution());
+        let found = search_for_check(&tolerant, question.agent_count_max)?;
         if found.answer().verdict == Support::Supported && !found.is_censored {
             return of_search(match found.estimate {
                 Some(estimate) if estimate.half_width.is_some() => with(Some(estimate), Side::Exact),
@@ -175,8 +176,13 @@ impl Ruling {
         let Some(agent_count) = Ruling::required_count(check, scenario, question) else {
             return Ok(Ruling::without_data(check));
         };
-        let runs =
-            runs_of_cell(scenario, Cell { topology, agent_count }, 0..scenario.replicate_count, execution)?;
+        let topology = original.cell().topology;
+        let runs = runs_of_cell(
+            scenario,
+            Cell { topology, agent_count },
+            0..scenario.replicate_count,
+            original.execution(),
+        )?;
         let load = judge(Sample { scenario, topology, agent_count, runs: &runs, solo_throughput_hz: None });
         let judgement = match load.support() {
             Support::Supported => with(Some(exactly(agent_count.into())), Side::AtLeast),
@@ -281,18 +287,15 @@ const CHECK_PRECISION: f64 = 0.01;
 
 /// Searches for the ceiling that a check is about, up to `agent_count_max`.
 pub(super) fn search_for_check(
-    scenario: &Scenario,
-    topology: usize,
+    variant: &Variant<'_>,
     agent_count_max: u32,
-    execution: &Execution<'_>,
 ) -> Result<FoundCeiling, ExperimentError> {
-    let cell = Cell { topology, agent_count: scenario.agents.of_first_cell() };
-    let effort = SearchEffort { agent_count_max, ..SearchEffort::FULL };
-    let mut scenario = scenario.clone();
+    let Some(mut scenario) = variant.scenario() else { return Ok(FoundCeiling::unknown()) };
     if scenario.ceiling.has_default_precision() {
         scenario.ceiling.precision = CHECK_PRECISION;
     }
-    Variant::of_scenario(scenario, cell, execution).search(&Searched::Agents, effort)
+    let effort = SearchEffort { agent_count_max, ..SearchEffort::FULL };
+    Variant::of_scenario(scenario, variant.cell(), variant.execution()).search(&Searched::Agents, effort)
 }
 
 /// The smallest agent count that meets a lower bound, or violates an upper one.

@@ -6,10 +6,11 @@ use std::collections::BTreeMap;
 
 use ceiling_core::metrics::MetricKey;
 use ceiling_experiment::analysis::{Estimate, Side};
-use ceiling_experiment::run::{CellResult, Execution, ExperimentError, SweepError, SweepPlan};
+use ceiling_experiment::run::{Cell, CellResult, Execution, ExperimentError, Study, SweepError, SweepPlan};
 use ceiling_scenario::{
     CeilingQuestion, Limited, Loaded, LoadedSweep, Measure, ScenarioCheck, Sizes, Subject,
 };
+use ceiling_search::search::what_if::Variant;
 use ceiling_search::search::{Ending, FoundCeiling, SupportedSizes, find_crossover};
 
 use super::evidence::{joined, pairs};
@@ -35,11 +36,12 @@ impl Rulings {
     ///
     /// # Errors
     /// Returns an error if a run fails.
-    pub fn for_checks(
-        loaded: &LoadedSweep,
+    pub(crate) fn for_checks(
+        study: &Study,
         plan: &SweepPlan,
         execution: &Execution<'_>,
     ) -> Result<Rulings, SweepError> {
+        let loaded = &study.loaded;
         let is_run = |topology: &usize| plan.cells().any(|cell| cell.cell.topology == *topology);
         let mut rulings = Rulings::default();
         for (index, check) in loaded.base().checks.iter().enumerate() {
@@ -47,34 +49,32 @@ impl Rulings {
                 continue;
             }
             for combination in (0..plan.combination_count()).filter(|at| loaded.is_at(*at, &check.at)) {
+                let own = loaded.combination(combination);
+                let original = Variant::new(study, &own, check.subject.topologies()[0], execution);
                 rulings
-                    .add((index, combination), check, &loaded.combination(combination), execution)
+                    .add((index, combination), check, &original)
                     .map_err(|error| SweepError { combination: Some(combination), error })?;
             }
         }
         Ok(rulings)
     }
 
-    /// Runs the searches for one check, and stores their result under `key`.
+    /// Runs the searches for one check, whose first topology is that of `original`, and stores their result under `key`.
     fn add(
         &mut self,
         key: (usize, usize),
         check: &ScenarioCheck,
-        loaded: &Loaded,
-        execution: &Execution<'_>,
+        original: &Variant<'_>,
     ) -> Result<(), ExperimentError> {
-        let scenario = &loaded.scenario;
+        let scenario = &original.original().scenario;
         let Sizes::Between(from, to) = check.sizes else { return Ok(()) };
         let agent_count_max = to.min(scenario.ceiling.agent_count_max);
         let question = CeilingQuestion { agent_count_max, ..scenario.ceiling.clone() };
         match check.subject {
-            Subject::Topology(one) if check.is_requirement() && check.measure == Measure::Ceiling => {
-                let scenario = Ruling::tolerating_losses(check, loaded);
-                self.rulings.insert(key, Ruling::of_ceiling(check, (&scenario, one), &question, execution)?);
+            Subject::Topology(_) if check.is_requirement() && check.measure == Measure::Ceiling => {
+                self.rulings.insert(key, Ruling::of_ceiling(check, original, &question)?);
             }
-            _ => self
-                .evidence
-                .extend(evidence(check, loaded, from, &question, execution)?.map(|found| (key, found))),
+            _ => self.evidence.extend(evidence(check, original, from, &question)?.map(|found| (key, found))),
         }
         Ok(())
     }
@@ -133,18 +133,20 @@ impl Rulings {
 /// Runs the searches for one check, from `from` agents upward. Returns `None` if it needs none.
 fn evidence(
     check: &ScenarioCheck,
-    loaded: &Loaded,
+    original: &Variant<'_>,
     from: u32,
     question: &CeilingQuestion,
-    execution: &Execution<'_>,
 ) -> Result<Option<Evidence>, ExperimentError> {
     let ceiling = |topology| {
-        let found = search_for_check(&loaded.scenario, topology, question.agent_count_max, execution);
+        let found = search_for_check(
+            &original.in_cell(Cell { topology, ..original.cell() }),
+            question.agent_count_max,
+        );
         found.map(|found| ceiling_evidence(&found, question))
     };
     let found = match (check.measure, check.subject) {
         (Measure::Crossover(metric), Subject::Difference(one, other)) => {
-            crossover_evidence(metric, (one, other), from..=question.agent_count_max, loaded, execution)?
+            crossover_evidence(metric, (one, other), from..=question.agent_count_max, original)?
         }
         (Measure::Ceiling, Subject::Topology(one)) => ceiling(one)?,
         (Measure::Ceiling, Subject::Ratio(one, other)) => {
@@ -215,11 +217,10 @@ fn crossover_evidence(
     metric: MetricKey,
     topologies: (usize, usize),
     sizes: std::ops::RangeInclusive<u32>,
-    loaded: &Loaded,
-    execution: &Execution<'_>,
+    original: &Variant<'_>,
 ) -> Result<Evidence, ExperimentError> {
-    let scenario = &loaded.scenario;
-    let found = find_crossover(scenario, topologies, metric, sizes, &scenario.ceiling, execution)?;
+    let scenario = &original.original().scenario;
+    let found = find_crossover(scenario, topologies, metric, sizes, &scenario.ceiling, original.execution())?;
     let (values, side) = match (&found.estimate, found.ending) {
         (Some(_), _) => (found.per_replicate.clone(), Side::Exact),
         (None, Ending::HoldsThroughout | Ending::BudgetSpent) if found.is_first_smaller.is_some() => {

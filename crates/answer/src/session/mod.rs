@@ -15,7 +15,6 @@ mod narrow;
 mod read_back;
 mod run;
 mod search;
-
 mod variable;
 
 pub use context::{Session, Stage, Watcher};

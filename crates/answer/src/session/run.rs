@@ -193,8 +193,7 @@ impl<'a> Session<'a> {
     }
 
     fn search_for_checks(&self, plan: &SweepPlan, execution: &Execution<'_>) -> Result<Rulings, StudyError> {
-        let mut rulings =
-            Rulings::for_checks(&self.study.loaded, plan, execution).map_err(StudyError::Run)?;
+        let mut rulings = Rulings::for_checks(self.study, plan, execution).map_err(StudyError::Run)?;
         rule_on_recovery(self.study, plan, &mut rulings, execution).map_err(StudyError::Search)?;
         Ok(rulings)
     }
