@@ -1,7 +1,9 @@
 //! Opens a scenario, runs it and searches it, for every front end. It prints nothing and writes no file.
 //!
 //! A front end opens a [`Study`](ceiling_experiment::run::Study), gives its [`Session`] the threads, the cache and a [`Watcher`], and calls `run`, `find`
-//! or the two steps of an explanation. A step that every run needs belongs in [`Session::run`], and its option in
+//! or the two steps of an explanation. The first two return a [`Finding`](crate::answer::Finding) for each topology.
+//!
+//! A step that every run needs belongs in [`Session::run`], and its option in
 //! [`RunSettings`].
 
 mod context;

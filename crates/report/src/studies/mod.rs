@@ -1,4 +1,4 @@
-//! The inputs of all reports, and what several forms of output derive from them.
+//! The inputs of all reports, which are cells and findings, and the values that several forms of output share.
 
 mod answer;
 pub(crate) mod ceiling;
