@@ -6,15 +6,18 @@
 
 mod ceilings;
 mod cells;
+mod common_loads;
+mod open_cell;
 mod variant_pair;
 
 use std::collections::BTreeMap;
 
 use ceiling_experiment::run::{Cell, Execution, ExperimentError, Study};
 use ceiling_scenario::Loaded;
-use ceiling_search::search::what_if::{Budget, Part};
+use ceiling_search::search::what_if::{Budget, Edit, Part, Variant};
 
-use super::common_load::StatedLoad;
+use self::variant_pair::VariantPair;
+use super::common_load::{StatedLoad, total_rate_hz};
 use super::pair::{ResultPair, SavedResult};
 use crate::{CellKey, Decision, Gate, PairedStudy};
 
@@ -116,6 +119,12 @@ struct StoredCell {
     digest: Option<u64>,
 }
 
+impl StoredCell {
+    fn events_per_run(&self) -> f64 {
+        self.event_count / self.run_count as f64
+    }
+}
+
 /// One topology of one combination.
 struct Subject {
     loaded: Loaded,
@@ -168,6 +177,31 @@ impl<'a> Settling<'a> {
         let name = self.pair.ceilings()[side].selected.as_deref().unwrap_or(topology);
         let topology = loaded.scenario.topologies.iter().position(|one| one.name == name)?;
         Some(Subject { loaded, topology })
+    }
+
+    /// Both sides at a load. Returns `None` if a run does not fit in memory.
+    fn variants(
+        &self,
+        subjects: &[Subject; 2],
+        agent_counts: [u32; 2],
+        rates_hz: Option<[f64; 2]>,
+    ) -> Option<VariantPair<'a>> {
+        let [base, new] = [0, 1]
+            .map(|side| self.variant(&subjects[side], agent_counts[side], rates_hz.map(|all| all[side])));
+        Some(VariantPair {
+            sides: [base?, new?],
+            event_count_max: (self.pair.spent.event_count_max / 2.0) as u64,
+        })
+    }
+
+    fn variant(&self, subject: &Subject, agent_count: u32, rate_hz: Option<f64>) -> Option<Variant<'a>> {
+        let scenario = &subject.loaded.scenario;
+        let cell = Cell { topology: subject.topology, agent_count };
+        let variant = Variant::of_scenario(scenario.clone(), cell, &self.execution(subject, agent_count)?);
+        Some(match total_rate_hz(scenario).zip(rate_hz) {
+            Some((from_hz, to_hz)) => variant.edited(Edit::Rate { from_hz, to_hz }),
+            None => variant,
+        })
     }
 
     /// Returns `None` if a run with `agent_count` agents does not fit in memory.
