@@ -1,6 +1,6 @@
 //! A scenario with the results of its cells, which is the input of all reports.
 
-use ceiling_answer::answer::{Finding, Findings, Grid, JudgedCounts};
+use ceiling_answer::answer::{Finding, Findings, Grid, JudgedCounts, failed_ratio};
 use ceiling_core::metrics::{MetricKey, ResourceId};
 use ceiling_experiment::analysis::{Estimate, SamplingError, late_binding, without_sharing};
 use ceiling_experiment::run::{CellResult, fullest_resource};
@@ -9,6 +9,7 @@ use ceiling_model::learning::LearningChoice;
 use ceiling_model::swarm::Kind;
 use ceiling_scenario::{Loaded, Scenario};
 use ceiling_search::search::SizeJudgement;
+use ceiling_wording::notation::Notation;
 
 /// A scenario with the results of its cells.
 #[derive(Clone, Copy, Debug)]
@@ -213,5 +214,11 @@ impl<'a> RunStudy<'a> {
     /// The results of one topology, by agent count.
     pub fn of_topology(&self, index: usize) -> impl Iterator<Item = &'a CellResult> {
         self.grid().of_topology(index)
+    }
+
+    /// The percentage of failed requests with which the cost of a cell is marked, if the scenario has named models.
+    pub(crate) fn failed_requests(&self, cell: &CellResult) -> Option<String> {
+        let ratio = failed_ratio(&cell.runs).filter(|_| self.loaded.scenario.named_models().is_some())?;
+        Some(Notation::Percent.number(ratio, 2))
     }
 }
