@@ -84,7 +84,6 @@ NEEDS: dict[str, tuple[Need, str]] = {
     "rest_of_verdict": (GRID, "it has the verdict of a line that starts with a saving"),
     "saving_needs_run": (NO_GRID, "it says that only a grid shows the saving"),
     "change": (TARGET, "a change is sought to reach the target"),
-    "slower_change": (TARGET, "it qualifies a change"),
     "insufficient_changes": (TARGET, "these changes miss the target"),
     "no_change": (TARGET, "it says why the target gets no change"),
     "failed_requirement": (TARGET, "the requirement fails at the target"),

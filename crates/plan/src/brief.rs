@@ -130,7 +130,7 @@ fn table(plan: &CapacityPlan) -> Document {
     // The utilization of an overloaded system is projected, which takes a capacity.
     let projected = bottleneck.filter(|_| !plan.at_target.is_overloaded || plan.capacity.is_some());
     let target = ("target", plan.target, &plan.at_target, projected.map(|limit| limit.utilization_at_target));
-    let changed = plan.changes.iter().find_map(|change| change.at_target.as_ref());
+    let changed = plan.change_records.iter().find_map(|change| change.at_target.as_ref());
     let changed = changed.map(|performance| ("after the change", plan.target, performance, None));
     let rows: Vec<_> = today.into_iter().chain([target]).chain(changed).collect();
     let longest_s = rows.iter().filter_map(|row| Some(row.2.p95_s?.value)).fold(0.0, f64::max);

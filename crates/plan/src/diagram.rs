@@ -32,7 +32,11 @@ pub(crate) fn nodes(survey: &Survey<'_>, rows: &[LimitRow]) -> Vec<Node> {
     let limits = || survey.demands.iter().map(|demand| &demand.resource).zip(rows);
     let limit = |(resource, row): (&ResourceLoad, &LimitRow), layer, from| Node {
         name: row.label.clone(),
-        detail: row.setting.as_ref().map(|setting| format!("limit {}", setting.amount())).unwrap_or_default(),
+        detail: row
+            .setting
+            .as_ref()
+            .map(|setting| format!("limit {}", ceiling_wording::phrases::integer(setting.value)))
+            .unwrap_or_default(),
         layer,
         from,
         utilization: Some(row.utilization_at_target),

@@ -3,10 +3,7 @@
 //! The runs at the target give the verdict, as in `ceiling run`, and a search the ceiling. Runs at a few loads give the headroom, the latency and the
 //! cost, and further runs confirm each change. This crate is internal to the workspace and may change in any release.
 
-mod alternatives;
 mod brief;
-mod changes;
-mod designs;
 mod diagram;
 mod evidence;
 mod formats;
@@ -42,18 +39,22 @@ mod view;
 mod waterfall;
 
 use ceiling_answer::answer::{Cost, Finding, Gap, Interval, Note};
+use ceiling_answer::basis::changes::{Change, ChangeRequest};
+use ceiling_answer::basis::designs::Designs;
 use ceiling_answer::session::RequestError;
+use ceiling_core::metrics::ResourceLoad;
 use ceiling_experiment::run::{Execution, Study, StudyError};
 use ceiling_search::judge::{Caveat, Support};
 use ceiling_search::judge::{Recovery, StoredCaveat};
+use ceiling_search::search::what_if::JudgedRuns;
 use ceiling_wording::answer::AnswerRecord;
+use ceiling_wording::changes::ChangeRecord;
+use ceiling_wording::designs::DesignsRecord;
 use ceiling_wording::phrases::limit_label;
 use ceiling_wording::terms::Terms;
 use serde::Serialize;
 
 pub use self::brief::plan_brief;
-use self::changes::Change;
-use self::designs::Sizing;
 use self::diagram::Node;
 use self::evidence::Evidence;
 pub use self::formats::{plan_json, plan_junit, plan_markdown, plan_text};
@@ -109,7 +110,8 @@ pub struct CapacityPlan {
     limits: Vec<LimitRow>,
     at_today: Performance,
     at_target: Performance,
-    changes: Vec<Change>,
+    #[serde(rename = "changes")]
+    change_records: Vec<ChangeRecord<Performance>>,
     sharing: Option<Sharing>,
     unknowns: Vec<Unknown>,
     /// The performance at each simulated load.
@@ -124,7 +126,11 @@ pub struct CapacityPlan {
     inputs: Option<saved::Inputs>,
     /// What each topology needs for the target, if there are several.
     #[serde(skip_serializing_if = "Option::is_none")]
-    sizing: Option<Sizing>,
+    sizing: Option<DesignsRecord<Performance>>,
+    #[serde(skip)]
+    designs: Option<Designs>,
+    #[serde(skip)]
+    changes: Vec<Change>,
     /// The parts of `answer`.
     #[serde(skip)]
     wording: Wording,
@@ -221,23 +227,27 @@ impl CapacityPlan {
         let limits = headroom::rows(survey);
         let mut answer = survey.answer();
         let evidence = Evidence::new(survey, &answer);
-        let sizing = match request.is_brief() || evidence.is_contradicted {
+        let designs = match request.is_brief() || evidence.is_contradicted {
             true => None,
-            false => Sizing::of(survey, request.core_price, on_stage).map_err(StudyError::Search)?,
+            false => {
+                on_stage("sizing each design");
+                let load = runner.axis.unit.axis().at(survey.target);
+                Designs::of(study, &runner.as_written_at(survey.target), &load, request.core_price)
+                    .map_err(StudyError::Search)?
+            }
         };
         let sharing =
             if request.is_brief() { None } else { Sharing::of(survey, request.queries.clone(), on_stage)? };
-        let mut changes = Vec::new();
-        if !request.is_brief() && changes::are_needed(survey, &answer) {
-            on_stage("confirming changes");
-            changes.extend(changes::raised_limits(survey, &limits, sizing.as_ref())?);
-            changes.extend(alternatives::tried(survey, sharing.as_ref(), sizing.as_ref())?);
-        }
         if !evidence.is_contradicted {
             answer.basis.recovery = recovery::at_target(survey, &answer)?;
         }
         let terms = names::terms(survey);
-        let common = verdict::at_target(survey, &answer, &evidence)?;
+        let common = verdict::at_target(survey, &answer, &evidence, request)?;
+        let changes = match request.is_brief() || evidence.is_contradicted {
+            true => Vec::new(),
+            false => changes(survey, &common, designs.as_ref(), sharing.as_ref(), on_stage)?,
+        };
+        let performance = |done: &JudgedRuns| Performance::at_target(survey, done);
         let wording = Wording::of(&common, &terms);
         let (at_today, at_target) = (survey.performance(survey.today), survey.performance(survey.target));
         let unknowns = unknowns::of(survey, &common, &evidence, &at_target);
@@ -275,6 +285,8 @@ impl CapacityPlan {
             input: unknowns::of_input(runner.scenario(), survey.report),
             notes: further_notes(&common, &unknowns),
             unknowns,
+            change_records: changes.iter().map(|one| ChangeRecord::of(one, &terms, performance)).collect(),
+            sizing: designs.as_ref().map(|designs| DesignsRecord::of(designs, &terms, performance)),
             terms,
             inputs: (!evidence.is_contradicted).then(|| saved::Inputs::of(study, survey)),
             wording,
@@ -287,7 +299,7 @@ impl CapacityPlan {
             changes,
             sharing,
             table: None,
-            sizing,
+            designs,
         })
     }
 
@@ -305,18 +317,18 @@ impl CapacityPlan {
                 (PlanVerdict::Unknown, "the scenario fails a check of the forecast".to_owned());
         }
         self.limits.iter_mut().for_each(|limit| limit.saturates_at = None);
-        CapacityPlan { curve: Vec::new(), changes: Vec::new(), notes: Vec::new(), ..self }
+        CapacityPlan { curve: Vec::new(), notes: Vec::new(), ..self }
     }
 
     /// The overrides of the first change that reaches the target.
-    pub fn first_change(&self) -> Option<&[String]> {
-        let mut confirmed = self.changes.iter().filter(|change| change.reaches_target == PlanVerdict::Yes);
-        Some(&confirmed.next()?.settings[..]).filter(|settings| !settings.is_empty())
+    pub fn first_change(&self) -> Option<Vec<String>> {
+        let mut confirmed = self.changes.iter().filter(|change| change.reaches_target == Support::Supported);
+        Some(confirmed.next()?.settings()).filter(|settings| !settings.is_empty())
     }
 
     /// The name of the recommended design, and the overrides that size it.
     pub fn recommended(&self) -> Option<(&str, Vec<String>)> {
-        self.sizing.as_ref()?.first_choice()
+        self.designs.as_ref()?.first_choice()
     }
 
     /// The lines that state the failures, losses and guesses in the input.
@@ -357,6 +369,32 @@ impl CapacityPlan {
     pub fn answer(&self) -> &str {
         &self.answer
     }
+}
+
+/// The ways to reach the target, unless it holds.
+fn changes(
+    survey: &Survey<'_>,
+    finding: &Finding,
+    designs: Option<&Designs>,
+    sharing: Option<&Sharing>,
+    on_stage: &dyn Fn(&str),
+) -> Result<Vec<Change>, StudyError> {
+    let at_target = |demand: &headroom::Demand| ResourceLoad {
+        utilization: survey.utilization(demand, survey.target),
+        ..demand.resource.clone()
+    };
+    let request = ChangeRequest {
+        variant: &survey.runner.as_written_at(survey.target),
+        answer: finding.answer(),
+        needed: &survey.demands.iter().map(at_target).collect::<Vec<_>>(),
+        designs,
+        cache: sharing.and_then(Sharing::cache),
+    };
+    if !request.is_needed() {
+        return Ok(Vec::new());
+    }
+    on_stage("confirming changes");
+    request.changes().map_err(StudyError::Search)
 }
 
 /// The notes that no other part of a plan states. Unless the answer is yes, a change names the limit that follows it,

@@ -3,7 +3,7 @@
 use ceiling_answer::answer::{Gap, Note, Row};
 use ceiling_experiment::analysis::ScalingTable;
 use ceiling_numbers::{rough_percent, rounded};
-use ceiling_search::judge::{Effect, ForecastChecks, INPUT, NeedSubject, Rank, Support};
+use ceiling_search::judge::{Effect, Flags, ForecastChecks, INPUT, NeedSubject, Rank, Support};
 use ceiling_wording::document::LabeledText;
 use ceiling_wording::flags::flags;
 use ceiling_wording::form::Entry;
@@ -23,9 +23,7 @@ ceiling_answer::note_table! {
         /// A requirement fails at the target.
         FailedRequirement { limit: String, observed: String } => "failed_requirement", Rank::Result, Effect::Verdict;
         /// A change, and whether it reaches the target. A forecast from a recording may meet another limit.
-        Change { what: String, settings: Vec<String>, reaches: Support, is_forecast: bool, remark: Option<String> } => "change", Rank::Result, Effect::None;
-        /// A change meets the requirements only because closed-loop clients complete this fraction less work.
-        SlowerChange { ratio: f64 } => "slower_change", Rank::Result, Effect::Ratio(*ratio);
+        Change { what: String, flags: Flags, reaches: Support, is_forecast: bool, remark: Option<String> } => "change", Rank::Result, Effect::None;
         /// The changes that do not reach the target.
         InsufficientChanges { changes: Vec<String> } => "insufficient_changes", Rank::Result, Effect::None;
         /// Why a plan lists no change.
@@ -88,22 +86,15 @@ impl PlanNote {
 
     /// The note as the row `Fix`, if it is a change of settings that a run has confirmed.
     pub(crate) fn fix(&self, terms: &Terms) -> Option<Entry> {
-        let PlanNote::Change { settings, reaches: Support::Supported, .. } = self else { return None };
-        (!settings.is_empty()).then(|| {
-            self.entry(terms)
-                .in_row(Row::Fix, LabeledText::with_flags(flags(settings, None), self.words(terms)))
-        })
+        let PlanNote::Change { flags: own, reaches: Support::Supported, .. } = self else { return None };
+        let text = LabeledText::with_flags(flags(&own.settings, own.agent_count), self.words(terms));
+        (*own != Flags::default()).then(|| self.entry(terms).in_row(Row::Fix, text))
     }
 
-    /// Whether it is the change of a fix among `notes`, which may address its table by name.
+    /// Whether it is the change of a fix among `notes`.
     pub(crate) fn repeats_fix(&self, notes: &[Note]) -> bool {
-        let PlanNote::Change { settings, .. } = self else { return false };
-        let keys = |all: &[String]| {
-            all.iter().map(|one| one.rsplit('.').next().map(str::to_owned)).collect::<Vec<_>>()
-        };
-        notes
-            .iter()
-            .any(|note| matches!(note, Note::Fix { fix, .. } if keys(&fix.settings) == keys(settings)))
+        let PlanNote::Change { flags, .. } = self else { return false };
+        notes.iter().any(|note| matches!(note, Note::Fix { fix, .. } if fix.flags == *flags))
     }
 
     /// The note for JSON.
@@ -119,12 +110,6 @@ impl PlanNote {
             }
             PlanNote::Change { what, reaches, is_forecast, remark, .. } => {
                 change(what, *reaches, *is_forecast, remark.as_deref())
-            }
-            PlanNote::SlowerChange { ratio } => {
-                format!(
-                    "But it is slower, and completes {} less work than the unchanged system.",
-                    rough_percent(*ratio)
-                )
             }
             PlanNote::InsufficientChanges { changes } => format!("Not enough alone: {}.", changes.join("; ")),
             PlanNote::NoChange { cause } => no_change(*cause).to_owned(),

@@ -3,6 +3,7 @@
 use ceiling_answer::answer::Interval;
 use ceiling_core::metrics::MetricKey;
 use ceiling_experiment::analysis::Estimate;
+use ceiling_search::search::what_if::JudgedRuns;
 use serde::Serialize;
 
 use crate::point::Point;
@@ -29,6 +30,12 @@ pub(crate) struct Performance {
 }
 
 impl Performance {
+    /// The performance of a change or a design.
+    pub(crate) fn at_target(survey: &Survey<'_>, done: &JudgedRuns) -> Performance {
+        let point = Point::of(survey.target, done.scenario.clone(), done.cell, done.runs.clone());
+        Performance::of(survey, survey.target, Some(&point))
+    }
+
     /// `point` has the runs at `load`, if they are steady.
     pub(crate) fn of(survey: &Survey<'_>, load: f64, point: Option<&Point>) -> Performance {
         let (offered_hz, source) = (survey.offered_hz(load), point.unwrap_or(survey.reference()));

@@ -40,6 +40,8 @@ pub(crate) struct Runner<'a> {
     pub(crate) study: &'a Study,
     /// The topology of that scenario, from which all variants derive.
     pub(crate) original: Variant<'a>,
+    /// That topology as the user has written it.
+    written: Variant<'a>,
     pub(crate) axis: LoadAxis,
     /// The load that needs a verdict.
     pub(crate) target: f64,
@@ -132,7 +134,7 @@ pub(crate) fn prepared(study: &Study, request: &PlanRequest) -> Result<Study, Re
 impl<'a> Runner<'a> {
     /// `study` must be the result of [`prepared`] for `written`.
     pub(crate) fn new(
-        written: &Study,
+        written: &'a Study,
         study: &'a Study,
         request: &PlanRequest,
         execution: &Execution<'a>,
@@ -144,6 +146,7 @@ impl<'a> Runner<'a> {
         Ok(Runner {
             study,
             original: Variant::new(study, study.base(), topology, execution).edited(Edit::LongEnough),
+            written: Variant::new(written, written.base(), topology, execution),
             target: axis.load(request.target)?,
             axis,
             topology,
@@ -269,11 +272,13 @@ impl<'a> Runner<'a> {
 
     /// The scenario at a load, with its own length and replicates.
     pub(crate) fn as_written_at(&self, load: f64) -> Variant<'a> {
-        self.at_load(
-            &Variant::new(self.study, self.study.base(), self.topology, self.original.execution()),
-            load,
-        )
-        .edited(Edit::LongEnough)
+        match self.axis.assignment(load) {
+            Some(rate) => self
+                .written
+                .with((load != self.axis.today).then_some(rate))
+                .with_agents(self.axis.agent_count),
+            None => self.written.with_agents(load as u32),
+        }
     }
 
     fn variant(&self, proposal: &Proposal, load: f64) -> Variant<'a> {

@@ -1,20 +1,21 @@
 //! Words a plan as titled tables and sentences, which the terminal, Markdown and the page share.
 
 use ceiling_answer::answer::{Interval, Note};
+use ceiling_answer::basis::changes::Change;
 use ceiling_answer::plan::Compared;
 use ceiling_experiment::analysis::Estimate;
 use ceiling_numbers::rough_percent;
-use ceiling_search::judge::StoredHeading;
+use ceiling_search::judge::{Flags, StoredHeading, Support};
 use ceiling_wording::document::{Document, Table};
 use ceiling_wording::gaps::times;
 use ceiling_wording::notation::{Notation, money};
 use ceiling_wording::notes::words;
 use ceiling_wording::phrases::{integer, sentence_case};
 use ceiling_wording::replay::amount;
+use ceiling_wording::{changes, designs};
 use serde::Serialize;
 
 use crate::CapacityPlan;
-use crate::changes::Change;
 use crate::evidence::Check;
 use crate::headroom::{LimitRow, Source};
 use crate::load::Unit;
@@ -175,7 +176,7 @@ impl CapacityPlan {
         if let Some(table) = &self.table {
             return table.comparison.clone();
         }
-        let changed = self.changes.iter().find_map(|change| change.at_target.as_ref());
+        let changed = self.change_records.iter().find_map(|change| change.at_target.as_ref());
         let columns: Vec<&Performance> =
             [&self.at_today, &self.at_target].into_iter().chain(changed).collect();
         let latency = |performance: &Performance, latency: Option<Interval>| match latency {
@@ -219,7 +220,9 @@ impl CapacityPlan {
 
     /// What each topology needs for the target, if there are several.
     pub(crate) fn designs(&self, is_full: bool) -> Option<Section> {
-        Some(self.sizing.as_ref()?.section(&self.terms, is_full))
+        let all = self.designs.as_ref()?;
+        let sentences = designs::sentences(all, &self.terms, is_full);
+        Some(Section { title: designs::TITLE, table: designs::table(all), text_column_count: 1, sentences })
     }
 
     /// The section that follows the verdict.
@@ -242,28 +245,23 @@ impl CapacityPlan {
         if let Some(table) = &self.table {
             return table.notes.clone();
         }
-        let is_listed =
-            |change: &&Change| change.reaches_target != PlanVerdict::No || change.remark.is_some();
+        let is_listed = |change: &&Change| {
+            change.reaches_target != Support::Unsupported || !change.consequences.is_empty()
+        };
         let (listed, mut others): (Vec<&Change>, Vec<&Change>) = self.changes.iter().partition(is_listed);
         // The table of designs says what another topology needs.
-        others.retain(|change| {
-            let is_sized = change
-                .topology
-                .as_ref()
-                .zip(self.sizing.as_ref())
-                .is_some_and(|(name, sizing)| sizing.has(name));
-            !is_sized || !change.settings.is_empty()
-        });
+        others
+            .retain(|change| change.topology().and_then(|name| self.designs.as_ref()?.named(name)).is_none());
         let mut notes = Vec::from_iter(listed.into_iter().map(|change| PlanNote::Change {
-            what: change.what.clone(),
-            settings: if change.topology.is_none() { change.settings.clone() } else { Vec::new() },
-            reaches: change.reaches_target.into(),
+            what: changes::what(change),
+            flags: if change.topology().is_none() { change.flags.clone() } else { Flags::default() },
+            reaches: change.reaches_target,
             is_forecast: !self.evidence.checks.is_empty(),
-            remark: change.remark.clone(),
+            remark: changes::remark(change, &self.terms),
         }));
         if !others.is_empty() {
             notes.push(PlanNote::InsufficientChanges {
-                changes: others.iter().map(|change| change.what.clone()).collect(),
+                changes: others.into_iter().map(changes::what).collect(),
             });
         }
         if notes.is_empty() {

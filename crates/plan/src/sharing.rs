@@ -6,6 +6,7 @@
 //! A reuse replaces the request with one short model call. The savings are unknown if over 95 % of the inputs are
 //! identical, or those requests are over five times the average size.
 
+use ceiling_answer::basis::changes::SharedCache;
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::metrics::MetricKey;
 use ceiling_core::quantities::Number;
@@ -246,18 +247,14 @@ impl Sharing {
         Ok(Some(Sharing { repetition, fit, savings: all, remark, relative_work }))
     }
 
-    /// Whether the identical requests are larger than those of the simulation, which then understates the savings.
-    pub(crate) fn is_understated(&self) -> bool {
-        self.relative_work.is_ok_and(|work| work.iter().any(|ratio| *ratio * RELATIVE_WORK_MIN > 1.0))
-    }
-
     /// The scenario with a shared cache, if requests repeat.
-    pub(crate) fn cache(&self) -> Option<&Proposal> {
-        let is_average = self.relative_work.ok()?.iter().all(|ratio| *ratio >= RELATIVE_WORK_MIN);
-        self.savings
-            .iter()
-            .find(|saving| is_average && saving.strategy == CACHE)
-            .map(|saving| &saving.proposal)
+    pub(crate) fn cache(&self) -> Option<SharedCache> {
+        let work =
+            self.relative_work.ok().filter(|work| work.iter().all(|ratio| *ratio >= RELATIVE_WORK_MIN))?;
+        Some(SharedCache {
+            settings: self.savings.iter().find(|saving| saving.strategy == CACHE)?.proposal.settings.clone(),
+            is_understated: work.iter().any(|ratio| *ratio * RELATIVE_WORK_MIN > 1.0),
+        })
     }
 }
 

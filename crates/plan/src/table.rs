@@ -131,6 +131,8 @@ pub(crate) fn plan(study: &Study, request: &PlanRequest) -> Result<Option<Capaci
         at_today: performance(table, today),
         at_target: performance(table, target),
         changes: Vec::new(),
+        change_records: Vec::new(),
+        designs: None,
         sharing: None,
         unknowns: Vec::from_iter(
             gap(study, table, deciding, target).map(|gap| Unknown::new(gap, &Terms::default())),

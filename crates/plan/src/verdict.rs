@@ -14,8 +14,8 @@ use ceiling_wording::verdict::{Line, of_system};
 use serde::Serialize;
 
 use crate::evidence::Evidence;
-use crate::recovery;
 use crate::survey::Survey;
+use crate::{PlanRequest, recovery};
 
 /// Whether the system, or one of the requirements, holds at the target.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
@@ -64,13 +64,17 @@ pub(crate) fn at_target(
     survey: &Survey<'_>,
     answer: &Answer,
     evidence: &Evidence,
+    request: &PlanRequest,
 ) -> Result<Finding, StudyError> {
     let runner = survey.runner;
     let mut answer = answer.clone();
     if !evidence.is_contradicted {
         let at = |load: &Load| runner.as_written_at(load.value);
-        let workbench =
-            Workbench { at: &at, budget: Budget::after(survey.found.event_count), raises_limits: false };
+        let workbench = Workbench {
+            at: &at,
+            budget: Budget::after(survey.found.event_count),
+            raises_limits: !request.is_brief(),
+        };
         answer.basis = workbench.examine(observed(survey, &answer, evidence)).map_err(StudyError::Search)?;
     }
     Ok(Finding::of(&observed(survey, &answer, evidence)))

@@ -9,6 +9,8 @@ pub mod answer;
 pub mod basis;
 pub mod caveats;
 pub mod ceiling_value;
+pub mod changes;
+pub mod designs;
 pub mod document;
 pub mod faults;
 pub mod flags;

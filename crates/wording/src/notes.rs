@@ -64,7 +64,7 @@ pub fn words(note: &Note, terms: &Terms) -> String {
         // The arithmetic.
         Note::Why { why, .. } => why::lines(why, terms).join(" ").replace('\n', " "),
         Note::Protection { protection, .. } => format!("Try `{}`. {}", flags(std::slice::from_ref(&protection.setting), None), why::protection(protection)),
-        Note::Fix { fix, load, .. } => format!("Try `{}`. {}", flags(&fix.settings, fix.agent_count), why::outcome(fix, load, terms)),
+        Note::Fix { fix, load, .. } => format!("Try `{}`. {}", flags(&fix.flags.settings, fix.flags.agent_count), why::outcome(fix, load, terms)),
         Note::Groups { load, rows, .. } => groups::sentences(load, rows, terms),
 
         // What qualifies a verdict.

@@ -37,9 +37,10 @@ impl RowContent {
                 let lines: Vec<String> = why::lines(why, terms).into_iter().map(joined_if_it_fits).collect();
                 LabeledText::new(lines.join("\n"))
             }
-            Note::Fix { fix, load, .. } => {
-                LabeledText::with_flags(flags(&fix.settings, fix.agent_count), why::outcome(fix, load, terms))
-            }
+            Note::Fix { fix, load, .. } => LabeledText::with_flags(
+                flags(&fix.flags.settings, fix.flags.agent_count),
+                why::outcome(fix, load, terms),
+            ),
             Note::Protection { protection, .. } => LabeledText::with_flags(
                 flags(std::slice::from_ref(&protection.setting), None),
                 why::protection(protection),

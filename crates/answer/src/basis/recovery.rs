@@ -6,7 +6,7 @@ mod stalled_run;
 mod test;
 mod trials;
 
-use ceiling_scenario::{Measure, ScenarioCheck};
+use ceiling_scenario::{Loaded, Measure, ScenarioCheck, is_of_recovery};
 
 pub use self::test::{RecoveryBudget, RecoveryRequest, recovery};
 use ceiling_experiment::run::execute::runs_of_cell;
@@ -16,6 +16,13 @@ use ceiling_search::search::what_if::{Budget, Searched, Variant};
 use ceiling_search::search::{FoundCeiling, SupportedSizes};
 
 use crate::answer::{Ruling, Rulings};
+
+/// Whether `require` says that a topology recovers, without a load of its own.
+pub fn is_recovery_required(loaded: &Loaded, topology: usize) -> bool {
+    let of_recovery = loaded.checks.iter().filter(|one| one.measure == Measure::RecoveryCeiling);
+    let mut own = of_recovery.filter(|one| one.subject.topologies()[0] == topology);
+    own.any(|one| one.says.rsplit(' ').next().is_some_and(is_of_recovery))
+}
 
 /// Tests the value that a search reports, if the work succeeds there.
 pub(crate) fn recovery_at_ceiling(

@@ -126,7 +126,7 @@ fn cheapest_along(
         });
         let done =
             variant.run_until_clear(&Effort::of_replicates(0..1), Budget::INITIAL.of(Part::SizeTrial))?;
-        Ok(done.map_or(Trial::FAILED, |(_, judgement)| Trial::of(&judgement)))
+        Ok(done.map_or(Trial::FAILED, |done| Trial::of(&done.judgement)))
     })?;
     Ok(found.map(|steps| values(&steps)))
 }

@@ -46,6 +46,7 @@ pub use original::Text;
 pub use plan::{Cell, Piece, Plan, PlanError, whole_names};
 pub use pool::search_each;
 pub use portion::{Portion, execute_portion, missing_portions};
+pub use precise::default_replicate_count;
 pub use queues::{QueueLoad, covers, fullest_resource, queue_loads, utilizations, worst_period};
 pub use results::{CellResult, RunResult, pooled_estimate, pooled_values};
 pub use run_cache::{FileHash, Keeping, Key, RunCache, RunCache as Keeper, SOURCES_BLAKE3};

@@ -5,6 +5,7 @@
 use std::ops::Range;
 
 use ceiling_core::metrics::{MetricKey, RunStatus};
+use ceiling_scenario::Scenario;
 
 use super::cell_status::set_statuses;
 use super::schedule::{CellRuns, Wanted, execute_work};
@@ -34,6 +35,17 @@ pub(super) enum Enough<'a> {
     ByDefault,
     /// When it also has this precision.
     At(&'a Precision),
+}
+
+/// The replicates that a cell has after its next block, unless a precision is requested. They are its own if it has enough.
+pub fn default_replicate_count(scenario: &Scenario, cell: &CellResult) -> u32 {
+    let done = cell.runs.len() as u32;
+    // Doubling gives an interval fewer chances to be narrow by luck.
+    if is_noisy(scenario, cell) { (2 * done).min(DEFAULT_PRECISION.replicate_count_max) } else { done }
+}
+
+fn is_noisy(scenario: &Scenario, cell: &CellResult) -> bool {
+    scenario.length().chooses_replicates() && is_worth_repeating(cell)
 }
 
 /// Whether more replicates are cheap, and would narrow a wide interval of a latency, a wait or a loss. The latencies
@@ -121,17 +133,13 @@ fn add_replicates(
 /// Returns the next replicates to run for a cell, or an empty range if it has enough.
 fn next_replicates(work: &Work<'_>, start: Start, cell: &CellResult, enough: Enough<'_>) -> Range<u32> {
     let done = cell.runs.len() as u32;
-    let is_noisy = || {
-        work.scenario.length().chooses_replicates()
-            && is_worth_repeating(&with_statuses(work, start, cell.clone()))
-    };
+    let assessed = || with_statuses(work, start, cell.clone());
     let block = work.scenario.replicate_count.max(Precision::BLOCK_MIN);
     let count = match enough {
-        Enough::At(precision) if !cell.meets(precision) || is_noisy() => {
+        Enough::At(precision) if !cell.meets(precision) || is_noisy(work.scenario, &assessed()) => {
             (done + block).min(precision.replicate_count_max)
         }
-        // Doubling gives an interval fewer chances to be narrow by luck.
-        Enough::ByDefault if is_noisy() => (2 * done).min(DEFAULT_PRECISION.replicate_count_max),
+        Enough::ByDefault => default_replicate_count(work.scenario, &assessed()),
         _ => done,
     };
     done..count.max(done)

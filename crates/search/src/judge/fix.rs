@@ -4,17 +4,49 @@ use ceiling_scenario::Settings;
 
 use super::LimitCheck;
 
-/// The flags of a change, and what its runs have shown.
-#[derive(Clone, Debug)]
-pub struct Fix {
+/// What the flags of a change set.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Flags {
     /// The overrides, in the syntax of `--set`.
     pub settings: Settings,
     /// The agent count, if the change sets it.
     pub agent_count: Option<u32>,
+}
+
+/// A limit that a change raises.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Raise {
+    /// Its key, in the form that `--set` accepts.
+    pub key: String,
+    /// Its value in the scenario.
+    pub from: f64,
+    /// Its new value.
+    pub to: f64,
+}
+
+/// A change, and what its runs have shown.
+#[derive(Clone, Debug)]
+pub struct Fix {
+    /// Its flags.
+    pub flags: Flags,
+    /// The limits that they raise. There are none if they remove a cause instead.
+    pub raises: Vec<Raise>,
     /// The load of the runs, on the axis of the answer.
     pub load: f64,
     /// What they have shown.
     pub outcome: FixOutcome,
+}
+
+impl Flags {
+    /// The flags with these overrides.
+    pub fn of(settings: Settings) -> Flags {
+        Flags { settings, agent_count: None }
+    }
+
+    /// All of them as overrides.
+    pub fn overrides(&self) -> Settings {
+        self.settings.iter().cloned().chain(self.agent_count.map(|count| format!("agents={count}"))).collect()
+    }
 }
 
 /// What a [`Fix`] achieves.

@@ -29,7 +29,7 @@ pub use deadlock::{DeadlockedRuns, may_deadlock};
 pub use demand::{Trend, Usage};
 pub use estimate::EstimatedCeiling;
 pub use extrapolation::Extrapolation;
-pub use fix::{Fix, FixOutcome, LatencyChange, Protection};
+pub use fix::{Fix, FixOutcome, Flags, LatencyChange, Protection, Raise};
 pub use hubs::working_hub_count;
 pub use judgement::{
     AfterFaults, BeyondMeasured, Caveat, CheckedLoad, Doubt, FaultAssumption, FaultImpact, FaultLoss,

@@ -7,7 +7,7 @@
 //! | change settings or the load | [`Variant`] |
 //! | know how many events the question may take | [`Budget`], with the question's [`Part`] |
 //! | run a variant | [`Variant::run`], with an [`Effort`] |
-//! | choose the length of a run | [`Variant::shortened`], or [`Traffic::window_s`] |
+//! | choose the length of a run | [`Variant::timing`], [`Variant::shortened`], or [`Traffic::window_s`] |
 //! | find a variant's ceiling | [`Variant::search`], with a [`SearchEffort`] |
 //! | find the value that just passes a test | [`Bisection`] |
 //! | find the cheapest sizes that pass together | [`cheapest_sizes`], with [`Variant::run_until_clear`] |
@@ -28,10 +28,10 @@ mod variant;
 pub use bisection::{Bisection, Bracket, Scale};
 pub use budget::{Budget, Part};
 pub use length::TASK_COUNT_MIN;
-pub use length::{Shortened, Traffic, WARM_UP_CYCLE_COUNT, WINDOW_CYCLE_COUNT, Window};
+pub use length::{Shortened, Timing, Traffic, WARM_UP_CYCLE_COUNT, WINDOW_CYCLE_COUNT, Window};
 pub use run::{Effort, VariantRuns};
 pub use search::SearchEffort;
 pub use searched::Searched;
 pub use sizing::{Size, cheapest_sizes};
-pub use trial::Trial;
+pub use trial::{JudgedRuns, Trial};
 pub use variant::{Edit, Variant};

@@ -43,7 +43,7 @@ pub(crate) fn values(note: &Note) -> Values {
         Note::Gap { gap, .. } => of_gap(gap),
         Note::Why { why, .. } => of_why(why),
         Note::Fix { fix, load: own, .. } => {
-            vec![load(own.value), name("flags", Some(&flags(&fix.settings, fix.agent_count)))]
+            vec![load(own.value), name("flags", Some(&flags(&fix.flags.settings, fix.flags.agent_count)))]
         }
         Note::Protection { protection, .. } => vec![
             name("flags", Some(&flags(std::slice::from_ref(&protection.setting), None))),

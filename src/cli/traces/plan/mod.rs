@@ -211,7 +211,7 @@ fn plan_and_report(options: &PlanOptions) -> Outcome {
             let start = scenario
                 .map(|path| format!("pass {path}\n    in place of the recording, and "))
                 .unwrap_or_default();
-            eprint(format_args!("to try the first change, {start}add:{}", set_flags(settings)));
+            eprint(format_args!("to try the first change, {start}add:{}", set_flags(&settings)));
         }
         if let Some((topology, settings)) = plan.recommended().filter(|_| system.files.is_empty()) {
             let topology = shell_quote::argument(topology);

@@ -1,6 +1,6 @@
 //! The rows `Why` and `Fix`.
 
-use crate::answer::why::focus::Focus;
+use crate::answer::why::focus::{Focus, failing_load};
 use crate::answer::{Load, Note, Observed, Why};
 
 pub(in crate::answer) fn notes(observed: &Observed<'_>) -> Vec<Note> {
@@ -12,8 +12,8 @@ pub(in crate::answer) fn notes(observed: &Observed<'_>) -> Vec<Note> {
 
 fn fix(observed: &Observed<'_>) -> Option<Note> {
     let fix = observed.answer.basis.fix.clone()?;
-    let own = Focus::of_failure(observed).or_else(|| Focus::of(observed))?.at.load;
-    let load = match fix.agent_count {
+    let own = failing_load(observed).or_else(|| Some(Focus::of(observed)?.at.load))?;
+    let load = match fix.flags.agent_count {
         Some(count) if own.axis.is_count() => observed.count(count),
         count => Load { value: fix.load, agent_count: count.or(own.agent_count), ..own },
     };

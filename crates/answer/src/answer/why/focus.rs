@@ -45,15 +45,15 @@ impl<'a> Focus<'a> {
     /// The ceiling, or else the stated load that fails, or else the one that holds.
     pub(crate) fn of(observed: &'a Observed<'a>) -> Option<Focus<'a>> {
         let scenario = observed.scenario();
-        // The CPU times of an imported table only stand for its rows.
-        let is_of_table = scenario.origin.written.table.is_some() && scenario.recording.is_none();
         let never_ends = observed.found().is_some_and(|found| {
             let ends_in_runaway = found.check().is_some_and(|check| check.beyond.is_some());
             found.deadlocked().is_some() || ends_in_runaway && observed.asks_for_ceiling()
         });
         let beyond = observed.counts().filter(|counts| counts.sizes.grows && observed.found().is_none());
         let beyond = beyond.and_then(|counts| counts.sizes.beyond()).map(|size| &size.judgement);
-        if is_of_table || never_ends || observed.answer.judgement.iter().chain(beyond).any(has_no_arithmetic)
+        if is_of_table(scenario)
+            || never_ends
+            || observed.answer.judgement.iter().chain(beyond).any(has_no_arithmetic)
         {
             return None;
         }
@@ -228,6 +228,34 @@ impl<'a> Focus<'a> {
         (is_open && self.at.load.axis.is_count() || is_of_key)
             .then(|| Load { agent_count: None, ..self.at.load.clone() })
     }
+}
+
+/// The stated load that fails, or that is too near a limit for a yes. Of several, it is the first beyond the ceiling.
+pub(crate) fn failing_load(observed: &Observed<'_>) -> Option<Load> {
+    let sizes = observed.counts().map(|counts| &counts.sizes).filter(|sizes| sizes.grows);
+    let (at, fails) = match sizes.and_then(|sizes| sizes.beyond()) {
+        Some(size) => {
+            let at = observed.stated.iter().find(|one| one.agent_count == size.agent_count())?;
+            (at.clone(), needs_change(&size.judgement))
+        }
+        None => {
+            let is_refused = observed.answer.verdict == Support::Unsupported;
+            (observed.at_stated_load()?, is_refused || needs_change(observed.answer.judgement.as_ref()?))
+        }
+    };
+    (fails && !is_of_table(observed.scenario())).then_some(at.load)
+}
+
+/// Whether the runs fail, or come so near a limit that they may.
+pub(crate) fn needs_change(judgement: &Judgement) -> bool {
+    !judgement.violations.is_empty()
+        || judgement.exceeded().is_some()
+        || matches!(judgement.doubt, Some(Doubt::NearSaturation | Doubt::NoSteadyState))
+}
+
+/// The CPU times of an imported table only stand for its rows.
+fn is_of_table(scenario: &Scenario) -> bool {
+    scenario.origin.written.table.is_some() && scenario.recording.is_none()
 }
 
 fn has_no_arithmetic(judgement: &Judgement) -> bool {

@@ -65,6 +65,15 @@ impl Lever {
         }
     }
 
+    /// The key that sizes a resource, with larger values.
+    pub(crate) fn enlarging(focus: &Focus<'_>, id: &ResourceId) -> Option<Lever> {
+        let keys = Keys(focus);
+        let size = keys.file().keys().size_of(focus.observed.topology, id)?;
+        let written: f64 = size.text.parse().ok()?;
+        let [larger, largest] = [1.5, 2.25].map(|factor| round_up(factor * written, true).to_string());
+        Some(keys.with_values(&size.path, &[&larger, &largest]))
+    }
+
     /// The key that lets work wait while an agent is idle, if there is one.
     pub(super) fn of_idle_agents(focus: &Focus<'_>) -> Option<Lever> {
         let keys = Keys(focus);

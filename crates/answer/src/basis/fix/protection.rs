@@ -3,9 +3,9 @@
 use ceiling_core::metrics::MetricKey;
 use ceiling_experiment::run::queues::runs_of_group;
 use ceiling_experiment::run::{ExperimentError, RunResult, pooled_estimate};
-use ceiling_search::judge::{Fix, LatencyChange, Protection};
+use ceiling_search::judge::{Fix, Flags, LatencyChange, Protection};
 
-use super::{Change, Goal, Workbench};
+use super::Workbench;
 use crate::answer::GapCause;
 use crate::answer::why::flood;
 use crate::answer::why::focus::{Focus, Standing};
@@ -14,47 +14,38 @@ use crate::answer::why::levers::Lever;
 /// A change protects a kind if it lowers the 95th percentile of its latency to this fraction.
 const LATENCY_RATIO_MAX: f64 = 0.5;
 
-impl Workbench<'_> {
-    /// Returns the first change that reaches the `goal`, or else the best that protects the victim of a flood.
-    pub(super) fn against_flood(
-        &self,
-        focus: &Focus<'_>,
-        cause: Option<&GapCause>,
-        goal: Option<&Goal<'_>>,
-    ) -> Result<(Option<Fix>, Option<Protection>), ExperimentError> {
-        let Some(cause @ GapCause::Flood { kind, victim, .. }) = cause else { return Ok((None, None)) };
-        let Some((flooded, lever)) = flood::focus_of(focus, cause).zip(Lever::of(focus, cause)) else {
-            return Ok((None, None));
-        };
-        let p95_s = |runs: &[RunResult], name: &String| {
-            let (kinds, metric) = (&focus.scenario().workload.kinds.0, MetricKey::TaskLatencyP95);
-            let index = kinds.iter().position(|kind| kind.name == *name)?;
-            Some(pooled_estimate(&runs_of_group(runs, index, metric), metric)?.mean)
-        };
-        let at_flood = Goal { load: flooded.at.load.clone(), focus: flooded, gap: None };
-        let tried = goal.unwrap_or(&at_flood);
-        let is_stated = !matches!(tried.focus.standing, Standing::Edge { .. });
-        let change_of = |runs: &[RunResult], name: &String| {
-            let before_s = p95_s(tried.focus.at.runs, name).filter(|_| is_stated)?;
-            Some(LatencyChange { kind: name.clone(), before_s, after_s: p95_s(runs, name)? })
-        };
-        let mut best: Option<Protection> = None;
-        for setting in lever.cures {
-            let change = Change { settings: vec![setting.clone()], agent_count: None };
-            let Some((done, judgement)) = self.run(tried, &change)? else { continue };
-            if let Some(outcome) = goal.and_then(|goal| goal.outcome(&done, &judgement)) {
-                let fix =
-                    Fix { settings: change.settings, agent_count: None, load: tried.load.value, outcome };
-                return Ok((Some(fix), None));
-            }
-            let Some(victim) = change_of(&done.runs, victim) else { continue };
-            if victim.after_s
-                <= LATENCY_RATIO_MAX * best.as_ref().map_or(victim.before_s, |best| best.victim.after_s)
-            {
-                let still_fails = !judgement.violations.is_empty() || judgement.exceeded().is_some();
-                best = Some(Protection { setting, victim, flood: change_of(&done.runs, kind), still_fails });
-            }
-        }
-        Ok((None, best))
+/// The change that best protects the victim of a flood, unless the `fix` is such a change.
+pub(super) fn against_flood(
+    workbench: &Workbench<'_>,
+    focus: &Focus<'_>,
+    cause: &GapCause,
+    fix: Option<&Fix>,
+) -> Result<Option<Protection>, ExperimentError> {
+    let GapCause::Flood { kind, victim, .. } = cause else { return Ok(None) };
+    let flooded = Focus::of_failure(focus.observed).or_else(|| flood::focus_of(focus, cause));
+    let Some((flooded, lever)) = flooded.zip(Lever::of(focus, cause)) else { return Ok(None) };
+    if fix.is_some_and(|fix| fix.raises.is_empty()) || matches!(flooded.standing, Standing::Edge { .. }) {
+        return Ok(None);
     }
+    let mut best: Option<Protection> = None;
+    for setting in lever.cures {
+        let flags = Flags::of(vec![setting.clone()]);
+        let Some(done) = workbench.run(&flooded, &flooded.at.load, &flags)? else { continue };
+        let Some(victim) = latency_change(&flooded, &done.runs, victim) else { continue };
+        let least_s = best.as_ref().map_or(victim.before_s, |best| best.victim.after_s);
+        if victim.after_s <= LATENCY_RATIO_MAX * least_s {
+            let still_fails = !done.judgement.violations.is_empty() || done.judgement.exceeded().is_some();
+            let flood = latency_change(&flooded, &done.runs, kind);
+            best = Some(Protection { setting, victim, flood, still_fails });
+        }
+    }
+    Ok(best)
+}
+
+/// How the latency of the kind with this `name` differs between the `flooded` runs and the `changed` ones.
+fn latency_change(flooded: &Focus<'_>, changed: &[RunResult], name: &str) -> Option<LatencyChange> {
+    let index = flooded.scenario().workload.kinds.0.iter().position(|kind| kind.name == name)?;
+    let metric = MetricKey::TaskLatencyP95;
+    let p95_s = |runs| Some(pooled_estimate(&runs_of_group(runs, index, metric), metric)?.mean);
+    Some(LatencyChange { kind: name.to_owned(), before_s: p95_s(flooded.at.runs)?, after_s: p95_s(changed)? })
 }

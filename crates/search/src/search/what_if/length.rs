@@ -10,6 +10,7 @@ use ceiling_scenario::{Horizon, Scenario};
 
 use super::run::Effort;
 use super::variant::Variant;
+use crate::judge::LongQuotas;
 
 /// The cycles of a client in the shortest warm-up. Clients that start together need a few to drift apart.
 pub const WARM_UP_CYCLE_COUNT: f64 = 3.0;
@@ -25,6 +26,9 @@ const KEEPING_FACTOR_MAX: f64 = 16.0;
 
 /// Above this utilization, work waits in a queue.
 const QUEUED_RATIO: f64 = 0.9;
+
+/// A window is not shortened below this, so that a quota per minute takes effect.
+const WINDOW_S_MIN: f64 = 300.0;
 
 /// What earlier runs have shown about the flow of tasks.
 #[derive(Clone, Copy, Debug)]
@@ -57,6 +61,15 @@ pub struct Shortened {
     pub event_count: f64,
 }
 
+/// The timing of runs that the judge takes for the scenario's own.
+#[derive(Clone, Copy, Debug)]
+pub struct Timing {
+    /// A shorter one than the scenario's, if there is one.
+    pub horizon: Option<Horizon>,
+    /// The tasks of a run, if nothing waits.
+    pub task_count: f64,
+}
+
 impl Traffic {
     /// The length of `window`.
     pub fn window_s(self, window: Window) -> f64 {
@@ -66,6 +79,24 @@ impl Traffic {
 }
 
 impl Variant<'_> {
+    /// Shortens the window toward `task_count` tasks, if it then measures the same system, and is still long enough to judge.
+    /// Returns `None` if the variant is invalid.
+    pub fn timing(&self, task_count: f64) -> Option<Timing> {
+        let mut scenario = self.runnable()?;
+        let agent_count = self.cell.agent_count;
+        let rate_hz = scenario.unqueued().rate_hz(agent_count);
+        let full_s = scenario.length().closes_at(agent_count).as_s();
+        let full = Timing { horizon: None, task_count: rate_hz * full_s };
+        let Some(warm_up_s) = scenario.horizon.warm_up.map(SimDuration::as_s) else { return Some(full) };
+        let short_s = warm_up_s + (task_count / rate_hz).max(WINDOW_S_MIN).max(2.0 * warm_up_s);
+        if short_s >= full_s || !is_stationary(&scenario) {
+            return Some(full);
+        }
+        scenario.horizon.duration = Some(SimDuration::from_s(short_s.ceil()));
+        let short = Timing { horizon: Some(scenario.horizon), task_count: rate_hz * short_s };
+        Some(if scenario.length().long_enough().horizon == scenario.horizon { short } else { full })
+    }
+
     /// Sizes one replicate to about `event_count` events, so that it still resembles the variant's `runs`. Returns `None` if
     /// the variant is invalid, or no work completes in those runs.
     pub fn shortened(&self, runs: &[RunResult], event_count: f64, replicate: u32) -> Option<Shortened> {
@@ -111,6 +142,20 @@ impl Variant<'_> {
             Effort { horizon, agent_count: Some(agent_count), ..Effort::paired(replicate, event_count) };
         Some(Shortened { effort, event_count })
     }
+}
+
+/// Whether a longer or a shorter window measures the same system.
+fn is_stationary(scenario: &Scenario) -> bool {
+    let workload = &scenario.workload;
+    let has_history = scenario.knowledge.is_some()
+        || workload.sessions.is_some()
+            && (scenario.recording.is_none() || scenario.hosted().next().is_some());
+    matches!(workload.arrivals, ArrivalPlan::Closed { .. } | ArrivalPlan::Open { .. })
+        && scenario.faults.is_empty()
+        && workload.phases.is_empty()
+        && workload.backlog.is_none()
+        && !has_history
+        && LongQuotas::of(scenario).is_empty()
 }
 
 /// The length of a whole run with about `task_count` tasks. Phases, faults and a backlog need all of `full_s`.

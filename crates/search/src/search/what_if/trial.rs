@@ -1,10 +1,14 @@
 //! Decides whether a variant meets its requirements, with no more replicates than that takes.
 
-use ceiling_experiment::run::ExperimentError;
+use ceiling_core::metrics::{MetricKey, ResourceLoad};
+use ceiling_experiment::run::{
+    Cell, CellResult, ExperimentError, RunResult, default_replicate_count, pooled_estimate, queue_loads,
+};
+use ceiling_scenario::Scenario;
 
 use super::run::{Effort, VariantRuns};
 use super::variant::Variant;
-use crate::judge::{Doubt, Judgement, LimitCheck, judge};
+use crate::judge::{Doubt, Judgement, LimitCheck, Sample, judge};
 
 /// The replicates after which a trial looks at its runs.
 const REPLICATE_COUNTS: [u32; 8] = [1, 2, 3, 5, 10, 20, 40, 80];
@@ -17,6 +21,19 @@ const CLEAR_ERROR_COUNT: f64 = 4.0;
 
 /// One run that exceeds a limit by this fraction ends a trial.
 const HOPELESS_EXCESS: f64 = 1.0;
+
+/// The runs of a variant, with their judgement.
+#[derive(Clone, Debug)]
+pub struct JudgedRuns {
+    /// The scenario that has run, with the effort's changes.
+    pub scenario: Scenario,
+    /// The topology and the agent count that have run.
+    pub cell: Cell,
+    /// The runs, in the order of their replicates.
+    pub runs: Vec<RunResult>,
+    /// What the judge says about them.
+    pub judgement: Judgement,
+}
 
 /// The result of a test of the requirements.
 #[derive(Clone, Copy, Debug)]
@@ -42,6 +59,14 @@ impl Trial {
 }
 
 impl Variant<'_> {
+    /// Runs the variant, and judges the runs. Returns `None` if it is invalid.
+    ///
+    /// # Errors
+    /// Fails if a run fails.
+    pub fn run_judged(&self, effort: &Effort) -> Result<Option<JudgedRuns>, ExperimentError> {
+        Ok(self.run(effort)?.map(JudgedRuns::of))
+    }
+
     /// Adds replicates of `effort` until the verdict is clear, or more would exceed `event_count`. Returns `None` if the variant
     /// is invalid.
     ///
@@ -51,58 +76,109 @@ impl Variant<'_> {
         &self,
         effort: &Effort,
         event_count: f64,
-    ) -> Result<Option<(VariantRuns, Judgement)>, ExperimentError> {
-        let mut last: Option<(VariantRuns, Judgement)> = None;
+    ) -> Result<Option<JudgedRuns>, ExperimentError> {
+        let mut last: Option<JudgedRuns> = None;
         for count in REPLICATE_COUNTS {
-            let is_over = last.as_ref().is_some_and(|(done, judgement)| {
-                let expected_count = done.event_count() as f64 / done.runs.len() as f64 * f64::from(count);
-                is_clear(done, judgement) || done.runs.len() > 2 && expected_count > event_count
+            let is_over = last.as_ref().is_some_and(|done| {
+                done.is_clear()
+                    || done.runs.len() > 2 && done.events_per_run() * f64::from(count) > event_count
             });
             if is_over {
                 break;
             }
-            let Some(done) = self.run(&Effort { replicates: 0..count, ..effort.clone() })? else { break };
-            let judgement = judge(done.sample());
-            last = Some((done, judgement));
+            last = self.run_judged(&Effort { replicates: 0..count, ..effort.clone() })?;
         }
         Ok(last)
     }
 
-    /// Runs the replicates of `effort`, but stops at a clear verdict. Returns `None` if the variant is invalid.
-    pub fn run_as_written(
-        &self,
-        effort: &Effort,
-    ) -> Result<Option<(VariantRuns, Judgement)>, ExperimentError> {
+    /// Runs the replicates of `effort`, and those that `ceiling run` would add, but stops at a failure or a clear verdict.
+    /// Returns `None` if the variant is invalid.
+    ///
+    /// # Errors
+    /// Fails if a run fails.
+    pub fn run_as_written(&self, effort: &Effort) -> Result<Option<JudgedRuns>, ExperimentError> {
         let all_count = effort.replicates.end;
-        for count in REPLICATE_COUNTS.into_iter().filter(|count| *count < all_count).chain([all_count]) {
-            let Some(done) = self.run(&Effort { replicates: 0..count, ..effort.clone() })? else { break };
-            let judgement = judge(done.sample());
+        for count in REPLICATE_COUNTS.into_iter().filter(|count| *count < all_count) {
+            let Some(done) = self.run_judged(&Effort { replicates: 0..count, ..effort.clone() })? else {
+                break;
+            };
             // Whether rare failures exceed their tolerance shows only in all replicates.
             let is_calm = done.runs.iter().all(|run| run.summary.counts.lost == 0)
                 && done.scenario.ceiling.is_of_utilizations();
-            let is_decided = is_clear(&done, &judgement) && (is_calm || !judgement.holds_in_simulation());
-            if count == all_count || is_decided || !judgement.violations.is_empty() {
-                return Ok(Some((done, judgement)));
+            let is_decided = done.is_clear() && (is_calm || !done.judgement.holds_in_simulation());
+            if is_decided || !done.judgement.violations.is_empty() {
+                return Ok(Some(done));
             }
         }
-        Ok(None)
+        let mut last = self.run_judged(effort)?;
+        while let Some(count) = last.as_ref().and_then(JudgedRuns::further_count) {
+            last = self.run_judged(&Effort { replicates: 0..count, ..effort.clone() })?;
+        }
+        Ok(last)
     }
 }
 
-fn is_clear(done: &VariantRuns, judgement: &Judgement) -> bool {
-    let task_count: u64 = done.runs.iter().map(|run| run.summary.counts.completed).sum();
-    let noise = CLEAR_ERROR_COUNT / (task_count as f64).sqrt();
-    let margin = |check: &LimitCheck| match check.value.half_width {
-        Some(half_width) => (CLEAR_WIDTH_COUNT * half_width).max(noise * check.value.mean),
-        None => (HOPELESS_EXCESS + noise) * check.limit.level,
-    };
-    let fails = matches!(judgement.doubt, Some(Doubt::OverBudget(_)))
-        || done.runs.len() > 2 && !judgement.violations.is_empty()
-        || judgement.checks.iter().any(|check| excess(check, -margin(check)) > 0.0);
-    let holds = done.runs.len() > 1
-        && judgement.holds_in_simulation()
-        && judgement.checks.iter().all(|check| excess(check, margin(check)) <= 0.0);
-    fails || holds
+impl JudgedRuns {
+    fn of(done: VariantRuns) -> JudgedRuns {
+        let judgement = judge(done.sample());
+        JudgedRuns { scenario: done.scenario, cell: done.cell, runs: done.runs, judgement }
+    }
+
+    /// The runs, as the judge takes them.
+    pub fn sample(&self) -> Sample<'_> {
+        let Cell { topology, agent_count } = self.cell;
+        Sample { scenario: &self.scenario, topology, agent_count, runs: &self.runs, solo_throughput_hz: None }
+    }
+
+    /// The mean of a metric, if the runs have it.
+    pub fn mean(&self, metric: MetricKey) -> Option<f64> {
+        Some(pooled_estimate(&self.runs, metric)?.mean)
+    }
+
+    /// The utilization of each limit, in its worst period.
+    pub fn limits(&self) -> Vec<ResourceLoad> {
+        queue_loads(&self.runs)
+            .into_iter()
+            .map(|queue| queue.resource)
+            .filter(ResourceLoad::is_limit)
+            .collect()
+    }
+
+    /// The mean number of events.
+    pub fn events_per_run(&self) -> f64 {
+        self.runs.iter().map(|run| run.summary.counts.events as f64).sum::<f64>() / self.runs.len() as f64
+    }
+
+    /// Whether a budget has stopped the runs before they showed anything.
+    pub fn is_over_budget(&self) -> bool {
+        matches!(self.judgement.doubt, Some(Doubt::OverBudget(_))) && self.judgement.violations.is_empty()
+    }
+
+    /// The replicates with which `ceiling run` would go on, if they could still overturn a yes.
+    fn further_count(&self) -> Option<u32> {
+        if !self.judgement.holds_in_simulation() || self.is_clear() {
+            return None;
+        }
+        let cell = CellResult { cell: self.cell, runs: self.runs.clone() };
+        Some(default_replicate_count(&self.scenario, &cell)).filter(|count| *count as usize > self.runs.len())
+    }
+
+    fn is_clear(&self) -> bool {
+        let judgement = &self.judgement;
+        let task_count: u64 = self.runs.iter().map(|run| run.summary.counts.completed).sum();
+        let noise = CLEAR_ERROR_COUNT / (task_count as f64).sqrt();
+        let margin = |check: &LimitCheck| match check.value.half_width {
+            Some(half_width) => (CLEAR_WIDTH_COUNT * half_width).max(noise * check.value.mean),
+            None => (HOPELESS_EXCESS + noise) * check.limit.level,
+        };
+        let fails = matches!(judgement.doubt, Some(Doubt::OverBudget(_)))
+            || self.runs.len() > 2 && !judgement.violations.is_empty()
+            || judgement.checks.iter().any(|check| excess(check, -margin(check)) > 0.0);
+        let holds = self.runs.len() > 1
+            && judgement.holds_in_simulation()
+            && judgement.checks.iter().all(|check| excess(check, margin(check)) <= 0.0);
+        fails || holds
+    }
 }
 
 /// The fraction by which a metric would violate its limit if it were worse by `margin`.

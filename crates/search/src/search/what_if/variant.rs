@@ -9,6 +9,8 @@ use ceiling_model::workload::{ArrivalPlan, OpenRate};
 use ceiling_scenario::{Loaded, LoadedSweep, Scenario};
 
 use super::known_runs::KnownRuns;
+use super::searched::Searched;
+use crate::judge::Flags;
 
 /// One topology of a scenario at one agent count, with any changes.
 ///
@@ -133,6 +135,34 @@ impl<'a> Variant<'a> {
     #[must_use]
     pub fn with_agents(&self, agent_count: u32) -> Self {
         self.in_cell(Cell { agent_count, ..self.cell })
+    }
+
+    /// Applies the flags of a change, as a command does.
+    #[must_use]
+    pub fn with_flags(&self, flags: &Flags) -> Self {
+        self.with(flags.overrides()).with_agents(flags.agent_count.unwrap_or(self.cell.agent_count))
+    }
+
+    /// Multiplies the rate of open arrivals. Returns `None` if no key sets it.
+    pub fn with_rate_times(&self, factor: f64) -> Option<Self> {
+        let key = Searched::key_of_rate(self.loaded()?)?;
+        let value = ceiling_numbers::rounded(factor * key.value, 6);
+        Some(self.with([key.assignment(if key.is_whole { value.ceil() } else { value })]))
+    }
+
+    /// Multiplies the load: the agent count if the load grows with that, and otherwise the rate.
+    pub fn with_load_times(&self, factor: f64) -> Option<Self> {
+        let scenario = &self.loaded()?.scenario;
+        if !scenario.grows_with_agents() {
+            return self.with_rate_times(factor);
+        }
+        let count = (factor * f64::from(self.cell.agent_count)).round() as u32;
+        Some(self.with_agents(count.max(scenario.agent_count_min())))
+    }
+
+    /// Its overrides, in the syntax of `--set`.
+    pub fn settings(&self) -> &[String] {
+        &self.changes.settings
     }
 
     /// The topology and the agent count.

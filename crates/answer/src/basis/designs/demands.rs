@@ -1,26 +1,21 @@
 //! What the runs of one topology have shown about the demand on each of its dimensions.
 
-use ceiling_experiment::analysis::utilization::CONGESTED_RATIO;
-
-use super::dimension::{AGENTS, Dimension, Kind};
-use crate::point::Point;
-
-/// A size is ample up to this fraction of the utilization that is allowed.
-const AMPLE_RATIO_MAX: f64 = 0.75;
+use crate::basis::dimension::{AGENTS, Dimension, Kind};
 
 /// The dimensions of one topology, with their demands at one load.
 #[derive(Clone)]
 pub(super) struct Demands {
-    pub(super) load: f64,
+    /// The load, as a fraction of the target.
+    pub(super) load_ratio: f64,
     /// One for each key.
     pub(super) dimensions: Vec<Dimension>,
 }
 
 impl Demands {
     /// Assumes that each demand is proportional to the load.
-    pub(super) fn scale_to(&mut self, load: f64) {
-        let factor = load / self.load;
-        self.load = load;
+    pub(super) fn scale_to(&mut self, load_ratio: f64) {
+        let factor = load_ratio / self.load_ratio;
+        self.load_ratio = load_ratio;
         for dimension in &mut self.dimensions {
             dimension.demand *= factor;
         }
@@ -69,24 +64,4 @@ impl Demands {
         }
         has_grown
     }
-}
-
-/// Whether the run of `point` had ample sizes, so that larger ones would show the same demands as it has `seen`.
-pub(super) fn are_ample(seen: &[Dimension], point: &Point) -> bool {
-    // Work holds agents and pools while it waits for a lock, so these would seem too small at any size.
-    let ignores_pools = is_blocked(seen, point);
-    let mut judged = seen.iter().filter(|one| !(ignores_pools && one.kind == Kind::Pool));
-    !judged.any(is_tight)
-}
-
-/// Whether a resource that no key sizes, such as a lock, is congested.
-fn is_blocked(seen: &[Dimension], point: &Point) -> bool {
-    let congested_count = point.resources.iter().filter(|one| one.utilization >= CONGESTED_RATIO).count();
-    let sized = seen.iter().filter_map(Dimension::utilization);
-    congested_count > sized.filter(|ratio| *ratio >= CONGESTED_RATIO).count()
-}
-
-/// A resource without a limit has no size yet, so it needs another run.
-fn is_tight(dimension: &Dimension) -> bool {
-    dimension.utilization().is_none_or(|ratio| ratio / dimension.level > AMPLE_RATIO_MAX)
 }

@@ -2,22 +2,16 @@
 
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::metrics::MetricKey;
-use ceiling_experiment::run::{ExperimentError, pooled_estimate};
+use ceiling_experiment::run::ExperimentError;
 use ceiling_model::swarm::FaultSchedule;
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::{Horizon, Scenario};
 use ceiling_search::judge::{Doubt, Judgement, LongQuotas, Violation};
-use ceiling_search::search::what_if::{Budget, Effort, Part, Size, Trial, VariantRuns, cheapest_sizes};
+use ceiling_search::search::what_if::{Budget, Effort, JudgedRuns, Part, Size, Trial, cheapest_sizes};
 
-use super::dimension::Kind;
-use super::sizer::{Care, Outcome, Sizer};
-
-/// Bursts can need far more than their mean demand. So the ample sizes grow by this factor, up to this often, while that helps.
-const WIDENING_FACTOR: f64 = 4.0;
-const WIDENING_COUNT_MAX: usize = 3;
-
-/// Larger sizes help if they reduce the excess over a requirement by this much.
-const HELP_MIN: f64 = 0.002;
+use super::design::Unsized;
+use super::topology::{Care, Outcome, TopologySizing};
+use crate::basis::dimension::{HELP_MIN, Kind, WIDENING_COUNT_MAX, WIDENING_FACTOR};
 
 /// Sizes are too small if they leave this fraction of the arrivals more unfinished than ample sizes do. No utilization shows
 /// that if the agents wait for their hub, and short runs are not judged as overloaded.
@@ -35,7 +29,7 @@ const SLOW_FILL_RATIO: f64 = 0.85;
 
 /// The search for the sizes at one load.
 pub(super) struct Search<'a> {
-    sizer: &'a Sizer<'a>,
+    sizing: &'a TopologySizing<'a>,
     sizes: Vec<Size>,
     care: Care,
     effort: Effort,
@@ -51,11 +45,11 @@ pub(super) struct Search<'a> {
 
 impl<'a> Search<'a> {
     /// Returns `None` if a run would take too long.
-    pub(super) fn new(sizer: &'a Sizer<'a>, sizes: Vec<Size>, care: Care) -> Option<Self> {
-        let spent_max = sizer.original.spent_event_count() + Budget::INITIAL.of(Part::Design) as u64;
-        let effort = sizer.affordable_run(sizer.demands.load)?.effort;
+    pub(super) fn new(sizing: &'a TopologySizing<'a>, sizes: Vec<Size>, care: Care) -> Option<Self> {
+        let spent_max = sizing.original.spent_event_count() + Budget::INITIAL.of(Part::Design) as u64;
+        let effort = sizing.affordable_run(sizing.demands.load_ratio)?.effort;
         Some(Search {
-            sizer,
+            sizing,
             sizes,
             care,
             effort,
@@ -77,14 +71,14 @@ impl<'a> Search<'a> {
             found = self.cheapest()?;
         }
         if found.is_none() && !self.is_complete {
-            return Ok(Outcome::TooLarge);
+            return Ok(Outcome::Unsized(Unsized::TooLarge));
         }
         Ok(match (self.run(found.as_ref().unwrap_or(&self.ample()))?, found) {
-            (Some((done, _)), Some(values)) => {
-                self.sizer.confirmed(&values, self.sizer.point(done), self.is_complete && self.is_sure)
+            (Some(done), Some(values)) => {
+                self.sizing.confirmed(&values, done, self.is_complete && self.is_sure)
             }
-            (Some((_, judgement)), None) => Outcome::Unmet(Box::new(judgement)),
-            (None, _) => Outcome::Invalid,
+            (Some(done), None) => Outcome::Unsized(Unsized::Unmet(Box::new(done.judgement))),
+            (None, _) => Outcome::Unsized(Unsized::Invalid),
         })
     }
 
@@ -93,8 +87,8 @@ impl<'a> Search<'a> {
         let length_factor = self.length_factor;
         let found = cheapest_sizes(&self.sizes.clone(), &mut |values| self.trial(values))?;
         let Some(values) = &found else { return Ok(None) };
-        if let Some((done, judgement)) = self.run(values)?
-            && self.may_understate_waits(&done, &judgement)
+        if let Some(done) = self.run(values)?
+            && self.may_understate_waits(&done)
             && let Some(effort) = self.longer(&done)
         {
             self.adopt(effort);
@@ -105,12 +99,13 @@ impl<'a> Search<'a> {
     }
 
     /// Whether a requirement depends on waits, and the first runs of open arrivals may end before a long queue has built up.
-    fn may_understate_waits(&self, done: &VariantRuns, judgement: &Judgement) -> bool {
+    fn may_understate_waits(&self, done: &JudgedRuns) -> bool {
         self.care == Care::Confirmed
             && self.length_factor == 1.0
             && !done.scenario.ceiling.is_of_utilizations()
             && !matches!(done.scenario.workload.arrivals, ArrivalPlan::Closed { .. })
-            && judgement
+            && done
+                .judgement
                 .most_utilized
                 .as_ref()
                 .is_some_and(|queue| queue.resource.utilization >= SLOW_FILL_RATIO)
@@ -120,11 +115,11 @@ impl<'a> Search<'a> {
     fn widen(&mut self) -> Result<bool, ExperimentError> {
         let mut trial = self.trial(&self.ample())?;
         for _ in 0..WIDENING_COUNT_MAX {
-            let sizes = self.sizes.iter().zip(&self.sizer.demands.dimensions);
+            let sizes = self.sizes.iter().zip(&self.sizing.demands.dimensions);
             let wider: Vec<f64> = sizes
                 .map(|(size, one)| (WIDENING_FACTOR * size.ample).max(one.written.unwrap_or(0.0)))
                 .collect();
-            if trial.passes || self.sizer.variant(&wider).runnable().is_none() {
+            if trial.passes || self.sizing.variant(&wider).runnable().is_none() {
                 break;
             }
             self.sizes.iter_mut().zip(&wider).for_each(|(size, value)| size.ample = *value);
@@ -139,7 +134,7 @@ impl<'a> Search<'a> {
     /// Gives each quota its lowest value that passes with ample cores, so that none is raised to save a core.
     fn fix_quotas(&mut self) -> Result<(), ExperimentError> {
         for (index, quota) in
-            self.sizer.demands.dimensions.iter().enumerate().filter(|(_, one)| one.kind == Kind::Quota)
+            self.sizing.demands.dimensions.iter().enumerate().filter(|(_, one)| one.kind == Kind::Quota)
         {
             let mut values = self.ample();
             let ample = values[index];
@@ -156,10 +151,11 @@ impl<'a> Search<'a> {
     }
 
     fn trial(&mut self, values: &[f64]) -> Result<Trial, ExperimentError> {
-        self.is_complete &= self.sizer.original.spent_event_count() < self.spent_max;
+        self.is_complete &= self.sizing.original.spent_event_count() < self.spent_max;
         let done = if self.is_complete { self.run(values)? } else { None };
-        let Some((done, judgement)) = done else { return Ok(Trial::FAILED) };
-        let trial = Trial::of(&judgement);
+        let Some(done) = done else { return Ok(Trial::FAILED) };
+        let judgement = &done.judgement;
+        let trial = Trial::of(judgement);
         let excess_growth = self.excess_growth(&done)?;
         let only_grows = judgement.violations.iter().all(Violation::is_overload)
             && judgement.checks.iter().all(|check| check.limit.holds(check.value.mean));
@@ -171,17 +167,17 @@ impl<'a> Search<'a> {
             return self.trial(values);
         }
         // A rough trial has few runs, so their wide margin of error would make every size too large.
-        let holds = trial.passes || self.care == Care::Rough && holds_on_average(&judgement);
+        let holds = trial.passes || self.care == Care::Rough && holds_on_average(judgement);
         Ok(Trial { passes: holds && excess_growth <= 0.0, ..trial })
     }
 
     /// Gives all further trials longer runs, if the queues of `done` are only filling. Returns whether they are.
-    fn lengthen(&mut self, values: &[f64], done: &VariantRuns) -> Result<bool, ExperimentError> {
+    fn lengthen(&mut self, values: &[f64], done: &JudgedRuns) -> Result<bool, ExperimentError> {
         let Some(effort) = self.longer(done) else {
             self.is_sure = false;
             return Ok(false);
         };
-        let longer = self.sizer.variant(values).run(&effort)?;
+        let longer = self.sizing.variant(values).run_judged(&effort)?;
         let is_filling = longer.is_some_and(|longer| growth(&longer) <= FALL_RATIO_MAX * growth(done));
         if is_filling {
             self.adopt(effort);
@@ -190,8 +186,8 @@ impl<'a> Search<'a> {
     }
 
     /// One run that is longer than those of `done`, if the scenario and the budget allow it.
-    fn longer(&self, done: &VariantRuns) -> Option<Effort> {
-        let run_event_count = LENGTH_FACTOR * done.event_count() as f64 / done.runs.len() as f64;
+    fn longer(&self, done: &JudgedRuns) -> Option<Effort> {
+        let run_event_count = LENGTH_FACTOR * done.events_per_run();
         let is_allowed = has_repeating_load(&done.scenario)
             && self.length_factor < LENGTH_FACTOR_MAX
             && run_event_count <= Budget::INITIAL.of(Part::SizeRun);
@@ -208,19 +204,19 @@ impl<'a> Search<'a> {
     }
 
     /// The growth of the backlog beyond what is tolerated. By chance alone, a longer run has less.
-    fn excess_growth(&self, done: &VariantRuns) -> Result<f64, ExperimentError> {
+    fn excess_growth(&self, done: &JudgedRuns) -> Result<f64, ExperimentError> {
         let excess = growth(done) - GROWTH_RATIO_MAX / self.length_factor.sqrt();
         if excess <= 0.0 || !done.scenario.ceiling.is_stability_asked {
             return Ok(0.0);
         }
         let effort = Effort { replicates: 0..done.runs.len() as u32, ..self.effort.clone() };
-        let ample = self.sizer.variant(&self.ample()).run(&effort)?;
+        let ample = self.sizing.variant(&self.ample()).run_judged(&effort)?;
         Ok(ample.map_or(0.0, |ample| excess - growth(&ample)))
     }
 
-    fn run(&self, values: &[f64]) -> Result<Option<(VariantRuns, Judgement)>, ExperimentError> {
+    fn run(&self, values: &[f64]) -> Result<Option<JudgedRuns>, ExperimentError> {
         let part = if self.care == Care::Rough { Part::RoughSizeTrial } else { Part::SizeTrial };
-        self.sizer.variant(values).run_until_clear(&self.effort, Budget::INITIAL.of(part))
+        self.sizing.variant(values).run_until_clear(&self.effort, Budget::INITIAL.of(part))
     }
 
     fn ample(&self) -> Vec<f64> {
@@ -228,8 +224,8 @@ impl<'a> Search<'a> {
     }
 }
 
-fn growth(done: &VariantRuns) -> f64 {
-    pooled_estimate(&done.runs, MetricKey::BacklogGrowth).map_or(0.0, |one| one.mean)
+fn growth(done: &JudgedRuns) -> f64 {
+    done.mean(MetricKey::BacklogGrowth).unwrap_or(0.0)
 }
 
 /// Whether a longer run has more of the same arrivals, and dilutes no fault or quota.

@@ -1,8 +1,6 @@
 //! The CPU that a design needs, in fractions of a core.
 
-use ceiling_numbers::{significant, trimmed, with_separators};
-
-use super::dimension::Dimension;
+use crate::basis::dimension::Dimension;
 
 /// The margin of error of a trial can raise a size above what the utilization law asks for, by up to this factor.
 const MARGIN_FACTOR: f64 = 1.05;
@@ -12,8 +10,9 @@ const IMBALANCE_ERROR_RATIO: f64 = 0.05;
 
 /// The cores of a design, if each size could be any fraction.
 #[derive(Clone, Copy, Debug, Default)]
-pub(super) struct CpuNeed {
-    pub(super) cores: f64,
+pub struct CpuNeed {
+    /// The cores.
+    pub cores: f64,
     /// How far the rounding that remains, and a chance imbalance, can put that off.
     pub(super) error_cores: f64,
 }
@@ -37,15 +36,5 @@ impl CpuNeed {
     /// The need for `factor` times the work.
     pub(super) fn scaled(self, factor: f64) -> CpuNeed {
         CpuNeed { cores: factor * self.cores.max(0.0), error_cores: factor * self.error_cores }
-    }
-}
-
-/// A number of cores, to a tenth if there are few.
-pub(super) fn fractional(cores: f64) -> String {
-    match cores {
-        0.0 => "0".to_owned(),
-        ..0.095 => significant(cores, 1),
-        ..99.95 => format!("{cores:.1}"),
-        _ => with_separators(&trimmed(cores, 0)),
     }
 }

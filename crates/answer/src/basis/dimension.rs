@@ -1,27 +1,37 @@
-//! The keys that size a design, each with the demand that runs have shown.
+//! The keys that size the resources, each with the demand that runs have shown.
 
 use ceiling_core::metrics::{ResourceId, ResourceLoad};
 use ceiling_experiment::analysis::round_up;
-use ceiling_scenario::Loaded;
+use ceiling_experiment::analysis::utilization::CONGESTED_RATIO;
+use ceiling_experiment::run::Cell;
+use ceiling_scenario::{Loaded, Scenario};
 use ceiling_search::judge::{Outlook, Unlimited, allowed_utilization};
-use ceiling_search::search::what_if::Size;
-
-use crate::point::Point;
+use ceiling_search::search::what_if::{JudgedRuns, Size, Variant};
 
 /// The key of the agent count.
-pub(super) const AGENTS: &str = "agents";
+pub const AGENTS: &str = "agents";
 
 /// An ample size has this multiple of the demand, and a few units more, because a small pool queues at any utilization.
 const AMPLE_FACTOR: f64 = 2.5;
 const AMPLE_UNIT_COUNT: f64 = 3.0;
 
+/// A size is ample up to this fraction of the utilization that is allowed.
+const AMPLE_RATIO_MAX: f64 = 0.75;
+
+/// Bursts can need far more than their mean demand. So an ample size grows by this factor, up to this often, while that helps.
+pub(super) const WIDENING_FACTOR: f64 = 4.0;
+pub(super) const WIDENING_COUNT_MAX: usize = 3;
+
+/// Larger sizes help if they reduce the excess over a requirement by this much.
+pub(super) const HELP_MIN: f64 = 0.002;
+
 /// Without a requirement on utilization, the first guess has this one.
-const GUESSED_UTILIZATION_MAX: f64 = 0.9;
+pub(super) const GUESSED_UTILIZATION_MAX: f64 = 0.9;
 
 /// A quota that is too low gets the first of these multiples of its need that suffices.
 const QUOTA_FACTORS: [f64; 6] = [1.02, 1.1, 1.4, 2.0, 4.0, 10.0];
 
-/// What the search may do with a size.
+/// What the search for a design may do with a size.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Kind {
     /// It makes the cost, and is lowered first.
@@ -47,14 +57,19 @@ pub(super) struct Dimension {
 }
 
 impl Dimension {
-    /// The dimensions in the runs of `point`, with the values of `loaded` as the written ones. Several may have one key.
-    pub(super) fn all(loaded: &Loaded, point: &Point, are_agents_free: bool) -> Vec<Dimension> {
-        let resources = point.queues.iter().map(|queue| &queue.resource).filter(|one| one.is_limit());
-        let limited = resources.filter_map(|one| Dimension::of(loaded, point, one, are_agents_free));
-        let needs = point.judgement.outlook.iter().flat_map(Outlook::needs);
+    /// The dimensions of a design in the runs, with the values of `loaded` as the written ones. Several may have one key.
+    pub(super) fn of_design(loaded: &Loaded, done: &JudgedRuns) -> Vec<Dimension> {
+        let limits = done.limits();
+        let limited = limits.iter().filter_map(|resource| {
+            let dimension = Dimension::of(loaded, done.cell, resource)?;
+            // More units would make a lock useless.
+            let is_lock = matches!(resource.id, ResourceId::Pool { .. }) && dimension.written == Some(1.0);
+            (!is_lock).then_some(dimension)
+        });
+        let needs = done.judgement.outlook.iter().flat_map(Outlook::needs);
         let unlimited = needs.filter_map(|(resource, demand)| {
             let key = match resource {
-                Unlimited::Database => format!("topology[{}].database.cores", point.cell.topology),
+                Unlimited::Database => format!("topology[{}].database.cores", done.cell.topology),
                 Unlimited::Agents => resource.key().to_owned(),
                 Unlimited::LocalModel => return None,
             };
@@ -63,26 +78,20 @@ impl Dimension {
         limited.chain(unlimited).collect()
     }
 
-    fn of(
-        loaded: &Loaded,
-        point: &Point,
-        resource: &ResourceLoad,
-        are_agents_free: bool,
-    ) -> Option<Dimension> {
-        let size_of = |id: &ResourceId| loaded.file.keys().size_of(point.cell.topology, id);
+    /// Returns `None` if no key sizes the resource.
+    pub(super) fn of(loaded: &Loaded, cell: Cell, resource: &ResourceLoad) -> Option<Dimension> {
+        let size_of = |id: &ResourceId| loaded.file.keys().size_of(cell.topology, id);
         // Each partition of a log has one core.
         let is_coordinator = matches!(resource.id, ResourceId::Coordinator(_));
         let partitions = || size_of(&ResourceId::Consumers(None)).filter(|_| is_coordinator);
         let (key, value) = match size_of(&resource.id).or_else(partitions) {
             Some(parameter) => (parameter.path, parameter.text.parse().ok()?),
-            None if are_agents_free && resource.is_of_agents() => {
-                (AGENTS.to_owned(), point.cell.agent_count.into())
+            None if are_agents_free(&loaded.scenario) && resource.is_of_agents() => {
+                (AGENTS.to_owned(), cell.agent_count.into())
             }
             None => return None,
         };
         let kind = match resource.id {
-            // More units would make a lock useless.
-            ResourceId::Pool { .. } if value == 1.0 => return None,
             ResourceId::Pool { .. } | ResourceId::Agents(_) | ResourceId::Workers => Kind::Pool,
             ResourceId::Coordinator(_)
             | ResourceId::Consumers(_)
@@ -96,8 +105,13 @@ impl Dimension {
     }
 
     /// The utilization with the written size, if there is one.
-    pub(super) fn utilization(&self) -> Option<f64> {
+    fn utilization(&self) -> Option<f64> {
         self.written.map(|size| self.demand / size)
+    }
+
+    /// Whether a larger size may show another demand. A resource without a limit has no size yet.
+    pub(super) fn is_tight(&self) -> bool {
+        self.utilization().is_none_or(|ratio| ratio / self.level > AMPLE_RATIO_MAX)
     }
 
     /// The size that the utilization law asks for.
@@ -133,8 +147,31 @@ impl Dimension {
     }
 }
 
-/// The overrides that set `values`.
-pub(super) fn settings<'d>(values: impl Iterator<Item = (&'d Dimension, f64)>) -> Vec<String> {
-    let changed = values.filter(|(dimension, value)| dimension.written != Some(*value));
-    changed.map(|(dimension, value)| format!("{}={value}", dimension.key)).collect()
+/// `variant` with one more size.
+pub(super) fn with_size<'a>(variant: &Variant<'a>, key: &str, value: f64) -> Variant<'a> {
+    let sized = variant.with([format!("{key}={value}")]);
+    if key == AGENTS { sized.with_agents(value as u32) } else { sized }
+}
+
+/// Those of the dimensions `seen` in the runs that need a larger size to show all demands.
+pub(super) fn tight<'d>(seen: &'d [Dimension], done: &JudgedRuns) -> Vec<&'d Dimension> {
+    let congested_count = done.limits().iter().filter(|one| one.utilization >= CONGESTED_RATIO).count();
+    let sized = seen.iter().filter_map(Dimension::utilization);
+    // Work holds agents and pools while it waits for a resource that no key sizes, so these would seem too small at any size.
+    let ignores_pools = congested_count > sized.filter(|ratio| *ratio >= CONGESTED_RATIO).count();
+    seen.iter().filter(|one| one.is_tight() && !(ignores_pools && one.kind == Kind::Pool)).collect()
+}
+
+/// Whether the agents serve the load, instead of being it, and have a count.
+pub(super) fn are_agents_free(scenario: &Scenario) -> bool {
+    !scenario.grows_with_agents() && !scenario.agents.are_as_needed()
+}
+
+/// Whether fewer agents lower the demands, because an idle one polls, sends heartbeats or gets shared outcomes.
+pub(super) fn has_idle_traffic(scenario: &Scenario, topology: usize) -> bool {
+    let topology = &scenario.topologies[topology];
+    are_agents_free(scenario)
+        && (topology.coordination.is_asked_by_idle_agents()
+            || topology.failover.has_heartbeats
+            || !topology.learning.description().is_baseline)
 }

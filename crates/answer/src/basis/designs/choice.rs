@@ -3,8 +3,8 @@
 use ceiling_core::metrics::MetricKey;
 
 use super::cpu_need::CpuNeed;
-use super::model_cost::{CostDifference, model_costs};
-use super::row::Design;
+use super::design::Design;
+use super::model_cost::CostDifference;
 
 /// A month of 730 hours.
 const MONTH_S: f64 = 730.0 * 3_600.0;
@@ -20,9 +20,9 @@ pub(super) const CLEAR_FACTOR: f64 = 1.5;
 
 /// The work and the prices for which designs are compared.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Basis {
+pub struct Pricing {
     /// The price of a core for a month.
-    pub(super) core_price: Option<f64>,
+    pub core_price: Option<f64>,
     /// The most requests per second that any design completes. A design whose closed-loop clients wait longer would
     /// otherwise seem cheaper.
     request_hz: f64,
@@ -31,33 +31,36 @@ pub(super) struct Basis {
 
 /// How much cheaper one design is than another.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Lead {
+pub struct Lead {
     /// The saving as a multiple of the least that decides. It is negative if the other design is cheaper.
     pub(super) factor: f64,
     /// Whether a little other noise would let the model costs decide otherwise.
     is_fragile: bool,
-    pub(super) saves_cpu: bool,
-    pub(super) saves_on_models: bool,
-    /// It needs a price of the cores.
-    pub(super) monthly_saving: Option<f64>,
+    /// Whether it needs less CPU, by more than rounding and noise.
+    pub saves_cpu: bool,
+    /// Whether it pays its models less, by more than noise.
+    pub saves_on_models: bool,
+    /// The saving in a month. It needs a price of the cores.
+    pub monthly_saving: Option<f64>,
     /// The noise in the difference of the model costs, as a fraction of them.
-    pub(super) model_noise_ratio: f64,
+    pub model_noise_ratio: f64,
 }
 
 /// The cheapest designs.
 #[derive(Clone, Debug)]
-pub(super) struct Choice {
+pub struct Choice {
     /// Their indices, the fastest first.
-    pub(super) cheapest: Vec<usize>,
+    pub cheapest: Vec<usize>,
     /// The index of the design that comes next, and the lead over it.
-    pub(super) next: Option<(usize, Lead)>,
-    pub(super) basis: Basis,
+    pub next: Option<(usize, Lead)>,
+    /// What they were compared for.
+    pub pricing: Pricing,
 }
 
-impl Basis {
-    pub(super) fn of(designs: &[Design], core_price: Option<f64>) -> Basis {
-        let sized = || designs.iter().filter(|design| design.point.is_some());
-        Basis {
+impl Pricing {
+    pub(super) fn of(designs: &[Design], core_price: Option<f64>) -> Pricing {
+        let sized = || designs.iter().filter(|design| design.at_target.is_some());
+        Pricing {
             core_price,
             request_hz: sized().filter_map(Design::mean_hz).fold(0.0, f64::max),
             has_model_prices: sized().all(|design| !design.model_costs.is_empty()),
@@ -65,27 +68,24 @@ impl Basis {
     }
 
     /// The requests per second for which every design pays its models, if they have prices.
-    pub(super) fn priced_hz(self) -> Option<f64> {
+    pub fn priced_hz(self) -> Option<f64> {
         Some(self.request_hz).filter(|hz| self.has_model_prices && *hz > 0.0)
     }
 
-    /// What the whole cores and the models of each design cost in a month, if the cores have a price.
-    pub(super) fn monthly_costs(self, designs: &[Design]) -> Vec<Option<f64>> {
+    /// What the whole cores and the models of a design cost in a month, if the cores have a price.
+    pub(super) fn monthly_cost(self, design: &Design) -> Option<f64> {
         let request_count = MONTH_S * self.priced_hz().unwrap_or(0.0);
-        let of_design = |(design, each): (&Design, Option<f64>)| {
-            Some(design.cores? * self.core_price? + request_count * each.unwrap_or(0.0))
-        };
-        designs.iter().zip(model_costs(designs)).map(of_design).collect()
+        Some(design.cores?.total() * self.core_price? + request_count * design.model_cost.unwrap_or(0.0))
     }
 
     /// The CPU that `design` needs for the common work.
-    pub(super) fn cpu(self, design: &Design) -> CpuNeed {
+    pub fn cpu(self, design: &Design) -> CpuNeed {
         let own_hz = design.mean_hz().filter(|hz| *hz > 0.0);
         design.cpu.scaled(own_hz.map_or(1.0, |hz| self.request_hz / hz))
     }
 
     /// Money decides. Without a price of the cores, that is the model cost, and then the CPU.
-    pub(super) fn lead(self, design: &Design, other: &Design) -> Lead {
+    pub fn lead(self, design: &Design, other: &Design) -> Lead {
         let [own, others] = [design, other].map(|one| self.cpu(one));
         let saved_cores = others.cores - own.cores;
         let error_cores =
@@ -128,10 +128,10 @@ impl Basis {
 }
 
 impl Choice {
-    pub(super) fn among(designs: &[Design], basis: Basis) -> Choice {
+    pub(super) fn among(designs: &[Design], pricing: Pricing) -> Choice {
         let candidates: Vec<usize> =
             (0..designs.len()).filter(|index| designs[*index].is_candidate()).collect();
-        let lead = |one: usize, other: usize| basis.lead(&designs[one], &designs[other]);
+        let lead = |one: usize, other: usize| pricing.lead(&designs[one], &designs[other]);
         let lag =
             |index: &usize| candidates.iter().map(|other| lead(*other, *index).factor).fold(0.0, f64::max);
         // Three designs can beat each other in a circle, by a little CPU and a little model cost.
@@ -141,16 +141,15 @@ impl Choice {
         let (mut cheapest, others): (Vec<usize>, Vec<usize>) = candidates.iter().partition(|index| {
             unbeaten.contains(index) || unbeaten.iter().all(|best| lead(*best, **index).factor <= 1.0)
         });
-        let latency_s =
-            |index: &usize| designs[*index].interval(MetricKey::TaskLatencyMean).map_or(0.0, |one| one.value);
+        let latency_s = |index: &usize| designs[*index].worst(MetricKey::TaskLatencyMean).unwrap_or(0.0);
         cheapest.sort_by(|one, other| latency_s(one).total_cmp(&latency_s(other)));
         let leads = others.into_iter().map(|index| (index, lead(cheapest[0], index)));
         let next = leads.min_by(|one, other| one.1.factor.total_cmp(&other.1.factor));
-        Choice { cheapest, next, basis }
+        Choice { cheapest, next, pricing }
     }
 
     /// Whether several designs tie, or the lead is small.
-    pub(super) fn is_close(&self) -> bool {
+    pub fn is_close(&self) -> bool {
         self.cheapest.len() > 1
             || self.next.is_some_and(|(_, lead)| lead.factor < CLEAR_FACTOR || lead.is_fragile)
     }

@@ -7,12 +7,15 @@ use serde::Serialize;
 
 /// The cores of a design, by their use. Whatever runs on the agents' hosts counts with the agents.
 #[derive(Clone, Copy, Debug, Default, Serialize)]
-pub(super) struct Cores {
+pub struct Cores {
     /// Those of hubs, queues and logs.
-    pub(super) coordinators: f64,
-    pub(super) stores: f64,
-    pub(super) databases: f64,
-    pub(super) agents: f64,
+    pub coordinators: f64,
+    /// Those of shared stores.
+    pub stores: f64,
+    /// Those of databases.
+    pub databases: f64,
+    /// Those of the agents' hosts.
+    pub agents: f64,
 }
 
 impl Cores {
@@ -40,7 +43,8 @@ impl Cores {
         }
     }
 
-    pub(super) fn total(self) -> f64 {
+    /// All of them.
+    pub fn total(self) -> f64 {
         self.coordinators + self.stores + self.databases + self.agents
     }
 }

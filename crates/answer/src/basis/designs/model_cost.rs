@@ -4,13 +4,12 @@
 
 use ceiling_core::metrics::MetricKey;
 use ceiling_experiment::analysis::Estimate;
-use ceiling_experiment::run::{ExperimentError, RunResult, search_each};
+use ceiling_experiment::run::{Execution, ExperimentError, RunResult, search_each};
 use ceiling_search::search::what_if::{Budget, Effort, Part};
 
-use super::choice::{Basis, CLEAR_FACTOR, Choice};
-use super::row::Design;
-use super::sizer::Sizer;
-use crate::survey::Survey;
+use super::choice::{CLEAR_FACTOR, Choice, Pricing};
+use super::design::Design;
+use super::topology::TopologySizing;
 
 /// The replicates after which the costs are compared again.
 const REPLICATE_COUNTS: [u32; 5] = [5, 10, 20, 40, 80];
@@ -44,7 +43,7 @@ impl CostDifference {
         let [own, others] = [design, other].map(|one| &one.model_costs[..count]);
         let difference = Estimate::of_differences(others, own)?;
         let cost = (own.iter().chain(others).sum::<f64>()) / (2 * count) as f64;
-        let completed = |one: &Design| Some(one.point.as_ref()?.runs[0].summary.counts.completed);
+        let completed = |one: &Design| Some(one.at_target.as_ref()?.runs[0].summary.counts.completed);
         let task_count = count as f64 * completed(design)?.min(completed(other)?).max(1) as f64;
         let least_ratio = if count < PAIR_COUNT_MIN { 2.0 / task_count.sqrt() } else { 0.0 };
         Some(CostDifference {
@@ -96,15 +95,15 @@ pub(super) fn model_costs(designs: &[Design]) -> Vec<Option<f64>> {
 
 /// Adds replicates to the designs whose model costs could change the choice, as far as the budget allows.
 pub(super) fn settle(
-    survey: &Survey<'_>,
-    sizers: &[Sizer<'_>],
+    execution: &Execution<'_>,
+    sizings: &[TopologySizing<'_>],
     designs: &mut [Design],
-    basis: Basis,
+    pricing: Pricing,
 ) -> Result<(), ExperimentError> {
-    for count in REPLICATE_COUNTS.into_iter().filter(|_| basis.priced_hz().is_some()) {
-        let open = unsettled(designs, basis);
-        let added = search_each(survey.runner.execution(), open.len(), |index| {
-            further_costs(survey, &sizers[open[index]], &designs[open[index]], count)
+    for count in REPLICATE_COUNTS.into_iter().filter(|_| pricing.priced_hz().is_some()) {
+        let open = unsettled(designs, pricing);
+        let added = search_each(execution, open.len(), |index| {
+            further_costs(&sizings[open[index]], &designs[open[index]], count)
         })?;
         for (index, costs) in open.into_iter().zip(added) {
             designs[index].model_costs.extend(costs);
@@ -114,11 +113,12 @@ pub(super) fn settle(
 }
 
 /// The indices of the designs whose cost is not yet distinguished from that of one of the cheapest.
-fn unsettled(designs: &[Design], basis: Basis) -> Vec<usize> {
-    let cheapest = Choice::among(designs, basis).cheapest;
+fn unsettled(designs: &[Design], pricing: Pricing) -> Vec<usize> {
+    let cheapest = Choice::among(designs, pricing).cheapest;
     let is_open = |one: usize, other: usize| {
         let [design, rival] = [&designs[one], &designs[other]];
-        let is_decided = basis.core_price.is_some() && basis.lead(design, rival).factor.abs() >= CLEAR_FACTOR;
+        let is_decided =
+            pricing.core_price.is_some() && pricing.lead(design, rival).factor.abs() >= CLEAR_FACTOR;
         let is_unclear = |difference: CostDifference| {
             let has_few = design.model_costs.len().min(rival.model_costs.len()) < PAIR_COUNT_MIN;
             !difference.is_settled() && if difference.is_none() { has_few } else { !is_decided }
@@ -134,20 +134,19 @@ fn unsettled(designs: &[Design], basis: Basis) -> Vec<usize> {
 
 /// The costs of those among the first `count` replicates that `design` lacks, if the budget covers them.
 fn further_costs(
-    survey: &Survey<'_>,
-    sizer: &Sizer<'_>,
+    sizing: &TopologySizing<'_>,
     design: &Design,
     count: u32,
 ) -> Result<Vec<f64>, ExperimentError> {
-    let Some(point) = &design.point else { return Ok(Vec::new()) };
-    let added_count = f64::from(count) - point.runs.len() as f64;
+    let Some(done) = &design.at_target else { return Ok(Vec::new()) };
+    let added_count = f64::from(count) - done.runs.len() as f64;
     let replicates = design.model_costs.len() as u32..count;
     if replicates.is_empty()
-        || added_count * point.runs[0].summary.counts.events as f64 > Budget::INITIAL.of(Part::ModelCost)
+        || added_count * done.runs[0].summary.counts.events as f64 > Budget::INITIAL.of(Part::ModelCost)
     {
         return Ok(Vec::new());
     }
-    let effort = Effort { replicates, horizon: Some(point.scenario.horizon), ..Effort::of_count(1) };
-    let variant = survey.runner.at_load(&sizer.original.with(&design.settings), survey.target);
+    let effort = Effort { replicates, horizon: Some(done.scenario.horizon), ..Effort::of_count(1) };
+    let variant = sizing.original.with(&design.settings).in_cell(done.cell);
     Ok(variant.run(&effort)?.map_or_else(Vec::new, |done| of_runs(&done.runs)))
 }

@@ -1,0 +1,227 @@
+//! The ways to reach a target that fails: its fix, higher limits, and the alternatives that raise none.
+
+mod alternatives;
+
+use ceiling_core::metrics::{MetricKey, ResourceLoad};
+use ceiling_experiment::run::ExperimentError;
+use ceiling_model::workload::ArrivalPlan;
+use ceiling_scenario::Settings;
+use ceiling_search::judge::{Caveat, Flags, Judgement, NextLimit, Raise, Support};
+use ceiling_search::search::what_if::{JudgedRuns, Variant};
+
+pub use self::alternatives::SharedCache;
+use super::designs::Designs;
+use super::dimension::Dimension;
+use super::fix::{FailingLoad, Limits, Raised};
+use crate::answer::Answer;
+use crate::answer::why::focus::needs_change;
+
+/// The next limit is named if it lies below this multiple of the target.
+const NEXT_FACTOR_MAX: f64 = 100.0;
+
+/// A change costs throughput from this fraction upward.
+const LOST_RATIO_MIN: f64 = 0.1;
+
+/// What is known about a target.
+pub struct ChangeRequest<'a> {
+    /// The scenario at the target, with its own length and replicates.
+    pub variant: &'a Variant<'a>,
+    /// The answer there, with its fix.
+    pub answer: &'a Answer,
+    /// The utilizations that the target would need. They size the limits if it is too large to simulate.
+    pub needed: &'a [ResourceLoad],
+    /// The designs for it, if there are several topologies.
+    pub designs: Option<&'a Designs>,
+    /// A shared cache, if requests are known to repeat.
+    pub cache: Option<SharedCache>,
+}
+
+/// One way to reach a target.
+#[derive(Clone, Debug)]
+pub struct Change {
+    /// What to do.
+    pub action: Action,
+    /// The flags that do it.
+    pub flags: Flags,
+    /// What its runs have shown. It is unknown if the target is too large to simulate.
+    pub reaches_target: Support,
+    /// What else follows from it.
+    pub consequences: Vec<Consequence>,
+    /// Its runs, if it reaches the target.
+    pub at_target: Option<JudgedRuns>,
+}
+
+/// What a [`Change`] does.
+#[derive(Clone, Debug, PartialEq)]
+#[expect(missing_docs, reason = "the comment of each variant describes its fields")]
+pub enum Action {
+    /// It removes the cause that `Why` names.
+    Cure,
+    /// It raises these limits.
+    Raise(Vec<Raise>),
+    /// It makes all limits ample.
+    AmpleLimits,
+    /// It runs each subagent in its parent's process.
+    InProcess,
+    /// It keeps cached prompts for longer.
+    CacheLifetime { minutes: u32 },
+    /// It lengthens a lease.
+    Lease,
+    /// It routes each call to a replica that has its prefix.
+    PrefixAffinity,
+    /// It sends the calls that one model rejects to another. A recording has no latency for that one.
+    Fallback { from: String, to: String, is_latency_assumed: bool },
+    /// It gives work to any idle agent.
+    LateBinding,
+    /// It uses another topology, which may lack limits that the one in use has.
+    Topology { name: String, has_unlimited_cores: bool, has_unlimited_database: bool },
+    /// It shares outcomes through a cache.
+    SharedCache,
+}
+
+/// What a reader must know about a [`Change`], besides whether it reaches the target.
+#[derive(Clone, Debug)]
+pub enum Consequence {
+    /// The runs with it still fail.
+    StillFails(Box<Judgement>),
+    /// The table of designs has other values for these limits. Each `from` is the value of the change, and `to` that of the table.
+    OtherSizes(Vec<Raise>),
+    /// The runs have no deadlock, but cannot rule one out.
+    NoDeadlockSeen(Caveat),
+    /// Closed-loop clients complete this fraction less work than without it.
+    Slower(f64),
+    /// The first limit that it leaves as it is.
+    NextLimit(NextLimit),
+}
+
+impl ChangeRequest<'_> {
+    /// Whether the known limits fail at the target, or may.
+    pub fn is_needed(&self) -> bool {
+        match &self.answer.judgement {
+            Some(judgement) => self.answer.verdict == Support::Unsupported || needs_change(judgement),
+            None => self.answer.verdict != Support::Supported,
+        }
+    }
+
+    /// The changes that apply. The first is the answer's fix, if it has one.
+    ///
+    /// # Errors
+    /// Fails if a run fails.
+    pub fn changes(&self) -> Result<Vec<Change>, ExperimentError> {
+        let failing = FailingLoad::of(self.variant)?.filter(|one| !one.unchanged.is_over_budget());
+        let Some(failing) = failing else { return Ok(Vec::from_iter(self.estimate())) };
+        if failing.holds(&failing.variant)? {
+            return Ok(Vec::new());
+        }
+        let mut changes = Vec::new();
+        let fix = self.answer.basis.fix.as_ref();
+        if let Some(fix) = fix {
+            let action = if fix.raises.is_empty() { Action::Cure } else { Action::Raise(fix.raises.clone()) };
+            changes.push(self.confirmed(&failing, action, fix.flags.clone(), self.variant)?);
+        }
+        if fix.is_none_or(|fix| fix.raises.is_empty()) {
+            changes.extend(self.higher_limits(&failing)?);
+        }
+        changes.extend(alternatives::tried(self, &failing)?);
+        Ok(changes)
+    }
+
+    fn estimate(&self) -> Option<Change> {
+        let (flags, raises) =
+            Some(Limits::estimated(self.variant, self.needed)).filter(|one| !one.1.is_empty())?;
+        let consequences = self.beside_raises(&raises);
+        Some(Change { consequences, ..Change::new(Action::Raise(raises), flags, Support::Unknown) })
+    }
+
+    fn higher_limits(&self, failing: &FailingLoad<'_>) -> Result<Option<Change>, ExperimentError> {
+        Ok(match Limits::least(failing)? {
+            Raised::Enough(flags, raises) => Some(self.confirmed(
+                failing,
+                Action::Raise(raises),
+                failing.with_length(flags),
+                self.variant,
+            )?),
+            Raised::Unmet(judgement) => Some(Change {
+                consequences: vec![Consequence::StillFails(judgement)],
+                ..Change::new(Action::AmpleLimits, Flags::default(), Support::Unsupported)
+            }),
+            Raised::Nothing => None,
+        })
+    }
+
+    /// A change with whose `flags` the `variant` holds.
+    fn confirmed(
+        &self,
+        failing: &FailingLoad<'_>,
+        action: Action,
+        flags: Flags,
+        variant: &Variant<'_>,
+    ) -> Result<Change, ExperimentError> {
+        let at_target = failing.run(&variant.with_flags(&flags))?;
+        let mut consequences = Vec::new();
+        if let Some(done) = &at_target {
+            let unseen = done.judgement.caveats.iter().find(|one| matches!(one, Caveat::NoDeadlockSeen(_)));
+            consequences.extend(unseen.cloned().map(Consequence::NoDeadlockSeen));
+            consequences.extend(lost_ratio(&failing.unchanged, done).map(Consequence::Slower));
+        }
+        if let Action::Raise(raises) = &action {
+            consequences.extend(self.beside_raises(raises));
+        }
+        Ok(Change { consequences, at_target, ..Change::new(action, flags, Support::Supported) })
+    }
+
+    fn beside_raises(&self, raises: &[Raise]) -> Vec<Consequence> {
+        let other_sizes = self.other_sizes(raises).filter(|all| !all.is_empty());
+        let next = self.next_limit(raises);
+        other_sizes.map(Consequence::OtherSizes).into_iter().chain(next.map(Consequence::NextLimit)).collect()
+    }
+
+    /// The raised limits for which the design of the topology in use has other values.
+    fn other_sizes(&self, raises: &[Raise]) -> Option<Vec<Raise>> {
+        let loaded = self.variant.loaded()?;
+        let design = self.designs?.named(&loaded.scenario.topologies[self.variant.cell().topology].name)?;
+        let other = |raise: &Raise| {
+            let mut sizes = design.sizes.iter().chain(&design.quotas);
+            let needed = sizes.find(|size| loaded.file.keys().flag_key(&size.key) == raise.key)?.needed;
+            (needed != raise.to).then(|| Raise { key: raise.key.clone(), from: raise.to, to: needed })
+        };
+        Some(raises.iter().filter_map(other).collect())
+    }
+
+    /// The first of the answer's next limits that is not raised. It follows from utilizations, so it is unknown with another requirement.
+    fn next_limit(&self, raises: &[Raise]) -> Option<NextLimit> {
+        let loaded = self.variant.loaded().filter(|loaded| loaded.scenario.ceiling.is_of_utilizations())?;
+        let cell = self.variant.cell();
+        let is_raised = |resource: &ResourceLoad| {
+            let key = Dimension::of(loaded, cell, resource).map(|one| loaded.file.keys().flag_key(&one.key));
+            raises.iter().any(|raise| Some(&raise.key) == key.as_ref())
+        };
+        let target_hz = loaded.scenario.unqueued().rate_hz(cell.agent_count);
+        let next =
+            self.answer.outlook.as_ref()?.next_limits().into_iter().find(|one| !is_raised(&one.resource));
+        next.filter(|next| next.throughput_hz <= NEXT_FACTOR_MAX * target_hz)
+    }
+}
+
+impl Change {
+    fn new(action: Action, flags: Flags, reaches_target: Support) -> Change {
+        Change { action, flags, reaches_target, consequences: Vec::new(), at_target: None }
+    }
+
+    /// The name of the other topology that it uses.
+    pub fn topology(&self) -> Option<&str> {
+        if let Action::Topology { name, .. } = &self.action { Some(name) } else { None }
+    }
+
+    /// Its flags as overrides.
+    pub fn settings(&self) -> Settings {
+        self.flags.overrides()
+    }
+}
+
+/// The fraction less work that closed-loop clients complete in the `changed` runs, if that is notable.
+fn lost_ratio(unchanged: &JudgedRuns, changed: &JudgedRuns) -> Option<f64> {
+    let ratio = 1.0 - changed.mean(MetricKey::Throughput)? / unchanged.mean(MetricKey::Throughput)?;
+    let is_closed = matches!(changed.scenario.workload.arrivals, ArrivalPlan::Closed { .. });
+    (is_closed && ratio >= LOST_RATIO_MIN).then_some(ratio)
+}

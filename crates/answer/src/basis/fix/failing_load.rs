@@ -1,0 +1,189 @@
+//! Tries changes at a load that fails, with the runs that `ceiling run` would make after their flags.
+
+use ceiling_core::metrics::{MetricKey, ResourceLoad};
+use ceiling_experiment::run::{CellResult, ExperimentError, RunResult};
+use ceiling_scenario::{Limit, Loaded, Scenario, Settings};
+use ceiling_search::judge::{Fix, FixOutcome, Flags, Raise, allowed_utilization};
+use ceiling_search::search::what_if::{Budget, Effort, JudgedRuns, Part, Trial, Variant};
+
+use super::light;
+use super::limits::{Limits, Raised};
+use crate::answer::why::focus::Focus;
+use crate::answer::why::levers::Lever;
+use crate::answer::{Demand, Grid, Observed, Why};
+
+/// No request takes fewer events.
+const EVENTS_PER_REQUEST_MIN: f64 = 3.0;
+
+/// Fewer workers keep the limit that they have flooded at this utilization.
+const KEPT_BUSY_RATIO: f64 = 0.97;
+
+/// The throughput must rise between these multiples of the load at which it may peak.
+const AROUND_PEAK: [f64; 2] = [0.9, 1.05];
+const PEAK_REPLICATE_COUNT: u32 = 2;
+
+/// A scenario at one load that does not hold.
+pub(in crate::basis) struct FailingLoad<'a> {
+    /// The scenario at that load, with the overrides of `length`.
+    pub(in crate::basis) variant: Variant<'a>,
+    /// Its runs.
+    pub(in crate::basis) unchanged: JudgedRuns,
+    /// The overrides that every change needs for a yes, if the written runs are too short to judge.
+    length: Settings,
+    effort: Effort,
+    light_runs: Vec<RunResult>,
+}
+
+impl<'a> FailingLoad<'a> {
+    /// Runs `written`. Returns `None` if it is invalid, or too large to simulate.
+    pub(in crate::basis) fn of(written: &Variant<'a>) -> Result<Option<Self>, ExperimentError> {
+        let Some(loaded) = written.loaded() else { return Ok(None) };
+        let length = long_enough(&loaded.scenario, written.cell().agent_count);
+        let variant = written.with(&length);
+        let [wanted_count, most_count] = [Part::Fix, Part::SizeRun].map(|part| Budget::INITIAL.of(part));
+        let timing = |events_per_request: f64| {
+            let timing = variant.timing(wanted_count / events_per_request)?;
+            (timing.task_count * events_per_request <= most_count).then_some(timing)
+        };
+        if timing(EVENTS_PER_REQUEST_MIN).is_none() {
+            return Ok(None);
+        }
+
+        let first = Effort { is_cached: false, ..Effort::of_replicates(0..1) };
+        let light_runs =
+            light::runs(&variant, &Effort { event_count_max: wanted_count as u64, ..first.clone() })?;
+        let Some(timing) = timing(light::events_per_request(&light_runs)) else { return Ok(None) };
+        let replicates = 0..loaded.scenario.replicate_count;
+        let effort =
+            Effort { replicates, horizon: timing.horizon, event_count_max: most_count as u64, ..first };
+        let unchanged = variant.run_as_written(&effort)?;
+        Ok(unchanged.map(|unchanged| FailingLoad { variant, unchanged, length, effort, light_runs }))
+    }
+
+    /// The first cure of the cause that makes the `load` hold, or else the least limits that do.
+    pub(super) fn fix(&self, load: f64, raises_limits: bool) -> Result<Option<Fix>, ExperimentError> {
+        if self.holds(&self.variant)? {
+            return Ok(None);
+        }
+        for flags in self.cures() {
+            if self.holds(&self.variant.with_flags(&flags))? {
+                return self.confirmed(flags, Vec::new(), load);
+            }
+        }
+        match raises_limits.then(|| Limits::least(self)).transpose()? {
+            Some(Raised::Enough(flags, raises)) => self.confirmed(flags, raises, load),
+            _ => Ok(None),
+        }
+    }
+
+    fn confirmed(&self, flags: Flags, raises: Vec<Raise>, load: f64) -> Result<Option<Fix>, ExperimentError> {
+        let Some(done) = self.run(&self.variant.with_flags(&flags))? else { return Ok(None) };
+        let outcome = holding_outcome(&done, self.unchanged.judgement.exceeded().map(|check| &check.limit));
+        Ok(Some(Fix { flags: self.with_length(flags), raises, load, outcome }))
+    }
+
+    /// The changes that may remove the cause which `Why` names in the unchanged runs.
+    fn cures(&self) -> Vec<Flags> {
+        let JudgedRuns { scenario, cell, runs, .. } = self.unchanged.clone();
+        let Some(loaded) = self.variant.loaded().map(|own| Loaded { scenario, ..own.clone() }) else {
+            return Vec::new();
+        };
+        let cells = [CellResult { cell, runs }];
+        let grid = Grid::new(&loaded, &cells);
+        let Some(mut observed) = Observed::of_counts(grid, cell.topology) else { return Vec::new() };
+        observed.answer.basis.light_runs.clone_from(&self.light_runs);
+        let Some(focus) = Focus::of(&observed) else { return Vec::new() };
+        let lever = Why::at(&focus).and_then(|why| Lever::of(&focus, &why.cause?));
+        let settings = lever.into_iter().flat_map(|lever| lever.cures);
+        settings.map(|setting| Flags::of(vec![setting])).chain(fewer_agents(&focus)).collect()
+    }
+
+    /// `flags`, with those that make the runs long enough to judge.
+    pub(in crate::basis) fn with_length(&self, mut flags: Flags) -> Flags {
+        flags.settings.extend(self.length.iter().cloned());
+        flags
+    }
+
+    /// Whether the load holds in a `changed` variant.
+    pub(in crate::basis) fn holds(&self, changed: &Variant<'_>) -> Result<bool, ExperimentError> {
+        Ok(self.trial(changed)?.passes)
+    }
+
+    pub(super) fn trial(&self, changed: &Variant<'_>) -> Result<Trial, ExperimentError> {
+        let Some(done) = self.run(changed)? else { return Ok(Trial::FAILED) };
+        let passes = meets_requirements(&done) && self.is_before_peak(changed, &done)?;
+        Ok(Trial { passes, ..Trial::of(&done.judgement) })
+    }
+
+    /// The runs of a `changed` variant. Returns `None` if it is invalid.
+    pub(in crate::basis) fn run(&self, changed: &Variant<'_>) -> Result<Option<JudgedRuns>, ExperimentError> {
+        changed.run_as_written(&self.effort)
+    }
+
+    /// The first `count` of those runs.
+    pub(super) fn run_first(
+        &self,
+        changed: &Variant<'_>,
+        count: u32,
+    ) -> Result<Option<JudgedRuns>, ExperimentError> {
+        changed.run_judged(&Effort { replicates: 0..count, ..self.effort.clone() })
+    }
+
+    /// A peak of the throughput, after which a KV cache collapses, is a capacity. A requirement on utilization allows only its
+    /// fraction of that, which no runs at one load show.
+    fn is_before_peak(&self, changed: &Variant<'_>, done: &JudgedRuns) -> Result<bool, ExperimentError> {
+        let cache = done.limits().into_iter().find(ResourceLoad::is_kv_cache);
+        let level = cache.map_or(1.0, |cache| allowed_utilization(&done.scenario, &cache));
+        if level >= 1.0 || done.scenario.is_one_job() {
+            return Ok(true);
+        }
+        let mut throughputs = Vec::new();
+        for heavier in AROUND_PEAK.into_iter().filter_map(|factor| changed.with_load_times(factor / level)) {
+            let runs = self.run_first(&heavier, PEAK_REPLICATE_COUNT)?;
+            throughputs.extend(runs.and_then(|runs| runs.mean(MetricKey::Throughput)));
+        }
+        Ok(throughputs.is_sorted())
+    }
+}
+
+/// A backlog without a deadline only has to be done.
+pub(super) fn meets_requirements(done: &JudgedRuns) -> bool {
+    done.judgement.holds_in_simulation() || done.judgement.only_lacks_deadline()
+}
+
+/// What runs that meet the requirements show about the `limit` that has failed without their change.
+pub(super) fn holding_outcome(done: &JudgedRuns, limit: Option<&Limit>) -> FixOutcome {
+    if done.scenario.is_one_job() {
+        return FixOutcome::Done(done_s(done));
+    }
+    FixOutcome::Holds(limit.and_then(|limit| done.judgement.check_of(limit)).cloned().map(Box::new))
+}
+
+/// The time until the backlog is done, or 0 without one.
+pub(super) fn done_s(done: &JudgedRuns) -> f64 {
+    let metric = if done.scenario.is_one_job() { MetricKey::BacklogDoneMax } else { MetricKey::CaughtUp };
+    done.mean(metric).unwrap_or(0.0)
+}
+
+/// The overrides that give a scenario runs that are long enough to judge, unless it has them.
+fn long_enough(scenario: &Scenario, agent_count: u32) -> Settings {
+    let longer = scenario.length().long_enough();
+    if longer.horizon == scenario.horizon {
+        return Vec::new();
+    }
+    let duration = format!("duration={}s", longer.length().closes_at(agent_count).as_s().ceil());
+    let warm_up = longer.horizon.warm_up.filter(|time| Some(*time) != scenario.horizon.warm_up);
+    [duration].into_iter().chain(warm_up.map(|time| format!("warm_up={}s", time.as_s().ceil()))).collect()
+}
+
+/// Workers that flood a limit with a backlog lose its jobs. This is the count that the limit just keeps busy.
+fn fewer_agents(focus: &Focus<'_>) -> Option<Flags> {
+    if !focus.scenario().is_one_job() || !focus.is_of_losses() {
+        return None;
+    }
+    let all = Demand::all(focus);
+    let agents = all.iter().find(|demand| demand.resource.is_of_agents())?;
+    let ratio = Some(all[0].capacity_hz() / agents.capacity_hz()).filter(|ratio| *ratio < 1.0)?;
+    let count = (KEPT_BUSY_RATIO * ratio * f64::from(focus.at.agent_count)) as u32;
+    Some(Flags { settings: Vec::new(), agent_count: Some(count.max(1)) })
+}
