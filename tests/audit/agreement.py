@@ -51,7 +51,6 @@ COMMANDS = {GRID: ("run",), NO_GRID: ("find", "plan"), TARGET: ("plan",), LOAD: 
 """The commands that meet each need but a search. `find` examines its ceiling more closely than the stated load."""
 
 NEEDS: dict[str, tuple[Need, str]] = {
-    "too_little_throughput": (SEARCH, "the search has ended at its fewest agents"),
     "too_few": (SEARCH, "it is about a smaller team than the needed one"),
     "unknown_cause": (SEARCH, "a plateau lies between two loads"),
     "peak": (SEARCH, "a peak lies between other loads"),

@@ -6,7 +6,6 @@ use ceiling_experiment::analysis::utilization::SATURATED_RATIO;
 use ceiling_numbers::rough_percent;
 use ceiling_scenario::{Limit, Scenario};
 use ceiling_search::judge::{Doubt, LimitCheck, Support, Violation};
-use ceiling_search::search::Criterion;
 use ceiling_wording::metrics::{unit_written_in, value};
 use ceiling_wording::phrases;
 use ceiling_wording::phrases::limit_label;
@@ -97,8 +96,7 @@ fn cites(ground: Ground<'_>, survey: &Survey<'_>, limit: &Limit, support: Suppor
     }
     let is_own = |check: &LimitCheck| check.limit.text == limit.text;
     limit.figure().is_some_and(|metric| metric != MetricKey::BusiestResource)
-        && (matches!(ground, Ground::Broken(check) if is_own(check))
-            || violations.iter().any(|one| matches!(one, Violation::Limit(check) if is_own(check))))
+        && matches!(ground, Ground::Broken(check) if is_own(check))
 }
 
 /// Whether `limit` is on a latency that has no steady value at the target.
@@ -169,7 +167,7 @@ fn stability(survey: &Survey<'_>, answer: &Answer) -> Threshold {
         (_, Some(doubt)) if doubt.is_of_scenario() => "the real limits may differ",
         _ => "not measured",
     };
-    Threshold::new(Criterion::Stability.text(), support.into(), observed)
+    Threshold::new("stable queues", support.into(), observed)
 }
 
 /// The work that fails at the target in a way that no requirement covers.

@@ -23,7 +23,7 @@ pub enum CeilingValue {
 }
 
 impl CeilingValue {
-    /// Rounds an amount. Users are whole numbers.
+    /// Rounds an amount. Users are whole numbers, and so is a count without an interval.
     pub fn of(&Amount { ref load, estimate, ends, counting }: &Amount) -> Self {
         let ranged = ends.and_then(|ends| match counting {
             Counting::Fewest => Some(Ranged::of(estimate, ends.map(f64::ceil), true)?.of_need(estimate.mean)),
@@ -37,7 +37,9 @@ impl CeilingValue {
             return Self::Ranged(ranged);
         }
         match counting {
-            Counting::Most if load.axis == Axis::Users => Self::Estimated(users()),
+            Counting::Most if load.axis == Axis::Users || estimate.half_width.is_none() => {
+                Self::Estimated(users())
+            }
             Counting::Most => Self::Estimated(ceiling_estimate(in_agents(estimate, false))),
             Counting::Fewest => Self::Estimated(needed_count(estimate)),
             Counting::Interpolated => Self::Interpolated(integer(estimate.mean)),

@@ -192,7 +192,6 @@ fn violation(violation: &Violation, terms: &Terms) -> String {
         Violation::BeyondPeak(count) => format!("the throughput peaks near {}", terms.count(*count)),
         Violation::NoSteadyState => "the system is overloaded and has no steady state".to_owned(),
         Violation::Overload(load) => overload(load, terms),
-        Violation::Limit(check) => broken(check, terms),
     }
 }
 

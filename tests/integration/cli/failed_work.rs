@@ -22,12 +22,13 @@ fn answer(sandbox: &Sandbox, command: &str, options: &[&str]) -> String {
 fn the_answer_reports_abandoned_work() {
     let sandbox = Sandbox::with(SHEDDING);
     let over = ["--over", "workload.arrivals.rate"];
-    for answer in [answer(&sandbox, "run", &[]), answer(&sandbox, "find", &over)] {
-        assert!(answer.contains("% of the work is abandoned"), "{answer}");
-    }
-    let command = [&["find", "scenario.toml", "--quiet", "--format", "json"][..], &over].concat();
+    let of_run = answer(&sandbox, "run", &[]);
+    assert!(of_run.contains("% of the work is abandoned"), "{of_run}");
+    let command = [&["find", "scenario.toml", "--quiet", "--format", "json"][..], &ROUGH, &over].concat();
     let found: serde_json::Value = serde_json::from_str(&sandbox.ceiling(&command).stdout).unwrap();
-    assert_eq!(found["answers"][0].get("capacity"), Some(&serde_json::Value::Null));
+    // The provider rejects 1 % of an offered load of 0.87.
+    let ceiling = found["answers"][0]["ceiling"].as_f64();
+    assert!(ceiling.is_some_and(|hz| (hz / 0.435 - 1.0).abs() < 0.15), "{ceiling:?}");
 }
 
 /// Four agents complete four jobs before the hub fails, and then the four jobs in progress. The other 92 are lost.

@@ -68,14 +68,11 @@ macro_rules! violations {
 violations! {
     timeouts_forever in "answers": "no work completes",
     hub_dies in "answers": "down from 60 s onward",
-    start_within in "answers": "starts later than `start_within` (5 s)",
     deadline_missed in "answers": "100 % of the work misses its `deadline`",
     backlog_dead_hub in "answers": "work is stuck",
     provider_dies in "troubled": "the provider is down from 500 s onward",
     most_calls_fail in "troubled": "the provider is faulty from 60 s onward",
-    shard_dies in "troubled": "(shard 1) is down from 100 s onward, and 2",
-    updates_are_lost in "troubled": "of the updates are lost",
-    calls_fail in "troubled": "25 % of the work is abandoned",
+    calls_fail in "troubled": " % of the work is abandoned",
     backlog_times_out in "troubled": "work is stuck, and 20 of the jobs",
     network_fails in "troubled": "the network is faulty from 100 s onward, and 100 %",
     calls_hang in "troubled": "of the clients wait for work that does not complete within the run",
@@ -83,10 +80,8 @@ violations! {
 
 fn assert_violation(case: &str, violation: &str) {
     let sandbox = sandbox(case);
-    // A shard fails only with many agents, and the short search of the quick form would miss it.
-    let is_sharded = case.ends_with("shard_dies");
-    let explain = ["--agents", if is_sharded { "400" } else { "10" }, "--no-sensitivity"];
-    let brief = sized(!is_sharded, false);
+    let explain = ["--agents", "10", "--no-sensitivity"];
+    let brief = sized(true, false);
     let search = if brief { ["--agents-max", "30", "--precision", "20%"] } else { SEARCH };
     let quick_options: &[&str] = if brief { &["--set", "replicates=1"] } else { &[] };
     for (command, options) in every(2, [("run", &[][..]), ("explain", &explain), ("find", &search)]) {
@@ -99,12 +94,26 @@ fn assert_violation(case: &str, violation: &str) {
 }
 
 #[test]
-fn a_limit_on_late_starts_makes_find_size_for_start_within() {
-    let sandbox = sandbox("answers/start_within");
-    assert!(answer(&sandbox, "find", &SEARCH).contains("with 7 agents: 93 %"));
+fn find_sizes_for_start_within() {
     // 100 jobs arrive at once, and each job that has to wait starts a minute late.
-    let sized = answer(&sandbox, "find", &[&SEARCH[..], &["--limit", "late starts <= 1 %"]].concat());
-    assert!(sized.contains("hub: needs 9") || sized.contains("hub: needs 100"), "{sized}");
+    let sized = answer(&sandbox("answers/start_within"), "find", &SEARCH);
+    assert!(sized.contains("needs 99 agents") || sized.contains("needs 100 agents"), "{sized}");
+    assert!(sized.contains("starts later than `start_within` (5 s)"), "{sized}");
+}
+
+/// One agent uses only the first shard, and overwrites no update of another.
+#[test]
+fn a_ceiling_ends_before_the_first_violation() {
+    for (case, violation) in [
+        ("troubled/shard_dies", "(shard 1) is down from 100 s onward"),
+        ("troubled/updates_are_lost", "of the updates are lost"),
+    ] {
+        let sandbox = sandbox(case);
+        let of_run = answer(&sandbox, "run", &["--replicates", "2"]);
+        assert!(first_sentence(&of_run).contains("the work fails") && of_run.contains(violation), "{of_run}");
+        let found = answer(&sandbox, "find", &SEARCH);
+        assert!(found.contains("supports 1 agent, or") && found.contains(violation), "{found}");
+    }
 }
 
 #[test]

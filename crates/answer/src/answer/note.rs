@@ -50,8 +50,6 @@ crate::note_table! {
         OppositeVerdict { is_supported: bool } => "opposite_verdict", Rank::Warning, Effect::Verdict;
         /// More agents complete no more work, without a known cause.
         Plateau { plateau: Plateau } => "unknown_cause", Rank::Warning, Effect::Unknown;
-        /// A search for a ceiling has ended at once, because its fewest agents complete too little.
-        TooLittleThroughput => "too_little_throughput", Rank::Alarm, Effect::Verdict;
         /// A smaller team than the one that the verdict names is not supported.
         TooFew { agent_count: u32, judgement: Box<Judgement> } => "too_few", Rank::Alarm, Effect::Verdict;
         /// A "no" by the scenario's own limits does not fail a run that has other requirements.

@@ -1,7 +1,5 @@
 //! The one input from which the verdict and the notes on a topology follow.
 
-use std::borrow::Cow;
-
 use ceiling_core::metrics::MetricKey;
 use ceiling_experiment::analysis::Estimate;
 use ceiling_experiment::run::{CellResult, RunResult, pooled_estimate};
@@ -262,7 +260,7 @@ impl<'a> Observed<'a> {
             load: self.search.as_ref()?.load(evaluation.value).served_by(scenario, evaluation.agent_count),
             agent_count: evaluation.agent_count,
             runs: &evaluation.runs,
-            is_as_written: matches!(scenario.steady().as_searched(&scenario.ceiling), Cow::Borrowed(_)),
+            is_as_written: !self.search.as_ref()?.found.is_stand_in,
         })
     }
 

@@ -170,7 +170,7 @@ impl Comparisons<'_> {
             let found = found.as_ref().filter(|found| found.estimate.is_some());
             let Some(nearest) = found.and_then(FoundCeiling::nearest_evaluation) else { continue };
             let cell = Cell { topology: *topology, agent_count: nearest.agent_count };
-            let is_same = match is_as_written(nearest) {
+            let is_same = match is_as_written(nearest) && found.is_some_and(|found| !found.is_stand_in) {
                 true => are_same(
                     nearest.runs.first(),
                     varied.in_cell(cell).run_once(&Effort::of_replicates(0..1))?.as_ref(),

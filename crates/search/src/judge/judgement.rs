@@ -41,7 +41,7 @@ pub use needs::{Need, NeedSubject, Stretch};
 pub use shed::{Shed, ShedCause};
 pub(super) use violation::TOLERANCE;
 pub use violation::Violation;
-pub(crate) use violation::unbounded_queues;
+pub(crate) use violation::{tolerances, unbounded_queues};
 
 /// A backlog of up to this fraction of all work does not distort utilization.
 const BACKLOG_RATIO_MAX: f64 = 0.05;

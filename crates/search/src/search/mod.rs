@@ -28,6 +28,6 @@ pub use ceiling::steadiness::is_steady_replay;
 pub use ceiling::{
     Criterion, Ending, Evaluation, FoundBeside, FoundCeiling, FoundCrossover, Purpose, SPARSE_REPLICATES_MAX,
     SizeVerdict, VariedScenario, find_ceiling, find_ceiling_beside, find_crossover, find_enough_agents,
-    find_load, find_need,
+    find_load, find_need, is_floor,
 };
 pub use sizes::{SizeJudgement, SupportedSizes};

@@ -2,7 +2,9 @@
 
 use ceiling_answer::answer::{OwnLoad, Remark, SearchScope};
 use ceiling_numbers::percent;
+use ceiling_scenario::Limit;
 use ceiling_search::judge::{Doubt, Support};
+use ceiling_search::search::is_floor;
 
 use super::{cause, words};
 use crate::ceiling_value::{CeilingValue, estimated, estimated_rate_hz};
@@ -74,19 +76,7 @@ pub(super) fn sentence(remark: &Remark, terms: &Terms) -> String {
                 .to_owned()
         }
         Remark::Scope { scope, .. } => of_scope(*scope).to_owned(),
-        Remark::NoValueMeets { .. } => "No value meets the requirements.".to_owned(),
-        Remark::ChosenBy { criterion: Some(criterion), .. } => {
-            format!(
-                "The search chose that value based only on the requirement \"{}\".",
-                limit_label(criterion.text())
-            )
-        }
-        Remark::ChosenBy { .. } => {
-            "The search ended at that value without violating any requirement.".to_owned()
-        }
-        Remark::Require { metric, .. } => {
-            format!("To make the search avoid this, add the requirement \"{} <= 1 %\".", metric.words().0)
-        }
+        Remark::NoValueMeets { limit, is_load, .. } => no_value_meets(limit.as_ref(), *is_load),
         Remark::EndPosts { .. } => {
             "To end the posts, set `inbox.max_turns`, or post less often or to fewer agents.".to_owned()
         }
@@ -97,6 +87,20 @@ pub(super) fn sentence(remark: &Remark, terms: &Terms) -> String {
         Remark::Objection { limit, .. } => format!("\"{}\" is undecided; add replicates.", limit.text),
         Remark::GroupLoss { part, ratio, load, .. } => groups::loss(part, *ratio, load, terms),
     }
+}
+
+fn no_value_meets(limit: Option<&Limit>, is_load: bool) -> String {
+    let violator = match limit {
+        _ if !is_load => "the best",
+        Some(limit) if is_floor(limit) => "the heaviest within the others",
+        _ => "the lightest",
+    };
+    let reason = limit.map(|limit| format!(": even {violator} violates \"{}\"", limit_label(&limit.text)));
+    format!(
+        "No {} meets the requirements{}.",
+        if is_load { "load" } else { "value" },
+        reason.unwrap_or_default()
+    )
 }
 
 fn own_load(outcome: &OwnLoad, terms: &Terms) -> String {

@@ -122,7 +122,7 @@ fn reached_limit<'a>(sizes: &'a SupportedSizes<'_>) -> Option<&'a Limit> {
         Some(Criterion::Limit(limit)) => {
             Some(limit).filter(|_| sizes.found.is_some_and(|found| !found.is_set_by_peak()))
         }
-        Some(Criterion::Stability) => None,
+        Some(Criterion::Violation(_)) => None,
         None => Some(&sizes.beyond()?.judgement.exceeded()?.limit),
     }
 }

@@ -1,8 +1,5 @@
 //! The notes on requirements that fail where the verdict does not say so, or that do not decide what the user may expect.
 
-use ceiling_core::metrics::MetricKey;
-use ceiling_search::search::{Criterion, FoundCeiling};
-
 use crate::answer::{Note, Observed, Remark, VerdictLine};
 
 pub(super) fn notes(observed: &Observed<'_>, line: &VerdictLine) -> Vec<Note> {
@@ -12,17 +9,7 @@ pub(super) fn notes(observed: &Observed<'_>, line: &VerdictLine) -> Vec<Note> {
     let too_few = found.check().and_then(|check| check.too_few.clone()).filter(|_| !is_stated);
     let too_few =
         too_few.map(|(agent_count, judgement)| Note::TooFew { agent_count, judgement: Box::new(judgement) });
-    let has_ended_at_once = observed.leads_with_search() && completes_too_little(found);
-    has_ended_at_once.then_some(Note::TooLittleThroughput).into_iter().chain(too_few).collect()
-}
-
-/// Whether the fewest agents of a search for a ceiling complete too little.
-fn completes_too_little(found: &FoundCeiling) -> bool {
-    let Some(Criterion::Limit(limit)) = &found.broke_first else { return false };
-    limit.figure() == Some(MetricKey::Throughput)
-        && !limit.relation.is_upper()
-        && found.holds_at.is_none()
-        && !found.is_need
+    Vec::from_iter(too_few)
 }
 
 /// Says that a verdict of "no" by the scenario's own limits does not fail a run that has other requirements.

@@ -19,7 +19,7 @@ pub enum Cause {
     /// Runs deadlock at this load.
     #[non_exhaustive]
     Deadlock { load: Load, runs: DeadlockedRuns },
-    /// This load has a violation that is known without a run.
+    /// This load has a violation.
     #[non_exhaustive]
     Violation { load: Load, violation: Box<Violation> },
     /// The runs at the next stated load have the reason.
@@ -52,10 +52,10 @@ impl Cause {
         if let Some((runs, value)) = found.deadlocked().zip(found.breaks_at) {
             return Cause::Deadlock { load: axis.at(value), runs };
         }
-        if let Some((beyond, value)) =
-            found.check().and_then(|check| check.beyond.clone()).zip(found.breaks_at)
+        if let (Some(Criterion::Violation(violation)), Some(value)) = (&found.broke_first, found.breaks_at)
+            && !violation.is_overload()
         {
-            return Cause::Violation { load: axis.at(value), violation: Box::new(beyond) };
+            return Cause::Violation { load: axis.at(value), violation: violation.clone() };
         }
         let bottleneck = found.named_bottleneck().map(Box::new);
         let reached = match &found.broke_first {
@@ -67,7 +67,7 @@ impl Cause {
                 Some(estimate) if estimate.half_width.is_some() => Reached::Level(limit.level),
                 _ => Reached::AboveLevel(limit.level),
             },
-            Some(Criterion::Stability) => Reached::Overload,
+            Some(Criterion::Violation(_)) => Reached::Overload,
             Some(Criterion::Limit(limit)) => {
                 return Cause::Requirement { limit: Some(limit.clone()), bottleneck };
             }

@@ -5,7 +5,7 @@ use ceiling_experiment::analysis::Estimate;
 use ceiling_scenario::Scenario;
 use ceiling_search::judge::{AnswerRange, Basis, Doubt, Support, Violation, is_of_cost, may_deadlock};
 use ceiling_search::search::what_if::Searched;
-use ceiling_search::search::{Criterion, Ending, FoundCeiling};
+use ceiling_search::search::{Criterion, Ending, FoundCeiling, is_floor};
 
 use super::cause::Cause;
 use super::facts::{Amount, Counting, SearchEnd, Setting, SettingOutcome, peak_call_count};
@@ -42,12 +42,14 @@ pub(super) fn line(observed: &Observed<'_>, search: &Search<'_>, limits_all_reso
         () => estimate(observed, search)
             .unwrap_or_else(|| bounded_ceiling(scenario, search, limits_all_resources)),
     };
+    let is_unsupported = matches!(result, Verdict::Unsupported { .. });
     let verdict = match found.check().and_then(|check| check.judgement.doubt) {
         Some(doubt) => Verdict::Doubted { doubt, result: Box::new(result) },
         None => result,
     };
     let of_team = [too_many(search), own_load(observed, found), constant_utilization(found)];
     let of_search = [
+        no_value_meets(found).filter(|_| is_unsupported),
         congested(search),
         unconfirmed(found),
         of_estimate(observed).or_else(|| cut_off(found)),
@@ -155,20 +157,23 @@ fn setting(search: &Search<'_>, basis: &Basis) -> Verdict {
     Verdict::Setting { setting: Setting { load: search.load(value), crossing, ends, outcome } }
 }
 
-/// The line if the work fails at the reported value, with a requirement that would make the search account for that.
+/// The line if the work fails at every value.
 fn failure(search: &Search<'_>) -> Option<VerdictLine> {
     let found = search.found;
     let (check, first) = found.check().zip(found.violation())?;
-    let origin = match found.holds_at {
-        _ if matches!(first, Violation::Deadlock(_)) && found.remedy().is_some() => None,
-        _ if found.ending == Ending::BudgetSpent && found.estimate.is_none() => cut_off(found),
-        None => Some(Remark::NoValueMeets),
-        Some(_) => Some(Remark::ChosenBy { criterion: found.broke_first.clone() }),
-    };
-    let advice = first.metric().filter(|_| found.holds_at.is_some()).map(|metric| Remark::Require { metric });
+    let has_remedy = matches!(first, Violation::Deadlock(_)) && found.remedy().is_some();
+    let remark = cut_off(found).or_else(|| no_value_meets(found)).filter(|_| !has_remedy);
     let verdict =
         Verdict::Fails { load: search.load(check.value), violations: check.judgement.violations.clone() };
-    Some(VerdictLine::new(verdict).with(origin).with(advice))
+    Some(VerdictLine::new(verdict).with(remark))
+}
+
+fn no_value_meets(found: &FoundCeiling) -> Option<Remark> {
+    let limit = match &found.broke_first {
+        Some(Criterion::Limit(limit)) => Some(limit.clone()),
+        _ => None,
+    };
+    (found.ending == Ending::NeverHolds).then_some(Remark::NoValueMeets { limit, is_load: found.adds_load })
 }
 
 /// What the search for the largest agent count has found, if a fixed load has one.
@@ -195,7 +200,12 @@ fn own_load(observed: &Observed<'_>, found: &FoundCeiling) -> Option<Remark> {
     let bottleneck = answer.judgement.as_ref().and_then(|own| own.most_utilized.as_ref());
     let has_spare =
         count > holds_at && bottleneck.is_some_and(|queue| queue.resource.kind == ResourceKind::Coordinator);
-    let is_few = check.too_few.is_some() && count < holds_at || found.is_need && is_within_most && !has_spare;
+    let exceeded = answer.judgement.as_ref().and_then(|own| own.exceeded());
+    let misses_floor = !found.is_need && exceeded.is_some_and(|check| is_floor(&check.limit));
+    let is_below = count < found.estimate.map_or(holds_at, |estimate| estimate.mean);
+    let is_few = check.too_few.is_some() && count < holds_at
+        || misses_floor && is_below
+        || found.is_need && is_within_most && !has_spare;
     let outcome = match (answer.verdict, answer.judgement.clone().map(Box::new)) {
         (Support::Supported, _) => OwnLoad::Holds,
         (Support::Unsupported, Some(own)) if !own.violations.iter().all(Violation::is_overload) => {

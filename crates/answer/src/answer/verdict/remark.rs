@@ -1,10 +1,9 @@
 //! The sentences that continue the line of a verdict.
 
-use ceiling_core::metrics::{Exhausted, ExhaustedQuota, MetricKey, ResourceLoad};
+use ceiling_core::metrics::{Exhausted, ExhaustedQuota, ResourceLoad};
 use ceiling_experiment::run::RunResult;
 use ceiling_scenario::Limit;
 use ceiling_search::judge::{Caveat, EstimatedCeiling, FaultLoss, Judgement, Support};
-use ceiling_search::search::Criterion;
 
 use super::Verdict;
 use super::cause::Cause;
@@ -63,17 +62,12 @@ pub enum Remark {
     /// The search treats a backlog or a metric in this way.
     #[non_exhaustive]
     Scope { scope: SearchScope },
-    /// No value meets the requirements.
+    /// No value meets the requirements, and even the most favorable one violates `limit`. If the value `is_load`, that is
+    /// the lightest load or, for a floor, the heaviest.
     #[non_exhaustive]
-    NoValueMeets,
-    /// The search has chosen a value at which the work fails: by this criterion, or without any.
-    #[non_exhaustive]
-    ChosenBy { criterion: Option<Criterion> },
+    NoValueMeets { limit: Option<Limit>, is_load: bool },
 
     // What to do.
-    /// A requirement on this metric would make the search avoid the failure.
-    #[non_exhaustive]
-    Require { metric: MetricKey },
     /// There are ways to end posts that do not die out.
     #[non_exhaustive]
     EndPosts,

@@ -46,7 +46,7 @@ impl<'a> Focus<'a> {
     pub(crate) fn of(observed: &'a Observed<'a>) -> Option<Focus<'a>> {
         let scenario = observed.scenario();
         let never_ends = observed.found().is_some_and(|found| {
-            let ends_in_runaway = found.check().is_some_and(|check| check.beyond.is_some());
+            let ends_in_runaway = matches!(&found.broke_first, Some(Criterion::Violation(one)) if matches!(**one, Violation::Runaway(_)));
             found.deadlocked().is_some() || ends_in_runaway && observed.asks_for_ceiling()
         });
         let beyond = observed.counts().filter(|counts| counts.sizes.grows && observed.found().is_none());
@@ -270,7 +270,7 @@ fn has_no_arithmetic(judgement: &Judgement) -> bool {
 fn limit_of_search(observed: &Observed<'_>) -> Option<Limit> {
     match observed.found()?.broke_first.clone()? {
         Criterion::Limit(limit) => Some(limit),
-        Criterion::Stability => None,
+        Criterion::Violation(_) => None,
     }
 }
 

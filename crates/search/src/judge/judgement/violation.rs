@@ -12,9 +12,6 @@
 //! - Work hangs if 1 % of it, or 10 % of the clients, wait 20 times the median latency.
 //! - There is no steady state if queues grow in most runs, or stay above 102 % load.
 //! - A period is overloaded at 102 % load, if there is a requirement on utilization.
-//!
-//! `find` searches by the requirements, adds `"abandoned <= 1 %"` where models or admission control can reject work,
-//! and then checks for violations.
 
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::metrics::{MetricKey, ResourceId, ResourceKind, RunStatus};
@@ -25,10 +22,10 @@ use ceiling_experiment::run::{FailedWork, QueueLoad, RunResult};
 use ceiling_model::coordination::CoordinationDescription;
 use ceiling_model::swarm::{Assignment, FaultConfig, FaultEffect, FaultSchedule, FaultTarget, Models, Route};
 use ceiling_model::workload::ArrivalPlan;
-use ceiling_scenario::{Limit, Shortfall};
+use ceiling_scenario::{Limit, Scenario, Shortfall};
 use ceiling_sim::is_stuck;
 
-use crate::judge::{DeadlockedRuns, Doubt, LimitCheck, Sample};
+use crate::judge::{DeadlockedRuns, Doubt, Sample};
 
 /// The fraction of the work that may be late or stalled. It is nonzero because random durations always have a tail.
 pub(in crate::judge) const TOLERANCE: f64 = 0.01;
@@ -84,8 +81,6 @@ pub enum Violation {
     LastingOverload(QueueLoad),
     /// A queue gets more work than it can serve in one period.
     Overload(QueueLoad),
-    /// The scenario as written clearly violates a limit at the value that a search found with a stand-in.
-    Limit(Box<LimitCheck>),
 }
 
 impl Violation {
@@ -120,6 +115,22 @@ impl Violation {
     pub fn is_overload(&self) -> bool {
         matches!(self, Violation::NoSteadyState | Violation::LastingOverload(_) | Violation::Overload(_))
     }
+}
+
+/// The tolerances for failed and late work that `limits` do not replace, as limits.
+pub(crate) fn tolerances(scenario: &Scenario, limits: &[Limit]) -> Vec<Limit> {
+    let is_free = |metric| !limits.iter().any(|limit| limit.covers(metric));
+    let workload = &scenario.workload;
+    let all = [
+        // The metric of abandoned work includes rejected requests.
+        ("abandoned", is_free(MetricKey::GivenUp) && is_free(MetricKey::Rejected)),
+        ("lost", is_free(MetricKey::Lost)),
+        ("late", is_free(MetricKey::LateRatio) && workload.graph.deadline.is_some()),
+        ("late starts", is_free(MetricKey::LateStarts) && workload.start_within.is_some()),
+    ];
+    let limit =
+        |name| Limit::from_text(&format!("{name} <= {} %", 100.0 * TOLERANCE)).expect("a tolerance is valid");
+    all.into_iter().filter(|(_, applies)| *applies).map(|(name, _)| limit(name)).collect()
 }
 
 /// All violations of a sample, the most serious first.

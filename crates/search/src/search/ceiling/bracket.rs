@@ -106,6 +106,7 @@ pub(super) fn step_by_load(
 ) -> Result<Bracket, Halt> {
     let (mut holds, mut breaks) = (None, None);
     let (mut value, mut far_load) = (range.nearest(start), None);
+    let mut spare: Option<(f64, Measurement)> = None;
     loop {
         let measurement = match probe_or_measure(objective, range, value, far_load) {
             Ok(measurement) => measurement,
@@ -130,23 +131,22 @@ pub(super) fn step_by_load(
         if is_need && is_broken && measurement.has_non_agent_bottleneck {
             return Ok(Bracket::Breaks { from: value, is_budget_spent: false });
         }
+        if is_need && is_broken && measurement.has_idle_agents && measurement.load.is_some() {
+            // Further agents have not helped, although none was lacking and nothing else is busy.
+            if let Some((from, fewer)) = &spare
+                && measurement.is_idle()
+                && fewer.worst_score() > Some(0.0)
+                && !measurement.has_improved_on(fewer)
+            {
+                return Ok(Bracket::Breaks { from: *from, is_budget_spent: false });
+            }
+            spare = Some((value, measurement.clone()));
+        }
         let far = measurement.load.filter(|_| !is_broken && measurement.is_far() && objective.is_linear());
         if let Some(bracket) = far.and_then(|load| shortcut(objective, range, value, load)) {
             return Ok(bracket);
         }
-        let step = match measurement.load {
-            // Jump to the end of the range, because a separate small final step would cost as much as this one.
-            Some(load)
-                if !is_need && !is_broken && range.max / value <= LAST_STEP_MAX.min(FAR_LOAD / load) =>
-            {
-                LAST_STEP_MAX
-            }
-            load => step(load, is_broken),
-        };
-        let next = match is_broken == is_need {
-            true => range.nearest((value * step).max(value + if range.is_whole { 1.0 } else { 0.0 })),
-            false => range.nearest((value / step).min(value - if range.is_whole { 1.0 } else { 0.0 })),
-        };
+        let next = next_value(range, value, measurement.load, is_broken, is_need);
         let affordable = if next > value { range.nearest(objective.within_run_budget(next)) } else { next };
         // Stop if the event budget of a run does not allow a usefully larger value.
         let least_step = if measurement.is_far() { 2.0 } else { STEP_MARGIN };
@@ -160,6 +160,22 @@ pub(super) fn step_by_load(
         far_load =
             measurement.load.filter(|load| !is_need && !is_broken && load * affordable / value <= FAR_LOAD);
         value = affordable;
+    }
+}
+
+/// The value that follows one with this `load`.
+fn next_value(range: Range, value: f64, load: Option<f64>, is_broken: bool, is_need: bool) -> f64 {
+    let step = match load {
+        // Jump to the end of the range, because a separate small final step would cost as much as this one.
+        Some(load) if !is_need && !is_broken && range.max / value <= LAST_STEP_MAX.min(FAR_LOAD / load) => {
+            LAST_STEP_MAX
+        }
+        load => step(load, is_broken),
+    };
+    let least = if range.is_whole { 1.0 } else { 0.0 };
+    match is_broken == is_need {
+        true => range.nearest((value * step).max(value + least)),
+        false => range.nearest((value / step).min(value - least)),
     }
 }
 
@@ -306,14 +322,18 @@ fn estimate_by_load(Ends { holds, breaks }: Ends, before: &Measurement, after: &
     (low < 0.0 && fraction > 0.0 && fraction < 1.0).then(|| holds * libm::exp(fraction * width))
 }
 
-fn broken_at(objective: &mut dyn Objective, range: Range, value: f64) -> Result<Broken, Halt> {
+pub(super) fn broken_at(objective: &mut dyn Objective, range: Range, value: f64) -> Result<Broken, Halt> {
     let measurement = measure_roughly(objective, range, value)?;
     Ok(objective.broken(&measurement))
 }
 
 /// Measures a value that only guides the search. A single medium or large run is enough, except at the ends of the
 /// range. If that run falls on the wrong side, the crossing is close enough for the next phase to find it.
-fn measure_roughly(objective: &mut dyn Objective, range: Range, value: f64) -> Result<Measurement, Halt> {
+pub(super) fn measure_roughly(
+    objective: &mut dyn Objective,
+    range: Range,
+    value: f64,
+) -> Result<Measurement, Halt> {
     let first = objective.evaluate(value, 1)?;
     let is_inside = range.min < value && value < range.max;
     if is_inside && objective.run_size(value) > RunSize::Small {
@@ -343,48 +363,18 @@ pub(super) fn holds_at(
     Ok(!objective.broken(&measurement).is_any())
 }
 
-/// Measures one replicate, or `BRIEF_REPLICATES` if one is inconclusive.
+/// Measures one replicate, or `BRIEF_REPLICATES` if one is inconclusive. A fraction of failures needs enough tasks.
 pub(super) fn measure_briefly(objective: &mut dyn Objective, value: f64) -> Result<Measurement, Halt> {
     let measurement = objective.evaluate(value, 1)?;
-    if objective.is_conclusive(&measurement) {
+    let pooled_count =
+        objective.pooled_count(value).filter(|_| !objective.is_linear() && objective.has_failures());
+    if let Some(count) = pooled_count.filter(|count| *count > BRIEF_REPLICATES) {
+        objective.evaluate(value, count)
+    } else if objective.is_conclusive(&measurement) {
         Ok(measurement)
     } else {
         objective.evaluate(value, BRIEF_REPLICATES)
     }
-}
-
-/// Alternately doubles and halves the starting value until the crossing is bracketed.
-pub(super) fn bracket_both_ways(
-    objective: &mut dyn Objective,
-    range: Range,
-    start: f64,
-) -> Result<Bracket, Halt> {
-    let holds_at_start = !broken_at(objective, range, start)?.is_any();
-    let ended = |farthest: f64, is_budget_spent| match holds_at_start {
-        true => Bracket::Holds { up_to: farthest, is_budget_spent },
-        false => Bracket::Breaks { from: farthest, is_budget_spent },
-    };
-    // The last value in each direction; `None` at the end of the range.
-    let mut ways = [(2.0, Some(start)), (0.5, Some(start))];
-    let mut farthest = start;
-    while ways.iter().any(|(_, last)| last.is_some()) {
-        for (factor, last) in &mut ways {
-            let Some(from) = *last else { continue };
-            let value = range.nearest(from * *factor);
-            let is_new = value != from;
-            match if is_new { broken_at(objective, range, value) } else { Err(Halt::OutOfRange) } {
-                Ok(broken) if broken.is_any() == holds_at_start => {
-                    let (holds, breaks) = if holds_at_start { (from, value) } else { (value, from) };
-                    return Ok(Bracket::Between { holds, breaks });
-                }
-                Ok(_) => (*last, farthest) = (Some(value), value.max(farthest)),
-                Err(Halt::OutOfRange) => *last = None,
-                Err(Halt::BudgetSpent) => return Ok(ended(farthest, true)),
-                Err(halt) => return Err(halt),
-            }
-        }
-    }
-    Ok(ended(farthest, false))
 }
 
 /// Measures the largest value first, because all criteria often hold there. If they do not, steps up from the smallest

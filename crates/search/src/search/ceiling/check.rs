@@ -3,21 +3,23 @@
 //! A search may find its candidate with shorter runs and a steady load. The scenario as written is therefore run once
 //! more at the reported value, and judged as `ceiling run` would judge it. That is skipped if only the length of the runs would differ.
 
-use std::borrow::Cow;
-
+use ceiling_experiment::analysis::Estimate;
 use ceiling_experiment::run::execute::runs_of_cell;
 use ceiling_experiment::run::{Cell, Execution, ExperimentError, RunResult};
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::{CeilingQuestion, Scenario};
 
+use super::criteria::saturation_limit;
 use super::ending::Ending;
 use super::evaluation::Evaluation;
 use super::found::{Check, Criterion, FoundCeiling};
+use super::goal::Goal;
 use super::length::Volume;
+use super::observed::is_of_failures;
 use super::steadiness::follows_demands;
 use crate::judge::{
-    DeadlockedRuns, Doubt, Judgement, LimitCheck, LongQuotas, OwnRuns, Sample, Standing, Support, Violation,
-    judge,
+    Bottleneck, DeadlockedRuns, Doubt, Judgement, LimitCheck, LongQuotas, OwnRuns, Sample, Standing, Support,
+    Violation, judge,
 };
 use crate::search::what_if::{Budget, Part, Variant};
 
@@ -30,6 +32,101 @@ const TASK_COUNT_MIN: u64 = 100;
 /// Returns the original scenario and its agent count at a value of the searched variable.
 pub(super) type OriginalScenario<'a> = &'a dyn Fn(f64) -> Option<(Scenario, u32)>;
 
+/// The scenario as written, at any value of the searched variable.
+#[derive(Clone, Copy)]
+pub(super) struct Written<'a> {
+    pub(super) at: OriginalScenario<'a>,
+    pub(super) topology: usize,
+    pub(super) question: &'a CeilingQuestion,
+    pub(super) execution: &'a Execution<'a>,
+}
+
+impl Written<'_> {
+    /// Judges the `reported` value or, if no value met the limits, the value that violated one.
+    pub(super) fn check(
+        self,
+        found: &mut FoundCeiling,
+        reported: Option<f64>,
+        goal: &Goal<'_>,
+    ) -> Result<(), ExperimentError> {
+        let Some(value) = reported.or(found.breaks_at) else { return Ok(()) };
+        let (Some(nearest), Some((mut scenario, agent_count))) = (found.nearest_to(value), (self.at)(value))
+        else {
+            return Ok(());
+        };
+        scenario.ceiling = self.question.clone();
+        let mut judgement = self.judgement_of_search(nearest, goal).unwrap_or_default();
+        // Runs beyond the reported value show only its doubts and caveats.
+        let is_beyond =
+            reported.is_some() && nearest.value != value && !found.is_within(nearest.value, value);
+        judgement.violations.retain(|one| !one.is_overload() && !is_beyond);
+        // The bias of the search's own runs is known best where it has the most.
+        let most = found.evaluations.iter().max_by_key(|one| one.runs.len()).filter(|one| one.runs.len() > 1);
+        let too_short = most
+            .and_then(|one| self.judgement_of_search(one, goal)?.doubt)
+            .filter(|doubt| doubt.is_of_start_up());
+
+        let replicate_count =
+            found.affordable_count(nearest.volume().event_count, self.question).min(scenario.replicate_count);
+        let is_as_written = nearest.value == value && !found.is_stand_in && nearest.is_as_written(&scenario);
+        let is_known =
+            found.differs_only_by_length(&scenario, value) || is_as_written && replicate_count == 0;
+        let is_by_judge =
+            goal.deferred().next().is_some() || found.is_set_by_judge(self.question) || found.check.is_some();
+        let is_needed = reported.is_some()
+            && (needs_check(&scenario, agent_count) && !is_known || is_by_judge && replicate_count > 0);
+        let is_simulated = is_needed && replicate_count > 0;
+        if is_simulated {
+            scenario.replicate_count = replicate_count;
+            let cell = Cell { topology: self.topology, agent_count };
+            let runs = runs_of_cell(&scenario, cell, 0..replicate_count, self.execution)?;
+            found.event_count += runs.iter().map(|run| run.summary.counts.events).sum::<u64>();
+            judgement = judged(&scenario, self.topology, agent_count, &runs);
+        } else if is_needed {
+            judgement.doubt = Some(Doubt::SearchBudgetSpent);
+        }
+
+        judgement.doubt = judgement.doubt.filter(|doubt| outlasts_search(*doubt, is_needed));
+        judgement.doubt = judgement.doubt.or(too_short.filter(|_| reported.is_some()));
+        // If no value meets a stated limit, late work is only a consequence.
+        let states_lateness = reported.is_some() || found.is_set_by_judge(self.question);
+        judgement.violations.retain(|one| states_lateness || !matches!(one, Violation::Late { .. }));
+        judgement.outlook = found.outlook_at(value, self.topology, self.question, self.at);
+        let bottleneck = self.bottleneck(found, &judgement, goal);
+        found.check =
+            Some(Box::new(Check { value, judgement, bottleneck, is_simulated, ..Check::default() }));
+        Ok(())
+    }
+
+    /// The resource that explains the limit that breaks first, which may be one of the judge's own.
+    fn bottleneck(self, found: &FoundCeiling, confirmed: &Judgement, goal: &Goal<'_>) -> Option<Bottleneck> {
+        let mut question = self.question.clone();
+        if let Some(Criterion::Limit(limit)) =
+            found.broke_first.as_ref().filter(|_| found.is_set_by_judge(&question))
+        {
+            question.limits.push(limit.clone());
+        }
+        let with_limit = Written { question: &question, ..self };
+        let mut bottleneck =
+            found.judged_bottleneck(|one| with_limit.judgement_of_search(one, goal).unwrap_or_default())?;
+        // A steady stand-in has no periods, but the runs that confirm its result do.
+        let queue = &mut bottleneck.queue;
+        if let Some(confirmed) =
+            confirmed.most_utilized.as_ref().filter(|one| one.resource.id == queue.resource.id)
+        {
+            queue.period = confirmed.period.clone().or(queue.period.take());
+        }
+        Some(bottleneck)
+    }
+
+    /// Judges runs of the search by the stated requirements.
+    pub(super) fn judgement_of_search(self, evaluation: &Evaluation, goal: &Goal<'_>) -> Option<Judgement> {
+        let written = Scenario { ceiling: self.question.clone(), ..(self.at)(evaluation.value)?.0 };
+        let simulated = evaluation.length.applied(goal.simulated(&written));
+        Some(judged(&simulated, self.topology, evaluation.agent_count, &evaluation.runs))
+    }
+}
+
 impl FoundCeiling {
     /// Ends a search that has met all criteria up to the end of its range at `value`, the next one, which has a `violation`.
     pub(super) fn end_at(&mut self, value: f64, violation: Violation) {
@@ -37,41 +134,114 @@ impl FoundCeiling {
             return;
         }
         self.breaks_at = Some(value);
-        self.broke_first = Some(Criterion::Stability);
+        self.broke_first = Some(Criterion::Violation(Box::new(violation)));
         self.ending = Ending::WholeNumbers;
-        if let Some(check) = &mut self.check {
-            check.beyond = Some(violation);
+    }
+
+    /// Whether a proposal is wrong by more than the error of its crossing.
+    pub(super) fn is_overruled(&self, goal: &Goal<'_>) -> bool {
+        let Some(Check { judgement, .. }) = self.check().filter(|_| self.holds_at.is_some()) else {
+            return self.is_abandoned;
+        };
+        let is_at_saturation = self.is_set_by_judge(goal.stated);
+        let is_missed = |check: &LimitCheck| match goal.scored.limits.contains(&check.limit) {
+            true => self.is_stand_in && is_clearly_broken(check),
+            false => goal.is_bounded_by(&check.limit) && !check.limit.holds(check.value.mean),
+        };
+        judgement.violations.iter().any(|one| !(one.is_overload() && is_at_saturation))
+            || judgement.checks.iter().any(is_missed)
+    }
+
+    /// The reason for which the judge rejects the reported value.
+    pub(super) fn objection(&self, goal: &Goal<'_>) -> Option<Criterion> {
+        let check = self.check()?;
+        if let Some(violation) = self.violation() {
+            return Some(Criterion::Violation(Box::new(violation.clone())));
+        }
+        let is_exact = check.is_simulated
+            || self.estimate.is_none() && self.evaluations.iter().any(|one| one.value == check.value);
+        // A single run at a crossing is as likely to violate the limit as to meet it.
+        let is_sure = |one: &LimitCheck| {
+            self.estimate.is_none() || one.value.half_width.is_some() || is_clearly_broken(one)
+        };
+        let mut broken = check.judgement.checks.iter().filter(|one| one.standing == Standing::Broken);
+        let first = broken.find(|one| is_exact && is_sure(one) && goal.is_bounded_by(&one.limit))?;
+        Some(Criterion::Limit(first.limit.clone()))
+    }
+
+    /// Records that the judge has rejected `value`, and reports `next` instead.
+    pub(super) fn reject(&mut self, value: f64, objection: Criterion, next: Option<f64>) {
+        // A crossing keeps its criterion if it only moves within its error.
+        let is_same = |estimate: Estimate| {
+            next.is_some_and(|next| Some((next - estimate.mean).abs()) <= estimate.half_width)
+        };
+        if !self.estimate.is_some_and(is_same)
+            && !matches!(&objection, Criterion::Violation(one) if self.is_measured_by(one))
+        {
+            self.broke_first = Some(objection);
+        }
+        self.estimate = self.estimate.zip(next).map(|(estimate, mean)| {
+            let half_width = estimate.half_width.map(|half| half.max((mean - value).abs()));
+            Estimate { mean, half_width, ..estimate }
+        });
+        self.holds_at = next;
+        self.breaks_at = Some(value);
+        self.projected_from = None;
+        if self.estimate.is_none() {
+            self.per_replicate.clear();
+            self.anchor = None;
+            self.ending = match (self.ending, next) {
+                (Ending::BudgetSpent, _) => Ending::BudgetSpent,
+                (Ending::Precise, Some(_)) => Ending::Precise,
+                (_, Some(_)) => Ending::NoCurve,
+                (_, None) => Ending::NeverHolds,
+            };
         }
     }
 
-    /// Steps back to the next smaller value if the search has no estimate, and has ended at one that the check refutes, or that
-    /// only a few tasks have passed. Returns whether it has.
-    pub(super) fn retreat(&mut self) -> bool {
-        let is_refuted = self.check().is_some_and(|check| {
-            Some(check.value) == self.holds_at && check.judgement.first(Standing::Broken).is_some()
-        });
-        let exceeds_limit = is_refuted && matches!(self.violation(), None | Some(Violation::Limit(_)));
-        let is_rough =
-            (self.ending == Ending::BudgetSpent || exceeds_limit) && self.estimate.is_none() && !self.is_need;
-        let smaller = self.evaluations.iter().rfind(|one| Some(one.value) < self.holds_at);
+    /// Whether the limit that breaks first measures `violation`.
+    fn is_measured_by(&self, violation: &Violation) -> bool {
+        let Some(Criterion::Limit(limit)) = &self.broke_first else { return false };
+        if violation.is_overload() {
+            *limit == saturation_limit()
+        } else {
+            violation.metric().is_some() && is_of_failures(limit)
+        }
+    }
+
+    /// Whether a requirement that `question` does not state sets the result.
+    fn is_set_by_judge(&self, question: &CeilingQuestion) -> bool {
+        self.broke_first
+            .as_ref()
+            .is_some_and(|first| !matches!(first, Criterion::Limit(limit) if question.limits.contains(limit)))
+    }
+
+    /// Whether `value` lies on the side of `reported` on which the criteria hold.
+    fn is_within(&self, value: f64, reported: f64) -> bool {
+        self.breaks_at.zip(self.holds_at).is_none_or(|(breaks, holds)| (value < reported) == (holds < breaks))
+    }
+
+    /// The nearest simulated value below `value` if `is_rising`, and otherwise above it.
+    pub(super) fn simulated_before(&self, value: f64, is_rising: bool) -> Option<f64> {
+        let mut values = self.evaluations.iter().map(|one| one.value);
+        if is_rising { values.rfind(|one| *one < value) } else { values.find(|one| *one > value) }
+    }
+
+    /// Whether the search has run out of events at a value that only a few tasks have passed.
+    pub(super) fn has_passed_few_tasks(&self) -> bool {
         let holding = self.evaluations.iter().rfind(|one| Some(one.value) == self.holds_at);
-        let is_unfounded = holding.is_some_and(|one| {
-            one.runs.iter().map(|run| run.summary.counts.released).sum::<u64>() < TASK_COUNT_MIN
-        });
-        let Some(smaller) = smaller.filter(|_| (is_refuted || is_unfounded) && is_rough) else {
-            return false;
-        };
-        self.breaks_at = if is_refuted { self.holds_at } else { self.breaks_at };
-        self.holds_at = Some(smaller.value);
-        true
+        let task_count =
+            |one: &Evaluation| one.runs.iter().map(|run| run.summary.counts.released).sum::<u64>();
+        self.ending == Ending::BudgetSpent
+            && self.estimate.is_none()
+            && holding.is_some_and(|one| task_count(one) < TASK_COUNT_MIN)
     }
 
     /// The largest value that was simulated and has held, if the search has no estimate.
     pub(crate) fn largest_seen(&self) -> Option<f64> {
         let Check { value, judgement, .. } =
             self.check().filter(|_| self.estimate.is_none() && self.holds_at.is_some())?;
-        let runs = &self.evaluations.iter().find(|one| one.value == *value)?.runs;
-        let task_count: u64 = runs.iter().map(|run| run.summary.counts.completed).sum();
+        let task_count = self.evaluations.iter().find(|one| one.value == *value)?.completed_count();
         let holds = judgement.violations.is_empty() && !judgement.leans_to_no();
         (holds && task_count >= TASK_COUNT_MIN).then_some(*value)
     }
@@ -86,6 +256,7 @@ impl FoundCeiling {
     /// Whether any run of the search has ended in a deadlock.
     pub fn has_deadlocked(&self) -> bool {
         matches!(self.violation(), Some(Violation::Deadlock(_)))
+            || matches!(&self.broke_first, Some(Criterion::Violation(one)) if matches!(**one, Violation::Deadlock(_)))
             || self.evaluations.iter().any(|one| one.deadlocked().is_some())
     }
 
@@ -97,79 +268,6 @@ impl FoundCeiling {
     pub(super) fn nearest_to(&self, value: f64) -> Option<&Evaluation> {
         let distance = |one: &&Evaluation| (one.value - value).abs();
         self.evaluations.iter().min_by(|one, other| distance(one).total_cmp(&distance(other)))
-    }
-
-    /// Verifies the `reported` value or, if no value met the limits, the last value that violated one.
-    pub(super) fn checked(
-        mut self,
-        reported: Option<f64>,
-        topology: usize,
-        question: &CeilingQuestion,
-        execution: &Execution<'_>,
-        original: OriginalScenario<'_>,
-    ) -> Result<Self, ExperimentError> {
-        let Some(value) = reported.or(self.breaks_at) else { return Ok(self) };
-        let (Some(nearest), Some((mut scenario, agent_count))) = (self.nearest_to(value), original(value))
-        else {
-            return Ok(self);
-        };
-        scenario.ceiling = question.clone();
-        let of_search = |one: &Evaluation| {
-            let scenario = original(one.value)
-                .map_or_else(|| scenario.clone(), |(own, _)| Scenario { ceiling: question.clone(), ..own });
-            judged(
-                &one.length.applied(Cow::Owned(scenario.steady().as_searched(question).into_owned())),
-                topology,
-                one.agent_count,
-                &one.runs,
-            )
-        };
-        let mut bottleneck = self.judged_bottleneck(of_search);
-        let mut judgement = of_search(nearest);
-        judgement.violations.retain(|one| !one.is_overload());
-        // The bias of the search's own runs is known best where it has the most.
-        let most = self.evaluations.iter().max_by_key(|one| one.runs.len()).filter(|one| one.runs.len() > 1);
-        let too_short = most.and_then(|one| of_search(one).doubt).filter(|doubt| doubt.is_of_start_up());
-        let replicate_count =
-            self.affordable_count(nearest.volume().event_count, question).min(scenario.replicate_count);
-        let is_as_written = nearest.value == value && nearest.is_as_written(&scenario);
-        let is_known = self.differs_only_by_length(&scenario, value) || is_as_written && replicate_count == 0;
-        let is_needed = reported.is_some() && needs_check(&scenario, agent_count) && !is_known;
-        if is_needed && replicate_count > 0 {
-            scenario.replicate_count = replicate_count;
-            let runs =
-                runs_of_cell(&scenario, Cell { topology, agent_count }, 0..replicate_count, execution)?;
-            self.event_count += runs.iter().map(|run| run.summary.counts.events).sum::<u64>();
-            judgement = judged(&scenario, topology, agent_count, &runs);
-            // At the stability limit, whether a queue grows is a matter of chance.
-            judgement
-                .violations
-                .retain(|one| !one.is_overload() || self.broke_first != Some(Criterion::Stability));
-            let is_stand_in = matches!(scenario.steady().as_searched(question), Cow::Owned(_));
-            let broken = judgement.checks.iter().find(|check| is_stand_in && is_clearly_broken(check));
-            judgement.violations.extend(broken.cloned().map(Box::new).map(Violation::Limit));
-        } else if is_needed {
-            judgement.doubt = Some(Doubt::SearchBudgetSpent);
-        }
-        judgement.doubt = judgement.doubt.filter(|doubt| {
-            let is_unconfirmed = matches!(
-                doubt,
-                Doubt::OverBudget(_) | Doubt::SearchBudgetSpent | Doubt::TooShort { .. } | Doubt::Unmeasured
-            ) && !doubt.is_of_start_up();
-            doubt.is_of_scenario() || *doubt == Doubt::NoPrices || (is_needed && is_unconfirmed)
-        });
-        judgement.doubt = judgement.doubt.or(too_short.filter(|_| reported.is_some()));
-        // If no value meets the limits, late work is only a consequence of the violated limit.
-        judgement.violations.retain(|one| reported.is_some() || !matches!(one, Violation::Late { .. }));
-        judgement.outlook = self.outlook_at(value, topology, question, original);
-        // A steady stand-in has no periods, but the runs that confirm its result do.
-        if let Some((own, confirmed)) = bottleneck.as_mut().zip(judgement.most_utilized.as_ref())
-            && own.queue.resource.id == confirmed.resource.id
-        {
-            own.queue.period = confirmed.period.clone().or(own.queue.period.take());
-        }
-        self.check = Some(Box::new(Check { value, judgement, bottleneck, ..Check::default() }));
-        Ok(self)
     }
 
     /// Whether longer runs at `value` would show nothing else than those of the search. They would if something fills slowly, if calls
@@ -229,6 +327,18 @@ impl FoundCeiling {
 
 fn judged(scenario: &Scenario, topology: usize, agent_count: u32, runs: &[RunResult]) -> Judgement {
     judge(Sample { scenario, topology, agent_count, runs, solo_throughput_hz: None })
+}
+
+/// Whether a `doubt` at the reported value is one that the search does not settle. `needs_runs` says that only runs of the
+/// scenario as written can confirm that value.
+fn outlasts_search(doubt: Doubt, needs_runs: bool) -> bool {
+    let is_unconfirmed = matches!(
+        doubt,
+        Doubt::OverBudget(_) | Doubt::SearchBudgetSpent | Doubt::TooShort { .. } | Doubt::Unmeasured
+    );
+    doubt.is_of_scenario()
+        || doubt == Doubt::NoPrices
+        || (needs_runs && is_unconfirmed && !doubt.is_of_start_up())
 }
 
 /// Whether a limit is violated by more than the error of a search could explain.

@@ -1,26 +1,31 @@
 //! Scores the runs of a search against the criteria of a ceiling.
 
 use ceiling_core::metrics::{MetricKey, ResourceKind, ResourceLoad, RunStatus};
-use ceiling_experiment::analysis::Excess;
-use ceiling_experiment::analysis::utilization::CONGESTED_RATIO;
+use ceiling_experiment::analysis::utilization::{CONGESTED_RATIO, SATURATED_RATIO};
+use ceiling_experiment::analysis::{Estimate, Excess};
 use ceiling_experiment::run::queues::IDLE_RATIO;
-use ceiling_experiment::run::{Cell, RunResult, fullest_resource, queue_loads};
+use ceiling_experiment::run::{Cell, FailedWork, RunResult, fullest_resource, queue_loads};
 use ceiling_scenario::{Limit, Limited};
 
 use super::evaluation::Evaluation;
 use super::evaluations::{Evaluations, Halt};
+use super::found::Criterion;
+use super::goal::Goal;
 use super::length::{CHEAP_EVENT_COUNT_MAX, RunSize, is_saturated};
 use super::need::is_overloaded_by_any_more;
 use super::objective::{Broken, FAR_LOAD, Measurement, Objective};
 use super::observed::{
-    applies_to_coordinators, has_non_agent_bottleneck, limited_values, mean, overloads, scores,
-    utilization_threshold, values_of,
+    applies_to_coordinators, has_idle_agents, has_non_agent_bottleneck, is_of_failures, limited_values, mean,
+    overloads, scores, utilization_threshold, values_of,
 };
 use super::probe::LOAD_RATIO_MIN;
 use super::replicates::{
-    COARSE_PRECISION_MIN, POOLED_WORKFLOW_COUNT_MIN, ROUGH_PRECISION_MIN, SPARSE_WORKFLOW_COUNT,
+    BLOCK_REPLICATES, COARSE_PRECISION_MIN, POOLED_WORKFLOW_COUNT_MIN, ROUGH_PRECISION_MIN,
+    SPARSE_REPLICATES_MAX, SPARSE_WORKFLOW_COUNT,
 };
+use super::ruling::Ruling;
 use super::steadiness::has_common_shocks;
+use super::variable::Range;
 
 /// A value this far from its threshold needs no more replicates. For thresholds above 1, the distance is relative.
 const CONCLUSIVE_DISTANCE: f64 = 0.2;
@@ -31,18 +36,19 @@ const SATURATED_MARGIN: f64 = 0.9;
 /// A utilization this far below its threshold is below it by more than noise.
 const CLEAR_DISTANCE: f64 = 0.05;
 
-/// The criteria of a ceiling.
+/// The criteria of a ceiling. Each limit has a score, and a last one is the distance from saturation.
 pub(super) struct Criteria<'a> {
     pub(super) evaluations: Evaluations<'a>,
+    goal: &'a Goal<'a>,
+    limits: &'a [Limit],
+    precision: f64,
     /// The value that was measured last.
-    pub(super) last: f64,
+    last: f64,
     /// The largest value that the search may try.
-    pub(super) max: f64,
+    max: f64,
     /// The latest value at which all criteria held, and the latest at which one was violated.
-    pub(super) known: (Option<f64>, Option<f64>),
-    pub(super) limits: &'a [Limit],
-    pub(super) is_stability_asked: bool,
-    pub(super) precision: f64,
+    known: (Option<f64>, Option<f64>),
+    rulings: Vec<Ruling>,
 }
 
 impl Objective for Criteria<'_> {
@@ -131,9 +137,31 @@ impl Objective for Criteria<'_> {
     fn lacks_tasks(&self, value: f64) -> bool {
         let is_latency = |metric: MetricKey| metric.is_percentile() || metric == MetricKey::TaskLatencyMean;
         let runs = self.evaluations.done.iter().filter(|one| one.value == value).flat_map(|one| &one.runs);
-        self.limits.iter().filter_map(Limit::figure).any(is_latency)
+        (self.limits.iter().filter_map(Limit::figure).any(is_latency) || self.has_failures())
             && self.is_sparse(value)
             && runs.map(|run| run.summary.counts.completed).sum::<u64>() < POOLED_WORKFLOW_COUNT_MIN
+    }
+
+    fn run_count(&self, value: f64) -> u32 {
+        self.evaluations.run_count(value)
+    }
+
+    fn pooled_count(&self, value: f64) -> Option<u32> {
+        let Some(one) = self.evaluations.done.iter().find(|one| one.value == value && self.is_sparse(value))
+        else {
+            return Some(1);
+        };
+        let task_count: u64 = one.runs.iter().map(|run| run.summary.counts.released).sum();
+        let count = (POOLED_WORKFLOW_COUNT_MIN * one.runs.len() as u64).checked_div(task_count)?;
+        (count < u64::from(SPARSE_REPLICATES_MAX)).then_some(count as u32 + 1)
+    }
+
+    fn has_failures(&self) -> bool {
+        self.evaluations.done.iter().any(|one| FailedWork::of(&one.runs).is_some())
+    }
+
+    fn is_abrupt(&self, limit: usize) -> bool {
+        self.limits.get(limit).is_none_or(is_of_failures)
     }
 
     fn has_deadlocked(&self) -> bool {
@@ -161,6 +189,10 @@ impl Objective for Criteria<'_> {
             return true;
         }
         let margins = measurement.scores.iter().enumerate().map(|(index, scores)| {
+            let is_zero = |limit: &Limit| scores.iter().flatten().all(|score| *score == -limit.level);
+            if self.limits.get(index).is_some_and(|limit| is_of_failures(limit) && is_zero(limit)) {
+                return -1.0;
+            }
             let plain =
                 self.limits.get(index).map_or(CONCLUSIVE_DISTANCE, |limit| match limit.limited.unit() {
                     "s" => -libm::log(FAR_LOAD),
@@ -171,7 +203,7 @@ impl Objective for Criteria<'_> {
         let farthest = margins.fold(f64::MIN, f64::max);
         // A utilization rises no further than saturation, which is then as far from its limit as it gets.
         let far = if measurement.is_saturated && self.is_linear() { SATURATED_MARGIN } else { 1.0 };
-        farthest >= far || (farthest <= -1.0 && !measurement.is_unstable.contains(&true))
+        farthest >= far || (farthest <= -1.0 && !measurement.is_unsteady && !measurement.is_rejected)
     }
 
     fn is_linear(&self) -> bool {
@@ -179,7 +211,33 @@ impl Objective for Criteria<'_> {
     }
 }
 
-impl Criteria<'_> {
+impl<'a> Criteria<'a> {
+    pub(super) fn new(mut evaluations: Evaluations<'a>, goal: &'a Goal<'a>, range: Range) -> Self {
+        evaluations.chooses_lengths = goal.is_proposal();
+        evaluations.precision = goal.scored.precision;
+        Criteria {
+            evaluations,
+            goal,
+            limits: &goal.scored.limits,
+            precision: goal.scored.precision,
+            last: range.min,
+            max: range.max,
+            known: (None, None),
+            rulings: Vec::new(),
+        }
+    }
+
+    /// The criterion of the score with the index `limit`, or else the violation at `breaks_at`.
+    pub(super) fn criterion(&self, limit: Option<usize>, breaks_at: Option<f64>) -> Option<Criterion> {
+        let Some(index) = limit else {
+            let rulings =
+                self.rulings.iter().filter(|one| Some(one.value) == breaks_at && one.violation.is_some());
+            let violation = rulings.max_by_key(|one| one.run_count)?.violation.clone()?;
+            return Some(Criterion::Violation(Box::new(violation)));
+        };
+        Some(Criterion::Limit(self.limits.get(index).cloned().unwrap_or_else(saturation_limit)))
+    }
+
     /// Scores the runs at a value. Utilizations are controlled for the arrivals if `is_worth_it` accepts the runs.
     fn measure(
         &mut self,
@@ -191,20 +249,32 @@ impl Criteria<'_> {
         let is_controlled = self.is_linear() && !runs.iter().any(|run| is_saturated(&run.summary));
         let surpluses =
             is_controlled.then(|| self.evaluations.surpluses(value, replicate_count, is_worth_it)).flatten();
-        self.measurement(value, &runs, &surpluses.unwrap_or_default())
+        let measurement = self.measurement(value, &runs, &surpluses.unwrap_or_default())?;
+        if self.ruling(value, &runs)?.overrules && !self.broken_by(&measurement).is_any() {
+            return Err(Halt::Overruled);
+        }
+        Ok(measurement)
+    }
+
+    fn ruling(&mut self, value: f64, runs: &[RunResult]) -> Result<&Ruling, Halt> {
+        let key = (value, runs.len(), runs[0].summary.counts.events);
+        let known = self.rulings.iter().position(|one| (one.value, one.run_count, one.event_count) == key);
+        if known.is_none() {
+            self.rulings.push(Ruling::of(&self.evaluations, self.goal, value, runs).ok_or(Halt::OutOfRange)?);
+        }
+        Ok(&self.rulings[known.unwrap_or(self.rulings.len() - 1)])
     }
 
     fn broken_by(&self, measurement: &Measurement) -> Broken {
         let is_broken = |(index, scores): (usize, &Option<Vec<f64>>)| {
-            let mean = mean(scores.as_ref()?);
-            // The extra score after the limits is for the offered load, which must stay strictly below capacity.
-            let is_strict = self.limits.get(index).is_none_or(|limit| limit.relation.is_strict());
-            (mean > 0.0 || (mean == 0.0 && is_strict)).then_some(index)
+            let scores = scores.as_ref()?;
+            let Some(limit) = self.limits.get(index) else { return may_saturate(scores).then_some(index) };
+            let mean = mean(scores);
+            (mean > 0.0 || (mean == 0.0 && limit.relation.is_strict())).then_some(index)
         };
-        let unstable_count = measurement.is_unstable.iter().filter(|is_unstable| **is_unstable).count();
         Broken {
             limits: measurement.scores.iter().enumerate().filter_map(is_broken).collect(),
-            is_unstable: measurement.is_over_budget || 2 * unstable_count > measurement.is_unstable.len(),
+            is_rejected: measurement.is_over_budget || measurement.is_rejected,
         }
     }
 
@@ -227,6 +297,7 @@ impl Criteria<'_> {
         };
         let growth = f64::from(self.evaluations.agent_count(value)?) / f64::from(smallest);
         let excesses = self.excesses(value, runs);
+        let is_rejected = self.ruling(value, runs)?.is_rejected;
         let scores = self.limits.iter().map(|limit| {
             let mut values =
                 limited_values(limit, runs, &smallest_runs, growth).filter(|_| !is_over_budget)?;
@@ -241,21 +312,22 @@ impl Criteria<'_> {
             Some(scores(limit, &values))
         });
         let quotas = &self.evaluations.long_quotas;
-        let overload = self.is_stability_asked.then(|| overloads(runs, quotas).filter(|_| !is_over_budget));
+        let is_stability_asked = self.goal.scored.is_stability_asked;
+        let overload = is_stability_asked
+            .then(|| overloads(runs, quotas, &self.goal.stated.limits).filter(|_| !is_over_budget));
         // `NoSteadyState` does not count: it may only mean that there were too few tasks to find the warm-up.
-        let is_unstable = |run: &RunResult| {
-            run.summary.status == RunStatus::Unstable
-                || (self.is_stability_asked && run.summary.is_growing)
-                || quotas.are_spent(&run.summary)
-        };
+        let is_growing = is_stability_asked && runs.iter().any(|run| run.summary.is_growing);
+        let spent_count = runs.iter().filter(|run| quotas.are_spent(&run.summary)).count();
         Ok(Measurement {
             load: self.load(runs).filter(|_| !is_over_budget),
             is_saturated: runs.iter().all(|run| is_saturated(&run.summary)),
             scores: scores.chain(overload).collect(),
-            is_unstable: runs.iter().map(is_unstable).collect(),
+            is_rejected: is_rejected || 2 * spent_count > runs.len(),
+            is_unsteady: is_over_budget || is_growing || spent_count > 0,
             is_over_budget,
             // Use the count, because the status of a run with a growing backlog hides censoring.
             is_censored: runs.iter().any(|run| run.summary.counts.censored > 0),
+            has_idle_agents: has_idle_agents(runs),
             has_non_agent_bottleneck: !runs.is_empty() && runs.iter().all(has_non_agent_bottleneck),
         })
     }
@@ -297,4 +369,16 @@ impl Criteria<'_> {
         let offered = values_of(runs, MetricKey::OfferedLoad).map_or(0.0, |offered| mean(&offered));
         Some(busiest.max(offered) / level)
     }
+}
+
+/// The judge supports no load that may saturate a queue without a bound.
+pub(super) fn saturation_limit() -> Limit {
+    Limit::from_text(&format!("peak utilization < {} %", 100.0 * SATURATED_RATIO))
+        .expect("the limit is valid")
+}
+
+/// Whether the distances from saturation reach zero. The interval of fewer runs than a block is too wide to steer by.
+fn may_saturate(scores: &[f64]) -> bool {
+    let interval = Estimate::of(scores).filter(|_| scores.len() >= BLOCK_REPLICATES as usize);
+    mean(scores) + interval.and_then(|one| one.half_width).unwrap_or(0.0) >= 0.0
 }

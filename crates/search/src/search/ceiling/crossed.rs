@@ -6,14 +6,13 @@ use super::ending::Ending;
 
 /// The criterion that is violated first, and its crossing.
 pub(super) struct Crossed {
-    /// The index of the limit, or `None` for the stability criterion.
+    /// The index of the limit, or `None` for a violation that has no score.
     pub(super) limit: Option<usize>,
     /// Where each replicate crosses it; empty if that could not be measured.
     pub(super) per_replicate: Vec<f64>,
     /// Whether any run near the crossing had unfinished tasks.
     pub(super) is_censored: bool,
-    /// The error of the mean from discretization or from an estimated slope, which the variance between
-    /// replicates does not capture.
+    /// The error of the mean from an estimated slope, which the variance between replicates does not capture.
     pub(super) resolution: f64,
     /// For a single replicate: the half-width of its interval, if smaller runs have shown it.
     pub(super) noise: Option<f64>,
@@ -42,11 +41,6 @@ impl Crossed {
     /// Returns the ending if the search can stop, or `None` if more replicates can still narrow the interval.
     pub(super) fn ending(&self, precision: f64) -> Option<Ending> {
         let Estimate { mean, half_width, .. } = self.estimate()?;
-        let (half_width, target) = (half_width?, precision * mean.abs());
-        if half_width <= target {
-            return Some(Ending::Precise);
-        }
-        let is_coarse = self.resolution > target / 2.0 && half_width <= 2.0 * self.resolution;
-        is_coarse.then_some(Ending::WholeNumbers)
+        (half_width? <= precision * mean.abs()).then_some(Ending::Precise)
     }
 }

@@ -99,15 +99,16 @@ impl Objective for Difference<'_> {
             }
             _ => None,
         };
-        let is_unstable = vec![false; replicate_count as usize];
         Ok(Measurement {
             scores: vec![scores],
-            is_unstable,
+            is_rejected: false,
+            is_unsteady: false,
             // The search begins with too few agents for any subagents, and has to get past those counts.
             is_over_budget: is_over_budget && !(is_deadlocked && self.sign.is_none()),
             is_censored,
             load: None,
             is_saturated: false,
+            has_idle_agents: false,
             has_non_agent_bottleneck: false,
         })
     }
@@ -124,7 +125,7 @@ impl Objective for Difference<'_> {
                 Some(_) => (),
             }
         }
-        Broken { limits, is_unstable: measurement.is_over_budget }
+        Broken { limits, is_rejected: measurement.is_over_budget }
     }
 }
 

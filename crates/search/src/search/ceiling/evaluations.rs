@@ -32,6 +32,8 @@ pub(super) enum Halt {
     BudgetSpent,
     /// The scenario does not allow the next value.
     OutOfRange,
+    /// A load within the limits of a proposal misses another requirement.
+    Overruled,
     /// A run has failed.
     Failed(ExperimentError),
 }

@@ -10,15 +10,15 @@ use ceiling_model::swarm::{FaultConfig, FaultTarget};
 use ceiling_scenario::{CeilingQuestion, Limit, Limited, Scenario};
 
 use super::bracket::{Ends, bracket_at_ends, bracket_from_above};
-use super::check::differs_from_search;
-use super::criteria::Criteria;
+use super::check::{Written, differs_from_search};
+use super::criteria::{Criteria, saturation_limit};
 use super::crossed::Crossed;
 use super::ending::Ending;
 use super::evaluation::Evaluation;
 use super::evaluations::{Evaluations, Halt};
-use super::failure_limit::with_failure_limit;
 use super::flood::most_without_losses;
 use super::found::{Criterion, FoundCeiling};
+use super::goal::Goal;
 use super::larger_teams::LargerTeams;
 use super::length::{BIAS_MAX, RunSize};
 use super::need::{has_jumps, too_many_max};
@@ -28,6 +28,7 @@ use super::refine::Crossing;
 use super::remedy::RemedySearch;
 use super::replicates::{FEW_REPLICATES_MAX, LARGE_REPLICATES, fewest_width_ratio};
 use super::search::Search;
+use super::stages::Stages;
 use super::variable::{Range, Size, Variable};
 use crate::judge::{LongQuotas, Violation};
 use crate::search::Remedy;
@@ -76,16 +77,22 @@ pub(crate) fn find(
     grid: &[CellResult],
 ) -> Result<FoundCeiling, ExperimentError> {
     let range = sizes(scenario, question);
-    let (searched, start) = (scenario.steady().as_searched(question), scenario.agents.of_first_cell().into());
-    let grid = if matches!(searched, Cow::Borrowed(_)) { grid } else { &[] };
-    let peak =
-        PeakSearch { variable: &Size { grid, ..Size::of(&searched) }, topology, question, execution, start };
+    let searched = scenario.steady().as_searched(question);
+    let start = scenario.agents.of_first_cell().into();
+    let variable = &Size { grid: grid_of(&searched, grid), ..Size::of(&searched) };
+    let peak = PeakSearch { variable, topology, question, execution, start };
     let find_from = |scenario: &Scenario, range| {
-        peak.then(range, |range| {
-            with_failure_limit(scenario, question, |question| {
-                find_in(scenario, topology, question, range, execution, purpose, grid)
-            })
-        })
+        let at = &|size| Some((scenario.clone(), size as u32));
+        let stages = Stages {
+            written: Written { at, topology, question, execution },
+            scenario,
+            adds_load: scenario.grows_with_agents(),
+            stage: &|goal, range| stage(scenario, topology, goal, range, execution, purpose, grid),
+            reported: &|found| {
+                found.whole().map(|whole| whole as f64).or(found.projected_from()).or(found.holds_at)
+            },
+        };
+        peak.then(range, |range| stages.search(range))
     };
     let find_in = |range| find_from(scenario, range);
     // From this count upward posts never die out, which takes no run to show.
@@ -137,26 +144,34 @@ pub(crate) fn find(
     Ok(found)
 }
 
-fn find_in(
-    scenario: &Scenario,
+/// The runs of a `grid` that a search of the `simulated` scenario can use.
+#[expect(clippy::ptr_arg, reason = "only a borrowed scenario is the one as written")]
+fn grid_of<'g>(simulated: &Cow<'_, Scenario>, grid: &'g [CellResult]) -> &'g [CellResult] {
+    if matches!(simulated, Cow::Borrowed(_)) { grid } else { &[] }
+}
+
+/// One stage of a search over the agent count.
+fn stage(
+    original: &Scenario,
     topology: usize,
-    question: &CeilingQuestion,
+    goal: &Goal<'_>,
     range: Range,
     execution: &Execution<'_>,
     purpose: Purpose,
     grid: &[CellResult],
 ) -> Result<FoundCeiling, ExperimentError> {
-    let (original, scenario) = (scenario, &*scenario.steady().as_searched(question));
-    let variable = Size { grid, ..Size::of(scenario) };
+    let question = goal.stated;
+    let scenario = &goal.simulated(original);
+    let variable = Size { grid: grid_of(scenario, grid), ..Size::of(scenario) };
     let is_need = variable.is_need();
-    let theory = closed_form_ceiling(scenario, &scenario.topologies[topology], question);
+    let theory = closed_form_ceiling(scenario, &scenario.topologies[topology], &goal.without_tolerances());
     // Once a budget is spent, closed-loop clients fail and resubmit at once, which takes very many events.
     let stays_below = !is_need && !LongQuotas::of(scenario).never_restored.is_empty();
     let start = if stays_below { range.min } else { first_count(scenario, range) };
     let is_of_find = matches!(purpose, Purpose::Answer | Purpose::Law);
     let is_answer = is_of_find && !is_need && !stays_below;
     let mut whole = None;
-    let mut found = search(&variable, topology, question, range, execution, |search| {
+    let mut found = search(&variable, topology, goal, range, execution, |search| {
         search.is_rounded = purpose != Purpose::Comparison && is_need && question.has_default_precision();
         let may_predict = purpose != Purpose::Comparison && !stays_below && !differs_from_search(original);
         let ending = match theory.filter(|_| !is_need) {
@@ -189,19 +204,12 @@ fn find_in(
     if let Some(enough) = found.holds_at.filter(|_| is_need && found.estimate.is_some()) {
         let max = range.max.min(too_many_max(scenario, topology, enough, is_of_find));
         let above = Range { min: enough.max(range.min), max, ..range };
-        let too_many = search(&variable, topology, question, above, execution, |search| {
+        let too_many = search(&variable, topology, goal, above, execution, |search| {
             let bracket = search.bracket(|objective, range, _| bracket_from_above(objective, range))?;
             search.refine(&bracket)
         })?;
+        found.is_abandoned |= too_many.is_abandoned;
         found.too_many = Some(Box::new(too_many));
-    }
-    let reported = found.whole().map(|whole| (whole as f64).max(range.min));
-    let reported = reported.or(found.projected_from()).or(found.holds_at);
-    let original = &|size| Some((original.clone(), size as u32));
-    let mut found = found.checked(reported, topology, question, execution, original)?;
-    while found.retreat() {
-        let reported = found.holds_at;
-        found = found.checked(reported, topology, question, execution, original)?;
     }
     Ok(found)
 }
@@ -228,14 +236,17 @@ pub fn find_enough_agents(
     question: &CeilingQuestion,
     execution: &Execution<'_>,
 ) -> Result<FoundCeiling, ExperimentError> {
-    let searched = &*scenario.steady().as_searched(question);
-    let range = Range { min: ends.0.max(searched.agent_count_min().into()), max: ends.1, is_whole: true };
-    let found = search(&Size::of(searched), topology, question, range, execution, |search| {
-        let bracket = search.bracket(bracket_at_ends)?;
-        search.decide(&bracket)
-    })?;
-    let reported = found.reported_setting();
-    found.checked(reported, topology, question, execution, &|size| Some((scenario.clone(), size as u32)))
+    let range = Range { min: ends.0.max(scenario.agent_count_min().into()), max: ends.1, is_whole: true };
+    let stage = |goal: &Goal<'_>, range| {
+        search(&Size::of(&goal.simulated(scenario)), topology, goal, range, execution, |search| {
+            let bracket = search.bracket(bracket_at_ends)?;
+            search.decide(&bracket)
+        })
+    };
+    let written =
+        Written { at: &|size| Some((scenario.clone(), size as u32)), topology, question, execution };
+    Stages { written, scenario, adds_load: false, stage: &stage, reported: &FoundCeiling::reported_setting }
+        .search(range)
 }
 
 /// Returns the range of agent counts to search. It starts at the smallest count that gives every role an agent, and with
@@ -266,26 +277,18 @@ fn fewest_with_faults(scenario: &Scenario) -> u32 {
 pub(super) fn search(
     variable: &dyn Variable,
     topology: usize,
-    question: &CeilingQuestion,
+    goal: &Goal<'_>,
     range: Range,
     execution: &Execution<'_>,
     begin: impl FnOnce(&mut Search<'_>) -> Result<Ending, Halt>,
 ) -> Result<FoundCeiling, ExperimentError> {
-    let mut evaluations = Evaluations::new(variable, topology, execution, question.event_count_max);
-    evaluations.chooses_lengths = question.is_of_utilizations();
-    evaluations.precision = question.precision;
-    let mut criteria = Criteria {
-        evaluations,
-        last: range.min,
-        max: range.max,
-        known: (None, None),
-        limits: &question.limits,
-        is_stability_asked: question.is_stability_asked,
-        precision: question.precision,
-    };
+    let question = &goal.scored;
+    let evaluations = Evaluations::new(variable, topology, execution, question.event_count_max);
+    let mut criteria = Criteria::new(evaluations, goal, range);
     let mut search = Search::new(&mut criteria, range, question.precision);
     let mut ending = search.ended(begin)?;
-    let Search { mut crossed, mut holds_at, mut breaks_at, crossing, projected_from, .. } = search;
+    let Search { mut crossed, mut holds_at, mut breaks_at, crossing, projected_from, is_abandoned, .. } =
+        search;
     if ending == Ending::BudgetSpent
         && crossed.as_ref().and_then(Crossed::estimate).is_none()
         && let Some((holds, breaks)) = holds_at.zip(breaks_at)
@@ -298,6 +301,7 @@ pub(super) fn search(
         |crossing: &Crossing| crossed.as_ref().is_some_and(|one| one.per_replicate == crossing.per_replicate);
     let crossing = crossing.filter(is_result);
     let anchor = crossing.as_ref().and_then(|crossing| Anchor::of(&mut criteria, crossing));
+    let broke_first = crossed.as_ref().and_then(|crossed| criteria.criterion(crossed.limit, breaks_at));
     let event_count = criteria.evaluations.event_count.get();
     let evaluations = criteria.evaluations.into_all();
     // Runs that exceed their budget show nothing about the limits.
@@ -305,7 +309,7 @@ pub(super) fn search(
     if crossed.as_ref().and_then(Crossed::estimate).is_none() && evaluations.iter().any(is_exhausted) {
         (crossed, breaks_at, ending) = (None, None, Ending::BudgetSpent);
     }
-    let unmeasured = question.limits.iter().filter(|limit| is_unmeasured(limit, &evaluations));
+    let unmeasured = goal.stated.limits.iter().filter(|limit| is_unmeasured(limit, &evaluations));
     let unmeasured = unmeasured.cloned().collect();
     let estimate = crossed.as_ref().and_then(Crossed::estimate).map(|estimate| with_bias(estimate, question));
     let target = estimate.map(|estimate| estimate.mean).or(breaks_at);
@@ -317,9 +321,9 @@ pub(super) fn search(
             .filter(|one| one.utilization >= CONGESTED_RATIO)
     };
     let bottleneck = target.map_or_else(congested, fullest_at);
-    Ok(FoundCeiling {
+    let mut found = FoundCeiling {
         is_censored: crossed.as_ref().is_some_and(|crossed| is_lower_bound(crossed, question)),
-        broke_first: crossed.as_ref().map(|crossed| criterion(crossed, question)),
+        broke_first: broke_first.filter(|_| crossed.is_some()),
         per_replicate: crossed.map_or_else(Vec::new, |crossed| crossed.per_replicate),
         own_shifts: crossing.map_or_else(Vec::new, |crossing| crossing.own_shifts),
         estimate,
@@ -332,8 +336,31 @@ pub(super) fn search(
         evaluations,
         projected_from,
         anchor: anchor.map(Box::new),
+        is_abandoned,
         ..FoundCeiling::unknown()
-    })
+    };
+    keep_within_judged(&mut found);
+    Ok(found)
+}
+
+/// Moves an estimate that lies beyond all simulated values to the last one. The judge supports no load that may saturate
+/// a queue, so such a crossing moves to the safe end of its interval.
+fn keep_within_judged(found: &mut FoundCeiling) -> Option<()> {
+    let estimate = found.estimate.as_mut()?;
+    let (holds, breaks) = found.holds_at.zip(found.breaks_at)?;
+    let is_rising = breaks > holds;
+    if matches!(&found.broke_first, Some(Criterion::Limit(limit)) if *limit == saturation_limit()) {
+        estimate.mean += estimate.half_width.unwrap_or(0.0) * if is_rising { -1.0 } else { 1.0 };
+    }
+    estimate.mean = estimate.mean.clamp(found.evaluations.first()?.value, found.evaluations.last()?.value);
+
+    let mean = estimate.mean;
+    if mean != holds && (mean < holds) == is_rising {
+        found.holds_at = found.simulated_before(mean, is_rising).or(Some(mean));
+    } else if mean != breaks && (mean > breaks) == is_rising {
+        found.breaks_at = found.simulated_before(mean, !is_rising).or(Some(mean));
+    }
+    Some(())
 }
 
 /// Widens the interval of a utilization-based ceiling to at least the initialization bias, which all replicates may
@@ -346,11 +373,6 @@ fn with_bias(estimate: Estimate, question: &CeilingQuestion) -> Estimate {
         ratio
     };
     Estimate { half_width: estimate.half_width.map(|half| half.max(ratio * estimate.mean)), ..estimate }
-}
-
-fn criterion(crossed: &Crossed, question: &CeilingQuestion) -> Criterion {
-    let limit = crossed.limit.and_then(|index| question.limits.get(index));
-    limit.map_or(Criterion::Stability, |limit| Criterion::Limit(limit.clone()))
 }
 
 /// Returns `true` if the crossed limit is a latency and some tasks were censored, so that its values are lower bounds.

@@ -14,12 +14,12 @@ use crate::judge::{Bottleneck, Judgement, Support, Violation};
 use crate::search::{Peak, Remedy};
 
 /// A condition that must hold up to the ceiling.
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone, Debug)]
 pub enum Criterion {
     /// A metric must stay within its limit.
     Limit(Limit),
-    /// The backlog must not grow, and no run may exceed its budget.
-    Stability,
+    /// The judge must not find this violation.
+    Violation(Box<Violation>),
 }
 
 /// The verdict on an agent count, based on a search over agent counts.
@@ -82,6 +82,14 @@ pub struct FoundCeiling {
     pub projected_from: Option<f64>,
     /// The scores near the crossing, from which a search in a modified scenario can start.
     pub anchor: Option<Box<Anchor>>,
+    /// Whether a higher value is a higher load.
+    pub adds_load: bool,
+    /// Whether the evaluations have another load than the scenario as written.
+    pub is_stand_in: bool,
+    /// Whether the limits on utilization alone have given the result.
+    pub is_proposed: bool,
+    /// Whether that proposal has ended early, because it cannot stand.
+    pub is_abandoned: bool,
 }
 
 /// The result of verifying the value that a search reports.
@@ -93,8 +101,8 @@ pub struct Check {
     pub judgement: Judgement,
     /// The resource that explains why the next value fails.
     pub bottleneck: Option<Bottleneck>,
-    /// The violation at the next agent count, if it is known without a run.
-    pub beyond: Option<Violation>,
+    /// Whether the scenario as written was run at that value. Otherwise the nearest runs of the search were judged.
+    pub is_simulated: bool,
     /// A smaller agent count that is not supported, with its judgement.
     pub too_few: Option<(u32, Judgement)>,
 }
@@ -104,7 +112,8 @@ impl Criterion {
     pub fn text(&self) -> &str {
         match self {
             Criterion::Limit(limit) => &limit.text,
-            Criterion::Stability => "stable queues",
+            Criterion::Violation(violation) if violation.is_overload() => "stable queues",
+            Criterion::Violation(_) => "successful work",
         }
     }
 }

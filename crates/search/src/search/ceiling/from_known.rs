@@ -8,12 +8,15 @@ use ceiling_experiment::run::execute::runs_of_cell;
 use ceiling_experiment::run::{Cell, Execution, ExperimentError, RunResult};
 use ceiling_scenario::{CeilingQuestion, Limited, Scenario};
 
+use super::check::Written;
 use super::evaluation::Evaluation;
 use super::find::{find_ceiling, search, sizes};
 use super::found::{Criterion, FoundCeiling};
+use super::goal::Goal;
 use super::paired::ANY_PRECISION;
 use super::replicates::ROUGH_PRECISION_MIN;
 use super::variable::Size;
+use crate::judge::Standing;
 
 /// The effect of a scenario change on a known ceiling.
 #[derive(Clone, Debug)]
@@ -43,33 +46,44 @@ pub fn find_ceiling_beside(
     known: &FoundCeiling,
     execution: &Execution<'_>,
 ) -> Result<FoundBeside, ExperimentError> {
+    let written = scenario;
+    let afresh = || Ok(FoundBeside::Again(Box::new(find_ceiling(written, topology, question, execution)?)));
     // A ceiling from one replicate has nothing to pair.
-    let Some(nearest) = nearest(known).filter(|_| known.per_replicate.len() != 1) else {
-        return Ok(FoundBeside::Again(Box::new(find_ceiling(scenario, topology, question, execution)?)));
-    };
-    let (written, scenario) = (scenario, &*scenario.steady().as_searched(question));
+    let Some(nearest) = nearest(known).filter(|_| known.per_replicate.len() != 1) else { return afresh() };
+    let goal = &goal_like(known, written, question);
+    let scenario = &*goal.simulated(written);
     if is_unmoved(scenario, topology, question, nearest, execution)? {
         return Ok(FoundBeside::Unmoved);
     }
     if known.peak().is_some() {
-        return Ok(FoundBeside::Again(Box::new(find_ceiling(written, topology, question, execution)?)));
+        return afresh();
     }
     let (variable, range) =
         (Size { length: Some(nearest.length), ..Size::of(scenario) }, sizes(scenario, question));
     let references = &known.per_replicate;
-    let mut found = search(&variable, topology, question, range, execution, |search| {
+    let mut found = search(&variable, topology, goal, range, execution, |search| {
         search.references.clone_from(references);
         if let Some(anchor) = known.anchor.as_deref().filter(|anchor| anchor.value == nearest.value)
             && let Some(ending) = search.follow(anchor)?
         {
             return Ok(ending);
         }
-        // A bisection of stability needs a real precision.
+        // A bisection needs a real precision.
         if search.precision >= ANY_PRECISION {
             search.precision = 2.0 * ROUGH_PRECISION_MIN;
         }
         search.bracket_near(range.nearest(nearest.value), !scenario.grows_with_agents())
     })?;
+    // The paired runs leave the floors to the judge.
+    let own = Written { at: &|size| Some((written.clone(), size as u32)), topology, question, execution };
+    let nearest = found.nearest_evaluation().filter(|_| goal.deferred().next().is_some());
+    let judgement = nearest.and_then(|one| own.judgement_of_search(one, goal)).unwrap_or_default();
+    let is_missed = |limit| judgement.check_of(limit).is_some_and(|check| check.standing == Standing::Broken);
+    if found.is_abandoned || goal.deferred().any(is_missed) {
+        return afresh();
+    }
+    found.is_stand_in = known.is_stand_in;
+    found.is_proposed = goal.is_proposal();
     if matches!(found.broke_first, Some(Criterion::Limit(_))) && found.per_replicate.len() < references.len()
     {
         found.estimate = moved(references, &found.per_replicate).or(found.estimate);
@@ -115,7 +129,19 @@ pub(crate) fn has_same_runs(
 ) -> Result<bool, ExperimentError> {
     let Some(nearest) = nearest(known) else { return Ok(false) };
     let question = &scenario.ceiling;
-    is_unmoved(&scenario.steady().as_searched(question), topology, question, nearest, execution)
+    is_unmoved(
+        &goal_like(known, scenario, question).simulated(scenario),
+        topology,
+        question,
+        nearest,
+        execution,
+    )
+}
+
+/// The goal of the stage that has found the `known` ceiling.
+fn goal_like<'a>(known: &FoundCeiling, scenario: &Scenario, question: &'a CeilingQuestion) -> Goal<'a> {
+    let stage = if known.is_proposed { Goal::first } else { Goal::judged };
+    stage(scenario, question, scenario.grows_with_agents())
 }
 
 /// Returns `true` if the runs nearest to the ceiling are identical in the modified scenario.

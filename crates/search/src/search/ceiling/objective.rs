@@ -2,10 +2,14 @@
 
 use super::evaluations::Halt;
 use super::length::RunSize;
+use super::observed::mean;
 
 /// Up to this fraction of the limit, a probe is enough to show that the limit holds. A time that is as far from its limit, on
 /// either side, needs no more replicates.
 pub(super) const FAR_LOAD: f64 = 0.5;
+
+/// A step has changed a load or a score if it has moved it by this fraction.
+const CHANGE_RATIO_MIN: f64 = 0.1;
 
 /// The result of the replicates at a value.
 #[derive(Clone, Debug, PartialEq)]
@@ -14,9 +18,10 @@ pub(super) struct Measurement {
     /// limit. Latencies are scored by the logarithm of their ratio to the threshold, and other metrics by their
     /// difference from it.
     pub(super) scores: Vec<Option<Vec<f64>>>,
-    /// For each replicate, whether it exceeded its budget or, if stability is required, had a growing backlog. Each
-    /// entry depends only on its own run, so adding replicates does not change it.
-    pub(super) is_unstable: Vec<bool>,
+    /// Whether the judge finds a violation that has no score.
+    pub(super) is_rejected: bool,
+    /// Whether any replicate exceeded its budget or had a growing backlog, so that no shortcut may rely on it.
+    pub(super) is_unsteady: bool,
     /// Whether any replicate exceeded its budget, in which case there are no scores.
     pub(super) is_over_budget: bool,
     /// Whether latencies are lower bounds.
@@ -26,14 +31,39 @@ pub(super) struct Measurement {
     /// Whether the bottleneck is saturated, in which case its utilization does not indicate the distance to the
     /// crossing.
     pub(super) is_saturated: bool,
+    /// Whether work hardly waits for an agent.
+    pub(super) has_idle_agents: bool,
     /// Whether agents have spare capacity while another resource is saturated, so that more agents would not help.
     pub(super) has_non_agent_bottleneck: bool,
 }
 
 impl Measurement {
-    /// Returns `true` if the bottleneck is far below its limit and no run is unstable.
+    /// Returns `true` if the bottleneck is far below its limit and no run is unsteady.
     pub(super) fn is_far(&self) -> bool {
-        self.load.is_some_and(|load| load <= FAR_LOAD) && !self.is_unstable.contains(&true)
+        self.load.is_some_and(|load| load <= FAR_LOAD) && !self.is_unsteady
+    }
+
+    /// Whether the worst violation is clearly smaller than it was `before`.
+    pub(super) fn has_improved_on(&self, before: &Measurement) -> bool {
+        let scores = self.worst_score().zip(before.worst_score());
+        scores.is_some_and(|(after, before)| before > 0.0 && after < (1.0 - CHANGE_RATIO_MIN) * before)
+    }
+
+    /// Whether the bottleneck is further beyond its limit than it was `before`.
+    pub(super) fn is_more_overloaded_than(&self, before: &Measurement) -> bool {
+        self.load
+            .zip(before.load)
+            .is_some_and(|(after, before)| after > ((1.0 + CHANGE_RATIO_MIN) * before).max(1.0))
+    }
+
+    /// Whether no resource is busy.
+    pub(super) fn is_idle(&self) -> bool {
+        !self.is_over_budget && !self.is_saturated && self.load <= Some(FAR_LOAD)
+    }
+
+    /// The highest mean score.
+    pub(super) fn worst_score(&self) -> Option<f64> {
+        self.scores.iter().flatten().map(|scores| mean(scores)).reduce(f64::max)
     }
 }
 
@@ -105,8 +135,28 @@ pub(super) trait Objective {
         false
     }
 
-    /// Whether the sparse runs at a measured value have too few tasks for a limit on latency, even when pooled.
+    /// Whether the sparse runs at a measured value have too few tasks for a latency or for failures, even when pooled.
     fn lacks_tasks(&self, _value: f64) -> bool {
+        false
+    }
+
+    /// The number of replicates that have been run at a value.
+    fn run_count(&self, _value: f64) -> u32 {
+        0
+    }
+
+    /// The number of replicates that have enough tasks at a measured value. `None` if it is too light for any.
+    fn pooled_count(&self, _value: f64) -> Option<u32> {
+        Some(1)
+    }
+
+    /// Whether work has failed in any run of the search.
+    fn has_failures(&self) -> bool {
+        false
+    }
+
+    /// Whether the score with this index can stay flat up to its crossing, which no curve then finds.
+    fn is_abrupt(&self, _limit: usize) -> bool {
         false
     }
 
@@ -141,13 +191,19 @@ pub(super) trait Objective {
 pub(super) struct Broken {
     /// The indices of the violated limits.
     pub(super) limits: Vec<usize>,
-    /// Whether the backlog grows in most replicates, or a run exceeded its budget.
-    pub(super) is_unstable: bool,
+    /// Whether the judge finds a violation that has no score, or a run exceeded its budget.
+    pub(super) is_rejected: bool,
 }
 
 impl Broken {
     /// Returns `true` if any criterion is violated.
     pub(super) fn is_any(&self) -> bool {
-        self.is_unstable || !self.limits.is_empty()
+        self.is_rejected || !self.limits.is_empty()
+    }
+
+    /// Whether all that `other` violates is violated here too.
+    pub(super) fn includes(&self, other: &Broken) -> bool {
+        (self.is_rejected || !other.is_rejected)
+            && other.limits.iter().all(|limit| self.limits.contains(limit))
     }
 }

@@ -1,7 +1,7 @@
 //! Takes the values that a search compares with its criteria from the runs.
 
 use ceiling_core::metrics::{MetricKey, ResourceKind, ResourceLoad};
-use ceiling_experiment::analysis::utilization::{OVERLOADED_RATIO, SATURATED_RATIO};
+use ceiling_experiment::analysis::utilization::SATURATED_RATIO;
 use ceiling_experiment::run::queues::{in_all, runs_of_group};
 use ceiling_experiment::run::results::values_above_zero;
 use ceiling_experiment::run::{RunResult, queue_loads, utilizations, worst_period};
@@ -12,6 +12,16 @@ use crate::judge::judgement::unbounded_queues;
 
 /// Values are raised to at least this before taking their logarithm. It is below the clock resolution of 1 ns.
 pub(super) const VALUE_MIN: f64 = 1e-10;
+
+/// A system that may shed more than this fraction of its work stays stable at any offered load.
+const SHED_RATIO_MIN: f64 = 0.01;
+
+/// Whether `limit` bounds the work that fails or is late, of which a light load may have none.
+pub(super) fn is_of_failures(limit: &Limit) -> bool {
+    use MetricKey::{GivenUp, LateRatio, LateStarts, Lost, Rejected};
+    limit.relation.is_upper()
+        && matches!(limit.figure(), Some(GivenUp | Rejected | Lost | LateRatio | LateStarts))
+}
 
 /// Returns `true` if a limit can apply to the utilization of coordinators.
 pub(super) fn applies_to_coordinators(limit: &Limit) -> bool {
@@ -34,9 +44,9 @@ pub(super) fn values_of(runs: &[RunResult], metric: MetricKey) -> Option<Vec<f64
     values.collect::<Option<Vec<f64>>>().filter(|values| !values.is_empty())
 }
 
-/// Returns by how much the lasting load of each run exceeds the capacity. Closed-loop clients have no offered load, but
+/// Returns by how much the lasting load of each run exceeds saturation. Closed-loop clients have no offered load, but
 /// they can use a long quota faster than it is restored, and also a quota that has filled up during a fault.
-pub(super) fn overloads(runs: &[RunResult], quotas: &LongQuotas) -> Option<Vec<f64>> {
+pub(super) fn overloads(runs: &[RunResult], quotas: &LongQuotas, limits: &[Limit]) -> Option<Vec<f64>> {
     let (offered, queues) = (values_of(runs, MetricKey::OfferedLoad), queue_loads(runs));
     let is_metered = runs.iter().any(|run| !run.summary.figures.queues().queues.is_empty());
     let unbounded = unbounded_queues(runs, &queues)
@@ -46,21 +56,26 @@ pub(super) fn overloads(runs: &[RunResult], quotas: &LongQuotas) -> Option<Vec<f
         queues.iter().filter(|queue| offered.is_none() && quotas.restored.contains(&queue.resource.id));
     let has_fault = values_of(runs, MetricKey::Halted).is_some();
     let refilled = unbounded_queues(runs, &queues).filter(|_| offered.is_none() && has_fault);
-    let overdrawn = long
-        .chain(refilled)
-        .map(|queue| queue.lasting.iter().map(|ratio| ratio / OVERLOADED_RATIO).collect());
+    let overdrawn = long.chain(refilled).map(|queue| queue.lasting.clone());
+    let is_shed = |metric| values_of(runs, metric).is_some_and(|ratios| mean(&ratios) > SHED_RATIO_MIN);
+    let may_fail = limits.iter().any(|limit| is_of_failures(limit) && limit.level > SHED_RATIO_MIN);
+    let sheds = is_shed(MetricKey::Fallbacks) || may_fail && is_shed(MetricKey::GivenUp);
     let all = offered
         .iter()
+        .filter(|_| !sheds)
         .cloned()
         .chain(unbounded)
         .chain(overdrawn)
         .filter(|loads: &Vec<f64>| loads.len() == runs.len());
     let highest = all.max_by(|one, other| mean(one).total_cmp(&mean(other)))?;
-    Some(highest.into_iter().map(|load| load - 1.0).collect())
+    Some(highest.into_iter().map(|load| load - SATURATED_RATIO).collect())
 }
 
 /// Agents have spare capacity below this utilization.
 const SPARE_AGENTS_RATIO: f64 = 0.7;
+
+/// Agents are idle if waiting for one is at most this fraction of the latency.
+const IDLE_WAIT_RATIO: f64 = 0.001;
 
 /// If a backlog uses this fraction of a quota, more agents cannot finish it noticeably earlier.
 const EXHAUSTED_RATIO: f64 = 0.995;
@@ -89,6 +104,13 @@ pub(super) fn has_non_agent_bottleneck(run: &RunResult) -> bool {
         return true;
     }
     have_spare_capacity && loads.iter().any(|load| is_external(load) && load.utilization >= SATURATED_RATIO)
+}
+
+/// Whether work hardly waits for an agent.
+pub(super) fn has_idle_agents(runs: &[RunResult]) -> bool {
+    let mean_s = |metric| values_of(runs, metric).map(|values| mean(&values));
+    let times_s = mean_s(MetricKey::WaitForAgentMean).zip(mean_s(MetricKey::TaskLatencyMean));
+    times_s.is_some_and(|(wait_s, latency_s)| wait_s <= IDLE_WAIT_RATIO * latency_s)
 }
 
 /// Returns the value of the limited metric in each run, or `None` if any run lacks it.

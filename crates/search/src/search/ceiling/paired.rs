@@ -98,8 +98,9 @@ impl Anchor {
 
     /// The scores of the crossed limit, if the runs are stable and have the same limits.
     fn scores_of<'m>(&self, measurement: &'m Measurement) -> Option<&'m [f64]> {
-        let is_usable =
-            measurement.scores.len() == self.slopes.len() && !measurement.is_unstable.contains(&true);
+        let is_usable = measurement.scores.len() == self.slopes.len()
+            && !measurement.is_unsteady
+            && !measurement.is_rejected;
         measurement.scores.get(self.limit).filter(|_| is_usable)?.as_deref()
     }
 

@@ -19,6 +19,7 @@ use super::evaluations::{Evaluations, Halt};
 use super::found::{Criterion, FoundCeiling};
 use super::replicates::{BLOCK_REPLICATES, BRIEF_REPLICATES};
 use super::variable::{Range, Variable};
+use crate::judge::Violation;
 use crate::search::{Level, Peak};
 
 /// The most loads that are measured in each direction, and next to the peak.
@@ -84,13 +85,7 @@ impl PeakSearch<'_> {
         if !scenario.named_models()?.has_kv_limit() || !is_known || scenario.lasts_until_done() {
             return None;
         }
-        let load = |value: f64| {
-            let (scenario, agent_count) = self.variable.at(value)?;
-            let arrivals = &scenario.workload.arrivals;
-            Some(arrivals.rate_hz(agent_count).unwrap_or_else(|| arrivals.client_count(agent_count) as f64))
-        };
-        let adds_load =
-            |value: &f64| load(*value).zip(load(2.0 * value)).is_some_and(|(one, other)| other > one);
+        let adds_load = |value: &f64| self.variable.adds_load_at(*value);
         // Several agents may share one client.
         let mut lowest =
             std::iter::successors(Some(range.min), |value| Some(2.0 * value)).take(STEP_COUNT_MAX);
@@ -106,27 +101,18 @@ impl PeakSearch<'_> {
         range: Range,
         search: impl Fn(Range) -> Result<FoundCeiling, ExperimentError>,
     ) -> Result<FoundCeiling, ExperimentError> {
-        let limits = || self.question.limits.iter();
+        let limits = self.question.limits.iter();
         let covers_cache = |limit: &&Limit| {
             limit.relation.is_upper()
                 && matches!(limit.figure(), Some(MetricKey::BusiestResource | MetricKey::HottestStation))
         };
-        let limit = limits().filter(covers_cache).min_by(|one, other| one.level.total_cmp(&other.level));
+        let limit = limits.filter(covers_cache).min_by(|one, other| one.level.total_cmp(&other.level));
         // With open arrivals, there is no steady state beyond the peak.
         let Some(ratio) = limit
             .map(|limit| limit.level.min(1.0))
             .or((peak.top.is_open && self.question.is_stability_asked).then_some(1.0))
         else {
-            // A minimum throughput is missed on both sides of the peak.
-            let is_minimum = |limit: &Limit| {
-                !limit.relation.is_upper()
-                    && matches!(limit.figure(), Some(MetricKey::Throughput | MetricKey::OutputRate))
-            };
-            let above = limits()
-                .any(is_minimum)
-                .then(|| search(Range { min: peak.top.value, ..range }))
-                .transpose()?;
-            return above.filter(|found| found.holds_at.is_some()).map_or_else(|| search(range), Ok);
+            return search(range);
         };
         let mean = (ratio * peak.top.value).max(range.min);
         let found =
@@ -138,7 +124,12 @@ impl PeakSearch<'_> {
         let half_width = Some(ratio * peak.half_width);
         Ok(FoundCeiling {
             estimate: Some(Estimate { mean, half_width, ..peak.top.throughput_hz }),
-            broke_first: Some(limit.cloned().map_or(Criterion::Stability, Criterion::Limit)),
+            broke_first: Some(
+                limit.cloned().map_or_else(
+                    || Criterion::Violation(Box::new(Violation::NoSteadyState)),
+                    Criterion::Limit,
+                ),
+            ),
             bottleneck: Some(peak.cache.clone()),
             ending: Ending::NoCurve,
             breaks_at: Some(peak.top.value),
@@ -243,7 +234,7 @@ impl Scan<'_> {
         let level = match self.evaluations.runs(value, replicate_count) {
             Ok(runs) => Level::of(value, runs, is_open),
             Err(Halt::Failed(error)) => return Err(error),
-            Err(Halt::BudgetSpent | Halt::OutOfRange) => None,
+            Err(Halt::BudgetSpent | Halt::OutOfRange | Halt::Overruled) => None,
         };
         Ok(level.inspect(|level| self.levels.insert(index, *level)).is_some())
     }

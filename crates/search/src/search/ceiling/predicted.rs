@@ -52,7 +52,7 @@ impl Search<'_> {
     /// Returns the crossing of one run at `large`, if it is near that value and precise enough.
     fn confirm(&mut self, small: f64, large: f64) -> Result<Option<Crossed>, Halt> {
         let run = self.objective.evaluate_controlled(large, 1)?;
-        if run.is_saturated || self.objective.broken(&run).is_unstable {
+        if run.is_saturated || self.objective.broken(&run).is_rejected {
             return Ok(None);
         }
         for replicate_count in REPLICATE_COUNTS {

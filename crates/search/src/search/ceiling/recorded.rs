@@ -34,11 +34,14 @@ impl FoundCeiling {
             event_count: 0,
             evaluations: Vec::new(),
             check: None,
-
             peak: None,
             remedy: None,
             projected_from: None,
             anchor: None,
+            adds_load: false,
+            is_stand_in: false,
+            is_proposed: false,
+            is_abandoned: false,
         }
     }
 

@@ -19,8 +19,6 @@ use super::replicates::{
     SPARSE_REPLICATES_MAX, next_replicate_count,
 };
 use super::sparse::closer_design;
-use super::stability;
-use super::stability::StabilityCrossings;
 use super::variable::Range;
 
 /// A search for a finer precision measures the slope at the crossing, and not at smaller values.
@@ -45,6 +43,8 @@ pub(super) struct Search<'g> {
     pub(super) holds_at: Option<f64>,
     /// The value nearest to the crossing at which a criterion is violated.
     pub(super) breaks_at: Option<f64>,
+    /// Whether the search has ended with [`Halt::Overruled`].
+    pub(super) is_abandoned: bool,
 }
 
 impl<'g> Search<'g> {
@@ -60,6 +60,7 @@ impl<'g> Search<'g> {
             crossed: None,
             holds_at: None,
             breaks_at: None,
+            is_abandoned: false,
         }
     }
 
@@ -73,6 +74,10 @@ impl<'g> Search<'g> {
             Err(Halt::Failed(error)) => Err(error),
             Err(Halt::BudgetSpent) => Ok(Ending::BudgetSpent),
             Err(Halt::OutOfRange) => Ok(Ending::OutOfRange),
+            Err(Halt::Overruled) => {
+                self.is_abandoned = true;
+                Ok(Ending::NoCurve)
+            }
         }
     }
 
@@ -159,6 +164,7 @@ impl<'g> Search<'g> {
 
     /// Records which criterion is violated at a value, for cases in which the crossing cannot be measured.
     pub(super) fn note_broken(&mut self, value: f64, replicate_count: u32) -> Result<(), Halt> {
+        let replicate_count = replicate_count.max(self.objective.run_count(value));
         let measurement = self.objective.evaluate(value, replicate_count)?;
         let limit = self.objective.broken(&measurement).limits.first().copied();
         self.crossed = Some(Crossed::without_values(limit));
@@ -186,31 +192,32 @@ impl<'g> Search<'g> {
         if let Some(ending) = self.ending_without_bracket() {
             return Ok(ending);
         }
-        let (is_within, candidate_limit) = match &located {
-            Some(crossing) => (crossing.is_within, Some(crossing.limit)),
-            None => (false, None),
-        };
-        if let Some(crossing) = located.filter(|_| is_within)
-            && !self.is_unstable_before(&crossing, is_rising)?
+        let candidate_limit = located.as_ref().map(|crossing| crossing.limit);
+        if let Some(crossing) = located.filter(|crossing| crossing.is_within)
+            && !self.is_rejected_before(&crossing, is_rising)?
         {
             return self.add_replicates(crossing, bracket);
         }
+        self.end_without_curve(bracket, candidate_limit)
+    }
+
+    /// Ends a search in whose `bracket` no curve crosses a limit. The nearest one belongs to `candidate_limit`.
+    fn end_without_curve(&mut self, bracket: Ends, candidate_limit: Option<usize>) -> Result<Ending, Halt> {
+        // An extrapolated crossing is too unreliable to report.
+        self.crossed = candidate_limit.map(|limit| Crossed::without_values(Some(limit)));
         let measurement = self.objective.evaluate(bracket.breaks, BLOCK_REPLICATES)?;
-        if measurement.is_over_budget && self.objective.has_deadlocked() {
-            return self.bracket_deadlocks(bracket);
-        }
-        if measurement.is_over_budget {
+        if measurement.is_over_budget && !self.objective.has_deadlocked() {
             return Ok(Ending::BudgetSpent);
         }
-        if candidate_limit.is_some() && !is_within && !self.objective.broken(&measurement).is_unstable {
-            // An extrapolated crossing is too unreliable to report.
-            self.crossed = Some(Crossed::without_values(candidate_limit));
-            return Ok(Ending::NoCurve);
+        let broken = self.objective.broken(&measurement);
+        let mut limits = broken.limits.iter().chain(&candidate_limit);
+        if broken.is_rejected || limits.any(|limit| self.objective.is_abrupt(*limit)) {
+            return self.bisect(bracket);
         }
-        if !measurement.is_unstable.contains(&true) {
-            return Ok(Ending::NoCurve);
+        if let Some(limit) = broken.limits.first() {
+            self.crossed = Some(Crossed::without_values(Some(*limit)));
         }
-        self.add_replicates_for_stability(bracket)
+        Ok(Ending::NoCurve)
     }
 
     /// Locates the crossing of a utilization limit. Utilization is nearly linear, so a wide bracket is sufficient.
@@ -283,7 +290,9 @@ impl<'g> Search<'g> {
             }
             let Some(measured) = measured else {
                 self.crossed = self.breaks_at.map(|_| Crossed::without_values(Some(limit)));
-                return Ok(self.ending_without_bracket().unwrap_or(Ending::NoCurve));
+                return self
+                    .ending_without_bracket()
+                    .map_or_else(|| self.end_without_curve(bracket, Some(limit)), Ok);
             };
             crossing = measured;
         }
@@ -300,25 +309,6 @@ impl<'g> Search<'g> {
         let is_known = count >= f64::from(2 * BLOCK_REPLICATES) && self.references.is_empty();
         let value = crossing.design[if crossing.is_proportional { 2 } else { 1 }];
         is_known && !self.objective.affords(value, count * (excess * excess / 2.0 - 1.0))
-    }
-
-    /// Adds replicates until the crossing of stability is precise enough.
-    fn add_replicates_for_stability(&mut self, bracket: Ends) -> Result<Ending, Halt> {
-        self.crossed = Some(Crossed::without_values(None));
-        let mut replicate_count = 0;
-        loop {
-            replicate_count = next_replicate_count(replicate_count, BLOCK_REPLICATES);
-            let found =
-                stability::crossings(self.objective, self.range, bracket, replicate_count, self.precision)?;
-            let Some(StabilityCrossings { per_replicate, resolution }) = found else {
-                self.crossed = Some(Crossed::without_values(None));
-                return Ok(Ending::NoCurve);
-            };
-            self.crossed = Some(Crossed { per_replicate, resolution, ..Crossed::without_values(None) });
-            if let Some(ending) = self.current_ending() {
-                return Ok(ending);
-            }
-        }
     }
 
     fn note(&mut self, crossing: Crossing) {
@@ -356,8 +346,8 @@ impl<'g> Search<'g> {
         }
     }
 
-    /// Whether the backlog grows at a value before the crossing of a limit.
-    fn is_unstable_before(&mut self, crossing: &Crossing, is_rising: bool) -> Result<bool, Halt> {
+    /// Whether the judge rejects a value before the crossing of a limit.
+    fn is_rejected_before(&mut self, crossing: &Crossing, is_rising: bool) -> Result<bool, Halt> {
         let found = mean(&crossing.per_replicate);
         let is_before = |value: &f64| if is_rising { *value <= found } else { *value >= found };
         let values: Vec<f64> = match crossing.anchor {
@@ -366,7 +356,7 @@ impl<'g> Search<'g> {
         };
         for value in values {
             let measurement = self.objective.evaluate(value, crossing.per_replicate.len() as u32)?;
-            if self.objective.broken(&measurement).is_unstable {
+            if self.objective.broken(&measurement).is_rejected {
                 return Ok(true);
             }
         }

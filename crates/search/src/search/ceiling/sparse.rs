@@ -135,7 +135,7 @@ pub(super) fn closer_design(crossing: &Crossing, range: Range, replicate_count: 
         .filter(|_| is_wide && crossing.anchor.is_none() && replicate_count >= MANY_REPLICATES)
 }
 
-/// Whether the violating end is unstable, or the confidence intervals put each end of a narrow bracket on its side of the limits.
+/// Whether the judge rejects the violating end, or the confidence intervals put each end of a narrow bracket on its side of the limits.
 fn is_confirmed(
     objective: &mut dyn Objective,
     range: Range,
@@ -143,7 +143,7 @@ fn is_confirmed(
     replicate_count: u32,
 ) -> Result<bool, Halt> {
     let after = objective.evaluate(bracket.breaks, replicate_count)?;
-    if objective.broken(&after).is_unstable {
+    if objective.broken(&after).is_rejected {
         return Ok(true);
     }
     if !is_narrow(range, bracket.holds, bracket.breaks, WIDTH_RATIO) {

@@ -18,6 +18,16 @@ pub(super) trait Variable {
     /// `value`.
     fn of_smallest(&self, value: f64) -> Option<(f64, u32)>;
 
+    /// Whether twice `value` has more arrivals or clients.
+    fn adds_load_at(&self, value: f64) -> bool {
+        let load = |value: f64| {
+            let (scenario, agent_count) = self.at(value)?;
+            let arrivals = &scenario.workload.arrivals;
+            Some(arrivals.rate_hz(agent_count).unwrap_or_else(|| arrivals.client_count(agent_count) as f64))
+        };
+        load(value).zip(load(2.0 * value)).is_some_and(|(one, other)| other > one)
+    }
+
     /// Returns an upper bound on the volume of a run after the value grows by `factor`.
     fn grown(&self, volume: Volume, factor: f64) -> Volume {
         Volume { event_count: factor * volume.event_count, ..volume }
@@ -60,6 +70,16 @@ impl Range {
     pub(super) fn nearest(&self, value: f64) -> f64 {
         let value = if self.is_whole { libm::round(value) } else { in_six_digits(value) };
         value.clamp(self.min, self.max)
+    }
+
+    /// The allowed value that differs from `value` by `ratio`, or else the next one. `None` at the end of the range.
+    pub(super) fn step(&self, value: f64, ratio: f64, is_upward: bool) -> Option<f64> {
+        let least = if self.is_whole { 1.0 } else { 1e-5 * value };
+        let next = match is_upward {
+            true => (value * (1.0 + ratio)).max(value + least),
+            false => (value / (1.0 + ratio)).min(value - least),
+        };
+        Some(self.nearest(next)).filter(|next| *next != value)
     }
 }
 

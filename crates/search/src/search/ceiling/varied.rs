@@ -5,14 +5,17 @@ use std::borrow::Cow;
 use ceiling_experiment::run::{Execution, ExperimentError};
 use ceiling_scenario::{CeilingQuestion, Scenario};
 
-use super::bracket::{bracket_at_ends, bracket_both_ways};
+use super::both_ways::bracket_both_ways;
+use super::bracket::bracket_at_ends;
+use super::check::Written;
 use super::ending::Ending;
 use super::evaluations::Halt;
-use super::failure_limit::with_failure_limit;
 use super::find::search;
 use super::found::FoundCeiling;
+use super::goal::Goal;
 use super::peak::PeakSearch;
 use super::search::Search;
+use super::stages::Stages;
 use super::variable::{Range, Variable};
 
 /// The largest factor by which a value may differ from that of the scenario.
@@ -36,27 +39,37 @@ pub struct VariedScenario<'a> {
 }
 
 impl VariedScenario<'_> {
-    /// Runs a search over the scenario variants, each simplified for `question`, and verifies the result.
+    /// Searches `range` in stages, each of which starts with `begin`. Only a search for a load has a `start`.
     fn search(
         self,
         question: &CeilingQuestion,
-        range: Range,
+        (range, start): (Range, Option<f64>),
         execution: &Execution<'_>,
         reported: fn(&FoundCeiling) -> Option<f64>,
         begin: impl Fn(&mut Search<'_>) -> Result<Ending, Halt>,
     ) -> Result<FoundCeiling, ExperimentError> {
-        let attempt = |question: &CeilingQuestion| {
-            let read = |value| Some((self.read)(value)?.steady().as_searched(question).into_owned());
-            let searched = VariedScenario { read: &read, ..self };
-            let found = search(&searched, self.topology, question, range, execution, &begin)?;
-            let reported = reported(&found).map(|value| range.nearest(value));
-            let original = |value| Some(((self.read)(value)?, self.agent_count));
-            found.checked(reported, self.topology, question, execution, &original)
+        let mut values = start.into_iter().chain([range.min, range.max]);
+        let Some(scenario) = values.find_map(self.read) else {
+            return Ok(FoundCeiling { ending: Ending::OutOfRange, ..FoundCeiling::unknown() });
         };
-        match (self.read)(range.min).or_else(|| (self.read)(range.nearest((range.min * range.max).sqrt()))) {
-            Some(scenario) => with_failure_limit(&scenario, question, attempt),
-            None => attempt(question),
-        }
+        let stage = |goal: &Goal<'_>, range| {
+            let read = |value| Some(goal.simulated(&(self.read)(value)?).into_owned());
+            search(&VariedScenario { read: &read, ..self }, self.topology, goal, range, execution, &begin)
+        };
+        let at = &|value| Some(((self.read)(value)?, self.agent_count));
+        let stages = Stages {
+            written: Written { at, topology: self.topology, question, execution },
+            scenario: &scenario,
+            adds_load: start.is_some_and(|start| self.adds_load(start)),
+            stage: &stage,
+            reported: &reported,
+        };
+        stages.search(range)
+    }
+
+    /// Whether the key raises the arrivals, near the scenario's own value `start`.
+    fn adds_load(self, start: f64) -> bool {
+        self.adds_load_at(start) || !self.is_whole && self.adds_load_at(start / 2.0)
     }
 }
 
@@ -85,10 +98,12 @@ pub fn find_load(
     let reported = |found: &FoundCeiling| found.estimate.map(|estimate| estimate.mean).or(found.holds_at);
     let read = |value| Some((varied.read)(value)?.steady().as_searched(question).into_owned());
     let variable = &VariedScenario { read: &read, ..varied };
+    let adds_load = varied.adds_load(start);
     PeakSearch { variable, topology: varied.topology, question, execution, start }.then(range, |range| {
-        varied.search(question, range, execution, reported, |search| {
-            let bracket = search
-                .bracket(|objective, range, _| bracket_both_ways(objective, range, range.nearest(start)))?;
+        varied.search(question, (range, Some(start)), execution, reported, |search| {
+            let bracket = search.bracket(|objective, range, _| {
+                bracket_both_ways(objective, range, range.nearest(start), adds_load)
+            })?;
             search.refine(&bracket)
         })
     })
@@ -108,7 +123,7 @@ pub fn find_need(
 ) -> Result<FoundCeiling, ExperimentError> {
     let range = Range { min, max, is_whole: varied.is_whole };
     let is_fine = min >= FINE_MIN && (varied.read)(min).is_some_and(|scenario| scenario.has_behavior());
-    varied.search(question, range, execution, FoundCeiling::reported_setting, |search| {
+    varied.search(question, (range, None), execution, FoundCeiling::reported_setting, |search| {
         let bracket = search.bracket(bracket_at_ends)?;
         if varied.is_whole && !is_fine { search.decide(&bracket) } else { search.refine(&bracket) }
     })

@@ -1,0 +1,141 @@
+//! Continues a search until the judge accepts its result.
+//!
+//! 1. Shortcuts propose a value by the limits on utilization.
+//! 2. If the judge rejects it for another reason, the search goes on below it, with the scenario as written.
+//! 3. If the judge rejects a crossing, which lies right at a limit, the search steps back until it does not.
+//! 4. A floor, such as a least throughput, has to hold at the resulting load.
+
+use std::borrow::Cow;
+
+use ceiling_experiment::run::ExperimentError;
+use ceiling_scenario::{Limit, Scenario};
+
+use super::check::Written;
+use super::ending::Ending;
+use super::evaluation::Evaluation;
+use super::found::{Criterion, FoundCeiling};
+use super::goal::Goal;
+use super::observed::{limited_values, mean};
+use super::variable::Range;
+use crate::judge::{LimitCheck, Standing};
+
+/// The first step back from a crossing, as a fraction of the precision.
+const FIRST_STEP_RATIO: f64 = 0.25;
+
+/// Each further step is this multiple of the one before it.
+const STEP_FACTOR: f64 = 3.0;
+
+/// A search over one variable.
+pub(super) struct Stages<'a> {
+    pub(super) written: Written<'a>,
+    /// The scenario at any allowed value.
+    pub(super) scenario: &'a Scenario,
+    /// Whether a higher value is a higher load.
+    pub(super) adds_load: bool,
+    /// Runs one stage.
+    pub(super) stage: &'a dyn Fn(&Goal<'_>, Range) -> Result<FoundCeiling, ExperimentError>,
+    /// The value that a result reports as supported.
+    pub(super) reported: &'a dyn Fn(&FoundCeiling) -> Option<f64>,
+}
+
+impl Stages<'_> {
+    pub(super) fn search(&self, range: Range) -> Result<FoundCeiling, ExperimentError> {
+        let mut goal = Goal::first(self.scenario, self.written.question, self.adds_load);
+        let mut found = self.checked_stage(&goal, range)?;
+        if goal.is_proposal() && found.is_overruled(&goal) {
+            goal = Goal::judged(self.scenario, self.written.question, self.adds_load);
+            let rejected = found.check().map(|check| check.value).filter(|_| self.adds_load);
+            let mut judged =
+                self.checked_stage(&goal, Range { max: rejected.unwrap_or(range.max), ..range })?;
+            found.event_count += judged.event_count;
+            judged.event_count = found.event_count;
+            // More replicates than those of the check may accept the proposal.
+            if rejected.is_none() || judged.ending != Ending::HoldsThroughout {
+                found = judged;
+            }
+        }
+        self.retreat(&mut found, &goal, range)?;
+        self.with_floors(found, &goal, range)
+    }
+
+    fn checked_stage(&self, goal: &Goal<'_>, range: Range) -> Result<FoundCeiling, ExperimentError> {
+        let mut found = (self.stage)(goal, range)?;
+        found.is_stand_in = matches!(goal.simulated(self.scenario), Cow::Owned(_));
+        found.is_proposed = goal.is_proposal();
+        found.adds_load = self.adds_load;
+        // A projection covers only the utilizations.
+        let is_projected = found.estimate.is_none()
+            && found.holds_at.is_some_and(|value| found.evaluations.iter().all(|one| one.value != value));
+        found.is_abandoned |= is_projected && goal.is_proposal() && goal.deferred().next().is_some();
+        if !found.is_abandoned {
+            let reported = (self.reported)(&found).map(|value| range.nearest(value));
+            self.written.check(&mut found, reported, goal)?;
+        }
+        Ok(found)
+    }
+
+    /// Steps back from the reported value while the judge rejects it, or only a few tasks have passed it.
+    fn retreat(
+        &self,
+        found: &mut FoundCeiling,
+        goal: &Goal<'_>,
+        range: Range,
+    ) -> Result<(), ExperimentError> {
+        let mut step_ratio = FIRST_STEP_RATIO * goal.stated.precision;
+        while let Some((holds, value)) = found.holds_at.zip(found.check().map(|check| check.value)) {
+            let objection = found.objection(goal);
+            let is_rising = match found.breaks_at {
+                Some(breaks) => breaks > holds,
+                // A setting that holds throughout reports its lowest value.
+                None => self.adds_load || !found.is_need && value >= holds,
+            };
+            let next = match found.estimate.is_some() || found.ending == Ending::Precise {
+                true => range.step(value, step_ratio, !is_rising),
+                false => found.simulated_before(value, is_rising),
+            };
+            match (objection, next) {
+                (Some(objection), next) => found.reject(value, objection, next),
+                (None, Some(next)) if is_rising && found.has_passed_few_tasks() => {
+                    found.holds_at = Some(next)
+                }
+                (None, _) => break,
+            }
+            if next.is_some() {
+                self.written.check(found, next, goal)?;
+            }
+            step_ratio *= STEP_FACTOR;
+        }
+        Ok(())
+    }
+
+    /// Applies the floors, which the ceiling meets unless the throughput falls on the way to it.
+    fn with_floors(
+        &self,
+        mut found: FoundCeiling,
+        goal: &Goal<'_>,
+        range: Range,
+    ) -> Result<FoundCeiling, ExperimentError> {
+        let Some(check) = found.check().filter(|_| found.holds_at.is_some()) else { return Ok(found) };
+        let value = check.value;
+        let is_missed =
+            |check: &&LimitCheck| !goal.is_bounded_by(&check.limit) && check.standing == Standing::Broken;
+        let Some(floor) = check.judgement.checks.iter().find(is_missed).map(|check| check.limit.clone())
+        else {
+            return Ok(found);
+        };
+        let lighter = found.evaluations.iter().filter(|one| one.value < value && one.runs.len() > 1);
+        let Some(min) = lighter.filter(|one| meets(one, &floor)).map(|one| one.value).next_back() else {
+            found.reject(value, Criterion::Limit(floor), None);
+            return Ok(found);
+        };
+        let goal = Goal::judged(self.scenario, self.written.question, false);
+        let mut falling = self.checked_stage(&goal, Range { min, max: value, ..range })?;
+        falling.event_count += found.event_count;
+        self.retreat(&mut falling, &goal, Range { min, ..range })?;
+        Ok(falling)
+    }
+}
+
+fn meets(evaluation: &Evaluation, limit: &Limit) -> bool {
+    limited_values(limit, &evaluation.runs, &[], 1.0).is_some_and(|values| limit.holds(mean(&values)))
+}
