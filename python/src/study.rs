@@ -280,13 +280,7 @@ impl Study {
         let searched = search_variable(&study, over, knob, !metrics.is_empty()).map_err(request_error)?;
         let found = run_in_background(py, progress.as_ref(), move |watch| -> Result<Found, CallError> {
             let topologies = topologies_named(&study.base().scenario, &topologies)?;
-            let request = FindRequest {
-                topologies,
-                searched,
-                crossovers: metrics,
-                own_limits: study.base().own_limits.clone(),
-                fits_law: law,
-            };
+            let request = FindRequest { topologies, searched, crossovers: metrics, fits_law: law };
             Ok(Found::Ceilings(watch.session(&study, jobs).find(study.base(), &request).map_err(failed)?))
         })??;
         Ok(Results::new(Arc::clone(&self.0), found))

@@ -11,8 +11,8 @@ use ceiling_answer::session::{RunSettings, Session};
 use ceiling_experiment::analysis::Verdict;
 use ceiling_experiment::run::topologies_named;
 use ceiling_report::report::{Judged, SweepStudy};
-use ceiling_scenario::Limit;
 use ceiling_scenario::document::Mistake;
+use ceiling_scenario::{Limit, Loaded};
 use ceiling_search::judge::Support;
 use toml::Value;
 
@@ -25,7 +25,7 @@ use super::terminal::progress::Progress;
 #[derive(Default)]
 pub(super) struct Requirements {
     /// All limits of the topologies that have their own.
-    pub(super) own_limits: BTreeMap<usize, Vec<Limit>>,
+    own_limits: BTreeMap<usize, Vec<Limit>>,
     /// The entries of `require` that define no ceiling.
     checks: Vec<String>,
 }
@@ -91,6 +91,11 @@ impl Requirements {
         }
         own_limits.retain(|_, own| *own != input.base().scenario.ceiling.limits);
         Ok(Requirements { own_limits, checks })
+    }
+
+    /// Gives the topologies of `loaded` their own limits.
+    pub(super) fn applied_to(&self, loaded: Loaded) -> Loaded {
+        Loaded { own_limits: self.own_limits.clone(), ..loaded }
     }
 
     pub(super) fn has_checks(&self) -> bool {

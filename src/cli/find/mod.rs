@@ -141,19 +141,13 @@ fn search(
     let topologies = topologies_named(&input.base().scenario, &options.question.topology)?;
     let requirements =
         Requirements::merged(&mut input, &options.question.limit, &topologies, Failure::invalid)?;
-    let loaded = input.loaded.base();
+    let loaded = &requirements.applied_to(input.base().clone());
     let metrics = options.crossover.iter().map(|label| metric_named(label)).collect::<Result<Vec<_>, _>>()?;
     let knob = options.knob.first().map(String::as_str);
     let searched = search_variable(&input, options.over.as_deref(), knob, !metrics.is_empty())?;
     check_format_for_sweep(&input, options)?;
-    let request = FindRequest {
-        topologies,
-        searched,
-        crossovers: metrics,
-        own_limits: requirements.own_limits.clone(),
-        fits_law: options.law,
-    };
-    for asked in request.topologies.iter().map(|topology| request.asked_of(loaded, *topology)) {
+    let request = FindRequest { topologies, searched, crossovers: metrics, fits_law: options.law };
+    for asked in request.topologies.iter().map(|topology| loaded.asked_of(*topology)) {
         check_no_speedup(&asked.scenario)?;
         check_backlog_has_deadline(&asked.scenario)?;
         check_prices(&asked.scenario)?;
@@ -176,7 +170,7 @@ fn search(
     let destinations = destinations(&input, &directory, options, interrupt)?;
     let cache = ResultsCache::open(&directory, opening(options.fresh), options.quiet, interrupt)?;
     destinations.iter().enumerate().try_for_each(|(combination, directory)| {
-        let mut loaded = input.loaded.combination(combination);
+        let mut loaded = requirements.applied_to(input.loaded.combination(combination));
         let job_count = memory::fit(&input, &mut loaded, &request.searched, options)?;
         warn_of_replacement(directory.directory(), &input, &loaded, &options.question.topology);
         let progress = Arc::new(Progress::of_search(options.quiet, NonZeroUsize::new(job_count)));

@@ -1,9 +1,7 @@
 //! The findings on all topologies of one scenario, and what compares them.
 
-use std::collections::BTreeMap;
-
 use ceiling_experiment::run::CellResult;
-use ceiling_scenario::{Limit, Loaded};
+use ceiling_scenario::Loaded;
 use ceiling_search::search::what_if::Searched;
 
 use super::notes::reuse::agents_at_end_of_data;
@@ -37,20 +35,21 @@ impl Findings {
     }
 
     pub(super) fn of_grid(grid: Grid<'_>) -> Findings {
-        Findings::of(&Observed::of_grid(grid), |observed| Finding::of_run(observed, grid))
+        let asked: Vec<_> =
+            grid.topologies().into_iter().map(|one| (one, grid.loaded.asked_of(one))).collect();
+        let all = asked
+            .iter()
+            .filter_map(|(topology, loaded)| Observed::of_counts(Grid { loaded, ..grid }, *topology));
+        Findings::of(&all.collect::<Vec<_>>(), |observed| Finding::of_run(observed, grid))
     }
 
-    /// What the searches among `parts` have found. `own_limits` has the requirements of the topologies that do not have the scenario's.
-    pub(crate) fn of_searches(
-        loaded: &Loaded,
-        searched: &Searched,
-        own_limits: &BTreeMap<usize, Vec<Limit>>,
-        parts: &[Parts],
-    ) -> Findings {
-        let limits_of = |topology| own_limits.get(&topology).map(Vec::as_slice);
-        let all = parts.iter().filter_map(|Parts { topology, found, basis }| {
-            let limits = limits_of(*topology).unwrap_or(&loaded.scenario.ceiling.limits);
-            Some(Observed::of_search((loaded, *topology), searched, limits, found.as_ref()?, basis))
+    /// What the searches among `parts` have found.
+    pub(crate) fn of_searches(loaded: &Loaded, searched: &Searched, parts: &[Parts]) -> Findings {
+        let limits_of = |topology| loaded.own_limits.get(&topology).map(Vec::as_slice);
+        let asked: Vec<_> = parts.iter().map(|one| loaded.asked_of(one.topology)).collect();
+        let all = parts.iter().zip(&asked).filter_map(|(Parts { topology, found, basis }, asked)| {
+            let limits = &asked.scenario.ceiling.limits;
+            Some(Observed::of_search((asked, *topology), searched, limits, found.as_ref()?, basis))
         });
         let all: Vec<Observed<'_>> = all.collect();
         Findings::of(&all, |observed| Finding::of_search(observed, searched, limits_of(observed.topology)))

@@ -44,7 +44,7 @@ impl<'a> Grid<'a> {
     /// Judges each agent count of a topology against the requirements.
     pub(super) fn sizes(self, topology: usize) -> SupportedSizes<'a> {
         let own = self.parts_of(topology);
-        let sizes = SupportedSizes::of(&self.loaded.scenario, self.of_topology(topology));
+        let sizes = SupportedSizes::of(&self.loaded.asked_of(topology).scenario, self.of_topology(topology));
         sizes.narrowed(own.and_then(|one| one.found.as_ref())).with_basis(own.map(|one| &one.basis))
     }
 

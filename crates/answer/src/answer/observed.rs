@@ -79,7 +79,7 @@ impl<'a> Observed<'a> {
         if let Some(Parts { found: Some(found), basis, .. }) = grid.parts_of(topology)
             && scenario.agents.are_searched()
         {
-            let limits = &scenario.ceiling.limits;
+            let limits = &grid.loaded.asked_of(topology).scenario.ceiling.limits;
             return Some(Observed::of_search(
                 (grid.loaded, topology),
                 &Searched::Agents,

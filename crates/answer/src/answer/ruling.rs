@@ -238,13 +238,15 @@ impl Ruling {
         Ruling { agent_counts: Vec::new(), judgement, load: None, recovery: None }
     }
 
-    /// The scenario with the other requirements on the same topology that say how much work may fail.
+    /// The scenario as it is asked of the check's topology. A check at one agent count may also say how much work may fail.
     pub(crate) fn tolerating_losses(check: &ScenarioCheck, loaded: &Loaded) -> Scenario {
         let own = loaded.checks.iter().filter(|other| other.subject == check.subject);
         let is_loss = |limit: &Limit| limit.figure().is_some_and(MetricKey::is_loss);
-        loaded.scenario.changed(|scenario| {
-            scenario.ceiling.limits.extend(own.filter_map(|one| one.limit(&loaded.scenario)).filter(is_loss));
-        })
+        let losses: Vec<Limit> = own.filter_map(|one| one.limit(&loaded.scenario)).filter(is_loss).collect();
+        let asked = loaded.asked_of(check.subject.topologies()[0]);
+        asked
+            .scenario
+            .changed(|scenario| scenario.ceiling.limits = Limit::merged(&losses, &scenario.ceiling.limits))
     }
 
     /// The agent count that decides a requirement on a ceiling, if the scenario can run with it.

@@ -94,7 +94,8 @@ impl Rulings {
             let topology = check.subject.topologies()[0];
             let own = cells[combination].iter().filter(|one| one.cell.topology == topology);
             let found = parts.iter().find(|one| one.topology == topology).and_then(|one| one.found.as_ref());
-            let sizes = SupportedSizes::of(&loaded.shared(combination).scenario, own).narrowed(found);
+            let sizes = SupportedSizes::of(&loaded.shared(combination).asked_of(topology).scenario, own)
+                .narrowed(found);
             let ceiling = sizes.answer().and_then(|answer| answer.firm_ceiling());
             let stated = ceiling.map(|ceiling| Ruling::of_stated_ceiling(check, ceiling));
             if let Some(stated) = stated.filter(|one| is_decided(one.judgement.verdict)) {
@@ -138,10 +139,10 @@ fn evidence(
     question: &CeilingQuestion,
 ) -> Result<Option<Evidence>, ExperimentError> {
     let ceiling = |topology| {
-        let found = search_for_check(
-            &original.in_cell(Cell { topology, ..original.cell() }),
-            question.agent_count_max,
-        );
+        let scenario = original.original().asked_of(topology).scenario.clone();
+        let variant =
+            Variant::of_scenario(scenario, Cell { topology, ..original.cell() }, original.execution());
+        let found = search_for_check(&variant, question.agent_count_max);
         found.map(|found| ceiling_evidence(&found, question))
     };
     let found = match (check.measure, check.subject) {

@@ -43,7 +43,8 @@ impl Session<'_> {
             topology: &loaded.scenario.topologies[topology].name,
             parameter_count: parameters.len(),
         });
-        screened_sensitivity(&Variant::new(self.study, loaded, topology, &self.execution), &parameters)
+        let asked = loaded.asked_of(topology);
+        screened_sensitivity(&Variant::new(self.study, &asked, topology, &self.execution), &parameters)
     }
 }
 

@@ -1,12 +1,10 @@
 //! The steps of a search for the ceilings of a scenario.
 
-use std::borrow::Cow;
-use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
 use ceiling_core::metrics::MetricKey;
 use ceiling_experiment::run::{ExperimentError, search_each};
-use ceiling_scenario::{Limit, Loaded};
+use ceiling_scenario::Loaded;
 use ceiling_search::judge::Basis;
 use ceiling_search::search::Purpose;
 use ceiling_search::search::what_if::{Searched, Variant};
@@ -27,8 +25,6 @@ pub struct FindRequest {
     pub searched: Searched,
     /// The metrics in which to search for the crossover of each pair of topologies.
     pub crossovers: Vec<MetricKey>,
-    /// The requirements of the topologies that do not have the scenario's.
-    pub own_limits: BTreeMap<usize, Vec<Limit>>,
     /// Whether to simulate the further agent counts to which the scalability law is fitted.
     pub fits_law: bool,
 }
@@ -40,18 +36,8 @@ impl FindRequest {
             topologies: (0..loaded.scenario.topologies.len()).collect(),
             searched: Searched::load_of(loaded),
             crossovers: Vec::new(),
-            own_limits: loaded.own_limits.clone(),
             fits_law: false,
         }
-    }
-
-    /// `loaded` with the requirements of one topology.
-    pub fn asked_of<'a>(&self, loaded: &'a Loaded, topology: usize) -> Cow<'a, Loaded> {
-        let mut asked = Cow::Borrowed(loaded);
-        if let Some(limits) = self.own_limits.get(&topology) {
-            asked.to_mut().scenario.ceiling.limits.clone_from(limits);
-        }
-        asked
     }
 }
 
@@ -74,11 +60,11 @@ impl Session<'_> {
     /// # Errors
     /// Fails if a run fails.
     pub fn find(&self, loaded: &Loaded, request: &FindRequest) -> Result<FoundCeilings, ExperimentError> {
-        let FindRequest { topologies, searched, crossovers: metrics, own_limits, fits_law } = request;
+        let FindRequest { topologies, searched, crossovers: metrics, fits_law } = request;
         let count = topologies.len();
         let done = AtomicUsize::new(0);
         let parts = search_each(&self.execution, count, |index| {
-            let asked = request.asked_of(loaded, topologies[index]);
+            let asked = loaded.asked_of(topologies[index]);
             let topology = &loaded.scenario.topologies[topologies[index]].name;
             self.watcher.on_stage(Stage::SearchStarted { topology, number: index + 1, count });
             let parts =
@@ -91,7 +77,7 @@ impl Session<'_> {
         for metric in metrics {
             rows.extend(crossovers(&loaded.scenario, topologies, *metric, &self.execution)?);
         }
-        let findings = Findings::of_searches(loaded, searched, own_limits, &parts);
+        let findings = Findings::of_searches(loaded, searched, &parts);
         Ok(FoundCeilings { searched: searched.clone(), fits_law: *fits_law, findings, crossovers: rows })
     }
 }

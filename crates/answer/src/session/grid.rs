@@ -27,7 +27,9 @@ pub(super) fn parts_of_run(
     let seeks_fixes = depth > Depth::Ceilings && all.len() <= TOPOLOGY_COUNT_MAX;
     search_each(execution, all.len(), |index| {
         let cells = all[index];
-        let variant = Variant::new(study, study.base(), cells[0].cell.topology, execution);
+        let topology = cells[0].cell.topology;
+        let asked = study.base().asked_of(topology);
+        let variant = Variant::new(study, &asked, topology, execution);
         let parts = with_ceiling(&variant, cells, depth)?;
         if seeks_fixes { with_fix(&variant, cells, parts) } else { Ok(parts) }
     })

@@ -41,17 +41,6 @@ impl<'a> CeilingStudy<'a> {
         self.findings.all().iter().map(|finding| AnswerRecord::of(&self.loaded.scenario, finding)).collect()
     }
 
-    /// All that the ceilings meet. A requirement on one topology starts with its name.
-    pub(crate) fn requirements(&self) -> Vec<String> {
-        let mut all = self.loaded.scenario.question();
-        for row in self.searches() {
-            all.extend(
-                row.own_limits.iter().flatten().map(|limit| format!("{}: {limit}", self.name(row.topology))),
-            );
-        }
-        all
-    }
-
     /// The answer on all topologies.
     pub(crate) fn form(&self) -> Form {
         sentences(&self.findings.answers(), &self.terms())
