@@ -31,6 +31,7 @@ from laws_of_lengths import durations, logs
 from laws_of_notes import needs, notes, ranges_of_cost, short_form
 from laws_of_rankings import rankings, sweeps
 from laws_of_recovery import recovery
+from laws_of_requirements import requirements
 from product import BrokenError, Product, RefusedError
 
 if TYPE_CHECKING:
@@ -39,7 +40,7 @@ if TYPE_CHECKING:
 RATE_MAX = 0.01
 BASIC_LAWS = (edge, agree, saturation, next_limit, ranges, defaults, run_length, twins, monotony, effect)
 WIDER_LAWS = (recovery, rankings, sweeps, needs, notes, ranges_of_cost, short_form, recordings, tables)
-FURTHER_LAWS = (durations, logs, sums, fixes, protections, choices, growth)
+FURTHER_LAWS = (durations, logs, sums, fixes, protections, choices, growth, requirements)
 LAWS: dict[str, Law] = {law.__name__: law for law in (*BASIC_LAWS, *WIDER_LAWS, *FURTHER_LAWS)}
 
 
@@ -144,9 +145,9 @@ def main() -> int:
             )
 
     count = len(arguments.seeds)
-    print(f"\n{'law':<12}{'tried':>6}{'violated':>10}")
+    print(f"\n{'law':<16}{'tried':>6}{'violated':>10}")
     for name in arguments.laws:
-        print(f"{name:<12}{tried[name]:>6}{violated[name]:>10}")
+        print(f"{name:<16}{tried[name]:>6}{violated[name]:>10}")
     print(f"{sum(os.times()[:4]) / count:.1f} CPU seconds per scenario")
     print(f"{failed_count} of {count} scenarios violate a law: {100 * failed_count / count:.1f} %")
     return int(failed_count > RATE_MAX * count)

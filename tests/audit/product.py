@@ -96,9 +96,9 @@ class Product:
             cell["status"], {part["metric"]: part["mean"] or 0.0 for part in cell["parts"]}, cell["answer"]
         )
 
-    def find(self, scenario: Scenario) -> Json:
+    def find(self, scenario: Scenario, *options: str) -> Json:
         """The answer of `find`, with its row of the table of ceilings as `search`."""
-        output = self._json(scenario, "find")
+        output = self._json(scenario, "find", *options)
         return {**output["answers"][0], "search": output["ceilings"][0]}
 
     def run(self, scenario: Scenario) -> Json:
