@@ -15,6 +15,7 @@ mod first_chart;
 mod import;
 mod install_commands;
 mod licenses;
+mod merged_requirements;
 mod oracles;
 mod own_plane;
 mod own_strategies;

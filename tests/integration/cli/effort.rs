@@ -121,8 +121,9 @@ model = [{ name = "llm", fallback = "small" }, { name = "small", tokens_per_minu
 fault = [{ of = "model llm", at = "10 min", duration = "15 min" }]
 "#,
     );
+    let required = ["--require=abandoned <= 1 %", "--require=mean latency < 1 h"];
     let command =
-        ["find", "scenario.toml", "--quiet", "--format=json", "--precision=3%", "--require=abandoned <= 1 %"];
+        [&["find", "scenario.toml", "--quiet", "--format=json", "--precision=3%"][..], &required].concat();
     let json: serde_json::Value = serde_json::from_str(&sandbox.ceiling(&command).stdout).unwrap();
     let ceiling = json["answers"][0]["ceiling"].as_f64();
     assert!(ceiling.is_some_and(|rate_hz| (0.5..0.56).contains(&rate_hz)), "{ceiling:?}");

@@ -188,7 +188,15 @@ fn default_latencies_of_a_model_are_named() {
 fn a_search_by_cost_stops_where_the_work_fails() {
     two_forms!();
     let quota = ["model.gpt.tokens_per_minute=60000", "model.gpt.retry.max_attempts=1"];
-    let options = ["--set", quota[0], "--set", quota[1], "--limit", "cost per day <= 5000"];
+    let options = [
+        "--set",
+        quota[0],
+        "--set",
+        quota[1],
+        "--limit",
+        "cost per day <= 5000",
+        "--limit=mean latency < 1 h",
+    ];
     let answer = find(CALLS, &[&options[..], sized(&["--set", "duration=900 s"][..], &[])].concat());
     assert!(answer.starts_with("app: supports 10") && answer.contains("abandoned <= 1 %"), "{answer}");
 }

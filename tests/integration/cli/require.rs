@@ -1,4 +1,4 @@
-//! Tests that `run`, `find` and `plan` accept the same requirements, and keep their exit codes.
+//! Tests that `run`, `find` and `plan` accept the same requirements, merge them in the same way, and keep their exit codes.
 
 use ceiling_testing::{every, two_forms};
 use serde_json::Value;
@@ -50,4 +50,78 @@ fn a_limit_of_one_topology_defines_only_its_ceiling() {
     for verdict in ["✗ hub: ceiling >= 20", "✓ large: ceiling >= 20"] {
         assert!(output.stderr.contains(verdict), "{output:?}");
     }
+}
+
+/// The verdict of `command` on each topology.
+fn verdicts(sandbox: &Sandbox, command: &str, options: &[&str]) -> (Vec<String>, Option<i32>) {
+    let output = sandbox.ceiling(&[&[command, "scenario.toml", "--format=json"], options].concat());
+    let json: Value = serde_json::from_str(&output.stdout).unwrap_or_else(|_| panic!("{output:?}"));
+    let answers = json["answers"].as_array().unwrap().iter();
+    (answers.map(|answer| answer["verdict"].as_str().unwrap().to_owned()).collect(), output.code)
+}
+
+/// Tasks of 1 s arrive every 0.11 s, so 10 agents are 91 % utilized, and no task waits.
+const BUSY: &str = r#"
+agents = [10]
+replicates = 2
+duration = "60 s"
+warm_up = "10 s"
+workload = { task.solve = "1 s", arrivals.gamma = { rate = "9.1 /s", cv = 0.01 } }
+ceiling.precision = "10 %"
+"#;
+
+#[test]
+fn all_commands_merge_the_default_the_file_and_the_flags() {
+    two_forms!();
+    let strict = "ceiling.requirements = ['peak utilization <= 50 %']";
+    let cases = [
+        ("", "messages per task <= 100", "no"),
+        (strict, "p95 latency < 9 s", "no"),
+        (strict, "peak utilization <= 95 %", "yes"),
+        ("", "p95 latency < 9 s", "yes"),
+        ("require = ['p95 latency < 9 s']", "messages per task <= 100", "yes"),
+        ("require = ['p95 latency < 1 ms']", "p95 latency < 9 s", "yes"),
+    ];
+    for (line, flag, verdict) in every(2, cases) {
+        let sandbox = Sandbox::with(format!("{BUSY}{line}"));
+        for (command, code) in [("run", 0), ("find", 0), ("plan", if verdict == "yes" { 0 } else { 99 })] {
+            let expected = (vec![verdict.to_owned()], Some(code));
+            assert_eq!(
+                verdicts(&sandbox, command, &["--require", flag]),
+                expected,
+                "{command}: {line}, {flag}"
+            );
+        }
+    }
+}
+
+#[test]
+fn a_limit_of_one_topology_decides_only_its_verdict() {
+    let topologies =
+        ["a", "b"].map(|name| format!("[[topology]]\nname = '{name}'\ncoordination.work_queue = {{}}\n"));
+    let sandbox = Sandbox::with(BUSY.to_owned() + &topologies.concat());
+    for command in ["run", "find"] {
+        assert_eq!(
+            verdicts(&sandbox, command, &["--require", "b p95 latency < 9 s"]).0,
+            ["no", "yes"],
+            "{command}"
+        );
+    }
+}
+
+/// A tenth of the calls fails.
+#[test]
+fn a_check_tolerates_the_failures_that_the_file_tolerates() {
+    let code = |percent: u32| {
+        let lines = format!(
+            "provider = {{ failures = '10 %', retry.max_attempts = 1 }}\nceiling.requirements = ['abandoned <= {percent} %']"
+        );
+        verdicts(
+            &Sandbox::with(format!("{BUSY}{lines}")),
+            "run",
+            &["--replicates=5", "--require", "p95 latency < 9 s"],
+        )
+        .1
+    };
+    assert_eq!([50, 2].map(code), [Some(0), Some(99)]);
 }

@@ -333,7 +333,7 @@ fn models_that_take_each_others_overflow_support_the_sum_of_their_quotas() {
     assert_within(&output["cells"][0]["metrics"]["given_up_ratio"]["mean"], 0.04..=0.06);
     // The ceiling has the unit of the file.
     assert_within(&found("overflow_of_a_route")["ceiling"], 920.0..=980.0);
-    let tolerant = ["find", "--set", "ceiling.requirements=['abandoned <= 1 %']"];
+    let tolerant = ["find", "--set", "ceiling.requirements=['abandoned <= 1 %', 'mean latency < 1 h']"];
     assert_within(&json("allowance_of_a_fallback", &tolerant)["answers"][0]["ceiling"], 6.7..=7.2);
 }
 

@@ -73,19 +73,29 @@ fn find_reports_the_peak_from_either_side_and_warns_that_it_is_approximate() {
     }
 }
 
+/// Replaces the default requirement by one that holds at any load.
+const NO_HEADROOM: &str = "--require=mean latency < 1000 h";
+
 #[test]
 fn each_metric_of_a_server_is_a_limit() {
     two_forms!();
     let limits = ["p99 TTFT < 8 s", "time/token < 150 ms", "cache hits >= 80 %", "KV use <= 80 %"];
     for limit in first_or_all(limits) {
-        let (answer, row) = find_sessions(&["--limit", limit, "--precision", "0.1"]);
+        let (answer, row) = find_sessions(&["--limit", limit, NO_HEADROOM, "--precision", "0.1"]);
         assert!((6.0..=13.0).contains(&number(&row, "ceiling")), "{limit}: {answer}");
     }
     // The cache holds 20 whole answers, or 40 that are half written.
     let long = "agents = [4]\nduration = '3 h'\nwarm_up = '1 h'\n\
                 body = [{ name = 'agent', prompt = 100, do = [{ call = 'llama', output = { uniform = { lower = 4000, upper = 6000 } } }] }]";
-    let options =
-        ["--limit", "preemptions <= 0.01", "--set", "model.server.kv_tokens=100000", "--precision", "0.1"];
+    let options = [
+        "--limit",
+        "preemptions <= 0.01",
+        NO_HEADROOM,
+        "--set",
+        "model.server.kv_tokens=100000",
+        "--precision",
+        "0.1",
+    ];
     let (answer, row) = find(long, &[brief(), &options].concat());
     assert!((18.0..=40.0).contains(&number(&row, "ceiling")), "{answer}");
 }
@@ -93,7 +103,8 @@ fn each_metric_of_a_server_is_a_limit() {
 #[test]
 fn a_minimum_throughput_is_met_up_to_a_load_beyond_the_peak() {
     two_forms!();
-    let (answer, row) = find_sessions(&["--limit", "throughput >= 0.04 /s", "--precision", "0.1"]);
+    let (answer, row) =
+        find_sessions(&["--limit", "throughput >= 0.04 /s", NO_HEADROOM, "--precision", "0.1"]);
     assert!(number(&row, "ceiling") > number(&row, "peak") && number(&row, "ceiling") < 14.0, "{answer}");
 }
 
