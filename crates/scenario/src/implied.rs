@@ -7,6 +7,8 @@ use ceiling_model::workload::ArrivalPlan;
 
 use crate::Loaded;
 use crate::document::Document;
+use crate::file::ScenarioFile;
+use crate::file::provider::CallRetryFile;
 use crate::file::workload::WorkloadFile;
 use crate::inputs::{Input, InputKind};
 
@@ -15,7 +17,7 @@ pub(crate) fn defaults(document: &Document, loaded: &Loaded, topology: usize) ->
     let scenario = &loaded.scenario;
     let models = scenario.called_models();
     let of_models = models.into_iter().flat_map(|models| {
-        (0..loaded.file.model.len()).flat_map(move |index| of_model(document, models, index))
+        (0..loaded.file.model.len()).flat_map(move |index| of_model(document, &loaded.file, models, index))
     });
     of_models.chain(task_duration(loaded)).chain(of_learning(loaded, topology)).collect()
 }
@@ -45,18 +47,20 @@ fn of_learning(loaded: &Loaded, topology: usize) -> Option<Input> {
 }
 
 /// The timers of a model. Those of a cache, a retry policy or a breaker count if the scenario has that table without a preset.
-fn of_model(document: &Document, models: &Models, index: usize) -> Vec<Input> {
+fn of_model(document: &Document, file: &ScenarioFile, models: &Models, index: usize) -> Vec<Input> {
     let model = &models.list[index];
     let server = &models.servers[usize::from(model.server)];
     let has = |key: &str| document.has(&format!("model[{index}].{key}"));
     let can_reject = server.queue_capacity.is_some() || !model.quotas.is_empty();
-    let backoff = models.routes[index].retry.filter(|_| has("retry")).map(|retry| retry.backoff);
+    // The delays of a run are those after the `negative_jitter`, so these come from the file.
+    let retry = file.model[index].retry.filter(|_| has("retry"));
+    let assumed = CallRetryFile::default();
     let timers = [
         ("rejection_time", can_reject.then_some(model.rejection_time)),
         ("retry_after", server.queue_capacity.map(|_| SimDuration::from_s(server.retry_after.mean()))),
         ("cache.lifetime", model.cache.filter(|_| !has("preset")).map(|cache| cache.lifetime)),
-        ("retry.wait", backoff.map(|backoff| backoff.timeout)),
-        ("retry.max_delay", backoff.map(|backoff| backoff.max_delay)),
+        ("retry.wait", retry.map(|retry| retry.wait.unwrap_or(assumed.wait))),
+        ("retry.max_delay", retry.map(|retry| retry.max_delay.unwrap_or(assumed.max_delay))),
         (
             "breaker.cooldown",
             model.breaker.as_ref().filter(|_| has("breaker")).map(|breaker| breaker.cooldown),

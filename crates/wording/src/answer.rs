@@ -32,6 +32,7 @@ pub struct AnswerRecord {
     capacity: Option<f64>,
     bottleneck: Option<BottleneckRecord>,
     most_utilized: Option<QueueRecord>,
+    bottleneck_at_ceiling: Option<BottleneckRecord>,
     checks: Vec<CheckRecord>,
     caveats: Vec<CaveatRecord>,
     throughput_hz: Option<f64>,
@@ -166,7 +167,7 @@ impl AnswerRecord {
             ties: bottleneck.ties.iter().map(phrases::resource).collect(),
         };
         let outlook = answer.outlook.as_ref();
-        let of_limit = |next: NextLimit| NextLimitRecord {
+        let of_limit = |next: &NextLimit| NextLimitRecord {
             queue: phrases::resource(&next.resource),
             throughput_hz: next.throughput_hz,
             agents: next.agent_count,
@@ -194,10 +195,11 @@ impl AnswerRecord {
             capacity: answer.capacity,
             bottleneck: judgement.and_then(|one| one.bottleneck.as_ref()).map(of_bottleneck),
             most_utilized: judgement.and_then(|one| one.most_utilized.as_ref()).map(of_queue),
+            bottleneck_at_ceiling: finding.bottleneck_at_ceiling().map(of_bottleneck),
             checks: judgement.map_or_else(Vec::new, checks),
             caveats: Note::caveats_of(answer).iter().flat_map(CaveatRecord::of).collect(),
             throughput_hz: outlook.map(|one| one.throughput_hz),
-            next_limits: outlook.into_iter().flat_map(Outlook::next_limits).map(of_limit).collect(),
+            next_limits: finding.next_limits().iter().map(of_limit).collect(),
             unlimited: outlook.into_iter().flat_map(Outlook::needs).map(of_need).collect(),
             cpu_fractions: cpu_fractions.map(|(key, ratio)| FractionRecord { key, ratio }).collect(),
             range: answer.basis.range.as_ref().and_then(RangeRecord::of),
@@ -240,6 +242,7 @@ impl AnswerRecord {
     pub fn withdraw_estimates(&mut self) {
         (self.ceiling, self.half_width, self.holds_at, self.breaks_at) = (None, None, None, None);
         (self.capacity, self.throughput_hz, self.range) = (None, None, None);
+        self.bottleneck_at_ceiling = None;
         self.next_limits.clear();
         self.demands.clear();
         self.notes.retain(|note| self.caveats.iter().any(|caveat| caveat.kind == note.kind));

@@ -32,7 +32,7 @@ pub(crate) fn next_limit(next: &NextLimit, terms: &Terms) -> String {
 pub(crate) fn next_row(next: &NextLimit, sum: Option<&(Box<Demand>, f64)>, terms: &Terms) -> String {
     let name = terms.resource(&next.resource);
     let name = if next.resource.kind == ResourceKind::Held { name } else { sentence_case(&name) };
-    let Some((demand, level)) = sum.filter(|_| !terms.has_rate_in_phases) else {
+    let Some((demand, level)) = sum else {
         return format!("{name}, at {}.", load_at(next, terms));
     };
     let count = next.agent_count.map(|count| format!(", or about {}", rough_count(count, terms)));
@@ -49,11 +49,7 @@ pub fn load_at(next: &NextLimit, terms: &Terms) -> String {
     let unit = terms.rate_unit;
     let count = next.agent_count.map(|count| format!(" or {}", rough_count(count, terms)));
     let rate = format!("{} {}", integer(rounded(next.throughput_hz * unit.seconds(), 2)), terms.rate_label());
-    let rate = match (terms.has_rate_in_phases, next.is_over_phases) {
-        (false, _) => rate,
-        (true, true) => rate + " on average over the phases",
-        (true, false) => rate + " in the peak phase",
-    };
+    let rate = if next.is_before_phases { rate + " before phases" } else { rate };
     match next.grounds {
         Grounds::Simulated => format!("about {rate}{}", count.unwrap_or_default()),
         Grounds::Approached | Grounds::Projected => {

@@ -23,8 +23,6 @@ pub struct Terms {
     pub has_provider: bool,
     /// Whether there is no agent count, because no request waits for an agent.
     pub has_agents_as_needed: bool,
-    /// Whether the stated rate differs from the throughput, because phases multiply it.
-    pub has_rate_in_phases: bool,
     /// The unit of throughputs.
     pub rate_unit: RateUnit,
     /// Names a resource.
@@ -39,7 +37,6 @@ impl Default for Terms {
             has_requests: false,
             has_provider: false,
             has_agents_as_needed: false,
-            has_rate_in_phases: false,
             rate_unit: RateUnit::PerSecond,
             name_of: phrases::resource,
         }
@@ -58,7 +55,6 @@ impl Terms {
                 || scenario.agents.are_as_needed(),
             has_provider: has_limits_of_provider(&scenario.models),
             has_agents_as_needed: scenario.agents.are_as_needed(),
-            has_rate_in_phases: scenario.agents.are_as_needed() && !scenario.workload.phases.is_empty(),
             ..Terms::default()
         }
     }

@@ -6,7 +6,7 @@ mod search;
 use std::slice;
 
 use ceiling_scenario::Limit;
-use ceiling_search::judge::Basis;
+use ceiling_search::judge::{Basis, Bottleneck, NextLimit};
 use ceiling_search::search::FoundCeiling;
 use ceiling_search::search::what_if::Searched;
 
@@ -27,6 +27,8 @@ pub struct Finding {
     own_note_count: usize,
     saving: Option<Saving>,
     demands: Vec<Demand>,
+    next_limits: Vec<NextLimit>,
+    bottleneck_at_ceiling: Option<Bottleneck>,
     counts: Option<JudgedCounts>,
     search: Option<SearchResult>,
 }
@@ -54,6 +56,8 @@ impl Finding {
             notes: [own_notes, notes::shared(slice::from_ref(observed))].concat(),
             saving: observed.saving.clone(),
             demands: Focus::of(observed).map(|focus| Demand::all(&focus)).unwrap_or_default(),
+            next_limits: notes::outlook::next_limits(observed),
+            bottleneck_at_ceiling: observed.bottleneck_at_ceiling(),
             counts: None,
             search: None,
         }
@@ -118,6 +122,16 @@ impl Finding {
     /// What one request demands of each limit, the tightest first.
     pub fn demands(&self) -> &[Demand] {
         &self.demands
+    }
+
+    /// The limits beyond the bottleneck, the nearest first.
+    pub fn next_limits(&self) -> &[NextLimit] {
+        &self.next_limits
+    }
+
+    /// The resource that explains why the loads beyond the ceiling fail, if a search has found one.
+    pub fn bottleneck_at_ceiling(&self) -> Option<&Bottleneck> {
+        self.bottleneck_at_ceiling.as_ref()
     }
 
     /// The verdict on each listed agent count. Only a finding of `run` has them.

@@ -5,7 +5,7 @@ use ceiling_experiment::analysis::Estimate;
 use ceiling_experiment::run::{CellResult, RunResult, pooled_estimate};
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::{Limit, Loaded, Scenario};
-use ceiling_search::judge::Basis;
+use ceiling_search::judge::{Basis, Bottleneck, Sample};
 use ceiling_search::search::what_if::Searched;
 use ceiling_search::search::{Evaluation, FoundCeiling, SupportedSizes};
 
@@ -182,6 +182,11 @@ impl<'a> Observed<'a> {
         Some(self.search.as_ref()?.found)
     }
 
+    /// The resource that explains why the loads beyond the ceiling fail.
+    pub(super) fn bottleneck_at_ceiling(&self) -> Option<Bottleneck> {
+        self.found().filter(|found| found.breaks_at.is_some())?.named_bottleneck()
+    }
+
     pub(super) fn asks_for_ceiling(&self) -> bool {
         matches!(self.question, Question::Ceiling { .. })
     }
@@ -262,6 +267,18 @@ impl<'a> Observed<'a> {
             runs: &evaluation.runs,
             is_as_written: !self.search.as_ref()?.found.is_stand_in,
         })
+    }
+
+    /// The `simulated` runs, as the judge takes them.
+    pub(super) fn sample(&self, simulated: &Simulated<'a>) -> Sample<'a> {
+        let Simulated { agent_count, runs, .. } = *simulated;
+        Sample {
+            scenario: self.scenario(),
+            topology: self.topology,
+            agent_count,
+            runs,
+            solo_throughput_hz: None,
+        }
     }
 
     /// An agent count as a load.

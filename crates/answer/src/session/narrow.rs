@@ -52,7 +52,7 @@ pub(super) fn narrow(variant: &Variant<'_>, cells: &[CellResult]) -> Result<Narr
         demands.refine()?;
     }
     let reach = match &demands {
-        Some(demands) if demands.estimate().is_some() || !has_limit(&sizes) => by_demands(demands),
+        Some(demands) if demands.estimate(None, None).is_some() || !has_limit(&sizes) => by_demands(demands),
         _ => demands.as_ref().and_then(by_demands).or_else(|| Reach::by_runs(scenario, &sizes, event_count)),
     };
     let search = |reach: Reach| {
@@ -73,7 +73,7 @@ pub(super) fn narrow(variant: &Variant<'_>, cells: &[CellResult]) -> Result<Narr
         if found.is_some() {
             demands.refine()?;
         }
-        estimate = demands.estimate().and_then(|estimate| estimate.between(holds, breaks));
+        estimate = demands.estimate(holds, breaks);
     }
     Ok(Narrowed { found, estimate })
 }

@@ -37,7 +37,7 @@ fn estimate(
         return Ok(None);
     };
     demands.refine()?;
-    Ok(demands.estimate().and_then(|estimate| estimate.between(found.holds_at, found.breaks_at)))
+    Ok(demands.estimate(found.holds_at, found.breaks_at))
 }
 
 /// Whether a search has run out of events, or has reached the end of its range with a limit in sight.

@@ -2,7 +2,7 @@
 
 mod at_load;
 
-use ceiling_answer::answer::{self, Answer, Load};
+use ceiling_answer::answer::{Answer, Finding, Load, Note};
 use ceiling_core::metrics::ResourceLoad;
 use ceiling_search::search::{SizeJudgement, follows_demands};
 use ceiling_wording::ceiling_value::{CeilingValue, estimated, range_of_estimate};
@@ -115,6 +115,7 @@ fn unsettled(study: &RunStudy<'_>, topology: usize) -> Vec<(String, u32)> {
 
 impl Row {
     fn of(study: &RunStudy<'_>, topology: usize, terms: &Terms) -> Option<Row> {
+        let finding = study.findings.of_topology(topology)?;
         let counts = study.counts(topology);
         let answer = &counts.answer;
         let sizes = study.sizes(topology);
@@ -145,7 +146,7 @@ impl Row {
             tiles: vec![
                 first,
                 bottleneck(&brief, size, resource, terms),
-                next_limit(study, &brief, answer, terms),
+                next_limit(finding, &brief, terms),
                 latency(size),
                 cost(study, size),
                 wrong_answers(size),
@@ -206,10 +207,13 @@ fn bottleneck(
 }
 
 /// Without a ceiling, no limit has been reached, so the next is the first.
-fn next_limit(study: &RunStudy<'_>, brief: &BriefCeiling, answer: &Answer, terms: &Terms) -> Tile {
+fn next_limit(finding: &Finding, brief: &BriefCeiling, terms: &Terms) -> Tile {
     let is_first = brief.at.is_some() && !brief.is_bounded && brief.by_demands.is_none();
     let label = if is_first { "first limit" } else { "next limit" };
-    let next = answer::next_limit(&study.loaded.scenario, answer);
-    let next = next.map(|next| Tile::new(label, terms.resource(&next.resource), load_at(&next, terms)));
+    let next = finding.notes().iter().find_map(|note| match note {
+        Note::NextLimit { next, .. } => Some(next),
+        _ => None,
+    });
+    let next = next.map(|next| Tile::new(label, terms.resource(&next.resource), load_at(next, terms)));
     next.unwrap_or_else(|| Tile::new(label, "unknown", "the runs show none nearby"))
 }

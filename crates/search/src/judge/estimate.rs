@@ -103,7 +103,7 @@ impl EstimatedCeiling {
     }
 
     /// The estimate within what runs have shown: it is at least a count that `holds`. Returns `None` if a count `breaks` below it.
-    pub fn between(self, holds: Option<f64>, breaks: Option<f64>) -> Option<EstimatedCeiling> {
+    pub(crate) fn between(self, holds: Option<f64>, breaks: Option<f64>) -> Option<EstimatedCeiling> {
         let agent_count = self.agent_count.max(holds.unwrap_or(1.0));
         let factor = agent_count / self.agent_count;
         breaks.is_none_or(|count| agent_count < count).then_some(EstimatedCeiling {

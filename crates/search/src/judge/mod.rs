@@ -9,6 +9,7 @@ pub mod demand;
 pub(crate) mod estimate;
 mod extrapolation;
 mod fix;
+mod gate;
 mod hubs;
 pub(crate) mod judgement;
 mod long_quotas;
@@ -30,6 +31,7 @@ pub use demand::{Trend, Usage};
 pub use estimate::EstimatedCeiling;
 pub use extrapolation::Extrapolation;
 pub use fix::{Fix, FixOutcome, Flags, LatencyChange, Protection, Raise};
+pub use gate::Gate;
 pub use hubs::working_hub_count;
 pub use judgement::{
     AfterFaults, BeyondMeasured, Caveat, CheckedLoad, Doubt, FaultAssumption, FaultImpact, FaultLoss,

@@ -2,7 +2,7 @@
 //!
 //! The [curve](DemandCurve) of each resource gives the throughput at which it reaches its requirement, without a further run.
 
-use ceiling_core::metrics::{MetricKey, Payer, ResourceId, ResourceKind, ResourceLoad};
+use ceiling_core::metrics::{MetricKey, Payer, ResourceId, ResourceKind, ResourceLoad, StatedLoad};
 use ceiling_experiment::analysis::DemandCurve;
 use ceiling_experiment::analysis::utilization::{CONGESTED_RATIO, SATURATED_RATIO};
 use ceiling_experiment::run::{QueueLoad, RunResult, covers};
@@ -10,6 +10,7 @@ use ceiling_model::swarm::Headcount;
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::Scenario;
 
+use super::measured::Measured;
 use super::{Plateau, Sample, Trend, Usage};
 
 /// A projection gives no agent count beyond this multiple of the simulated one.
@@ -40,8 +41,9 @@ pub struct Outlook {
     /// Set while no lighter load has shown how posts to all agents raise the work for a task. That work is then taken to be
     /// proportional to the agents, which gives limits with these grounds.
     without_trend: Option<Grounds>,
-    /// Whether the runs go through phases. A search may simulate only the peak.
-    has_phases: bool,
+    /// The rate that the file states for each task that the runs complete, if phases multiply a fixed rate. The runs go through
+    /// all phases, or stay at the peak.
+    stated_ratio: Option<f64>,
     /// The utilizations at the simulated throughput.
     usage: Usage,
     /// The simulated agents, if the throughput is proportional to their number.
@@ -72,8 +74,8 @@ pub struct NextLimit {
     pub resource: ResourceLoad,
     /// The projected tasks per second at which it gets there.
     pub throughput_hz: f64,
-    /// Whether that is a mean over phases.
-    pub is_over_phases: bool,
+    /// Whether that is the rate of the file, which its phases multiply.
+    pub is_before_phases: bool,
     /// The projected number of agents, if the runs can tell.
     pub agent_count: Option<f64>,
     /// How these numbers are known.
@@ -137,7 +139,7 @@ impl Outlook {
         let usage = Usage::beyond_bottleneck(simulated_hz, sample, queues);
         // With reuse, an agent gets faster as the swarm grows.
         let is_proportional =
-            sample.scenario.grows_with_agents() && sample.scenario.knowledge.is_none() && !is_congested;
+            has_rate_of_agents(sample.scenario) && sample.scenario.knowledge.is_none() && !is_congested;
         Some(Outlook {
             throughput_hz: simulated_hz,
             cpu_fractions: bottleneck.map_or_else(Vec::new, |resource| cpu_fractions(sample, resource)),
@@ -146,7 +148,7 @@ impl Outlook {
             has_slowing_calls: has_strong_slowdown(sample.scenario)
                 && bottleneck.is_some_and(|one| one.kind == ResourceKind::ProviderCalls),
             without_trend: grounds_without_trend(sample),
-            has_phases: !sample.scenario.workload.phases.is_empty(),
+            stated_ratio: stated_ratio(sample, simulated_hz),
             agent_count: is_proportional.then_some(sample.agent_count.into()),
             resources: usage
                 .resources
@@ -230,6 +232,17 @@ impl Outlook {
         all
     }
 
+    /// One of those in the unit of the verdict: with a fixed rate and phases, that is the rate of the file.
+    pub(super) fn stated(&self, next: NextLimit) -> NextLimit {
+        let throughput_hz = self.stated_hz(next.throughput_hz);
+        NextLimit { throughput_hz, is_before_phases: self.stated_ratio.is_some(), ..next }
+    }
+
+    /// A throughput of the runs in that unit.
+    pub fn stated_hz(&self, throughput_hz: f64) -> f64 {
+        self.stated_ratio.unwrap_or(1.0) * throughput_hz
+    }
+
     fn limit_of(&self, projected: &Projected) -> Option<NextLimit> {
         let throughput_hz = projected.curve.reaches(projected.level).filter(|hz| *hz > 0.0)?;
         let factor = throughput_hz / self.usage.load;
@@ -238,7 +251,7 @@ impl Outlook {
         Some(NextLimit {
             resource: projected.resource.clone(),
             throughput_hz: without_trend.map_or(throughput_hz, |_| factor * self.usage.load),
-            is_over_phases: self.has_phases,
+            is_before_phases: false,
             agent_count: self.agent_count.filter(|_| factor <= AGENTS_FACTOR_MAX).map(|count| factor * count),
             grounds: without_trend.unwrap_or(projected.grounds),
         })
@@ -304,6 +317,27 @@ fn mean(runs: &[RunResult], value: impl Fn(&RunResult) -> Option<f64>) -> Option
     Some(runs.iter().map(value).sum::<Option<f64>>()? / runs.len() as f64)
 }
 
+/// Whether more agents send more requests. Posts to all agents add work even at a fixed rate.
+pub fn has_rate_of_agents(scenario: &Scenario) -> bool {
+    let arrivals = &scenario.workload.arrivals;
+    let is_closed = matches!(arrivals, ArrivalPlan::Closed { .. });
+    scenario.grows_with_agents() && (is_closed || arrivals.rate_hz(1) < arrivals.rate_hz(2))
+}
+
+/// Overloaded runs complete less than arrives, so their ratio comes from the mean load of the phases.
+fn stated_ratio(sample: Sample<'_>, simulated_hz: f64) -> Option<f64> {
+    let scenario = sample.scenario;
+    let runs = Measured(sample.runs);
+    let peak_load = scenario.peak_load().filter(|_| !has_rate_of_agents(scenario))?;
+    let StatedLoad::Rate { peak_hz } = runs.load()? else { return None };
+    if runs.is_healthy() {
+        return Some(peak_hz / peak_load / simulated_hz);
+    }
+    let has_phases =
+        runs.figures(None).flat_map(|run| &run.queues().latencies).any(|(period, _)| period.phase.is_some());
+    Some(scenario.workload.phases.peak_ratio().filter(|_| has_phases).unwrap_or(1.0) / peak_load)
+}
+
 /// The lowest requirement on the utilization of `resource`, or else its saturation.
 pub fn allowed_utilization(scenario: &Scenario, resource: &ResourceLoad) -> f64 {
     let upper =
@@ -333,7 +367,7 @@ fn has_strong_slowdown(scenario: &Scenario) -> bool {
 /// Posts to all agents at most square the load on a resource, unless their turns post again.
 fn grounds_without_trend(Sample { scenario, agent_count, .. }: Sample<'_>) -> Option<Grounds> {
     let has_cascades = scenario.cascades().branching_factor(agent_count) > Some(0.0);
-    (scenario.cascades().has_growing_posts() && scenario.grows_with_agents()).then_some(if has_cascades {
+    (scenario.cascades().has_growing_posts() && has_rate_of_agents(scenario)).then_some(if has_cascades {
         Grounds::Projected
     } else {
         Grounds::LowerBound
@@ -363,7 +397,7 @@ fn waits_for_lock(usage: &Usage, resource: &ResourceLoad) -> bool {
 }
 
 /// Whether more agents bring more of `resource` along with their load.
-pub(crate) fn grows_with_agents(sample: Sample<'_>, resource: &ResourceLoad) -> bool {
+pub fn grows_with_agents(sample: Sample<'_>, resource: &ResourceLoad) -> bool {
     let (scenario, topology) = (sample.scenario, &sample.scenario.topologies[sample.topology]);
     let hosts_grow = scenario.hosts.is_some_and(|hosts| hosts.agents_each.is_some());
     let coordinator_count =

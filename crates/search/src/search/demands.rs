@@ -7,7 +7,8 @@ use ceiling_scenario::Scenario;
 use super::ceiling::steadiness::follows_demands;
 use super::what_if::{Budget, Edit, Effort, Part, Variant};
 use crate::judge::estimate::ERROR_RATIO_MAX;
-use crate::judge::{EstimatedCeiling, Sample, allowed_utilization, judge};
+use crate::judge::outlook::has_rate_of_agents;
+use crate::judge::{EstimatedCeiling, Gate, Sample, allowed_utilization, judge};
 
 /// The agent counts that are tried, if no known runs show the demands.
 const FIRST_COUNTS: [u32; 3] = [20, 4, 1];
@@ -63,7 +64,8 @@ impl<'a> Demands<'a> {
         budget: Budget,
     ) -> Result<Option<Demands<'a>>, ExperimentError> {
         let variant = original.edited(Edit::LongEnough);
-        let Some(scenario) = variant.scenario().filter(follows_demands) else { return Ok(None) };
+        let scenario = variant.scenario().filter(|own| follows_demands(own) && has_rate_of_agents(own));
+        let Some(scenario) = scenario else { return Ok(None) };
         let has_same_length = original.scenario().is_some_and(|own| own.horizon == scenario.horizon);
         let mut demands = Demands {
             may_rise: may_rise(original, &scenario),
@@ -93,11 +95,13 @@ impl<'a> Demands<'a> {
         EstimatedCeiling::of(self.sample(self.loads.last()?), lighter, self.may_rise)
     }
 
-    /// That estimate, if it is good enough to state.
-    pub fn estimate(&self) -> Option<EstimatedCeiling> {
+    /// That estimate, if it is good enough to state. It lies between a count that `holds` and one that `breaks`.
+    pub fn estimate(&self, holds: Option<f64>, breaks: Option<f64>) -> Option<EstimatedCeiling> {
         let is_founded =
             |one: &EstimatedCeiling| !self.lacks_trend(one) && one.error_ratio <= USEFUL_ERROR_RATIO_MAX;
-        self.rough().filter(is_founded)?.between(None, self.heavy_count)
+        let gate = Gate { holding: self.loads.last().map(|load| self.sample(load)), failing: None };
+        let estimate = self.rough().filter(is_founded).filter(|estimate| gate.admits_estimate(estimate))?;
+        estimate.between(holds, breaks.into_iter().chain(self.heavy_count).reduce(f64::min))
     }
 
     /// The events of one run with `agent_count` agents.

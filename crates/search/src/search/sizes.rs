@@ -4,13 +4,14 @@ use ceiling_core::metrics::MetricKey;
 use ceiling_experiment::analysis::DemandCurve;
 use ceiling_experiment::analysis::demand_curve::Reading;
 use ceiling_experiment::analysis::utilization::{CONGESTED_RATIO, SATURATED_RATIO};
-use ceiling_experiment::run::CellResult;
+use ceiling_experiment::run::{Cell, CellResult};
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::Scenario;
 
 use super::ceiling::collapse::fullest_cache;
 use super::{Criterion, Ending};
 use super::{FoundCeiling, Level};
+use crate::judge::outlook::grows_with_agents;
 use crate::judge::{
     Basis, Caveat, Judgement, Outlook, Plateau, Sample, Support, Trend, Violation, allowed_utilization, judge,
 };
@@ -49,6 +50,8 @@ pub struct SupportedSizes<'a> {
     /// What the answer rests on.
     pub basis: Option<&'a Basis>,
     plateau: Option<Plateau>,
+    /// Whether more agents bring more of the resource that is most utilized at the largest supported count.
+    is_spread: bool,
 }
 
 impl SizeJudgement<'_> {
@@ -68,10 +71,12 @@ impl<'a> SupportedSizes<'a> {
                 Some(cell.estimate_of(MetricKey::Throughput)?.mean / f64::from(cell.cell.agent_count))
             })
             .filter(|hz| *hz > 0.0);
+        let sample = |cell: &'a CellResult| {
+            let Cell { topology, agent_count } = cell.cell;
+            Sample { scenario, topology, agent_count, runs: &cell.runs, solo_throughput_hz }
+        };
         let judged = |cell: &'a CellResult| {
-            let (topology, agent_count) = (cell.cell.topology, cell.cell.agent_count);
-            let sample = Sample { scenario, topology, agent_count, runs: &cell.runs, solo_throughput_hz };
-            let mut judgement = judge(sample);
+            let mut judgement = judge(sample(cell));
             judgement.outlook.iter_mut().for_each(|outlook| outlook.exclude_needed_agents(scenario));
             SizeJudgement { cell, judgement }
         };
@@ -82,7 +87,12 @@ impl<'a> SupportedSizes<'a> {
         let range = supported_range(&all);
         let loads: Vec<_> = all.iter().map(|size| (size.agent_count(), &size.cell.runs[..])).collect();
         let plateau = Plateau::first(scenario, &loads);
+        let is_spread = range.map(|(_, last)| &all[last]).is_some_and(|SizeJudgement { cell, judgement }| {
+            let queue = judgement.most_utilized.as_ref();
+            queue.is_some_and(|queue| grows_with_agents(sample(cell), &queue.resource))
+        });
         let mut sizes = SupportedSizes {
+            is_spread,
             all,
             range,
             grows: scenario.grows_with_agents(),
@@ -280,6 +290,10 @@ impl<'a> SupportedSizes<'a> {
         }
         if high < SATURATED_RATIO && to <= INTERPOLATED_FACTOR_MAX * from {
             return Some(from + (to - from) * (limit.level - low) / (high - low));
+        }
+        // More agents can bring more of a resource, such as hosts. Its utilization then rises more slowly than their number.
+        if self.is_spread || high < CONGESTED_RATIO.min(low * to / from / EXTRAPOLATED_FACTOR_MAX) {
+            return None;
         }
         let reached =
             DemandCurve::proportional(Reading { load: from, utilization: low }).reaches(limit.level)?;

@@ -1,12 +1,11 @@
 //! The notes on what comes next: the next limit, and the resources without a limit.
 
 use ceiling_core::metrics::MetricKey;
-use ceiling_scenario::Scenario;
-use ceiling_search::judge::{Grounds, NextLimit, Unlimited, allowed_utilization};
+use ceiling_search::judge::{Gate, Grounds, NextLimit, Support, Unlimited, allowed_utilization};
 
 use crate::answer::observed::Question;
 use crate::answer::why::focus::Focus;
-use crate::answer::{Answer, Demand, NamedLoad, Note, Observed};
+use crate::answer::{Demand, NamedLoad, Note, Observed};
 
 /// An answer names the next limit if it lies within this multiple of the throughput from which it is projected.
 const NEXT_FACTOR_MAX: f64 = 30.0;
@@ -22,7 +21,7 @@ pub(super) fn notes(observed: &Observed<'_>) -> Vec<Note> {
     let answer = &observed.answer;
     let plateau =
         answer.outlook.as_ref().and_then(|one| one.plateau).filter(|_| scenario.workload.backlog.is_none());
-    let next = next_limit(scenario, answer).filter(|next| !gets_overflow(observed, next));
+    let next = next_limit(observed).filter(|next| !gets_overflow(observed, next));
     let next = next.map(|next| Note::NextLimit { sum: sum_of(observed, &next), next });
     Vec::from_iter(plateau.map(|plateau| Note::Plateau { plateau }).or(next))
 }
@@ -43,13 +42,35 @@ fn sum_of(observed: &Observed<'_>, next: &NextLimit) -> Option<(Box<Demand>, f64
     (is_same && next.grounds != Grounds::LowerBound).then(|| (Box::new(demand), level))
 }
 
-/// The next limit that an answer names. A backlog has no rate to project, and a plateau reaches no further limit.
-pub fn next_limit(scenario: &Scenario, answer: &Answer) -> Option<NextLimit> {
+/// The next limit that an answer names. A backlog has no rate to project.
+fn next_limit(observed: &Observed<'_>) -> Option<NextLimit> {
     let outlook =
-        answer.outlook.as_ref().filter(|one| scenario.workload.backlog.is_none() && one.plateau.is_none())?;
-    let named = answer.basis.estimate.as_ref().map(|estimate| &estimate.bottleneck.resource.id);
-    let next = outlook.next_limits().into_iter().find(|next| Some(&next.resource.id) != named)?;
-    (next.throughput_hz <= NEXT_FACTOR_MAX * outlook.simulated_hz()).then_some(next)
+        observed.answer.outlook.as_ref().filter(|_| observed.scenario().workload.backlog.is_none())?;
+    let next = next_limits(observed).into_iter().next()?;
+    (next.throughput_hz <= NEXT_FACTOR_MAX * outlook.stated_hz(outlook.simulated_hz())).then_some(next)
+}
+
+/// The limits beyond the bottleneck that the runs at the stated loads agree with, the nearest first.
+pub(in crate::answer) fn next_limits(observed: &Observed<'_>) -> Vec<NextLimit> {
+    let answer = &observed.answer;
+    let Some(outlook) = &answer.outlook else { return Vec::new() };
+    // Another value of a key that is no load changes the demands.
+    let is_of_load = observed.search.as_ref().is_none_or(|search| observed.is_load(&search.axis));
+    let holding = observed.at_stated_load().filter(|_| is_of_load && answer.verdict == Support::Supported);
+    let beyond =
+        observed.counts().filter(|counts| counts.sizes.grows).and_then(|counts| counts.sizes.beyond());
+    let failing =
+        beyond.and_then(|size| observed.stated.iter().find(|one| one.agent_count == size.agent_count()));
+    let gate = Gate {
+        holding: holding.map(|one| observed.sample(&one)),
+        failing: failing.map(|one| observed.sample(one)),
+    };
+    let estimated = answer.basis.estimate.as_ref().map(|estimate| &estimate.bottleneck.resource.id);
+    let named = observed.bottleneck_at_ceiling();
+    let is_named =
+        |id| Some(id) == estimated || named.as_ref().is_some_and(|one| one.queue.resource.id == *id);
+    let all = gate.next_limits(outlook);
+    all.iter().filter(|next| !is_named(&next.resource.id)).cloned().collect()
 }
 
 /// A note on each resource without a limit, at the load that the answer on each topology is about.

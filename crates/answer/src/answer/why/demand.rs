@@ -7,9 +7,10 @@ use ceiling_core::metrics::{
 use ceiling_experiment::run::{QueueLoad, queue_loads};
 use ceiling_numbers::rounded;
 use ceiling_scenario::Scenario;
+use ceiling_search::judge::Gate;
 use ceiling_search::judge::measured::{Measured, mean};
 
-use super::focus::Focus;
+use super::focus::{Focus, Standing};
 
 /// If less of the use of a resource is the requests' own work, rounding would decide their demand.
 const OWN_RATIO_MIN: f64 = 1e-3;
@@ -76,7 +77,14 @@ impl Demand {
                 None => Some(whole),
             }
         };
-        of_runs(focus.source).or_else(|| of_runs(focus.measured))
+        let holding = (focus.standing != Standing::Fails).then(|| focus.observed.sample(&focus.at));
+        let gate = Gate { holding, failing: None };
+        let id = &queue.resource.id;
+        // A route shifts its calls as the load grows, so a lighter load may show another demand.
+        let typical =
+            of_runs(focus.source).filter(|one| one.period.is_some() || !gate.exceeds(id, one.capacity_hz()));
+        let demand = typical.or_else(|| of_runs(focus.measured))?;
+        (demand.period.is_some() || gate.admits_demand(id, demand.capacity_hz())).then_some(demand)
     }
 
     /// The demands on all limits, the tightest first.

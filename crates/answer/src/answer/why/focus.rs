@@ -276,7 +276,10 @@ fn limit_of_search(observed: &Observed<'_>) -> Option<Limit> {
 
 /// A route passes on the calls that a saturated model rejects, which would hide that part of its demand.
 pub(crate) fn shows_demands(observed: &Observed<'_>, runs: Measured<'_>) -> bool {
-    runs.is_healthy() && (observed.loaded.file.route.is_empty() || !runs.has_saturated_model())
+    let passes_calls_on = !observed.loaded.file.route.is_empty()
+        && runs.has_saturated_model()
+        && runs.mean(MetricKey::ProviderRefusals) > 0.0;
+    runs.is_healthy() && !passes_calls_on
 }
 
 /// Another value of a searched key may change the demands, so only a search over the load counts.
