@@ -59,7 +59,7 @@ pub(crate) fn noun(axis: &Axis) -> &'static str {
 }
 
 /// What follows the number of this `value`, after a space.
-pub(crate) fn unit(axis: &Axis, value: f64) -> String {
+pub fn unit(axis: &Axis, value: f64) -> String {
     match axis {
         Axis::Agents | Axis::Users => format!(" {}s", noun(axis)),
         Axis::Rate => format!(" requests/{}", rate_unit(value).1),

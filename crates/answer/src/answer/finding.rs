@@ -39,6 +39,8 @@ pub(crate) struct Parts {
     pub(crate) topology: usize,
     /// The search for its ceiling.
     pub(crate) found: Option<FoundCeiling>,
+    /// The search for a rate that holds, if no agent count supports the fixed one.
+    pub(crate) over_rate: Option<FoundCeiling>,
     pub(crate) basis: Basis,
 }
 

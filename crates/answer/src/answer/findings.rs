@@ -47,7 +47,7 @@ impl Findings {
     pub(crate) fn of_searches(loaded: &Loaded, searched: &Searched, parts: &[Parts]) -> Findings {
         let limits_of = |topology| loaded.own_limits.get(&topology).map(Vec::as_slice);
         let asked: Vec<_> = parts.iter().map(|one| loaded.asked_of(one.topology)).collect();
-        let all = parts.iter().zip(&asked).filter_map(|(Parts { topology, found, basis }, asked)| {
+        let all = parts.iter().zip(&asked).filter_map(|(Parts { topology, found, basis, .. }, asked)| {
             let limits = &asked.scenario.ceiling.limits;
             Some(Observed::of_search((asked, *topology), searched, limits, found.as_ref()?, basis))
         });

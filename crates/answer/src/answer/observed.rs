@@ -9,7 +9,7 @@ use ceiling_search::judge::{Basis, Bottleneck, Sample};
 use ceiling_search::search::what_if::Searched;
 use ceiling_search::search::{Evaluation, FoundCeiling, SupportedSizes};
 
-use super::{Answer, Axis, Grid, Load, Parts, Place, Saving, Target};
+use super::{Answer, Axis, Bounds, Grid, Load, Parts, Place, Saving, Target};
 
 /// What a command has observed of one topology.
 pub struct Observed<'a> {
@@ -20,6 +20,8 @@ pub struct Observed<'a> {
     /// The runs at the loads that the user has stated, in ascending order.
     pub(super) stated: Vec<Simulated<'a>>,
     pub(super) search: Option<Search<'a>>,
+    /// The search for a rate that holds, if a run has no agent count that supports the fixed one.
+    pub(super) over_rate: Option<Search<'a>>,
     /// What it saves by reuse, against another topology of the grid.
     pub(super) saving: Option<Saving>,
     /// The values of a sweep's axes.
@@ -95,6 +97,9 @@ impl<'a> Observed<'a> {
             answer: sizes.answer()?,
             stated: sizes.all.iter().map(|size| Simulated::of_cell(scenario, size.cell)).collect(),
             search: sizes.found.map(|found| Search::new(scenario, &Searched::Agents, found)),
+            over_rate: grid
+                .parts_of(topology)
+                .and_then(|parts| Search::over_rate(grid.loaded, parts.over_rate.as_ref()?)),
             saving: Saving::of(grid, topology),
             combination: None,
             question: Question::Counts(Counts { grid, sizes }),
@@ -104,9 +109,17 @@ impl<'a> Observed<'a> {
     /// The answer in the unit that a search has. Where agents come as needed, the one cell of a grid stands for the load.
     pub(super) fn stated_answer(&self) -> Answer {
         let is_of_load = self.counts().is_some() && self.loaded.scenario.agents.are_as_needed();
-        match Searched::key_of_rate(self.loaded).filter(|_| is_of_load) {
-            Some(key) => Answer { is_need: false, ..self.answer.clone().scaled(key.value) },
-            None => self.answer.clone(),
+        let Some(key) = Searched::key_of_rate(self.loaded).filter(|_| is_of_load) else {
+            return self.answer.clone();
+        };
+        let answer = Answer { is_need: false, ..self.answer.clone().scaled(key.value) };
+        let Some(Search { found, .. }) = &self.over_rate else { return answer };
+        let Bounds { value, half_width, holds_at, breaks_at } = found.answer().ceiling;
+        let breaks_at = breaks_at.into_iter().chain(answer.ceiling.breaks_at).reduce(f64::min);
+        Answer {
+            ceiling: Bounds { value, half_width, holds_at, breaks_at },
+            capacity: found.capacity(),
+            ..answer
         }
     }
 
@@ -137,6 +150,7 @@ impl<'a> Observed<'a> {
                 is_as_written: true,
             })),
             search: Some(Search::new(scenario, searched, found)),
+            over_rate: None,
             saving: None,
             combination: None,
         }
@@ -160,6 +174,7 @@ impl<'a> Observed<'a> {
                 is_of_setting: false,
                 load_per_value: target.load_per_searched,
             }),
+            over_rate: None,
             saving: None,
             combination: None,
             question: Question::Target(Box::new(target)),
@@ -184,7 +199,8 @@ impl<'a> Observed<'a> {
 
     /// The resource that explains why the loads beyond the ceiling fail.
     pub(super) fn bottleneck_at_ceiling(&self) -> Option<Bottleneck> {
-        self.found().filter(|found| found.breaks_at.is_some())?.named_bottleneck()
+        let found = self.search.as_ref().or(self.over_rate.as_ref())?.found;
+        found.named_bottleneck().filter(|_| found.breaks_at.is_some())
     }
 
     pub(super) fn asks_for_ceiling(&self) -> bool {
@@ -239,10 +255,23 @@ impl<'a> Observed<'a> {
 
     /// The runs of the search that are nearest to its result.
     pub(super) fn at_ceiling(&self) -> Option<Simulated<'a>> {
-        let found = self.found()?;
-        let holds_at = found.holds_at.filter(|_| found.estimate.is_none());
-        let holding = found.evaluations.iter().find(|one| Some(one.value) == holds_at);
-        self.simulated(holding.or_else(|| found.nearest_evaluation())?)
+        self.search.as_ref()?.at_ceiling(self.scenario())
+    }
+
+    /// The runs of all searches over the load, also of one without a result, the heaviest first.
+    pub(super) fn lighter_loads(&self) -> Vec<Simulated<'a>> {
+        let scenario = self.scenario();
+        let parts = self.counts().and_then(|counts| counts.grid.parts_of(self.topology));
+        let unconfirmed =
+            parts.and_then(|parts| Some(Search::new(scenario, &Searched::Agents, parts.found.as_ref()?)));
+        let searches =
+            [self.over_rate.as_ref(), self.search.as_ref(), unconfirmed.as_ref()].into_iter().flatten();
+        let of_load = searches.filter(|search| !search.is_of_setting);
+        of_load
+            .flat_map(|search| {
+                search.found.evaluations.iter().rev().map(|one| search.simulated(scenario, one))
+            })
+            .collect()
     }
 
     /// The runs whose numbers the notes state: those that the question is about, or else the others.
@@ -260,13 +289,7 @@ impl<'a> Observed<'a> {
 
     /// The runs of an evaluation of the search.
     pub(super) fn simulated(&self, evaluation: &'a Evaluation) -> Option<Simulated<'a>> {
-        let scenario = self.scenario();
-        Some(Simulated {
-            load: self.search.as_ref()?.load(evaluation.value).served_by(scenario, evaluation.agent_count),
-            agent_count: evaluation.agent_count,
-            runs: &evaluation.runs,
-            is_as_written: !self.search.as_ref()?.found.is_stand_in,
-        })
+        Some(self.search.as_ref()?.simulated(self.scenario(), evaluation))
     }
 
     /// The `simulated` runs, as the judge takes them.
@@ -296,6 +319,38 @@ impl<'a> Search<'a> {
     fn new(scenario: &Scenario, searched: &Searched, found: &'a FoundCeiling) -> Search<'a> {
         let is_of_setting = matches!(searched, Searched::Need(..));
         Search { found, axis: Axis::of_search(scenario, searched), is_of_setting, load_per_value: 1.0 }
+    }
+
+    /// A search below the stated rate. Returns `None` if its result is in doubt, or does not lie below that rate.
+    fn over_rate(loaded: &Loaded, found: &'a FoundCeiling) -> Option<Search<'a>> {
+        let key = Searched::key_of_rate(loaded)?;
+        let value = found.estimate.map(|estimate| estimate.mean).or(found.holds_at).or(found.breaks_at)?;
+        let is_firm = found.violation().is_none() && found.check()?.judgement.doubt.is_none();
+        if !is_firm || value >= key.value {
+            return None;
+        }
+        let axis = match key.is_total_rate() {
+            true => Axis::Requests { unit: key.unit },
+            false => Axis::Key { key: key.key, unit: key.unit },
+        };
+        Some(Search { found, axis, is_of_setting: false, load_per_value: 1.0 })
+    }
+
+    /// The runs that are nearest to its result.
+    pub(super) fn at_ceiling(&self, scenario: &Scenario) -> Option<Simulated<'a>> {
+        let found = self.found;
+        let holds_at = found.holds_at.filter(|_| found.estimate.is_none());
+        let holding = found.evaluations.iter().find(|one| Some(one.value) == holds_at);
+        Some(self.simulated(scenario, holding.or_else(|| found.nearest_evaluation())?))
+    }
+
+    fn simulated(&self, scenario: &Scenario, evaluation: &'a Evaluation) -> Simulated<'a> {
+        Simulated {
+            load: self.load(evaluation.value).served_by(scenario, evaluation.agent_count),
+            agent_count: evaluation.agent_count,
+            runs: &evaluation.runs,
+            is_as_written: !self.found.is_stand_in,
+        }
     }
 
     /// The load at a value of the searched variable.

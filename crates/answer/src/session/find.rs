@@ -94,5 +94,5 @@ fn parts(variant: &Variant<'_>, request: &FindRequest) -> Result<Parts, Experime
     let observed =
         Observed::of_search((loaded, topology), searched, &loaded.scenario.ceiling.limits, &found, &basis);
     let basis = examine(variant, observed, searched, found.event_count)?;
-    Ok(Parts { topology, found: Some(found), basis })
+    Ok(Parts { topology, found: Some(found), over_rate: None, basis })
 }

@@ -40,11 +40,11 @@ fn with_ceiling(variant: &Variant<'_>, cells: &[CellResult], depth: Depth) -> Re
     let topology = variant.cell().topology;
     if variant.original().scenario.agents.are_searched() {
         let (found, basis) = search(variant, &Searched::Agents, Purpose::Answer)?;
-        return Ok(Parts { topology, found: Some(found), basis });
+        return Ok(Parts { topology, found: Some(found), over_rate: None, basis });
     }
-    let Narrowed { found, estimate } = narrow(variant, cells)?;
+    let Narrowed { found, estimate, over_rate } = narrow(variant, cells)?;
     let basis = basis_of_cells(variant, cells, found.as_ref(), estimate.as_ref(), depth)?;
-    Ok(Parts { topology, found, basis })
+    Ok(Parts { topology, found, over_rate, basis })
 }
 
 /// Adds the runs behind `Why` and `Fix`.

@@ -1,23 +1,36 @@
 //! Gives each topology of a run a ceiling, with a bounded number of further events.
 //!
-//! A search narrows the ceiling if the budget allows one, and otherwise the demands give an estimate. Neither adds rows to the run's
-//! files. Sweeps are not narrowed.
+//! A search narrows the ceiling if the budget allows one, and otherwise the demands give an estimate. If no agent count supports a
+//! fixed rate, a search lowers that rate. None of this adds rows to the run's files. Sweeps are not narrowed.
 
 use ceiling_core::metrics::MetricKey;
+use ceiling_experiment::analysis::utilization::CONGESTED_RATIO;
 use ceiling_experiment::run::{CellResult, ExperimentError, is_of_speedup};
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::{Loaded, Scenario};
-use ceiling_search::judge::{Caveat, EstimatedCeiling, Support, Violation};
+use ceiling_search::judge::outlook::has_rate_of_agents;
+use ceiling_search::judge::{
+    Caveat, Doubt, EstimatedCeiling, Judgement, LimitCheck, Standing, Support, Violation,
+};
 use ceiling_search::search::ceiling::check::needs_check;
 use ceiling_search::search::demands::Demands;
 use ceiling_search::search::what_if::{Budget, Part, SearchEffort, Searched, Variant};
-use ceiling_search::search::{FoundCeiling, Purpose, SizeJudgement, SupportedSizes};
+use ceiling_search::search::{FoundCeiling, Purpose, SizeJudgement, SupportedSizes, follows_demands};
 
 /// A search beyond the largest count is only of use if it can reach this multiple of it.
 const USEFUL_FACTOR: f64 = 1.25;
 
 /// A search needs the events for this many runs at the count that it reaches.
 const RUN_COUNT_MIN: f64 = 8.0;
+
+/// The precision of a search below the stated loads, which the user has not asked for.
+const DESCENT_PRECISION: f64 = 0.03;
+
+/// Such a search starts at this fraction of what the overloaded runs have served.
+const START_RATIO: f64 = 0.8;
+
+/// Runs that have collapsed count as having served this fraction of their load.
+const SERVED_RATIO_MIN: f64 = 0.01;
 
 /// The agent count at which a search starts, and the largest that it may try.
 struct Reach {
@@ -32,17 +45,36 @@ pub(super) struct Narrowed {
     pub(super) found: Option<FoundCeiling>,
     /// The estimate from the demands, if neither the cells nor that search have found it.
     pub(super) estimate: Option<EstimatedCeiling>,
+    /// The search for a rate that holds, if no agent count supports the fixed one.
+    pub(super) over_rate: Option<FoundCeiling>,
 }
 
 /// Narrows the ceiling of `variant`, whose runs at the listed agent counts are `cells`.
 pub(super) fn narrow(variant: &Variant<'_>, cells: &[CellResult]) -> Result<Narrowed, ExperimentError> {
-    if !is_searched(variant.original()) {
-        return Ok(Narrowed::default());
-    }
+    let sizes = SupportedSizes::of(&variant.original().scenario, cells);
+    let narrowed = match is_searched(variant.original()) {
+        true => over_agents(variant, cells)?,
+        false => Narrowed::default(),
+    };
+    let holds =
+        sizes.last().is_some() || narrowed.found.as_ref().is_some_and(|found| found.holds_at.is_some());
+    let failing = sizes.reported().filter(|size| !holds && fails_by_load(&size.judgement));
+    let over_rate = failing.map(|size| over_rate(variant, size, cells)).transpose()?.flatten();
+    Ok(Narrowed { over_rate, ..narrowed })
+}
+
+fn over_agents(variant: &Variant<'_>, cells: &[CellResult]) -> Result<Narrowed, ExperimentError> {
     let scenario = &variant.original().scenario;
     let budget = Budget::after(cells.iter().map(cell_events).sum());
     let event_count = budget.of(Part::Narrowing);
     let sizes = SupportedSizes::of(scenario, cells);
+    if let Some(size) = sizes.reported().filter(|size| is_far_above(scenario, &sizes, size)) {
+        let count = f64::from(size.agent_count());
+        let effort =
+            SearchEffort { agent_count_max: size.agent_count(), ..descent(scenario, size, count, budget) };
+        let found = variant.search_after(cells, &Searched::Agents, effort)?;
+        return Ok(Narrowed { found: Some(found), ..Narrowed::default() });
+    }
     let is_near = Reach::within(&sizes).is_some() && !is_settled(&sizes) && !is_jammed(scenario, &sizes);
     let measure = || Demands::of(variant, cells, budget);
     let mut demands = if is_near { None } else { measure()? };
@@ -75,7 +107,62 @@ pub(super) fn narrow(variant: &Variant<'_>, cells: &[CellResult]) -> Result<Narr
         }
         estimate = demands.estimate(holds, breaks);
     }
-    Ok(Narrowed { found, estimate })
+    Ok(Narrowed { found, estimate, over_rate: None })
+}
+
+/// Searches below the fixed rate at which `size` fails. Returns `None` if the scenario has no such rate.
+fn over_rate(
+    variant: &Variant<'_>,
+    size: &SizeJudgement<'_>,
+    cells: &[CellResult],
+) -> Result<Option<FoundCeiling>, ExperimentError> {
+    let scenario = &variant.original().scenario;
+    let is_fixed =
+        !has_rate_of_agents(scenario) && !scenario.is_one_job() && scenario.workload.backlog.is_none();
+    let Some(key) = Searched::key_of_rate(variant.original()).filter(|_| is_fixed) else { return Ok(None) };
+    let mut effort = descent(scenario, size, key.value, Budget::after(cells.iter().map(cell_events).sum()));
+    effort.start = effort.start.map(|start| if key.is_whole { start.ceil() } else { start });
+    variant.with_agents(size.agent_count()).search(&Searched::Load(key), effort).map(Some)
+}
+
+/// The effort of a search below the load of `size`, at which the searched variable has this `value`.
+fn descent(scenario: &Scenario, size: &SizeJudgement<'_>, value: f64, budget: Budget) -> SearchEffort {
+    let served_hz = size.cell.estimate_of(MetricKey::Throughput).map_or(0.0, |hz| hz.mean);
+    let served_ratio = served_hz / scenario.unqueued().rate_hz(size.agent_count());
+    let start = START_RATIO * served_ratio.max(SERVED_RATIO_MIN).min(1.0) * value;
+    SearchEffort {
+        start: Some(start),
+        precision: DESCENT_PRECISION,
+        purpose: Purpose::Part,
+        ..SearchEffort::within(budget.of(Part::Descent))
+    }
+}
+
+/// Whether even the smallest count, `size`, is too much, and no estimate from the demands can tell by how much.
+fn is_far_above(scenario: &Scenario, sizes: &SupportedSizes<'_>, size: &SizeJudgement<'_>) -> bool {
+    sizes.grows && sizes.last().is_none() && fails_by_load(&size.judgement) && !follows_demands(scenario)
+}
+
+/// Whether a load fails, and a lighter one may hold. The doubts about an overloaded run do not concern a lighter one.
+fn fails_by_load(judgement: &Judgement) -> bool {
+    let is_congested =
+        judgement.most_utilized.as_ref().is_some_and(|one| one.resource.utilization >= CONGESTED_RATIO);
+    let is_of_volume = |check: &LimitCheck| {
+        check.standing == Standing::Broken && check.limit.figure() == Some(MetricKey::CostPerDay)
+    };
+    match judgement.support() {
+        Support::Supported => false,
+        Support::Unknown => match judgement.doubt {
+            Some(Doubt::OverBudget(_)) => true,
+            Some(Doubt::TooShort { .. } | Doubt::NearSaturation) => is_congested,
+            _ => false,
+        },
+        Support::Unsupported => {
+            judgement.bottleneck.is_some()
+                || judgement.violations.iter().any(Violation::is_overload)
+                || judgement.checks.iter().any(is_of_volume)
+        }
+    }
 }
 
 /// Whether the load of a scenario is searched by its agents.
@@ -116,7 +203,8 @@ impl Reach {
         let beyond = || {
             let largest = sizes.all.last()?;
             let factor = event_count / (RUN_COUNT_MIN * run_events(largest.cell)).max(1.0);
-            let max = (factor * f64::from(largest.agent_count())) as u32;
+            // A fixed load has the same events with any number of agents.
+            let max = if sizes.grows { (factor * f64::from(largest.agent_count())) as u32 } else { u32::MAX };
             (factor >= USEFUL_FACTOR).then_some(Reach { start: sizes.reported()?.agent_count(), max })
         };
         let reach = Reach::within(sizes).or_else(beyond).filter(|_| !is_settled(sizes))?;
@@ -140,15 +228,13 @@ impl Reach {
     }
 }
 
-/// More runs of the same kind would not remove a doubt, end posts, or make failing work succeed.
+/// More runs of the same kind would not remove a doubt, end posts, or make work succeed that fails at any load.
 fn is_settled(sizes: &SupportedSizes<'_>) -> bool {
     sizes.reported().into_iter().chain(sizes.beyond()).any(|SizeJudgement { judgement, .. }| {
-        judgement.doubt.is_some()
-            || judgement.caveats.iter().any(|one| matches!(one, Caveat::SustainedPosts(_)))
-            || judgement
-                .violations
-                .iter()
-                .any(|one| !one.is_overload() && !matches!(one, Violation::BeyondPeak(_)))
+        let has_own_cause = |one: &Violation| !one.is_overload() && !matches!(one, Violation::BeyondPeak(_));
+        let is_open = judgement.doubt.is_some() || judgement.violations.iter().any(has_own_cause);
+        judgement.caveats.iter().any(|one| matches!(one, Caveat::SustainedPosts(_)))
+            || is_open && !fails_by_load(judgement)
     })
 }
 

@@ -2,7 +2,7 @@
 
 mod at_load;
 
-use ceiling_answer::answer::{Answer, Finding, Load, Note};
+use ceiling_answer::answer::{Answer, Finding, Load, Note, Remark, Verdict};
 use ceiling_core::metrics::ResourceLoad;
 use ceiling_search::search::{SizeJudgement, follows_demands};
 use ceiling_wording::ceiling_value::{CeilingValue, estimated, range_of_estimate};
@@ -126,7 +126,7 @@ impl Row {
             .has_agents_as_needed
             .then(|| loads::load(&Load::of_count(&study.loaded.scenario, size.agent_count()), terms));
         let first = match &rate {
-            Some(rate) => Tile::new("load", rate, "as the scenario states it"),
+            Some(rate) => Tile::new("load", rate, remark_on_rate(finding)),
             None => ceiling(&brief, answer, terms),
         };
         let load = |size: &SizeJudgement<'_>| rate.clone().unwrap_or_else(|| terms.count(size.agent_count()));
@@ -157,6 +157,21 @@ impl Row {
             topology: brief.name,
         })
     }
+}
+
+/// The ceiling, if the stated rate exceeds it.
+fn remark_on_rate(finding: &Finding) -> String {
+    let ceiling = finding.line().remarks.iter().find_map(|remark| match remark {
+        Remark::Ceiling { verdict, .. } => match &**verdict {
+            Verdict::Ceiling { amount, .. } => Some(amount),
+            _ => None,
+        },
+        _ => None,
+    });
+    ceiling.map_or("as the scenario states it".to_owned(), |amount| {
+        let unit = loads::unit(&amount.load.axis, amount.load.value);
+        format!("above the ceiling of {}", CeilingValue::of(amount).short(&unit))
+    })
 }
 
 fn ceiling(brief: &BriefCeiling, answer: &Answer, terms: &Terms) -> Tile {

@@ -6,6 +6,7 @@ use ceiling_core::metrics::{MetricKey, RunStatus};
 use ceiling_experiment::run::{RunResult, pooled_estimate};
 use ceiling_scenario::Loaded;
 use ceiling_search::judge::Judgement;
+use ceiling_search::judge::measured::Measured;
 
 use crate::answer::{Cost, MissingCost, Note, Observed, Simulated};
 
@@ -13,13 +14,28 @@ use crate::answer::{Cost, MissingCost, Note, Observed, Simulated};
 const FAILED_RATIO_MIN: f64 = 0.01;
 
 /// The cost of a request, if the scenario has named models or bodies. It is that at the ceiling, unless the question is about a
-/// load that holds.
+/// load that holds. Without a ceiling, it is that of any load at which the work succeeds.
 pub(super) fn notes(observed: &Observed<'_>) -> Vec<Note> {
     let holds = observed.answer.judgement.as_ref().is_some_and(Judgement::holds_in_simulation);
-    let has_ceiling = observed.found().is_some_and(|found| found.holds_at.is_some());
-    let priced = if holds { observed.focus() } else { observed.at_ceiling().filter(|_| has_ceiling) };
+    let priced = if holds { observed.focus() } else { at_ceiling(observed).or_else(|| typical(observed)) };
     let priced = priced.filter(|_| observed.scenario().named_models().is_some());
     Vec::from_iter(priced.and_then(|one| at_load(observed, &one)).map(|cost| Note::Cost { cost }))
+}
+
+fn at_ceiling<'a>(observed: &Observed<'a>) -> Option<Simulated<'a>> {
+    let search = observed.search.as_ref().or(observed.over_rate.as_ref());
+    search.filter(|search| search.found.holds_at.is_some())?.at_ceiling(observed.scenario())
+}
+
+/// The runs at the stated load, or else at the heaviest other one, in which requests neither fail nor pile up. Such requests have used
+/// tokens, but do not count.
+fn typical<'a>(observed: &Observed<'a>) -> Option<Simulated<'a>> {
+    let is_typical = |one: &Simulated<'_>| {
+        let runs = Measured(one.runs);
+        runs.is_healthy() && !runs.has_saturated_model()
+    };
+    let mut all = observed.at_stated_load().into_iter().chain(observed.lighter_loads());
+    all.find(is_typical).filter(|_| !observed.scenario().is_one_job())
 }
 
 fn at_load(observed: &Observed<'_>, simulated: &Simulated<'_>) -> Option<Cost> {

@@ -1,7 +1,7 @@
 //! The verdict on the listed agent counts: how many are supported or needed, unless the scenario asks something else.
 
 use ceiling_search::judge::{Support, Violation};
-use ceiling_search::search::{SizeJudgement, SupportedSizes};
+use ceiling_search::search::{Ending, SizeJudgement, SupportedSizes};
 
 use super::cause::{Cause, Reached};
 use super::facts::{Amount, JudgedLoad};
@@ -15,10 +15,8 @@ pub(super) fn line(observed: &Observed<'_>, counts: &Counts<'_>) -> Option<Verdi
     let sizes = &counts.sizes;
     if scenario.recording.is_some() || scenario.agents.are_as_needed() {
         let next = sizes.beyond().map(|size| JudgedLoad::of(scenario, size));
-        return Some(VerdictLine::new(Verdict::AtLoad {
-            judged: JudgedLoad::of(scenario, sizes.reported()?),
-            next,
-        }));
+        let verdict = Verdict::AtLoad { judged: JudgedLoad::of(scenario, sizes.reported()?), next };
+        return Some(VerdictLine::new(verdict).with(lower_rate(observed)));
     }
     let of_values =
         || Some(VerdictLine::new(values::of_counts(observed, counts)?).with(ceiling(observed, false)));
@@ -80,10 +78,29 @@ pub(super) fn supported(
 fn ceiling(observed: &Observed<'_>, is_at_most: bool) -> Option<Remark> {
     let seen = || Some(Remark::Seen { load: observed.count(observed.counts()?.sizes.seen_count?) });
     let Some(search) = &observed.search else {
-        return hopeless(observed).or_else(|| of_estimate(observed)).or_else(seen);
+        return hopeless(observed)
+            .or_else(|| lower_rate(observed))
+            .or_else(|| of_estimate(observed))
+            .or_else(seen);
     };
     let verdict = of_search::estimate(observed, search)?;
     Some(Remark::Ceiling { verdict: Box::new(verdict), is_at_most })
+}
+
+/// The ceiling of a fixed rate that no agent count supports.
+fn lower_rate(observed: &Observed<'_>) -> Option<Remark> {
+    let search = observed.over_rate.as_ref()?;
+    let found = search.found;
+    let cause = Cause::of_search(found, &search.axis);
+    let verdict = match (Amount::of_search(&search.axis, found, None), found.holds_at) {
+        (Some(amount), _) => Verdict::Ceiling { amount, is_need: false, throughput_hz: None, cause },
+        (None, Some(value)) => return Some(Remark::Seen { load: search.load(value) }),
+        (None, None) if found.ending == Ending::NeverHolds => {
+            Verdict::Unsupported { load: search.load(found.breaks_at?), cause }
+        }
+        (None, None) => return None,
+    };
+    Some(Remark::Ceiling { verdict: Box::new(verdict), is_at_most: false })
 }
 
 /// Says that no load meets a requirement, so that the user does not try fewer agents.

@@ -1,6 +1,6 @@
 //! What a topology does with one agent count: its verdict, the utilization of each resource, and its measures.
 
-use ceiling_answer::answer::failed_ratio;
+use ceiling_answer::answer::{Cost, Note, failed_ratio};
 use ceiling_core::metrics::MetricKey;
 use ceiling_experiment::run::{QueueLoad, queue_loads};
 use ceiling_numbers::{price, rounded};
@@ -140,13 +140,24 @@ pub(super) fn latency(size: &SizeJudgement<'_>) -> Tile {
 
 pub(super) fn cost(study: &RunStudy<'_>, size: &SizeJudgement<'_>) -> Tile {
     const LABEL: &str = "model cost";
+    let lighter = || {
+        let mut notes = study.findings.of_topology(size.cell.cell.topology)?.notes().iter();
+        notes.find_map(|note| match note {
+            Note::Cost { cost: Cost::AtLoad { each, .. }, .. } => {
+                Some(Tile::new(LABEL, price(each.mean), "per request, at a load that is no overload"))
+            }
+            _ => None,
+        })
+    };
     match size.cell.estimate_of(MetricKey::CostPerRequest).filter(|cost| cost.mean > 0.0) {
         _ if !study.loaded.scenario.billing().has_prices() => {
             Tile::new(LABEL, "unknown", "no prices are set")
         }
-        _ if is_in_first_wave(size) => Tile::new(LABEL, "unknown", "the overload outlasts the runs"),
+        _ if is_in_first_wave(size) => {
+            lighter().unwrap_or_else(|| Tile::new(LABEL, "unknown", "the overload outlasts the runs"))
+        }
         Some(cost) => Tile::new(LABEL, price(cost.mean), "per request, at the scenario's prices"),
-        None => Tile::new(LABEL, "unknown", ""),
+        None => lighter().unwrap_or_else(|| Tile::new(LABEL, "unknown", "")),
     }
 }
 

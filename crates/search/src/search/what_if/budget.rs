@@ -20,6 +20,8 @@ pub enum Part {
     Check,
     /// The search that narrows the ceiling after `run`. It may always take as many events as the grid.
     Narrowing,
+    /// The search after `run` for a ceiling below all stated loads.
+    Descent,
     /// All runs that measure the demands for the estimate of a ceiling.
     Demands,
     /// All runs that look for a larger team, after a failure that the load does not explain.
@@ -103,6 +105,7 @@ impl Part {
         match self {
             Part::Check => (1.0, 30e6, ANY),
             Part::Narrowing => (40.0, 1e6, 4e6),
+            Part::Descent => (2.0, 12e6, ANY),
             Part::Demands => (0.25, 3e6, ANY),
             Part::LargerTeam => (0.5, 2e6, ANY),
             Part::NextLimit => (0.08, 1.5e6, ANY),

@@ -101,7 +101,7 @@ impl Variant<'_> {
         let mut found = match searched {
             Searched::Agents => {
                 if let Some(start) = effort.start {
-                    scenario.agents.set_count((start as u32).min(question.agent_count_max));
+                    scenario.agents.set_count((start as u32).min(question.agent_count_max).max(1));
                 }
                 find(&scenario, topology, question, execution, effort.purpose, grid)
             }
