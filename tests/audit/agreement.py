@@ -5,7 +5,9 @@ from __future__ import annotations
 
 import argparse
 import json
+import math
 import os
+import re
 import subprocess
 import sys
 import tempfile
@@ -13,6 +15,7 @@ import tomllib
 from concurrent.futures import ThreadPoolExecutor
 from enum import Enum, auto
 from functools import partial
+from itertools import permutations
 from pathlib import Path
 from typing import TYPE_CHECKING
 
@@ -21,10 +24,10 @@ from audit import binary_or_exit, draw, features_among, seed_range, wider_featur
 from keys_of_templates import TEMPLATES
 from product import ANSWER_CODES, INVALID_CODE, JSON_OPTIONS, Product
 from scenario import Scenario
-from stated import check_kinds
+from stated import check_kinds, of_kind, value
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
+    from collections.abc import Iterator, Mapping
 
     from product import Json
 
@@ -33,6 +36,9 @@ SECONDS_MAX = 1800
 
 DEADLINE = "1 h"
 """That of a backlog without one, because `find` needs it."""
+
+ESTIMATE_MARGIN = 0.12
+"""The error that the law `edge` allows a stated load. An estimate has no interval of its own."""
 
 
 class Need(Enum):
@@ -125,15 +131,77 @@ CAVEATS = {
 
 def differences(answers: dict[str, Json]) -> Iterator[str]:
     """What differs between the answers of some commands about one topology."""
-    fields = {
-        "verdict": {command: one["verdict"] for command, one in answers.items()},
-        "bottleneck": {
-            command: one["bottleneck"] and one["bottleneck"]["queue"] for command, one in answers.items()
-        },
+    same_search = of_same_variable(answers)
+    if len({one["verdict"] for one in answers.values()}) > 1:
+        yield stated("verdict", {command: one["verdict"] for command, one in answers.items()})
+    yield from of_ceilings(same_search)
+    yield from of_bottlenecks("bottleneck", answers)
+    with_ceiling = {command: one for command, one in same_search.items() if one["ceiling"] is not None}
+    yield from of_bottlenecks("bottleneck_at_ceiling", with_ceiling)
+    yield from of_fixes(answers)
+    yield from of_notes(answers)
+
+
+def stated(subject: str, values: Mapping[str, object]) -> str:
+    return f"the {subject} is " + ", ".join(f"{own} in `{command}`" for command, own in values.items())
+
+
+def of_same_variable(answers: dict[str, Json]) -> dict[str, Json]:
+    """The answers whose ceiling has the unit of `find`. For a fixed load, it sizes the agents and `plan` the rate."""
+    find = answers["find"]
+    return {
+        command: one
+        for command, one in answers.items()
+        if one["is_needed"] == find["is_needed"] and math.isclose(one["load"] or 0, find["load"] or 0)
     }
-    for field, values in fields.items():
-        if len(set(values.values())) > 1:
-            yield f"the {field} is " + ", ".join(f"{own} in `{command}`" for command, own in values.items())
+
+
+def of_ceilings(answers: dict[str, Json]) -> Iterator[str]:
+    intervals = {command: interval(one) for command, one in answers.items()}
+    if max(lower for lower, _ in intervals.values()) > min(upper for _, upper in intervals.values()):
+        yield stated("ceiling", {command: f"{own[0]:.4g} to {own[1]:.4g}" for command, own in intervals.items()})
+    run = answers.get("run")
+    lacks_ceiling = run and run["verdict"] == "no" and not (run["ceiling"] or run["estimated_ceiling"])
+    if lacks_ceiling and answers["find"]["ceiling"]:
+        yield f"the ceiling is {answers['find']['ceiling']:.4g} in `find`, but `run` has none"
+
+
+def interval(answer: Json) -> tuple[float, float]:
+    """The loads among which an answer puts its ceiling."""
+    ceiling, estimate = answer["ceiling"], answer["estimated_ceiling"]
+    if ceiling is not None:
+        # A ceiling without an interval is a whole number.
+        half_width = 1 if answer["half_width"] is None else answer["half_width"]
+        return ceiling - half_width, ceiling + half_width
+    if estimate:
+        upper = math.inf if estimate["is_lower_bound"] else (1 + ESTIMATE_MARGIN) * estimate["agents"]
+        return (1 - ESTIMATE_MARGIN) * estimate["agents"], upper
+    lower, upper = (answer[key] for key in ("holds_at", "breaks_at")[:: -1 if answer["is_needed"] else 1])
+    return lower or 0, upper or math.inf
+
+
+def of_bottlenecks(field: str, answers: dict[str, Json]) -> Iterator[str]:
+    named = {command: resources(one[field]) for command, one in answers.items()}
+    pairs = permutations(named.values(), 2)
+    if any(one[0] not in other for one, other in pairs if one):
+        yield stated(field.replace("_", " "), {command: " and ".join(own) or "none" for command, own in named.items()})
+
+
+def resources(bottleneck: Json | None) -> list[str]:
+    """The names of a bottleneck and its ties. Which of several equal instances is the fullest is chance."""
+    names = [bottleneck["queue"], *bottleneck["ties"]] if bottleneck else []
+    return [re.sub(r" \d+(?= CPU$)", "", name) for name in names]
+
+
+def of_fixes(answers: dict[str, Json]) -> Iterator[str]:
+    """Whether a command has a fix at all is a matter of its notes."""
+    fixes = {command: of_kind(one["notes"], "fix") for command, one in answers.items()}
+    flags = {command: value(own[0], "flags") for command, own in fixes.items() if own}
+    if len(set(flags.values())) > 1:
+        yield stated("fix", {command: f"`{own}`" for command, own in flags.items()})
+
+
+def of_notes(answers: dict[str, Json]) -> Iterator[str]:
     kinds = {
         command: {note["kind"] for note in [*one["notes"], *one["caveats"]]}
         for command, one in answers.items()
