@@ -71,3 +71,55 @@ fn full_admission_explains_a_plateau_although_work_also_waits_behind_it() {
         "{found}"
     );
 }
+
+#[test]
+fn no_resource_is_blamed_for_work_that_is_too_slow_by_itself() {
+    let scenario = r#"
+agents = [100]
+workload.arrivals.poisson.rate = "1 /s"
+body = [{ name = "agent", do = [{ call = "llm", time = "20 s" }] }]
+model = [{ name = "llm", requests_per_minute = 200 }]
+ceiling.requirements = ["p95 latency <= 10 s"]
+"#;
+    for command in ["run", "find", "plan"] {
+        let document = json(scenario, command);
+        let answer = &document["answers"][0];
+        assert_eq!(answer["most_utilized"]["queue"], "model llm (requests)");
+        let named = [&answer["bottleneck"], &answer["bottleneck_at_ceiling"], &document["bottleneck"]];
+        assert!(named.iter().all(|one| one.is_null()), "{document}");
+    }
+}
+
+/// The hub is 70 % utilized on one core, so a result waits for 12 ms on average. The 1,000 slots are 84 % utilized, and no call waits.
+#[test]
+fn the_queue_with_the_waits_explains_a_latency() {
+    let scenario = r#"
+workload.arrivals.poisson.rate = "70 /s"
+workload.result.cpu = "10 ms"
+workload.task.solve = "12 s"
+provider.concurrency = 1000
+topology = [{ name = "app", coordination.hub.cores = 1 }]
+ceiling.requirements = ["p95 coordination latency <= 30 ms"]
+"#;
+    let answer = &json(scenario, "run")["answers"][0];
+    assert_eq!(answer["most_utilized"]["queue"], "provider (calls)");
+    assert_eq!(answer["bottleneck"]["queue"], "hub CPU");
+}
+
+#[test]
+fn two_equal_models_are_named_together() {
+    let scenario = r#"
+workload.arrivals.poisson.rate = "1.8 /s"
+model = [{ name = "a", concurrency = 10 }, { name = "b", concurrency = 10 }, { name = "c", concurrency = 14 }]
+body = [{ name = "agent", do = [{ call = "a", time = "5 s" }, { call = "b", time = "5 s" }, { call = "c", time = "5 s" }] }]
+"#;
+    for command in ["run", "find", "plan"] {
+        let answer = &json(scenario, command)["answers"][0];
+        for named in [&answer["bottleneck"], &answer["bottleneck_at_ceiling"]] {
+            let ties = named["ties"].as_array().unwrap().iter();
+            let mut names: Vec<&str> = ties.chain([&named["queue"]]).filter_map(Value::as_str).collect();
+            names.sort_unstable();
+            assert_eq!(names, ["model a (calls)", "model b (calls)"], "{command}");
+        }
+    }
+}

@@ -21,6 +21,7 @@ mod cell_and_merge;
 mod ci_output;
 mod command_line;
 mod compare;
+mod contradictions;
 mod cost;
 mod counted_once;
 mod defaults;

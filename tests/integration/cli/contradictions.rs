@@ -1,0 +1,104 @@
+//! Tests that no sum, estimate or next limit contradicts the runs, and that a load far above the ceiling gets its ceiling.
+
+use serde_json::Value;
+
+use super::Sandbox;
+
+/// A request makes one call of 5 s that costs 0.006. So 10 slots at 80 % support 1.6 requests/s.
+const SERVICE: &str = r#"
+body = [{ name = "agent", do = [{ call = "llm", input = 1000, output = 200, time = "5 s" }] }]
+[[model]]
+name = "llm"
+concurrency = 10
+prices_per_million = { input = 3, output = 15 }
+"#;
+
+fn answer(scenario: &str) -> Value {
+    let output = Sandbox::with(scenario).ceiling(&["run", "scenario.toml", "--quiet", "--format", "json"]);
+    let document: Value =
+        serde_json::from_str(&output.stdout).unwrap_or_else(|_| panic!("{}", output.stderr));
+    document["answers"][0].clone()
+}
+
+fn note<'a>(answer: &'a Value, kind: &str) -> &'a Value {
+    let mut notes = answer["notes"].as_array().unwrap().iter();
+    notes.find(|note| note["kind"] == kind).unwrap_or_else(|| panic!("no {kind} in {answer}"))
+}
+
+#[track_caller]
+fn assert_near(value: &Value, exact: f64, ratio: f64) {
+    assert!(value.as_f64().is_some_and(|own| (own / exact - 1.0).abs() <= ratio), "{value} is not {exact}");
+}
+
+#[test]
+fn a_route_that_shifts_its_calls_keeps_each_model_within_its_slots() {
+    let answer = answer(
+        r#"
+workload.arrivals.poisson.rate = "2.2 /s"
+model = [{ name = "small", concurrency = 5 }, { name = "big", concurrency = 10 }]
+route = [{ name = "pool", models = ["small", "big"], balancing = "least_busy" }]
+body = [{ name = "agent", do = [{ call = "pool", time = "5 s" }] }]
+ceiling.requirements = ["p95 latency <= 20 s"]
+"#,
+    );
+    let capacities_hz = answer["demands"].as_array().unwrap().iter().map(|one| one["capacity_hz"].as_f64());
+    assert_eq!(capacities_hz.filter(|hz| *hz >= Some(2.2)).count(), 2, "{answer}");
+}
+
+/// The peak has twice the file's rate, so 40 slots at 80 % allow 3.2 requests/s in the file.
+#[test]
+fn with_phases_a_next_limit_has_the_unit_of_the_files_rate() {
+    let load = "workload.arrivals.poisson.rate = '1 /s'\n\
+                workload.phase = [{ duration = '30 min', load = 0.2 }, { duration = '10 min', load = 2 }]";
+    let answer = answer(&format!("{load}{}", SERVICE.replace("= 10\n", "= 40\n")));
+    assert_near(&answer["next_limits"][0]["throughput_hz"], 3.2, 0.1);
+}
+
+/// A user sends a request every 25 s, so the ceiling is 40 users. By latency alone it would be above 50.
+#[test]
+fn a_load_far_above_the_ceiling_gets_its_ceiling_and_its_cost() {
+    let goals = "ceiling.requirements = ['p95 latency <= 30 s', 'peak utilization <= 80 %']";
+    let closed = "agents = [1000]\nworkload.arrivals.closed.think.exponential.mean = '20 s'";
+    for (load, ceiling) in [(closed, 40.0), ("workload.arrivals.poisson.rate = '40 /s'", 1.6)] {
+        let answer = answer(&format!("{load}\n{goals}{SERVICE}"));
+        assert_eq!(answer["verdict"], "no");
+        assert_near(&answer["ceiling"], ceiling, 0.06);
+        assert_near(&note(&answer, "cost")["values"]["cost_per_request"], 0.006, 0.02);
+    }
+}
+
+/// Each host has 20 agents, and is 76 % utilized by their own results. Only the messages of the others add to that.
+#[test]
+fn a_ceiling_is_not_extrapolated_over_hosts_that_come_with_the_agents() {
+    let answer = answer(
+        r#"
+agents = [20, 200]
+replicates = 1
+duration = "200 s"
+warm_up = "100 s"
+hosts = { agents_each = 20, cores = 2 }
+agent = { handle = "0.45 ms", send = "0 s" }
+workload = { task.solve = "1 s", arrivals.closed.think = "8.24 s", result.cpu = "760 ms", problems.new = "100 %" }
+topology = [{ name = "mesh", coordination.independent = {}, learning.broadcast = {} }]
+"#,
+    );
+    assert_eq!(answer["verdict"], "yes");
+    assert!(answer["ceiling"].as_f64().is_none_or(|count| count >= 80.0), "{answer}");
+}
+
+#[test]
+fn posts_at_a_fixed_rate_have_no_estimate_of_a_higher_one() {
+    let answer = answer(
+        r#"
+agents = [5]
+workload = { arrivals.poisson.rate = "0.5 /s", result.cpu = "500 ms" }
+topology = [{ name = "hub", coordination.hub.cores = 1 }]
+body = [
+  { name = "ask", do = [{ call = "provider", time = "0.2 s" }, { post = "reply", to = "all" }] },
+  { name = "reply", do = [{ call = "provider", time = "0.2 s" }] },
+]
+"#,
+    );
+    assert!(answer["estimated_ceiling"].is_null(), "{answer}");
+    assert_near(&answer["throughput_hz"], 0.5, 0.1);
+}
