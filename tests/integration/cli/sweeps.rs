@@ -268,3 +268,20 @@ fn a_sweep_can_be_given_on_the_command_line() {
      = help: did you mean `duration`?
     ");
 }
+
+/// The hub is at 80 % with 0.8 ÷ cpu tasks/s, and each agent sends one every 10 s + cpu, plus a short wait.
+#[test]
+fn each_combination_without_agents_has_its_own_ceiling() {
+    let sandbox = Sandbox::with(
+        "replicates = 2\nduration = '5 min'\nwarm_up = '1 min'\nceiling.precision = '10 %'\n\
+         workload.task.solve.exponential.mean = '10 s'\nworkload.arrivals.closed.think = '0 s'\n\
+         topology = [{ name = 'hub', coordination.hub.cores = 1 }]\n\
+         sweep.axis = [{ key = 'workload.result.cpu', values = ['200 ms', '50 ms'] }]\n",
+    );
+    let text = sandbox.ceiling(&["run", "scenario.toml", "--quiet"]).data();
+    for (cpu, expected) in [("200 ms", 42.0), ("50 ms", 162.0)] {
+        let (_, rest) = text.split_once(&format!("{cpu}: supports ")).unwrap_or_else(|| panic!("{text}"));
+        let ceiling: f64 = rest.split(' ').next().unwrap().parse().unwrap();
+        assert!((ceiling / expected - 1.0).abs() < 0.1, "{text}");
+    }
+}

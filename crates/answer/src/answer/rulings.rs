@@ -84,7 +84,7 @@ impl Rulings {
         &mut self,
         loaded: &LoadedSweep,
         cells: &[Vec<CellResult>],
-        parts: &[Parts],
+        parts: &[Vec<Parts>],
     ) {
         for (&(index, combination), ruling) in &mut self.rulings {
             let check = &loaded.base().checks[index];
@@ -93,7 +93,10 @@ impl Rulings {
             }
             let topology = check.subject.topologies()[0];
             let own = cells[combination].iter().filter(|one| one.cell.topology == topology);
-            let found = parts.iter().find(|one| one.topology == topology).and_then(|one| one.found.as_ref());
+            let found = parts[combination]
+                .iter()
+                .find(|one| one.topology == topology)
+                .and_then(|one| one.found.as_ref());
             let sizes = SupportedSizes::of(&loaded.shared(combination).asked_of(topology).scenario, own)
                 .narrowed(found);
             let ceiling = sizes.answer().and_then(|answer| answer.firm_ceiling());

@@ -16,6 +16,9 @@ use super::{
 /// The most notes on measured hubs that the answer of a sweep has.
 const HUB_NOTE_COUNT_MAX: usize = 10;
 
+/// The name of a topology, its verdict, and the notes that follow it.
+type NamedVerdict = (String, VerdictLine, Vec<Note>);
+
 /// What a run has found at every combination of its sweep.
 #[derive(Clone, Debug)]
 #[non_exhaustive]
@@ -36,8 +39,8 @@ pub(crate) struct Sweep<'a> {
     pub(crate) loaded: &'a LoadedSweep,
     /// The results of each combination.
     pub(crate) results: &'a [Vec<CellResult>],
-    /// What has followed the cells of the first combination.
-    pub(crate) parts: &'a [Parts],
+    /// What has followed the cells of each combination. It is empty while nothing has.
+    pub(crate) parts: &'a [Vec<Parts>],
 }
 
 impl<'a> Sweep<'a> {
@@ -65,7 +68,23 @@ impl<'a> Sweep<'a> {
             notes.extend(self.arithmetic(observed));
             (observed.name().to_owned(), line, notes)
         };
-        Answers { topologies: first.iter().map(of_topology).collect(), common: self.common(&first) }
+        let lines = first.iter().flat_map(|observed| self.with_last_ceiling(observed, of_topology(observed)));
+        Answers { topologies: lines.collect(), common: self.common(&first) }
+    }
+
+    /// The verdict on the `first` combination and, if each has its own search, the one at the end of the first axis.
+    fn with_last_ceiling(self, first: &Observed<'_>, mut of_first: NamedVerdict) -> Vec<NamedVerdict> {
+        let last = (1..self.results.len()).rfind(|index| self.is_on_first_axis(*index));
+        let Some(index) = last.filter(|_| first.asks_for_ceiling()) else { return vec![of_first] };
+        let loaded = self.loaded.shared(index);
+        let grid = Grid { loaded: &loaded, cells: &self.results[index], parts: self.parts_at(index) };
+        let of_last = self.observed_of(index, grid, first.topology).map(|observed| {
+            let (mut line, notes) = self.line(&observed);
+            line.combination.clone_from(&observed.combination);
+            (observed.name().to_owned(), line, notes)
+        });
+        of_first.1.combination.clone_from(&first.combination);
+        [of_first].into_iter().chain(of_last).collect()
     }
 
     /// The verdicts while runs or searches are left, without a ranking. The answer `awaits_larger` agent counts while those are
@@ -94,13 +113,17 @@ impl<'a> Sweep<'a> {
     }
 
     pub(super) fn first(self) -> Grid<'a> {
-        Grid { loaded: self.loaded.base(), cells: &self.results[0], parts: self.parts }
+        Grid { loaded: self.loaded.base(), cells: &self.results[0], parts: self.parts_at(0) }
+    }
+
+    fn parts_at(self, index: usize) -> &'a [Parts] {
+        self.parts.get(index).map_or(&[], Vec::as_slice)
     }
 
     /// Calls `visit` with the index and the grid of each combination.
     pub(super) fn visit(self, mut visit: impl FnMut(usize, Grid<'_>)) {
         for (index, cells) in self.results.iter().enumerate() {
-            visit(index, Grid { loaded: &self.loaded.shared(index), cells, parts: self.parts });
+            visit(index, Grid { loaded: &self.loaded.shared(index), cells, parts: self.parts_at(index) });
         }
     }
 

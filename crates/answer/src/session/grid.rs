@@ -3,6 +3,7 @@
 use std::slice;
 
 use ceiling_experiment::run::{CellResult, Execution, ExperimentError, Study, search_each};
+use ceiling_scenario::Loaded;
 use ceiling_search::search::Purpose;
 use ceiling_search::search::what_if::{Searched, Variant};
 
@@ -12,23 +13,38 @@ use super::search::search;
 use crate::answer::{Grid, Observed, Parts};
 use crate::basis::{Depth, TOPOLOGY_COUNT_MAX, basis_of_cells, event_count};
 
-/// The parts for each topology among `cells`, the first combination of `study`. A sweep with listed agent counts has none.
+/// The parts for each topology, by combination. A sweep with listed agent counts has none.
 pub(super) fn parts_of_run(
     study: &Study,
+    cells: &[Vec<CellResult>],
+    depth: Depth,
+    execution: &Execution<'_>,
+) -> Result<Vec<Vec<Parts>>, ExperimentError> {
+    let is_sweep = !study.loaded.axes().is_empty();
+    let of_combination = |(index, cells): (usize, &Vec<CellResult>)| {
+        if is_sweep && !study.base().scenario.agents.are_searched() {
+            return Ok(Vec::new());
+        }
+        parts_of_grid(study, &study.loaded.shared(index), cells, depth, execution)
+    };
+    cells.iter().enumerate().map(of_combination).collect()
+}
+
+/// The parts for each topology among `cells`, which are those of the combination `loaded`.
+fn parts_of_grid(
+    study: &Study,
+    loaded: &Loaded,
     cells: &[CellResult],
     depth: Depth,
     execution: &Execution<'_>,
 ) -> Result<Vec<Parts>, ExperimentError> {
-    if !study.loaded.axes().is_empty() && !study.base().scenario.agents.are_searched() {
-        return Ok(Vec::new());
-    }
     let all: Vec<&[CellResult]> =
         cells.chunk_by(|one, other| one.cell.topology == other.cell.topology).collect();
     let seeks_fixes = depth > Depth::Ceilings && all.len() <= TOPOLOGY_COUNT_MAX;
     search_each(execution, all.len(), |index| {
         let cells = all[index];
         let topology = cells[0].cell.topology;
-        let asked = study.base().asked_of(topology);
+        let asked = loaded.asked_of(topology);
         let variant = Variant::new(study, &asked, topology, execution);
         let parts = with_ceiling(&variant, cells, depth)?;
         if seeks_fixes { with_fix(&variant, cells, parts) } else { Ok(parts) }

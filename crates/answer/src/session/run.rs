@@ -62,7 +62,8 @@ pub struct Preliminary {
 /// What follows the cells of a run.
 #[derive(Default)]
 struct Sequel {
-    parts: Vec<Parts>,
+    /// By combination.
+    parts: Vec<Vec<Parts>>,
     rulings: Option<Rulings>,
     unused_keys: Vec<String>,
 }
@@ -179,14 +180,13 @@ impl<'a> Session<'a> {
         let execution = Execution { observer: &uncounted, keeping, ..self.execution };
         let depth = self.stage_depth.unwrap_or(Depth::Full);
         let mut rulings = self.search_for_checks(plan, &execution)?;
-        let parts = parts_of_run(self.study, &cells[0], depth, &execution).map_err(StudyError::Search)?;
+        let parts = parts_of_run(self.study, cells, depth, &execution).map_err(StudyError::Search)?;
         rulings.decide_by_answers(&self.study.loaded, cells, &parts);
         let has_one_grid =
             self.study.loaded.axes().is_empty() && !self.study.base().scenario.agents.are_searched();
         let unused_keys = match has_one_grid && depth == Depth::Full {
-            true => {
-                keys_without_effect(self.study, &cells[0], &parts, &execution).map_err(StudyError::Search)?
-            }
+            true => keys_without_effect(self.study, &cells[0], &parts[0], &execution)
+                .map_err(StudyError::Search)?,
             false => Vec::new(),
         };
         Ok(Sequel { parts, rulings: Some(rulings), unused_keys })
