@@ -46,9 +46,9 @@ impl Direction {
 }
 
 impl PricedKnob {
-    /// The cost of changing all `knobs` to `values`.
-    pub fn cost(knobs: &[PricedKnob], values: &[f64]) -> f64 {
-        knobs.iter().zip(values).map(|(knob, value)| knob.price * (value - knob.current).abs()).sum()
+    /// The cost of changing it to `value`.
+    pub fn cost_of(&self, value: f64) -> f64 {
+        self.price * (value - self.current).abs()
     }
 
     /// Up, and then down.
@@ -93,9 +93,10 @@ impl Session<'_> {
         for directions in combinations {
             found.extend(cheapest_along(&original, loaded, knobs, &directions)?);
         }
-        Ok(found
-            .into_iter()
-            .min_by(|one, other| PricedKnob::cost(knobs, one).total_cmp(&PricedKnob::cost(knobs, other))))
+        let cost = |values: &[f64]| -> f64 {
+            knobs.iter().zip(values).map(|(knob, value)| knob.cost_of(*value)).sum()
+        };
+        Ok(found.into_iter().min_by(|one, other| cost(one).total_cmp(&cost(other))))
     }
 }
 
