@@ -80,6 +80,53 @@ fn an_overloaded_quota_has_the_demand_of_a_whole_request() {
     answer.assert_fix_works("--set model.llm.tokens_per_minute=");
 }
 
+/// The flags of the fix, which `run`, `find` and `plan` must share, and with which `run` must say yes.
+#[track_caller]
+fn common_fix(parts: &[&str]) -> String {
+    let answer = Answer::of(parts);
+    answer.assert_fix_works("--");
+    let flags = &answer.note("fix").unwrap()["values"]["flags"];
+    for command in ["find", "plan"] {
+        let options = [command, "scenario.toml", "--quiet", "--format=json", "--out", command];
+        let json: Value = serde_json::from_str(&answer.sandbox.ceiling(&options).stdout).unwrap();
+        let notes = json["answers"][0]["notes"].as_array().unwrap();
+        let fix = notes.iter().find(|note| note["kind"] == "fix").unwrap_or_else(|| panic!("{json}"));
+        assert_eq!(&fix["values"]["flags"], flags, "{command}");
+    }
+    flags.as_str().unwrap().to_owned()
+}
+
+/// 1 /s × 10 s ÷ 80 % = 12.5 slots, and 60 /min ÷ 80 % = 75 calls a minute.
+#[test]
+fn every_command_raises_two_limits_to_the_same_least_sizes() {
+    let model = "model = [{ name = 'llm', concurrency = 6, requests_per_minute = 50 }]";
+    let flags = common_fix(&[RATE, ONE_CALL, model]);
+    let sizes = ["13", "14"]
+        .map(|slots| format!("--set model.llm.concurrency={slots} --set model.llm.requests_per_minute=80"));
+    assert!(sizes.contains(&flags), "{flags}");
+}
+
+/// 30 users ÷ (10 s + 20 s) × 10 s ÷ 80 % = 12.5 slots. With 12, the users wait too little to stay within 80 %.
+#[test]
+fn closed_users_get_the_slots_of_the_load_that_they_send_without_waiting() {
+    let rest = "agents = [30]\nworkload.arrivals.closed.think = '20 s'\nmodel = [{ name = 'llm', concurrency = 3 }]\n";
+    assert_eq!(common_fix(&[rest, ONE_CALL]), "--set model.llm.concurrency=13");
+}
+
+/// 600 jobs × 10 s ÷ 10 agents are 10 min, so a deadline of 10.5 min needs 10.
+#[test]
+fn a_backlog_gets_the_agents_that_its_deadline_needs() {
+    let rest =
+        "agents = [3]\nworkload.backlog = { jobs = 600, deadline = '630 s' }\nmodel = [{ name = 'llm' }]\n";
+    Answer::of(&[rest, ONE_CALL]).assert_fix_works("--agents 10");
+}
+
+#[test]
+fn a_fix_lengthens_runs_that_are_too_short_for_a_yes() {
+    let rest = "agents = [4]\nduration = '60 s'\nwarm_up = '5 s'\nmodel = [{ name = 'llm' }]\n";
+    Answer::of(&[RATE, rest, ONE_CALL]).assert_fix_works("--agents 1");
+}
+
 #[test]
 fn a_fix_quotes_a_name_with_a_dot() {
     let scenario = [RATE, ONE_CALL, "model = [{ name = 'llm', concurrency = 8 }]"].concat();
