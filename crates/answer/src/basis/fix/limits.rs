@@ -259,13 +259,14 @@ impl Limit {
     /// Whether a smaller size has at least the same demand, and has to meet it at all times.
     fn has_lasting_demand(&self, scenario: &Scenario, cell: Cell) -> bool {
         let workload = &scenario.workload;
-        // Fewer partitions or replicas are loaded more evenly.
+        // Fewer partitions or replicas are loaded more evenly, and a role has only a part of the agents.
         let is_divided = [".partitions", ".replicas"].iter().any(|key| self.dimension.key.ends_with(key));
         matches!(workload.arrivals, ArrivalPlan::Open { .. })
             && workload.phases.is_empty()
             && workload.backlog.is_none()
             && scenario.faults.is_empty()
             && !is_divided
+            && (scenario.roles.is_empty() || self.dimension.key != AGENTS)
             && !has_idle_traffic(scenario, cell.topology)
     }
 
