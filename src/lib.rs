@@ -20,8 +20,7 @@
 //! | `drawing` (default) | SVG and PNG charts, and `command` |
 //! | `traces` (default) | [`import`], the commands `import`, `plan`, `record` and `probe`, and `command` |
 //!
-//! Three features combine these. `cli` is `command` with `traces`, `charts` is `cli` with `drawing`, and `search` is `session`
-//! with the plans that the HTML page computes.
+//! Three further names remain: `cli` is `command` with `traces`, `charts` is `cli` with `drawing`, and `search` is `session`.
 //!
 //! Without `command` the library compiles for `wasm32-unknown-unknown`.
 //!

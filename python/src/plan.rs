@@ -3,11 +3,10 @@
 use std::path::PathBuf;
 use std::sync::Arc;
 
-use ceiling_experiment::run;
+use ceiling_answer::plan::{CapacityPlan, PlanRequest, QueryFit, Target};
 use ceiling_import::summary::{ImportSummary, saved_summary};
-use ceiling_plan::{
-    CapacityPlan, PlanRequest, QueryFit, Target, plan_html, plan_json, plan_junit, plan_markdown, plan_text,
-};
+use ceiling_report::outputs::{plan_json, plan_junit, plan_markdown, plan_text};
+use ceiling_report::page::plan_html;
 use ceiling_report::report::{Destination, OutputFile, PLAN, PLAN_PAGE};
 use pyo3::exceptions::PyValueError;
 use pyo3::prelude::*;
@@ -20,7 +19,6 @@ use crate::writing::write;
 /// A plan, in the formats of `ceiling plan`.
 #[pyclass(frozen, module = "ceiling._native")]
 pub(crate) struct Plan {
-    study: Arc<run::Study>,
     plan: CapacityPlan,
 }
 
@@ -56,8 +54,8 @@ impl Plan {
             ..PlanRequest::default()
         };
         let planned = run_in_background(py, progress.as_ref(), move |watch| {
-            let plan = CapacityPlan::of(&study, &request, &watch.session(&study, jobs).execution(), &|_| ())?;
-            Ok(Plan { study, plan })
+            let plan = watch.session(&study, jobs).plan_capacity(&request, &|_| ())?;
+            Ok(Plan { plan })
         })?;
         planned.map_err(request_error)
     }
@@ -79,13 +77,13 @@ impl Plan {
     }
 
     fn html(&self) -> String {
-        plan_html(&self.plan, &self.study)
+        plan_html(&self.plan)
     }
 
     /// Writes the JSON and the page to a directory.
     fn save(&self, py: Python<'_>, directory: PathBuf) -> PyResult<()> {
         let files =
             py.detach(|| [OutputFile::new(PLAN_PAGE, self.html()), OutputFile::new(PLAN, self.json())]);
-        write(py, &Destination::plan(directory).with_inputs_of(&self.study), &files)
+        write(py, &Destination::plan(directory).with_inputs_of(&self.plan.study), &files)
     }
 }

@@ -38,14 +38,14 @@ fn cargo_test_reuses_the_build_of_cargo_run() {
 
 #[test]
 fn the_command_and_its_charts_need_no_trace_tool() {
-    let names = ["clap", "plotters", "resvg", "ceiling-import", "ceiling-plan", "calamine", "prost", "ureq"];
+    let names = ["clap", "plotters", "resvg", "ceiling-import", "calamine", "prost", "ureq"];
     assert_eq!(compiled("drawing", &names), ["clap", "plotters", "resvg"]);
 }
 
 #[test]
 fn the_released_features_keep_their_packages() {
-    let names = ["ceiling-report", "ceiling-plan", "clap", "calamine", "ureq", "plotters", "resvg"];
-    assert_eq!(compiled("search", &names), names[..2]);
-    assert_eq!(compiled("cli", &names), names[..5]);
+    let names = ["ceiling-report", "clap", "calamine", "ureq", "plotters", "resvg"];
+    assert_eq!(compiled("search", &names), names[..1]);
+    assert_eq!(compiled("cli", &names), names[..4]);
     assert_eq!(compiled("charts", &names), names);
 }

@@ -56,13 +56,13 @@ test("a plan leads with its verdict, and has all its parts", async () => {
   assert.match((await shown.locator(".waterfall").first().textContent()) ?? "", /gpt-4o-mini/);
   assert.ok(titles.includes("Backtest"), String(titles));
   for (const chart of await shown.locator(".chart").all()) assert.match((await chart.textContent()) ?? "", /today: 6.*target: 18.*capacity: /);
-  assert.match((await shown.locator(".bottleneck").textContent()) ?? "", /calls at once/);
+  assert.match((await shown.locator(".bottleneck").textContent()) ?? "", /provider \(calls\)/);
   assert.equal(await shown.locator(".waterfall").count(), 2);
 });
 
 test("the sliders of a plan simulate the imported system", async () => {
   const shown = await opened(failingPlan("stated", recording, "--scale", "3", "--replicates", "3", "--no-other-limits"));
-  await shown.getByRole("slider", { name: "calls at once" }).focus();
+  await shown.getByRole("slider", { name: "provider.concurrency" }).focus();
   await shown.keyboard.press("End");
   await shown.locator(".banner.yes").waitFor({ timeout: 120_000 });
   assert.match(await answerInView(shown), /^Yes: /);

@@ -8,7 +8,7 @@ use ceiling_search::judge::{
     AnswerRange, Basis, Bottleneck, Judgement, LimitCheck, NextLimit, Outlook, RangedInput, Standing,
     Support, Unlimited,
 };
-use serde::Serialize;
+use serde::{Serialize, Serializer};
 
 use crate::notes::NoteRecord;
 use crate::phrases::{self, limit_label, violations};
@@ -321,6 +321,11 @@ pub(crate) fn name(verdict: Support) -> &'static str {
         Support::Unsupported => "no",
         Support::Unknown => "unknown",
     }
+}
+
+/// Writes a verdict by that name.
+pub(crate) fn serialize_verdict<S: Serializer>(verdict: &Support, serializer: S) -> Result<S::Ok, S::Error> {
+    serializer.serialize_str(name(*verdict))
 }
 
 /// The requirements that every scenario has, whether the runs suffice, and each limit.

@@ -2,9 +2,9 @@
 
 use ceiling_answer::answer::Place;
 use ceiling_answer::basis::changes::{Action, Change, Consequence};
+use ceiling_answer::plan::{CapacityPlan, Performance};
 use ceiling_numbers::rough_percent;
 use ceiling_search::judge::Raise;
-use ceiling_search::search::what_if::JudgedRuns;
 use serde::Serialize;
 
 use crate::flags::flags;
@@ -14,28 +14,28 @@ use crate::reasons::reason;
 use crate::terms::Terms;
 use crate::{answer, caveats, notation};
 
-/// A [`Change`] in JSON. `P` is the plan's record of the performance at a load.
+/// A [`Change`] in JSON.
 #[derive(Clone, Debug, Serialize)]
-pub struct ChangeRecord<P> {
+pub struct ChangeRecord {
     what: String,
     settings: Vec<String>,
     topology: Option<String>,
     reaches_target: &'static str,
     remark: Option<String>,
     /// The performance at the target, if the change reaches it.
-    pub at_target: Option<P>,
+    at_target: Option<Performance>,
 }
 
-impl<P> ChangeRecord<P> {
-    /// `performance` describes runs at the target.
-    pub fn of(change: &Change, terms: &Terms, performance: impl Fn(&JudgedRuns) -> P) -> Self {
+impl ChangeRecord {
+    /// The record of one of the changes of `plan`.
+    pub fn of(change: &Change, plan: &CapacityPlan, terms: &Terms) -> Self {
         ChangeRecord {
             what: what(change),
             settings: change.settings(),
             topology: change.topology().map(str::to_owned),
             reaches_target: answer::name(change.reaches_target),
             remark: remark(change, terms),
-            at_target: change.at_target.as_ref().map(performance),
+            at_target: change.at_target.as_ref().map(|done| plan.performance_of(done)),
         }
     }
 }

@@ -49,14 +49,9 @@ pub(crate) fn amount_of(need: &Need, count: f64, is_only_model: bool) -> String 
     }
 }
 
-/// Whether the load needs exactly one model, which then needs no name.
-pub fn has_one_model(checks: &ForecastChecks) -> bool {
-    checks.needs.iter().filter(|one| matches!(one.subject, NeedSubject::Model(_))).count() == 1
-}
-
 /// States what the target needs, such as ``80 requests, 27 model calls and 11 `search` calls``.
 pub fn needs(checks: &ForecastChecks) -> String {
-    let amount = |need: &Need| amount_of(need, need.count.round().max(1.0), has_one_model(checks));
+    let amount = |need: &Need| amount_of(need, need.count.round().max(1.0), checks.has_one_model());
     let mut all: Vec<String> = checks.needs.iter().take(NEED_COUNT_MAX).map(amount).collect();
     let last = all.pop().unwrap_or_default();
     format!(

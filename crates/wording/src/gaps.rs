@@ -164,9 +164,10 @@ impl OpenQuestion {
                 "the table has no utilization, so the plan asks whether more users add throughput",
                 by_column(*column),
             ),
-            Gap::NoColumn { limit, column } => {
-                question(format!("the requirement \"{limit}\" has no column"), by_column(*column))
-            }
+            Gap::NoColumn { limit, column } => question(
+                format!("the requirement \"{}\" has no column", crate::phrases::limit_label(limit)),
+                by_column(*column),
+            ),
         }
     }
 }

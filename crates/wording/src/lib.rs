@@ -1,4 +1,4 @@
-//! The phrases and number formats that the import, the plan and the reports share, so that they word a result alike.
+//! The phrases and number formats that the import and the reports share, so that they word a result alike.
 //!
 //! [`sentences`] words the answer of a command: [`verdict`] its verdicts, and [`notes::words`] every note. They get numbers,
 //! loads and resources from `ceiling-answer`, and the nouns and units as [`terms::Terms`]. This crate reads no run or search.
@@ -25,6 +25,7 @@ pub mod notation;
 pub mod notes;
 pub mod outlook;
 pub mod phrases;
+pub mod plan;
 pub mod read_back;
 pub mod reasons;
 pub mod recovery;

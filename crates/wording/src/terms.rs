@@ -25,8 +25,6 @@ pub struct Terms {
     pub has_agents_as_needed: bool,
     /// The unit of throughputs.
     pub rate_unit: RateUnit,
-    /// Names a resource.
-    pub name_of: fn(&ResourceLoad) -> String,
 }
 
 impl Default for Terms {
@@ -38,7 +36,6 @@ impl Default for Terms {
             has_provider: false,
             has_agents_as_needed: false,
             rate_unit: RateUnit::PerSecond,
-            name_of: phrases::resource,
         }
     }
 }
@@ -107,7 +104,7 @@ impl Terms {
 
     /// The name of a resource.
     pub fn resource(&self, load: &ResourceLoad) -> String {
-        (self.name_of)(load)
+        phrases::resource(load)
     }
 
     /// The name of a queue: that of its resource, or of the members that a fault sets apart.

@@ -79,7 +79,8 @@ fn every_kind_of_note_that_states_a_number_has_a_law_in_the_audit() {
     let lists = groups.values().chain(laws.as_table().unwrap().values());
     let mut listed: Vec<&str> =
         lists.flat_map(|list| list.as_array().unwrap()).filter_map(toml::Value::as_str).collect();
-    let mut kinds: Vec<&str> = Note::kinds().chain(ceiling_plan::note_kinds().iter().copied()).collect();
+    let mut kinds: Vec<&str> =
+        Note::kinds().chain(ceiling_wording::plan::note_kinds().iter().copied()).collect();
     listed.sort_unstable();
     kinds.sort_unstable();
     assert_eq!(listed, kinds, "list each kind once in tests/audit/notes.toml");

@@ -261,28 +261,20 @@ fn repetition_is_measured_and_only_its_counts_are_written() {
 }
 
 #[test]
-fn a_replay_gets_all_its_replicates_only_if_the_target_is_near_a_limit() {
-    two_forms!();
-    let sandbox = Sandbox::with("");
-    let spans: Vec<String> = repeating_requests().0.lines().take(500).map(str::to_owned).collect();
-    sandbox.write("spans.jsonl", spans.join("\n"));
-    let limit = "provider.concurrency=10";
-    sandbox
-        .ceiling(&["import", "spans.jsonl", "--out", "mine.toml", "--holdout", "0", "--set", limit])
-        .data();
-    // The mean over the runs at the target shows which replicates were run.
-    let mean = |rate: &str, more: &[&str]| {
-        let options = [&["mine.toml", "--rate", rate, "--set", "duration=20 min"], more].concat();
-        plan(&sandbox, &options)["at_target"]["calls_at_once"].as_f64().expect("the target was simulated")
+fn a_plan_has_the_ceiling_of_find_and_the_checks_of_run() {
+    let sandbox = Sandbox::with(OPEN.replace("agents = [1000]\n", "").replace("700 s", "300 s"));
+    let answer = |command: &str, rate: &str| {
+        let rate = format!("workload.arrivals.poisson.rate={rate}/s");
+        let arguments =
+            [command, "scenario.toml", "--set", &rate, "--format", "json", "--quiet", "--out", command];
+        serde_json::from_str::<Value>(&sandbox.ceiling(&arguments).stdout).unwrap()["answers"][0].clone()
     };
-    // A request takes 4 s of the ten slots, so the utilization is 80 % at two requests per second.
-    let clear = mean("1", &[]);
-    assert_eq!(clear, mean("1", &["--replicates", "3"]));
-    if sized(false, true) {
-        assert_ne!(clear, mean("1", &["--replicates", "5"]));
-        assert_eq!(mean("2", &[]), mean("2", &["--replicates", "10"]));
-        assert_eq!(mean("1", &["--replicates", "1"]), mean("1", &["--replicates", "2"]));
+    let planned = &plan(&sandbox, &["scenario.toml", "--scale", "3", "--no-sizing"])["answers"][0];
+    let found = answer("find", "1");
+    for field in ["ceiling", "half_width", "capacity"] {
+        assert_near(&planned[field], found[field].as_f64().unwrap(), 1e-9);
     }
+    assert_eq!(planned["checks"], answer("run", "3")["checks"]);
 }
 
 /// Plans a replay of 100 requests of four calls, of which 30 are identical. `rest` completes its `repetition`.

@@ -73,7 +73,7 @@ fn a_plan_has_the_needs_of_its_target_and_can_raise_the_cores_of_a_database() {
         assert_says(&plan(&[]), "needs 1.5 cores at the target");
     }
     let limited = plan(&["--set", "topology.database.cores=1"]);
-    assert_says(&limited, "cores of the database");
+    assert_says(&limited, "database.cores=2");
     assert_says(&limited, "The next limit, hub CPU, comes at about");
 }
 

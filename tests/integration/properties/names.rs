@@ -1,8 +1,9 @@
 //! Tests that the names of resources are only printed: names that look alike change no number of an answer.
 
+use ceiling_answer::plan::{PlanRequest, Target};
 use ceiling_answer::session::{FindRequest, RunSettings, Session};
 use ceiling_experiment::run::Study;
-use ceiling_plan::{CapacityPlan, PlanRequest, Target};
+use ceiling_report::outputs::plan_json;
 use ceiling_report::report::{CeilingStudy, SweepStudy, ceiling_table, run_answers};
 use ceiling_testing::{record, sized, two_forms};
 use rand::seq::IndexedRandom;
@@ -173,11 +174,11 @@ fn numbers_of_answers(scenario: &str) -> Vec<String> {
     let runs = SweepStudy::new(study.loaded(), &runs);
     let ceilings = CeilingStudy::new(loaded, session.find(loaded, &FindRequest::all(loaded)).unwrap());
     let request = PlanRequest { target: Target::Scale(2.0), ..PlanRequest::default() };
-    let plan = CapacityPlan::of(&study, &request, &session.execution(), &|_| ()).unwrap();
+    let plan = session.plan_capacity(&request, &|_| ()).unwrap();
     let answers = json!({
         "run": [runs.first().answers(), run_answers(&runs).to_string()],
         "find": [ceilings.answers(), ceiling_table(&ceilings).to_string()],
-        "plan": plan,
+        "plan": serde_json::from_str::<serde_json::Value>(&plan_json(&plan)).unwrap(),
     });
     let mut numbers = Vec::new();
     add_numbers(&answers, "", &mut numbers);

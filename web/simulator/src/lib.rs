@@ -3,7 +3,7 @@
 
 mod page;
 
-use ceiling_report::page::Host;
+use ceiling_report::page::{Host, answer_with};
 
 use crate::page::Page;
 
@@ -23,7 +23,7 @@ pub unsafe extern "C" fn answer(question: *mut u8, length: usize) -> *const u8 {
     // SAFETY: the caller got this buffer from `allocate`.
     let question = unsafe { Box::from_raw(std::ptr::slice_from_raw_parts_mut(question, length)) };
     let host = Host { cache: Some(&Page), watcher: &Page, on_stage: &page::report_stage };
-    let answer = ceiling_plan::answer_page(&String::from_utf8_lossy(&question), host);
+    let answer = answer_with(&String::from_utf8_lossy(&question), host);
     let mut bytes = (answer.len() as u32).to_le_bytes().to_vec();
     bytes.extend_from_slice(answer.as_bytes());
     Box::leak(bytes.into_boxed_slice()).as_ptr()

@@ -1,4 +1,4 @@
-/** The data of a plan, as `crates/plan/src/view.rs` writes it. The page computes no verdicts of its own. */
+/** The data of a plan, as `crates/report/src/page/plan.rs` writes it. The page computes no verdicts of its own. */
 
 import type { Line } from "../data";
 
@@ -108,8 +108,6 @@ export interface PlanView {
   utilization_max: number | null;
   /** The requirements on p50 and p95 latency. */
   latency_limits: [text: string, seconds: number][];
-  /** For each limit of the plan, its plain name, and that of the number that its key sets. */
-  limit_labels: [limit: string, size: string | null][];
   diagram: Component[];
   waterfalls: Waterfall[];
   checks: Section;

@@ -50,9 +50,9 @@ function checks({ plan, checks: { title } }: PlanView): HTMLElement | false {
   return plan.checks.length > 0 && section(title, h("ul", { class: "verdicts" }, ...plan.checks.map(item)));
 }
 
-function headroom({ plan, limit_labels, utilization_max, headroom: words }: PlanView): HTMLElement {
-  const groups = plan.limits.map(({ name, utilization_today, utilization_at_target }, index) => ({
-    name: limit_labels[index]?.[0] ?? name,
+function headroom({ plan, utilization_max, headroom: words }: PlanView): HTMLElement {
+  const groups = plan.limits.map(({ name, utilization_today, utilization_at_target }) => ({
+    name,
     bars: [{ label: "today", ratio: utilization_today }, { label: "target", ratio: utilization_at_target }],
   }));
   return worded(words, groups.length > 0 && utilizationBars(groups, utilization_max));

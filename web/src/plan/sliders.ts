@@ -23,22 +23,21 @@ function rangeSlider({ label, value, min, max, isWhole }: Range, title: string, 
 }
 
 /** The range of each limit of the plan, and of each limit of the provider that is not set, by key. */
-function limitRanges({ plan: { limits, at_today: performance, today, target }, limit_labels }: PlanView): Map<string, Range> {
+function limitRanges({ plan: { limits, at_today: performance, today, target } }: PlanView): Map<string, Range> {
   const byKey = new Map<string, Range>();
-  limits.forEach(({ key, value, utilization_at_target: ratio }, index) => {
+  limits.forEach(({ key, value, utilization_at_target: ratio }) => {
     if (!key || !value) return;
-    const label = limit_labels[index]?.[1] ?? key;
-    byKey.set(key, { label, value, min: value / 4, max: 4 * value * Math.max(1, ratio), isWhole: Number.isInteger(value) });
+    byKey.set(key, { label: key, value, min: value / 4, max: 4 * value * Math.max(1, ratio), isWhole: Number.isInteger(value) });
   });
   // The provider's limits do not apply to a model that has its own.
   if ([...byKey.keys()].some((key) => key.startsWith("model."))) return byKey;
-  const needs: [key: string, label: string, need: number | null][] = [
-    ["provider.concurrency", "calls at once", performance.calls_at_once],
-    ["provider.requests_per_minute", "requests per minute", performance.calls_per_minute],
-    ["provider.tokens_per_minute", "tokens per minute", performance.tokens_per_minute],
+  const needs: [key: string, need: number | null][] = [
+    ["provider.concurrency", performance.calls_at_once],
+    ["provider.requests_per_minute", performance.calls_per_minute],
+    ["provider.tokens_per_minute", performance.tokens_per_minute],
   ];
-  for (const [key, label, need] of needs) {
-    if (need && !byKey.has(key)) byKey.set(key, { label, value: undefined, min: need / 2, max: 8 * need * Math.max(1, target / today), isWhole: true });
+  for (const [key, need] of needs) {
+    if (need && !byKey.has(key)) byKey.set(key, { label: key, value: undefined, min: need / 2, max: 8 * need * Math.max(1, target / today), isWhole: true });
   }
   return byKey;
 }

@@ -25,4 +25,5 @@ pub use find::{FindRequest, FoundCeilings};
 pub use knobs::PricedKnob;
 pub use read_back::{LoneRequest, Omitted, ReadBack};
 pub use run::{Preliminary, RunSettings, Runs};
+pub(crate) use search::search_ceiling;
 pub use variable::{RequestError, knob_range, metric_named, search_variable};

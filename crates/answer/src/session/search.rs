@@ -16,12 +16,23 @@ pub(super) fn search(
     searched: &Searched,
     purpose: Purpose,
 ) -> Result<(FoundCeiling, Basis), ExperimentError> {
-    let found = variant.search(searched, SearchEffort { purpose, ..SearchEffort::FULL })?;
-    let estimate = estimate(variant, searched, &found)?;
-    let of_ceiling = basis_of_search(variant, searched, &found, estimate.as_ref())?;
+    let (found, of_ceiling) =
+        search_ceiling(variant, searched, SearchEffort { purpose, ..SearchEffort::FULL })?;
     let own_load = own_load(variant, searched, &found)?;
     let in_process = in_process(variant, &found)?;
     Ok((found, Basis { own_load, in_process, ..of_ceiling }))
+}
+
+/// The steps of that search that are about the ceiling, and not about the scenario's own load.
+pub(crate) fn search_ceiling(
+    variant: &Variant<'_>,
+    searched: &Searched,
+    effort: SearchEffort,
+) -> Result<(FoundCeiling, Basis), ExperimentError> {
+    let found = variant.search(searched, effort)?;
+    let estimate = estimate(variant, searched, &found)?;
+    let basis = basis_of_search(variant, searched, &found, estimate.as_ref())?;
+    Ok((found, basis))
 }
 
 /// Estimates the ceiling from the demands, if a search over the agents has ended below it.

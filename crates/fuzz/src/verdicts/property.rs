@@ -3,11 +3,14 @@
 use std::error::Error;
 
 use ceiling_answer::answer::Findings;
+use ceiling_answer::plan::{CapacityPlan, PlanRequest};
 use ceiling_answer::session::{FindRequest, Session};
 use ceiling_experiment::run::{Execution, Plan, Study, execute, execution};
+use ceiling_report::outputs::plan_text;
 use ceiling_scenario::Loaded;
 use ceiling_search::search::what_if::Searched;
 use ceiling_wording::answer::AnswerRecord;
+use ceiling_wording::plan::{PlanRecord, WordedPlan};
 use serde_json::{Value, json};
 
 use super::scenario::Generated;
@@ -47,8 +50,7 @@ impl VerdictProperty {
     pub fn check(self) -> &'static str {
         match self {
             VerdictProperty::Lasts => "a supported load stays supported in longer runs",
-            VerdictProperty::Agrees if cfg!(feature = "plan") => "run, find and plan agree",
-            VerdictProperty::Agrees => "run and find agree",
+            VerdictProperty::Agrees => "run, find and plan agree",
             VerdictProperty::IgnoresUnreached => "a limit that is never reached changes no answer",
             VerdictProperty::IsFinite => "every number in an answer is finite",
         }
@@ -106,10 +108,10 @@ impl Answers {
     }
 
     fn disagreement(&self) -> Result<Option<String>, Failed> {
+        let plan = plan(&self.study)?;
         let others = [
             ("find", &self.find),
-            #[cfg(feature = "plan")]
-            ("plan", &about_own_load(plan(&self.study)?.record())),
+            ("plan", &about_own_load(&PlanRecord::of(&WordedPlan::of(&plan)).answers[0])),
         ];
         // `run` keeps a written length that is too short to decide. The others lengthen it, so `run` gets their length.
         let mut loaded = self.study.base().clone();
@@ -129,8 +131,7 @@ impl Answers {
         let short = Answers::of(changed(&self.study, settings)?)?;
         let texts = [
             json!([self.run, self.find, short.run, short.find]).to_string(),
-            #[cfg(feature = "plan")]
-            ceiling_plan::plan_text(&plan(&short.study)?).to_string(),
+            plan_text(&plan(&short.study)?).to_string(),
         ];
         let with_context = |text: &String| {
             let words: Vec<&str> =
@@ -177,10 +178,9 @@ fn of_loaded(study: &Study, loaded: &Loaded) -> Result<Value, Failed> {
     record(study, &Findings::of_cells(loaded, &cells))
 }
 
-#[cfg(feature = "plan")]
-fn plan(study: &Study) -> Result<ceiling_plan::CapacityPlan, Failed> {
-    let request = ceiling_plan::PlanRequest { is_quick: true, ..Default::default() };
-    Ok(ceiling_plan::CapacityPlan::of(study, &request, &alone(), &|_| ())?)
+fn plan(study: &Study) -> Result<CapacityPlan, Failed> {
+    let request = PlanRequest { is_quick: true, ..Default::default() };
+    Ok(Session::new(study).with_jobs(1).plan_capacity(&request, &|_| ())?)
 }
 
 /// The answer on the first topology.

@@ -4,6 +4,7 @@
 mod files;
 #[cfg(feature = "files")]
 mod names;
+mod plan;
 #[cfg(feature = "files")]
 mod program;
 mod results;
@@ -14,6 +15,8 @@ pub use files::{
 };
 #[cfg(feature = "files")]
 pub use names::{ceiling_names, explanation_names, run_names};
+pub(crate) use plan::SavedPlan;
+pub use plan::{plan_brief, plan_json, plan_junit, plan_markdown, plan_text};
 #[cfg(feature = "files")]
 pub use program::this_program;
 pub use results::Results;

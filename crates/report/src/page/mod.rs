@@ -14,6 +14,7 @@ mod contents;
 mod html;
 #[cfg(feature = "files")]
 mod links;
+mod plan;
 pub(crate) mod question;
 mod shown;
 mod sliders;
@@ -21,5 +22,7 @@ mod vocabulary;
 
 #[cfg(feature = "files")]
 pub use html::Page;
-pub use question::{Host, answer, answer_with, respond};
+#[cfg(feature = "files")]
+pub use plan::plan_html;
+pub use question::{Host, answer, answer_with};
 pub use shown::Shown;

@@ -8,19 +8,19 @@ use std::collections::BTreeMap;
 use std::path::Path;
 
 use ceiling_answer::basis::Depth;
+use ceiling_answer::plan::PlanRequest;
 use ceiling_answer::session::{FindRequest, Session, Watcher};
 use ceiling_core::kernel::SimDuration;
 use ceiling_experiment::run::{RunCache, Study, StudyError, Unobserved};
 use ceiling_scenario::FilesIn;
 use ceiling_scenario::document::Sources;
 use serde::Deserialize;
-use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 
-use super::Shown;
 use super::animation::Animation;
 use super::sliders::slider_parameters;
 use super::vocabulary::vocabulary;
+use super::{Shown, plan};
 use crate::outputs::Results;
 use crate::studies::CeilingStudy;
 
@@ -51,6 +51,9 @@ struct Question {
     /// How far to examine an answer.
     #[serde(default)]
     depth: Depth,
+    /// What a plan is asked.
+    #[serde(default)]
+    plan: PlanRequest,
 }
 
 #[derive(Clone, Copy, Deserialize)]
@@ -68,6 +71,8 @@ enum Ask {
     Vocabulary,
     /// Search for the ceiling of each topology.
     Find,
+    /// Plan the capacity.
+    Plan,
     /// Record a part of a run for the animation.
     Replay,
 }
@@ -80,7 +85,12 @@ pub fn answer(question: &str) -> String {
 
 /// Handles a request as [`answer`] does, with the means of a page.
 pub fn answer_with(question: &str, host: Host<'_>) -> String {
-    respond(question, |question: &Question, study| question.answer(study, host))
+    let response = || {
+        let asked: Question = serde_json::from_str(question).map_err(|error| error.to_string())?;
+        let fields: ScenarioFields = serde_json::from_str(question).map_err(|error| error.to_string())?;
+        asked.answer(&fields.open().map_err(|error| error.to_string())?, host)
+    };
+    response().unwrap_or_else(|errors| json!({ "mistakes": errors })).to_string()
 }
 
 /// What a page gives its simulator. No answer depends on it.
@@ -102,19 +112,6 @@ impl<'a> Host<'a> {
     pub fn session(self, study: &'a Study) -> Session<'a> {
         Session::new(study).with_cache(self.cache).with_watcher(self.watcher)
     }
-}
-
-/// Opens the scenario of a JSON request, and returns what `answer` makes of it and of the request's other fields.
-pub fn respond<Q: DeserializeOwned>(
-    request: &str,
-    answer: impl FnOnce(&Q, &Study) -> Result<Value, String>,
-) -> String {
-    let response = || {
-        let question: Q = serde_json::from_str(request).map_err(|error| error.to_string())?;
-        let fields: ScenarioFields = serde_json::from_str(request).map_err(|error| error.to_string())?;
-        answer(&question, &fields.open().map_err(|error| error.to_string())?)
-    };
-    response().unwrap_or_else(|errors| json!({ "mistakes": errors })).to_string()
 }
 
 impl ScenarioFields {
@@ -151,6 +148,10 @@ impl Question {
                     host.session(study).with_cache(None).find(study.base(), &FindRequest::all(study.base()));
                 let found = CeilingStudy::new(study.base(), found.map_err(|error| error.to_string())?);
                 Ok(json!({ "results": Shown::from_search(&found) }))
+            }
+            Ask::Plan => {
+                let planned = host.session(study).with_cache(None).plan_capacity(&self.plan, host.on_stage);
+                Ok(plan::view(&planned.map_err(|error| error.to_string())?))
             }
             Ask::Replay => {
                 let scenario = &study.base().scenario;

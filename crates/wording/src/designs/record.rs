@@ -1,18 +1,18 @@
 //! The designs in the JSON of a plan.
 
 use ceiling_answer::basis::designs::{Cores, Design, Designs, SizedKey, WithinRanges};
+use ceiling_answer::plan::{CapacityPlan, Performance};
 use ceiling_core::metrics::MetricKey;
-use ceiling_search::search::what_if::JudgedRuns;
 use serde::Serialize;
 
 use super::{obstacle, recommendation};
 use crate::answer;
 use crate::terms::Terms;
 
-/// The field `sizing` of a plan. `P` is the plan's record of the performance at a load.
+/// The field `sizing` of a plan.
 #[derive(Clone, Debug, Serialize)]
-pub struct DesignsRecord<P> {
-    designs: Vec<DesignRecord<P>>,
+pub struct DesignsRecord {
+    designs: Vec<DesignRecord>,
     /// The names of the cheapest designs. Several are a tie, with the fastest first.
     recommended: Vec<String>,
     /// Whether other seeds or a slightly different load may change them.
@@ -23,7 +23,7 @@ pub struct DesignsRecord<P> {
 }
 
 #[derive(Clone, Debug, Serialize)]
-struct DesignRecord<P> {
+struct DesignRecord {
     topology: String,
     verdict: &'static str,
     reason: Option<String>,
@@ -35,19 +35,19 @@ struct DesignRecord<P> {
     sizes: Vec<SizedKey>,
     quotas: Vec<SizedKey>,
     settings: Vec<String>,
-    at_target: Option<P>,
+    at_target: Option<Performance>,
     wrong_answers_ratio: Option<f64>,
     recovers: &'static str,
     monthly_cost: Option<f64>,
     curve: Vec<(f64, f64)>,
 }
 
-impl<P> DesignsRecord<P> {
-    /// `performance` describes runs at the target.
-    pub fn of(designs: &Designs, terms: &Terms, performance: impl Fn(&JudgedRuns) -> P) -> Self {
+impl DesignsRecord {
+    /// The record of the designs of `plan`.
+    pub fn of(designs: &Designs, plan: &CapacityPlan, terms: &Terms) -> Self {
         let Designs { all, choice, .. } = designs;
         DesignsRecord {
-            designs: all.iter().map(|one| DesignRecord::of(one, designs, terms, &performance)).collect(),
+            designs: all.iter().map(|one| DesignRecord::of(one, designs, plan, terms)).collect(),
             recommended: choice.cheapest.iter().map(|index| all[*index].topology.clone()).collect(),
             is_close: choice.is_close(),
             recommendation: recommendation::sentence(designs),
@@ -60,8 +60,8 @@ impl<P> DesignsRecord<P> {
     }
 }
 
-impl<P> DesignRecord<P> {
-    fn of(design: &Design, designs: &Designs, terms: &Terms, performance: impl Fn(&JudgedRuns) -> P) -> Self {
+impl DesignRecord {
+    fn of(design: &Design, designs: &Designs, plan: &CapacityPlan, terms: &Terms) -> Self {
         DesignRecord {
             topology: design.topology.clone(),
             verdict: answer::name(design.verdict()),
@@ -73,7 +73,7 @@ impl<P> DesignRecord<P> {
             sizes: design.sizes.clone(),
             quotas: design.quotas.clone(),
             settings: design.settings.clone(),
-            at_target: design.at_target.as_ref().map(performance),
+            at_target: design.at_target.as_ref().map(|done| plan.performance_of(done)),
             wrong_answers_ratio: design.mean(MetricKey::WrongAnswers),
             recovers: answer::name(design.recovers),
             monthly_cost: design.monthly_cost,

@@ -1,8 +1,7 @@
 //! `ceiling plan`: says whether a system holds at a target load, what breaks first, and what it will cost.
 //!
-//! The saved scenario has the stated limits, but no other override. Without `--replicates`, a replay gets more than three
-//! only near a limit, so its values can differ from those of `run` within their intervals. A load whose two runs would
-//! exceed 40 million events is extrapolated. The page's sliders do not check new limits against the recording.
+//! The saved scenario has the stated limits, but no other override. A load whose two runs would exceed 40 million events is
+//! extrapolated. The page's sliders do not check new limits against the recording.
 
 mod system;
 
@@ -13,13 +12,15 @@ use std::sync::Arc;
 
 use ceiling_core::quantities::{HELP_SEPARATOR, Rate};
 
+use ceiling_answer::basis::designs::Designs;
+use ceiling_answer::plan::{CapacityPlan, PlanRequest, QueryFit, Target};
 use ceiling_experiment::run::topologies_named;
-use ceiling_plan::{
-    CapacityPlan, PlanRequest, PlanVerdict, QueryFit, Target, plan_brief, plan_html, plan_json, plan_junit,
-    plan_markdown, plan_text,
-};
+use ceiling_report::outputs::{plan_brief, plan_json, plan_junit, plan_markdown, plan_text};
+use ceiling_report::page::plan_html;
 use ceiling_report::report::{Annotation, FileType, OutputFile, PLAN, PLAN_PAGE, Severity};
 use ceiling_scenario::is_of_recovery;
+use ceiling_search::judge::Support;
+use ceiling_wording::plan::WordedPlan;
 use clap::{Args, ValueEnum};
 
 use self::system::System;
@@ -187,10 +188,7 @@ fn plan_and_report(options: &PlanOptions) -> Outcome {
     progress.finish();
     let (system, plan) = planned?;
     let page = system.destination.directory().join(PLAN_PAGE);
-    let own = [
-        OutputFile::new(PLAN_PAGE, plan_html(&plan, &system.study)),
-        OutputFile::new(PLAN, plan_json(&plan)),
-    ];
+    let own = [OutputFile::new(PLAN_PAGE, plan_html(&plan)), OutputFile::new(PLAN, plan_json(&plan))];
     write_directory(&system.destination, &[&system.files[..], &own].concat(), &interrupt)?;
     match options.printed {
         PlanFormat::Table if options.verbose => print_document(&plan_text(&plan)),
@@ -213,7 +211,9 @@ fn plan_and_report(options: &PlanOptions) -> Outcome {
                 .unwrap_or_default();
             eprint(format_args!("to try the first change, {start}add:{}", set_flags(&settings)));
         }
-        if let Some((topology, settings)) = plan.recommended().filter(|_| system.files.is_empty()) {
+        if let Some((topology, settings)) =
+            plan.designs().and_then(Designs::first_choice).filter(|_| system.files.is_empty())
+        {
             let topology = shell_quote::argument(topology);
             eprint(format_args!(
                 "to try the cheapest design, add: --topology {topology}{}",
@@ -229,7 +229,7 @@ fn plan_and_report(options: &PlanOptions) -> Outcome {
         report::show(&page)?;
     }
     // The verdict is already on the screen.
-    if plan.verdict() == PlanVerdict::Yes { Ok(()) } else { Err(Failure::expectation("").rendered()) }
+    if plan.verdict == Support::Supported { Ok(()) } else { Err(Failure::expectation("").rendered()) }
 }
 
 /// A `--set` for each override, each after a space.
@@ -260,16 +260,10 @@ fn planned(
         skips_sizing: options.no_sizing,
         is_quick: false,
     };
-    let mut plan =
-        CapacityPlan::of(&system.study, &request, &progress.session(&system.study).execution(), on_stage)?;
+    let mut plan = progress.session(&system.study).plan_capacity(&request, on_stage)?;
     if requirements.has_checks() {
         let ceilings = Vec::from_iter(plan.firm_ceiling().map(|ceiling| (topology, ceiling)));
-        for one in requirements.check(
-            &system.study,
-            &plan.settings_at_target(&system.study)?,
-            &ceilings,
-            progress,
-        )? {
+        for one in requirements.check(&system.study, &plan.settings_at_target(), &ceilings, progress)? {
             plan.require(&one.requirement, one.support, &one.observed);
         }
     }
@@ -295,8 +289,8 @@ fn deliver(plan: &CapacityPlan, options: &PlanOptions) -> Outcome {
     github::add_to_summary(|free_bytes| {
         Some(plan_markdown(plan)).filter(|text| text.len() <= free_bytes).unwrap_or_default()
     })?;
-    if github::is_active() && plan.verdict() != PlanVerdict::Yes {
-        let (title, message) = ("ceiling plan".to_owned(), plan.answer().to_owned());
+    if github::is_active() && plan.verdict != Support::Supported {
+        let (title, message) = ("ceiling plan".to_owned(), WordedPlan::of(plan).answer());
         eprint_annotation(&Annotation { severity: Severity::Error, place: None, title, message });
     }
     Ok(())

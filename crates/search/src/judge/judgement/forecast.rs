@@ -123,6 +123,11 @@ impl ForecastChecks {
         })
     }
 
+    /// Whether the load needs exactly one model, which then needs no name.
+    pub fn has_one_model(&self) -> bool {
+        self.needs.iter().filter(|one| matches!(one.subject, NeedSubject::Model(_))).count() == 1
+    }
+
     /// The first check that fails.
     pub fn first_failed(&self) -> Option<EvidenceCheck> {
         self.failures.first().map(|(check, _)| *check).or(matches!(
