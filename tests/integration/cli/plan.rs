@@ -354,3 +354,24 @@ fn a_change_also_raises_hosts_that_are_far_from_their_limit_today() {
     assert_eq!(plan["changes"][0]["reaches_target"], "yes", "{}", plan["changes"]);
     assert!(settings(&plan["changes"][0]).contains(&"hosts.cores=2"), "{}", plan["changes"]);
 }
+
+/// By day, 0.1 requests per second hold a sandbox for 40 s, which takes 4 of the 20 units.
+#[test]
+fn the_headroom_of_a_second_limit_is_that_of_the_peak_phase() {
+    let scenario = r#"
+        workload.arrivals.poisson.rate = "1 /s"
+        workload.phase = [{ name = "day", duration = "10 min", load = 1 }, { name = "night", duration = "30 min", load = 0.2 }]
+        workload.kind = [{ name = "chat", share = 9 }, { name = "code", share = 1 }]
+        model = [{ name = "llm", requests_per_minute = 200 }]
+        resource = [{ name = "sandbox", units = 20 }]
+        body = [
+          { name = "chat", do = [{ call = "llm", time = "2 s" }] },
+          { name = "code", do = [{ call = "llm", time = "2 s" }, { tool = "python", time = "40 s", holds = ["sandbox"] }] },
+        ]
+    "#;
+    let planned = plan(&Sandbox::with(scenario), &["scenario.toml", "--scale", "2", "--no-sizing"]);
+    let [quota, pool] = [0, 1].map(|index| &planned["limits"][index]);
+    assert_eq!(quota["utilization_at_target"], planned["answers"][0]["checks"][2]["value"]);
+    assert_near(&pool["utilization_at_target"], 0.4, 0.15);
+    assert_near(&pool["saturates_at"]["value"], 5.0, 0.15);
+}

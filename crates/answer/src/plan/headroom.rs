@@ -4,6 +4,7 @@
 //! which the system works normally.
 
 use ceiling_core::metrics::{MetricKey, ResourceKind, ResourceLoad};
+use ceiling_experiment::analysis::utilization::CONGESTED_RATIO;
 use ceiling_experiment::analysis::{DemandCurve, Estimate, SamplingError};
 use ceiling_search::judge::{Basis, Extrapolation, Grounds, Trend, Usage, allowed_utilization};
 use ceiling_search::search::FoundCeiling;
@@ -51,10 +52,11 @@ impl Headroom {
         for demand in &mut headroom.demands {
             let error_ratio =
                 Size::of(loads, &demand.resource).and_then(|size| size.error_ratio(loads.scenario));
+            let is_peak = found.peak().is_some_and(|peak| peak.cache.id == demand.resource.id);
             let saturation =
                 demand.saturation.map(|load| error_ratio.map_or(load, |ratio| widened(load, ratio)));
             demand.saturation =
-                saturation.filter(|_| has_projections);
+                saturation.filter(|load| has_projections && (is_peak || !is_refuted(loads, *load)));
         }
         headroom
     }
@@ -118,7 +120,9 @@ impl Headroom {
             outlook.simulated_limits.as_ref()?.first().filter(|next| next.grounds == Grounds::Simulated)?;
         let at_limit = match next.agent_count {
             Some(count) => loads.axis.of_searched(count),
-            None => next.throughput_hz / loads.hz_per_load,
+            None if loads.is_closed() => next.throughput_hz / loads.hz_per_load,
+            // Both throughputs may be means over phases, but a load is that of the peak.
+            None => loads.axis.ceiling_of(found)?.value * next.throughput_hz / outlook.throughput_hz,
         };
         let load = at_limit / allowed_utilization(loads.scenario, &next.resource);
         let others = &mut self.demands[1..];
@@ -226,6 +230,14 @@ fn follows_curves(loads: &Loads<'_>, found: &FoundCeiling) -> bool {
     let is_slowed = loads.is_closed() && found.has_slowing_calls();
     let has_posts = loads.scenario.cascades().has_growing_posts();
     !(is_slowed || has_posts || loads.is_busy_with_polls() || found.has_many_duplicates())
+}
+
+/// Whether open arrivals beyond a `saturation` have run without congesting any resource.
+fn is_refuted(loads: &Loads<'_>, saturation: Interval) -> bool {
+    let is_calm = |point: &Point| {
+        point.is_steady() && !point.sheds_load() && point.peak_utilization() < CONGESTED_RATIO
+    };
+    !loads.is_closed() && loads.points.iter().any(|point| point.load > saturation.upper && is_calm(point))
 }
 
 /// The relative error of a resource's demand per request, due to the simulation and to the recording.
