@@ -375,3 +375,28 @@ fn the_headroom_of_a_second_limit_is_that_of_the_peak_phase() {
     assert_near(&pool["utilization_at_target"], 0.4, 0.15);
     assert_near(&pool["saturates_at"]["value"], 5.0, 0.15);
 }
+
+/// `research` sends twice what its model can take, which then rejects or queues the rest.
+#[test]
+fn the_requirement_of_a_kind_fails_only_if_it_shares_the_overload() {
+    for (big, model_of_chat, holds) in [
+        ("requests_per_minute = 30, retry.max_attempts = 1", "small", "yes"),
+        ("concurrency = 10", "small", "yes"),
+        ("concurrency = 10", "big", "no"),
+    ] {
+        let scenario = format!(
+            r#"
+            workload.arrivals.poisson.rate = "2 /s"
+            workload.kind = [{{ name = "chat" }}, {{ name = "research" }}]
+            model = [{{ name = "small" }}, {{ name = "big", {big} }}]
+            body = [
+              {{ name = "chat", do = [{{ call = "{model_of_chat}", time = "2 s" }}] }},
+              {{ name = "research", do = [{{ call = "big", time = "20 s" }}] }},
+            ]
+            ceiling = {{ precision = "10 %", requirements = ["chat p95 latency <= 10 h", "peak utilization <= 80 %"] }}
+            "#
+        );
+        let planned = plan(&Sandbox::with(scenario), &["scenario.toml", "--no-sizing"]);
+        assert_eq!([&planned["verdict"], &planned["thresholds"][0]["holds"]], ["no", holds], "{big}");
+    }
+}

@@ -104,8 +104,12 @@ pub(super) fn rows(seen: &Observations<'_>, answer: &Answer) -> Vec<RequirementR
 
 fn of_limit(seen: &Observations<'_>, answer: &Answer, limit: &Limit) -> RequirementRow {
     let judgement = answer.judgement.as_ref();
-    let support = seen.found.support_of(answer, limit);
-    let is_overloaded = seen.is_overloaded(seen.target);
+    let sample = seen.at_target().map(|point| point.done.sample());
+    let spared = judgement.zip(sample).and_then(|(whole, sample)| whole.of_spared_group(sample, limit));
+    let support =
+        spared.as_ref().map_or_else(|| seen.found.support_of(answer, limit), |own| own.support_of(limit));
+    let is_overloaded = spared.is_none() && seen.is_overloaded(seen.target);
+    let judgement = spared.as_ref().or(judgement);
     let check = judgement.and_then(|judgement| judgement.check_of(limit));
 
     let row = |reading| RequirementRow::new(Requirement::Limit(limit.clone()), support, reading);
