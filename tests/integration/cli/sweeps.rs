@@ -278,7 +278,8 @@ fn each_combination_without_agents_has_its_own_ceiling() {
          topology = [{ name = 'hub', coordination.hub.cores = 1 }]\n\
          sweep.axis = [{ key = 'workload.result.cpu', values = ['200 ms', '50 ms'] }]\n",
     );
-    let text = sandbox.ceiling(&["run", "scenario.toml", "--quiet"]).data();
+    let output = sandbox.ceiling(&["run", "scenario.toml", "--quiet"]);
+    let text = output.data();
     for (cpu, expected) in [("200 ms", 42.0), ("50 ms", 162.0)] {
         let (_, rest) = text.split_once(&format!("{cpu}: supports ")).unwrap_or_else(|| panic!("{text}"));
         let ceiling: f64 = rest.split(' ').next().unwrap().parse().unwrap();
