@@ -60,15 +60,19 @@ fn form(worded: &WordedPlan<'_>) -> Form {
     form
 }
 
-/// Only the first change is part of the result. The first that works is the row `Fix`, beside any that removes a cause.
+/// Only the first change is part of the result. The first that works is the row `Fix`, unless the answer has one.
 fn changes(worded: &WordedPlan<'_>) -> Vec<Entry> {
     let WordedPlan { plan, terms, notes, .. } = worded;
     let all = worded.notes_on_changes();
     if plan.verdict == Support::Supported && all.len() == 1 {
         return Vec::new();
     }
-    let new: Vec<&PlanNote> = all.iter().filter(|note| !note.repeats_fix(notes)).collect();
-    let fix_index = new.iter().position(|note| note.fix(terms).is_some());
+    // The fix has its row already, which does not say what follows from it.
+    let has_remark = |note: &PlanNote| matches!(note, PlanNote::Change { remark: Some(_), .. });
+    let new: Vec<&PlanNote> =
+        all.iter().filter(|note| !note.repeats_fix(notes) || has_remark(note)).collect();
+    let has_fix = all.iter().any(|note| note.repeats_fix(notes));
+    let fix_index = new.iter().position(|note| note.fix(terms).is_some()).filter(|_| !has_fix);
     let entry = |(index, note): (usize, &&PlanNote)| {
         let rank = if index == 0 || plan.table().is_some() { Rank::Result } else { Rank::Hint };
         let fix = note.fix(terms).filter(|_| fix_index == Some(index));
