@@ -131,10 +131,14 @@ pub(super) fn step_by_load(
         if is_need && is_broken && measurement.has_non_agent_bottleneck {
             return Ok(Bracket::Breaks { from: value, is_budget_spent: false });
         }
-        if is_need && is_broken && measurement.has_idle_agents && measurement.load.is_some() {
-            // Further agents have not helped, although none was lacking and nothing else is busy.
+        if is_need
+            && is_broken
+            && measurement.has_idle_agents
+            && measurement.load.is_some_and(|load| load < 1.0)
+        {
+            // Further agents have not helped, although none was lacking, and they relieve no busy resource.
             if let Some((from, fewer)) = &spare
-                && measurement.is_idle()
+                && !measurement.has_relieved(fewer)
                 && fewer.worst_score() > Some(0.0)
                 && !measurement.has_improved_on(fewer)
             {

@@ -5,7 +5,9 @@
 
 use ceiling_experiment::analysis::Estimate;
 use ceiling_experiment::run::execute::runs_of_cell;
-use ceiling_experiment::run::{Cell, Execution, ExperimentError, RunResult};
+use ceiling_experiment::run::{
+    Cell, CellResult, Execution, ExperimentError, RunResult, default_replicate_count,
+};
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::{CeilingQuestion, Scenario};
 
@@ -79,7 +81,7 @@ impl Written<'_> {
         if is_simulated {
             scenario.replicate_count = replicate_count;
             let cell = Cell { topology: self.topology, agent_count };
-            let runs = runs_of_cell(&scenario, cell, 0..replicate_count, self.execution)?;
+            let runs = self.runs(&scenario, cell, found.is_set_by_tolerance(self.question))?;
             found.event_count += runs.iter().map(|run| run.summary.counts.events).sum::<u64>();
             judgement = judged(&scenario, self.topology, agent_count, &runs);
         } else if is_needed {
@@ -96,6 +98,23 @@ impl Written<'_> {
         found.check =
             Some(Box::new(Check { value, judgement, bottleneck, is_simulated, ..Check::default() }));
         Ok(())
+    }
+
+    /// The runs of a check. A tolerance applies to the mean, so a value that `is_at_tolerance` gets all replicates that
+    /// `ceiling run` would add.
+    fn runs(
+        self,
+        scenario: &Scenario,
+        cell: Cell,
+        is_at_tolerance: bool,
+    ) -> Result<Vec<RunResult>, ExperimentError> {
+        let mut done = CellResult { cell, runs: Vec::new() };
+        let mut wanted = 0..scenario.replicate_count;
+        while !wanted.is_empty() {
+            done.runs.extend(runs_of_cell(scenario, cell, wanted.clone(), self.execution)?);
+            wanted = wanted.end..if is_at_tolerance { default_replicate_count(scenario, &done) } else { 0 };
+        }
+        Ok(done.runs)
     }
 
     /// The resource that explains the limit that breaks first, which may be one of the judge's own.
@@ -210,10 +229,16 @@ impl FoundCeiling {
     }
 
     /// Whether a requirement that `question` does not state sets the result.
-    fn is_set_by_judge(&self, question: &CeilingQuestion) -> bool {
+    pub(super) fn is_set_by_judge(&self, question: &CeilingQuestion) -> bool {
         self.broke_first
             .as_ref()
             .is_some_and(|first| !matches!(first, Criterion::Limit(limit) if question.limits.contains(limit)))
+    }
+
+    /// Whether that requirement is a tolerance for failed or late work.
+    fn is_set_by_tolerance(&self, question: &CeilingQuestion) -> bool {
+        self.is_set_by_judge(question)
+            && matches!(&self.broke_first, Some(Criterion::Limit(limit)) if is_of_failures(limit))
     }
 
     /// Whether `value` lies on the side of `reported` on which the criteria hold.

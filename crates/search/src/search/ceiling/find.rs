@@ -11,13 +11,13 @@ use ceiling_scenario::{CeilingQuestion, Limit, Limited, Scenario};
 
 use super::bracket::{Ends, bracket_at_ends, bracket_from_above};
 use super::check::{Written, differs_from_search};
-use super::criteria::{Criteria, saturation_limit};
+use super::criteria::Criteria;
 use super::crossed::Crossed;
 use super::ending::Ending;
 use super::evaluation::Evaluation;
 use super::evaluations::{Evaluations, Halt};
 use super::flood::most_without_losses;
-use super::found::{Criterion, FoundCeiling};
+use super::found::FoundCeiling;
 use super::goal::Goal;
 use super::larger_teams::LargerTeams;
 use super::length::{BIAS_MAX, RunSize};
@@ -339,17 +339,18 @@ pub(super) fn search(
         is_abandoned,
         ..FoundCeiling::unknown()
     };
-    keep_within_judged(&mut found);
+    keep_within_judged(&mut found, goal.stated);
     Ok(found)
 }
 
-/// Moves an estimate that lies beyond all simulated values to the last one. The judge supports no load that may saturate
-/// a queue, so such a crossing moves to the safe end of its interval.
-fn keep_within_judged(found: &mut FoundCeiling) -> Option<()> {
+/// Moves an estimate that lies beyond all simulated values to the last one. The judge allows no margin of error at
+/// saturation or at a tolerance, so such a crossing moves to the safe end of its interval.
+fn keep_within_judged(found: &mut FoundCeiling, stated: &CeilingQuestion) -> Option<()> {
+    let is_set_by_judge = found.is_set_by_judge(stated);
     let estimate = found.estimate.as_mut()?;
     let (holds, breaks) = found.holds_at.zip(found.breaks_at)?;
     let is_rising = breaks > holds;
-    if matches!(&found.broke_first, Some(Criterion::Limit(limit)) if *limit == saturation_limit()) {
+    if is_set_by_judge {
         estimate.mean += estimate.half_width.unwrap_or(0.0) * if is_rising { -1.0 } else { 1.0 };
     }
     estimate.mean = estimate.mean.clamp(found.evaluations.first()?.value, found.evaluations.last()?.value);
@@ -410,6 +411,7 @@ mod tests {
     use ceiling_scenario::{Loaded, NoFiles};
 
     use super::*;
+    use crate::search::Criterion;
     use crate::search::ceiling::fixtures::{HUBS, SINGLE_THREADED, hubs};
 
     fn found(overrides: &[&str]) -> FoundCeiling {

@@ -56,6 +56,11 @@ impl Measurement {
             .is_some_and(|(after, before)| after > ((1.0 + CHANGE_RATIO_MIN) * before).max(1.0))
     }
 
+    /// Whether the bottleneck is still busy, but less than it was `before`.
+    pub(super) fn has_relieved(&self, before: &Measurement) -> bool {
+        !self.is_idle() && self.load < before.load.map(|load| (1.0 - CHANGE_RATIO_MIN) * load)
+    }
+
     /// Whether no resource is busy.
     pub(super) fn is_idle(&self) -> bool {
         !self.is_over_budget && !self.is_saturated && self.load <= Some(FAR_LOAD)
