@@ -72,10 +72,8 @@ fn agent_downtime_raises_the_required_agent_count() {
         "#,
     );
     let answer = answer(&sandbox, "run", &[]);
-    assert!(
-        answer.contains("14 agents are enough") && answer.contains("8 agents are not enough"),
-        "{answer}"
-    );
+    // 4.5 ÷ 50 % ÷ 80 % = 11.25
+    assert!(answer.contains("needs 12 agents"), "{answer}");
 }
 
 #[test]
