@@ -162,8 +162,13 @@ def of_ceilings(answers: dict[str, Json]) -> Iterator[str]:
         yield stated("ceiling", {command: f"{own[0]:.4g} to {own[1]:.4g}" for command, own in intervals.items()})
     run = answers.get("run")
     lacks_ceiling = run and run["verdict"] == "no" and not (run["ceiling"] or run["estimated_ceiling"])
-    if lacks_ceiling and answers["find"]["ceiling"]:
+    # `run` omits a ceiling that is in doubt, and JSON shows only the doubt at the load.
+    if lacks_ceiling and answers["find"]["ceiling"] and has_enough_evidence(run):
         yield f"the ceiling is {answers['find']['ceiling']:.4g} in `find`, but `run` has none"
+
+
+def has_enough_evidence(answer: Json) -> bool:
+    return all(check["holds"] == "yes" for check in answer["checks"] if check["check"] == "enough evidence")
 
 
 def interval(answer: Json) -> tuple[float, float]:

@@ -84,7 +84,7 @@ fn a_next_limit_is_simulated_without_the_bottleneck() {
 fn run_calls_its_next_limit_an_estimate_or_a_bound() {
     assert_says(&brief("quota_behind_cache", "run"), "or more (a lower bound).");
     let text = brief("uneven_shards", "run");
-    assert_says(&text, "By an estimate from the demand on shard CPU");
+    assert_says(&text, "agents (an estimate).");
     let text = brief("two_ranges", "run");
     assert!(text.contains("Next Database CPU") && text.contains("agents (an estimate)."), "{text}");
 }

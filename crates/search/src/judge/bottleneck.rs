@@ -7,7 +7,7 @@ use ceiling_core::metrics::{
     MetricKey, Overhead, Period, ResourceId, ResourceKind, ResourceLoad, StatedLoad, Tail,
 };
 use ceiling_experiment::analysis::Estimate;
-use ceiling_experiment::analysis::utilization::CONGESTED_RATIO;
+use ceiling_experiment::analysis::utilization::{CONGESTED_RATIO, SATURATED_RATIO};
 use ceiling_experiment::run::queues::IDLE_RATIO;
 use ceiling_experiment::run::{QueueLoad, covers, worst_period};
 
@@ -61,7 +61,7 @@ impl Bottleneck {
 
 fn is_tied(leader: &QueueLoad, other: &QueueLoad) -> bool {
     let (own, resource) = (&leader.resource, &other.resource);
-    let only_waits = is_held(resource) && !has_own_load(other)
+    let only_waits = is_held(resource) && !has_own_load(other, SATURATED_RATIO)
         || own.id == ResourceId::SerialPart && resource.kind == ResourceKind::Coordinator;
     if resource.id == own.id || !resource.is_limit() || only_waits && own.utilization >= CONGESTED_RATIO {
         return false;
@@ -77,11 +77,9 @@ fn is_held(resource: &ResourceLoad) -> bool {
     matches!(resource.kind, ResourceKind::Agents | ResourceKind::Held)
 }
 
-/// Whether a queue is known to be congested even without that time.
-fn has_own_load(queue: &QueueLoad) -> bool {
-    queue
-        .own_fraction
-        .is_some_and(|fraction| fraction * queue.resource.utilization.min(1.0) >= CONGESTED_RATIO)
+/// Whether work that holds a resource spends at least this `fraction` of that time on anything but waits for others.
+fn has_own_load(queue: &QueueLoad, fraction: f64) -> bool {
+    queue.own_fraction >= Some(fraction)
 }
 
 /// The resources that may explain the checks of one load.
@@ -293,7 +291,10 @@ impl<'a> Suspects<'a> {
             ResourceId::Agents(_) => self.fullest(ResourceLoad::is_of_agents),
             _ => self.fullest(|one| one.hosting_server().is_some() && one.hosting_server() == id.server()),
         });
-        let only_waits = own.is_none_or(|own| is_held(&own.resource) && !has_own_load(own));
+        let is_independent = |own: &QueueLoad| {
+            own.resource.utilization < CONGESTED_RATIO && has_own_load(own, CONGESTED_RATIO)
+        };
+        let only_waits = own.is_none_or(|own| is_held(&own.resource) && !is_independent(own));
         self.congested().filter(|_| only_waits).or(own)
     }
 

@@ -42,18 +42,20 @@ fn sum_of(observed: &Observed<'_>, next: &NextLimit) -> Option<(Box<Demand>, f64
     (is_same && next.grounds != Grounds::LowerBound).then(|| (Box::new(demand), level))
 }
 
-/// The next limit that an answer names. A backlog has no rate to project.
+/// The next limit that an answer names. It is not the one from which the ceiling is estimated.
 fn next_limit(observed: &Observed<'_>) -> Option<NextLimit> {
-    let outlook =
-        observed.answer.outlook.as_ref().filter(|_| observed.scenario().workload.backlog.is_none())?;
-    let next = next_limits(observed).into_iter().next()?;
+    let outlook = observed.answer.outlook.as_ref()?;
+    let estimated = observed.answer.basis.estimate.as_ref().map(|estimate| &estimate.bottleneck.resource.id);
+    let next = next_limits(observed).into_iter().find(|next| Some(&next.resource.id) != estimated)?;
     (next.throughput_hz <= NEXT_FACTOR_MAX * outlook.stated_hz(outlook.simulated_hz())).then_some(next)
 }
 
-/// The limits beyond the bottleneck that the runs at the stated loads agree with, the nearest first.
+/// The limits beyond the bottleneck that the runs at the stated loads agree with, the nearest first. A backlog has no rate
+/// to project.
 pub(in crate::answer) fn next_limits(observed: &Observed<'_>) -> Vec<NextLimit> {
     let answer = &observed.answer;
-    let Some(outlook) = &answer.outlook else { return Vec::new() };
+    let outlook = answer.outlook.as_ref().filter(|_| observed.scenario().workload.backlog.is_none());
+    let Some(outlook) = outlook else { return Vec::new() };
     // Another value of a key that is no load changes the demands.
     let is_of_load = observed.search.as_ref().is_none_or(|search| observed.is_load(&search.axis));
     let holding = observed.at_stated_load().filter(|_| is_of_load && answer.verdict == Support::Supported);
@@ -65,12 +67,8 @@ pub(in crate::answer) fn next_limits(observed: &Observed<'_>) -> Vec<NextLimit> 
         holding: holding.map(|one| observed.sample(&one)),
         failing: failing.map(|one| observed.sample(one)),
     };
-    let estimated = answer.basis.estimate.as_ref().map(|estimate| &estimate.bottleneck.resource.id);
-    let named = observed.bottleneck_at_ceiling();
-    let is_named =
-        |id| Some(id) == estimated || named.as_ref().is_some_and(|one| one.queue.resource.id == *id);
-    let all = gate.next_limits(outlook);
-    all.iter().filter(|next| !is_named(&next.resource.id)).cloned().collect()
+    let named = observed.bottleneck_at_ceiling().map(|bottleneck| bottleneck.queue.resource.id);
+    gate.next_limits(outlook).into_iter().filter(|next| Some(&next.resource.id) != named.as_ref()).collect()
 }
 
 /// A note on each resource without a limit, at the load that the answer on each topology is about.
