@@ -159,7 +159,8 @@ def of_same_variable(answers: dict[str, Json]) -> dict[str, Json]:
 def of_ceilings(answers: dict[str, Json]) -> Iterator[str]:
     intervals = {command: interval(one) for command, one in answers.items()}
     if max(lower for lower, _ in intervals.values()) > min(upper for _, upper in intervals.values()):
-        yield stated("ceiling", {command: f"{own[0]:.4g} to {own[1]:.4g}" for command, own in intervals.items()})
+        texts = {command: f"{lower:.4g} to {upper:.4g}" for command, (lower, upper) in intervals.items()}
+        yield stated("ceiling", texts)
     run = answers.get("run")
     lacks_ceiling = run and run["verdict"] == "no" and not (run["ceiling"] or run["estimated_ceiling"])
     # `run` omits a ceiling that is in doubt, and JSON shows only the doubt at the load.
@@ -189,7 +190,8 @@ def of_bottlenecks(field: str, answers: dict[str, Json]) -> Iterator[str]:
     named = {command: resources(one[field]) for command, one in answers.items()}
     pairs = permutations(named.values(), 2)
     if any(one[0] not in other for one, other in pairs if one):
-        yield stated(field.replace("_", " "), {command: " and ".join(own) or "none" for command, own in named.items()})
+        texts = {command: " and ".join(own) or "none" for command, own in named.items()}
+        yield stated(field.replace("_", " "), texts)
 
 
 def resources(bottleneck: Json | None) -> list[str]:
@@ -211,9 +213,6 @@ def of_notes(answers: dict[str, Json]) -> Iterator[str]:
         command: {note["kind"] for note in [*one["notes"], *one["caveats"]]}
         for command, one in answers.items()
     }
-    # A plan raises limits by its own changes, which it prints in the row `Fix`.
-    if "fix" in kinds["run"] and "change" in kinds.get("plan", ()):
-        kinds["plan"].add("fix")
     at_ceiling = (kinds["find"] & CAVEATS) - {caveat["kind"] for caveat in answers["find"]["caveats"]}
     for kind in sorted(set().union(*kinds.values())):
         asked = [one for one in able_to_say(kind, answers) if one != "find" or kind not in at_ceiling]
