@@ -132,7 +132,15 @@ def import_for_plan(traces: Traces, statements: Stated, overrides: Sequence[str]
     """Import with the default options, and with those of a plan's `overrides` that describe the recording."""
     with _text_files(traces) as files:
         imported = _native.import_files(
-            files, None, [], None, _HOLDOUT, anonymous=False, limits=[], stated=statements, overrides=overrides
+            files,
+            None,
+            [],
+            None,
+            _HOLDOUT,
+            anonymous=False,
+            limits=[],
+            stated=statements,
+            overrides=overrides,
         )
         return Imported(imported)
 

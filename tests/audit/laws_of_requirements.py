@@ -22,7 +22,9 @@ def requirements(case: Case) -> Violations:
     rng = random.Random(case.scenario.text())
     scenario = case.searched
     if not scenario.get(REQUIREMENTS) and not scenario.get("workload.backlog") and rng.random() < 0.5:
-        stated = rng.choice(["peak utilization <= 60 %", f"p95 task latency <= {time(3 * case.draft.busy_s)}"])
+        stated = rng.choice(
+            ["peak utilization <= 60 %", f"p95 task latency <= {time(3 * case.draft.busy_s)}"]
+        )
         scenario = scenario.changed({REQUIREMENTS: [stated]})
     listed = scenario.get(REQUIREMENTS) or []
     own = case.product.find(scenario)
@@ -38,7 +40,8 @@ def requirements(case: Case) -> Violations:
         if _is_better(other, own):
             before, after = _worst(own), _best(other)
             yield Violation(
-                place, f'with {listed or "the default"} it is {before:.3g} agents, but {after:.3g} with "{text}" too'
+                place,
+                f'with {listed or "the default"} it is {before:.3g} agents, but {after:.3g} with "{text}" too',
             )
 
 
@@ -56,7 +59,10 @@ def _further(case: Case, scenario: Scenario, rng: random.Random) -> list[str]:
         waits.append(f"{kind['name']} p95 task latency <= {latency}")
     for phase in [one["name"] for one in scenario.get("workload.phase") or [] if "name" in one]:
         others.append(f"abandoned <= 1 % during {phase}")
-        waits += [f"p95 task latency <= {latency} during {phase}", f"peak utilization <= 100 % during {phase}"]
+        waits += [
+            f"p95 task latency <= {latency} during {phase}",
+            f"peak utilization <= 100 % during {phase}",
+        ]
     # A bound on waiting replaces the default, which a stated bound or a deadline has already replaced.
     has_default = not scenario.get(REQUIREMENTS) and not scenario.get("workload.backlog.deadline")
     return others if has_default else rng.choice([others, waits])
