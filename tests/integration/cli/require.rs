@@ -125,3 +125,13 @@ fn a_check_tolerates_the_failures_that_the_file_tolerates() {
     };
     assert_eq!([50, 2].map(code), [Some(0), Some(99)]);
 }
+
+/// The cost of a backlog does not depend on the agents, and the default of 80 % does not apply to it.
+#[test]
+fn one_agent_does_a_backlog_within_a_budget() {
+    let sandbox = Sandbox::with("agents = [1]\nworkload = { task.solve = '10 s', backlog.jobs = 100 }");
+    let options = ["--require", "messages per task <= 100"];
+    let output = sandbox.ceiling(&[&["find", "scenario.toml", "--format=json"][..], &options].concat());
+    let found: Value = serde_json::from_str(output.data()).unwrap();
+    assert_eq!(found["answers"][0]["holds_at"].as_f64(), Some(1.0), "{output:?}");
+}

@@ -38,6 +38,10 @@ impl<'a> Goal<'a> {
     pub(super) fn judged(scenario: &Scenario, stated: &'a CeilingQuestion, adds_load: bool) -> Self {
         let mut scored = stated.clone();
         scored.limits.retain(|limit| !(adds_load && is_floor(limit)));
+        // A backlog keeps any number of agents busy, so the judge exempts it from the limits on utilization.
+        if scenario.is_one_job() && !stated.is_of_utilizations() {
+            scored.limits.retain(|limit| !limit.limited.is_utilization());
+        }
         scored.limits.extend(tolerances(scenario, &stated.limits));
         Goal { stated, scored, adds_load }
     }
@@ -68,7 +72,8 @@ impl<'a> Goal<'a> {
     pub(super) fn simulated<'s>(&self, written: &'s Scenario) -> Cow<'s, Scenario> {
         let mut simulated = written.steady().as_searched(&self.scored);
         // A backlog would exempt the load from every limit on utilization.
-        if self.stated.is_of_utilizations()
+        let is_default = |limit: &Limit| limit.is_default && limit.is_of_utilization();
+        if (self.stated.is_of_utilizations() || self.stated.limits.iter().any(is_default))
             && simulated.workload.backlog.is_some()
             && !written.lasts_until_done()
         {
