@@ -160,9 +160,9 @@ fn a_failed_expectation_withdraws_the_title() {
 }
 
 #[test]
-fn another_requirement_gives_no_warning_of_other_values() {
+fn another_check_gives_no_warning_of_other_values() {
     let sandbox = Sandbox::with(super::GOOD.replace("\"60 s\"", "\"10 min\""));
-    for requirement in ["hub latency < 1 h", "hub latency < 2 h"] {
+    for requirement in ["hub latency < 1 h at 10 agents", "hub latency < 2 h at 10 agents"] {
         let output = sandbox.ceiling(&["run", "scenario.toml", "--require", requirement]);
         assert!(output.code == Some(0) && !output.stderr.contains("overwriting"), "{output:?}");
     }
