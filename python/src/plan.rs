@@ -4,16 +4,18 @@ use std::path::PathBuf;
 use std::sync::Arc;
 
 use ceiling_answer::plan::{CapacityPlan, PlanRequest, QueryFit, Target};
+use ceiling_experiment::run;
 use ceiling_import::summary::{ImportSummary, saved_summary};
 use ceiling_report::outputs::{plan_json, plan_junit, plan_markdown, plan_text};
 use ceiling_report::page::plan_html;
 use ceiling_report::report::{Destination, OutputFile, PLAN, PLAN_PAGE};
+use ceiling_scenario::Limit;
 use pyo3::exceptions::PyValueError;
 use pyo3::prelude::*;
 
 use crate::background::run_in_background;
 use crate::import::Imported;
-use crate::study::{Study, request_error};
+use crate::study::{Study, load_error, request_error};
 use crate::writing::write;
 
 /// A plan, in the formats of `ceiling plan`.
@@ -39,7 +41,7 @@ impl Plan {
         jobs: Option<usize>,
         progress: Option<Bound<'_, PyAny>>,
     ) -> PyResult<Plan> {
-        let study = Arc::clone(&study.0);
+        let study = asked_of(&study.0, topology.as_slice())?;
         let target = scale.map(Target::Scale).or(users.map(Target::Users)).or(rate.map(Target::Rate));
         let report = imported.map(|imported| ImportSummary::from(&imported.0));
         let report = report.or_else(|| saved_summary(&study));
@@ -85,5 +87,15 @@ impl Plan {
         let files =
             py.detach(|| [OutputFile::new(PLAN_PAGE, self.html()), OutputFile::new(PLAN, self.json())]);
         write(py, &Destination::plan(directory).with_inputs_of(&self.plan.study), &files)
+    }
+}
+
+/// `study` with the requirements of the topology in use, which is the `named` one or the first.
+fn asked_of(study: &Arc<run::Study>, named: &[String]) -> PyResult<Arc<run::Study>> {
+    let base = study.base();
+    let chosen = run::topologies_named(&base.scenario, named).ok();
+    match chosen.and_then(|chosen| base.own_limits.get(&chosen[0])) {
+        Some(limits) => study.with_limits(&Limit::stated_texts(limits)).map(Arc::new).map_err(load_error),
+        None => Ok(Arc::clone(study)),
     }
 }

@@ -48,6 +48,14 @@ def test_changes_describe_a_measured_server() -> None:
         ceiling.plan(tests, changes={"server.gpus": 2})
 
 
+def test_limits_merge_with_those_of_the_scenario() -> None:
+    study = queue().changed({"ceiling.requirements": ["peak utilization <= 50 %"], **QUICK})
+    plan = ceiling.plan(study, rate=6, limits="p95 latency < 30 s")
+    assert plan.verdict == "no"
+    assert plan.ceiling is not None
+    assert plan.ceiling["value"] == pytest.approx(5, rel=0.06)
+
+
 def test_a_saved_plan_keeps_its_version_until_it_changes(tmp_path: Path) -> None:
     plan, saved = ceiling.plan(queue(), rate=3, changes=QUICK), tmp_path / "plan.json"
     plan.save(tmp_path)
