@@ -39,11 +39,12 @@ def test_a_recording_is_planned(tmp_path: Path) -> None:
 
 
 def test_changes_describe_a_measured_server() -> None:
-    tests = Path(__file__).parents[2] / "tests/data/cases/vllm_sweep_with_burst.json"
-    server = {"server.replicas": 2, "server.kv_tokens": 461376}
+    directory = Path(__file__).parents[2] / "crates/import/tests/data/llm_tests"
+    tests = [directory / f"aiperf_c{count}.json.gz" for count in (1, 4, 16)]
+    server = {"server.replicas": 2, "server.kv_tokens": 100000}
     plan = ceiling.plan(tests, changes=server | {"replicates": 1, "ceiling.events_max": 1})
     assert "\nreplicas = 2\n" in plan.study.to_toml()
-    assert "\nkv_tokens = 461376\n" in plan.study.to_toml()
+    assert "\nkv_tokens = 100000\n" in plan.study.to_toml()
     with pytest.raises(ValueError, match=r"`server\.gpus` does not describe a measured server"):
         ceiling.plan(tests, changes={"server.gpus": 2})
 
