@@ -107,7 +107,8 @@ impl<'a> Suspects<'a> {
     pub(super) fn of_check(&self, check: &LimitCheck) -> Option<Bottleneck> {
         if let Some((queue, metric)) = check.queue.as_ref().zip(check.limit.figure()) {
             let behind = self.most_utilized.filter(|other| {
-                queue.resource.kind == ResourceKind::Agents && other.resource.utilization >= CONGESTED_RATIO
+                let utilization = other.resource.utilization.max(queue.resource.utilization);
+                queue.resource.kind == ResourceKind::Agents && utilization >= CONGESTED_RATIO
             });
             let covered = self.queues.iter().filter(|other| covers(metric, &other.resource));
             return Some(Bottleneck::among(behind.unwrap_or(queue), covered));
