@@ -3,7 +3,7 @@
 use ceiling_core::metrics::{ResourceKind, ResourceLoad};
 use ceiling_experiment::analysis::SamplingError;
 use ceiling_experiment::run::{ExperimentError, Study, StudyError};
-use ceiling_scenario::Scenario;
+use ceiling_scenario::{CeilingFile, Scenario};
 use ceiling_search::judge::{Basis, Bottleneck, Doubt, Outlook, Support};
 use ceiling_search::search::what_if::{Budget, Edit, Effort, Part, SearchEffort, Variant};
 use ceiling_search::search::{FoundCeiling, Purpose};
@@ -245,7 +245,8 @@ impl<'a> Observations<'a> {
     }
 }
 
-/// Searches as `ceiling find` does. If the scenario of a load test has no limit, that would only find the end of its range.
+/// Searches as `ceiling find` does, but gives up earlier, because the verdict rarely needs the ceiling. If the scenario of a load
+/// test has no limit, a search would only find the end of its range.
 fn search(
     variant: &Variant<'_>,
     axis: &LoadAxis,
@@ -257,10 +258,14 @@ fn search(
             return Ok((FoundCeiling::unknown(), Basis::default()));
         }
     }
-    let quick = SearchEffort::within(Budget::INITIAL.of(Part::QuickSearch));
-    let effort = match request.is_quick {
-        true => SearchEffort { precision: QUICK_PRECISION, purpose: Purpose::Part, ..quick },
-        false => SearchEffort { purpose: Purpose::Answer, ..SearchEffort::FULL },
+    let within = |part| SearchEffort::within(Budget::INITIAL.of(part));
+    let has_budget = variant.original().scenario.ceiling.event_count_max != CeilingFile::default().events_max;
+    let effort = match () {
+        () if request.is_quick => {
+            SearchEffort { precision: QUICK_PRECISION, purpose: Purpose::Part, ..within(Part::QuickSearch) }
+        }
+        () if has_budget => SearchEffort { purpose: Purpose::Answer, ..SearchEffort::FULL },
+        () => SearchEffort { purpose: Purpose::Answer, ..within(Part::PlanSearch) },
     };
     search_ceiling(variant, &axis.searched(), effort)
 }

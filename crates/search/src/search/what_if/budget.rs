@@ -62,6 +62,8 @@ pub enum Part {
     Recovery,
     /// All runs that choose the page's sliders, while the user waits.
     Sliders,
+    /// The search of a plan, unless the scenario sets its events.
+    PlanSearch,
     /// The search of a quick plan.
     QuickSearch,
     /// All runs of a plan at one load, if the plan chooses their length.
@@ -124,6 +126,7 @@ impl Part {
             Part::OnlyStalledRun => (0.08, 1e6, ANY),
             Part::Recovery => (2.0, 30e6, ANY),
             Part::Sliders | Part::CurveRun | Part::PlanOverrun => (0.0, 2e6, ANY),
+            Part::PlanSearch => (0.0, 100e6, ANY),
             Part::QuickSearch => (0.0, 20e6, ANY),
             Part::PlanLoad => (0.0, 40e6, ANY),
             Part::WrittenLoad => (0.0, 30e6, ANY),
