@@ -49,7 +49,7 @@ fn a_plan_tries_a_longer_lease() {
     let output =
         Sandbox::with(QUEUE).ceiling(&[&["plan", "scenario.toml", "--agents", "7"][..], &ROUGH].concat());
     let text = output.stdout.split_whitespace().collect::<Vec<_>>().join(" ");
-    assert!(text.contains("is too short:") && text.contains("lease=\"160 s\"`). A run confirms"), "{text}");
+    assert!(text.contains("is too short:") && text.contains("lease=160s Simulated: holds"), "{text}");
 }
 
 #[test]

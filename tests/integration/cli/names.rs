@@ -40,6 +40,6 @@ fn a_plan_can_raise_a_lock_whose_name_is_a_number_or_has_a_quote() {
     for name in ["'0'", r#"'a"b'"#] {
         let sandbox = Sandbox::with(TWO_TABLES.replace("\"table 2\"", name));
         let plan = sandbox.ceiling(&["plan", "scenario.toml", "--agents", "150", "--verbose"]).stdout;
-        assert!(plan.contains("resource[1].units") && plan.contains("A run confirms"), "{plan}");
+        assert!(plan.contains("resource.1.units=2") && plan.contains("Simulated: holds"), "{plan}");
     }
 }
