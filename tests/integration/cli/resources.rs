@@ -74,7 +74,7 @@ fn a_plan_has_the_needs_of_its_target_and_can_raise_the_cores_of_a_database() {
     }
     let limited = plan(&["--set", "topology.database.cores=1"]);
     assert_says(&limited, "database.cores=2");
-    assert_says(&limited, "The next limit, hub CPU, comes at about");
+    assert_says(&limited.replace("\n    ", " "), "The next limit, hub CPU, comes at about");
 }
 
 #[test]
