@@ -29,39 +29,64 @@ pub(super) fn steady_run<'a>(
     planes: &dyn Planes,
 ) -> Result<(RunSummary, Cow<'a, Scenario>), RunError> {
     let mut scenario = Cow::Borrowed(request.scenario);
-    let mut unspent: Vec<&Quota> = spendable(request).collect();
+    let mut unspent = spendable(request);
     // A quota that is used up can pass its overload on to the next.
     loop {
-        let done = summary(&RunRequest { scenario: &scenario, ..*request }, planes)?;
-        let exceeds = |quota: &Quota, is_above: fn(&ResourceUse) -> bool| {
-            let mut uses = done.figures.demands().into_iter().flat_map(|report| &report.resources);
-            uses.any(|used| used.id == quota.id && is_above(used))
-        };
-        if !unspent.iter().any(|quota| exceeds(quota, |used| used.served_ratio > UTILIZATION_MAX)) {
-            return Ok((done, scenario));
+        let run = summary(&RunRequest { scenario: &scenario, ..*request }, planes)?;
+        if !unspent.iter().any(|quota| is_overdrawn(&run, quota)) {
+            return Ok((run, scenario));
         }
-        // All full quotas start used up. Otherwise the allowance of one would give another the time to be restored.
-        let spent: Vec<&Quota> = unspent
-            .extract_if(.., |quota| exceeds(quota, |used| used.offered_ratio > USED_UP_RATIO_MIN))
-            .collect();
-        for quota in &mut scenario.to_mut().models.quotas {
-            quota.starts_spent |= spent.iter().any(|one| one.id == quota.id);
+        // All saturated quotas start used up. Otherwise the allowance of one would give another the time to be restored.
+        for saturated in unspent.extract_if(.., |quota| is_saturated(&run, quota)) {
+            start_used_up(scenario.to_mut(), saturated);
         }
     }
 }
 
-/// The quotas that are restored within minutes, and that the load of `request` may have used up in its steady state.
-pub(super) fn spendable<'a>(request: &RunRequest<'a>) -> impl Iterator<Item = &'a Quota> {
+/// The quotas that the load of `request` may have used up in its steady state.
+pub(super) fn spendable<'a>(request: &RunRequest<'a>) -> Vec<&'a Quota> {
     let scenario = request.scenario;
     let has_warm_up = request.opens_at > SimTime::ZERO && !scenario.lasts_until_done();
-    let is_spendable = move |(index, quota): &(u16, &Quota)| {
-        let has_steady_state = match &scenario.workload.arrivals {
-            ArrivalPlan::Closed { .. } => true,
-            ArrivalPlan::Trace(trace) if !trace.is_repeated => false,
-            _ => scenario.service_limits().sheds_calls_at(*index),
-        };
-        let is_brief = matches!(quota.renewal, Renewal::Continuous { .. }) && quota.long_period().is_none();
-        has_warm_up && has_steady_state && is_brief
-    };
-    (0..).zip(&scenario.models.quotas).filter(is_spendable).map(|(_, quota)| quota)
+    if !has_warm_up {
+        return Vec::new();
+    }
+    (0..)
+        .zip(&scenario.models.quotas)
+        .filter(|(index, quota)| is_restored_within_minutes(quota) && has_steady_state(scenario, *index))
+        .map(|(_, quota)| quota)
+        .collect()
+}
+
+fn is_restored_within_minutes(quota: &Quota) -> bool {
+    matches!(quota.renewal, Renewal::Continuous { .. }) && quota.long_period().is_none()
+}
+
+/// Whether the load has a steady state in which the quota with this index is used up.
+fn has_steady_state(scenario: &Scenario, quota_index: u16) -> bool {
+    match &scenario.workload.arrivals {
+        ArrivalPlan::Closed { .. } => true,
+        ArrivalPlan::Trace(trace) if !trace.is_repeated => false,
+        _ => scenario.service_limits().sheds_calls_at(quota_index),
+    }
+}
+
+/// Whether `run` has taken more from `quota` than was restored.
+fn is_overdrawn(run: &RunSummary, quota: &Quota) -> bool {
+    uses_of(run, quota).any(|used| used.served_ratio > UTILIZATION_MAX)
+}
+
+/// Whether `run` has asked for all that `quota` restores.
+fn is_saturated(run: &RunSummary, quota: &Quota) -> bool {
+    uses_of(run, quota).any(|used| used.offered_ratio > USED_UP_RATIO_MIN)
+}
+
+fn uses_of<'a>(run: &'a RunSummary, quota: &'a Quota) -> impl Iterator<Item = &'a ResourceUse> {
+    let all = run.figures.demands().into_iter().flat_map(|report| &report.resources);
+    all.filter(|used| used.id == quota.id)
+}
+
+fn start_used_up(scenario: &mut Scenario, quota: &Quota) {
+    for own in scenario.models.quotas.iter_mut().filter(|own| own.id == quota.id) {
+        own.starts_spent = true;
+    }
 }

@@ -88,7 +88,7 @@ impl Trace {
 pub fn trace(request: &TraceRequest<'_>) -> Result<Option<Trace>, RunError> {
     request.run.as_run(|run| {
         with_planes(run.topology, |planes| {
-            let steady = spendable(run).next().map(|_| steady_run(run, planes)).transpose()?;
+            let steady = spendable(run).first().map(|_| steady_run(run, planes)).transpose()?;
             let scenario = steady.as_ref().map_or(run.scenario, |(_, scenario)| scenario);
             let run = RunRequest { scenario, ..*run };
             trace_with(&TraceRequest { run, ..*request }, planes)
