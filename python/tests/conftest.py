@@ -13,6 +13,12 @@ def wide_lines(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("COLUMNS", "10000")
 
 
+@pytest.fixture(autouse=True)
+def strict(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Fail on a number that contradicts the runs, which an answer otherwise omits."""
+    monkeypatch.setenv("CEILING_STRICT", "1")
+
+
 @pytest.fixture
 def starter() -> Path:
     """Return the path of a small scenario with a hub and with independent agents."""

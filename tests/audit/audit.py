@@ -91,6 +91,8 @@ def seed_range(text: str) -> range:
 
 
 def binary_or_exit(parser: argparse.ArgumentParser) -> str:
+    """The binary, which from now on fails on a number that contradicts its runs."""
+    os.environ["CEILING_STRICT"] = "1"
     binary = shutil.which(os.environ.get("CEILING", "")) or parser.error(
         "set CEILING to the path of the binary"
     )

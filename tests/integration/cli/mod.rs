@@ -186,6 +186,7 @@ impl Sandbox {
         for name in std::env::vars_os().map(|(name, _)| name).filter(is_of_tracing) {
             command.env_remove(name);
         }
+        command.env("CEILING_STRICT", "1");
         // `form.rs` tests the default width. The other tests look for phrases and rows, which must stay on one line.
         if !command.get_args().any(|argument| ["help", "--help", "-h"].iter().any(|one| argument == *one)) {
             command.env("COLUMNS", "10000");

@@ -1,7 +1,7 @@
 //! Keeps a number out of an answer if it contradicts the judged runs, or a capacity.
 //!
 //! Every demand, and so every sum, every estimate of a ceiling and every next limit passes here. A contradiction is a bug where the
-//! number is made. Users only miss the number, but a debug build panics, so that the tests find it.
+//! number is made. Users only miss the number, but the tests set [`STRICT_VARIABLE`], so that they find it.
 
 use ceiling_core::metrics::{MetricKey, ResourceId, ResourceKind, ResourceLoad};
 use ceiling_experiment::analysis::utilization::CONGESTED_RATIO;
@@ -10,6 +10,9 @@ use ceiling_experiment::run::queue_loads;
 use super::measured::Measured;
 use super::outlook::grows_with_agents;
 use super::{EstimatedCeiling, Grounds, NextLimit, Outlook, Sample, allowed_utilization};
+
+/// If this environment variable is set, a contradiction is a failed internal check.
+const STRICT_VARIABLE: &str = "CEILING_STRICT";
 
 /// Two measurements of one load may differ by this factor.
 const NOISE_FACTOR: f64 = 1.03;
@@ -91,9 +94,10 @@ impl Gate<'_> {
 /// Returns whether a number is free of contradictions.
 ///
 /// # Panics
-/// In a debug build, panics with the `claim` if it is not.
+/// Panics with the `claim` if it is not, and [`STRICT_VARIABLE`] is set.
 fn admits(is_contradicted: bool, claim: impl Fn() -> String) -> bool {
-    debug_assert!(!is_contradicted, "the judged runs contradict this: {}", claim());
+    let is_fatal = is_contradicted && std::env::var_os(STRICT_VARIABLE).is_some();
+    assert!(!is_fatal, "the judged runs contradict this: {}", claim());
     !is_contradicted
 }
 
