@@ -29,6 +29,7 @@ mod find;
 #[cfg(test)]
 mod fixtures;
 mod flood;
+mod floor;
 mod found;
 mod from_known;
 mod further_counts;

@@ -6,6 +6,7 @@ use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::{CeilingQuestion, Scenario};
 
 use super::check::OriginalScenario;
+use super::ending::Ending;
 use super::evaluation::Evaluation;
 use super::found::{Criterion, FoundCeiling};
 use crate::judge::{Outlook, Plateau, Sample, Trend};
@@ -36,8 +37,12 @@ impl FoundCeiling {
         question: &CeilingQuestion,
         original: OriginalScenario<'_>,
     ) -> Option<Outlook> {
-        let value =
-            self.estimate.map_or_else(|| self.projected_from().unwrap_or(value), |estimate| estimate.mean);
+        let is_by_utilization =
+            matches!(&self.broke_first, Some(Criterion::Limit(limit)) if limit.limited.is_utilization());
+        // Any other metric may collapse between two whole numbers.
+        let is_smooth = is_by_utilization || self.ending != Ending::WholeNumbers;
+        let crossing = self.estimate.filter(|_| is_smooth).map(|estimate| estimate.mean);
+        let value = crossing.or(self.projected_from()).unwrap_or(value);
         let nearest = self.best_near(value)?;
         let scenario_at = |value: f64| Some(Scenario { ceiling: question.clone(), ..original(value)?.0 });
         let outlook_of = |one: &Evaluation, scenario: &Scenario| {
@@ -59,8 +64,6 @@ impl FoundCeiling {
                 .inspect(|lighter| outlook.follow_trend(lighter, Trend::Rising));
             let loads: Vec<_> = self.evaluations.iter().map(|one| (one.agent_count, &one.runs[..])).collect();
             // Beyond a ceiling by utilization, the bottleneck itself ends the growth.
-            let is_by_utilization =
-                matches!(&self.broke_first, Some(Criterion::Limit(limit)) if limit.limited.is_utilization());
             outlook.plateau = Plateau::first(&scenario, &loads)
                 .filter(|one| !is_by_utilization || f64::from(one.from) <= value);
             outlook.throughput_hz *= self.throughput_factor(nearest, value);

@@ -8,14 +8,13 @@
 use std::borrow::Cow;
 
 use ceiling_experiment::run::ExperimentError;
-use ceiling_scenario::{Limit, Scenario};
+use ceiling_scenario::Scenario;
 
 use super::check::Written;
 use super::ending::Ending;
-use super::evaluation::Evaluation;
+use super::floor::FloorSearch;
 use super::found::{Criterion, FoundCeiling};
 use super::goal::Goal;
-use super::observed::{limited_values, mean};
 use super::variable::Range;
 use crate::judge::{LimitCheck, Standing};
 
@@ -119,12 +118,13 @@ impl Stages<'_> {
         let value = check.value;
         let is_missed =
             |check: &&LimitCheck| !goal.is_bounded_by(&check.limit) && check.standing == Standing::Broken;
-        let Some(floor) = check.judgement.checks.iter().find(is_missed).map(|check| check.limit.clone())
-        else {
-            return Ok(found);
-        };
-        let lighter = found.evaluations.iter().filter(|one| one.value < value && one.runs.len() > 1);
-        let Some(min) = lighter.filter(|one| meets(one, &floor)).map(|one| one.value).next_back() else {
+        let Some(missed) = check.judgement.checks.iter().find(is_missed) else { return Ok(found) };
+        let floor = missed.limit.clone();
+        let mut lighter =
+            FloorSearch::new(self.written, &floor, Range { max: value, ..range }, missed.value.mean);
+        let min = lighter.load_that_meets()?;
+        found.event_count += lighter.event_count;
+        let Some(min) = min else {
             found.reject(value, Criterion::Limit(floor), None);
             return Ok(found);
         };
@@ -134,8 +134,4 @@ impl Stages<'_> {
         self.retreat(&mut falling, &goal, Range { min, ..range })?;
         Ok(falling)
     }
-}
-
-fn meets(evaluation: &Evaluation, limit: &Limit) -> bool {
-    limited_values(limit, &evaluation.runs, &[], 1.0).is_some_and(|values| limit.holds(mean(&values)))
 }
