@@ -73,7 +73,7 @@ fn is_tied(leader: &QueueLoad, other: &QueueLoad) -> bool {
 }
 
 /// Whether work occupies a resource while it waits for others.
-fn is_held(resource: &ResourceLoad) -> bool {
+pub(super) fn is_held(resource: &ResourceLoad) -> bool {
     matches!(resource.kind, ResourceKind::Agents | ResourceKind::Held)
 }
 
@@ -99,7 +99,7 @@ impl<'a> Suspects<'a> {
         }
         let mut failed = checks.iter().filter(|check| Some(check.standing) == exceeded);
         let of_violations = Violation::root_causes(violations).find_map(|one| self.of_violation(one));
-        let of_violations = of_violations.map(|queue| Bottleneck::among(queue, self.queues));
+        let of_violations = of_violations.map(|queue| self.with_culprits(queue));
         of_violations.or_else(|| failed.find_map(|check| check.bottleneck.clone()))
     }
 
@@ -120,7 +120,20 @@ impl<'a> Suspects<'a> {
                 || is_in_fault(&queue.period)
                 || queue.resource.utilization >= CONGESTED_RATIO
         };
-        self.of_metric(check).filter(is_loaded).map(|queue| Bottleneck::among(queue, self.queues))
+        self.of_metric(check).filter(is_loaded).map(|queue| self.with_culprits(queue))
+    }
+
+    /// `queue`, with the resources that tie with it and also hold work up. A large pool at the same utilization may not.
+    fn with_culprits(&self, queue: &QueueLoad) -> Bottleneck {
+        let delays = self.runs().delays();
+        let wait_s = |one: &QueueLoad| {
+            let cause = Overhead::Queue(one.resource.id.clone());
+            delays.iter().find(|delay| delay.cause == cause).map_or(0.0, |delay| delay.time_s)
+        };
+        let is_culprit = |other: &&QueueLoad| {
+            other.resource.utilization >= SATURATED_RATIO || wait_s(other) > NOTABLE_RATIO * wait_s(queue)
+        };
+        Bottleneck::among(queue, self.queues.iter().filter(is_culprit))
     }
 
     fn of_violation(&self, violation: &Violation) -> Option<&'a QueueLoad> {

@@ -11,6 +11,7 @@ use ceiling_experiment::run::{QueueLoad, RunResult, queue_loads};
 use ceiling_scenario::Scenario;
 
 use super::Sample;
+use super::bottleneck::is_held;
 
 /// Two loads show a rise of the demand if they differ by at least this factor. Chance in the two demands is then
 /// magnified at most three times in the slope between them.
@@ -180,8 +181,8 @@ fn power(reference: Reading, lighter: Reading) -> Option<DemandCurve> {
 /// that time is unknown. For agents, only the waits for a provider are always known.
 fn own_demand(queue: &QueueLoad, bottleneck: Option<&ResourceLoad>) -> Option<ResourceLoad> {
     let resource = queue.resource.clone();
-    let is_held = matches!(resource.kind, ResourceKind::Agents | ResourceKind::Held);
-    let Some(bottleneck) = bottleneck.filter(|one| is_held && one.utilization >= CONGESTED_RATIO) else {
+    let Some(bottleneck) = bottleneck.filter(|one| is_held(&resource) && one.utilization >= CONGESTED_RATIO)
+    else {
         return Some(resource);
     };
     let is_known = bottleneck.kind >= ResourceKind::ProviderCalls || resource.is_admission();

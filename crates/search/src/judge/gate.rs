@@ -3,10 +3,11 @@
 //! Every demand, and so every sum, every estimate of a ceiling and every next limit passes here. A contradiction is a bug where the
 //! number is made. Users only miss the number, but the tests set [`STRICT_VARIABLE`], so that they find it.
 
-use ceiling_core::metrics::{MetricKey, ResourceId, ResourceKind, ResourceLoad};
+use ceiling_core::metrics::{MetricKey, ResourceId, ResourceLoad};
 use ceiling_experiment::analysis::utilization::CONGESTED_RATIO;
 use ceiling_experiment::run::queue_loads;
 
+use super::bottleneck::is_held;
 use super::measured::Measured;
 use super::outlook::grows_with_agents;
 use super::{EstimatedCeiling, Grounds, NextLimit, Outlook, Sample, allowed_utilization};
@@ -82,11 +83,13 @@ impl Gate<'_> {
                 && PROJECTION_FACTOR * next.throughput_hz < throughput_hz(sample)
         });
         // Waits for the bottleneck add to the load on what the work holds, and so do the retries of an overload.
-        let is_held = matches!(next.resource.kind, ResourceKind::Agents | ResourceKind::Held);
-        let is_too_high = self.failing.filter(|sample| !is_held && is_calm(*sample)).is_some_and(|sample| {
-            is_beyond_allowed(sample, &next.resource.id, NOISE_FACTOR)
-                && next.throughput_hz > PROJECTION_FACTOR * throughput_hz(sample)
-        });
+        let is_too_high = self
+            .failing
+            .filter(|sample| !is_held(&next.resource) && is_calm(*sample))
+            .is_some_and(|sample| {
+                is_beyond_allowed(sample, &next.resource.id, NOISE_FACTOR)
+                    && next.throughput_hz > PROJECTION_FACTOR * throughput_hz(sample)
+            });
         is_too_low || is_too_high
     }
 }

@@ -10,6 +10,7 @@ use ceiling_model::swarm::Headcount;
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::Scenario;
 
+use super::bottleneck::is_held;
 use super::measured::Measured;
 use super::{Plateau, Sample, Trend, Usage};
 
@@ -376,8 +377,8 @@ fn grounds_without_trend(Sample { scenario, agent_count, .. }: Sample<'_>) -> Op
 
 /// Work holds agents and units also while it waits for a fuller resource. Reuse spares more model calls as the load grows.
 fn may_fall(scenario: &Scenario, resource: &ResourceLoad, has_bottleneck: bool) -> bool {
-    let is_held = matches!(resource.kind, ResourceKind::Agents | ResourceKind::Held);
-    is_held && has_bottleneck || scenario.knowledge.is_some() && resource.kind >= ResourceKind::ProviderCalls
+    is_held(resource) && has_bottleneck
+        || scenario.knowledge.is_some() && resource.kind >= ResourceKind::ProviderCalls
 }
 
 /// A fixed number of agents polls as often at any load.
