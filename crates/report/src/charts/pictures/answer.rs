@@ -80,7 +80,9 @@ fn headline(study: &RunStudy<'_>) -> Option<Chart> {
         true => clamp_fractions(topology_series(study, subject.metric)),
         false => topology_series(study, subject.metric),
     };
-    for brief in briefs.iter().filter(|_| subject.group.is_none()) {
+    // One agent count is drawn as a bar, which has no place for the point of the ceiling.
+    let is_curve = study.loaded.scenario.agents.has_several_counts();
+    for brief in briefs.iter().filter(|_| is_curve && subject.group.is_none()) {
         brief.add_to(&mut series, |limit| limit.figure() == Some(subject.metric));
     }
     let values = series.iter().flat_map(|line| &line.points).filter_map(Point::value);
