@@ -5,9 +5,9 @@ use ceiling_experiment::analysis::Estimate;
 use ceiling_experiment::run::{CellResult, RunResult, pooled_estimate};
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::{Limit, Loaded, Scenario};
-use ceiling_search::judge::{Basis, Bottleneck, Sample};
+use ceiling_search::judge::{Basis, Bottleneck, Sample, is_of_cost};
 use ceiling_search::search::what_if::Searched;
-use ceiling_search::search::{Evaluation, FoundCeiling, SupportedSizes};
+use ceiling_search::search::{Criterion, Evaluation, FoundCeiling, SupportedSizes};
 
 use super::{Answer, Axis, Bounds, Grid, Load, Parts, Place, Saving, Target};
 
@@ -342,6 +342,16 @@ impl<'a> Search<'a> {
         let holds_at = found.holds_at.filter(|_| found.estimate.is_none());
         let holding = found.evaluations.iter().find(|one| Some(one.value) == holds_at);
         Some(self.simulated(scenario, holding.or_else(|| found.nearest_evaluation())?))
+    }
+
+    /// Like [`Search::at_ceiling`], but never beyond a ceiling that a budget has set, where the cost would exceed that budget.
+    pub(super) fn within_ceiling(&self, scenario: &Scenario) -> Option<Simulated<'a>> {
+        let found = self.found;
+        let is_by_budget = matches!(&found.broke_first, Some(Criterion::Limit(limit)) if is_of_cost(limit));
+        let ceiling = found.estimate.filter(|_| is_by_budget && found.adds_load);
+        let within =
+            ceiling.and_then(|ceiling| found.evaluations.iter().rfind(|one| one.value <= ceiling.mean));
+        within.map(|one| self.simulated(scenario, one)).or_else(|| self.at_ceiling(scenario))
     }
 
     fn simulated(&self, scenario: &Scenario, evaluation: &'a Evaluation) -> Simulated<'a> {

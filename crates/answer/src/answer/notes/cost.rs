@@ -17,14 +17,17 @@ const FAILED_RATIO_MIN: f64 = 0.01;
 /// load that holds. Without a ceiling, it is that of any load at which the work succeeds.
 pub(super) fn notes(observed: &Observed<'_>) -> Vec<Note> {
     let holds = observed.answer.judgement.as_ref().is_some_and(Judgement::holds_in_simulation);
-    let priced = if holds { observed.focus() } else { at_ceiling(observed).or_else(|| typical(observed)) };
+    let priced = match holds && !observed.asks_for_ceiling() {
+        true => observed.focus(),
+        false => at_ceiling(observed).or_else(|| if holds { observed.focus() } else { typical(observed) }),
+    };
     let priced = priced.filter(|_| observed.scenario().named_models().is_some());
     Vec::from_iter(priced.and_then(|one| at_load(observed, &one)).map(|cost| Note::Cost { cost }))
 }
 
 fn at_ceiling<'a>(observed: &Observed<'a>) -> Option<Simulated<'a>> {
     let search = observed.search.as_ref().or(observed.over_rate.as_ref());
-    search.filter(|search| search.found.holds_at.is_some())?.at_ceiling(observed.scenario())
+    search.filter(|search| search.found.holds_at.is_some())?.within_ceiling(observed.scenario())
 }
 
 /// The runs at the stated load, or else at the heaviest other one, in which requests neither fail nor pile up. Such requests have used

@@ -1,6 +1,6 @@
 //! The notes on what comes next: the next limit, and the resources without a limit.
 
-use ceiling_core::metrics::MetricKey;
+use ceiling_core::metrics::{MetricKey, ResourceId};
 use ceiling_search::judge::{Gate, Grounds, NextLimit, Support, Unlimited, allowed_utilization};
 
 use crate::answer::observed::Question;
@@ -67,8 +67,13 @@ pub(in crate::answer) fn next_limits(observed: &Observed<'_>) -> Vec<NextLimit> 
         holding: holding.map(|one| observed.sample(&one)),
         failing: failing.map(|one| observed.sample(one)),
     };
-    let named = observed.bottleneck_at_ceiling().map(|bottleneck| bottleneck.queue.resource.id);
-    gate.next_limits(outlook).into_iter().filter(|next| Some(&next.resource.id) != named.as_ref()).collect()
+    let of_load = answer.judgement.as_ref().and_then(|judgement| judgement.bottleneck.clone());
+    let named = observed.bottleneck_at_ceiling();
+    let is_named = |id: &ResourceId| {
+        named.as_ref().is_some_and(|one| one.names(id))
+            || of_load.as_ref().is_some_and(|one| !one.ties.is_empty() && one.names(id))
+    };
+    gate.next_limits(outlook).into_iter().filter(|next| !is_named(&next.resource.id)).collect()
 }
 
 /// A note on each resource without a limit, at the load that the answer on each topology is about.
