@@ -95,6 +95,7 @@ class Plan:
     def __new__(
         cls,
         study: Study,
+        limits: Sequence[str],
         scale: float | None,
         users: int | None,
         rate: float | None,
@@ -105,6 +106,8 @@ class Plan:
         jobs: int | None,
         progress: Progress | None,
     ) -> Plan: ...
+    @property
+    def study(self) -> Study: ...
     def text(self) -> str: ...
     def json(self) -> str: ...
     def markdown(self) -> str: ...

@@ -187,13 +187,13 @@ def plan(
         left = {key: value for key, value in overrides.items() if leaves(assignments[key])}
         study = _overridden(system.study, left)
     imported = system._imported if isinstance(system, Imported) else None  # noqa: SLF001
-    native = study._study.with_limits(_names(limits))  # noqa: SLF001
+    native = study._study  # noqa: SLF001
     fitted = queries if queries is None or isinstance(queries, Study) else Study(queries)
     fit = None if fitted is None else fitted._study  # noqa: SLF001
     planned = _native.Plan(
-        native, scale, users, rate, topology, imported, fit, core_price, _threads(jobs), progress
+        native, _names(limits), scale, users, rate, topology, imported, fit, core_price, _threads(jobs), progress
     )
-    return Plan(planned, Study(native, _needs=study._needs))  # noqa: SLF001
+    return Plan(planned, Study(planned.study, _needs=study._needs))  # noqa: SLF001
 
 
 def _overridden(study: Study, overrides: Mapping[str, Any]) -> Study:

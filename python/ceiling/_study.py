@@ -154,7 +154,7 @@ class Study:
     ) -> Results:
         """Find how many agents each topology supports, and its bottleneck, as `ceiling find` does.
 
-        `limits`, such as "p99 latency < 30 s", are further requirements, as `--require` states them. `over`
+        `limits`, such as "p99 latency < 30 s" or "hub CPU <= 50 %", merge as those of `--require` do. `over`
         searches for the largest value of a key, such as "workload.arrivals.rate". `knob` searches a range for
         the value that is needed, such as "provider.concurrency=1..256". Both keep the number of `agents` fixed.
         `crossover` also finds the agent count at which topologies swap rank in a metric, such as "p99 latency".

@@ -4,24 +4,26 @@ use std::path::PathBuf;
 use std::sync::Arc;
 
 use ceiling_answer::plan::{CapacityPlan, PlanRequest, QueryFit, Target};
-use ceiling_experiment::run;
 use ceiling_import::summary::{ImportSummary, saved_summary};
 use ceiling_report::outputs::{plan_json, plan_junit, plan_markdown, plan_text};
 use ceiling_report::page::plan_html;
 use ceiling_report::report::{Destination, OutputFile, PLAN, PLAN_PAGE};
-use ceiling_scenario::Limit;
+use ceiling_report::requirements::Requirements;
 use pyo3::exceptions::PyValueError;
 use pyo3::prelude::*;
 
 use crate::background::run_in_background;
 use crate::import::Imported;
-use crate::study::{Study, load_error, request_error};
+use crate::study::{Study, request_error};
 use crate::writing::write;
 
 /// A plan, in the formats of `ceiling plan`.
 #[pyclass(frozen, module = "ceiling._native")]
 pub(crate) struct Plan {
     plan: CapacityPlan,
+    /// The study with the further limits.
+    #[pyo3(get)]
+    study: Py<Study>,
 }
 
 #[pymethods]
@@ -31,6 +33,7 @@ impl Plan {
     fn new(
         py: Python<'_>,
         study: &Study,
+        limits: Vec<String>,
         scale: Option<f64>,
         users: Option<u64>,
         rate: Option<f64>,
@@ -41,10 +44,9 @@ impl Plan {
         jobs: Option<usize>,
         progress: Option<Bound<'_, PyAny>>,
     ) -> PyResult<Plan> {
-        let study = asked_of(&study.0, topology.as_slice())?;
         let target = scale.map(Target::Scale).or(users.map(Target::Users)).or(rate.map(Target::Rate));
         let report = imported.map(|imported| ImportSummary::from(&imported.0));
-        let report = report.or_else(|| saved_summary(&study));
+        let report = report.or_else(|| saved_summary(&study.0));
         let no_fit = || PyValueError::new_err("`queries` has no fit to your own queries");
         let queries = queries.map(|study| QueryFit::of(study.0.base()).ok_or_else(no_fit)).transpose()?;
         let request = PlanRequest {
@@ -55,11 +57,13 @@ impl Plan {
             core_price,
             ..PlanRequest::default()
         };
+        let requirements =
+            py.detach(|| Requirements::of_plan(&study.0, &limits, &request)).map_err(request_error)?;
+        let study = Py::new(py, Study(Arc::new(requirements.study.clone()), study.1.clone()))?;
         let planned = run_in_background(py, progress.as_ref(), move |watch| {
-            let plan = watch.session(&study, jobs).plan_capacity(&request, &|_| ())?;
-            Ok(Plan { plan })
+            requirements.plan(watch.session(&requirements.study, jobs), &request, &|_| (), &|_, _| Ok(()))
         })?;
-        planned.map_err(request_error)
+        Ok(Plan { plan: planned.map_err(request_error)?, study })
     }
 
     fn text(&self) -> String {
@@ -87,15 +91,5 @@ impl Plan {
         let files =
             py.detach(|| [OutputFile::new(PLAN_PAGE, self.html()), OutputFile::new(PLAN, self.json())]);
         write(py, &Destination::plan(directory).with_inputs_of(&self.plan.study), &files)
-    }
-}
-
-/// `study` with the requirements of the topology in use, which is the `named` one or the first.
-fn asked_of(study: &Arc<run::Study>, named: &[String]) -> PyResult<Arc<run::Study>> {
-    let base = study.base();
-    let chosen = run::topologies_named(&base.scenario, named).ok();
-    match chosen.and_then(|chosen| base.own_limits.get(&chosen[0])) {
-        Some(limits) => study.with_limits(&Limit::stated_texts(limits)).map(Arc::new).map_err(load_error),
-        None => Ok(Arc::clone(study)),
     }
 }

@@ -87,7 +87,10 @@ pub(crate) fn load_error(error: StudyError) -> PyErr {
 pub(crate) fn request_error(error: RequestError) -> PyErr {
     match error {
         RequestError::Usage { message, help } => PyValueError::new_err(
-            format!("{message}; {help}").replace("`--agents ", "`agents=").replace("`--", "`"),
+            format!("{message}; {help}")
+                .replace("`--agents ", "`agents=")
+                .replace("`--", "`")
+                .replace("--require ", "`limits` "),
         ),
         RequestError::Study(StudyError::Plan(error)) => CallError::from(error).into(),
         RequestError::Study(error) => load_error(error),

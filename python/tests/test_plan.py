@@ -57,6 +57,12 @@ def test_limits_merge_with_those_of_the_scenario() -> None:
     assert plan.ceiling["value"] == pytest.approx(5, rel=0.06)
 
 
+def test_a_plan_checks_a_requirement_that_defines_no_ceiling() -> None:
+    for bound, verdict in [(50, "yes"), (10, "no")]:
+        limit = f"pool peak utilization <= {bound} % at 10 agents"
+        assert ceiling.plan(queue(), rate=3, limits=limit, changes=QUICK).verdict == verdict
+
+
 def test_a_saved_plan_keeps_its_version_until_it_changes(tmp_path: Path) -> None:
     plan, saved = ceiling.plan(queue(), rate=3, changes=QUICK), tmp_path / "plan.json"
     plan.save(tmp_path)

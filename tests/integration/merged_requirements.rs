@@ -1,9 +1,12 @@
 //! Tests which requirement replaces which.
 
+use ceiling_experiment::run::{Cell, Study, execution};
 use ceiling_scenario::document::Sources;
 use ceiling_scenario::{Limit, Loaded, LoadedSweep, NoFiles};
+use ceiling_search::search::what_if::Variant;
 
 const DEFAULT: &str = "busiest resource <= 80 %";
+const TWO: &str = "topology = [{ name = 'a', coordination.hub = {} }, { name = 'b', coordination.hub = {} }]";
 
 fn sweep(lines: &str, overrides: &[String]) -> LoadedSweep {
     let text = format!("agents = [2]\nworkload.kind = [{{ name = 'chat', share = 1 }}]\n{lines}");
@@ -64,4 +67,43 @@ fn the_default_of_a_resolved_scenario_is_still_a_default() {
 fn each_combination_of_a_sweep_has_the_limits_of_require() {
     let lines = "require = ['p95 latency < 9 s']\nsweep.axis = [{ key = 'workload.task.solve', values = ['1 s', '2 s'] }]";
     assert_eq!(texts(&sweep(lines, &[]).combination(1)), ["p95 latency < 9 s"]);
+}
+
+#[test]
+fn a_flag_merges_into_each_list_of_a_sweep() {
+    let lines = "sweep.axis = [{ key = 'ceiling.requirements', values = [['p95 latency < 1 s'], ['hub CPU < 9 %']] }]";
+    let flag = "p95 latency < 9 s";
+    let swept = sweep(lines, &sweep(lines, &[]).base().overrides_for_limits(&[flag.to_owned()]));
+    assert_eq!(texts(&swept.combination(0)), [flag]);
+    assert_eq!(texts(&swept.combination(1)), [flag, "hub CPU < 9 %"]);
+}
+
+#[test]
+fn a_flag_on_one_topology_leaves_the_others_their_requirement() {
+    let lines = &format!("{TWO}\nrequire = ['p95 latency < 1 s']");
+    let overrides = sweep(lines, &[]).base().overrides_for_limits(&["a p95 latency < 9 s".to_owned()]);
+    let loaded = sweep(lines, &overrides).combination(0);
+    let levels =
+        |topology| Vec::from_iter(loaded.limits_of(&[topology]).iter().map(|(_, limit)| limit.level));
+    assert_eq!([levels(0), levels(1)], [[9.0], [1.0]]);
+}
+
+#[test]
+fn a_variant_has_the_limits_of_its_topology_and_of_its_deadline() {
+    let text = format!(
+        "{TWO}\nagents = [2]\nrequire = ['a abandoned <= 50 %']\nworkload.backlog.jobs = 9\n\
+         sweep.axis = [{{ key = 'workload.backlog.deadline', values = ['1 s', '2 s'] }}]"
+    );
+    let study = Study::from_text(&text, "").unwrap();
+    let levels = |variant: &Variant<'_>| {
+        Vec::from_iter(variant.scenario().unwrap().ceiling.limits.iter().map(|limit| limit.level))
+    };
+    let loaded = study.loaded.combination(1);
+    let first = Variant::new(&study, &loaded, 0, &execution());
+    let later = first.with(["workload.backlog.deadline=3s"]);
+    assert_eq!([levels(&first), levels(&later)], [[0.5, 2.0], [0.5, 3.0]]);
+    let other = Cell { topology: 1, agent_count: 2 };
+    assert_eq!([levels(&first.in_cell(other)), levels(&later.in_cell(other))], [[2.0], [3.0]]);
+    let alone = study.at(1).unwrap();
+    assert_eq!(levels(&Variant::new(&alone, alone.base(), 0, &execution())), [0.5, 2.0]);
 }

@@ -176,7 +176,7 @@ impl<'a> Settling<'a> {
         loaded.scenario.seed = self.sides[0].study.base().scenario.seed;
         let name = self.pair.ceilings()[side].selected.as_deref().unwrap_or(topology);
         let topology = loaded.scenario.topologies.iter().position(|one| one.name == name)?;
-        Some(Subject { loaded, topology })
+        Some(Subject { loaded: loaded.asked_of(topology).into_owned(), topology })
     }
 
     /// Both sides at a load. Returns `None` if a run does not fit in memory.

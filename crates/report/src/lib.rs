@@ -7,5 +7,6 @@ mod directory;
 pub mod outputs;
 pub mod page;
 pub mod report;
+pub mod requirements;
 mod studies;
 mod text;

@@ -277,17 +277,33 @@ impl ScenarioFile {
         all.filter(|(named, _)| named.is_none() || *named == topology).map(|(_, limit)| limit).collect()
     }
 
-    /// The entries of `require` that none of the `later` requirements replaces.
+    /// The entries of `require` that are limits.
+    pub fn required_bounds(&self) -> Vec<String> {
+        self.require.iter().filter(|text| self.limit_of_topology(text).is_some()).cloned().collect()
+    }
+
+    /// The entries of `require`, for the topologies in which none of the `later` requirements replaces them.
     pub(crate) fn required_despite(&self, later: &[String]) -> Vec<String> {
         let later: Vec<_> = later.iter().filter_map(|text| self.limit_of_topology(text)).collect();
-        let is_replaced = |(topology, limit): (Option<usize>, Limit)| {
-            later.iter().any(|(named, new)| (named.is_none() || *named == topology) && new.replaces(&limit))
-        };
-        self.require
-            .iter()
-            .filter(|text| !self.limit_of_topology(text).is_some_and(is_replaced))
-            .cloned()
-            .collect()
+        let covers = |named: Option<usize>, topology: usize| named.is_none_or(|one| one == topology);
+        let mut remaining = Vec::new();
+        for text in &self.require {
+            let Some((named, limit)) = self.limit_of_topology(text) else {
+                remaining.push(text.clone());
+                continue;
+            };
+            let (replaced, kept): (Vec<usize>, Vec<usize>) =
+                (0..self.topology.len()).filter(|one| covers(named, *one)).partition(|one| {
+                    later.iter().any(|(named, new)| covers(*named, *one) && new.replaces(&limit))
+                });
+            match replaced.is_empty() {
+                true => remaining.push(text.clone()),
+                false => {
+                    remaining.extend(kept.iter().map(|one| format!("{}: {text}", self.topology[*one].name)))
+                }
+            }
+        }
+        remaining
     }
 
     /// Whether the file states a model, named or not.

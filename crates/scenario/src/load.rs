@@ -17,11 +17,13 @@ use super::file::workload::ArrivalsFile;
 use super::files::ScenarioFiles;
 use super::limit::Limit;
 use super::migrate;
-use super::requirement::{Quantity, Requirement, is_of_recovery};
+use super::requirement::{Quantity, is_of_recovery};
 use super::resolve::checks::checks;
 use super::resolve::requirements::checked;
 use super::resolve::resolve;
 use super::sweep::load::{Checked, check};
+
+const LIMITS_KEY: &str = "ceiling.requirements";
 
 /// A validated scenario, with the parsed file that it came from.
 #[derive(Clone, Debug)]
@@ -84,7 +86,7 @@ impl Loaded {
                     Limit::stated_texts(&scenario.ceiling.limits);
             }
             if required == Required::OnlyAsLimits {
-                file.require.clear();
+                file.require = if own_limits.is_empty() { Vec::new() } else { file.required_bounds() };
             }
             Some(Loaded { file, scenario, checks, own_limits })
         })
@@ -97,6 +99,32 @@ impl Loaded {
             asked.to_mut().scenario.ceiling.limits.clone_from(limits);
         }
         asked
+    }
+
+    /// The limits of the `topologies`. Each has a prefix for its label, such as `hub, spine: `, unless all of them have it.
+    pub fn limits_of(&self, topologies: &[usize]) -> Vec<(String, &Limit)> {
+        let of = |topology: &usize| self.own_limits.get(topology).unwrap_or(&self.scenario.ceiling.limits);
+        let mut all: Vec<(String, &Limit)> = Vec::new();
+        for limit in topologies.iter().flat_map(of) {
+            let owners = topologies.iter().filter(|topology| of(topology).contains(limit));
+            let names: Vec<&str> = owners.map(|one| self.scenario.topologies[*one].name.as_str()).collect();
+            let prefix =
+                if names.len() == topologies.len() { String::new() } else { names.join(", ") + ": " };
+            if all.iter().all(|(_, known)| *known != limit) {
+                all.push((prefix, limit));
+            }
+        }
+        all
+    }
+
+    /// All that the ceilings meet. A requirement on one topology starts with its name.
+    pub fn question(&self) -> Vec<String> {
+        let mut all = self.scenario.question();
+        for (topology, limits) in &self.own_limits {
+            let name = &self.scenario.topologies[*topology].name;
+            all.extend(limits.iter().map(|limit| format!("{name}: {limit}")));
+        }
+        all
     }
 
     /// Returns the path of the replayed trace, as written in the scenario.
@@ -139,18 +167,23 @@ impl Loaded {
         migrate::stored_text(&file.to_toml()).replace(&format!("\nresult = \"{marker}\"\n"), "\n")
     }
 
-    /// The overrides that merge further requirements for all topologies into the scenario's: bounds on metrics, and
-    /// `recovers`. Loading them reports any other text.
+    /// The overrides that merge further requirements into the scenario's: bounds on metrics, and `recovers`. Loading them
+    /// reports any other text.
     pub fn overrides_for_limits(&self, further: &[String]) -> Vec<String> {
-        let (checks, bounds): (Vec<String>, Vec<String>) =
-            further.iter().cloned().partition(|text| is_of_recovery(text));
-        let parse = |text: &String| Requirement::parse(text, &[], &self.file.groups())?.into_limit();
-        let later: Vec<Limit> = bounds.iter().flat_map(parse).collect();
+        let parse = |text: &String| self.file.limit_of_topology(text);
+        // `ceiling.requirements` cannot name a topology, and a sweep over it would replace the override.
+        let mut swept =
+            self.file.sweep.iter().flat_map(|sweep| &sweep.axis).flat_map(|axis| axis.key.standard());
+        let needs_require = further.iter().filter_map(parse).any(|(named, _)| named.is_some())
+            || swept.any(|key| LIMITS_KEY.starts_with(&key) || key.starts_with(LIMITS_KEY));
+        let is_entry = |text: &String| is_of_recovery(text) || (needs_require && parse(text).is_some());
+        let (entries, bounds): (Vec<String>, Vec<String>) = further.iter().cloned().partition(is_entry);
+        let later: Vec<Limit> = bounds.iter().filter_map(parse).map(|(_, limit)| limit).collect();
         let mut all = Limit::stated_texts(&Limit::merged(&self.scenario.ceiling.limits, &later));
-        all.extend(bounds.iter().filter(|text| parse(text).is_err()).cloned());
+        all.extend(bounds.iter().filter(|text| parse(text).is_none()).cloned());
         // Results store the text of each override.
-        let listed = list_override(&migrate::stored_path("ceiling.requirements"), all);
-        let required = [self.file.required_despite(&bounds), checks].concat();
+        let listed = list_override(&migrate::stored_path(LIMITS_KEY), all);
+        let required = [self.file.required_despite(further), entries].concat();
         let required = (required != self.file.require).then(|| list_override(REQUIRE, required));
         (!bounds.is_empty()).then_some(listed).into_iter().chain(required).collect()
     }

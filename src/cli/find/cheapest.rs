@@ -46,7 +46,7 @@ pub(super) fn find(options: &FindOptions, interrupt: &Interrupt) -> Outcome {
 
     // A directory that cannot be written is an error before any search.
     let directory = options.out.clone().unwrap_or_else(|| default_directory(options));
-    let input = load_input(options)?;
+    let input = load_input(options)?.0.study;
     for index in 0..knobs.len() {
         destinations(&input, &directory_of_knob(&directory, index), options, interrupt)?;
     }
@@ -100,11 +100,8 @@ impl Comparison {
             if choices.least_cost_alone() == 0.0 {
                 continue;
             }
-            let mut loaded = study.loaded.clone();
-            if let Some(limits) = &row.own_limits {
-                loaded.scenario.ceiling.limits.clone_from(limits);
-            }
-            let found = progress.session(input).cheapest_combination(&loaded, row.topology, &choices.knobs());
+            let found =
+                progress.session(input).cheapest_combination(study.loaded, row.topology, &choices.knobs());
             choices.together = found.map_err(|error| failed(&error, ""))?;
         }
         Ok(())

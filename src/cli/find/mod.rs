@@ -10,11 +10,12 @@ use std::sync::Arc;
 
 use ceiling_answer::answer::Bounds;
 use ceiling_answer::basis::unread_keys;
-use ceiling_answer::session::{FindRequest, metric_named, search_variable};
+use ceiling_answer::session::{FindRequest, RequestError, metric_named, search_variable};
 use ceiling_experiment::run::{is_of_speedup, topologies_named};
 use ceiling_model::swarm::PROVIDER;
 use ceiling_report::outputs::ceiling_names;
 use ceiling_report::report::{CeilingStudy, Destination};
+use ceiling_report::requirements::{Checked, Requirements};
 use ceiling_scenario::Scenario;
 use ceiling_search::judge::{Support, is_of_cost, may_deadlock};
 use ceiling_search::search::what_if::Searched;
@@ -29,7 +30,7 @@ use crate::cli::files::writing::check_directory;
 use crate::cli::machine::interrupt::Interrupt;
 use crate::cli::options::values::{job_count, whole};
 use crate::cli::options::{Changes, Format};
-use crate::cli::requirements::{Checked, Requirements};
+use crate::cli::requirements::begin_check;
 use crate::cli::terminal::exit::{Failure, Outcome};
 use crate::cli::terminal::failures::failed;
 use crate::cli::terminal::output::{eprint_text, print_text};
@@ -137,15 +138,13 @@ fn search(
     interrupt: &Interrupt,
     mut on_result: impl FnMut(&CeilingStudy<'_>, &Input, &Destination, &str) -> Outcome,
 ) -> Outcome {
-    let mut input = load_input(options)?;
-    let topologies = topologies_named(&input.base().scenario, &options.question.topology)?;
-    let requirements =
-        Requirements::merged(&mut input, &options.question.limit, &topologies, Failure::invalid)?;
-    let loaded = &requirements.applied_to(input.base().clone());
+    let (requirements, topologies) = load_input(options)?;
+    let input = &requirements.study;
+    let loaded = input.base();
     let metrics = options.crossover.iter().map(|label| metric_named(label)).collect::<Result<Vec<_>, _>>()?;
     let knob = options.knob.first().map(String::as_str);
-    let searched = search_variable(&input, options.over.as_deref(), knob, !metrics.is_empty())?;
-    check_format_for_sweep(&input, options)?;
+    let searched = search_variable(input, options.over.as_deref(), knob, !metrics.is_empty())?;
+    check_format_for_sweep(input, options)?;
     let request = FindRequest { topologies, searched, crossovers: metrics, fits_law: options.law };
     for asked in request.topologies.iter().map(|topology| loaded.asked_of(*topology)) {
         check_no_speedup(&asked.scenario)?;
@@ -162,36 +161,38 @@ fn search(
         None => Path::new("results").join(format!("{}_{}", loaded.scenario.name, suffix(options))),
         Some(out) => out.clone(),
     };
-    warn_of_unused_keys(unread_keys(&input));
+    warn_of_unused_keys(unread_keys(input));
     if !options.quiet {
-        note_trace_issues(&input);
+        note_trace_issues(input);
         note_ignored_options(&options.changes, request.searched == Searched::Agents);
     }
-    let destinations = destinations(&input, &directory, options, interrupt)?;
+    let destinations = destinations(input, &directory, options, interrupt)?;
     let cache = ResultsCache::open(&directory, opening(options.fresh), options.quiet, interrupt)?;
     destinations.iter().enumerate().try_for_each(|(combination, directory)| {
-        let mut loaded = requirements.applied_to(input.loaded.combination(combination));
-        let job_count = memory::fit(&input, &mut loaded, &request.searched, options)?;
-        warn_of_replacement(directory.directory(), &input, &loaded, &options.question.topology);
+        let mut loaded = input.loaded.combination(combination);
+        let job_count = memory::fit(input, &mut loaded, &request.searched, options)?;
+        warn_of_replacement(directory.directory(), input, &loaded, &options.question.topology);
         let progress = Arc::new(Progress::of_search(options.quiet, NonZeroUsize::new(job_count)));
         interrupt.set_work(&progress, directory.directory());
-        let found = progress.session(&input).with_cache(cache.runs()).find(&loaded, &request);
+        let found = progress.session(input).with_cache(cache.runs()).find(&loaded, &request);
         let study = CeilingStudy::new(&loaded, found.map_err(|error| failed(&error, ""))?);
-        let checked = match requirements.has_checks() {
-            true => {
-                requirements.check(&input.at(combination)?, &[], &ceilings_in_agents(&study), &progress)?
-            }
-            false => Vec::new(),
-        };
+        let on_check = |study: &Input, text: &str| begin_check(study, text, &progress);
+        let ceilings = ceilings_in_agents(&study);
+        let checked = requirements.check(progress.session(input), combination, &[], &ceilings, &on_check)?;
         progress.finish();
-        on_result(&study, &input, directory, &input.loaded.words(combination))?;
+        on_result(&study, input, directory, &input.loaded.words(combination))?;
         print_checks(&checked, options.format)
     })
 }
 
-/// Loads the scenario with the settings of the search.
-fn load_input(options: &FindOptions) -> Result<Input, Failure> {
-    load(&options.scenario, &options.question.added_to(&options.changes))
+/// Loads the scenario with the settings and the requirements of the search. Also returns the topologies to search.
+fn load_input(options: &FindOptions) -> Result<(Requirements, Vec<usize>), Failure> {
+    let input = load(&options.scenario, &options.question.added_to(&options.changes))?;
+    let topologies = topologies_named(&input.base().scenario, &options.question.topology)?;
+    match Requirements::of_search(&input, &options.question.limit, &topologies) {
+        Err(RequestError::Usage { message, help }) => Err(Failure::invalid(message).help(help)),
+        requirements => Ok((requirements?, topologies)),
+    }
 }
 
 fn ceilings_in_agents(study: &CeilingStudy<'_>) -> Vec<(usize, Bounds)> {

@@ -52,6 +52,17 @@ fn a_limit_of_one_topology_defines_only_its_ceiling() {
     }
 }
 
+#[test]
+fn a_run_without_agents_searches_for_their_number_within_a_required_limit() {
+    let backlog = r#"workload = { task.solve = "10 s", backlog = { jobs = 12, deadline = "1 h" } }"#;
+    let sandbox = Sandbox::with(backlog);
+    let run = |text| sandbox.ceiling(&["run", "scenario.toml", "--require", text]);
+    // Four agents need three rounds, and no number of agents needs less than one.
+    let output = run("backlog done <= 35 s");
+    assert!(output.code == Some(0) && output.stdout.contains("needs 4 agents"), "{output:?}");
+    assert_eq!(run("backlog done <= 5 s").code, Some(99));
+}
+
 /// The verdict of `command` on each topology.
 fn verdicts(sandbox: &Sandbox, command: &str, options: &[&str]) -> (Vec<String>, Option<i32>) {
     let output = sandbox.ceiling(&[&[command, "scenario.toml", "--format=json"], options].concat());

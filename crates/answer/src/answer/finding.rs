@@ -5,7 +5,6 @@ mod search;
 
 use std::slice;
 
-use ceiling_scenario::Limit;
 use ceiling_search::judge::{Basis, Bottleneck, NextLimit};
 use ceiling_search::search::FoundCeiling;
 use ceiling_search::search::what_if::Searched;
@@ -70,13 +69,9 @@ impl Finding {
         Finding { counts: JudgedCounts::of(grid, observed.topology), ..Finding::of(observed) }
     }
 
-    /// The finding of a search over `searched`, within the topology's `own_limits` or else the scenario's.
-    pub(super) fn of_search(
-        observed: &Observed<'_>,
-        searched: &Searched,
-        own_limits: Option<&[Limit]>,
-    ) -> Finding {
-        Finding { search: SearchResult::of(observed, searched, own_limits), ..Finding::of(observed) }
+    /// The finding of a search over `searched`, with the limits of `observed`.
+    pub(super) fn of_search(observed: &Observed<'_>, searched: &Searched) -> Finding {
+        Finding { search: SearchResult::of(observed, searched), ..Finding::of(observed) }
     }
 
     /// The index of the topology.

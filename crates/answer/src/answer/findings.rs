@@ -45,14 +45,13 @@ impl Findings {
 
     /// What the searches among `parts` have found.
     pub(crate) fn of_searches(loaded: &Loaded, searched: &Searched, parts: &[Parts]) -> Findings {
-        let limits_of = |topology| loaded.own_limits.get(&topology).map(Vec::as_slice);
         let asked: Vec<_> = parts.iter().map(|one| loaded.asked_of(one.topology)).collect();
         let all = parts.iter().zip(&asked).filter_map(|(Parts { topology, found, basis, .. }, asked)| {
             let limits = &asked.scenario.ceiling.limits;
             Some(Observed::of_search((asked, *topology), searched, limits, found.as_ref()?, basis))
         });
         let all: Vec<Observed<'_>> = all.collect();
-        Findings::of(&all, |observed| Finding::of_search(observed, searched, limits_of(observed.topology)))
+        Findings::of(&all, |observed| Finding::of_search(observed, searched))
     }
 
     fn of(all: &[Observed<'_>], finding: impl Fn(&Observed<'_>) -> Finding) -> Findings {

@@ -7,10 +7,10 @@ use ceiling_experiment::analysis::{Estimate, Side, Verdict};
 use ceiling_experiment::run::execute::runs_of_cell;
 use ceiling_experiment::run::queues::ratios_by_period;
 use ceiling_experiment::run::{Cell, CellResult, ExperimentError};
-use ceiling_scenario::{CeilingQuestion, Limit, Limited, Loaded, Measure, Scenario, ScenarioCheck, Subject};
+use ceiling_scenario::{CeilingQuestion, Limit, Limited, Measure, Scenario, ScenarioCheck, Subject};
 use ceiling_search::judge::{Judgement, Recovery, Sample, Support, judge};
 use ceiling_search::search::what_if::{SearchEffort, Searched, Variant};
-use ceiling_search::search::{FoundCeiling, SizeJudgement, SupportedSizes};
+use ceiling_search::search::{Criterion, FoundCeiling, SizeJudgement, SupportedSizes};
 
 use super::evidence::sizes;
 use super::{Bounds, Evidence};
@@ -54,6 +54,9 @@ impl Ruling {
         };
         if !check.is_requirement() || check.measure.is_searched() {
             return by_evidence().collect();
+        }
+        if scenario.agents.are_searched() {
+            return Vec::new();
         }
         let topology = check.subject.topologies()[0];
         let own = all.iter().filter(|one| one.subject == Subject::Topology(topology));
@@ -156,7 +159,7 @@ impl Ruling {
         original: &Variant<'_>,
         question: &CeilingQuestion,
     ) -> Result<Ruling, ExperimentError> {
-        let scenario = &Ruling::tolerating_losses(check, original.original());
+        let scenario = &Ruling::tolerating_losses(check, original);
         let with =
             |value: Option<Estimate>, side| analysis::Judgement::of_estimate(value, side, &check.bounds);
         let of_search =
@@ -210,6 +213,19 @@ impl Ruling {
         Ruling { judgement, ..Ruling::without_data(check) }
     }
 
+    /// The ruling on the `limit` of `check` by the search for an omitted agent count: some count must meet all limits.
+    pub(super) fn of_search(check: &ScenarioCheck, limit: &Limit, found: &FoundCeiling) -> Ruling {
+        let is_cause =
+            matches!(&found.broke_first, Some(Criterion::Limit(first)) if first.is_equivalent(limit));
+        let verdict = match found.answer().verdict {
+            Support::Supported => Verdict::Holds,
+            Support::Unsupported if is_cause => Verdict::DoesNotHold,
+            _ => Verdict::Undecided { replicate_count: None },
+        };
+        let unmeasured = Ruling::without_data(check);
+        Ruling { judgement: overruled(unmeasured.judgement, verdict), ..unmeasured }
+    }
+
     /// The ruling on a requirement that `agent_count` agents recover from a stall.
     pub(crate) fn of_recovery(
         check: &ScenarioCheck,
@@ -238,13 +254,13 @@ impl Ruling {
         Ruling { agent_counts: Vec::new(), judgement, load: None, recovery: None }
     }
 
-    /// The scenario as it is asked of the check's topology. A check at one agent count may also say how much work may fail.
-    pub(crate) fn tolerating_losses(check: &ScenarioCheck, loaded: &Loaded) -> Scenario {
+    /// The scenario of `original`. A check at one agent count may also say how much work may fail.
+    pub(crate) fn tolerating_losses(check: &ScenarioCheck, original: &Variant<'_>) -> Scenario {
+        let loaded = original.original();
         let own = loaded.checks.iter().filter(|other| other.subject == check.subject);
         let is_loss = |limit: &Limit| limit.figure().is_some_and(MetricKey::is_loss);
         let losses: Vec<Limit> = own.filter_map(|one| one.limit(&loaded.scenario)).filter(is_loss).collect();
-        let asked = loaded.asked_of(check.subject.topologies()[0]);
-        asked
+        loaded
             .scenario
             .changed(|scenario| scenario.ceiling.limits = Limit::merged(&losses, &scenario.ceiling.limits))
     }

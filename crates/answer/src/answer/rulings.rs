@@ -107,6 +107,20 @@ impl Rulings {
         }
     }
 
+    /// Rules on the required limits of a scenario that omits `agents`, by the searches for their number.
+    pub(crate) fn rule_by_searches(&mut self, loaded: &Loaded, parts: &[Vec<Parts>]) {
+        let checks = loaded.checks.iter().enumerate().filter(|_| loaded.scenario.agents.are_searched());
+        for (index, check) in checks.filter(|(_, check)| check.is_requirement()) {
+            let Some(limit) = check.limit(&loaded.scenario) else { continue };
+            for (combination, parts) in parts.iter().enumerate() {
+                let own = parts.iter().find(|one| check.subject == Subject::Topology(one.topology));
+                if let Some(found) = own.and_then(|one| one.found.as_ref()) {
+                    self.add_ruling((index, combination), Ruling::of_search(check, &limit, found));
+                }
+            }
+        }
+    }
+
     /// Rules on the requirements on the ceiling of a `topology` by the `ceiling` that a search or a plan states.
     pub(crate) fn rule_by(&mut self, loaded: &Loaded, topology: usize, ceiling: Bounds) {
         for (&(index, _), ruling) in &mut self.rulings {
@@ -142,9 +156,9 @@ fn evidence(
     question: &CeilingQuestion,
 ) -> Result<Option<Evidence>, ExperimentError> {
     let ceiling = |topology| {
-        let scenario = original.original().asked_of(topology).scenario.clone();
-        let variant =
-            Variant::of_scenario(scenario, Cell { topology, ..original.cell() }, original.execution());
+        let cell = Cell { topology, ..original.cell() };
+        let scenario = original.in_cell(cell).original().scenario.clone();
+        let variant = Variant::of_scenario(scenario, cell, original.execution());
         let found = search_for_check(&variant, question.agent_count_max);
         found.map(|found| ceiling_evidence(&found, question))
     };

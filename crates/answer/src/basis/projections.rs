@@ -60,7 +60,7 @@ fn is_sized_by(key: &VariedKey, variants: [&Variant<'_>; 2], id: &ResourceId) ->
 
 impl<'a> Beyond<'a> {
     /// Returns `None` if the search has projected nothing.
-    fn of(original: &Variant<'a>, searched: &'a Searched, found: &'a FoundCeiling) -> Option<Self> {
+    fn of(original: &'a Variant<'a>, searched: &'a Searched, found: &'a FoundCeiling) -> Option<Self> {
         let loaded = original.original();
         let scenario = &loaded.scenario;
         let is_of_load = match searched {

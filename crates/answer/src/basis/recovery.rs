@@ -90,7 +90,7 @@ pub(crate) fn rule_on_recovery(
 
 /// The required load must be supported, and recover.
 fn ruling(check: &ScenarioCheck, original: &Variant<'_>) -> Result<Ruling, ExperimentError> {
-    let scenario = &Ruling::tolerating_losses(check, original.original());
+    let scenario = &Ruling::tolerating_losses(check, original);
     let Some(agent_count) = Ruling::required_count(check, scenario, &scenario.ceiling) else {
         return Ok(Ruling::without_data(check));
     };

@@ -3,7 +3,7 @@
 use ceiling_core::metrics::{ResourceKind, ResourceLoad};
 use ceiling_experiment::analysis::SamplingError;
 use ceiling_experiment::run::{ExperimentError, Study, StudyError};
-use ceiling_scenario::{CeilingFile, Scenario};
+use ceiling_scenario::Scenario;
 use ceiling_search::judge::{Basis, Bottleneck, Doubt, Outlook, Support};
 use ceiling_search::search::what_if::{Budget, Edit, Effort, Part, SearchEffort, Variant};
 use ceiling_search::search::{FoundCeiling, Purpose};
@@ -39,14 +39,14 @@ impl<'a> Observations<'a> {
     /// Searches and runs `variant`, which is a topology of `study` at today's load.
     pub(super) fn of(
         study: &'a Study,
-        variant: Variant<'a>,
+        variant: &'a Variant<'a>,
         axis: LoadAxis,
         request: &'a PlanRequest,
         on_stage: &dyn Fn(&str),
     ) -> Result<Self, RequestError> {
         let target = axis.load(request.target)?;
         on_stage("searching for the ceiling");
-        let (found, basis) = search(&variant, &axis, request).map_err(StudyError::Search)?;
+        let (found, basis) = search(variant, &axis, request).map_err(StudyError::Search)?;
 
         on_stage("simulating today's load and the target");
         let ceiling = found.estimate.map(|estimate| estimate.mean).or(found.holds_at);
@@ -55,7 +55,7 @@ impl<'a> Observations<'a> {
         let loads = Loads::of(original, &variant.original().scenario, axis, ceiling, request.is_quick)?;
         let headroom = Headroom::of(&loads, &found, &basis);
         let mut seen =
-            Observations { study, request, target, written: variant, found, basis, loads, headroom };
+            Observations { study, request, target, written: variant.clone(), found, basis, loads, headroom };
         seen.add_loads().map_err(StudyError::Search)?;
         Ok(seen)
     }
@@ -259,7 +259,7 @@ fn search(
         }
     }
     let within = |part| SearchEffort::within(Budget::INITIAL.of(part));
-    let has_budget = variant.original().scenario.ceiling.event_count_max != CeilingFile::default().events_max;
+    let has_budget = variant.sweep().sets("ceiling.events_max");
     let effort = match () {
         () if request.is_quick => {
             SearchEffort { precision: QUICK_PRECISION, purpose: Purpose::Part, ..within(Part::QuickSearch) }

@@ -75,9 +75,8 @@ pub(super) fn plan(
     let topology =
         topologies_named(&study.base().scenario, request.topology.as_slice()).map_err(StudyError::Plan)?[0];
     let axis = LoadAxis::of(study.base(), request.report.as_ref())?;
-    let asked = study.base().asked_of(topology);
-    let variant = Variant::new(study, &asked, topology, execution).with_agents(axis.agent_count);
-    let seen = Observations::of(study, variant, axis, request, on_stage)?;
+    let variant = Variant::new(study, study.base(), topology, execution).with_agents(axis.agent_count);
+    let seen = Observations::of(study, &variant, axis, request, on_stage)?;
     let plan = of_observations(&seen, on_stage).map_err(StudyError::Search)?;
     Ok(without_contradicted(plan))
 }

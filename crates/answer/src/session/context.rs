@@ -68,6 +68,12 @@ impl<'a> Session<'a> {
         }
     }
 
+    /// The same means for `study`, which must read the same files.
+    #[must_use]
+    pub fn with_study(self, study: &'a Study) -> Self {
+        Session { study, ..self }
+    }
+
     /// Runs on `job_count` threads.
     #[must_use]
     pub fn with_jobs(mut self, job_count: usize) -> Self {

@@ -43,8 +43,7 @@ impl Session<'_> {
             topology: &loaded.scenario.topologies[topology].name,
             parameter_count: parameters.len(),
         });
-        let asked = loaded.asked_of(topology);
-        screened_sensitivity(&Variant::new(self.study, &asked, topology, &self.execution), &parameters)
+        screened_sensitivity(&Variant::new(self.study, loaded, topology, &self.execution), &parameters)
     }
 }
 

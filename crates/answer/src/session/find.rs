@@ -64,11 +64,10 @@ impl Session<'_> {
         let count = topologies.len();
         let done = AtomicUsize::new(0);
         let parts = search_each(&self.execution, count, |index| {
-            let asked = loaded.asked_of(topologies[index]);
             let topology = &loaded.scenario.topologies[topologies[index]].name;
             self.watcher.on_stage(Stage::SearchStarted { topology, number: index + 1, count });
             let parts =
-                parts(&Variant::new(self.study, &asked, topologies[index], &self.execution), request)?;
+                parts(&Variant::new(self.study, loaded, topologies[index], &self.execution), request)?;
             let done_count = done.fetch_add(1, Ordering::Relaxed) + 1;
             self.watcher.on_stage(Stage::SearchDone { topology, done_count, count });
             Ok(parts)

@@ -44,8 +44,7 @@ fn parts_of_grid(
     search_each(execution, all.len(), |index| {
         let cells = all[index];
         let topology = cells[0].cell.topology;
-        let asked = loaded.asked_of(topology);
-        let variant = Variant::new(study, &asked, topology, execution);
+        let variant = Variant::new(study, loaded, topology, execution);
         let parts = with_ceiling(&variant, cells, depth)?;
         if seeks_fixes { with_fix(&variant, cells, parts) } else { Ok(parts) }
     })

@@ -91,7 +91,7 @@ impl Session<'_> {
         }
         let mut found = Vec::new();
         for directions in combinations {
-            found.extend(cheapest_along(&original, loaded, knobs, &directions)?);
+            found.extend(cheapest_along(&original, knobs, &directions)?);
         }
         let cost = |values: &[f64]| -> f64 {
             knobs.iter().zip(values).map(|(knob, value)| knob.cost_of(*value)).sum()
@@ -102,7 +102,6 @@ impl Session<'_> {
 
 fn cheapest_along(
     original: &Variant<'_>,
-    loaded: &Loaded,
     knobs: &[PricedKnob],
     directions: &[Direction],
 ) -> Result<Option<Vec<f64>>, ExperimentError> {
@@ -116,8 +115,6 @@ fn cheapest_along(
     let values = |steps: &[f64]| -> Vec<f64> {
         directions.iter().zip(steps).map(|(direction, count)| direction.value(*count)).collect()
     };
-    let limits: Vec<String> = loaded.scenario.ceiling.limits.iter().map(|limit| limit.text.clone()).collect();
-    let original = original.with([format!("ceiling.requirements={}", toml::Value::from(limits))]);
     let found = cheapest_sizes::<ExperimentError>(&sizes, &mut |steps| {
         let variant = knobs.iter().zip(values(steps)).fold(original.clone(), |variant, (knob, value)| {
             match VariedKey::is_size(&knob.key.key) {

@@ -89,13 +89,14 @@ impl<'a> Session<'a> {
         Ok(self.finished(cells, sequel, settings))
     }
 
-    /// Runs only what the scenario's checks need. `ceilings` has those that are already known, by topology.
+    /// Runs only what the checks at `path` need. `ceilings` has those that are already known, by topology.
     ///
     /// # Errors
     /// Fails if a run fails.
-    pub fn run_checks(&self, ceilings: &[(usize, Bounds)]) -> Result<Runs, StudyError> {
+    pub fn run_checks(&self, path: &str, ceilings: &[(usize, Bounds)]) -> Result<Runs, StudyError> {
         let loaded = self.study.base();
-        let checked = loaded.checks.iter().flat_map(|one| one.subject.topologies());
+        let checked =
+            loaded.checks.iter().filter(|one| one.path == path).flat_map(|one| one.subject.topologies());
         let names: Vec<String> =
             checked.map(|index| loaded.scenario.topologies[index].name.clone()).collect();
         let settings = RunSettings::cells_of(&names);
@@ -182,6 +183,7 @@ impl<'a> Session<'a> {
         let mut rulings = self.search_for_checks(plan, &execution)?;
         let parts = parts_of_run(self.study, cells, depth, &execution).map_err(StudyError::Search)?;
         rulings.decide_by_answers(&self.study.loaded, cells, &parts);
+        rulings.rule_by_searches(self.study.base(), &parts);
         let has_one_grid =
             self.study.loaded.axes().is_empty() && !self.study.base().scenario.agents.are_searched();
         let unused_keys = match has_one_grid && depth == Depth::Full {

@@ -25,9 +25,9 @@ const REACH_FACTOR: f64 = 4.0;
 impl Settling<'_> {
     pub(super) fn settle_ceilings(&mut self) -> Result<(), Stop> {
         let [base, new] = self.pair.ceilings();
-        // The saved scenario lacks a requirement of `find` on one of several topologies.
+        // The scenario of an older `find` lacks a requirement on one of several topologies.
         if Questions::of(base, new) != Questions::Same
-            || base.requirements != Some(self.sides[0].study.base().scenario.question())
+            || base.requirements != Some(self.sides[0].study.base().question())
         {
             return Ok(());
         }

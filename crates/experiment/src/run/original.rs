@@ -63,7 +63,6 @@ impl Original<'_> {
     /// The checks may refer to agent counts and sweep values that a combination does not have.
     fn resolved_without_checks(self) -> Option<Sources> {
         let mut loaded = self.loaded.clone();
-        loaded.file.require.clear();
         loaded.file.expect.clear();
         loaded.file.claim.clear();
         loaded.file.range.clear();

@@ -103,7 +103,7 @@ impl Study {
         Study::with_files(sources, &self.path, self.input_files.renewed())
     }
 
-    /// Reloads the study with further requirements for all topologies, which are bounds on metrics or `recovers`.
+    /// Reloads the study with further requirements, which are bounds on metrics or `recovers`.
     ///
     /// # Errors
     /// Fails if one is invalid.

@@ -2,7 +2,7 @@
 
 use ceiling_charts::{Axis, Guide, Unit};
 use ceiling_core::metrics::MetricKey;
-use ceiling_scenario::{Limited, Loaded};
+use ceiling_scenario::{Limit, Limited, Loaded};
 use ceiling_wording::metrics::{capitalized, phrase};
 
 use super::metric_labels::unit;
@@ -51,14 +51,17 @@ pub(super) fn axis(metric: MetricKey, values: impl Iterator<Item = f64>) -> Axis
     }
 }
 
-/// Lines for the metric's limits in `[ceiling]`. A utilization without one of its own gets that on peak utilization.
-pub(super) fn limits(loaded: &Loaded, metric: MetricKey) -> Vec<Guide> {
+/// Lines for the metric's limits in the `topologies`. A utilization without one of its own gets that on peak utilization.
+pub(super) fn limits(loaded: &Loaded, topologies: &[usize], metric: MetricKey) -> Vec<Guide> {
+    let all = loaded.limits_of(topologies);
     let lines = |metric: MetricKey| {
-        let written = loaded.scenario.ceiling.limits.iter().filter(|limit| limit.figure() == Some(metric));
-        let line = |level: f64| {
-            Guide::limit(level, format!("limit {}", ceiling_charts::worded(level, &unit(metric))))
+        let line = |(names, limit): &(String, &Limit)| {
+            Guide::limit(
+                limit.level,
+                format!("{names}limit {}", ceiling_charts::worded(limit.level, &unit(metric))),
+            )
         };
-        written.map(|limit| line(limit.level)).collect::<Vec<Guide>>()
+        all.iter().filter(|(_, limit)| limit.figure() == Some(metric)).map(line).collect::<Vec<Guide>>()
     };
     match lines(metric) {
         own if own.is_empty() && Limited::Metric(metric).is_utilization() => {

@@ -176,7 +176,7 @@ impl<'a> SweepCharts<'a> {
         let limits = if subject.group.is_some() {
             Vec::new()
         } else {
-            headline_chart::limits(self.first, subject.metric)
+            headline_chart::limits(self.first, &self.studies[0].topologies(), subject.metric)
         };
         let axis = headline_chart::axis(subject.metric, values(subject.metric));
         let panels = self.sweep_panels.iter().map(|sweep_panel| {

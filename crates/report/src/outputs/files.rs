@@ -56,7 +56,7 @@ pub fn run_files(
     files.extend(charts);
     let files = with_lengths_of_sweep(with_manifest(&runs.first(), &study.traces, precision, files), runs);
     let files = with_value(files, CEILINGS_KEY, serde_json::json!(runs.saved_ceilings()));
-    let files = with_value(files, REQUIREMENTS_KEY, requirements(runs.loaded.base()).into());
+    let files = with_value(files, REQUIREMENTS_KEY, runs.loaded.base().question().into());
     let files = with_text(files, "rate_unit", manifest_value(runs.rate_unit()).unwrap_or_default());
     let files = with_value(files, TILES, serde_json::json!(Tiles::of(runs)));
     let form = form(runs, false);
@@ -86,17 +86,7 @@ pub fn ceiling_files(study: &Study, found: &CeilingStudy<'_>) -> Result<Vec<Outp
     let files = with_value(files, SEARCH_LINES, serde_json::json!(found.verdict_lines()));
     let files = with_value(files, SEARCH_NOTES, serde_json::json!(found.note_lines()));
     let files = with_text(files, "answer", found.form().full().to_string().trim_end());
-    Ok(with_inputs(study, with_value(files, REQUIREMENTS_KEY, requirements(found.loaded).into())))
-}
-
-/// All that the ceilings meet. A requirement on one topology starts with its name.
-fn requirements(loaded: &Loaded) -> Vec<String> {
-    let mut all = loaded.scenario.question();
-    for (topology, limits) in &loaded.own_limits {
-        let name = &loaded.scenario.topologies[*topology].name;
-        all.extend(limits.iter().map(|limit| format!("{name}: {limit}")));
-    }
-    all
+    Ok(with_inputs(study, with_value(files, REQUIREMENTS_KEY, found.loaded.question().into())))
 }
 
 /// Builds the files of `ceiling explain`. Without `sensitivities`, only the latency breakdown is included.

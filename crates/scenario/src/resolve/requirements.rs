@@ -28,6 +28,8 @@ pub(crate) fn checked(text: &str, file: &ScenarioFile) -> Result<Requirement, Mi
     let names: Vec<&str> = file.topology.iter().map(|topology| topology.name.as_str()).collect();
     let requirement = Requirement::parse(text, &names, &file.groups())?;
     let Requirement { topology, quantity, other, agent_count, .. } = requirement;
+    let needs_count = matches!(quantity, Quantity::Limited(_) | Quantity::Recovers)
+        && requirement.limit_of_topology().is_none();
     let (message, help) = match agent_count {
         _ if other.is_some() && (topology == other || names.len() == 1) => {
             ("it compares a topology with itself".to_owned(), "name two different topologies")
@@ -43,10 +45,9 @@ pub(crate) fn checked(text: &str, file: &ScenarioFile) -> Result<Requirement, Mi
                 "write \"recovery ceiling >= 200\"",
             )
         }
-        None if is_count_searched(file) && matches!(quantity, Quantity::Limited(_) | Quantity::Recovers) => (
-            "it needs an agent count, but `agents` is missing".to_owned(),
-            "set `agents`, or search for the count: pass it to `ceiling find`, or move it to `ceiling.requirements`",
-        ),
+        None if is_count_searched(file) && needs_count => {
+            ("it needs an agent count, but `agents` is missing".to_owned(), "set `agents`")
+        }
         _ if quantity == Quantity::Recovers => return Ok(requirement),
         Some(_) if !matches!(quantity, Quantity::Limited(_)) => {
             ("`at` applies only to a metric".to_owned(), "remove the agent count")
@@ -59,7 +60,7 @@ pub(crate) fn checked(text: &str, file: &ScenarioFile) -> Result<Requirement, Mi
     Err(Mistake::new(message).help(help))
 }
 
-/// Whether the file asks for its agent count, so that it has no load at which a metric could be checked.
+/// Whether the file asks for its agent count, so that only a limit of that search can be required of a metric.
 fn is_count_searched(file: &ScenarioFile) -> bool {
     file.agents.is_empty()
         && (file.workload.is_backlog_only() || matches!(file.workload.arrivals, ArrivalsFile::Closed(_)))

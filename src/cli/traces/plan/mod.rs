@@ -14,25 +14,24 @@ use ceiling_core::quantities::{HELP_SEPARATOR, Rate};
 
 use ceiling_answer::basis::designs::Designs;
 use ceiling_answer::plan::{CapacityPlan, PlanRequest, QueryFit, Target};
-use ceiling_experiment::run::topologies_named;
 use ceiling_report::outputs::{plan_brief, plan_json, plan_junit, plan_markdown, plan_text};
 use ceiling_report::page::plan_html;
 use ceiling_report::report::{Annotation, FileType, OutputFile, PLAN, PLAN_PAGE, Severity};
-use ceiling_scenario::is_of_recovery;
+use ceiling_report::requirements::Requirements;
 use ceiling_search::judge::Support;
 use ceiling_wording::plan::WordedPlan;
 use clap::{Args, ValueEnum};
 
 use self::system::System;
 use super::recordings::{ReadingOptions, StatedOptions};
-use crate::cli::files::input::load;
+use crate::cli::files::input::{Input, load};
 use crate::cli::files::reports::Report;
 use crate::cli::files::writing::{write_directory, write_to};
 use crate::cli::machine::interrupt::Interrupt;
 use crate::cli::options::Changes;
 use crate::cli::options::values::{job_count, one_or_more};
 use crate::cli::page::report;
-use crate::cli::requirements::Requirements;
+use crate::cli::requirements::begin_check;
 use crate::cli::terminal::exit::{Failure, Outcome};
 use crate::cli::terminal::github;
 use crate::cli::terminal::output::{eprint, eprint_annotation, eprint_text, print, print_document};
@@ -244,12 +243,7 @@ fn planned(
     on_stage: &dyn Fn(&str),
 ) -> Result<(System, CapacityPlan), Failure> {
     let queries = options.queries.as_deref().map(query_fit).transpose()?;
-    let mut system = System::read(options, on_stage)?;
-    let topology = topologies_named(&system.study.base().scenario, options.topology.as_slice())?[0];
-    let (recovers, texts): (Vec<String>, Vec<String>) =
-        options.limit.iter().cloned().partition(|text| is_of_recovery(text));
-    system.study = system.study.with_limits(&recovers)?;
-    let requirements = Requirements::merged(&mut system.study, &texts, &[topology], Failure::usage)?;
+    let system = System::read(options, on_stage)?;
     interrupt.set_work(progress, system.destination.directory());
     let request = PlanRequest {
         target: options.target.target(),
@@ -260,13 +254,9 @@ fn planned(
         skips_sizing: options.no_sizing,
         is_quick: false,
     };
-    let mut plan = progress.session(&system.study).plan_capacity(&request, on_stage)?;
-    if requirements.has_checks() {
-        let ceilings = Vec::from_iter(plan.firm_ceiling().map(|ceiling| (topology, ceiling)));
-        for one in requirements.check(&system.study, &plan.settings_at_target(), &ceilings, progress)? {
-            plan.require(&one.requirement, one.support, &one.observed);
-        }
-    }
+    let requirements = Requirements::of_plan(&system.study, &options.limit, &request)?;
+    let on_check = |study: &Input, text: &str| begin_check(study, text, progress);
+    let plan = requirements.plan(progress.session(&system.study), &request, on_stage, &on_check)?;
     Ok((system, plan))
 }
 

@@ -17,8 +17,6 @@ const LAW_SPAN_MIN: f64 = 4.0;
 pub struct SearchResult {
     /// The index of the topology.
     pub topology: usize,
-    /// The requirements that the ceiling meets, unless they are the scenario's.
-    pub own_limits: Option<Vec<Limit>>,
     /// What the search has established.
     pub extent: Extent,
     /// How it has ended.
@@ -97,11 +95,7 @@ pub enum Extent {
 
 impl SearchResult {
     /// Returns `None` if nothing was searched.
-    pub(super) fn of(
-        observed: &Observed<'_>,
-        searched: &Searched,
-        own_limits: Option<&[Limit]>,
-    ) -> Option<Self> {
+    pub(super) fn of(observed: &Observed<'_>, searched: &Searched) -> Option<Self> {
         let search = observed.search.as_ref()?;
         let found = search.found;
         let written = observed.scenario();
@@ -109,10 +103,8 @@ impl SearchResult {
         let topology = &scenario.topologies[observed.topology];
         // Theory predicts only agent counts, and knows nothing of named models, bodies, sessions and admission control.
         let has_theory = *searched == Searched::Agents && !written.has_behavior();
-        let has_closed_form = has_theory && own_limits.is_none();
         Some(SearchResult {
             topology: observed.topology,
-            own_limits: own_limits.map(<[Limit]>::to_vec),
             extent: Extent::of(found, searched),
             ending: found.ending,
             amount: Amount::of_search(&search.axis, found, Some(&observed.answer.basis)),
@@ -135,7 +127,7 @@ impl SearchResult {
             peak: found.peak().map(|peak| peak.top.value),
             is_set_by_peak: found.is_set_by_peak(),
             law: fitted_law(found, searched),
-            closed_form: has_closed_form
+            closed_form: has_theory
                 .then(|| closed_form_ceiling(scenario, topology, &scenario.ceiling))
                 .flatten(),
             predicted_capacity: has_theory.then(|| saturation(scenario, topology)).flatten(),

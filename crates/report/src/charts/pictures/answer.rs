@@ -86,7 +86,7 @@ fn headline(study: &RunStudy<'_>) -> Option<Chart> {
         brief.add_to(&mut series, |limit| limit.figure() == Some(subject.metric));
     }
     let values = series.iter().flat_map(|line| &line.points).filter_map(Point::value);
-    let limits = headline_chart::limits(study.loaded, subject.metric);
+    let limits = headline_chart::limits(study.loaded, &study.topologies(), subject.metric);
     let mut panel =
         Panel::new("", headline_chart::axis(subject.metric, values)).with_series(series).with_guides(limits);
     if subject.is_limited || Limited::Metric(subject.metric).is_utilization() {

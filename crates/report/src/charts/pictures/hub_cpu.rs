@@ -31,12 +31,17 @@ pub(super) fn hub_cpu(study: &RunStudy<'_>) -> Option<Chart> {
         hub.extend(forms);
     }
     let peak = busy(MetricKey::HottestStation);
-    let panels = [
-        Panel::new("hub", axis()).with_series(hub).with_guides(limits(study.loaded, MetricKey::HubCpu)),
-        Panel::new("most utilized station, including inboxes", axis())
-            .with_series(peak)
-            .with_guides(limits(study.loaded, MetricKey::HottestStation)),
-    ];
+    let panels =
+        [
+            Panel::new("hub", axis()).with_series(hub).with_guides(limits(
+                study.loaded,
+                &study.topologies(),
+                MetricKey::HubCpu,
+            )),
+            Panel::new("most utilized station, including inboxes", axis())
+                .with_series(peak)
+                .with_guides(limits(study.loaded, &study.topologies(), MetricKey::HottestStation)),
+        ];
     let lines = lines_over(agents(), panels)?.side_by_side().with_keys(keys(study, has_closed_form));
     let heading = heading(study, "CPU utilization of the hub and of the most utilized station");
     Some(Chart::lines(heading, lines).with_size(Size::WIDE))

@@ -36,17 +36,17 @@ fn panel(study: &RunStudy<'_>, topology: usize, types: &[(ResourceKind, &Resourc
     Panel::new(study.loaded.scenario.topologies[topology].name.clone(), axis)
         .about(study.color(topology))
         .with_series(types.iter().enumerate().map(line).filter(is_visible))
-        .with_guides(guides(study))
+        .with_guides(guides(study, topology))
 }
 
 /// A line for each limit on utilization. One that covers only some resources names them.
-fn guides(study: &RunStudy<'_>) -> Vec<Guide> {
+fn guides(study: &RunStudy<'_>, topology: usize) -> Vec<Guide> {
     let of_some =
-        study.loaded.scenario.ceiling.limits.iter().filter(|limit| {
+        study.loaded.limits_of(&[topology]).into_iter().map(|(_, limit)| limit).filter(|limit| {
             limit.limited.is_utilization() && limit.figure() != Some(MetricKey::BusiestResource)
         });
     let of_some = of_some.map(|limit| Guide::limit(limit.level, limit_label(&limit.text)));
-    limits(study.loaded, MetricKey::BusiestResource).into_iter().chain(of_some).collect()
+    limits(study.loaded, &[topology], MetricKey::BusiestResource).into_iter().chain(of_some).collect()
 }
 
 /// The highest utilization among the instances of a resource.

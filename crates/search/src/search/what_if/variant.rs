@@ -1,5 +1,6 @@
 //! A scenario with other settings or another load.
 
+use std::borrow::Cow;
 use std::sync::{Arc, OnceLock};
 
 use ceiling_experiment::run::original::{Original, Text};
@@ -12,7 +13,7 @@ use super::known_runs::KnownRuns;
 use super::searched::Searched;
 use crate::judge::Flags;
 
-/// One topology of a scenario at one agent count, with any changes.
+/// One topology of a scenario at one agent count, with any changes. Its scenario has the limits of that topology.
 ///
 /// Deriving a variant is cheap. Its scenario is loaded once, when it is first needed. Only then does an invalid setting
 /// show, as a missing scenario or a missing result.
@@ -31,7 +32,8 @@ pub struct Variant<'a> {
 /// What a variant differs from.
 #[derive(Clone)]
 enum Source<'a> {
-    File(Original<'a>),
+    /// A combination, and its form for the variant's topology.
+    File(Original<'a>, Arc<Cow<'a, Loaded>>),
     /// A scenario without its text, which takes edits but no settings.
     Scenario(Arc<Scenario>),
 }
@@ -79,7 +81,7 @@ impl<'a> Variant<'a> {
     }
 
     pub(crate) fn of(original: Original<'a>, cell: Cell, execution: &Execution<'a>) -> Self {
-        Variant::unchanged(Source::File(original), cell, execution)
+        Variant::unchanged(Source::of(original, cell.topology), cell, execution)
     }
 
     /// The unchanged variant of a scenario that has no text. Any setting makes it invalid.
@@ -128,7 +130,19 @@ impl<'a> Variant<'a> {
     /// Chooses another topology and agent count.
     #[must_use]
     pub fn in_cell(&self, cell: Cell) -> Self {
-        Variant { cell, ..self.clone() }
+        match self.source {
+            Source::File(original, _)
+                if cell.topology != self.cell.topology && !original.loaded.own_limits.is_empty() =>
+            {
+                Variant {
+                    cell,
+                    source: Source::of(original, cell.topology),
+                    loaded: Arc::default(),
+                    ..self.clone()
+                }
+            }
+            _ => Variant { cell, ..self.clone() },
+        }
     }
 
     /// Chooses another agent count.
@@ -179,8 +193,8 @@ impl<'a> Variant<'a> {
     ///
     /// # Panics
     /// Panics if the variant is [of a scenario without text](Variant::of_scenario).
-    pub fn original(&self) -> &'a Loaded {
-        self.file().loaded
+    pub fn original(&self) -> &Loaded {
+        self.file().1
     }
 
     /// The file with all its combinations, which knows the defaults and the stated keys.
@@ -188,22 +202,23 @@ impl<'a> Variant<'a> {
     /// # Panics
     /// Panics if the variant is [of a scenario without text](Variant::of_scenario).
     pub fn sweep(&self) -> &'a LoadedSweep {
-        self.file().sweep
+        self.file().0.sweep
     }
 
-    fn file(&self) -> Original<'a> {
-        let Source::File(original) = self.source else { panic!("the variant has no scenario file") };
-        original
+    fn file(&self) -> (Original<'a>, &Loaded) {
+        let Source::File(original, asked) = &self.source else { panic!("the variant has no scenario file") };
+        (*original, asked)
     }
 
     /// The file with the settings, but without the edits. Returns `None` if it is invalid, or there is no text.
     pub fn loaded(&self) -> Option<&Loaded> {
-        let Source::File(original) = self.source else { return None };
+        let Source::File(original, asked) = &self.source else { return None };
         let Changes { text, settings, .. } = &self.changes;
         if settings.is_empty() {
-            return Some(original.loaded);
+            return Some(asked);
         }
-        self.loaded.get_or_init(|| original.with(*text, settings)).as_ref()
+        let load = || Some(original.with(*text, settings)?.asked_of(self.cell.topology).into_owned());
+        self.loaded.get_or_init(load).as_ref()
     }
 
     /// The scenario with all changes. Returns `None` if it is invalid.
@@ -219,6 +234,12 @@ impl<'a> Variant<'a> {
     pub fn runnable(&self) -> Option<Scenario> {
         let agent_count = self.cell.agent_count;
         self.scenario().filter(|scenario| agent_count > 0 && scenario.can_hold(agent_count))
+    }
+}
+
+impl<'a> Source<'a> {
+    fn of(original: Original<'a>, topology: usize) -> Self {
+        Source::File(original, Arc::new(original.loaded.asked_of(topology)))
     }
 }
 

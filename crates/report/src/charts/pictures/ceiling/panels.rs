@@ -55,9 +55,14 @@ fn utilization(study: &RunStudy<'_>, briefs: &[BriefCeiling]) -> Panel {
     for brief in briefs.iter().filter(is_drawn) {
         brief.add_to(&mut series, |limit| limit.limited.is_utilization());
     }
+    let mut guides = limits(study.loaded, &study.topologies(), metric);
+    // Only a limit of some topologies needs its label.
+    if study.loaded.own_limits.is_empty() {
+        guides = guides.into_iter().take(1).map(without_label).collect();
+    }
     Panel::new(title, Axis::linear("utilization", Unit::Ratio).covering(0.0, 1.0))
         .with_series(series)
-        .with_guides(limits(study.loaded, metric).into_iter().take(1).map(without_label))
+        .with_guides(guides)
 }
 
 /// The large panel names the limit.

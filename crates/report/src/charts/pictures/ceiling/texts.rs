@@ -66,8 +66,8 @@ pub(super) fn check(study: &RunStudy<'_>, brief: &BriefCeiling) -> String {
 
 /// Explains the dots of the large panel.
 pub(super) fn marks(study: &RunStudy<'_>, lines: &[OverviewLine]) -> String {
-    let limits = study.loaded.scenario.ceiling.limits.iter();
-    let limits: Vec<String> = limits.map(|limit| limit_label(&limit.text)).collect();
+    let limits = study.loaded.limits_of(&study.topologies()).into_iter();
+    let limits: Vec<String> = limits.map(|(names, limit)| names + &limit_label(&limit.text)).collect();
     let limits = if limits.is_empty() { "stable queues".to_owned() } else { limits.join(", ") };
     let noun = if study.loaded.scenario.grows_with_agents() { "ceiling" } else { "need" };
     let ends = |topology| study.counts(topology).answer.basis.range.as_ref()?.ceilings();
