@@ -50,7 +50,7 @@ pub enum Source {
 }
 
 /// A row for each resource, in the order of their saturation.
-pub(super) fn rows(seen: &Observations<'_>) -> Vec<LimitRow> {
+pub(super) fn rows(seen: &Observations<'_>, has_estimates: bool) -> Vec<LimitRow> {
     let loads = &seen.loads;
     let defaults = seen.study.loaded.defaults(seen.study.base(), seen.topology());
     let origin = &loads.scenario.origin.written;
@@ -73,7 +73,7 @@ pub(super) fn rows(seen: &Observations<'_>) -> Vec<LimitRow> {
             size,
             utilization_today: seen.utilization(demand, loads.axis.today),
             utilization_at_target: seen.utilization(demand, seen.target),
-            saturation: demand.saturation,
+            saturation: demand.saturation.filter(|_| has_estimates),
         }
     });
     rows.collect()

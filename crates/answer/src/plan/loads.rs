@@ -5,7 +5,7 @@
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::metrics::{Exhausted, MetricKey, ResourceKind};
 use ceiling_experiment::analysis::utilization::CONGESTED_RATIO;
-use ceiling_experiment::run::{CellResult, ExperimentError, StudyError, default_replicate_count};
+use ceiling_experiment::run::{ExperimentError, StudyError};
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::Scenario;
 use ceiling_search::judge::Doubt;
@@ -152,13 +152,8 @@ impl<'a> Loads<'a> {
             return self.add_short(load, count.max(2));
         }
         let effort = bounded(Effort::of_count(count), event_count);
-        let mut point = run(&variant, load, &effort)?;
-        while let Some(count) =
-            point.as_ref().filter(|_| !self.is_quick).and_then(|one| further_count(&one.done))
-        {
-            point = run(&variant, load, &Effort { replicates: 0..count, ..effort.clone() })?;
-        }
-        self.insert(point);
+        let done = variant.run_while(&effort, |_| !self.is_quick)?;
+        self.insert(done.map(|done| point_of(load, done, &effort)));
         Ok(())
     }
 
@@ -299,18 +294,15 @@ fn bounded(effort: Effort, event_count: f64) -> Effort {
 }
 
 fn run(variant: &Variant<'_>, load: f64, effort: &Effort) -> Result<Option<Point>, ExperimentError> {
-    let Some(done) = variant.run_judged(effort)? else { return Ok(None) };
+    Ok(variant.run_judged(effort)?.map(|done| point_of(load, done, effort)))
+}
+
+fn point_of(load: f64, done: JudgedRuns, effort: &Effort) -> Point {
     let has_own_budget = done.scenario.budget.events == effort.event_count_max;
     let point = Point::of(load, done);
     let is_over = point.done.is_over_budget()
         && point.done.judgement.doubt == Some(Doubt::OverBudget(Exhausted::Events));
-    Ok(Some(Point { is_cut_off: has_own_budget && is_over, ..point }))
-}
-
-/// The replicates with which `ceiling run` would go on after these.
-fn further_count(done: &JudgedRuns) -> Option<u32> {
-    let cell = CellResult { cell: done.cell, runs: done.runs.clone() };
-    Some(default_replicate_count(&done.scenario, &cell)).filter(|count| *count as usize > done.runs.len())
+    Point { is_cut_off: has_own_budget && is_over, ..point }
 }
 
 fn is_normal(point: &Point) -> bool {

@@ -91,7 +91,7 @@ impl RequirementRow {
 }
 
 /// A row for each limit, for the queues, and for work that fails.
-pub(super) fn rows(seen: &Observations<'_>, answer: &Answer) -> Vec<RequirementRow> {
+pub(super) fn rows(seen: &Observations<'_>, answer: &Answer, has_estimates: bool) -> Vec<RequirementRow> {
     let question = &seen.scenario().ceiling;
     let mut rows: Vec<_> = question.limits.iter().map(|limit| of_limit(seen, answer, limit)).collect();
     // Closed-loop clients wait for their responses, so their queues cannot grow.
@@ -99,7 +99,9 @@ pub(super) fn rows(seen: &Observations<'_>, answer: &Answer) -> Vec<RequirementR
         rows.push(stability(seen, answer));
     }
     rows.extend(answer.judgement.as_ref().and_then(failures));
-    rows
+    let unknown =
+        |row: RequirementRow| RequirementRow::new(row.requirement, Support::Unknown, Reading::Contradicted);
+    if has_estimates { rows } else { rows.into_iter().map(unknown).collect() }
 }
 
 fn of_limit(seen: &Observations<'_>, answer: &Answer, limit: &Limit) -> RequirementRow {

@@ -8,8 +8,8 @@ use ceiling_search::search::{Criterion, FoundCeiling};
 
 use super::observations::Observations;
 use super::{
-    CapacityPlan, Evidence, Grounds, LimitRow, LoadAxis, Performance, PlanRequest, Point, Reading,
-    Requirement, Sharing, limits, requirements, unknowns,
+    CapacityPlan, Evidence, Grounds, LimitRow, LoadAxis, Performance, PlanRequest, Point, Requirement,
+    Sharing, limits, requirements, unknowns,
 };
 use crate::answer::{Answer, Finding, Interval, Load, Observed, Simulated, Target};
 use crate::basis::changes::{Change, ChangeRequest};
@@ -77,8 +77,7 @@ pub(super) fn plan(
     let axis = LoadAxis::of(study.base(), request.report.as_ref())?;
     let variant = Variant::new(study, study.base(), topology, execution).with_agents(axis.agent_count);
     let seen = Observations::of(study, &variant, axis, request, on_stage)?;
-    let plan = of_observations(&seen, on_stage).map_err(StudyError::Search)?;
-    Ok(without_contradicted(plan))
+    Ok(of_observations(&seen, on_stage).map_err(StudyError::Search)?)
 }
 
 fn of_observations(
@@ -97,7 +96,11 @@ fn of_observations(
         false => Vec::new(),
     };
     let typical = seen.steady(seen.target).or(seen.steady(loads.axis.today)).unwrap_or(loads.reference());
-    let at_target = Performance::at(seen, seen.target);
+    // Runs that do not represent the real system estimate nothing.
+    let has_estimates = !evidence.is_contradicted;
+    let [at_today, at_target] = [loads.axis.today, seen.target].map(|load| Performance::at(seen, load));
+    let stated = |at: Performance| if has_estimates { at } else { at.without_runs() };
+    let curve = loads.points.iter().filter(|_| has_estimates).map(|point| Performance::at(seen, point.load));
     Ok(CapacityPlan {
         study: seen.study.clone(),
         scenario: seen.scenario().clone(),
@@ -106,21 +109,21 @@ fn of_observations(
         axis: loads.axis.clone(),
         target: seen.target,
         verdict: answer.verdict,
-        ceiling: seen.ceiling(),
-        limited_by: limited_by(&seen.found),
-        capacity: seen.headroom.capacity(),
-        requirements: requirements::rows(seen, &answer),
+        ceiling: seen.ceiling().filter(|_| has_estimates),
+        limited_by: limited_by(&seen.found).filter(|_| has_estimates),
+        capacity: seen.headroom.capacity().filter(|_| has_estimates),
+        requirements: requirements::rows(seen, &answer, has_estimates),
         deciding_index: None,
         unknowns: unknowns::of(seen, &finding, &evidence, &at_target),
-        at_today: Performance::at(seen, loads.axis.today),
-        at_target,
-        curve: loads.points.iter().map(|point| Performance::at(seen, point.load)).collect(),
+        at_today: stated(at_today),
+        at_target: stated(at_target),
+        curve: curve.collect(),
         grounds: Grounds::Runs(Box::new(PlanRuns {
             finding,
             found: seen.found.clone(),
-            bottleneck: seen.bottleneck(),
-            peak: loads.axis.peak_of(&seen.found),
-            limits: limits::rows(seen),
+            bottleneck: seen.bottleneck().filter(|_| has_estimates),
+            peak: loads.axis.peak_of(&seen.found).filter(|_| has_estimates),
+            limits: limits::rows(seen, has_estimates),
             evidence,
             sharing,
             changes,
@@ -242,29 +245,4 @@ fn limited_by(found: &FoundCeiling) -> Option<Requirement> {
         Criterion::Violation(violation) if violation.is_overload() => Requirement::Stability,
         Criterion::Violation(_) => Requirement::Success,
     })
-}
-
-/// Removes what the runs have estimated, if they do not represent the real system.
-fn without_contradicted(mut plan: CapacityPlan) -> CapacityPlan {
-    let Grounds::Runs(runs) = &mut plan.grounds else { return plan };
-    if !runs.evidence.is_contradicted {
-        return plan;
-    }
-    runs.peak = None;
-    runs.bottleneck = None;
-    runs.limits.iter_mut().for_each(|limit| limit.saturation = None);
-    for row in &mut plan.requirements {
-        row.support = Support::Unknown;
-        row.reading = Reading::Contradicted;
-        row.proviso = None;
-    }
-    CapacityPlan {
-        ceiling: None,
-        limited_by: None,
-        capacity: None,
-        at_today: plan.at_today.without_runs(),
-        at_target: plan.at_target.without_runs(),
-        curve: Vec::new(),
-        ..plan
-    }
 }

@@ -17,6 +17,8 @@ use ceiling_search::search::demands::Demands;
 use ceiling_search::search::what_if::{Budget, Part, SearchEffort, Searched, Variant};
 use ceiling_search::search::{FoundCeiling, Purpose, SizeJudgement, SupportedSizes, follows_demands};
 
+use crate::basis;
+
 /// A search beyond the largest count is only of use if it can reach this multiple of it.
 const USEFUL_FACTOR: f64 = 1.25;
 
@@ -65,7 +67,7 @@ pub(super) fn narrow(variant: &Variant<'_>, cells: &[CellResult]) -> Result<Narr
 
 fn over_agents(variant: &Variant<'_>, cells: &[CellResult]) -> Result<Narrowed, ExperimentError> {
     let scenario = &variant.original().scenario;
-    let budget = Budget::after(cells.iter().map(cell_events).sum());
+    let budget = Budget::after(basis::event_count(cells, None));
     let event_count = budget.of(Part::Narrowing);
     let sizes = SupportedSizes::of(scenario, cells);
     if let Some(size) = sizes.reported().filter(|size| is_far_above(scenario, &sizes, size)) {
@@ -120,7 +122,7 @@ fn over_rate(
     let is_fixed =
         !has_rate_of_agents(scenario) && !scenario.is_one_job() && scenario.workload.backlog.is_none();
     let Some(key) = Searched::key_of_rate(variant.original()).filter(|_| is_fixed) else { return Ok(None) };
-    let mut effort = descent(scenario, size, key.value, Budget::after(cells.iter().map(cell_events).sum()));
+    let mut effort = descent(scenario, size, key.value, Budget::after(basis::event_count(cells, None)));
     effort.start = effort.start.map(|start| if key.is_whole { start.ceil() } else { start });
     variant.with_agents(size.agent_count()).search(&Searched::Load(key), effort).map(Some)
 }
@@ -252,11 +254,7 @@ fn is_jammed(scenario: &Scenario, sizes: &SupportedSizes<'_>) -> bool {
     2.0 * mean(MetricKey::Throughput) * working_s < arrivals.client_count(smallest.agent_count()) as f64
 }
 
-fn cell_events(cell: &CellResult) -> u64 {
-    cell.runs.iter().map(|run| run.summary.counts.events).sum()
-}
-
 /// The mean events of a run in a cell.
 fn run_events(cell: &CellResult) -> f64 {
-    cell_events(cell) as f64 / cell.runs.len().max(1) as f64
+    basis::event_count(std::slice::from_ref(cell), None) as f64 / cell.runs.len().max(1) as f64
 }

@@ -110,8 +110,23 @@ impl Variant<'_> {
                 return Ok(Some(done));
             }
         }
+        self.run_while(effort, |done| done.judgement.holds_in_simulation() && !done.is_clear())
+    }
+
+    /// Runs the replicates of `effort`, and adds those that `ceiling run` would add while the runs `want_more`. Returns `None`
+    /// if the variant is invalid.
+    ///
+    /// # Errors
+    /// Fails if a run fails.
+    pub fn run_while(
+        &self,
+        effort: &Effort,
+        want_more: impl Fn(&JudgedRuns) -> bool,
+    ) -> Result<Option<JudgedRuns>, ExperimentError> {
         let mut last = self.run_judged(effort)?;
-        while let Some(count) = last.as_ref().and_then(JudgedRuns::further_count) {
+        while let Some(count) =
+            last.as_ref().filter(|done| want_more(done)).and_then(JudgedRuns::further_count)
+        {
             last = self.run_judged(&Effort { replicates: 0..count, ..effort.clone() })?;
         }
         Ok(last)
@@ -154,11 +169,8 @@ impl JudgedRuns {
         matches!(self.judgement.doubt, Some(Doubt::OverBudget(_))) && self.judgement.violations.is_empty()
     }
 
-    /// The replicates with which `ceiling run` would go on, if they could still overturn a yes.
+    /// The replicates with which `ceiling run` would go on.
     fn further_count(&self) -> Option<u32> {
-        if !self.judgement.holds_in_simulation() || self.is_clear() {
-            return None;
-        }
         let cell = CellResult { cell: self.cell, runs: self.runs.clone() };
         Some(default_replicate_count(&self.scenario, &cell)).filter(|count| *count as usize > self.runs.len())
     }
