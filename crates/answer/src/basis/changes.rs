@@ -13,7 +13,7 @@ pub use self::alternatives::SharedCache;
 use super::designs::Designs;
 use super::dimension::Dimension;
 use super::fix::{FailingLoad, Limits, Raised};
-use crate::answer::Answer;
+use crate::answer::Finding;
 use crate::answer::why::focus::needs_change;
 
 /// The next limit is named if it lies below this multiple of the target.
@@ -26,8 +26,8 @@ const LOST_RATIO_MIN: f64 = 0.1;
 pub struct ChangeRequest<'a> {
     /// The scenario at the target, with its own length and replicates.
     pub variant: &'a Variant<'a>,
-    /// The answer there, with its fix.
-    pub answer: &'a Answer,
+    /// The finding there, with its fix.
+    pub finding: &'a Finding,
     /// The utilizations that the target would need. They size the limits if it is too large to simulate.
     pub needed: &'a [ResourceLoad],
     /// The designs for it, if there are several topologies.
@@ -97,9 +97,10 @@ pub enum Consequence {
 impl ChangeRequest<'_> {
     /// Whether the known limits fail at the target, or may.
     pub fn is_needed(&self) -> bool {
-        match &self.answer.judgement {
-            Some(judgement) => self.answer.verdict == Support::Unsupported || needs_change(judgement),
-            None => self.answer.verdict != Support::Supported,
+        let answer = self.finding.answer();
+        match &answer.judgement {
+            Some(judgement) => answer.verdict == Support::Unsupported || needs_change(judgement),
+            None => answer.verdict != Support::Supported,
         }
     }
 
@@ -114,7 +115,7 @@ impl ChangeRequest<'_> {
             return Ok(Vec::new());
         }
         let mut changes = Vec::new();
-        let fix = self.answer.basis.fix.as_ref();
+        let fix = self.finding.basis().fix.as_ref();
         if let Some(fix) = fix {
             let action = if fix.raises.is_empty() { Action::Cure } else { Action::Raise(fix.raises.clone()) };
             changes.push(self.confirmed(&failing, action, fix.flags.clone(), self.variant)?);
@@ -197,9 +198,8 @@ impl ChangeRequest<'_> {
             raises.iter().any(|raise| Some(&raise.key) == key.as_ref())
         };
         let target_hz = loaded.scenario.unqueued().rate_hz(cell.agent_count);
-        let next =
-            self.answer.outlook.as_ref()?.next_limits().into_iter().find(|one| !is_raised(&one.resource));
-        next.filter(|next| next.throughput_hz <= NEXT_FACTOR_MAX * target_hz)
+        let next = self.finding.next_limits().iter().find(|one| !is_raised(&one.resource));
+        next.filter(|next| next.throughput_hz <= NEXT_FACTOR_MAX * target_hz).cloned()
     }
 }
 

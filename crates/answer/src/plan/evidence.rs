@@ -67,7 +67,7 @@ impl Evidence {
 /// The checks of the runs at the target. If the target is beyond the capacity, they are those of the load that it offers
 /// to a larger system, whose models are as slow as at the highest load at which this one works normally.
 fn at_target(seen: &Observations<'_>, answer: &Answer) -> Option<ForecastChecks> {
-    let is_served = seen.headroom.capacity().is_none_or(|capacity| seen.target < capacity.value);
+    let is_served = seen.headroom.saturation().is_none_or(|capacity| seen.target < capacity.value);
     let of_runs = answer.judgement.as_ref().and_then(|one| one.forecast.clone());
     of_runs.filter(|_| is_served || answer.verdict != Support::Unsupported).or_else(|| {
         let utilization = seen.headroom.demands.first().map_or(0.0, |one| seen.utilization(one, seen.target));

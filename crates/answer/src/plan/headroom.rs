@@ -4,9 +4,8 @@
 //! which the system works normally.
 
 use ceiling_core::metrics::{MetricKey, ResourceKind, ResourceLoad};
-use ceiling_experiment::analysis::utilization::CONGESTED_RATIO;
 use ceiling_experiment::analysis::{DemandCurve, Estimate, SamplingError};
-use ceiling_search::judge::{Basis, Extrapolation, Grounds, Trend, Usage, allowed_utilization};
+use ceiling_search::judge::{Basis, Extrapolation, Gate, Grounds, Trend, Usage, allowed_utilization};
 use ceiling_search::search::FoundCeiling;
 
 use super::limits::Size;
@@ -23,12 +22,11 @@ const BEND_FACTOR_MIN: f64 = 1.1;
 /// Such a move widens the interval by at most this fraction.
 const MOVED_ERROR_RATIO_MAX: f64 = 0.05;
 
-/// From this utilization at the ceiling upward, the runs of the search show best which resource saturates first.
-const DECIDING_RATIO_MIN: f64 = 0.7;
-
 /// The demands on all resources. The first saturates first.
 pub(super) struct Headroom {
     pub(super) demands: Vec<Demand>,
+    /// The capacity that `find` states, with the error of its resource's demand.
+    pub(super) capacity: Option<Interval>,
 }
 
 /// A resource, with its utilization over the load.
@@ -44,25 +42,31 @@ pub(super) struct Demand {
 
 impl Headroom {
     pub(super) fn of(loads: &Loads<'_>, found: &FoundCeiling, basis: &Basis) -> Headroom {
-        let mut headroom = Headroom { demands: projected(loads) };
+        let capacity = found.capacity().map(|value| loads.axis.of_searched(value));
+        let mut headroom = Headroom { demands: projected(loads), capacity: None };
         headroom.add_peak(loads, found);
-        headroom.lead_with_bottleneck(loads, found);
+        headroom.lead_with_bottleneck(loads, found, capacity);
         headroom.take_next_limit(loads, found, basis);
-        let has_projections = found.capacity().is_some() || follows_curves(loads, found);
+        let has_projections = capacity.is_some() || follows_curves(loads, found);
         for demand in &mut headroom.demands {
             let error_ratio =
                 Size::of(loads, &demand.resource).and_then(|size| size.error_ratio(loads.scenario));
             let is_peak = found.peak().is_some_and(|peak| peak.cache.id == demand.resource.id);
+            let is_searched = |load: &Interval| is_peak || Some(load.value) == capacity;
             let saturation =
                 demand.saturation.map(|load| error_ratio.map_or(load, |ratio| widened(load, ratio)));
-            demand.saturation =
-                saturation.filter(|load| has_projections && (is_peak || !is_refuted(loads, *load)));
+            demand.saturation = saturation
+                .filter(|load| has_projections && (is_searched(load) || !demand.is_exceeded(*load, loads)));
         }
-        headroom
+        let with_error = |load: f64| {
+            let own = headroom.saturation().filter(|own| own.value == load);
+            own.unwrap_or(Interval::around(load, ERROR_RATIO_MIN * load))
+        };
+        Headroom { capacity: capacity.map(with_error), ..headroom }
     }
 
-    /// The load at which the first resource saturates.
-    pub(super) fn capacity(&self) -> Option<Interval> {
+    /// The load at which the first resource saturates. If the search has no ceiling, it is only a projection.
+    pub(super) fn saturation(&self) -> Option<Interval> {
         self.demands.first()?.saturation
     }
 
@@ -82,31 +86,22 @@ impl Headroom {
         self.demands.insert(index, demand);
     }
 
-    /// Puts the bottleneck of the search first, with the capacity that `find` states.
-    fn lead_with_bottleneck(&mut self, loads: &Loads<'_>, found: &FoundCeiling) -> Option<()> {
-        let bottleneck = found.bottleneck.as_ref()?;
+    /// Puts the bottleneck of the search first, with its `capacity`. If the search has a ceiling but no capacity, no curve holds.
+    fn lead_with_bottleneck(
+        &mut self,
+        loads: &Loads<'_>,
+        found: &FoundCeiling,
+        capacity: Option<f64>,
+    ) -> Option<()> {
+        let has_ceiling = found.holds_at.is_some() && found.breaks_at.is_some() && found.peak().is_none();
+        let bottleneck = found.bottleneck.as_ref().filter(|_| capacity.is_some() || has_ceiling)?;
         let index = self.demands.iter().position(|demand| demand.resource.id == bottleneck.id)?;
-        let load = match found.capacity() {
-            Some(capacity) => loads.axis.of_searched(capacity),
-            None => {
-                let ceiling = loads.axis.ceiling_of(found).filter(|ceiling| ceiling.value > 0.0)?;
-                let projected = self.demands[index].saturation?;
-                let by_ceiling = ceiling.value / bottleneck.utilization.min(1.0);
-                // Clients that slow down as their number grows leave the bottleneck idle time beyond its projected saturation.
-                let is_too_early =
-                    bottleneck.utilization <= NORMAL_RATIO_MAX && projected.upper < ceiling.lower;
-                // A projection misses a demand that grows faster than the load.
-                let is_too_late = bottleneck.utilization >= DECIDING_RATIO_MIN && index > 0;
-                match () {
-                    () if is_too_early && found.peak().is_none() => by_ceiling,
-                    () if is_too_late => projected.value.min(by_ceiling),
-                    () => return None,
-                }
-            }
-        };
         self.demands[..=index].rotate_right(1);
-        if self.demands[0].saturation.is_none_or(|own| own.value != load) {
-            self.demands[0].saturate_at(load, loads);
+        let first = &mut self.demands[0];
+        match capacity {
+            Some(load) if first.saturation.is_some_and(|own| own.value == load) => {}
+            Some(load) => first.saturate_at(load, loads),
+            None => first.saturation = None,
         }
         Some(())
     }
@@ -174,6 +169,13 @@ impl Demand {
             Some(Interval::around(load, load * error_ratio(&self.resource, reference).max(moved_ratio)));
     }
 
+    /// Whether the runs at some load complete more than the resource could if it had this `saturation`.
+    fn is_exceeded(&self, saturation: Interval, loads: &Loads<'_>) -> bool {
+        let mut gates =
+            loads.points.iter().map(|point| Gate { holding: Some(point.done.sample()), failing: None });
+        gates.any(|gate| gate.exceeds(&self.resource.id, saturation.upper * loads.hz_per_load))
+    }
+
     fn is_near(&self, load: f64) -> bool {
         self.saturation.is_some_and(|own| own.value.max(load) < BEND_FACTOR_MIN * own.value.min(load))
     }
@@ -230,14 +232,6 @@ fn follows_curves(loads: &Loads<'_>, found: &FoundCeiling) -> bool {
     let is_slowed = loads.is_closed() && found.has_slowing_calls();
     let has_posts = loads.scenario.cascades().has_growing_posts();
     !(is_slowed || has_posts || loads.is_busy_with_polls() || found.has_many_duplicates())
-}
-
-/// Whether open arrivals beyond a `saturation` have run without congesting any resource.
-fn is_refuted(loads: &Loads<'_>, saturation: Interval) -> bool {
-    let is_calm = |point: &Point| {
-        point.is_steady() && !point.sheds_load() && point.peak_utilization() < CONGESTED_RATIO
-    };
-    !loads.is_closed() && loads.points.iter().any(|point| point.load > saturation.upper && is_calm(point))
 }
 
 /// The relative error of a resource's demand per request, due to the simulation and to the recording.

@@ -12,7 +12,7 @@ use ceiling_search::judge::Doubt;
 use ceiling_search::search::what_if::{Budget, Edit, Effort, JudgedRuns, Part, Variant};
 
 use super::LoadAxis;
-use super::point::{FAILURE_RATIO_MAX, Point, peak_to_mean};
+use super::point::{Point, peak_to_mean};
 use crate::session::RequestError;
 
 /// Up to this utilization, requests hardly wait.
@@ -306,9 +306,7 @@ fn point_of(load: f64, done: JudgedRuns, effort: &Effort) -> Point {
 }
 
 fn is_normal(point: &Point) -> bool {
-    point.is_steady()
-        && point.peak_utilization() <= NORMAL_RATIO_MAX
-        && point.failure_ratio() < FAILURE_RATIO_MAX
+    point.is_steady() && point.peak_utilization() <= NORMAL_RATIO_MAX && !point.fails_too_often()
 }
 
 /// Whether a fixed number of agents serves the load, and polls for work while it is idle.

@@ -4,13 +4,13 @@ use ceiling_core::metrics::{ResourceKind, ResourceLoad};
 use ceiling_experiment::analysis::SamplingError;
 use ceiling_experiment::run::{ExperimentError, Study, StudyError};
 use ceiling_scenario::Scenario;
-use ceiling_search::judge::{Basis, Bottleneck, Doubt, Outlook, Support};
+use ceiling_search::judge::{Basis, Bottleneck, Doubt, Outlook, Support, TOLERANCE};
 use ceiling_search::search::what_if::{Budget, Edit, Effort, Part, SearchEffort, Variant};
 use ceiling_search::search::{FoundCeiling, Purpose};
 
 use super::headroom::{Demand, Headroom};
 use super::loads::{Loads, Short};
-use super::point::{FAILURE_RATIO_MAX, Point};
+use super::point::Point;
 use super::{LoadAxis, PlanRequest};
 use crate::answer::{Answer, Interval};
 use crate::session::{RequestError, search_ceiling};
@@ -61,7 +61,7 @@ impl<'a> Observations<'a> {
     }
 
     fn add_loads(&mut self) -> Result<(), ExperimentError> {
-        self.loads.add_curve(self.headroom.capacity().map(|load| load.value), self.target)?;
+        self.loads.add_curve(self.headroom.saturation().map(|load| load.value), self.target)?;
         self.headroom = Headroom::of(&self.loads, &self.found, &self.basis);
         let today = Some(self.loads.axis.today).filter(|today| *today != self.target);
         for load in [self.target].into_iter().chain(today) {
@@ -87,7 +87,7 @@ impl<'a> Observations<'a> {
 
     /// The fraction of the capacity that open arrivals need over all phases. A queue can drain after the peak.
     fn lasting_ratio(&self, load: f64) -> Option<f64> {
-        let capacity = self.headroom.capacity().filter(|_| !self.loads.is_closed())?;
+        let capacity = self.headroom.saturation().filter(|_| !self.loads.is_closed())?;
         let queue = self.loads.reference().queue(&self.headroom.first_saturated()?.id);
         let fraction = queue.map(|queue| queue.lasting_ratio() / queue.resource.utilization);
         Some(load * fraction.filter(|fraction| *fraction > 0.0).unwrap_or(1.0).min(1.0) / capacity.value)
@@ -139,8 +139,7 @@ impl<'a> Observations<'a> {
         }
         let load_per_value = self.loads.axis.of_searched(1.0);
         let answer = self.found.answer_at(&self.basis, self.target / load_per_value, judgement);
-        let capacity = self.headroom.capacity().map(|load| load.value);
-        Answer { capacity, outlook: self.outlook(), ..answer.scaled(load_per_value) }
+        Answer { outlook: self.outlook(), ..answer.scaled(load_per_value) }
     }
 
     /// The next limits of the search, and the needs at the target or, if it is too high, of the load that it offers.
@@ -180,7 +179,7 @@ impl<'a> Observations<'a> {
     pub(super) fn unexplained_failure_ratio(&self) -> Option<f64> {
         let report = self.request.report.as_ref()?;
         let ratio = report.unexplained_failure_ratio.or(report.load_test_failure_ratio);
-        ratio.filter(|ratio| *ratio >= FAILURE_RATIO_MAX)
+        ratio.filter(|ratio| *ratio >= TOLERANCE)
     }
 
     /// The recorded load, if the scenario was imported.
@@ -211,7 +210,12 @@ impl<'a> Observations<'a> {
 
     /// The runs at a load, if they show a state that can last.
     pub(super) fn steady(&self, load: f64) -> Option<&Point> {
-        self.measured(load).filter(|_| !self.is_overloaded(load))
+        // At a very low load, a run may have no request.
+        let is_empty = |point: &Point| point.throughput_hz == 0.0 && load < self.loads.reference().load;
+        let holds = |point: &Point| point.throughput_hz > 0.0 && point.done.judgement.holds_in_simulation();
+        let lasting =
+            self.measured(load).filter(|point| is_empty(point) || holds(point) || point.is_steady());
+        lasting.filter(|_| !self.is_overloaded(load))
     }
 
     /// The runs at a load, unless a budget has stopped them.
@@ -219,16 +223,12 @@ impl<'a> Observations<'a> {
         self.loads.at(load).filter(|point| !point.done.is_over_budget())
     }
 
-    /// Whether queues grow without bound. The allowance of a quota can hide that for a whole run.
+    /// Whether queues grow without bound. Only a load without runs is compared with the capacity instead.
     pub(super) fn is_overloaded(&self, load: f64) -> bool {
-        let exceeds_capacity = self.lasting_ratio(load) >= Some(1.0);
-        let Some(point) = self.measured(load) else { return exceeds_capacity };
-        // At a very low load, a run may have no request.
-        let is_empty = point.throughput_hz == 0.0 && load < self.loads.reference().load;
-        if is_empty || point.throughput_hz > 0.0 && point.done.judgement.support() == Support::Supported {
-            return false;
+        match self.measured(load) {
+            Some(point) => point.done.judgement.stability() == Support::Unsupported,
+            None => self.lasting_ratio(load) >= Some(1.0),
         }
-        !point.is_steady() || exceeds_capacity && !point.sheds_load()
     }
 
     /// The utilization of a resource in the runs at `load`. If they cannot serve that load, it is what the load would need.
@@ -236,7 +236,7 @@ impl<'a> Observations<'a> {
         let id = &demand.resource.id;
         let is_served = |point: &&Point| {
             point.done.judgement.support() == Support::Supported
-                || self.headroom.capacity().is_none_or(|capacity| load < capacity.value)
+                || self.headroom.saturation().is_none_or(|capacity| load < capacity.value)
         };
         let is_of_peak = self.found.peak().is_some_and(|peak| peak.cache.id == *id);
         let measured =

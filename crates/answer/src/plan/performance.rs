@@ -49,7 +49,7 @@ impl Performance {
         if let Some(point) = seen.steady(load) {
             return table.measured(point, offered_hz);
         }
-        let capacity = seen.headroom.capacity().filter(|_| loads.is_closed());
+        let capacity = seen.headroom.saturation().filter(|_| loads.is_closed());
         let hz = capacity.map_or(offered_hz, |capacity| offered_hz.min(capacity.value * loads.hz_per_load));
         Performance {
             is_overloaded: seen.is_overloaded(load),

@@ -5,11 +5,8 @@ use ceiling_core::metrics::{MetricKey, ResourceId, ResourceLoad};
 use ceiling_experiment::analysis::Estimate;
 use ceiling_experiment::run::{QueueLoad, queue_loads};
 use ceiling_scenario::Scenario;
-use ceiling_search::judge::Usage;
+use ceiling_search::judge::{TOLERANCE, Usage, Violation};
 use ceiling_search::search::what_if::JudgedRuns;
-
-/// From this fraction upward, failures take load off the bottleneck.
-pub(super) const FAILURE_RATIO_MAX: f64 = 0.01;
 
 /// The runs at one load.
 #[derive(Clone, Debug)]
@@ -76,9 +73,18 @@ impl Point {
         ratios.fold(0.0, |sum, ratio| sum + ratio)
     }
 
+    /// Whether more requests fail than the requirements, or else the judge, tolerate.
+    pub(super) fn fails_too_often(&self) -> bool {
+        let judgement = &self.done.judgement;
+        let metrics = [MetricKey::GivenUp, MetricKey::Lost, MetricKey::Rejected];
+        let mut exceeded = judgement.checks.iter().filter(|check| !check.limit.holds(check.value.mean));
+        judgement.violations.iter().any(|violation| matches!(violation, Violation::Failed(_)))
+            || exceeded.any(|check| metrics.iter().any(|metric| check.limit.covers(*metric)))
+    }
+
     /// Whether failures or a fallback take load off the bottleneck, so that more than its capacity can be offered.
     pub(super) fn sheds_load(&self) -> bool {
-        self.failure_ratio() >= FAILURE_RATIO_MAX || self.mean(MetricKey::Fallbacks) > Some(0.0)
+        self.failure_ratio() >= TOLERANCE || self.mean(MetricKey::Fallbacks) > Some(0.0)
     }
 
     /// Whether work completes, and the queues do not grow.

@@ -111,7 +111,7 @@ fn of_observations(
         verdict: answer.verdict,
         ceiling: seen.ceiling().filter(|_| has_estimates),
         limited_by: limited_by(&seen.found).filter(|_| has_estimates),
-        capacity: seen.headroom.capacity().filter(|_| has_estimates),
+        capacity: seen.headroom.capacity.filter(|_| has_estimates),
         requirements: requirements::rows(seen, &answer, has_estimates),
         deciding_index: None,
         unknowns: unknowns::of(seen, &finding, &evidence, &at_target),
@@ -173,7 +173,7 @@ fn observed<'a>(seen: &'a Observations<'_>, answer: &Answer, evidence: &Evidence
         answer: answer.clone(),
         simulated,
         ceiling: seen.ceiling(),
-        capacity: seen.headroom.capacity(),
+        capacity: seen.headroom.capacity,
         bottleneck: seen.bottleneck(),
         least_latency_s: seen.least_latency_s(),
         decisive: evidence.decisive.clone(),
@@ -223,7 +223,7 @@ fn changes(
     });
     let request = ChangeRequest {
         variant: &seen.as_written(seen.target),
-        answer: finding.answer(),
+        finding,
         needed: &needed.collect::<Vec<_>>(),
         designs,
         cache: sharing.and_then(Sharing::cache),

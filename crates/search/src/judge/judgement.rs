@@ -39,8 +39,7 @@ pub use lease::{LeaseEffect, LeaseFinding};
 pub use limits::{LimitCheck, Standing, is_of_cost};
 pub use needs::{Need, NeedSubject, Stretch};
 pub use shed::{Shed, ShedCause};
-pub(super) use violation::TOLERANCE;
-pub use violation::Violation;
+pub use violation::{TOLERANCE, Violation};
 pub(crate) use violation::{tolerances, unbounded_queues};
 
 /// A backlog of up to this fraction of all work does not distort utilization.

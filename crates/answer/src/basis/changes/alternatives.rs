@@ -104,7 +104,7 @@ impl Step {
     fn is_fix(&self, request: &ChangeRequest<'_>, loaded: &Loaded) -> bool {
         let key_of =
             |setting: &String| loaded.file.keys().flag_key(setting.split('=').next().unwrap_or_default());
-        let fixed = request.answer.basis.fix.as_ref().and_then(|fix| fix.flags.settings.first());
+        let fixed = request.finding.basis().fix.as_ref().and_then(|fix| fix.flags.settings.first());
         fixed.zip(self.settings.first()).is_some_and(|(fixed, own)| key_of(fixed) == key_of(own))
     }
 

@@ -28,7 +28,7 @@ use ceiling_sim::is_stuck;
 use crate::judge::{DeadlockedRuns, Doubt, Sample};
 
 /// The fraction of the work that may be late or stalled. It is nonzero because random durations always have a tail.
-pub(in crate::judge) const TOLERANCE: f64 = 0.01;
+pub const TOLERANCE: f64 = 0.01;
 
 /// The margin for stalled work that replaces the confidence interval if there is only one run.
 const SINGLE_RUN_TOLERANCE: f64 = 0.05;
