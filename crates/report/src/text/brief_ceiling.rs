@@ -4,7 +4,7 @@ use ceiling_answer::answer::{Bounds, JudgedCount, LimitedBy};
 use ceiling_scenario::Limit;
 use ceiling_search::judge::{AnswerRange, Support, Violation};
 use ceiling_wording::ceiling_value::{CeilingValue, estimated};
-use ceiling_wording::phrases::{integer, limit_label, queue};
+use ceiling_wording::phrases::{integer, limit_label};
 use ceiling_wording::terms::Terms;
 
 use crate::studies::RunStudy;
@@ -119,12 +119,16 @@ fn cause(size: &JudgedCount) -> Option<String> {
     if size.has_failing_work() {
         return Some("the work fails".to_owned());
     }
+    let named = |bottleneck| Terms::default().bottleneck(bottleneck);
     match judgement.exceeded() {
-        Some(check) => Some(check.queue.as_ref().map_or_else(|| limit_label(&check.limit.text), queue)),
+        Some(check) => {
+            let bottleneck = check.bottleneck.as_ref().filter(|_| check.limit.limited.is_utilization());
+            Some(bottleneck.map_or_else(|| limit_label(&check.limit.text), named))
+        }
         None if judgement.doubt.is_some() && judgement.support() == Support::Unknown => {
             Some(format!("undecided at {}", integer(size.agent_count)))
         }
-        None => judgement.most_utilized.as_ref().map(queue),
+        None => judgement.bottleneck.as_ref().map(named),
     }
 }
 

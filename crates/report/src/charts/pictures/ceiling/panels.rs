@@ -37,9 +37,7 @@ fn lines(study: &RunStudy<'_>, metric: MetricKey) -> Vec<Series> {
 fn utilization(study: &RunStudy<'_>, briefs: &[BriefCeiling]) -> Panel {
     let has_busy_hub =
         |cell: &CellResult| cell.estimate_of(MetricKey::HubCpu).is_some_and(|cpu| cpu.mean >= VISIBLE_MIN);
-    let bottleneck_of = |topology| {
-        Some(study.counts(topology).beyond.as_ref()?.judgement.most_utilized.as_ref()?.resource.kind)
-    };
+    let bottleneck_of = |topology| Some(study.counts(topology).limiting_resource.as_ref()?.kind);
     let kinds: Vec<ResourceKind> = study.topologies().into_iter().filter_map(bottleneck_of).collect();
     let is_of_hub = kinds.is_empty() || kinds.contains(&ResourceKind::Coordinator);
     let (title, metric) = match is_of_hub && study.cells.iter().any(has_busy_hub) {
