@@ -82,7 +82,6 @@ fn consequence(consequence: &Consequence, terms: &Terms) -> String {
             "With them, the target is too near the peak of the throughput.".to_owned()
         }
         Consequence::StillFails(judgement) => format!("With them, {}.", reason(judgement, terms)),
-        Consequence::OtherSizes(sizes) => other_sizes(sizes),
         Consequence::NoDeadlockSeen(caveat) => caveats::sentence(caveat, &Place::default(), terms),
         Consequence::Slower(ratio) => {
             format!(
@@ -103,18 +102,6 @@ fn raised(raises: &[Raise]) -> String {
         last.insert_str(0, "and ");
     }
     all.join(", ")
-}
-
-fn other_sizes(sizes: &[Raise]) -> String {
-    let list = |is_lower: bool| {
-        let own = sizes.iter().filter(|one| (one.to < one.from) == is_lower);
-        own.map(|one| format!("`{}` = {}", one.key, size(one.to)))
-            .reduce(|all, next| format!("{all}, {next}"))
-    };
-    let lower = list(true).map(|list| format!("That includes headroom: without any, {list} would do."));
-    let higher =
-        list(false).map(|list| format!("The table of designs has {list}, to go with its other sizes."));
-    lower.into_iter().chain(higher).collect::<Vec<_>>().join(" ")
 }
 
 fn size(value: f64) -> String {

@@ -164,7 +164,7 @@ fn paired_runs_settle_model_costs_that_are_close() {
 
 /// 4 /s × 20.1 s ÷ 80 % = 101 agents, although the queues of random peers take hours to fill.
 #[test]
-fn queues_that_only_fill_raise_no_size_and_a_change_names_its_headroom() {
+fn queues_that_only_fill_raise_no_size_and_the_design_in_use_has_the_size_of_the_fix() {
     let load = [
         "--agents=40",
         "--set=workload.arrivals.poisson.rate=4/s",
@@ -177,11 +177,9 @@ fn queues_that_only_fill_raise_no_size_and_a_change_names_its_headroom() {
     let [hub, peers] = [0, 1].map(|index| &plan["sizing"]["designs"][index]);
     assert!((100.0..=106.0).contains(&peers["sizes"][0]["needed"].as_f64().unwrap()), "{peers}");
     assert_eq!(peers["is_least"], true);
-    let least = hub["sizes"][0]["needed"].as_f64().unwrap();
-    assert_says(
-        &plan["changes"][0]["remark"],
-        &format!("includes headroom: without any, `agents` = {least}"),
-    );
+    let count = hub["sizes"][0]["needed"].as_f64().unwrap();
+    assert!((101.0..=110.0).contains(&count), "{hub}");
+    assert_eq!(plan["changes"][0]["settings"], json!([format!("agents={count}")]));
 }
 
 /// The hub is 77 % busy at the target, so only the margin of a trial needs a second core.

@@ -30,8 +30,6 @@ pub struct ChangeRequest<'a> {
     pub finding: &'a Finding,
     /// The utilizations that the target would need. They size the limits if it is too large to simulate.
     pub needed: &'a [ResourceLoad],
-    /// The designs for it, if there are several topologies.
-    pub designs: Option<&'a Designs>,
     /// A shared cache, if requests are known to repeat.
     pub cache: Option<SharedCache>,
 }
@@ -84,8 +82,6 @@ pub enum Action {
 pub enum Consequence {
     /// The runs with it still fail.
     StillFails(Box<Judgement>),
-    /// The table of designs has other values for these limits. Each `from` is the value of the change, and `to` that of the table.
-    OtherSizes(Vec<Raise>),
     /// The runs have no deadlock, but cannot rule one out.
     NoDeadlockSeen(Caveat),
     /// Closed-loop clients complete this fraction less work than without it.
@@ -94,7 +90,7 @@ pub enum Consequence {
     NextLimit(NextLimit),
 }
 
-impl ChangeRequest<'_> {
+impl<'a> ChangeRequest<'a> {
     /// Whether the known limits fail at the target, or may.
     pub fn is_needed(&self) -> bool {
         let answer = self.finding.answer();
@@ -104,13 +100,12 @@ impl ChangeRequest<'_> {
         }
     }
 
-    /// The changes that apply. The first is the answer's fix, if it has one.
+    /// The answer's fix, if it has one, and the higher limits, unless that fix raises them.
     ///
     /// # Errors
     /// Fails if a run fails.
-    pub fn changes(&self) -> Result<Vec<Change>, ExperimentError> {
-        let failing = FailingLoad::of(self.variant)?.filter(|one| !one.unchanged.is_over_budget());
-        let Some(failing) = failing else { return Ok(Vec::from_iter(self.estimate())) };
+    pub fn fixes(&self) -> Result<Vec<Change>, ExperimentError> {
+        let Some(failing) = self.simulated()? else { return Ok(Vec::from_iter(self.estimate())) };
         if failing.holds(&failing.variant)? {
             return Ok(Vec::new());
         }
@@ -123,14 +118,31 @@ impl ChangeRequest<'_> {
         if fix.is_none_or(|fix| fix.raises.is_empty()) {
             changes.extend(self.higher_limits(&failing)?);
         }
-        changes.extend(alternatives::tried(self, &failing)?);
         Ok(changes)
+    }
+
+    /// The changes that raise no limit. The `designs` rule out topologies that are far too small.
+    ///
+    /// # Errors
+    /// Fails if a run fails.
+    pub fn alternatives(&self, designs: Option<&Designs>) -> Result<Vec<Change>, ExperimentError> {
+        match self.simulated()? {
+            Some(failing) if !failing.holds(&failing.variant)? => {
+                alternatives::tried(self, &failing, designs)
+            }
+            _ => Ok(Vec::new()),
+        }
+    }
+
+    /// The runs at the target, unless it is too large.
+    fn simulated(&self) -> Result<Option<FailingLoad<'a>>, ExperimentError> {
+        Ok(FailingLoad::of(self.variant)?.filter(|one| !one.unchanged.is_over_budget()))
     }
 
     fn estimate(&self) -> Option<Change> {
         let (flags, raises) =
             Some(Limits::estimated(self.variant, self.needed)).filter(|one| !one.1.is_empty())?;
-        let consequences = self.beside_raises(&raises);
+        let consequences = Vec::from_iter(self.next_limit(&raises).map(Consequence::NextLimit));
         Some(Change { consequences, ..Change::new(Action::Raise(raises), flags, Support::Unknown) })
     }
 
@@ -166,27 +178,9 @@ impl ChangeRequest<'_> {
             consequences.extend(lost_ratio(&failing.unchanged, done).map(Consequence::Slower));
         }
         if let Action::Raise(raises) = &action {
-            consequences.extend(self.beside_raises(raises));
+            consequences.extend(self.next_limit(raises).map(Consequence::NextLimit));
         }
         Ok(Change { consequences, at_target, ..Change::new(action, flags, Support::Supported) })
-    }
-
-    fn beside_raises(&self, raises: &[Raise]) -> Vec<Consequence> {
-        let other_sizes = self.other_sizes(raises).filter(|all| !all.is_empty());
-        let next = self.next_limit(raises);
-        other_sizes.map(Consequence::OtherSizes).into_iter().chain(next.map(Consequence::NextLimit)).collect()
-    }
-
-    /// The raised limits for which the design of the topology in use has other values.
-    fn other_sizes(&self, raises: &[Raise]) -> Option<Vec<Raise>> {
-        let loaded = self.variant.loaded()?;
-        let design = self.designs?.named(&loaded.scenario.topologies[self.variant.cell().topology].name)?;
-        let other = |raise: &Raise| {
-            let mut sizes = design.sizes.iter().chain(&design.quotas);
-            let needed = sizes.find(|size| loaded.file.keys().flag_key(&size.key) == raise.key)?.needed;
-            (needed != raise.to).then(|| Raise { key: raise.key.clone(), from: raise.to, to: needed })
-        };
-        Some(raises.iter().filter_map(other).collect())
     }
 
     /// The first of the answer's next limits that is not raised. It follows from utilizations, so it is unknown with another requirement.
@@ -211,6 +205,11 @@ impl Change {
     /// The name of the other topology that it uses.
     pub fn topology(&self) -> Option<&str> {
         if let Action::Topology { name, .. } = &self.action { Some(name) } else { None }
+    }
+
+    /// The limits that it raises, if that is all that it does.
+    pub fn raises(&self) -> Option<&[Raise]> {
+        if let Action::Raise(raises) = &self.action { Some(raises) } else { None }
     }
 
     /// Its flags as overrides.

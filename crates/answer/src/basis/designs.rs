@@ -14,7 +14,7 @@ mod topology;
 
 use ceiling_experiment::run::{Cell, ExperimentError, Study, search_each};
 use ceiling_scenario::Loaded;
-use ceiling_search::judge::RangedInput;
+use ceiling_search::judge::{Raise, RangedInput};
 use ceiling_search::search::what_if::Variant;
 
 pub use self::choice::{Choice, Lead, Pricing};
@@ -70,7 +70,8 @@ pub enum WithinRanges {
 }
 
 impl Designs {
-    /// Sizes each topology of `study`. `target` is the variant of the one in use at `load`. Returns `None` for a single topology.
+    /// Sizes each topology of `study`. `target` is the variant of the one in use at `load`, whose design takes the
+    /// values of `raises`. Returns `None` for a single topology.
     ///
     /// # Errors
     /// Fails if a run fails.
@@ -78,6 +79,7 @@ impl Designs {
         study: &Study,
         target: &Variant<'_>,
         load: &Load,
+        raises: &[Raise],
         core_price: Option<f64>,
     ) -> Result<Option<Designs>, ExperimentError> {
         let loaded = study.base();
@@ -89,7 +91,7 @@ impl Designs {
             .filter(|index| *index < DESIGN_COUNT_MAX || *index == target.cell().topology)
             .collect();
         let sized = search_each(target.execution(), topologies.len(), |index| {
-            sized(study, target, load, topologies[index])
+            sized(study, target, load, raises, topologies[index])
         })?;
         let (sizings, mut all): (Vec<_>, Vec<_>) = sized.into_iter().unzip();
 
@@ -137,6 +139,7 @@ fn sized<'a>(
     study: &Study,
     target: &Variant<'a>,
     load: &Load,
+    raises: &[Raise],
     topology: usize,
 ) -> Result<(TopologySizing<'a>, Design), ExperimentError> {
     let mut sizing = TopologySizing::new(target.in_cell(Cell { topology, ..target.cell() }));
@@ -149,7 +152,14 @@ fn sized<'a>(
         }
     }
     let name = study.base().scenario.topologies[topology].name.clone();
-    let mut design = Design::of(name, sizing.size(1.0, Care::Confirmed)?);
+    let mut outcome = sizing.size(1.0, Care::Confirmed)?;
+    if topology == target.cell().topology
+        && let Outcome::Sized(found) = &mut outcome
+        && let Some(raised) = sizing.with_raises(found, raises)?
+    {
+        **found = raised;
+    }
+    let mut design = Design::of(name, outcome);
     curve.extend(design.cores.map(|cores| (load.value, cores.total())));
     design.curve = curve;
     let is_required =

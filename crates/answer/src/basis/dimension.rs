@@ -28,8 +28,11 @@ pub(super) const HELP_MIN: f64 = 0.002;
 /// Without a requirement on utilization, the first guess has this one.
 pub(super) const GUESSED_UTILIZATION_MAX: f64 = 0.9;
 
-/// A quota that is too low gets the first of these multiples of its need that suffices.
-const QUOTA_FACTORS: [f64; 6] = [1.02, 1.1, 1.4, 2.0, 4.0, 10.0];
+/// A quota that is too low gets at least this multiple of its need.
+const QUOTA_FACTOR: f64 = 1.02;
+
+/// A unit of a quota counts as this many cores, so that none is raised to save a core.
+const QUOTA_PRICE: f64 = 1e9;
 
 /// What the search for a design may do with a size.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -119,15 +122,6 @@ impl Dimension {
         (self.demand / if self.level < 1.0 { self.level } else { GUESSED_UTILIZATION_MAX }).ceil().max(1.0)
     }
 
-    /// The values that a quota may get, in ascending order. The written one is the first, unless it is clearly too low.
-    pub(super) fn quotas(&self) -> Vec<f64> {
-        let written = self.written.filter(|written| QUOTA_FACTORS[0] * written >= self.demand / self.level);
-        let raised = QUOTA_FACTORS.map(|factor| {
-            round_up(Dimension { demand: factor * self.demand, ..self.clone() }.needed(), true)
-        });
-        written.into_iter().chain(raised.into_iter().filter(|value| Some(*value) > written)).collect()
-    }
-
     /// A size at which hardly any work waits.
     pub(super) fn ample(&self) -> f64 {
         let ample = (AMPLE_FACTOR * self.demand / self.level + AMPLE_UNIT_COUNT).ceil();
@@ -140,10 +134,12 @@ impl Dimension {
         Size { least, guess: self.needed(), ample: self.ample(), price }
     }
 
-    /// The values to try for a quota, which is never lowered.
+    /// The values to try for a quota, which is never lowered. The written one is the least, unless it is clearly too low.
     pub(super) fn quota_size(&self) -> Size {
-        let least = self.quotas()[0];
-        Size { least, guess: least, ample: self.ample().max(least), price: 0.0 }
+        let written = self.written.filter(|written| QUOTA_FACTOR * written >= self.demand / self.level);
+        let raised = Dimension { demand: QUOTA_FACTOR * self.demand, ..self.clone() }.needed();
+        let least = written.unwrap_or_else(|| round_up(raised, true));
+        Size { least, guess: least, ample: self.ample().max(least), price: QUOTA_PRICE }
     }
 }
 

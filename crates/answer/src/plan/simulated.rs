@@ -90,10 +90,9 @@ fn of_observations(
     let sharing = if seen.request.is_brief() { None } else { Sharing::of(seen, on_stage)? };
     let finding = finding(seen, &answer, &evidence)?;
     let is_sized = !seen.request.is_brief() && !evidence.is_contradicted;
-    let designs = if is_sized { designs(seen, on_stage)? } else { None };
-    let changes = match is_sized {
-        true => changes(seen, &finding, designs.as_ref(), sharing.as_ref(), on_stage)?,
-        false => Vec::new(),
+    let (changes, designs) = match is_sized {
+        true => changes_and_designs(seen, &finding, sharing.as_ref(), on_stage)?,
+        false => (Vec::new(), None),
     };
     let typical = seen.steady(seen.target).or(seen.steady(loads.axis.today)).unwrap_or(loads.reference());
     // Runs that do not represent the real system estimate nothing.
@@ -202,21 +201,13 @@ fn recovery_at_target(seen: &Observations<'_>, answer: &Answer) -> Result<Option
     Ok(tested.filter(|one| is_supported || one.collapse().is_some()))
 }
 
-fn designs(seen: &Observations<'_>, on_stage: &dyn Fn(&str)) -> Result<Option<Designs>, ExperimentError> {
-    if seen.scenario().topologies.len() > 1 {
-        on_stage("sizing each design");
-    }
-    let load = seen.loads.axis.unit.axis().at(seen.target);
-    Designs::of(seen.study, &seen.as_written(seen.target), &load, seen.request.core_price)
-}
-
-fn changes(
+/// The design in use takes the limits that a change raises, so that a plan has one size for each.
+fn changes_and_designs(
     seen: &Observations<'_>,
     finding: &Finding,
-    designs: Option<&Designs>,
     sharing: Option<&Sharing>,
     on_stage: &dyn Fn(&str),
-) -> Result<Vec<Change>, ExperimentError> {
+) -> Result<(Vec<Change>, Option<Designs>), ExperimentError> {
     let needed = seen.headroom.demands.iter().map(|demand| ResourceLoad {
         utilization: seen.utilization(demand, seen.target),
         ..demand.resource.clone()
@@ -225,14 +216,23 @@ fn changes(
         variant: &seen.as_written(seen.target),
         finding,
         needed: &needed.collect::<Vec<_>>(),
-        designs,
         cache: sharing.and_then(Sharing::cache),
     };
-    if !request.is_needed() {
-        return Ok(Vec::new());
+    let mut changes = Vec::new();
+    if request.is_needed() {
+        on_stage("confirming changes");
+        changes = request.fixes()?;
     }
-    on_stage("confirming changes");
-    request.changes()
+    if seen.scenario().topologies.len() > 1 {
+        on_stage("sizing each design");
+    }
+    let load = seen.loads.axis.unit.axis().at(seen.target);
+    let raises = changes.iter().find_map(Change::raises).unwrap_or_default();
+    let designs = Designs::of(seen.study, request.variant, &load, raises, seen.request.core_price)?;
+    if request.is_needed() {
+        changes.extend(request.alternatives(designs.as_ref())?);
+    }
+    Ok((changes, designs))
 }
 
 /// What fails first above the ceiling.

@@ -11,6 +11,7 @@ use ceiling_search::judge::{DeadlockedRuns, Flags, Support};
 use ceiling_search::search::what_if::{Bisection, Bracket, Variant};
 
 use super::{Action, Change, ChangeRequest};
+use crate::basis::designs::Designs;
 use crate::basis::fix::FailingLoad;
 
 const LIFETIMES_MIN: [u32; 5] = [10, 15, 30, 60, 1_440];
@@ -37,6 +38,7 @@ struct Step {
 pub(super) fn tried(
     request: &ChangeRequest<'_>,
     failing: &FailingLoad<'_>,
+    designs: Option<&Designs>,
 ) -> Result<Vec<Change>, ExperimentError> {
     let Some(loaded) = failing.variant.loaded() else { return Ok(Vec::new()) };
     let mut changes = Vec::new();
@@ -47,7 +49,7 @@ pub(super) fn tried(
             continue;
         }
         let holds = |step: &Step| failing.holds(&original.with(&step.settings));
-        if largest.is_hopeless(request) || !holds(largest)? {
+        if largest.is_hopeless(designs) || !holds(largest)? {
             let is_open = largest.action == Action::SharedCache
                 && request.cache.as_ref().is_some_and(|cache| cache.is_understated);
             let failed = ladder.pop().filter(|_| !is_open);
@@ -109,9 +111,9 @@ impl Step {
     }
 
     /// Whether it uses a topology whose design has shown that its written sizes are far too small.
-    fn is_hopeless(&self, request: &ChangeRequest<'_>) -> bool {
+    fn is_hopeless(&self, designs: Option<&Designs>) -> bool {
         let Action::Topology { name, .. } = &self.action else { return false };
-        request.designs.is_some_and(|designs| designs.is_far_too_small(name))
+        designs.is_some_and(|designs| designs.is_far_too_small(name))
     }
 }
 

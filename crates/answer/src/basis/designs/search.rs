@@ -1,4 +1,4 @@
-//! Corrects guessed sizes with runs: first the quotas, then the cores, and then the pools.
+//! Gives the sizer the trials of a design: the judge's verdict on runs that are long enough for their queues to fill.
 
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::metrics::MetricKey;
@@ -6,16 +6,15 @@ use ceiling_experiment::run::ExperimentError;
 use ceiling_model::swarm::FaultSchedule;
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::{Horizon, Scenario};
-use ceiling_search::judge::{Doubt, Judgement, LongQuotas, Violation};
+use ceiling_search::judge::{LongQuotas, Violation};
 use ceiling_search::search::what_if::{Budget, Effort, JudgedRuns, Part, Size, Trial, cheapest_sizes};
 
 use super::design::Unsized;
 use super::topology::{Care, Outcome, TopologySizing};
-use crate::basis::dimension::{HELP_MIN, Kind, WIDENING_COUNT_MAX, WIDENING_FACTOR};
+use crate::basis::dimension::{HELP_MIN, WIDENING_COUNT_MAX, WIDENING_FACTOR};
 
-/// Sizes are too small if they leave this fraction of the arrivals more unfinished than ample sizes do. No utilization shows
-/// that if the agents wait for their hub, and short runs are not judged as overloaded.
-const GROWTH_RATIO_MAX: f64 = 0.01;
+/// Queues may still be filling if runs leave this fraction of the arrivals unfinished. By chance alone, longer runs leave less.
+const GROWTH_RATIO_MIN: f64 = 0.01;
 
 /// Queues that only fill grow less in longer runs. Runs are lengthened by the first factor, up to the second in all.
 const LENGTH_FACTOR: f64 = 4.0;
@@ -62,14 +61,8 @@ impl<'a> Search<'a> {
 
     pub(super) fn outcome(mut self) -> Result<Outcome, ExperimentError> {
         let guesses: Vec<f64> = self.sizes.iter().map(|size| size.guess).collect();
-        let mut found = None;
-        let is_guessed = self.trial(&guesses)?.passes;
-        if is_guessed || self.widen()? {
-            if !is_guessed {
-                self.fix_quotas()?;
-            }
-            found = self.cheapest()?;
-        }
+        let can_pass = self.trial(&guesses)?.passes || self.widen()?;
+        let found = if can_pass { self.cheapest()? } else { None };
         if found.is_none() && !self.is_complete {
             return Ok(Outcome::Unsized(Unsized::TooLarge));
         }
@@ -131,44 +124,19 @@ impl<'a> Search<'a> {
         Ok(trial.passes)
     }
 
-    /// Gives each quota its lowest value that passes with ample cores, so that none is raised to save a core.
-    fn fix_quotas(&mut self) -> Result<(), ExperimentError> {
-        for (index, quota) in
-            self.sizing.demands.dimensions.iter().enumerate().filter(|(_, one)| one.kind == Kind::Quota)
-        {
-            let mut values = self.ample();
-            let ample = values[index];
-            for value in quota.quotas().into_iter().filter(|value| *value < ample).chain([ample]) {
-                values[index] = value;
-                if self.trial(&values)?.passes {
-                    break;
-                }
-            }
-            let value = values[index];
-            self.sizes[index] = Size { least: value, guess: value, ample: value, price: 0.0 };
-        }
-        Ok(())
-    }
-
     fn trial(&mut self, values: &[f64]) -> Result<Trial, ExperimentError> {
         self.is_complete &= self.sizing.original.spent_event_count() < self.spent_max;
         let done = if self.is_complete { self.run(values)? } else { None };
         let Some(done) = done else { return Ok(Trial::FAILED) };
         let judgement = &done.judgement;
         let trial = Trial::of(judgement);
-        let excess_growth = self.excess_growth(&done)?;
+        let grows = !trial.passes && growth(&done) > GROWTH_RATIO_MIN / self.length_factor.sqrt();
         let only_grows = judgement.violations.iter().all(Violation::is_overload)
             && judgement.checks.iter().all(|check| check.limit.holds(check.value.mean));
-        if excess_growth > 0.0
-            && only_grows
-            && self.care == Care::Confirmed
-            && self.lengthen(values, &done)?
-        {
+        if grows && only_grows && self.care == Care::Confirmed && self.lengthen(values, &done)? {
             return self.trial(values);
         }
-        // A rough trial has few runs, so their wide margin of error would make every size too large.
-        let holds = trial.passes || self.care == Care::Rough && holds_on_average(judgement);
-        Ok(Trial { passes: holds && excess_growth <= 0.0, ..trial })
+        Ok(trial)
     }
 
     /// Gives all further trials longer runs, if the queues of `done` are only filling. Returns whether they are.
@@ -203,17 +171,6 @@ impl<'a> Search<'a> {
         self.length_factor *= LENGTH_FACTOR;
     }
 
-    /// The growth of the backlog beyond what is tolerated. By chance alone, a longer run has less.
-    fn excess_growth(&self, done: &JudgedRuns) -> Result<f64, ExperimentError> {
-        let excess = growth(done) - GROWTH_RATIO_MAX / self.length_factor.sqrt();
-        if excess <= 0.0 || !done.scenario.ceiling.is_stability_asked {
-            return Ok(0.0);
-        }
-        let effort = Effort { replicates: 0..done.runs.len() as u32, ..self.effort.clone() };
-        let ample = self.sizing.variant(&self.ample()).run_judged(&effort)?;
-        Ok(ample.map_or(0.0, |ample| excess - growth(&ample)))
-    }
-
     fn run(&self, values: &[f64]) -> Result<Option<JudgedRuns>, ExperimentError> {
         let part = if self.care == Care::Rough { Part::RoughSizeTrial } else { Part::SizeTrial };
         self.sizing.variant(values).run_until_clear(&self.effort, Budget::INITIAL.of(part))
@@ -234,10 +191,4 @@ fn has_repeating_load(scenario: &Scenario) -> bool {
         && scenario.workload.backlog.is_none()
         && scenario.faults.iter().all(|fault| matches!(fault.schedule, FaultSchedule::Repeated { .. }))
         && LongQuotas::of(scenario).never_restored.is_empty()
-}
-
-fn holds_on_average(judgement: &Judgement) -> bool {
-    judgement.violations.is_empty()
-        && judgement.doubt.is_none_or(Doubt::is_of_scenario)
-        && judgement.checks.iter().all(|check| check.limit.holds(check.value.mean))
 }

@@ -8,7 +8,8 @@
 
 use ceiling_experiment::run::ExperimentError;
 use ceiling_model::workload::ArrivalPlan;
-use ceiling_search::search::what_if::{Budget, Effort, JudgedRuns, Part, Size, Variant};
+use ceiling_search::judge::Raise;
+use ceiling_search::search::what_if::{Budget, Effort, JudgedRuns, Part, Size, Variant, cheapest_sizes};
 
 use super::cores::Cores;
 use super::cpu_need::CpuNeed;
@@ -16,6 +17,7 @@ use super::demands::Demands;
 use super::design::Unsized;
 use super::search::Search;
 use crate::basis::dimension::{Dimension, Kind, are_agents_free, has_idle_traffic, tight, with_size};
+use crate::basis::fix::FailingLoad;
 
 /// The sizes are raised at most this often until they are ample.
 const ROUND_COUNT_MAX: usize = 14;
@@ -101,6 +103,40 @@ impl<'a> TopologySizing<'a> {
             return Ok(self.found(&guesses, ample, &self.demands, true));
         }
         Search::new(self, sizes, care).map_or(Ok(Outcome::Unsized(Unsized::TooLarge)), Search::outcome)
+    }
+
+    /// The `least` sizes at the target, but with the values of `raises`. Other sizes grow only if `ceiling run` would otherwise
+    /// refuse them. The CPU need stays that of the least sizes, so that round numbers do not decide between designs.
+    pub(super) fn with_raises(
+        &self,
+        least: &Found,
+        raises: &[Raise],
+    ) -> Result<Option<Found>, ExperimentError> {
+        let keys = self.original.original().file.keys();
+        let size = |(dimension, value): &(Dimension, f64)| {
+            let raised =
+                raises.iter().find(|raise| raise.key == keys.flag_key(&dimension.key)).map(|raise| raise.to);
+            let least = raised.unwrap_or(*value);
+            let ample = raised.unwrap_or(dimension.ample().max(dimension.written.unwrap_or(0.0)).max(least));
+            Size { least, guess: least, ample, price: 1.0 }
+        };
+        let sizes: Vec<Size> = least.values.iter().map(size).collect();
+        if sizes.iter().zip(&least.values).all(|(size, (_, value))| size.least == *value) {
+            return Ok(None);
+        }
+        let Some(failing) = FailingLoad::of(&self.original)? else { return Ok(None) };
+        let found = cheapest_sizes(&sizes, &mut |values| {
+            failing.trial(&self.sized(failing.variant.clone(), values))
+        })?;
+        let Some(values) = found else { return Ok(None) };
+
+        // The designs are compared in paired runs.
+        let horizon = Some(least.done.scenario.horizon);
+        let effort = Effort { horizon, replicates: 0..least.done.runs.len() as u32, ..Effort::of_count(1) };
+        let done = self.variant(&values).run_judged(&effort)?;
+        let cores = self.cores(&values);
+        let values = self.demands.dimensions.iter().cloned().zip(values).collect();
+        Ok(done.map(|done| Found { values, cores, done, ..*least }))
     }
 
     /// Runs a load with growing sizes, until larger ones would not change the run. It can have a deadlock that no size lifts.
@@ -197,9 +233,13 @@ impl<'a> TopologySizing<'a> {
     /// The topology with `values` as its sizes, at the load of the demands.
     pub(super) fn variant(&self, values: &[f64]) -> Variant<'a> {
         let at_load = self.at_load(self.demands.load_ratio).unwrap_or_else(|| self.original.clone());
+        self.sized(at_load, values)
+    }
+
+    fn sized(&self, variant: Variant<'a>, values: &[f64]) -> Variant<'a> {
         let sizes = self.demands.dimensions.iter().zip(values);
         let changed = sizes.filter(|(dimension, value)| dimension.written != Some(**value));
-        changed.fold(at_load, |variant, (dimension, value)| with_size(&variant, &dimension.key, *value))
+        changed.fold(variant, |variant, (dimension, value)| with_size(&variant, &dimension.key, *value))
     }
 
     /// One run at this fraction of the target. Returns `None` if it would have too many events.

@@ -109,7 +109,7 @@ impl<'a> FailingLoad<'a> {
         Ok(self.trial(changed)?.passes)
     }
 
-    pub(super) fn trial(&self, changed: &Variant<'_>) -> Result<Trial, ExperimentError> {
+    pub(in crate::basis) fn trial(&self, changed: &Variant<'_>) -> Result<Trial, ExperimentError> {
         let Some(done) = self.run(changed)? else { return Ok(Trial::FAILED) };
         let passes = meets_requirements(&done) && self.is_before_peak(changed, &done)?;
         Ok(Trial { passes, ..Trial::of(&done.judgement) })
