@@ -195,7 +195,8 @@ fn words(verdict: &Verdict, terms: &Terms) -> Line {
                 Axis::Key { key, .. } => format!("value of {key} in this range"),
                 _ => format!("number of {}s", loads::noun(axis)),
             };
-            Line::own(format!("no {tried} meets the requirements")).caused(cause, false, terms)
+            let line = Line::own(format!("no {tried} meets the requirements"));
+            cause.iter().fold(line, |line, cause| line.caused(cause, false, terms))
         }
         Verdict::Setting { setting, .. } => of_setting(setting, terms),
         Verdict::Fails { load, violations, .. } => fails(&at(load), violations, terms),

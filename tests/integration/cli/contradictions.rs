@@ -13,11 +13,22 @@ concurrency = 10
 prices_per_million = { input = 3, output = 15 }
 "#;
 
+/// Users who pause for 20 s. The first 40 keep the slots of [`SERVICE`] at 80 %.
+const USERS: &str = "workload.arrivals.closed.think.exponential.mean = '20 s'";
+
+fn document(command: &str, scenario: &str) -> Value {
+    let output = Sandbox::with(scenario).ceiling(&[command, "scenario.toml", "--quiet", "--format", "json"]);
+    serde_json::from_str(&output.stdout).unwrap_or_else(|_| panic!("{}", output.stderr))
+}
+
 fn answer(scenario: &str) -> Value {
-    let output = Sandbox::with(scenario).ceiling(&["run", "scenario.toml", "--quiet", "--format", "json"]);
-    let document: Value =
-        serde_json::from_str(&output.stdout).unwrap_or_else(|_| panic!("{}", output.stderr));
-    document["answers"][0].clone()
+    document("run", scenario)["answers"][0].clone()
+}
+
+/// The text of `command`, on one line.
+fn text(command: &str, scenario: &str) -> String {
+    let output = Sandbox::with(scenario).ceiling(&[command, "scenario.toml"]);
+    output.stdout.split_whitespace().collect::<Vec<_>>().join(" ")
 }
 
 fn note<'a>(answer: &'a Value, kind: &str) -> &'a Value {
@@ -65,6 +76,65 @@ fn a_load_far_above_the_ceiling_gets_its_ceiling_and_its_cost() {
         assert_near(&answer["ceiling"], ceiling, 0.06);
         assert_near(&note(&answer, "cost")["values"]["cost_per_request"], 0.006, 0.02);
     }
+}
+
+/// Saturated slots serve 2 requests/s, so by Little's law N users wait N ÷ 2 − 20 s. That is 30 s for 100 users.
+#[test]
+fn users_far_above_a_latency_goal_get_their_ceiling() {
+    let answer = answer(&format!(
+        "agents = [1000]\n{USERS}\nceiling.requirements = ['mean latency <= 30 s']{SERVICE}"
+    ));
+    assert_near(&answer["ceiling"], 100.0, 0.06);
+    assert_eq!(answer["bottleneck"]["queue"], "model llm (calls)");
+}
+
+#[test]
+fn a_fixed_rate_that_no_agents_support_gets_its_ceiling_in_run_and_find() {
+    let scenario = format!("agents = [100]\nworkload.arrivals.poisson.rate = '8 /s'{SERVICE}");
+    for command in ["run", "find"] {
+        let text = text(command, &scenario);
+        let (_, rest) = text.split_once("It supports ").unwrap_or_else(|| panic!("{text}"));
+        assert_near(&rest.split(' ').next().unwrap().parse().unwrap(), 1.6, 0.05);
+        assert_eq!(text.matches("Bottleneck:").count(), 1, "{text}");
+    }
+}
+
+#[test]
+fn a_goal_below_the_work_itself_is_named_at_any_load() {
+    let open = "workload.arrivals.poisson.rate = '8 /s'";
+    for load in [open.to_owned(), format!("agents = [100]\n{open}"), format!("agents = [1000]\n{USERS}")] {
+        for command in ["run", "find"] {
+            let text =
+                text(command, &format!("{load}\nceiling.requirements = ['p95 latency <= 2 s']{SERVICE}"));
+            assert!(text.contains("even the lightest violates \"p95 latency <= 2 s\""), "{text}");
+        }
+    }
+}
+
+/// Ten users send 0.4 requests/s, and forty send 1.6.
+#[test]
+fn too_little_throughput_does_not_hide_the_ceiling_above_it() {
+    let answer =
+        answer(&format!("agents = [10]\n{USERS}\nceiling.requirements = ['throughput >= 1 /s']{SERVICE}"));
+    assert_eq!(answer["verdict"], "no");
+    assert_near(&answer["ceiling"], 40.0, 0.06);
+}
+
+/// By Erlang's loss formula, 10 places reject 53.8 % of an offered load of 20.
+#[test]
+fn a_plan_does_not_bill_rejected_requests() {
+    let load = "workload.arrivals.poisson.rate = '4 /s'\nadmission = { max_in_progress = 10, queue_capacity = 0 }\n\
+                ceiling.requirements = ['p95 latency <= 20 s', 'rejected <= 60 %']";
+    let plan = document("plan", &format!("{load}{SERVICE}"));
+    assert_near(&plan["at_target"]["cost_per_day"], 4.0 * 0.462 * 0.006 * 86_400.0, 0.03);
+}
+
+#[test]
+fn a_plan_says_that_its_rates_are_those_of_the_peak() {
+    let load = "workload.arrivals.poisson.rate = '0.5 /s'\n\
+                workload.phase = [{ duration = '30 min', load = 1 }, { duration = '10 min', load = 2 }]";
+    let text = text("plan", &format!("{load}{SERVICE}"));
+    assert!(text.contains("today's 1.00 requests/s") && text.contains("peak phase, which has 2 ×"), "{text}");
 }
 
 /// Each host has 20 agents, and is 76 % utilized by their own results. Only the messages of the others add to that.

@@ -46,10 +46,11 @@ impl Findings {
     /// What the searches among `parts` have found.
     pub(crate) fn of_searches(loaded: &Loaded, searched: &Searched, parts: &[Parts]) -> Findings {
         let asked: Vec<_> = parts.iter().map(|one| loaded.asked_of(one.topology)).collect();
-        let all = parts.iter().zip(&asked).filter_map(|(Parts { topology, found, basis, .. }, asked)| {
-            let limits = &asked.scenario.ceiling.limits;
-            Some(Observed::of_search((asked, *topology), searched, limits, found.as_ref()?, basis))
-        });
+        let all =
+            parts.iter().zip(&asked).filter_map(|(Parts { topology, found, over_rate, basis }, asked)| {
+                let observed = Observed::of_search((asked, *topology), searched, found.as_ref()?, basis);
+                Some(observed.with_lower_rate(over_rate.as_ref()))
+            });
         let all: Vec<Observed<'_>> = all.collect();
         Findings::of(&all, |observed| Finding::of_search(observed, searched))
     }

@@ -20,7 +20,7 @@ pub struct Observed<'a> {
     /// The runs at the loads that the user has stated, in ascending order.
     pub(super) stated: Vec<Simulated<'a>>,
     pub(super) search: Option<Search<'a>>,
-    /// The search for a rate that holds, if a run has no agent count that supports the fixed one.
+    /// The search for a rate that holds, if no agent count supports the fixed one.
     pub(super) over_rate: Option<Search<'a>>,
     /// What it saves by reuse, against another topology of the grid.
     pub(super) saving: Option<Saving>,
@@ -81,14 +81,7 @@ impl<'a> Observed<'a> {
         if let Some(Parts { found: Some(found), basis, .. }) = grid.parts_of(topology)
             && scenario.agents.are_searched()
         {
-            let limits = &grid.loaded.asked_of(topology).scenario.ceiling.limits;
-            return Some(Observed::of_search(
-                (grid.loaded, topology),
-                &Searched::Agents,
-                limits,
-                found,
-                basis,
-            ));
+            return Some(Observed::of_search((grid.loaded, topology), &Searched::Agents, found, basis));
         }
         let sizes = grid.sizes(topology);
         Some(Observed {
@@ -123,11 +116,10 @@ impl<'a> Observed<'a> {
         }
     }
 
-    /// What a search for the ceiling has `found` within these `limits`.
+    /// What a search for the ceiling has `found`.
     pub(crate) fn of_search(
         (loaded, topology): (&'a Loaded, usize),
         searched: &Searched,
-        limits: &[Limit],
         found: &'a FoundCeiling,
         basis: &'a Basis,
     ) -> Observed<'a> {
@@ -141,7 +133,9 @@ impl<'a> Observed<'a> {
         Observed {
             loaded,
             topology,
-            question: Question::Ceiling { limits_all_resources: limits.iter().any(covers_all) },
+            question: Question::Ceiling {
+                limits_all_resources: scenario.ceiling.limits.iter().any(covers_all),
+            },
             answer: found.answer_on(basis),
             stated: Vec::from_iter(runs.map(|runs| Simulated {
                 load,
@@ -154,6 +148,11 @@ impl<'a> Observed<'a> {
             saving: None,
             combination: None,
         }
+    }
+
+    /// Adds the search for a rate that holds, if there was one.
+    pub(super) fn with_lower_rate(self, found: Option<&'a FoundCeiling>) -> Observed<'a> {
+        Observed { over_rate: found.and_then(|found| Search::over_rate(self.loaded, found)), ..self }
     }
 
     /// What a plan has measured at its `target`, and what its search has `found`.

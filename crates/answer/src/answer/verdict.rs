@@ -74,9 +74,9 @@ pub enum Verdict {
     /// The need lies above this load.
     #[non_exhaustive]
     NeedsMoreThan { load: Load, cause: Cause },
-    /// No value on this axis meets the requirements.
+    /// No value on this axis meets the requirements. The `cause` is unset if a remark states it.
     #[non_exhaustive]
-    NoneMeets { axis: Axis, cause: Cause },
+    NoneMeets { axis: Axis, cause: Option<Cause> },
     /// The value of a key that meets the requirements.
     #[non_exhaustive]
     Setting { setting: Setting },

@@ -34,7 +34,7 @@ pub struct Performance {
     pub calls_per_minute: Option<f64>,
     /// Their input and output tokens.
     pub tokens_per_minute: Option<f64>,
-    /// The mean cost of a request, also of one that fails.
+    /// The mean cost of a request, also of one that fails, but not of one that is rejected.
     pub cost_per_request: Option<f64>,
     /// The cost of a day with all its phases.
     pub cost_per_day: Option<f64>,
@@ -98,7 +98,8 @@ impl Table<'_> {
         let calls_at_once = source.mean(MetricKey::CallsInService).filter(|calls| is_known && *calls > 0.0);
         let growth = throughput_hz * peak_to_window(&source.done) / source.throughput_hz;
         let cost_per_request = amount(MetricKey::CostPerRequest);
-        let daily_count = DAY_S * request_hz / peak_to_mean(self.scenario);
+        let admitted_ratio = 1.0 - source.mean(MetricKey::Rejected).unwrap_or(0.0);
+        let daily_count = DAY_S * admitted_ratio * request_hz / peak_to_mean(self.scenario);
         Performance {
             load,
             throughput_hz,

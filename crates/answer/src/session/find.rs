@@ -6,10 +6,11 @@ use ceiling_core::metrics::MetricKey;
 use ceiling_experiment::run::{ExperimentError, search_each};
 use ceiling_scenario::Loaded;
 use ceiling_search::judge::Basis;
-use ceiling_search::search::Purpose;
-use ceiling_search::search::what_if::{Searched, Variant};
+use ceiling_search::search::what_if::{Budget, Searched, Variant};
+use ceiling_search::search::{Ending, FoundCeiling, Purpose};
 
 use super::crossovers::crossovers;
+use super::descent::{fails_by_load, over_rate};
 use super::fixes::examine;
 use super::search::search;
 use super::{CrossoverRow, Session, Stage};
@@ -90,8 +91,23 @@ fn parts(variant: &Variant<'_>, request: &FindRequest) -> Result<Parts, Experime
 
     let (found, basis) = search(variant, searched, purpose)?;
     let basis = Basis { recovery: recovery_at_ceiling(variant, searched, &found)?, ..basis };
-    let observed =
-        Observed::of_search((loaded, topology), searched, &loaded.scenario.ceiling.limits, &found, &basis);
-    let basis = examine(variant, observed, searched, found.event_count)?;
-    Ok(Parts { topology, found: Some(found), over_rate: None, basis })
+    let basis = examine(
+        variant,
+        Observed::of_search((loaded, topology), searched, &found, &basis),
+        searched,
+        found.event_count,
+    )?;
+    let over_rate = if *searched == Searched::Agents { lower_rate(variant, &found)? } else { None };
+    Ok(Parts { topology, found: Some(found), over_rate, basis })
+}
+
+/// Searches for a rate that the most stated agents support, if the search has `found` no number of them for the fixed one.
+fn lower_rate(variant: &Variant<'_>, found: &FoundCeiling) -> Result<Option<FoundCeiling>, ExperimentError> {
+    let agents = &variant.original().scenario.agents;
+    let is_too_much = found.ending == Ending::NeverHolds
+        && !agents.are_searched()
+        && (found.named_bottleneck().is_some()
+            || found.check().is_some_and(|check| fails_by_load(&check.judgement)));
+    let Some(failing) = found.nearest_evaluation().filter(|_| is_too_much) else { return Ok(None) };
+    over_rate(&variant.with_agents(agents.of_last_cell()), &failing.runs, Budget::after(found.event_count))
 }

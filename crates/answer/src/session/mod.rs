@@ -8,6 +8,7 @@
 
 mod context;
 mod crossovers;
+mod descent;
 mod explain;
 mod find;
 mod fixes;

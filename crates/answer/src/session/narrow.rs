@@ -4,19 +4,16 @@
 //! fixed rate, a search lowers that rate. None of this adds rows to the run's files. Sweeps are not narrowed.
 
 use ceiling_core::metrics::MetricKey;
-use ceiling_experiment::analysis::utilization::CONGESTED_RATIO;
 use ceiling_experiment::run::{CellResult, ExperimentError, is_of_speedup};
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::{Loaded, Scenario};
-use ceiling_search::judge::outlook::has_rate_of_agents;
-use ceiling_search::judge::{
-    Caveat, Doubt, EstimatedCeiling, Judgement, LimitCheck, Standing, Support, Violation,
-};
+use ceiling_search::judge::{Caveat, EstimatedCeiling, Support, Violation};
 use ceiling_search::search::ceiling::check::needs_check;
 use ceiling_search::search::demands::Demands;
 use ceiling_search::search::what_if::{Budget, Part, SearchEffort, Searched, Variant};
 use ceiling_search::search::{FoundCeiling, Purpose, SizeJudgement, SupportedSizes, follows_demands};
 
+use super::descent::{descent, fails_by_load, over_rate};
 use crate::basis;
 
 /// A search beyond the largest count is only of use if it can reach this multiple of it.
@@ -24,15 +21,6 @@ const USEFUL_FACTOR: f64 = 1.25;
 
 /// A search needs the events for this many runs at the count that it reaches.
 const RUN_COUNT_MIN: f64 = 8.0;
-
-/// The precision of a search below the stated loads, which the user has not asked for.
-const DESCENT_PRECISION: f64 = 0.03;
-
-/// Such a search starts at this fraction of what the overloaded runs have served.
-const START_RATIO: f64 = 0.8;
-
-/// Runs that have collapsed count as having served this fraction of their load.
-const SERVED_RATIO_MIN: f64 = 0.01;
 
 /// The agent count at which a search starts, and the largest that it may try.
 struct Reach {
@@ -61,7 +49,11 @@ pub(super) fn narrow(variant: &Variant<'_>, cells: &[CellResult]) -> Result<Narr
     let holds =
         sizes.last().is_some() || narrowed.found.as_ref().is_some_and(|found| found.holds_at.is_some());
     let failing = sizes.reported().filter(|size| !holds && fails_by_load(&size.judgement));
-    let over_rate = failing.map(|size| over_rate(variant, size, cells)).transpose()?.flatten();
+    let budget = Budget::after(basis::event_count(cells, None));
+    let below = |size: &SizeJudgement<'_>| {
+        over_rate(&variant.with_agents(size.agent_count()), &size.cell.runs, budget)
+    };
+    let over_rate = failing.map(below).transpose()?.flatten();
     Ok(Narrowed { over_rate, ..narrowed })
 }
 
@@ -71,9 +63,9 @@ fn over_agents(variant: &Variant<'_>, cells: &[CellResult]) -> Result<Narrowed, 
     let event_count = budget.of(Part::Narrowing);
     let sizes = SupportedSizes::of(scenario, cells);
     if let Some(size) = sizes.reported().filter(|size| is_far_above(scenario, &sizes, size)) {
-        let count = f64::from(size.agent_count());
-        let effort =
-            SearchEffort { agent_count_max: size.agent_count(), ..descent(scenario, size, count, budget) };
+        let count = size.agent_count();
+        let below = descent(&variant.with_agents(count), &size.cell.runs, count.into(), budget);
+        let effort = SearchEffort { agent_count_max: count, ..below };
         let found = variant.search_after(cells, &Searched::Agents, effort)?;
         return Ok(Narrowed { found: Some(found), ..Narrowed::default() });
     }
@@ -112,59 +104,10 @@ fn over_agents(variant: &Variant<'_>, cells: &[CellResult]) -> Result<Narrowed, 
     Ok(Narrowed { found, estimate, over_rate: None })
 }
 
-/// Searches below the fixed rate at which `size` fails. Returns `None` if the scenario has no such rate.
-fn over_rate(
-    variant: &Variant<'_>,
-    size: &SizeJudgement<'_>,
-    cells: &[CellResult],
-) -> Result<Option<FoundCeiling>, ExperimentError> {
-    let scenario = &variant.original().scenario;
-    let is_fixed =
-        !has_rate_of_agents(scenario) && !scenario.is_one_job() && scenario.workload.backlog.is_none();
-    let Some(key) = Searched::key_of_rate(variant.original()).filter(|_| is_fixed) else { return Ok(None) };
-    let mut effort = descent(scenario, size, key.value, Budget::after(basis::event_count(cells, None)));
-    effort.start = effort.start.map(|start| if key.is_whole { start.ceil() } else { start });
-    variant.with_agents(size.agent_count()).search(&Searched::Load(key), effort).map(Some)
-}
-
-/// The effort of a search below the load of `size`, at which the searched variable has this `value`.
-fn descent(scenario: &Scenario, size: &SizeJudgement<'_>, value: f64, budget: Budget) -> SearchEffort {
-    let served_hz = size.cell.estimate_of(MetricKey::Throughput).map_or(0.0, |hz| hz.mean);
-    let served_ratio = served_hz / scenario.unqueued().rate_hz(size.agent_count());
-    let start = START_RATIO * served_ratio.max(SERVED_RATIO_MIN).min(1.0) * value;
-    SearchEffort {
-        start: Some(start),
-        precision: DESCENT_PRECISION,
-        purpose: Purpose::Part,
-        ..SearchEffort::within(budget.of(Part::Descent))
-    }
-}
-
 /// Whether even the smallest count, `size`, is too much, and no estimate from the demands can tell by how much.
 fn is_far_above(scenario: &Scenario, sizes: &SupportedSizes<'_>, size: &SizeJudgement<'_>) -> bool {
-    sizes.grows && sizes.last().is_none() && fails_by_load(&size.judgement) && !follows_demands(scenario)
-}
-
-/// Whether a load fails, and a lighter one may hold. The doubts about an overloaded run do not concern a lighter one.
-fn fails_by_load(judgement: &Judgement) -> bool {
-    let is_congested =
-        judgement.most_utilized.as_ref().is_some_and(|one| one.resource.utilization >= CONGESTED_RATIO);
-    let is_of_volume = |check: &LimitCheck| {
-        check.standing == Standing::Broken && check.limit.figure() == Some(MetricKey::CostPerDay)
-    };
-    match judgement.support() {
-        Support::Supported => false,
-        Support::Unknown => match judgement.doubt {
-            Some(Doubt::OverBudget(_)) => true,
-            Some(Doubt::TooShort { .. } | Doubt::NearSaturation) => is_congested,
-            _ => false,
-        },
-        Support::Unsupported => {
-            judgement.bottleneck.is_some()
-                || judgement.violations.iter().any(Violation::is_overload)
-                || judgement.checks.iter().any(is_of_volume)
-        }
-    }
+    let is_too_much = fails_by_load(&size.judgement) && !size.only_misses_floor();
+    sizes.grows && sizes.last().is_none() && is_too_much && !follows_demands(scenario)
 }
 
 /// Whether the load of a scenario is searched by its agents.
@@ -225,7 +168,10 @@ impl Reach {
         let largest = sizes.all.last().filter(|_| is_within)?;
         // It may lie just beyond a largest count that is within the margin of error.
         let is_close = largest.judgement.support() == Support::Unknown;
-        let max = largest.agent_count() + if is_close { largest.agent_count() / 2 } else { 0 };
+        let max = match sizes.grows && largest.only_misses_floor() {
+            true => u32::MAX,
+            false => largest.agent_count() + if is_close { largest.agent_count() / 2 } else { 0 },
+        };
         Some(Reach { start: sizes.reported()?.agent_count(), max })
     }
 }

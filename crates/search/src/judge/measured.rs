@@ -189,10 +189,13 @@ impl<'a> Measured<'a> {
 
     /// The fraction of a latency component that is a wait. The rest is the backoff after failed attempts, or the service at a gate.
     pub fn queued_ratio(self, component: MetricKey) -> f64 {
-        if !matches!(component, MetricKey::ProviderMean | MetricKey::HumanMean) {
+        let delays = self.delays();
+        let has_retries = delays.iter().any(|one| matches!(one.cause, Overhead::FailedAttempts(_)));
+        // The delays and the latency cover different requests, so their ratio is rough in runs that end before the queue.
+        if !(component == MetricKey::ProviderMean && has_retries || component == MetricKey::HumanMean) {
             return 1.0;
         }
-        let waits = self.delays().into_iter().filter(|one| one.cause.component() == component);
+        let waits = delays.into_iter().filter(|one| one.cause.component() == component);
         (waits.map(|one| one.time_s).sum::<f64>() / self.mean(component)).min(1.0)
     }
 

@@ -72,14 +72,17 @@ impl SupportedSizes<'_> {
         let is_beyond = |size: &&SizeJudgement<'_>| {
             self.last().is_none_or(|last| (size.agent_count() > last.agent_count()) == self.grows)
         };
+        let estimate = self.found.and_then(|found| found.estimate);
+        let is_too_light = |size: &SizeJudgement<'_>| {
+            self.grows && size.only_misses_floor() && estimate.is_some_and(|one| count(size) < one.mean)
+        };
         let broken = self
             .all
             .iter()
-            .filter(is_beyond)
+            .filter(|size| is_beyond(size) && !is_too_light(size))
             .filter(|size| size.judgement.support() == Support::Unsupported)
             .map(count);
         let breaks_at = broken.reduce(if self.grows { f64::min } else { f64::max });
-        let estimate = self.found.and_then(|found| found.estimate);
         Some(Answer {
             verdict: reported.judgement.support(),
             load: Some(count(reported)),

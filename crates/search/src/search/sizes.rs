@@ -9,11 +9,11 @@ use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::Scenario;
 
 use super::ceiling::collapse::fullest_cache;
-use super::{Criterion, Ending};
-use super::{FoundCeiling, Level};
+use super::{Criterion, Ending, FoundCeiling, Level, is_floor};
 use crate::judge::outlook::grows_with_agents;
 use crate::judge::{
-    Basis, Caveat, Judgement, Outlook, Plateau, Sample, Support, Trend, Violation, allowed_utilization, judge,
+    Basis, Caveat, Judgement, Outlook, Plateau, Sample, Standing, Support, Trend, Violation,
+    allowed_utilization, judge,
 };
 
 /// The ceiling is interpolated between two agent counts that differ by at most this factor.
@@ -58,6 +58,13 @@ impl SizeJudgement<'_> {
     /// The number of agents.
     pub fn agent_count(&self) -> u32 {
         self.cell.cell.agent_count
+    }
+
+    /// Whether its load is too light, so that the ceiling may lie above it.
+    pub fn only_misses_floor(&self) -> bool {
+        let Judgement { violations, checks, .. } = &self.judgement;
+        let mut broken = checks.iter().filter(|check| check.standing == Standing::Broken).peekable();
+        violations.is_empty() && broken.peek().is_some() && broken.all(|check| is_floor(&check.limit))
     }
 }
 
@@ -131,7 +138,7 @@ impl<'a> SupportedSizes<'a> {
                     (f64::from(size.agent_count()) - estimate.mean) * if self.grows { 1.0 } else { -1.0 };
                 match size.judgement.support() {
                     Support::Supported => excess <= 0.0,
-                    Support::Unsupported => excess > 0.0,
+                    Support::Unsupported => excess > 0.0 || self.grows && size.only_misses_floor(),
                     Support::Unknown => true,
                 }
             };

@@ -54,6 +54,8 @@ fn form(worded: &WordedPlan<'_>) -> Form {
 
     form.add(changes(worded));
     form.add(worded.assumed_today().map(entry));
+    let peak_factor = worded.plan.axis.peak_factor(worded.plan.scenario());
+    form.add(peak_factor.map(|factor| entry(PlanNote::RatesOfPeak { factor })));
     let others = notes.iter().filter(|note| note.row().is_none());
     form.add(others.map(|note| Entry::of(note, terms).folded_if(note.is_replaced(notes))));
     form.add(unknowns(worded));

@@ -10,7 +10,7 @@ use super::checks;
 use crate::document::LabeledText;
 use crate::flags::flags;
 use crate::form::Entry;
-use crate::gaps::{self, OpenQuestion};
+use crate::gaps::{self, OpenQuestion, times};
 use crate::notes::NoteRecord;
 use crate::notes::values::{self, load, number};
 use crate::phrases::{integer, sentence_case};
@@ -40,6 +40,8 @@ ceiling_answer::note_table! {
         ExceededDefault { framework: Framework } => "exceeded_default", Rank::Result, Effect::Verdict;
         /// A table does not say which load is today's, so the plan takes the first that failed, or else the highest.
         AssumedToday { user_count: f64, has_failed: bool } => "assumed_today", Rank::Warning, Effect::Verdict;
+        /// A plan's rates are those of the peak phase, which has this multiple of the scenario's rate.
+        RatesOfPeak { factor: f64 } => "rates_of_peak", Rank::Warning, Effect::None;
         /// The count from which the rows of a table gain little.
         TableCeiling { table: Box<ScalingTable> } => "table_ceiling", Rank::Result, Effect::None;
         /// How the throughput of a table ends.
@@ -124,6 +126,12 @@ impl PlanNote {
             PlanNote::AssumedToday { user_count, has_failed } => {
                 scaling_table::assumed_today(*user_count, *has_failed)
             }
+            PlanNote::RatesOfPeak { factor } => {
+                format!(
+                    "These rates are those of the peak phase, which has {} the scenario's rate.",
+                    times(*factor)
+                )
+            }
             PlanNote::TableCeiling { table } => scaling_table::ceiling(table, "user"),
             PlanNote::TableShape { table } => scaling_table::shape(table, "user"),
             PlanNote::Unknown { gap } => OpenQuestion::sentences(gap, terms).what,
@@ -153,6 +161,7 @@ impl PlanNote {
             ],
             PlanNote::Unknown { gap } => values::of_gap(gap),
             PlanNote::NextStep { gap } => vec![values::probe_rate(gap)],
+            PlanNote::RatesOfPeak { factor } => vec![number("factor", *factor)],
             _ => Vec::new(),
         }
     }

@@ -26,8 +26,8 @@ pub(super) fn notes(observed: &Observed<'_>) -> Vec<Note> {
 }
 
 fn at_ceiling<'a>(observed: &Observed<'a>) -> Option<Simulated<'a>> {
-    let search = observed.search.as_ref().or(observed.over_rate.as_ref());
-    search.filter(|search| search.found.holds_at.is_some())?.within_ceiling(observed.scenario())
+    let mut searches = observed.search.iter().chain(&observed.over_rate);
+    searches.find(|search| search.found.holds_at.is_some())?.within_ceiling(observed.scenario())
 }
 
 /// The runs at the stated load, or else at the heaviest other one, in which requests neither fail nor pile up. Such requests have used

@@ -1,11 +1,11 @@
 //! The verdict on the listed agent counts: how many are supported or needed, unless the scenario asks something else.
 
 use ceiling_search::judge::{Support, Violation};
-use ceiling_search::search::{Ending, SizeJudgement, SupportedSizes};
+use ceiling_search::search::{SizeJudgement, SupportedSizes};
 
 use super::cause::{Cause, Reached};
 use super::facts::{Amount, JudgedLoad};
-use super::remark::{Remark, of_estimate, of_exhausted_quota};
+use super::remark::{Remark, lower_rate, no_value_meets, of_estimate, of_exhausted_quota};
 use super::{Verdict, VerdictLine, backlog, of_search, values};
 use crate::answer::observed::Counts;
 use crate::answer::{Axis, Observed};
@@ -78,40 +78,13 @@ pub(super) fn supported(
 fn ceiling(observed: &Observed<'_>, is_at_most: bool) -> Option<Remark> {
     let seen = || Some(Remark::Seen { load: observed.count(observed.counts()?.sizes.seen_count?) });
     let Some(search) = &observed.search else {
-        return hopeless(observed)
+        return (observed.counts()?.sizes.hopeless.and_then(no_value_meets))
             .or_else(|| lower_rate(observed))
             .or_else(|| of_estimate(observed))
             .or_else(seen);
     };
     let verdict = of_search::estimate(observed, search)?;
     Some(Remark::Ceiling { verdict: Box::new(verdict), is_at_most })
-}
-
-/// The ceiling of a fixed rate that no agent count supports.
-fn lower_rate(observed: &Observed<'_>) -> Option<Remark> {
-    let search = observed.over_rate.as_ref()?;
-    let found = search.found;
-    let cause = Cause::of_search(found, &search.axis);
-    let verdict = match (Amount::of_search(&search.axis, found, None), found.holds_at) {
-        (Some(amount), _) => Verdict::Ceiling { amount, is_need: false, throughput_hz: None, cause },
-        (None, Some(value)) => return Some(Remark::Seen { load: search.load(value) }),
-        (None, None) if found.ending == Ending::NeverHolds => {
-            Verdict::Unsupported { load: search.load(found.breaks_at?), cause }
-        }
-        (None, None) => return None,
-    };
-    Some(Remark::Ceiling { verdict: Box::new(verdict), is_at_most: false })
-}
-
-/// Says that no load meets a requirement, so that the user does not try fewer agents.
-fn hopeless(observed: &Observed<'_>) -> Option<Remark> {
-    let sizes = &observed.counts()?.sizes;
-    let found = sizes.hopeless?;
-    let load =
-        observed.count(found.breaks_at.filter(|count| *count < f64::from(sizes.all[0].agent_count()))?);
-    let verdict =
-        Verdict::Unsupported { load, cause: Cause::of_search(found, &Axis::of_count(observed.scenario())) };
-    Some(Remark::Ceiling { verdict: Box::new(verdict), is_at_most: false })
 }
 
 fn throughput_hz(observed: &Observed<'_>) -> Option<f64> {

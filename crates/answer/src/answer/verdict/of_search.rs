@@ -9,7 +9,9 @@ use ceiling_search::search::{Criterion, Ending, FoundCeiling, is_floor};
 
 use super::cause::Cause;
 use super::facts::{Amount, Counting, SearchEnd, Setting, SettingOutcome, peak_call_count};
-use super::remark::{OwnLoad, Remark, SearchScope, of_estimate, of_exhausted_quota};
+use super::remark::{
+    OwnLoad, Remark, SearchScope, lower_rate, no_value_meets, of_estimate, of_exhausted_quota,
+};
 use super::{Verdict, VerdictLine};
 use crate::answer::observed::Search;
 use crate::answer::{Axis, Load, Observed};
@@ -27,7 +29,7 @@ pub(super) fn line(observed: &Observed<'_>, search: &Search<'_>, limits_all_reso
         return VerdictLine::new(Verdict::NoLimitSeen { peak_call_count: peak_call_count(scenario) });
     }
     if let Some(failure) = failure(search) {
-        return failure;
+        return failure.with(lower_rate(observed));
     }
     if found.unmeasured.iter().any(is_of_cost) && found.holds_at.is_some() {
         return VerdictLine::new(Verdict::Undecided { doubt: Some(Doubt::NoPrices) });
@@ -37,7 +39,7 @@ pub(super) fn line(observed: &Observed<'_>, search: &Search<'_>, limits_all_reso
     let result = match () {
         () if search.is_of_setting => setting(search, &observed.answer.basis),
         () if is_of_team && found.is_need => {
-            estimate(observed, search).unwrap_or_else(|| bounded_need(search))
+            estimate(observed, search).unwrap_or_else(|| bounded_need(observed, search))
         }
         () => estimate(observed, search)
             .unwrap_or_else(|| bounded_ceiling(scenario, search, limits_all_resources)),
@@ -50,6 +52,7 @@ pub(super) fn line(observed: &Observed<'_>, search: &Search<'_>, limits_all_reso
     let of_team = [too_many(search), own_load(observed, found), constant_utilization(found)];
     let of_search = [
         no_value_meets(found).filter(|_| is_unsupported),
+        lower_rate(observed),
         congested(search),
         unconfirmed(found),
         of_estimate(observed).or_else(|| cut_off(found)),
@@ -114,7 +117,7 @@ fn bounded_ceiling(scenario: &Scenario, search: &Search<'_>, limits_all_resource
 }
 
 /// What is known about the fewest agents for a fixed load, without an estimate.
-fn bounded_need(search: &Search<'_>) -> Verdict {
+fn bounded_need(observed: &Observed<'_>, search: &Search<'_>) -> Verdict {
     let found = search.found;
     let cause = Cause::of_search(found, &search.axis);
     let is_cut_off = found.ending == Ending::BudgetSpent;
@@ -130,7 +133,16 @@ fn bounded_need(search: &Search<'_>) -> Verdict {
         }
         (None, Some(fewer)) if is_cut_off => Verdict::NeedsMoreThan { load: search.load(fewer), cause },
         (None, None) if is_cut_off => Verdict::Undecided { doubt: None },
-        (None, _) => Verdict::NoneMeets { axis: search.axis.clone(), cause },
+        (None, _) => {
+            let limit = |found: &FoundCeiling| found.broke_first.as_ref().map(|one| one.text().to_owned());
+            let id = |found: &FoundCeiling| found.named_bottleneck().map(|one| one.queue.resource.id);
+            // The remark on a lower rate names its own cause.
+            let is_repeated = observed.over_rate.as_ref().map(|lower| lower.found).is_some_and(|lower| {
+                lower.holds_at.is_none()
+                    || lower.estimate.is_some() && limit(lower) == limit(found) && id(lower) == id(found)
+            });
+            Verdict::NoneMeets { axis: search.axis.clone(), cause: (!is_repeated).then_some(cause) }
+        }
     }
 }
 
@@ -145,7 +157,7 @@ fn setting(search: &Search<'_>, basis: &Basis) -> Verdict {
         }
         (Some(value), _) => (value, SettingOutcome::Enough),
         (None, _) if found.ending != Ending::BudgetSpent => {
-            return Verdict::NoneMeets { axis: search.axis.clone(), cause };
+            return Verdict::NoneMeets { axis: search.axis.clone(), cause: Some(cause) };
         }
         (None, Some(value)) => (value, SettingOutcome::NotEnough(cause)),
         (None, None) => return Verdict::Undecided { doubt: None },
@@ -166,14 +178,6 @@ fn failure(search: &Search<'_>) -> Option<VerdictLine> {
     let verdict =
         Verdict::Fails { load: search.load(check.value), violations: check.judgement.violations.clone() };
     Some(VerdictLine::new(verdict).with(remark))
-}
-
-fn no_value_meets(found: &FoundCeiling) -> Option<Remark> {
-    let limit = match &found.broke_first {
-        Some(Criterion::Limit(limit)) => Some(limit.clone()),
-        _ => None,
-    };
-    (found.ending == Ending::NeverHolds).then_some(Remark::NoValueMeets { limit, is_load: found.adds_load })
 }
 
 /// What the search for the largest agent count has found, if a fixed load has one.

@@ -45,14 +45,18 @@ pub enum TargetReason {
 
 pub(super) fn line(observed: &Observed<'_>, target: &Target<'_>, found: &FoundCeiling) -> VerdictLine {
     let support = observed.answer.verdict;
-    let has_bottleneck = found.violation().is_none() && !target.is_contradicted;
     let reason = by_failed_check(target, found).or_else(|| by_ceiling(observed, target, found));
+    let reason = reason.unwrap_or_else(|| by_runs(observed, target, found));
+    // The bottleneck of the ceiling does not explain a target that fails for another cause.
+    let has_own_cause = support == Support::Unsupported
+        && matches!(&reason, TargetReason::Runs { judgement, .. } if judgement.bottleneck.is_none());
+    let has_bottleneck = found.violation().is_none() && !target.is_contradicted && !has_own_cause;
     VerdictLine::new(Verdict::OnTarget {
         support,
         target: target.load.clone(),
         today: target.today,
         open_quotas: if support == Support::Supported { target.open_quotas } else { OpenQuotas::default() },
-        reason: reason.unwrap_or_else(|| by_runs(observed, target, found)),
+        reason,
         bottleneck: target.bottleneck.clone().filter(|_| has_bottleneck).map(Box::new),
     })
 }

@@ -4,6 +4,7 @@ use ceiling_core::metrics::{Exhausted, ExhaustedQuota, ResourceLoad};
 use ceiling_experiment::run::RunResult;
 use ceiling_scenario::Limit;
 use ceiling_search::judge::{Caveat, EstimatedCeiling, FaultLoss, Judgement, Support};
+use ceiling_search::search::{Criterion, Ending, FoundCeiling};
 
 use super::Verdict;
 use super::cause::Cause;
@@ -133,6 +134,28 @@ pub(super) fn of_exhausted_quota(runs: &[RunResult], load: Option<Load>) -> Opti
         all().filter(|one| one.id == longest.id).map(|one| one.time_ratio).sum::<f64>() / runs.len() as f64;
     let quota = ExhaustedQuota { time_ratio, ..longest.clone() };
     (time_ratio >= SHED_RATIO_MIN).then_some(Remark::ExhaustedQuota { quota, load })
+}
+
+/// Says that a search has `found` no value, so that the user does not try a lighter load.
+pub(super) fn no_value_meets(found: &FoundCeiling) -> Option<Remark> {
+    let limit = match &found.broke_first {
+        Some(Criterion::Limit(limit)) => Some(limit.clone()),
+        _ => None,
+    };
+    (found.ending == Ending::NeverHolds).then_some(Remark::NoValueMeets { limit, is_load: found.adds_load })
+}
+
+/// The ceiling of a fixed rate that no agent count supports.
+pub(super) fn lower_rate(observed: &Observed<'_>) -> Option<Remark> {
+    let search = observed.over_rate.as_ref()?;
+    let found = search.found;
+    let Some(amount) = Amount::of_search(&search.axis, found, None) else {
+        let seen = found.holds_at.map(|value| Remark::Seen { load: search.load(value) });
+        return seen.or_else(|| no_value_meets(found));
+    };
+    let cause = Cause::of_search(found, &search.axis);
+    let verdict = Verdict::Ceiling { amount, is_need: false, throughput_hz: None, cause };
+    Some(Remark::Ceiling { verdict: Box::new(verdict), is_at_most: false })
 }
 
 /// The estimate from the demands.

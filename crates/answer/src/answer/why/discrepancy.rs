@@ -3,6 +3,7 @@
 use ceiling_core::metrics::{MetricKey, StatedLoad};
 use ceiling_experiment::analysis::utilization::CONGESTED_RATIO;
 use ceiling_experiment::run::pooled_estimate;
+use ceiling_search::search::is_floor;
 
 use super::demand::Demand;
 use super::focus::{Focus, Standing};
@@ -114,7 +115,9 @@ impl Discrepancy {
 
     /// By the sum, the load could be `factor` times as high.
     fn of_violation(focus: &Focus<'_>, factor: f64) -> Option<Discrepancy> {
-        let is_violated = focus.standing != Standing::Holds && !focus.is_of_utilization();
+        // Too little throughput is what the sum itself shows.
+        let is_in_sum = focus.is_of_utilization() || focus.limit.as_ref().is_some_and(is_floor);
+        let is_violated = focus.standing != Standing::Holds && !is_in_sum;
         Discrepancy::new(factor, Shown::Violation).filter(|_| is_violated && factor > 1.0)
     }
 
