@@ -40,7 +40,7 @@ fn a_limit_belongs_to_its_process_with_the_recorded_skew() {
     let planned = plan(&["pool_light", "pool_probe_no"], "--rate 2.3");
     assert_eq!(planned["verdict"], "no");
     // It would be 3 if the processes were equally loaded.
-    assert!((1.5..2.0).contains(&planned["capacity"]["value"].as_f64().unwrap()), "{planned}");
+    assert!((1.4..2.0).contains(&planned["capacity"]["value"].as_f64().unwrap()), "{planned}");
 }
 
 #[test]

@@ -156,7 +156,7 @@ fn rejected_requests_are_not_capacity_unless_a_limit_allows_them() {
     let answer = Sandbox::with(&scenario).ceiling(&precise).data().to_owned();
     // By the Erlang B formula, four slots reject 1 % of an offered load of 0.87, and 10 % of one of 2.045.
     assert_number(&answer, "app: supports workload.arrivals.poisson.rate = ", 0.087);
-    assert!(answer.contains("abandoned <= 1 %") && answer.contains("resource: admission"), "{answer}");
+    assert!(answer.contains("abandoned <= 1 %") && answer.contains("Bottleneck: admission"), "{answer}");
     let answer = find(&scenario, &[&over[..], &["--limit", "rejected <= 10 %"]].concat());
     assert!(answer.starts_with("app: supports workload.arrivals.poisson.rate = 0.2"), "{answer}");
 }

@@ -58,9 +58,20 @@ fn the_rows_answer_within_the_table_and_no_latency_gets_a_yes_beyond_it() {
     ];
     for (table, users, requirement, verdict) in every(4, cases) {
         let planned = plan(table, users, requirement);
-        assert_eq!(planned["verdict"], verdict, "{users} users, {requirement}: {planned}");
+        // A bound on the throughput leaves the default requirement in place, which has its own verdict.
+        let is_of_rate = requirement.starts_with("throughput");
+        let own = if is_of_rate { &planned["thresholds"][0]["holds"] } else { &planned["verdict"] };
+        assert_eq!(own, verdict, "{users} users, {requirement}: {planned}");
         assert_eq!(planned["bottleneck"], Value::Null);
     }
+}
+
+#[test]
+fn a_least_throughput_does_not_lift_the_default_requirement_of_a_table() {
+    let planned = plan(PASTED, "256", "throughput >= 1000 /s");
+    let plain = plan_of(&with_table(PASTED), &["table.csv", "--users", "256"]);
+    assert_eq!(planned["verdict"], "no");
+    assert_eq!(planned["limited_by"], plain["limited_by"]);
 }
 
 #[test]

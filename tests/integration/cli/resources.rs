@@ -108,6 +108,7 @@ fn runs_that_collapse_beyond_the_ceiling_enter_no_projection() {
     for seed in ["seed=1", "seed=2", "seed=3", "seed=4"] {
         let answer = answer(scenario, "find", &[seed]);
         assert_near(answer["capacity"].clone(), 2.0 / 0.25 / (11.0 / 60.0), 0.03);
+        assert_eq!(answer["bottleneck"]["queue"], "host CPU");
         let next_hz = answer["next_limits"][0]["throughput_hz"].as_f64().unwrap();
         assert!(next_hz > answer["throughput_hz"].as_f64().unwrap(), "{answer}");
     }

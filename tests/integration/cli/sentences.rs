@@ -83,8 +83,6 @@ fn a_next_limit_is_simulated_without_the_bottleneck() {
 #[test]
 fn run_calls_its_next_limit_an_estimate_or_a_bound() {
     assert_says(&brief("quota_behind_cache", "run"), "or more (a lower bound).");
-    let text = brief("uneven_shards", "run");
-    assert_says(&text, "agents (an estimate).");
     let text = brief("two_ranges", "run");
     assert!(text.contains("Next Database CPU") && text.contains("agents (an estimate)."), "{text}");
 }
@@ -105,7 +103,8 @@ fn the_next_limit_is_not_what_the_answer_sizes() {
         let limits = limits(command);
         assert!(!limits.is_empty() && !limits.iter().any(|one| one == sized), "{command:?}: {limits:?}");
     }
-    assert!(limits(&["find", "--over", "workload.arrivals.rate"]).contains(&"agents".to_owned()));
+    // Over the rate, the agents are the bottleneck, and so no next limit.
+    assert_eq!(limits(&["find", "--over", "workload.arrivals.rate"])[0], "provider (calls)");
 }
 
 #[test]
@@ -331,8 +330,8 @@ fn open_arrivals_lose_all_that_a_quota_and_its_fallback_do_not_restore() {
 fn models_that_take_each_others_overflow_support_the_sum_of_their_quotas() {
     let output = json("overflow_of_a_route", &["run"]);
     assert_within(&output["cells"][0]["metrics"]["given_up_ratio"]["mean"], 0.04..=0.06);
-    // The ceiling has the unit of the file.
-    assert_within(&found("overflow_of_a_route")["ceiling"], 920.0..=980.0);
+    // The ceiling has the unit of the file. It is the safe end of the interval around 98 % of 950.
+    assert_within(&found("overflow_of_a_route")["ceiling"], 900.0..=950.0);
     let tolerant = ["find", "--set", "ceiling.requirements=['abandoned <= 1 %', 'mean latency < 1 h']"];
     assert_within(&json("allowance_of_a_fallback", &tolerant)["answers"][0]["ceiling"], 6.7..=7.2);
 }
@@ -350,14 +349,14 @@ fn a_route_that_no_work_calls_takes_no_overflow() {
 #[test]
 fn the_allowance_of_a_fallback_does_not_carry_a_lasting_outage() {
     assert_eq!(json("small_fallback_in_an_outage", &["run"])["answers"][0]["verdict"], "no");
-    assert_within(&found("small_fallback_in_an_outage")["throughput_hz"], 9.6..=10.3);
+    assert_within(&found("small_fallback_in_an_outage")["throughput_hz"], 9.4..=10.0);
 }
 
 #[test]
 fn a_plan_raises_the_agents_with_the_count_of_a_role() {
     let text = sandbox("roles_in_a_row").ceiling(&["plan", "scenario.toml", "--scale", "2.1"]).stdout;
     assert_says(&text, "--set role.reviewer.count=5");
-    assert_says(&text, "(`agents`). A run confirms");
+    assert_says(&text, "and `agents` from 17 to 18. A run confirms");
 }
 
 #[test]

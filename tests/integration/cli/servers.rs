@@ -106,6 +106,8 @@ fn a_minimum_throughput_is_met_up_to_a_load_beyond_the_peak() {
     let (answer, row) =
         find_sessions(&["--limit", "throughput >= 0.04 /s", NO_HEADROOM, "--precision", "0.1"]);
     assert!(number(&row, "ceiling") > number(&row, "peak") && number(&row, "ceiling") < 14.0, "{answer}");
+    let (_, rest) = answer.split_once(" users, or ").unwrap_or_else(|| panic!("{answer}"));
+    assert!(rest.split(' ').next().unwrap().parse::<f64>().unwrap() >= 0.04, "{answer}");
 }
 
 #[test]
@@ -175,8 +177,9 @@ fn runs_with_open_arrivals_rarely_collapse_below_the_peak_and_mostly_far_above_i
     }
 }
 
+/// Its users slow down as the batches grow, so they may never saturate it.
 #[test]
-fn the_capacity_of_an_imported_server_is_above_its_ceiling_for_any_target() {
+fn an_imported_server_has_a_ceiling_but_no_capacity_for_any_target() {
     two_forms!();
     let test = concat!(
         env!("CARGO_MANIFEST_DIR"),
@@ -187,8 +190,8 @@ fn the_capacity_of_an_imported_server_is_above_its_ceiling_for_any_target() {
         let output = Sandbox::with("").ceiling(&[&["plan", test], &options[..]].concat());
         let plan: Value =
             serde_json::from_str(&output.stdout).unwrap_or_else(|_| panic!("{}", output.stderr));
-        let [ceiling, capacity] = ["ceiling", "capacity"].map(|name| plan[name]["value"].as_f64().unwrap());
-        assert!((0.7..0.9).contains(&(ceiling / capacity)), "{plan}");
+        assert!((18.0..25.0).contains(&plan["ceiling"]["value"].as_f64().unwrap()), "{plan}");
+        assert!(plan["capacity"].is_null(), "{plan}");
     }
 }
 

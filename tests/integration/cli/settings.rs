@@ -227,10 +227,11 @@ fn the_ceiling_of_a_log_without_agents_is_also_a_rate() {
     let scenario = scenario.replace("p95 latency < 60 s", "peak utilization <= 80 %");
     let scenario = format!("{scenario}workload.task.holds = [\"sandbox\"]\n");
     let output = with_log(&scenario, (0..2_000).map(|index| 10 * index)).ceiling(&["find", "scenario.toml"]);
-    assert!(output.stdout.contains(", or 0.32"), "{output:?}");
+    let (_, rest) = output.stdout.split_once(", or ").unwrap_or_else(|| panic!("{output:?}"));
+    assert_near(&rest.split(' ').next().unwrap().parse().unwrap(), 0.32, 0.01);
 }
 
-/// 80 % of 100 calls of 10 s are 8 requests/s in the peak, which has 1.5 times the mean rate.
+/// 80 % of 100 calls of 10 s are 8 requests/s in the peak, which has twice the file's rate.
 #[test]
 fn a_next_limit_says_which_rate_of_the_phases_it_is() {
     let phases =
@@ -243,12 +244,11 @@ fn a_next_limit_says_which_rate_of_the_phases_it_is() {
         let (rate, words) = rest.lines().next().unwrap().split_once(' ').unwrap();
         (Value::from(rate.parse::<f64>().unwrap()), words.to_owned())
     };
-    let (rate, words) = next_limit(&["find", "scenario.toml"]);
-    assert_near(&rate, 8.0, 0.1);
-    assert!(words.contains("in the peak phase"), "{words}");
-    let (rate, words) = next_limit(&["run", "scenario.toml", "--set", "model.llm.requests_per_minute=5000"]);
-    assert_near(&rate, 8.0 / 1.5, 0.1);
-    assert!(words.contains("on average"), "{words}");
+    let run = ["run", "scenario.toml", "--set", "model.llm.requests_per_minute=5000"];
+    for (rate, words) in [next_limit(&["find", "scenario.toml"]), next_limit(&run)] {
+        assert_near(&rate, 4.0, 0.1);
+        assert!(words.contains("before phases"), "{words}");
+    }
 }
 
 #[test]

@@ -213,9 +213,9 @@ coordination.hub = {}
     );
 }
 
-/// If a scenario has both a backlog and ongoing arrivals, the search sizes the system for the arrivals.
+/// A small backlog adds to the utilization in a run, so the search needs agents for it too.
 #[test]
-fn the_search_ignores_the_initial_backlog() {
+fn a_small_backlog_counts_in_the_agents_needed() {
     let text = r#"
 agents = [40]
 duration = "2 h"
@@ -226,7 +226,7 @@ workload.task.solve = { uniform = { lower = "6 s", upper = "12 s" } }
 name = "workers"
 coordination.work_queue = {}
 "#;
-    assert_bottleneck(&answer(text, &[]), "agents", 3.0 * 9.0 / 0.8);
+    assert_bottleneck(&answer(text, &[]), "agents", (3.0 + 500.0 / 7200.0) * 9.0 / 0.8);
 }
 
 /// The gate has two reviewers, but its load needs 13.5. Adding agents cannot help, so the search stops and reports the

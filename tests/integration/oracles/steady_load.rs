@@ -102,7 +102,8 @@ fn hub_downtime_reduces_the_ceiling() {
 fn failed_agents_do_not_count_toward_the_agents_needed() {
     let work =
         "workload.arrivals.poisson.rate = '4 /s'\nfault = [{ of = 'agents', share = '50 %', at = '30 min' }]";
-    assert_bottleneck(&answer(&format!("{HUB}{work}"), &["--agents-max", "300"]), "agents", 100.0);
+    let options = ["--agents-max", "300", "--set", "topology.takeover=5 s"];
+    assert_bottleneck(&answer(&format!("{HUB}{work}"), &options), "agents", 100.0);
 }
 
 /// The provider supports 12 /s × 80 % × 30 s = 288 agents, plus a few whose calls are rate-limited. All agents start at

@@ -6,6 +6,7 @@ use ceiling_experiment::analysis::ScalingTable;
 use ceiling_experiment::run::Study;
 use ceiling_scenario::{TableColumn, VariedKey};
 use ceiling_search::judge::Support;
+use ceiling_search::search::is_floor;
 
 pub use self::verdict::TableReading;
 use super::{
@@ -45,7 +46,7 @@ pub(super) fn plan(study: &Study, request: &PlanRequest) -> Result<Option<Capaci
     let rows_at = requirement_rows(study, table);
     let requirements = rows_at(target);
     let deciding_index = deciding_index(&requirements);
-    let bounds @ [holds_at, breaks_at] = bounds(table, |size| overall(&rows_at(size)));
+    let bounds @ [holds_at, breaks_at] = bounds(table, &rows_at);
     let first_broken =
         breaks_at.and_then(|size| rows_at(size).into_iter().find(|row| row.support == Support::Unsupported));
     let (least, most) = table.ceiling();
@@ -149,9 +150,18 @@ fn deciding_index(rows: &[RequirementRow]) -> Option<usize> {
     verdicts.into_iter().find_map(|support| rows.iter().position(|row| row.support == support))
 }
 
-/// The last row that holds before the first that fails, and that one.
-fn bounds(table: &ScalingTable, verdict_at: impl Fn(f64) -> Support) -> [Option<f64>; 2] {
-    let sizes = || table.sizes().iter().copied().chain(table.fails_from);
+/// The last row that holds before the first that fails, and that one. The lightest rows may only miss a floor.
+fn bounds(table: &ScalingTable, rows_at: impl Fn(f64) -> Vec<RequirementRow>) -> [Option<f64>; 2] {
+    let verdict_at = |size| overall(&rows_at(size));
+    let is_of_floor =
+        |row: &RequirementRow| matches!(&row.requirement, Requirement::Limit(limit) if is_floor(limit));
+    let is_too_light = |size: &f64| {
+        let mut broken = rows_at(*size).into_iter().filter(|row| row.support == Support::Unsupported);
+        verdict_at(*size) == Support::Unsupported && broken.all(|row| is_of_floor(&row))
+    };
+    let all = || table.sizes().iter().copied().chain(table.fails_from);
+    let light_count = all().position(|size| !is_too_light(&size)).unwrap_or(0);
+    let sizes = || all().skip(light_count);
     let holds_at = sizes()
         .take_while(|size| verdict_at(*size) != Support::Unsupported)
         .filter(|size| verdict_at(*size) == Support::Supported)

@@ -3,10 +3,11 @@
 //! There is such a load only if the metric peaks and then falls. The lighter loads together cost about as much as the ceiling.
 
 use ceiling_experiment::run::execute::runs_of_cell;
-use ceiling_experiment::run::{Cell, ExperimentError};
+use ceiling_experiment::run::{Cell, ExperimentError, RunResult};
 use ceiling_scenario::Limit;
 
 use super::check::Written;
+use super::evaluation::Evaluation;
 use super::observed::{limited_values, mean};
 use super::replicates::BRIEF_REPLICATES;
 use super::variable::Range;
@@ -37,12 +38,20 @@ impl<'a> FloorSearch<'a> {
         FloorSearch { written, floor, range, best: (range.max, observed), event_count: 0 }
     }
 
+    /// Takes the best of the lighter loads that a search has already run.
+    pub(super) fn consider(&mut self, known: &[Evaluation]) {
+        let max = self.range.max;
+        for one in known.iter().filter(|one| one.value < max) {
+            self.note(one.value, &one.runs);
+        }
+    }
+
     /// A load in the range that meets the floor, if there is any.
     pub(super) fn load_that_meets(&mut self) -> Result<Option<f64>, ExperimentError> {
-        let mut load = self.range.max;
+        let (mut load, _) = self.best;
         for _ in 0..HALVING_COUNT_MAX {
             let lighter = self.range.nearest(load / 2.0);
-            if self.is_met() || lighter >= load || self.measure(lighter)? <= FALLEN_RATIO * self.best.1 {
+            if self.is_met() || lighter >= load || self.measure(lighter)? < FALLEN_RATIO * self.best.1 {
                 break;
             }
             load = lighter;
@@ -68,10 +77,14 @@ impl<'a> FloorSearch<'a> {
         let cell = Cell { topology: self.written.topology, agent_count };
         let runs = runs_of_cell(&scenario, cell, 0..BRIEF_REPLICATES, self.written.execution)?;
         self.event_count += runs.iter().map(|run| run.summary.counts.events).sum::<u64>();
-        let observed = limited_values(self.floor, &runs, &[], 1.0).map_or(0.0, |values| mean(&values));
+        Ok(self.note(load, &runs))
+    }
+
+    fn note(&mut self, load: f64, runs: &[RunResult]) -> f64 {
+        let observed = limited_values(self.floor, runs, &[], 1.0).map_or(0.0, |values| mean(&values));
         if observed > self.best.1 {
             self.best = (load, observed);
         }
-        Ok(observed)
+        observed
     }
 }

@@ -13,6 +13,12 @@ use super::paired::Anchor;
 use crate::judge::{Bottleneck, Judgement, Support, Violation};
 use crate::search::{Peak, Remedy};
 
+/// Runs have collapsed if they complete less than this fraction of the work at a lighter load.
+const COLLAPSED_RATIO: f64 = 0.95;
+
+/// A resource with this utilization can set off a collapse.
+const BUSY_RATIO: f64 = 0.8;
+
 /// A condition that must hold up to the ceiling.
 #[derive(Clone, Debug)]
 pub enum Criterion {
@@ -178,6 +184,20 @@ impl FoundCeiling {
         let is_smooth = limit.is_some_and(|limit| limit.limited.is_utilization());
         let crossing = self.estimate.filter(|estimate| is_smooth && estimate.half_width.is_some());
         let failing = self.evaluations.iter().rfind(|one| Some(one.value) == self.breaks_at);
+        let holding = self.evaluations.iter().rfind(|one| Some(one.value) == self.holds_at);
+        // A collapse saturates further resources, which are then no cause.
+        let before_collapse = holding.zip(failing).filter(|(holding, failing)| {
+            let is_busy = |queue: QueueLoad| queue.resource.utilization >= BUSY_RATIO;
+            self.adds_load
+                && failing.throughput_hz() < holding.throughput_hz().map(|hz| COLLAPSED_RATIO * hz)
+                && judged(holding).most_utilized.is_some_and(is_busy)
+        });
+        if let Some((holding, _)) = before_collapse.filter(|_| crossing.is_none()) {
+            let judgement = judged(holding);
+            return judgement
+                .most_utilized
+                .map(|queue| Bottleneck::among(&queue, &queue_loads(&holding.runs)));
+        }
         let evaluations =
             [crossing.and_then(|one| self.best_near(one.mean)), failing, self.nearest_evaluation()];
         let judgement =

@@ -6,9 +6,9 @@ use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::{CeilingQuestion, Scenario};
 
 use super::check::OriginalScenario;
-use super::ending::Ending;
 use super::evaluation::Evaluation;
 use super::found::{Criterion, FoundCeiling};
+use super::goal::is_floor;
 use crate::judge::{Outlook, Plateau, Sample, Trend};
 
 /// Runs within this relative distance of the reported value stand for it.
@@ -39,11 +39,11 @@ impl FoundCeiling {
     ) -> Option<Outlook> {
         let is_by_utilization =
             matches!(&self.broke_first, Some(Criterion::Limit(limit)) if limit.limited.is_utilization());
-        // Any other metric may collapse between two whole numbers.
-        let is_smooth = is_by_utilization || self.ending != Ending::WholeNumbers;
-        let crossing = self.estimate.filter(|_| is_smooth).map(|estimate| estimate.mean);
-        let value = crossing.or(self.projected_from()).unwrap_or(value);
-        let nearest = self.best_near(value)?;
+        let value = self.estimate.map(|estimate| estimate.mean).or(self.projected_from()).unwrap_or(value);
+        // The throughput may collapse right beyond a floor.
+        let is_by_floor = matches!(&self.broke_first, Some(Criterion::Limit(limit)) if is_floor(limit));
+        let holding = self.evaluations.iter().rfind(|one| is_by_floor && !self.is_need && one.value <= value);
+        let nearest = holding.or_else(|| self.best_near(value))?;
         let scenario_at = |value: f64| Some(Scenario { ceiling: question.clone(), ..original(value)?.0 });
         let outlook_of = |one: &Evaluation, scenario: &Scenario| {
             let sample = Sample {

@@ -7,8 +7,9 @@
 
 use std::borrow::Cow;
 
+use ceiling_core::metrics::MetricKey;
 use ceiling_experiment::run::ExperimentError;
-use ceiling_scenario::Scenario;
+use ceiling_scenario::{Limit, Scenario};
 
 use super::check::Written;
 use super::ending::Ending;
@@ -118,10 +119,18 @@ impl Stages<'_> {
         let value = check.value;
         let is_missed =
             |check: &&LimitCheck| !goal.is_bounded_by(&check.limit) && check.standing == Standing::Broken;
-        let Some(missed) = check.judgement.checks.iter().find(is_missed) else { return Ok(found) };
-        let floor = missed.limit.clone();
-        let mut lighter =
-            FloorSearch::new(self.written, &floor, Range { max: value, ..range }, missed.value.mean);
+        let missed = check.judgement.checks.iter().find(is_missed).map(|one| (&one.limit, one.value.mean));
+        // Runs in which nothing completes have no checks.
+        let stands_still = found.nearest_to(value).is_some_and(|one| one.completed_count() == 0);
+        let is_of_rate =
+            |limit: &&Limit| !goal.is_bounded_by(limit) && limit.figure() == Some(MetricKey::Throughput);
+        let unmeasured = goal.stated.limits.iter().find(is_of_rate).filter(|_| stands_still);
+        let Some((floor, observed)) = missed.or(unmeasured.map(|limit| (limit, 0.0))) else {
+            return Ok(found);
+        };
+        let floor = floor.clone();
+        let mut lighter = FloorSearch::new(self.written, &floor, Range { max: value, ..range }, observed);
+        lighter.consider(&found.evaluations);
         let min = lighter.load_that_meets()?;
         found.event_count += lighter.event_count;
         let Some(min) = min else {
