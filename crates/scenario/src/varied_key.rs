@@ -44,9 +44,12 @@ impl VariedKey {
         })
     }
 
-    /// A rate in the shortest period in which it is a whole number. A resolved file has `6000 /h` for `100 /min`.
+    /// A rate in the shortest period, from a second up, in which it is a whole number. A resolved file has `6000 /h` for
+    /// `100 /min`, and `1 /ms` for `1000 /s`.
     fn in_short_period(self) -> VariedKey {
         let shorter: &[(&str, f64)] = match self.unit.as_str() {
+            "/ms" => return VariedKey { value: 1e3 * self.value, unit: "/s".to_owned(), ..self },
+            "/us" => return VariedKey { value: 1e6 * self.value, unit: "/s".to_owned(), ..self },
             "/d" => &[("/min", 1_440.0), ("/h", 24.0)],
             "/h" => &[("/min", 60.0)],
             _ => &[],

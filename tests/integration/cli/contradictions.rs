@@ -120,6 +120,53 @@ fn too_little_throughput_does_not_hide_the_ceiling_above_it() {
     assert_near(&answer["ceiling"], 40.0, 0.06);
 }
 
+/// The agents form an M/M/N queue at 67 %: it takes 18 s with 2 of them. From 11 upward, the 10 slots make it M/M/10.
+#[test]
+fn a_ceiling_is_found_if_only_medium_teams_hold() {
+    let service = SERVICE.replace("\"5 s\"", "{ exponential.mean = '10 s' }");
+    for count in [2, 400] {
+        let load = format!("agents = [{count}]\nworkload.arrivals.poisson.rate_per_agent = '4 /min'");
+        let answer = answer(&format!("{load}\nceiling.requirements = ['mean latency <= 11 s']{service}"));
+        assert_near(&answer["ceiling"], 10.9, 0.06);
+        assert_eq!(answer["bottleneck_at_ceiling"]["queue"], "model llm (calls)");
+    }
+}
+
+/// The cache entry expires between rare requests. Four slots at 80 % support 1.6 requests/s.
+#[test]
+fn a_ceiling_is_found_if_light_loads_cost_too_much() {
+    let scenario = r#"
+workload.arrivals.poisson.rate = "1 /s"
+body = [{ name = "agent", prompt = 10, shared_prompt = 5000, do = [{ call = "llm", output = 10, time = "2 s" }] }]
+ceiling.requirements = ["cost per request <= 0.0025"]
+[[model]]
+name = "llm"
+concurrency = 4
+cache.lifetime = "3 s"
+prices_per_million = { input = 3, output = 15, cache_read = 0.3, cache_write = 3 }
+"#;
+    assert_near(&document("find", scenario)["answers"][0]["ceiling"], 1.6, 0.03);
+}
+
+#[test]
+fn an_overload_in_which_all_calls_time_out_has_its_bottleneck_and_its_cost() {
+    let service = SERVICE.replace("concurrency", "timeout = '12 s'\nconcurrency");
+    let answer = answer(&format!("workload.arrivals.poisson.rate = '1000 /s'{service}"));
+    assert_eq!(answer["bottleneck"]["queue"], "model llm (calls)");
+    assert!(answer["ceiling"].as_f64().is_some_and(|hz| (1.0..1.65).contains(&hz)), "{answer}");
+    assert_near(&note(&answer, "cost")["values"]["cost_per_request"], 0.006, 0.02);
+}
+
+/// By Erlang's loss formula, an offered load of 40 needs 53 places to lose at most 1 %.
+#[test]
+fn a_fix_for_rejections_has_the_replicates_of_a_run() {
+    let load =
+        "workload.arrivals.poisson.rate = '8 /s'\nadmission = { max_in_progress = 10, queue_capacity = 0 }";
+    let text = text("run", &format!("{load}{SERVICE}"));
+    let (_, rest) = text.split_once("admission.max_in_progress=").unwrap_or_else(|| panic!("{text}"));
+    assert_near(&rest.split(' ').next().unwrap().parse().unwrap(), 55.0, 0.04);
+}
+
 /// By Erlang's loss formula, 10 places reject 53.8 % of an offered load of 20.
 #[test]
 fn a_plan_does_not_bill_rejected_requests() {

@@ -4,10 +4,10 @@
 //! fixed rate, a search lowers that rate. None of this adds rows to the run's files. Sweeps are not narrowed.
 
 use ceiling_core::metrics::MetricKey;
-use ceiling_experiment::run::{CellResult, ExperimentError, is_of_speedup};
+use ceiling_experiment::run::{CellResult, ExperimentError, QueueLoad, is_of_speedup};
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::{Loaded, Scenario};
-use ceiling_search::judge::{Caveat, EstimatedCeiling, Support, Violation};
+use ceiling_search::judge::{Caveat, EstimatedCeiling, Judgement, Support, Violation};
 use ceiling_search::search::ceiling::check::needs_check;
 use ceiling_search::search::demands::Demands;
 use ceiling_search::search::what_if::{Budget, Part, SearchEffort, Searched, Variant};
@@ -106,8 +106,16 @@ fn over_agents(variant: &Variant<'_>, cells: &[CellResult]) -> Result<Narrowed, 
 
 /// Whether even the smallest count, `size`, is too much, and no estimate from the demands can tell by how much.
 fn is_far_above(scenario: &Scenario, sizes: &SupportedSizes<'_>, size: &SizeJudgement<'_>) -> bool {
-    let is_too_much = fails_by_load(&size.judgement) && !size.only_misses_floor();
+    let is_too_much =
+        fails_by_load(&size.judgement) && is_strained(&size.judgement) && !size.only_misses_floor();
     sizes.grows && sizes.last().is_none() && is_too_much && !follows_demands(scenario)
+}
+
+/// Whether a load fails by more than the waits for its own agents, which more of them would shorten.
+fn is_strained(judgement: &Judgement) -> bool {
+    let is_of_agents = |queue: &QueueLoad| queue.resource.is_of_agents();
+    let waits_for_agents = judgement.bottleneck.as_ref().is_some_and(|one| is_of_agents(&one.queue));
+    !judgement.violations.is_empty() || fails_by_load(judgement) && !waits_for_agents
 }
 
 /// Whether the load of a scenario is searched by its agents.
@@ -168,7 +176,11 @@ impl Reach {
         let largest = sizes.all.last().filter(|_| is_within)?;
         // It may lie just beyond a largest count that is within the margin of error.
         let is_close = largest.judgement.support() == Support::Unknown;
-        let max = match sizes.grows && largest.only_misses_floor() {
+        // More agents can also mend a latency, a cost or a floor.
+        let is_of_metric =
+            largest.judgement.exceeded().is_some_and(|check| !check.limit.limited.is_utilization());
+        let may_be_too_few = sizes.last().is_none() && is_of_metric && !is_strained(&largest.judgement);
+        let max = match sizes.grows && (largest.only_misses_floor() || may_be_too_few) {
             true => u32::MAX,
             false => largest.agent_count() + if is_close { largest.agent_count() / 2 } else { 0 },
         };

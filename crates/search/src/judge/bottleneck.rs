@@ -14,6 +14,7 @@ use ceiling_experiment::run::{QueueLoad, covers, worst_period};
 use super::demand::has_slowdown;
 use super::judgement::TOLERANCE;
 use super::measured::{Measured, WAITS, component_s, judged_components};
+use super::outlook::grows_with_agents;
 use super::{LimitCheck, Sample, Standing, Violation};
 
 /// The noise of a difference between two utilizations is within these fractions of them. A few replicates can agree by chance,
@@ -309,7 +310,15 @@ impl<'a> Suspects<'a> {
             own.resource.utilization < CONGESTED_RATIO && has_own_load(own, CONGESTED_RATIO)
         };
         let only_waits = own.is_none_or(|own| is_held(&own.resource) && !is_independent(own));
-        self.congested().filter(|_| only_waits).or(own)
+        // Agents that bring their own arrivals are equally loaded at any count, unless they wait for something fuller.
+        let fuller = self.most_utilized.filter(|other| {
+            own.is_some_and(|own| {
+                is_held(&own.resource)
+                    && grows_with_agents(self.sample, &own.resource)
+                    && other.resource.utilization > own.resource.utilization
+            })
+        });
+        self.congested().filter(|_| only_waits).or(fuller).or(own)
     }
 
     /// The most utilized resource, if it slows work down instead of queueing it.

@@ -99,9 +99,16 @@ pub fn judge(sample: Sample<'_>) -> Judgement {
     if length::is_still_catching_up(sample, &queues) {
         violations.retain(|one| !matches!(one, Violation::NoSteadyState));
     }
+    let most_utilized =
+        QueueLoad::fullest(&queues).filter(|load| load.resource.utilization >= IDLE_RATIO).cloned();
+    let suspects = Suspects { sample, queues: &queues, most_utilized: most_utilized.as_ref() };
     if let Some(doubt) = sample.missing_measurement() {
+        // An overload can make all work fail.
+        let bottleneck = suspects.of_load(&violations, &[]).filter(|_| !violations.is_empty());
         return Judgement {
             violations,
+            most_utilized: most_utilized.filter(|_| bottleneck.is_some()),
+            bottleneck,
             doubt: Some(doubt),
             caveats: caveat::of_scenario(sample, &[], None),
             ..Judgement::default()
@@ -114,9 +121,6 @@ pub fn judge(sample: Sample<'_>) -> Judgement {
         limits.filter(|limit| !has_backlog || !limit.limited.is_utilization()).collect();
     let mut checks: Vec<LimitCheck> =
         limits.iter().filter_map(|limit| limits::check(sample, limit)).collect();
-    let most_utilized =
-        QueueLoad::fullest(&queues).filter(|load| load.resource.utilization >= IDLE_RATIO).cloned();
-    let suspects = Suspects { sample, queues: &queues, most_utilized: most_utilized.as_ref() };
     for check in &mut checks {
         check.bottleneck = suspects.of_check(check);
     }

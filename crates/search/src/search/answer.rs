@@ -73,9 +73,8 @@ impl SupportedSizes<'_> {
             self.last().is_none_or(|last| (size.agent_count() > last.agent_count()) == self.grows)
         };
         let estimate = self.found.and_then(|found| found.estimate);
-        let is_too_light = |size: &SizeJudgement<'_>| {
-            self.grows && size.only_misses_floor() && estimate.is_some_and(|one| count(size) < one.mean)
-        };
+        let is_too_light =
+            |size: &SizeJudgement<'_>| self.grows && self.found.is_some_and(|found| size.is_too_light(found));
         let broken = self
             .all
             .iter()

@@ -29,7 +29,6 @@ mod find;
 #[cfg(test)]
 mod fixtures;
 mod flood;
-mod floor;
 mod found;
 mod from_known;
 mod further_counts;
@@ -58,6 +57,7 @@ pub(crate) mod steadiness;
 mod unfinished;
 mod variable;
 mod varied;
+mod window;
 
 pub use crossover::{FoundCrossover, find_crossover};
 pub use ending::Ending;

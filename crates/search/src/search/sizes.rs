@@ -60,7 +60,14 @@ impl SizeJudgement<'_> {
         self.cell.cell.agent_count
     }
 
-    /// Whether its load is too light, so that the ceiling may lie above it.
+    /// Whether it fails although it lies below the ceiling that a search has `found`, because more agents are better.
+    pub(super) fn is_too_light(&self, found: &FoundCeiling) -> bool {
+        let is_below = found.estimate.is_some_and(|ceiling| f64::from(self.agent_count()) < ceiling.mean);
+        let has_window = found.check().is_some_and(|check| check.too_few.is_some());
+        is_below && (self.only_misses_floor() || has_window)
+    }
+
+    /// Whether it violates only floors, so that the ceiling may lie above it.
     pub fn only_misses_floor(&self) -> bool {
         let Judgement { violations, checks, .. } = &self.judgement;
         let mut broken = checks.iter().filter(|check| check.standing == Standing::Broken).peekable();
@@ -138,7 +145,7 @@ impl<'a> SupportedSizes<'a> {
                     (f64::from(size.agent_count()) - estimate.mean) * if self.grows { 1.0 } else { -1.0 };
                 match size.judgement.support() {
                     Support::Supported => excess <= 0.0,
-                    Support::Unsupported => excess > 0.0 || self.grows && size.only_misses_floor(),
+                    Support::Unsupported => excess > 0.0 || self.grows && size.is_too_light(found),
                     Support::Unknown => true,
                 }
             };

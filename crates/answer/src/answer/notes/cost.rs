@@ -22,7 +22,10 @@ pub(super) fn notes(observed: &Observed<'_>) -> Vec<Note> {
         false => at_ceiling(observed).or_else(|| if holds { observed.focus() } else { typical(observed) }),
     };
     let priced = priced.filter(|_| observed.scenario().named_models().is_some());
-    Vec::from_iter(priced.and_then(|one| at_load(observed, &one)).map(|cost| Note::Cost { cost }))
+    // Near a very low ceiling, some runs have no request.
+    let cost =
+        priced.and_then(|one| at_load(observed, &one).or_else(|| at_load(observed, &typical(observed)?)));
+    Vec::from_iter(cost.map(|cost| Note::Cost { cost }))
 }
 
 fn at_ceiling<'a>(observed: &Observed<'a>) -> Option<Simulated<'a>> {

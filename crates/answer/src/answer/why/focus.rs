@@ -287,7 +287,9 @@ fn heaviest_typical<'a>(observed: &'a Observed<'a>) -> Option<Measured<'a>> {
     let found = observed
         .found()
         .filter(|_| observed.search.as_ref().is_some_and(|search| observed.is_load(&search.axis)));
-    let searched = found.into_iter().flat_map(|found| &found.evaluations).map(|one| &one.runs[..]);
+    let lower = observed.over_rate.as_ref().map(|search| search.found);
+    let searched =
+        found.into_iter().chain(lower).flat_map(|found| &found.evaluations).map(|one| &one.runs[..]);
     let all = observed.stated.iter().map(|one| one.runs).chain(searched).map(Measured);
     let hz = |runs: &Measured<'_>| runs.mean(MetricKey::Throughput);
     all.filter(|runs| shows_demands(observed, *runs)).max_by(|one, other| hz(one).total_cmp(&hz(other)))

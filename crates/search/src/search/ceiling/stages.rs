@@ -3,7 +3,7 @@
 //! 1. Shortcuts propose a value by the limits on utilization.
 //! 2. If the judge rejects it for another reason, the search goes on below it, with the scenario as written.
 //! 3. If the judge rejects a crossing, which lies right at a limit, the search steps back until it does not.
-//! 4. A floor, such as a least throughput, has to hold at the resulting load.
+//! 4. If no load has held, or the result misses a floor such as a least throughput, a load in between may still hold.
 
 use std::borrow::Cow;
 
@@ -13,11 +13,11 @@ use ceiling_scenario::{Limit, Scenario};
 
 use super::check::Written;
 use super::ending::Ending;
-use super::floor::FloorSearch;
 use super::found::{Criterion, FoundCeiling};
 use super::goal::Goal;
 use super::variable::Range;
-use crate::judge::{LimitCheck, Standing};
+use super::window::WindowSearch;
+use crate::judge::Standing;
 
 /// The first step back from a crossing, as a fraction of the precision.
 const FIRST_STEP_RATIO: f64 = 0.25;
@@ -55,7 +55,7 @@ impl Stages<'_> {
             }
         }
         self.retreat(&mut found, &goal, range)?;
-        self.with_floors(found, &goal, range)
+        self.within_window(found, &goal, range)
     }
 
     fn checked_stage(&self, goal: &Goal<'_>, range: Range) -> Result<FoundCeiling, ExperimentError> {
@@ -108,39 +108,49 @@ impl Stages<'_> {
         Ok(())
     }
 
-    /// Applies the floors, which the ceiling meets unless the throughput falls on the way to it.
-    fn with_floors(
+    /// Searches again from a load that holds, if there is one although the lightest fails, or the ceiling misses a floor.
+    fn within_window(
         &self,
         mut found: FoundCeiling,
         goal: &Goal<'_>,
         range: Range,
     ) -> Result<FoundCeiling, ExperimentError> {
-        let Some(check) = found.check().filter(|_| found.holds_at.is_some()) else { return Ok(found) };
-        let value = check.value;
-        let is_missed =
-            |check: &&LimitCheck| !goal.is_bounded_by(&check.limit) && check.standing == Standing::Broken;
-        let missed = check.judgement.checks.iter().find(is_missed).map(|one| (&one.limit, one.value.mean));
+        let missed = self.missed_floor(&found, goal);
+        let is_by_limit =
+            matches!(found.broke_first, Some(Criterion::Limit(_))) && found.violation().is_none();
+        if missed.is_none() && !(self.adds_load && found.ending == Ending::NeverHolds && is_by_limit) {
+            return Ok(found);
+        }
+        let range = Range { max: missed.as_ref().map_or(range.max, |(_, value)| *value), ..range };
+        let mut window = WindowSearch::after(&found, goal, self.written, range);
+        let holding = window.load_that_holds()?.filter(|load| *load < range.max);
+        found.event_count += window.event_count;
+        let Some(min) = holding else {
+            if let Some((floor, value)) = missed {
+                found.reject(value, Criterion::Limit(floor), None);
+            }
+            return Ok(found);
+        };
+        let (goal, range) =
+            (Goal::judged(self.scenario, self.written.question, false), Range { min, ..range });
+        let mut above = self.checked_stage(&goal, range)?;
+        above.event_count += found.event_count;
+        self.retreat(&mut above, &goal, range)?;
+        let too_few = window.too_few(min).filter(|_| above.is_over_agents() && above.holds_at.is_some());
+        above.check.iter_mut().for_each(|check| check.too_few.clone_from(&too_few));
+        Ok(above)
+    }
+
+    /// The floor that the reported value misses, and that value.
+    fn missed_floor(&self, found: &FoundCeiling, goal: &Goal<'_>) -> Option<(Limit, f64)> {
+        let check = found.check().filter(|_| found.holds_at.is_some())?;
         // Runs in which nothing completes have no checks.
-        let stands_still = found.nearest_to(value).is_some_and(|one| one.completed_count() == 0);
-        let is_of_rate =
-            |limit: &&Limit| !goal.is_bounded_by(limit) && limit.figure() == Some(MetricKey::Throughput);
-        let unmeasured = goal.stated.limits.iter().find(is_of_rate).filter(|_| stands_still);
-        let Some((floor, observed)) = missed.or(unmeasured.map(|limit| (limit, 0.0))) else {
-            return Ok(found);
+        let stands_still = found.nearest_to(check.value).is_some_and(|one| one.completed_count() == 0);
+        let is_missed = |limit: &&Limit| match check.judgement.check_of(limit) {
+            _ if goal.is_bounded_by(limit) => false,
+            Some(own) => own.standing == Standing::Broken,
+            None => stands_still && limit.figure() == Some(MetricKey::Throughput),
         };
-        let floor = floor.clone();
-        let mut lighter = FloorSearch::new(self.written, &floor, Range { max: value, ..range }, observed);
-        lighter.consider(&found.evaluations);
-        let min = lighter.load_that_meets()?;
-        found.event_count += lighter.event_count;
-        let Some(min) = min else {
-            found.reject(value, Criterion::Limit(floor), None);
-            return Ok(found);
-        };
-        let goal = Goal::judged(self.scenario, self.written.question, false);
-        let mut falling = self.checked_stage(&goal, Range { min, max: value, ..range })?;
-        falling.event_count += found.event_count;
-        self.retreat(&mut falling, &goal, Range { min, ..range })?;
-        Ok(falling)
+        Some((self.written.question.limits.iter().find(is_missed)?.clone(), check.value))
     }
 }

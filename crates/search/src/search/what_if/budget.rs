@@ -26,6 +26,8 @@ pub enum Part {
     Demands,
     /// All runs that look for a larger team, after a failure that the load does not explain.
     LargerTeam,
+    /// All runs that look for a load that holds between two that fail.
+    Window,
     /// All runs that confirm a next limit.
     NextLimit,
     /// One run of a change that may fix a load, or one at a tenth of that load.
@@ -107,7 +109,7 @@ impl Part {
             Part::Narrowing => (40.0, 1e6, 4e6),
             Part::Descent => (2.0, 12e6, ANY),
             Part::Demands => (0.25, 3e6, ANY),
-            Part::LargerTeam => (0.5, 2e6, ANY),
+            Part::LargerTeam | Part::Window => (0.5, 2e6, ANY),
             Part::NextLimit => (0.08, 1.5e6, ANY),
             Part::Fix => (0.25, 3e6, ANY),
             Part::ReadBack => (0.0, 300e3, ANY),

@@ -8,6 +8,7 @@ use ceiling_scenario::Scenario;
 
 use super::run::{Effort, VariantRuns};
 use super::variant::Variant;
+use crate::judge::measured::Measured;
 use crate::judge::{Doubt, Judgement, LimitCheck, Sample, judge};
 
 /// The replicates after which a trial looks at its runs.
@@ -50,11 +51,13 @@ impl Trial {
 
     /// What a judgement says.
     pub fn of(judgement: &Judgement) -> Trial {
-        let of_check = |check: &LimitCheck| excess(check, check.value.half_width.unwrap_or(0.0));
-        let largest = judgement.checks.iter().map(of_check).fold(-1.0, f64::max);
-        let excess =
-            if judgement.violations.is_empty() { largest } else { largest.max(0.0) + HOPELESS_EXCESS };
+        let excess = largest_excess(judgement, |check| check.value.half_width.unwrap_or(0.0));
         Trial { passes: judgement.holds_in_simulation(), excess }
+    }
+
+    /// Like [`Trial::excess`], but of the means.
+    pub(crate) fn excess_of_means(judgement: &Judgement) -> f64 {
+        largest_excess(judgement, |_| 0.0)
     }
 }
 
@@ -102,15 +105,15 @@ impl Variant<'_> {
             let Some(done) = self.run_judged(&Effort { replicates: 0..count, ..effort.clone() })? else {
                 break;
             };
-            // Whether rare failures exceed their tolerance shows only in all replicates.
-            let is_calm = done.runs.iter().all(|run| run.summary.counts.lost == 0)
-                && done.scenario.ceiling.is_of_utilizations();
+            let is_calm = !done.has_failures() && done.scenario.ceiling.is_of_utilizations();
             let is_decided = done.is_clear() && (is_calm || !done.judgement.holds_in_simulation());
             if is_decided || !done.judgement.violations.is_empty() {
                 return Ok(Some(done));
             }
         }
-        self.run_while(effort, |done| done.judgement.holds_in_simulation() && !done.is_clear())
+        self.run_while(effort, |done| {
+            done.judgement.holds_in_simulation() && (!done.is_clear() || done.has_failures())
+        })
     }
 
     /// Runs the replicates of `effort`, and adds those that `ceiling run` would add while the runs `want_more`. Returns `None`
@@ -175,6 +178,12 @@ impl JudgedRuns {
         Some(default_replicate_count(&self.scenario, &cell)).filter(|count| *count as usize > self.runs.len())
     }
 
+    /// Whether rare failures exceed their tolerance shows only in all replicates.
+    fn has_failures(&self) -> bool {
+        self.runs.iter().any(|run| run.summary.counts.lost > 0)
+            || Measured(&self.runs).worst_failed_ratio() > 0.0
+    }
+
     fn is_clear(&self) -> bool {
         let judgement = &self.judgement;
         let task_count: u64 = self.runs.iter().map(|run| run.summary.counts.completed).sum();
@@ -191,6 +200,11 @@ impl JudgedRuns {
             && judgement.checks.iter().all(|check| excess(check, margin(check)) <= 0.0);
         fails || holds
     }
+}
+
+fn largest_excess(judgement: &Judgement, margin: impl Fn(&LimitCheck) -> f64) -> f64 {
+    let largest = judgement.checks.iter().map(|check| excess(check, margin(check))).fold(-1.0, f64::max);
+    if judgement.violations.is_empty() { largest } else { largest.max(0.0) + HOPELESS_EXCESS }
 }
 
 /// The fraction by which a metric would violate its limit if it were worse by `margin`.
