@@ -150,8 +150,9 @@ prices_per_million = { input = 3, output = 15, cache_read = 0.3, cache_write = 3
 
 #[test]
 fn an_overload_in_which_all_calls_time_out_has_its_bottleneck_and_its_cost() {
-    let service = SERVICE.replace("concurrency", "timeout = '12 s'\nconcurrency");
-    let answer = answer(&format!("workload.arrivals.poisson.rate = '1000 /s'{service}"));
+    let service = SERVICE
+        .replace("concurrency", "timeout = '12 s'\nretry = { max_attempts = 3, wait = '1 s' }\nconcurrency");
+    let answer = answer(&format!("workload.arrivals.poisson.rate = '100 /s'{service}"));
     assert_eq!(answer["bottleneck"]["queue"], "model llm (calls)");
     assert!(answer["ceiling"].as_f64().is_some_and(|hz| (1.0..1.65).contains(&hz)), "{answer}");
     assert_near(&note(&answer, "cost")["values"]["cost_per_request"], 0.006, 0.02);

@@ -263,10 +263,7 @@ topology = [{ name = "hub", coordination.hub.cores = 1, database.cores = 1 }]
             [0, 1].map(|index| &tiles["rows"][0]["tiles"][index]["value"]),
             ["none", "p95 latency <= 5 s"]
         );
-        assert!(
-            tiles["lines"][0]["text"].to_string().contains("It does not support 1 agent. Limited by"),
-            "{tiles}"
-        );
+        assert!(tiles["lines"][0]["text"].to_string().contains("No load meets the requirements"), "{tiles}");
     }
 
     #[derive(Default)]

@@ -23,6 +23,7 @@ mod violation;
 
 use ceiling_core::metrics::MetricKey;
 use ceiling_experiment::analysis::Estimate;
+use ceiling_experiment::analysis::utilization::CONGESTED_RATIO;
 use ceiling_experiment::run::queues::IDLE_RATIO;
 use ceiling_experiment::run::results::judged_estimate;
 use ceiling_experiment::run::{QueueLoad, RunResult, queue_loads};
@@ -107,7 +108,8 @@ pub fn judge(sample: Sample<'_>) -> Judgement {
         let bottleneck = suspects.of_load(&violations, &[]).filter(|_| !violations.is_empty());
         return Judgement {
             violations,
-            most_utilized: most_utilized.filter(|_| bottleneck.is_some()),
+            most_utilized: most_utilized
+                .filter(|one| bottleneck.is_some() || one.resource.utilization >= CONGESTED_RATIO),
             bottleneck,
             doubt: Some(doubt),
             caveats: caveat::of_scenario(sample, &[], None),
