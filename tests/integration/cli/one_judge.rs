@@ -71,15 +71,20 @@ fn all_commands_give_the_same_verdict_on_a_requirement() {
         let found = with("find", &["--format", "json", "--agents-max", "40"]);
         let (of_plan, case) = (json(&plan.stdout), format!("{lines}{requirement}"));
         let others = [&of_plan, &json(&answer.stdout)["answers"][0], &json(&found.stdout)["answers"][0]];
-        assert_eq!(others.map(|one| one["verdict"].as_str()), [Some(of_run); 3], "{case}");
+        // The default requirement stays beside these, so the load may fail although the check holds.
+        let keeps_default =
+            ["abandoned", "lost", "throughput"].iter().any(|name| requirement.starts_with(name));
+        let verdict =
+            if keeps_default && of_run != "no" { of_plan["verdict"].as_str().unwrap() } else { of_run };
+        assert_eq!(others.map(|one| one["verdict"].as_str()), [Some(verdict); 3], "{case}");
         assert_eq!(of_plan["thresholds"][0]["holds"], of_run, "{case}");
         assert_eq!(
             screen.stdout.contains("\n✗ ") || screen.stdout.contains("\n– "),
             screen.code == Some(99),
             "{screen:?}"
         );
-        assert_eq!(plan.code == Some(0), of_run == "yes", "{case}");
-        assert!(of_run == "unknown" || screen.code == plan.code, "{case}");
+        assert_eq!(plan.code == Some(0), verdict == "yes", "{case}");
+        assert!(of_run == "unknown" || verdict != of_run || screen.code == plan.code, "{case}");
     }
 }
 

@@ -145,9 +145,10 @@ impl<'a> Loads<'a> {
 
         // A single run has no interval, to which the error of a recording could be added.
         let count = scenario.replicate_count.max(if scenario.recording.is_some() { 2 } else { 1 });
-        let count = if self.is_quick { count.min(CURVE_REPLICATE_COUNT) } else { count };
         let part = if self.is_quick { Part::QuickWrittenLoad } else { Part::WrittenLoad };
         let affordable_count = (Budget::INITIAL.of(part) / event_count) as u32;
+        let fewest_count = if self.is_quick { count.min(CURVE_REPLICATE_COUNT) } else { count };
+        let count = count.min(affordable_count).max(fewest_count);
         if count > affordable_count {
             return self.add_short(load, count.max(2));
         }

@@ -82,7 +82,10 @@ fn from_failure(
         };
         let broken = objective.broken(&after);
         if !broken.is_any() {
-            return Ok(Bracket::Between { holds: value, breaks });
+            // The lighter load was too light, or has failed by chance. A ceiling lies above this one, if there is any.
+            let above = is_heavier.then(|| from_success(objective, range, value, adds_load)).transpose()?;
+            let above = above.filter(|bracket| matches!(bracket, Bracket::Between { .. }));
+            return Ok(above.unwrap_or(Bracket::Between { holds: value, breaks }));
         }
         if after.is_over_budget && !before.is_over_budget {
             continue;

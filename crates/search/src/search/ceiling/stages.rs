@@ -121,7 +121,10 @@ impl Stages<'_> {
         if missed.is_none() && !(self.adds_load && found.ending == Ending::NeverHolds && is_by_limit) {
             return Ok(found);
         }
-        let range = Range { max: missed.as_ref().map_or(range.max, |(_, value)| *value), ..range };
+        // Without a crossing, loads up to the first that fails are still open.
+        let open_max = found.breaks_at.filter(|_| found.estimate.is_none());
+        let max = missed.as_ref().map_or(range.max, |(_, value)| open_max.unwrap_or(*value));
+        let range = Range { max, ..range };
         let mut window = WindowSearch::after(&found, goal, self.written, range);
         let holding = window.load_that_holds()?.filter(|load| *load < range.max);
         found.event_count += window.event_count;
