@@ -19,7 +19,7 @@ const EVENTS_PER_REQUEST_MIN: f64 = 3.0;
 const KEPT_BUSY_RATIO: f64 = 0.97;
 
 /// The throughput must rise between these multiples of the load at which it may peak. They cover the error of a searched peak.
-const AROUND_PEAK: [f64; 2] = [1.0, 1.15];
+const AROUND_PEAK: [f64; 2] = [1.05, 1.2];
 const PEAK_REPLICATE_COUNT: u32 = 2;
 
 /// A scenario at one load that does not hold.

@@ -9,10 +9,10 @@ use ceiling_scenario::Scenario;
 
 use super::check::Written;
 use super::found::FoundCeiling;
-use super::goal::Goal;
+use super::goal::{Goal, is_floor};
 use super::replicates::BRIEF_REPLICATES;
 use super::variable::Range;
-use crate::judge::{Judgement, Sample, Support, judge};
+use crate::judge::{Judgement, LimitCheck, Sample, Standing, Support, judge};
 use crate::search::what_if::{Budget, Part, Trial};
 
 /// At most this many further loads are run.
@@ -62,8 +62,13 @@ impl<'a> WindowSearch<'a> {
     /// A load in the range that meets all requirements, if the search finds any.
     pub(super) fn load_that_holds(&mut self) -> Result<Option<f64>, ExperimentError> {
         for _ in 0..TRIAL_COUNT_MAX {
-            let is_open = self.holding().is_none() && (self.event_count as f64) < self.budget;
-            let Some(load) = self.next_load().filter(|_| is_open) else { break };
+            let next = match self.holding() {
+                // A single run may hold by chance.
+                Some(one) if one.judgement.checks.iter().all(|check| check.value.count < 2) => Some(one.load),
+                Some(one) if one.judgement.support() == Support::Supported => None,
+                _ => self.next_load(),
+            };
+            let Some(load) = next.filter(|_| (self.event_count as f64) < self.budget) else { break };
             if !self.run(load)? {
                 break;
             }
@@ -80,7 +85,7 @@ impl<'a> WindowSearch<'a> {
         Some((lighter.agent_count, lighter.judgement.clone()))
     }
 
-    /// The best load, if it holds.
+    /// The best load, if its means meet the requirements.
     fn holding(&self) -> Option<&Tried> {
         self.tried.get(self.best_index()?).filter(|one| one.excess <= 0.0 && one.judgement.doubt.is_none())
     }
@@ -94,8 +99,9 @@ impl<'a> WindowSearch<'a> {
     fn next_load(&self) -> Option<f64> {
         let index = self.best_index()?;
         let (lightest, best) = (&self.tried[0], &self.tried[index]);
-        let is_only = self.tried.len() == 1;
-        if !is_only && best.excess > lightest.excess - GAIN_MIN {
+        let is_short = |check: &LimitCheck| is_floor(&check.limit) && check.standing != Standing::Holds;
+        let may_gain = self.tried.len() == 1 || best.judgement.checks.iter().any(is_short);
+        if !may_gain && best.excess > lightest.excess - GAIN_MIN {
             return None;
         }
         let beside = |other: Option<&Tried>, factor: f64| {
@@ -121,6 +127,7 @@ impl<'a> WindowSearch<'a> {
         let runs = &runs_of_cell(scenario, Cell { topology, agent_count }, 0..BRIEF_REPLICATES, execution)?;
         self.event_count += runs.iter().map(|run| run.summary.counts.events).sum::<u64>();
         let judgement = judge(Sample { scenario, topology, agent_count, runs, solo_throughput_hz: None });
+        self.tried.retain(|one| one.load != load);
         let index = self.tried.partition_point(|one| one.load < load);
         self.tried.insert(index, Tried::new(load, agent_count, judgement));
         Ok(true)
