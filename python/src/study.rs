@@ -321,7 +321,7 @@ impl Study {
         let study = &self.0;
         let missing = py.detach(|| -> Result<Vec<PortionParts>, CallError> {
             let settings = remote_settings(topologies, decisions);
-            let session = Session::new(&study).with_cache(Some(&cache.get().0));
+            let session = Session::new(study).with_cache(Some(&cache.get().0));
             let plan = session.plan(&settings)?;
             let parts = |one: &Portion| {
                 let Portion { cell, replicates } = one;
@@ -343,7 +343,7 @@ impl Study {
         let study = &self.0;
         let entries = py.detach(|| -> Result<_, CallError> {
             let settings = remote_settings(topologies, decisions);
-            let session = Session::new(&study).with_jobs(1).with_clock(wall_ns);
+            let session = Session::new(study).with_jobs(1).with_clock(wall_ns);
             let plan = session.plan(&settings)?;
             let for_one = |(cell, first, end): (usize, u32, u32)| {
                 Ok(session.run_portion(&plan, &Portion { cell, replicates: first..end }, &settings)?)

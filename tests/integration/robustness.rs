@@ -91,7 +91,7 @@ fn assert_has_its_conditions(name: &str) {
 
 /// A row for each change that takes a statement's value across its bound. One replicate tries it, and all confirm it.
 fn overturning(study: &Study, loaded: &Loaded, checks: &[&ScenarioCheck]) -> String {
-    let original = Variant::new(&study, loaded, 0, &execution());
+    let original = Variant::new(study, loaded, 0, &execution());
     let full = Effort::of_count(loaded.scenario.replicate_count);
     let all = changes(study, &original, checks);
     let mut rows = String::new();

@@ -299,7 +299,7 @@ impl ScenarioFile {
             match replaced.is_empty() {
                 true => remaining.push(text.clone()),
                 false => {
-                    remaining.extend(kept.iter().map(|one| format!("{}: {text}", self.topology[*one].name)))
+                    remaining.extend(kept.iter().map(|one| format!("{}: {text}", self.topology[*one].name)));
                 }
             }
         }

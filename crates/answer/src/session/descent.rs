@@ -36,8 +36,8 @@ pub(super) fn over_rate(
 /// The effort of a search below the load of these `runs` of `variant`, at which the searched variable has this `value`.
 pub(super) fn descent(variant: &Variant<'_>, runs: &[RunResult], value: f64, budget: Budget) -> SearchEffort {
     let offered_hz = variant.original().scenario.unqueued().rate_hz(variant.cell().agent_count);
-    let served_ratio = Measured(runs).mean(MetricKey::Throughput) / offered_hz;
-    let start = START_RATIO * served_ratio.max(SERVED_RATIO_MIN).min(1.0) * value;
+    let served_ratio = (Measured(runs).mean(MetricKey::Throughput) / offered_hz).max(SERVED_RATIO_MIN);
+    let start = START_RATIO * served_ratio.min(1.0) * value;
     SearchEffort {
         start: Some(start),
         precision: DESCENT_PRECISION,

@@ -39,7 +39,7 @@ pub(super) fn saving_against_wrong_answers(
     let x = Axis::linear("wrong answers", Unit::Ratio).covering(0.0, 0.0);
     let panel = Panel::new("", y).with_series(series.chain(chosen)).with_guides(limit);
     let title =
-        format!("Saving against wrong answers. From left to right, {}", order_of_points(study, panels, &all));
+        format!("Saving against wrong answers. From left to right, {}", order_of_points(study, panels, all));
     Some(Chart::lines(heading(&title), LineChart::new(x).with_panels([panel])).with_size(Size::SLIDE))
 }
 

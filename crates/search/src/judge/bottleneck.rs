@@ -3,6 +3,7 @@
 //! A resource explains a check if the check would hold without the waits for it, or without the work that it rejects. A high
 //! utilization alone explains only a requirement on utilization, or an overload.
 
+use ceiling_core::kernel::SimDuration;
 use ceiling_core::metrics::{
     MetricKey, Overhead, Period, ResourceId, ResourceKind, ResourceLoad, StatedLoad, Tail,
 };
@@ -155,7 +156,7 @@ impl<'a> Suspects<'a> {
         let group = limit.of.as_ref().map(|group| group.index);
         let least = check.value.mean - check.value.half_width.unwrap_or(0.0);
         let is_open = matches!(self.runs().load(), Some(StatedLoad::Rate { .. }));
-        let deadline_s = self.sample.scenario.workload.graph.deadline.map(|time| time.as_s());
+        let deadline_s = self.sample.scenario.workload.graph.deadline.map(SimDuration::as_s);
         let fullest = |is_own: fn(ResourceKind) -> bool| self.fullest(|resource| is_own(resource.kind));
         match limit.figure() {
             // Open arrivals set the throughput, unless work fails or a queue grows.

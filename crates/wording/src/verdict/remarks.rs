@@ -17,7 +17,6 @@ use crate::reasons::reason;
 use crate::terms::Terms;
 use crate::{faults, groups};
 
-#[expect(clippy::too_many_lines, reason = "one arm for each kind of remark")]
 pub(super) fn sentence(remark: &Remark, terms: &Terms) -> String {
     match remark {
         Remark::Ceiling { verdict, is_at_most, .. } => {

@@ -96,7 +96,7 @@ impl Stages<'_> {
             match (objection, next) {
                 (Some(objection), next) => found.reject(value, objection, next),
                 (None, Some(next)) if is_rising && found.has_passed_few_tasks() => {
-                    found.holds_at = Some(next)
+                    found.holds_at = Some(next);
                 }
                 (None, _) => break,
             }
