@@ -191,7 +191,17 @@ def plan(
     fitted = queries if queries is None or isinstance(queries, Study) else Study(queries)
     fit = None if fitted is None else fitted._study  # noqa: SLF001
     planned = _native.Plan(
-        native, _names(limits), scale, users, rate, topology, imported, fit, core_price, _threads(jobs), progress
+        native,
+        _names(limits),
+        scale,
+        users,
+        rate,
+        topology,
+        imported,
+        fit,
+        core_price,
+        _threads(jobs),
+        progress,
     )
     return Plan(planned, Study(planned.study, _needs=study._needs))  # noqa: SLF001
 

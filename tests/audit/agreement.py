@@ -162,7 +162,9 @@ def of_ceilings(answers: dict[str, Json]) -> Iterator[str]:
         texts = {command: f"{lower:.4g} to {upper:.4g}" for command, (lower, upper) in intervals.items()}
         yield stated("ceiling", texts)
     run = answers.get("run")
-    lacks_ceiling = run and run["verdict"] == "no" and not (run["ceiling"] or run["estimated_ceiling"])
+    if run is None:
+        return
+    lacks_ceiling = run["verdict"] == "no" and not (run["ceiling"] or run["estimated_ceiling"])
     # `run` omits a ceiling that is in doubt, and JSON shows only the doubt at the load.
     if lacks_ceiling and answers["find"]["ceiling"] and has_enough_evidence(run):
         yield f"the ceiling is {answers['find']['ceiling']:.4g} in `find`, but `run` has none"
