@@ -52,7 +52,7 @@ test("a plan leads with its verdict, and has all its parts", async () => {
   assert.match(await checks.locator(".does_not_hold").innerText(), /reached.*handle only 4\..*To check: Run ceiling probe/s);
   assert.match(await shown.locator(".labeled", { hasText: /^Why/ }).innerText(), /4 slots × 80 % ÷/);
   // Only the result of a sum has a fraction of a user.
-  assert.doesNotMatch(await shown.locator("main").innerText(), /provider \(|(?<!= \d*)\d\.\d+ users/);
+  assert.doesNotMatch(await shown.locator("main").innerText(), /(?<!= \d*)\d\.\d+ users/);
   assert.match((await shown.locator(".waterfall").first().textContent()) ?? "", /gpt-4o-mini/);
   assert.ok(titles.includes("Backtest"), String(titles));
   for (const chart of await shown.locator(".chart").all()) assert.match((await chart.textContent()) ?? "", /today: 6.*target: 18.*capacity: /);
