@@ -174,7 +174,8 @@ def next_limit(case: Case) -> Violations:
         else "no next limit is named"
     )
     truth = f"with more `{key}`, {plain} and {plain.throughput:.3g} tasks/s"
-    if is_located and not stated and not case.has_note("unknown_cause"):
+    is_tied = plain.resource in (case.found["bottleneck_at_ceiling"] or {}).get("ties", ())
+    if is_located and not stated and not is_tied and not case.has_note("unknown_cause"):
         yield Violation("unnamed", f"{claim}, but {truth}")
     elif stated and is_located and stated["throughput_hz"] > reached_hz * (1 + PROJECTION_MARGIN):
         yield Violation("too high", f"{claim}, but {truth}")

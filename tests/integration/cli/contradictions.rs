@@ -146,6 +146,8 @@ cache.lifetime = "3 s"
 prices_per_million = { input = 3, output = 15, cache_read = 0.3, cache_write = 3 }
 "#;
     assert_near(&document("find", scenario)["answers"][0]["ceiling"], 1.6, 0.03);
+    let text = text("find", scenario);
+    assert!(text.contains("too few: cost per request of"), "{text}");
 }
 
 #[test]

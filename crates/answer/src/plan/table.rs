@@ -150,7 +150,7 @@ fn deciding_index(rows: &[RequirementRow]) -> Option<usize> {
     verdicts.into_iter().find_map(|support| rows.iter().position(|row| row.support == support))
 }
 
-/// The last row that holds before the first that fails, and that one. The lightest rows may only miss a floor.
+/// The last row that holds before the first that fails, and that one. Skips the lightest rows if they miss only a floor.
 fn bounds(table: &ScalingTable, rows_at: impl Fn(f64) -> Vec<RequirementRow>) -> [Option<f64>; 2] {
     let verdict_at = |size| overall(&rows_at(size));
     let is_of_floor =

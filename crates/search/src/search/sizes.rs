@@ -63,8 +63,9 @@ impl SizeJudgement<'_> {
     /// Whether it fails although it lies below the ceiling that a search has `found`, because more agents are better.
     pub(super) fn is_too_light(&self, found: &FoundCeiling) -> bool {
         let is_below = found.estimate.is_some_and(|ceiling| f64::from(self.agent_count()) < ceiling.mean);
-        let has_window = found.check().is_some_and(|check| check.too_few.is_some());
-        is_below && (self.only_misses_floor() || has_window)
+        let is_below_window = found.check().is_some_and(|check| check.too_few.is_some())
+            && found.evaluations.first().is_some_and(|first| f64::from(self.agent_count()) < first.value);
+        is_below && (self.only_misses_floor() || is_below_window)
     }
 
     /// Whether it violates only floors, so that the ceiling may lie above it.

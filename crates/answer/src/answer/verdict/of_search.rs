@@ -8,7 +8,9 @@ use ceiling_search::search::what_if::Searched;
 use ceiling_search::search::{Criterion, Ending, FoundCeiling, is_floor};
 
 use super::cause::Cause;
-use super::facts::{Amount, Counting, SearchEnd, Setting, SettingOutcome, peak_call_count};
+use super::facts::{
+    Amount, Counting, JudgedLoad, LoadOutcome, SearchEnd, Setting, SettingOutcome, peak_call_count,
+};
 use super::remark::{
     OwnLoad, Remark, SearchScope, lower_rate, no_value_meets, of_estimate, of_exhausted_quota,
 };
@@ -52,6 +54,7 @@ pub(super) fn line(observed: &Observed<'_>, search: &Search<'_>, limits_all_reso
     let of_team = [too_many(search), own_load(observed, found), constant_utilization(found)];
     let of_search = [
         no_value_meets(found).filter(|_| is_unsupported),
+        too_light(observed, search).filter(|_| !is_of_team),
         lower_rate(observed),
         congested(search),
         unconfirmed(found),
@@ -138,7 +141,7 @@ fn bounded_need(observed: &Observed<'_>, search: &Search<'_>) -> Verdict {
             let id = |found: &FoundCeiling| found.named_bottleneck().map(|one| one.queue.resource.id);
             // The remark on a lower rate names its own cause.
             let is_repeated = observed.over_rate.as_ref().map(|lower| lower.found).is_some_and(|lower| {
-                lower.holds_at.is_none()
+                lower.ending == Ending::NeverHolds
                     || lower.estimate.is_some() && limit(lower) == limit(found) && id(lower) == id(found)
             });
             Verdict::NoneMeets { axis: search.axis.clone(), cause: (!is_repeated).then_some(cause) }
@@ -223,6 +226,20 @@ fn own_load(observed: &Observed<'_>, found: &FoundCeiling) -> Option<Remark> {
         (Support::Unknown, own) => OwnLoad::Undecided(own),
     };
     Some(Remark::OwnLoad { load: observed.count(count), outcome })
+}
+
+/// The verdict on the scenario's own rate, if it fails although a higher one holds.
+fn too_light(observed: &Observed<'_>, search: &Search<'_>) -> Option<Remark> {
+    let (answer, found) = (&observed.answer, search.found);
+    let own =
+        answer.basis.own_load.as_ref().filter(|own| found.adds_load && Some(own.value) < found.holds_at)?;
+    let judgement = answer.judgement.clone().filter(|_| answer.verdict == Support::Unsupported)?;
+    let judged = JudgedLoad {
+        load: search.load(own.value),
+        outcome: LoadOutcome::Unsupported,
+        judgement: Box::new(judgement),
+    };
+    Some(Remark::OtherSide { judged, is_too_few: true })
 }
 
 fn constant_utilization(found: &FoundCeiling) -> Option<Remark> {

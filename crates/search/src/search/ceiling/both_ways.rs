@@ -83,9 +83,10 @@ fn from_failure(
         let broken = objective.broken(&after);
         if !broken.is_any() {
             // The lighter load was too light, or has failed by chance. A ceiling lies above this one, if there is any.
-            let above = is_heavier.then(|| from_success(objective, range, value, adds_load)).transpose()?;
-            let above = above.filter(|bracket| matches!(bracket, Bracket::Between { .. }));
-            return Ok(above.unwrap_or(Bracket::Between { holds: value, breaks }));
+            return match is_heavier {
+                true => from_success(objective, range, value, adds_load),
+                false => Ok(Bracket::Between { holds: value, breaks }),
+            };
         }
         if after.is_over_budget && !before.is_over_budget {
             continue;

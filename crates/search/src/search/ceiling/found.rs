@@ -189,6 +189,8 @@ impl FoundCeiling {
         let before_collapse = holding.zip(failing).filter(|(holding, failing)| {
             let is_busy = |queue: QueueLoad| queue.resource.utilization >= BUSY_RATIO;
             self.adds_load
+                && failing.value > holding.value
+                && failing.deadlocked().is_none()
                 && failing.throughput_hz() < holding.throughput_hz().map(|hz| COLLAPSED_RATIO * hz)
                 && judged(holding).most_utilized.is_some_and(is_busy)
         });

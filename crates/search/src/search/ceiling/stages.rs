@@ -126,7 +126,7 @@ impl Stages<'_> {
         let max = missed.as_ref().map_or(range.max, |(_, value)| open_max.unwrap_or(*value));
         let range = Range { max, ..range };
         let mut window = WindowSearch::after(&found, goal, self.written, range);
-        let holding = window.load_that_holds()?.filter(|load| *load < range.max);
+        let holding = window.load_that_holds()?.filter(|load| missed.is_none() || *load < range.max);
         found.event_count += window.event_count;
         let Some(min) = holding else {
             if let Some((floor, value)) = missed {
@@ -137,6 +137,11 @@ impl Stages<'_> {
         let (goal, range) =
             (Goal::judged(self.scenario, self.written.question, false), Range { min, ..range });
         let mut above = self.checked_stage(&goal, range)?;
+        // More replicates may show that the ceiling meets the floor after all.
+        if missed.is_some() && above.ending == Ending::HoldsThroughout {
+            found.event_count += above.event_count;
+            return Ok(found);
+        }
         above.event_count += found.event_count;
         self.retreat(&mut above, &goal, range)?;
         let too_few = window.too_few(min).filter(|_| above.is_over_agents() && above.holds_at.is_some());

@@ -85,9 +85,10 @@ impl<'a> WindowSearch<'a> {
         Some((lighter.agent_count, lighter.judgement.clone()))
     }
 
-    /// The best load, if its means meet the requirements.
+    /// The best among the loads whose means meet the requirements without a doubt.
     fn holding(&self) -> Option<&Tried> {
-        self.tried.get(self.best_index()?).filter(|one| one.excess <= 0.0 && one.judgement.doubt.is_none())
+        let all = self.tried.iter().filter(|one| one.excess <= 0.0 && one.judgement.doubt.is_none());
+        all.min_by(|one, other| one.excess.total_cmp(&other.excess))
     }
 
     fn best_index(&self) -> Option<usize> {

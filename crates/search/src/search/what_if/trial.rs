@@ -178,7 +178,7 @@ impl JudgedRuns {
         Some(default_replicate_count(&self.scenario, &cell)).filter(|count| *count as usize > self.runs.len())
     }
 
-    /// Whether rare failures exceed their tolerance shows only in all replicates.
+    /// Whether any work has failed. Only all replicates show whether rare failures exceed their tolerance.
     fn has_failures(&self) -> bool {
         self.runs.iter().any(|run| run.summary.counts.lost > 0)
             || Measured(&self.runs).worst_failed_ratio() > 0.0
