@@ -170,6 +170,25 @@ fn a_fix_for_rejections_has_the_replicates_of_a_run() {
     assert_near(&rest.split(' ').next().unwrap().parse().unwrap(), 55.0, 0.04);
 }
 
+/// The quota fills at 27 users, but the fallback takes the rest, and only the database ends the growth.
+#[test]
+fn a_limit_that_a_search_has_passed_is_no_next_limit() {
+    let answer = answer(
+        r#"
+agents = [10]
+replicates = 3
+duration = "7 min"
+warm_up = "2 min"
+workload = { task.solve = "2 s", result = { cpu = "1 ms", database_cpu = "180 ms" }, arrivals.closed.think = "2 s" }
+topology = [{ name = "app", coordination.hub = {}, database.cores = 1.5 }]
+model = [{ name = "main", requests_per_minute = 380, fallback = "spare" }, { name = "spare" }]
+ceiling = { events_max = 300000, requirements = ["p95 latency <= 10 s"] }
+"#,
+    );
+    assert_eq!(answer["verdict"], "yes");
+    assert!(!answer["next_limits"].to_string().contains("model main"), "{answer}");
+}
+
 /// By Erlang's loss formula, 10 places reject 53.8 % of an offered load of 20.
 #[test]
 fn a_plan_does_not_bill_rejected_requests() {

@@ -260,9 +260,7 @@ impl<'a> Observed<'a> {
     /// The runs of all searches over the load, also of one without a result, the heaviest first.
     pub(super) fn lighter_loads(&self) -> Vec<Simulated<'a>> {
         let scenario = self.scenario();
-        let parts = self.counts().and_then(|counts| counts.grid.parts_of(self.topology));
-        let unconfirmed =
-            parts.and_then(|parts| Some(Search::new(scenario, &Searched::Agents, parts.found.as_ref()?)));
+        let unconfirmed = self.search_of_run();
         let searches =
             [self.over_rate.as_ref(), self.search.as_ref(), unconfirmed.as_ref()].into_iter().flatten();
         let of_load = searches.filter(|search| !search.is_of_setting);
@@ -271,6 +269,21 @@ impl<'a> Observed<'a> {
                 search.found.evaluations.iter().rev().map(|one| search.simulated(scenario, one))
             })
             .collect()
+    }
+
+    /// The heaviest load that a search has simulated and supports.
+    pub(super) fn heaviest_holding(&self) -> Option<Simulated<'a>> {
+        let unconfirmed = self.search_of_run();
+        let search = self.search.as_ref().or(unconfirmed.as_ref()).filter(|one| one.found.adds_load)?;
+        let found = search.found;
+        let holding = found.evaluations.iter().find(|one| Some(one.value) == found.holds_at)?;
+        Some(search.simulated(self.scenario(), holding))
+    }
+
+    /// The search that has followed the cells of a run, also if it has no result.
+    fn search_of_run(&self) -> Option<Search<'a>> {
+        let found = self.counts()?.grid.parts_of(self.topology)?.found.as_ref()?;
+        Some(Search::new(self.scenario(), &Searched::Agents, found))
     }
 
     /// The runs whose numbers the notes state: those that the question is about, or else the others.

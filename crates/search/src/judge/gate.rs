@@ -71,7 +71,7 @@ impl Gate<'_> {
     }
 
     /// Whether a load holds although a resource is beyond its allowed utilization, as in a short peak. It is then no limit.
-    fn has_passed(self, resource: &ResourceLoad) -> bool {
+    pub fn has_passed(self, resource: &ResourceLoad) -> bool {
         self.holding.is_some_and(|sample| is_beyond_allowed(sample, &resource.id, 1.0))
     }
 

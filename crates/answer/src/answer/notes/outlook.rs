@@ -73,7 +73,10 @@ pub(in crate::answer) fn next_limits(observed: &Observed<'_>) -> Vec<NextLimit> 
         named.as_ref().is_some_and(|one| one.names(id))
             || of_load.as_ref().is_some_and(|one| !one.ties.is_empty() && one.names(id))
     };
-    gate.next_limits(outlook).into_iter().filter(|next| !is_named(&next.resource.id)).collect()
+    let searched = observed.heaviest_holding().filter(|_| is_of_load);
+    let of_search = Gate { holding: searched.map(|one| observed.sample(&one)), failing: None };
+    let is_ahead = |next: &NextLimit| !is_named(&next.resource.id) && !of_search.has_passed(&next.resource);
+    gate.next_limits(outlook).into_iter().filter(is_ahead).collect()
 }
 
 /// A note on each resource without a limit, at the load that the answer on each topology is about.
