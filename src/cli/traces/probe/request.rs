@@ -261,7 +261,9 @@ mod tests {
             );
         }
         assert!(!calls_running_server("python agent.py --at 12:30", false));
-        drop(server);
-        assert!(!calls_running_server(&format!("curl http://127.0.0.1:{port}"), true));
+        // Nothing listens on a client's port. A closed listener can stay open while another test starts a process.
+        let client = std::net::TcpStream::connect(("127.0.0.1", port)).expect("the server listens");
+        let unserved = client.local_addr().expect("an address").port();
+        assert!(!calls_running_server(&format!("curl http://127.0.0.1:{unserved}"), true));
     }
 }
