@@ -47,7 +47,7 @@ pub enum Growth {
     Power(f64),
     /// `f × (1 + log₂ f)`: each task searches an index, which grows with the load.
     Logarithmic,
-    /// `f`, except that the odds `g ÷ (1 − g)` of the result `g` are proportional to `f` below [`BATCHED_RATIO`].
+    /// `f`, except that the odds `g ÷ (1 − g)` of the result `g` are proportional to `f` below `BATCHED_RATIO`.
     Batched,
 }
 
@@ -142,7 +142,7 @@ impl DemandCurve {
     }
 
     /// A server that is busy while it has any call, and serves more calls in larger batches. The odds of its utilization
-    /// are proportional to the load, as `reading` measures them. From [`BATCHED_RATIO`] upward, the utilization itself is.
+    /// are proportional to the load, as `reading` measures them. From `BATCHED_RATIO` upward, the utilization itself is.
     pub fn batched(reading: Reading) -> DemandCurve {
         let odds_factor = odds(reading.utilization.min(ODDS_RATIO_MAX)) / odds(BATCHED_RATIO);
         let reference = Reading { load: reading.load / (BATCHED_RATIO * odds_factor), utilization: 1.0 };

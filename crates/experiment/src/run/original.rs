@@ -36,7 +36,7 @@ impl Original<'_> {
         self.sweep.load_variation(sources.with_overrides(settings.iter().map(String::as_str)))
     }
 
-    /// Like [`Original::load`], but keeps the original's requirements and the bounds of its search.
+    /// Like `load`, but keeps the original's requirements and the bounds of its search.
     pub fn with(self, text: Text, settings: &[String]) -> Option<Loaded> {
         let mut varied = self.load(text, settings)?;
         // A front end may have changed the question after loading, such as to fit the agents into memory.

@@ -131,7 +131,7 @@ impl Outlook {
         Some(outlook)
     }
 
-    /// Like [`Outlook::of`], but the bottleneck is among the next limits even if it has reached its requirement.
+    /// Like `of`, but the bottleneck is among the next limits even if it has reached its requirement.
     pub fn with_bottleneck(sample: Sample<'_>, queues: &[QueueLoad]) -> Option<Outlook> {
         let simulated_hz = mean(sample.runs, |run| run.summary.figures.value(MetricKey::Throughput))
             .filter(|hz| *hz > 0.0)?;

@@ -5,7 +5,7 @@
 //! first guess ──▶ bracket the crossing ──▶ fit three values around it ──▶ add replicates until precise
 //! ```
 //!
-//! The judge decides whether a value holds, and [`stages`] continues a search until it accepts the result. Queueing
+//! The judge decides whether a value holds, and `stages` continues a search until it accepts the result. Queueing
 //! theory only provides the first guess. A crossing is always simulated, though a large one perhaps
 //! only once. Only the absence of a distant one may be projected.
 //!
