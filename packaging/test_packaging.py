@@ -377,7 +377,8 @@ def test_a_failed_requirement_fails_after_the_comparison(job: Job) -> None:
     assert "hub latency <= 60 s" in job.summary.read_text().replace("&lt;", "<").replace("\\", "")
     fails = f"{holds}hub latency <= 1 ms"
     expect(job.step(RUN, scenario="a.toml", require=fails, base="main", junit="reports"), 99, "identical")
-    assert (job.workspace / "reports/run.xml").read_text().count("<failure") == 1
+    # The bound on the latency also defines the ceiling, so both fail.
+    assert (job.workspace / "reports/run.xml").read_text().count("<failure") == 2
     compared = (job.workspace / "reports/compare.xml").read_text()
     assert "<testcase" in compared
     assert "<failure" not in compared
