@@ -261,9 +261,12 @@ mod tests {
             );
         }
         assert!(!calls_running_server("python agent.py --at 12:30", false));
-        // Nothing listens on a client's port. A closed listener can stay open while another test starts a process.
-        let client = std::net::TcpStream::connect(("127.0.0.1", port)).expect("the server listens");
-        let unserved = client.local_addr().expect("an address").port();
-        assert!(!calls_running_server(&format!("curl http://127.0.0.1:{unserved}"), true));
+        drop(server);
+        // A process that another test starts keeps the port open for a moment.
+        let is_unserved = |_| {
+            thread::sleep(COMMAND_POLL_INTERVAL);
+            !calls_running_server(&format!("curl http://127.0.0.1:{port}"), true)
+        };
+        assert!((0..1_000).any(is_unserved));
     }
 }
