@@ -225,10 +225,12 @@ model = [{ name = "llm", requests_per_minute = 500 }]`;
   assert.doesNotMatch(await shown.locator("body").innerText(), /\b1 agent/);
 });
 
-test("an overload that outlasts the runs has no cost for a request", async () => {
+test("an overload that outlasts the runs has the cost of a request at a lighter load", async () => {
   const shown = await withOneDesign();
+  const usual = Number((await answered(shown))[0]?.[6]);
   await enter(shown, "Users", 3000);
-  assert.equal((await answered(shown))[0]?.[6], "unknown");
+  const cost = Number((await answered(shown))[0]?.[6]);
+  assert.ok(Math.abs(cost / usual - 1) < 0.05, `${cost} is not ${usual}`);
 });
 
 test("a load that is too large gets its command, and a damaged link says so", async () => {
