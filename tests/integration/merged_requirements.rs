@@ -26,13 +26,38 @@ fn merged(lines: &str, flag: &str) -> Vec<String> {
 
 #[test]
 fn only_an_upper_bound_on_waiting_replaces_the_default() {
-    for text in ["hub CPU <= 90 %", "chat p95 latency < 9 s", "mean resource wait < 1 s", "late <= 5 %"] {
+    for text in ["agents utilization <= 90 %", "chat p95 latency < 9 s"] {
         assert_eq!(merged("", text), [text]);
     }
     for text in ["cost per day <= 5", "abandoned <= 5 %", "peak utilization >= 10 %", "efficiency >= 50 %"] {
         assert_eq!(merged("", text), [text, DEFAULT]);
     }
     assert_eq!(texts(sweep("ceiling.requirements = []", &[]).base()), [DEFAULT]);
+}
+
+#[test]
+fn a_bound_replaces_the_default_only_if_the_scenario_has_its_subject() {
+    let cases = [
+        ("late <= 5 %", "workload.deadline = '1 min'"),
+        ("late starts <= 5 %", "workload.start_within = '1 min'"),
+        ("hub CPU <= 90 %", TWO),
+        ("hub_wait_s_p99 < 1 s", TWO),
+        ("queue_wait_s_mean < 1 s", "topology = [{ name = 'a', coordination.work_queue = {} }]"),
+        (
+            "mean resource wait < 1 s",
+            "resource = [{ name = 'pool', units = 2 }]\nworkload.task.holds = ['pool']",
+        ),
+        ("provider_busy_ratio <= 90 %", "provider.concurrency = 5"),
+        ("provider_wait_s_mean <= 1 s", "provider.concurrency = 5"),
+        ("provider_requests_ratio <= 90 %", "provider.requests_per_minute = 50"),
+        ("provider_s_mean <= 1 s", "provider.requests_per_minute = 50"),
+        ("provider_tokens_ratio <= 90 %", "provider.tokens_per_minute = 500000"),
+    ];
+    for (text, lines) in cases {
+        assert_eq!(merged(lines, text), [text]);
+        assert_eq!(merged("", text), [text, DEFAULT]);
+        assert_eq!(texts(sweep(&format!("require = ['{text}']"), &[]).base()), [text, DEFAULT]);
+    }
 }
 
 #[test]

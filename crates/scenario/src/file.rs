@@ -294,7 +294,7 @@ impl ScenarioFile {
             };
             let (replaced, kept): (Vec<usize>, Vec<usize>) =
                 (0..self.topology.len()).filter(|one| covers(named, *one)).partition(|one| {
-                    later.iter().any(|(named, new)| covers(*named, *one) && new.replaces(&limit))
+                    later.iter().any(|(named, new)| covers(*named, *one) && new.is_of_same_sort(&limit))
                 });
             match replaced.is_empty() {
                 true => remaining.push(text.clone()),

@@ -4,8 +4,10 @@ use std::fmt;
 
 use ceiling_core::metrics::MetricKey;
 
+use super::Scenario;
 use super::document::Mistake;
 use super::group::Group;
+use super::measurable::has_subject;
 use super::requirement::Requirement;
 
 /// The quantity that a limit constrains.
@@ -169,10 +171,14 @@ impl Limit {
         self.is_of_same_sort(other) && (self.level - other.level).abs() <= 1e-9 * self.level.abs()
     }
 
-    /// The `later` limits, followed by the `earlier` ones that they do not replace. The default, the file and the flags
-    /// all merge in this way.
-    pub fn merged(earlier: &[Limit], later: &[Limit]) -> Vec<Limit> {
-        let remaining = earlier.iter().filter(|one| !later.iter().any(|new| new.replaces(one)));
+    /// The `later` limits, followed by the `earlier` ones that they do not replace in `scenario`. The default, the file
+    /// and the flags all merge in this way.
+    pub fn merged(scenario: &Scenario, earlier: &[Limit], later: &[Limit]) -> Vec<Limit> {
+        let replaces = |new: &Limit, old: &Limit| match old.is_default {
+            true => new.has_purpose_of(old) && has_subject(scenario, new),
+            false => new.is_of_same_sort(old),
+        };
+        let remaining = earlier.iter().filter(|old| !later.iter().any(|new| replaces(new, old)));
         later.iter().chain(remaining).cloned().collect()
     }
 
@@ -181,13 +187,10 @@ impl Limit {
         limits.iter().filter(|limit| !limit.is_default).map(Limit::to_string).collect()
     }
 
-    /// Whether it takes the place of an `earlier` limit.
-    pub(crate) fn replaces(&self, earlier: &Limit) -> bool {
+    /// Whether it states what a `default` stands for.
+    fn has_purpose_of(&self, default: &Limit) -> bool {
         use MetricKey::{BacklogDoneMax, BacklogLate, CaughtUp};
-        if !earlier.is_default {
-            return self.is_of_same_sort(earlier);
-        }
-        let is_of_same_purpose = match earlier.limited.is_utilization() {
+        let is_of_same_purpose = match default.limited.is_utilization() {
             true => self.limited.is_of_waiting(),
             false => [BacklogDoneMax, CaughtUp, BacklogLate].into_iter().any(|metric| self.covers(metric)),
         };
@@ -195,7 +198,7 @@ impl Limit {
     }
 
     /// Whether both bound the same metric of the same work, from the same side.
-    fn is_of_same_sort(&self, other: &Limit) -> bool {
+    pub(crate) fn is_of_same_sort(&self, other: &Limit) -> bool {
         self.limited == other.limited
             && self.of == other.of
             && self.relation.is_upper() == other.relation.is_upper()

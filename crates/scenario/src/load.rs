@@ -78,7 +78,7 @@ impl Loaded {
             super::sweep::input_ranges::mistakes(&file).into_iter().for_each(|error| findings.report(error));
             let checks = if required == Required::AsChecks { checks(&file, findings) } else { Vec::new() };
             let scenario = resolve(&file, default_name, findings, files)?;
-            let own_limits = own_limits(&file, &scenario.ceiling.limits);
+            let own_limits = own_limits(&file, &scenario);
             file.name = Some(scenario.name.clone());
             // The resolved text then has the same limits without its checks.
             if !file.required_limits(None).is_empty() {
@@ -179,7 +179,8 @@ impl Loaded {
         let is_entry = |text: &String| is_of_recovery(text) || (needs_require && parse(text).is_some());
         let (entries, bounds): (Vec<String>, Vec<String>) = further.iter().cloned().partition(is_entry);
         let later: Vec<Limit> = bounds.iter().filter_map(parse).map(|(_, limit)| limit).collect();
-        let mut all = Limit::stated_texts(&Limit::merged(&self.scenario.ceiling.limits, &later));
+        let scenario = &self.scenario;
+        let mut all = Limit::stated_texts(&Limit::merged(scenario, &scenario.ceiling.limits, &later));
         all.extend(bounds.iter().filter(|text| parse(text).is_none()).cloned());
         // Results store the text of each override.
         let listed = list_override(&migrate::stored_path(LIMITS_KEY), all);
@@ -219,12 +220,12 @@ impl Loaded {
     }
 }
 
-/// The limits of the topologies for which `require` changes the `common` ones.
-fn own_limits(file: &ScenarioFile, common: &[Limit]) -> BTreeMap<usize, Vec<Limit>> {
+/// The limits of the topologies for which `require` changes those of `scenario`.
+fn own_limits(file: &ScenarioFile, scenario: &Scenario) -> BTreeMap<usize, Vec<Limit>> {
     let of_all = file.required_limits(None);
     let own = |topology: usize| {
         let required = file.required_limits(Some(topology));
-        (required != of_all).then(|| (topology, Limit::merged(common, &required)))
+        (required != of_all).then(|| (topology, Limit::merged(scenario, &scenario.ceiling.limits, &required)))
     };
     (0..file.topology.len()).filter_map(own).collect()
 }

@@ -1,7 +1,7 @@
-//! Finds the requirements that no run of a scenario can measure.
+//! Finds the requirements that no run of a scenario can measure, or violate.
 
 use ceiling_core::metrics::MetricKey;
-use ceiling_model::swarm::{Action, Bodies};
+use ceiling_model::swarm::{Action, Bodies, Counted};
 use ceiling_model::workload::{ArrivalPlan, Solve};
 
 use crate::{Group, Limit, Scenario};
@@ -65,6 +65,33 @@ impl Lack {
             _ => return None,
         };
         (!is_present).then_some(lack)
+    }
+}
+
+/// Whether `scenario` has what `limit` is about. Otherwise it holds at any load, as lateness does without a deadline.
+pub(crate) fn has_subject(scenario: &Scenario, limit: &Limit) -> bool {
+    use MetricKey::*;
+    let Scenario { workload, models, .. } = scenario;
+    let mut strategies = scenario.topologies.iter().map(|topology| &topology.coordination);
+    let mut counted = models.quotas.iter().map(|quota| quota.counts);
+    let has_slots = models.servers.iter().any(|server| server.concurrency.is_some());
+    match limit.figure() {
+        Some(LateRatio) => workload.graph.deadline.is_some(),
+        Some(LateStarts) => workload.start_within.is_some(),
+        Some(BacklogLate) => workload.backlog.is_some_and(|backlog| backlog.deadline.is_some()),
+        Some(HubCpu | HubWaitRatio | HubWaitMean | HubWaitP50 | HubWaitP90 | HubWaitP99 | HubTimeMean) => {
+            strategies.any(|strategy| strategy.coordinator_count(scenario.agents.of_last_cell()) > 0)
+        }
+        Some(QueueWaitMean | QueueWaitMax) => strategies.any(|one| one.description().reports_fetches),
+        Some(GateBusy | GateWaitMean | HumanMean) => !workload.gates.is_empty(),
+        Some(ResourceWait) => !workload.held.resources.is_empty(),
+        Some(AdmissionWaitMean) => scenario.admission.as_ref().is_some_and(|one| one.counts_sessions),
+        Some(ProviderBusy) => has_slots,
+        Some(ProviderRequests) => counted.any(|counts| counts == Counted::Requests),
+        Some(ProviderTokens) => counted.any(|counts| !matches!(counts, Counted::Requests | Counted::Cost)),
+        Some(ProviderWaitMean) => has_slots || scenario.hosted().next().is_some(),
+        Some(ProviderMean) => has_slots || scenario.hosted().next().is_some() || !models.quotas.is_empty(),
+        _ => true,
     }
 }
 

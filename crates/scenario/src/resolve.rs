@@ -64,7 +64,7 @@ use self::topologies::{check_names, topology};
 use self::workload::workload;
 use super::document::{Findings, Mistake};
 use super::file::ScenarioFile;
-use super::file::ceiling::{AGENT_COUNT_MAX, question};
+use super::file::ceiling::{AGENT_COUNT_MAX, merge_limits, question};
 use super::file::warm_up::WarmUp;
 use super::files::ScenarioFiles;
 use crate::default_limits::DefaultLimit;
@@ -153,6 +153,7 @@ fn completed(
     scenario.workload.sessions = parts.sessions;
     scenario.admission = parts.admission;
     scenario.recording = parts.recording;
+    merge_limits(file, &mut scenario);
     records::check_retries(file, findings);
     arrivals::check_burst_jitter(file, findings);
     kinds::check_fair(file, findings);

@@ -260,9 +260,8 @@ impl Ruling {
         let own = loaded.checks.iter().filter(|other| other.subject == check.subject);
         let is_loss = |limit: &Limit| limit.figure().is_some_and(MetricKey::is_loss);
         let losses: Vec<Limit> = own.filter_map(|one| one.limit(&loaded.scenario)).filter(is_loss).collect();
-        loaded
-            .scenario
-            .changed(|scenario| scenario.ceiling.limits = Limit::merged(&losses, &scenario.ceiling.limits))
+        let limits = Limit::merged(&loaded.scenario, &losses, &loaded.scenario.ceiling.limits);
+        loaded.scenario.changed(|scenario| scenario.ceiling.limits = limits)
     }
 
     /// The agent count that decides a requirement on a ceiling, if the scenario can run with it.
@@ -288,7 +287,7 @@ fn judged_for_checks<'c>(
     let mut judged = SupportedSizes::of(&strict, cells.iter().copied()).all;
     let is_loss = |limit: &&Limit| limit.figure().is_some_and(MetricKey::is_loss);
     let losses: Vec<Limit> = scenario.ceiling.limits.iter().filter(is_loss).cloned().collect();
-    let tolerant = with(Limit::merged(&losses, own));
+    let tolerant = with(Limit::merged(scenario, &losses, own));
     let tolerances = &tolerant.ceiling.limits[own.len()..];
     if !tolerances.is_empty() {
         for (size, other) in judged.iter_mut().zip(SupportedSizes::of(&tolerant, cells.iter().copied()).all) {

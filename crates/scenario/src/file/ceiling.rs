@@ -8,6 +8,7 @@ use serde::{Deserialize, Serialize};
 
 use super::ScenarioFile;
 use super::recovery::RecoveryQuestion;
+use crate::Scenario;
 use crate::document::{Findings, Mistake};
 use crate::limit::Limit;
 use crate::requirement::Requirement;
@@ -82,11 +83,10 @@ impl CeilingQuestion {
     }
 }
 
-/// Validates `[ceiling]` and applies its defaults.
+/// Validates `[ceiling]` and applies its defaults. The limits are only those of its list, until [`merge_limits`].
 pub(crate) fn question(scenario: &ScenarioFile, findings: &mut Findings) -> CeilingQuestion {
     let file = scenario.ceiling.clone().unwrap_or_default();
-    let stated = Limit::merged(&listed_limits(scenario, &file, findings), &scenario.required_limits(None));
-    let limits = Limit::merged(default_limit(scenario).as_slice(), &stated);
+    let limits = listed_limits(scenario, &file, findings);
     if file.precision.get() <= 0.0 {
         let error = Mistake::new("`precision` must be above zero").at("ceiling.precision");
         findings.report(error.help("use a value such as \"1 %\""));
@@ -104,6 +104,12 @@ pub(crate) fn question(scenario: &ScenarioFile, findings: &mut Findings) -> Ceil
         event_count_max: file.events_max,
         recovery: None,
     }
+}
+
+/// Merges the default, the list of `[ceiling]` and the key `require`, in that order.
+pub(crate) fn merge_limits(file: &ScenarioFile, scenario: &mut Scenario) {
+    let stated = Limit::merged(scenario, &scenario.ceiling.limits, &file.required_limits(None));
+    scenario.ceiling.limits = Limit::merged(scenario, default_limit(file).as_slice(), &stated);
 }
 
 /// The limit of a scenario that states none. An invalid deadline gives none.
