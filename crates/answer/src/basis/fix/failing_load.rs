@@ -4,7 +4,10 @@ use ceiling_core::metrics::{MetricKey, ResourceLoad};
 use ceiling_experiment::run::{CellResult, ExperimentError, RunResult};
 use ceiling_scenario::{Limit, Loaded, Scenario, Settings};
 use ceiling_search::judge::{Fix, FixOutcome, Flags, Raise, allowed_utilization};
-use ceiling_search::search::what_if::{Budget, Effort, JudgedRuns, Part, Trial, Variant};
+use ceiling_search::search::Purpose;
+use ceiling_search::search::what_if::{
+    Budget, Effort, JudgedRuns, Part, SearchEffort, Searched, Trial, Variant,
+};
 
 use super::light;
 use super::limits::{Limits, Raised};
@@ -18,9 +21,8 @@ const EVENTS_PER_REQUEST_MIN: f64 = 3.0;
 /// Fewer workers keep the limit that they have flooded at this utilization.
 const KEPT_BUSY_RATIO: f64 = 0.97;
 
-/// The throughput must rise between these multiples of the load at which it may peak. They cover the error of a searched peak.
-const AROUND_PEAK: [f64; 2] = [1.05, 1.2];
-const PEAK_REPLICATE_COUNT: u32 = 2;
+/// A peak of the throughput is sought up to this multiple of the agents, where the collapse after one that matters shows.
+const PEAK_REACH_FACTOR: u32 = 4;
 
 /// A scenario at one load that does not hold.
 pub(in crate::basis) struct FailingLoad<'a> {
@@ -130,19 +132,27 @@ impl<'a> FailingLoad<'a> {
     }
 
     /// A peak of the throughput, after which a KV cache collapses, is a capacity. A requirement on utilization allows only its
-    /// fraction of that, which no runs at one load show.
+    /// fraction of that, which no runs at one load show. So the search of the commands decides.
     fn is_before_peak(&self, changed: &Variant<'_>, done: &JudgedRuns) -> Result<bool, ExperimentError> {
         let cache = done.limits().into_iter().find(ResourceLoad::is_kv_cache);
         let level = cache.map_or(1.0, |cache| allowed_utilization(&done.scenario, &cache));
-        if level >= 1.0 || done.scenario.is_one_job() {
+        let Some(loaded) = changed.loaded().filter(|_| level < 1.0 && !done.scenario.is_one_job()) else {
             return Ok(true);
-        }
-        let mut throughputs = Vec::new();
-        for heavier in AROUND_PEAK.into_iter().filter_map(|factor| changed.with_load_times(factor / level)) {
-            let runs = self.run_first(&heavier, PEAK_REPLICATE_COUNT)?;
-            throughputs.extend(runs.and_then(|runs| runs.mean(MetricKey::Throughput)));
-        }
-        Ok(throughputs.is_sorted())
+        };
+        let agent_count = changed.cell().agent_count;
+        let (searched, load) =
+            match Searched::key_of_rate(loaded).filter(|_| !done.scenario.grows_with_agents()) {
+                Some(key) => (Searched::Load(key.clone()), key.value),
+                None => (Searched::Agents, agent_count.into()),
+            };
+        let effort = SearchEffort {
+            start: Some(load),
+            agent_count_max: agent_count.saturating_mul(PEAK_REACH_FACTOR),
+            purpose: Purpose::Part,
+            ..SearchEffort::within(Budget::INITIAL.of(Part::Descent))
+        };
+        let found = changed.search(&searched, effort)?;
+        Ok(found.peak().is_none_or(|peak| load <= level * peak.top.value))
     }
 }
 
