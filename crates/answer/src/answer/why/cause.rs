@@ -16,6 +16,8 @@ use crate::answer::Load;
 
 /// A smaller part of the losses or of a resource is not stated.
 const PART_RATIO_MIN: f64 = 0.1;
+/// Less repeated work is within the noise of a demand.
+const REPEATED_RATIO_MIN: f64 = 0.05;
 /// A queue explains a timeout if its waits take this fraction of that time.
 const WAITING_RATIO_MIN: f64 = 0.25;
 /// A peak is short if it lasts less than this many latencies, or periods of a quota.
@@ -98,12 +100,13 @@ impl GapCause {
     /// A cause that the sum does not show, although the runs do not differ from it.
     pub(super) fn beside(focus: &Focus<'_>, sum: &Sum) -> Option<GapCause> {
         let of_losses = |focus: &Focus<'_>| lost(focus, sum.demand()).filter(|_| focus.is_of_losses());
+        let is_hidden = |cause: &GapCause| {
+            matches!(cause, GapCause::Lost { wasted_ratio: Some(_), .. }) || focus.measured.has_timeouts()
+        };
         match sum.demand() {
-            Some(demand) => uneven_route(focus, &demand.resource.id).or_else(|| {
-                let is_hidden =
-                    |cause: &GapCause| matches!(cause, GapCause::Lost { wasted_ratio: Some(_), .. });
-                of_losses(focus).filter(|cause| is_hidden(cause) || focus.measured.has_timeouts())
-            }),
+            Some(demand) => uneven_route(focus, &demand.resource.id)
+                .or_else(|| of_losses(focus).filter(is_hidden))
+                .or_else(|| repeated_work(focus, demand)),
             None => of_losses(focus).or_else(|| of_losses(&Focus::of_failure(focus.observed)?)),
         }
     }
@@ -119,6 +122,15 @@ impl GapCause {
             _ => None,
         }
     }
+}
+
+/// The retries or other repeated work on the resource of a sum, which its `demand` omits.
+fn repeated_work(focus: &Focus<'_>, demand: &Demand) -> Option<GapCause> {
+    let used = focus.measured.resource(&demand.resource.id)?;
+    let repeated = used.extra.iter().filter(|(cause, _)| !matches!(cause, Overhead::Queue(_)));
+    let (cause, ratio) = repeated.max_by(|one, other| one.1.total_cmp(&other.1))?.clone();
+    let resource = demand.resource.clone();
+    (ratio >= REPEATED_RATIO_MIN).then_some(GapCause::Extra { cause, resource, ratio, other_count: 0 })
 }
 
 /// Attempts that fail also fill the queues, so they come first.
