@@ -4,6 +4,7 @@ use ceiling_core::metrics::MetricKey;
 use ceiling_experiment::analysis::Estimate;
 use ceiling_experiment::run::{CellResult, RunResult, pooled_estimate};
 use ceiling_model::workload::ArrivalPlan;
+use ceiling_numbers::RateUnit;
 use ceiling_scenario::{Limit, Loaded, Scenario};
 use ceiling_search::judge::{Basis, Bottleneck, Sample, is_of_cost};
 use ceiling_search::search::what_if::Searched;
@@ -341,11 +342,17 @@ impl<'a> Search<'a> {
         if !is_firm || value >= key.value {
             return None;
         }
-        let axis = match key.is_total_rate() {
-            true => Axis::Requests { unit: key.unit },
-            false => Axis::Key { key: key.key, unit: key.unit },
+        let stated = Load::of_count(&loaded.scenario, loaded.scenario.agents.of_last_cell());
+        let (axis, load_per_value) = match key.is_total_rate() {
+            // The verdict names the stated rate first, so the lower one takes its unit.
+            true if stated.axis == Axis::Rate => {
+                let unit = RateUnit::for_throughputs([stated.value].into_iter());
+                (Axis::Requests { unit: unit.symbol().to_owned() }, stated.value * unit.seconds() / key.value)
+            }
+            true => (Axis::Requests { unit: key.unit }, 1.0),
+            false => (Axis::Key { key: key.key, unit: key.unit }, 1.0),
         };
-        Some(Search { found, axis, is_of_setting: false, load_per_value: 1.0 })
+        Some(Search { found, axis, is_of_setting: false, load_per_value })
     }
 
     /// The runs that are nearest to its result.
@@ -373,6 +380,13 @@ impl<'a> Search<'a> {
             runs: &evaluation.runs,
             is_as_written: !self.found.is_stand_in,
         }
+    }
+
+    /// Its result in the unit of its axis, if it has an estimate.
+    pub(super) fn estimate(&self) -> Option<Estimate> {
+        let Estimate { mean, half_width, count } = self.found.estimate?;
+        let factor = self.load_per_value;
+        Some(Estimate { mean: factor * mean, half_width: half_width.map(|half| factor * half), count })
     }
 
     /// The load at a value of the searched variable.

@@ -9,7 +9,7 @@ use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::Scenario;
 
 use super::ceiling::collapse::fullest_cache;
-use super::{Criterion, Ending, FoundCeiling, Level, is_floor};
+use super::{Ending, FoundCeiling, Level, is_floor};
 use crate::judge::outlook::grows_with_agents;
 use crate::judge::{
     Basis, Caveat, Judgement, Outlook, Plateau, Sample, Standing, Support, Trend, Violation,
@@ -45,7 +45,7 @@ pub struct SupportedSizes<'a> {
     pub found: Option<&'a FoundCeiling>,
     /// The largest count that held in a search without a result, if it is beyond the supported ones.
     pub seen_count: Option<f64>,
-    /// The search that has seen even one agent violate a requirement other than a utilization, if no count is supported.
+    /// The search that has seen even one agent violate a requirement, if no count is supported.
     pub hopeless: Option<&'a FoundCeiling>,
     /// What the answer rests on.
     pub basis: Option<&'a Basis>,
@@ -155,10 +155,8 @@ impl<'a> SupportedSizes<'a> {
                 && check.judgement.doubt.is_none()
                 && self.reported().into_iter().chain(self.beyond()).all(is_on_its_side)
         };
-        let is_hopeless = |found: &&FoundCeiling| {
-            let is_of_metric = matches!(&found.broke_first, Some(Criterion::Limit(limit)) if !limit.limited.is_utilization());
-            found.ending == Ending::NeverHolds && is_of_metric && self.grows && self.last().is_none()
-        };
+        let is_hopeless =
+            |found: &&FoundCeiling| found.ending == Ending::NeverHolds && self.grows && self.last().is_none();
         SupportedSizes {
             hopeless: found.filter(is_hopeless),
             seen_count: found.and_then(|found| self.seen_in(found)),

@@ -4,7 +4,8 @@ use ceiling_scenario::Limit;
 use ceiling_search::judge::{Bottleneck, DeadlockedRuns, Judgement, Violation};
 use ceiling_search::search::{Criterion, FoundCeiling};
 
-use crate::answer::{Axis, Load};
+use crate::answer::Load;
+use crate::answer::observed::Search;
 
 /// Why a higher load is not supported.
 #[derive(Clone, Debug)]
@@ -47,15 +48,15 @@ pub enum Reached {
 }
 
 impl Cause {
-    /// The cause of the result of a search on this `axis`.
-    pub(super) fn of_search(found: &FoundCeiling, axis: &Axis) -> Cause {
+    /// The cause of the result that a `search` has `found`.
+    pub(super) fn of_search(found: &FoundCeiling, search: &Search<'_>) -> Cause {
         if let Some((runs, value)) = found.deadlocked().zip(found.breaks_at) {
-            return Cause::Deadlock { load: axis.at(value), runs };
+            return Cause::Deadlock { load: search.load(value), runs };
         }
         if let (Some(Criterion::Violation(violation)), Some(value)) = (&found.broke_first, found.breaks_at)
             && !violation.is_overload()
         {
-            return Cause::Violation { load: axis.at(value), violation: violation.clone() };
+            return Cause::Violation { load: search.load(value), violation: violation.clone() };
         }
         let bottleneck = found.named_bottleneck().map(Box::new);
         let reached = match &found.broke_first {

@@ -78,8 +78,8 @@ pub(super) fn supported(
 fn ceiling(observed: &Observed<'_>, is_at_most: bool) -> Option<Remark> {
     let seen = || Some(Remark::Seen { load: observed.count(observed.counts()?.sizes.seen_count?) });
     let Some(search) = &observed.search else {
-        return (observed.counts()?.sizes.hopeless.and_then(no_value_meets))
-            .or_else(|| lower_rate(observed))
+        return lower_rate(observed)
+            .or_else(|| no_value_meets(observed.counts()?.sizes.hopeless?))
             .or_else(|| of_estimate(observed))
             .or_else(seen);
     };

@@ -81,7 +81,7 @@ pub(super) fn estimate(observed: &Observed<'_>, search: &Search<'_>) -> Option<V
         amount: Amount { load: served(scenario, amount.load), ..amount },
         is_need,
         throughput_hz,
-        cause: Cause::of_search(found, &search.axis),
+        cause: Cause::of_search(found, search),
     })
 }
 
@@ -101,7 +101,7 @@ fn served(scenario: &Scenario, load: Load) -> Load {
 fn bounded_ceiling(scenario: &Scenario, search: &Search<'_>, limits_all_resources: bool) -> Verdict {
     let found = search.found;
     let at = |value| served(scenario, search.load(value));
-    let cause = Cause::of_search(found, &search.axis);
+    let cause = Cause::of_search(found, search);
     let end = match (search.axis.is_of_recorded_load(scenario), found.ending) {
         (true, Ending::HoldsThroughout) => SearchEnd::KnownLimits,
         (true, _) => SearchEnd::BudgetInKnownLimits,
@@ -122,7 +122,7 @@ fn bounded_ceiling(scenario: &Scenario, search: &Search<'_>, limits_all_resource
 /// What is known about the fewest agents for a fixed load, without an estimate.
 fn bounded_need(observed: &Observed<'_>, search: &Search<'_>) -> Verdict {
     let found = search.found;
-    let cause = Cause::of_search(found, &search.axis);
+    let cause = Cause::of_search(found, search);
     let is_cut_off = found.ending == Ending::BudgetSpent;
     match (found.holds_at, found.breaks_at) {
         (Some(enough), None) => Verdict::Enough { load: search.load(enough) },
@@ -152,7 +152,7 @@ fn bounded_need(observed: &Observed<'_>, search: &Search<'_>) -> Verdict {
 /// The result of a search with `--knob`.
 fn setting(search: &Search<'_>, basis: &Basis) -> Verdict {
     let found = search.found;
-    let cause = Cause::of_search(found, &search.axis);
+    let cause = Cause::of_search(found, search);
     let (value, outcome) = match (found.reported_setting(), found.breaks_at) {
         (Some(value), _) if found.breaks_at > found.holds_at => (value, SettingOutcome::Highest),
         (Some(value), _) if found.ending == Ending::HoldsThroughout => {
@@ -189,7 +189,7 @@ fn too_many(search: &Search<'_>) -> Option<Remark> {
     match upper.estimate {
         Some(estimate) => Some(Remark::TooMany {
             amount: Amount::new(&search.axis, estimate, None, Counting::Most),
-            cause: Cause::of_search(upper, &search.axis),
+            cause: Cause::of_search(upper, search),
         }),
         None => (upper.ending == Ending::HoldsThroughout && upper.failed_work().is_none())
             .then(|| Remark::StillMet { load: search.load(upper.holds_at.unwrap_or_default()) }),

@@ -8,7 +8,7 @@ use ceiling_search::search::{Criterion, Ending, FoundCeiling};
 
 use super::Verdict;
 use super::cause::Cause;
-use super::facts::{Amount, JudgedLoad};
+use super::facts::{Amount, Counting, JudgedLoad};
 use crate::answer::notes::caveats::placed;
 use crate::answer::{Load, Observed, Place, WorkPart};
 
@@ -149,11 +149,12 @@ pub(super) fn no_value_meets(found: &FoundCeiling) -> Option<Remark> {
 pub(super) fn lower_rate(observed: &Observed<'_>) -> Option<Remark> {
     let search = observed.over_rate.as_ref()?;
     let found = search.found;
-    let Some(amount) = Amount::of_search(&search.axis, found, None) else {
+    let Some(estimate) = search.estimate() else {
         let seen = found.holds_at.map(|value| Remark::Seen { load: search.load(value) });
         return seen.or_else(|| no_value_meets(found));
     };
-    let cause = Cause::of_search(found, &search.axis);
+    let amount = Amount::new(&search.axis, estimate, None, Counting::Value);
+    let cause = Cause::of_search(found, search);
     let verdict = Verdict::Ceiling { amount, is_need: false, throughput_hz: None, cause };
     Some(Remark::Ceiling { verdict: Box::new(verdict), is_at_most: false })
 }
