@@ -1,6 +1,6 @@
 //! Repeats a run in which the initial allowance of a quota has outlasted the warm-up.
 //!
-//! Such a run completes more work than it can keep up. In the steady state, the quota is used up: it slows closed-loop
+//! Such a run completes more work than it can sustain. In the steady state, the quota is used up: it slows closed-loop
 //! clients down, or their calls fail or go to a fallback. Open arrivals that retry without end have no steady state, and
 //! their first run shows that best, by a utilization above 100 %.
 
@@ -17,8 +17,8 @@ use super::planes::Planes;
 use super::summarize::summary;
 use super::{RunError, RunRequest};
 
-/// Up to this utilization of a quota, its allowance hardly changes the throughput.
-const UTILIZATION_MAX: f64 = 1.01;
+/// Below this utilization of a quota, its allowance hardly changes the throughput.
+const OVERDRAWN_RATIO_MIN: f64 = 1.01;
 
 /// From this utilization, a quota is used up for most of the time.
 const USED_UP_RATIO_MIN: f64 = 0.99;
@@ -30,7 +30,7 @@ pub(super) fn steady_run<'a>(
 ) -> Result<(RunSummary, Cow<'a, Scenario>), RunError> {
     let mut scenario = Cow::Borrowed(request.scenario);
     let mut unspent = spendable(request);
-    // A quota that is used up can pass its overload on to the next.
+    // A quota that is used up can pass its overload on to the next. An overdrawn one is saturated, so each pass removes one.
     loop {
         let run = summary(&RunRequest { scenario: &scenario, ..*request }, planes)?;
         if !unspent.iter().any(|quota| is_overdrawn(&run, quota)) {
@@ -72,7 +72,7 @@ fn has_steady_state(scenario: &Scenario, quota_index: u16) -> bool {
 
 /// Whether `run` has taken more from `quota` than was restored.
 fn is_overdrawn(run: &RunSummary, quota: &Quota) -> bool {
-    uses_of(run, quota).any(|used| used.served_ratio > UTILIZATION_MAX)
+    uses_of(run, quota).any(|used| used.served_ratio > OVERDRAWN_RATIO_MIN)
 }
 
 /// Whether `run` has asked for all that `quota` restores.

@@ -55,16 +55,16 @@ pub(super) fn find(options: &FindOptions, interrupt: &Interrupt) -> Outcome {
     for (index, knob) in knobs.iter().enumerate() {
         let out = Some(directory_of_knob(&directory, index));
         let alone = FindOptions { knob: vec![knob.range.clone()], out, ..options.clone() };
-        let completes_several = index > 0 && index + 1 == knobs.len();
-        search(&alone, interrupt, |study, input, destination, combination| {
-            comparison.add_knob(knob, study, combination)?;
-            if completes_several {
+        let is_last_of_several = index > 0 && index + 1 == knobs.len();
+        search(&alone, interrupt, |study, input, destination, sweep_label| {
+            comparison.add_knob(knob, study, sweep_label)?;
+            if is_last_of_several {
                 let progress = Arc::new(Progress::of_search(options.quiet, options.jobs));
                 interrupt.set_work(&progress, destination.directory());
-                comparison.combine_knobs(study, input, combination, &progress)?;
+                comparison.combine_knobs(study, input, sweep_label, &progress)?;
                 progress.finish();
             }
-            write_files(study, input, destination, combination, interrupt).map(drop)
+            write_files(study, input, destination, sweep_label, interrupt).map(drop)
         })?;
     }
 
@@ -77,26 +77,26 @@ pub(super) fn find(options: &FindOptions, interrupt: &Interrupt) -> Outcome {
 
 impl Comparison {
     /// Adds what each topology needs of one knob.
-    fn add_knob(&mut self, knob: &KnobArgument, study: &CeilingStudy<'_>, combination: &str) -> Outcome {
+    fn add_knob(&mut self, knob: &KnobArgument, study: &CeilingStudy<'_>, sweep_label: &str) -> Outcome {
         let knob = knob.in_scenario(study.loaded)?;
         for row in study.searches() {
-            let name = name_of(study, row.topology, combination);
+            let name = name_of(study, row.topology, sweep_label);
             self.failures.extend(study.failure(row).map(|failure| format!("{name}: {failure}\n")));
             self.choices.entry(name).or_default().alone.push(Need::of(knob.clone(), row.found()));
         }
         Ok(())
     }
 
-    /// Changes all knobs together, in each topology that no single knob mends for free.
+    /// Changes all knobs together, in each topology that no single knob brings within the requirements at no cost.
     fn combine_knobs(
         &mut self,
         study: &CeilingStudy<'_>,
         input: &Input,
-        combination: &str,
+        sweep_label: &str,
         progress: &Arc<Progress>,
     ) -> Outcome {
         for row in study.searches() {
-            let choices = self.choices.entry(name_of(study, row.topology, combination)).or_default();
+            let choices = self.choices.entry(name_of(study, row.topology, sweep_label)).or_default();
             if choices.least_cost_alone() == 0.0 {
                 continue;
             }
@@ -108,10 +108,10 @@ impl Comparison {
     }
 }
 
-/// The name of a topology, with the values of its `combination` if the scenario has a sweep.
-fn name_of(study: &CeilingStudy<'_>, topology: usize, combination: &str) -> String {
+/// The name of a topology, with the values of its axes if the scenario has a sweep.
+fn name_of(study: &CeilingStudy<'_>, topology: usize, sweep_label: &str) -> String {
     let name = &study.loaded.scenario.topologies[topology].name;
-    if combination.is_empty() { name.clone() } else { format!("{name} ({combination})") }
+    if sweep_label.is_empty() { name.clone() } else { format!("{name} ({sweep_label})") }
 }
 
 fn default_directory(options: &FindOptions) -> PathBuf {

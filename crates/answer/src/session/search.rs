@@ -23,20 +23,20 @@ pub(super) fn search(
     Ok((found, Basis { own_load, in_process, ..of_ceiling }))
 }
 
-/// The steps of that search that are about the ceiling, and not about the scenario's own load.
+/// Searches for the ceiling and its basis, without judging the scenario's own load.
 pub(crate) fn search_ceiling(
     variant: &Variant<'_>,
     searched: &Searched,
     effort: SearchEffort,
 ) -> Result<(FoundCeiling, Basis), ExperimentError> {
     let found = variant.search(searched, effort)?;
-    let estimate = estimate(variant, searched, &found)?;
+    let estimate = estimate_from_demands(variant, searched, &found)?;
     let basis = basis_of_search(variant, searched, &found, estimate.as_ref())?;
     Ok((found, basis))
 }
 
 /// Estimates the ceiling from the demands, if a search over the agents has ended below it.
-fn estimate(
+fn estimate_from_demands(
     variant: &Variant<'_>,
     searched: &Searched,
     found: &FoundCeiling,

@@ -1,4 +1,7 @@
 //! Doubles the pairs of each undecided cell, the cheapest cell first.
+//!
+//! A *pair* is one run of each side with the same seed. A *common load* is a cell at which two ceilings are compared. The field
+//! `pair` of `Settling` is something else: the two results as a whole.
 
 use std::collections::BTreeMap;
 
@@ -9,7 +12,7 @@ use super::variant_pair::{PairRuns, VariantPair};
 use super::{Obstacle, Settling, Stage, Stop};
 use crate::{CellKey, Decision, Gate, PAIR_COUNT_FIRST, PAIR_COUNT_MAX};
 
-/// A common load goes before another cell unless its next pairs cost this many times as much.
+/// A common load goes first, unless its next pairs cost over this many times as much as those of another cell.
 const COMMON_LOAD_WEIGHT: f64 = 8.0;
 
 /// The position of a cell in the queue. The lowest goes first.
@@ -61,6 +64,7 @@ impl<'a> Settling<'a> {
 
     fn turn_of(&self, cell: &OpenCell<'a>) -> Turn {
         let weight = if cell.ceiling_index.is_some() { COMMON_LOAD_WEIGHT } else { 1.0 };
+        // Doubling adds as many pairs as are known.
         let event_count = cell.event_count_of(self.known_count(cell));
         Turn { cost: (event_count / weight) as u64, cell_index: cell.index }
     }

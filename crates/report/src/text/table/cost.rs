@@ -15,8 +15,11 @@ use super::grouped;
 use crate::data::models::{MODELS, ModelSummary, TOKEN_LABELS};
 use crate::studies::RunStudy;
 
-/// A longer table, or one without named models or bodies, shows only the largest agent count of each topology.
+/// A longer table shows only the largest agent count of each topology.
 const ROW_COUNT_MAX: usize = 12;
+
+/// Which of the first columns are aligned left: the topology and the model, but not the agent count.
+const ARE_LEFT_ALIGNED: [bool; 3] = [true, false, true];
 
 const OVER_QUOTA_NOTE: &str =
     "cost/day assumes that the load lasts, which a quota above 100 % utilization may prevent";
@@ -42,17 +45,24 @@ pub(crate) fn cost(study: &RunStudy<'_>) -> Option<Document> {
     if rows.len() < row_count {
         notes.push(format!("{MODELS} also has the smaller agent counts"));
     }
+    notes.extend(notes_on_rows(study, &rows, is_priced));
+
+    let columns = Column::all_with_values(study, &rows);
+    let notes = [Vec::from_iter(note_on_tokens(&columns)), notes].concat();
+    let separator = if notes.is_empty() { "" } else { "\n" };
+    Some(table(study, &rows, &columns) + separator + lines(&notes))
+}
+
+/// What makes a cost in `rows` misleading.
+fn notes_on_rows(study: &RunStudy<'_>, rows: &[Row<'_>], is_priced: bool) -> Vec<String> {
+    let mut notes = Vec::new();
     if study.grid().has_daily_cost() && rows.iter().any(Row::is_over_quota) {
         notes.push(OVER_QUOTA_NOTE.to_owned());
     }
     if is_priced && rows.iter().any(|row| study.failed_requests(row.cell).is_some()) {
         notes.push(FAILURE_NOTE.to_owned());
     }
-
-    let columns = Column::all_with_values(study, &rows);
-    let notes = [Vec::from_iter(note_on_tokens(&columns)), notes].concat();
-    let separator = if notes.is_empty() { "" } else { "\n" };
-    Some(table(study, &rows, &columns) + separator + lines(&notes))
+    notes
 }
 
 fn retain_largest_counts(rows: &mut Vec<Row<'_>>) {
@@ -68,14 +78,14 @@ fn table(study: &RunStudy<'_>, rows: &[Row<'_>], columns: &[Column]) -> Document
     headings.extend(columns.iter().map(|column| column.heading));
     headings.push("");
 
-    let mut lines = vec![headings.into_iter().map(str::to_owned).collect()];
+    let mut all = vec![headings.into_iter().map(str::to_owned).collect()];
     for (index, row) in rows.iter().enumerate() {
         let mut fields = row.labels(study);
         fields.extend(columns.iter().map(|column| column.field(index)));
         fields.push(row.status(study));
-        lines.push(fields);
+        all.push(fields);
     }
-    grouped(lines, &[true, false, true])
+    grouped(all, &ARE_LEFT_ALIGNED)
 }
 
 /// One model in one cell, or the sum of that cell's models.

@@ -29,8 +29,8 @@ const HOSTED_RATIO_MIN: f64 = 0.75;
 impl FoundCeiling {
     /// The value at which the bottleneck would reach 100 % utilization.
     ///
-    /// Returns `None` if only an extrapolation puts saturation before the ceiling, if the search's runs contradict the
-    /// extrapolation, or if work fails or is repeated at the ceiling.
+    /// Returns `None` if work fails or is repeated at the ceiling, or if the search's runs contradict the extrapolation. A
+    /// value below the ceiling counts only if runs have shown saturation there.
     pub fn capacity(&self) -> Option<f64> {
         self.saturation().filter(|_| self.failed_work().is_none())
     }
@@ -76,7 +76,7 @@ fn can_extrapolate(runs: BottleneckRuns<'_>) -> bool {
     // Posts add more than proportional load with every agent.
     let has_posts = found.is_over_agents() && runs.have(MetricKey::BranchingFactor);
 
-    !(has_plateau || is_filling || slows_clients || has_posts || has_only_own_arrivals(runs))
+    !(has_plateau || is_filling || slows_clients || has_posts || has_agents_with_own_load(runs))
 }
 
 /// Whether the bottleneck is a self-hosted model that can still serve larger batches. A stall fills it only for a while.
@@ -86,13 +86,13 @@ fn has_room_for_batches(runs: BottleneckRuns<'_>) -> bool {
         && lasting_ratio.min(runs.bottleneck.utilization) < HOSTED_RATIO_MIN
 }
 
-/// Whether the agents are the most utilized resource only by their own arrivals, which more agents do not increase.
-fn has_only_own_arrivals(runs: BottleneckRuns<'_>) -> bool {
+/// Whether the bottleneck is agents that each bring their own arrivals, so that more of them are no fuller. They only look
+/// like a limit if a fault fills them for a while, or if another requirement than a utilization has ended the search.
+fn has_agents_with_own_load(runs: BottleneckRuns<'_>) -> bool {
     let found = runs.found;
     if !runs.bottleneck.is_of_agents() || !found.is_over_agents() || found.is_need || runs.are_closed() {
         return false;
     }
-    // A stall fills the agents for a while, whatever their number.
     let is_in_period = runs.queue_at_ceiling().is_some_and(|queue| queue.period.is_some());
     let has_fault = is_in_period || runs.have(MetricKey::Halted);
     has_fault
@@ -122,7 +122,8 @@ fn saturated_size(runs: BottleneckRuns<'_>) -> Option<f64> {
 
 /// The value of a key that saturates the bottleneck. A key that reduces the load cannot be extrapolated.
 fn saturating_value(runs: BottleneckRuns<'_>) -> Option<f64> {
-    if runs.found.breaks_at < runs.found.holds_at {
+    let reduces_load = runs.found.breaks_at < runs.found.holds_at;
+    if reduces_load {
         return None;
     }
     // Closed-loop clients send less as they wait, which is no trend of the demand.
@@ -148,8 +149,11 @@ fn is_credible(runs: BottleneckRuns<'_>, capacity: f64) -> bool {
 
 /// Whether the runs, and not only an extrapolation, show a capacity below the ceiling.
 fn has_passed_capacity(runs: BottleneckRuns<'_>) -> bool {
-    let is_plain = runs
+    let is_steady_and_not_hosted = runs
         .queue_at_ceiling()
         .is_some_and(|one| one.period.is_none() && one.resource.hosting_server().is_none());
-    is_plain && runs.are_clients_throttled() && runs.found.is_over_agents() && !runs.have_reuse()
+    is_steady_and_not_hosted
+        && runs.are_clients_throttled()
+        && runs.found.is_over_agents()
+        && !runs.have_reuse()
 }
