@@ -9,7 +9,7 @@ use ceiling_search::search::what_if::{Budget, Edit, Effort, Part, SearchEffort, 
 use ceiling_search::search::{FoundCeiling, Purpose};
 
 use super::headroom::{Demand, Headroom};
-use super::loads::{Loads, Short};
+use super::loads::Loads;
 use super::point::Point;
 use super::{LoadAxis, PlanRequest};
 use crate::answer::{Answer, Interval};
@@ -20,6 +20,9 @@ const QUICK_PRECISION: f64 = 0.04;
 
 /// From this multiple of the capacity upward, two short runs suffice to show the overload.
 const HOPELESS_RATIO: f64 = 1.15;
+
+/// From this multiple of a load that fails, nearly all closed-loop clients of a quota are retrying.
+const STORM_RATIO: f64 = 100.0;
 
 /// The measurements of the unchanged system.
 pub(super) struct Observations<'a> {
@@ -65,9 +68,10 @@ impl<'a> Observations<'a> {
         self.headroom = Headroom::of(&self.loads, &self.found, &self.basis);
         let today = Some(self.loads.axis.today).filter(|today| *today != self.target);
         for load in [self.target].into_iter().chain(today) {
-            match self.is_hopeless(load) {
-                true => self.loads.add_short(load, 2)?,
-                false => self.loads.add_as_written(load)?,
+            match () {
+                () if self.is_storm(load) => (),
+                () if self.is_far_beyond_capacity(load) => self.loads.add_short(load, 2)?,
+                () => self.loads.add_as_written(load)?,
             }
         }
         self.headroom = Headroom::of(&self.loads, &self.found, &self.basis);
@@ -75,14 +79,30 @@ impl<'a> Observations<'a> {
     }
 
     /// Whether `load` is far beyond the capacity, and its runs would be large or retry their calls very often.
-    fn is_hopeless(&self, load: f64) -> bool {
-        let quotas = [ResourceKind::ProviderRequests, ResourceKind::ProviderTokens];
-        let is_of_quota = self.headroom.first_saturated().is_some_and(|one| quotas.contains(&one.kind));
+    fn is_far_beyond_capacity(&self, load: f64) -> bool {
         // Short runs have a steady load, so they do not show what a fault does.
-        let may_retry = is_of_quota && self.scenario().faults.is_empty();
-        let is_large = |short: Short<'_>| short.event_count > Budget::INITIAL.of(Part::HopelessRun);
-        self.lasting_ratio(load) > Some(HOPELESS_RATIO)
-            && (may_retry || self.loads.short(&self.loads.original, load, 0.0).is_some_and(is_large))
+        let may_retry = self.is_limited_by_quota() && self.scenario().faults.is_empty();
+        self.lasting_ratio(load) > Some(HOPELESS_RATIO) && (may_retry || self.is_large(load))
+    }
+
+    /// Whether so many closed-loop clients would retry their rejected calls that runs would take too many events.
+    fn is_storm(&self, load: f64) -> bool {
+        let failing = self.found.breaks_at.map(|value| self.loads.axis.of_searched(value));
+        self.loads.is_closed()
+            && self.is_limited_by_quota()
+            && failing.is_some_and(|failing| load > STORM_RATIO * failing)
+            && self.is_large(load)
+    }
+
+    fn is_limited_by_quota(&self) -> bool {
+        let quotas = [ResourceKind::ProviderRequests, ResourceKind::ProviderTokens];
+        self.headroom.first_saturated().is_some_and(|one| quotas.contains(&one.kind))
+    }
+
+    /// Whether even short runs at `load` take many events.
+    fn is_large(&self, load: f64) -> bool {
+        let short = self.loads.short(&self.loads.original, load, 0.0);
+        short.is_some_and(|short| short.event_count > Budget::INITIAL.of(Part::HopelessRun))
     }
 
     /// The fraction of the capacity that open arrivals need over all phases. A queue can drain after the peak.
