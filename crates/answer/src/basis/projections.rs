@@ -80,6 +80,10 @@ impl<'a> Beyond<'a> {
         matches!(self.loaded.scenario.workload.arrivals, ArrivalPlan::Closed { .. })
     }
 
+    fn has_shards(&self) -> bool {
+        self.loaded.scenario.topologies[self.original.cell().topology].coordination.description().has_shards
+    }
+
     /// Closed-loop clients also wait for the fault of a shared resource, which hides their pace.
     fn has_pace(&self) -> bool {
         self.loaded.scenario.faults.iter().all(|fault| fault.target.is_agents()) || !self.is_closed()
@@ -107,7 +111,11 @@ impl<'a> Beyond<'a> {
         let counts = self.near.runs[0].summary.counts;
         let factor = value / self.near.value;
         let run_event_count = factor * counts.events as f64;
-        let wanted_count = (TASK_COUNT / (factor * counts.completed as f64)).ceil().min(REPLICATE_COUNT_MAX);
+        // Each replicate spreads the agents in its own way, so more tasks in one do not measure the fullest shard better.
+        let wanted_count = match self.has_shards() {
+            true => REPLICATE_COUNT_MAX,
+            false => (TASK_COUNT / (factor * counts.completed as f64)).ceil().min(REPLICATE_COUNT_MAX),
+        };
         let replicate_count = wanted_count.min(*left_count / run_event_count) as u32;
         if replicate_count == 0 {
             return Ok(None);

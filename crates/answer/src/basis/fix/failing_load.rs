@@ -24,6 +24,9 @@ const KEPT_BUSY_RATIO: f64 = 0.97;
 /// A peak of the throughput is sought up to this multiple of the agents, where the collapse after one that matters shows.
 const PEAK_REACH_FACTOR: u32 = 4;
 
+/// That search needs only the peak, and not the ceiling below it.
+const PEAK_PRECISION: f64 = 0.2;
+
 /// A scenario at one load that does not hold.
 pub(in crate::basis) struct FailingLoad<'a> {
     /// The scenario at that load, with the overrides of `length`.
@@ -148,6 +151,7 @@ impl<'a> FailingLoad<'a> {
         let effort = SearchEffort {
             start: Some(load),
             agent_count_max: agent_count.saturating_mul(PEAK_REACH_FACTOR),
+            precision: PEAK_PRECISION,
             purpose: Purpose::Part,
             ..SearchEffort::within(Budget::INITIAL.of(Part::Descent))
         };

@@ -17,8 +17,8 @@ pub(super) struct Goal<'a> {
     pub(super) focus: Focus<'a>,
     pub(super) load: Load,
     cause: Option<GapCause>,
-    /// The gap of which half must close, if the load meets the requirements anyway.
-    gap: Option<Discrepancy>,
+    /// The gap of which half must close.
+    gap: Discrepancy,
 }
 
 impl<'a> Goal<'a> {
@@ -38,26 +38,36 @@ impl<'a> Goal<'a> {
         };
         let load =
             Load { value: if own.axis.is_count() { value.ceil().max(1.0) } else { value }, ..own.clone() };
-        let is_at_same_load =
-            matches!(gap.shown, Shown::Throughput(_) | Shown::Utilization(_) | Shown::Time(_));
-        Some(Goal {
-            focus: focus.clone(),
-            load,
-            cause: why.cause.clone(),
-            gap: is_at_same_load.then_some(gap),
-        })
+        Some(Goal { focus: focus.clone(), load, cause: why.cause.clone(), gap })
     }
 
-    /// The first change that reaches the goal.
+    /// The first change that reaches the goal, or else one that relieves the bottleneck as much.
     pub(super) fn fix(&self, workbench: &Workbench<'_>) -> Result<Option<Fix>, ExperimentError> {
         let Some(cause) = &self.cause else { return Ok(None) };
         let larger = self.culprit(cause).filter(|_| workbench.raises_limits);
         let levers = [Lever::of(&self.focus, cause), larger.and_then(|id| Lever::enlarging(&self.focus, id))];
-        for setting in levers.into_iter().flatten().flat_map(|lever| lever.cures) {
-            let flags = Flags::of(vec![setting]);
-            let done = workbench.run(&self.focus, &self.load, &flags)?;
-            if let Some(outcome) = done.and_then(|done| self.outcome(&done)) {
-                return Ok(Some(Fix { flags, raises: Vec::new(), load: self.load.value, outcome }));
+        let cures: Vec<String> = levers.into_iter().flatten().flat_map(|lever| lever.cures).collect();
+        match self.first_cure(workbench, &cures, &self.load, Goal::outcome)? {
+            // Another resource may fail at the harder load, so test the change at the edge.
+            None if self.load != self.focus.at.load && self.focus.is_of_utilization() => {
+                self.first_cure(workbench, &cures, &self.focus.at.load, Goal::relief)
+            }
+            fix => Ok(fix),
+        }
+    }
+
+    /// The first of the `cures` whose runs at `load` have an `outcome`.
+    fn first_cure(
+        &self,
+        workbench: &Workbench<'_>,
+        cures: &[String],
+        load: &Load,
+        outcome: fn(&Self, &JudgedRuns) -> Option<FixOutcome>,
+    ) -> Result<Option<Fix>, ExperimentError> {
+        for flags in cures.iter().map(|setting| Flags::of(vec![setting.clone()])) {
+            let done = workbench.run(&self.focus, load, &flags)?;
+            if let Some(outcome) = done.and_then(|done| outcome(self, &done)) {
+                return Ok(Some(Fix { flags, raises: Vec::new(), load: load.value, outcome }));
             }
         }
         Ok(None)
@@ -75,9 +85,7 @@ impl<'a> Goal<'a> {
         if !meets_requirements(done) {
             return None;
         }
-        let Some(Discrepancy { factor, shown, .. }) = self.gap else {
-            return Some(holding_outcome(done, self.focus.limit.as_ref()));
-        };
+        let Discrepancy { factor, shown, .. } = self.gap;
         let throughput_hz = done.mean(MetricKey::Throughput).unwrap_or(0.0);
         let utilization =
             done.judgement.most_utilized.as_ref().map_or(0.0, |queue| queue.resource.utilization);
@@ -87,8 +95,17 @@ impl<'a> Goal<'a> {
             }
             Shown::Utilization(before) => (before / utilization, FixOutcome::Utilization(utilization)),
             Shown::Time(before_s) => (before_s / done_s(done), FixOutcome::Done(done_s(done))),
-            _ => return None,
+            _ => return Some(holding_outcome(done, self.focus.limit.as_ref())),
         };
         (gain >= factor.sqrt()).then_some(outcome)
+    }
+
+    /// Returns `None` unless the change closes half of the gap in the utilization of the bottleneck, at the edge itself.
+    fn relief(&self, done: &JudgedRuns) -> Option<FixOutcome> {
+        let before = &self.focus.bottleneck.as_ref()?.resource;
+        let after = done.limits().into_iter().find(|resource| resource.id == before.id)?;
+        let highest = done.judgement.most_utilized.as_ref()?.resource.utilization;
+        let has_helped = before.utilization / after.utilization >= self.gap.factor.sqrt();
+        (has_helped && meets_requirements(done)).then_some(FixOutcome::Utilization(highest))
     }
 }
