@@ -26,7 +26,7 @@ fn merged(lines: &str, flag: &str) -> Vec<String> {
 
 #[test]
 fn only_an_upper_bound_on_waiting_replaces_the_default() {
-    for text in ["agents utilization <= 90 %", "chat p95 latency < 9 s"] {
+    for text in ["agent utilization <= 90 %", "chat p95 latency < 9 s"] {
         assert_eq!(merged("", text), [text]);
     }
     for text in ["cost per day <= 5", "abandoned <= 5 %", "peak utilization >= 10 %", "efficiency >= 50 %"] {
@@ -38,7 +38,7 @@ fn only_an_upper_bound_on_waiting_replaces_the_default() {
 #[test]
 fn a_bound_replaces_the_default_only_if_the_scenario_has_its_subject() {
     let cases = [
-        ("late <= 5 %", "workload.deadline = '1 min'"),
+        ("late <= 5 %", "workload.workflow = { deadline = '1 min', step = [{ name = 'only' }] }"),
         ("late starts <= 5 %", "workload.start_within = '1 min'"),
         ("hub CPU <= 90 %", TWO),
         ("hub_wait_s_p99 < 1 s", TWO),
@@ -51,13 +51,26 @@ fn a_bound_replaces_the_default_only_if_the_scenario_has_its_subject() {
         ("provider_wait_s_mean <= 1 s", "provider.concurrency = 5"),
         ("provider_requests_ratio <= 90 %", "provider.requests_per_minute = 50"),
         ("provider_s_mean <= 1 s", "provider.requests_per_minute = 50"),
-        ("provider_tokens_ratio <= 90 %", "provider.tokens_per_minute = 500000"),
+        (
+            "provider_tokens_ratio <= 90 %",
+            "provider.tokens_per_minute = 500000\nworkload.tokens = { input = 9, output = 9 }",
+        ),
     ];
     for (text, lines) in cases {
         assert_eq!(merged(lines, text), [text]);
         assert_eq!(merged("", text), [text, DEFAULT]);
         assert_eq!(texts(sweep(&format!("require = ['{text}']"), &[]).base()), [text, DEFAULT]);
     }
+}
+
+#[test]
+fn a_bound_on_one_topology_replaces_its_default_only_if_that_has_its_subject() {
+    let lines = "topology = [{ name = 'a', coordination.hub = {} }, { name = 'b', coordination.independent = {} }]\n\
+                 require = ['a hub CPU <= 90 %', 'b hub CPU <= 90 %']";
+    let loaded = sweep(lines, &[]).combination(0);
+    let levels =
+        |topology| Vec::from_iter(loaded.limits_of(&[topology]).iter().map(|(_, limit)| limit.level));
+    assert_eq!([levels(0), levels(1)], [vec![0.9], vec![0.9, 0.8]]);
 }
 
 #[test]

@@ -87,7 +87,7 @@ pub struct ScenarioFile {
     /// or if its mean misses its bounds. Default: derived from the results.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub title: Option<String>,
-    /// Requirements that `run` checks, such as `"hub ceiling >= 200"`. `run --require` adds to them. A bound on a
+    /// Requirements that `run` checks, such as `"hub ceiling >= 200"`. `run --require` merges into them. A bound on a
     /// metric at every agent count also defines the ceiling, like those in `[ceiling]`. Default: none.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub require: Vec<String>,

@@ -153,6 +153,19 @@ impl Limit {
         self.of.is_none() && self.limited.is_utilization()
     }
 
+    /// Whether it must hold while `scenario` works through a backlog.
+    ///
+    /// A backlog keeps all agents busy, and may use all that it is given. So a limit on utilization applies only if it is
+    /// stated next to a deadline or another goal, and never to the agents. With further arrivals, it is about their steady load.
+    pub fn applies_to_backlog(&self, scenario: &Scenario) -> bool {
+        if !self.limited.is_utilization() {
+            return true;
+        }
+        let is_stated_bound =
+            !self.is_default && self.relation.is_upper() && !self.covers(MetricKey::AgentsBusy);
+        is_stated_bound && scenario.is_one_job() && !scenario.ceiling.is_of_utilizations()
+    }
+
     /// Returns `true` if the value `figure` meets the limit.
     pub fn holds(&self, figure: f64) -> bool {
         self.relation.holds(figure, self.level)

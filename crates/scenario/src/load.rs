@@ -225,7 +225,11 @@ fn own_limits(file: &ScenarioFile, scenario: &Scenario) -> BTreeMap<usize, Vec<L
     let of_all = file.required_limits(None);
     let own = |topology: usize| {
         let required = file.required_limits(Some(topology));
-        (required != of_all).then(|| (topology, Limit::merged(scenario, &scenario.ceiling.limits, &required)))
+        if required == of_all {
+            return None;
+        }
+        let alone = scenario.changed(|copy| copy.topologies = vec![scenario.topologies[topology].clone()]);
+        Some((topology, Limit::merged(&alone, &scenario.ceiling.limits, &required)))
     };
     (0..file.topology.len()).filter_map(own).collect()
 }

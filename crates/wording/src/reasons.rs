@@ -1,7 +1,8 @@
 //! Chooses the reason for a verdict, and words it.
 
 use ceiling_core::metrics::{ResourceKind, ResourceLoad};
-use ceiling_experiment::analysis::utilization::CONGESTED_RATIO;
+use ceiling_experiment::analysis::utilization::{CONGESTED_RATIO, SATURATED_RATIO};
+use ceiling_experiment::run::QueueLoad;
 use ceiling_search::judge::{Bottleneck, Doubt, Judgement, LimitCheck, Standing, Support, Violation};
 
 use crate::phrases::{broken, doubt, limit_label, measured, period, utilization, violations};
@@ -46,7 +47,12 @@ pub fn reason(judgement: &Judgement, terms: &Terms) -> String {
     let named = judgement.bottleneck.as_ref().map(|one| with_utilization(one, terms));
     match Ground::of(judgement) {
         Ground::Doubt(Doubt::NearSaturation) => {
-            format!("{} ({})", doubt(Doubt::NearSaturation), peak.unwrap_or_default())
+            // The saturated queue may be that of the agents which wait for this resource.
+            let estimate = judgement.most_utilized.as_ref().and_then(QueueLoad::estimate);
+            let is_behind =
+                estimate.is_some_and(|one| one.mean + one.half_width.unwrap_or(0.0) < SATURATED_RATIO);
+            let label = if is_behind { "bottleneck: " } else { "" };
+            format!("{} ({label}{})", doubt(Doubt::NearSaturation), peak.unwrap_or_default())
         }
         Ground::Doubt(cause) => doubt(cause),
         Ground::Violations(all) => {

@@ -241,3 +241,218 @@ body = [
     assert!(answer["estimated_ceiling"].is_null(), "{answer}");
     assert_near(&answer["throughput_hz"], 0.5, 0.1);
 }
+
+/// The quota allows 120,000 ÷ 1,200 ÷ 60 s = 1.67 requests/s, and the search stays below 98 % of that.
+#[test]
+fn a_rate_above_a_quota_gets_its_ceiling_and_its_cost_with_a_latency_goal() {
+    let service = SERVICE.replace("concurrency = 10", "tokens_per_minute = 120000");
+    let goal = "workload.arrivals.poisson.rate = '2 /s'\nceiling.requirements = ['p95 latency <= 15 s']";
+    for command in ["run", "find"] {
+        let answer = &document(command, &format!("{goal}{service}"))["answers"][0];
+        assert_near(&answer["ceiling"], 1.6, 0.04);
+        assert_near(&note(answer, "cost")["values"]["cost_per_request"], 0.006, 0.02);
+        assert!(!text(command, &format!("{goal}{service}")).contains("too short"));
+    }
+}
+
+#[test]
+fn a_lower_rate_has_the_unit_of_the_stated_one() {
+    let text = text("run", &format!("workload.arrivals.poisson.rate = '240 /min'{SERVICE}"));
+    assert!(text.contains("does not support 4.00 requests/s"), "{text}");
+    let (_, rest) = text.split_once("It supports ").unwrap_or_else(|| panic!("{text}"));
+    assert_near(&rest.split(' ').next().unwrap().parse().unwrap(), 1.6, 0.05);
+    assert!(!text.contains("requests/min"), "{text}");
+}
+
+/// Two attempts that each fail in one of five cases lose 4 % at any load.
+#[test]
+fn failures_that_no_load_avoids_have_no_bottleneck_and_no_next_limit() {
+    let service = SERVICE.replace("concurrency", "failures = '20 %'\nretry.max_attempts = 2\nconcurrency");
+    let loads = [
+        "workload.arrivals.poisson.rate = '1 /s'",
+        "workload.arrivals.poisson.rate = '100 /s'",
+        "agents = [9]\nworkload.arrivals.poisson.rate = '1 /s'",
+    ];
+    for load in loads.map(str::to_owned).into_iter().chain([format!("agents = [20]\n{USERS}")]) {
+        for command in ["run", "find"] {
+            let scenario = format!("{load}{service}");
+            let text = text(command, &scenario);
+            assert!(text.contains("even the lightest violates \"abandoned <= 1 %\""), "{text}");
+            assert!(text.contains("(`model.llm.failures`)") && !text.contains("Next"), "{text}");
+            let answer = &document(command, &scenario)["answers"][0];
+            assert_eq!(answer.get("bottleneck_at_ceiling"), Some(&Value::Null));
+        }
+    }
+}
+
+/// Each agent gets 9 tasks of 10 s in a minute.
+#[test]
+fn a_run_says_that_no_count_works_if_each_agent_overloads_itself() {
+    let scenario =
+        "agents = [10]\nworkload = { task.solve = '10 s', arrivals.poisson.rate_per_agent = '9 /min' }";
+    let text = text("run", scenario);
+    assert!(text.contains("even the lightest violates \"peak utilization <= 80 %\""), "{text}");
+}
+
+/// Reuse spares more work in a larger team, which `find` supports up to about 130 agents.
+#[test]
+fn a_run_does_not_rule_out_a_larger_team_that_holds() {
+    let scenario = r#"
+agents = [3]
+duration = "20 min"
+warm_up = "5 min"
+workload = { task.solve = "10 s", arrivals.poisson.rate_per_agent = "9 /min", problems.count = 3000 }
+topology = [{ name = "hub", coordination.hub.cores = 1, learning.hub_memory = {} }]
+"#;
+    assert_eq!(answer(&scenario.replace("[3]", "[100]"))["verdict"], "yes");
+    let text = text("run", scenario);
+    assert!(text.contains("does not support 3 agents") && !text.contains("No load"), "{text}");
+}
+
+#[test]
+fn why_blames_the_work_itself_and_no_overload_if_no_load_meets_a_goal() {
+    for load in [
+        format!("agents = [200]\n{USERS}"),
+        "agents = [8]\nworkload.arrivals.poisson.rate = '1 /s'".to_owned(),
+    ] {
+        let scenario = format!("{load}\nceiling.requirements = ['p95 latency <= 2 s']{SERVICE}");
+        for command in ["run", "find", "plan"] {
+            let text = text(command, &scenario);
+            assert!(text.contains("spend 5 s on their own work") && !text.contains("Next"), "{text}");
+        }
+    }
+}
+
+#[test]
+fn a_floor_beyond_the_other_requirements_is_not_called_impossible_by_itself() {
+    let scenario =
+        format!("agents = [48]\n{USERS}\nceiling.requirements = ['throughput >= 1.8 /s']{SERVICE}");
+    for command in ["find", "plan"] {
+        let text = text(command, &scenario);
+        assert!(
+            text.contains("even the heaviest within the others violates") && !text.contains("below"),
+            "{text}"
+        );
+    }
+}
+
+/// Requests occupy 1.1 /s × 5 s = 5.5 agents, so 80 % needs 7.
+#[test]
+fn the_cost_of_a_need_is_that_of_enough_agents() {
+    let text = text("find", &format!("agents = [30]\nworkload.arrivals.poisson.rate = '1.1 /s'{SERVICE}"));
+    assert!(text.contains("needs 7 agents") && text.contains("Cost With 7 agents"), "{text}");
+}
+
+/// The load changes only with every eighth agent.
+#[test]
+fn the_interval_of_a_ceiling_spans_a_client() {
+    let load = "agents = [100]\nworkload.arrivals.closed = { think = '20 s', agents_per_client = 8 }";
+    let answer = &document("find", &format!("{load}{SERVICE}"))["answers"][0];
+    assert!(answer["half_width"].as_f64().unwrap() >= 4.0, "{answer}");
+    assert_near(&answer["ceiling"], 8.0 * 40.5, 0.025);
+}
+
+/// By the machine repairman model, 17 users keep 4 slots at 80.1 %.
+#[test]
+fn an_undecided_count_is_not_called_supported() {
+    let service = SERVICE.replace("= 10\n", "= 4\n").replace("\"5 s\"", "{ exponential.mean = '5 s' }");
+    let text = text("run", &format!("agents = [17]\n{USERS}{service}"));
+    assert!(text.contains("undecided for 17 users") && !text.contains("supports 17 users"), "{text}");
+}
+
+/// The slow half of the agents limits a fixed assignment. Without that gap, the slots would soon be the limit.
+#[test]
+fn a_cure_is_proposed_although_the_next_limit_lies_within_the_gap() {
+    let scenario = r#"
+agents = [60]
+workload = { task.solve = "5 s", arrivals.poisson.rate = "290 /min" }
+topology = [{ name = "app", coordination.independent = {}, assignment = "round_robin" }]
+agent_class = [{ share = 1, speed = 0.6 }, { share = 1, speed = 1.5 }]
+provider.concurrency = 48
+"#;
+    for command in ["run", "find", "plan"] {
+        let text = text(command, scenario);
+        assert!(text.contains("Fix --set topology.assignment=any_idle"), "{command}: {text}");
+    }
+}
+
+/// The 20 agents allow 20 × 80 % ÷ 5 s = 3.2 requests/s, and the hub 8.
+#[test]
+fn the_stated_agents_are_the_next_limit_of_a_lower_rate() {
+    let load = "agents = [20]\nworkload = { arrivals.poisson.rate = '1.9 /s', result.cpu = '100 ms' }\n\
+                topology = [{ name = 'app', coordination.hub.cores = 1 }]";
+    for command in ["run", "find"] {
+        let next = &document(command, &format!("{load}{SERVICE}"))["answers"][0]["next_limits"][0];
+        assert_eq!([&next["queue"], &next["grounds"]], ["agents", "lower_bound"]);
+        assert!((2.5..=3.3).contains(&next["throughput_hz"].as_f64().unwrap()), "{next}");
+    }
+}
+
+/// One attempt in seven fails, and occupies its slot as long as any other.
+#[test]
+fn why_names_retries_that_are_less_than_a_gap() {
+    let service = SERVICE.replace("concurrency", "failures = '14 %'\nretry.max_attempts = 6\nconcurrency");
+    let text = text("find", &format!("workload.arrivals.poisson.rate = '1 /s'{service}"));
+    assert!(text.contains("14 % of the use of model llm (calls) goes to calls to `llm` that fail"), "{text}");
+}
+
+/// The database never exceeds 4.6 /s × 1 s ÷ 5 = 92 %. The agents that wait for it reach 98 %.
+#[test]
+fn a_bottleneck_does_not_get_the_utilization_of_the_agents_that_wait_for_it() {
+    let scenario = r#"
+agents = [30]
+workload.arrivals.poisson.rate = "4.6 /s"
+resource = [{ name = "db", units = 5 }]
+model = [{ name = "llm" }]
+ceiling.requirements = ["p95 latency <= 30 s"]
+body = [{ name = "agent", do = [{ call = "llm", time = { exponential.mean = "4 s" } }, { tool = "query", time = "1 s", holds = ["db"] }] }]
+"#;
+    let text = text("find", scenario);
+    assert!(text.contains("Limited by \"peak utilization < 98 %\". Bottleneck: db."), "{text}");
+}
+
+/// Saturated slots serve 2 requests/s, however many users wait.
+#[test]
+fn the_throughput_at_a_ceiling_stays_within_the_capacity() {
+    let scenario =
+        format!("agents = [10]\n{USERS}\nceiling.requirements = ['mean latency <= 30 s']{SERVICE}");
+    for command in ["run", "find"] {
+        assert_near(&document(command, &scenario)["answers"][0]["throughput_hz"], 2.0, 0.003);
+    }
+}
+
+/// A job uses 1,200 tokens in 5 s, so N agents use 14,400 N per minute. The deadline needs 5 agents, and the quota allows 11.
+#[test]
+fn a_stated_utilization_applies_to_a_backlog_but_not_to_its_agents() {
+    let service = SERVICE.replace("concurrency = 10", "tokens_per_minute = 200000");
+    let scenario = |count: u32, metric: &str| {
+        format!(
+            "agents = [{count}]\nworkload.backlog = {{ jobs = 1000, deadline = '20 min' }}\n\
+             ceiling.requirements = ['{metric} <= 80 %']{service}"
+        )
+    };
+    for metric in ["provider_tokens_ratio", "peak utilization"] {
+        let verdicts = [4, 8, 13].map(|count| answer(&scenario(count, metric))["verdict"].clone());
+        assert_eq!(verdicts, ["no", "yes", "no"], "{metric}");
+        let text = text("find", &scenario(13, metric));
+        assert!(text.contains("needs 5 agents") && text.contains("13 agents are too many"), "{text}");
+        assert!(!text.contains("still met"), "{text}");
+    }
+    let text = text("find", &scenario(13, "provider_tokens_ratio"));
+    assert!(
+        text.contains("more than 11.") && text.contains("again. Bottleneck: model llm (tokens) (80 %"),
+        "{text}"
+    );
+}
+
+/// The quota allows 200,000 ÷ 1,200 × 80 % = 133 requests/min, which 55.6 users send.
+#[test]
+fn a_plan_for_a_million_users_of_a_quota_has_its_ceiling_without_simulating_them() {
+    let service = SERVICE.replace("concurrency = 10", "tokens_per_minute = 200000");
+    let sandbox = Sandbox::with(format!("agents = [10]\n{USERS}{service}"));
+    let output = sandbox.ceiling(&["plan", "scenario.toml", "--users", "1000000", "--format", "json"]);
+    let plan: Value = serde_json::from_str(&output.stdout).unwrap();
+    assert_eq!(plan["verdict"], "no");
+    assert_near(&plan["ceiling"]["value"], 55.6, 0.03);
+    assert_eq!(plan["at_target"].get("p95_s"), Some(&Value::Null), "{}", plan["at_target"]);
+}

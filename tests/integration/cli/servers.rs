@@ -213,6 +213,8 @@ fn plan_names_the_cache_and_adds_replicas_until_a_second_plan_says_yes() {
     assert!(change.starts_with("model.llama.server.replicas="), "{first}");
     if sized(false, true) {
         assert_eq!(plan(change)["verdict"], "yes");
+        let count: u32 = change.rsplit('=').next().unwrap().parse().unwrap();
+        assert_ne!(plan(&format!("model.llama.server.replicas={}", count - 1))["verdict"], "yes");
     }
 }
 

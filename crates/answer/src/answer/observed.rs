@@ -49,6 +49,7 @@ pub(super) struct Counts<'a> {
 }
 
 /// A search, and how its values become loads.
+#[derive(Clone)]
 pub(super) struct Search<'a> {
     pub(super) found: &'a FoundCeiling,
     pub(super) axis: Axis,
@@ -199,8 +200,21 @@ impl<'a> Observed<'a> {
 
     /// The resource that explains why the loads beyond the ceiling fail.
     pub(super) fn bottleneck_at_ceiling(&self) -> Option<Bottleneck> {
-        let found = self.search.as_ref().or(self.over_rate.as_ref())?.found;
+        let found = self.lower_ceiling().or(self.search.as_ref()).or(self.over_rate.as_ref())?.found;
         found.named_bottleneck().filter(|_| found.breaks_at.is_some())
+    }
+
+    /// The search over the rate, if it has found the ceiling that the answer states.
+    pub(super) fn lower_ceiling(&self) -> Option<&Search<'a>> {
+        self.over_rate.as_ref().filter(|search| search.found.estimate.is_some())
+    }
+
+    /// The search over the load that has found none to hold.
+    pub(super) fn hopeless(&self) -> Option<Search<'a>> {
+        let of_run =
+            self.search_of_run().filter(|_| self.counts().is_some_and(|one| one.sizes.hopeless.is_some()));
+        let search = self.over_rate.clone().or(self.search.clone()).or(of_run)?;
+        search.found.supports_no_load().then_some(search)
     }
 
     pub(super) fn asks_for_ceiling(&self) -> bool {
@@ -247,7 +261,12 @@ impl<'a> Observed<'a> {
         (Load::of_count(self.scenario(), agent_count), agent_count)
     }
 
-    /// The runs at that load.
+    /// Whether the `simulated` runs are those of a stated load, and not of a search.
+    pub(super) fn is_stated(&self, simulated: &Simulated<'_>) -> bool {
+        self.stated.iter().any(|one| std::ptr::eq(one.runs, simulated.runs))
+    }
+
+    /// The runs at the stated load that the answer is about.
     pub(super) fn at_stated_load(&self) -> Option<Simulated<'a>> {
         let (_, agent_count) = self.stated_load();
         self.stated.iter().find(|one| one.agent_count == agent_count).cloned()
@@ -338,7 +357,8 @@ impl<'a> Search<'a> {
     fn over_rate(loaded: &Loaded, found: &'a FoundCeiling) -> Option<Search<'a>> {
         let key = Searched::key_of_rate(loaded)?;
         let value = found.estimate.map(|estimate| estimate.mean).or(found.holds_at).or(found.breaks_at)?;
-        let is_firm = found.violation().is_none() && found.check()?.judgement.doubt.is_none();
+        let is_confirmed = found.violation().is_none() || found.supports_no_load();
+        let is_firm = is_confirmed && found.check()?.judgement.doubt.is_none();
         if !is_firm || value >= key.value {
             return None;
         }
@@ -363,17 +383,19 @@ impl<'a> Search<'a> {
         Some(self.simulated(scenario, holding.or_else(|| found.nearest_evaluation())?))
     }
 
-    /// Like [`Search::at_ceiling`], but never beyond a ceiling that a budget has set, where the cost would exceed that budget.
+    /// Like [`Search::at_ceiling`], but never with fewer agents than are needed, nor beyond a ceiling that a budget has set.
     pub(super) fn within_ceiling(&self, scenario: &Scenario) -> Option<Simulated<'a>> {
         let found = self.found;
         let is_by_budget = matches!(&found.broke_first, Some(Criterion::Limit(limit)) if is_of_cost(limit));
         let ceiling = found.estimate.filter(|_| is_by_budget && found.adds_load);
         let within =
             ceiling.and_then(|ceiling| found.evaluations.iter().rfind(|one| one.value <= ceiling.mean));
-        within.map(|one| self.simulated(scenario, one)).or_else(|| self.at_ceiling(scenario))
+        let need = found.estimate.filter(|_| found.is_need);
+        let enough = need.and_then(|need| found.evaluations.iter().find(|one| one.value >= need.mean));
+        within.or(enough).map(|one| self.simulated(scenario, one)).or_else(|| self.at_ceiling(scenario))
     }
 
-    fn simulated(&self, scenario: &Scenario, evaluation: &'a Evaluation) -> Simulated<'a> {
+    pub(super) fn simulated(&self, scenario: &Scenario, evaluation: &'a Evaluation) -> Simulated<'a> {
         Simulated {
             load: self.load(evaluation.value).served_by(scenario, evaluation.agent_count),
             agent_count: evaluation.agent_count,

@@ -3,11 +3,12 @@
 use ceiling_core::metrics::MetricKey;
 use ceiling_experiment::analysis::utilization::CONGESTED_RATIO;
 use ceiling_experiment::run::{ExperimentError, RunResult};
+use ceiling_scenario::Scenario;
 use ceiling_search::judge::measured::Measured;
 use ceiling_search::judge::outlook::has_rate_of_agents;
 use ceiling_search::judge::{Doubt, Judgement, LimitCheck, Standing, Support, Violation};
 use ceiling_search::search::what_if::{Budget, Part, SearchEffort, Searched, Variant};
-use ceiling_search::search::{FoundCeiling, Purpose};
+use ceiling_search::search::{FoundCeiling, Purpose, is_floor};
 
 /// The precision of a search below the stated loads, which the user has not asked for.
 const DESCENT_PRECISION: f64 = 0.03;
@@ -44,6 +45,22 @@ pub(super) fn descent(variant: &Variant<'_>, runs: &[RunResult], value: f64, bud
         purpose: Purpose::Part,
         ..SearchEffort::within(budget.of(Part::Descent))
     }
+}
+
+/// Whether the answer about a load should say what lighter ones do.
+pub(super) fn needs_descent(scenario: &Scenario, judgement: &Judgement) -> bool {
+    fails_by_load(judgement) || may_fail_at_any_load(scenario, judgement)
+}
+
+/// Whether work fails, is late or misses a requirement although no resource explains that. Only a search can tell whether a
+/// lighter load does better. Work that a fault loses is reported separately.
+pub(super) fn may_fail_at_any_load(scenario: &Scenario, judgement: &Judgement) -> bool {
+    let is_missed = |check: &LimitCheck| check.standing == Standing::Broken && !is_floor(&check.limit);
+    judgement.support() == Support::Unsupported
+        && scenario.faults.is_empty()
+        && !fails_by_load(judgement)
+        && judgement.violations.iter().all(|one| one.metric().is_some())
+        && (!judgement.violations.is_empty() || judgement.checks.iter().any(is_missed))
 }
 
 /// Whether a load fails, and a lighter one may hold. The doubts about an overloaded run do not concern a lighter one.

@@ -10,7 +10,7 @@ use ceiling_search::search::what_if::{Budget, Searched, Variant};
 use ceiling_search::search::{Ending, FoundCeiling, Purpose};
 
 use super::crossovers::crossovers;
-use super::descent::{fails_by_load, over_rate};
+use super::descent::{needs_descent, over_rate};
 use super::fixes::examine;
 use super::search::search;
 use super::{CrossoverRow, Session, Stage};
@@ -103,11 +103,12 @@ fn parts(variant: &Variant<'_>, request: &FindRequest) -> Result<Parts, Experime
 
 /// Searches for a rate that the most stated agents support, if the search has `found` no number of them for the fixed one.
 fn lower_rate(variant: &Variant<'_>, found: &FoundCeiling) -> Result<Option<FoundCeiling>, ExperimentError> {
-    let agents = &variant.original().scenario.agents;
+    let scenario = &variant.original().scenario;
+    let agents = &scenario.agents;
     let is_too_much = found.ending == Ending::NeverHolds
         && !agents.are_searched()
         && (found.named_bottleneck().is_some()
-            || found.check().is_some_and(|check| fails_by_load(&check.judgement)));
+            || found.check().is_some_and(|check| needs_descent(scenario, &check.judgement)));
     let Some(failing) = found.nearest_evaluation().filter(|_| is_too_much) else { return Ok(None) };
     over_rate(&variant.with_agents(agents.of_last_cell()), &failing.runs, Budget::after(found.event_count))
 }

@@ -13,7 +13,7 @@ use ceiling_search::search::demands::Demands;
 use ceiling_search::search::what_if::{Budget, Part, SearchEffort, Searched, Variant};
 use ceiling_search::search::{FoundCeiling, Purpose, SizeJudgement, SupportedSizes, follows_demands};
 
-use super::descent::{descent, fails_by_load, over_rate};
+use super::descent::{descent, fails_by_load, may_fail_at_any_load, needs_descent, over_rate};
 use crate::basis;
 
 /// A search beyond the largest count is only of use if it can reach this multiple of it.
@@ -41,14 +41,15 @@ pub(super) struct Narrowed {
 
 /// Narrows the ceiling of `variant`, whose runs at the listed agent counts are `cells`.
 pub(super) fn narrow(variant: &Variant<'_>, cells: &[CellResult]) -> Result<Narrowed, ExperimentError> {
-    let sizes = SupportedSizes::of(&variant.original().scenario, cells);
+    let scenario = &variant.original().scenario;
+    let sizes = SupportedSizes::of(scenario, cells);
     let narrowed = match is_searched(variant.original()) {
         true => over_agents(variant, cells)?,
         false => Narrowed::default(),
     };
     let holds =
         sizes.last().is_some() || narrowed.found.as_ref().is_some_and(|found| found.holds_at.is_some());
-    let failing = sizes.reported().filter(|size| !holds && fails_by_load(&size.judgement));
+    let failing = sizes.reported().filter(|size| !holds && needs_descent(scenario, &size.judgement));
     let budget = Budget::after(basis::event_count(cells, None));
     let below = |size: &SizeJudgement<'_>| {
         over_rate(&variant.with_agents(size.agent_count()), &size.cell.runs, budget)
@@ -66,7 +67,7 @@ fn over_agents(variant: &Variant<'_>, cells: &[CellResult]) -> Result<Narrowed, 
         let count = size.agent_count();
         let below = descent(&variant.with_agents(count), &size.cell.runs, count.into(), budget);
         let effort = SearchEffort { agent_count_max: count, ..below };
-        let found = variant.search_after(cells, &Searched::Agents, effort)?;
+        let found = search_up_to(variant, cells, effort)?;
         return Ok(Narrowed { found: Some(found), ..Narrowed::default() });
     }
     let is_near = Reach::within(&sizes).is_some() && !is_settled(&sizes) && !is_jammed(scenario, &sizes);
@@ -88,7 +89,7 @@ fn over_agents(variant: &Variant<'_>, cells: &[CellResult]) -> Result<Narrowed, 
             purpose: Purpose::Part,
             ..SearchEffort::within(event_count)
         };
-        variant.search_after(cells, &Searched::Agents, effort)
+        search_up_to(variant, cells, effort)
     };
     let found = reach.map(search).transpose()?;
 
@@ -104,11 +105,25 @@ fn over_agents(variant: &Variant<'_>, cells: &[CellResult]) -> Result<Narrowed, 
     Ok(Narrowed { found, estimate, over_rate: None })
 }
 
+/// Searches up to the most agents of `effort`. If no count holds there, a larger team still may, as with reuse.
+fn search_up_to(
+    variant: &Variant<'_>,
+    cells: &[CellResult],
+    effort: SearchEffort,
+) -> Result<FoundCeiling, ExperimentError> {
+    let found = variant.search_after(cells, &Searched::Agents, effort)?;
+    if !found.supports_no_load() || effort.agent_count_max == u32::MAX {
+        return Ok(found);
+    }
+    variant.search_after(cells, &Searched::Agents, SearchEffort { agent_count_max: u32::MAX, ..effort })
+}
+
 /// Whether even the smallest count, `size`, is too much, and no estimate from the demands can tell by how much.
 fn is_far_above(scenario: &Scenario, sizes: &SupportedSizes<'_>, size: &SizeJudgement<'_>) -> bool {
     let is_too_much =
         fails_by_load(&size.judgement) && is_strained(&size.judgement) && !size.only_misses_floor();
-    sizes.grows && sizes.last().is_none() && is_too_much && !follows_demands(scenario)
+    let loses_work = !size.judgement.violations.is_empty() && may_fail_at_any_load(scenario, &size.judgement);
+    sizes.grows && sizes.last().is_none() && (is_too_much && !follows_demands(scenario) || loses_work)
 }
 
 /// Whether a load fails by more than the waits for its own agents, which more of them would shorten.

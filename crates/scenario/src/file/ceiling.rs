@@ -27,7 +27,8 @@ pub struct CeilingFile {
     /// The requirements (SLOs or SLAs). Each is a metric, an operator (`<`, `<=`, `>` or `>=`) and a value, such as
     /// `"p99 coordination latency < 30 s"`. It may start with a kind of work, or end with `during` and a phase or `the fault`. In `"efficiency >= 50 %"`, efficiency is the throughput of N agents divided
     /// by N times the throughput per agent at the smallest possible agent count. Default: peak utilization of at most
-    /// 80 %, which applies unless a requirement bounds a utilization, a latency or lateness, or the backlog has a deadline.
+    /// 80 %, which applies unless a requirement bounds a utilization, a latency or lateness that the scenario has, or the
+    /// backlog has a deadline.
     pub requirements: Vec<String>,
     /// Also require a stable system, in which the backlog does not grow. Default: true.
     pub stable: bool,

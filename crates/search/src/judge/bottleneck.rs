@@ -50,6 +50,17 @@ impl Bottleneck {
         Bottleneck { queue: queue.clone(), ties: ties.map(|other| other.resource.clone()).collect() }
     }
 
+    /// Drops each tie that is clearly less utilized among the `queues` of another load.
+    pub(crate) fn retain_ties_in(&mut self, queues: &[QueueLoad]) {
+        let find = |id: &ResourceId| queues.iter().find(|queue| queue.resource.id == *id);
+        let Some(leader) = find(&self.queue.resource.id) else { return };
+        self.ties.retain(|tie| {
+            find(&tie.id).is_none_or(|other| {
+                other.resource.utilization >= leader.resource.utilization || is_within_noise(leader, other)
+            })
+        });
+    }
+
     /// The resource of the queue, and then those that tie with it.
     pub fn resources(&self) -> impl Iterator<Item = &ResourceLoad> {
         std::iter::once(&self.queue.resource).chain(&self.ties)
@@ -68,6 +79,11 @@ fn is_tied(leader: &QueueLoad, other: &QueueLoad) -> bool {
     if resource.id == own.id || !resource.is_limit() || only_waits && own.utilization >= CONGESTED_RATIO {
         return false;
     }
+    is_within_noise(leader, other)
+}
+
+fn is_within_noise(leader: &QueueLoad, other: &QueueLoad) -> bool {
+    let (own, resource) = (&leader.resource, &other.resource);
     let differences: Vec<f64> = leader.values().iter().zip(other.values()).map(|(a, b)| a - b).collect();
     let [least, most] = NOISE_RATIOS.map(|ratio| ratio * own.utilization);
     let noise = Estimate::of(&differences).and_then(|difference| difference.half_width).unwrap_or(most / 2.0);

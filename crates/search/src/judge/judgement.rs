@@ -116,11 +116,8 @@ pub fn judge(sample: Sample<'_>) -> Judgement {
             ..Judgement::default()
         };
     }
-    // A backlog saturates some resource at any agent count, so utilization limits do not apply.
-    let has_backlog = sample.has_large_backlog();
     let limits = sample.scenario.ceiling.limits.iter();
-    let limits: Vec<&Limit> =
-        limits.filter(|limit| !has_backlog || !limit.limited.is_utilization()).collect();
+    let limits: Vec<&Limit> = limits.filter(|limit| !sample.is_exempt_from(limit)).collect();
     let mut checks: Vec<LimitCheck> =
         limits.iter().filter_map(|limit| limits::check(sample, limit)).collect();
     for check in &mut checks {
@@ -183,10 +180,7 @@ impl Judgement {
 
     /// Checks `limit` although a backlog exempts it, because the user has asked for it.
     pub fn insist_on(&mut self, sample: Sample<'_>, limit: &Limit) {
-        if sample.has_large_backlog()
-            && limit.limited.is_utilization()
-            && sample.missing_measurement().is_none()
-        {
+        if sample.is_exempt_from(limit) && sample.missing_measurement().is_none() {
             self.checks.extend(limits::check(sample, limit));
             self.doubt.take_if(|doubt| *doubt == Doubt::NoDeadline);
         }
@@ -255,6 +249,10 @@ impl Sample<'_> {
     fn window_s(&self) -> (f64, f64) {
         let opens_s = self.runs.first().map_or(0.0, |run| run.summary.warm_up_s);
         (opens_s, self.scenario.length().closes_at(self.agent_count).as_s())
+    }
+
+    fn is_exempt_from(&self, limit: &Limit) -> bool {
+        self.has_large_backlog() && !limit.applies_to_backlog(self.scenario)
     }
 
     /// Returns `true` if the initial backlog is large enough to distort the measured utilization.

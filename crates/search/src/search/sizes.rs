@@ -9,7 +9,7 @@ use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::Scenario;
 
 use super::ceiling::collapse::fullest_cache;
-use super::{Ending, FoundCeiling, Level, is_floor};
+use super::{FoundCeiling, Level, is_floor};
 use crate::judge::outlook::grows_with_agents;
 use crate::judge::{
     Basis, Caveat, Judgement, Outlook, Plateau, Sample, Standing, Support, Trend, Violation,
@@ -155,10 +155,8 @@ impl<'a> SupportedSizes<'a> {
                 && check.judgement.doubt.is_none()
                 && self.reported().into_iter().chain(self.beyond()).all(is_on_its_side)
         };
-        let is_hopeless =
-            |found: &&FoundCeiling| found.ending == Ending::NeverHolds && self.grows && self.last().is_none();
         SupportedSizes {
-            hopeless: found.filter(is_hopeless),
+            hopeless: found.filter(|found| found.supports_no_load() && self.last().is_none()),
             seen_count: found.and_then(|found| self.seen_in(found)),
             found: found.filter(agrees),
             ..self

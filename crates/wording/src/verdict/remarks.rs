@@ -88,7 +88,7 @@ pub(super) fn sentence(remark: &Remark, terms: &Terms) -> String {
     }
 }
 
-fn no_value_meets(limit: Option<&Limit>, is_load: bool) -> String {
+pub(super) fn no_value_meets(limit: Option<&Limit>, is_load: bool) -> String {
     let violator = match limit {
         _ if !is_load => "the best",
         Some(limit) if is_floor(limit) => "the heaviest within the others",

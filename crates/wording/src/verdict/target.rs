@@ -2,8 +2,10 @@
 
 use ceiling_answer::answer::{Interval, Load, TargetReason};
 use ceiling_search::judge::Support;
+use ceiling_search::search::{Criterion, is_floor};
 
 use super::no_limit_seen;
+use super::remarks::no_value_meets;
 use crate::gaps::OpenQuestion;
 use crate::notation::Notation;
 use crate::phrases::{limit_label, sentence_case};
@@ -32,6 +34,9 @@ pub(super) fn reason(reason: &TargetReason, target: &Load, terms: &Terms) -> Str
         }
         TargetReason::Gap { gap, .. } => {
             format!("the known limits hold, but {}", OpenQuestion::clauses(gap, terms).what)
+        }
+        TargetReason::NoLoadMeets { criterion: Criterion::Limit(limit), .. } if is_floor(limit) => {
+            return no_value_meets(Some(limit), true);
         }
         TargetReason::NoLoadMeets { criterion, least_latency_s, .. } => {
             let least = least_latency_s.map(|time_s| Notation::Seconds.number(time_s, 3));

@@ -194,7 +194,9 @@ impl Extent {
             (Ending::HoldsThroughout, Searched::Need(_, (least, _))) => Extent::LeastIsEnough(*least),
             (Ending::HoldsThroughout, _) if found.is_need => Extent::AtMost,
             (Ending::HoldsThroughout, _) => Extent::AtLeast,
-            (Ending::NeverHolds, Searched::Agents) if !found.is_need => Extent::Below,
+            (Ending::NeverHolds, Searched::Agents) if !found.is_need && !found.misses_floor() => {
+                Extent::Below
+            }
             (Ending::NeverHolds, _) => Extent::NeverMet,
             (Ending::Precise | Ending::WholeNumbers, _) => Extent::Exact,
             (Ending::BudgetSpent | Ending::OutOfRange | Ending::NoCurve, _) if found.breaks_at.is_some() => {

@@ -47,8 +47,10 @@ fn typical<'a>(observed: &Observed<'a>) -> Option<Simulated<'a>> {
 fn at_load(observed: &Observed<'_>, simulated: &Simulated<'_>) -> Option<Cost> {
     let scenario = observed.scenario();
     let cost = |metric| simulated.estimate(metric).filter(|cost| cost.mean > 0.0);
+    // If no load holds, only a stated one gets a daily cost.
+    let is_of_interest = observed.hopeless().is_none() || observed.is_stated(simulated);
     // A backlog is paid for once, and the load of a peak phase does not last all day.
-    let lasts_all_day = scenario.workload.backlog.is_none() && simulated.is_as_written;
+    let lasts_all_day = scenario.workload.backlog.is_none() && simulated.is_as_written && is_of_interest;
     Some(Cost::AtLoad {
         load: simulated.load.clone(),
         each: cost(MetricKey::CostPerRequest)?,

@@ -1,7 +1,8 @@
 //! The notes on what comes next: the next limit, and the resources without a limit.
 
 use ceiling_core::metrics::{MetricKey, ResourceId};
-use ceiling_search::judge::{Gate, Grounds, NextLimit, Support, Unlimited, allowed_utilization};
+use ceiling_search::judge::measured::Measured;
+use ceiling_search::judge::{Gate, Grounds, NextLimit, Outlook, Support, Unlimited, allowed_utilization};
 
 use crate::answer::observed::Question;
 use crate::answer::why::focus::Focus;
@@ -28,9 +29,14 @@ pub(super) fn notes(observed: &Observed<'_>) -> Vec<Note> {
 
 /// Whether a model may get the calls that a saturated one rejects. Their number does not follow the load.
 fn gets_overflow(observed: &Observed<'_>, next: &NextLimit) -> bool {
-    let Some(runs) = Focus::of(observed).map(|focus| focus.measured) else { return false };
-    let has_spare_models = !observed.loaded.file.route.is_empty() || runs.mean(MetricKey::Fallbacks) > 0.0;
-    next.resource.id.server().is_some() && has_spare_models && runs.has_saturated_model()
+    let overflows = |runs: Measured<'_>| {
+        let has_spare_models =
+            !observed.loaded.file.route.is_empty() || runs.mean(MetricKey::Fallbacks) > 0.0;
+        has_spare_models && runs.has_saturated_model()
+    };
+    // The limits are projected from the ceiling, which may lie far from the runs in focus.
+    let loads = Focus::of(observed).map(|focus| focus.at).into_iter().chain(observed.at_ceiling());
+    next.resource.id.server().is_some() && loads.map(|one| Measured(one.runs)).any(overflows)
 }
 
 /// The demand on a next limit, and its allowed utilization. Work that changes with the load has no such sum.
@@ -44,18 +50,28 @@ fn sum_of(observed: &Observed<'_>, next: &NextLimit) -> Option<(Box<Demand>, f64
 
 /// The next limit that an answer names. It is not the one from which the ceiling is estimated.
 fn next_limit(observed: &Observed<'_>) -> Option<NextLimit> {
-    let outlook = observed.answer.outlook.as_ref()?;
+    let outlook = outlook(observed)?;
     let estimated = observed.answer.basis.estimate.as_ref().map(|estimate| &estimate.bottleneck.resource.id);
     let next = next_limits(observed).into_iter().find(|next| Some(&next.resource.id) != estimated)?;
     (next.throughput_hz <= NEXT_FACTOR_MAX * outlook.stated_hz(outlook.simulated_hz())).then_some(next)
 }
 
-/// The limits beyond the bottleneck that the runs at the stated loads agree with, the nearest first. A backlog has no rate
-/// to project.
+/// The projections from the ceiling that the answer states, or else from its load. A backlog has no rate to project, and
+/// nothing comes next if even the lightest load fails.
+fn outlook<'a>(observed: &'a Observed<'_>) -> Option<&'a Outlook> {
+    if observed.scenario().workload.backlog.is_some() || observed.hopeless().is_some() {
+        return None;
+    }
+    match observed.lower_ceiling() {
+        Some(search) => search.found.outlook(),
+        None => observed.answer.outlook.as_ref(),
+    }
+}
+
+/// The limits beyond the bottleneck that the runs at the stated loads agree with, the nearest first.
 pub(in crate::answer) fn next_limits(observed: &Observed<'_>) -> Vec<NextLimit> {
     let answer = &observed.answer;
-    let outlook = answer.outlook.as_ref().filter(|_| observed.scenario().workload.backlog.is_none());
-    let Some(outlook) = outlook else { return Vec::new() };
+    let Some(outlook) = outlook(observed) else { return Vec::new() };
     // Another value of a key that is no load changes the demands.
     let is_of_load = observed.search.as_ref().is_none_or(|search| observed.is_load(&search.axis));
     let holding = observed.at_stated_load().filter(|_| is_of_load && answer.verdict == Support::Supported);

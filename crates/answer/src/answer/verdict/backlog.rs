@@ -20,11 +20,11 @@ pub(in crate::answer) fn end_of_backlog(scenario: &Scenario) -> Option<MetricKey
         .map(|_| if has_arrivals { MetricKey::CaughtUp } else { MetricKey::BacklogDoneMax })
 }
 
-/// Returns `true` if the scenario has a limit other than utilization and the backlog's deadline.
+/// Returns `true` if the scenario has a limit on the backlog other than its deadline.
 fn has_other_limit(scenario: &Scenario, end: MetricKey) -> bool {
     let deadline_s = scenario.workload.backlog.and_then(|backlog| Some(backlog.deadline?.as_s()));
     let is_deadline = |limit: &Limit| limit.figure() == Some(end) && Some(limit.level) == deadline_s;
-    scenario.ceiling.limits.iter().any(|limit| !limit.limited.is_utilization() && !is_deadline(limit))
+    scenario.ceiling.limits.iter().any(|limit| limit.applies_to_backlog(scenario) && !is_deadline(limit))
 }
 
 /// When a backlog is finished, if its only requirement is its deadline. With one, the fewest agents that meet it come first.

@@ -1,11 +1,15 @@
 //! What sets a ceiling: its bottleneck, or the requirement that is violated first.
 
+use ceiling_experiment::run::{QueueLoad, covers, queue_loads};
 use ceiling_scenario::Limit;
 use ceiling_search::judge::{Bottleneck, DeadlockedRuns, Judgement, Violation};
 use ceiling_search::search::{Criterion, FoundCeiling};
 
 use crate::answer::Load;
 use crate::answer::observed::Search;
+
+/// A utilization of this fraction of its limit may have reached it.
+const REACHED_RATIO_MIN: f64 = 0.98;
 
 /// Why a higher load is not supported.
 #[derive(Clone, Debug)]
@@ -48,7 +52,7 @@ pub enum Reached {
 }
 
 impl Cause {
-    /// The cause of the result that a `search` has `found`.
+    /// The cause of the result that a `search` has `found`, or its continuation toward too many agents.
     pub(super) fn of_search(found: &FoundCeiling, search: &Search<'_>) -> Cause {
         if let Some((runs, value)) = found.deadlocked().zip(found.breaks_at) {
             return Cause::Deadlock { load: search.load(value), runs };
@@ -59,11 +63,16 @@ impl Cause {
             return Cause::Violation { load: search.load(value), violation: violation.clone() };
         }
         let bottleneck = found.named_bottleneck().map(Box::new);
+        // Agents that wait for the bottleneck can reach a limit before it does.
+        let is_reached = |limit: &Limit| {
+            limit.limited.is_utilization()
+                && !bottleneck.as_ref().is_some_and(|one| stays_below(found, one, limit))
+        };
         let reached = match &found.broke_first {
             Some(Criterion::Limit(limit)) if found.is_set_by_peak() => {
                 Reached::Collapse(limit.level.min(1.0))
             }
-            Some(Criterion::Limit(limit)) if limit.limited.is_utilization() => match found.estimate {
+            Some(Criterion::Limit(limit)) if is_reached(limit) => match found.estimate {
                 Some(_) if found.is_need => Reached::AboveLevelWithFewer(limit.level),
                 Some(estimate) if estimate.half_width.is_some() => Reached::Level(limit.level),
                 _ => Reached::AboveLevel(limit.level),
@@ -76,4 +85,15 @@ impl Cause {
         };
         Cause::Bottleneck { bottleneck, reached }
     }
+}
+
+/// Whether the `bottleneck` is clearly below the level of `limit` even at the load that has failed.
+fn stays_below(found: &FoundCeiling, bottleneck: &Bottleneck, limit: &Limit) -> bool {
+    let failing = found.evaluations.iter().rfind(|one| Some(one.value) == found.breaks_at);
+    let mut queues = failing.map(|one| queue_loads(&one.runs)).unwrap_or_default();
+    queues.retain(|queue| limit.figure().is_some_and(|metric| covers(metric, &queue.resource)));
+    let (named, others): (Vec<QueueLoad>, Vec<QueueLoad>) =
+        queues.into_iter().partition(|queue| bottleneck.names(&queue.resource.id));
+    let is_near = |queue: &QueueLoad| queue.resource.utilization >= REACHED_RATIO_MIN * limit.level;
+    !named.iter().any(is_near) && others.iter().any(is_near)
 }

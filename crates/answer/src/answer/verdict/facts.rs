@@ -5,7 +5,7 @@ use ceiling_core::metrics::{Period, ResourceId, ResourceKind};
 use ceiling_experiment::analysis::Estimate;
 use ceiling_experiment::run::QueueLoad;
 use ceiling_scenario::Scenario;
-use ceiling_search::judge::{Basis, Doubt, Judgement, Support};
+use ceiling_search::judge::{Basis, Doubt, Judgement, Standing, Support};
 use ceiling_search::search::is_overloaded_by_any_more;
 use ceiling_search::search::{FoundCeiling, SizeJudgement};
 
@@ -50,10 +50,12 @@ impl JudgedLoad {
         let is_replay = scenario.recording.is_some();
         let is_load = is_replay || scenario.agents.are_as_needed() || scenario.grows_with_agents();
         let fails = judgement.violations.first().is_some_and(|first| !first.is_overload());
-        // More agents would relieve neither a coordinator that is overloaded, nor a database or a log's partitions.
+        // More agents would relieve neither a coordinator that is overloaded, nor a database, a log's partitions, or
+        // what a backlog overuses.
         let is_elsewhere = judgement.most_utilized.as_ref().is_some_and(|QueueLoad { resource, .. }| {
             (resource.kind == ResourceKind::Coordinator && resource.utilization >= 1.0)
                 || is_overloaded_by_any_more(scenario, size.cell.cell, resource)
+                || scenario.is_one_job() && is_overused(judgement)
                 || resource.is_database()
                 || matches!(resource.id, ResourceId::Consumers(_))
         });
@@ -75,6 +77,12 @@ impl JudgedLoad {
             judgement: Box::new(judgement.clone()),
         }
     }
+}
+
+/// Whether a resource other than the agents violates a requirement on utilization.
+fn is_overused(judgement: &Judgement) -> bool {
+    let queue = judgement.first(Standing::Broken).and_then(|check| check.queue.as_ref());
+    queue.is_some_and(|queue| !queue.resource.is_of_agents())
 }
 
 /// The most calls at once in the recording of a scenario.

@@ -69,7 +69,13 @@ pub(super) fn line(observed: &Observed<'_>, search: &Search<'_>, limits_all_reso
 pub(super) fn estimate(observed: &Observed<'_>, search: &Search<'_>) -> Option<Verdict> {
     let scenario = observed.scenario();
     let found = search.found;
-    let amount = Amount::of_search(&search.axis, found, Some(&observed.answer.basis))?;
+    let mut amount = Amount::of_search(&search.axis, found, Some(&observed.answer.basis))?;
+    // Rounding to whole users would drop the ±, and claim a count whose verdict is unknown.
+    let is_undecided = observed.answer.verdict == Support::Unknown
+        && observed.answer.load == Some(amount.estimate.mean.floor());
+    if search.axis == Axis::Users && is_undecided && !found.is_need {
+        amount.estimate.half_width = amount.estimate.half_width.map(|half| half.max(1.0));
+    }
     let is_need = match search.axis {
         Axis::Key { .. } => found.breaks_at < found.holds_at,
         _ => found.is_need,
@@ -205,9 +211,11 @@ fn own_load(observed: &Observed<'_>, found: &FoundCeiling) -> Option<Remark> {
         found.too_many.as_ref().is_none_or(|upper| upper.holds_at.is_none_or(|most| count <= most));
     // A search that has run out of events has not looked for the most.
     let bottleneck = answer.judgement.as_ref().and_then(|own| own.most_utilized.as_ref());
-    let has_spare =
-        count > holds_at && bottleneck.is_some_and(|queue| queue.resource.kind == ResourceKind::Coordinator);
     let exceeded = answer.judgement.as_ref().and_then(|own| own.exceeded());
+    let is_loaded_by_agents = bottleneck
+        .is_some_and(|queue| queue.resource.kind == ResourceKind::Coordinator)
+        || observed.scenario().is_one_job() && exceeded.is_some_and(|check| check.queue.is_some());
+    let has_spare = count > holds_at && is_loaded_by_agents;
     let misses_floor = !found.is_need && exceeded.is_some_and(|check| is_floor(&check.limit));
     let is_below = count < found.estimate.map_or(holds_at, |estimate| estimate.mean);
     let is_few = check.too_few.is_some() && count < holds_at

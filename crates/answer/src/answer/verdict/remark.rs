@@ -153,7 +153,9 @@ pub(super) fn lower_rate(observed: &Observed<'_>) -> Option<Remark> {
         let seen = found.holds_at.map(|value| Remark::Seen { load: search.load(value) });
         return seen.or_else(|| no_value_meets(found));
     };
-    let amount = Amount::new(&search.axis, estimate, None, Counting::Value);
+    let mut amount = Amount::new(&search.axis, estimate, None, Counting::Value);
+    // The verdict of a search over the agents has named no count.
+    amount.load.agent_count = observed.asks_for_ceiling().then(|| observed.scenario().agents.of_last_cell());
     let cause = Cause::of_search(found, search);
     let verdict = Verdict::Ceiling { amount, is_need: false, throughput_hz: None, cause };
     Some(Remark::Ceiling { verdict: Box::new(verdict), is_at_most: false })

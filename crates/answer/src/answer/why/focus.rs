@@ -1,17 +1,20 @@
 //! Chooses the runs that the arithmetic of an answer is about.
 
 use ceiling_core::metrics::MetricKey;
-use ceiling_experiment::run::{QueueLoad, queue_loads};
+use ceiling_experiment::run::{QueueLoad, RunResult, queue_loads};
 use ceiling_scenario::{Limit, Scenario};
 use ceiling_search::judge::measured::Measured;
 use ceiling_search::judge::{Doubt, Judgement, Support, Violation};
-use ceiling_search::search::Criterion;
+use ceiling_search::search::{Criterion, is_floor};
 
 use super::sum::Sum;
 use crate::answer::{Axis, Load, Observed, Simulated};
 
-/// Below this utilization, more agents would hardly shorten any wait.
+/// Below this utilization, a larger resource would hardly shorten any wait.
 const SPARE_RATIO_MAX: f64 = 0.5;
+
+/// Loads whose throughput is at least this fraction of the highest have about the same demands.
+const HEAVY_RATIO_MIN: f64 = 0.8;
 
 /// The runs at one load, with what the verdict says about that load.
 #[derive(Clone)]
@@ -65,16 +68,30 @@ impl<'a> Focus<'a> {
             .or(failing)
             .or_else(|| Focus::of_end_of_search(observed))
             .or_else(|| Focus::of_stated_load(observed))?;
-        let lacks_agents = focus.bottleneck.as_ref().is_some_and(|queue| queue.resource.is_of_agents());
-        lacks_agents.then(|| Focus::of_spare_agents(observed)).flatten().or(Some(focus))
+        if is_mostly_idle(focus.at.runs) {
+            return Some(focus);
+        }
+        let is_of_agents = focus.bottleneck.as_ref().is_some_and(|queue| queue.resource.is_of_agents());
+        let lacks_agents = is_of_agents && observed.lower_ceiling().is_none();
+        let with_spare_agents = || Focus::of_spare_agents(observed).filter(|_| lacks_agents);
+        Focus::of_light_load(observed).or_else(with_spare_agents).or(Some(focus))
+    }
+
+    /// The heaviest load that leaves all resources mostly idle, if even that fails. A sum over more would blame a resource.
+    fn of_light_load(observed: &'a Observed<'a>) -> Option<Focus<'a>> {
+        let search = observed.hopeless()?;
+        let Some(Criterion::Limit(limit)) = search.found.broke_first.clone() else { return None };
+        let light = search.found.evaluations.iter().rfind(|one| is_mostly_idle(&one.runs))?;
+        let focus = Focus::new(observed, search.simulated(observed.scenario(), light), Standing::Fails)?;
+        (!is_floor(&limit) && !limit.limited.is_utilization())
+            .then_some(Focus { limit: Some(limit), ..focus })
     }
 
     /// The fewest agents of a search that are mostly idle, if no count has sufficed. A sum over fewer would advise more.
     fn of_spare_agents(observed: &'a Observed<'a>) -> Option<Focus<'a>> {
         let found = observed.found().filter(|found| found.is_need && found.holds_at.is_none())?;
-        let is_idle = |queue: &QueueLoad| queue.resource.utilization < SPARE_RATIO_MAX;
         let evaluations = found.evaluations.iter().filter(|_| !observed.scenario().is_one_job());
-        let spare = evaluations.filter(|one| queue_loads(&one.runs).iter().all(is_idle));
+        let spare = evaluations.filter(|one| is_mostly_idle(&one.runs));
         let at = observed.simulated(spare.min_by_key(|one| one.agent_count)?)?;
         Some(Focus { limit: Some(limit_of_search(observed)?), ..Focus::new(observed, at, Standing::Fails)? })
             .filter(|focus| !focus.is_of_utilization())
@@ -225,7 +242,8 @@ impl<'a> Focus<'a> {
         let is_open =
             matches!(sum, Sum::Utilization { clients: None, .. }) && self.scenario().grows_with_agents();
         let is_of_key = matches!(self.at.load.axis, Axis::Key { .. }) && !matches!(sum, Sum::Capacity { .. });
-        (is_open && self.at.load.axis.is_count() || is_of_key)
+        let is_lighter = self.observed.hopeless().is_some() && !self.observed.is_stated(&self.at);
+        (is_open && self.at.load.axis.is_count() || is_of_key || is_lighter)
             .then(|| Load { agent_count: None, ..self.at.load.clone() })
     }
 }
@@ -251,6 +269,10 @@ pub(crate) fn needs_change(judgement: &Judgement) -> bool {
     !judgement.violations.is_empty()
         || judgement.exceeded().is_some()
         || matches!(judgement.doubt, Some(Doubt::NearSaturation | Doubt::NoSteadyState))
+}
+
+fn is_mostly_idle(runs: &[RunResult]) -> bool {
+    queue_loads(runs).iter().all(|queue| queue.resource.utilization < SPARE_RATIO_MAX)
 }
 
 /// The CPU times of an imported table only stand for its rows.
@@ -292,5 +314,9 @@ fn heaviest_typical<'a>(observed: &'a Observed<'a>) -> Option<Measured<'a>> {
         found.into_iter().chain(lower).flat_map(|found| &found.evaluations).map(|one| &one.runs[..]);
     let all = observed.stated.iter().map(|one| one.runs).chain(searched).map(Measured);
     let hz = |runs: &Measured<'_>| runs.mean(MetricKey::Throughput);
-    all.filter(|runs| shows_demands(observed, *runs)).max_by(|one, other| hz(one).total_cmp(&hz(other)))
+    let typical: Vec<Measured<'a>> = all.filter(|runs| shows_demands(observed, *runs)).collect();
+    let highest_hz = typical.iter().map(hz).reduce(f64::max)?;
+    // The heaviest is often a single short run, which has held because its work was light by chance.
+    let heavy = typical.into_iter().filter(|runs| hz(runs) >= HEAVY_RATIO_MIN * highest_hz);
+    heavy.max_by_key(|runs| runs.0.iter().map(|run| run.summary.counts.completed).sum::<u64>())
 }

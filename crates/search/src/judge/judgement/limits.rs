@@ -4,7 +4,9 @@ use ceiling_core::metrics::{MetricKey, Period};
 use ceiling_experiment::analysis::{Estimate, SamplingError};
 use ceiling_experiment::run::queues::runs_of_group;
 use ceiling_experiment::run::results::judged_estimate;
-use ceiling_experiment::run::{QueueLoad, RunResult, fullest_resource, utilizations, worst_period};
+use ceiling_experiment::run::{
+    QueueLoad, RunResult, fullest_resource, queue_loads, utilizations, worst_period,
+};
 use ceiling_scenario::{Lack, Limit, Limited};
 
 use super::length;
@@ -80,6 +82,11 @@ fn measured(sample: Sample<'_>, limit: &Limit) -> Option<(Estimate, Option<Queue
         Limited::Metric(metric) if !limit.relation.is_upper() => {
             (sample.widened(metric, sample.estimate(metric)?), None, None)
         }
+        Limited::Metric(MetricKey::BusiestResource) if sample.spares_agents(limit) => {
+            let others = queue_loads(sample.runs).into_iter().filter(|queue| !queue.resource.is_of_agents());
+            let queue = QueueLoad::fullest(&others.collect::<Vec<_>>()).cloned();
+            (queue.as_ref().map_or_else(|| Estimate::of(&[0.0]), QueueLoad::estimate)?, queue, None)
+        }
         Limited::Metric(metric) if limit.limited.is_utilization() => {
             let (values, queue) = utilizations(sample.runs, metric)?;
             let period = queue.as_ref().and_then(|queue| queue.period.clone());
@@ -120,6 +127,11 @@ impl Sample<'_> {
         let worst = worst_period(self.runs, metric);
         let estimate = judged_estimate(worst.as_ref().map_or(self.runs, |worst| &worst.runs), metric)?;
         Some((self.widened(metric, estimate), worst.map(|worst| worst.period)))
+    }
+
+    /// Whether `limit` is judged during a backlog, which keeps any number of agents busy.
+    fn spares_agents(&self, limit: &Limit) -> bool {
+        self.has_large_backlog() && limit.applies_to_backlog(self.scenario)
     }
 
     /// The lower end of an interval. The waits of a replay are uncertain by a factor, because they grow like 1 ÷ (1 − utilization).

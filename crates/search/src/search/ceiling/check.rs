@@ -6,7 +6,7 @@
 use ceiling_experiment::analysis::Estimate;
 use ceiling_experiment::run::execute::runs_of_cell;
 use ceiling_experiment::run::{
-    Cell, CellResult, Execution, ExperimentError, RunResult, default_replicate_count,
+    Cell, CellResult, Execution, ExperimentError, RunResult, default_replicate_count, queue_loads,
 };
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::{CeilingQuestion, Scenario};
@@ -62,9 +62,10 @@ impl Written<'_> {
         let is_beyond =
             reported.is_some() && nearest.value != value && !found.is_within(nearest.value, value);
         judgement.violations.retain(|one| !one.is_overload() && !is_beyond);
-        // The bias of the search's own runs is known best where it has the most.
-        let most = found.evaluations.iter().max_by_key(|one| one.runs.len()).filter(|one| one.runs.len() > 1);
-        let too_short = most
+        // The bias of the search's own runs is known best where it has the most. Overloaded runs are always too short.
+        let repeated = found.evaluations.iter().filter(|one| one.runs.len() > 1);
+        let too_short = repeated
+            .max_by_key(|one| (one.value == value || found.is_within(one.value, value), one.runs.len()))
             .and_then(|one| self.judgement_of_search(one, goal)?.doubt)
             .filter(|doubt| doubt.is_of_start_up());
 
@@ -100,6 +101,13 @@ impl Written<'_> {
         Ok(())
     }
 
+    /// Names the bottleneck of a search for too many agents, whose result needs no runs to confirm it.
+    pub(super) fn explain(self, too_many: &mut FoundCeiling, goal: &Goal<'_>) {
+        let bottleneck = self.bottleneck(too_many, &Judgement::default(), goal);
+        too_many.check =
+            too_many.breaks_at.map(|value| Box::new(Check { value, bottleneck, ..Check::default() }));
+    }
+
     /// The runs of a check. A tolerance applies to the mean, so a value that `is_at_tolerance` gets all replicates that
     /// `ceiling run` would add.
     fn runs(
@@ -128,6 +136,10 @@ impl Written<'_> {
         let with_limit = Written { question: &question, ..self };
         let mut bottleneck =
             found.judged_bottleneck(|one| with_limit.judgement_of_search(one, goal).unwrap_or_default())?;
+        // Beyond the ceiling, a collapse can fill further resources.
+        if let Some(near) = found.estimate.and_then(|estimate| found.best_near(estimate.mean)) {
+            bottleneck.retain_ties_in(&queue_loads(&near.runs));
+        }
         // A steady stand-in has no periods, but the runs that confirm its result do.
         let queue = &mut bottleneck.queue;
         if let Some(confirmed) =

@@ -7,6 +7,7 @@ use ceiling_experiment::analysis::utilization::CONGESTED_RATIO;
 use ceiling_experiment::analysis::{Estimate, closed_form_ceiling};
 use ceiling_experiment::run::{Cell, CellResult, Execution, ExperimentError, fullest_resource};
 use ceiling_model::swarm::{FaultConfig, FaultTarget};
+use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::{CeilingQuestion, Limit, Limited, Scenario};
 
 use super::bracket::{Ends, bracket_at_ends, bracket_from_above};
@@ -198,13 +199,15 @@ fn stage(
         ending
     })?;
     found.is_need = is_need;
+    found.estimate = found.estimate.map(|estimate| with_whole_clients(estimate, scenario));
     if let Some(mean) = whole {
         found.estimate = found.estimate.map(|estimate| Estimate { mean, half_width: None, ..estimate });
     }
-    if let Some(enough) = found.holds_at.filter(|_| is_need && found.estimate.is_some()) {
+    let enough = found.holds_at.filter(|_| is_need && found.estimate.is_some());
+    if let Some((enough, goal)) = enough.zip(goal.above_need(original)) {
         let max = range.max.min(too_many_max(scenario, topology, enough, is_of_find));
         let above = Range { min: enough.max(range.min), max, ..range };
-        let too_many = search(&variable, topology, goal, above, execution, |search| {
+        let too_many = search(&variable, topology, &goal, above, execution, |search| {
             let bracket = search.bracket(|objective, range, _| bracket_from_above(objective, range))?;
             search.refine(&bracket)
         })?;
@@ -212,6 +215,15 @@ fn stage(
         found.too_many = Some(Box::new(too_many));
     }
     Ok(found)
+}
+
+/// If several agents share a client, the load rises in steps, which no curve through a few counts can locate.
+fn with_whole_clients(estimate: Estimate, scenario: &Scenario) -> Estimate {
+    let least = match scenario.workload.arrivals {
+        ArrivalPlan::Closed { agents_per_client: count @ 2.., .. } => f64::from(count) / 2.0,
+        _ => 0.0,
+    };
+    Estimate { half_width: estimate.half_width.map(|half| half.max(least)), ..estimate }
 }
 
 /// The agent count at which a search starts. Agents that wake each other can be both too few and too many for a fixed

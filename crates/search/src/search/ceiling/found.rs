@@ -9,6 +9,7 @@ use ceiling_scenario::Limit;
 
 use super::ending::Ending;
 use super::evaluation::Evaluation;
+use super::goal::is_floor;
 use super::paired::Anchor;
 use crate::judge::{Bottleneck, Judgement, Support, Violation};
 use crate::search::{Peak, Remedy};
@@ -141,6 +142,16 @@ impl FoundCeiling {
         self.check()?.judgement.violations.first()
     }
 
+    /// Whether it has searched a load, and no value meets the requirements.
+    pub fn supports_no_load(&self) -> bool {
+        self.adds_load && self.ending == Ending::NeverHolds
+    }
+
+    /// Whether a lower bound, such as a least throughput, is violated first.
+    pub fn misses_floor(&self) -> bool {
+        matches!(&self.broke_first, Some(Criterion::Limit(limit)) if is_floor(limit))
+    }
+
     /// The changes that avoid a deadlock, if the scenario has one as written.
     pub fn remedy(&self) -> Option<&Remedy> {
         self.remedy.as_deref()
@@ -183,7 +194,7 @@ impl FoundCeiling {
         // A utilization changes smoothly, but waits and failures may begin only beyond the ceiling.
         let is_smooth = limit.is_some_and(|limit| limit.limited.is_utilization());
         let crossing = self.estimate.filter(|estimate| is_smooth && estimate.half_width.is_some());
-        let failing = self.evaluations.iter().rfind(|one| Some(one.value) == self.breaks_at);
+        let failing = self.first_failing(&judged);
         let holding = self.evaluations.iter().rfind(|one| Some(one.value) == self.holds_at);
         // A collapse saturates further resources, which are then no cause.
         let before_collapse = holding.zip(failing).filter(|(holding, failing)| {
@@ -200,16 +211,29 @@ impl FoundCeiling {
                 .most_utilized
                 .map(|queue| Bottleneck::among(&queue, &queue_loads(&holding.runs)));
         }
-        let evaluations =
-            [crossing.and_then(|one| self.best_near(one.mean)), failing, self.nearest_evaluation()];
-        let judgement =
-            evaluations.into_iter().flatten().map(judged).find(|one| one.most_utilized.is_some())?;
+        // If every load fails, only a resource that explains the lightest is to blame.
+        let lightest = self.evaluations.iter().filter(|_| self.supports_no_load() && !self.misses_floor());
+        let nearest = [crossing.and_then(|one| self.best_near(one.mean)), failing, self.nearest_evaluation()];
+        let mut judgements = lightest.chain(nearest.into_iter().flatten()).map(judged);
+        let judgement = judgements.find(|one| one.most_utilized.is_some())?;
         match limit.and_then(|limit| judgement.check_of(limit)) {
             Some(check) if judgement.stability() != Support::Unsupported || is_smooth => {
                 check.bottleneck.clone()
             }
             _ => judgement.bottleneck,
         }
+    }
+
+    /// The nearest runs beyond the ceiling that the judge rejects. The bracket of a search can end much farther out.
+    fn first_failing(&self, judged: impl Fn(&Evaluation) -> Judgement) -> Option<&Evaluation> {
+        let breaks_at = self.breaks_at?;
+        let ceiling = self.estimate.map_or(breaks_at, |estimate| estimate.mean);
+        let is_between = |one: &&Evaluation| (one.value - ceiling) * (breaks_at - one.value) > 0.0;
+        let between = self.evaluations.iter().filter(is_between);
+        let rejected = between.filter(|one| judged(one).support() == Support::Unsupported);
+        let nearest = rejected
+            .min_by(|one, other| (one.value - ceiling).abs().total_cmp(&(other.value - ceiling).abs()));
+        nearest.or_else(|| self.evaluations.iter().rfind(|one| one.value == breaks_at))
     }
 
     /// The largest simulated value, if [`FoundCeiling::holds_at`] is projected from it.

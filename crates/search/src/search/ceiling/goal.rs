@@ -38,12 +38,21 @@ impl<'a> Goal<'a> {
     pub(super) fn judged(scenario: &Scenario, stated: &'a CeilingQuestion, adds_load: bool) -> Self {
         let mut scored = stated.clone();
         scored.limits.retain(|limit| !(adds_load && is_floor(limit)));
-        // A backlog keeps any number of agents busy, so the judge exempts it from the limits on utilization.
+        // More agents finish a backlog earlier, but load the other resources more. So no utilization sets the need.
         if scenario.is_one_job() && !stated.is_of_utilizations() {
             scored.limits.retain(|limit| !limit.limited.is_utilization());
         }
         scored.limits.extend(tolerances(scenario, &stated.limits));
         Goal { stated, scored, adds_load }
+    }
+
+    /// The goal of a search for too many agents, which also scores the limits on utilization that apply to a backlog. Returns
+    /// `None` if one is on the peak utilization, because its score would be that of the agents.
+    pub(super) fn above_need(&self, scenario: &Scenario) -> Option<Self> {
+        let applying = || self.deferred().filter(|limit| limit.applies_to_backlog(scenario));
+        let mut above = self.clone();
+        above.scored.limits.extend(applying().filter(|limit| limit.limited.is_utilization()).cloned());
+        applying().all(|limit| !limit.covers(MetricKey::BusiestResource)).then_some(above)
     }
 
     /// Whether the stage takes shortcuts: short runs of a steady load, probes, projections and predictions.

@@ -8,7 +8,6 @@ use ceiling_scenario::{CeilingQuestion, Scenario};
 use super::check::OriginalScenario;
 use super::evaluation::Evaluation;
 use super::found::{Criterion, FoundCeiling};
-use super::goal::is_floor;
 use crate::judge::{Outlook, Plateau, Sample, Trend};
 
 /// Runs within this relative distance of the reported value stand for it.
@@ -41,7 +40,7 @@ impl FoundCeiling {
             matches!(&self.broke_first, Some(Criterion::Limit(limit)) if limit.limited.is_utilization());
         let value = self.estimate.map(|estimate| estimate.mean).or(self.projected_from()).unwrap_or(value);
         // The throughput may collapse right beyond a floor.
-        let is_by_floor = matches!(&self.broke_first, Some(Criterion::Limit(limit)) if is_floor(limit));
+        let is_by_floor = self.misses_floor();
         let holding = self.evaluations.iter().rfind(|one| is_by_floor && !self.is_need && one.value <= value);
         let nearest = holding.or_else(|| self.best_near(value))?;
         let scenario_at = |value: f64| Some(Scenario { ceiling: question.clone(), ..original(value)?.0 });
@@ -91,7 +90,9 @@ impl FoundCeiling {
     /// The throughput with `value` agents, relative to that of `nearest`. Agents wait longer as a hub fills, so its
     /// utilization gives a large step more exactly than their number, unless it also has work that no task causes.
     fn throughput_factor(&self, nearest: &Evaluation, value: f64) -> f64 {
-        let by_agents = value / nearest.value;
+        // Further closed-loop clients only wait once a resource is saturated.
+        let spare_factor = fullest_resource(&nearest.runs).map_or(f64::INFINITY, |one| 1.0 / one.utilization);
+        let by_agents = (value / nearest.value).min(spare_factor.max(1.0));
         let Some(Criterion::Limit(limit)) = &self.broke_first else { return by_agents };
         let is_far = limit.limited.is_utilization() && (by_agents - 1.0).abs() > STRAIGHT_RATIO_MAX;
         let hub =

@@ -63,6 +63,9 @@ impl Stages<'_> {
         found.is_stand_in = matches!(goal.simulated(self.scenario), Cow::Owned(_));
         found.is_proposed = goal.is_proposal();
         found.adds_load = self.adds_load;
+        if let Some(too_many) = &mut found.too_many {
+            self.written.explain(too_many, goal);
+        }
         // A projection covers only the utilizations.
         let is_projected = found.estimate.is_none()
             && found.holds_at.is_some_and(|value| found.evaluations.iter().all(|one| one.value != value));
