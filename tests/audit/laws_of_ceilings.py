@@ -152,12 +152,15 @@ def saturation(case: Case) -> Violations:
 
 
 def next_limit(case: Case) -> Violations:
-    """Lifting the named bottleneck helps, and the ceiling is then at the next limit."""
+    """Lifting the named bottleneck with its ties helps, and the ceiling is then at the next limit."""
     named = case.bottleneck if is_about_utilization(case) else None
-    key = named and case.size_of(named)
-    if not key:
+    ties = (case.found["bottleneck_at_ceiling"] or {}).get("ties", ())
+    sizes = [case.size_of(resource) for resource in (named, *ties)] if named else [None]
+    if None in sizes:
         raise UntestedError
-    lifted, agents = case.lifted([key]), case.ceiling
+    keys = sorted({key for key in sizes if key})
+    key = "` and `".join(keys)
+    lifted, agents = case.lifted(keys), case.ceiling
     plain = case.plain(agents, lifted)
     stated = next(iter(case.found["next_limits"]), None)
     if plain.utilization > 0.75 and plain.resource == named:
@@ -174,8 +177,7 @@ def next_limit(case: Case) -> Violations:
         else "no next limit is named"
     )
     truth = f"with more `{key}`, {plain} and {plain.throughput:.3g} tasks/s"
-    is_tied = plain.resource in (case.found["bottleneck_at_ceiling"] or {}).get("ties", ())
-    if is_located and not stated and not is_tied and not case.has_note("unknown_cause"):
+    if is_located and not stated and not case.has_note("unknown_cause"):
         yield Violation("unnamed", f"{claim}, but {truth}")
     elif stated and is_located and stated["throughput_hz"] > reached_hz * (1 + PROJECTION_MARGIN):
         yield Violation("too high", f"{claim}, but {truth}")

@@ -6,11 +6,15 @@ use serde_json::Value;
 use super::{Sandbox, repo_path};
 
 fn plan(names: &[&str], options: &str) -> Value {
+    let brief = sized("--set duration=5min --set warm_up=1min --set ceiling.precision=10%", "");
+    full_plan(names, &format!("{options} {brief}"))
+}
+
+fn full_plan(names: &[&str], options: &str) -> Value {
     let path = |name: &&str| repo_path(&format!("tests/data/services/{name}.jsonl.gz")).display().to_string();
     let paths: Vec<String> = names.iter().map(path).collect();
     let common = ["plan", "--format", "json", "--replicates", "2"].into_iter();
-    let brief = sized("--set duration=5min --set warm_up=1min --set ceiling.precision=10%", "");
-    let options = options.split(' ').chain(brief.split_whitespace());
+    let options = options.split_whitespace();
     let arguments: Vec<&str> = common.chain(paths.iter().map(String::as_str)).chain(options).collect();
     let output = Sandbox::with("").ceiling(&arguments);
     serde_json::from_str(&output.stdout).unwrap_or_else(|_| panic!("{}", output.stderr))
@@ -36,11 +40,12 @@ fn a_probe_proves_the_application_but_not_the_provider() {
 
 #[test]
 fn a_limit_belongs_to_its_process_with_the_recorded_skew() {
-    two_forms!();
-    let planned = plan(&["pool_light", "pool_probe_no"], "--rate 2.3");
+    let planned = full_plan(&["pool_light", "pool_probe_no"], "--rate 2.3");
     assert_eq!(planned["verdict"], "no");
-    // It would be 3 if the processes were equally loaded.
-    assert!((1.4..2.0).contains(&planned["capacity"]["value"].as_f64().unwrap()), "{planned}");
+    // The real service has 1.83. It would have 3 if its processes were equally loaded.
+    let [lower, value, upper] =
+        ["lower", "value", "upper"].map(|end| planned["capacity"][end].as_f64().unwrap());
+    assert!((lower..upper).contains(&1.83) && (1.5..2.0).contains(&value), "{planned}");
 }
 
 #[test]

@@ -18,17 +18,23 @@ const ROUGH_SEARCH: &str = "ceiling.precision = \"10 %\"\n";
 const OPEN: &str = "workload.arrivals.poisson.rate = \"2 /s\"\n";
 const RUSH: &str = "workload.phase = [{ name = \"calm\", duration = \"500 s\", load = 1 }, { name = \"rush\", duration = \"100 s\", load = 2.2 }]\n";
 
-/// The lines that make each system.
-const SYSTEMS: [&[&str]; 6] = [
-    &[],
-    &[OPEN, RUSH],
-    &[
-        "provider = { failures = \"40 %\", retry.max_attempts = 1 }\n",
-        "workload.arrivals.closed.think = \"1 s\"\n",
-    ],
-    &[OPEN],
-    &["fault = [{ of = \"hub\", at = \"300 s\", duration = \"200 s\", speed = 0.2 }]\n"],
-    &["workload.arrivals.poisson.rate = \"12 /s\"\n"],
+/// The lines that make each system, and whether it meets the default requirement.
+const SYSTEMS: [(&[&str], bool); 6] = [
+    // The hub gets 10 ÷ 2.1 s × 100 ms = 48 %.
+    (&[], true),
+    // The rush occupies 4.4 /s × 2 s = 8.8 of the 10 agents.
+    (&[OPEN, RUSH], false),
+    (
+        &[
+            "provider = { failures = \"40 %\", retry.max_attempts = 1 }\n",
+            "workload.arrivals.closed.think = \"1 s\"\n",
+        ],
+        true,
+    ),
+    (&[OPEN], true),
+    // The slow hub serves 2 results per second, of up to 4.
+    (&["fault = [{ of = \"hub\", at = \"300 s\", duration = \"200 s\", speed = 0.2 }]\n"], false),
+    (&["workload.arrivals.poisson.rate = \"12 /s\"\n"], false),
 ];
 
 const REQUIREMENTS: [&str; 9] = [
@@ -50,9 +56,9 @@ fn json(text: &str) -> Value {
 #[test]
 fn all_commands_give_the_same_verdict_on_a_requirement() {
     two_forms!();
-    let cases =
-        SYSTEMS.iter().flat_map(|lines| REQUIREMENTS.map(|requirement| (lines.concat(), requirement)));
-    for (lines, requirement) in first_or_all(cases) {
+    let cases = SYSTEMS.iter().flat_map(|system| REQUIREMENTS.map(|requirement| (system, requirement)));
+    for ((lines, meets_default), requirement) in first_or_all(cases) {
+        let lines = lines.concat();
         let sandbox = Sandbox::with([sized(ROUGH_SEARCH, ""), &lines, HUB].concat());
         let with = |command, more: &[&str]| {
             sandbox.ceiling(
@@ -74,8 +80,7 @@ fn all_commands_give_the_same_verdict_on_a_requirement() {
         // The default requirement stays beside these, so the load may fail although the check holds.
         let keeps_default =
             ["abandoned", "lost", "throughput"].iter().any(|name| requirement.starts_with(name));
-        let verdict =
-            if keeps_default && of_run != "no" { of_plan["verdict"].as_str().unwrap() } else { of_run };
+        let verdict = if keeps_default && !meets_default { "no" } else { of_run };
         assert_eq!(others.map(|one| one["verdict"].as_str()), [Some(verdict); 3], "{case}");
         assert_eq!(of_plan["thresholds"][0]["holds"], of_run, "{case}");
         assert_eq!(
@@ -98,7 +103,7 @@ fn a_ceiling_is_not_reached_where_the_work_fails() {
             requirement,
         ])
     };
-    let failing = run(SYSTEMS[2], "hub ceiling >= 10");
+    let failing = run(SYSTEMS[2].0, "hub ceiling >= 10");
     assert!(failing.code == Some(99) && failing.stdout.contains("; the work fails: "), "{failing:?}");
     assert_eq!(
         ["hub ceiling >= 10", "hub ceiling >= 12,5"].map(|text| run(&[], text).code),

@@ -58,10 +58,15 @@ fn the_rows_answer_within_the_table_and_no_latency_gets_a_yes_beyond_it() {
     ];
     for (table, users, requirement, verdict) in every(4, cases) {
         let planned = plan(table, users, requirement);
-        // A bound on the throughput leaves the default requirement in place, which has its own verdict.
-        let is_of_rate = requirement.starts_with("throughput");
-        let own = if is_of_rate { &planned["thresholds"][0]["holds"] } else { &planned["verdict"] };
-        assert_eq!(own, verdict, "{users} users, {requirement}: {planned}");
+        let mut overall = verdict;
+        // A bound on the throughput leaves the default requirement in place, so the worse verdict counts.
+        if requirement.starts_with("throughput") {
+            assert_eq!(planned["thresholds"][0]["holds"], verdict, "{users} users, {requirement}: {planned}");
+            let plain = plan_of(&with_table(table), &["table.csv", "--users", users]);
+            let is_given = |one: &&str| *one == verdict || plain["verdict"] == *one;
+            overall = ["no", "unknown", "yes"].into_iter().find(is_given).unwrap();
+        }
+        assert_eq!(planned["verdict"], overall, "{users} users, {requirement}: {planned}");
         assert_eq!(planned["bottleneck"], Value::Null);
     }
 }

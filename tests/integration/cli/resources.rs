@@ -109,10 +109,9 @@ fn runs_that_collapse_beyond_the_ceiling_enter_no_projection() {
         let answer = answer(scenario, "find", &[seed]);
         assert_near(answer["capacity"].clone(), 2.0 / 0.25 / (11.0 / 60.0), 0.03);
         assert_eq!(answer["bottleneck"]["queue"], "host CPU");
-        // The hub is the next limit, unless it ties with the hosts.
-        let next_hz = answer["next_limits"][0]["throughput_hz"].as_f64();
-        let is_tied = answer["bottleneck_at_ceiling"].to_string().contains("hub CPU");
-        assert!(is_tied || next_hz > answer["throughput_hz"].as_f64(), "{answer}");
+        // The hub takes 42 + 63 ms for a task, and a little for those that wait.
+        assert_eq!(answer["next_limits"][0]["queue"], "hub CPU", "{answer}");
+        assert_near(answer["next_limits"][0]["throughput_hz"].clone(), 1.0 / 0.105, 0.05);
     }
 }
 

@@ -34,6 +34,11 @@ fn assert_within(value: &Value, range: RangeInclusive<f64>) {
     assert!(value.as_f64().is_some_and(|value| range.contains(&value)), "{value} is outside {range:?}");
 }
 
+/// A ceiling without a limit on utilization is the lower end of an interval of ± 1.5 % that contains 98 % of the `capacity`.
+fn below_saturation(capacity: f64) -> RangeInclusive<f64> {
+    (1.0 - 2.0 * 0.015) * 0.98 * capacity..=0.98 * capacity
+}
+
 #[track_caller]
 fn assert_says(text: &str, part: &str) {
     assert!(text.contains(part), "{text}");
@@ -123,6 +128,18 @@ fn a_capacity_stays_within_what_all_shards_can_do() {
     let answer = found("uneven_shards");
     assert_within(&answer["capacity"], answer["ceiling"].as_f64().unwrap()..=66.7);
     assert!(!brief("uneven_shards", "find").contains("saturates"));
+}
+
+#[test]
+fn the_fullest_shard_has_the_allowed_utilization_at_the_ceiling_of_a_run() {
+    let answer = json("uneven_shards", &["run"])["answers"][0].take();
+    assert_says(answer["bottleneck_at_ceiling"]["queue"].as_str().unwrap(), "shard");
+    let count = answer["ceiling"].as_f64().unwrap().round().to_string();
+    let plain = json("uneven_shards", &["run", "--agents", &count, "--replicates", "20"]);
+    let utilization = &plain["cells"][0]["metrics"]["hub_cpu_ratio"];
+    let [ceiling, half_width] = ["ceiling", "half_width"].map(|key| answer[key].as_f64().unwrap());
+    let margin = 0.8 * half_width / ceiling + utilization["half_width"].as_f64().unwrap();
+    assert_within(&utilization["mean"], 0.8 - margin..=0.8 + margin);
 }
 
 #[test]
@@ -330,8 +347,8 @@ fn open_arrivals_lose_all_that_a_quota_and_its_fallback_do_not_restore() {
 fn models_that_take_each_others_overflow_support_the_sum_of_their_quotas() {
     let output = json("overflow_of_a_route", &["run"]);
     assert_within(&output["cells"][0]["metrics"]["given_up_ratio"]["mean"], 0.04..=0.06);
-    // The ceiling has the unit of the file. It is the safe end of the interval around 98 % of 950.
-    assert_within(&found("overflow_of_a_route")["ceiling"], 900.0..=950.0);
+    // The ceiling has the unit of the file.
+    assert_within(&found("overflow_of_a_route")["ceiling"], below_saturation(950.0));
     let tolerant = ["find", "--set", "ceiling.requirements=['abandoned <= 1 %', 'mean latency < 1 h']"];
     assert_within(&json("allowance_of_a_fallback", &tolerant)["answers"][0]["ceiling"], 6.7..=7.2);
 }
@@ -349,7 +366,7 @@ fn a_route_that_no_work_calls_takes_no_overflow() {
 #[test]
 fn the_allowance_of_a_fallback_does_not_carry_a_lasting_outage() {
     assert_eq!(json("small_fallback_in_an_outage", &["run"])["answers"][0]["verdict"], "no");
-    assert_within(&found("small_fallback_in_an_outage")["throughput_hz"], 9.4..=10.0);
+    assert_within(&found("small_fallback_in_an_outage")["throughput_hz"], below_saturation(10.0));
 }
 
 #[test]
