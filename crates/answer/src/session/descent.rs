@@ -53,11 +53,12 @@ pub(super) fn needs_descent(scenario: &Scenario, judgement: &Judgement) -> bool 
 }
 
 /// Whether work fails, is late or misses a requirement although no resource explains that. Only a search can tell whether a
-/// lighter load does better. Work that a fault loses is reported separately.
+/// lighter load does better. Work that a fault loses is reported separately, and reuse has its own verdict.
 pub(super) fn may_fail_at_any_load(scenario: &Scenario, judgement: &Judgement) -> bool {
     let is_missed = |check: &LimitCheck| check.standing == Standing::Broken && !is_floor(&check.limit);
     judgement.support() == Support::Unsupported
         && scenario.faults.is_empty()
+        && scenario.knowledge.is_none()
         && !fails_by_load(judgement)
         && judgement.violations.iter().all(|one| one.metric().is_some())
         && (!judgement.violations.is_empty() || judgement.checks.iter().any(is_missed))
