@@ -135,7 +135,7 @@ impl<'a> FailingLoad<'a> {
     }
 
     /// A peak of the throughput, after which a KV cache collapses, is a capacity. A requirement on utilization allows only its
-    /// fraction of that, which no runs at one load show. So the search of the commands decides.
+    /// fraction of that, which no runs at one load show. So the search of the commands decides, with its interval.
     fn is_before_peak(&self, changed: &Variant<'_>, done: &JudgedRuns) -> Result<bool, ExperimentError> {
         let cache = done.limits().into_iter().find(ResourceLoad::is_kv_cache);
         let level = cache.map_or(1.0, |cache| allowed_utilization(&done.scenario, &cache));
@@ -156,7 +156,7 @@ impl<'a> FailingLoad<'a> {
             ..SearchEffort::within(Budget::INITIAL.of(Part::Descent))
         };
         let found = changed.search(&searched, effort)?;
-        Ok(found.peak().is_none_or(|peak| load <= level * peak.top.value))
+        Ok(found.peak().is_none_or(|peak| load < level * (peak.top.value - peak.half_width)))
     }
 }
 
