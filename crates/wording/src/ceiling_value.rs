@@ -12,6 +12,9 @@ use crate::phrases::integer;
 /// Agent counts from this value upward are shown without decimals.
 const WHOLE_MIN: f64 = 100.0;
 
+/// The units that have a singular.
+const COUNTED: [&str; 2] = [" agents", " users"];
+
 /// A ceiling for sentences, tables and charts.
 pub enum CeilingValue {
     /// Such as `245 ± 2`.
@@ -50,6 +53,9 @@ impl CeilingValue {
     /// For a sentence: `245 ± 2 agents`, or `about 250 agents (100 to 330)`. `unit` starts with a space.
     pub fn with_unit(&self, unit: &str) -> String {
         match self {
+            Self::Estimated(value) if value == "1" && COUNTED.contains(&unit) => {
+                format!("1{}", unit.trim_end_matches('s'))
+            }
             Self::Estimated(value) => format!("{value}{unit}"),
             Self::Interpolated(value) => format!("about {value}{unit}"),
             Self::Ranged(ranged) => ranged.with_unit(unit),

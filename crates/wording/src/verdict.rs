@@ -294,11 +294,8 @@ fn ceiling(amount: &Amount, is_need: bool, throughput_hz: Option<f64>, terms: &T
     let value = CeilingValue::of(amount);
     let load = &amount.load;
     let unit = loads::unit(&load.axis, load.value);
-    let is_exact = load.axis.is_count() && amount.estimate.half_width.is_none();
-    let is_one = load.value <= 1.0 && (is_need || is_exact);
     let text = match &load.axis {
         Axis::Key { key, .. } => format!("{key} = {}", value.short(&unit)),
-        axis if is_one && !value.is_ranged() => value.with_unit(&format!(" {}", loads::noun(axis))),
         _ => value.with_unit(&unit),
     };
     let rate = throughput_hz

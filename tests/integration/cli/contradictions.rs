@@ -456,3 +456,17 @@ fn a_plan_for_a_million_users_of_a_quota_has_its_ceiling_without_simulating_them
     assert_near(&plan["ceiling"]["value"], 55.6, 0.03);
     assert_eq!(plan["at_target"].get("p95_s"), Some(&Value::Null), "{}", plan["at_target"]);
 }
+
+/// Two agents can overwrite each other's updates, however idle they are.
+#[test]
+fn no_wait_is_blamed_for_a_ceiling_that_lost_updates_set() {
+    let scenario = r#"
+agents = [10]
+workload = { task = { solve = "10 s", updates = "flight" }, arrivals.poisson.rate_per_agent = "0.03 /s" }
+record = [{ name = "flight", count = 10 }]
+"#;
+    for command in ["run", "find"] {
+        let text = text(command, scenario);
+        assert!(text.contains("supports 1 agent,") && !text.contains("because"), "{text}");
+    }
+}

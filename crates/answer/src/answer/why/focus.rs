@@ -148,7 +148,12 @@ impl<'a> Focus<'a> {
         let named = queues
             .into_iter()
             .find(|queue| bottleneck.as_ref().is_some_and(|one| one.queue.resource.id == queue.resource.id));
-        Some(Focus { limit: limit_of_search(observed), bottleneck: named.or(focus.bottleneck), ..focus })
+        let violations = match &found.broke_first {
+            Some(Criterion::Violation(one)) if one.metric().is_some() => std::slice::from_ref(&**one),
+            _ => &[],
+        };
+        let limit = limit_of_search(observed);
+        Some(Focus { limit, violations, bottleneck: named.or(focus.bottleneck), ..focus })
     }
 
     /// The last runs of a search without an estimate, unless a stated load says more.
