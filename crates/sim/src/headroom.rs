@@ -23,7 +23,7 @@ pub(super) fn near_deadlock(
     for supply in supplies {
         match supply {
             Supply::Role(_) if has_workers => {
-                fewer_count = reduced(agent_count).max(scenario.agent_count_min())
+                fewer_count = reduced(agent_count).max(scenario.agent_count_min());
             }
             Supply::Role(_) => (),
             Supply::Resource(index) => {
