@@ -68,19 +68,6 @@ impl<'a> ServiceLimits<'a> {
         of_kinds.into_iter().chain(admission.in_progress_max.map(u64::from)).min()
     }
 
-    /// Whether work may leave a queue unserved: at a `max_wait`, a `queue_capacity`, a timeout, or after its last attempt.
-    pub fn bounds_queues(self) -> bool {
-        let Scenario { admission, models, workload, .. } = self.scenario;
-        self.scenario.can_abandon()
-            || admission.as_ref().is_some_and(AdmissionConfig::can_reject)
-            || self.scenario.inbox().is_some_and(|inbox| inbox.capacity.is_some())
-            || workload.held.resources.iter().any(|resource| resource.kills)
-            || models.list.iter().any(|model| model.timeout.is_some())
-            || models.can_abandon()
-                && (!models.quotas.is_empty()
-                    || models.servers.iter().any(|one| one.queue_capacity.is_some()))
-    }
-
     /// Whether a quota is never restored.
     pub fn has_final_quota(self) -> bool {
         self.scenario.models.quotas.iter().any(|quota| quota.renewal == Renewal::Never)

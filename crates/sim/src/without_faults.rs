@@ -3,7 +3,7 @@
 use ceiling_core::kernel::{SimDuration, SimTime};
 use ceiling_core::metrics::{FaultReport, Figures, MetricKey, Period, QueueUse};
 use ceiling_model::swarm::{FaultSchedule, Source};
-use ceiling_scenario::{Chosen, Horizon, Scenario};
+use ceiling_scenario::Scenario;
 
 use super::availability::Completions;
 use super::delays::{self, FaultTimes};
@@ -13,12 +13,8 @@ use super::request::RunRequest;
 pub(super) fn scenario(request: &RunRequest<'_>) -> Scenario {
     request.scenario.changed(|scenario| {
         scenario.faults.clear();
-        scenario.horizon = Horizon {
-            duration: Some(request.window().closes_at() - SimTime::ZERO),
-            drain: Some(SimDuration::ZERO),
-            chosen: Chosen::Nothing,
-            ..request.scenario.length().first(request.agent_count)
-        };
+        scenario.horizon.duration = Some(request.window().closes_at() - SimTime::ZERO);
+        scenario.horizon.drain = Some(SimDuration::ZERO);
     })
 }
 

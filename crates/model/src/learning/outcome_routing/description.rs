@@ -9,6 +9,9 @@ use crate::key_roles::KeyRoles;
 use crate::learning::description::{DescribedLearning, LearningDescription, LearningEffects, LearningMemory};
 use crate::learning::search_cost::{VECTOR_GROWTH_RATIO, VECTOR_QUERY};
 
+/// A search stops getting slower when this many buckets are full. Buckets are taken to be equally popular.
+const FULL_BUCKET_COUNT: u32 = 256;
+
 impl DescribedLearning for OutcomeRoutingParameters {
     const DESCRIPTION: LearningDescription = LearningDescription {
         is_baseline: false,
@@ -27,7 +30,7 @@ impl DescribedLearning for OutcomeRoutingParameters {
                 Mode::Push => Some("Outcomes are pushed."),
                 Mode::Both => Some("Outcomes are pushed and pulled."),
             },
-            has_scans: true,
+            scanned_count_max: Some(self.bucket_packets.saturating_mul(FULL_BUCKET_COUNT)),
             quorum_error: None,
         }
     }

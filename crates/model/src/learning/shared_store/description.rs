@@ -23,7 +23,7 @@ impl DescribedLearning for SharedStoreParameters {
             delivery: None,
             implied_time: (self.query.is_none() && self.profile.is_none())
                 .then(|| ("query", self.default_query())),
-            has_scans: !self.is_cache(),
+            scanned_count_max: (!self.is_cache()).then_some(self.capacity.get()),
             quorum_error: self.is_cache().then_some((message, help)),
         }
     }
