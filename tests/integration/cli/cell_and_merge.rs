@@ -197,6 +197,14 @@ fn sigterm_stops_the_program_as_pid_1_with_namespaces() {
     }
     let children = format!("/proc/{0}/task/{0}/children", child.id());
     let first = fs::read_to_string(children).expect("/proc lists the child processes");
+    // The directory exists before the runs are counted. The 14th field is the CPU time, in hundredths of a second.
+    let cpu_ticks = || -> u64 {
+        let status = fs::read_to_string(format!("/proc/{}/stat", first.trim())).expect("the process runs");
+        status.split(' ').nth(13).and_then(|field| field.parse().ok()).expect("the status has a CPU time")
+    };
+    while cpu_ticks() < 20 {
+        std::thread::sleep(std::time::Duration::from_millis(10));
+    }
     super::kill("-TERM", first.trim());
     let output = sandbox.capture(&child.wait_with_output().expect("the process exits"));
     assert!(output.stderr.contains("interrupted after 0 of 2 runs"), "{}", output.stderr);
