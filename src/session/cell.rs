@@ -36,10 +36,7 @@ impl CellResult {
     }
 
     fn to_inner(&self) -> run::CellResult {
-        run::CellResult {
-            cell: self.cell,
-            runs: self.runs.iter().cloned().map(RunResult::into_inner).collect(),
-        }
+        run::CellResult::new(self.cell, self.runs.iter().cloned().map(RunResult::into_inner).collect())
     }
 }
 

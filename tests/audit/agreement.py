@@ -120,7 +120,6 @@ CAVEATS = {
     "sustained_posts",
     "own_limits",
     "beyond_measured",
-    "searches_grow",
     "queued_subagents",
     "unordered_retries",
     "ignored_feature",

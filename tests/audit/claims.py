@@ -142,10 +142,6 @@ def _keeps_peak(facts: Facts) -> bool:
     return case.plain(3 * count, limited).throughput >= 0.8 * case.plain(count).throughput
 
 
-def _has_few_tasks(facts: Facts) -> bool:
-    return facts("throughput_hz") * facts.case.draft.window_s < 4 * facts["load"]
-
-
 def _includes_measured_time(facts: Facts) -> bool:
     """Beyond the measured loads, a CPU time may stay as it was last measured."""
     last_s = number(facts.case.scenario.get("measured")[0]["cpu"][-1])
@@ -165,7 +161,6 @@ CONDITIONS: dict[str, Callable[[Facts], bool]] = {
     "deadlock": _fails_if_all_deadlock,
     "peak": _keeps_peak,
     "groups": _has_worst_part,
-    "short_contexts": _has_few_tasks,
     "beyond_measured": _includes_measured_time,
 }
 """The kinds of notes whose number is no metric, each with what must then be true."""

@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+import csv
 import json
+import statistics
 import subprocess
 import tempfile
 from dataclasses import dataclass
@@ -84,6 +86,7 @@ class Product:
         self._binary = binary
         self._outputs: dict[tuple[str, ...], subprocess.CompletedProcess[str]] = {}
         self._manifests: dict[tuple[str, ...], Json] = {}
+        self._runs: dict[tuple[str, ...], list[dict[str, str]]] = {}
 
     def check(self, scenario: Scenario) -> None:
         self._call(scenario, "check")
@@ -95,6 +98,21 @@ class Product:
         return Plain(
             cell["status"], {part["metric"]: part["mean"] or 0.0 for part in cell["parts"]}, cell["answer"]
         )
+
+    def answer(self, scenario: Scenario) -> Json:
+        """Like `plain`, at the scenario's own load."""
+        (cell,) = self._json(scenario, "explain", "--no-sensitivity")["time"]
+        return dict(cell["answer"])
+
+    def manifest(self, scenario: Scenario) -> Json:
+        """The manifest of `run`."""
+        self.run(scenario)
+        return self._manifests[scenario.text(), "run"]
+
+    def events_per_run(self, scenario: Scenario) -> float:
+        """The mean events of the runs that `run` reports."""
+        self.run(scenario)
+        return statistics.mean(int(row["events_count"]) for row in self._runs[scenario.text(), "run"])
 
     def find(self, scenario: Scenario, *options: str) -> Json:
         """The answer of `find`, with its row of the table of ceilings as `search`."""
@@ -173,6 +191,8 @@ class Product:
                 self._outputs[key] = self._execute([command, "scenario.toml", *options], directory)
                 if (manifest := Path(directory, "out", "manifest.json")).exists():
                     self._manifests[key[:2]] = json.loads(manifest.read_text())
+                if (runs := Path(directory, "out", "runs.csv")).exists():
+                    self._runs[key[:2]] = list(csv.DictReader(runs.read_text().splitlines()))
         return _answered(self._outputs[key])
 
     def _execute(self, arguments: Sequence[str], directory: str) -> subprocess.CompletedProcess[str]:

@@ -63,7 +63,7 @@ pub(crate) fn results(
     variant: &Variant<'_>,
     effort: &Effort,
 ) -> Option<Vec<CellResult>> {
-    let run = |cell| Some(CellResult { cell, runs: variant.in_cell(cell).run(effort).unwrap()?.runs });
+    let run = |cell| Some(CellResult::new(cell, variant.in_cell(cell).run(effort).unwrap()?.runs));
     cells(check, &variant.scenario()?).into_iter().map(run).collect()
 }
 

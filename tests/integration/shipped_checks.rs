@@ -79,7 +79,7 @@ fn results(name: &str, loaded: &LoadedSweep) -> Option<Vec<Vec<CellResult>>> {
         };
         match cells.last_mut().filter(|last| last.cell == cell) {
             Some(last) => last.runs.push(run(&fields)),
-            None => cells.push(CellResult { cell, runs: vec![run(&fields)] }),
+            None => cells.push(CellResult::new(cell, vec![run(&fields)])),
         }
     }
     Some(results)

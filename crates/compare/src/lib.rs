@@ -27,7 +27,7 @@ pub use comparison::{
 pub use findings::Findings;
 pub use pair::{ResultPair, SavedResult};
 pub use question::Questions;
-pub use recorded::{CellKey, RecordedCell, RecordedRun, RecordedStudy};
+pub use recorded::{CellKey, RecordedCell, RecordedLength, RecordedRun, RecordedStudy};
 pub use recovery_change::{RecoveryChange, RecoveryFinding};
 pub use saved_ceilings::{Command, SavedCeiling, SavedCeilings, Variable};
 pub use saved_work::{RecoveryRecord, SavedWork};

@@ -27,6 +27,17 @@ pub struct RecordedCell {
     pub key: CellKey,
     /// The runs, in replicate order.
     pub runs: Vec<RecordedRun>,
+    /// The length that was chosen for the runs, if the results record one.
+    pub length: Option<RecordedLength>,
+}
+
+/// The times of the runs of a cell.
+#[derive(Clone, Copy, Debug)]
+pub struct RecordedLength {
+    /// The time before the window, in seconds.
+    pub warm_up_s: f64,
+    /// The time until the window closes, in seconds.
+    pub duration_s: f64,
 }
 
 /// Identifies a cell within its study.

@@ -12,14 +12,15 @@ mod variant_pair;
 
 use std::collections::BTreeMap;
 
+use ceiling_core::kernel::SimDuration;
 use ceiling_experiment::run::{Cell, Execution, ExperimentError, Study};
-use ceiling_scenario::Loaded;
+use ceiling_scenario::{Chosen, Horizon, Loaded, Scenario};
 use ceiling_search::search::what_if::{Budget, Edit, Part, Variant};
 
 use self::variant_pair::VariantPair;
 use super::common_load::{StatedLoad, total_rate_hz};
 use super::pair::{ResultPair, SavedResult};
-use crate::{CellKey, Decision, Gate, PairedStudy};
+use crate::{CellKey, Decision, Gate, PairedStudy, RecordedLength};
 
 /// What a front end gives a comparison to simulate with.
 pub struct Simulator<'a> {
@@ -117,11 +118,19 @@ struct StoredCell {
     run_count: usize,
     /// The digest of the first replicate.
     digest: Option<u64>,
+    length: Option<RecordedLength>,
 }
 
 impl StoredCell {
     fn events_per_run(&self) -> f64 {
         self.event_count / self.run_count as f64
+    }
+
+    /// The horizon at which the runs have ended, if `scenario` lets them settle.
+    fn horizon(&self, scenario: &Scenario) -> Option<Horizon> {
+        let own = self.length.filter(|_| scenario.horizon.chosen != Chosen::Nothing)?;
+        let [warm_up, duration] = [own.warm_up_s, own.duration_s].map(SimDuration::from_s);
+        Some(scenario.length().with_times(warm_up, duration))
     }
 }
 
@@ -190,6 +199,7 @@ impl<'a> Settling<'a> {
             .map(|side| self.variant(&subjects[side], agent_counts[side], rates_hz.map(|all| all[side])));
         Some(VariantPair {
             sides: [base?, new?],
+            stored_horizons: [None; 2],
             event_count_max: (self.pair.spent.event_count_max / 2.0) as u64,
         })
     }
@@ -223,6 +233,7 @@ impl Side {
                     event_count: cell.runs.iter().filter_map(|run| run.figure(events?)).sum(),
                     run_count: cell.runs.len(),
                     digest: first.and_then(|run| u64::from_str_radix(run.fields.get(digest?)?, 16).ok()),
+                    length: cell.length,
                 };
                 cells.insert(cell.key.clone(), stored);
             }

@@ -142,8 +142,8 @@ pub(super) fn plan_at(scenario: &Scenario, agent_count: u32) -> Plan<'_> {
 /// The request for the first replicate of the first topology and agent count. Pilot runs detect a warm-up of `"auto"`.
 fn first_request(scenario: &Scenario) -> Result<RunRequest<'_>, ExperimentError> {
     let agent_count = scenario.agents.of_first_cell();
-    let opens_at = match scenario.horizon.warm_up {
-        Some(warm_up) => SimTime::ZERO + warm_up,
+    let opens_at = match scenario.length().opens_at(agent_count) {
+        Some(opens_at) => opens_at,
         None => measuring_starts(&plan_at(scenario, agent_count), &ON_ONE_THREAD)?[0],
     };
     Ok(RunRequest {

@@ -43,8 +43,6 @@ pub struct TopologyCpu {
     pub database: SimDuration,
     /// The database, if it has a limit, the growth of the work, and whether it follows model calls.
     pub results: ResultConfig,
-    /// With an exact search: the number of outcomes up to which searches get slower.
-    pub scanned_count_max: Option<u32>,
     /// The times that depend on the load, if there are any.
     pub(crate) measured: Option<Arc<MeasuredCpu>>,
 }

@@ -94,17 +94,17 @@ pub struct ScenarioFile {
     /// The seed for all random draws. Default: 1.
     #[serde(default = "default_seed")]
     pub seed: u64,
-    /// The number of independent runs of each cell. Default: 5. Without `duration`, `run` adds to these 5 while the
-    /// latencies, waits or losses are uncertain.
-    #[serde(default = "default_replicates")]
-    pub replicates: NonZeroU32,
+    /// The number of independent runs of each cell. Default: 5. Without `duration`, the default grows up to 80 while the
+    /// verdict or the latencies are uncertain.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub replicates: Option<NonZeroU32>,
     /// The agent counts to simulate, such as `[10, 100, 1000]`. By default, each agent serves one user. A run has at most
     /// 4,000,000 agents. Default: with a rate or a log, no request waits for an agent. With users or the deadline of a
     /// backlog, their number is searched.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub agents: Vec<NonZeroU32>,
     /// The simulated time from the start of a run to the end of measurement, including the warm-up. Default: until
-    /// a log or a backlog is done, and otherwise a length that covers some thousand tasks, the phases and the faults.
+    /// a log or a backlog is done, and otherwise as long as the runs need to settle.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub duration: Option<SimDuration>,
     /// The time at the start of a run that is excluded from measurement: a duration, or `auto`. Without
@@ -306,6 +306,11 @@ impl ScenarioFile {
         remaining
     }
 
+    /// The number of runs with which a cell starts.
+    pub(crate) fn replicate_count(&self) -> u32 {
+        self.replicates.map_or(DEFAULT_REPLICATE_COUNT, NonZeroU32::get)
+    }
+
     /// Whether the file states a model, named or not.
     pub fn has_model(&self) -> bool {
         self.provider.is_some() || !self.model.is_empty()
@@ -322,6 +327,9 @@ impl ScenarioFile {
     }
 }
 
+/// The default of `replicates`.
+pub const DEFAULT_REPLICATE_COUNT: u32 = 5;
+
 /// Converts a default value to a [`Positive`].
 pub(super) fn positive(number: f64) -> Positive {
     Positive::new(number).expect("the default is positive")
@@ -329,10 +337,6 @@ pub(super) fn positive(number: f64) -> Positive {
 
 fn default_seed() -> u64 {
     1
-}
-
-pub(crate) fn default_replicates() -> NonZeroU32 {
-    NonZeroU32::MIN.saturating_add(4)
 }
 
 /// The limits at which a run is stopped and reported as unstable. They are counts, not wall-clock times, so the result

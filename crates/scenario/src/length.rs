@@ -1,11 +1,13 @@
-//! The rule for the length of runs. It applies if a scenario has no `duration`, or one that is too short to judge.
+//! The lengths of runs. They apply if a scenario has no `duration`, or one that is too short to judge.
 //!
-//! - The warm-up fills the system, and outlasts think times, sessions, repairs, a quota's allowance and outcomes.
-//! - The window has several cycles of a client and some thousand tasks. It covers whole cycles of the phases, and each
-//!   one-time fault with the time to catch up.
+//! - The warm-up fills the system, and outlasts think times, sessions, repairs, a quota's allowance, outcomes and an
+//!   autoscaler's delays. It is at least a quarter of the window.
+//! - The first window has several cycles of a client and a thousand tasks. It covers an even number of cycles of the
+//!   phases, and each one-time fault with the time to catch up.
 //!
-//! A search by utilization starts from this length, and adapts it to the latencies that its runs show.
+//! Runs that have not settled at that length start again with a [longer](RunLength::longer) one.
 
+pub(crate) mod horizon;
 pub(crate) mod session_start;
 
 use std::borrow::Cow;
@@ -13,15 +15,24 @@ use std::borrow::Cow;
 use ceiling_core::kernel::{SimDuration, SimTime};
 use ceiling_core::metrics::MetricKey;
 use ceiling_core::stations::Window;
-use ceiling_model::swarm::{FaultConfig, FaultSchedule};
+use ceiling_model::swarm::{Coordination, FaultConfig, FaultSchedule, Learning};
 use ceiling_model::workload::ArrivalPlan;
 
+use self::horizon::{Chosen, Horizon};
 use self::session_start::SessionStart;
-use crate::Scenario;
-use crate::file::default_replicates;
+use crate::{Scenario, Topology};
 
 /// The fewest workflows from which one run measures a utilization to about 2 %.
 pub const WORKFLOW_COUNT_MIN: f64 = 3_000.0;
+
+/// The tasks in the first window of runs that must settle.
+const FIRST_TASK_COUNT: f64 = 1_000.0;
+
+/// The shortest warm-up of such runs, as a fraction of their window.
+const WARM_UP_RATIO: f64 = 0.25;
+
+/// Their first window is this multiple of Σl² ÷ Σl for the latencies l that the scenario states. They need 2 to settle.
+const MEMORY_COUNT: f64 = 2.5;
 
 /// The fewest tasks that show the state of a system. The mean of 200 exponential times has an error of 7 %.
 pub const TASK_COUNT_MIN: f64 = 200.0;
@@ -44,7 +55,7 @@ pub const JUDGED_BIAS_MAX: f64 = 0.05;
 /// The start of a run of a chosen length lowers the load by at most this fraction.
 const CHOSEN_BIAS_MAX: f64 = 0.01;
 
-/// A slow load gets [`WORKFLOW_COUNT_MIN`] only within this time, because idle agents may poll all the while. Rare faults
+/// A slow load gets the tasks of its first window only within this time, because idle agents may poll all the while. Rare faults
 /// get no longer window either.
 const DAY_S: f64 = 86_400.0;
 
@@ -71,19 +82,6 @@ const DRAIN_LATENCY_COUNT: f64 = 50.0;
 
 /// The time limit of a run that lasts until its backlog is done: 100 years.
 const DURATION_MAX: SimDuration = SimDuration::from_ns(100 * 365 * 86_400 * 1_000_000_000);
-
-/// The duration, warm-up and drain time of a run.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Horizon {
-    /// The time from the start to the end of measurement. `None` means until a log or a backlog is done, and
-    /// otherwise a length that suits the load.
-    pub duration: Option<SimDuration>,
-    /// The initial time that is excluded from measurement. `None` means that MSER-5 detects it.
-    pub warm_up: Option<SimDuration>,
-    /// How long the run continues after the window so that its workflows can finish. `None` means the length of the
-    /// window.
-    pub drain: Option<SimDuration>,
-}
 
 /// Why runs are too short to judge.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -125,7 +123,7 @@ impl<'a> RunLength<'a> {
 
     /// Whether the scenario leaves both the length and the number of its runs open.
     pub fn chooses_replicates(self) -> bool {
-        self.is_chosen() && self.scenario.replicate_count == default_replicates().get()
+        self.is_chosen() && !self.scenario.states_replicates
     }
 
     /// Returns `true` if the window of a run ends only when the last job of its log is done.
@@ -136,29 +134,148 @@ impl<'a> RunLength<'a> {
             && !scenario.is_one_job()
     }
 
+    /// The horizon of the first runs with `agent_count` agents. It has a duration, unless that of a log or a backlog applies.
+    pub fn first(self, agent_count: u32) -> Horizon {
+        self.first_with(agent_count, FIRST_TASK_COUNT)
+    }
+
+    /// Like [`RunLength::first`], but a window that must settle has `task_count` tasks.
+    pub fn first_with(self, agent_count: u32, task_count: f64) -> Horizon {
+        let scenario = self.scenario;
+        if !self.is_chosen() {
+            return scenario.horizon;
+        }
+        let rate_hz = scenario.unqueued().rate_hz(agent_count);
+        let for_tasks_s = |count: f64| (count / rate_hz).min(DAY_S).max(TASK_COUNT_MIN / rate_hz).min(YEAR_S);
+        if scenario.horizon.chosen == Chosen::Nothing {
+            let backlog = scenario.workload.backlog.filter(|backlog| backlog.deadline.is_none());
+            let backlog_s = backlog.map_or(0.0, |one| CATCH_UP_FACTOR * f64::from(one.job_count) / rate_hz);
+            let wanted_s = for_tasks_s(WORKFLOW_COUNT_MIN).max(backlog_s.min(YEAR_S));
+            let drain = scenario.horizon.drain;
+            let duration = self.chosen_duration(wanted_s);
+            let window = duration.saturating_sub(scenario.horizon.warm_up.unwrap_or_default());
+            return Horizon {
+                duration: Some(duration),
+                drain: drain.or(Some(self.long_drain(window))),
+                ..scenario.horizon
+            };
+        }
+        let warm_up_s = scenario.horizon.warm_up.unwrap_or_default().as_s();
+        let least_s = self.window_s_min(warm_up_s).max(self.settling_s_min());
+        // The fraction of the work that a one-time fault harms falls with the length, so all commands have the same.
+        let wanted_s = self.calm_s().map_or(for_tasks_s(task_count), |calm_s| {
+            let rest_s = warm_up_s + for_tasks_s(WORKFLOW_COUNT_MIN) - calm_s;
+            for_tasks_s(FIRST_TASK_COUNT).max(rest_s / (1.0 + WARM_UP_RATIO))
+        });
+        self.with_span(least_s.max(wanted_s))
+    }
+
+    /// The shortest window in which the stated durations let runs settle, or 0 if they need not.
+    pub fn settling_s_min(self) -> f64 {
+        let unqueued = self.scenario.unqueued();
+        let latencies =
+            unqueued.latencies().into_iter().filter(|_| self.scenario.horizon.chosen != Chosen::Nothing);
+        let memory_s = latencies.map(|one| one.weighted_mean_s()).fold(0.0, f64::max);
+        (MEMORY_COUNT * memory_s).min(LONGER_FACTOR_MAX * unqueued.latency_s())
+    }
+
+    /// The horizon of runs whose steady span is `factor` times that of the scenario's runs with `agent_count` agents. Returns
+    /// `None` if the length is not chosen, or would be too long to count in nanoseconds.
+    pub fn longer(self, agent_count: u32, factor: f64) -> Option<Horizon> {
+        let opens_at = self.opens_at(agent_count)?;
+        let span = self.steady_span(Window::new(opens_at, self.closes_at(agent_count)))?;
+        let longer = self.with_span(factor * span.length().as_s());
+        let duration = longer.duration?;
+        let fits = duration.checked_mul(self.core_count_max().into()).is_some();
+        (fits && duration.as_s() < RECURRENCE_COUNT * YEAR_S).then_some(longer)
+    }
+
+    /// The part of a `window` in which runs must be steady, or `None` if they need not settle. It follows all one-time
+    /// faults, and has an even number of cycles of the load.
+    pub fn steady_span(self, window: Window) -> Option<Window> {
+        if self.scenario.horizon.chosen == Chosen::Nothing {
+            return None;
+        }
+        let closes_s = window.closes_at().as_s();
+        let window_s = window.length().as_s();
+        let after_faults_s = self.calm_s().map(|calm_s| (closes_s - calm_s) / (1.0 + WARM_UP_RATIO));
+        let span_s =
+            after_faults_s.filter(|span_s| *span_s > 0.0).map_or(window_s, |span_s| span_s.min(window_s));
+        let whole_s = self.cycle_s().map(|cycle_s| (span_s / (2.0 * cycle_s) + 1e-6).floor() * 2.0 * cycle_s);
+        let span = SimDuration::from_s(whole_s.filter(|whole_s| *whole_s > 0.0).unwrap_or(span_s));
+        Some(Window::new(window.opens_at() + window.length().saturating_sub(span), window.closes_at()))
+    }
+
+    /// The horizon whose [steady span](RunLength::steady_span) lasts for at least `span_s`.
+    fn with_span(self, span_s: f64) -> Horizon {
+        let horizon = self.scenario.horizon;
+        let span_s = self.in_cycles(span_s, 2.0).min(RECURRENCE_COUNT * YEAR_S);
+        let least = horizon.warm_up.unwrap_or_default();
+        // The work that the first fault interrupts must arrive in the window, also if it has waited for long.
+        let grown = SimDuration::from_s(rounded_up(WARM_UP_RATIO * span_s).min(self.first_fault_s() / 2.0));
+        let warm_up = if horizon.chosen == Chosen::WindowAndWarmUp { least.max(grown) } else { least };
+        let unsteady_s = self.calm_s().map_or(0.0, |calm_s| calm_s + WARM_UP_RATIO * span_s - warm_up.as_s());
+        let window_s = span_s + if unsteady_s > 0.0 { self.in_cycles(unsteady_s, 1.0) } else { 0.0 };
+        self.with_times(warm_up, warm_up + SimDuration::from_s(window_s.min(RECURRENCE_COUNT * YEAR_S)))
+    }
+
+    /// The horizon of runs for which the rule has chosen these times.
+    pub fn with_times(self, warm_up: SimDuration, duration: SimDuration) -> Horizon {
+        let horizon = self.scenario.horizon;
+        let has_ramp = horizon.chosen == Chosen::WindowAndWarmUp && self.may_collapse_cold();
+        let ramp = if has_ramp { warm_up.scaled(0.5) } else { SimDuration::ZERO };
+        Horizon { duration: Some(duration), warm_up: Some(warm_up), ramp, ..horizon }
+    }
+
+    /// Rounds `time_s` up to a multiple of `count` cycles of the load, or to two digits if the load has no cycle.
+    fn in_cycles(self, time_s: f64, count: f64) -> f64 {
+        let of_cycle = |cycle_s: f64| (time_s / (count * cycle_s) - 1e-6).ceil().max(0.0) * count * cycle_s;
+        self.cycle_s().map_or(rounded_up(time_s), of_cycle)
+    }
+
+    /// Returns the start of the measurement window for `agent_count` agents, or `None` if pilot runs must detect it.
+    pub fn opens_at(self, agent_count: u32) -> Option<SimTime> {
+        Some(SimTime::ZERO + self.first(agent_count).warm_up?)
+    }
+
     /// Returns the end of the measurement window for `agent_count` agents. That of a log is the earliest.
     pub fn closes_at(self, agent_count: u32) -> SimTime {
         let scenario = self.scenario;
-        let duration = scenario.horizon.duration.unwrap_or_else(|| match &scenario.workload.arrivals {
-            _ if scenario.is_one_job() => DURATION_MAX,
-            ArrivalPlan::Trace(trace) => trace.period.scaled(1.0 / trace.speedup(agent_count)),
-            _ => self.chosen_duration_at(agent_count),
-        });
+        let duration =
+            self.first(agent_count).duration.unwrap_or_else(|| match &scenario.workload.arrivals {
+                ArrivalPlan::Trace(trace) if !scenario.is_one_job() => {
+                    trace.period.scaled(1.0 / trace.speedup(agent_count))
+                }
+                _ => DURATION_MAX,
+            });
         SimTime::ZERO + duration
     }
 
     /// Returns the measurement window for `agent_count` agents, which opens at `opens_at`, and the time at which the
     /// drain ends.
     pub fn window(self, agent_count: u32, opens_at: SimTime) -> (Window, SimTime) {
-        let closes_at = self.closes_at(agent_count);
-        let window = Window::new(opens_at, closes_at);
-        let tail_s =
-            if self.is_chosen() { DRAIN_LATENCY_COUNT * self.scenario.unqueued().latency_s() } else { 0.0 };
-        (
-            window,
-            closes_at
-                + self.scenario.horizon.drain.unwrap_or(window.length().max(SimDuration::from_s(tail_s))),
-        )
+        let horizon = self.scenario.horizon;
+        let window = Window::new(opens_at, self.closes_at(agent_count));
+        let is_chosen = self.is_chosen() || horizon.chosen != Chosen::Nothing;
+        let drain = if is_chosen { self.long_drain(window.length()) } else { window.length() };
+        (window, window.closes_at() + horizon.drain.unwrap_or(drain))
+    }
+
+    /// The drain after a chosen `window`, in which the slowest tasks finish.
+    fn long_drain(self, window: SimDuration) -> SimDuration {
+        window.max(SimDuration::from_s(DRAIN_LATENCY_COUNT * self.scenario.unqueued().latency_s()))
+    }
+
+    /// The time from the start of a window in which synthesis paths count. It is the same for all agent counts and
+    /// topologies. `None` stands for all of a log or a backlog.
+    pub fn paths_span(self) -> Option<SimDuration> {
+        let Horizon { duration, warm_up, chosen, .. } = self.scenario.horizon;
+        if chosen != Chosen::Nothing || self.is_chosen() {
+            let least = warm_up.filter(|_| chosen == Chosen::Window).unwrap_or_else(|| self.chosen_warm_up());
+            return Some(SimDuration::from_s(self.in_cycles(self.window_s_min(least.as_s()), 1.0)));
+        }
+        // A detected warm-up takes at most half of a run.
+        duration.map(|duration| duration.saturating_sub(warm_up.unwrap_or(duration.scaled(0.5))))
     }
 
     /// The scenario without an end of its window.
@@ -169,16 +286,6 @@ impl<'a> RunLength<'a> {
     /// The written duration or, without one, the shortest that the rule chooses at any load.
     pub fn duration_min(self) -> Option<SimDuration> {
         self.scenario.horizon.duration.or_else(|| self.is_chosen().then(|| self.chosen_duration(0.0)))
-    }
-
-    /// The duration that the rule chooses for `agent_count` agents.
-    pub(crate) fn chosen_duration_at(self, agent_count: u32) -> SimDuration {
-        let rate_hz = self.scenario.unqueued().rate_hz(agent_count);
-        let precise_s = (WORKFLOW_COUNT_MIN / rate_hz).min(DAY_S);
-        let backlog = self.scenario.workload.backlog.filter(|backlog| backlog.deadline.is_none());
-        let backlog_s =
-            backlog.map_or(0.0, |backlog| CATCH_UP_FACTOR * f64::from(backlog.job_count) / rate_hz);
-        self.chosen_duration(precise_s.max(TASK_COUNT_MIN / rate_hz).max(backlog_s).min(YEAR_S))
     }
 
     /// The minimum warm-up for effects that latencies do not reveal: think times, repairs, the provider's burst allowance
@@ -212,6 +319,9 @@ impl<'a> RunLength<'a> {
         let sessions_s = SessionStart::of(scenario, latency_s).map_or(0.0, SessionStart::warm_up_s);
         // The outcomes that exist after one lifetime come from a time without reuse.
         let least_s = self.warm_up_s_min(latency_s, u32::MAX).max(sessions_s).max(2.0 * self.lifetime_s());
+        // An autoscaler overshoots for the backlog of the start, and then stops those agents again.
+        let scaling = scenario.topologies.iter().map(|one| one.coordination.scaling_time()).max();
+        let least_s = least_s.max(2.0 * scaling.unwrap_or_default().as_s());
         let latencies = scenario.unqueued().latencies();
         let is_filled = |at_s: f64| {
             let missing_s = latencies.iter().map(|one| one.missing_s(at_s, f64::MAX)).fold(0.0, f64::max);
@@ -222,16 +332,83 @@ impl<'a> RunLength<'a> {
         while !is_filled(warm_up_s) && warm_up_s < LONGER_FACTOR_MAX * least_s {
             warm_up_s *= WARM_UP_STEP;
         }
+        // The load rises during the first half.
+        if scenario.horizon.chosen == Chosen::WindowAndWarmUp && self.may_collapse_cold() {
+            warm_up_s *= 2.0;
+        }
         // The work that the heaviest phase leaves behind must reach the next one within the window.
         let phases = scenario.workload.phases.spans_ns();
         let heaviest = phases.min_by(|one, other| other.0.load.total_cmp(&one.0.load));
         let warm_up_s =
             rounded_up(warm_up_s.min(YEAR_S)).max(heaviest.map_or(0.0, |(_, span)| span.start as f64 / 1e9));
-        let starts = scenario.faults.iter().filter_map(|fault| match &fault.schedule {
-            FaultSchedule::Once { at, duration } if !at.is_zero() || duration.is_some() => Some(*at),
+        let fault_s = self.first_fault_s();
+        let interrupted_s = match scenario.horizon.chosen {
+            Chosen::Nothing => 0.0,
+            _ => (WINDOW_CYCLE_COUNT * latency_s).min(fault_s / 2.0),
+        };
+        SimDuration::from_s(warm_up_s.min(fault_s - interrupted_s))
+    }
+
+    /// When the first fault begins that a run must measure. It is infinite without one.
+    fn first_fault_s(self) -> f64 {
+        let starts = self.scenario.faults.iter().filter_map(|fault| match &fault.schedule {
+            FaultSchedule::Once { at, duration } if !at.is_zero() || duration.is_some() => Some(at.as_s()),
             _ => None,
         });
-        starts.fold(SimDuration::from_s(warm_up_s), SimDuration::min)
+        starts.fold(f64::INFINITY, f64::min)
+    }
+
+    /// Whether the misses of an empty cache could collapse a system that is stable once the cache is warm.
+    pub fn may_collapse_cold(self) -> bool {
+        let scenario = self.scenario;
+        scenario.knowledge.is_some()
+            && (scenario.models.have_failures() || scenario.service_limits().bounds_queues())
+    }
+
+    /// Whether a longer window would dilute the harm of a fault.
+    pub fn has_one_time_fault(self) -> bool {
+        self.calm_s().is_some()
+    }
+
+    /// When the last one-time fault has begun for good, or has been caught up with. Returns `None` without one.
+    fn calm_s(self) -> Option<f64> {
+        let of_fault = |fault: &FaultConfig| match &fault.schedule {
+            FaultSchedule::Once { at, duration: None } => Some(at.as_s()).filter(|at_s| *at_s > 0.0),
+            _ => self.caught_up_s(fault),
+        };
+        self.scenario.faults.iter().filter_map(of_fault).reduce(f64::max)
+    }
+
+    /// The period with which the load repeats: that of the bursts, of the phases, or of a fault with constant times.
+    fn cycle_s(self) -> Option<f64> {
+        let of_fault = |fault: &FaultConfig| match &fault.schedule {
+            FaultSchedule::Repeated { between, duration } if between.cv() == 0.0 && duration.cv() == 0.0 => {
+                Some(between.mean() + duration.mean()).filter(|cycle_s| RECURRENCE_COUNT * cycle_s <= DAY_S)
+            }
+            _ => None,
+        };
+        self.load_cycle_s().or_else(|| self.scenario.faults.iter().filter_map(of_fault).reduce(f64::max))
+    }
+
+    fn load_cycle_s(self) -> Option<f64> {
+        let workload = &self.scenario.workload;
+        match workload.arrivals {
+            ArrivalPlan::Bursts { every, .. } => Some(every.as_s()),
+            _ => workload.phases.spans_ns().last().map(|(_, last)| last.end as f64 / 1e9),
+        }
+    }
+
+    /// The most cores of a station, whose busy time must fit into 64 bits of nanoseconds.
+    fn core_count_max(self) -> u32 {
+        let Scenario { topologies, models, workload, .. } = self.scenario;
+        let of_topology = |one: &Topology| {
+            let shapes = one.coordination.coordinators(1).into_iter().chain(one.learning.stores(1));
+            shapes.map(|shape| shape.cores).chain(one.database().map(|own| own.cores.ceil() as u32)).max()
+        };
+        let slots = models.servers.iter().filter_map(|server| server.concurrency);
+        let units = workload.held.resources.iter().map(|resource| resource.units);
+        let limited = topologies.iter().filter_map(of_topology).chain(slots).chain(units);
+        limited.filter(|count| *count < u32::MAX).max().unwrap_or(1)
     }
 
     /// The duration after the scenario's warm-up, with a window of at least `wanted_s`.
@@ -245,12 +422,8 @@ impl<'a> RunLength<'a> {
         };
         let window_s =
             scenario.faults.iter().map(|fault| until_s(fault) - warm_up.as_s()).fold(steady_s, f64::max);
-        let period_s = match scenario.workload.arrivals {
-            ArrivalPlan::Bursts { every, .. } => Some(every.as_s()),
-            _ => scenario.workload.phases.spans_ns().last().map(|(_, last)| last.end as f64 / 1e9),
-        };
         let window_s =
-            period_s.map_or(rounded_up(window_s), |period_s| (window_s / period_s).ceil() * period_s);
+            self.load_cycle_s().map_or(rounded_up(window_s), |cycle_s| (window_s / cycle_s).ceil() * cycle_s);
         warm_up + SimDuration::from_s(window_s.min(RECURRENCE_COUNT * YEAR_S))
     }
 
@@ -382,10 +555,24 @@ impl<'a> RunLength<'a> {
             && outages.any(|fault| self.caught_up_s(fault) > Some(closes_s))
     }
 
+    /// The written horizon as the first of runs that must settle. Returns `None` unless a longer run has more of the same
+    /// open arrivals, and dilutes no fault or quota.
+    pub fn as_first(self) -> Option<Horizon> {
+        let Scenario { horizon, workload, faults, .. } = self.scenario;
+        let is_repeating = matches!(workload.arrivals, ArrivalPlan::Open { .. } | ArrivalPlan::Bursts { .. })
+            && workload.backlog.is_none()
+            && faults.iter().all(|fault| matches!(fault.schedule, FaultSchedule::Repeated { .. }))
+            && !self.scenario.service_limits().has_final_quota();
+        let duration = horizon.duration.filter(|_| is_repeating && horizon.chosen == Chosen::Nothing)?;
+        let warm_up = horizon.warm_up.unwrap_or(duration.scaled(WARM_UP_RATIO / (1.0 + WARM_UP_RATIO)));
+        Some(Horizon { warm_up: Some(warm_up), chosen: Chosen::WindowAndWarmUp, ..*horizon })
+    }
+
     /// The scenario with runs that are long enough to judge. They measure for at least as long as the written ones.
     pub fn long_enough(self) -> Cow<'a, Scenario> {
         let scenario = self.scenario;
-        let Some(duration) = scenario.horizon.duration.filter(|_| !scenario.is_one_job()) else {
+        let is_written = !scenario.is_one_job() && scenario.horizon.chosen == Chosen::Nothing;
+        let Some(duration) = scenario.horizon.duration.filter(|_| is_written) else {
             return Cow::Borrowed(scenario);
         };
         let (opens_s, closes_s) = (scenario.horizon.warm_up.unwrap_or_default().as_s(), duration.as_s());
@@ -407,7 +594,7 @@ impl<'a> RunLength<'a> {
             }
             let written = scenario.horizon.warm_up.filter(|_| !self.misses_fault(opens_s, f64::MAX));
             copy.horizon =
-                Horizon { duration: None, warm_up: written.max(Some(self.chosen_warm_up())), drain: None };
+                Horizon { warm_up: written.max(Some(self.chosen_warm_up())), ..Horizon::default() };
             copy.horizon.duration = Some(copy.length().chosen_duration(closes_s - opens_s));
         }))
     }

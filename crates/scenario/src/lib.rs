@@ -53,6 +53,7 @@ mod topology;
 mod topology_lines;
 mod unqueued;
 mod varied_key;
+mod wait_cycles;
 mod write;
 
 pub use agents::Agents;
@@ -99,17 +100,21 @@ pub use file::workload::{
     ArrivalsFile, BurstsFile, ClosedFile, CorrelationFile, EpochFile, GammaFile, HistoryFile, PoissonFile,
     PricesFile, TaskFile, TokensFile, TraceFile, WorkloadFile,
 };
-pub use file::{AgentClassFile, AgentFile, BudgetFile, RetryFile, ScenarioFile, TopologyFile, TransportFile};
+pub use file::{
+    AgentClassFile, AgentFile, BudgetFile, DEFAULT_REPLICATE_COUNT, RetryFile, ScenarioFile, TopologyFile,
+    TransportFile,
+};
 pub use files::{CallsFailed, FilesIn, NoFiles, ScenarioFiles, TablesRead, TraceOpener};
 pub use group::Group;
 pub use hub_presets::{HubPreset, HubPresets};
 pub use ignored::Ignored;
 pub use inputs::{Input, InputKind};
 pub use keys::{Keys, Parameter, VARIATION_RATIO, Variation};
+pub use length::horizon::{Chosen, Horizon};
 pub use length::session_start::SessionStart;
 pub use length::{
-    CYCLE_COUNT_MIN, Horizon, JUDGED_BIAS_MAX, LONGER_FACTOR_MAX, RunLength, Shortfall, TASK_COUNT_MIN,
-    WARM_UP_STEP, WINDOW_CYCLE_COUNT, WORKFLOW_COUNT_MIN,
+    CYCLE_COUNT_MIN, JUDGED_BIAS_MAX, LONGER_FACTOR_MAX, RunLength, Shortfall, TASK_COUNT_MIN, WARM_UP_STEP,
+    WINDOW_CYCLE_COUNT, WORKFLOW_COUNT_MIN,
 };
 pub use limit::{Limit, Limited, Relation};
 pub use load::Loaded;
@@ -129,4 +134,5 @@ pub use topology::Topology;
 pub use topology_lines::TopologyLines;
 pub use unqueued::{Latencies, SPARE_COUNT_MAX, Unqueued};
 pub use varied_key::{VariedKey, number_and_unit};
+pub use wait_cycles::{HEADROOM_RATIO, Supply, WaitCycles, has_wait_cycle};
 pub use write::table;

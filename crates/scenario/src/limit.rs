@@ -148,6 +148,12 @@ impl Limit {
         self.of.is_none() && self.figure() == Some(metric)
     }
 
+    /// Whether it allows so much work to be rejected or abandoned that a load beyond the capacity may hold.
+    pub fn allows_shedding(&self) -> bool {
+        const SHED_RATIO_MIN: f64 = 0.01;
+        (self.covers(MetricKey::GivenUp) || self.covers(MetricKey::Rejected)) && self.level > SHED_RATIO_MIN
+    }
+
     /// Whether it constrains a utilization in every period.
     pub fn is_of_utilization(&self) -> bool {
         self.of.is_none() && self.limited.is_utilization()

@@ -69,7 +69,7 @@ use super::file::warm_up::WarmUp;
 use super::files::ScenarioFiles;
 use crate::default_limits::DefaultLimit;
 use crate::ignored::Ignored;
-use crate::{Agents, Horizon, Scenario, Topology};
+use crate::{Agents, Chosen, Horizon, Scenario, Topology};
 
 /// The maximum length of a directory name on common file systems.
 const NAME_BYTES_MAX: usize = 255;
@@ -113,7 +113,8 @@ pub(super) fn resolve(
         name: file.name.clone().unwrap_or_else(|| default_name.to_owned()),
         question: file.question.clone(),
         seed: file.seed,
-        replicate_count: file.replicates.get(),
+        replicate_count: file.replicate_count(),
+        states_replicates: file.replicates.is_some(),
         agents,
         horizon: horizon(file),
         budget: Budget { events: file.budget.events, in_flight: file.budget.in_flight as usize },
@@ -159,7 +160,7 @@ fn completed(
     kinds::check_fair(file, findings);
     if findings.is_empty() {
         omitted_agents::resolve(file, &mut scenario, findings);
-        settle_horizon(file, &mut scenario, findings);
+        complete_horizon(file, &mut scenario, findings);
     }
     check_cores(&scenario, findings);
     queries::check_limits(file, &mut scenario, findings);
@@ -179,11 +180,12 @@ fn horizon(file: &ScenarioFile) -> Horizon {
         duration: file.duration.filter(|_| !file.workload.is_backlog_only()),
         warm_up: file.known_warm_up(),
         drain: file.drain,
+        ..Horizon::default()
     }
 }
 
 /// Sets the duration of a backlog, or the warm-up of a chosen length.
-fn settle_horizon(file: &ScenarioFile, scenario: &mut Scenario, findings: &mut Findings) {
+fn complete_horizon(file: &ScenarioFile, scenario: &mut Scenario, findings: &mut Findings) {
     if scenario.is_one_job() {
         // Only `duration` ends a backlog whose posts never do.
         let is_endless =
@@ -197,6 +199,11 @@ fn settle_horizon(file: &ScenarioFile, scenario: &mut Scenario, findings: &mut F
     }
     if !scenario.length().is_chosen() {
         return;
+    }
+    // A backlog happens once, so it has no steady state to reach.
+    if scenario.workload.backlog.is_none() {
+        let is_auto = file.warm_up == WarmUp::Auto;
+        scenario.horizon.chosen = if is_auto { Chosen::WindowAndWarmUp } else { Chosen::Window };
     }
     if file.warm_up == WarmUp::Auto {
         scenario.horizon.warm_up = Some(scenario.length().chosen_warm_up());
@@ -339,7 +346,7 @@ fn check_cores(scenario: &Scenario, findings: &mut Findings) {
         .iter()
         .min()
         .filter(|_| findings.is_empty() && scenario.length().is_chosen());
-    let longest = fewest.map(|count| scenario.length().chosen_duration_at(*count));
+    let longest = fewest.map(|count| scenario.length().closes_at(*count) - SimTime::ZERO);
     let Some(duration) = scenario.horizon.duration.or(longest) else { return };
     let mut check = |cores: u32, at: String| {
         if u64::from(cores).checked_mul(duration.as_ns()).is_none() {

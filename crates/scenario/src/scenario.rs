@@ -15,7 +15,7 @@ use crate::origin::Origin;
 use crate::recording::Recording;
 use crate::{
     Agents, Billing, Cascades, CeilingQuestion, Group, Horizon, Limit, Loaded, MeasuredTimes, NoFiles,
-    ReplayedLoad, RunLength, ServiceLimits, SteadyLoad, Topology, TopologyCpu, Unqueued,
+    ReplayedLoad, RunLength, ServiceLimits, SteadyLoad, Topology, TopologyCpu, Unqueued, WaitCycles,
 };
 
 /// A validated scenario, ready to simulate.
@@ -29,6 +29,8 @@ pub struct Scenario {
     pub seed: u64,
     /// The number of independent runs of each cell.
     pub replicate_count: u32,
+    /// Whether the scenario states that number, which is then exact.
+    pub states_replicates: bool,
     /// How many agents there are.
     pub agents: Agents,
     /// The duration, warm-up and drain time of a run.
@@ -120,6 +122,11 @@ impl Scenario {
     /// Its prices and token counts.
     pub fn billing(&self) -> Billing<'_> {
         Billing { scenario: self }
+    }
+
+    /// The cycles in which its work can wait forever under `topology`.
+    pub fn wait_cycles<'a>(&'a self, topology: &'a Topology, agent_count: u32) -> WaitCycles<'a> {
+        WaitCycles { scenario: self, topology, agent_count }
     }
 
     /// Its measured CPU times.
@@ -317,9 +324,8 @@ impl Scenario {
         self.origin.load.is_some_and(|recorded| load <= 1.001 * recorded)
     }
 
-    /// Whether subagents can queue behind waiting parents in the topology at `index`, while other agents are idle.
-    pub fn queues_subagents_behind_parents(&self, index: usize) -> bool {
-        let topology = &self.topologies[index];
+    /// Whether subagents can queue behind waiting parents in `topology`, while other agents are idle.
+    pub fn queues_subagents_behind_parents(&self, topology: &Topology) -> bool {
         matches!(topology.assignment, Assignment::Fixed | Assignment::RoundRobin)
             && !topology.takes_free_agents
             && self.bodies.as_ref().is_some_and(|all| all.mix_parents_and_subagents(&self.workload.graph))

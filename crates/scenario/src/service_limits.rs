@@ -6,7 +6,7 @@ use std::borrow::Cow;
 use std::collections::BTreeSet;
 
 use ceiling_core::stations::Renewal;
-use ceiling_model::swarm::{Action, AdmissionConfig, Counted, ModelConfig, Models, Quota, Route};
+use ceiling_model::swarm::{Action, AdmissionConfig, Counted, Learning, ModelConfig, Models, Quota, Route};
 use ceiling_model::workload::ArrivalPlan;
 
 use crate::Scenario;
@@ -66,6 +66,20 @@ impl<'a> ServiceLimits<'a> {
         let maxima = admission.kind_maxima.iter().map(|count| count.map(u64::from));
         let of_kinds = maxima.sum::<Option<u64>>().filter(|count| *count > 0);
         of_kinds.into_iter().chain(admission.in_progress_max.map(u64::from)).min()
+    }
+
+    /// Whether work may leave a queue unserved: at a `max_wait`, a `queue_capacity`, a timeout, or after its last attempt.
+    pub fn bounds_queues(self) -> bool {
+        let Scenario { admission, models, topologies, workload, .. } = self.scenario;
+        self.scenario.can_abandon()
+            || topologies.iter().flat_map(|one| one.learning.stores(1)).any(|store| store.places.is_some())
+            || admission.as_ref().is_some_and(AdmissionConfig::can_reject)
+            || self.scenario.inbox().is_some_and(|inbox| inbox.capacity.is_some())
+            || workload.held.resources.iter().any(|resource| resource.kills)
+            || models.list.iter().any(|model| model.timeout.is_some())
+            || models.can_abandon()
+                && (!models.quotas.is_empty()
+                    || models.servers.iter().any(|one| one.queue_capacity.is_some()))
     }
 
     /// Whether a quota is never restored.

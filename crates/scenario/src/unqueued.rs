@@ -125,6 +125,14 @@ impl Latencies {
         Latencies(tails.map(|above| (config.solve_s_at(1.0 - above * CLASS_RATIO.sqrt()), above)).collect())
     }
 
+    /// The mean in which each latency is its own weight.
+    pub(crate) fn weighted_mean_s(&self) -> f64 {
+        let sum = |power: i32| {
+            self.0.iter().map(|(time_s, count)| count * libm::pow(*time_s, power.into())).sum::<f64>()
+        };
+        sum(2) / sum(1).max(f64::MIN_POSITIVE)
+    }
+
     /// The missing fraction of the work in progress, integrated over a window.
     pub fn missing_work_s(&self, opens_s: f64, closes_s: f64) -> f64 {
         let (mut missing, mut total_s) = (0.0, 0.0);

@@ -3,8 +3,8 @@
 use ceiling_core::kernel::{SimDuration, SimTime};
 use ceiling_core::metrics::RunCounts;
 use ceiling_model::swarm::{
-    ConservationError, Coordination, End, Event, Learning, Ports, Run, RunTotals, StationId, TimeAxis,
-    TraceLog, TraceOrder, WorkAtClose, WorkloadError,
+    ConservationError, Coordination, End, Event, Gauges, Learning, Ports, Run, RunTotals, StationId,
+    TimeAxis, TraceLog, TraceOrder, WorkAtClose, WorkloadError,
 };
 use ceiling_model::workload::Phases;
 
@@ -22,6 +22,7 @@ pub(super) trait AnyRun {
     fn run_until(&mut self, until: SimTime) -> Option<RunCounts>;
     fn is_over_budget(&self) -> bool;
     fn now(&self) -> SimTime;
+    fn gauges(&self) -> Gauges;
     fn digest(&self) -> u64;
     fn station_name(&self, station: StationId) -> String;
     fn recorder(&mut self) -> &mut StandardRecorder;
@@ -68,6 +69,10 @@ impl<C: Coordination, L: Learning, P: Ports<Recorder = StandardRecorder>> AnyRun
 
     fn now(&self) -> SimTime {
         Run::now(self)
+    }
+
+    fn gauges(&self) -> Gauges {
+        Run::gauges(self)
     }
 
     fn digest(&self) -> u64 {

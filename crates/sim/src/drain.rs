@@ -33,6 +33,8 @@ pub(super) struct Followed {
     pub(super) published: Window,
     /// The time after which their deliveries and reuses no longer count.
     pub(super) until: SimTime,
+    /// The part of the window in which synthesis paths count.
+    pub(super) paths: Window,
 }
 
 impl RunRequest<'_> {
@@ -55,6 +57,9 @@ impl RunRequest<'_> {
     pub(super) fn followed(&self) -> Followed {
         let window = self.window();
         let drain = self.scenario.horizon.drain.unwrap_or_default().min(window.length());
+        let span =
+            self.scenario.length().paths_span().map_or(window.length(), |span| span.min(window.length()));
+        let paths = Window::new(window.opens_at(), window.opens_at() + span);
         let is_short =
             |lifetime: &SimDuration| *lifetime <= drain.min(window.length().scaled(LIFETIME_RATIO_MAX));
         match self
@@ -63,9 +68,9 @@ impl RunRequest<'_> {
         {
             Some(lifetime) => {
                 let last = window.opens_at() + window.length().saturating_sub(lifetime);
-                Followed { published: Window::new(window.opens_at(), last), until: window.closes_at() }
+                Followed { published: Window::new(window.opens_at(), last), until: window.closes_at(), paths }
             }
-            None => Followed { published: window, until: window.closes_at() + drain },
+            None => Followed { published: window, until: window.closes_at() + drain, paths },
         }
     }
 }

@@ -1,7 +1,7 @@
 //! Raises the agent count of a run until no request waits for an agent, or the queues grow whatever the count.
 
 use ceiling_core::metrics::{MetricKey, RunSummary};
-use ceiling_scenario::SPARE_COUNT_MAX;
+use ceiling_scenario::{Chosen, SPARE_COUNT_MAX};
 
 use super::request::{RunError, RunRequest};
 
@@ -12,6 +12,11 @@ const EARLY_BINDING_WAIT_RATIO_MAX: f64 = 0.005;
 const ENDED_FACTOR_MIN: f64 = 1.05;
 const WAIT_RATIO_MAX: f64 = 0.9;
 
+/// A run starts with agents for this fraction of its tasks, if they are free. More than this many would not fit into the
+/// processor's cache.
+const BACKLOG_RATIO: f64 = 0.02;
+const BACKLOG_COUNT_MAX: u32 = 4_000;
+
 /// The largest factor from one count to the next.
 const STEP_FACTOR_MAX: f64 = 16.0;
 
@@ -20,7 +25,8 @@ pub(super) fn with_enough_agents(
     request: &RunRequest<'_>,
     run: impl Fn(&RunRequest<'_>) -> Result<RunSummary, RunError>,
 ) -> Result<(u32, RunSummary), RunError> {
-    let mut agent_count = request.scenario.unqueued().first_spare_count(request.topology);
+    let mut agent_count =
+        request.scenario.unqueued().first_spare_count(request.topology).max(for_backlog(request));
     let mut summary = run(&RunRequest { agent_count, ..*request })?;
     while agent_count < SPARE_COUNT_MAX && lacks_agents(request, &summary) {
         // The longest latency shows how many times the agents had to start over to clear a burst.
@@ -34,6 +40,22 @@ pub(super) fn with_enough_agents(
         }
     }
     Ok((agent_count, summary))
+}
+
+/// The agents for the backlog of a long run, if idle ones change nothing. They cost far less than a repeated run.
+fn for_backlog(request: &RunRequest<'_>) -> u32 {
+    let RunRequest { scenario, topology, .. } = request;
+    let are_free = topology.coordination.description().is_baseline
+        && !topology.binds_early()
+        && scenario.knowledge.is_none()
+        && scenario.hosts.is_none()
+        && scenario.faults.is_empty()
+        && scenario.inbox().is_none();
+    if !are_free || scenario.horizon.chosen == Chosen::Nothing {
+        return 0;
+    }
+    let task_count = scenario.unqueued().rate_hz(1) * request.window().closes_at().as_s();
+    ((BACKLOG_RATIO * task_count) as u32).min(BACKLOG_COUNT_MAX)
 }
 
 fn lacks_agents(request: &RunRequest<'_>, run: &RunSummary) -> bool {

@@ -30,7 +30,7 @@ pub(super) struct LearningRecorder {
     propagation: Propagation,
     /// The agent pairs in which one agent has reused an outcome of the other.
     paths: Paths,
-    /// Those of the measurement window.
+    /// Those of the span that all cells of the scenario have in common.
     paths_in_window: Paths,
     path_counts: Vec<PathCount>,
     completed_count: u64,
@@ -128,7 +128,7 @@ impl LearningRecorder {
             && now < self.followed.until
         {
             self.paths.insert(agent.0, packet.originator().0);
-            if is_measured {
+            if self.followed.paths.contains(now) {
                 self.paths_in_window.insert(agent.0, packet.originator().0);
             }
         }

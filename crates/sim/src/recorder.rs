@@ -20,10 +20,11 @@ use super::learning_recorder::LearningRecorder;
 use super::period_latencies::PeriodLatencies;
 use super::record_updates::{ContextAges, RecordUpdates};
 use super::setback_record::SetbackRecord;
+use super::settling_record::SettlingRecord;
 
 /// Collects the raw measurements from which the metrics of a run are computed.
 pub(super) struct StandardRecorder {
-    window: Window,
+    pub(super) window: Window,
     /// The latencies of all workflows.
     pub(super) whole: LatencyRecord,
     /// The latencies by kind of work, by arrival phase, and then of the work that arrives during a fault.
@@ -77,6 +78,8 @@ pub(super) struct StandardRecorder {
     pub(super) rounds: Option<Intraclass>,
     pub(super) learning: Option<LearningRecorder>,
     pub(super) timeline: Option<Timeline>,
+    /// Set if the run must settle.
+    pub(super) settling: Option<Box<SettlingRecord>>,
     /// All latencies in order of completion. Only set for pilot runs.
     pub(super) pilot: Option<LatencyBatches>,
 }
@@ -122,6 +125,7 @@ impl StandardRecorder {
             rounds: has_rounds.then(Intraclass::default),
             learning: None,
             timeline: None,
+            settling: None,
             pilot: None,
         }
     }

@@ -72,7 +72,7 @@ impl<'a> RunRequest<'a> {
             topology,
             agent_count,
             replicate: 0,
-            opens_at: SimTime::ZERO + scenario.horizon.warm_up.unwrap_or_default(),
+            opens_at: scenario.length().opens_at(agent_count).unwrap_or(SimTime::ZERO),
             timeline_bin_count: 0,
             logs_decisions: false,
             queue_kind: QueueKind::Auto,
@@ -194,6 +194,7 @@ impl<'a> RunRequest<'a> {
             agent_count,
             has_signatures: reads_signatures || self.logs_decisions || self.has_views(),
             staggers_histories: scenario.staggers_clients(),
+            ramp: scenario.length().first(agent_count).ramp,
         };
         let workload = Generator::new(plan, generated)?;
         let mut teams = Role::divide(&scenario.roles, agent_count);

@@ -19,7 +19,11 @@ impl StartRecord {
 
     pub(super) fn note(&mut self, wait: SimDuration) {
         self.waits.record(wait.as_ns());
-        self.late_count += u64::from(wait > self.within);
+        self.late_count += u64::from(self.is_late(wait));
+    }
+
+    pub(super) fn is_late(&self, wait: SimDuration) -> bool {
+        wait > self.within
     }
 
     /// Sets the start wait metrics.

@@ -1,7 +1,7 @@
 //! Runs a request to completion and builds its summary.
 
 use ceiling_core::kernel::{SimDuration, SimTime};
-use ceiling_core::metrics::{ErrorTrails, Figures, Mastery, RunStatus, RunSummary, Timeline};
+use ceiling_core::metrics::{ErrorTrails, Figures, Mastery, Readings, RunStatus, RunSummary, Timeline};
 use ceiling_model::coordination::DuplicateJobs;
 use ceiling_model::swarm::{Assignment, Coordination, End, Growth, Learning, Role, Source};
 use ceiling_scenario::{Scenario, TASK_COUNT_MIN};
@@ -13,6 +13,7 @@ use super::drain::needs_load;
 use super::enough_agents::with_enough_agents;
 use super::fault_period::FaultPeriod;
 use super::groups::set_peak_utilizations;
+use super::headroom::near_deadlock;
 use super::latency_record::LatencyRecord;
 use super::learning_recorder::LearningRecorder;
 use super::measurements::Measurements;
@@ -22,6 +23,7 @@ use super::record_updates::RecordUpdates;
 use super::recorder::StandardRecorder;
 use super::request::{RunError, RunRequest};
 use super::setback_record::SetbackRecord;
+use super::settling_record::SettlingRecord;
 use super::until_done::{Unfinished, exhausted, until_done, until_log_is_done};
 use super::without_faults;
 
@@ -91,6 +93,11 @@ pub(super) fn summary(request: &RunRequest<'_>, planes: &dyn Planes) -> Result<R
             without_faults::exclude_catching_up(&mut summary.figures, &usual.figures);
         }
     }
+    if let Some(readings) = summary.figures.readings().filter(|_| summary.status != RunStatus::Unstable)
+        && let Some(deadlock) = near_deadlock(request, planes)?
+    {
+        summary.figures.set_readings(Some(Readings { near_deadlock: Some(deadlock), ..readings.clone() }));
+    }
     set_peak_utilizations(scenario, &summary.figures, &mut summary.groups);
     Ok(summary)
 }
@@ -125,10 +132,13 @@ fn measured(
     } else if planes.is_built_in() && request.may_drain_without_load() {
         run.allow_drain_without_load(needs_load);
     }
+    SettlingRecord::run_to_second_half(&mut *run);
     let end = run.finish()?;
+    SettlingRecord::finish(&mut *run);
     let (digest, ended_at) = (run.digest(), run.now());
     let mut remains = run.close()?;
     let completions = remains.recorder.completions.take();
+    let readings = remains.recorder.settling.take().map(|record| record.into_readings());
     let decisions = remains.recorder.learning.as_mut().and_then(|learning| learning.decisions.take());
     let timeline = remains.recorder.timeline.take();
     let timeline = timeline.map(|timeline| timeline.bins(ended_at, cores_count, request.agent_count));
@@ -140,7 +150,8 @@ fn measured(
         paths_potential,
         remains,
     };
-    let (figures, status) = metrics_and_status(end, &mut measurements);
+    let (mut figures, status) = metrics_and_status(end, &mut measurements);
+    figures.set_readings(readings);
     let groups = if status == RunStatus::Unstable { Vec::new() } else { measurements.groups(&figures) };
     let summary = RunSummary {
         status,
@@ -227,6 +238,7 @@ fn standard_recorder(request: &RunRequest<'_>, coordinator_count: usize) -> Stan
     recorder.setbacks = SetbackRecord::new(window, &teams, has_records || has_duplicates);
     let is_open = workload.arrivals.source(request.agent_count) == Source::Open;
     recorder.bursts = is_open.then(|| BurstRecord::new(request.scenario.unqueued().latency_s()));
+    recorder.settling = SettlingRecord::of(request);
     recorder.fault_period = (!request.scenario.faults.is_empty()).then(FaultPeriod::default);
     recorder
 }

@@ -3,7 +3,7 @@
 use ceiling_core::kernel::{SimDuration, SimTime};
 use ceiling_core::metrics::{FaultReport, Figures, MetricKey, Period, QueueUse};
 use ceiling_model::swarm::{FaultSchedule, Source};
-use ceiling_scenario::Scenario;
+use ceiling_scenario::{Chosen, Horizon, Scenario};
 
 use super::availability::Completions;
 use super::delays::{self, FaultTimes};
@@ -13,8 +13,12 @@ use super::request::RunRequest;
 pub(super) fn scenario(request: &RunRequest<'_>) -> Scenario {
     request.scenario.changed(|scenario| {
         scenario.faults.clear();
-        scenario.horizon.duration = Some(request.window().closes_at() - SimTime::ZERO);
-        scenario.horizon.drain = Some(SimDuration::ZERO);
+        scenario.horizon = Horizon {
+            duration: Some(request.window().closes_at() - SimTime::ZERO),
+            drain: Some(SimDuration::ZERO),
+            chosen: Chosen::Nothing,
+            ..request.scenario.length().first(request.agent_count)
+        };
     })
 }
 

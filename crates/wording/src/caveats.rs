@@ -37,9 +37,6 @@ pub fn sentence(caveat: &Caveat, place: &Place, terms: &Terms) -> String {
         Caveat::Unsampled => "This assumes that no trace was dropped by sampling. If any was, use `ceiling record` or `--sampled`.".to_owned(),
         Caveat::OwnLimits(name) => format!("The model `{name}` has its own server or quota, in place of that of `[provider]`."),
         Caveat::BeyondMeasured(beyond) => beyond_measured(beyond, terms),
-        Caveat::SearchesGrow => "Searches still get slower during these runs, because their memory is not yet full, so the ceiling \
-                                 is too high. Lower its `capacity`, or increase `warm_up`."
-            .to_owned(),
         Caveat::QueuedSubagents => "With this `assignment`, subagents queue behind waiting parents, so a burst can deadlock the agents. \
             Set `admission.max_in_progress`, or give the subagents a role."
             .to_owned(),

@@ -9,7 +9,7 @@ use serde::Serialize;
 use crate::notation::Notation;
 use crate::phrases::{ASSUMED_RETRIES, STATE_RETRIES, integer, sentence_case};
 use crate::terms::Terms;
-use crate::{basis, forecast, loads, notes, scaling_table};
+use crate::{basis, forecast, notes, scaling_table};
 
 /// A [`Gap`] in words.
 #[derive(Clone, Debug, Serialize)]
@@ -52,14 +52,6 @@ impl OpenQuestion {
             Gap::ExtrapolatedServer { distance } => {
                 question(extrapolation(*distance), "import a heavier load test too")
             }
-            Gap::ShortContexts { load } => question(
-                format!(
-                    "from {} on, a client finishes too few {}s for its context to grow, so throughput and cache hits are not steady",
-                    loads::load(load, terms),
-                    terms.work()
-                ),
-                "raise `duration` and `warm_up`",
-            ),
             Gap::ChanceMatches { threshold, outcome_count, ratio } => question(
                 format!(
                     "at `knowledge.threshold` = {threshold}, unrelated problems match by chance (one of {} outcomes with \

@@ -214,7 +214,6 @@ pub fn words(note: &Note, terms: &Terms) -> String {
              `knowledge.hit = \"return\"`."
         ),
         Note::FullBuckets { evictions, at, .. } => reuse::full_buckets(evictions, &aside(at), terms),
-        Note::GrowingReuse { lifetime, at, .. } => reuse::growing(*lifetime, &aside(at)),
         Note::ReuseForecast { agent_count, sample_count, at, .. } => {
             reuse::forecast(*agent_count, *sample_count, &aside(at), terms)
         }

@@ -1,9 +1,10 @@
 //! The phrases from which the answers of `run`, `find` and `explain` are assembled.
 
 use ceiling_core::metrics::{Deadlock, Exhausted, MetricKey, Period, ResourceId, ResourceKind, ResourceLoad};
+use ceiling_experiment::analysis::utilization::SATURATED_RATIO;
 use ceiling_experiment::run::{FailedWork, QueueLoad};
 use ceiling_numbers::{counted, percent, with_separators};
-use ceiling_scenario::{Group, Lack, Limit, Shortfall};
+use ceiling_scenario::{Group, HEADROOM_RATIO, Lack, Limit, Shortfall};
 use ceiling_search::judge::{DeadlockedRuns, Doubt, LimitCheck, Violation};
 
 use crate::metrics::{phrase, unit_written_in, value};
@@ -118,7 +119,16 @@ pub fn deadlock(deadlocked: &DeadlockedRuns) -> String {
         (1, run_count) => format!("1 of {run_count} runs deadlocks"),
         (count, run_count) => format!("{count} of {run_count} runs deadlock"),
     };
-    format!("{runs}, because {}", cause_of_deadlock(&deadlocked.first))
+    let supply = if deadlocked.is_of_agents() { "agents" } else { "units" };
+    let headroom = match deadlocked.is_near {
+        true => format!(
+            " with {} of the {supply}, which leaves no headroom",
+            Notation::Percent.level(HEADROOM_RATIO)
+        ),
+        false => String::new(),
+    };
+    let joint = if deadlocked.is_near { ":" } else { ", because" };
+    format!("{runs}{headroom}{joint} {}", cause_of_deadlock(&deadlocked.first))
 }
 
 /// States which work holds what, as a clause.
@@ -208,12 +218,21 @@ pub fn duration(seconds: f64) -> String {
 
 /// States the value of a limited metric: `hub CPU at 96.2 % utilization`, `task latency (p99) of 31.0 s`.
 pub fn measured(check: &LimitCheck, terms: &Terms) -> String {
+    let bound = if check.is_lower_bound { "at least " } else { "" };
     match (&check.queue, check.limit.figure()) {
+        (Some(load), _) if check.is_lower_bound && check.value.mean < SATURATED_RATIO => {
+            format!(
+                "{} at {} utilization or more{}",
+                terms.queue(load),
+                percent(check.value.mean),
+                period(load.period.as_ref())
+            )
+        }
         (Some(load), _) => utilization(load, check.value.mean, terms),
         (None, Some(metric)) => {
             let rate_unit = unit_written_in(&check.limit.text).unwrap_or_default();
             format!(
-                "{} of {}{}",
+                "{} of {bound}{}{}",
                 terms.label(&phrase(metric)),
                 value(metric, check.value.mean, rate_unit),
                 group(check.limit.of.as_ref()) + &period(check.period.as_ref())
@@ -237,6 +256,10 @@ pub fn doubt(doubt: Doubt) -> String {
             "the search used up `--events-max` before it could run the scenario as written".to_owned()
         }
         Doubt::TooShort { cause, is_written } => too_short(cause, is_written),
+        Doubt::Unsettled(trend) => {
+            let state = if trend.may_fall() { "their values still change" } else { "their queues may still fill" };
+            format!("the runs have not settled within their budget, and {state}; set `duration` to the time that matters")
+        }
         Doubt::Censored => {
             "some work is unfinished, so latencies are only lower bounds; increase `drain`".to_owned()
         }

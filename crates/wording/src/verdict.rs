@@ -255,19 +255,23 @@ fn on_load(JudgedLoad { load, outcome, judgement }: &JudgedLoad, terms: &Terms) 
         LoadOutcome::LimitedElsewhere => {
             Line::of_topology(format!("does not support the load with {size}")).because(&reason)
         }
-        LoadOutcome::Fails => Line::own(work_fails(&size)).because(&reason),
+        LoadOutcome::Fails => work_fails(&size, &judgement.violations).because(&reason),
         LoadOutcome::NoLimitSeen(peak_call_count) => Line::own(no_limit_seen(*peak_call_count)),
         LoadOutcome::Undecided => Line::own(format!("undecided for {size}")).because(&reason),
     }
 }
 
-fn work_fails(setting: &str) -> String {
-    format!("the work fails with {setting}")
+/// Near the peak of the throughput, no work fails yet.
+fn work_fails(setting: &str, violations: &[Violation]) -> Line {
+    match violations {
+        [Violation::BeyondPeak(_)] => Line::of_topology(format!("does not support {setting}")),
+        _ => Line::own(format!("the work fails with {setting}")),
+    }
 }
 
 /// States that the work fails with a `setting`, and how.
 pub fn fails(setting: &str, violations: &[Violation], terms: &Terms) -> Line {
-    Line::own(work_fails(setting)).because(&phrases::violations(violations, terms))
+    work_fails(setting, violations).because(&phrases::violations(violations, terms))
 }
 
 fn setting(place: &Place, terms: &Terms) -> String {

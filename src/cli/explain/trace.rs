@@ -9,11 +9,12 @@ use ceiling_core::kernel::{QueueKind, SimDuration, SimTime, TieOrder};
 use ceiling_core::metrics::Deadlock;
 use ceiling_core::quantities::Quantity;
 use ceiling_core::random::mixed;
-use ceiling_experiment::run::{Cell, Execution, Plan, execution, measuring_starts};
+use ceiling_experiment::run::{Aim, Cell, Execution, Plan, execution, measuring_starts};
 use ceiling_model::swarm::{Role, Source, TaskAddress};
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_report::report::{FileType, SpanNames, TraceLabels, trace_entries};
 use ceiling_scenario::{Loaded, Scenario};
+use ceiling_search::search::what_if::settled_runs;
 use ceiling_sim::{RunRequest, Trace, TraceRequest, trace};
 use ceiling_wording::notes::remedies::{against_deadlock, deadlock_of_run};
 use clap::{Arg, Args};
@@ -101,9 +102,12 @@ pub(in crate::cli) fn trace_task(options: &TraceOptions) -> Outcome {
         let message = "`trace` takes a single agent count";
         return Err(Failure::usage(message).help("pass one number, such as `--agents 200`"));
     }
-    let scenario = &loaded.scenario;
     check_outputs(&input, options)?;
-    let run = request(&loaded, options)?;
+    let cell = only_cell(&loaded, options)?;
+    let job_count = Capacity::for_size(&loaded, &[cell.topology], cell.agent_count)?.job_count(None, true);
+    let execution = Execution { job_count, ..execution() };
+    let scenario = &settled(&loaded.scenario, cell, &execution)?;
+    let run = request(scenario, cell, &execution, options)?;
     let source = scenario.workload.arrivals.source(run.agent_count);
     if let (Some(TaskAddress { client: None, .. }), Source::Closed { client_count }) = (options.task, source)
     {
@@ -156,8 +160,8 @@ fn check_outputs(input: &Input, options: &TraceOptions) -> Outcome {
     check_file(options.spans.as_deref(), FileType::Spans, "--spans", &inputs)
 }
 
-/// Builds the request for the run to trace.
-fn request<'a>(loaded: &'a Loaded, options: &TraceOptions) -> Result<RunRequest<'a>, Failure> {
+/// The cell whose run is traced.
+fn only_cell(loaded: &Loaded, options: &TraceOptions) -> Result<Cell, Failure> {
     let scenario = &loaded.scenario;
     let wanted: Vec<String> = options.topology.iter().cloned().collect();
     let plan = Plan::new(scenario, &wanted).map_err(|error| unknown_topology(&error))?;
@@ -170,36 +174,42 @@ fn request<'a>(loaded: &'a Loaded, options: &TraceOptions) -> Result<RunRequest<
             Failure::usage("the scenario has several topologies, but `trace` takes only one").help(help)
         );
     };
-    let job_count =
-        Capacity::for_size(loaded, &[topology], scenario.agents.of_first_cell())?.job_count(None, true);
+    Ok(Cell { topology, agent_count: scenario.agents.of_first_cell() })
+}
+
+/// The scenario with the length that `run` gives to `cell`.
+fn settled(scenario: &Scenario, cell: Cell, execution: &Execution<'_>) -> Result<Scenario, Failure> {
+    if !scenario.length().is_chosen() {
+        return Ok(scenario.clone());
+    }
+    let last = settled_runs(scenario, cell, scenario.replicate_count, Aim::Values(None), execution)
+        .map_err(|error| failed(&error, ""))?;
+    Ok(scenario.changed(|copy| copy.horizon = last.horizon))
+}
+
+/// The run to trace. Its window opens after the warm-up, or at time zero if `--task` selects the task.
+fn request<'a>(
+    scenario: &'a Scenario,
+    cell: Cell,
+    execution: &Execution<'_>,
+    options: &TraceOptions,
+) -> Result<RunRequest<'a>, Failure> {
+    let opens_at = match options.task {
+        Some(_) => SimTime::ZERO,
+        None => measuring_starts(&Plan { scenario, cells: vec![cell] }, execution)
+            .map_err(|error| failed(&error, ""))?[0],
+    };
     Ok(RunRequest {
         scenario,
-        topology: &scenario.topologies[topology],
-        agent_count: scenario.agents.of_first_cell(),
+        topology: &scenario.topologies[cell.topology],
+        agent_count: cell.agent_count,
         replicate: options.replicate,
-        opens_at: opens_at(scenario, topology, job_count, options)?,
+        opens_at,
         timeline_bin_count: 0,
         logs_decisions: false,
         queue_kind: QueueKind::Auto,
         tie_order: TieOrder::Schedule,
     })
-}
-
-/// The end of the warm-up, or time zero if `--task` selects the task.
-fn opens_at(
-    scenario: &Scenario,
-    topology: usize,
-    job_count: usize,
-    options: &TraceOptions,
-) -> Result<SimTime, Failure> {
-    if options.task.is_some() {
-        return Ok(SimTime::ZERO);
-    }
-    let plan =
-        Plan { scenario, cells: vec![Cell { topology, agent_count: scenario.agents.of_first_cell() }] };
-    let execution = Execution { job_count, ..execution() };
-    let starts = measuring_starts(&plan, &execution).map_err(|error| failed(&error, ""))?;
-    Ok(starts[0])
 }
 
 fn missing(scenario: &Scenario, options: &TraceOptions) -> Failure {

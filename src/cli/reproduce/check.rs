@@ -179,9 +179,9 @@ fn runs(input: &Input, single: &Input, events: &[u64], progress: &Progress) -> R
         return Ok(None);
     }
     let chosen = sample(&full_plan, |cell| events[cell * replicates]);
-    // A detected warm-up and a speed-up depend on all replicates, so all of them must be rerun.
+    // A chosen length, a detected warm-up and a speed-up depend on all replicates, so all of them must be rerun.
     let (input, compared) = match scenario.horizon.warm_up {
-        Some(_) if !scenario.is_one_job() => (single, 1),
+        Some(_) if !scenario.is_one_job() && !scenario.length().is_chosen() => (single, 1),
         _ => (input, replicates),
     };
     let plan = full_plan.only(|cell| chosen.contains(&cell));

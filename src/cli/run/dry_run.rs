@@ -57,8 +57,8 @@ pub(in crate::cli) fn dry_run(
     }
     if is_precise {
         text += "plus any replicates that --precision adds, which the estimate does not include\n";
-    } else if scenario.length().chooses_replicates() {
-        text += "plus any replicates that uncertain results get, which the estimate does not include\n";
+    } else if scenario.length().is_chosen() {
+        text += "plus any longer runs and replicates that unsettled or uncertain results get, which the estimate does not include\n";
     }
     let checks = &input.loaded.base().checks;
     let searches = checks.iter().filter(|check| check.measure.is_searched()).count();

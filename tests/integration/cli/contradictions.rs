@@ -404,7 +404,7 @@ agents = [30]
 workload.arrivals.poisson.rate = "4.6 /s"
 resource = [{ name = "db", units = 5 }]
 model = [{ name = "llm" }]
-ceiling.requirements = ["p95 latency <= 30 s"]
+ceiling.requirements = ["p95 latency <= 10 min"]
 body = [{ name = "agent", do = [{ call = "llm", time = { exponential.mean = "4 s" } }, { tool = "query", time = "1 s", holds = ["db"] }] }]
 "#;
     let text = text("find", scenario);

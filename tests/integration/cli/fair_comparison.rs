@@ -2,7 +2,7 @@
 
 use ceiling_testing::{first_or_all, sized, two_forms};
 
-use super::{NO_SEARCH, Sandbox};
+use super::Sandbox;
 
 const BUS_OR_HUB: &str = r#"
 agents = [200]
@@ -199,16 +199,6 @@ fn topologies_that_differ_only_in_their_measurements_do_not_share_cached_runs() 
         let output = sandbox.ceiling(&["run", "scenario.toml", "--quiet", "--verbose", "--set", &measured]);
         assert_says(output.data(), "2.0 in `hub`, 0.2");
     }
-}
-
-#[test]
-fn a_memory_that_is_still_filling_is_named_if_it_makes_searches_slower() {
-    let run = |memory: &str| {
-        let command = [&["run", "--topology", "hub", "--agents", "50"][..], &NO_SEARCH].concat();
-        answer(&command, &["workload.problems.new=1", "knowledge.scan=1us", memory])
-    };
-    assert_says(&run("topology.hub.learning.hub_memory={}"), "Searches still get slower");
-    assert!(!run("topology.hub.learning.hub_memory.capacity=99").contains("slower"));
 }
 
 #[test]

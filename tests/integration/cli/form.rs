@@ -36,8 +36,8 @@ fn assert_is_tidy(text: &str) {
 }
 
 /// The kinds of notes that may add their lines to a short answer, because they are never omitted.
-const REQUIRED_KINDS: [&str; 5] =
-    ["deciding_defaults", "no_deadlock_seen", "imported", "of_import", "after_faults_at"];
+const REQUIRED_KINDS: [&str; 6] =
+    ["deciding_defaults", "no_deadlock_seen", "imported", "of_import", "after_faults_at", "approximate_peak"];
 
 /// The lines of a terminal.
 const SCREEN_LINE_COUNT: usize = 24;

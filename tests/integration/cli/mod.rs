@@ -80,6 +80,7 @@ mod require;
 mod resources;
 mod run;
 mod run_cache;
+mod run_lengths;
 mod semantic_cache;
 mod sentences;
 mod servers;

@@ -54,22 +54,24 @@ fn a_busy_queue_gets_enough_replicates_by_default() {
     let wait_s = output["cells"][0]["metrics"]["wait_for_agent_s_mean"]["mean"].as_f64().unwrap();
     assert!((wait_s / 40.1 - 1.0).abs() < 0.1, "{wait_s}");
     let counts = replicate_counts(&sandbox, "one");
-    assert!(counts[0].1 > 50 && counts[1].1 <= 10, "{counts:?}");
+    assert!(counts[0].1 >= 40 && counts[1].1 == 5, "{counts:?}");
 
     run(&sandbox, "two", &[&NO_SEARCH[..], &["--jobs", "1"]].concat());
     assert!(read_results(&sandbox, "one") == read_results(&sandbox, "two"));
 }
 
 #[test]
-fn a_stated_duration_or_count_adds_no_replicates_and_shows_a_wide_interval() {
+fn a_stated_duration_or_count_adds_no_replicates_and_only_a_duration_leaves_a_wide_interval() {
     let sandbox = Sandbox::with(QUEUES);
-    for (setting, count) in [("replicates=3", 3), ("duration=2 h", 5)] {
+    for (setting, count, is_wide) in
+        [("replicates=3", 3, false), ("replicates=5", 5, false), ("duration=2 h", 5, true)]
+    {
         let arguments =
             [&["run", "scenario.toml", "--out", "out", "--set", setting], &NO_SEARCH[..]].concat();
         let text = sandbox.ceiling(&arguments).stdout;
         assert!(replicate_counts(&sandbox, "out").iter().all(|cell| cell.1 == count), "{setting}");
         let row = text.lines().find(|line| line.ends_with("unsupported")).unwrap();
-        assert!(row.contains(" s ± "), "{text}");
+        assert_eq!(row.contains(" s ± "), is_wide, "{text}");
     }
 }
 

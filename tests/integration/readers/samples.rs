@@ -8,12 +8,13 @@ use std::sync::Mutex;
 use ceiling_core::kernel::TieOrder;
 use ceiling_experiment::cache::{Opening, Origin, RunStore};
 use ceiling_experiment::run::{
-    CellResult, Execution, Keeping, Key, Observer, RunCache, SweepPlan, execute_sweep,
+    CellResult, Enough, Execution, Keeping, Key, Observer, RunCache, SweepPlan, execute_sweep,
 };
 use ceiling_model::workload::trace::TraceFormat;
 use ceiling_report::report::{OutputFile, SweepStudy, with_manifest};
 use ceiling_scenario::document::Sources;
 use ceiling_scenario::{LoadedSweep, NoFiles};
+use ceiling_search::judge::assess;
 use flate2::Compression;
 use flate2::write::GzEncoder;
 
@@ -178,7 +179,8 @@ fn executed(loaded: &LoadedSweep, records: Option<&CacheEntries>) -> Vec<Vec<Cel
         keeping: records.map(|keeper| Keeping { keeper, files: &[] }),
     };
     let plan = SweepPlan::new(loaded, &[]).expect("no topology filter is given");
-    execute_sweep(loaded, &plan, &execution, None).expect("the runs are short")
+    execute_sweep(loaded, &plan, &execution, Enough { assess, precision: None }, None)
+        .expect("the runs are short")
 }
 
 /// Returns a small recording in each import format.

@@ -57,7 +57,7 @@ impl<'a> Grid<'a> {
     /// Whether every replicate of a cell has cleared its queue of waiting work. A run can detect this only before
     /// arrivals stop.
     pub fn has_caught_up(self, cell: &CellResult) -> bool {
-        let closes_at_s = self.loaded.scenario.length().closes_at(cell.cell.agent_count).as_s();
+        let closes_at_s = cell.closes_at(&self.loaded.scenario).as_s();
         let has_caught_up = |caught_up_s: f64| caught_up_s < closes_at_s;
         cell.runs.iter().all(|run| run.summary.figures.value(MetricKey::CaughtUp).is_some_and(has_caught_up))
     }

@@ -51,7 +51,6 @@ pub use notes::cost::{failed_ratio, unpriced_models};
 pub use notes::groups::{GroupRow, WorkPart};
 pub use notes::hosting::{gap_of_extrapolation, gaps_of_parameters};
 pub use notes::replay::unpriced_cache;
-pub use notes::reuse::is_reuse_growing;
 pub use notes::threshold::gap_of_threshold;
 pub use observed::{Observed, Simulated};
 pub use ruling::Ruling;

@@ -176,9 +176,6 @@ crate::note_table! {
         /// The fraction of the steps whose match was evicted, with its topology and load.
         FullBuckets { evictions: Vec<(f64, String, Load)>, at: Option<String> } => "full_buckets", Rank::Basis,
             Effect::largest(evictions.iter().map(|(ratio, ..)| *ratio));
-        /// The measurement begins before the first outcomes expire, if they ever do.
-        GrowingReuse { lifetime: Option<ceiling_core::kernel::SimDuration>, at: Option<String> } => "growing_reuse", Rank::Warning,
-            Effect::Unknown;
         /// Beyond this agent count, an outcome lives for more queries than the fit has seen.
         ReuseForecast { agent_count: f64, sample_count: u32, at: Option<String> } => "reuse_forecast", Rank::Basis, Effect::Unknown;
         /// The queries do not show the redundant work. Without labels, they do not show wrong answers either.

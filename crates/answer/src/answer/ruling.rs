@@ -4,12 +4,11 @@
 use ceiling_core::metrics::MetricKey;
 use ceiling_experiment::analysis;
 use ceiling_experiment::analysis::{Estimate, Side, Verdict};
-use ceiling_experiment::run::execute::runs_of_cell;
 use ceiling_experiment::run::queues::ratios_by_period;
-use ceiling_experiment::run::{Cell, CellResult, ExperimentError};
+use ceiling_experiment::run::{Aim, Cell, CellResult, ExperimentError};
 use ceiling_scenario::{CeilingQuestion, Limit, Limited, Measure, Scenario, ScenarioCheck, Subject};
 use ceiling_search::judge::{Judgement, Recovery, Sample, Support, judge};
-use ceiling_search::search::what_if::{SearchEffort, Searched, Variant};
+use ceiling_search::search::what_if::{SearchEffort, Searched, Variant, settled_runs};
 use ceiling_search::search::{Criterion, FoundCeiling, SizeJudgement, SupportedSizes};
 
 use super::evidence::sizes;
@@ -180,12 +179,10 @@ impl Ruling {
             return Ok(Ruling::without_data(check));
         };
         let topology = original.cell().topology;
-        let runs = runs_of_cell(
-            scenario,
-            Cell { topology, agent_count },
-            0..scenario.replicate_count,
-            original.execution(),
-        )?;
+        let cell = Cell { topology, agent_count };
+        let runs =
+            settled_runs(scenario, cell, scenario.replicate_count, Aim::Values(None), original.execution())?
+                .runs;
         let load = judge(Sample { scenario, topology, agent_count, runs: &runs, solo_throughput_hz: None });
         let judgement = match load.support() {
             Support::Supported => with(Some(exactly(agent_count.into())), Side::AtLeast),

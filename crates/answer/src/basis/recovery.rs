@@ -9,10 +9,9 @@ mod trials;
 use ceiling_scenario::{Loaded, Measure, ScenarioCheck, is_of_recovery};
 
 pub use self::test::{RecoveryBudget, RecoveryRequest, recovery};
-use ceiling_experiment::run::execute::runs_of_cell;
-use ceiling_experiment::run::{Execution, ExperimentError, Study, SweepPlan};
+use ceiling_experiment::run::{Aim, Execution, ExperimentError, Study, SweepPlan};
 use ceiling_search::judge::{Recovery, Sample, Support, judge};
-use ceiling_search::search::what_if::{Budget, Searched, Variant};
+use ceiling_search::search::what_if::{Budget, Searched, Variant, settled_runs};
 use ceiling_search::search::{FoundCeiling, SupportedSizes};
 
 use crate::answer::{Ruling, Rulings};
@@ -96,7 +95,9 @@ fn ruling(check: &ScenarioCheck, original: &Variant<'_>) -> Result<Ruling, Exper
     };
     let original = original.with_agents(agent_count);
     let cell = original.cell();
-    let runs = &runs_of_cell(scenario, cell, 0..scenario.replicate_count, original.execution())?;
+    let runs =
+        &settled_runs(scenario, cell, scenario.replicate_count, Aim::Values(None), original.execution())?
+            .runs;
     let load =
         judge(Sample { scenario, topology: cell.topology, agent_count, runs, solo_throughput_hz: None });
     let request = RecoveryRequest { original, setting: None, runs, budget: RecoveryBudget::Required };

@@ -2,7 +2,7 @@
 
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::metrics::MetricKey;
-use ceiling_experiment::run::{ExperimentError, RunResult, pooled_estimate};
+use ceiling_experiment::run::{ExperimentError, RunResult, horizon_of, pooled_estimate};
 use ceiling_scenario::Horizon;
 use ceiling_search::judge::{Reuse, Sharing};
 use ceiling_search::search::what_if::{Effort, Part};
@@ -22,7 +22,7 @@ impl Subject<'_> {
         let preset =
             self.loaded.file.workload.queries.and_then(|queries| queries.preset).filter(|_| is_affordable);
         // Reuse builds up over the lifetime of an outcome, so only the drain can be cut.
-        let undrained = Horizon { drain: Some(SimDuration::ZERO), ..scenario.horizon };
+        let undrained = Horizon { drain: Some(SimDuration::ZERO), ..horizon_of(scenario, self.nearest.runs) };
         let horizon = (!scenario.lasts_until_done()).then_some(undrained);
         let effort = Effort { horizon, ..Effort::paired(0, event_count) };
         let mut alternatives = Vec::new();

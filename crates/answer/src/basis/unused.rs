@@ -3,8 +3,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use ceiling_core::metrics::{Figures, MetricKey};
-use ceiling_experiment::run::{Cell, CellResult, Execution, ExperimentError, RunResult, Study, execution};
-use ceiling_scenario::{CoalesceFile, HitFile, Input, KnowledgeFile};
+use ceiling_experiment::run::{
+    Cell, CellResult, Execution, ExperimentError, RunResult, Study, execution, horizon_of,
+};
+use ceiling_scenario::{Chosen, CoalesceFile, HitFile, Input, KnowledgeFile, Scenario};
 use ceiling_search::search::what_if::{Budget, Effort, Part, Variant};
 use ceiling_search::search::{Evaluation, FoundCeiling};
 
@@ -148,7 +150,9 @@ impl Comparisons<'_> {
             for &(cell, run) in &runs {
                 let run_event_count = (event_count(cell) / cell.runs.len() as u64) as f64;
                 self.left_count -= run_event_count;
-                let effort = Effort::paired(run.replicate, run_event_count);
+                let lengthened = self.original.scenario().filter(|_| cell.discarded_event_count > 0);
+                let horizon = lengthened.map(|scenario| horizon_of(&scenario, &cell.runs));
+                let effort = Effort { horizon, ..Effort::paired(run.replicate, run_event_count) };
                 if self.left_count < 0.0
                     || !are_same(Some(run), varied.in_cell(cell.cell).run_once(&effort)?.as_ref())
                 {
@@ -164,7 +168,9 @@ impl Comparisons<'_> {
         let written = self.original.scenario();
         // Pilot runs detect a warm-up, and a search may have had fewer.
         let is_as_written = |one: &Evaluation| {
-            written.as_ref().is_some_and(|own| own.horizon.warm_up.is_some() && one.is_as_written(own))
+            let has_own_runs =
+                |own: &Scenario| own.horizon.warm_up.is_some() && own.horizon.chosen == Chosen::Nothing;
+            written.as_ref().is_some_and(|own| has_own_runs(own) && one.is_as_written(own))
         };
         for Parts { topology, found, .. } in self.parts {
             let found = found.as_ref().filter(|found| found.estimate.is_some());

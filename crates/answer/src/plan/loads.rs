@@ -2,10 +2,10 @@
 //!
 //! Today's load and the target run as in `ceiling run`, if the budget allows. The others get runs of about 2,000 requests.
 
-use ceiling_core::kernel::SimDuration;
+use ceiling_core::kernel::{SimDuration, SimTime};
 use ceiling_core::metrics::{Exhausted, MetricKey, ResourceKind};
 use ceiling_experiment::analysis::utilization::CONGESTED_RATIO;
-use ceiling_experiment::run::{ExperimentError, StudyError};
+use ceiling_experiment::run::{Aim, ExperimentError, LONGEST_RUN_EVENT_COUNT, StudyError};
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::Scenario;
 use ceiling_search::judge::Doubt;
@@ -152,8 +152,11 @@ impl<'a> Loads<'a> {
         if count > affordable_count {
             return self.add_short(load, count.max(2));
         }
-        let effort = bounded(Effort::of_count(count), event_count);
-        let done = variant.run_while(&effort, |_| !self.is_quick)?;
+        let mut effort = bounded(Effort::of_count(count), event_count);
+        if scenario.length().is_chosen() {
+            effort.event_count_max = effort.event_count_max.max(LONGEST_RUN_EVENT_COUNT as u64);
+        }
+        let done = variant.run_for(&effort, if self.is_quick { Aim::Verdict } else { Aim::Values(None) })?;
         self.insert(done.map(|done| point_of(load, done, &effort)));
         Ok(())
     }
@@ -181,11 +184,12 @@ impl<'a> Loads<'a> {
         scenario.horizon = timing.horizon.unwrap_or(scenario.horizon);
 
         let hz = self.served_hz(load);
-        let warm_up_s = scenario.horizon.warm_up.map_or(0.0, SimDuration::as_s);
-        let added_s = (warm_up_count / hz - warm_up_s).max(0.0);
         let agent_count = variant.cell().agent_count;
+        let warm_up_s = scenario.length().opens_at(agent_count).map_or(0.0, SimTime::as_s);
+        let added_s = (warm_up_count / hz - warm_up_s).max(0.0);
         let length_s = scenario.length().closes_at(agent_count).as_s() + added_s;
         if added_s > 0.0 {
+            scenario.horizon = scenario.length().first(agent_count);
             scenario.horizon.warm_up = Some(SimDuration::from_s(warm_up_s + added_s));
             scenario.horizon.duration = Some(SimDuration::from_s(length_s));
         }

@@ -3,7 +3,7 @@
 use ceiling_core::metrics::MetricKey;
 use ceiling_experiment::analysis::utilization::CONGESTED_RATIO;
 use ceiling_experiment::run::{ExperimentError, RunResult};
-use ceiling_scenario::Scenario;
+use ceiling_scenario::{Chosen, Scenario};
 use ceiling_search::judge::measured::Measured;
 use ceiling_search::judge::outlook::has_rate_of_agents;
 use ceiling_search::judge::{Doubt, Judgement, LimitCheck, Standing, Support, Violation};
@@ -39,11 +39,12 @@ pub(super) fn descent(variant: &Variant<'_>, runs: &[RunResult], value: f64, bud
     let offered_hz = variant.original().scenario.unqueued().rate_hz(variant.cell().agent_count);
     let served_ratio = (Measured(runs).mean(MetricKey::Throughput) / offered_hz).max(SERVED_RATIO_MIN);
     let start = START_RATIO * served_ratio.min(1.0) * value;
+    let must_settle = variant.original().scenario.horizon.chosen != Chosen::Nothing;
     SearchEffort {
         start: Some(start),
         precision: DESCENT_PRECISION,
         purpose: Purpose::Part,
-        ..SearchEffort::within(budget.of(Part::Descent))
+        ..SearchEffort::within(budget.of(if must_settle { Part::SettledDescent } else { Part::Descent }))
     }
 }
 
@@ -75,7 +76,7 @@ pub(super) fn fails_by_load(judgement: &Judgement) -> bool {
         Support::Supported => false,
         Support::Unknown => match judgement.doubt {
             Some(Doubt::OverBudget(_)) => true,
-            Some(Doubt::TooShort { .. } | Doubt::NearSaturation) => is_congested,
+            Some(Doubt::TooShort { .. } | Doubt::Unsettled(_) | Doubt::NearSaturation) => is_congested,
             _ => false,
         },
         Support::Unsupported => {

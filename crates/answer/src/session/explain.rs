@@ -1,8 +1,12 @@
 //! The two steps of an explanation: the runs that break down latency, and the sensitivity of the ceilings.
 
 use ceiling_core::kernel::SimDuration;
-use ceiling_experiment::run::{CellResult, ExperimentError, Plan, StudyError, execute};
+use ceiling_experiment::run::execute::runs_of_cell;
+use ceiling_experiment::run::{
+    Aim, CellResult, ExperimentError, Plan, Rounds, StudyError, execute, search_each,
+};
 use ceiling_scenario::{Input, Loaded, Parameter, VARIATION_RATIO, Variation};
+use ceiling_search::judge::assess;
 use ceiling_search::search::what_if::Variant;
 
 use super::{Session, Stage};
@@ -15,7 +19,23 @@ impl Session<'_> {
     /// # Errors
     /// Fails if there is no such topology, or a run fails.
     pub fn break_down(&self, loaded: &Loaded, names: &[String]) -> Result<Vec<CellResult>, StudyError> {
-        execute(&Plan::new(&loaded.scenario, names)?, &self.execution).map_err(StudyError::Search)
+        let plan = Plan::new(&loaded.scenario, names)?;
+        let first = execute(&plan, &self.execution).map_err(StudyError::Search)?;
+        search_each(&self.execution, first.len(), |index| {
+            let CellResult { cell, runs, .. } = first[index].clone();
+            let scenario = &loaded.asked_of(cell.topology).scenario;
+            let longer = |horizon, count| {
+                runs_of_cell(
+                    &scenario.changed(|copy| copy.horizon = horizon),
+                    cell,
+                    0..count,
+                    &self.execution,
+                )
+            };
+            let rounds = Rounds::new(scenario, cell.agent_count, Aim::Values(None));
+            Ok(rounds.follow(runs, |runs| assess(scenario, cell, runs), longer)?.into_cell(scenario, cell))
+        })
+        .map_err(StudyError::Search)
     }
 
     /// Measures how each parameter moves the ceiling of each topology in `cells`.

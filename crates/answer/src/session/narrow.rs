@@ -6,7 +6,7 @@
 use ceiling_core::metrics::MetricKey;
 use ceiling_experiment::run::{CellResult, ExperimentError, QueueLoad, is_of_speedup};
 use ceiling_model::workload::ArrivalPlan;
-use ceiling_scenario::{Loaded, Scenario};
+use ceiling_scenario::{Chosen, Loaded, Scenario};
 use ceiling_search::judge::{Caveat, EstimatedCeiling, Judgement, Support, Violation};
 use ceiling_search::search::ceiling::check::needs_check;
 use ceiling_search::search::demands::Demands;
@@ -61,7 +61,11 @@ pub(super) fn narrow(variant: &Variant<'_>, cells: &[CellResult]) -> Result<Narr
 fn over_agents(variant: &Variant<'_>, cells: &[CellResult]) -> Result<Narrowed, ExperimentError> {
     let scenario = &variant.original().scenario;
     let budget = Budget::after(basis::event_count(cells, None));
-    let event_count = budget.of(Part::Narrowing);
+    let event_count = budget.of(if scenario.horizon.chosen == Chosen::Nothing {
+        Part::Narrowing
+    } else {
+        Part::SettledNarrowing
+    });
     let sizes = SupportedSizes::of(scenario, cells);
     if let Some(size) = sizes.reported().filter(|size| is_far_above(scenario, &sizes, size)) {
         let count = size.agent_count();
@@ -70,7 +74,7 @@ fn over_agents(variant: &Variant<'_>, cells: &[CellResult]) -> Result<Narrowed, 
         let found = search_up_to(variant, cells, effort)?;
         return Ok(Narrowed { found: Some(found), ..Narrowed::default() });
     }
-    let is_near = Reach::within(&sizes).is_some() && !is_settled(&sizes) && !is_jammed(scenario, &sizes);
+    let is_near = Reach::within(&sizes).is_some() && !is_final(&sizes) && !is_jammed(scenario, &sizes);
     let measure = || Demands::of(variant, cells, budget);
     let mut demands = if is_near { None } else { measure()? };
 
@@ -175,7 +179,7 @@ impl Reach {
             let max = if sizes.grows { (factor * f64::from(largest.agent_count())) as u32 } else { u32::MAX };
             (factor >= USEFUL_FACTOR).then_some(Reach { start: sizes.reported()?.agent_count(), max })
         };
-        let reach = Reach::within(sizes).or_else(beyond).filter(|_| !is_settled(sizes))?;
+        let reach = Reach::within(sizes).or_else(beyond).filter(|_| !is_final(sizes))?;
         // Such a ceiling counts only if a run of the scenario's full length confirms it, and the events must cover both.
         let is_costly = 2.0 * run_events(sizes.reported()?.cell) > event_count;
         (!(is_costly && needs_check(scenario, reach.start))).then_some(reach)
@@ -204,7 +208,7 @@ impl Reach {
 }
 
 /// More runs of the same kind would not remove a doubt, end posts, or make work succeed that fails at any load.
-fn is_settled(sizes: &SupportedSizes<'_>) -> bool {
+fn is_final(sizes: &SupportedSizes<'_>) -> bool {
     sizes.reported().into_iter().chain(sizes.beyond()).any(|SizeJudgement { judgement, .. }| {
         let has_own_cause = |one: &Violation| !one.is_overload() && !matches!(one, Violation::BeyondPeak(_));
         let is_open = judgement.doubt.is_some() || judgement.violations.iter().any(has_own_cause);

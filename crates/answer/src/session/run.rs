@@ -4,9 +4,10 @@ use std::sync::Once;
 
 use ceiling_experiment::analysis::Precision;
 use ceiling_experiment::run::{
-    CellResult, Execution, Key, MemoryCache, Observer, OnPreliminary, Piece, PlanError, Portion, StudyError,
-    SweepPlan, execute_cell, execute_portion, execute_sweep_with, missing_portions,
+    CellResult, Enough, Execution, Key, MemoryCache, Observer, OnPreliminary, Piece, PlanError, Portion,
+    StudyError, SweepPlan, execute_cell, execute_portion, execute_sweep, missing_portions,
 };
+use ceiling_search::judge::assess;
 
 use super::grid::parts_of_run;
 use super::{Session, Stage};
@@ -120,8 +121,8 @@ impl<'a> Session<'a> {
     ) -> Result<Vec<Vec<CellResult>>, StudyError> {
         let on_small_cells = |cells| self.report_preliminary(cells);
         let on_small_cells = self.on_preliminary.map(|_| &on_small_cells as OnPreliminary<'_>);
-        let (execution, precision) = (self.execution_for(settings), settings.precision.as_ref());
-        execute_sweep_with(&self.study.loaded, plan, &execution, precision, on_small_cells)
+        let enough = Enough { assess, precision: settings.precision.as_ref() };
+        execute_sweep(&self.study.loaded, plan, &self.execution_for(settings), enough, on_small_cells)
             .map_err(StudyError::Run)
     }
 
@@ -135,7 +136,8 @@ impl<'a> Session<'a> {
         index: usize,
         settings: &RunSettings,
     ) -> Result<Option<CellResult>, StudyError> {
-        execute_cell(&self.study.loaded, plan, index, &self.execution_for(settings)).map_err(StudyError::Run)
+        execute_cell(&self.study.loaded, plan, index, &self.execution_for(settings), assess)
+            .map_err(StudyError::Run)
     }
 
     /// The portions of `plan` that the session's cache lacks.

@@ -24,7 +24,11 @@ fn study(latencies: &[&str]) -> RecordedStudy {
         version: "1".to_owned(),
         columns: columns.map(str::to_owned).to_vec(),
         axis_count: 0,
-        cells: vec![RecordedCell { key, runs: latencies.iter().enumerate().map(run).collect() }],
+        cells: vec![RecordedCell {
+            key,
+            runs: latencies.iter().enumerate().map(run).collect(),
+            length: None,
+        }],
     }
 }
 
@@ -176,7 +180,7 @@ fn a_pair_without_values_is_skipped() {
 fn a_missing_cell_makes_the_comparison_incomplete_unless_allowed() {
     let mut base = study(&["1"]);
     let key = CellKey { agent_count: 20, ..base.cells[0].key.clone() };
-    base.cells.push(RecordedCell { key, runs: base.cells[0].runs.clone() });
+    base.cells.push(RecordedCell { key, runs: base.cells[0].runs.clone(), length: None });
     let lacking = compared(base.clone(), study(&["1"]), gate());
     assert_eq!((lacking.verdict(), lacking.lacking_count()), (ComparisonVerdict::Incomplete, 1));
     let allowed = compared(base.clone(), study(&["1"]), Gate { allows_missing: true, ..gate() });
@@ -198,7 +202,7 @@ fn studies_with_different_seeds_are_incomparable() {
 fn cells_that_are_only_new_are_listed_and_the_others_compared() {
     let mut new = study(&["1"]);
     let key = CellKey { agent_count: 20, ..new.cells[0].key.clone() };
-    new.cells.push(RecordedCell { key: key.clone(), runs: new.cells[0].runs.clone() });
+    new.cells.push(RecordedCell { key: key.clone(), runs: new.cells[0].runs.clone(), length: None });
     let comparison = compared(study(&["1"]), new, gate());
     let (_, paired) = comparison.paired().next().expect("both have one cell");
     assert_eq!(paired.missing, [Missing { key, is_in_baseline: false }]);
@@ -230,8 +234,8 @@ fn noise_rarely_counts_as_a_proven_regression() {
         let cells = (0..cell_count).map(|agent_count| {
             let latencies: Vec<String> = (0..4).map(|_| latency()).collect();
             let texts: Vec<&str> = latencies.iter().map(String::as_str).collect();
-            let RecordedCell { key, runs } = study(&texts).cells.remove(0);
-            RecordedCell { key: CellKey { agent_count, ..key }, runs }
+            let RecordedCell { key, runs, length } = study(&texts).cells.remove(0);
+            RecordedCell { key: CellKey { agent_count, ..key }, runs, length }
         });
         RecordedStudy { cells: cells.collect(), ..study(&[]) }
     };

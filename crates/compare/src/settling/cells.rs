@@ -6,6 +6,7 @@
 use std::collections::BTreeMap;
 
 use ceiling_core::metrics::MetricKey;
+use ceiling_scenario::Horizon;
 
 use super::open_cell::OpenCell;
 use super::variant_pair::{PairRuns, VariantPair};
@@ -94,19 +95,22 @@ impl<'a> Settling<'a> {
             (self.simulator.on_stage)(Stage::MorePairs(key, paired));
         }
         let subjects = self.subjects(&key.topology, &key.axes)?;
-        self.variants(&subjects, [key.agent_count as u32; 2], None)
+        let stored_horizons =
+            [0, 1].map(|side| self.sides[side].cells.get(key)?.horizon(&subjects[side].loaded.scenario));
+        Some(VariantPair { stored_horizons, ..self.variants(&subjects, [key.agent_count as u32; 2], None)? })
     }
 
     /// Replaces the cell's changes by those of its first `count` pairs. Returns `false` if they cannot run.
     pub(super) fn run_pairs(&mut self, cell: &mut OpenCell<'a>, count: u32) -> Result<bool, Stop> {
         let Some(variants) = &cell.variants else { return Ok(false) };
         let earlier_event_count = variants.spent_event_count();
+        let stored_horizons = variants.stored_horizons;
         let runs = variants.run(count)?;
         let added_count = cell.grow_to(count, variants.spent_event_count() - earlier_event_count);
         self.pair.spent.event_count += cell.event_count_of(added_count);
 
         let Some(runs) = runs else { return Ok(false) };
-        if cell.is_stored && !self.reproduces(&cell.key, &runs) {
+        if cell.is_stored && !self.reproduces(&cell.key, stored_horizons, &runs) {
             return Err(Obstacle::OtherBuild.into());
         }
         self.pair.spent.pair_count += added_count;
@@ -125,10 +129,11 @@ impl<'a> Settling<'a> {
     }
 
     /// Whether the first run of each side is the stored one. Builds between two releases have the same version.
-    fn reproduces(&self, key: &CellKey, runs: &PairRuns) -> bool {
-        let mut sides = self.sides.iter().zip(&runs.0);
-        sides.all(|(side, done)| {
-            side.cells[key].digest.is_none_or(|digest| digest == done.runs[0].summary.digest)
+    fn reproduces(&self, key: &CellKey, horizons: [Option<Horizon>; 2], runs: &PairRuns) -> bool {
+        let mut sides = self.sides.iter().zip(&runs.0).zip(horizons);
+        sides.all(|((side, done), stored)| {
+            let is_lengthened = stored.is_some_and(|stored| stored != done.scenario.horizon);
+            is_lengthened || side.cells[key].digest.is_none_or(|digest| digest == done.runs[0].summary.digest)
         })
     }
 

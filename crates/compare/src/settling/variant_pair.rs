@@ -2,8 +2,9 @@
 
 use ceiling_core::metrics::{MetricKey, RunStatus};
 use ceiling_experiment::run::{ExperimentError, RunResult};
-use ceiling_search::judge::{Support, judge};
-use ceiling_search::search::what_if::{Effort, Variant, VariantRuns};
+use ceiling_scenario::{Chosen, Horizon};
+use ceiling_search::judge::Support;
+use ceiling_search::search::what_if::{Effort, JudgedRuns, Variant};
 
 use crate::comparison::PairedRuns;
 use crate::{CellComparison, CellKey};
@@ -12,12 +13,14 @@ use crate::{CellComparison, CellKey};
 pub(super) struct VariantPair<'a> {
     /// The baseline comes first.
     pub(super) sides: [Variant<'a>; 2],
+    /// The lengths of the stored runs, from which those of each side start.
+    pub(super) stored_horizons: [Option<Horizon>; 2],
     /// The most events of one run.
     pub(super) event_count_max: u64,
 }
 
 /// The same replicates of both sides.
-pub(super) struct PairRuns(pub(super) [VariantRuns; 2]);
+pub(super) struct PairRuns(pub(super) [JudgedRuns; 2]);
 
 impl VariantPair<'_> {
     /// Runs those of the first `count` replicates that are new. Returns `None` if a side is invalid, or a run is too long.
@@ -30,10 +33,35 @@ impl VariantPair<'_> {
             is_cached: false,
             ..Effort::of_replicates(0..count)
         };
+        let [of_base, of_new] = self.stored_horizons.map(|horizon| Effort { horizon, ..effort.clone() });
+        let Some(base) = self.run_side(0, &of_base)? else { return Ok(None) };
+        let Some(new) = self.run_side(1, &of_new)? else { return Ok(None) };
+        let mut sides = [base, new];
+        // Only runs of one length have the same tasks, so a side that has settled sooner gets the length of the other.
+        let horizons = sides.each_ref().map(|side| side.scenario.horizon);
+        let shorter = usize::from(horizons[1].duration < horizons[0].duration);
+        if horizons.iter().all(|one| one.chosen == Chosen::WindowAndWarmUp)
+            && self.have_same_first(&sides)
+            && horizons[0] != horizons[1]
+        {
+            let longer = Effort { horizon: Some(horizons[1 - shorter]), ..effort };
+            let Some(done) = self.run_side(shorter, &longer)? else { return Ok(None) };
+            sides[shorter] = done;
+        }
+        Ok(Some(PairRuns(sides)))
+    }
+
+    fn run_side(&self, side: usize, effort: &Effort) -> Result<Option<JudgedRuns>, ExperimentError> {
         let is_whole =
-            |done: &VariantRuns| done.runs.iter().all(|run| run.summary.counts.events < self.event_count_max);
-        let Some(base) = self.sides[0].run(&effort)?.filter(is_whole) else { return Ok(None) };
-        Ok(self.sides[1].run(&effort)?.filter(is_whole).map(|new| PairRuns([base, new])))
+            |done: &JudgedRuns| done.runs.iter().all(|run| run.summary.counts.events < self.event_count_max);
+        Ok(self.sides[side].run_judged(effort)?.filter(is_whole))
+    }
+
+    /// Whether both sides start with the same length.
+    fn have_same_first(&self, done: &[JudgedRuns; 2]) -> bool {
+        let first =
+            |side: usize| Some(self.sides[side].scenario()?.length().first(done[side].cell.agent_count));
+        first(0) == first(1)
     }
 
     /// The events of all runs so far.
@@ -62,7 +90,7 @@ impl PairRuns {
 
     /// Whether each side supports the load.
     pub(super) fn supports(&self) -> [Support; 2] {
-        self.0.each_ref().map(|side| judge(side.sample()).support())
+        self.0.each_ref().map(|side| side.judgement.support())
     }
 }
 

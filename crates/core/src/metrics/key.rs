@@ -118,7 +118,7 @@ metrics! {
     Copies Neither "copies_per_task" "1" "Duplicate deliveries of outcome packets per completed task.";
     RoutingHops Neither "routing_hops_mean" "1" "Mean number of routing hops of a message to its rendezvous agent; 0 if the sender is that agent.";
     PathsPotential Neither "synthesis_paths_potential_count" "1" "Pairs of agents in which one can receive the other's outcomes, directly or indirectly.";
-    PathsRealised Neither "synthesis_paths_realised_count" "1" "Like synthesis_paths_in_window_count, but from the start of the warm-up until coverage is measured.";
+    PathsRealised Neither "synthesis_paths_realised_count" "1" "Like synthesis_paths_in_window_count, but from the start of the warm-up until coverage is measured, so it grows with the length of the runs.";
     PathsRealisedError Neither "synthesis_paths_realised_error_ratio" "1" "Relative standard error of synthesis_paths_realised_count. It is 0 up to 4 million pairs, where the count is exact.";
     RoundIcc Neither "round_icc_ratio" "1" "Measured intraclass correlation of the step durations within a round.";
     OfferedLoad Lower "offered_load_ratio" "1" "For open arrivals: workflows that arrive ÷ workflows that end in the window, times the bottleneck's utilization. A quota whose overflow other models take counts only as far as those are full. Above 1, the system is overloaded.";
@@ -203,7 +203,7 @@ metrics! {
     AvoidableWork Lower "avoidable_work_ratio" "1" "Redundant work: the fraction of all steps that are solved from scratch although an agent had found their answer or was finding it. Expired outcomes do not count. Empty if the answers of the queries are unknown.";
     WrongByReuse Loss "wrong_by_reuse_ratio" "1" "Fraction of answers that a reuse makes wrong, and that solving from scratch would have got right. Empty if the answers of the queries are unknown.";
     EvictedMatches Lower "evicted_matches_ratio" "1" "With outcome routing: a lower bound on the fraction of steps that find no outcome because a full bucket has evicted one that matches. Empty if there is none.";
-    PathsInWindow Higher "synthesis_paths_in_window_count" "1" "Pairs of agents in which one reused an outcome of the other in the window. Tables and charts show this count.";
+    PathsInWindow Higher "synthesis_paths_in_window_count" "1" "Pairs of agents in which one reused an outcome of the other, in a span at the start of the window that is the same for all cells of a scenario. Tables and charts show this count.";
     Speedup Higher "speedup" "1" "For a backlog without arrivals: the time that one agent needs (or the fewest that fill all roles) ÷ the time with this many agents. The values of the runs are scaled so that their mean is the ratio of the mean times. Empty if work fails.";
     RelativeCost Lower "relative_cost" "1" "For a backlog without arrivals: its cost ÷ that with one agent, like speedup. Without prices it compares tokens, and without tokens work_time_s.";
     TotalCost Lower "total_cost" "currency" "For a backlog without arrivals: the cost of all billed tokens.";

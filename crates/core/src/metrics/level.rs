@@ -64,6 +64,12 @@ impl TimeWeightedLevel {
         area as f64 / window.length().as_ns() as f64
     }
 
+    /// The level × seconds from the start of the window up to `now`.
+    pub fn integral_s(&self, now: SimTime, window: Window) -> f64 {
+        let rest_ns = window.overlap_ns(self.changed_at.min(now), now);
+        (self.area + u128::from(self.level) * u128::from(rest_ns)) as f64 / 1e9
+    }
+
     /// The largest level that lasted for any time within the window.
     #[inline]
     pub fn max(&self) -> u64 {

@@ -8,7 +8,7 @@ use super::key::PERCENTILES;
 use super::ledger::CpuLedger;
 use super::model_use::{Deadlock, ExhaustedQuota, ModelUse};
 use super::queue_use::{Exhausted, QueueReport};
-use super::{MetricKey, Observations, Percentiles, ResourceLoad};
+use super::{MetricKey, Observations, Percentiles, Readings, ResourceLoad};
 
 /// The values of all metrics of a run, the utilization of each resource, and the distributions for pooling runs.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -29,6 +29,8 @@ pub struct Figures {
     demands: Option<Box<DemandReport>>,
     #[serde(default)]
     tails: Vec<Tail>,
+    #[serde(default)]
+    readings: Option<Box<Readings>>,
     /// The distribution of each kind of duration.
     observations: [Option<Observations>; PERCENTILES.len()],
 }
@@ -48,6 +50,7 @@ impl Default for Figures {
             faults: None,
             demands: None,
             tails: Vec::new(),
+            readings: None,
             observations: Default::default(),
         }
     }
@@ -154,6 +157,16 @@ impl Figures {
     /// Sets what the requests have demanded.
     pub fn set_demands(&mut self, demands: Option<DemandReport>) {
         self.demands = demands.map(Box::new);
+    }
+
+    /// What shows whether the run has settled. `None` unless its length was chosen.
+    pub fn readings(&self) -> Option<&Readings> {
+        self.readings.as_deref()
+    }
+
+    /// Sets what shows whether the run has settled.
+    pub fn set_readings(&mut self, readings: Option<Readings>) {
+        self.readings = readings.map(Box::new);
     }
 
     /// The latency components of the slowest requests. Empty without any latency.

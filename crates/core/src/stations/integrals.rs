@@ -74,6 +74,11 @@ impl Integrals {
         self.busy_ns = self.busy_ns.saturating_add(core_ns);
     }
 
+    /// The busy core time so far, and the instant up to which the level is integrated.
+    pub(super) fn busy_ns(&self) -> (u64, SimTime) {
+        (self.busy_ns, self.added_until)
+    }
+
     /// Runs the conservation checks, and returns the totals of a station with `cores` servers.
     pub(super) fn close(&self, cores: u32, window: Window) -> Result<StationAccount, StationError> {
         let available_ns = u128::from(cores) * u128::from(window.length().as_ns());

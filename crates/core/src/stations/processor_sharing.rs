@@ -41,6 +41,12 @@ impl ProcessorSharing {
         if self.is_paused { 0 } else { self.level().min(self.cores) }
     }
 
+    /// The busy core time within the window up to `now`.
+    pub fn busy_ns(&self, now: SimTime, window: Window) -> u64 {
+        let (added_ns, added_until) = self.integrals.busy_ns();
+        added_ns + window.overlap_ns(added_until.min(now), now) * u64::from(self.busy_cores())
+    }
+
     /// Pauses or resumes service. Jobs retain the service that they have received.
     pub fn set_paused(&mut self, now: SimTime, is_paused: bool, window: Window) {
         self.advance(now, window);

@@ -72,6 +72,11 @@ impl Station {
         self.busy_cores
     }
 
+    /// The busy core time within the window so far, without that of the jobs in service.
+    pub fn ended_busy_ns(&self) -> u64 {
+        self.integrals.busy_ns().0
+    }
+
     /// Adds a job. Its visit's arrival time must be `now`.
     #[inline(always)]
     pub fn arrive(

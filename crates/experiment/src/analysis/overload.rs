@@ -4,9 +4,10 @@
 //! overloaded one. The check therefore uses the analytical load if it is known. Otherwise it compares arrivals with
 //! completions over all runs of a cell.
 //!
-//! Without an analytical load, either condition suffices:
+//! Without an analytical load, any condition suffices:
 //!
 //! - The whole 95 % interval of the bottleneck's offered load is above 1, and the backlog grows significantly.
+//! - In runs of a chosen length, a resource is saturated, and the backlog grows beyond chance.
 //! - In every run, the backlog grows by more than 5 % of the arrivals, not counting work that would be in progress
 //!   without queueing.
 
@@ -16,6 +17,7 @@ use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::{Scenario, Topology};
 
 use super::prediction::is_surely_steady;
+use super::utilization::ALWAYS_BUSY_RATIO;
 use super::{Estimate, KnownLoad, known_loads};
 
 /// In a single run, backlog growth counts as noise up to this fraction of the arrivals, or up to
@@ -24,6 +26,8 @@ const GROWTH_RATIO_MAX: f64 = 0.05;
 const GROWTH_DEVIATIONS_MAX: f64 = 5.0;
 /// The noise threshold for the backlog growth summed over all runs, in standard deviations.
 const TOTAL_GROWTH_DEVIATIONS_MAX: f64 = 3.0;
+/// The growth at a saturated resource counts from these many half-widths.
+const GROWTH_WIDTH_COUNT: f64 = 1.5;
 /// Slow agents and slow epochs may stretch the work of a workflow by this factor without any queue.
 const SLOWNESS_MAX: f64 = 3.0;
 
@@ -48,11 +52,14 @@ pub(crate) fn is_observed_overloaded<'r>(
     agent_count: u32,
     runs: impl IntoIterator<Item = &'r RunSummary>,
 ) -> bool {
-    let closes_at = scenario.length().closes_at(agent_count);
+    let runs: Vec<&RunSummary> = runs.into_iter().collect();
+    let chosen = runs.first().and_then(|run| run.figures.readings()).map(|one| SimTime::ZERO + one.duration);
+    let closes_at = chosen.unwrap_or_else(|| scenario.length().closes_at(agent_count));
     let work_s = scenario.workload.workflow_s_max();
     let observed: Vec<ObservedLoad> =
-        runs.into_iter().filter_map(|run| ObservedLoad::of(run, closes_at, work_s)).collect();
+        runs.iter().filter_map(|run| ObservedLoad::of(run, closes_at, work_s)).collect();
     is_significantly_over_capacity(&observed)
+        || chosen.is_some() && is_saturated_and_growing(&runs)
         || (!observed.is_empty() && observed.iter().all(ObservedLoad::is_growing))
 }
 
@@ -65,6 +72,18 @@ fn is_significantly_over_capacity(observed: &[ObservedLoad]) -> bool {
     let growth: f64 = observed.iter().map(|run| run.growth).sum();
     let released_count: f64 = observed.iter().map(|run| run.released_count).sum();
     is_surely_above && growth > TOTAL_GROWTH_DEVIATIONS_MAX * (2.0 * released_count).sqrt()
+}
+
+/// Returns `true` if a resource is always busy, and the backlog grows beyond chance. That growth may be a tiny fraction of
+/// the arrivals, if few of them visit the resource.
+fn is_saturated_and_growing(runs: &[&RunSummary]) -> bool {
+    let estimate = |metric| {
+        Estimate::of(&runs.iter().map(|run| run.figures.value(metric)).collect::<Option<Vec<f64>>>()?)
+    };
+    estimate(MetricKey::BusiestResource).is_some_and(|busy| busy.mean > ALWAYS_BUSY_RATIO)
+        && estimate(MetricKey::BacklogGrowth).is_some_and(|growth| {
+            growth.half_width.is_some_and(|half| growth.mean > GROWTH_WIDTH_COUNT * half)
+        })
 }
 
 /// Decides analytically whether the system is overloaded. Returns `None` if theory is inconclusive, or if arrivals come

@@ -15,6 +15,9 @@ pub const CONGESTED_RATIO: f64 = ResourceLoad::SATURATION_MIN;
 /// run, so that a search can still use the runs at such a ceiling.
 pub const LEVELING_RATIO: f64 = 0.93;
 
+/// Above this utilization, a resource is as good as never idle.
+pub const ALWAYS_BUSY_RATIO: f64 = 0.99;
+
 /// A measured utilization within this distance of 1 may stand for a load on either side of the capacity.
 ///
 /// The work of n random arrivals with exponential service times has the relative standard error √(2 ÷ n), which is this for

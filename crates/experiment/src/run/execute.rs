@@ -114,7 +114,7 @@ pub fn execute_replicates(
 ) -> Result<Vec<CellResult>, ExperimentError> {
     let result = |(cell, (start, mut runs)): (&Cell, (Start, Vec<RunResult>))| {
         set_statuses(plan.scenario, *cell, start, &mut runs);
-        CellResult { cell: *cell, runs }
+        CellResult::new(*cell, runs)
     };
     Ok(plan.cells.iter().zip(execute_unassessed(plan, None, replicates, execution)?).map(result).collect())
 }

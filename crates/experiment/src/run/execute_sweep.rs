@@ -2,6 +2,7 @@
 //!
 //! Only the scenarios of one block of combinations are in memory at a time.
 
+use std::borrow::Cow;
 use std::ops::Range;
 use std::sync::Arc;
 
@@ -10,12 +11,12 @@ use rayon::prelude::*;
 
 use super::execute::Timelines;
 use super::pool::in_pool;
-use super::precise::{Enough, execute_to_precision};
+use super::rounds::RoundBudget;
 use super::run_cache::CacheKeys;
+use super::settled_cells::{Assess, Cells, Enough};
 use super::speedup::{average_baselines, missing_baselines, set_speedups};
 use super::work::Work;
 use super::{Cell, CellResult, Execution, ExperimentError, Piece, Plan, SweepCell, SweepPlan};
-use crate::analysis::Precision;
 
 /// The number of combinations in a block.
 const BLOCK: usize = 1024;
@@ -32,10 +33,13 @@ pub struct SweepError {
     pub error: ExperimentError,
 }
 
-/// Runs every cell of a sweep, and returns the results of each combination in plan order.
+/// Receives the results of the small cells of each combination.
+pub type OnPreliminary<'a> = &'a (dyn Fn(Vec<Vec<CellResult>>) + Sync);
+
+/// Runs every cell of a sweep until it has `enough` runs, and returns the results of each combination in plan order.
 ///
-/// Timelines are recorded if there are at most `TIMELINE_COMBINATIONS_MAX` combinations. If `precision` is set,
-/// replicates are added to each cell in blocks until it is met.
+/// Timelines are recorded if there are at most `TIMELINE_COMBINATIONS_MAX` combinations. If the sweep is one block,
+/// `on_preliminary` gets the first runs of the small cells while the others run.
 ///
 /// # Errors
 /// If runs fail, returns the first error in plan order.
@@ -43,20 +47,7 @@ pub fn execute_sweep(
     loaded: &LoadedSweep,
     plan: &SweepPlan,
     execution: &Execution<'_>,
-    precision: Option<&Precision>,
-) -> Result<Vec<Vec<CellResult>>, SweepError> {
-    execute_sweep_with(loaded, plan, execution, precision, None)
-}
-
-/// Receives the results of the small cells of each combination.
-pub type OnPreliminary<'a> = &'a (dyn Fn(Vec<Vec<CellResult>>) + Sync);
-
-/// Like [`execute_sweep`]. If the sweep is one block, `on_preliminary` gets the small cells while the others run.
-pub fn execute_sweep_with(
-    loaded: &LoadedSweep,
-    plan: &SweepPlan,
-    execution: &Execution<'_>,
-    precision: Option<&Precision>,
+    enough: Enough<'_>,
     on_preliminary: Option<OnPreliminary<'_>>,
 ) -> Result<Vec<Vec<CellResult>>, SweepError> {
     let on_preliminary = on_preliminary.filter(|_| plan.combination_count() <= BLOCK);
@@ -66,7 +57,7 @@ pub fn execute_sweep_with(
         for first in (0..plan.combination_count()).step_by(BLOCK) {
             let block = first..(first + BLOCK).min(plan.combination_count());
             let planned: Vec<_> = block.map(|index| (index, plan.cells_of(index))).collect();
-            results.extend(execute_block(loaded, plan, &planned, execution, precision, on_preliminary)?);
+            results.extend(execute_block(loaded, plan, &planned, execution, enough, on_preliminary)?);
         }
         Ok(results)
     })
@@ -82,6 +73,7 @@ pub fn execute_cell(
     plan: &SweepPlan,
     index: usize,
     execution: &Execution<'_>,
+    assess: Assess,
 ) -> Result<Option<CellResult>, SweepError> {
     if index >= plan.cell_count() {
         return Ok(None);
@@ -90,7 +82,8 @@ pub fn execute_cell(
     let planned = [(combination, index..index + 1)];
     let scenario = &loaded.shared(combination).scenario;
     execution.observer.on_started(&Plan { scenario, cells: vec![cell] }.pieces(0..scenario.replicate_count));
-    let cells = on_threads(execution, || execute_block(loaded, plan, &planned, execution, None, None))?;
+    let enough = Enough { assess, precision: None };
+    let cells = on_threads(execution, || execute_block(loaded, plan, &planned, execution, enough, None))?;
     Ok(cells.into_iter().flatten().next())
 }
 
@@ -109,7 +102,7 @@ fn execute_block(
     plan: &SweepPlan,
     planned: &[(usize, Range<usize>)],
     execution: &Execution<'_>,
-    precision: Option<&Precision>,
+    enough: Enough<'_>,
     on_preliminary: Option<OnPreliminary<'_>>,
 ) -> Result<Vec<Vec<CellResult>>, SweepError> {
     let variants: Vec<(Arc<Loaded>, Option<CacheKeys>)> =
@@ -144,18 +137,15 @@ fn execute_block(
     };
     let on_small_results = on_preliminary
         .map(|receive| move |cells: Vec<Option<CellResult>>| receive(by_combination(&mut cells.into_iter())));
-    // A large sweep shows a trend, for which its cells need no more replicates.
-    let unasked = if plan.combination_count() <= TIMELINE_COMBINATIONS_MAX {
-        Enough::ByDefault
-    } else {
-        Enough::AsWritten
+    let asked = |work: &Work<'_>| match variants[work.plan].0.asked_of(work.cell.topology) {
+        Cow::Borrowed(loaded) => Cow::Borrowed(&loaded.scenario),
+        Cow::Owned(loaded) => Cow::Owned(loaded.scenario),
     };
-    let done = execute_to_precision(
-        &work,
-        execution,
-        precision.map_or(unasked, Enough::At),
-        on_small_results.as_ref().map(|receive| receive as _),
-    );
+    // A large sweep shows a trend, for which its cells need fewer events.
+    let is_large = plan.combination_count() > TIMELINE_COMBINATIONS_MAX;
+    let budget = if is_large { RoundBudget::Soft } else { RoundBudget::Whole };
+    let cells = Cells { work: &work, asked: &asked, enough, budget, execution };
+    let done = cells.execute(on_small_results.as_ref().map(|receive| receive as _));
     let done = done.map_err(|(index, error)| SweepError { combination: Some(planned[index].0), error })?;
     Ok(by_combination(&mut done.into_iter().map(Some)))
 }

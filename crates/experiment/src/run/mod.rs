@@ -3,9 +3,9 @@
 //! # Design
 //!
 //! - **A run's cache key hashes its inputs**: the sources that determine results (`source_hash`), the relevant scenario
-//!   values, the files read, the agent count, the replicate and the start of the window. Editing a help text keeps the
+//!   values, the files read, the agent count, the replicate and the ends of the window. Editing a help text keeps the
 //!   cache valid. Merging cells is a run with a full cache.
-//! - **Precision is checked after whole blocks of replicates**, so thread timing cannot affect it.
+//! - **Lengths and replicates are chosen after whole [rounds](Rounds)**, so thread timing cannot affect them.
 
 pub mod cell_status;
 mod encoding;
@@ -19,11 +19,13 @@ pub mod original;
 mod plan;
 pub mod pool;
 mod portion;
-mod precise;
 pub mod queues;
 pub mod results;
+mod rounds;
 mod run_cache;
 mod schedule;
+mod settled_cells;
+mod settling;
 mod speedup;
 pub mod start;
 mod study;
@@ -37,8 +39,7 @@ pub use execute::{
     Clock, Execution, ExperimentError, Observer, Unobserved, execute, execute_replicates, execution,
     measuring_starts,
 };
-pub use execute_sweep::{OnPreliminary, execute_sweep_with};
-pub use execute_sweep::{SweepError, TIMELINE_COMBINATIONS_MAX, execute_cell, execute_sweep};
+pub use execute_sweep::{OnPreliminary, SweepError, TIMELINE_COMBINATIONS_MAX, execute_cell, execute_sweep};
 pub use failed_work::FailedWork;
 pub use machine::{address_space_bytes_max, peak_memory_bytes, physical_memory_bytes};
 pub use memory_cache::MemoryCache;
@@ -46,10 +47,12 @@ pub use original::Text;
 pub use plan::{Cell, Piece, Plan, PlanError, whole_names};
 pub use pool::search_each;
 pub use portion::{Portion, execute_portion, missing_portions};
-pub use precise::default_replicate_count;
 pub use queues::{QueueLoad, covers, fullest_resource, queue_loads, utilizations, worst_period};
-pub use results::{CellResult, RunResult, pooled_estimate, pooled_values};
+pub use results::{CellResult, RunResult, closes_at, horizon_of, pooled_estimate, pooled_values};
+pub use rounds::{Aim, Assessment, LONGEST_RUN_EVENT_COUNT, Round, RoundBudget, Rounds};
 pub use run_cache::{FileHash, Keeping, Key, RunCache, RunCache as Keeper, SOURCES_BLAKE3};
+pub use settled_cells::{Assess, Enough};
+pub use settling::{Settling, Trend, has_falling_value};
 pub use speedup::{CostBasis, has_unequal_agents, is_of_speedup};
 pub use study::{Study, StudyError, TraceRecord, topologies_named};
 pub use sweep_plan::{SweepCell, SweepPlan};

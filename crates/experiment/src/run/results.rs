@@ -1,6 +1,8 @@
 //! The results of runs and cells, and estimates over their replicates.
 
-use ceiling_core::metrics::{MetricKey, ResourceId, ResourceLoad, RunStatus, RunSummary};
+use ceiling_core::kernel::SimTime;
+use ceiling_core::metrics::{MetricKey, Readings, ResourceId, ResourceLoad, RunStatus, RunSummary};
+use ceiling_scenario::{Horizon, Scenario};
 
 use super::{Cell, FailedWork};
 use crate::analysis::{Estimate, Part, Pooled, Precision};
@@ -23,9 +25,21 @@ pub struct CellResult {
     pub cell: Cell,
     /// Its runs, by replicate.
     pub runs: Vec<RunResult>,
+    /// The events of the runs before them, which had not settled.
+    pub discarded_event_count: u64,
 }
 
 impl CellResult {
+    /// A cell whose first runs are its last.
+    pub fn new(cell: Cell, runs: Vec<RunResult>) -> CellResult {
+        CellResult { cell, runs, discarded_event_count: 0 }
+    }
+
+    /// The end of the window of its runs, which are those of `scenario`.
+    pub fn closes_at(&self, scenario: &Scenario) -> SimTime {
+        closes_at(scenario, self.cell.agent_count, &self.runs)
+    }
+
     /// The worst status of its runs.
     pub fn status(&self) -> RunStatus {
         self.runs.iter().map(|run| run.summary.status).max().unwrap_or(RunStatus::Complete)
@@ -77,11 +91,9 @@ impl CellResult {
         self.estimate_of_resource(id, |load| load.wait_s)
     }
 
-    /// Returns `true` if all [`Precision::METRICS`] are precise enough. An unstable cell also returns `true`, because
-    /// it has no means and more replicates would not help.
+    /// Whether its intervals have `precision`.
     pub fn meets(&self, precision: &Precision) -> bool {
-        self.status() == RunStatus::Unstable
-            || Precision::METRICS.iter().all(|metric| precision.is_met(&self.values_of(*metric)))
+        is_precise(&self.runs, precision)
     }
 
     fn estimate_of_resource(
@@ -100,6 +112,29 @@ impl CellResult {
     pub fn has_finished_job(&self) -> bool {
         self.status() == RunStatus::Complete && FailedWork::of(&self.runs).is_none()
     }
+}
+
+/// The horizon with which `scenario` repeats its `runs`, which may have been lengthened until they settled.
+pub fn horizon_of(scenario: &Scenario, runs: &[RunResult]) -> Horizon {
+    let own = |one: &Readings| Horizon {
+        duration: Some(one.duration),
+        warm_up: Some(one.warm_up),
+        ramp: one.ramp,
+        ..scenario.horizon
+    };
+    runs.first().and_then(|run| run.summary.figures.readings()).map_or(scenario.horizon, own)
+}
+
+/// The end of the window of those runs, which have `agent_count` agents.
+pub fn closes_at(scenario: &Scenario, agent_count: u32, runs: &[RunResult]) -> SimTime {
+    let duration = horizon_of(scenario, runs).duration;
+    duration.map_or_else(|| scenario.length().closes_at(agent_count), |duration| SimTime::ZERO + duration)
+}
+
+/// Returns `true` if all [`Precision::METRICS`] are precise enough. Unstable runs also return `true`, because
+/// they have no means and more replicates would not help.
+pub(super) fn is_precise(runs: &[RunResult], precision: &Precision) -> bool {
+    Precision::METRICS.iter().all(|metric| precision.is_met(&figures(runs, *metric)))
 }
 
 /// Estimates a metric over replicates, with its 95 % interval. Duration percentiles pool the observations of all runs,

@@ -94,7 +94,10 @@ impl CacheKeys {
         let mut common = Hasher::new();
         add(&mut common, SOURCES_BLAKE3.as_bytes());
         add(&mut common, whole.to_string().as_bytes());
-        add(&mut common, &[loaded.scenario.agents.are_as_needed().into()]);
+        add(
+            &mut common,
+            &[loaded.scenario.agents.are_as_needed().into(), loaded.scenario.horizon.chosen as u8],
+        );
         for file in files {
             add(&mut common, file.name.as_bytes());
             add(&mut common, &file.blake3);
@@ -128,6 +131,7 @@ impl CacheKeys {
                 // The key of each run has its count.
                 copy.agents.set_count(0);
                 copy.replicate_count = 0;
+                copy.states_replicates = false;
                 copy.ceiling = CeilingQuestion { recovery: copy.ceiling.recovery.take(), ..NO_QUESTION };
                 // A measurement can select a topology by its name. The two lists only cause notes.
                 let name = if cpu_times.is_empty() { String::new() } else { topology.name.clone() };
@@ -156,6 +160,7 @@ impl CacheKeys {
             u64::from(request.agent_count),
             u64::from(request.replicate),
             start.opens_at.as_ns(),
+            request.scenario.length().closes_at(request.agent_count).as_ns(),
             u64::from(start.is_steady),
             request.timeline_bin_count as u64,
             u64::from(request.logs_decisions),

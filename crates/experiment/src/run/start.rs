@@ -83,8 +83,8 @@ pub(super) fn pilot(
 
 /// Returns a cell's start if the scenario sets the warm-up, or if the run cache has it.
 pub(super) fn known(work: &Work<'_>, execution: &Execution<'_>) -> Option<Start> {
-    if let Some(warm_up) = work.scenario.horizon.warm_up {
-        return Some(Start { opens_at: SimTime::ZERO + warm_up, is_steady: true });
+    if let Some(opens_at) = work.scenario.length().opens_at(work.cell.agent_count) {
+        return Some(Start { opens_at, is_steady: true });
     }
     let start = work.cached_start(execution)?;
     for _ in 0..work.scenario.replicate_count {

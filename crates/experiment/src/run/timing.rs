@@ -47,6 +47,7 @@ impl Timing {
             duration: Some(duration),
             warm_up: Some(SimDuration::ZERO),
             drain: scenario.horizon.drain.map(|drain| drain.scaled(ratio)),
+            ..Horizon::default()
         };
         let horizon = if scenario.lasts_until_done() { scenario.horizon } else { horizon };
         let part = scenario.changed(|copy| copy.horizon = horizon);

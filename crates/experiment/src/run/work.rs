@@ -21,7 +21,8 @@ pub(super) type Failed = (usize, ExperimentError);
 /// A cell to be run.
 #[derive(Clone, Copy)]
 pub(super) struct Work<'a> {
-    plan: usize,
+    /// The index of its plan.
+    pub(super) plan: usize,
     pub(super) scenario: &'a Scenario,
     pub(super) cell: Cell,
     timelines: Timelines,
@@ -37,6 +38,14 @@ impl<'a> Work<'a> {
             planned.cells.iter().map(move |cell| Work { plan, scenario, cell: *cell, timelines, cache_keys })
         };
         plans.iter().enumerate().flat_map(plan_work).collect()
+    }
+
+    /// The same cell of `scenario`, which differs only in its horizon.
+    pub(super) fn with_scenario<'s>(&self, scenario: &'s Scenario) -> Work<'s>
+    where
+        'a: 's,
+    {
+        Work { scenario, ..*self }
     }
 
     /// Builds the request for one replicate.

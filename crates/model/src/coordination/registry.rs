@@ -66,6 +66,11 @@ pub trait PlaneParameters {
         false
     }
 
+    /// The time in which the plane starts an agent and stops it again.
+    fn scaling_time(_: &Self::Plane) -> SimDuration {
+        SimDuration::ZERO
+    }
+
     /// The number of random draws needed to assign agents to stations, or 0 if the assignment is not random.
     fn draws_of_placement(_: &Self::Plane, _agent_count: u32) -> u64 {
         0
@@ -246,6 +251,13 @@ macro_rules! coordination_planes {
             pub fn has_history(&self) -> bool {
                 match self { $(
                     CoordinationPlane::$plane(plane) => <$parameters as PlaneParameters>::has_history(plane),
+                )* }
+            }
+
+            /// The time in which an autoscaler starts an agent and stops it again, or zero without one.
+            pub fn scaling_time(&self) -> SimDuration {
+                match self { $(
+                    CoordinationPlane::$plane(plane) => <$parameters as PlaneParameters>::scaling_time(plane),
                 )* }
             }
 

@@ -122,6 +122,10 @@ impl PlaneParameters for WorkQueueParameters {
         plane.parameters.scaling.is_some()
     }
 
+    fn scaling_time(plane: &Self::Plane) -> SimDuration {
+        plane.parameters.scaling.map_or(SimDuration::ZERO, |scaling| scaling.start + scaling.stop_after)
+    }
+
     /// A task costs three jobs at the queue: put, fetch and done. There is no closed form with polling, because the
     /// rate of empty polls depends on the number of idle agents. There is also none with batches, duplicate execution
     /// or autoscaling.

@@ -53,8 +53,8 @@ impl LearningDescription {
 /// The properties of a learning strategy that depend on its parameters.
 #[derive(Clone, Copy, Debug)]
 pub struct LearningEffects {
-    /// The number of outcomes with which the strategy's memory is full, if an exact search scans that memory.
-    pub scanned_count_max: Option<u32>,
+    /// Whether an exact search scans the strategy's memory.
+    pub has_scans: bool,
     /// If a lookup cannot return several outcomes: the message and the help of the error about a quorum above 1.
     pub quorum_error: Option<(&'static str, &'static str)>,
     /// An unset key of a CPU time, with its default, if that depends on other keys and so is not in the resolved file.

@@ -170,7 +170,7 @@ impl DescribedLearning for GossipParameters {
     };
 
     fn effects(&self) -> LearningEffects {
-        LearningEffects { delivery: None, implied_time: None, scanned_count_max: None, quorum_error: None }
+        LearningEffects { delivery: None, implied_time: None, has_scans: false, quorum_error: None }
     }
 
     fn adjust_defaults(&mut self, _is_default: &dyn Fn(&str) -> bool, _has_queries: bool) {}

@@ -83,12 +83,7 @@ impl DescribedLearning for HubMemoryParameters {
     };
 
     fn effects(&self) -> LearningEffects {
-        LearningEffects {
-            delivery: None,
-            implied_time: None,
-            scanned_count_max: Some(self.capacity.get()),
-            quorum_error: None,
-        }
+        LearningEffects { delivery: None, implied_time: None, has_scans: true, quorum_error: None }
     }
 
     fn adjust_defaults(&mut self, _is_default: &dyn Fn(&str) -> bool, _has_queries: bool) {}

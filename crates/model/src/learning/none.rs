@@ -46,7 +46,7 @@ impl DescribedLearning for NoneParameters {
         LearningEffects {
             delivery: Option::None,
             implied_time: Option::None,
-            scanned_count_max: Option::None,
+            has_scans: false,
             quorum_error: Option::None,
         }
     }

@@ -105,6 +105,7 @@ pub use duties::{Connections, Duties, Failover, LearningDuties, Pooling, Relayin
 pub use event::{Event, Owner, Timer};
 pub use fabric::Fabric;
 pub use fabric::event_loop::drain::WorkAtClose;
+pub use fabric::event_loop::gauges::Gauges;
 pub use fabric::event_loop::totals::RunTotals;
 pub use fabric::event_loop::{End, Run};
 pub use facts::Facts;

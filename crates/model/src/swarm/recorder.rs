@@ -117,6 +117,9 @@ pub trait Recorder {
     /// Called when the provider has served a call, with the time that the call was queued.
     fn on_call_served(&mut self, _now: SimTime, _wait: SimDuration) {}
 
+    /// Called when an attempt of a call times out.
+    fn on_call_timed_out(&mut self, _now: SimTime) {}
+
     /// Called when an attempt of a call fails or times out, with the time since the attempt began.
     fn on_call_failed(&mut self, _now: SimTime, _work: &Work, _spent: SimDuration) {}
 

@@ -27,6 +27,8 @@ pub struct GeneratorConfig {
     pub has_signatures: bool,
     /// Whether each client starts at a random turn of a history that repeats. Otherwise all prompts grow and shrink in step.
     pub staggers_histories: bool,
+    /// The time in which open arrivals rise evenly to their rate, or in which the clients start one after the other.
+    pub ramp: SimDuration,
 }
 
 /// The tasks of one run.
@@ -51,6 +53,7 @@ pub struct Generator<'a> {
     topics: Topics,
     /// Whether each client starts at a random turn of a history that repeats.
     staggers_histories: bool,
+    ramp: SimDuration,
     /// By arrival: the work of its row of the log. Empty if no step takes that work.
     logged_rows: Vec<Option<LoggedWork>>,
 }
@@ -64,7 +67,7 @@ impl<'a> Generator<'a> {
     /// # Errors
     /// Returns an error if the trace cannot be opened.
     pub fn new(plan: &'a WorkloadPlan, config: GeneratorConfig) -> Result<Self, WorkloadError> {
-        let GeneratorConfig { seed, agent_count, has_signatures, staggers_histories } = config;
+        let GeneratorConfig { seed, agent_count, has_signatures, staggers_histories, ramp } = config;
         let mix = plan.queries.map(|queries| queries.mix);
         let trace = match &plan.arrivals {
             ArrivalPlan::Trace(trace) => Some(open_trace(trace, seed, 0)?),
@@ -84,6 +87,7 @@ impl<'a> Generator<'a> {
             queries: mix.map(|mix| Queries::new(mix, seed, has_signatures)),
             topics: Topics::default(),
             staggers_histories,
+            ramp,
             logged_rows: Vec::new(),
         };
         let topics = generator
@@ -120,6 +124,28 @@ impl<'a> Generator<'a> {
         let rest = if position == 0 { 1.0 } else { 1.0 - *last };
         *last = 1.0 - rest * libm::pow(uniform(draw), 1.0 / (count - position) as f64);
         jitter.scaled(*last).min(jitter)
+    }
+
+    /// The time to the next arrival, which would be `gap_s` at the full rate.
+    fn ramped_s(&self, gap_s: f64) -> f64 {
+        let (at_s, ramp_s) = (self.arrived_at.as_s(), self.ramp.as_s());
+        if at_s >= ramp_s {
+            return gap_s;
+        }
+        // The rest of the ramp has as many arrivals as this time at the full rate.
+        let rest_s = (ramp_s * ramp_s - at_s * at_s) / (2.0 * ramp_s);
+        let next_s = if gap_s < rest_s {
+            (at_s * at_s + 2.0 * ramp_s * gap_s).sqrt()
+        } else {
+            ramp_s + gap_s - rest_s
+        };
+        (next_s - at_s).max(0.0)
+    }
+
+    /// The time at which `client` starts.
+    #[cold]
+    fn start_of(&self, client: u32) -> SimDuration {
+        self.ramp.scaled(f64::from(client) / self.plan.arrivals.client_count(self.agent_count) as f64)
     }
 
     /// The random draws of the next arrival, and its index.
@@ -279,7 +305,8 @@ impl Workload for Generator<'_> {
         let read_tokens =
             self.plan.history.map_or(0, |history| history.tokens(self.turn(history, client, number)));
         let work = Work { problem, ..self.work(&block, number, read_tokens) };
-        ClosedTask { think: think.duration(block.draw(draw::GAP)), work }
+        let think = think.duration(block.draw(draw::GAP));
+        ClosedTask { think: if number == 0 { think + self.start_of(client) } else { think }, work }
     }
 
     fn step_work(&self, client: u32, number: u32, step: u16) -> Work {
@@ -331,7 +358,7 @@ impl Workload for Generator<'_> {
             ArrivalPlan::Open { gap, rate } => {
                 let gap_s =
                     gap.draw(block.draw(draw::GAP)) / rate.hz(self.agent_count) * self.session_turns_mean;
-                self.arrived_at = plan.phases.next(self.arrived_at, gap_s);
+                self.arrived_at = plan.phases.next(self.arrived_at, self.ramped_s(gap_s));
             }
             ArrivalPlan::Bursts { count, every, jitter } => {
                 let (index, count) = (number - waiting_count, u64::from(*count));

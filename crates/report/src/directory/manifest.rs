@@ -2,9 +2,10 @@
 //!
 //! If another command writes to the directory of a run, that run's manifest becomes `runs_manifest.json`.
 
+use ceiling_core::kernel::SimDuration;
 use ceiling_experiment::analysis::Precision;
-use ceiling_experiment::run::TraceRecord;
-use ceiling_scenario::Scenario;
+use ceiling_experiment::run::{CellResult, TraceRecord, horizon_of};
+use ceiling_scenario::Horizon;
 use serde_json::{Map, Value, json};
 
 use super::file::OutputFile;
@@ -82,7 +83,7 @@ fn document(
         document["agents_as_needed"] = true.into();
     }
     if scenario.length().is_chosen() {
-        document[RUN_LENGTHS] = run_lengths(scenario).collect();
+        document[RUN_LENGTHS] = run_lengths(study).into();
     }
     if let Some(precision) = precision {
         document["precision"] = json!({
@@ -93,12 +94,31 @@ fn document(
     document
 }
 
-/// The length that the rule has chosen for each agent count.
-fn run_lengths(scenario: &Scenario) -> impl Iterator<Item = Value> {
-    let warm_up_s = scenario.horizon.warm_up.unwrap_or_default().as_s();
-    scenario.agents.of_cells().iter().filter(|_| scenario.length().is_chosen()).map(move |count| {
-        json!({ "agents": count, "warm_up_s": warm_up_s, "duration_s": scenario.length().closes_at(*count).as_s() })
-    })
+/// The length at which each cell has ended or, without cells, the first length of each agent count.
+fn run_lengths(study: &RunStudy<'_>) -> Vec<Value> {
+    let scenario = &study.loaded.scenario;
+    let times = |agent_count: u32, horizon: Horizon| {
+        let [warm_up_s, duration_s] =
+            [horizon.warm_up, horizon.duration].map(|time| time.map(SimDuration::as_s));
+        json!({ "agents": agent_count, "warm_up_s": warm_up_s, "duration_s": duration_s })
+    };
+    let of_cell = |cell: &CellResult| {
+        let own = scenario.changed(|copy| copy.horizon = horizon_of(scenario, &cell.runs));
+        let mut length = times(cell.cell.agent_count, own.length().first(cell.cell.agent_count));
+        length["topology"] = scenario.topologies[cell.cell.topology].name.as_str().into();
+        length["discarded_events"] = cell.discarded_event_count.into();
+        length
+    };
+    match study.cells {
+        _ if !scenario.length().is_chosen() => Vec::new(),
+        [] => scenario
+            .agents
+            .of_cells()
+            .iter()
+            .map(|count| times(*count, scenario.length().first(*count)))
+            .collect(),
+        cells => cells.iter().map(of_cell).collect(),
+    }
 }
 
 /// Records the chosen lengths of each combination of a sweep in the manifest among `files`.
@@ -108,7 +128,7 @@ pub(crate) fn with_lengths_of_sweep(files: Vec<OutputFile>, runs: &SweepStudy<'_
     }
     let (mut all, mut index) = (Vec::new(), 0);
     runs.visit(|_, study| {
-        for mut length in run_lengths(&study.loaded.scenario) {
+        for mut length in run_lengths(study) {
             length["combination"] = runs.loaded.words(index).into();
             all.push(length);
         }

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::{fs, io};
 
-use ceiling_compare::{CellKey, RecordedCell, RecordedRun, RecordedStudy};
+use ceiling_compare::{CellKey, RecordedCell, RecordedLength, RecordedRun, RecordedStudy};
 use ceiling_core::metrics::{MetricKey, RunStatus};
 use ceiling_tables::{reason, text_of};
 use csv::{Reader, StringRecord};
@@ -49,6 +49,16 @@ struct ManifestFile {
     /// The hash of each table.
     #[serde(default)]
     files_blake3: BTreeMap<String, String>,
+    #[serde(default)]
+    run_lengths: Vec<RunLength>,
+}
+
+/// An entry of `run_lengths`. Those with a topology are in the order of the cells.
+#[derive(Deserialize)]
+struct RunLength {
+    topology: Option<String>,
+    warm_up_s: Option<f64>,
+    duration_s: Option<f64>,
 }
 
 /// Reads the results in `directory`, named after their scenario. If `directory` has none, reads those in its subdirectories,
@@ -110,9 +120,13 @@ fn study(directory: &Path) -> Result<RecordedStudy, ResultsError> {
         return Err(ResultsError::Invalid { path, what: DAMAGED.to_owned() });
     }
     let rows = Rows::of(&text);
-    let (columns, axis_count, cells) =
+    let (columns, axis_count, mut cells) =
         rows.and_then(Rows::cells).map_err(|what| ResultsError::Invalid { path, what })?;
-    let ManifestFile { scenario, seed, version, .. } = manifest;
+    let ManifestFile { scenario, seed, version, run_lengths, .. } = manifest;
+    for (cell, own) in cells.iter_mut().zip(run_lengths.iter().filter(|one| one.topology.is_some())) {
+        let times_s = own.warm_up_s.zip(own.duration_s);
+        cell.length = times_s.map(|(warm_up_s, duration_s)| RecordedLength { warm_up_s, duration_s });
+    }
     Ok(RecordedStudy { scenario, seed, version, columns, axis_count, cells })
 }
 
@@ -176,7 +190,7 @@ impl Rows {
             let (key, run) = self.run(record)?;
             match cells.last_mut().filter(|cell| cell.key == key) {
                 Some(cell) => cell.runs.push(run),
-                None => cells.push(RecordedCell { key, runs: vec![run] }),
+                None => cells.push(RecordedCell { key, runs: vec![run], length: None }),
             }
         }
         Ok((self.columns, axis_count, cells))

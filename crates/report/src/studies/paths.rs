@@ -1,5 +1,6 @@
 //! Describes the synthesis paths that tables and charts show.
 
+use ceiling_core::kernel::SimDuration;
 use ceiling_wording::notation::Notation;
 
 use super::RunStudy;
@@ -33,10 +34,10 @@ pub(crate) struct Windows {
 impl Windows {
     pub(crate) fn add(&mut self, study: &RunStudy<'_>) {
         let scenario = &study.loaded.scenario;
+        let common_s = scenario.length().paths_span().map_or(f64::INFINITY, SimDuration::as_s);
         for cell in study.cells.iter().filter(|_| !scenario.lasts_until_done()) {
             for run in &cell.runs {
-                let length_s =
-                    scenario.length().closes_at(cell.cell.agent_count).as_s() - run.summary.warm_up_s;
+                let length_s = common_s.min(cell.closes_at(scenario).as_s() - run.summary.warm_up_s);
                 let (least_s, most_s) = self.range_s.unwrap_or((length_s, length_s));
                 self.range_s = Some((least_s.min(length_s), most_s.max(length_s)));
             }

@@ -126,7 +126,7 @@ impl Sample {
             summary: summary(cell.topology, Run { agent_count: cell.agent_count, replicate }),
             wall_ns: 1_000_000,
         };
-        let cells = grid.map(|cell| CellResult { cell, runs: [0, 1].map(|at| result(at, cell)).to_vec() });
+        let cells = grid.map(|cell| CellResult::new(cell, [0, 1].map(|at| result(at, cell)).to_vec()));
         let cells: Vec<CellResult> = cells.collect();
         Sample { findings: Findings::of_cells(&loaded, &cells), cells, loaded }
     }

@@ -79,11 +79,8 @@ pub(super) fn resolve(
             path
         });
         let (tables, path) = (CpuTables::of(file, index), own_path.unwrap_or("workload.result".to_owned()));
-        let scanned_count_max = topology
-            .learning
-            .effects()
-            .scanned_count_max
-            .filter(|_| file.knowledge.scan.is_some_and(|scan| !scan.is_zero()));
+        let has_scans =
+            topology.learning.effects().has_scans && file.knowledge.scan.is_some_and(|scan| !scan.is_zero());
         let (result, database_cpu) = with_samplers(path, findings, files, |samplers| {
             let database_cpu =
                 tables.result.database_cpu.as_ref().filter(|_| file.stated_cpu().uses_database(index));
@@ -91,13 +88,12 @@ pub(super) fn resolve(
         });
         let database = SimDuration::from_s(database_cpu.as_ref().map_or(0.0, Sampler::mean));
         let results = results::of_topology(file, index, database_cpu, findings);
-        if file.stated_cpu().result_of(index).is_some() || !curves.is_empty() || scanned_count_max.is_some() {
+        if file.stated_cpu().result_of(index).is_some() || !curves.is_empty() || has_scans {
             scenario.topologies[index].cpu = Some(TopologyCpu {
                 result: Some(result).filter(|_| file.stated_cpu().does_stated_work(index)),
                 is_at_hub: file.stated_cpu().hub_of(index).is_some(),
                 database,
                 results,
-                scanned_count_max,
                 measured: (!curves.is_empty()).then(|| Arc::new(MeasuredCpu { curves, tables })),
             });
         }

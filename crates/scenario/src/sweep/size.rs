@@ -30,7 +30,7 @@ impl SweepSize {
                 false => (0..axes.raw_count()).map(kept_sizes).sum(),
             };
             let topologies = file.topology.iter().map(|topology| topology.name.clone()).collect();
-            Some(SweepSize { cells_per_topology, topologies, replicate_count: file.replicates.get() })
+            Some(SweepSize { cells_per_topology, topologies, replicate_count: file.replicate_count() })
         })?
     }
 

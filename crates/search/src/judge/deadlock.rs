@@ -1,9 +1,8 @@
 //! Counts the runs that end in a deadlock.
 //!
-//! After a deadlock, `find` searches from the fewest agents or units that avoid it in 20 runs. That cannot rule out a
-//! rarer one.
+//! No length of the runs rules out a rare deadlock. So runs of a chosen length also count if they deadlock with less headroom.
 
-use ceiling_core::metrics::Deadlock;
+use ceiling_core::metrics::{Deadlock, Figures};
 use ceiling_experiment::run::RunResult;
 use ceiling_model::swarm::{Bodies, Replay, ReplayOp};
 use ceiling_scenario::Scenario;
@@ -17,14 +16,19 @@ pub struct DeadlockedRuns {
     pub count: usize,
     /// The number of all runs.
     pub run_count: usize,
+    /// Whether they deadlock only with [`HEADROOM_RATIO`](ceiling_scenario::HEADROOM_RATIO) of the agents and units.
+    pub is_near: bool,
 }
 
 impl DeadlockedRuns {
     /// Returns `None` if no run deadlocks.
     pub fn of(runs: &[RunResult]) -> Option<DeadlockedRuns> {
-        let mut deadlocks = runs.iter().filter_map(|run| run.summary.figures.deadlock());
-        let first = deadlocks.next()?.clone();
-        Some(DeadlockedRuns { first, count: 1 + deadlocks.count(), run_count: runs.len() })
+        let count = |of_run: fn(&Figures) -> Option<&Deadlock>, is_near: bool| {
+            let mut deadlocks = runs.iter().filter_map(|run| of_run(&run.summary.figures));
+            let first = deadlocks.next()?.clone();
+            Some(DeadlockedRuns { first, count: 1 + deadlocks.count(), run_count: runs.len(), is_near })
+        };
+        count(Figures::deadlock, false).or_else(|| count(|run| run.readings()?.near_deadlock.as_ref(), true))
     }
 
     /// Whether the work waits for agents, and not for a resource.

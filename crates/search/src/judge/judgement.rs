@@ -5,6 +5,7 @@
 //! 1. The way in which the runs ended comes first. Without metrics, nothing else can be judged.
 //! 2. "No" needs a violated requirement, or a limit whose whole interval is violated in some queue and period. A limit
 //!    that the import has only assumed, or that its recording contradicts, gives no "no".
+//!    Runs that have not settled give one only if their values are lower bounds.
 //! 3. "Yes" needs the whole interval of every limit to hold in every queue and period, and no [`Doubt`].
 
 mod beyond_measured;
@@ -19,6 +20,7 @@ mod limits;
 mod needs;
 mod shed;
 mod spared_kind;
+mod unsettled;
 mod violation;
 
 use ceiling_core::metrics::MetricKey;
@@ -26,8 +28,8 @@ use ceiling_experiment::analysis::Estimate;
 use ceiling_experiment::analysis::utilization::CONGESTED_RATIO;
 use ceiling_experiment::run::queues::IDLE_RATIO;
 use ceiling_experiment::run::results::judged_estimate;
-use ceiling_experiment::run::{QueueLoad, RunResult, queue_loads};
-use ceiling_scenario::{Limit, Scenario};
+use ceiling_experiment::run::{QueueLoad, RunResult, Settling, closes_at, queue_loads};
+use ceiling_scenario::{Limit, Scenario, Topology};
 
 use super::bottleneck::Suspects;
 use super::{Bottleneck, Outlook};
@@ -40,6 +42,7 @@ pub use lease::{LeaseEffect, LeaseFinding};
 pub use limits::{LimitCheck, Standing, is_of_cost};
 pub use needs::{Need, NeedSubject, Stretch};
 pub use shed::{Shed, ShedCause};
+pub use unsettled::assess;
 pub use violation::{TOLERANCE, Violation};
 pub(crate) use violation::{tolerances, unbounded_queues};
 
@@ -100,6 +103,10 @@ pub fn judge(sample: Sample<'_>) -> Judgement {
     if length::is_still_catching_up(sample, &queues) {
         violations.retain(|one| !matches!(one, Violation::NoSteadyState));
     }
+    let settling = Settling::of(sample.scenario, sample.runs);
+    if let Some(trend) = settling.trend() {
+        violations.retain(|one| unsettled::stands(one, trend, &sample.scenario.ceiling.limits));
+    }
     let most_utilized =
         QueueLoad::fullest(&queues).filter(|load| load.resource.utilization >= IDLE_RATIO).cloned();
     let suspects = Suspects { sample, queues: &queues, most_utilized: most_utilized.as_ref() };
@@ -121,12 +128,13 @@ pub fn judge(sample: Sample<'_>) -> Judgement {
     let mut checks: Vec<LimitCheck> =
         limits.iter().filter_map(|limit| limits::check(sample, limit)).collect();
     for check in &mut checks {
+        settling.trend().into_iter().for_each(|trend| unsettled::weaken(check, trend));
         check.bottleneck = suspects.of_check(check);
     }
     let bottleneck = suspects.of_load(&violations, &checks);
     let forecast = doubt::forecast_checks(sample, most_utilized.as_ref());
     let outlook = Outlook::of(sample, &queues);
-    let doubt = doubt::first(sample, &limits, &checks, &queues, forecast.as_ref())
+    let doubt = doubt::first(sample, settling, &limits, &checks, &queues, forecast.as_ref())
         .or_else(|| doubt::of_database(sample.scenario, outlook.as_ref()?, sample.agent_count));
     let caveats = caveat::all(sample, &checks, most_utilized.as_ref());
     let mut judgement =
@@ -248,7 +256,16 @@ impl Sample<'_> {
     /// The start and the end of the measured window, in seconds.
     fn window_s(&self) -> (f64, f64) {
         let opens_s = self.runs.first().map_or(0.0, |run| run.summary.warm_up_s);
-        (opens_s, self.scenario.length().closes_at(self.agent_count).as_s())
+        (opens_s, closes_at(self.scenario, self.agent_count, self.runs).as_s())
+    }
+
+    /// Whether the runs have a chosen length, at which they must settle.
+    fn must_settle(&self) -> bool {
+        self.runs.first().is_some_and(|run| run.summary.figures.readings().is_some())
+    }
+
+    fn topology(&self) -> &Topology {
+        &self.scenario.topologies[self.topology]
     }
 
     fn is_exempt_from(&self, limit: &Limit) -> bool {

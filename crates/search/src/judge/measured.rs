@@ -125,7 +125,10 @@ impl<'a> Measured<'a> {
         let at_gates_s = within(MetricKey::HumanMean).min(self.mean(MetricKey::HumanMean));
         let waits_s: f64 = WAITS.iter().map(|metric| self.mean(*metric)).sum();
         let delayed_ratio = (waits_s + at_gates_s + extra_s) / self.mean(MetricKey::TaskLatencyMean);
-        (1.0 - delayed_ratio).max(0.0) * self.latency_s()
+        // Tasks that mostly wait are cut off in a queue, so the time that their latencies lack is a wait too.
+        let lacks_waits = delayed_ratio > 0.5 && !self.has_timeouts();
+        let latency_s = if lacks_waits { self.mean(MetricKey::TaskLatencyMean) } else { self.latency_s() };
+        (1.0 - delayed_ratio).max(0.0) * latency_s
     }
 
     /// The use of a resource. Its extra work has one entry for each cause, the largest first.

@@ -19,7 +19,6 @@ mod plateau;
 mod rank;
 mod recovery;
 mod stored_caveat;
-mod wait_cycles;
 
 pub use basis::{
     AnswerRange, Basis, DecidingDefault, Headline, InProcess, OwnRuns, Position, PresetPart, RangedInput,
@@ -33,6 +32,7 @@ pub use extrapolation::Extrapolation;
 pub use fix::{Fix, FixOutcome, Flags, LatencyChange, Protection, Raise};
 pub use gate::Gate;
 pub use hubs::working_hub_count;
+pub use judgement::assess;
 pub use judgement::{
     AfterFaults, BeyondMeasured, Caveat, CheckedLoad, Doubt, FaultAssumption, FaultImpact, FaultLoss,
     ForecastChecks, Judgement, LeaseEffect, LeaseFinding, LimitCheck, Need, NeedSubject, Outage, Reach,
@@ -48,4 +48,3 @@ pub use recovery::{
     Stall,
 };
 pub use stored_caveat::{INPUT, REQUESTS_FAILED, SAMPLING, StoredCaveat, StoredHeading};
-pub use wait_cycles::has_wait_cycle;

@@ -1,7 +1,7 @@
 //! Measures the demands from which a ceiling is estimated, with the scenario as written and few agents.
 
 use ceiling_experiment::analysis::utilization::CONGESTED_RATIO;
-use ceiling_experiment::run::{CellResult, ExperimentError, RunResult};
+use ceiling_experiment::run::{CellResult, ExperimentError, RunResult, horizon_of};
 use ceiling_scenario::Scenario;
 
 use super::ceiling::steadiness::follows_demands;
@@ -163,9 +163,18 @@ impl<'a> Demands<'a> {
     fn run(&mut self, agent_count: u32, replicate_count: u32) -> Result<(), ExperimentError> {
         let known = self.loads.iter().find(|one| one.agent_count == agent_count);
         let mut runs = known.map_or_else(Vec::new, |load| load.runs.clone());
-        let effort = Effort::of_replicates(runs.len() as u32..replicate_count);
+        let variant = self.variant.with_agents(agent_count);
+        if runs.is_empty()
+            && let Some(done) = variant.run_judged(&Effort::of_replicates(0..replicate_count))?
+        {
+            self.left_count -= done.events_per_run() * f64::from(replicate_count);
+            self.add(Load { agent_count, runs: done.runs });
+            return Ok(());
+        }
+        let horizon = Some(horizon_of(&self.scenario, &runs));
+        let effort = Effort { horizon, ..Effort::of_replicates(runs.len() as u32..replicate_count) };
         if !effort.replicates.is_empty()
-            && let Some(done) = self.variant.with_agents(agent_count).run(&effort)?
+            && let Some(done) = variant.run(&effort)?
         {
             self.left_count -= done.event_count() as f64;
             runs.extend(done.runs);

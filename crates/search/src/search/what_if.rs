@@ -33,5 +33,5 @@ pub use run::{Effort, VariantRuns};
 pub use search::SearchEffort;
 pub use searched::Searched;
 pub use sizing::{Size, cheapest_sizes};
-pub use trial::{JudgedRuns, Trial};
+pub use trial::{JudgedRuns, Trial, settled_runs};
 pub use variant::{Edit, Variant};

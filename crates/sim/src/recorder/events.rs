@@ -1,6 +1,7 @@
 //! What the recorder does at each event of a run.
 
 use ceiling_core::kernel::{SimDuration, SimTime};
+use ceiling_core::metrics::Half;
 use ceiling_model::swarm::{
     AgentId, Answered, ContextAge, Decision, Fate, Packet, Recorder, Setback, Task, TaskId, Work, WorkEvent,
 };
@@ -14,11 +15,20 @@ use crate::latency_record::LatencyRecord;
 impl StandardRecorder {
     /// Returns the latency records for the kind of `task` and for the periods that include `at`.
     fn groups_of(&mut self, task: &Task, at: SimTime) -> impl Iterator<Item = &mut LatencyRecord> {
+        let indices = self.group_indices(task, at);
+        let all = self.groups.iter_mut().enumerate();
+        all.filter(move |(index, _)| indices.contains(&Some(*index))).map(|(_, group)| group)
+    }
+
+    fn group_indices(&self, task: &Task, at: SimTime) -> [Option<usize>; 3] {
         let kind = Some(usize::from(task.work.kind)).filter(|kind| *kind < self.kind_count);
         let phase = self.phases.at(at).map(|phase| self.kind_count + phase);
-        let fault = self.is_in_fault(at).then(|| self.groups.len() - 1);
-        let is_own = move |index: usize| [kind, phase, fault].contains(&Some(index));
-        self.groups.iter_mut().enumerate().filter(move |(index, _)| is_own(*index)).map(|(_, group)| group)
+        [kind, phase, self.is_in_fault(at).then(|| self.groups.len() - 1)]
+    }
+
+    /// The readings in which something at this instant counts, if the run must settle.
+    fn half_at(&mut self, at: SimTime) -> Option<&mut Half> {
+        self.settling.as_mut()?.half_at(at)
     }
 
     fn is_in_fault(&self, at: SimTime) -> bool {
@@ -28,6 +38,7 @@ impl StandardRecorder {
     /// Records that a task of the window has failed. It also counts for a fault that has interrupted it.
     fn record_failure(&mut self, task: &Task, fate: Fate) {
         self.groups_of(task, task.released_at).for_each(|group| group.record_failure(fate));
+        self.half_at(task.released_at).into_iter().for_each(|half| half.failed_count += 1);
         let is_in_fault = self.is_in_fault(task.released_at);
         if let Some(completions) = self.completions.as_mut().filter(|_| is_in_fault) {
             completions.arrivals_in_faults[1] += 1;
@@ -50,6 +61,18 @@ impl StandardRecorder {
         period.into_iter().for_each(|period| period.record_latency(latency, task, deadline));
         if let Some(rounds) = &mut self.rounds {
             rounds.record(task.work.round as usize, task.work.solve.as_s());
+        }
+        if self.settling.is_some() {
+            self.note_settling(task, latency);
+        }
+    }
+
+    #[inline(never)]
+    fn note_settling(&mut self, task: &Task, latency: SimDuration) {
+        let groups = self.group_indices(task, task.released_at);
+        self.settling.iter_mut().for_each(|record| record.note_latency(task, latency, groups));
+        if self.deadline.is_some_and(|deadline| latency > deadline) {
+            self.half_at(task.released_at).into_iter().for_each(|half| half.late_count += 1);
         }
     }
 
@@ -140,8 +163,16 @@ impl Recorder for StandardRecorder {
         }
     }
 
+    fn on_decided(&mut self, now: SimTime, agent: AgentId, task: &Task, decision: &Decision) {
+        let Some(learning) = &mut self.learning else { return };
+        learning.on_decided(now, agent, task, decision);
+        if let Some(half) = self.half_at(now) {
+            half.answer_count += 1;
+            half.reuse_count += u64::from(decision.reused.is_some() && !decision.has_failed);
+        }
+    }
+
     forward_to_learning! {
-        on_decided(now: SimTime, agent: AgentId, task: &Task, decision: &Decision);
         on_answered(now: SimTime, answered: Answered);
         on_match_evicted(now: SimTime);
         on_similarity_judged(now: SimTime, preferring_first_count: u32);
@@ -154,6 +185,7 @@ impl Recorder for StandardRecorder {
 
     fn on_censored(&mut self, now: SimTime, task: &Task) {
         self.completions.iter_mut().for_each(|all| all.tasks.note(now, task, Ending::Unfinished));
+        self.settling.iter_mut().for_each(|record| record.note_unfinished(task));
         // The time elapsed so far is a lower bound on the latency.
         if self.window.contains(task.released_at) {
             self.record_latency(now, task);
@@ -183,6 +215,7 @@ impl Recorder for StandardRecorder {
 
     fn on_gate_served(&mut self, now: SimTime, index: usize, wait: SimDuration) {
         self.backlog.iter_mut().for_each(|backlog| backlog.note_at_gate(now, false));
+        self.settling.iter_mut().for_each(|record| record.note_wait_at_gate(now, wait));
         if self.window.contains(now) {
             GateVisits::note(&mut self.gates, index, wait);
         }
@@ -226,6 +259,9 @@ impl Recorder for StandardRecorder {
         if self.whole.starts.is_some() && self.window.contains(task.released_at) {
             let wait = now - task.released_at;
             self.whole.note_start(wait);
+            if self.whole.starts.as_ref().is_some_and(|starts| starts.is_late(wait)) {
+                self.half_at(task.released_at).into_iter().for_each(|half| half.late_count += 1);
+            }
             self.groups_of(task, task.released_at).for_each(|group| group.note_start(wait));
             self.periods.iter_mut().for_each(|periods| periods.at(task.released_at).note_start(wait));
         }
@@ -237,6 +273,10 @@ impl Recorder for StandardRecorder {
 
     fn on_done_again(&mut self, now: SimTime) {
         self.fetches.done_again_count += u64::from(self.window.contains(now));
+    }
+
+    fn on_call_timed_out(&mut self, now: SimTime) {
+        self.settling.iter_mut().for_each(|record| record.note_timeout(now));
     }
 
     fn on_call_failed(&mut self, now: SimTime, work: &Work, spent: SimDuration) {

@@ -1,7 +1,6 @@
 //! Words what reuse saves, and what those results rest on.
 
 use ceiling_answer::answer::{Load, Rival, SAME_RATIO, Saved};
-use ceiling_core::kernel::SimDuration;
 use ceiling_experiment::analysis::Estimate;
 use ceiling_numbers::{rough_percent, rounded, significant};
 
@@ -102,18 +101,6 @@ pub(super) fn full_buckets(evictions: &[(f64, String, Load)], at: &str, terms: &
         "Full buckets limit reuse{at}: they have evicted the match of {}. Increase `bucket_packets`.",
         all.collect::<Vec<_>>().join(", ")
     )
-}
-
-pub(super) fn growing(lifetime: Option<SimDuration>, at: &str) -> String {
-    let advice = match lifetime {
-        Some(lifetime) => {
-            format!("an outcome lives for {lifetime}. For the steady value, set `warm_up` to twice that")
-        }
-        None => {
-            "outcomes never expire. Set `knowledge.time_to_live`, and a `warm_up` of twice that".to_owned()
-        }
-    };
-    format!("Reuse is still growing during these runs{at}, because {advice}.")
 }
 
 pub(super) fn forecast(agent_count: f64, sample_count: u32, at: &str, terms: &Terms) -> String {

@@ -170,7 +170,6 @@ fn ignored_key(pair: Ignored) -> Option<&'static str> {
 pub fn of_gap(gap: &Gap) -> Vec<Entry> {
     match gap {
         Gap::ExtrapolatedServer { distance } => vec![number("load_to_measured_ratio", distance.load_ratio)],
-        Gap::ShortContexts { load: own } => vec![load(own.value)],
         Gap::ChanceMatches { threshold, outcome_count, ratio } => vec![
             number("threshold", *threshold),
             number("outcome_count", f64::from(*outcome_count)),

@@ -53,7 +53,7 @@ fn detail(reached: &Reached, is_ranged: bool, terms: &Terms) -> String {
         Reached::AboveLevelWithFewer(ratio) => {
             format!(" (above {} utilization with fewer{})", level(ratio), terms.unit())
         }
-        Reached::Collapse(ratio) => format!(", at {} of the load beyond which it collapses", level(ratio)),
+        Reached::Collapse(ratio) => format!(", at {} of the load that collapses it", level(ratio)),
         Reached::Overload => " (overloaded)".to_owned(),
         Reached::Around([(lower, low), (upper, high)], ratio) => format!(
             " ({} utilization at {}, {} at {}{})",

@@ -70,6 +70,7 @@ pub(super) fn sentence(remark: &Remark, terms: &Terms) -> String {
         Remark::CutOff { budget: Some(budget), .. } => {
             format!("Nothing more is known, because {}.", doubt(Doubt::OverBudget(*budget)))
         }
+        Remark::CutOff { doubt: Some(own), .. } => format!("Nothing more is known, because {}.", doubt(*own)),
         Remark::CutOff { .. } => {
             "The search ran out of events, so nothing more is known. Increase `--events-max` or `[budget]`."
                 .to_owned()

@@ -4,7 +4,6 @@ use ceiling_scenario::TableColumn;
 use ceiling_search::judge::{DecidingDefault, Effect, Extrapolation, Need, Rank, StoredCaveat};
 
 use super::cost::MissingCost;
-use crate::answer::Load;
 
 crate::note_table! {
     open
@@ -20,8 +19,6 @@ crate::note_table! {
         UnsizedKvCache { server: String } => "unsized_kv_cache", Rank::Alarm, Effect::Verdict;
         /// A server has more calls at once than it was measured with.
         ExtrapolatedServer { distance: Extrapolation } => "extrapolated_server", Rank::Alarm, Effect::Ratio(distance.factor - 1.0);
-        /// From this load upward, the runs are too short for contexts to grow.
-        ShortContexts { load: Load } => "short_contexts", Rank::Alarm, Effect::Unknown;
 
         // Reuse.
 

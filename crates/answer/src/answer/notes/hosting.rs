@@ -10,9 +10,6 @@ use ceiling_search::search::Level;
 use crate::answer::observed::Search;
 use crate::answer::{Axis, Gap, Note, Observed, Simulated};
 
-/// A run is too short if its closed-loop clients complete fewer tasks on average.
-const TASK_COUNT_MIN: u64 = 3;
-
 /// The interval of a forecast is stated from this multiple of the measured load upward.
 const DISTANCE_MIN: f64 = 1.2;
 
@@ -32,7 +29,6 @@ pub(super) fn notes(observed: &Observed<'_>) -> Vec<Note> {
         if observed.asks_for_ceiling() { observed.at_ceiling() } else { observed.stated.last().cloned() };
     let gaps = (is_located.then_some(Gap::Peak).into_iter())
         .chain(gaps_of_parameters(scenario))
-        .chain(short_contexts(observed))
         .chain(heaviest.and_then(|one| gap_of_extrapolation(one.runs)));
     notes.extend(gaps.map(|gap| Note::Gap { gap }));
     notes
@@ -94,17 +90,6 @@ fn blind_router(observed: &Observed<'_>) -> Option<Note> {
     let is_blind = fleets.any(|fleet| fleet.replica_count > 1 && fleet.router != Router::PrefixAffinity);
     let hit_ratio = observed.at_ceiling()?.mean(MetricKey::CacheHits);
     (is_blind && hit_ratio > 0.0).then_some(Note::BlindRouter { hit_ratio })
-}
-
-fn short_contexts(observed: &Observed<'_>) -> Option<Gap> {
-    let is_too_short = |one: &&Simulated<'_>| {
-        let needed_count =
-            TASK_COUNT_MIN * observed.scenario().workload.arrivals.client_count(one.agent_count);
-        one.runs.iter().all(|run| run.summary.counts.completed < needed_count)
-    };
-    let first = observed.stated.iter().find(is_too_short)?;
-    (observed.is_closed() && !levels(observed).is_empty())
-        .then(|| Gap::ShortContexts { load: observed.count(first.agent_count) })
 }
 
 /// Why a collapse cannot be forecast, for each model to which that applies.

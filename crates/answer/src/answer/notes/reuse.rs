@@ -2,6 +2,7 @@
 
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::metrics::{MetricKey, ResourceKind};
+use ceiling_experiment::run::closes_at;
 use ceiling_scenario::{HitFile, Loaded};
 use ceiling_search::judge::Support;
 
@@ -49,8 +50,6 @@ pub(in crate::answer) fn shared(all: &[Observed<'_>]) -> Vec<Note> {
         gap_of_threshold(&loaded.scenario).map(|gap| Note::Gap { gap }),
         adapting_cache(loaded),
         full_buckets(all, at()),
-        is_reuse_growing(loaded)
-            .then(|| Note::GrowingReuse { lifetime: loaded.file.knowledge.time_to_live, at: at() }),
         agents_at_end_of_data(all)
             .zip(workload.queries.and_then(|queries| queries.sample_count))
             .map(forecast),
@@ -88,15 +87,6 @@ fn full_buckets(all: &[Observed<'_>], at: Option<String>) -> Option<Note> {
     (!evictions.is_empty()).then_some(Note::FullBuckets { evictions, at })
 }
 
-/// Whether the measurement begins before the first outcomes expire.
-pub fn is_reuse_growing(loaded: &Loaded) -> bool {
-    let scenario = &loaded.scenario;
-    let lifetime = loaded.file.knowledge.time_to_live;
-    let is_full =
-        lifetime.zip(scenario.horizon.warm_up).is_some_and(|(lifetime, warm_up)| warm_up >= lifetime);
-    scenario.workload.queries.is_some() && !scenario.lasts_until_done() && !is_full
-}
-
 /// The number of agents at which the lifetime of an outcome spans as many queries as the fit has seen. It is 0 if the
 /// smallest count exceeds that, and `None` if none does.
 pub(in crate::answer) fn agents_at_end_of_data(all: &[Observed<'_>]) -> Option<f64> {
@@ -108,7 +98,7 @@ fn end_of_data(observed: &Observed<'_>) -> Option<f64> {
     let sample_count = f64::from(scenario.workload.queries?.sample_count?);
     let lifetime_s = observed.loaded.file.knowledge.time_to_live.map_or(f64::MAX, SimDuration::as_s);
     let size_and_queries = |one: Simulated<'_>| {
-        let span_s = lifetime_s.min(scenario.length().closes_at(one.agent_count).as_s());
+        let span_s = lifetime_s.min(closes_at(scenario, one.agent_count, one.runs).as_s());
         let steps_per_task = one.mean(MetricKey::Solves) / (1.0 - one.mean(MetricKey::Reuse)).max(1e-9);
         let query_count = one.mean(MetricKey::Throughput) * steps_per_task.max(1.0) * span_s;
         (f64::from(one.agent_count), query_count.max(1.0))

@@ -121,7 +121,7 @@ fn bounded_ceiling(scenario: &Scenario, search: &Search<'_>, limits_all_resource
             Verdict::Between { holds, throughput_hz: None, breaks: search.load(value), cause }
         }
         (None, Some(value)) => Verdict::Unsupported { load: at(value), cause },
-        (None, None) => Verdict::Undecided { doubt: None },
+        (None, None) => Verdict::Undecided { doubt: found.unsettled() },
     }
 }
 
@@ -141,7 +141,7 @@ fn bounded_need(observed: &Observed<'_>, search: &Search<'_>) -> Verdict {
             Verdict::NeedsBetween { fewer: search.load(fewer), enough: search.load(enough) }
         }
         (None, Some(fewer)) if is_cut_off => Verdict::NeedsMoreThan { load: search.load(fewer), cause },
-        (None, None) if is_cut_off => Verdict::Undecided { doubt: None },
+        (None, None) if is_cut_off => Verdict::Undecided { doubt: found.unsettled() },
         (None, _) => {
             let limit = |found: &FoundCeiling| found.broke_first.as_ref().map(|one| one.text().to_owned());
             let id = |found: &FoundCeiling| found.named_bottleneck().map(|one| one.queue.resource.id);
@@ -169,7 +169,7 @@ fn setting(search: &Search<'_>, basis: &Basis) -> Verdict {
             return Verdict::NoneMeets { axis: search.axis.clone(), cause: Some(cause) };
         }
         (None, Some(value)) => (value, SettingOutcome::NotEnough(cause)),
-        (None, None) => return Verdict::Undecided { doubt: None },
+        (None, None) => return Verdict::Undecided { doubt: found.unsettled() },
     };
     let ends = basis.range.as_ref().and_then(AnswerRange::ceilings);
     let ends =
@@ -275,8 +275,9 @@ fn unconfirmed(found: &FoundCeiling) -> Option<Remark> {
 }
 
 fn cut_off(found: &FoundCeiling) -> Option<Remark> {
-    (found.ending == Ending::BudgetSpent && found.estimate.is_none())
-        .then(|| Remark::CutOff { budget: found.exhausted() })
+    let is_stated = found.unsettled().is_some() && found.holds_at.or(found.breaks_at).is_none();
+    (found.ending == Ending::BudgetSpent && found.estimate.is_none() && !is_stated)
+        .then(|| Remark::CutOff { budget: found.exhausted(), doubt: found.unsettled() })
 }
 
 fn scope(scenario: &Scenario) -> Option<Remark> {

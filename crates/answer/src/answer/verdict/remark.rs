@@ -3,7 +3,7 @@
 use ceiling_core::metrics::{Exhausted, ExhaustedQuota, ResourceLoad};
 use ceiling_experiment::run::RunResult;
 use ceiling_scenario::Limit;
-use ceiling_search::judge::{Caveat, EstimatedCeiling, FaultLoss, Judgement, Support};
+use ceiling_search::judge::{Caveat, Doubt, EstimatedCeiling, FaultLoss, Judgement, Support};
 use ceiling_search::search::{Criterion, Ending, FoundCeiling};
 
 use super::Verdict;
@@ -57,9 +57,9 @@ pub enum Remark {
     /// The runs at the reported value do not confirm it.
     #[non_exhaustive]
     Unconfirmed { judgement: Box<Judgement> },
-    /// The search has run out of events, or its runs have exceeded this budget.
+    /// The search has run out of events, or its runs have exceeded this `budget`, or have this `doubt` because they have not settled.
     #[non_exhaustive]
-    CutOff { budget: Option<Exhausted> },
+    CutOff { budget: Option<Exhausted>, doubt: Option<Doubt> },
     /// The search treats a backlog or a metric in this way.
     #[non_exhaustive]
     Scope { scope: SearchScope },

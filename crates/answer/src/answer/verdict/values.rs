@@ -50,9 +50,12 @@ impl Point {
         let cells = headline.cells(std::slice::from_ref(size.cell));
         let value = cells.first().and_then(|cell| Some(cell.estimate_of(headline.metric)?.mean));
         let is_endless = headline.metric == MetricKey::Recovery && size.cell.has_not_recovered();
-        // The value already shows a violation of the headline metric.
-        let others = size.judgement.violations.iter().filter(|one| one.metric() != Some(headline.metric));
-        let others: Vec<Violation> = others.cloned().collect();
+        // The value already shows a violation of the headline metric, and a note names a peak.
+        let is_told = |one: &Violation| {
+            one.metric() == Some(headline.metric) || matches!(one, Violation::BeyondPeak(_))
+        };
+        let others: Vec<Violation> =
+            size.judgement.violations.iter().filter(|one| !is_told(one)).cloned().collect();
         Point {
             failure: (!others.is_empty()).then(|| (place.clone(), others)),
             reading: (value.is_some() || is_endless).then(|| Reading {

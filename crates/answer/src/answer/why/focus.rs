@@ -139,7 +139,7 @@ impl<'a> Focus<'a> {
         };
         let estimate =
             found.estimate.filter(|estimate| found.violation().is_none() && estimate.mean > 0.0)?;
-        let nearest = found.nearest_evaluation()?;
+        let nearest = found.best_near(estimate.mean)?;
         let error_ratio = estimate.half_width.unwrap_or(0.0) / estimate.mean;
         let standing = Standing::Edge { factor: estimate.mean / nearest.value, error_ratio };
         let focus = Focus::new(observed, observed.simulated(nearest)?, standing)?;

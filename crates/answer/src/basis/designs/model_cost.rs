@@ -2,9 +2,12 @@
 //!
 //! Models can cost far more than cores, so their noise would otherwise decide. Replicates with the same number get the same requests.
 
+use std::ops::Range;
+
 use ceiling_core::metrics::MetricKey;
 use ceiling_experiment::analysis::Estimate;
 use ceiling_experiment::run::{Execution, ExperimentError, RunResult, search_each};
+use ceiling_scenario::{Chosen, Horizon};
 use ceiling_search::search::what_if::{Budget, Effort, Part};
 
 use super::choice::{CLEAR_FACTOR, Choice, Pricing};
@@ -100,16 +103,31 @@ pub(super) fn settle(
     designs: &mut [Design],
     pricing: Pricing,
 ) -> Result<(), ExperimentError> {
+    // Only runs of one length have the same requests, so all designs get that of the one that has settled last.
+    let longest = designs.iter().filter_map(chosen_horizon).max_by_key(|horizon| horizon.duration);
+    let mut are_paired: Vec<bool> = designs.iter().map(|design| chosen_horizon(design) == longest).collect();
     for count in REPLICATE_COUNTS.into_iter().filter(|_| pricing.priced_hz().is_some()) {
         let open = unsettled(designs, pricing);
-        let added = search_each(execution, open.len(), |index| {
-            further_costs(&sizings[open[index]], &designs[open[index]], count)
+        let added = search_each(execution, open.len(), |position| {
+            let index = open[position];
+            let first = if are_paired[index] { designs[index].model_costs.len() as u32 } else { 0 };
+            further_costs(&sizings[index], &designs[index], first..count, longest)
         })?;
-        for (index, costs) in open.into_iter().zip(added) {
+        for (index, costs) in open.into_iter().zip(added).filter(|(_, costs)| !costs.is_empty()) {
+            if !std::mem::replace(&mut are_paired[index], true) {
+                designs[index].model_costs.clear();
+            }
             designs[index].model_costs.extend(costs);
         }
     }
     Ok(())
+}
+
+/// The horizon at which the runs of `design` have settled, unless it is stated.
+fn chosen_horizon(design: &Design) -> Option<Horizon> {
+    let done = design.at_target.as_ref()?;
+    Some(done.scenario.length().first(done.cell.agent_count))
+        .filter(|horizon| horizon.chosen != Chosen::Nothing)
 }
 
 /// The indices of the designs whose cost is not yet distinguished from that of one of the cheapest.
@@ -132,21 +150,24 @@ fn unsettled(designs: &[Design], pricing: Pricing) -> Vec<usize> {
     (0..designs.len()).filter(|one| (0..designs.len()).any(|other| is_open(*one, other))).collect()
 }
 
-/// The costs of those among the first `count` replicates that `design` lacks, if the budget covers them.
+/// The costs of these `replicates` of `design`, with its own horizon or a `longer` one, if the budget covers them.
 fn further_costs(
     sizing: &TopologySizing<'_>,
     design: &Design,
-    count: u32,
+    replicates: Range<u32>,
+    longer: Option<Horizon>,
 ) -> Result<Vec<f64>, ExperimentError> {
     let Some(done) = &design.at_target else { return Ok(Vec::new()) };
-    let added_count = f64::from(count) - done.runs.len() as f64;
-    let replicates = design.model_costs.len() as u32..count;
+    let own_s = done.scenario.length().closes_at(done.cell.agent_count).as_s();
+    let factor = longer.and_then(|horizon| horizon.duration).map_or(1.0, |duration| duration.as_s() / own_s);
+    let added_count = factor * f64::from(replicates.end) - done.runs.len() as f64;
     if replicates.is_empty()
         || added_count * done.runs[0].summary.counts.events as f64 > Budget::INITIAL.of(Part::ModelCost)
     {
         return Ok(Vec::new());
     }
-    let effort = Effort { replicates, horizon: Some(done.scenario.horizon), ..Effort::of_count(1) };
+    let effort =
+        Effort { replicates, horizon: longer.or(Some(done.scenario.horizon)), ..Effort::of_count(1) };
     let variant = sizing.original.with(&design.settings).in_cell(done.cell);
     Ok(variant.run(&effort)?.map_or_else(Vec::new, |done| of_runs(&done.runs)))
 }

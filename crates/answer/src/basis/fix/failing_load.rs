@@ -2,7 +2,7 @@
 
 use ceiling_core::metrics::{MetricKey, ResourceLoad};
 use ceiling_experiment::run::{CellResult, ExperimentError, RunResult};
-use ceiling_scenario::{Limit, Loaded, Scenario, Settings};
+use ceiling_scenario::{Chosen, Limit, Loaded, Scenario, Settings};
 use ceiling_search::judge::{Fix, FixOutcome, Flags, Raise, allowed_utilization};
 use ceiling_search::search::Purpose;
 use ceiling_search::search::what_if::{
@@ -93,7 +93,7 @@ impl<'a> FailingLoad<'a> {
         let Some(loaded) = self.variant.loaded().map(|own| Loaded { scenario, ..own.clone() }) else {
             return Vec::new();
         };
-        let cells = [CellResult { cell, runs }];
+        let cells = [CellResult::new(cell, runs)];
         let grid = Grid::new(&loaded, &cells);
         let Some(mut observed) = Observed::of_counts(grid, cell.topology) else { return Vec::new() };
         observed.answer.basis.light_runs.clone_from(&self.light_runs);
@@ -125,13 +125,15 @@ impl<'a> FailingLoad<'a> {
         changed.run_as_written(&self.effort)
     }
 
-    /// The first `count` of those runs.
+    /// The first `count` runs of a `changed` variant, at the length that the unchanged one has needed to show its demands.
     pub(super) fn run_first(
         &self,
         changed: &Variant<'_>,
         count: u32,
     ) -> Result<Option<JudgedRuns>, ExperimentError> {
-        changed.run_judged(&Effort { replicates: 0..count, ..self.effort.clone() })
+        let lengthened = Some(self.unchanged.scenario.horizon).filter(|one| one.chosen != Chosen::Nothing);
+        changed
+            .run_first(&Effort { horizon: lengthened.or(self.effort.horizon), ..self.effort.clone() }, count)
     }
 
     /// A peak of the throughput, after which a KV cache collapses, is a capacity. A requirement on utilization allows only its

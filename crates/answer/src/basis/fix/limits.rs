@@ -8,7 +8,7 @@ use ceiling_core::metrics::{Overhead, ResourceId, ResourceKind, ResourceLoad};
 use ceiling_experiment::run::{Cell, ExperimentError};
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_numbers::rounded;
-use ceiling_scenario::{Loaded, Scenario};
+use ceiling_scenario::{Chosen, HEADROOM_RATIO, Loaded, Scenario};
 use ceiling_search::judge::measured::Measured;
 use ceiling_search::judge::{DeadlockedRuns, Flags, Judgement, Raise, Violation};
 use ceiling_search::search::what_if::{JudgedRuns, Size, Variant, cheapest_sizes};
@@ -27,9 +27,6 @@ const MARGIN_FACTOR: f64 = 1.04;
 
 /// More of a resource does not help below this utilization, or for less than this fraction of the waiting time.
 const RELEVANT_RATIO_MIN: f64 = 0.05;
-
-/// No runs rule out a rare deadlock, so a pool that has had one gets this multiple of the least size without any.
-const DEADLOCK_FACTOR: f64 = 1.25;
 
 /// How the search for higher limits ends.
 pub(in crate::basis) enum Raised {
@@ -170,7 +167,9 @@ impl<'a> Limits<'a> {
         let found =
             cheapest_sizes(&sizes, &mut |steps| failing.trial(&self.variant(failing, &values_at(steps))))?;
         let Some(mut values) = found.map(|steps| values_at(&steps)) else { return Ok(Raised::Nothing) };
-        if DeadlockedRuns::of(&failing.unchanged.runs).is_some() {
+        // Runs of a chosen length have already asked for that headroom.
+        let is_stated = failing.unchanged.scenario.horizon.chosen == Chosen::Nothing;
+        if is_stated && DeadlockedRuns::of(&failing.unchanged.runs).is_some() {
             let safer = self.with_headroom(&values);
             if failing.holds(&self.variant(failing, &safer))? {
                 values = safer;
@@ -183,7 +182,7 @@ impl<'a> Limits<'a> {
     fn with_headroom(&self, values: &[f64]) -> Vec<f64> {
         let safer = |(limit, value): (&Limit, &f64)| {
             let is_raised_pool = limit.dimension.kind == Kind::Pool && *value > limit.written;
-            if is_raised_pool { limit.rounded_up(DEADLOCK_FACTOR * value) } else { *value }
+            if is_raised_pool { limit.rounded_up(value / HEADROOM_RATIO) } else { *value }
         };
         self.all.iter().zip(values).map(safer).collect()
     }

@@ -146,7 +146,7 @@ impl Subject<'_> {
     ) -> Result<Point, ExperimentError> {
         let variant = self.at(self.reported, &self.ranged().moved(self.original, moved));
         let replicate_count = (self.reported.runs.len() as u32).min(self.loaded.scenario.replicate_count);
-        let Some(done) = variant.run(&Effort::of_replicates(0..replicate_count))? else {
+        let Some(done) = variant.run_judged(&Effort::of_replicates(0..replicate_count))? else {
             return Ok(Point::unknown());
         };
         let mut point = Point::of(done.sample());

@@ -4,10 +4,8 @@ use ceiling_core::metrics::MetricKey;
 use ceiling_experiment::run::{ExperimentError, fullest_resource, pooled_estimate};
 use ceiling_model::LoopKind;
 use ceiling_numbers::rounded;
-use ceiling_scenario::Settings;
-use ceiling_search::judge::{
-    Collapse, CollapseCause, Course, Cure, LoadUnit, Stall, Standing, has_wait_cycle, judge,
-};
+use ceiling_scenario::{Settings, has_wait_cycle};
+use ceiling_search::judge::{Collapse, CollapseCause, Course, Cure, LoadUnit, Stall, Standing};
 use ceiling_search::search::what_if::{Bisection, Bracket, Effort, Scale};
 
 use super::test::Test;
@@ -123,10 +121,10 @@ impl Test<'_> {
 
     /// Whether the work succeeds with `settings` and no stall, and is about as quick as before.
     fn is_harmless(&self, load: f64, settings: &[String]) -> Result<bool, ExperimentError> {
-        let Some(done) = self.variant_at(load, settings).run(&Effort::of_replicates(0..2))? else {
+        let Some(done) = self.variant_at(load, settings).run_judged(&Effort::of_replicates(0..2))? else {
             return Ok(false);
         };
-        let judgement = judge(done.sample());
+        let judgement = &done.judgement;
         // At a ceiling, the utilization is at its limit with or without the cure.
         let mut checks = judgement.checks.iter().filter(|check| !check.limit.limited.is_utilization());
         let latency_s_max = CURED_LATENCY_FACTOR_MAX * self.usual(load).latency_s;

@@ -13,7 +13,7 @@ use ceiling_experiment::run::Cell;
 use ceiling_experiment::run::memory::in_flight_of_pair;
 use ceiling_model::swarm::{FaultConfig, FaultEffect, FaultSchedule};
 use ceiling_model::workload::ArrivalPlan;
-use ceiling_scenario::{Horizon, Scenario, Usual};
+use ceiling_scenario::{Chosen, Horizon, Scenario, Usual};
 use ceiling_search::judge::Stall;
 use ceiling_search::search::what_if::{TASK_COUNT_MIN, Traffic, Window};
 use ceiling_sim::{RunError, RunRequest, Watched, watch};
@@ -127,13 +127,19 @@ impl StalledRun {
         let is_open = !matches!(scenario.workload.arrivals, ArrivalPlan::Closed { .. });
         let pause_count = if is_open { scenario.workload.session_turns_mean() - 1.0 } else { 0.0 };
         let settling_s = 3.0 * pause_count * (cycle_s + latency_s);
-        let starts_s = undisturbed.warm_up_s.max(3.0 * latency_s).max(settling_s) + span_s;
+        // A warm-up that has grown until a queue settled would make the test too long.
+        let is_chosen = scenario.horizon.chosen == Chosen::WindowAndWarmUp;
+        let warm_up_s =
+            scenario.horizon.warm_up.filter(|_| is_chosen).map_or(undisturbed.warm_up_s, SimDuration::as_s);
+        let starts_s = warm_up_s.max(3.0 * latency_s).max(settling_s) + span_s;
         let stall_s = starts_s..starts_s + stall.duration.as_s();
         let opens_s = stall_s.end + JUDGED_PERIODS.start * period_s;
         let closes_s = (stall_s.end + JUDGED_PERIODS.end * period_s).max(opens_s + span_s);
-        let [duration, warm_up, drain] = [closes_s, opens_s, DRAIN_LATENCY_COUNT * latency_s]
-            .map(|time_s| Some(SimDuration::from_s(time_s)));
-        scenario.horizon = Horizon { duration, warm_up, drain };
+        // The stall, and not the empty start, must be what a cache fails to recover from.
+        let has_ramp = is_chosen && scenario.length().may_collapse_cold();
+        let ramp = SimDuration::from_s(if has_ramp { warm_up_s / 2.0 } else { 0.0 });
+        scenario.horizon =
+            Horizon { ramp, ..Horizon::exactly(opens_s, closes_s, DRAIN_LATENCY_COUNT * latency_s) };
         let duration = Some(Sampler::constant(stall.duration));
         let fault = FaultConfig {
             target: stall.target.clone(),
@@ -146,7 +152,7 @@ impl StalledRun {
             scenario,
             fault,
             cell,
-            undisturbed,
+            undisturbed: Undisturbed { warm_up_s, ..undisturbed },
             stall_s,
             period_s,
             span_s,

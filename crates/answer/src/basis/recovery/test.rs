@@ -3,8 +3,8 @@
 use ceiling_core::metrics::{MetricKey, RunCounts};
 use ceiling_experiment::run::queues::IDLE_RATIO;
 use ceiling_experiment::run::{Cell, ExperimentError, RunResult, fullest_resource};
-use ceiling_scenario::{FeedbackLoop, Scenario, Usual};
-use ceiling_search::judge::{Collapse, LoadUnit, Obstacle, Recovery, RecoveryOutcome, Stall, has_wait_cycle};
+use ceiling_scenario::{FeedbackLoop, Scenario, Usual, has_wait_cycle};
+use ceiling_search::judge::{Collapse, LoadUnit, Obstacle, Recovery, RecoveryOutcome, Stall};
 use ceiling_search::search::what_if::{Budget, Edit, Part, Variant};
 
 use super::stall;

@@ -82,13 +82,9 @@ impl Calm {
     fn run(&self, request_count: f64, latency_s: f64) -> Option<LoneRun> {
         let mut scenario = self.scenario.clone();
         let cycle_s = self.spread(&mut scenario.workload.arrivals, latency_s.max(LATENCY_S_MIN));
-        let duration = SimDuration::from_s((request_count * cycle_s).min(DURATION_S_MAX));
+        let duration_s = (request_count * cycle_s).min(DURATION_S_MAX);
         let effort = Effort {
-            horizon: Some(Horizon {
-                duration: Some(duration),
-                warm_up: Some(SimDuration::ZERO),
-                drain: Some(SimDuration::ZERO),
-            }),
+            horizon: Some(Horizon::exactly(0.0, duration_s, 0.0)),
             event_count_max: 3 * Budget::INITIAL.of(Part::ReadBack) as u64,
             ..Effort::of_count(1)
         };

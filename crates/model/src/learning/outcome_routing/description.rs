@@ -9,9 +9,6 @@ use crate::key_roles::KeyRoles;
 use crate::learning::description::{DescribedLearning, LearningDescription, LearningEffects, LearningMemory};
 use crate::learning::search_cost::{VECTOR_GROWTH_RATIO, VECTOR_QUERY};
 
-/// A search stops getting slower when this many buckets are full. Buckets are taken to be equally popular.
-const FULL_BUCKET_COUNT: u32 = 256;
-
 impl DescribedLearning for OutcomeRoutingParameters {
     const DESCRIPTION: LearningDescription = LearningDescription {
         is_baseline: false,
@@ -30,7 +27,7 @@ impl DescribedLearning for OutcomeRoutingParameters {
                 Mode::Push => Some("Outcomes are pushed."),
                 Mode::Both => Some("Outcomes are pushed and pulled."),
             },
-            scanned_count_max: Some(self.bucket_packets.saturating_mul(FULL_BUCKET_COUNT)),
+            has_scans: true,
             quorum_error: None,
         }
     }

@@ -23,7 +23,7 @@ impl DescribedLearning for SharedStoreParameters {
             delivery: None,
             implied_time: (self.query.is_none() && self.profile.is_none())
                 .then(|| ("query", self.default_query())),
-            scanned_count_max: (!self.is_cache()).then_some(self.capacity.get()),
+            has_scans: !self.is_cache(),
             quorum_error: self.is_cache().then_some((message, help)),
         }
     }

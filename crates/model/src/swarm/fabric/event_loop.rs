@@ -7,6 +7,7 @@ mod dispatch;
 pub(crate) mod drain;
 mod ends;
 mod fault;
+pub(crate) mod gauges;
 mod handlers;
 mod inbox;
 mod prefetch;
@@ -20,6 +21,7 @@ use ceiling_core::kernel::{Digest, SimDuration, SimTime};
 use ceiling_core::metrics::RunCounts;
 
 use self::drain::NeedsLoad;
+use self::gauges::Gauges;
 use self::inbox::InboxEvent;
 use self::stall::StallDetector;
 use self::starts::Held;
@@ -163,6 +165,11 @@ impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
     /// The current simulated time.
     pub fn now(&self) -> SimTime {
         self.fabric.now()
+    }
+
+    /// What the stations and stores have accumulated within the window so far.
+    pub fn gauges(&self) -> Gauges {
+        Gauges::of(&self.fabric.engine)
     }
 
     /// The hash of all events so far.

@@ -45,7 +45,7 @@ use super::meter::layout::Metered;
 use crate::swarm::behavior::models::Models;
 use crate::swarm::setback::Setback;
 use crate::swarm::state::job::Stage;
-use crate::swarm::{Message, Part, Ports, StationId, Tag, TaskId};
+use crate::swarm::{Message, Part, Ports, Recorder, StationId, Tag, TaskId};
 
 /// Owns all model calls in progress.
 pub(in crate::swarm) struct CallClient {
@@ -315,6 +315,7 @@ impl CallClient {
         if self.calls[index].attempt.id != attempt_id {
             return;
         }
+        engine.recorder.on_call_timed_out(engine.now());
         let freed = self.leave(engine, tag);
         self.fail_and_redraw(engine, self.calls[index].job, redraw);
         self.serve_next(engine, freed);

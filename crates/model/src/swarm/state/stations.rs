@@ -122,6 +122,40 @@ impl Stations {
         Load { busy_cores: busy_cores.into(), waiting_count: waiting_count.into() }
     }
 
+    /// The busy seconds per core within the window up to `now`: of all agents, of all inboxes, and then of each gate and
+    /// service with a limit.
+    pub(in crate::swarm) fn busy_s_per_core(&self, now: SimTime) -> Vec<f64> {
+        let of_service = |service: &Service| match &service.server {
+            Server::Fifo(station) => station.ended_busy_ns(),
+            Server::Shared(station) => station.busy_ns(now, self.window),
+        };
+        let agent_station_count = 2 * self.agent_count as usize;
+        let (of_agents, of_gates) = self.members.split_at(agent_station_count);
+        let others = of_gates.iter().map(Station::ended_busy_ns).chain(self.services.iter().map(of_service));
+        let mut busy_ns: Vec<u128> = [0, 0].into_iter().chain(others.map(u128::from)).collect();
+        let position = |index: usize| match index.checked_sub(agent_station_count) {
+            Some(other) => 2 + other,
+            None => 1 - index % 2,
+        };
+        for (index, station) in of_agents.iter().enumerate() {
+            busy_ns[position(index)] += u128::from(station.ended_busy_ns());
+        }
+        for (_, job) in
+            self.jobs.iter().filter(|(_, job)| job.stage.is_at_station() && job.visit.is_in_service())
+        {
+            let service = self.service_index(job.station()).map(|index| &self.services[index].server);
+            if !matches!(service, Some(Server::Shared(_))) {
+                let served_ns = self.window.overlap_ns(job.visit.began_at.min(now), now);
+                busy_ns[position(job.station().index())] += u128::from(served_ns);
+            }
+        }
+        let other_cores =
+            of_gates.iter().map(Station::cores).chain(self.services.iter().map(|one| one.shape.cores));
+        let all = busy_ns.into_iter().zip([self.agent_count; 2].into_iter().chain(other_cores));
+        let limited = all.filter(|(_, cores)| *cores < u32::MAX);
+        limited.map(|(busy_ns, cores)| busy_ns as f64 / 1e9 / f64::from(cores)).collect()
+    }
+
     /// Whether a station's queue is full, so that it rejects incoming messages. A station never rejects its own jobs.
     #[inline(always)]
     pub(in crate::swarm) fn is_full(&self, station: StationId) -> bool {

@@ -36,7 +36,7 @@ pub(super) fn timeline(study: &RunStudy<'_>) -> Option<Chart> {
     let timeline = Timeline {
         panels,
         warm_up_s: Some(warm_up_s).filter(|end_s| *end_s > 0.0),
-        end_s: study.loaded.scenario.length().closes_at(largest).as_s(),
+        end_s: cells().map(|cell| cell.closes_at(&study.loaded.scenario).as_s()).fold(0.0, f64::max),
         sets_apart: false,
     };
     Some(Chart::timeline(heading(study, &format!("Timeline with {}", study.agents_label(largest))), timeline))

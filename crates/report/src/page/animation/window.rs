@@ -3,7 +3,7 @@
 use std::ops::Range;
 
 use ceiling_core::kernel::{SimDuration, SimTime};
-use ceiling_scenario::Scenario;
+use ceiling_scenario::{Chosen, Scenario};
 
 use super::failures;
 
@@ -44,6 +44,7 @@ impl Window {
         };
         scenario.horizon.duration = scenario.length().duration_min().map(|_| warm_up + length);
         scenario.horizon.warm_up = Some(warm_up);
+        scenario.horizon.chosen = Chosen::Nothing;
         scenario.horizon.drain = Some(length.scaled(DRAIN_FACTOR));
         scenario.budget.events = scenario.budget.events.min(EVENT_COUNT_MAX);
         Window { from: SimTime::ZERO + warm_up, length }

@@ -77,6 +77,7 @@ mod tests {
     /// A study with one cell per latency.
     fn study(latencies: impl Iterator<Item = u64>) -> RecordedStudy {
         let cell = |(agent_count, latency): (u64, u64)| RecordedCell {
+            length: None,
             key: CellKey { axes: Vec::new(), topology: "hub".to_owned(), agent_count },
             runs: vec![RecordedRun {
                 replicate: 0,

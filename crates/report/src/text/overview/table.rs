@@ -2,7 +2,7 @@
 
 use ceiling_core::metrics::{MetricKey, RunCounts, RunStatus};
 use ceiling_experiment::analysis::Estimate;
-use ceiling_experiment::run::CellResult;
+use ceiling_experiment::run::{CellResult, has_falling_value};
 use ceiling_numbers::{RateUnit, price, rounded};
 use ceiling_search::judge::{Doubt, Support};
 use ceiling_search::search::SizeJudgement;
@@ -190,7 +190,7 @@ fn field(study: &RunStudy<'_>, size: &SizeJudgement<'_>, metric: MetricKey, unit
 /// Whether so much work was unfinished or still piling up that the latencies are too low.
 pub(crate) fn is_lower_bound(cell: &CellResult) -> bool {
     let sum = |of: fn(&RunCounts) -> u64| cell.runs.iter().map(|run| of(&run.summary.counts)).sum::<u64>();
-    cell.status() == RunStatus::NoSteadyState
+    cell.status() == RunStatus::NoSteadyState && !has_falling_value(&cell.runs)
         || 200 * sum(|counts| counts.censored) > sum(|counts| counts.released)
         || cell
             .runs

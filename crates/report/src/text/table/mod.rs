@@ -122,7 +122,7 @@ fn footnotes(study: &RunStudy<'_>, columns: &[Column]) -> String {
         ),
         (
             RunStatus::NoSteadyState,
-            "no steady state: the queues or the latency were still growing at the end of the run",
+            "no steady state: the queues or the latency had not settled by the end of the run",
         ),
         (
             RunStatus::Unstable,

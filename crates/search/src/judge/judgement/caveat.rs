@@ -41,8 +41,6 @@ pub enum Caveat {
     OwnLimits(String),
     /// The load lies outside those at which the CPU time of the bottleneck was measured.
     BeyondMeasured(BeyondMeasured),
-    /// Exact searches still get slower, because the memory is not full when the measurement begins.
-    SearchesGrow,
     /// Subagents queue behind waiting parents, which prolongs the waits of their own parents until all agents wait.
     QueuedSubagents,
     /// Rejected calls are retried in no order, which decides the tail of the latency.
@@ -88,7 +86,6 @@ names! {
     SustainedPosts => "sustained_posts",
     OwnLimits => "own_limits",
     BeyondMeasured => "beyond_measured",
-    SearchesGrow => "searches_grow",
     QueuedSubagents => "queued_subagents",
     UnorderedRetries => "unordered_retries",
     Ignored => "ignored_feature",
@@ -156,16 +153,17 @@ pub(super) fn all(sample: Sample<'_>, checks: &[LimitCheck], bottleneck: Option<
     let scenario = sample.scenario;
     let limits_utilization = checks.iter().any(|check| check.limit.is_of_utilization());
     let is_overloaded = |queue: &&QueueLoad| queue.period.is_some() && queue.resource.utilization > 1.0;
-    let is_unseen =
-        !scenario.lasts_until_done() && DeadlockedRuns::of(sample.runs).is_none() && sample.can_deadlock();
+    let cycles = scenario.wait_cycles(sample.topology(), sample.agent_count);
+    let is_unseen = !scenario.lasts_until_done()
+        && DeadlockedRuns::of(sample.runs).is_none()
+        && !cycles.supplies().is_empty();
     let is_open = !matches!(scenario.workload.arrivals, ArrivalPlan::Closed { .. });
     let can_fill_with_parents = is_open
         && scenario.service_limits().admitted_count_max().is_none()
-        && scenario.queues_subagents_behind_parents(sample.topology);
+        && scenario.queues_subagents_behind_parents(sample.topology());
     let is_sustained = scenario.cascades().has_endless_posts(sample.agent_count)
         && !scenario.cascades().is_runaway(sample.agent_count);
     let of_runs = [
-        searches_grow(sample),
         has_tail_of_retries(sample).then_some(Caveat::UnorderedRetries),
         bottleneck.filter(is_overloaded).filter(|_| !limits_utilization).cloned().map(Caveat::Overloaded),
         is_unseen.then(|| Caveat::NoDeadlockSeen(sample.window_s().1 * sample.runs.len() as f64)),
@@ -233,12 +231,4 @@ fn has_tail_of_retries(sample: Sample<'_>) -> bool {
         && mean(MetricKey::GivenUp) + mean(MetricKey::Fallbacks) == 0.0
         && mean(MetricKey::TaskLatencyP99) > TAIL_FACTOR_MIN * mean(MetricKey::TaskLatencyP50)
         && !sample.scenario.is_one_job()
-}
-
-fn searches_grow(sample: Sample<'_>) -> Option<Caveat> {
-    let scenario = sample.scenario;
-    let count_max = scenario.topologies[sample.topology].cpu.as_ref()?.scanned_count_max?;
-    let stored_count =
-        sample.mean(MetricKey::Throughput)? * sample.mean(MetricKey::Solves)? * sample.window_s().0;
-    (stored_count < f64::from(count_max) && !scenario.lasts_until_done()).then_some(Caveat::SearchesGrow)
 }

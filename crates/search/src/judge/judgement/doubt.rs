@@ -3,7 +3,7 @@
 use ceiling_core::metrics::{Exhausted, MetricKey, ResourceKind, RunStatus};
 use ceiling_experiment::analysis::Estimate;
 use ceiling_experiment::analysis::utilization::SATURATED_RATIO;
-use ceiling_experiment::run::{QueueLoad, RunResult};
+use ceiling_experiment::run::{QueueLoad, RunResult, Settling, Trend};
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::{EvidenceCheck, Limit, Limited, Scenario, Shortfall};
 
@@ -31,6 +31,8 @@ pub enum Doubt {
         /// Whether the user has written their length.
         is_written: bool,
     },
+    /// The runs have not settled within their budget.
+    Unsettled(Trend),
     /// A latency limit holds, but unfinished work makes the latency a lower bound.
     Censored,
     /// A limit on efficiency needs a run of the smallest swarm.
@@ -113,6 +115,7 @@ impl Doubt {
 /// The first doubt about runs that have metrics. `limits` are those that apply.
 pub(super) fn first(
     sample: Sample<'_>,
+    settling: Settling,
     limits: &[&Limit],
     checks: &[LimitCheck],
     queues: &[QueueLoad],
@@ -132,6 +135,7 @@ pub(super) fn first(
         () if let Some(limit) = limits.iter().filter(is_unchecked).find(|limit| limit.figure().is_some()) => {
             Doubt::unmeasured(limit)
         }
+        () if let Some(trend) = settling.trend() => Doubt::Unsettled(trend),
         () if let Some(cause) = length::shortfall(sample, checks, queues) => sample.too_short(cause),
         () if checks.iter().any(|check| sample.is_lower_bound(&check.limit)) => Doubt::Censored,
         () if is_stability_asked && sample.runs.iter().any(is_unsteady) => Doubt::NoSteadyState,
@@ -227,7 +231,7 @@ impl Sample<'_> {
     }
 
     fn too_short(&self, cause: Shortfall) -> Doubt {
-        Doubt::TooShort { cause, is_written: self.scenario.horizon.duration.is_some() }
+        Doubt::TooShort { cause, is_written: self.scenario.horizon.duration.is_some() && !self.must_settle() }
     }
 
     /// The requests per second in the peak phase.
@@ -270,7 +274,7 @@ impl Sample<'_> {
     /// Whether work is left whose subagents queue behind waiting parents. Such waits feed each other, at any utilization.
     fn has_stuck_parents(&self) -> bool {
         self.censored_ratio() > CENSORED_RATIO_MAX
-            && self.scenario.queues_subagents_behind_parents(self.topology)
+            && self.scenario.queues_subagents_behind_parents(self.topology())
     }
 
     /// The fraction of the workflows that did not finish.

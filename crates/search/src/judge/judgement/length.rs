@@ -31,10 +31,12 @@ pub(super) fn shortfall(
     let is_finite =
         scenario.workload.backlog.is_some() || matches!(scenario.workload.arrivals, ArrivalPlan::Trace(_));
     let of_sessions = SessionStart::bias_of_run(scenario, &sample.runs[0].summary, closes_s);
+    // Runs of a chosen length have shown that their start is over.
+    let is_stated = !sample.must_settle();
     Some(match () {
         () if is_finite => return None,
-        () if of_sessions >= JUDGED_BIAS_MAX => Shortfall::Sessions,
-        () if start_up_bias(sample, opens_s, closes_s) >= JUDGED_BIAS_MAX => Shortfall::StartUp,
+        () if is_stated && of_sessions >= JUDGED_BIAS_MAX => Shortfall::Sessions,
+        () if is_stated && start_up_bias(sample, opens_s, closes_s) >= JUDGED_BIAS_MAX => Shortfall::StartUp,
         () if is_still_catching_up(sample, queues) => Shortfall::CatchUp,
         () if checks.iter().any(|check| lacks_tail(sample, &check.limit)) => Shortfall::FewTasks,
         () => return None,

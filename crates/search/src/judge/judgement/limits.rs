@@ -30,6 +30,8 @@ pub struct LimitCheck {
     pub limit: Limit,
     /// The value of the metric. Its interval includes the errors of a recording and of a fitted server.
     pub value: Estimate,
+    /// Whether the true value may be higher, because the runs have not settled.
+    pub is_lower_bound: bool,
     /// The outcome.
     pub standing: Standing,
     /// For a limit on utilization: the fullest queue that it covers.
@@ -69,7 +71,15 @@ pub(super) fn check(sample: Sample<'_>, limit: &Limit) -> Option<LimitCheck> {
         (false, false) => Standing::Broken,
         _ => Standing::Borderline,
     };
-    Some(LimitCheck { limit: limit.clone(), value, standing, queue, period, bottleneck: None })
+    Some(LimitCheck {
+        limit: limit.clone(),
+        value,
+        is_lower_bound: false,
+        standing,
+        queue,
+        period,
+        bottleneck: None,
+    })
 }
 
 /// The value that a limit constrains, with its queue and its period.

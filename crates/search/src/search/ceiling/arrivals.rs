@@ -6,6 +6,7 @@
 
 use std::ops::Range;
 
+use ceiling_core::kernel::SimDuration;
 use ceiling_core::random::Sampler;
 use ceiling_model::swarm::Workload;
 use ceiling_model::workload::{ArrivalPlan, Generator, GeneratorConfig};
@@ -37,6 +38,7 @@ fn is_exponential(times: &Sampler) -> bool {
 pub(super) struct WindowArrivals<'a> {
     pub(super) scenario: &'a Scenario,
     pub(super) agent_count: u32,
+    pub(super) ramp: SimDuration,
     pub(super) window_s: Range<f64>,
     /// The latency that every workflow is taken to have. Its error only weakens the control.
     pub(super) latency_s: f64,
@@ -45,12 +47,12 @@ pub(super) struct WindowArrivals<'a> {
 impl WindowArrivals<'_> {
     /// The work in the window of a replicate, relative to its mean. `None` if that mean is not known.
     pub(super) fn surplus(&self, replicate: u32) -> Option<f64> {
-        let WindowArrivals { scenario, agent_count, ref window_s, latency_s } = *self;
+        let WindowArrivals { scenario, agent_count, ramp, ref window_s, latency_s } = *self;
         if !has_constant_work(scenario) || scenario.workload.sessions.is_some() || latency_s <= 0.0 {
             return None;
         }
         let (seed, arrivals) = (replicate_seed(scenario.seed, replicate), &scenario.workload.arrivals);
-        let config = GeneratorConfig { seed, agent_count, ..GeneratorConfig::default() };
+        let config = GeneratorConfig { seed, agent_count, ramp, ..GeneratorConfig::default() };
         let mut generator = Generator::new(&scenario.workload, config).ok()?;
         let within_s = |at_s: f64| ((at_s + latency_s).min(window_s.end) - at_s.max(window_s.start)).max(0.0);
         let (rate_hz, work_s): (f64, f64) = match arrivals {
@@ -90,8 +92,13 @@ mod tests {
 
     fn surpluses(arrivals: &str, opens_s: f64) -> Option<Vec<f64>> {
         let scenario = &hubs(&[arrivals]);
-        let arrivals =
-            WindowArrivals { scenario, agent_count: 500, window_s: opens_s..opens_s + 12.0, latency_s: 6.0 };
+        let arrivals = WindowArrivals {
+            ramp: SimDuration::ZERO,
+            scenario,
+            agent_count: 500,
+            window_s: opens_s..opens_s + 12.0,
+            latency_s: 6.0,
+        };
         (0..100).map(|replicate| arrivals.surplus(replicate)).collect()
     }
 

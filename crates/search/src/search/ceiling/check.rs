@@ -4,10 +4,7 @@
 //! more at the reported value, and judged as `ceiling run` would judge it. That is skipped if only the length of the runs would differ.
 
 use ceiling_experiment::analysis::Estimate;
-use ceiling_experiment::run::execute::runs_of_cell;
-use ceiling_experiment::run::{
-    Cell, CellResult, Execution, ExperimentError, RunResult, default_replicate_count, queue_loads,
-};
+use ceiling_experiment::run::{Aim, Cell, Execution, ExperimentError, RunResult, Trend, queue_loads};
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::{CeilingQuestion, Scenario};
 
@@ -23,7 +20,7 @@ use crate::judge::{
     Bottleneck, DeadlockedRuns, Doubt, Judgement, LimitCheck, LongQuotas, OwnRuns, Sample, Standing, Support,
     Violation, judge,
 };
-use crate::search::what_if::{Budget, Part, Variant};
+use crate::search::what_if::{Budget, Part, Variant, settled_runs};
 
 /// The fraction by which a metric may exceed its limit at the reported value.
 const BROKEN_MARGIN: f64 = 0.1;
@@ -82,14 +79,23 @@ impl Written<'_> {
         if is_simulated {
             scenario.replicate_count = replicate_count;
             let cell = Cell { topology: self.topology, agent_count };
-            let runs = self.runs(&scenario, cell, found.is_set_by_tolerance(self.question))?;
-            found.event_count += runs.iter().map(|run| run.summary.counts.events).sum::<u64>();
-            judgement = judged(&scenario, self.topology, agent_count, &runs);
+            // A tolerance applies to the mean, so a value at one gets all replicates that `ceiling run` would add.
+            let aim = if found.is_set_by_tolerance(self.question) { Aim::Values(None) } else { Aim::Verdict };
+            let last = settled_runs(&scenario, cell, replicate_count, aim, self.execution)?;
+            found.event_count += last.event_count();
+            judgement = judged(&scenario, self.topology, agent_count, &last.runs);
         } else if is_needed {
             judgement.doubt = Some(Doubt::SearchBudgetSpent);
         }
 
-        judgement.doubt = judgement.doubt.filter(|doubt| outlasts_search(*doubt, is_needed));
+        // The search's own runs have settled, but they cover neither a stand-in's scenario nor the judge's own limits.
+        let is_uncovered = found.is_stand_in || is_by_judge;
+        let is_unsettled = |doubt: Doubt| match doubt {
+            Doubt::Unsettled(trend) => is_simulated && (is_uncovered || trend.may_fall()),
+            _ => false,
+        };
+        judgement.doubt =
+            judgement.doubt.filter(|doubt| outlasts_search(*doubt, is_needed) || is_unsettled(*doubt));
         judgement.doubt = judgement.doubt.or(too_short.filter(|_| reported.is_some()));
         // If no value meets a stated limit, late work is only a consequence.
         let states_lateness = reported.is_some() || found.is_set_by_judge(self.question);
@@ -106,23 +112,6 @@ impl Written<'_> {
         let bottleneck = self.bottleneck(too_many, &Judgement::default(), goal);
         too_many.check =
             too_many.breaks_at.map(|value| Box::new(Check { value, bottleneck, ..Check::default() }));
-    }
-
-    /// The runs of a check. A tolerance applies to the mean, so a value that `is_at_tolerance` gets all replicates that
-    /// `ceiling run` would add.
-    fn runs(
-        self,
-        scenario: &Scenario,
-        cell: Cell,
-        is_at_tolerance: bool,
-    ) -> Result<Vec<RunResult>, ExperimentError> {
-        let mut done = CellResult { cell, runs: Vec::new() };
-        let mut wanted = 0..scenario.replicate_count;
-        while !wanted.is_empty() {
-            done.runs.extend(runs_of_cell(scenario, cell, wanted.clone(), self.execution)?);
-            wanted = wanted.end..if is_at_tolerance { default_replicate_count(scenario, &done) } else { 0 };
-        }
-        Ok(done.runs)
     }
 
     /// The resource that explains the limit that breaks first, which may be one of the judge's own.
@@ -188,6 +177,9 @@ impl FoundCeiling {
         let check = self.check()?;
         if let Some(violation) = self.violation() {
             return Some(Criterion::Violation(Box::new(violation.clone())));
+        }
+        if check.judgement.doubt == Some(Doubt::Unsettled(Trend::Saturated)) {
+            return Some(Criterion::Limit(saturation_limit()));
         }
         let is_exact = check.is_simulated
             || self.estimate.is_none() && self.evaluations.iter().any(|one| one.value == check.value);
@@ -341,8 +333,17 @@ impl FoundCeiling {
         let is_affordable = run_event_count * f64::from(scenario.replicate_count)
             <= Budget::after(self.event_count).of(Part::Check);
         let runs = is_affordable
-            .then(|| runs_of_cell(scenario, cell, 0..scenario.replicate_count, original.execution()))
-            .transpose()?;
+            .then(|| {
+                settled_runs(
+                    scenario,
+                    cell,
+                    scenario.replicate_count,
+                    Aim::Values(None),
+                    original.execution(),
+                )
+            })
+            .transpose()?
+            .map(|last| last.runs);
         let judgement = runs.as_ref().map(|runs| judged(scenario, cell.topology, cell.agent_count, runs));
         // A requirement that no run can measure allows no search, but the work can still fail.
         if self.evaluations.is_empty()

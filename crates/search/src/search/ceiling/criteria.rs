@@ -215,6 +215,7 @@ impl<'a> Criteria<'a> {
     pub(super) fn new(mut evaluations: Evaluations<'a>, goal: &'a Goal<'a>, range: Range) -> Self {
         evaluations.chooses_lengths = goal.is_proposal();
         evaluations.precision = goal.scored.precision;
+        evaluations.question = Some(&goal.scored);
         Criteria {
             evaluations,
             goal,
@@ -230,12 +231,19 @@ impl<'a> Criteria<'a> {
     /// The criterion of the score with the index `limit`, or else the violation at `breaks_at`.
     pub(super) fn criterion(&self, limit: Option<usize>, breaks_at: Option<f64>) -> Option<Criterion> {
         let Some(index) = limit else {
+            if breaks_at.is_some_and(|value| self.may_be_saturated(value)) {
+                return Some(Criterion::Limit(saturation_limit()));
+            }
             let rulings =
                 self.rulings.iter().filter(|one| Some(one.value) == breaks_at && one.violation.is_some());
             let violation = rulings.max_by_key(|one| one.run_count)?.violation.clone()?;
             return Some(Criterion::Violation(Box::new(violation)));
         };
         Some(Criterion::Limit(self.limits.get(index).cloned().unwrap_or_else(saturation_limit)))
+    }
+
+    fn may_be_saturated(&self, value: f64) -> bool {
+        self.evaluations.done.iter().any(|one| one.value == value && one.may_be_saturated())
     }
 
     /// Scores the runs at a value. Utilizations are controlled for the arrivals if `is_worth_it` accepts the runs.
@@ -286,7 +294,8 @@ impl<'a> Criteria<'a> {
         surpluses: &[f64],
     ) -> Result<Measurement, Halt> {
         self.last = value;
-        let is_over_budget = runs.iter().any(|run| run.summary.status == RunStatus::Unstable);
+        let is_over_budget = runs.iter().any(|run| run.summary.status == RunStatus::Unstable)
+            || self.evaluations.done.iter().any(|one| one.value == value && one.is_cut_short());
         let has_efficiency = self.limits.iter().any(|limit| limit.limited == Limited::Efficiency);
         let (smallest, smallest_runs) = match has_efficiency && !is_over_budget {
             true => {
@@ -297,7 +306,7 @@ impl<'a> Criteria<'a> {
         };
         let growth = f64::from(self.evaluations.agent_count(value)?) / f64::from(smallest);
         let excesses = self.excesses(value, runs);
-        let is_rejected = self.ruling(value, runs)?.is_rejected;
+        let is_rejected = self.ruling(value, runs)?.is_rejected || self.may_be_saturated(value);
         let scores = self.limits.iter().map(|limit| {
             let mut values =
                 limited_values(limit, runs, &smallest_runs, growth).filter(|_| !is_over_budget)?;

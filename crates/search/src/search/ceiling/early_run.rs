@@ -1,7 +1,7 @@
 //! What has been simulated before a search requests it: the runs of a grid, runs ahead of the search, and pilot runs.
 
 use ceiling_experiment::run::start::Start;
-use ceiling_experiment::run::{Cell, CellResult, RunResult};
+use ceiling_experiment::run::{Cell, CellResult, RunResult, horizon_of};
 use ceiling_scenario::{Horizon, Scenario};
 
 /// The runs that the search has not requested yet, and the warm-ups that pilot runs have detected.
@@ -33,8 +33,11 @@ impl Setting {
 impl EarlyRuns {
     /// The runs of `scenario` in `grid`, for a search over the agent count.
     pub(super) fn of_grid(scenario: &Scenario, grid: &[CellResult]) -> EarlyRuns {
-        let of_cell = |CellResult { cell, runs }: &CellResult| {
-            let setting = Setting::of(scenario, cell.agent_count.into(), *cell);
+        let of_cell = |CellResult { cell, runs, .. }: &CellResult| {
+            let setting = Setting {
+                horizon: horizon_of(scenario, runs),
+                ..Setting::of(scenario, cell.agent_count.into(), *cell)
+            };
             Some(EarlyCell { setting, start: Start::of_steady(runs)?, runs: runs.clone() })
         };
         EarlyRuns(grid.iter().filter_map(of_cell).collect())

@@ -4,7 +4,7 @@ use std::borrow::Cow;
 
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::metrics::{Exhausted, MetricKey, RunSummary};
-use ceiling_experiment::run::{RunResult, pooled_estimate};
+use ceiling_experiment::run::{RunResult, Trend, pooled_estimate};
 use ceiling_scenario::Scenario;
 
 use super::arrivals::WindowArrivals;
@@ -26,14 +26,26 @@ pub struct Evaluation {
     /// The runs, indexed by replicate.
     pub runs: Vec<RunResult>,
     pub(super) length: Length,
+    /// What longer runs would show, if these have not settled.
+    pub(super) trend: Option<Trend>,
+    /// Whether they then show neither that the value holds nor that it fails.
+    pub(super) is_undecided: bool,
     /// The [surplus](WindowArrivals::surplus) of the first runs.
-    surpluses: Vec<f64>,
+    pub(super) surpluses: Vec<f64>,
 }
 
 impl Evaluation {
     /// An evaluation without runs.
     pub(super) fn new(value: f64, agent_count: u32, length: Length) -> Self {
-        Evaluation { value, agent_count, runs: Vec::new(), length, surpluses: Vec::new() }
+        Evaluation {
+            value,
+            agent_count,
+            runs: Vec::new(),
+            length,
+            trend: None,
+            is_undecided: false,
+            surpluses: Vec::new(),
+        }
     }
 
     /// Returns the end of the measurement window in seconds. The search may have chosen a different one from the
@@ -68,6 +80,7 @@ impl Evaluation {
         let arrivals = WindowArrivals {
             scenario,
             agent_count: self.agent_count,
+            ramp: self.length.horizon.unwrap_or(scenario.horizon).ramp,
             window_s: first.warm_up_s..self.closes_s(scenario),
             latency_s: first.figures.value(MetricKey::TaskLatencyMean)?,
         };
@@ -75,6 +88,17 @@ impl Evaluation {
             self.surpluses.push(arrivals.surplus(replicate as u32)?);
         }
         Some(self.surpluses[..count].to_vec())
+    }
+
+    /// Whether the runs are so near to a capacity that they have not settled. The value then counts as saturated, which
+    /// lowers a ceiling by at most 2 %.
+    pub(super) fn may_be_saturated(&self) -> bool {
+        self.is_undecided && self.trend == Some(Trend::Saturated)
+    }
+
+    /// Whether the runs have not settled for another reason, and so show nothing about the limits.
+    pub(super) fn is_cut_short(&self) -> bool {
+        self.is_undecided && !self.may_be_saturated()
     }
 
     pub(super) fn deadlocked(&self) -> Option<DeadlockedRuns> {

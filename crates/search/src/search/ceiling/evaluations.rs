@@ -5,15 +5,20 @@ use std::cell::RefCell;
 
 use ceiling_core::metrics::RunStatus;
 use ceiling_experiment::analysis::Excess;
-use ceiling_experiment::run::{Cell, Execution, ExperimentError, RunResult};
-use ceiling_scenario::Scenario;
+use ceiling_experiment::run::{
+    Aim, Cell, Execution, ExperimentError, RoundBudget, Rounds, RunResult, Settling, Trend, has_falling_value,
+};
+use ceiling_scenario::{CeilingQuestion, Scenario};
 
 use super::early_run::EarlyRuns;
 use super::evaluation::Evaluation;
-use super::length::{Length, LengthChoice, RunSize, Volume, is_mostly_uncensored, is_throttled, start_up};
+use super::length::{
+    LONG_EVENT_COUNT, Length, LengthChoice, RunSize, Volume, is_mostly_uncensored, is_throttled, start_up,
+};
+use super::replicates::BLOCK_REPLICATES;
 use super::steadiness::has_common_shocks;
 use super::variable::Variable;
-use crate::judge::LongQuotas;
+use crate::judge::{self, LongQuotas};
 use crate::search::is_steady_replay;
 
 /// A run is only attempted if it is expected to use at most this fraction of its event budget.
@@ -21,6 +26,9 @@ const RUN_BUDGET_RATIO: f64 = 0.8;
 
 /// Values within this factor of each other use the same run length, so that their replicates get the same work.
 pub(super) const NEIGHBOR_FACTOR_MAX: f64 = 1.15;
+
+/// The events up to which a single run is lengthened.
+const PROPOSAL_EVENT_COUNT: f64 = 300e3;
 
 /// The maximum number of times that the first runs at a value are repeated with a greater length.
 const RETRY_COUNT_MAX: usize = 4;
@@ -50,6 +58,8 @@ pub(super) struct Evaluations<'a> {
     pub(super) chooses_lengths: bool,
     /// The precision for which it chooses them.
     pub(super) precision: f64,
+    /// The requirements by which unsettled runs may fail, instead of the scenario's.
+    pub(super) question: Option<&'a CeilingQuestion>,
     pub(super) long_quotas: LongQuotas,
     /// See [`is_steady_replay`].
     pub(super) is_steady_replay: bool,
@@ -80,6 +90,7 @@ impl<'a> Evaluations<'a> {
             are_probes_valid: None,
             chooses_lengths: false,
             precision: 0.0,
+            question: None,
             long_quotas: LongQuotas::default(),
             is_steady_replay: false,
             probes: Vec::new(),
@@ -168,6 +179,16 @@ impl<'a> Evaluations<'a> {
         size.min(largest * libm::pow(headroom, 1.0 / growth))
     }
 
+    /// The nearest value to `holds_at` that holds with settled runs. A single run may only have proposed the next value.
+    pub(super) fn settled_near(&self, holds_at: f64, breaks_at: Option<f64>) -> Option<f64> {
+        if !self.done.iter().any(|one| one.value == holds_at && one.trend.is_some()) {
+            return Some(holds_at);
+        }
+        let holds = |value: &f64| breaks_at.is_none_or(|breaks| (*value < holds_at) == (holds_at < breaks));
+        let settled = self.done.iter().filter(|one| one.trend.is_none()).map(|one| one.value);
+        settled.filter(holds).min_by(|one, other| (one - holds_at).abs().total_cmp(&(other - holds_at).abs()))
+    }
+
     /// Returns all evaluations, sorted by value. A probe is only included if its value has no other runs.
     pub(super) fn into_all(self) -> Vec<Evaluation> {
         let mut all = self.done;
@@ -218,7 +239,8 @@ impl<'a> Evaluations<'a> {
         let agent_count = size.unwrap_or(swarm);
         let is_match = |one: &Evaluation| one.value == value && one.agent_count == agent_count;
         let index = self.done.iter().position(is_match).unwrap_or(self.done.len());
-        if self.done.get(index).is_none_or(|one| one.runs.len() < replicate_count as usize) {
+        let run_count = self.done.get(index).map_or(0, |one| one.runs.len());
+        if run_count < replicate_count as usize {
             let (scenario, _) = read.or_else(|| self.variable.at(value)).ok_or(Halt::OutOfRange)?;
             match self.done.get(index) {
                 Some(one) => {
@@ -226,6 +248,10 @@ impl<'a> Evaluations<'a> {
                     self.done[index].runs.extend(further);
                 }
                 None => self.add(&scenario, value, agent_count, replicate_count)?,
+            }
+            // A length that a whole block has accepted stays, unless more replicates show that its values mislead.
+            if run_count < BLOCK_REPLICATES as usize || has_falling_value(&self.done[index].runs) {
+                self.settle(&scenario, index)?;
             }
         }
         Ok(&self.done[index].runs[..replicate_count as usize])
@@ -240,7 +266,7 @@ impl<'a> Evaluations<'a> {
         replicate_count: u32,
     ) -> Result<(), Halt> {
         (self.long_quotas, self.is_steady_replay) = (LongQuotas::of(scenario), is_steady_replay(scenario));
-        let is_chosen = self.settled_length(value, agent_count).is_none();
+        let is_chosen = self.fixed_length(value, agent_count).is_none();
         let mut length = self.length(scenario, value, agent_count);
         let index = self.done.len();
         for _ in 0..=RETRY_COUNT_MAX {
@@ -270,6 +296,46 @@ impl<'a> Evaluations<'a> {
             length = better;
         }
         Ok(())
+    }
+
+    /// Lengthens the runs of the evaluation at `index` until they have settled, or fail anyway.
+    fn settle(&mut self, scenario: &Scenario, index: usize) -> Result<(), Halt> {
+        let Evaluation { value, agent_count, length, ref runs, .. } = self.done[index];
+        if runs[0].summary.figures.readings().is_none() {
+            return Ok(());
+        }
+        let mut scenario = length.applied(Cow::Borrowed(scenario)).into_owned();
+        scenario.ceiling = self.question.unwrap_or(&scenario.ceiling).clone();
+        let cell = Cell { topology: self.topology, agent_count };
+        let assess = |runs: &[RunResult]| judge::assess(&scenario, cell, runs);
+        let with_horizon = |horizon| Evaluation::new(value, agent_count, length.lengthened(horizon));
+
+        // One small run only proposes the next value. More follow before its own is accepted.
+        let only_proposes = runs.len() == 1 && (runs[0].summary.counts.events as f64) < LONG_EVENT_COUNT;
+        let rounds = Rounds {
+            budget: if only_proposes {
+                RoundBudget::Exactly(PROPOSAL_EVENT_COUNT)
+            } else {
+                RoundBudget::Whole
+            },
+            ..Rounds::new(&scenario, agent_count, Aim::Verdict)
+        };
+        let longer = |horizon, count| self.further_runs(&scenario, &with_horizon(horizon), count);
+        let ending = rounds.follow(runs.clone(), assess, longer).map(|last| {
+            if last.horizon != scenario.horizon {
+                self.done[index] = Evaluation { runs: last.runs, ..with_horizon(last.horizon) };
+            }
+        });
+
+        let one = &mut self.done[index];
+        one.trend = Settling::of(&scenario, &one.runs).trend();
+        one.is_undecided = one.trend.is_some() && !only_proposes && !assess(&one.runs).is_no();
+        // Values that still fall at one load do so at the next, which would take the same budget.
+        if one.is_undecided && one.trend.is_some_and(Trend::may_fall) {
+            Err(Halt::BudgetSpent)
+        } else {
+            ending
+        }
     }
 
     /// Runs the missing replicates of an evaluation, if the remaining budget allows it.
@@ -312,16 +378,17 @@ impl<'a> Evaluations<'a> {
 
     /// The length of runs at a value.
     pub(super) fn length(&self, scenario: &Scenario, value: f64, agent_count: u32) -> Length {
-        self.settled_length(value, agent_count)
+        self.fixed_length(value, agent_count)
             .unwrap_or_else(|| self.chosen_length(scenario, value, agent_count))
     }
 
     /// Returns the run length that is fixed for the whole search, or else that of a neighboring value.
-    pub(super) fn settled_length(&self, value: f64, agent_count: u32) -> Option<Length> {
-        let neighbor = nearest(self.not_overloaded(), value, agent_count).filter(|one| {
-            let (size_ratio, value_ratio) = one.distance(value, agent_count);
-            size_ratio.max(value_ratio) <= NEIGHBOR_FACTOR_MAX
-        });
+    pub(super) fn fixed_length(&self, value: f64, agent_count: u32) -> Option<Length> {
+        let neighbor = nearest(self.not_overloaded().filter(|one| one.trend.is_none()), value, agent_count)
+            .filter(|one| {
+                let (size_ratio, value_ratio) = one.distance(value, agent_count);
+                size_ratio.max(value_ratio) <= NEIGHBOR_FACTOR_MAX
+            });
         self.variable.length().or(neighbor.map(|one| one.length))
     }
 
@@ -338,8 +405,8 @@ impl<'a> Evaluations<'a> {
         let references =
             nearest.into_iter().chain(uncensored.max_by_key(|run| run.counts.completed)).collect();
         let topology = &scenario.topologies[self.topology];
-        let (precision, is_need) = (self.precision, self.variable.is_need());
-        LengthChoice { scenario, topology, agent_count, volume, references, precision, is_need }.length()
+        LengthChoice { scenario, topology, agent_count, volume, references, precision: self.precision }
+            .length()
     }
 
     fn not_overloaded(&self) -> impl Iterator<Item = &Evaluation> {

@@ -314,10 +314,14 @@ pub(super) fn search(
     let crossing = crossing.filter(is_result);
     let anchor = crossing.as_ref().and_then(|crossing| Anchor::of(&mut criteria, crossing));
     let broke_first = crossed.as_ref().and_then(|crossed| criteria.criterion(crossed.limit, breaks_at));
+    if ending == Ending::BudgetSpent || crossed.as_ref().and_then(Crossed::estimate).is_none() {
+        holds_at = holds_at.and_then(|value| criteria.evaluations.settled_near(value, breaks_at));
+    }
     let event_count = criteria.evaluations.event_count.get();
     let evaluations = criteria.evaluations.into_all();
     // Runs that exceed their budget show nothing about the limits.
-    let is_exhausted = |one: &Evaluation| Some(one.value) == breaks_at && one.exhausted().is_some();
+    let is_exhausted =
+        |one: &Evaluation| Some(one.value) == breaks_at && (one.exhausted().is_some() || one.is_cut_short());
     if crossed.as_ref().and_then(Crossed::estimate).is_none() && evaluations.iter().any(is_exhausted) {
         (crossed, breaks_at, ending) = (None, None, Ending::BudgetSpent);
     }

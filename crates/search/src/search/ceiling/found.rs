@@ -11,7 +11,7 @@ use super::ending::Ending;
 use super::evaluation::Evaluation;
 use super::goal::is_floor;
 use super::paired::Anchor;
-use crate::judge::{Bottleneck, Judgement, Support, Violation};
+use crate::judge::{Bottleneck, Doubt, Judgement, Support, Violation};
 use crate::search::{Peak, Remedy};
 
 /// Runs have collapsed if they complete less than this fraction of the work at a lighter load.
@@ -310,6 +310,13 @@ impl FoundCeiling {
     pub fn exhausted(&self) -> Option<Exhausted> {
         let is_cut_off = self.ending == Ending::BudgetSpent && self.estimate.is_none();
         self.evaluations.iter().find_map(Evaluation::exhausted).filter(|_| is_cut_off)
+    }
+
+    /// The doubt about the runs that kept the search from a result, if they have not settled.
+    pub fn unsettled(&self) -> Option<Doubt> {
+        let is_cut_off = self.ending == Ending::BudgetSpent && self.estimate.is_none();
+        let undecided = self.evaluations.iter().find(|one| one.is_cut_short() && is_cut_off)?;
+        undecided.trend.map(Doubt::Unsettled)
     }
 
     /// Returns the values at which warm-up detection failed although the backlog was stable. Those runs discard their

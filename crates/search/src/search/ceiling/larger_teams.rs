@@ -12,7 +12,7 @@ use super::found::FoundCeiling;
 use super::variable::Range;
 use crate::judge::outlook::grows_with_agents;
 use crate::judge::{Judgement, Sample, Support, allowed_utilization, judge};
-use crate::search::what_if::{Budget, Effort, Part, Variant};
+use crate::search::what_if::{Budget, Effort, JudgedRuns, Part, Variant};
 
 /// From this utilization of a shared resource upward, the load explains a failure.
 const STRAINED_RATIO: f64 = 0.5;
@@ -138,9 +138,8 @@ impl<'a> LargerTeams<'a> {
     ) -> Result<bool, ExperimentError> {
         let event_count_max = Effort::paired(0, count * agent_event_count).event_count_max;
         let effort = Effort { event_count_max, ..self.failing.effort(replicate_count) };
-        let done = self.variant.with_agents(count as u32).run(&effort)?;
-        Ok(done.is_some_and(|done| {
-            let judgement = judge(done.sample());
+        let done = self.variant.with_agents(count as u32).run_judged(&effort)?;
+        Ok(done.is_some_and(|JudgedRuns { judgement, .. }| {
             // A single run has no interval, so it only rules teams out.
             let may_hold = judgement.violations.is_empty() && !judgement.leans_to_no();
             judgement.support() == Support::Supported || replicate_count == 1 && may_hold

@@ -8,7 +8,7 @@
 
 use std::borrow::Cow;
 
-use ceiling_core::kernel::{SimDuration, SimTime};
+use ceiling_core::kernel::SimDuration;
 use ceiling_core::metrics::{MetricKey, ResourceKind, ResourceLoad, RunSummary};
 use ceiling_experiment::analysis::StartUp;
 use ceiling_experiment::analysis::utilization::LEVELING_RATIO;
@@ -19,7 +19,6 @@ use ceiling_scenario::{
     WORKFLOW_COUNT_MIN,
 };
 
-use super::observed::utilization_threshold;
 use super::replicates::COARSE_PRECISION_MIN;
 use super::steadiness::has_constant_work;
 use crate::judge::LongQuotas;
@@ -29,9 +28,6 @@ const EVENT_COUNT: f64 = 200_000.0;
 
 /// The maximum target number of workflows in a window, per coordinator.
 const WORKFLOW_COUNT_MAX: f64 = 15_000.0;
-
-/// The most workflows for which the window of a slow load is lengthened. Its runs are then [medium](RunSize::Medium).
-const SLOW_WORKFLOW_COUNT_MAX: f64 = 1.1 * WORKFLOW_COUNT_MIN;
 
 /// The target for the initialization bias of utilization when a length is chosen.
 pub(super) const BIAS_MAX: f64 = 0.001;
@@ -154,27 +150,25 @@ impl Length {
         else {
             return Length { horizon: None, duration_ratio: 1.0, pilot_count_max };
         };
-        let (window, drained_at) = scenario.length().window(agent_count, SimTime::ZERO);
-        let horizon = Horizon {
-            duration: Some(window.length()),
-            drain: Some(drained_at - window.closes_at()),
-            ..scenario.horizon
-        };
-        Length {
-            horizon: Some(horizon),
-            duration_ratio: window.length().as_s() / shortest.as_s(),
-            pilot_count_max,
-        }
+        // A crossing needs more tasks than a verdict, so longer runs spend less on their warm-ups.
+        let horizon = scenario.length().first_with(agent_count, WORKFLOW_COUNT_MIN);
+        let duration_ratio = horizon.duration.unwrap_or(shortest).as_s() / shortest.as_s();
+        Length { horizon: Some(horizon), duration_ratio, pilot_count_max }
+    }
+
+    /// Returns this length with the `longer` horizon of further rounds.
+    pub(super) fn lengthened(self, longer: Horizon) -> Length {
+        let durations = longer.duration.zip(self.horizon.and_then(|own| own.duration));
+        let factor = durations.map_or(1.0, |(longer, own)| longer.as_s() / own.as_s());
+        Length { horizon: Some(longer), duration_ratio: factor * self.duration_ratio, ..self }
     }
 
     /// Returns the length with the given warm-up, window and drain. `whole_s` is the scenario's own duration.
     pub(super) fn of_window(warm_up_s: f64, window_s: f64, drain_s: f64, whole_s: f64) -> Length {
-        let [duration, warm_up, drain] =
-            [warm_up_s + window_s, warm_up_s, drain_s].map(SimDuration::from_s).map(Some);
-        let duration_ratio = (warm_up_s + window_s) / whole_s;
+        let duration_s = warm_up_s + window_s;
         Length {
-            horizon: Some(Horizon { duration, warm_up, drain }),
-            duration_ratio,
+            horizon: Some(Horizon::exactly(warm_up_s, duration_s, drain_s)),
+            duration_ratio: duration_s / whole_s,
             pilot_count_max: u32::MAX,
         }
     }
@@ -215,8 +209,6 @@ pub(super) struct LengthChoice<'a> {
     pub(super) references: Vec<&'a RunSummary>,
     /// The precision of the search.
     pub(super) precision: f64,
-    /// Whether the result is rounded up to the agents that suffice, so that a small bias rarely changes it.
-    pub(super) is_need: bool,
 }
 
 impl LengthChoice<'_> {
@@ -255,7 +247,7 @@ impl LengthChoice<'_> {
         let scenario = self.scenario;
         let whole_s = scenario.length().duration_min().filter(|_| self.has_steady_state())?.as_s();
         let own_ratio = self.whole().duration_ratio;
-        let given_s = scenario.horizon.warm_up.unwrap_or_default().as_s();
+        let given_s = self.whole().horizon.unwrap_or(scenario.horizon).warm_up.unwrap_or_default().as_s();
         // After a one-off outage, work may wait for the rest of the run, so earlier latencies are no guide.
         let is_endless = |fault: &FaultConfig| {
             fault.effect.is_outage() && matches!(fault.schedule, FaultSchedule::Once { .. })
@@ -287,13 +279,12 @@ impl LengthChoice<'_> {
         let own_s = own_ratio * whole_s - given_s;
         let window_s_max = if self.has_equal_stations() {
             own_s.max(longest_s / 2.0).min(LONGER_FACTOR_MAX * own_s)
-        } else if scenario.length().is_chosen() {
-            (whole_s * self.queue_window_ratio()).min(longest_s / 2.0).max(own_s)
         } else {
             own_s
         };
         let precise_s = (whole_s * self.precise_window_ratio()).min(window_s_max);
         let window_s_min = for_sessions_s(SessionStart::window_s, 0.6).max(CYCLE_COUNT_MIN * latency_s);
+        let window_s_min = window_s_min.max(scenario.length().settling_s_min());
         let (bias_max, window_ratio) = self.margins();
         let window_s = |warm_up_s: f64| precise_s.max(window_ratio * warm_up_s).max(window_s_min);
         let fits = |warm_up_s: f64| {
@@ -307,7 +298,8 @@ impl LengthChoice<'_> {
         }
         let window_s = window_s(warm_up_s);
         let drain_s = if self.knows_tail() { 0.0 } else { window_s };
-        let length = Length::of_window(warm_up_s, window_s, drain_s, whole_s);
+        let mut length = Length::of_window(warm_up_s, window_s, drain_s, whole_s);
+        length.horizon.iter_mut().for_each(|horizon| horizon.chosen = scenario.horizon.chosen);
         let bias = |opens_s: f64, window_s: f64| {
             let of_sessions = sessions.map_or(0.0, |sessions| sessions.bias(opens_s, opens_s + window_s));
             bias(opens_s, window_s).max(of_sessions)
@@ -327,6 +319,8 @@ impl LengthChoice<'_> {
         let has_history = has_history || !LongQuotas::of(scenario).never_restored.is_empty();
         // Near the threshold, cascades last far longer than those of earlier runs.
         let has_history = has_history || scenario.cascades().branching_factor(self.agent_count) > Some(0.0);
+        // Only the chosen length has the ramp that keeps an empty cache from collapsing the system.
+        let has_history = has_history || scenario.length().may_collapse_cold();
         has_constant_work(scenario) && !has_history && (scenario.knowledge.is_none() || learns_independently)
     }
 
@@ -337,16 +331,6 @@ impl LengthChoice<'_> {
         let is_divided_evenly =
             plane.coordinator_count(self.agent_count) > 1 && plane.draws_of_placement(self.agent_count) == 0;
         is_divided_evenly && self.scenario.knowledge.is_none()
-    }
-
-    /// Returns the window in which the queue at the ceiling hides little work, as a fraction of the scenario's duration.
-    /// At a utilization u, about u² ÷ (1 − u) tasks still wait when the window closes, and a slow load has few others.
-    fn queue_window_ratio(&self) -> f64 {
-        let limits = self.scenario.ceiling.limits.iter().filter_map(utilization_threshold);
-        let utilization = limits.fold(0.0, f64::max).min(LEVELING_RATIO);
-        let waiting_count = utilization * utilization / (1.0 - utilization);
-        let bias_max = if self.is_need { TOLERATED_BIAS_MAX } else { BIAS_MAX };
-        (waiting_count / bias_max).min(SLOW_WORKFLOW_COUNT_MAX) / self.volume.workflow_count
     }
 
     /// Returns the window needed for precise utilization, as a fraction of the scenario's duration. Each station needs

@@ -103,11 +103,11 @@ impl<'a> Evaluations<'a> {
         let is_neighbor = |one: &&Expected<'_>| {
             (value / one.setting.value).max(one.setting.value / value) <= NEIGHBOR_FACTOR_MAX
         };
-        let settled = known.map(|one| one.length).or_else(|| self.settled_length(value, agent_count));
-        let settled = settled.or(earlier.iter().rfind(is_neighbor).map(|one| one.length));
-        let length = settled.unwrap_or_else(|| self.length(&scenario, value, agent_count));
+        let fixed = known.map(|one| one.length).or_else(|| self.fixed_length(value, agent_count));
+        let fixed = fixed.or(earlier.iter().rfind(is_neighbor).map(|one| one.length));
+        let length = fixed.unwrap_or_else(|| self.length(&scenario, value, agent_count));
         // A length that the search chooses depends on the runs before.
-        if settled.is_none() && !earlier.is_empty() && length.duration_ratio != 1.0 {
+        if fixed.is_none() && !earlier.is_empty() && length.duration_ratio != 1.0 {
             return None;
         }
         let event_count = self.volume(value, agent_count)?.event_count * length.duration_ratio;

@@ -1,6 +1,7 @@
 //! The projections at the value that a search reports, from the runs that it has made.
 
 use ceiling_core::metrics::ResourceKind;
+use ceiling_experiment::analysis::utilization::ALWAYS_BUSY_RATIO;
 use ceiling_experiment::run::{fullest_resource, queue_loads};
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::{CeilingQuestion, Scenario};
@@ -92,7 +93,11 @@ impl FoundCeiling {
     fn throughput_factor(&self, nearest: &Evaluation, value: f64) -> f64 {
         // Further closed-loop clients only wait once a resource is saturated.
         let spare_factor = fullest_resource(&nearest.runs).map_or(f64::INFINITY, |one| 1.0 / one.utilization);
-        let by_agents = (value / nearest.value).min(spare_factor.max(1.0));
+        // Fewer of them complete no less, as long as they still saturate it.
+        let is_saturated = spare_factor * ALWAYS_BUSY_RATIO <= 1.0 && nearest.is_closed();
+        let is_near = (value / nearest.value - 1.0).abs() <= STRAIGHT_RATIO_MAX;
+        let by_agents =
+            if is_saturated && is_near { 1.0 } else { (value / nearest.value).min(spare_factor.max(1.0)) };
         let Some(Criterion::Limit(limit)) = &self.broke_first else { return by_agents };
         let is_far = limit.limited.is_utilization() && (by_agents - 1.0).abs() > STRAIGHT_RATIO_MAX;
         let hub =

@@ -2,9 +2,9 @@
 
 use ceiling_core::metrics::RunStatus;
 use ceiling_experiment::run::{Cell, Execution, ExperimentError};
-use ceiling_scenario::{Horizon, Scenario};
+use ceiling_scenario::{Horizon, Scenario, WORKFLOW_COUNT_MIN};
 
-use crate::judge::{DeadlockedRuns, Violation, judge};
+use crate::judge::{DeadlockedRuns, Violation};
 use crate::search::what_if::{Bisection, Bracket, Edit, Effort, Variant};
 
 /// The minimum number of runs that confirm a remedy.
@@ -156,10 +156,11 @@ impl RemedySearch<'_> {
         let units = amounts[1..].iter().map(|slots| slots.count).collect();
         let variant = original.with_agents(amounts[0].count).edited(Edit::Units(units));
         // A deadlock does not depend on the warm-up, so pilot runs are not needed.
-        let own = self.scenario.horizon;
+        let own = self.scenario.length().first_with(amounts[0].count, WORKFLOW_COUNT_MIN);
         let horizon = Some(Horizon { warm_up: Some(own.warm_up.unwrap_or_default()), ..own });
         let spent_count = original.spent_event_count();
-        let Some(done) = variant.run(&Effort { horizon, ..Effort::of_replicates(0..run_count) })? else {
+        let Some(done) = variant.run_judged(&Effort { horizon, ..Effort::of_replicates(0..run_count) })?
+        else {
             return Ok(RemedyOutcome::Undecided);
         };
         self.event_count += original.spent_event_count() - spent_count;
@@ -168,9 +169,7 @@ impl RemedySearch<'_> {
         let is_late = |violation: &Violation| matches!(violation, Violation::Late { .. });
         Ok(match DeadlockedRuns::of(&done.runs) {
             Some(deadlocked) => RemedyOutcome::Deadlocked(deadlocked),
-            None if is_cut_off || !judge(done.sample()).violations.iter().all(is_late) => {
-                RemedyOutcome::Undecided
-            }
+            None if is_cut_off || !done.judgement.violations.iter().all(is_late) => RemedyOutcome::Undecided,
             None => RemedyOutcome::Passed,
         })
     }

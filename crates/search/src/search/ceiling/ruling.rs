@@ -7,7 +7,7 @@ use ceiling_scenario::Scenario;
 
 use super::evaluations::Evaluations;
 use super::goal::Goal;
-use crate::judge::{LimitCheck, Sample, Standing, Violation, judge};
+use crate::judge::{DeadlockedRuns, LimitCheck, Sample, Standing, Violation, judge};
 
 /// Failed work ends a proposal if it is this fraction of the work and this many tasks, which chance does not explain.
 const FAILED_RATIO_MIN: f64 = 0.02;
@@ -64,7 +64,12 @@ impl Ruling {
                 && goal.deferred().any(|limit| *limit == check.limit)
         };
         let counts = |one: &Violation| {
-            !goal.is_proposal() || one.is_overload() || matches!(one, Violation::Runaway(_))
+            !goal.is_proposal()
+                || one.is_overload()
+                || matches!(
+                    one,
+                    Violation::Runaway(_) | Violation::Deadlock(DeadlockedRuns { is_near: true, .. })
+                )
         };
         Some(Ruling {
             value,

@@ -3,8 +3,7 @@
 //! A throughput can peak and fall, a cache makes requests cheaper as they become frequent, and a larger team waits less. The
 //! loads that hold may then lie between two steps of a search. This one closes in on the load that comes nearest to holding.
 
-use ceiling_experiment::run::execute::runs_of_cell;
-use ceiling_experiment::run::{Cell, ExperimentError};
+use ceiling_experiment::run::{Aim, Cell, ExperimentError};
 use ceiling_scenario::Scenario;
 
 use super::check::Written;
@@ -13,7 +12,7 @@ use super::goal::{Goal, is_floor};
 use super::replicates::BRIEF_REPLICATES;
 use super::variable::Range;
 use crate::judge::{Judgement, LimitCheck, Sample, Standing, Support, judge};
-use crate::search::what_if::{Budget, Part, Trial};
+use crate::search::what_if::{Budget, Part, Trial, settled_runs};
 
 /// At most this many further loads are run.
 const TRIAL_COUNT_MAX: usize = 8;
@@ -125,8 +124,15 @@ impl<'a> WindowSearch<'a> {
         let Written { at, topology, question, execution } = self.written;
         let Some((scenario, agent_count)) = at(load) else { return Ok(false) };
         let scenario = &Scenario { ceiling: question.clone(), ..scenario };
-        let runs = &runs_of_cell(scenario, Cell { topology, agent_count }, 0..BRIEF_REPLICATES, execution)?;
-        self.event_count += runs.iter().map(|run| run.summary.counts.events).sum::<u64>();
+        let last = settled_runs(
+            scenario,
+            Cell { topology, agent_count },
+            BRIEF_REPLICATES,
+            Aim::Verdict,
+            execution,
+        )?;
+        self.event_count += last.event_count();
+        let runs = &last.runs;
         let judgement = judge(Sample { scenario, topology, agent_count, runs, solo_throughput_hz: None });
         self.tried.retain(|one| one.load != load);
         let index = self.tried.partition_point(|one| one.load < load);

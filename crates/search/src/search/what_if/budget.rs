@@ -20,8 +20,12 @@ pub enum Part {
     Check,
     /// The search that narrows the ceiling after `run`. It may always take as many events as the grid.
     Narrowing,
+    /// That search if its runs must settle. They may grow far longer than the first runs of the grid.
+    SettledNarrowing,
     /// The search after `run` for a ceiling below all stated loads.
     Descent,
+    /// That search if its runs must settle.
+    SettledDescent,
     /// All runs that measure the demands for the estimate of a ceiling.
     Demands,
     /// All runs that look for a larger team, after a failure that the load does not explain.
@@ -107,7 +111,9 @@ impl Part {
         match self {
             Part::Check => (1.0, 30e6, ANY),
             Part::Narrowing => (40.0, 1e6, 4e6),
+            Part::SettledNarrowing => (100.0, 1e6, 10e6),
             Part::Descent => (2.0, 12e6, ANY),
+            Part::SettledDescent => (2.0, 30e6, ANY),
             Part::Demands => (0.25, 3e6, ANY),
             Part::LargerTeam | Part::Window => (0.5, 2e6, ANY),
             Part::NextLimit => (0.08, 1.5e6, ANY),
@@ -160,7 +166,11 @@ impl Budget {
     pub fn of(self, part: Part) -> f64 {
         let (factor, min, max) = part.row();
         let answer_count = self.answer_event_count as f64;
-        let max = if part == Part::Narrowing { max.max(answer_count) } else { max };
+        let max = if matches!(part, Part::Narrowing | Part::SettledNarrowing) {
+            max.max(answer_count)
+        } else {
+            max
+        };
         (factor * answer_count).clamp(min, max)
     }
 

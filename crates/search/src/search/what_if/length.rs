@@ -6,7 +6,7 @@ use ceiling_experiment::run::{RunResult, pooled_estimate};
 use ceiling_model::workload::ArrivalPlan;
 pub use ceiling_scenario::TASK_COUNT_MIN;
 pub use ceiling_scenario::WINDOW_CYCLE_COUNT;
-use ceiling_scenario::{Horizon, Scenario};
+use ceiling_scenario::{Chosen, Horizon, Scenario};
 
 use super::run::Effort;
 use super::variant::Variant;
@@ -87,7 +87,9 @@ impl Variant<'_> {
         let rate_hz = scenario.unqueued().rate_hz(agent_count);
         let full_s = scenario.length().closes_at(agent_count).as_s();
         let full = Timing { horizon: None, task_count: rate_hz * full_s };
-        let Some(warm_up_s) = scenario.horizon.warm_up.map(SimDuration::as_s) else { return Some(full) };
+        // The first length of runs that must settle is as short as any.
+        let stated = scenario.horizon.warm_up.filter(|_| scenario.horizon.chosen == Chosen::Nothing);
+        let Some(warm_up_s) = stated.map(SimDuration::as_s) else { return Some(full) };
         let short_s = warm_up_s + (task_count / rate_hz).max(WINDOW_S_MIN).max(2.0 * warm_up_s);
         if short_s >= full_s || !is_stationary(&scenario) {
             return Some(full);
@@ -130,12 +132,10 @@ impl Variant<'_> {
         let agent_ratio = wanted_count / (length_s * throughput_hz);
         let agent_count = fewer_agents(&scenario, runs, own_agent_count, agent_ratio);
 
-        let warm_up_s = scenario.horizon.warm_up.map_or(full_s / 4.0, SimDuration::as_s) * length_s / full_s;
-        let horizon = Some(Horizon {
-            duration: Some(SimDuration::from_s(length_s)),
-            warm_up: Some(SimDuration::from_s(warm_up_s)),
-            drain: Some(SimDuration::ZERO),
-        });
+        let own = scenario.length().first(own_agent_count);
+        let warm_up_s = own.warm_up.map_or(full_s / 4.0, SimDuration::as_s) * length_s / full_s;
+        let ramp = own.ramp.scaled(length_s / full_s);
+        let horizon = Some(Horizon { ramp, ..Horizon::exactly(warm_up_s, length_s, 0.0) });
         let task_count = length_s * throughput_hz * f64::from(agent_count) / f64::from(own_agent_count);
         let event_count = task_count * task_event_count;
         let effort =

@@ -2,14 +2,15 @@
 
 use ceiling_core::metrics::{MetricKey, ResourceLoad};
 use ceiling_experiment::run::{
-    Cell, CellResult, ExperimentError, RunResult, default_replicate_count, pooled_estimate, queue_loads,
+    Aim, Cell, Execution, ExperimentError, Round, RoundBudget, Rounds, RunResult, Settling, Trend,
+    pooled_estimate, queue_loads,
 };
-use ceiling_scenario::Scenario;
+use ceiling_scenario::{Horizon, Scenario};
 
 use super::run::{Effort, VariantRuns};
 use super::variant::Variant;
 use crate::judge::measured::Measured;
-use crate::judge::{Doubt, Judgement, LimitCheck, Sample, judge};
+use crate::judge::{Doubt, Judgement, LimitCheck, Sample, assess, judge};
 
 /// The replicates after which a trial looks at its runs.
 const REPLICATE_COUNTS: [u32; 8] = [1, 2, 3, 5, 10, 20, 40, 80];
@@ -61,13 +62,61 @@ impl Trial {
     }
 }
 
+/// The runs of one cell, from its first `count` replicates until they meet `aim`.
+///
+/// # Errors
+/// Fails if a run fails.
+pub fn settled_runs(
+    scenario: &Scenario,
+    cell: Cell,
+    count: u32,
+    aim: Aim<'_>,
+    execution: &Execution<'_>,
+) -> Result<Round, ExperimentError> {
+    let variant = Variant::of_scenario(scenario.clone(), cell, execution);
+    let last = variant.last_round(&Effort::of_replicates(0..count), aim)?;
+    let without_runs = || Round { horizon: scenario.horizon, runs: Vec::new(), discarded_event_count: 0 };
+    Ok(last.map_or_else(without_runs, |(_, round)| round))
+}
+
 impl Variant<'_> {
-    /// Runs the variant, and judges the runs. Returns `None` if it is invalid.
+    /// Runs the variant until its runs have settled or fail anyway, and judges them. Returns `None` if it is invalid.
     ///
     /// # Errors
     /// Fails if a run fails.
     pub fn run_judged(&self, effort: &Effort) -> Result<Option<JudgedRuns>, ExperimentError> {
-        Ok(self.run(effort)?.map(JudgedRuns::of))
+        self.run_for(effort, Aim::Verdict)
+    }
+
+    /// Like [`Variant::run_judged`], but with the runs that `aim` needs.
+    ///
+    /// # Errors
+    /// Fails if a run fails.
+    pub fn run_for(&self, effort: &Effort, aim: Aim<'_>) -> Result<Option<JudgedRuns>, ExperimentError> {
+        Ok(self.last_round(effort, aim)?.map(|(mut done, round)| {
+            done.scenario.horizon = round.horizon;
+            JudgedRuns::of(VariantRuns { runs: round.runs, ..done })
+        }))
+    }
+
+    /// The scenario and the cell of the first round, without its runs, and the last round.
+    fn last_round(
+        &self,
+        effort: &Effort,
+        aim: Aim<'_>,
+    ) -> Result<Option<(VariantRuns, Round)>, ExperimentError> {
+        let Some(mut first) = self.run(effort)? else { return Ok(None) };
+        let runs = std::mem::take(&mut first.runs);
+        let execute = |horizon: Horizon, count: u32| {
+            let replicates = effort.replicates.start..effort.replicates.start + count;
+            let done = self.run(&Effort { replicates, horizon: Some(horizon), ..effort.clone() })?;
+            Ok(done.expect("another horizon leaves a variant valid").runs)
+        };
+        let VariantRuns { scenario, cell, .. } = &first;
+        let budget = if matches!(aim, Aim::Trial) { RoundBudget::Trial } else { RoundBudget::Whole };
+        let rounds = Rounds { budget, ..Rounds::new(scenario, cell.agent_count, aim) };
+        let last = rounds.follow(runs, |runs| assess(scenario, *cell, runs), execute);
+        last.map(|last| Some((first, last)))
     }
 
     /// Adds replicates of `effort` until the verdict is clear, or more would exceed `event_count`. Returns `None` if the variant
@@ -89,9 +138,19 @@ impl Variant<'_> {
             if is_over {
                 break;
             }
-            last = self.run_judged(&Effort { replicates: 0..count, ..effort.clone() })?;
+            let horizon = last.map(|done| done.scenario.horizon).or(effort.horizon);
+            last = self.run_first(&Effort { horizon, ..effort.clone() }, count)?;
         }
         Ok(last)
+    }
+
+    /// The first `count` replicates of `effort`. A single run only rules a variant out, for which it need not settle.
+    ///
+    /// # Errors
+    /// Fails if a run fails.
+    pub fn run_first(&self, effort: &Effort, count: u32) -> Result<Option<JudgedRuns>, ExperimentError> {
+        let effort = Effort { replicates: 0..count, ..effort.clone() };
+        if count == 1 { Ok(self.run(&effort)?.map(JudgedRuns::of)) } else { self.run_judged(&effort) }
     }
 
     /// Runs the replicates of `effort`, and those that `ceiling run` would add, but stops at a failure or a clear verdict.
@@ -100,39 +159,16 @@ impl Variant<'_> {
     /// # Errors
     /// Fails if a run fails.
     pub fn run_as_written(&self, effort: &Effort) -> Result<Option<JudgedRuns>, ExperimentError> {
-        let all_count = effort.replicates.end;
-        for count in REPLICATE_COUNTS.into_iter().filter(|count| *count < all_count) {
-            let Some(done) = self.run_judged(&Effort { replicates: 0..count, ..effort.clone() })? else {
-                break;
-            };
+        for count in REPLICATE_COUNTS.into_iter().filter(|count| *count < effort.replicates.end) {
+            let first = self.run(&Effort { replicates: 0..count, ..effort.clone() })?;
+            let Some(done) = first.map(JudgedRuns::of) else { break };
             let is_calm = !done.has_failures() && done.scenario.ceiling.is_of_utilizations();
             let is_decided = done.is_clear() && (is_calm || !done.judgement.holds_in_simulation());
             if is_decided || !done.judgement.violations.is_empty() {
                 return Ok(Some(done));
             }
         }
-        self.run_while(effort, |done| {
-            done.judgement.holds_in_simulation() && (!done.is_clear() || done.has_failures())
-        })
-    }
-
-    /// Runs the replicates of `effort`, and adds those that `ceiling run` would add while the runs `want_more`. Returns `None`
-    /// if the variant is invalid.
-    ///
-    /// # Errors
-    /// Fails if a run fails.
-    pub fn run_while(
-        &self,
-        effort: &Effort,
-        want_more: impl Fn(&JudgedRuns) -> bool,
-    ) -> Result<Option<JudgedRuns>, ExperimentError> {
-        let mut last = self.run_judged(effort)?;
-        while let Some(count) =
-            last.as_ref().filter(|done| want_more(done)).and_then(JudgedRuns::further_count)
-        {
-            last = self.run_judged(&Effort { replicates: 0..count, ..effort.clone() })?;
-        }
-        Ok(last)
+        self.run_for(effort, Aim::Trial)
     }
 }
 
@@ -172,12 +208,6 @@ impl JudgedRuns {
         matches!(self.judgement.doubt, Some(Doubt::OverBudget(_))) && self.judgement.violations.is_empty()
     }
 
-    /// The replicates with which `ceiling run` would go on.
-    fn further_count(&self) -> Option<u32> {
-        let cell = CellResult { cell: self.cell, runs: self.runs.clone() };
-        Some(default_replicate_count(&self.scenario, &cell)).filter(|count| *count as usize > self.runs.len())
-    }
-
     /// Whether any work has failed. Only all replicates show whether rare failures exceed their tolerance.
     fn has_failures(&self) -> bool {
         self.runs.iter().any(|run| run.summary.counts.lost > 0)
@@ -192,9 +222,10 @@ impl JudgedRuns {
             Some(half_width) => (CLEAR_WIDTH_COUNT * half_width).max(noise * check.value.mean),
             None => (HOPELESS_EXCESS + noise) * check.limit.level,
         };
+        let may_fall = Settling::of(&self.scenario, &self.runs).trend().is_some_and(Trend::may_fall);
         let fails = matches!(judgement.doubt, Some(Doubt::OverBudget(_)))
             || self.runs.len() > 2 && !judgement.violations.is_empty()
-            || judgement.checks.iter().any(|check| excess(check, -margin(check)) > 0.0);
+            || !may_fall && judgement.checks.iter().any(|check| excess(check, -margin(check)) > 0.0);
         let holds = self.runs.len() > 1
             && judgement.holds_in_simulation()
             && judgement.checks.iter().all(|check| excess(check, margin(check)) <= 0.0);

@@ -67,6 +67,11 @@ impl Counters {
         self.error.take()
     }
 
+    /// The retained bytes so far.
+    pub(in crate::swarm) fn retained(&self) -> &TimeWeightedLevel {
+        &self.state_bytes
+    }
+
     /// The retained bytes over the window, for a run that ends at `now`.
     pub(in crate::swarm) fn state_bytes(mut self, now: SimTime) -> TimeWeightedLevel {
         self.state_bytes.set(now, self.state_bytes.level(), self.window);

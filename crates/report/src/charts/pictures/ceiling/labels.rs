@@ -1,11 +1,12 @@
 //! What the overview chart says about each line: its ceiling, its reuse, and the law of its plateau.
 
-use ceiling_answer::answer::is_reuse_growing;
+use ceiling_core::kernel::SimDuration;
 use ceiling_core::metrics::{MetricKey, ResourceId, ResourceKind};
 use ceiling_experiment::analysis::closed_loop_latency_s;
 use ceiling_experiment::analysis::utilization::SATURATED_RATIO;
 use ceiling_experiment::run::{CellResult, queue_loads};
 use ceiling_numbers::rounded;
+use ceiling_scenario::{Chosen, Horizon};
 use ceiling_search::judge::{AnswerRange, Reuse, Sharing};
 use ceiling_wording::notation::Notation;
 use ceiling_wording::phrases::{agents, integer};
@@ -147,9 +148,12 @@ pub(super) fn footnote(study: &RunStudy<'_>) -> String {
         return "* For the scenario's problems. This assumes no false matches.".to_owned();
     };
     let kind = if let Some(preset) = queries.preset { preset.label() } else { "the scenario's queries" };
-    let lifetime = match is_reuse_growing(study.loaded) {
-        true => Some(", in runs in which reuse still grows".to_owned()),
-        false => file.knowledge.time_to_live.map(|lifetime| format!(", with answers kept for {lifetime}")),
+    let Horizon { warm_up, chosen, .. } = study.loaded.scenario.horizon;
+    let is_steady = |lifetime: &SimDuration| warm_up >= Some(*lifetime);
+    let lifetime = match file.knowledge.time_to_live {
+        Some(lifetime) if is_steady(&lifetime) => Some(format!(", with answers kept for {lifetime}")),
+        _ if chosen != Chosen::Nothing || study.loaded.scenario.lasts_until_done() => None,
+        _ => Some(", in runs in which reuse still grows".to_owned()),
     };
     let mut alternatives = all.iter().flat_map(|one| &one.alternatives).peekable();
     let others = match (alternatives.peek().is_some(), alternatives.all(|one| one.wrong_ratio.is_some())) {

@@ -8,26 +8,36 @@ use std::collections::{BTreeMap, BTreeSet};
 use ceiling_model::coordination::DuplicateJobs;
 use ceiling_model::swarm::{Action, Assignment, Bodies, Replay, ReplayOp};
 use ceiling_model::workload::ArrivalPlan;
-use ceiling_scenario::Scenario;
 
-use super::Sample;
+use crate::{Scenario, Topology};
+
+/// A size whose waits can form a cycle holds only if this fraction of it shows no deadlock.
+pub const HEADROOM_RATIO: f64 = 0.8;
 
 /// Whether work can wait in a cycle under any topology, even if only until a `max_wait` or a `timeout`.
 pub fn has_wait_cycle(scenario: &Scenario) -> bool {
     let is_coordinated = scenario.topologies.iter().any(|one| !one.coordination.description().is_baseline);
-    WaitGraph::of(scenario, is_coordinated, false).has_cycle()
+    !WaitGraph::of(scenario, is_coordinated, false).supplies_on_cycles().is_empty()
 }
 
-impl Sample<'_> {
-    /// Whether work can wait in a cycle forever, with this topology and these agents.
-    pub(crate) fn can_deadlock(&self) -> bool {
-        let is_coordinated = !self.scenario.topologies[self.topology].coordination.description().is_baseline;
+/// The cycles in which work can wait forever, with one topology and agent count.
+#[derive(Clone, Copy, Debug)]
+pub struct WaitCycles<'a> {
+    pub(crate) scenario: &'a Scenario,
+    pub(crate) topology: &'a Topology,
+    pub(crate) agent_count: u32,
+}
+
+impl WaitCycles<'_> {
+    /// The supplies on those cycles. Without one, there is no deadlock.
+    pub fn supplies(self) -> BTreeSet<Supply> {
+        let is_coordinated = !self.topology.coordination.description().is_baseline;
         let mut graph = WaitGraph::of(self.scenario, is_coordinated, true);
-        if self.scenario.agents.are_as_needed() && !self.scenario.topologies[self.topology].binds_early() {
+        if self.scenario.agents.are_as_needed() && !self.topology.binds_early() {
             graph.edges.remove(&(Supply::Role(0), Supply::Role(0)));
         }
         if self.has_stray_steps() {
-            return graph.has_cycle();
+            return graph.supplies_on_cycles();
         }
         if !graph.has_nested_parents && self.has_spare_agent() {
             graph.edges.remove(&(Supply::Role(0), Supply::Role(0)));
@@ -46,12 +56,12 @@ impl Sample<'_> {
                 }
             }
         }
-        graph.has_cycle()
+        graph.supplies_on_cycles()
     }
 
     /// Whether a step can run twice, or outlive its request. The number of requests then does not bound that of the steps.
     fn has_stray_steps(&self) -> bool {
-        let (scenario, topology) = (self.scenario, &self.scenario.topologies[self.topology]);
+        let (scenario, topology) = (self.scenario, self.topology);
         !scenario.faults.is_empty()
             || topology.failover.has_heartbeats
             || topology.coordination.description().duplicate_jobs != DuplicateJobs::Impossible
@@ -76,7 +86,7 @@ impl Sample<'_> {
 
     /// Whether the steps of all requests in progress leave an agent that any subagent can take.
     fn has_spare_agent(&self) -> bool {
-        let (scenario, topology) = (self.scenario, &self.scenario.topologies[self.topology]);
+        let (scenario, topology) = (self.scenario, self.topology);
         let Some(bodies) = &scenario.bodies else { return false };
         let description = topology.coordination.description();
         let step_count = own_steps(scenario).count() as u64;
@@ -103,7 +113,7 @@ fn own_steps(scenario: &Scenario) -> impl Iterator<Item = usize> {
 
 /// Something of which work holds and requests units.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-enum Supply {
+pub enum Supply {
     /// The agents of a role.
     Role(u16),
     /// A lock or a pool.
@@ -324,14 +334,14 @@ impl<'a> WaitGraph<'a> {
         }
     }
 
-    /// Removes the waits for supplies whose holders wait for nothing, until only cycles and the waits for them remain.
-    fn has_cycle(mut self) -> bool {
+    /// Removes the waits of work that nothing waits for, and those for work that waits for nothing, until only cycles remain.
+    fn supplies_on_cycles(mut self) -> BTreeSet<Supply> {
         loop {
-            let blocked: BTreeSet<Supply> = self.edges.iter().map(|(held, _)| *held).collect();
+            let (blocked, wanted): (BTreeSet<Supply>, BTreeSet<Supply>) = self.edges.iter().copied().unzip();
             let count = self.edges.len();
-            self.edges.retain(|(_, awaited)| blocked.contains(awaited));
+            self.edges.retain(|(held, awaited)| wanted.contains(held) && blocked.contains(awaited));
             if self.edges.len() == count {
-                return count > 0;
+                return blocked;
             }
         }
     }
