@@ -20,6 +20,7 @@ use ceiling_model::workload::ArrivalPlan;
 
 use self::horizon::{Chosen, Horizon};
 use self::session_start::SessionStart;
+use crate::unqueued::Latencies;
 use crate::{Scenario, Topology};
 
 /// The fewest workflows from which one run measures a utilization to about 2 %.
@@ -27,6 +28,12 @@ pub const WORKFLOW_COUNT_MIN: f64 = 3_000.0;
 
 /// The tasks in the first window of runs that must settle.
 const FIRST_TASK_COUNT: f64 = 1_000.0;
+
+/// They are at least this multiple of the latency's squared coefficient of variation, so that a round has many rare long tasks.
+const VARIANCE_COUNT: f64 = 40.0;
+
+/// The most tasks that a first window gets for the sake of rare work.
+const RARE_TASK_COUNT_MAX: f64 = 200_000.0;
 
 /// The shortest warm-up of such runs, as a fraction of their window.
 const WARM_UP_RATIO: f64 = 0.25;
@@ -71,7 +78,7 @@ const PAUSE_COUNT_MAX: f64 = 20.0;
 /// The number of mean repair times after which the fraction of failed agents is steady.
 const REPAIR_COUNT: f64 = 5.0;
 
-/// A window has this many recurring faults, epochs or bursts.
+/// A window has this many recurring faults, epochs or bursts, and lasts for this many rare holds of a resource.
 const RECURRENCE_COUNT: f64 = 10.0;
 
 /// Waiting work is done within this multiple of the time in which it has arrived, up to a utilization of 85 %.
@@ -161,7 +168,7 @@ impl<'a> RunLength<'a> {
             };
         }
         let warm_up_s = scenario.horizon.warm_up.unwrap_or_default().as_s();
-        let least_s = self.window_s_min(warm_up_s).max(self.settling_s_min());
+        let least_s = self.window_s_min(warm_up_s).max(self.settling_s_min(agent_count));
         // The fraction of the work that a one-time fault harms falls with the length, so all commands have the same.
         let wanted_s = self.calm_s().map_or(for_tasks_s(task_count), |calm_s| {
             let rest_s = warm_up_s + for_tasks_s(WORKFLOW_COUNT_MIN) - calm_s;
@@ -170,13 +177,19 @@ impl<'a> RunLength<'a> {
         self.with_span(least_s.max(wanted_s))
     }
 
-    /// The shortest window in which the stated durations let runs settle, or 0 if they need not.
-    pub fn settling_s_min(self) -> f64 {
+    /// The shortest window in which the stated durations let runs with `agent_count` agents settle, or 0 if they need not.
+    /// Shorter runs may lack rare long work, and then show no sign of it.
+    pub fn settling_s_min(self, agent_count: u32) -> f64 {
+        if self.scenario.horizon.chosen == Chosen::Nothing {
+            return 0.0;
+        }
         let unqueued = self.scenario.unqueued();
-        let latencies =
-            unqueued.latencies().into_iter().filter(|_| self.scenario.horizon.chosen != Chosen::Nothing);
-        let memory_s = latencies.map(|one| one.weighted_mean_s()).fold(0.0, f64::max);
-        (MEMORY_COUNT * memory_s).min(LONGER_FACTOR_MAX * unqueued.latency_s())
+        let memory_s = unqueued.latencies().iter().map(Latencies::weighted_mean_s).fold(0.0, f64::max);
+        let rate_hz = unqueued.rate_hz(agent_count);
+        let rare_s = (VARIANCE_COUNT * unqueued.variance_ratio() / rate_hz)
+            .max(RECURRENCE_COUNT * unqueued.rare_hold_s());
+        let rare_s = rare_s.min(RARE_TASK_COUNT_MAX / rate_hz).min(YEAR_S);
+        (MEMORY_COUNT * memory_s).min(LONGER_FACTOR_MAX * unqueued.latency_s()).max(rare_s)
     }
 
     /// The horizon of runs whose steady span is `factor` times that of the scenario's runs with `agent_count` agents. Returns

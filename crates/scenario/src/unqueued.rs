@@ -4,7 +4,9 @@
 //! In steady state, a fraction E[(L − t)⁺] ÷ E[L] of the work in progress is older than t, where L is the latency. At
 //! time t of a run, that work is missing (exactly so for M/G/∞), and so is the fraction P(L > t) of the completions.
 
-use ceiling_model::swarm::{FaultConfig, FaultSchedule};
+use std::collections::BTreeSet;
+
+use ceiling_model::swarm::{Estimate, FaultConfig, FaultSchedule};
 use ceiling_model::workload::{ArrivalPlan, TaskConfig};
 
 use crate::{Scenario, Topology};
@@ -90,6 +92,34 @@ impl Unqueued<'_> {
 
     fn step_latencies(self) -> impl Iterator<Item = Latencies> {
         self.scenario.workload.decided().map(Latencies::of_step)
+    }
+
+    /// The largest squared coefficient of variation that rare long kinds or calls give the latency.
+    pub(crate) fn variance_ratio(self) -> f64 {
+        let workload = &self.scenario.workload;
+        let of_kinds = (
+            workload.mean_of_tasks(|task| task.solve_s_mean() * task.solve_s_mean()),
+            workload.solve_s_mean(),
+        );
+        let of_bodies = self.estimates().map(|one| (one.squares_s2, one.duration_s));
+        of_bodies
+            .chain([of_kinds])
+            .map(|(squares_s2, mean_s)| squares_s2 / (mean_s * mean_s) - 1.0)
+            .fold(0.0, f64::max)
+    }
+
+    /// The longest mean time for which an action holds a resource, or 0 if no action is longer than a mean workflow.
+    pub(crate) fn rare_hold_s(self) -> f64 {
+        let all = self.estimates().map(|one| one.longest_hold_s);
+        all.filter(|hold_s| *hold_s > self.latency_s()).fold(0.0, f64::max)
+    }
+
+    fn estimates(self) -> impl Iterator<Item = Estimate> {
+        let Scenario { bodies, models, .. } = self.scenario;
+        bodies.iter().flat_map(move |bodies| {
+            let used: BTreeSet<u16> = bodies.of_steps.iter().flatten().flatten().copied().collect();
+            used.into_iter().map(move |body| Estimate::of(bodies, models, body))
+        })
     }
 
     /// The mean duration of the slowest kind of workflow if nothing waits, along its longest path without rework.

@@ -35,7 +35,7 @@ impl SettlingRecord {
             ramp: scenario.length().first(request.agent_count).ramp,
             span: span.length(),
             halves: [half.clone(), half],
-            unfinished_count: (scenario.horizon.drain != Some(SimDuration::ZERO)).then_some(0),
+            unfinished: (scenario.horizon.drain != Some(SimDuration::ZERO)).then(TimeSums::default),
             ..Readings::default()
         };
         Some(Box::new(SettlingRecord {
@@ -92,9 +92,10 @@ impl SettlingRecord {
         self.readings.waits.record(WAITS.iter().map(|part| task.parts_ns()[*part as usize]).sum());
     }
 
-    pub(super) fn note_unfinished(&mut self, task: &Task) {
-        if let Some(count) = &mut self.readings.unfinished_count {
-            *count += u64::from(self.span.contains(task.released_at));
+    pub(super) fn note_unfinished(&mut self, now: SimTime, task: &Task) {
+        if let Some(ages) = self.readings.unfinished.as_mut().filter(|_| self.span.contains(task.released_at))
+        {
+            ages.record((now - task.released_at).as_ns());
         }
     }
 

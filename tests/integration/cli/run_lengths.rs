@@ -86,6 +86,43 @@ body = [{ name = "ask", do = [{ tool = "work", time = { exponential.mean = "0.25
 }
 
 #[test]
+fn a_call_that_is_rarer_than_a_first_window_counts_with_its_whole_time() {
+    let (verdict, cell) = run(r#"
+workload.arrivals.poisson.rate = "0.5 /s"
+ceiling.requirements = ["mean latency <= 2.5 s"]
+body = [{ name = "ask", do = [{ tool = "answer", time = "2 s" }, { probability = "0.02 %", tool = "review", time = "2 h" }] }]
+"#);
+    assert_eq!(verdict, "no");
+    assert_mean(&cell, "task_latency_s_mean", 2.0 + 0.0002 * 7200.0, 0.15);
+}
+
+#[test]
+fn users_fill_the_queue_of_a_lock_that_they_seldom_take() {
+    let (_, cell) = run(r#"
+agents = [200]
+workload.arrivals.closed.think.exponential.mean = "30 s"
+resource = [{ name = "lock" }]
+[[body]]
+name = "ask"
+do = [
+  { tool = "answer", time = "2 s" },
+  { probability = "1 %", tool = "write", time = { exponential.mean = "20 s" }, holds = ["lock"] },
+]
+"#);
+    // The lock serves 5 requests/s, so a cycle takes 200 ÷ 5 = 40 s.
+    assert_mean(&cell, "task_latency_s_mean", 40.0 - 30.0, 0.15);
+}
+
+#[test]
+fn a_pool_that_sheds_less_than_the_tolerance_is_no_overload() {
+    let scenario = format!("ceiling.requirements = ['mean latency <= 10 s']{RARE_POOL}");
+    let (verdict, cell) =
+        run(&scenario.replace("36 s", "52 s").replace("units = 8", "units = 8, max_wait = '5 min'"));
+    assert_eq!(verdict, "yes");
+    assert_mean(&cell, "given_up_ratio", (0.2 - 8.0 / 52.0) / 10.0, 0.15);
+}
+
+#[test]
 fn a_queue_that_grows_toward_a_bound_is_judged_at_that_bound() {
     let (verdict, cell) = run(SHEDDING);
     assert_eq!(verdict, "yes");
@@ -155,6 +192,17 @@ fn compare_adds_pairs_to_runs_that_were_lengthened() {
     }
     let text = sandbox.ceiling(&["compare", "old", "new"]).stdout;
     assert!(text.contains("\nsimulated ") && !text.contains("cannot simulate"), "{text}");
+}
+
+#[test]
+fn a_repeated_command_takes_all_its_rounds_from_the_cache() {
+    let sandbox = Sandbox::with(SHEDDING);
+    let arguments = [&["run", "scenario.toml", "--out", "out"][..], &NO_SEARCH].concat();
+    assert!(sandbox.ceiling(&arguments).stderr.contains(" runs done"));
+    let first = read_results(&sandbox, "out");
+    let again = sandbox.ceiling(&arguments).stderr;
+    assert!(again.contains("reused ") && !again.contains(" runs done"), "{again}");
+    assert!(first == read_results(&sandbox, "out"));
 }
 
 #[test]

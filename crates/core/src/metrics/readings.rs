@@ -3,25 +3,29 @@
 use serde::{Deserialize, Serialize};
 
 use super::Deadlock;
-use crate::kernel::SimDuration;
+use crate::kernel::{Nanoseconds, SimDuration};
 
 /// What a run of a chosen length has measured in the part of its window that must be steady.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Readings {
     /// The time from the start of the run to the end of its window.
+    #[serde(with = "Nanoseconds")]
     pub duration: SimDuration,
     /// The time before its window.
+    #[serde(with = "Nanoseconds")]
     pub warm_up: SimDuration,
     /// The time in which its load has risen.
+    #[serde(with = "Nanoseconds")]
     pub ramp: SimDuration,
     /// The length of both halves together.
+    #[serde(with = "Nanoseconds")]
     pub span: SimDuration,
     /// The first and the second half.
     pub halves: [Half; 2],
     /// The total time that each task has waited in queues, and each wait at a gate.
     pub waits: TimeSums,
-    /// The tasks that were unfinished at the end of the drain. `None` if the run has no drain.
-    pub unfinished_count: Option<u64>,
+    /// The ages of the tasks that were unfinished at the end of the drain. `None` if the run has no drain.
+    pub unfinished: Option<TimeSums>,
     /// Whether a call has timed out, so that its retry may add to the load.
     pub has_timeouts: bool,
     /// The deadlock of the same run with less headroom, if its waits can form a cycle.
@@ -76,6 +80,11 @@ impl TimeSums {
             sum_us: self.sum_us + other.sum_us,
             squares_us: self.squares_us.saturating_add(other.squares_us),
         }
+    }
+
+    /// Their fraction of the number or of the sum of `all` times, whichever is larger.
+    pub fn ratio_of(self, all: TimeSums) -> f64 {
+        (self.count as f64 / all.count.max(1) as f64).max(self.sum_us as f64 / all.sum_us.max(1) as f64)
     }
 
     /// The mean, or `None` without a time.

@@ -76,6 +76,7 @@ mod tests {
         figures.set_loads(vec![ResourceLoad { wait_s: Some(0.2), ..gate }]);
         figures.set(MetricKey::ALL[0], 0.1 + 0.2);
         figures.set(MetricKey::ALL[MetricKey::ALL.len() - 1], -0.0);
+        figures.set_readings(Some(Readings { span: SimDuration::from_ns(7), ..Readings::default() }));
         let mut durations = Percentiles::with_room();
         figures.set_distribution(MetricKey::PropagationP50, &mut durations);
         durations.record(333_333_333);

@@ -5,9 +5,6 @@ use ceiling_scenario::Limit;
 
 use super::RunResult;
 
-/// Failed work below this fraction is ignored.
-const RATIO_MIN: f64 = 0.01;
-
 /// The fractions of workflows that failed to complete.
 #[derive(Clone, Copy, Debug)]
 pub struct FailedWork {
@@ -24,6 +21,9 @@ pub struct FailedWork {
 }
 
 impl FailedWork {
+    /// Failed work below this fraction is ignored.
+    pub(super) const RATIO_MIN: f64 = 0.01;
+
     /// Returns the mean fractions over `runs`, or `None` if they are negligible.
     pub fn of(runs: &[RunResult]) -> Option<FailedWork> {
         let mean = |metric| {
@@ -32,7 +32,7 @@ impl FailedWork {
         let (lost_ratio, rejected_ratio) = (mean(MetricKey::Lost), mean(MetricKey::Rejected));
         let given_up_ratio = (mean(MetricKey::GivenUp) - rejected_ratio).max(0.0);
         let is_oversized =
-            given_up_ratio >= RATIO_MIN && mean(MetricKey::OversizedCalls) > given_up_ratio / 2.0;
+            given_up_ratio >= Self::RATIO_MIN && mean(MetricKey::OversizedCalls) > given_up_ratio / 2.0;
         FailedWork { lost_ratio, given_up_ratio, rejected_ratio, is_oversized, is_of_faults: false }
             .unless_negligible()
     }
@@ -60,12 +60,12 @@ impl FailedWork {
     pub fn metric(self) -> MetricKey {
         match () {
             () if self.lost_ratio > self.given_up_ratio + self.rejected_ratio => MetricKey::Lost,
-            () if self.rejected_ratio > 0.0 && self.given_up_ratio < RATIO_MIN => MetricKey::Rejected,
+            () if self.rejected_ratio > 0.0 && self.given_up_ratio < Self::RATIO_MIN => MetricKey::Rejected,
             () => MetricKey::GivenUp,
         }
     }
 
     fn unless_negligible(self) -> Option<FailedWork> {
-        (self.ratio() >= RATIO_MIN).then_some(self)
+        (self.ratio() >= Self::RATIO_MIN).then_some(self)
     }
 }

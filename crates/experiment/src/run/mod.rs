@@ -52,7 +52,7 @@ pub use results::{CellResult, RunResult, closes_at, horizon_of, pooled_estimate,
 pub use rounds::{Aim, Assessment, LONGEST_RUN_EVENT_COUNT, Round, RoundBudget, Rounds};
 pub use run_cache::{FileHash, Keeping, Key, RunCache, RunCache as Keeper, SOURCES_BLAKE3};
 pub use settled_cells::{Assess, Enough};
-pub use settling::{Settling, Trend, has_falling_value};
+pub use settling::{Settling, Trend, has_falling_value, may_tolerate_shedding};
 pub use speedup::{CostBasis, has_unequal_agents, is_of_speedup};
 pub use study::{Study, StudyError, TraceRecord, topologies_named};
 pub use sweep_plan::{SweepCell, SweepPlan};

@@ -217,7 +217,13 @@ impl<'a> Rounds<'a> {
         // A load so near to its capacity is hardly worth more than one that is a little lighter.
         let is_marginal = trend == Trend::Saturated && !matches!(self.aim, Aim::Values(_));
         let is_soft = is_no && is_hopeless || is_marginal;
-        self.longer_within(round, factor, if is_soft { SOFT_EVENT_COUNT.min(hard_count) } else { hard_count })
+        let budget = match () {
+            () if is_soft => SOFT_EVENT_COUNT,
+            // A large swarm gets more only for its verdict.
+            () if is_no => HARD_EVENT_COUNT,
+            () => hard_count,
+        };
+        self.longer_within(round, factor, budget.min(hard_count))
     }
 
     fn after_settled(

@@ -161,6 +161,7 @@ impl CacheKeys {
             u64::from(request.replicate),
             start.opens_at.as_ns(),
             request.scenario.length().closes_at(request.agent_count).as_ns(),
+            request.scenario.length().paths_span().unwrap_or_default().as_ns(),
             u64::from(start.is_steady),
             request.timeline_bin_count as u64,
             u64::from(request.logs_decisions),

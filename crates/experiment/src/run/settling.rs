@@ -19,7 +19,10 @@ pub(super) const SOFT_EVENT_COUNT: f64 = 2e6;
 /// A window lasts for this many relaxation times of a queue.
 const RELAXATION_COUNT: f64 = 30.0;
 
-/// It also lasts for this multiple of Σl² ÷ Σl, for the latencies l.
+/// Fewer suffice under a closed load, whose clients bound the queue.
+const CLOSED_RELAXATION_COUNT: f64 = 5.0;
+
+/// A window also lasts for this multiple of Σl² ÷ Σl, for the latencies l.
 const MEMORY_COUNT: f64 = 2.0;
 
 /// The least spare capacity in the relaxation time.
@@ -28,7 +31,7 @@ const SPARE_RATIO_MIN: f64 = 0.01;
 /// Short runs of an overloaded resource show at least this utilization.
 const NEARLY_SATURATED_RATIO: f64 = 0.96;
 
-/// Runs that leave more than this fraction of their tasks unfinished have not settled.
+/// Runs have not settled if their unfinished tasks make up more than this fraction of all tasks, or of all latency.
 const UNFINISHED_RATIO_MAX: f64 = 0.02;
 
 /// A difference between the halves is a drift if it exceeds these many half-widths, and this fraction of the value.
@@ -79,7 +82,20 @@ impl Settling {
         let is_closed = matches!(scenario.workload.arrivals, ArrivalPlan::Closed { .. });
         let drifts = all.drifts(&scenario.ceiling.limits);
         let is_unfinished = all.unfinished_ratio() > UNFINISHED_RATIO_MAX;
-        let floor_s = all.floor_s((!is_closed).then(|| spare_ratio(runs)));
+        let utilization = mean(runs, MetricKey::BusiestResource);
+        let is_bounded = scenario.service_limits().bounds_queues();
+        // The queue of a resource that is never idle has reached its bound, where it sheds a fraction of its own work.
+        let shed_ratio = if is_bounded && utilization > ALWAYS_BUSY_RATIO { all.shed_ratio() } else { 0.0 };
+        let spare_ratio = spare_ratio(runs).max(shed_ratio);
+        let queue_s = match &scenario.workload.arrivals {
+            ArrivalPlan::Closed { think, .. } => {
+                let clearing_s = if is_unfinished { clearing_s(runs) } else { 0.0 };
+                (CLOSED_RELAXATION_COUNT * all.closed_relaxation_s(think.mean(), spare_ratio))
+                    .max(MEMORY_COUNT * clearing_s)
+            }
+            _ => RELAXATION_COUNT * all.waits().weighted_mean_s() / spare_ratio,
+        };
+        let floor_s = queue_s.max(MEMORY_COUNT * all.latencies().weighted_mean_s());
         let factor = (floor_s / all.0[0].span.as_s()).max(if drifts.is_empty() && !is_unfinished {
             0.0
         } else {
@@ -93,9 +109,8 @@ impl Settling {
         let is_cheap = DRIFT_FACTOR * round_event_count(runs) <= SOFT_EVENT_COUNT;
         let is_growing = 2 * runs.iter().filter(|run| run.summary.is_growing).count() > runs.len();
         let is_overdrawn = !is_closed && overdraws_quota(runs);
-        let utilization = mean(runs, MetricKey::BusiestResource);
-        let is_bounded = scenario.service_limits().bounds_queues();
-        let may_shed = is_bounded && scenario.ceiling.limits.iter().any(Limit::allows_shedding);
+        let may_shed =
+            is_bounded && (shed_ratio > 0.0 || scenario.ceiling.limits.iter().any(Limit::allows_shedding));
         match () {
             () if is_cheap && (may_collapse || all.has_changing_state()) => {
                 unsettled(Trend::Unseen, DRIFT_FACTOR)
@@ -140,6 +155,12 @@ pub fn has_falling_value(runs: &[RunResult]) -> bool {
     AllReadings::of(runs).is_some_and(|all| all.drifts(&[]).contains(&Trend::Falling))
 }
 
+/// Whether `limits` may tolerate the work that a growing queue will shed once it has reached its bound.
+pub fn may_tolerate_shedding(runs: &[RunResult], limits: &[Limit]) -> bool {
+    let excess = [MetricKey::BacklogGrowth, MetricKey::GivenUp].map(|metric| mean(runs, metric));
+    limits.iter().any(Limit::allows_shedding) || excess.iter().sum::<f64>() < FailedWork::RATIO_MIN
+}
+
 /// The events of these runs, or of a whole round if they are fewer.
 pub(super) fn round_event_count(runs: &[RunResult]) -> f64 {
     event_count(runs) * (f64::from(DEFAULT_REPLICATE_COUNT) / runs.len() as f64).max(1.0)
@@ -154,6 +175,13 @@ fn spare_ratio(runs: &[RunResult]) -> f64 {
     let utilization = mean(runs, MetricKey::BusiestResource);
     let failed_ratio = FailedWork::of(runs).map_or(0.0, FailedWork::ratio);
     (1.0 - utilization).max(1.0 - 1.0 / utilization).max(failed_ratio).max(SPARE_RATIO_MIN)
+}
+
+/// The time that the unfinished tasks would take at the measured throughput. By Little's law, the latency is no shorter.
+fn clearing_s(runs: &[RunResult]) -> f64 {
+    let unfinished_count: u64 = runs.iter().map(|run| run.summary.counts.censored).sum();
+    let throughput_hz = mean(runs, MetricKey::Throughput);
+    if throughput_hz > 0.0 { unfinished_count as f64 / runs.len() as f64 / throughput_hz } else { 0.0 }
 }
 
 /// Whether the runs still live on the initial allowance of a quota.
@@ -185,16 +213,31 @@ impl<'a> AllReadings<'a> {
         halves.map(|half| half.latencies[0]).fold(TimeSums::default(), TimeSums::merged)
     }
 
-    fn unfinished_ratio(&self) -> f64 {
-        let count: u64 = self.0.iter().filter_map(|one| one.unfinished_count).sum();
-        count as f64 / self.latencies().count.max(1) as f64
+    fn waits(&self) -> TimeSums {
+        self.0.iter().map(|one| one.waits).fold(TimeSums::default(), TimeSums::merged)
     }
 
-    /// The shortest window. A closed load has no spare capacity, because its clients bound its queues.
-    fn floor_s(&self, spare_ratio: Option<f64>) -> f64 {
-        let waits = self.0.iter().map(|one| one.waits).fold(TimeSums::default(), TimeSums::merged);
-        let relaxation_s = spare_ratio.map_or(0.0, |ratio| waits.weighted_mean_s() / ratio);
-        (RELAXATION_COUNT * relaxation_s).max(MEMORY_COUNT * self.latencies().weighted_mean_s())
+    /// The failed tasks, as a fraction of themselves and of the tasks that wait. Those are (Σw)² ÷ Σw² for the waits w.
+    fn shed_ratio(&self) -> f64 {
+        let failed_count =
+            self.0.iter().flat_map(|one| &one.halves).map(|half| half.failed_count).sum::<u64>() as f64;
+        let waits = self.waits();
+        let waiting_count = waits.count as f64 * waits.mean_s().unwrap_or(0.0)
+            / waits.weighted_mean_s().max(f64::MIN_POSITIVE);
+        failed_count / (failed_count + waiting_count).max(1.0)
+    }
+
+    fn unfinished_ratio(&self) -> f64 {
+        let ages = self.0.iter().filter_map(|one| one.unfinished).fold(TimeSums::default(), TimeSums::merged);
+        ages.ratio_of(self.latencies())
+    }
+
+    /// The relaxation time under clients that think for `think_s`. Those that wait send nothing, which empties a queue as
+    /// spare capacity does. The time is at most a client's interval between its visits to that queue.
+    fn closed_relaxation_s(&self, think_s: f64, spare_ratio: f64) -> f64 {
+        let (waits, cycle_s) = (self.waits(), think_s + self.latencies().mean_s().unwrap_or(0.0));
+        let waiting_ratio = (waits.mean_s().unwrap_or(0.0) / cycle_s).min(1.0);
+        waits.weighted_mean_s() * (1.0 - waiting_ratio) / waiting_ratio.max(spare_ratio)
     }
 
     /// The trend of each value that drifts. The latency of a kind or a phase counts if one of `limits` is on it.
@@ -205,7 +248,7 @@ impl<'a> AllReadings<'a> {
             .map(|index| self.drift(1.0, |half| half.utilizations.get(index).copied().map(f64::from)));
         let mut all = Vec::from_iter(utilizations.into_iter().chain([solved]));
         // Tasks that are cut off make the second half look better than it is.
-        if self.0[0].unfinished_count.is_some() && self.unfinished_ratio() <= UNFINISHED_RATIO_MAX {
+        if self.0[0].unfinished.is_some() && self.unfinished_ratio() <= UNFINISHED_RATIO_MAX {
             let groups = limits.iter().filter_map(|limit| Some(1 + limit.of.as_ref()?.index));
             let of_group = |index: usize| self.drift(0.0, |half| half.latencies.get(index)?.mean_s());
             all.extend(groups.chain([0]).map(of_group));

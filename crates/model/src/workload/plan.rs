@@ -202,7 +202,7 @@ impl WorkloadPlan {
     }
 
     /// The mean of `value` over all kinds of task, weighted by `share`.
-    fn mean_of_tasks(&self, value: impl Fn(&TaskConfig) -> f64) -> f64 {
+    pub fn mean_of_tasks(&self, value: impl Fn(&TaskConfig) -> f64) -> f64 {
         let total_weight: f64 = self.kinds.0.iter().map(|kind| kind.share).sum();
         let weighted = self.kinds.0.iter().map(|kind| kind.share * value(&kind.task)).sum::<f64>();
         if self.kinds.is_empty() { value(&self.task) } else { weighted / total_weight }

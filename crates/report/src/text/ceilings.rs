@@ -286,7 +286,8 @@ fn notes(study: &CeilingStudy<'_>) -> String {
             ));
         }
     }
-    let cut_short = || study.searches().filter(|row| row.ending == Ending::BudgetSpent);
+    let cut_short =
+        || study.searches().filter(|row| row.ending == Ending::BudgetSpent && !row.is_unsettled());
     if cut_short().any(SearchResult::is_sparse) {
         notes.push(format!(
             "The search stopped at {} replicates, because each run completes little work. A longer `duration` \

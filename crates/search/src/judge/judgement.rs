@@ -105,7 +105,7 @@ pub fn judge(sample: Sample<'_>) -> Judgement {
     }
     let settling = Settling::of(sample.scenario, sample.runs);
     if let Some(trend) = settling.trend() {
-        violations.retain(|one| unsettled::stands(one, trend, &sample.scenario.ceiling.limits));
+        violations.retain(|one| unsettled::stands(one, trend, sample));
     }
     let most_utilized =
         QueueLoad::fullest(&queues).filter(|load| load.resource.utilization >= IDLE_RATIO).cloned();

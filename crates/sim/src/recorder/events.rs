@@ -185,7 +185,7 @@ impl Recorder for StandardRecorder {
 
     fn on_censored(&mut self, now: SimTime, task: &Task) {
         self.completions.iter_mut().for_each(|all| all.tasks.note(now, task, Ending::Unfinished));
-        self.settling.iter_mut().for_each(|record| record.note_unfinished(task));
+        self.settling.iter_mut().for_each(|record| record.note_unfinished(now, task));
         // The time elapsed so far is a lower bound on the latency.
         if self.window.contains(task.released_at) {
             self.record_latency(now, task);

@@ -149,6 +149,11 @@ impl SearchResult {
         self.estimate().is_some_and(|estimate| estimate.count == SPARSE_REPLICATES_MAX as usize)
     }
 
+    /// Whether the search has ended at runs that do not settle, which no budget of the scenario changes.
+    pub fn is_unsettled(&self) -> bool {
+        self.found.unsettled().is_some()
+    }
+
     /// The value at which each replicate reaches the limit.
     pub fn crossings(&self) -> &[f64] {
         &self.found.per_replicate

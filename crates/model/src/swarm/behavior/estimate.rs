@@ -21,6 +21,10 @@ pub struct Estimate {
     pub call_count: f64,
     /// The number of subagents, at any depth.
     pub subagent_count: f64,
+    /// The sum of the squared durations of its calls, in square seconds. Rare long calls make it large.
+    pub squares_s2: f64,
+    /// The duration of the longest action that holds a resource, however rare it is.
+    pub longest_hold_s: f64,
 }
 
 impl Estimate {
@@ -29,12 +33,18 @@ impl Estimate {
         Estimator { bodies, models, known: BTreeMap::new() }.body(body, 0)
     }
 
+    fn of_call(duration_s: f64) -> Estimate {
+        Estimate { duration_s, squares_s2: duration_s * duration_s, ..Estimate::default() }
+    }
+
     fn plus(self, other: Estimate) -> Estimate {
         Estimate {
             duration_s: self.duration_s + other.duration_s,
             action_count: self.action_count + other.action_count,
             call_count: self.call_count + other.call_count,
             subagent_count: self.subagent_count + other.subagent_count,
+            squares_s2: self.squares_s2 + other.squares_s2,
+            longest_hold_s: self.longest_hold_s.max(other.longest_hold_s),
         }
     }
 
@@ -47,6 +57,8 @@ impl Estimate {
             action_count: self.action_count * factor,
             call_count: self.call_count * factor,
             subagent_count: self.subagent_count * factor,
+            squares_s2: self.squares_s2 * factor,
+            longest_hold_s: self.longest_hold_s,
         }
     }
 
@@ -87,8 +99,8 @@ impl Estimator<'_> {
     fn action(&mut self, action: &Action, body: &Body, depth: u8) -> Estimate {
         let none = Estimate::default();
         let own = match action {
-            Action::Call(call) => Estimate { duration_s: self.call_s(call, body), call_count: 1.0, ..none },
-            Action::Tool(tool) => Estimate { duration_s: tool.time.mean(), ..none },
+            Action::Call(call) => Estimate { call_count: 1.0, ..Estimate::of_call(self.call_s(call, body)) },
+            Action::Tool(tool) => Estimate::of_call(tool.time.mean()),
             Action::Sequence(inner) => {
                 inner.iter().map(|action| self.action(action, body, depth)).fold(none, Estimate::plus)
             }
@@ -99,11 +111,19 @@ impl Estimator<'_> {
                     |(weight, inner): &(f64, Action)| self.action(inner, body, depth).times(weight / total);
                 options.iter().map(weighted).fold(none, Estimate::plus)
             }
-            Action::Holding(_, inner) => self.action(inner, body, depth),
+            Action::Holding(_, inner) => {
+                let held = self.action(inner, body, depth);
+                Estimate { longest_hold_s: held.longest_hold_s.max(held.duration_s), ..held }
+            }
             Action::Timed(index, inner) => {
-                let (whole, timeout) =
-                    (self.action(inner, body, depth), &self.bodies.timeouts[usize::from(*index)]);
-                whole.times((timeout.time.as_s() / whole.duration_s).min(1.0))
+                let timeout_s = self.bodies.timeouts[usize::from(*index)].time.as_s();
+                let whole = self.action(inner, body, depth);
+                let cut = whole.times((timeout_s / whole.duration_s).min(1.0));
+                Estimate {
+                    squares_s2: cut.squares_s2.min(cut.duration_s * timeout_s),
+                    longest_hold_s: cut.longest_hold_s.min(timeout_s),
+                    ..cut
+                }
             }
             Action::Parallel(fork, inner) => self.branches(fork, inner, body, depth).forked(fork),
             Action::Spawn(fork, spawn) if depth < spawn.depth_max => {
@@ -117,6 +137,7 @@ impl Estimator<'_> {
                 action_count: replay.mean_total(|_| 1.0),
                 call_count: replay.mean_total(|op| op.is_call().into()),
                 subagent_count: replay.mean_total(|op| op.is_subagent().into()),
+                ..none
             },
         };
         own.plus(Estimate { action_count: 1.0, ..none })

@@ -1,8 +1,8 @@
 //! What runs of a chosen length may say before they have settled, and whether more runs could say more.
 
 use ceiling_experiment::analysis::SamplingError;
-use ceiling_experiment::run::{Assessment, Cell, RunResult, Trend};
-use ceiling_scenario::{Limit, Scenario};
+use ceiling_experiment::run::{Assessment, Cell, RunResult, Trend, may_tolerate_shedding};
+use ceiling_scenario::Scenario;
 
 use super::{Doubt, Judgement, LimitCheck, Sample, Standing, Support, Violation, judge};
 
@@ -27,9 +27,10 @@ fn may_be_decided(scenario: &Scenario, judgement: &Judgement) -> bool {
 }
 
 /// Whether `violation` stands, although the runs have this `trend`. An overload sheds work once its queue has reached
-/// its bound, which `limits` may tolerate.
-pub(super) fn stands(violation: &Violation, trend: Trend, limits: &[Limit]) -> bool {
-    let may_shed = trend == Trend::Filling && limits.iter().any(Limit::allows_shedding);
+/// its bound, which the requirements may tolerate.
+pub(super) fn stands(violation: &Violation, trend: Trend, sample: Sample<'_>) -> bool {
+    let may_shed =
+        trend == Trend::Filling && may_tolerate_shedding(sample.runs, &sample.scenario.ceiling.limits);
     match violation {
         _ if violation.is_overload() => !trend.may_fall() && !may_shed,
         Violation::Failed(_) | Violation::Late { .. } | Violation::Unfinished { .. } => !trend.may_fall(),

@@ -108,7 +108,13 @@ pub(super) fn step_by_load(
     let (mut value, mut far_load) = (range.nearest(start), None);
     let mut spare: Option<(f64, Measurement)> = None;
     loop {
-        let measurement = match probe_or_measure(objective, range, value, far_load) {
+        // A saturated pool ends the search for a need, and a single run may saturate one by chance.
+        let measured = probe_or_measure(objective, range, value, far_load).and_then(|first| {
+            let may_end = is_need && first.has_non_agent_bottleneck && objective.broken(&first).is_any();
+            let count = BRIEF_REPLICATES.max(objective.run_count(value));
+            if may_end { objective.evaluate(value, count) } else { Ok(first) }
+        });
+        let measurement = match measured {
             Ok(measurement) => measurement,
             Err(halt @ (Halt::BudgetSpent | Halt::OutOfRange)) => {
                 let is_budget_spent = matches!(halt, Halt::BudgetSpent);

@@ -284,7 +284,7 @@ impl LengthChoice<'_> {
         };
         let precise_s = (whole_s * self.precise_window_ratio()).min(window_s_max);
         let window_s_min = for_sessions_s(SessionStart::window_s, 0.6).max(CYCLE_COUNT_MIN * latency_s);
-        let window_s_min = window_s_min.max(scenario.length().settling_s_min());
+        let window_s_min = window_s_min.max(scenario.length().settling_s_min(self.agent_count));
         let (bias_max, window_ratio) = self.margins();
         let window_s = |warm_up_s: f64| precise_s.max(window_ratio * warm_up_s).max(window_s_min);
         let fits = |warm_up_s: f64| {
