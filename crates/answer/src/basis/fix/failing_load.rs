@@ -2,6 +2,7 @@
 
 use ceiling_core::metrics::{MetricKey, ResourceLoad};
 use ceiling_experiment::run::{CellResult, ExperimentError, RunResult};
+use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::{Chosen, Limit, Loaded, Scenario, Settings};
 use ceiling_search::judge::{Fix, FixOutcome, Flags, Raise, allowed_utilization};
 use ceiling_search::search::Purpose;
@@ -126,12 +127,15 @@ impl<'a> FailingLoad<'a> {
     }
 
     /// The first `count` runs of a `changed` variant, at the length that the unchanged one has needed to show its demands.
+    /// Closed-loop clients have needed that length only for a queue, without which they send far more requests.
     pub(super) fn run_first(
         &self,
         changed: &Variant<'_>,
         count: u32,
     ) -> Result<Option<JudgedRuns>, ExperimentError> {
-        let lengthened = Some(self.unchanged.scenario.horizon).filter(|one| one.chosen != Chosen::Nothing);
+        let Scenario { horizon, workload, .. } = &self.unchanged.scenario;
+        let is_closed = matches!(workload.arrivals, ArrivalPlan::Closed { .. });
+        let lengthened = Some(*horizon).filter(|one| one.chosen != Chosen::Nothing && !is_closed);
         changed
             .run_first(&Effort { horizon: lengthened.or(self.effort.horizon), ..self.effort.clone() }, count)
     }
