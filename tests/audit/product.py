@@ -82,8 +82,9 @@ class Plain:
 class Product:
     """Remembers its outputs, so that laws can share them."""
 
-    def __init__(self, binary: str) -> None:
+    def __init__(self, binary: str, seconds_max: int = SECONDS_MAX) -> None:
         self._binary = binary
+        self._seconds_max = seconds_max
         self._outputs: dict[tuple[str, ...], subprocess.CompletedProcess[str]] = {}
         self._manifests: dict[tuple[str, ...], Json] = {}
         self._runs: dict[tuple[str, ...], list[dict[str, str]]] = {}
@@ -202,11 +203,11 @@ class Product:
                 cwd=directory,
                 capture_output=True,
                 text=True,
-                timeout=SECONDS_MAX,
+                timeout=self._seconds_max,
                 check=False,
             )
         except subprocess.TimeoutExpired:
-            raise BrokenError(f"`{arguments[0]}` gives no answer within {SECONDS_MAX} s") from None
+            raise BrokenError(f"`{arguments[0]}` gives no answer within {self._seconds_max} s") from None
 
 
 def _answered(output: subprocess.CompletedProcess[str]) -> subprocess.CompletedProcess[str]:

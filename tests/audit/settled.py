@@ -26,6 +26,7 @@ if TYPE_CHECKING:
 LENGTH_FACTOR = 10
 REPLICATE_COUNT = 5
 EVENT_COUNT_MAX = 50_000_000
+SECONDS_MAX = 1800
 FLIP_RATIO_MAX = 0.01
 AGREEMENT_RATIO_MIN = 0.88
 MARGIN = 0.1
@@ -153,7 +154,7 @@ class Comparison:
 
 
 def compare(binary: str, seed: int) -> Comparison:
-    product, (name, scenario) = Product(binary), draw(seed)
+    product, (name, scenario) = Product(binary, SECONDS_MAX), draw(seed)
     output = product.run(scenario)
     (cell,), (length,) = output["cells"], product.manifest(scenario)["run_lengths"]
     event_count = REPLICATE_COUNT * product.events_per_run(scenario)
