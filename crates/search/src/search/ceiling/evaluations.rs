@@ -18,8 +18,9 @@ use super::length::{
 use super::replicates::BLOCK_REPLICATES;
 use super::steadiness::has_common_shocks;
 use super::variable::Variable;
-use crate::judge::{self, LongQuotas};
+use crate::judge::{self, LongQuotas, Sample};
 use crate::search::is_steady_replay;
+use crate::search::what_if::Trial;
 
 /// A run is only attempted if it is expected to use at most this fraction of its event budget.
 const RUN_BUDGET_RATIO: f64 = 0.8;
@@ -312,14 +313,22 @@ impl<'a> Evaluations<'a> {
 
         // One small run only proposes the next value. More follow before its own is accepted.
         let only_proposes = runs.len() == 1 && (runs[0].summary.counts.events as f64) < LONG_EVENT_COUNT;
-        let rounds = Rounds {
-            budget: if only_proposes {
-                RoundBudget::Exactly(PROPOSAL_EVENT_COUNT)
-            } else {
-                RoundBudget::Whole
-            },
-            ..Rounds::new(&scenario, agent_count, Aim::Verdict)
+        let sample = Sample {
+            scenario: &scenario,
+            topology: cell.topology,
+            agent_count,
+            runs,
+            solo_throughput_hz: None,
         };
+        let budget = match only_proposes {
+            // Only reuse, as it builds up, could bring a value back from so far beyond its limit.
+            true if scenario.knowledge.is_none() && Trial::is_hopeless(&judge::judge(sample)) => {
+                RoundBudget::Exactly(0.0)
+            }
+            true => RoundBudget::Exactly(PROPOSAL_EVENT_COUNT),
+            false => RoundBudget::Whole,
+        };
+        let rounds = Rounds { budget, ..Rounds::new(&scenario, agent_count, Aim::Verdict) };
         let longer = |horizon, count| self.further_runs(&scenario, &with_horizon(horizon), count);
         let ending = rounds.follow(runs.clone(), assess, longer).map(|last| {
             if last.horizon != scenario.horizon {

@@ -5,7 +5,7 @@
 
 use ceiling_core::metrics::ResourceLoad;
 use ceiling_experiment::run::{Cell, Execution, ExperimentError, queue_loads};
-use ceiling_scenario::{CeilingQuestion, Limited, Scenario};
+use ceiling_scenario::{CeilingQuestion, Chosen, Limited, Scenario, WORKFLOW_COUNT_MIN};
 
 use super::evaluation::Evaluation;
 use super::found::FoundCeiling;
@@ -137,7 +137,11 @@ impl<'a> LargerTeams<'a> {
         agent_event_count: f64,
     ) -> Result<bool, ExperimentError> {
         let event_count_max = Effort::paired(0, count * agent_event_count).event_count_max;
-        let effort = Effort { event_count_max, ..self.failing.effort(replicate_count) };
+        let mut effort = Effort { event_count_max, ..self.failing.effort(replicate_count) };
+        // A larger team has the tasks of a chosen window in a shorter time.
+        if let Some(scenario) = self.variant.scenario().filter(|one| one.horizon.chosen != Chosen::Nothing) {
+            effort.horizon = Some(scenario.length().first_with(count as u32, WORKFLOW_COUNT_MIN));
+        }
         let done = self.variant.with_agents(count as u32).run_judged(&effort)?;
         Ok(done.is_some_and(|JudgedRuns { judgement, .. }| {
             // A single run has no interval, so it only rules teams out.

@@ -56,6 +56,11 @@ impl Trial {
         Trial { passes: judgement.holds_in_simulation(), excess }
     }
 
+    /// Whether a value is so far beyond its limit that one run shows it.
+    pub(crate) fn is_hopeless(judgement: &Judgement) -> bool {
+        judgement.checks.iter().any(|check| excess(check, 0.0) > HOPELESS_EXCESS)
+    }
+
     /// Like [`Trial::excess`], but of the means.
     pub(crate) fn excess_of_means(judgement: &Judgement) -> f64 {
         largest_excess(judgement, |_| 0.0)
