@@ -75,6 +75,21 @@ fn a_search_accepts_only_a_load_that_has_settled() {
 }
 
 #[test]
+fn the_few_tasks_of_a_light_load_do_not_meet_a_requirement_by_luck() {
+    // At any load, the p95 is at least 10 s × ln 20 = 30 s.
+    let sandbox = Sandbox::with(
+        r#"
+agents = [100]
+seed = 3
+workload = { arrivals.poisson.rate = "7 /s", task.solve.exponential.mean = "10 s" }
+ceiling.requirements = ["p95 latency <= 26.975 s"]
+"#,
+    );
+    let text = sandbox.ceiling(&["run", "scenario.toml", "--quiet"]).stdout;
+    assert!(text.contains("No load meets"), "{text}");
+}
+
+#[test]
 fn a_saturated_closed_loop_has_the_latency_of_littles_law() {
     let (_, cell) = run(r#"
 agents = [600]

@@ -2,9 +2,12 @@
 
 use std::collections::VecDeque;
 
+use ceiling_scenario::WORKFLOW_COUNT_MIN;
+
 use super::bracket::{Bracket, broken_at, measure_roughly};
 use super::evaluations::Halt;
 use super::objective::{Measurement, Objective};
+use super::replicates::SPARSE_REPLICATES_MAX;
 use super::variable::Range;
 
 /// Beyond this factor from the start, a search that fails without any busy resource takes three steps at once.
@@ -118,7 +121,11 @@ fn measure_enough(
     if objective.is_linear() {
         return Ok(Some(measurement));
     }
-    match objective.pooled_count(value) {
+    // Each light load is another chance to hold by luck, so one that holds needs the tasks of a usual run.
+    let may_be_lucky = !objective.broken(&measurement).is_any();
+    let least =
+        if may_be_lucky { (WORKFLOW_COUNT_MIN / objective.tasks_per_run(value)).ceil() as u32 } else { 0 };
+    match objective.pooled_count(value).map(|count| count.max(least.min(SPARSE_REPLICATES_MAX))) {
         Some(count) if count <= objective.run_count(value) => Ok(Some(measurement)),
         count => count.map(|count| objective.evaluate(value, count)).transpose(),
     }

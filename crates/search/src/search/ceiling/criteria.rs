@@ -134,6 +134,11 @@ impl Objective for Criteria<'_> {
         })
     }
 
+    fn tasks_per_run(&self, value: f64) -> f64 {
+        let own = self.evaluations.done.iter().find(|one| one.value == value);
+        own.map_or(f64::INFINITY, |one| one.first().counts.released as f64)
+    }
+
     fn lacks_tasks(&self, value: f64) -> bool {
         let is_latency = |metric: MetricKey| metric.is_percentile() || metric == MetricKey::TaskLatencyMean;
         let runs = self.evaluations.done.iter().filter(|one| one.value == value).flat_map(|one| &one.runs);

@@ -140,6 +140,11 @@ pub(super) trait Objective {
         false
     }
 
+    /// The tasks that arrive in the first run at a measured value.
+    fn tasks_per_run(&self, _value: f64) -> f64 {
+        f64::INFINITY
+    }
+
     /// Whether the sparse runs at a measured value have too few tasks for a latency or for failures, even when pooled.
     fn lacks_tasks(&self, _value: f64) -> bool {
         false
