@@ -40,7 +40,7 @@ impl RunSummary {
         RunSummary {
             status: summary.status,
             is_growing: summary.is_growing,
-            figures: Figures(summary.figures),
+            figures: Figures { own: summary.figures, without_events: summary.without_events },
             traffic: summary.traffic,
             hottest_station: summary.hottest_station,
             counts: summary.counts,
@@ -49,7 +49,7 @@ impl RunSummary {
             spread: summary.spread,
             decisions: summary.decisions,
             timeline: summary.timeline,
-            groups: summary.groups.into_iter().map(Figures).collect(),
+            groups: summary.groups.into_iter().map(|own| Figures { own, without_events: None }).collect(),
         }
     }
 
@@ -58,7 +58,7 @@ impl RunSummary {
         metrics::RunSummary {
             status: self.status,
             is_growing: self.is_growing,
-            figures: self.figures.0,
+            figures: self.figures.own,
             traffic: self.traffic,
             hottest_station: self.hottest_station,
             counts: self.counts,
@@ -67,7 +67,8 @@ impl RunSummary {
             spread: self.spread,
             decisions: self.decisions,
             timeline: self.timeline,
-            groups: self.groups.into_iter().map(|group| group.0).collect(),
+            without_events: self.figures.without_events,
+            groups: self.groups.into_iter().map(|group| group.own).collect(),
         }
     }
 }
@@ -75,11 +76,16 @@ impl RunSummary {
 /// The values of all metrics of a run.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(transparent)]
-pub struct Figures(metrics::Figures);
+pub struct Figures {
+    own: metrics::Figures,
+    /// The run by which a verdict judges the load.
+    #[serde(skip)]
+    without_events: Option<Box<metrics::RunSummary>>,
+}
 
 impl Figures {
     /// The value of `metric`; `None` if it does not apply or has no data.
     pub fn value(&self, metric: MetricKey) -> Option<f64> {
-        self.0.value(metric)
+        self.own.value(metric)
     }
 }

@@ -108,7 +108,7 @@ CAVEATS = {
     "after_faults",
     "fault_assumption",
     "false_deaths",
-    "pooled",
+    "unjudged",
     "no_deadlock_seen",
     "never_restored",
     "rejected",

@@ -1,5 +1,8 @@
 #!/usr/bin/env python3
-"""Exits with 1 if an equation in the answer for a bundled template does not multiply out."""
+"""Exits with 1 if an equation in the answer for a bundled template does not multiply out.
+
+Its arguments are the names of templates. The default is all.
+"""
 
 from __future__ import annotations
 
@@ -25,7 +28,8 @@ def rows(template: Path) -> list[str]:
 
 
 def main() -> int:
-    texts = [text for template in sorted(TEMPLATES.glob("*.toml")) for text in rows(template)]
+    templates = [TEMPLATES / f"{name}.toml" for name in sys.argv[1:]] or sorted(TEMPLATES.glob("*.toml"))
+    texts = [text for template in templates for text in rows(template)]
     false = [equation for text in texts for equation in false_equations(text)]
     count = sum(len(equations(text)) for text in texts)
     print(*false, f"{len(false)} of {count} equations do not multiply out", sep="\n")

@@ -44,6 +44,7 @@ fn run(fields: &BTreeMap<&str, &str>) -> RunResult {
             decisions: Vec::new(),
             timeline: Vec::new(),
             groups: Vec::new(),
+            without_events: None,
         },
     }
 }

@@ -91,7 +91,7 @@ export interface Manifest {
   seed?: number;
   trace?: unknown;
   resolved_scenario?: string;
-  /** Set if the scenario omits `agents`, so that the count in its tables is a placeholder. */
+  /** Set if the scenario omits `agents`, so that its tables have no count. */
   agents_as_needed?: boolean;
   /** The answer of `ceiling run`, with one line per topology. Older results have none. */
   answer?: string;

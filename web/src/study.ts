@@ -69,7 +69,7 @@ export class Study {
       const { topology = "", agents, status = "", metric = "", mean, half_width: half } = row;
       const [series, xValue] = [seriesOf(row, this.sweep.spread), row[this.axis] ?? ""];
       const key = JSON.stringify([series, xValue]);
-      const cell: Cell = cells.get(key) ?? { topology, series, agents: Number(agents), xValue, status, estimates: new Map() };
+      const cell: Cell = cells.get(key) ?? { topology, series, agents: Number(agents === "" ? 1 : agents), xValue, status, estimates: new Map() };
       cells.set(key, cell);
       if (mean) cell.estimates.set(metric, { mean: Number(mean), halfWidth: half ? Number(half) : null });
     }

@@ -71,9 +71,15 @@ impl AtLoad {
                 change.metric == MetricKey::Throughput,
             )
         });
-        let metrics: Vec<MetricKey> = named.iter().map(|change| change.metric).collect();
-        let is_repetition =
-            |index: usize| whole_of(metrics[index]).is_some_and(|whole| metrics[..index].contains(&whole));
+        let is_repetition = |index: usize| {
+            let own = named[index];
+            let is_alike =
+                |one: &&Change| one.metric == own.metric || Some(one.metric) == whole_of(own.metric);
+            let covers = |one: &&Change| {
+                one.kind == own.kind || one.kind.is_none() && one.worsening() >= own.worsening()
+            };
+            named[..index].iter().any(|one| is_alike(one) && covers(one))
+        };
         let shown = (0..named.len()).filter(|index| !is_repetition(*index)).take(CHANGE_COUNT_MAX);
         AtLoad {
             load,

@@ -27,7 +27,9 @@ pub use comparison::{
 pub use findings::Findings;
 pub use pair::{ResultPair, SavedResult};
 pub use question::Questions;
-pub use recorded::{CellKey, RecordedCell, RecordedLength, RecordedRun, RecordedStudy};
+pub use recorded::{
+    CellKey, KIND_METRICS, RecordedCell, RecordedLength, RecordedRun, RecordedStudy, column_of_kind,
+};
 pub use recovery_change::{RecoveryChange, RecoveryFinding};
 pub use saved_ceilings::{Command, SavedCeiling, SavedCeilings, Variable};
 pub use saved_work::{RecoveryRecord, SavedWork};

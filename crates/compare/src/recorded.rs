@@ -3,6 +3,15 @@
 use ceiling_core::metrics::{MetricKey, RunStatus};
 use csv::StringRecord;
 
+/// The metrics that are compared for each kind of work too.
+pub const KIND_METRICS: [MetricKey; 4] =
+    [MetricKey::TaskLatencyMean, MetricKey::TaskLatencyP99, MetricKey::GivenUp, MetricKey::Lost];
+
+/// The name of the column that has a metric of one `kind` of work.
+pub fn column_of_kind(metric: MetricKey, kind: &str) -> String {
+    format!("{}[{kind}]", metric.name())
+}
+
 /// The recorded results of one scenario.
 #[derive(Clone, Debug)]
 pub struct RecordedStudy {
@@ -71,6 +80,15 @@ impl RecordedStudy {
     /// Returns the index of the column called `name`.
     pub fn column(&self, name: &str) -> Option<usize> {
         self.columns.iter().position(|column| column == name)
+    }
+
+    /// The kinds of work that have columns of their own.
+    pub(super) fn kinds(&self) -> Vec<String> {
+        let columns = self.columns[self.axis_count..].iter();
+        let mut kinds: Vec<String> =
+            columns.filter_map(|name| Some(name.split_once('[')?.1.strip_suffix(']')?.to_owned())).collect();
+        kinds.dedup();
+        kinds
     }
 
     /// Whether the table has a column for `metric`.

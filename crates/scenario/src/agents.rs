@@ -1,6 +1,6 @@
 //! The agents of a scenario: stated counts, or what it means to omit them.
 
-/// The count that names the only cell of a topology if no count is stated. Results print it, and a search starts from it.
+/// The count that names the only cell of a topology if no count is stated. A search starts from it.
 const COUNT_OF_ONLY_CELL: u32 = 1;
 
 /// How many agents a scenario has.
@@ -59,6 +59,11 @@ impl Agents {
     /// The count of the last cell, which is the largest.
     pub fn of_last_cell(&self) -> u32 {
         self.stated().last().copied().unwrap_or(COUNT_OF_ONLY_CELL)
+    }
+
+    /// The agents that outputs show for a cell with this `count`. Agents that come as needed have no count.
+    pub fn shown(&self, count: u32) -> Option<u32> {
+        (!self.are_as_needed()).then_some(count)
     }
 
     /// Makes `count` the only count, unless the agents come as needed.

@@ -54,8 +54,9 @@ impl Ignored {
         let replaced = own_cpu.and_then(crate::file::cpu::ResultFile::named_preset);
         let has_hand_offs = file.workload.workflow.as_ref().is_some_and(|workflow| workflow.step.len() > 1);
         let has_supervisor = file.stated_cpu().hub_of(index).is_some_and(|hub| hub.supervisor.is_some());
-        let has_rule =
-            scenario.topologies[index].assignment != Assignment::AnyIdle && !topology.is_plain_baseline();
+        let has_rule = scenario.topologies[index].assignment != Assignment::AnyIdle
+            && !scenario.topologies[index].has_workers_as_needed
+            && !topology.is_plain_baseline();
         let pairs = [
             (Ignored::AssignmentByHeldResource, has_rule && scenario.holds_resources_across_spawns()),
             (Ignored::OrderByLog(order_key), has_order && effects.ignores_priority),

@@ -13,7 +13,7 @@ pub(crate) mod session_start;
 use std::borrow::Cow;
 
 use ceiling_core::kernel::{SimDuration, SimTime};
-use ceiling_core::metrics::MetricKey;
+
 use ceiling_core::stations::Window;
 use ceiling_model::swarm::{Coordination, FaultConfig, FaultSchedule, Learning};
 use ceiling_model::workload::ArrivalPlan;
@@ -107,9 +107,8 @@ pub enum Shortfall {
     Phase,
     /// A one-time fault lies outside the window.
     Fault,
-    /// The system has no time to catch up after an outage.
-    CatchUp,
-    /// The window is not that of the log.
+
+    /// The window ends before the log does.
     Log,
 }
 
@@ -378,9 +377,11 @@ impl<'a> RunLength<'a> {
             && (scenario.models.have_failures() || scenario.service_limits().bounds_queues())
     }
 
-    /// Whether a longer window would dilute the harm of a fault.
-    pub fn has_one_time_fault(self) -> bool {
-        self.calm_s().is_some()
+    /// Whether a longer window would dilute the harm at the start of a lasting fault.
+    pub fn has_late_fault(self) -> bool {
+        let is_late =
+            |fault: &FaultConfig| matches!(fault.schedule, FaultSchedule::Once { at, .. } if !at.is_zero());
+        self.scenario.faults.iter().any(|fault| is_late(fault) && !fault.is_event)
     }
 
     /// When the last one-time fault has begun for good, or has been caught up with. Returns `None` without one.
@@ -509,16 +510,16 @@ impl<'a> RunLength<'a> {
         }
     }
 
-    /// Whether the window cuts a log off or, for a requirement on utilization, adds idle time to it.
+    /// Whether the window cuts a log off.
     fn misses_log(self, closes_s: f64) -> bool {
         let scenario = self.scenario;
         let ArrivalPlan::Trace(trace) = &scenario.workload.arrivals else { return false };
         let ratio = closes_s / (trace.period.as_s() / trace.speed);
-        let is_diluted = scenario.ceiling.limits.iter().any(|limit| limit.limited.is_utilization());
+
         scenario.horizon.duration.is_some()
             && !trace.is_repeated
             && trace.recorded_for.is_none()
-            && (ratio < 1.0 - JUDGED_BIAS_MAX || is_diluted && ratio > 1.0 + JUDGED_BIAS_MAX)
+            && ratio < 1.0 - JUDGED_BIAS_MAX
     }
 
     /// Whether the window has some phase, or heavier ones, for less than half of that phase's length.
@@ -553,21 +554,6 @@ impl<'a> RunLength<'a> {
         !self.scenario.lasts_until_done() && self.scenario.faults.iter().any(is_outside)
     }
 
-    /// Whether a run that closes at `closes_s` may end before open arrivals have caught up with an outage.
-    pub fn cuts_catch_up(self, closes_s: f64) -> bool {
-        let scenario = self.scenario;
-        // An outage of most of a run stands for a lasting one.
-        let is_brief = |fault: &&FaultConfig| match &fault.schedule {
-            FaultSchedule::Once { duration: Some(duration), .. } => {
-                scenario.steady().passes(fault) || 2.0 * duration.mean() < closes_s
-            }
-            _ => false,
-        };
-        let mut outages = scenario.faults.iter().filter(|fault| fault.effect.is_outage()).filter(is_brief);
-        matches!(scenario.workload.arrivals, ArrivalPlan::Open { .. })
-            && outages.any(|fault| self.caught_up_s(fault) > Some(closes_s))
-    }
-
     /// The written horizon as the first of runs that must settle. Returns `None` unless a longer run has more of the same
     /// open arrivals, and dilutes no fault or quota.
     pub fn as_first(self) -> Option<Horizon> {
@@ -589,13 +575,8 @@ impl<'a> RunLength<'a> {
             return Cow::Borrowed(scenario);
         };
         let (opens_s, closes_s) = (scenario.horizon.warm_up.unwrap_or_default().as_s(), duration.as_s());
-        // A longer run would dilute the failures of a one-time fault.
-        let limits_failures = [MetricKey::GivenUp, MetricKey::Lost, MetricKey::Rejected]
-            .into_iter()
-            .any(|metric| scenario.ceiling.limits.iter().any(|limit| limit.covers(metric)));
         let is_short = self.uncovered(opens_s, closes_s).is_some()
-            || self.start_up_bias(opens_s, closes_s) >= JUDGED_BIAS_MAX
-            || self.cuts_catch_up(closes_s) && !limits_failures;
+            || self.start_up_bias(opens_s, closes_s) >= JUDGED_BIAS_MAX;
         // The allowance of a quota that is never restored is meant for the written time.
         if !is_short || scenario.service_limits().has_final_quota() {
             return Cow::Borrowed(scenario);

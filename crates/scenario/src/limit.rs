@@ -45,7 +45,7 @@ pub struct Limit {
     pub of: Option<Group>,
     /// The limit as written.
     pub text: String,
-    /// Whether it stands for an unstated requirement: the utilization of 80 %, or the deadline of the backlog.
+    /// Whether it stands for an unstated requirement: the utilization of 80 %, the deadline of the backlog, or a tolerance.
     pub is_default: bool,
 }
 

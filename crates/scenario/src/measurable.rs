@@ -112,8 +112,8 @@ impl Group {
         let is_of_tasks =
             ["task_latency_", "coordination_latency_"].iter().any(|name| metric.name().starts_with(name));
         match metric {
-            Throughput | GivenUp | Lost | LateRatio | LateStarts | StartWaitMean | StartWaitP50
-            | StartWaitP90 | StartWaitP99 => true,
+            Throughput | GivenUp | Rejected | Lost | LateRatio | LateStarts | StartWaitMean
+            | StartWaitP50 | StartWaitP90 | StartWaitP99 => true,
             BusiestResource => self.is_period,
             _ => is_of_tasks || MetricKey::PARTS.contains(&metric),
         }

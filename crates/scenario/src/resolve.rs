@@ -48,6 +48,7 @@ mod step_configs;
 mod topologies;
 mod trust;
 mod unrolling;
+mod workers;
 mod workflow;
 mod workload;
 
@@ -160,7 +161,9 @@ fn completed(
     kinds::check_fair(file, findings);
     if findings.is_empty() {
         omitted_agents::resolve(file, &mut scenario, findings);
+        crate::events::mark_events(&mut scenario);
         complete_horizon(file, &mut scenario, findings);
+        workers::resolve(file, &mut scenario);
     }
     check_cores(&scenario, findings);
     queries::check_limits(file, &mut scenario, findings);

@@ -153,6 +153,7 @@ impl Scenario {
             .with(Feature::Faults, !self.faults.is_empty())
             .with(Feature::Backlog, workload.backlog.is_some())
             .with(Feature::Phases, !workload.phases.is_empty())
+            .with(Feature::Log, self.replays_log())
             .with(Feature::History, workload.history.is_some())
             .with(Feature::Behavior, self.has_behavior())
             .with(Feature::Hosts, self.hosts.is_some())
@@ -168,6 +169,26 @@ impl Scenario {
             || self.bodies.is_some()
             || self.workload.sessions.is_some()
             || self.admission.is_some()
+    }
+
+    /// Whether steps of one workflow can run at the same time.
+    pub fn has_branches(&self) -> bool {
+        let graph = &self.workload.graph;
+        let mut follower_counts = graph
+            .steps
+            .iter()
+            .map(|step| step.followers.iter().count() + usize::from(!step.choices.is_empty()));
+        graph.first().iter().count() > 1 || follower_counts.any(|count| count > 1)
+    }
+
+    /// Whether it replays a log whose rows arrive over time.
+    pub fn replays_log(&self) -> bool {
+        matches!(self.workload.arrivals, ArrivalPlan::Trace(_)) && !self.is_one_job()
+    }
+
+    /// Whether any fault is an event.
+    pub fn has_events(&self) -> bool {
+        self.faults.iter().any(|fault| fault.is_event)
     }
 
     /// Whether fair turns or a limit can keep one kind of work from the overload of another.
@@ -328,6 +349,7 @@ impl Scenario {
     pub fn queues_subagents_behind_parents(&self, topology: &Topology) -> bool {
         matches!(topology.assignment, Assignment::Fixed | Assignment::RoundRobin)
             && !topology.takes_free_agents
+            && !topology.has_workers_as_needed
             && self.bodies.as_ref().is_some_and(|all| all.mix_parents_and_subagents(&self.workload.graph))
     }
 

@@ -6,7 +6,7 @@
 use std::borrow::Cow;
 
 use ceiling_core::kernel::SimDuration;
-use ceiling_model::swarm::{FaultConfig, FaultEffect, FaultSchedule, FaultTarget};
+use ceiling_model::swarm::{FaultConfig, FaultSchedule, FaultTarget};
 use ceiling_model::workload::{ArrivalPlan, OpenRate, Phases};
 
 use crate::{CeilingQuestion, Limit, Scenario};
@@ -23,7 +23,7 @@ const LASTING_PEAK_S_MIN: f64 = 3_600.0;
 /// How the steady load treats a fault.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Persistence {
-    /// A schema change. It only delays work, so it is ignored.
+    /// An event. It is no part of the load.
     Brief,
     /// A fault that reduces capacity until the end of the run. It applies from the start instead.
     Lasting,
@@ -39,7 +39,7 @@ pub struct SteadyLoad<'a> {
 
 impl<'a> SteadyLoad<'a> {
     /// Returns the scenario that a search for `question` simulates. If all limits are on utilization, a long peak phase
-    /// and lasting faults apply throughout the run. Schema changes are removed, and so is a backlog if other work arrives.
+    /// and lasting faults apply throughout the run. Events are removed, and so is a backlog if other work arrives.
     pub fn as_searched(self, question: &CeilingQuestion) -> Cow<'a, Scenario> {
         let scenario = self.scenario;
         let mut searched = Cow::Borrowed(scenario);
@@ -101,7 +101,7 @@ impl<'a> SteadyLoad<'a> {
         };
         let least_s = (PEAK_WORKFLOW_COUNT_MIN * self.workflow_s_max()).max(quota_s);
         scenario.workload.phases.peak().is_some_and(|(phase, _)| phase.duration.as_s() >= least_s)
-            && !scenario.faults.iter().any(is_timed)
+            && !scenario.faults.iter().any(|fault| is_timed(fault) && !fault.is_event)
             && scenario.recording.as_ref().is_none_or(|recording| recording.replay.schedule.1.is_empty())
     }
 
@@ -113,6 +113,9 @@ impl<'a> SteadyLoad<'a> {
 
     /// Returns how the steady load treats `fault`.
     pub fn persistence(self, fault: &FaultConfig) -> Persistence {
+        if fault.is_event {
+            return Persistence::Brief;
+        }
         let (FaultSchedule::Once { at, duration }, Some(run)) =
             (&fault.schedule, self.scenario.length().duration_min())
         else {
@@ -127,7 +130,6 @@ impl<'a> SteadyLoad<'a> {
             _ => !is_outage,
         };
         match duration {
-            _ if matches!(fault.effect, FaultEffect::NewForm(_)) => Persistence::Brief,
             Some(duration) if at.as_s() + duration.mean() < run.as_s() => Persistence::Averaged,
             _ if takes_capacity && *at < run => Persistence::Lasting,
             _ => Persistence::Averaged,

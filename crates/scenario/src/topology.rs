@@ -32,6 +32,8 @@ pub struct Topology {
     pub memory: usize,
     /// Whether subagents take free agents under any assignment.
     pub takes_free_agents: bool,
+    /// Whether a worker starts for each step and subagent. It uses the host and the memory of its user's agent.
+    pub has_workers_as_needed: bool,
     /// The features that ignore each other.
     pub ignored: Vec<Ignored>,
     /// The default limits of the systems that it names.

@@ -33,7 +33,9 @@ impl WaitCycles<'_> {
     pub fn supplies(self) -> BTreeSet<Supply> {
         let is_coordinated = !self.topology.coordination.description().is_baseline;
         let mut graph = WaitGraph::of(self.scenario, is_coordinated, true);
-        if self.scenario.agents.are_as_needed() && !self.topology.binds_early() {
+        if self.topology.has_workers_as_needed {
+            graph.bypass(Supply::Role(0));
+        } else if self.scenario.agents.are_as_needed() && !self.topology.binds_early() {
             graph.edges.remove(&(Supply::Role(0), Supply::Role(0)));
         }
         if self.has_stray_steps() {

@@ -89,7 +89,8 @@ impl Completions {
         self.fault_count -= 1;
         if self.fault_count == 0 {
             self.fault_ended_at = now;
-            self.add_fault_time_until(now);
+            let (from, until) = (self.offset(self.fault_began_at), self.offset(now));
+            add_time(&mut self.fault_ratios, from, until);
         }
     }
 
@@ -98,22 +99,11 @@ impl Completions {
         (self.fault_count == 0).then_some(self.fault_ended_at)
     }
 
-    fn add_fault_time_until(&mut self, now: SimTime) {
-        let (from, until) = (self.offset(self.fault_began_at), self.offset(now));
-        for bin in from as usize..(until.ceil() as usize).min(BIN_COUNT) {
-            self.fault_ratios[bin] += until.min(bin as f64 + 1.0) - from.max(bin as f64);
-        }
-    }
-
     /// Sets the availability metrics by comparing this run with `baseline`, the same run without faults.
-    pub(super) fn compare(
-        mut self,
-        baseline: &Completions,
-        are_faults_recurring: bool,
-        metrics: &mut Figures,
-    ) {
+    pub(super) fn compare(&self, baseline: &Completions, are_faults_recurring: bool, metrics: &mut Figures) {
+        let mut fault_ratios = self.fault_ratios.clone();
         if self.fault_count > 0 {
-            self.add_fault_time_until(self.window.closes_at());
+            add_time(&mut fault_ratios, self.offset(self.fault_began_at), BIN_COUNT as f64);
         }
         let bin_s = self.window.length().as_s() / BIN_COUNT as f64;
         let intervals = self.intervals(baseline);
@@ -128,7 +118,7 @@ impl Completions {
         let is_longest =
             gaps.split_last().is_some_and(|(last, earlier)| earlier.iter().all(|gap| gap < last));
         // A recurring fault may just happen to be active at the end.
-        let last_gap = &self.fault_ratios[bin_count - gaps.last().unwrap_or(&0)..bin_count];
+        let last_gap = &fault_ratios[bin_count - gaps.last().unwrap_or(&0)..bin_count];
         let is_explained =
             are_faults_recurring && 4.0 * last_gap.iter().sum::<f64>() >= last_gap.len() as f64;
         let has_recovered = !is_cut_off || !is_longest || is_explained;
@@ -137,7 +127,7 @@ impl Completions {
         let expected: f64 = baseline
             .counts
             .iter()
-            .zip(&self.fault_ratios)
+            .zip(&fault_ratios)
             .map(|(count, fault_ratio)| f64::from(*count) * fault_ratio)
             .sum();
         metrics.set(MetricKey::Halted, 1.0 - self.completed_during_fault_count as f64 / expected);
@@ -165,6 +155,13 @@ impl Completions {
             (length, completed, expected) = (0, 0, 0);
         }
         intervals
+    }
+}
+
+/// Adds the time between two fractional bin indices to the `ratios` of the bins.
+fn add_time(ratios: &mut [f64], from: f64, until: f64) {
+    for (bin, ratio) in ratios.iter_mut().enumerate().take(until.ceil() as usize).skip(from as usize) {
+        *ratio += until.min(bin as f64 + 1.0) - from.max(bin as f64);
     }
 }
 

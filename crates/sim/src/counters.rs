@@ -1,7 +1,7 @@
 //! Counters for provider calls, queue fetches, failed workflows and station visits.
 
 use ceiling_core::kernel::SimDuration;
-use ceiling_core::metrics::Percentiles;
+use ceiling_core::metrics::{Figures, MetricKey, Percentiles};
 
 /// Counts of provider calls in the measurement window.
 #[derive(Clone, Copy, Debug, Default)]
@@ -58,14 +58,41 @@ impl GateVisits {
         if all.len() <= index {
             all.resize(index + 1, GateVisits::default());
         }
-        all[index].count += 1;
-        all[index].wait_ns += u128::from(wait.as_ns());
+        all[index].add(wait);
+    }
+
+    pub(super) fn add(&mut self, wait: SimDuration) {
+        self.count += 1;
+        self.wait_ns += u128::from(wait.as_ns());
+    }
+
+    /// The longest mean wait among `all`, in seconds.
+    pub(super) fn longest_mean_s(all: &[GateVisits]) -> Option<f64> {
+        all.iter().filter_map(GateVisits::wait_s_mean).reduce(f64::max)
     }
 }
 
 /// The visits to one coordinator that ended in the measurement window.
+#[derive(Default)]
 pub(super) struct Visits {
     pub(super) waits: Percentiles,
     pub(super) waited_count: u64,
     pub(super) stay_ns: u128,
+}
+
+impl Visits {
+    #[inline]
+    pub(super) fn add(&mut self, wait: SimDuration, stay: SimDuration) {
+        self.waits.record(wait.as_ns());
+        self.waited_count += u64::from(!wait.is_zero());
+        self.stay_ns += u128::from(stay.as_ns());
+    }
+
+    pub(super) fn set_metrics(&mut self, metrics: &mut Figures) {
+        let visit_count = self.waits.count() as f64;
+        metrics.set(MetricKey::HubWaitRatio, self.waited_count as f64 / visit_count);
+        metrics.set(MetricKey::HubWaitMean, self.waits.mean_s());
+        metrics.set_distribution(MetricKey::HubWaitP50, &mut self.waits);
+        metrics.set(MetricKey::HubTimeMean, self.stay_ns as f64 / visit_count / 1e9);
+    }
 }

@@ -69,7 +69,7 @@ pub(super) fn measure(
     times: Option<FaultTimes>,
     metrics: &mut Figures,
 ) -> FaultReport {
-    let pairs = Pairs::of(&with_faults.tasks, &without_faults.tasks);
+    let pairs = Pairs::of(&with_faults.tasks, &without_faults.tasks, window);
     metrics.set(MetricKey::Delayed, pairs.delayed_ratio(window));
     let normal_after = times.and_then(|times| time_until_normal(pairs.clone(), times, window.closes_at()));
     metrics.set(MetricKey::NormalAfter, normal_after.map(SimDuration::as_s));

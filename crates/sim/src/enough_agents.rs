@@ -1,11 +1,11 @@
-//! Raises the agent count of a run until no request waits for an agent, or the queues grow whatever the count.
+//! Raises the agent count of a run until no request waits for an agent, also in an overload.
 
-use ceiling_core::metrics::{MetricKey, RunSummary};
+use ceiling_core::metrics::{MetricKey, Overhead, ResourceId, RunSummary};
 use ceiling_scenario::{Chosen, SPARE_COUNT_MAX};
 
 use super::request::{RunError, RunRequest};
 
-/// If work may go to a busy agent, some always waits. The waits may then be this fraction of the latency.
+/// Work always waits for the consumer of its partition. The waits may then be this fraction of the latency.
 const EARLY_BINDING_WAIT_RATIO_MAX: f64 = 0.005;
 
 /// More agents have helped if they end this multiple of the work, or shorten the wait to this fraction.
@@ -17,6 +17,8 @@ const WAIT_RATIO_MAX: f64 = 0.9;
 const BACKLOG_RATIO: f64 = 0.02;
 const BACKLOG_COUNT_MAX: u32 = 4_000;
 
+/// The next count is at least this multiple of the requests that a run has left.
+const BACKLOG_FACTOR: f64 = 1.5;
 /// The largest factor from one count to the next.
 const STEP_FACTOR_MAX: f64 = 16.0;
 
@@ -33,9 +35,11 @@ pub(super) fn with_enough_agents(
         let round_count =
             value(&summary, MetricKey::TaskLatencyMax) / request.scenario.unqueued().latency_s();
         let factor = if summary.is_growing { 2.0 } else { round_count.clamp(2.0, STEP_FACTOR_MAX).max(2.0) };
-        agent_count = ((factor * f64::from(agent_count)) as u32).min(SPARE_COUNT_MAX);
+        let for_backlog = if queues_for_agents(request, &summary) { summary.counts.in_progress } else { 0 };
+        let wanted = (factor * f64::from(agent_count)).max(BACKLOG_FACTOR * for_backlog as f64);
+        agent_count = (wanted as u32).min(SPARE_COUNT_MAX);
         let before = std::mem::replace(&mut summary, run(&RunRequest { agent_count, ..*request })?);
-        if !has_helped(&before, &summary) {
+        if !queues_for_agents(request, &summary) && !has_helped(&before, &summary) {
             break;
         }
     }
@@ -60,8 +64,16 @@ fn for_backlog(request: &RunRequest<'_>) -> u32 {
 
 fn lacks_agents(request: &RunRequest<'_>, run: &RunSummary) -> bool {
     let tolerance = if request.topology.binds_early() { EARLY_BINDING_WAIT_RATIO_MAX } else { 0.0 };
-    run.figures.deadlock().is_some_and(|deadlock| deadlock.resource.is_none())
-        || value(run, MetricKey::WaitForAgentMean) > tolerance * value(run, MetricKey::TaskLatencyMean)
+    let waits = value(run, MetricKey::WaitForAgentMean) > tolerance * value(run, MetricKey::TaskLatencyMean);
+    let is_deadlocked = run.figures.deadlock().is_some_and(|deadlock| deadlock.resource.is_none());
+    !request.topology.has_workers_as_needed && (is_deadlocked || waits || queues_for_agents(request, run))
+}
+
+/// Whether work has waited until any agent was free. It may have failed since, and then has no latency.
+fn queues_for_agents(request: &RunRequest<'_>, run: &RunSummary) -> bool {
+    let mut delays = run.figures.demands().into_iter().flat_map(|report| &report.delays);
+    !request.topology.binds_early()
+        && delays.any(|one| matches!(one.cause, Overhead::Queue(ResourceId::Agents(_))))
 }
 
 /// The wait for admission also counts as a wait for an agent, and no count shortens it.

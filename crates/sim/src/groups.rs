@@ -5,10 +5,28 @@ use ceiling_scenario::Scenario;
 
 use super::latency_record::LatencyRecord;
 use super::measurements::Measurements;
+use super::period_records::OfRun;
 
 impl Measurements<'_, '_> {
-    /// The metrics of each group. It has those of failures that the `whole` run has.
-    pub(super) fn groups(&mut self, whole: &Figures) -> Vec<Figures> {
+    /// The metrics of each group. This also adds the periods to them, and to those of the `whole` run.
+    pub(super) fn groups(&mut self, whole: &mut Figures) -> Vec<Figures> {
+        let mut groups = self.whole_groups(whole);
+        let (scenario, busiest_coordinator) = (self.request.scenario, self.busiest_coordinator());
+        let run = OfRun { scenario, window: self.window, whole, busiest_coordinator };
+        let records = self.remains.recorder.periods.take();
+        let periods = records.map(|all| all.metrics(run, &mut groups)).unwrap_or_default();
+        let of_phases = groups.iter_mut().skip(scenario.workload.kinds.0.len());
+        for (group, (phase, _)) in of_phases.zip(scenario.workload.phases.spans_ns()) {
+            let is_own = |one: &&(Period, Figures)| one.0.phase.as_ref() == Some(&phase.name);
+            let in_faults = periods.iter().filter(is_own).filter(|(period, _)| !period.faults.is_empty());
+            group.queues_mut().periods = in_faults.cloned().collect();
+        }
+        whole.queues_mut().periods = periods;
+        groups
+    }
+
+    /// Each group has the metrics of failures that the `whole` run has.
+    fn whole_groups(&mut self, whole: &Figures) -> Vec<Figures> {
         let recorder = &mut self.remains.recorder;
         let has_deadline = recorder.deadline.is_some();
         let phase_count = recorder.phases.spans_ns().count();

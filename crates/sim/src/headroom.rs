@@ -2,18 +2,29 @@
 //!
 //! A deadlock is a rare event that no length of a run rules out. So a size needs the usual headroom above one that shows none.
 
-use ceiling_core::metrics::Deadlock;
+use ceiling_core::metrics::{Deadlock, Readings, RunSummary};
 use ceiling_scenario::{HEADROOM_RATIO, Supply};
 
 use super::planes::Planes;
 use super::recorder::StandardRecorder;
 use super::request::{RunError, RunRequest};
 
-/// The deadlock of `request` if each supply on a cycle of waits has only [`HEADROOM_RATIO`] of its size.
-pub(super) fn near_deadlock(
+/// Adds the deadlock at the smaller sizes to the `summary` of `request`, if its run must settle.
+pub(super) fn add_near_deadlock(
     request: &RunRequest<'_>,
     planes: &dyn Planes,
-) -> Result<Option<Deadlock>, RunError> {
+    summary: &mut RunSummary,
+) -> Result<(), RunError> {
+    if let Some(readings) = summary.figures.readings()
+        && let Some(deadlock) = near_deadlock(request, planes)?
+    {
+        summary.figures.set_readings(Some(Readings { near_deadlock: Some(deadlock), ..readings.clone() }));
+    }
+    Ok(())
+}
+
+/// The deadlock of `request` if each supply on a cycle of waits has only [`HEADROOM_RATIO`] of its size.
+fn near_deadlock(request: &RunRequest<'_>, planes: &dyn Planes) -> Result<Option<Deadlock>, RunError> {
     let (scenario, agent_count) = (request.scenario, request.agent_count);
     let supplies = scenario.wait_cycles(request.topology, agent_count).supplies();
     let reduced = |count: u32| (HEADROOM_RATIO * f64::from(count)).ceil() as u32;

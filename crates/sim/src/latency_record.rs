@@ -18,6 +18,8 @@ pub(super) struct LatencyRecord {
     late_count: u64,
     /// The workflows that were abandoned, lost, or overtaken by a newer one.
     failed_counts: [u64; 3],
+    /// The abandoned workflows that admission control has rejected.
+    pub(super) rejected_count: u64,
     /// The number of workflows completed in the window, regardless of when they arrived.
     pub(super) completed_in_window: u64,
     /// The waits until an agent started each workflow, if the scenario sets `start_within`.
@@ -46,6 +48,7 @@ impl LatencyRecord {
             recorded_count: 0,
             late_count: 0,
             failed_counts: [0; 3],
+            rejected_count: 0,
             completed_in_window: 0,
             starts: start_within.map(StartRecord::new),
         }
@@ -80,10 +83,15 @@ impl LatencyRecord {
         }
     }
 
-    /// Sets the fractions of abandoned and lost workflows, as far as the `whole` run has them.
+    /// Sets the fractions of abandoned, lost and rejected workflows, as far as the `whole` run has them.
     pub(super) fn set_failures(&self, whole: &Figures, metrics: &mut Figures) {
         let all_count = self.recorded_count + self.failed_counts.iter().sum::<u64>();
-        for (metric, count) in [MetricKey::GivenUp, MetricKey::Lost].into_iter().zip(self.failed_counts) {
+        let [given_up_count, lost_count, _] = self.failed_counts;
+        let counts = [given_up_count, lost_count, self.rejected_count];
+        metrics.set_request_count(all_count);
+        for (metric, count) in
+            [MetricKey::GivenUp, MetricKey::Lost, MetricKey::Rejected].into_iter().zip(counts)
+        {
             metrics.set(metric, whole.value(metric).map(|_| count as f64 / all_count as f64));
         }
     }

@@ -5,6 +5,8 @@ use ceiling_core::metrics::{Figures, KindTraffic, MetricKey, QueueReport, Resour
 use ceiling_core::stations::Window;
 use ceiling_model::swarm::{Bodies, BusyStation, FaultConfig, FaultEffect, Growth, Kind, Models, RunTotals};
 
+use ceiling_scenario::LogPeaks;
+
 use super::recorder::StandardRecorder;
 use super::request::RunRequest;
 use super::unshared::unshared_resources;
@@ -19,6 +21,8 @@ pub(super) struct Measurements<'r, 'a> {
     pub(super) kinds: (&'static [&'static str], &'static [&'static str]),
     /// The number of agent pairs that the learning plane allows to exchange outcomes. `None` if tasks have no problems.
     pub(super) paths_potential: Option<u64>,
+    /// Set if the run replays a log.
+    pub(super) log: Option<LogPeaks>,
     pub(super) remains: RunTotals<StandardRecorder>,
 }
 
@@ -34,16 +38,11 @@ impl Measurements<'_, '_> {
         self.hosted_models(&mut metrics);
         self.bodies(&mut metrics);
         self.utilizations(&mut metrics);
-        let latencies = self
-            .remains
-            .recorder
-            .periods
-            .take()
-            .map(|periods| periods.metrics(self.request.scenario, self.window));
         metrics.set_queues(QueueReport {
             queues: self.queue_uses(metrics.loads()),
-            latencies: latencies.unwrap_or_default(),
-            unshared: unshared_resources(self.request.scenario, self.request.agent_count),
+            periods: Vec::new(),
+            kinds: self.request.scenario.workload.kinds.0.iter().map(|kind| kind.name.clone()).collect(),
+            unshared: unshared_resources(self.request),
             own_fractions: self.own_fractions(&metrics),
             stranded_count: self.remains.stranded_count,
         });
@@ -135,6 +134,7 @@ impl Measurements<'_, '_> {
         use MetricKey::*;
         let recorder = &mut self.remains.recorder;
         recorder.whole.set_metrics(self.window, recorder.deadline.is_some(), metrics);
+        metrics.set_request_count(recorder.released_in_window);
         let joined = recorder.joined_count as f64;
         metrics.set(JoinBarrierMean, recorder.barrier_ns as f64 / joined / 1e9);
         let repeated = (!recorder.repetitions.is_empty()).then_some(recorder.repeated_count as f64);
@@ -146,18 +146,17 @@ impl Measurements<'_, '_> {
         use MetricKey::*;
         let coordinator_count = self.remains.recorder.coordinators.len();
         metrics.set(Coordinators, coordinator_count as f64);
-        let accounts = &self.remains.stations.coordinators;
-        let utilisation = |index: &usize| accounts[*index].utilisation(self.window);
-        let busiest = (0..coordinator_count).max_by(|a, b| utilisation(a).total_cmp(&utilisation(b)));
-        let Some(busiest) = busiest else { return };
-        metrics.set(HubCpu, utilisation(&busiest));
-        metrics.set(HubLevelMean, accounts[busiest].level_mean(self.window));
-        let visits = &mut self.remains.recorder.coordinators[busiest];
-        let visit_count = visits.waits.count() as f64;
-        metrics.set(HubWaitRatio, visits.waited_count as f64 / visit_count);
-        metrics.set(HubWaitMean, visits.waits.mean_s());
-        metrics.set_distribution(HubWaitP50, &mut visits.waits);
-        metrics.set(HubTimeMean, visits.stay_ns as f64 / visit_count / 1e9);
+        let Some(busiest) = self.busiest_coordinator() else { return };
+        let account = &self.remains.stations.coordinators[busiest];
+        metrics.set(HubCpu, account.utilisation(self.window));
+        metrics.set(HubLevelMean, account.level_mean(self.window));
+        self.remains.recorder.coordinators[busiest].set_metrics(metrics);
+    }
+
+    /// The index of the coordinator with the highest utilization.
+    pub(super) fn busiest_coordinator(&self) -> Option<usize> {
+        let utilization = |index: &usize| self.remains.stations.coordinators[*index].utilisation(self.window);
+        (0..self.remains.recorder.coordinators.len()).max_by(|a, b| utilization(a).total_cmp(&utilization(b)))
     }
 
     fn stations(&self, metrics: &mut Figures) {

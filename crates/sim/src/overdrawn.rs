@@ -81,7 +81,7 @@ fn is_saturated(run: &RunSummary, quota: &Quota) -> bool {
 }
 
 fn uses_of<'a>(run: &'a RunSummary, quota: &'a Quota) -> impl Iterator<Item = &'a ResourceUse> {
-    let all = run.figures.demands().into_iter().flat_map(|report| &report.resources);
+    let all = run.judged().figures.demands().into_iter().flat_map(|report| &report.resources);
     all.filter(|used| used.id == quota.id)
 }
 

@@ -88,7 +88,10 @@ pub(super) fn with_planes<T>(topology: &Topology, simulate: impl FnOnce(&dyn Pla
 /// of the run.
 pub(super) fn with_fastest_loop<T>(request: &RunRequest<'_>, simulate: impl FnOnce(&dyn Planes) -> T) -> T {
     let topology = request.topology;
-    if topology.learning.description().is_baseline && request.scenario.features().fit_plain_loop() {
+    if topology.learning.description().is_baseline
+        && !topology.has_workers_as_needed
+        && request.scenario.features().fit_plain_loop()
+    {
         let coordination = &topology.coordination;
         simulate(&TypedPlanes::<_, _, true> { coordination, learning: &learning::None, is_built_in: true })
     } else {

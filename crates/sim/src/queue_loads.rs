@@ -1,14 +1,14 @@
 //! Computes the load on each queue in each period from the work that the meter of a run has summed.
 
-use ceiling_core::metrics::{PeriodUse, QueueUse, ResourceId, ResourceLoad, ServerLimit};
+use ceiling_core::metrics::{LogPeak, PeriodUse, QueueUse, ResourceId, ResourceLoad, ServerLimit};
 use ceiling_model::swarm::{
     Cumulative, DATABASE, FaultSchedule, FaultTarget, Meter, Metered, MeteredQueue, Quota,
 };
 use ceiling_model::workload::ArrivalPlan;
-use ceiling_scenario::{Persistence, Scenario};
+use ceiling_scenario::{LogPeaks, Persistence, Scenario};
 
 use super::measurements::Measurements;
-use super::period_latencies::period;
+use super::period_records::period;
 use super::slowdown::Slowdown;
 
 /// A peak is assumed to reach every queue within this multiple of a workflow's duration.
@@ -22,11 +22,12 @@ const UP_UNIT_COUNT_MIN: f64 = 0.02;
 /// With more queues than this, the fault of one agent moves too little work to the queue of another to show in its noise.
 const QUEUE_COUNT_MAX: usize = 64;
 
-/// A phase, or the whole cycle of a scenario without phases.
+/// A phase, a peak of a log, a whole log, or the whole cycle of any other scenario.
 struct Span<'a> {
     name: Option<&'a str>,
+    peak: Option<LogPeak>,
     load: f64,
-    /// The window of the recorded requests. Only the loads of spans with the same window can be compared.
+    /// The window of the recorded requests, or of a log. Only the loads of spans with the same window can be compared.
     window: Option<u16>,
     from_ns: f64,
     length_ns: f64,
@@ -149,7 +150,8 @@ impl Measurements<'_, '_> {
             lasting_ratio: 0.0,
             periods: Vec::new(),
         };
-        let (spans, mut lasting_fault_count) = (spans(scenario, axis.cycle().as_ns()), None);
+        let (spans, mut lasting_fault_count) =
+            (self.log.as_ref().map_or_else(|| spans(scenario, axis.cycle().as_ns()), spans_of_log), None);
         let is_closed = matches!(scenario.workload.arrivals, ArrivalPlan::Closed { .. });
         for (state, faults) in judged_states(scenario, meter, queue) {
             let time = axis.cumulative(&time, state);
@@ -163,7 +165,10 @@ impl Measurements<'_, '_> {
             let is_lasting = faults.iter().all(|index| is_endless(scenario, *index));
             if is_lasting && lasting_fault_count < Some(faults.len()) {
                 lasting_fault_count = Some(faults.len());
-                used.lasting_ratio = cycle_mean(&measured, &spans);
+                used.lasting_ratio = match self.log {
+                    Some(_) => measured.between(0.0, measured.time.cycle_ns()).0,
+                    None => cycle_mean(&measured, &spans),
+                };
             }
             let service_ns = if queue.busy_ns > 0.0 { work_ns / queue.service_count as f64 } else { 0.0 };
             let lasts_ns = if is_lasting { f64::INFINITY } else { measured.time.total() };
@@ -183,7 +188,7 @@ impl Measurements<'_, '_> {
                 };
                 let phase = span.name.map(str::to_owned);
                 used.periods.push(PeriodUse {
-                    period: period(scenario, phase, &slowdown.faults, axis.is_pooled(state)),
+                    period: period(scenario, phase, span.peak, &slowdown.faults, axis.is_pooled(state)),
                     ratios: ratios.into_iter().map(|ratio| ratio.min(ratio_max)).collect(),
                     service_count: service_count as f32,
                     is_expected_peak: is_exposed && is_highest,
@@ -205,10 +210,10 @@ impl Measurements<'_, '_> {
         let scenario = self.request.scenario;
         let restored_ns =
             self.quota(of).map_or(0.0, |quota| 1e9 * quota.capacity as f64 / quota.allowed_in(1.0));
-        let cycle_ns =
-            scenario.workload.phases.spans_ns().last().map_or(span.length_ns, |(_, last)| last.end as f64);
+        let cycle_ns = measured.time.cycle_ns();
         let length_ns = span.length_ns.max(restored_ns).min(cycle_ns);
         let from_ns = span.from_ns + span.length_ns - length_ns;
+        let from_ns = if self.log.is_some() { from_ns.max(0.0) } else { from_ns };
         let range_ns = (DELAY_FACTOR * 1e9 * scenario.steady().workflow_s_max() + length_ns - span.length_ns)
             .min(cycle_ns - length_ns);
         let step_ns = (WINDOW_STEP_RATIO * length_ns).max(range_ns / WINDOW_COUNT_MAX);
@@ -281,6 +286,7 @@ fn spans(scenario: &Scenario, cycle_ns: u64) -> Vec<Span<'_>> {
         .map(|(index, (phase, span))| Span {
             window: windows.get(index).copied(),
             name: Some(&phase.name),
+            peak: None,
             load: phase.load,
             from_ns: span.start as f64,
             length_ns: (span.end - span.start) as f64,
@@ -288,12 +294,28 @@ fn spans(scenario: &Scenario, cycle_ns: u64) -> Vec<Span<'_>> {
         .collect();
     spans.extend(spans.is_empty().then_some(Span {
         name: None,
+        peak: None,
         window: None,
         load: 1.0,
         from_ns: 0.0,
         length_ns: cycle_ns as f64,
     }));
     spans
+}
+
+/// The whole log, and each of its peaks.
+fn spans_of_log(log: &LogPeaks) -> Vec<Span<'_>> {
+    let whole = (None, log.whole_ns.start, log.whole_ns.end - log.whole_ns.start);
+    let peaks = log.peaks.iter().map(|peak| (Some(*peak), peak.from_ns, peak.length_ns));
+    let span = |(window, (peak, from_ns, length_ns)): (u16, (Option<LogPeak>, u64, u64))| Span {
+        name: None,
+        peak,
+        load: 1.0,
+        window: Some(window),
+        from_ns: from_ns as f64,
+        length_ns: length_ns as f64,
+    };
+    (0..).zip(std::iter::once(whole).chain(peaks)).map(span).collect()
 }
 
 /// The measured spans whose neighbors have no higher load, each with whether none is both higher and as long.

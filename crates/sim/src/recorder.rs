@@ -17,7 +17,7 @@ use super::counters::{Calls, Fetches, GateVisits, Losses, Visits};
 use super::fault_period::FaultPeriod;
 use super::latency_record::LatencyRecord;
 use super::learning_recorder::LearningRecorder;
-use super::period_latencies::PeriodLatencies;
+use super::period_records::PeriodRecords;
 use super::record_updates::{ContextAges, RecordUpdates};
 use super::setback_record::SetbackRecord;
 use super::settling_record::SettlingRecord;
@@ -29,8 +29,8 @@ pub(super) struct StandardRecorder {
     pub(super) whole: LatencyRecord,
     /// The latencies by kind of work, by arrival phase, and then of the work that arrives during a fault.
     pub(super) groups: Vec<LatencyRecord>,
-    /// The latencies by period, if the run has several.
-    pub(super) periods: Option<PeriodLatencies>,
+    /// The records of the periods, if the run has several.
+    pub(super) periods: Option<Box<PeriodRecords>>,
     pub(super) kind_count: usize,
     pub(super) phases: Phases,
     /// Set if the scenario has faults.

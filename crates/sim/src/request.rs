@@ -103,6 +103,7 @@ impl<'a> RunRequest<'a> {
     /// Whether the run has so many agents that their utilization means nothing.
     pub(super) fn has_spare_agents(&self) -> bool {
         self.scenario.agents.are_as_needed()
+            || self.topology.has_workers_as_needed
             || self.scenario.recording.as_ref().is_some_and(|recording| recording.has_spare_agents)
     }
 
@@ -224,6 +225,7 @@ impl<'a> RunRequest<'a> {
             models: scenario.models.clone(),
             bodies: scenario.bodies.clone(),
             takes_free_agents: topology.takes_free_agents,
+            has_workers_as_needed: topology.has_workers_as_needed,
             sessions: plan.sessions.clone(),
             staggers_sessions: scenario.staggers_sessions(),
             admission: scenario.admission.clone(),

@@ -221,10 +221,8 @@ impl Measurements<'_, '_> {
     pub(super) fn utilizations(&self, metrics: &mut Figures) {
         metrics.set_loads(self.resources());
         let recorder = &self.remains.recorder;
-        let max_mean_wait_s =
-            |visits: &[GateVisits]| visits.iter().filter_map(GateVisits::wait_s_mean).reduce(f64::max);
-        metrics.set(MetricKey::GateWaitMean, max_mean_wait_s(&recorder.gates));
-        metrics.set(MetricKey::ResourceWait, max_mean_wait_s(&recorder.units));
+        metrics.set(MetricKey::GateWaitMean, GateVisits::longest_mean_s(&recorder.gates));
+        metrics.set(MetricKey::ResourceWait, GateVisits::longest_mean_s(&recorder.units));
         let is_open =
             self.request.scenario.workload.arrivals.source(self.request.agent_count) == Source::Open;
         let (released, ended) = (self.growth().started, recorder.ended_in_window());

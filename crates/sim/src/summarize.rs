@@ -1,10 +1,10 @@
 //! Runs a request to completion and builds its summary.
 
 use ceiling_core::kernel::{SimDuration, SimTime};
-use ceiling_core::metrics::{ErrorTrails, Figures, Mastery, Readings, RunStatus, RunSummary, Timeline};
+use ceiling_core::metrics::{ErrorTrails, Figures, Mastery, RunStatus, RunSummary, Timeline};
 use ceiling_model::coordination::DuplicateJobs;
 use ceiling_model::swarm::{Assignment, Coordination, End, Growth, Learning, Role, Source};
-use ceiling_scenario::{Scenario, TASK_COUNT_MIN};
+use ceiling_scenario::{LogPeaks, Scenario, TASK_COUNT_MIN};
 
 use super::availability::Completions;
 use super::backlog_record::BacklogRecord;
@@ -13,11 +13,11 @@ use super::drain::needs_load;
 use super::enough_agents::with_enough_agents;
 use super::fault_period::FaultPeriod;
 use super::groups::set_peak_utilizations;
-use super::headroom::near_deadlock;
+use super::headroom::add_near_deadlock;
 use super::latency_record::LatencyRecord;
 use super::learning_recorder::LearningRecorder;
 use super::measurements::Measurements;
-use super::period_latencies::PeriodLatencies;
+use super::period_records::PeriodRecords;
 use super::planes::{Planes, TypedPlanes, with_fastest_loop};
 use super::record_updates::RecordUpdates;
 use super::recorder::StandardRecorder;
@@ -80,31 +80,19 @@ pub(super) fn summary(request: &RunRequest<'_>, planes: &dyn Planes) -> Result<R
     let request = &RunRequest { scenario: whole_log.as_ref().unwrap_or(scenario), ..*request };
     let is_compared = !scenario.is_steady_load && !scenario.faults.is_empty();
     let (mut summary, completions) = measured(request, planes, timeline, is_compared)?;
-    let has_outage = request.scenario.steady().passing_outages().next().is_some();
-    if summary.status != RunStatus::Unstable && (is_compared || has_outage) {
-        let scenario = &without_faults::scenario(request);
-        let calm = RunRequest { scenario, timeline_bin_count: 0, logs_decisions: false, ..*request };
-        let (usual, baseline) = measured(&calm, planes, timeline, is_compared)?;
-        if let Some((completions, baseline)) = completions.zip(baseline) {
-            without_faults::compare(request, completions, (&baseline, &usual.figures), &mut summary.figures);
-        }
-        without_faults::add_usual_demands(&mut summary.figures, &usual.figures);
-        if has_outage {
-            without_faults::exclude_catching_up(&mut summary.figures, &usual.figures);
-        }
+    if summary.status == RunStatus::Unstable {
+        return Ok(summary);
     }
-    if let Some(readings) = summary.figures.readings().filter(|_| summary.status != RunStatus::Unstable)
-        && let Some(deadlock) = near_deadlock(request, planes)?
-    {
-        summary.figures.set_readings(Some(Readings { near_deadlock: Some(deadlock), ..readings.clone() }));
+    match completions {
+        Some(completions) => without_faults::add_effects(request, planes, completions, &mut summary)?,
+        None => add_near_deadlock(request, planes, &mut summary)?,
     }
-    set_peak_utilizations(scenario, &summary.figures, &mut summary.groups);
     Ok(summary)
 }
 
 /// Runs a request with a fixed window. Its `timeline` has this length. If it `is_compared` with another run, this also
 /// returns its completions.
-fn measured(
+pub(super) fn measured(
     request: &RunRequest<'_>,
     planes: &dyn Planes,
     timeline: SimDuration,
@@ -118,11 +106,13 @@ fn measured(
     let bin_count = request.timeline_bin_count;
     recorder.timeline = (bin_count > 0).then(|| Timeline::new(timeline, bin_count));
     let mut run = planes.begin(request, recorder, settings)?;
-    if needs_meter(request.scenario, shapes.len()) {
-        let workload = &request.scenario.workload;
+    let log = LogPeaks::of(request.scenario, request.agent_count);
+    if log.is_some() || needs_meter(request.scenario, shapes.len()) {
+        let of_log = log.as_ref().map(|log| log.cycle(settings.window.closes_at()));
+        let phases = of_log.as_ref().unwrap_or(&request.scenario.workload.phases);
         let binds_early = request.topology.assignment != Assignment::AnyIdle;
-        let axis = run.start_meter(&workload.phases, binds_early, judged_period_min(request));
-        run.recorder().periods = PeriodLatencies::new(axis, &workload.phases, workload.start_within);
+        let axis = run.start_meter(phases, binds_early, judged_period_min(request));
+        run.recorder().periods = PeriodRecords::new(axis, request.scenario, log.clone()).map(Box::new);
     }
     let has_problems = request.scenario.knowledge.is_some();
     let paths_potential = has_problems.then(|| planes.synthesis_paths(request.agent_count));
@@ -148,11 +138,14 @@ fn measured(
         window: settings.window,
         kinds: planes.kinds(),
         paths_potential,
+        log,
         remains,
     };
     let (mut figures, status) = metrics_and_status(end, &mut measurements);
     figures.set_readings(readings);
-    let groups = if status == RunStatus::Unstable { Vec::new() } else { measurements.groups(&figures) };
+    let mut groups =
+        if status == RunStatus::Unstable { Vec::new() } else { measurements.groups(&mut figures) };
+    set_peak_utilizations(request.scenario, &figures, &mut groups);
     let summary = RunSummary {
         status,
         is_growing: status == RunStatus::NoSteadyState,
@@ -166,6 +159,7 @@ fn measured(
         decisions: decisions.unwrap_or_default(),
         timeline: timeline.unwrap_or_default(),
         groups,
+        without_events: None,
     };
     Ok((summary, completions))
 }

@@ -2,19 +2,18 @@
 
 use ceiling_core::metrics::{ResourceId, ServerLimit};
 use ceiling_model::swarm::{Needs, Role, Source};
-use ceiling_scenario::Scenario;
+
+use super::request::RunRequest;
 
 /// Returns the locks, pools, records and model servers that at most one step uses at a time.
-pub(super) fn unshared_resources(scenario: &Scenario, agent_count: u32) -> Vec<ResourceId> {
+pub(super) fn unshared_resources(request: &RunRequest<'_>) -> Vec<ResourceId> {
+    let RunRequest { scenario, topology, agent_count, .. } = *request;
     let (workload, steps) = (&scenario.workload, &scenario.workload.graph.steps);
     // A body can have parallel branches, and a step that is preempted keeps what it holds.
     if scenario.bodies.is_some() || workload.kinds.0.iter().any(|kind| kind.preempts) {
         return Vec::new();
     }
-    let is_chain = workload.graph.first().iter().count() <= 1
-        && steps
-            .iter()
-            .all(|step| step.followers.iter().count() + usize::from(!step.choices.is_empty()) <= 1);
+    let is_chain = !scenario.has_branches();
     let has_one_client = workload.arrivals.source(agent_count) == Source::Closed { client_count: 1 };
     let teams = Role::divide(&scenario.roles, agent_count);
     let has_one_user = |is_user: &dyn Fn(usize) -> bool| {
@@ -23,7 +22,8 @@ pub(super) fn unshared_resources(scenario: &Scenario, agent_count: u32) -> Vec<R
             .map(|step| steps.get(step).map_or(0, |step| step.role));
         let first = roles.next().unwrap_or(0);
         (has_one_client && is_chain)
-            || (roles.all(|role| role == first)
+            || (!topology.has_workers_as_needed
+                && roles.all(|role| role == first)
                 && teams.get(usize::from(first)).is_some_and(|team| team.count == 1))
     };
     let is_needed = |is_wanted: &dyn Fn(&Needs) -> bool| {

@@ -1,38 +1,103 @@
 //! Compares a run with the same run without faults.
 
 use ceiling_core::kernel::{SimDuration, SimTime};
-use ceiling_core::metrics::{FaultReport, Figures, MetricKey, Period, QueueUse};
+use ceiling_core::metrics::{FaultReport, Figures, MetricKey, RunStatus, RunSummary};
 use ceiling_model::swarm::{FaultSchedule, Source};
 use ceiling_scenario::{Chosen, Horizon, Scenario};
 
 use super::availability::Completions;
 use super::delays::{self, FaultTimes};
-use super::request::RunRequest;
+use super::events;
+use super::headroom::add_near_deadlock;
+use super::planes::Planes;
+use super::request::{RunError, RunRequest};
+use super::summarize::measured;
 
-/// The scenario of `request` without its faults. Its run has the same window, and no drain.
-pub(super) fn scenario(request: &RunRequest<'_>) -> Scenario {
-    request.scenario.changed(|scenario| {
-        scenario.faults.clear();
-        scenario.horizon = Horizon {
-            duration: Some(request.window().closes_at() - SimTime::ZERO),
-            drain: Some(SimDuration::ZERO),
-            chosen: Chosen::Nothing,
-            ..request.scenario.length().first(request.agent_count)
-        };
-    })
+/// A run that is compared with another.
+pub(super) struct Compared {
+    pub(super) summary: RunSummary,
+    pub(super) completions: Completions,
 }
 
-/// Sets the metrics that compare a run, which has these `completions`, with the `baseline` and its `usual` metrics.
+impl Compared {
+    /// Runs `request` with another `scenario`.
+    pub(super) fn of(
+        request: &RunRequest<'_>,
+        scenario: &Scenario,
+        planes: &dyn Planes,
+    ) -> Result<Self, RunError> {
+        let request = RunRequest { scenario, timeline_bin_count: 0, logs_decisions: false, ..*request };
+        let (summary, completions) = measured(&request, planes, SimDuration::ZERO, true)?;
+        Ok(Compared { summary, completions: completions.expect("a compared run records its completions") })
+    }
+
+    pub(super) fn has_metrics(&self) -> bool {
+        self.summary.status != RunStatus::Unstable
+    }
+}
+
+/// Adds to the `summary` of `request`, which has these `completions`, what its faults have done, and the run without its events.
+pub(super) fn add_effects(
+    request: &RunRequest<'_>,
+    planes: &dyn Planes,
+    completions: Completions,
+    summary: &mut RunSummary,
+) -> Result<(), RunError> {
+    let of_load = events::without_events(request);
+    let is_load_calm = of_load.as_ref().is_some_and(|scenario| scenario.faults.is_empty());
+    let calm = match &of_load {
+        Some(scenario) if is_load_calm => Compared::of(request, scenario, planes)?,
+        _ => {
+            let scenario = request.scenario.changed(|copy| {
+                copy.faults.clear();
+                copy.horizon = without_drain(request, request.window().closes_at());
+            });
+            Compared::of(request, &scenario, planes)?
+        }
+    };
+    compare(request, &completions, &calm, &mut summary.figures);
+    add_usual_demands(&mut summary.figures, &calm.summary.figures);
+    let Some(scenario) = &of_load else { return add_near_deadlock(request, planes, summary) };
+    let mut load = match is_load_calm {
+        true => calm,
+        false => {
+            let mut load = Compared::of(request, scenario, planes)?;
+            load.completions.compare(&calm.completions, true, &mut load.summary.figures);
+            add_usual_demands(&mut load.summary.figures, &calm.summary.figures);
+            load
+        }
+    };
+    if load.has_metrics() {
+        add_near_deadlock(&RunRequest { scenario, ..*request }, planes, &mut load.summary)?;
+        events::add_effects(summary, &mut load.summary);
+        events::follow(request, planes, &completions, &mut load)?;
+    }
+    summary.without_events = Some(Box::new(load.summary));
+    Ok(())
+}
+
+/// The horizon of a run like that of `request` that ends as its window `closes_at` this time.
+pub(super) fn without_drain(request: &RunRequest<'_>, closes_at: SimTime) -> Horizon {
+    Horizon {
+        duration: Some(closes_at - SimTime::ZERO),
+        drain: Some(SimDuration::ZERO),
+        chosen: Chosen::Nothing,
+        ..request.scenario.length().first(request.agent_count)
+    }
+}
+
+/// Sets the metrics that compare a run, which has these `completions`, with the `calm` one.
 pub(super) fn compare(
     request: &RunRequest<'_>,
-    completions: Completions,
-    (baseline, usual): (&Completions, &Figures),
+    completions: &Completions,
+    calm: &Compared,
     figures: &mut Figures,
 ) {
+    let (baseline, usual) = (&calm.completions, &calm.summary.figures);
     let Scenario { workload, faults, .. } = request.scenario;
     let times = FaultTimes::of(faults, request.topology.failover.takeover);
     let ended_at = completions.faults_ended_at();
-    let report = delays::measure(&completions, baseline, request.window(), times, figures);
+    let report = delays::measure(completions, baseline, request.window(), times, figures);
     let is_closed = workload.arrivals.source(request.agent_count) != Source::Open;
     let client_count = if is_closed { workload.arrivals.client_count(request.agent_count) } else { 0 };
     let [arrived_count, arrived_failed_count] = completions.arrivals_in_faults.map(|count| count as f64);
@@ -41,7 +106,7 @@ pub(super) fn compare(
         arrived_failed_count,
         user_count: report.user_count.min(client_count as f64),
         usual_fallback_ratio: usual.value(MetricKey::Fallbacks).unwrap_or(0.0),
-        usual_rejected_ratio: usual.value(MetricKey::Rejected).unwrap_or(0.0),
+
         ..report
     });
     let all_recur = faults.iter().all(|fault| matches!(fault.schedule, FaultSchedule::Repeated { .. }));
@@ -54,7 +119,7 @@ pub(super) fn compare(
 }
 
 /// Adds what a request demands of each resource in the `usual` run.
-pub(super) fn add_usual_demands(figures: &mut Figures, usual: &Figures) {
+fn add_usual_demands(figures: &mut Figures, usual: &Figures) {
     let Some((mut report, usual)) = figures.demands().cloned().zip(usual.demands()) else { return };
     for used in &mut report.resources {
         let calm = usual.resources.iter().find(|calm| calm.id == used.id);
@@ -62,30 +127,4 @@ pub(super) fn add_usual_demands(figures: &mut Figures, usual: &Figures) {
         used.usual_demand = demand.filter(|amount| amount.is_normal());
     }
     figures.set_demands(Some(report));
-}
-
-/// Lowers the load on each queue outside the faults to its `usual` value.
-///
-/// The work that has waited during an outage is done afterward. It would raise that load by an amount that depends on how
-/// long the run continues.
-pub(super) fn exclude_catching_up(figures: &mut Figures, usual: &Figures) {
-    let mut report = figures.queues().clone();
-    for queue in &mut report.queues {
-        let Some(load) = usual.loads().iter().find(|load| load.id == queue.resource.id) else { continue };
-        let metered = usual.queues().queues.iter().find(|one| one.resource.id == load.id);
-        let whole = metered.map_or(load.utilization, |one| one.resource.utilization);
-        queue.resource.utilization = queue.resource.utilization.min(whole);
-        queue.lasting_ratio = queue.lasting_ratio.min(metered.map_or(whole, |one| one.lasting_ratio));
-        for calm in queue.periods.iter_mut().filter(|one| one.period.faults.is_empty()) {
-            let usual = ratios_in(metered, &calm.period).map_or(vec![whole as f32], <[f32]>::to_vec);
-            for (ratio, usual) in calm.ratios.iter_mut().zip(usual.iter().cycle()) {
-                *ratio = ratio.min(*usual);
-            }
-        }
-    }
-    figures.set_queues(report);
-}
-
-fn ratios_in<'a>(queue: Option<&'a QueueUse>, period: &Period) -> Option<&'a [f32]> {
-    Some(&queue?.periods.iter().find(|one| one.period == *period)?.ratios)
 }

@@ -1,6 +1,7 @@
 //! The sentences of an answer's caveats.
 
 use ceiling_answer::answer::Place;
+use ceiling_core::quantities::listed;
 use ceiling_numbers::{RateUnit, counted, rounded};
 use ceiling_scenario::Ignored;
 use ceiling_search::judge::{BeyondMeasured, Caveat, LeaseEffect, LeaseFinding};
@@ -9,7 +10,7 @@ use crate::basis::seconds;
 use crate::faults;
 use crate::notation::Notation;
 use crate::notes::{placed, remedies};
-use crate::phrases::{duration, limit_label, overload};
+use crate::phrases::{duration, overload};
 use crate::terms::Terms;
 
 /// States a caveat. A last sentence says what to do, if anything can be done.
@@ -18,7 +19,10 @@ pub fn sentence(caveat: &Caveat, place: &Place, terms: &Terms) -> String {
         Caveat::Overloaded(load) => format!("The requirements allow that {}.", overload(load, terms)),
         Caveat::Faults(impact) => placed(place, &faults::impact(*impact, terms), terms),
         Caveat::FaultAssumption(assumption) => faults::assumption(*assumption).to_owned(),
-        Caveat::Pooled(limit) => format!("The requirement \"{}\" is judged over all phases and faults together.", limit_label(&limit.text)),
+        Caveat::Unjudged(names) => format!(
+            "The runs have too few requests of {} to judge them by themselves. Increase `duration`.",
+            listed(&names.iter().map(String::as_str).collect::<Vec<_>>(), "and")
+        ),
         Caveat::NoDeadlockSeen(seconds) => format!(
             "A deadlock is possible, because work waits while it holds an agent or a resource. None occurred in {} of simulated time.",
             duration(*seconds)

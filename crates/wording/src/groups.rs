@@ -38,16 +38,6 @@ pub(crate) fn sentences(load: &Load, rows: &[GroupRow], terms: &Terms) -> String
     format!("With {}: {}.", loads::load(load, terms), rows.iter().map(clause).collect::<Vec<_>>().join("; "))
 }
 
-pub(crate) fn loss(part: &WorkPart, ratio: f64, load: &Load, terms: &Terms) -> String {
-    format!(
-        "With {}, {} of the {}s {} fail.",
-        loads::load(load, terms),
-        rough_percent(ratio),
-        terms.work(),
-        name(part)
-    )
-}
-
 /// A saturated resource cannot show how much more it is offered.
 fn utilization(ratio: f64) -> String {
     if ratio < 1.0 { rough_percent(ratio) } else { "saturated".to_owned() }

@@ -1,8 +1,10 @@
 //! The phrases from which the answers of `run`, `find` and `explain` are assembled.
 
-use ceiling_core::metrics::{Deadlock, Exhausted, MetricKey, Period, ResourceId, ResourceKind, ResourceLoad};
+use ceiling_core::metrics::{
+    Deadlock, Exhausted, LogPeak, MetricKey, Period, ResourceId, ResourceKind, ResourceLoad,
+};
 use ceiling_experiment::analysis::utilization::SATURATED_RATIO;
-use ceiling_experiment::run::{FailedWork, QueueLoad};
+use ceiling_experiment::run::{FailedWork, Part, QueueLoad};
 use ceiling_numbers::{counted, percent, with_separators};
 use ceiling_scenario::{Group, HEADROOM_RATIO, Lack, Limit, Shortfall};
 use ceiling_search::judge::{DeadlockedRuns, Doubt, LimitCheck, Violation};
@@ -61,10 +63,16 @@ fn of_kind(kind: ResourceKind, name: String) -> String {
 
 /// Names a period after a space, such as `` in phase `rush` while agent 3 is slow``. Empty for the whole window.
 pub fn period(period: Option<&Period>) -> String {
-    let Some(Period { phase, faults }) = period else { return String::new() };
+    let Some(Period { phase, peak, faults, .. }) = period else { return String::new() };
     let faults: Vec<&str> = faults.iter().map(|(_, clause)| clause.as_str()).collect();
-    let phase = phase.as_ref().map(|name| format!(" in phase `{name}`")).unwrap_or_default();
+    let phase =
+        phase.as_ref().map(|name| format!(" in phase `{name}`")).or(peak.map(in_peak)).unwrap_or_default();
     if faults.is_empty() { phase } else { format!("{phase} while {}", faults.join(" and ")) }
+}
+
+/// Names the peak of a log after a space.
+pub(crate) fn in_peak(peak: LogPeak) -> String {
+    format!(" in the log's busiest {}", duration(peak.length_s()))
 }
 
 /// Names a kind or a period after a space: `` for `small` ``. Empty for all work.
@@ -94,7 +102,7 @@ pub(crate) fn overload(load: &QueueLoad, terms: &Terms) -> String {
 }
 
 /// States how much work failed, and how: `12 % of the work is abandoned`.
-pub fn failure(failed: FailedWork) -> String {
+pub fn failure(failed: FailedWork, part: &Part) -> String {
     let ways = [
         (failed.lost_ratio, "lost"),
         (failed.given_up_ratio, "abandoned"),
@@ -105,11 +113,9 @@ pub fn failure(failed: FailedWork) -> String {
         true => ", because calls are larger than a quota or a KV cache, or a budget is spent",
         false => "",
     };
-    let amount = match failed.is_of_faults {
-        true => "more than the allowed 1 %".to_owned(),
-        false => Notation::Percent.number(failed.ratio(), 2),
-    };
-    format!("{amount} of the work is {}{cause}", ways.join(" or "))
+    let amount = Notation::Percent.number(failed.ratio(), 2);
+    let kind = part.kind.as_ref().map(|(_, name)| format!(" of `{name}`")).unwrap_or_default();
+    format!("{amount} of the work{kind} is {}{}{cause}", ways.join(" or "), period(part.period.as_ref()))
 }
 
 /// States how many runs deadlock, and why.
@@ -191,12 +197,14 @@ fn violation(violation: &Violation, terms: &Terms) -> String {
         Violation::Unfinished { ratio, .. } => {
             format!("{} of the work does not complete within the run", brief(*ratio))
         }
-        Violation::Failed(failed) => failure(*failed),
-        Violation::Late { metric: MetricKey::LateStarts, ratio, key, allowed } => {
-            format!("{} of the work starts later than `{key}` ({allowed})", brief(*ratio))
+        Violation::NoComeback { count, run_count } if count < run_count => {
+            format!("in {count} of {run_count} runs, the system does not get back to normal after the fault")
         }
-        Violation::Late { ratio, key, allowed, .. } => {
-            format!("{} of the work misses its `{key}` ({allowed})", brief(*ratio))
+        Violation::NoComeback { .. } => "the system does not get back to normal after the fault".to_owned(),
+        Violation::Failed(failed, part) => failure(*failed, part),
+        Violation::Late { metric, ratio, key, allowed, period: own } => {
+            let verb = if *metric == MetricKey::LateStarts { "starts later than" } else { "misses its" };
+            format!("{} of the work {verb} `{key}` ({allowed}){}", brief(*ratio), period(own.as_ref()))
         }
         Violation::LostUpdates(ratio) => format!("{} of the updates are lost", brief(*ratio)),
         Violation::BeyondPeak(count) => format!("the throughput peaks near {}", terms.count(*count)),
@@ -235,7 +243,11 @@ pub fn measured(check: &LimitCheck, terms: &Terms) -> String {
                 "{} of {bound}{}{}",
                 terms.label(&phrase(metric)),
                 value(metric, check.value.mean, rate_unit),
-                group(check.limit.of.as_ref()) + &period(check.period.as_ref())
+                check
+                    .kind
+                    .as_ref()
+                    .map_or_else(|| group(check.limit.of.as_ref()), |name| format!(" for `{name}`"))
+                    + &period(check.period.as_ref())
             )
         }
         (None, None) => format!("efficiency of {}", percent(check.value.mean)),
@@ -260,6 +272,7 @@ pub fn doubt(doubt: Doubt) -> String {
             let state = if trend.may_fall() { "their values still change" } else { "their queues may still fill" };
             format!("the runs have not settled within their budget, and {state}; set `duration` to the time that matters")
         }
+        Doubt::Comeback => "the system is not back to normal after the fault, and runs that could show whether it gets there exceed their budget".to_owned(),
         Doubt::Censored => {
             "some work is unfinished, so latencies are only lower bounds; increase `drain`".to_owned()
         }
@@ -306,10 +319,8 @@ fn too_short(cause: Shortfall, is_written: bool) -> String {
         Shortfall::Fault => {
             ("the runs do not measure each fault", "move it between `warm_up` and `duration`")
         }
-        Shortfall::CatchUp => {
-            ("the runs end before the work has caught up with an outage", "increase `duration`")
-        }
-        Shortfall::Log => return "`duration` is not the length of the trace; omit it".to_owned(),
+
+        Shortfall::Log => return "`duration` is shorter than the trace; omit it".to_owned(),
     };
     let keys = if remedy.contains("`warm_up`") { "both" } else { "it" };
     format!("{lack}; {remedy}{}", if is_written { format!(", or omit {keys}") } else { String::new() })

@@ -61,7 +61,7 @@ pub fn reason(judgement: &Judgement, terms: &Terms) -> String {
                 Violation::NoSteadyState => {
                     bottleneck.is_some_and(|load| load.utilization >= CONGESTED_RATIO)
                 }
-                Violation::Failed(_) => bottleneck.is_some_and(is_full_pool),
+                Violation::Failed(..) => bottleneck.is_some_and(is_full_pool),
                 _ => false,
             };
             let cause = named.filter(|_| is_caused).map(|named| format!(" ({named})"));

@@ -81,8 +81,8 @@ pub(in crate::cli) fn dry_run(
     for trial in trials.iter().map(|trials| trials.longer) {
         let name = &scenario.topologies[trial.cell.topology].name;
         text += &format!(
-            "  {name}, {} agents: {:.3} % of a run took {:.0} ms\n",
-            trial.cell.agent_count,
+            "  {name}, {}: {:.3} % of a run took {:.0} ms\n",
+            ceiling_wording::terms::Terms::of(scenario).count(trial.cell.agent_count),
             trial.ratio * 100.0,
             trial.wall_ns as f64 / 1e6
         );

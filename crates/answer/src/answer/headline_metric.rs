@@ -77,9 +77,9 @@ impl HeadlineMetric {
     pub(super) fn period_of(&self, cell: &CellResult) -> Option<Period> {
         let worst = match Limited::Metric(self.metric).is_utilization() {
             true => utilizations(&cell.runs, self.metric).and_then(|(_, queue)| queue?.period),
-            false => {
-                worst_period(&cell.runs, self.metric).filter(|_| self.is_limited).map(|worst| worst.period)
-            }
+            false => worst_period(&cell.runs, self.metric)
+                .filter(|_| self.is_limited)
+                .and_then(|worst| worst.part.period),
         };
         worst.filter(|_| self.group.is_none())
     }

@@ -1,8 +1,10 @@
 //! The one input from which the verdict and the notes on a topology follow.
 
+use std::sync::OnceLock;
+
 use ceiling_core::metrics::MetricKey;
 use ceiling_experiment::analysis::Estimate;
-use ceiling_experiment::run::{CellResult, RunResult, pooled_estimate};
+use ceiling_experiment::run::{CellResult, RunResult, judged_estimate};
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_numbers::RateUnit;
 use ceiling_scenario::{Limit, Loaded, Scenario};
@@ -27,6 +29,8 @@ pub struct Observed<'a> {
     pub(super) saving: Option<Saving>,
     /// The values of a sweep's axes.
     pub(super) combination: Option<String>,
+    /// The runs of each stated load and each evaluation with their events, once they are needed.
+    pub(super) with_events: OnceLock<Vec<Vec<RunResult>>>,
 }
 
 /// What the user has asked, which decides the load that the verdict names first.
@@ -97,6 +101,7 @@ impl<'a> Observed<'a> {
                 .and_then(|parts| Search::over_rate(grid.loaded, parts.over_rate.as_ref()?)),
             saving: Saving::of(grid, topology),
             combination: None,
+            with_events: OnceLock::new(),
             question: Question::Counts(Counts { grid, sizes }),
         })
     }
@@ -149,6 +154,7 @@ impl<'a> Observed<'a> {
             over_rate: None,
             saving: None,
             combination: None,
+            with_events: OnceLock::new(),
         }
     }
 
@@ -178,6 +184,7 @@ impl<'a> Observed<'a> {
             over_rate: None,
             saving: None,
             combination: None,
+            with_events: OnceLock::new(),
             question: Question::Target(Box::new(target)),
         }
     }
@@ -324,6 +331,18 @@ impl<'a> Observed<'a> {
         Some(self.search.as_ref()?.simulated(self.scenario(), evaluation))
     }
 
+    /// The `simulated` runs with their events.
+    pub(super) fn as_written(&'a self, simulated: Simulated<'a>) -> Simulated<'a> {
+        let searches = || self.search.iter().chain(&self.over_rate);
+        let searched = || searches().flat_map(|search| &search.found.evaluations).map(|one| &one.runs[..]);
+        let all = || self.stated.iter().map(|one| one.runs).chain(searched());
+        let copies = self
+            .with_events
+            .get_or_init(|| all().map(|runs| runs.iter().map(RunResult::as_written).collect()).collect());
+        let own = all().zip(copies).find(|(runs, _)| std::ptr::eq(*runs, simulated.runs));
+        Simulated { runs: own.map_or(simulated.runs, |(_, copy)| copy), ..simulated }
+    }
+
     /// The `simulated` runs, as the judge takes them.
     pub(super) fn sample(&self, simulated: &Simulated<'a>) -> Sample<'a> {
         let Simulated { agent_count, runs, .. } = *simulated;
@@ -429,7 +448,7 @@ impl<'a> Simulated<'a> {
     }
 
     pub(super) fn estimate(&self, metric: MetricKey) -> Option<Estimate> {
-        pooled_estimate(self.runs, metric)
+        judged_estimate(self.runs, metric)
     }
 
     /// The mean of a metric, or 0 if the runs lack it.

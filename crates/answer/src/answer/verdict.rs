@@ -20,7 +20,7 @@ use self::cause::Cause;
 use self::facts::{Amount, BacklogOutcome, Deadline, JudgedLoad, LoadOutcome, Reading, SearchEnd, Setting};
 use self::of_target::TargetReason;
 use self::remark::Remark;
-use super::notes::groups;
+
 use super::observed::Question;
 use super::{Axis, Load, Observed, OpenQuotas, Place, Saved};
 
@@ -154,7 +154,7 @@ impl VerdictLine {
             }
         };
         let line = line.unwrap_or_else(|| VerdictLine::new(Verdict::Undecided { doubt: None }));
-        line.with_remedy().with(remark::of_loss(observed)).with(groups::loss(observed))
+        line.with_remedy().with(remark::of_loss(observed))
     }
 
     /// The verdict on the only agent count of a grid, whatever else the scenario asks.

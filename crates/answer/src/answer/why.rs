@@ -70,7 +70,8 @@ impl Why {
             Some(discrepancy) => GapCause::of(focus, &sum, discrepancy),
             None => GapCause::beside(focus, &sum),
         };
-        let cause = flood::explaining(focus, cause);
+        let of_event = focus.event.clone().map(|period| GapCause::Fault { period: Some(period) });
+        let cause = of_event.or_else(|| flood::explaining(focus, cause));
         let runs = focus.measured;
         let is_log = matches!(&scenario.workload.arrivals, ArrivalPlan::Trace(log) if !log.is_repeated);
         let in_progress = in_progress(focus, &sum);

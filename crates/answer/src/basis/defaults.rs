@@ -4,7 +4,7 @@
 
 use ceiling_core::metrics::{MetricKey, ResourceKind};
 use ceiling_experiment::run::original::Text;
-use ceiling_experiment::run::{ExperimentError, RunResult, fullest_resource, pooled_estimate};
+use ceiling_experiment::run::{ExperimentError, RunResult, fullest_resource, judged_estimate};
 use ceiling_numbers::with_separators;
 use ceiling_scenario::{Input, InputKind};
 use ceiling_search::judge::{DecidingDefault, Effect};
@@ -57,7 +57,7 @@ impl Subject<'_> {
             return Ok((Vec::new(), None));
         }
         let shares = !scenario.topologies[self.topology].learning.description().is_baseline;
-        let reuses = pooled_estimate(self.nearest.runs, MetricKey::Reuse)
+        let reuses = judged_estimate(self.nearest.runs, MetricKey::Reuse)
             .is_some_and(|reuse| shares || reuse.mean >= REUSE_RATIO_MIN);
         let part = if reuses { Part::DefaultWithReuse } else { Part::Default };
         let event_count = self.budget.of(part);

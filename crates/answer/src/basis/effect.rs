@@ -2,7 +2,7 @@
 
 use ceiling_core::metrics::{MetricKey, ResourceLoad, RunStatus};
 use ceiling_experiment::analysis::utilization::SATURATED_RATIO;
-use ceiling_experiment::run::{RunResult, pooled_estimate, queue_loads};
+use ceiling_experiment::run::{RunResult, judged_estimate, queue_loads};
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::{Limit, Limited};
 use ceiling_search::judge::allowed_utilization;
@@ -55,7 +55,7 @@ impl Headlines {
             .filter(|limit| !limit.limited.is_utilization() && limit.relation.is_upper());
         let limited = limits.filter_map(|limit| {
             let metric = limit.figure()?;
-            Some((steadier(metric), pooled_estimate(runs, metric)?.mean / limit.level))
+            Some((steadier(metric), judged_estimate(runs, metric)?.mean / limit.level))
         });
         let stated =
             loaded.checks.iter().filter(|one| !one.is_added_check()).find_map(|one| one.measure.metric());
@@ -93,10 +93,10 @@ impl Headlines {
 
     /// The largest relative change of a headline number from `base` to `varied`. A changed verdict decides in any case.
     pub(super) fn effect(&self, base: &RunResult, varied: &RunResult) -> f64 {
-        if (base.summary.status == RunStatus::Unstable) != (varied.summary.status == RunStatus::Unstable) {
+        if (base.judged().status == RunStatus::Unstable) != (varied.judged().status == RunStatus::Unstable) {
             return 1.0;
         }
-        let values = |metric| base.summary.figures.value(metric).zip(varied.summary.figures.value(metric));
+        let values = |metric| base.judged().figures.value(metric).zip(varied.judged().figures.value(metric));
         let factor =
             |metric| values(metric).filter(|(old, _)| *old > 0.0).map_or(1.0, |(old, new)| new / old);
         let of_metric = |metric: &MetricKey| {
@@ -106,7 +106,7 @@ impl Headlines {
         };
         let of_resources = self.resources.iter().map(|(resource, closeness)| {
             let utilization = |run: &RunResult| {
-                let own = run.summary.figures.loads().iter().find(|one| one.id == resource.id);
+                let own = run.judged().figures.loads().iter().find(|one| one.id == resource.id);
                 own.map(|one| one.utilization).filter(|ratio| *ratio > 0.0)
             };
             // A saturated resource hides how much more it would need. The work that open arrivals leave undone shows that.

@@ -108,7 +108,7 @@ impl<'a> Beyond<'a> {
         settings: &[String],
         left_count: &mut f64,
     ) -> Result<Option<VariantRuns>, ExperimentError> {
-        let counts = self.near.runs[0].summary.counts;
+        let counts = self.near.runs[0].judged().counts;
         let factor = value / self.near.value;
         let run_event_count = factor * counts.events as f64;
         // Each replicate spreads the agents in its own way, so more tasks in one do not measure the fullest shard better.

@@ -4,7 +4,7 @@
 
 use ceiling_core::metrics::{MetricKey, ResourceLoad};
 use ceiling_experiment::analysis::utilization::SATURATED_RATIO;
-use ceiling_experiment::run::pooled_estimate;
+use ceiling_experiment::run::judged_estimate;
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_search::judge::outlook::cpu_fractions;
 use ceiling_search::judge::{Headline, Support, Usage, allowed_utilization};
@@ -98,7 +98,7 @@ impl Subject<'_> {
     /// The fraction of a closed-loop client's cycle that it spends at stations. That part grows with their demand.
     fn station_fraction(&self) -> f64 {
         let arrivals = &self.loaded.scenario.workload.arrivals;
-        let mean = |metric| pooled_estimate(self.nearest.runs, metric).map_or(0.0, |estimate| estimate.mean);
+        let mean = |metric| judged_estimate(self.nearest.runs, metric).map_or(0.0, |estimate| estimate.mean);
         let station_s = mean(MetricKey::StationWaitMean) + mean(MetricKey::StationServiceMean);
         match arrivals {
             ArrivalPlan::Closed { .. } => (station_s * mean(MetricKey::Throughput)

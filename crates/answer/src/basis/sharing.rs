@@ -2,7 +2,7 @@
 
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::metrics::MetricKey;
-use ceiling_experiment::run::{ExperimentError, RunResult, horizon_of, pooled_estimate};
+use ceiling_experiment::run::{ExperimentError, RunResult, horizon_of, judged_estimate};
 use ceiling_scenario::Horizon;
 use ceiling_search::judge::{Reuse, Sharing};
 use ceiling_search::search::what_if::{Effort, Part};
@@ -37,6 +37,6 @@ impl Subject<'_> {
 }
 
 fn reuse(runs: &[RunResult]) -> Option<Reuse> {
-    let mean = |metric| Some(pooled_estimate(runs, metric)?.mean);
+    let mean = |metric| Some(judged_estimate(runs, metric)?.mean);
     Some(Reuse { ratio: mean(MetricKey::Reuse)?, wrong_ratio: mean(MetricKey::WrongByReuse) })
 }

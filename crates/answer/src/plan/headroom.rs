@@ -238,7 +238,7 @@ fn follows_curves(loads: &Loads<'_>, found: &FoundCeiling) -> bool {
 fn error_ratio(resource: &ResourceLoad, point: &Point) -> f64 {
     let runs = &point.done.runs;
     let loads = point.queue(&resource.id).map_or(&[][..], |queue| queue.values());
-    let throughputs = runs.iter().filter_map(|run| run.summary.figures.value(MetricKey::Throughput));
+    let throughputs = runs.iter().filter_map(|run| run.judged().figures.value(MetricKey::Throughput));
     let demand = Estimate::of_ratio(&loads.iter().copied().zip(throughputs).collect::<Vec<_>>());
     let of_runs = demand.and_then(|demand| Some(demand.half_width? / demand.mean)).unwrap_or(0.0);
     let of_recording =

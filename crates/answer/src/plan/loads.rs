@@ -108,7 +108,7 @@ impl<'a> Loads<'a> {
     /// Lets the loads at which the system works normally correct what the lightest has shown.
     fn refine_pace(&mut self) {
         // At a light load, idle work such as polls makes each request seem costly.
-        let counts = self.reference().done.runs[0].summary.counts;
+        let counts = self.reference().done.runs[0].judged().counts;
         if counts.released > 0 {
             self.events_per_request =
                 self.events_per_request.min(counts.events as f64 / counts.released as f64);

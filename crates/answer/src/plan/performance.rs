@@ -124,8 +124,8 @@ impl Table<'_> {
         };
         let runs = self.points.iter().filter(is_as_recorded).flat_map(|point| &point.done.runs);
         let weighted = runs.filter_map(|run| {
-            let count = run.summary.counts.completed as f64;
-            Some((count * run.summary.figures.value(metric)?, count))
+            let count = run.judged().counts.completed as f64;
+            Some((count * run.judged().figures.value(metric)?, count))
         });
         let pooled = Estimate::of_ratio(&weighted.collect::<Vec<_>>()).filter(|_| is_as_recorded(&source));
         pooled.map(|estimate| estimate.mean).or_else(|| source.mean(metric))

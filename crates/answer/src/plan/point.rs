@@ -34,13 +34,13 @@ impl Point {
 
     /// Whether the runs have several periods.
     pub fn has_periods(&self) -> bool {
-        !self.done.runs[0].summary.figures.queues().latencies.is_empty()
+        !self.done.runs[0].judged().figures.queues().periods.is_empty()
     }
 
     /// The mean of a metric over the whole window.
     pub fn mean(&self, metric: MetricKey) -> Option<f64> {
         let values: Option<Vec<f64>> =
-            self.done.runs.iter().map(|run| run.summary.figures.value(metric)).collect();
+            self.done.runs.iter().map(|run| run.judged().figures.value(metric)).collect();
         Some(Estimate::of(&values?)?.mean)
     }
 
@@ -78,7 +78,7 @@ impl Point {
         let judgement = &self.done.judgement;
         let metrics = [MetricKey::GivenUp, MetricKey::Lost, MetricKey::Rejected];
         let mut exceeded = judgement.checks.iter().filter(|check| !check.limit.holds(check.value.mean));
-        judgement.violations.iter().any(|violation| matches!(violation, Violation::Failed(_)))
+        judgement.violations.iter().any(|violation| matches!(violation, Violation::Failed(..)))
             || exceeded.any(|check| metrics.iter().any(|metric| check.limit.covers(*metric)))
     }
 
@@ -89,7 +89,7 @@ impl Point {
 
     /// Whether work completes, and the queues do not grow.
     pub(super) fn is_steady(&self) -> bool {
-        let growing_count = self.done.runs.iter().filter(|run| run.summary.is_growing).count();
+        let growing_count = self.done.runs.iter().filter(|run| run.judged().is_growing).count();
         self.throughput_hz > 0.0 && 2 * growing_count <= self.done.runs.len()
     }
 }
@@ -103,7 +103,7 @@ pub(super) fn peak_to_mean(scenario: &Scenario) -> f64 {
 /// The load of the peak phase as a multiple of that in the measured window, which need not have whole cycles.
 pub(super) fn peak_to_window(JudgedRuns { scenario, cell, runs, .. }: &JudgedRuns) -> f64 {
     let Some(peak) = scenario.peak_load() else { return 1.0 };
-    let opens_at = SimTime::ZERO + SimDuration::from_s(runs[0].summary.warm_up_s);
+    let opens_at = SimTime::ZERO + SimDuration::from_s(runs[0].judged().warm_up_s);
     let closes_at = scenario.length().closes_at(cell.agent_count);
     let mean = (opens_at < closes_at).then(|| scenario.workload.phases.mean_load(opens_at, closes_at));
     mean.filter(|mean| *mean > 0.0).map_or_else(|| peak_to_mean(scenario), |mean| peak / mean)

@@ -81,6 +81,7 @@ pub(super) fn fails_by_load(judgement: &Judgement) -> bool {
         },
         Support::Unsupported => {
             is_congested
+                || judgement.violations.iter().any(|one| matches!(one, Violation::NoComeback { .. }))
                 || judgement.bottleneck.is_some()
                 || judgement.violations.iter().any(Violation::is_overload)
                 || judgement.checks.iter().any(is_of_volume)

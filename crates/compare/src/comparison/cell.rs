@@ -6,7 +6,7 @@ use super::ComparisonVerdict;
 use super::change::{Change, OneSided, Standing};
 use super::gate::Gate;
 use super::harm::{Decision, PAIR_COUNT_MIN};
-use crate::recorded::CellKey;
+use crate::recorded::{CellKey, KIND_METRICS};
 
 /// The comparison of one cell with its baseline.
 #[derive(Clone, Debug)]
@@ -36,6 +36,10 @@ pub(crate) struct PairedRuns<'a> {
     pub(crate) is_identical: bool,
     /// The value of a metric, by the index of the pair and of the side.
     pub(crate) value: &'a dyn Fn(usize, usize, MetricKey) -> Option<f64>,
+    /// The kinds of work that both sides have measured.
+    pub(crate) kinds: &'a [String],
+    /// Like `value`, for the kind with this name.
+    pub(crate) value_of_kind: &'a dyn Fn(usize, usize, MetricKey, &str) -> Option<f64>,
 }
 
 impl PairedRuns<'_> {
@@ -58,7 +62,23 @@ impl PairedRuns<'_> {
             }
             cell.one_sided.extend(one_sided);
         }
+        for kind in self.kinds {
+            let own = metrics.iter().filter(|metric| KIND_METRICS.contains(metric));
+            cell.changes.extend(own.filter_map(|metric| self.change_of_kind(*metric, kind)));
+        }
         cell
+    }
+
+    /// A run may have no work of a rare kind. If it has some, a loss that cannot occur is zero.
+    fn change_of_kind(&self, metric: MetricKey, kind: &str) -> Option<Change> {
+        let value = |pair, side, metric| (self.value_of_kind)(pair, side, metric, kind);
+        let or_zero = |pair, side| {
+            let has_work = KIND_METRICS.into_iter().any(|own| value(pair, side, own).is_some());
+            value(pair, side, metric).or((has_work && metric.is_loss()).then_some(0.0))
+        };
+        (0..self.count).find(|pair| (0..2).any(|side| value(*pair, side, metric).is_some()))?;
+        let sides = [0, 1].map(|side| (0..self.count).map(|pair| or_zero(pair, side)).collect());
+        Some(Change { kind: Some(kind.to_owned()), ..change(metric, &sides)? })
     }
 
     /// The values of `metric` in the runs of each side, or `None` if no run has any. What cannot occur in a run is zero there.

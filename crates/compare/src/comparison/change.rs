@@ -15,6 +15,8 @@ use super::holm::ERROR_RATIO;
 pub struct Change {
     /// The metric.
     pub metric: MetricKey,
+    /// The kind of work that it is measured for, unless that is all work.
+    pub kind: Option<String>,
     /// The baseline's mean over the paired runs, in the unit of the metric.
     pub base: f64,
     /// The new results' mean over the paired runs.
@@ -81,6 +83,7 @@ impl Change {
         let is_tested = base != new && metric.better().is_some();
         Some(Change {
             metric,
+            kind: None,
             base: Estimate::of(base)?.mean,
             new: Estimate::of(new)?.mean,
             difference,
@@ -88,6 +91,11 @@ impl Change {
             standing: if base == new { Standing::Identical } else { Standing::Within },
             replicates_needed: None,
         })
+    }
+
+    /// What has changed, in words.
+    pub fn subject(&self) -> String {
+        self.metric.spoken() + &self.kind.as_ref().map(|name| format!(" of `{name}`")).unwrap_or_default()
     }
 
     /// The relative change, positive for an increase; infinite if the baseline is zero.

@@ -104,7 +104,7 @@ impl Gate {
     /// The rise of the wrong answers that a higher throughput explains. A system that solves more tasks from scratch per
     /// second has more outcomes to reuse, as the baseline would at that rate. A gain that comes from reuse explains nothing.
     pub(super) fn due_to_throughput(&self, change: &Change, all: &[Change]) -> f64 {
-        let of = |metric| all.iter().find(|one| one.metric == metric);
+        let of = |metric| all.iter().find(|one| one.metric == metric && one.kind == change.kind);
         let by_reuse = match change.metric {
             _ if !self.has_default_metrics() => None,
             MetricKey::WrongAnswers => of(MetricKey::WrongByReuse),
@@ -123,7 +123,7 @@ impl Gate {
     /// Whether `all` changes of a cell show that `change` harms nobody: a utilization is low or has only followed the
     /// throughput, a part of the work has grown without an effect on the whole, or slow tasks replace failed ones.
     pub(super) fn excuses(&self, change: &Change, all: &[Change]) -> bool {
-        let of = |metric| all.iter().find(|one| one.metric == metric);
+        let of = |metric| all.iter().find(|one| one.metric == metric && one.kind == change.kind);
         let noticed = NOTICED_RATIO * self.increase_max;
         let is_unharmed = |whole: &Change| whole.ratio() <= noticed;
         let is_unnoticed =

@@ -8,7 +8,7 @@ use super::ComparisonVerdict;
 use super::cell::{CellComparison, PairedRuns};
 use super::gate::Gate;
 use super::releases::UnknownMetric;
-use crate::recorded::{CellKey, RecordedCell, RecordedRun, RecordedStudy};
+use crate::recorded::{CellKey, RecordedCell, RecordedRun, RecordedStudy, column_of_kind};
 
 /// Two studies that could be compared.
 #[derive(Clone, Debug)]
@@ -29,7 +29,7 @@ pub struct PairedStudy {
     pub verdict_of_missing: ComparisonVerdict,
     /// The metrics that one side's release did not have. Of the default ones, only those that the other side has.
     pub unknown: Vec<UnknownMetric>,
-    /// Whether a side omits `agents`, so that its cells have the count 1 as a placeholder.
+    /// Whether a side omits `agents`, so that the count 1 in the key of a cell is no count.
     pub has_agents_as_needed: bool,
 }
 
@@ -159,18 +159,23 @@ pub(super) fn pair(
 }
 
 /// The indices of columns on both sides.
-struct Columns {
+struct Columns<'a> {
     /// The indices of each column that both sides have.
     common: Vec<[usize; 2]>,
     /// The metrics of the gate that both sides could measure.
     metrics: Vec<MetricKey>,
     /// For each side, the index of each metric that it has.
     indices: [BTreeMap<MetricKey, usize>; 2],
+    /// The kinds of work that both sides have columns for.
+    kinds: Vec<String>,
+    studies: [&'a RecordedStudy; 2],
 }
 
-impl Columns {
-    fn of(base: &RecordedStudy, new: &RecordedStudy, gate: &Gate) -> Columns {
+impl<'a> Columns<'a> {
+    fn of(base: &'a RecordedStudy, new: &'a RecordedStudy, gate: &Gate) -> Columns<'a> {
         let names = base.columns.iter().enumerate();
+        // Agents that come as needed had the count 1 up to 0.6.0.
+        let names = names.filter(|(_, name)| *name != "agents");
         let common = names.filter_map(|(index, name)| Some([index, new.column(name)?]));
         let indices = [base, new].map(|study| {
             study
@@ -181,7 +186,16 @@ impl Columns {
                 .collect()
         });
         let known = gate.metrics.iter().filter(|metric| UnknownMetric::of(**metric, base, new).is_none());
-        Columns { common: common.collect(), metrics: known.copied().collect(), indices }
+        let mut kinds = base.kinds();
+        let of_new = new.kinds();
+        kinds.retain(|kind| of_new.contains(kind));
+        Columns {
+            common: common.collect(),
+            metrics: known.copied().collect(),
+            indices,
+            kinds,
+            studies: [base, new],
+        }
     }
 
     /// Compares the two sides of a cell. Returns `None` if they have no replicate in common.
@@ -195,6 +209,10 @@ impl Columns {
             statuses: [worst(0)?, worst(1)?],
             is_identical: pairs.iter().all(|pair| self.is_same(pair)),
             value: &|pair, side, metric| pairs[pair][side].figure(*self.indices[side].get(&metric)?),
+            kinds: &self.kinds,
+            value_of_kind: &|pair, side, metric, kind| {
+                pairs[pair][side].figure(self.studies[side].column(&column_of_kind(metric, kind))?)
+            },
         };
         let unpaired_count = base.runs.len() + new.runs.len() - 2 * pairs.len();
         Some(CellComparison { unpaired_count, ..runs.compared(base.key.clone(), &self.metrics) })

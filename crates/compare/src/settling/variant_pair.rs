@@ -74,7 +74,18 @@ impl PairRuns {
     /// The changes of `metrics`, which are not assessed yet.
     pub(super) fn compared(&self, key: CellKey, metrics: &[MetricKey]) -> CellComparison {
         let sides = self.0.each_ref().map(|side| &side.runs);
+        let index_of = |side: usize, name: &str| {
+            let kinds = &self.0[side].scenario.workload.kinds.0;
+            kinds.iter().position(|kind| kind.name == name).filter(|_| kinds.len() > 1)
+        };
+        let names = self.0[0].scenario.workload.kinds.0.iter().map(|kind| kind.name.clone());
+        let kinds: Vec<String> =
+            names.filter(|name| index_of(0, name).and(index_of(1, name)).is_some()).collect();
         let runs = PairedRuns {
+            kinds: &kinds,
+            value_of_kind: &|pair, side, metric, kind| {
+                sides[side][pair].summary.groups.get(index_of(side, kind)?)?.value(metric)
+            },
             count: sides[0].len(),
             statuses: sides.map(|runs| typical_status(runs)),
             is_identical: sides[0]

@@ -25,6 +25,18 @@ pub struct FaultReport {
     pub exposed_s: f64,
     /// The fraction of the calls that a fallback answers without faults.
     pub usual_fallback_ratio: f64,
-    /// The fraction of the requests that admission control rejects without faults.
-    pub usual_rejected_ratio: f64,
+    /// Whether the system gets back to normal after its events.
+    pub comeback: Comeback,
+}
+
+/// Whether a system gets back to normal after its events.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Comeback {
+    /// It does so in time, or has no event.
+    #[default]
+    InTime,
+    /// It does not.
+    Missed,
+    /// A run that is long enough to show it exceeds its budget.
+    Unknown,
 }

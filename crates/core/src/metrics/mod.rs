@@ -41,7 +41,7 @@ pub use demand_report::{
     Burst, Delay, DemandReport, Overhead, ResourceUse, Size, SizeUnit, StatedLoad, Tail,
 };
 pub use error_trails::{ErrorSpread, ErrorTrails};
-pub use fault_report::FaultReport;
+pub use fault_report::{Comeback, FaultReport};
 pub use hyper_log_log::HyperLogLog;
 pub use intraclass::Intraclass;
 pub use key::{Better, MetricKey};
@@ -53,7 +53,7 @@ pub use observations::Observations;
 pub use pairs::{EXACT_PAIRS_MAX, PairCounter};
 pub use percentiles::Percentiles;
 pub use propagation::Propagation;
-pub use queue_use::{Exhausted, Period, PeriodUse, QueueReport, QueueUse};
+pub use queue_use::{Exhausted, FaultTiming, LogPeak, Period, PeriodUse, QueueReport, QueueUse};
 pub use readings::{Half, Readings, TimeSums};
 pub use resource::{ResourceKind, ResourceLoad};
 pub use resource_id::{OwnQuota, ResourceId, Server, ServerLimit};

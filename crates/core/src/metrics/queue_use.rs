@@ -5,22 +5,70 @@ use serde::{Deserialize, Serialize};
 use super::resource_id::ResourceId;
 use super::{Figures, ResourceLoad};
 
-/// The times of a run that have the same phase and the same one-time faults.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+/// The times of a run that have the same phase, or peak of a log, and the same listed faults.
+#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Period {
     /// The name of the phase, if the scenario has phases.
     pub phase: Option<String>,
+    /// The peak of a log.
+    pub peak: Option<LogPeak>,
     /// The faults that are active: the index of each in the scenario, and a clause such as `agent 3 is slow`.
     pub faults: Vec<(u16, String)>,
+    /// How those faults come and go.
+    pub timing: FaultTiming,
+}
+
+/// A window of a log whose load exceeds the rest by more than chance. Its times are those of the replay.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub struct LogPeak {
+    /// Its start.
+    pub from_ns: u64,
+    /// Its length.
+    pub length_ns: u64,
+    /// The rows in it.
+    pub row_count: u64,
+}
+
+/// How the faults of a period come and go.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub enum FaultTiming {
+    /// There are none, or they never end.
+    #[default]
+    Lasting,
+    /// One of them recurs.
+    Recurring,
+    /// One of them is an event.
+    Event,
+}
+
+impl Period {
+    /// Whether one of its faults is an event.
+    pub fn is_of_event(&self) -> bool {
+        self.timing == FaultTiming::Event
+    }
+}
+
+impl LogPeak {
+    /// Its length in seconds.
+    pub fn length_s(self) -> f64 {
+        self.length_ns as f64 / 1e9
+    }
+
+    /// Its rows per second.
+    pub fn rate_hz(self) -> f64 {
+        self.row_count as f64 / self.length_s()
+    }
 }
 
 /// What a run has measured by queue and by period.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct QueueReport {
-    /// The load on each queue. Empty unless the scenario has phases or faults, or divides a role among several hubs.
+    /// The load on each queue. Empty unless the scenario has phases, a log or faults, or divides a role among several hubs.
     pub queues: Vec<QueueUse>,
-    /// The latencies of the work that arrived in each period. Empty if there is only one period.
-    pub latencies: Vec<(Period, Figures)>,
+    /// The latencies and the failures of the work that arrived in each period. Empty if there is only one period.
+    pub periods: Vec<(Period, Figures)>,
+    /// The names of the kinds of work, which are the first groups of the run.
+    pub kinds: Vec<String>,
     /// The resources that only one agent or client uses, so that no work waits for them.
     pub unshared: Vec<ResourceId>,
     /// Agents and admission control, each with the fraction of its utilization in which work does not queue

@@ -124,4 +124,19 @@ pub struct RunSummary {
     pub timeline: Vec<TimelineBin>,
     /// The latencies of each kind of work, then of each arrival phase, if the scenario has any.
     pub groups: Vec<Figures>,
+    /// If the scenario has events: the same run without them, to which their periods and their effects are added.
+    pub without_events: Option<Box<RunSummary>>,
+}
+
+impl RunSummary {
+    /// The run by which the load is judged.
+    pub fn judged(&self) -> &RunSummary {
+        self.without_events.as_deref().unwrap_or(self)
+    }
+
+    /// Applies `change` to the run, and to the one without events.
+    pub fn change_both(&mut self, change: impl Fn(&mut RunSummary)) {
+        change(self);
+        self.without_events.iter_mut().for_each(|run| change(run));
+    }
 }

@@ -31,6 +31,7 @@ pub struct Figures {
     tails: Vec<Tail>,
     #[serde(default)]
     readings: Option<Box<Readings>>,
+    request_count: u64,
     /// The distribution of each kind of duration.
     observations: [Option<Observations>; PERCENTILES.len()],
 }
@@ -51,6 +52,7 @@ impl Default for Figures {
             demands: None,
             tails: Vec::new(),
             readings: None,
+            request_count: 0,
             observations: Default::default(),
         }
     }
@@ -134,6 +136,11 @@ impl Figures {
         &self.queues
     }
 
+    /// The measurements by queue and by period, to change them.
+    pub fn queues_mut(&mut self) -> &mut QueueReport {
+        &mut self.queues
+    }
+
     /// Sets the measurements by queue and by period.
     pub fn set_queues(&mut self, queues: QueueReport) {
         self.queues = queues;
@@ -167,6 +174,16 @@ impl Figures {
     /// Sets what shows whether the run has settled.
     pub fn set_readings(&mut self, readings: Option<Readings>) {
         self.readings = readings.map(Box::new);
+    }
+
+    /// The requests that the latencies and the failures are about.
+    pub fn request_count(&self) -> u64 {
+        self.request_count
+    }
+
+    /// Sets the number of those requests.
+    pub fn set_request_count(&mut self, count: u64) {
+        self.request_count = count;
     }
 
     /// The latency components of the slowest requests. Empty without any latency.

@@ -18,7 +18,7 @@ struct StoredRun<'a> {
     replicate: u32,
     wall_ns: u64,
     summary: Cow<'a, RunSummary>,
-    /// The `kind` of each entry of `summary.traffic`, which serde skips there.
+    /// The `kind` of each entry of its traffic, with and then without events, which serde skips there.
     #[serde(borrow)]
     kinds: Vec<&'a str>,
 }
@@ -36,7 +36,8 @@ pub fn decoded<'a, T: Deserialize<'a>>(bytes: &'a [u8]) -> Option<T> {
 
 pub(super) fn encoded_run(run: &RunResult) -> Vec<u8> {
     let RunResult { replicate, ref summary, wall_ns } = *run;
-    let kinds = summary.traffic.iter().map(|traffic| traffic.kind).collect();
+    let of_load = summary.without_events.iter().flat_map(|run| &run.traffic);
+    let kinds = summary.traffic.iter().chain(of_load).map(|traffic| traffic.kind).collect();
     encoded(&StoredRun { replicate, wall_ns, summary: Cow::Borrowed(summary), kinds })
 }
 
@@ -44,10 +45,11 @@ pub(super) fn encoded_run(run: &RunResult) -> Vec<u8> {
 pub fn decoded_run(bytes: &[u8]) -> Option<RunResult> {
     let StoredRun { replicate, wall_ns, summary, kinds } = decoded(bytes)?;
     let mut summary = summary.into_owned();
-    if kinds.len() != summary.traffic.len() {
+    let of_load = summary.without_events.as_mut().map(|run| &mut run.traffic[..]).unwrap_or_default();
+    if kinds.len() != summary.traffic.len() + of_load.len() {
         return None;
     }
-    for (traffic, name) in summary.traffic.iter_mut().zip(kinds) {
+    for (traffic, name) in summary.traffic.iter_mut().chain(of_load).zip(kinds) {
         traffic.kind = kind_named(name)?;
     }
     Some(RunResult { replicate, summary, wall_ns })
@@ -116,6 +118,7 @@ mod tests {
             paths: vec![PathCount { tasks_per_agent: 1, realised: 2 }],
         };
         let summary = RunSummary {
+            without_events: None,
             status: RunStatus::Censored,
             is_growing: true,
             figures,

@@ -16,6 +16,7 @@ mod machine;
 pub mod memory;
 mod memory_cache;
 pub mod original;
+mod parts;
 mod plan;
 pub mod pool;
 mod portion;
@@ -44,11 +45,14 @@ pub use failed_work::FailedWork;
 pub use machine::{address_space_bytes_max, peak_memory_bytes, physical_memory_bytes};
 pub use memory_cache::MemoryCache;
 pub use original::Text;
+pub use parts::{Part, PartRuns, is_of_failures, thin_parts, worst_part, worst_period};
 pub use plan::{Cell, Piece, Plan, PlanError, whole_names};
 pub use pool::search_each;
 pub use portion::{Portion, execute_portion, missing_portions};
-pub use queues::{QueueLoad, covers, fullest_resource, queue_loads, utilizations, worst_period};
-pub use results::{CellResult, RunResult, closes_at, horizon_of, pooled_estimate, pooled_values};
+pub use queues::{QueueLoad, covers, fullest_resource, queue_loads, utilizations};
+pub use results::{
+    CellResult, RunResult, closes_at, horizon_of, judged_estimate, pooled_estimate, pooled_values,
+};
 pub use rounds::{Aim, Assessment, LONGEST_RUN_EVENT_COUNT, Round, RoundBudget, Rounds};
 pub use run_cache::{FileHash, Keeping, Key, RunCache, RunCache as Keeper, SOURCES_BLAKE3};
 pub use settled_cells::{Assess, Enough};

@@ -1,9 +1,9 @@
-//! Finds the worst period of each queue, and of each latency, over the runs of a cell.
+//! Finds the worst period of each queue over the runs of a cell.
 //!
 //! The period is chosen from all runs together. The worst period of each single run would be worse by chance.
 //!
-//! Agents that fail independently have no common period, so their latencies are pooled. The load on a queue covers only
-//! the time that the queue is up. A resource that only one agent uses has no requirement on utilization.
+//! The load on a queue covers only the time that the queue is up.
+//! A resource that only one agent uses has no requirement on utilization.
 
 use std::collections::BTreeMap;
 
@@ -11,14 +11,14 @@ use ceiling_core::metrics::{
     Figures, MetricKey, Period, PeriodUse, QueueUse, ResourceKind, ResourceLoad, RunSummary,
 };
 
-use super::{RunResult, pooled_estimate};
+use super::RunResult;
 use crate::analysis::Estimate;
 use crate::analysis::utilization::{CONGESTED_RATIO, SATURATED_RATIO};
 
 /// A period that the scenario does not make a peak is the worst only if it leads by this many standard errors.
 const LEAD_ERRORS_MIN: f64 = 3.0;
 /// A peak with fewer services or latencies in all runs needs to lead by one standard error.
-const OBSERVATION_COUNT_MIN: f64 = 30.0;
+pub(super) const OBSERVATION_COUNT_MIN: f64 = 30.0;
 /// Utilizations within this distance count as equal.
 const TIE_RATIO: f64 = 0.01;
 /// Below this load a resource is no bottleneck, even if no other can be one.
@@ -94,9 +94,8 @@ impl QueueLoad {
             self.lasting = lasting;
         }
         let whole = (None, filled(uses.iter().map(|used| Some((*used)?.resource.utilization))), 0.0);
-        let periods = by_key(uses.iter().map(|used| used.iter().flat_map(|used| &used.periods)), |one| {
-            key_of(&one.period)
-        });
+        let periods =
+            by_key(uses.iter().map(|used| used.iter().flat_map(|used| &used.periods)), |one| &one.period);
         let of_period = |own: Vec<Option<&PeriodUse>>| {
             let (values, lead) = worst_window(&own);
             let period = own.iter().flatten().map(|one| &one.period).next();
@@ -115,7 +114,7 @@ impl QueueLoad {
 
 /// Returns the load of each resource for which work can wait.
 pub fn queue_loads(runs: &[RunResult]) -> Vec<QueueLoad> {
-    let all = || runs.iter().map(|run| &run.summary.figures);
+    let all = || runs.iter().map(|run| &run.judged().figures);
     let of_resource = |first: &ResourceLoad| {
         let same: Vec<&ResourceLoad> =
             all().flat_map(Figures::loads).filter(|load| load.id == first.id).collect();
@@ -153,7 +152,7 @@ pub fn fullest_resource(runs: &[RunResult]) -> Option<ResourceLoad> {
 /// Returns a utilization metric in each run, for the fullest queue that it covers and that queue's worst period.
 pub fn utilizations(runs: &[RunResult], metric: MetricKey) -> Option<(Vec<f64>, Option<QueueLoad>)> {
     let whole: Vec<f64> =
-        runs.iter().map(|run| whole_utilization(&run.summary.figures, metric)).collect::<Option<_>>()?;
+        runs.iter().map(|run| whole_utilization(&run.judged().figures, metric)).collect::<Option<_>>()?;
     let mut covered = queue_loads(runs);
     covered.retain(|load| covers(metric, &load.resource));
     let highest =
@@ -165,7 +164,7 @@ pub fn utilizations(runs: &[RunResult], metric: MetricKey) -> Option<(Vec<f64>, 
     let bottleneck =
         QueueLoad::fullest(&covered).map(|load| Some(load).filter(is_highest).or(highest).unwrap_or(load));
     let deciding = bottleneck.filter(|load| load.resource.utilization >= SATURATED_RATIO).or(highest);
-    let is_metered = runs.iter().any(|run| !run.summary.figures.queues().queues.is_empty());
+    let is_metered = runs.iter().any(|run| !run.judged().figures.queues().queues.is_empty());
     let values = deciding.filter(|load| {
         is_metered && load.values.len() == runs.len() && load.resource.utilization > mean(&whole)
     });
@@ -240,41 +239,6 @@ fn worst_window(runs: &[Option<&PeriodUse>]) -> (Vec<f64>, f64) {
     (values.into_iter().map(widened).collect(), if error_count > 0.0 { error_count * error } else { 0.0 })
 }
 
-/// The latencies of one period.
-pub struct PeriodRuns {
-    /// The period.
-    pub period: Period,
-    /// The runs in which work arrived in it, with only that work's metrics.
-    pub runs: Vec<RunResult>,
-}
-
-/// Returns the period in which a latency is highest, if it is higher there than over the whole window.
-pub fn worst_period(runs: &[RunResult], metric: MetricKey) -> Option<PeriodRuns> {
-    let score = |own: &[Option<&(Period, Figures)>]| {
-        let measured = || own.iter().flatten().filter(|(_, figures)| figures.value(metric).is_some());
-        let (period, _) = measured().next()?;
-        let estimate =
-            Estimate::of(&measured().filter_map(|(_, figures)| figures.value(metric)).collect::<Vec<f64>>())?;
-        let latencies = measured().filter_map(|(_, figures)| figures.distribution(MetricKey::TaskLatencyP50));
-        let count: f64 =
-            latencies.flat_map(|(latencies, _)| latencies.classes()).map(|(_, count)| count).sum();
-        // A few tasks of a phase may be slow by chance. Those of a fault are slow for a reason.
-        let is_by_chance = count < OBSERVATION_COUNT_MIN && period.faults.is_empty();
-        Some((period.clone(), estimate.mean - if is_by_chance { estimate.half_width? } else { 0.0 }))
-    };
-    let periods =
-        by_key(runs.iter().map(|run| &run.summary.figures.queues().latencies), |(period, _)| key_of(period));
-    let scored = periods.iter().filter_map(|own| Some((own, score(own)?)));
-    let (worst, (period, _)) = scored.max_by(|(_, one), (_, other)| one.1.total_cmp(&other.1))?;
-    let of_run = |(run, own): (&RunResult, &Option<&(Period, Figures)>)| {
-        own.filter(|(_, figures)| figures.value(metric).is_some())
-            .map(|(_, figures)| with_figures(run, figures))
-    };
-    let own: Vec<RunResult> = runs.iter().zip(worst).filter_map(of_run).collect();
-    (pooled_estimate(&own, metric)?.mean > pooled_estimate(runs, metric)?.mean)
-        .then_some(PeriodRuns { period, runs: own })
-}
-
 /// The ratio of a latency between the runs of two topologies, in each period that both have.
 pub fn ratios_by_period(own: &[RunResult], other: &[RunResult], metric: MetricKey) -> Vec<Estimate> {
     let of_period = |all: Vec<Option<&(Period, Figures)>>| {
@@ -283,14 +247,14 @@ pub fn ratios_by_period(own: &[RunResult], other: &[RunResult], metric: MetricKe
         let pairs = ours.iter().zip(theirs).filter_map(|(one, other)| value(one).zip(value(other)));
         Estimate::of_ratio(&pairs.collect::<Vec<(f64, f64)>>())
     };
-    let latencies = own.iter().chain(other).map(|run| &run.summary.figures.queues().latencies);
-    by_key(latencies, |(period, _)| key_of(period)).into_iter().filter_map(of_period).collect()
+    let latencies = own.iter().chain(other).map(|run| &run.judged().figures.queues().periods);
+    by_key(latencies, |(period, _)| period).into_iter().filter_map(of_period).collect()
 }
 
 /// The runs in which the group with this index has a value of `metric`, with only that group's metrics.
 pub fn runs_of_group(runs: &[RunResult], group: usize, metric: MetricKey) -> Vec<RunResult> {
     let of_run = |run: &RunResult| {
-        Some(with_figures(run, run.summary.groups.get(group).filter(|own| own.value(metric).is_some())?))
+        Some(with_figures(run, run.judged().groups.get(group).filter(|own| own.value(metric).is_some())?))
     };
     runs.iter().filter_map(of_run).collect()
 }
@@ -300,7 +264,7 @@ pub fn in_all(some: &[RunResult], values: &[f64], runs: &[RunResult]) -> Vec<f64
     filled(runs.iter().map(|run| Some(values[some.iter().position(|own| own.replicate == run.replicate)?])))
 }
 
-fn with_figures(run: &RunResult, figures: &Figures) -> RunResult {
+pub(super) fn with_figures(run: &RunResult, figures: &Figures) -> RunResult {
     let summary = RunSummary {
         figures: figures.clone(),
         traffic: Vec::new(),
@@ -309,7 +273,8 @@ fn with_figures(run: &RunResult, figures: &Figures) -> RunResult {
         decisions: Vec::new(),
         timeline: Vec::new(),
         groups: Vec::new(),
-        ..run.summary
+        without_events: None,
+        ..*run.judged()
     };
     RunResult { summary, ..*run }
 }
@@ -321,7 +286,7 @@ fn filled(values: impl Iterator<Item = Option<f64>> + Clone) -> Vec<f64> {
 }
 
 /// For each key, in the order of its first item: the first item with that key in each run.
-fn by_key<'a, T: 'a, K: Ord>(
+pub(super) fn by_key<'a, T: 'a, K: Ord>(
     runs: impl Iterator<Item = impl IntoIterator<Item = &'a T>> + Clone,
     key: impl Fn(&'a T) -> K,
 ) -> Vec<Vec<Option<&'a T>>> {
@@ -336,10 +301,6 @@ fn by_key<'a, T: 'a, K: Ord>(
         }
     }
     all
-}
-
-fn key_of(period: &Period) -> (&[(u16, String)], Option<&str>) {
-    (&period.faults, period.phase.as_deref())
 }
 
 fn mean(values: &[f64]) -> f64 {

@@ -18,6 +18,43 @@ pub struct RunResult {
     pub wall_ns: u64,
 }
 
+impl RunResult {
+    /// The run by which the load is judged. It has no events, but their periods and their effects.
+    pub fn judged(&self) -> &RunSummary {
+        self.summary.judged()
+    }
+
+    /// The run with its events, as if they were part of the load.
+    pub fn as_written(&self) -> RunResult {
+        RunResult { summary: RunSummary { without_events: None, ..self.summary.clone() }, ..*self }
+    }
+}
+
+/// Which summary of a run an estimate uses.
+#[derive(Clone, Copy)]
+enum View {
+    /// That of the tables, which seed their bootstrap with the digest, so that stored results can be reproduced.
+    Written,
+    /// That of verdicts. The digest changes with every event, even with those of a limit that is never reached.
+    Judged,
+}
+
+impl View {
+    fn of(self, run: &RunResult) -> &RunSummary {
+        match self {
+            View::Written => &run.summary,
+            View::Judged => run.judged(),
+        }
+    }
+
+    fn seed(self, run: &RunResult) -> u64 {
+        match self {
+            View::Written => run.summary.digest,
+            View::Judged => run.judged().counts.released,
+        }
+    }
+}
+
 /// A finished cell.
 #[derive(Clone, Debug)]
 pub struct CellResult {
@@ -49,7 +86,7 @@ impl CellResult {
     pub fn of_group(&self, group: usize) -> CellResult {
         let mut cell = self.clone();
         for run in &mut cell.runs {
-            run.summary.figures = run.summary.groups.get(group).cloned().unwrap_or_default();
+            run.summary.change_both(|one| one.figures = one.groups.get(group).cloned().unwrap_or_default());
         }
         cell
     }
@@ -67,7 +104,7 @@ impl CellResult {
 
     /// Returns a metric's value in each run. The result is empty if the cell is unstable or any run lacks the metric.
     pub fn values_of(&self, metric: MetricKey) -> Vec<f64> {
-        figures(&self.runs, metric)
+        figures(&self.runs, metric, View::Written)
     }
 
     /// Whether any run has ended in its longest period of unavailability, and so has no recovery time.
@@ -134,48 +171,43 @@ pub fn closes_at(scenario: &Scenario, agent_count: u32, runs: &[RunResult]) -> S
 /// Returns `true` if all [`Precision::METRICS`] are precise enough. Unstable runs also return `true`, because
 /// they have no means and more replicates would not help.
 pub(super) fn is_precise(runs: &[RunResult], precision: &Precision) -> bool {
-    Precision::METRICS.iter().all(|metric| precision.is_met(&figures(runs, *metric)))
+    Precision::METRICS.iter().all(|metric| precision.is_met(&figures(runs, *metric, View::Written)))
 }
 
 /// Estimates a metric over replicates, with its 95 % interval. Duration percentiles pool the observations of all runs,
 /// and other metrics are averaged. Returns `None` if a run lacks the metric.
 pub fn pooled_estimate(runs: &[RunResult], metric: MetricKey) -> Option<Estimate> {
-    estimate_by(runs, metric, |run| run.digest)
+    estimate_by(runs, metric, View::Written)
 }
 
-/// Like [`pooled_estimate`], for verdicts. Tables seed their bootstrap with the digest, so that stored results can be
-/// reproduced. But the digest changes with every event, even with those of a limit that is never reached.
+/// Like [`pooled_estimate`], for verdicts, and so without the events.
 pub fn judged_estimate(runs: &[RunResult], metric: MetricKey) -> Option<Estimate> {
-    estimate_by(runs, metric, judged_seed)
+    estimate_by(runs, metric, View::Judged)
 }
 
-fn judged_seed(run: &RunSummary) -> u64 {
-    run.counts.released
-}
-
-fn estimate_by(runs: &[RunResult], metric: MetricKey, seed: fn(&RunSummary) -> u64) -> Option<Estimate> {
-    let figures = not_below_percentile(runs, metric);
-    let Some((parts, ratio)) = parts(runs, metric, &figures) else { return Estimate::of(&figures) };
-    Pooled::new(&parts, ratio).map(|mut pooled| pooled.estimate(seed(&runs[0].summary)))
+fn estimate_by(runs: &[RunResult], metric: MetricKey, view: View) -> Option<Estimate> {
+    let figures = not_below_percentile(runs, metric, view);
+    let Some((parts, ratio)) = parts(runs, metric, &figures, view) else { return Estimate::of(&figures) };
+    Pooled::new(&parts, ratio).map(|mut pooled| pooled.estimate(view.seed(&runs[0])))
 }
 
 /// Returns one value per replicate, such that their mean and Student-t interval equal the pooled estimate. For duration
 /// percentiles these are pseudo-values, which may be negative ([`Pooled::values`]). The result is empty if a run lacks
 /// the metric.
 pub fn pooled_values(runs: &[RunResult], metric: MetricKey) -> Vec<f64> {
-    values_by(runs, metric, |run| run.digest)
+    values_by(runs, metric, View::Written)
 }
 
-fn values_by(runs: &[RunResult], metric: MetricKey, seed: fn(&RunSummary) -> u64) -> Vec<f64> {
-    let figures = not_below_percentile(runs, metric);
-    let Some((parts, ratio)) = parts(runs, metric, &figures) else { return figures };
-    Pooled::new(&parts, ratio).map_or_else(Vec::new, |mut pooled| pooled.values(seed(&runs[0].summary)))
+fn values_by(runs: &[RunResult], metric: MetricKey, view: View) -> Vec<f64> {
+    let figures = not_below_percentile(runs, metric, view);
+    let Some((parts, ratio)) = parts(runs, metric, &figures, view) else { return figures };
+    Pooled::new(&parts, ratio).map_or_else(Vec::new, |mut pooled| pooled.values(view.seed(&runs[0])))
 }
 
 /// Returns the values of a [`judged_estimate`] for comparison on a log scale, with percentiles transformed to be positive. Returns
 /// `None` if a run lacks the metric.
 pub fn values_above_zero(runs: &[RunResult], metric: MetricKey) -> Option<Vec<f64>> {
-    let values = values_by(runs, metric, judged_seed);
+    let values = values_by(runs, metric, View::Judged);
     let values = if metric.is_percentile() { above_zero(&values) } else { values };
     Some(values).filter(|values| !values.is_empty())
 }
@@ -190,38 +222,43 @@ pub fn above_zero(values: &[f64]) -> Vec<f64> {
 
 /// Returns a metric's value in each run. In runs with few tasks, the mean of the maximum latencies can be below the
 /// pooled 99th percentile. The maxima are then shifted up to match it.
-fn not_below_percentile(runs: &[RunResult], metric: MetricKey) -> Vec<f64> {
-    let own = figures(runs, metric);
+fn not_below_percentile(runs: &[RunResult], metric: MetricKey, view: View) -> Vec<f64> {
+    let own = figures(runs, metric, view);
     let percentile = match metric {
         MetricKey::TaskLatencyMax => MetricKey::TaskLatencyP99,
         MetricKey::CoordinationLatencyMax => MetricKey::CoordinationLatencyP99,
         _ => return own,
     };
-    let pooled_s = parts(runs, percentile, &figures(runs, percentile))
+    let pooled_s = parts(runs, percentile, &figures(runs, percentile, view), view)
         .and_then(|(parts, ratio)| Some(Pooled::new(&parts, ratio)?.percentile_s()));
     let shortfall_s = pooled_s.unwrap_or(0.0) - own.iter().sum::<f64>() / own.len() as f64;
     own.into_iter().map(|largest_s| largest_s + shortfall_s.max(0.0)).collect()
 }
 
 /// Returns a metric's value in each run. The result is empty if any run is unstable or lacks the metric.
-fn figures(runs: &[RunResult], metric: MetricKey) -> Vec<f64> {
+fn figures(runs: &[RunResult], metric: MetricKey, view: View) -> Vec<f64> {
     let run_value = |run: &RunResult| {
-        run.summary.figures.value(metric).filter(|_| run.summary.status != RunStatus::Unstable)
+        view.of(run).figures.value(metric).filter(|_| view.of(run).status != RunStatus::Unstable)
     };
     runs.iter().map(run_value).collect::<Option<Vec<f64>>>().unwrap_or_default()
 }
 
 /// Returns the observations of the runs, and the quantile that `metric` represents. Returns `None` if the metric is not
 /// a duration percentile, or if a run has no distribution.
-fn parts<'r>(runs: &'r [RunResult], metric: MetricKey, figures: &[f64]) -> Option<(Vec<Part<'r>>, f64)> {
+fn parts<'r>(
+    runs: &'r [RunResult],
+    metric: MetricKey,
+    figures: &[f64],
+    view: View,
+) -> Option<(Vec<Part<'r>>, f64)> {
     // The time to finish part of a backlog is a single value per run, like the time to finish all of it, so it is not
     // pooled.
     let is_per_run =
         matches!(metric, MetricKey::BacklogDoneP50 | MetricKey::BacklogDoneP90 | MetricKey::BacklogDoneP99);
     let ([first, _, ..], false) = (runs, is_per_run) else { return None };
-    let (_, ratio) = first.summary.figures.distribution(metric)?;
+    let (_, ratio) = view.of(first).figures.distribution(metric)?;
     let part = |(run, own_s): (&'r RunResult, &f64)| {
-        let (observed, _) = run.summary.figures.distribution(metric)?;
+        let (observed, _) = view.of(run).figures.distribution(metric)?;
         Some(Part { observed, own_s: *own_s })
     };
     let parts: Vec<Part<'r>> = runs.iter().zip(figures).map(part).collect::<Option<_>>()?;

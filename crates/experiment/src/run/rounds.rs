@@ -8,10 +8,10 @@
 use ceiling_core::metrics::{MetricKey, RunStatus};
 use ceiling_scenario::{DEFAULT_REPLICATE_COUNT, Horizon, Scenario};
 
-use super::queues::runs_of_group;
+use super::parts::{thin_parts, worst_part};
 use super::results::{is_precise, judged_estimate};
 use super::settling::{DRIFT_FACTOR, SOFT_EVENT_COUNT, Settling, Trend, event_count, round_event_count};
-use super::{Cell, CellResult, RunResult};
+use super::{Cell, CellResult, FailedWork, RunResult};
 use crate::analysis::{Estimate, Precision};
 
 /// The events of all rounds of a cell until it has settled and has a verdict.
@@ -41,6 +41,8 @@ const REPLICATE_COUNT_MAX: u32 = 80;
 /// The half-width of a value that is precise enough, as a fraction of it.
 const WIDTH_RATIO_MAX: f64 = 0.075;
 
+/// A part with too few requests counts as this half-width.
+const THIN_WIDTH_RATIO: f64 = 2.0 * WIDTH_RATIO_MAX;
 /// A wait below this fraction of the latency needs only the half-width of that fraction.
 const WAIT_RATIO_MIN: f64 = 0.35;
 
@@ -111,7 +113,9 @@ impl Round {
     /// The result of a `cell` of `scenario` whose last round this is. Unless it has settled, it has no steady state.
     pub fn into_cell(mut self, scenario: &Scenario, cell: Cell) -> CellResult {
         if Settling::of(scenario, &self.runs) != Settling::Settled {
-            self.runs.iter_mut().for_each(|run| run.summary.status = RunStatus::NoSteadyState);
+            self.runs
+                .iter_mut()
+                .for_each(|run| run.summary.change_both(|one| one.status = RunStatus::NoSteadyState));
         }
         CellResult { cell, runs: self.runs, discarded_event_count: self.discarded_event_count }
     }
@@ -159,7 +163,7 @@ impl<'a> Rounds<'a> {
             let runs = execute(horizon, count)?;
             if horizon != round.horizon {
                 // Longer runs that exceed their budget show less than those before them.
-                if runs.iter().any(|run| run.summary.figures.exhausted().is_some()) {
+                if runs.iter().any(|run| run.judged().figures.exhausted().is_some()) {
                     round.discarded_event_count += event_count(&runs) as u64;
                     break;
                 }
@@ -178,7 +182,7 @@ impl<'a> Rounds<'a> {
         hard_count: f64,
     ) -> Option<(Horizon, u32)> {
         let runs = &round.runs;
-        let has_metrics = runs.iter().all(|run| run.summary.status != RunStatus::Unstable);
+        let has_metrics = runs.iter().all(|run| run.judged().status != RunStatus::Unstable);
         let is_chosen = self.scenario.length().is_chosen() || runs[0].summary.figures.readings().is_some();
         let by_rule = match Settling::of(self.scenario, runs) {
             _ if !is_chosen || !has_metrics => None,
@@ -238,7 +242,7 @@ impl<'a> Rounds<'a> {
             Aim::Trial => (Some(assess(runs)).filter(|one| !one.is_no())?, None),
             Aim::Values(precision) => (assess(runs), precision),
         };
-        let is_growing = runs.iter().any(|run| run.summary.is_growing);
+        let is_growing = runs.iter().any(|run| run.judged().is_growing);
         if is_growing || assessment != Assessment::Open && self.width_ratio(runs) <= WIDTH_RATIO_MAX {
             return None;
         }
@@ -257,7 +261,7 @@ impl<'a> Rounds<'a> {
 
     /// Whether longer runs could turn a "no" into a "yes", only because a fault would take less of them.
     fn would_dilute(self, assessment: Assessment) -> bool {
-        assessment.is_no() && self.scenario.length().has_one_time_fault()
+        assessment.is_no() && self.scenario.length().has_late_fault()
     }
 
     /// The next block of replicates, while a requested precision is missed.
@@ -320,11 +324,13 @@ impl<'a> Rounds<'a> {
         ];
         let usual =
             groups.iter().flat_map(|(all, least)| all.iter().map(|metric| width(runs, *metric, *least)));
-        let judged = self.scenario.ceiling.limits.iter().map(|limit| {
-            let metric = limit.figure()?;
-            let of_group = limit.of.as_ref().map(|group| runs_of_group(runs, group.index, metric));
-            width(of_group.as_deref().unwrap_or(runs), metric, limit.level)
+        let limits = &self.scenario.ceiling.limits;
+        let judged = limits.iter().map(|limit| {
+            let worst = worst_part(runs, limit, limits);
+            width(worst.as_ref().map_or(runs, |worst| &worst.runs), limit.figure()?, limit.level)
         });
-        usual.chain(judged).flatten().fold(0.0, f64::max)
+        let failed = FailedWork::worst_runs(runs, limits).map(|own| width(&own, GivenUp, LOSS_RATIO_MIN));
+        let thin = (!thin_parts(self.scenario, runs).is_empty()).then_some(THIN_WIDTH_RATIO);
+        usual.chain(judged).chain(failed).chain([thin]).flatten().fold(0.0, f64::max)
     }
 }

@@ -107,7 +107,7 @@ impl Settling {
         let may_collapse = all.0.iter().any(|one| one.has_timeouts)
             && (FailedWork::of(runs).is_none() || scenario.length().may_collapse_cold());
         let is_cheap = DRIFT_FACTOR * round_event_count(runs) <= SOFT_EVENT_COUNT;
-        let is_growing = 2 * runs.iter().filter(|run| run.summary.is_growing).count() > runs.len();
+        let is_growing = 2 * runs.iter().filter(|run| run.judged().is_growing).count() > runs.len();
         let is_overdrawn = !is_closed && overdraws_quota(runs);
         let may_shed =
             is_bounded && (shed_ratio > 0.0 || scenario.ceiling.limits.iter().any(Limit::allows_shedding));
@@ -179,7 +179,7 @@ fn spare_ratio(runs: &[RunResult]) -> f64 {
 
 /// The time that the unfinished tasks would take at the measured throughput. By Little's law, the latency is no shorter.
 fn clearing_s(runs: &[RunResult]) -> f64 {
-    let unfinished_count: u64 = runs.iter().map(|run| run.summary.counts.censored).sum();
+    let unfinished_count: u64 = runs.iter().map(|run| run.judged().counts.censored).sum();
     let throughput_hz = mean(runs, MetricKey::Throughput);
     if throughput_hz > 0.0 { unfinished_count as f64 / runs.len() as f64 / throughput_hz } else { 0.0 }
 }
@@ -187,13 +187,13 @@ fn clearing_s(runs: &[RunResult]) -> f64 {
 /// Whether the runs still live on the initial allowance of a quota.
 fn overdraws_quota(runs: &[RunResult]) -> bool {
     runs.iter().all(|run| {
-        let mut uses = run.summary.figures.demands().into_iter().flat_map(|report| &report.resources);
+        let mut uses = run.judged().figures.demands().into_iter().flat_map(|report| &report.resources);
         uses.any(|used| used.served_ratio > OVERLOADED_RATIO)
     })
 }
 
 fn mean(runs: &[RunResult], metric: MetricKey) -> f64 {
-    runs.iter().filter_map(|run| run.summary.figures.value(metric)).sum::<f64>() / runs.len() as f64
+    runs.iter().filter_map(|run| run.judged().figures.value(metric)).sum::<f64>() / runs.len() as f64
 }
 
 /// The readings of all runs of a cell.
@@ -203,7 +203,7 @@ impl<'a> AllReadings<'a> {
     /// Returns `None` if the runs need not settle, or one has no metrics.
     fn of(runs: &'a [RunResult]) -> Option<Self> {
         let of_run = |run: &'a RunResult| {
-            run.summary.figures.readings().filter(|_| run.summary.status != RunStatus::Unstable)
+            run.judged().figures.readings().filter(|_| run.judged().status != RunStatus::Unstable)
         };
         runs.iter().map(of_run).collect::<Option<Vec<_>>>().filter(|all| !all.is_empty()).map(AllReadings)
     }

@@ -21,14 +21,15 @@ pub struct Start {
 impl Start {
     /// The start that these runs of a cell have had. Only runs with a steady state show it.
     pub fn of_steady(runs: &[RunResult]) -> Option<Start> {
-        let is_steady = runs.iter().all(|run| run.summary.status < RunStatus::NoSteadyState);
+        let is_steady = runs.iter().all(|run| run.judged().status < RunStatus::NoSteadyState);
         let opens_at = SimTime::ZERO + SimDuration::from_s(runs.first()?.summary.warm_up_s);
         is_steady.then_some(Start { opens_at, is_steady })
     }
 
     /// Applies [`Start::status`] to a summary.
-    pub(super) fn with_own_status(self, summary: RunSummary) -> RunSummary {
-        RunSummary { status: self.status(summary.status), ..summary }
+    pub(super) fn with_own_status(self, mut summary: RunSummary) -> RunSummary {
+        summary.change_both(|run| run.status = self.status(run.status));
+        summary
     }
 
     /// Returns a run's status, downgraded to `NoSteadyState` if its cell has no steady state.

@@ -85,6 +85,7 @@ impl<'a> Work<'a> {
         let (mut summary, lacks_memory) = within_memory(&request, execution.job_count, run, is_stopped)?;
         if lacks_memory {
             summary.figures = Figures::of_exhausted(Exhausted::Memory);
+            summary.without_events = None;
         }
         let summary = start.with_own_status(summary);
         let wall_ns = (execution.clock)() - began_ns;

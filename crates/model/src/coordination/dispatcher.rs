@@ -3,6 +3,8 @@
 //! An agent stays reserved until the plane frees it. With early binding, a step is bound to one agent and waits for
 //! that agent. With late binding, it waits for any agent of its role. An agent that has turns or is absent is not idle: it is set
 //! aside until the plane's `on_available`, which must free it again. The steps of a dropped agent are bound late.
+//!
+//! If workers come as needed, no agent is ever reserved, and a step waits only while all agents are absent.
 
 mod loads;
 mod partners;
@@ -140,6 +142,9 @@ impl Dispatcher {
         fabric: &mut Fabric<P>,
     ) -> Option<AgentId> {
         let agent = match fabric.assignment() {
+            Assignment::AnyIdle if fabric.has_workers_as_needed() => {
+                return fabric.worker_of(task).filter(|agent| self.group_of(*agent) == group);
+            }
             Assignment::AnyIdle => return None,
             Assignment::Fixed => {
                 return Some(partner(task, fabric)).filter(|agent| !fabric.is_dropped(*agent));
@@ -210,6 +215,7 @@ impl Dispatcher {
     ) -> Option<AgentId> {
         match partner {
             _ if self.groups[group].is_gate => self.groups[group].idle.front().copied(),
+            _ if fabric.has_workers_as_needed() => partner.or_else(|| self.search_present(group, fabric)),
             Some(agent) => (!std::mem::replace(&mut self.is_reserved[agent.index()], true)).then_some(agent),
             None if fabric.can_drop() && !self.bound.is_empty() => self.search_idle(group, fabric),
             None => std::iter::from_fn(|| self.groups[group].idle.pop_front())
@@ -336,7 +342,7 @@ impl Dispatcher {
         }
         self.lower_load(agent);
         let group = self.group_of(agent);
-        if self.groups[group].is_gate {
+        if fabric.accepts_all_steps(agent) {
             return;
         }
         if !self.bound.is_empty() {

@@ -112,12 +112,15 @@ impl PlaneParameters for SharedListParameters {
 }
 
 impl SharedList {
-    /// Adds a job to the list. A human gate gets its jobs directly.
+    /// Adds a job to the list. A human gate, or a worker that starts for it, gets it directly.
     fn offer<P: Ports>(&mut self, task: TaskId, fabric: &mut Fabric<P>) {
         let role = fabric.role(task);
         let first = AgentId(fabric.teams()[usize::from(role)].first);
-        if fabric.is_gate(first) {
-            fabric.assign(task, first);
+        if fabric.accepts_all_steps(first) {
+            let Some(member) = fabric.worker_of(task) else {
+                return fabric.restart_when_any_returns(task, fabric.home(task));
+            };
+            fabric.assign(task, member);
             return fabric.decide(task);
         }
         self.jobs.add(task, role, fabric.rank(task));
@@ -269,7 +272,7 @@ impl Coordination for SharedList {
         } else {
             fabric.retire(task);
         }
-        if !fabric.is_gate(agent) {
+        if !fabric.accepts_all_steps(agent) {
             self.free(agent, fabric);
         }
     }

@@ -17,6 +17,8 @@
 //! first. The visit that handles a finished step also enqueues its successors. Jobs for a human gate are delivered
 //! immediately.
 //!
+//! If workers come as needed, one fetches each job at once, at the agent of its user.
+//!
 //! With a `claim_gap`, a fetch can also return jobs whose claims are not yet written, so they run more than once. With
 //! a `lease`, a job is requeued when its lease expires, even if its agent is still working on it. The first agent to
 //! finish a job completes it.
@@ -297,7 +299,7 @@ impl Coordination for WorkQueue {
         let bytes = Message::length(self.parameters.done_bytes).saturating_add(fabric.context_of(task));
         let done = Message::new(Party::Station(agent.inbox()), self.station, task, bytes, DONE);
         fabric.send(done, fabric.step_cpu(task));
-        if !fabric.is_gate(agent) {
+        if !fabric.accepts_all_steps(agent) {
             self.end_job(agent, fabric);
         }
     }

@@ -48,6 +48,8 @@ pub struct Config {
     pub bodies: Option<Bodies>,
     /// Whether subagents take free agents under early binding, instead of following the assignment.
     pub takes_free_agents: bool,
+    /// Whether each agent is a user, who starts a worker for each step and subagent. A worker uses the user's host and memory.
+    pub has_workers_as_needed: bool,
     /// How requests form sessions. With `None`, each request is its own session.
     pub sessions: Option<SessionConfig>,
     /// Whether the first session of each client ends at a random turn.

@@ -46,5 +46,6 @@ pub struct Fabric<P: Ports> {
     failover: FailoverConfig,
     teams: Vec<Team>,
     assignment: Assignment,
+    has_workers_as_needed: bool,
     features: Features,
 }

@@ -12,6 +12,8 @@ pub struct FaultConfig {
     pub effect: FaultEffect,
     /// When the fault begins and ends.
     pub schedule: FaultSchedule,
+    /// Whether it is an event: it occurs once and passes, so that the load is judged without it.
+    pub is_event: bool,
 }
 
 /// The part of the system that a fault affects.

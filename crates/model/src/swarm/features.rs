@@ -32,6 +32,8 @@ pub enum Feature {
     Backlog,
     /// An arrival rate that changes in phases.
     Phases,
+    /// Arrivals that replay a log, whose rate varies.
+    Log,
     /// Token counts that grow with a client's history.
     History,
     /// Named models, bodies, sessions or admission control.
@@ -55,8 +57,8 @@ impl Feature {
         match self {
             Backlog | History | MeasuredCosts => true,
             Steps | ContextChanges | Gates | Kinds | Resources | Records | RecordConflicts | Knowledge
-            | Provider | CallFailures | Faults | Phases | Behavior | Hosts | Database | GrowingResults
-            | Drops => false,
+            | Provider | CallFailures | Faults | Phases | Log | Behavior | Hosts | Database
+            | GrowingResults | Drops => false,
         }
     }
 
@@ -66,7 +68,7 @@ impl Feature {
     fn needs_load_in_drain(self) -> bool {
         use Feature::*;
         match self {
-            Knowledge | History | Hosts | MeasuredCosts | Database => false,
+            Knowledge | Log | History | Hosts | MeasuredCosts | Database => false,
             Steps | ContextChanges | Gates | Kinds | Resources | Records | RecordConflicts | Provider
             | CallFailures | Faults | Backlog | Phases | Behavior | GrowingResults | Drops => true,
         }
@@ -77,7 +79,7 @@ impl Feature {
     fn is_undisturbed(self) -> bool {
         use Feature::*;
         match self {
-            Steps | ContextChanges | Gates | Records | Knowledge | Provider => true,
+            Steps | ContextChanges | Gates | Records | Knowledge | Provider | Log => true,
             Kinds | Resources | RecordConflicts | CallFailures | Faults | Backlog | Phases | History
             | Behavior | Hosts | MeasuredCosts | Database | GrowingResults | Drops => false,
         }

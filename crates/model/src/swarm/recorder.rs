@@ -29,6 +29,15 @@ pub trait Recorder {
     /// Called when an aborted workflow ends. `fate` is the cause.
     fn on_lost(&mut self, _now: SimTime, _task: &Task, _fate: Fate) {}
 
+    /// Called when admission control rejects a request, before [`Recorder::on_lost`].
+    fn on_rejected(&mut self, _task: &Task) {}
+
+    /// Called for a model call of the window that began at `began_at`, with the time until its first token.
+    fn on_first_token(&mut self, _began_at: SimTime, _time: SimDuration) {}
+
+    /// Called for such a call to a self-hosted model, with its wait in the server and the time for each further token.
+    fn on_decoded(&mut self, _began_at: SimTime, _wait: SimDuration, _per_token: Option<SimDuration>) {}
+
     /// Called when `agent` has finished a task that has a problem.
     fn on_decided(&mut self, _now: SimTime, _agent: AgentId, _task: &Task, _decision: &Decision) {}
 

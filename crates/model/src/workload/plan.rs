@@ -129,6 +129,8 @@ pub struct TracePlan {
     /// The resolution to which recorded times were rounded down. Arrivals are spread randomly over this interval. Zero
     /// if the times are exact.
     pub quantum: SimDuration,
+    /// The time before the first row, at the recorded speed.
+    pub lead: SimDuration,
     /// The time between the starts of two repetitions, at the recorded speed.
     pub period: SimDuration,
 }

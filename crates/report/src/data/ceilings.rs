@@ -200,7 +200,9 @@ pub fn evaluations(study: &CeilingStudy<'_>) -> Dataset {
     Rows::new(all)
         .text("topology", "The topology's name.", |(row, _)| study.name(row.topology))
         .number("value", "", "The value of the search variable.", |(_, one)| Some(one.value))
-        .count("agents", "Number of agents.", |(_, one)| one.agent_count.into())
+        .optional_count("agents", "Number of agents. Empty if they come as needed.", |(_, one)| {
+            study.loaded.scenario.agents.shown(one.agent_count).map(u64::from)
+        })
         .count("replicates", "Number of replicates.", |(_, one)| one.runs.len() as u64)
         .text("status", "The worst status among the replicates.", |(_, one)| worst_status(one).name())
         .count("events", "Events simulated.", |(_, one)| {

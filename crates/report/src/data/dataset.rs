@@ -262,7 +262,17 @@ impl<R> Rows<R> {
 
     /// Adds a column of whole numbers below 2⁵³.
     pub(crate) fn count(self, name: &str, meaning: &'static str, of: impl Fn(&R) -> u64) -> Self {
-        let mut rows = self.number(name, "1", meaning, |row| Some(of(row) as f64));
+        self.optional_count(name, meaning, |row| Some(of(row)))
+    }
+
+    /// The same, for a number that a row may lack.
+    pub(crate) fn optional_count(
+        self,
+        name: &str,
+        meaning: &'static str,
+        of: impl Fn(&R) -> Option<u64>,
+    ) -> Self {
+        let mut rows = self.number(name, "1", meaning, |row| Some(of(row)? as f64));
         if let Some(column) = rows.columns.last_mut() {
             column.sort = Sort::Counts;
         }

@@ -60,7 +60,7 @@ pub fn explanation_json(study: &RunStudy<'_>) -> Value {
     let of_cell = |cell: &CellResult| {
         let object = json!({
             "topology": study.topology_name(cell),
-            "agents": cell.cell.agent_count,
+            "agents": study.agent_count(cell),
             "status": cell.status().name(),
             "sentence": sentence(study, cell),
             "parts": latency_components(study, cell).into_iter().map(part).collect::<Vec<Value>>(),

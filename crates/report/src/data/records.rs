@@ -3,6 +3,7 @@
 //! Floats round-trip, missing values are empty, and each sweep axis has a column. Latency percentiles pool all runs of
 //! a cell. A maximum latency is the mean of the runs' maxima, or the 99th percentile if that is higher.
 
+use ceiling_compare::{KIND_METRICS, column_of_kind};
 use ceiling_core::metrics::{MetricKey, Propagation, RunCounts, RunStatus, TimelineBin};
 use ceiling_experiment::analysis::Estimate;
 use ceiling_experiment::run::{CellResult, RunResult};
@@ -35,11 +36,11 @@ impl<R> OfCell for (&CellResult, R) {
 
 /// Starts a table with the columns `topology` and `agents`.
 pub(crate) fn of_cells<R: OfCell>(study: &RunStudy<'_>, rows: impl IntoIterator<Item = R>) -> Rows<R> {
-    Rows::new(rows).text("topology", "The topology's name.", |row| study.topology_name(row.cell())).count(
-        "agents",
-        "Number of agents.",
-        |row| row.cell().cell.agent_count.into(),
-    )
+    Rows::new(rows)
+        .text("topology", "The topology's name.", |row| study.topology_name(row.cell()))
+        .optional_count("agents", "Number of agents. Empty if they come as needed.", |row| {
+            study.agent_count(row.cell()).map(u64::from)
+        })
 }
 
 /// Starts a table with the columns `topology`, `agents` and `replicate`.
@@ -118,7 +119,18 @@ pub fn runs(study: &RunStudy<'_>, kinds: &[&'static str]) -> Dataset {
                 |(_, run)| traffic(run)?.cpu_s_per_task,
             );
     }
-    rows.trailing_metrics(value).finish()
+    rows = rows.trailing_metrics(value);
+    let work_kinds = &study.loaded.scenario.workload.kinds.0;
+    for (index, kind) in work_kinds.iter().enumerate().filter(|_| work_kinds.len() > 1) {
+        for metric in KIND_METRICS {
+            let value = |(_, run): &CellRun<'_>| run.summary.groups.get(index)?.value(metric);
+            if all_runs(study).any(|row| value(&row).is_some()) {
+                let meaning = "This metric for one kind of work.";
+                rows = rows.number(column_of_kind(metric, &kind.name), metric.unit(), meaning, value);
+            }
+        }
+    }
+    rows.finish()
 }
 
 /// Returns [`runs`] as the contents of `runs.csv`.
@@ -184,7 +196,7 @@ pub fn summary_json(study: &RunStudy<'_>, judged: &[Judged<'_>]) -> String {
             });
             let object = json!({
                 "topology": study.topology_name(cell),
-                "agents": cell.cell.agent_count,
+                "agents": study.agent_count(cell),
                 "status": cell.status().name(),
                 "replicates": cell.runs.len(),
                 "metrics": metrics.collect::<serde_json::Map<String, Value>>(),

@@ -100,7 +100,7 @@ fn run_lengths(study: &RunStudy<'_>) -> Vec<Value> {
     let times = |agent_count: u32, horizon: Horizon| {
         let [warm_up_s, duration_s] =
             [horizon.warm_up, horizon.duration].map(|time| time.map(SimDuration::as_s));
-        json!({ "agents": agent_count, "warm_up_s": warm_up_s, "duration_s": duration_s })
+        json!({ "agents": scenario.agents.shown(agent_count), "warm_up_s": warm_up_s, "duration_s": duration_s })
     };
     let of_cell = |cell: &CellResult| {
         let own = scenario.changed(|copy| copy.horizon = horizon_of(scenario, &cell.runs));

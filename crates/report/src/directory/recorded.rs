@@ -214,7 +214,8 @@ impl Rows {
         let key = CellKey {
             axes: (0..topology).map(|index| spreadsheet_text::unescaped(field(index)).to_owned()).collect(),
             topology: spreadsheet_text::unescaped(field(topology)).to_owned(),
-            agent_count: integer(agents)?,
+            // Agents that come as needed have no count. Up to 0.6.0, it was 1.
+            agent_count: if field(agents).is_empty() { 1 } else { integer(agents)? },
         };
         let status_now = RunStatus::named(field(status)).ok_or_else(|| invalid(status))?;
         let run = RecordedRun { replicate: integer(replicate)?, status: status_now, fields: record.clone() };

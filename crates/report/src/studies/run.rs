@@ -158,6 +158,11 @@ impl<'a> RunStudy<'a> {
         size_noun(&self.loaded.scenario)
     }
 
+    /// The agents of a cell, unless they come as needed.
+    pub(crate) fn agent_count(&self, cell: &CellResult) -> Option<u32> {
+        self.loaded.scenario.agents.shown(cell.cell.agent_count)
+    }
+
     /// An agent count in the title of a chart.
     #[cfg(feature = "charts")]
     pub(crate) fn agents_label(&self, count: u32) -> String {

@@ -213,6 +213,7 @@ fn summary(topology: usize, run: Run) -> RunSummary {
         decisions: Vec::new(),
         timeline: if is_largest { (0..10).map(bin).collect() } else { Vec::new() },
         groups: Vec::new(),
+        without_events: None,
     }
 }
 

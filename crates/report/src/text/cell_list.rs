@@ -49,7 +49,7 @@ impl CellList<'_> {
                 "cell": index,
                 "axes": axes.collect::<Map<String, Value>>(),
                 "topology": topology,
-                "agents": cell.agent_count,
+                "agents": self.loaded.base().scenario.agents.shown(cell.agent_count),
                 "replicates": self.loaded.base().scenario.replicate_count,
             })
         };
@@ -68,7 +68,8 @@ impl CellList<'_> {
         let mut fields = vec![index.to_string()];
         fields.extend(self.loaded.values(combination).into_iter().map(SweptValue::text));
         fields.push(scenario.topologies[cell.topology].name.clone());
-        fields.push(cell.agent_count.to_string());
+        fields
+            .push(scenario.agents.shown(cell.agent_count).map(|count| count.to_string()).unwrap_or_default());
         fields.push(scenario.replicate_count.to_string());
         fields
     }

@@ -119,7 +119,7 @@ pub enum ArrivalsFile {
 
 impl Default for ArrivalsFile {
     fn default() -> Self {
-        ArrivalsFile::Closed(ClosedFile::default())
+        ArrivalsFile::Closed(ClosedFile { clients_per_agent: Some(NonZeroU32::MIN), ..ClosedFile::default() })
     }
 }
 
@@ -130,25 +130,21 @@ impl Default for ArrivalsFile {
 pub struct ClosedFile {
     /// The distribution of the think time between a response and the next task of a client (a user). Default: 0 s (assumed).
     pub think: Distribution<SimDuration>,
-    /// The number of clients (concurrent users) per agent. Default: 1.
-    pub clients_per_agent: NonZeroU32,
-    /// The number of agents per client, such as 4 for a lead agent with three workers. Set either this or
-    /// `clients_per_agent`. Default: 1.
-    #[serde(skip_serializing_if = "is_one")]
-    pub agents_per_client: NonZeroU32,
+    /// The number of clients (concurrent users) per agent, which makes the agents a pool of workers. Without this and
+    /// `agents_per_client`, `agents` is the number of users, whose subagents and branches get workers as needed.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub clients_per_agent: Option<NonZeroU32>,
+    /// The number of agents per client in such a pool, such as 4 for a lead agent with three workers. Set either this or
+    /// `clients_per_agent`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub agents_per_client: Option<NonZeroU32>,
 }
 
 impl Default for ClosedFile {
     fn default() -> Self {
         let think = Distribution::Constant(SimDuration::ZERO);
-        ClosedFile { think, clients_per_agent: NonZeroU32::MIN, agents_per_client: NonZeroU32::MIN }
+        ClosedFile { think, clients_per_agent: None, agents_per_client: None }
     }
-}
-
-/// Lets serde omit a count that has its default of 1.
-#[expect(clippy::trivially_copy_pass_by_ref, reason = "serde passes references")]
-fn is_one(count: &NonZeroU32) -> bool {
-    *count == NonZeroU32::MIN
 }
 
 /// An open Poisson process: tasks arrive even if all agents are busy.

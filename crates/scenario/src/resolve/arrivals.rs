@@ -164,7 +164,7 @@ fn closed_arrivals(file: &ClosedFile, findings: &mut Findings, files: &mut dyn S
     let path = format!("{ARRIVALS}.closed");
     let think = with_samplers(path, findings, files, |samplers| samplers.make("think", &file.think));
     let [clients_per_agent, agents_per_client] =
-        [file.clients_per_agent, file.agents_per_client].map(NonZeroU32::get);
+        [file.clients_per_agent, file.agents_per_client].map(|count| count.map_or(1, NonZeroU32::get));
     if clients_per_agent > 1 && agents_per_client > 1 {
         let message = "`clients_per_agent` and `agents_per_client` cannot both be above 1";
         let at = format!("{ARRIVALS}.closed.agents_per_client");
@@ -274,10 +274,12 @@ fn trace_arrivals(
         has_tokens: summary.input_tokens_mean.is_some(),
         has_problems: summary.has_problems,
         quantum: file.quantum,
+        lead: summary.begins_at - SimTime::ZERO,
         period,
     };
     if period.is_zero() || summary.begins_at >= first_arrival_limit(scenario, &plan, summary.span) {
         plan.open = from_first_row(plan.open);
+        plan.lead = SimDuration::ZERO;
     }
     Some(ArrivalPlan::Trace(plan))
 }

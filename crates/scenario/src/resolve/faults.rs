@@ -40,7 +40,7 @@ pub(crate) fn faults(
         let (Some(target), Some(schedule)) = (target, schedule) else { continue };
         let Some(effect) = effect(fault, &target, &path, findings, files) else { continue };
         check_timeout(file, &target, &effect, &path, findings);
-        resolved.push(FaultConfig { target, effect, schedule });
+        resolved.push(FaultConfig { target, effect, schedule, is_event: false });
     }
     resolved
 }

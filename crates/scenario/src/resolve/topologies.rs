@@ -74,6 +74,7 @@ pub(super) fn topology(
         cpu: None,
         memory: knowledge.map_or(0, |all| topology.memory.map_or(all.policy.capacity, |own| own as usize)),
         takes_free_agents: false,
+        has_workers_as_needed: false,
         ignored: Vec::new(),
         default_limits: Vec::new(),
     }

@@ -9,14 +9,14 @@ use ceiling_core::metrics::{
 };
 use ceiling_experiment::analysis::Estimate;
 use ceiling_experiment::analysis::utilization::{CONGESTED_RATIO, SATURATED_RATIO};
-use ceiling_experiment::run::queues::IDLE_RATIO;
-use ceiling_experiment::run::{QueueLoad, covers, worst_period};
+use ceiling_experiment::run::queues::{IDLE_RATIO, runs_of_group};
+use ceiling_experiment::run::{QueueLoad, RunResult, covers, queue_loads, worst_period};
 
 use super::demand::has_slowdown;
 use super::judgement::TOLERANCE;
 use super::measured::{Measured, WAITS, component_s, judged_components};
 use super::outlook::grows_with_agents;
-use super::{LimitCheck, Sample, Standing, Violation};
+use super::{LimitCheck, Sample, Standing, Violation, is_in_event};
 
 /// The noise of a difference between two utilizations is within these fractions of them. A few replicates can agree by chance,
 /// and two have a very wide interval.
@@ -116,13 +116,47 @@ impl<'a> Suspects<'a> {
             return self.most_utilized.map(|queue| Bottleneck::among(queue, self.queues));
         }
         let mut failed = checks.iter().filter(|check| Some(check.standing) == exceeded);
-        let of_violations = Violation::root_causes(violations).find_map(|one| self.of_violation(one));
-        let of_violations = of_violations.map(|queue| self.with_culprits(queue));
+        let of_violations = Violation::root_causes(violations).find_map(|one| match one {
+            Violation::NoComeback { .. } => self.as_written(|all| Some(all.with_culprits(all.congested()?))),
+            _ if one.is_of_event() => self.in_event(|all| Some(all.with_culprits(all.of_violation(one)?))),
+            _ => Some(self.with_culprits(self.of_violation(one)?)),
+        });
         of_violations.or_else(|| failed.find_map(|check| check.bottleneck.clone()))
     }
 
     /// The resource that brings the metric of a `check` to its value.
     pub(super) fn of_check(&self, check: &LimitCheck) -> Option<Bottleneck> {
+        match is_in_event(self.sample.scenario, &check.limit, check.period.as_ref()) {
+            true => self.in_event(|all| all.of_value(check)),
+            false => self.of_value(check),
+        }
+    }
+
+    /// What `find` finds in the runs with their events.
+    fn as_written(&self, find: impl Fn(&Suspects<'_>) -> Option<Bottleneck>) -> Option<Bottleneck> {
+        let runs: Vec<RunResult> = self.sample.runs.iter().map(RunResult::as_written).collect();
+        let queues = &queue_loads(&runs);
+        find(&Suspects {
+            sample: Sample { runs: &runs, ..self.sample },
+            queues,
+            most_utilized: QueueLoad::fullest(queues),
+        })
+    }
+
+    /// The same, if an event makes that resource scarce. Whatever work holds during a stall fills up at any size.
+    fn in_event(&self, find: impl Fn(&Suspects<'_>) -> Option<Bottleneck>) -> Option<Bottleneck> {
+        let stalls = |(index, _): &(u16, String)| {
+            let fault = &self.sample.scenario.faults[usize::from(*index)];
+            fault.effect.is_outage() && !fault.target.is_agents()
+        };
+        self.as_written(find).filter(|Bottleneck { queue, .. }| {
+            let period = queue.period.as_ref().filter(|period| period.is_of_event());
+            let is_stalled = |period: &Period| is_held(&queue.resource) && period.faults.iter().any(stalls);
+            queue.resource.utilization >= CONGESTED_RATIO && period.is_some_and(|period| !is_stalled(period))
+        })
+    }
+
+    fn of_value(&self, check: &LimitCheck) -> Option<Bottleneck> {
         if let Some((queue, metric)) = check.queue.as_ref().zip(check.limit.figure()) {
             let behind = self.most_utilized.filter(|other| {
                 let utilization = other.resource.utilization.max(queue.resource.utilization);
@@ -157,7 +191,7 @@ impl<'a> Suspects<'a> {
     fn of_violation(&self, violation: &Violation) -> Option<&'a QueueLoad> {
         match violation {
             _ if violation.is_overload() => self.most_utilized,
-            Violation::Failed(failed) => self.of_losses(1.0 - TOLERANCE / failed.ratio()),
+            Violation::Failed(failed, _) => self.of_losses(1.0 - TOLERANCE / failed.ratio()),
             Violation::Late { metric, allowed, .. } => self.of_lateness(*metric, None, Some(allowed.as_s())),
             Violation::NothingCompletes { timeout_s: None } | Violation::Unfinished { .. } => {
                 self.congested()
@@ -272,8 +306,9 @@ impl<'a> Suspects<'a> {
         needed_s: impl Fn(f64) -> f64,
     ) -> Option<&'a QueueLoad> {
         let runs = self.runs();
-        let worst = metric.filter(|_| group.is_none()).and_then(|metric| worst_period(runs.0, metric));
-        let runs = worst.as_ref().map_or(runs, |worst| Measured(&worst.runs));
+        let own = group.zip(metric).map(|(index, metric)| runs_of_group(runs.0, index, metric));
+        let worst = metric.and_then(|metric| worst_period(own.as_deref().unwrap_or(runs.0), metric));
+        let (runs, group) = worst.as_ref().map_or((runs, group), |worst| (Measured(&worst.runs), None));
         let is_of_backlog = metric == Some(MetricKey::BacklogDoneMax);
         let tail = runs.tail(if is_of_backlog { 0.0 } else { runs.slowest_ratio(metric, group) }, group)?;
         let components = judged_components(metric);

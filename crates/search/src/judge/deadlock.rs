@@ -24,7 +24,7 @@ impl DeadlockedRuns {
     /// Returns `None` if no run deadlocks.
     pub fn of(runs: &[RunResult]) -> Option<DeadlockedRuns> {
         let count = |of_run: fn(&Figures) -> Option<&Deadlock>, is_near: bool| {
-            let mut deadlocks = runs.iter().filter_map(|run| of_run(&run.summary.figures));
+            let mut deadlocks = runs.iter().filter_map(|run| of_run(&run.judged().figures));
             let first = deadlocks.next()?.clone();
             Some(DeadlockedRuns { first, count: 1 + deadlocks.count(), run_count: runs.len(), is_near })
         };

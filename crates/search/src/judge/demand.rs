@@ -221,7 +221,7 @@ pub(crate) struct PooledUsage {
 impl PooledUsage {
     /// Adds the `runs` at a searched `value`, in which the resource has the load `queue`.
     pub(crate) fn add(&mut self, value: f64, runs: &[RunResult], queue: &QueueLoad) {
-        let throughputs = runs.iter().filter_map(|run| run.summary.figures.value(MetricKey::Throughput));
+        let throughputs = runs.iter().filter_map(|run| run.judged().figures.value(MetricKey::Throughput));
         for (&utilization, throughput_hz) in queue.values.iter().zip(throughputs) {
             self.by_value.push(Reading { load: value, utilization });
             self.by_throughput.push(Reading { load: throughput_hz, utilization });

@@ -6,7 +6,7 @@
 use ceiling_core::metrics::{MetricKey, ResourceId, ResourceLoad};
 use ceiling_experiment::analysis::DemandCurve;
 use ceiling_experiment::analysis::demand_curve::{Growth, Reading};
-use ceiling_experiment::run::{QueueLoad, pooled_estimate, queue_loads};
+use ceiling_experiment::run::{QueueLoad, judged_estimate, queue_loads};
 use ceiling_model::workload::ArrivalPlan;
 
 use super::demand::{RISE_FACTOR_MIN, SPREAD_EXPONENT_MAX};
@@ -217,20 +217,20 @@ fn shares(sample: Sample<'_>) -> bool {
 
 /// The tasks per second of one agent.
 fn pace_hz(sample: Sample<'_>) -> Option<f64> {
-    let throughput_hz = pooled_estimate(sample.runs, MetricKey::Throughput)?.mean;
+    let throughput_hz = judged_estimate(sample.runs, MetricKey::Throughput)?.mean;
     (throughput_hz > 0.0).then(|| throughput_hz / f64::from(sample.agent_count))
 }
 
 /// A few replicates can agree by chance, so the error is at least that of a Poisson number of tasks.
 fn error_ratio(sample: Sample<'_>, queue: &QueueLoad) -> f64 {
-    let task_count: u64 = sample.runs.iter().map(|run| run.summary.counts.completed).sum();
+    let task_count: u64 = sample.runs.iter().map(|run| run.judged().counts.completed).sum();
     let measured = queue.estimate().and_then(|estimate| Some(estimate.half_width? / estimate.mean));
     measured.unwrap_or(0.0).max(2.0 / (task_count as f64).sqrt())
 }
 
 /// The fullest of several instances leads by less as the load grows.
 fn is_one_of_several(sample: Sample<'_>, resource: &ResourceLoad) -> bool {
-    let mut loads = sample.runs[0].summary.figures.loads().iter();
+    let mut loads = sample.runs[0].judged().figures.loads().iter();
     loads.any(|one| one.id == resource.id && one.instance.is_some())
 }
 

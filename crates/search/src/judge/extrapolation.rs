@@ -1,7 +1,7 @@
 //! The error of a fitted model server, which grows with the distance from the load at which it was measured.
 
 use ceiling_core::metrics::{MetricKey, ResourceLoad};
-use ceiling_experiment::run::{RunResult, pooled_estimate};
+use ceiling_experiment::run::{RunResult, judged_estimate};
 use ceiling_serving::fit::forecast_factor;
 
 /// The distance of some runs from the measurements of a self-hosted model.
@@ -16,7 +16,7 @@ pub struct Extrapolation {
 impl Extrapolation {
     /// The largest distance of any fitted server. Returns `None` if there is none.
     pub fn of(runs: &[RunResult]) -> Option<Extrapolation> {
-        let load_ratio = pooled_estimate(runs, MetricKey::MeasuredLoad)?.mean;
+        let load_ratio = judged_estimate(runs, MetricKey::MeasuredLoad)?.mean;
         Some(Extrapolation { load_ratio, factor: forecast_factor(load_ratio) })
     }
 

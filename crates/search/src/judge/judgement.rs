@@ -23,7 +23,7 @@ mod spared_kind;
 mod unsettled;
 mod violation;
 
-use ceiling_core::metrics::MetricKey;
+use ceiling_core::metrics::{Comeback, MetricKey};
 use ceiling_experiment::analysis::Estimate;
 use ceiling_experiment::analysis::utilization::CONGESTED_RATIO;
 use ceiling_experiment::run::queues::IDLE_RATIO;
@@ -39,7 +39,7 @@ pub use doubt::Doubt;
 pub use faults::{AfterFaults, FaultAssumption, FaultImpact, FaultLoss, Outage, Tally};
 pub use forecast::{CheckedLoad, ForecastChecks, Reach, contesting};
 pub use lease::{LeaseEffect, LeaseFinding};
-pub use limits::{LimitCheck, Standing, is_of_cost};
+pub use limits::{LimitCheck, Standing, is_in_event, is_of_cost};
 pub use needs::{Need, NeedSubject, Stretch};
 pub use shed::{Shed, ShedCause};
 pub use unsettled::assess;
@@ -100,9 +100,6 @@ pub struct Judgement {
 pub fn judge(sample: Sample<'_>) -> Judgement {
     let queues = queue_loads(sample.runs);
     let mut violations = violation::violations(sample, &queues);
-    if length::is_still_catching_up(sample, &queues) {
-        violations.retain(|one| !matches!(one, Violation::NoSteadyState));
-    }
     let settling = Settling::of(sample.scenario, sample.runs);
     if let Some(trend) = settling.trend() {
         violations.retain(|one| unsettled::stands(one, trend, sample));
@@ -253,15 +250,21 @@ impl Sample<'_> {
         self.estimate(metric).map(|estimate| estimate.mean)
     }
 
+    /// The number of runs in which the events end with this `comeback`.
+    fn comeback_count(&self, comeback: Comeback) -> usize {
+        let reports = self.runs.iter().filter_map(|run| run.judged().figures.faults());
+        reports.filter(|report| report.comeback == comeback).count()
+    }
+
     /// The start and the end of the measured window, in seconds.
     fn window_s(&self) -> (f64, f64) {
-        let opens_s = self.runs.first().map_or(0.0, |run| run.summary.warm_up_s);
+        let opens_s = self.runs.first().map_or(0.0, |run| run.judged().warm_up_s);
         (opens_s, closes_at(self.scenario, self.agent_count, self.runs).as_s())
     }
 
     /// Whether the runs have a chosen length, at which they must settle.
     fn must_settle(&self) -> bool {
-        self.runs.first().is_some_and(|run| run.summary.figures.readings().is_some())
+        self.runs.first().is_some_and(|run| run.judged().figures.readings().is_some())
     }
 
     fn topology(&self) -> &Topology {
@@ -275,7 +278,7 @@ impl Sample<'_> {
     /// Returns `true` if the initial backlog is large enough to distort the measured utilization.
     fn has_large_backlog(&self) -> bool {
         let Some(backlog) = self.scenario.workload.backlog else { return false };
-        let released = self.runs.iter().map(|run| run.summary.counts.released).min().unwrap_or(0);
+        let released = self.runs.iter().map(|run| run.judged().counts.released).min().unwrap_or(0);
         f64::from(backlog.job_count) > BACKLOG_RATIO_MAX * released as f64
     }
 }

@@ -37,7 +37,7 @@ impl<'a> Measured<'a> {
 
     /// The mean of a metric, or 0 if the runs lack it.
     pub fn mean(self, metric: MetricKey) -> f64 {
-        mean(self.0.iter().filter_map(|run| run.summary.figures.value(metric)))
+        mean(self.0.iter().filter_map(|run| run.judged().figures.value(metric)))
     }
 
     /// The mean of a `value` of the reports.
@@ -49,7 +49,7 @@ impl<'a> Measured<'a> {
     pub fn is_healthy(self) -> bool {
         self.has_ended()
             && self.worst_failed_ratio() <= FAILED_RATIO_MAX
-            && self.0.iter().all(|run| !run.summary.is_growing)
+            && self.0.iter().all(|run| !run.judged().is_growing)
     }
 
     /// Whether a limit of a model is saturated, so that its calls wait or go elsewhere.
@@ -71,13 +71,13 @@ impl<'a> Measured<'a> {
 
     /// The highest fraction that fails of any kind or period.
     pub fn worst_failed_ratio(self) -> f64 {
-        let groups = 0..self.0.first().map_or(0, |run| run.summary.groups.len());
+        let groups = 0..self.0.first().map_or(0, |run| run.judged().groups.len());
         groups.map(|index| self.failed_ratio(Some(index))).fold(self.failed_ratio(None), f64::max)
     }
 
     /// The metrics of the kind or period with this index, or of all requests, in each run.
     pub fn figures(self, group: Option<usize>) -> impl Iterator<Item = &'a Figures> {
-        let summaries = self.0.iter().map(|run| &run.summary);
+        let summaries = self.0.iter().map(|run| run.judged());
         summaries.filter_map(move |run| group.map_or(Some(&run.figures), |index| run.groups.get(index)))
     }
 
@@ -85,7 +85,7 @@ impl<'a> Measured<'a> {
     /// rate still shows them.
     pub fn latency_s(self) -> f64 {
         let recorded_s = self.mean(MetricKey::TaskLatencyMean);
-        let is_cut_off = self.0.iter().any(|run| run.summary.counts.censored > 0) || self.has_timeouts();
+        let is_cut_off = self.0.iter().any(|run| run.judged().counts.censored > 0) || self.has_timeouts();
         match self.load().filter(|_| is_cut_off) {
             Some(StatedLoad::Clients { count, think_s }) => {
                 recorded_s.max(count / self.mean_of(|report| report.ended_hz) - think_s)

@@ -133,7 +133,7 @@ impl Outlook {
 
     /// Like `of`, but the bottleneck is among the next limits even if it has reached its requirement.
     pub fn with_bottleneck(sample: Sample<'_>, queues: &[QueueLoad]) -> Option<Outlook> {
-        let simulated_hz = mean(sample.runs, |run| run.summary.figures.value(MetricKey::Throughput))
+        let simulated_hz = mean(sample.runs, |run| run.judged().figures.value(MetricKey::Throughput))
             .filter(|hz| *hz > 0.0)?;
         let bottleneck = QueueLoad::fullest(queues).map(|queue| &queue.resource);
         let is_congested = bottleneck.is_some_and(|resource| resource.utilization >= CONGESTED_RATIO);
@@ -335,7 +335,7 @@ fn stated_ratio(sample: Sample<'_>, simulated_hz: f64) -> Option<f64> {
         return Some(peak_hz / peak_load / simulated_hz);
     }
     let has_phases =
-        runs.figures(None).flat_map(|run| &run.queues().latencies).any(|(period, _)| period.phase.is_some());
+        runs.figures(None).flat_map(|run| &run.queues().periods).any(|(period, _)| period.phase.is_some());
     Some(scenario.workload.phases.peak_ratio().filter(|_| has_phases).unwrap_or(1.0) / peak_load)
 }
 
@@ -429,7 +429,7 @@ fn unlimited(sample: Sample<'_>) -> Vec<(Unlimited, f64)> {
         (Unlimited::LocalModel, &[Payer::LocalModel], has_call_limit),
     ];
     let demand = |(resource, payers, is_limited): (Unlimited, &[Payer], bool)| {
-        let cpu_s = mean(sample.runs, |run| Some(run.summary.figures.cpu().cpu_s(payers)))?;
+        let cpu_s = mean(sample.runs, |run| Some(run.judged().figures.cpu().cpu_s(payers)))?;
         (!is_limited && cpu_s > 0.0).then_some((resource, cpu_s))
     };
     all.into_iter().filter_map(demand).collect()
@@ -450,7 +450,7 @@ pub fn cpu_fractions(sample: Sample<'_>, bottleneck: &ResourceLoad) -> Vec<(Stri
         |payer| if bottleneck.is_host() { is_on_hosts(payer) } else { Payer::of(bottleneck) == Some(payer) };
     let mut cpu_fractions: Vec<(String, f64)> = Vec::new();
     for demand in
-        sample.runs.iter().flat_map(|run| &run.summary.figures.cpu().demands).filter(|one| pays(one.payer))
+        sample.runs.iter().flat_map(|run| &run.judged().figures.cpu().demands).filter(|one| pays(one.payer))
     {
         match cpu_fractions.iter_mut().find(|(key, _)| *key == demand.key) {
             Some((_, cpu_s)) => *cpu_s += demand.cpu_s,

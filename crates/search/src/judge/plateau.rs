@@ -4,7 +4,7 @@
 
 use ceiling_core::metrics::{MetricKey, ResourceLoad};
 use ceiling_experiment::analysis::utilization::CONGESTED_RATIO;
-use ceiling_experiment::run::{FailedWork, RunResult, fullest_resource, pooled_estimate, queue_loads};
+use ceiling_experiment::run::{FailedWork, RunResult, fullest_resource, judged_estimate, queue_loads};
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::Scenario;
 
@@ -38,14 +38,14 @@ impl Plateau {
         if !matches!(arrivals, ArrivalPlan::Closed { .. }) {
             return None;
         }
-        let throughput_hz = |runs| Some(pooled_estimate(runs, MetricKey::Throughput)?.mean);
+        let throughput_hz = |runs| Some(judged_estimate(runs, MetricKey::Throughput)?.mean);
         loads.iter().find_map(|(from, lighter)| {
             let factor =
                 |count: u32| arrivals.client_count(count) as f64 / arrivals.client_count(*from) as f64;
             let (to, heavier) = loads.iter().find(|(count, _)| factor(*count) >= CLIENT_FACTOR_MIN)?;
             let gain = throughput_hz(heavier)? / throughput_hz(lighter)?;
             let is_flat = gain < libm::pow(DOUBLED_GAIN_MIN, libm::log2(factor(*to)))
-                && lighter.iter().map(|run| run.summary.counts.completed).sum::<u64>() >= TASK_COUNT_MIN;
+                && lighter.iter().map(|run| run.judged().counts.completed).sum::<u64>() >= TASK_COUNT_MIN;
             let is_explained = || has_cause(lighter, heavier, gain) || has_lost_work(lighter, heavier);
             (is_flat && !is_explained()).then_some(Plateau { from: *from, to: *to, gain })
         })
@@ -69,7 +69,7 @@ fn has_cause(lighter: &[RunResult], heavier: &[RunResult], gain: f64) -> bool {
 
 /// Whether work fails or is delayed by a fault, or a KV cache evicts more than it did at the `lighter` load.
 fn has_lost_work(lighter: &[RunResult], heavier: &[RunResult]) -> bool {
-    let mean = |runs, metric| pooled_estimate(runs, metric).map_or(0.0, |estimate| estimate.mean);
+    let mean = |runs, metric| judged_estimate(runs, metric).map_or(0.0, |estimate| estimate.mean);
     let has_lost_hits =
         mean(heavier, MetricKey::CacheHits) < (1.0 - LOST_RATIO_MIN) * mean(lighter, MetricKey::CacheHits);
     FailedWork::of(heavier).is_some()

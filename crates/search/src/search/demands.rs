@@ -152,7 +152,9 @@ impl<'a> Demands<'a> {
     }
 
     fn run_task_count(&self, agent_count: f64) -> f64 {
-        self.loads.last().map_or(0.0, |load| agent_count * load.per_agent(|run| run.summary.counts.completed))
+        self.loads
+            .last()
+            .map_or(0.0, |load| agent_count * load.per_agent(|run| run.judged().counts.completed))
     }
 
     fn replicates_for(&self, task_count: f64, agent_count: f64) -> u32 {
@@ -230,7 +232,7 @@ fn may_rise(original: &Variant<'_>, scenario: &Scenario) -> bool {
 
 impl Load {
     fn task_count(&self) -> f64 {
-        self.runs.iter().map(|run| run.summary.counts.completed).sum::<u64>() as f64
+        self.runs.iter().map(|run| run.judged().counts.completed).sum::<u64>() as f64
     }
 
     /// The mean of a count in one run, for each agent.

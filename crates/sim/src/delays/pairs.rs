@@ -7,7 +7,7 @@ use super::task_ends::{Ending, TaskEnd, TaskEnds};
 /// A task is delayed if it takes longer by this fraction of the mean latency without faults.
 const DELAY_RATIO_MIN: f64 = 0.1;
 
-/// The tasks that the run without faults completes.
+/// The tasks that the run without faults completes by the end of its window.
 #[derive(Clone)]
 pub(super) struct Pairs {
     /// In the order of their ends in the run with faults.
@@ -36,9 +36,9 @@ pub(super) enum Change {
 }
 
 impl Pairs {
-    pub(super) fn of(with_faults: &TaskEnds, without_faults: &TaskEnds) -> Pairs {
-        let mut usual: Vec<TaskEnd> =
-            without_faults.iter().filter(|end| end.ending == Ending::Completed).copied().collect();
+    pub(super) fn of(with_faults: &TaskEnds, without_faults: &TaskEnds, window: Window) -> Pairs {
+        let is_usual = |end: &&TaskEnd| end.ending == Ending::Completed && end.ended_at <= window.closes_at();
+        let mut usual: Vec<TaskEnd> = without_faults.iter().filter(is_usual).copied().collect();
         usual.sort_unstable_by_key(|end| end.key);
         let mean_s = usual.iter().map(TaskEnd::latency_s).sum::<f64>() / usual.len() as f64;
         let delay_s_min = DELAY_RATIO_MIN * mean_s;

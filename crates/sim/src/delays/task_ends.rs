@@ -67,6 +67,14 @@ impl TaskEnds {
         self.weight() * self.ends.iter().filter(|end| span.contains(&end.ended_at)).count() as f64
     }
 
+    /// The number of tasks that have completed within `span`, and their mean latency.
+    pub(crate) fn completed_in(&self, span: &RangeInclusive<SimTime>) -> (f64, f64) {
+        let own =
+            self.ends.iter().filter(|end| end.ending == Ending::Completed && span.contains(&end.ended_at));
+        let count = own.clone().count() as f64;
+        (self.weight() * count, own.map(TaskEnd::latency_s).sum::<f64>() / count.max(1.0))
+    }
+
     /// The sampled tasks, in the order of their ends.
     pub(super) fn iter(&self) -> impl Iterator<Item = &TaskEnd> {
         self.ends.iter()

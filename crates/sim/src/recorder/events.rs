@@ -11,6 +11,7 @@ use crate::agent_time::Waste;
 use crate::counters::GateVisits;
 use crate::delays::Ending;
 use crate::latency_record::LatencyRecord;
+use crate::period_waits::PeriodWaits;
 
 impl StandardRecorder {
     /// Returns the latency records for the kind of `task` and for the periods that include `at`.
@@ -36,7 +37,8 @@ impl StandardRecorder {
     }
 
     /// Records that a task of the window has failed. It also counts for a fault that has interrupted it.
-    fn record_failure(&mut self, task: &Task, fate: Fate) {
+    fn record_failure(&mut self, now: SimTime, task: &Task, fate: Fate) {
+        self.periods.iter_mut().for_each(|all| all.note_failed(now, task, |one| one.record_failure(fate)));
         self.groups_of(task, task.released_at).for_each(|group| group.record_failure(fate));
         self.half_at(task.released_at).into_iter().for_each(|half| half.failed_count += 1);
         let is_in_fault = self.is_in_fault(task.released_at);
@@ -57,8 +59,9 @@ impl StandardRecorder {
             self.groups_of(task, task.released_at)
                 .for_each(|group| group.record_latency(latency, task, deadline));
         }
-        let period = self.periods.as_mut().map(|periods| periods.at(task.released_at));
-        period.into_iter().for_each(|period| period.record_latency(latency, task, deadline));
+        if let Some(periods) = &mut self.periods {
+            periods.note(task, |record| record.record_latency(latency, task, deadline));
+        }
         if let Some(rounds) = &mut self.rounds {
             rounds.record(task.work.round as usize, task.work.solve.as_s());
         }
@@ -73,6 +76,17 @@ impl StandardRecorder {
         self.settling.iter_mut().for_each(|record| record.note_latency(task, latency, groups));
         if self.deadline.is_some_and(|deadline| latency > deadline) {
             self.half_at(task.released_at).into_iter().for_each(|half| half.late_count += 1);
+        }
+    }
+
+    /// Applies `note` to the periods in which a wait of the window has begun, which has lasted until `now`.
+    #[inline]
+    fn note_wait(&mut self, now: SimTime, wait: SimDuration, note: impl Fn(&mut PeriodWaits)) {
+        if let Some(periods) = &mut self.periods {
+            let began_at = SimTime::from_ns(now.as_ns().saturating_sub(wait.as_ns()));
+            if self.window.contains(began_at) {
+                periods.note_wait(began_at, note);
+            }
         }
     }
 
@@ -203,10 +217,9 @@ impl Recorder for StandardRecorder {
         if self.window.contains(now)
             && let Some(visits) = self.coordinators.get_mut(index)
         {
-            visits.waits.record(wait.as_ns());
-            visits.waited_count += u64::from(!wait.is_zero());
-            visits.stay_ns += u128::from(stay.as_ns());
+            visits.add(wait, stay);
         }
+        self.note_wait(now, stay, |waits| waits.coordinators.entry(index).or_default().add(wait, stay));
     }
 
     fn on_gate_reached(&mut self, now: SimTime) {
@@ -216,14 +229,23 @@ impl Recorder for StandardRecorder {
     fn on_gate_served(&mut self, now: SimTime, index: usize, wait: SimDuration) {
         self.backlog.iter_mut().for_each(|backlog| backlog.note_at_gate(now, false));
         self.settling.iter_mut().for_each(|record| record.note_wait_at_gate(now, wait));
+        self.note_wait(now, wait, |waits| GateVisits::note(&mut waits.gates, index, wait));
         if self.window.contains(now) {
             GateVisits::note(&mut self.gates, index, wait);
         }
     }
 
     fn on_unit_taken(&mut self, now: SimTime, index: usize, wait: SimDuration) {
+        self.note_wait(now, wait, |waits| GateVisits::note(&mut waits.units, index, wait));
         if self.window.contains(now) {
             GateVisits::note(&mut self.units, index, wait);
+        }
+    }
+
+    fn on_rejected(&mut self, task: &Task) {
+        if self.window.contains(task.released_at) {
+            self.groups_of(task, task.released_at).for_each(|group| group.rejected_count += 1);
+            self.periods.iter_mut().for_each(|all| all.note(task, |record| record.rejected_count += 1));
         }
     }
 
@@ -234,7 +256,7 @@ impl Recorder for StandardRecorder {
         self.agent_time.iter_mut().for_each(|time| time.note_failed_job(task));
         self.timeline.iter_mut().for_each(|timeline| timeline.count_lost(now));
         if self.window.contains(task.released_at) {
-            self.record_failure(task, fate);
+            self.record_failure(now, task, fate);
             self.losses.given_up_count += u64::from(fate == Fate::GivenUp);
             self.losses.lost_count += u64::from(fate == Fate::Lost);
             self.losses.overtaken_count += u64::from(fate == Fate::Overtaken);
@@ -242,6 +264,7 @@ impl Recorder for StandardRecorder {
     }
 
     fn on_fetched(&mut self, now: SimTime, wait: SimDuration) {
+        self.note_wait(now, wait, |waits| waits.fetches.add(wait));
         if self.window.contains(now) {
             self.fetches.job_count += 1;
             self.fetches.wait_ns += u128::from(wait.as_ns());
@@ -263,7 +286,7 @@ impl Recorder for StandardRecorder {
                 self.half_at(task.released_at).into_iter().for_each(|half| half.late_count += 1);
             }
             self.groups_of(task, task.released_at).for_each(|group| group.note_start(wait));
-            self.periods.iter_mut().for_each(|periods| periods.at(task.released_at).note_start(wait));
+            self.periods.iter_mut().for_each(|periods| periods.note(task, |record| record.note_start(wait)));
         }
     }
 
@@ -373,7 +396,19 @@ impl Recorder for StandardRecorder {
         self.calls.refused_count += u64::from(self.window.contains(now));
     }
 
+    fn on_first_token(&mut self, began_at: SimTime, time: SimDuration) {
+        self.note_wait(began_at, SimDuration::ZERO, |waits| waits.first_tokens.record(time.as_ns()));
+    }
+
+    fn on_decoded(&mut self, began_at: SimTime, wait: SimDuration, per_token: Option<SimDuration>) {
+        self.note_wait(began_at, SimDuration::ZERO, |waits| {
+            waits.calls.wait_ns += u128::from(wait.as_ns());
+            per_token.into_iter().for_each(|time| waits.output_tokens.record(time.as_ns()));
+        });
+    }
+
     fn on_call_served(&mut self, now: SimTime, wait: SimDuration) {
+        self.note_wait(now, wait, |waits| waits.calls.add(wait));
         if self.window.contains(now) {
             self.calls.served_count += 1;
             self.calls.wait_ns += u128::from(wait.as_ns());

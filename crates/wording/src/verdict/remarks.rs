@@ -8,6 +8,7 @@ use ceiling_search::search::is_floor;
 
 use super::{cause, words};
 use crate::ceiling_value::{CeilingValue, estimated, estimated_rate_hz};
+use crate::faults;
 use crate::loads::{self, load_is};
 use crate::notation::Notation;
 use crate::notes::placed;
@@ -15,7 +16,6 @@ use crate::outlook::throughput;
 use crate::phrases::{doubt, limit_label};
 use crate::reasons::reason;
 use crate::terms::Terms;
-use crate::{faults, groups};
 
 pub(super) fn sentence(remark: &Remark, terms: &Terms) -> String {
     match remark {
@@ -85,7 +85,6 @@ pub(super) fn sentence(remark: &Remark, terms: &Terms) -> String {
             format!("That violates \"{}\".", limit.text)
         }
         Remark::Objection { limit, .. } => format!("\"{}\" is undecided; add replicates.", limit.text),
-        Remark::GroupLoss { part, ratio, load, .. } => groups::loss(part, *ratio, load, terms),
     }
 }
 

@@ -61,10 +61,13 @@ pub(super) fn clause(cause: &GapCause, work: &str, terms: &Terms) -> String {
         GapCause::ShortPeak { length_s, .. } => {
             format!("the peak lasts only {}, and its work spreads beyond it", time_with(*length_s, 3))
         }
-        GapCause::Overrun { time_s, .. } => format!(
-            "the work goes on for {} after the log, and that time counts toward the utilization",
-            time_with(*time_s, 2)
-        ),
+        GapCause::ColdStart { time_s, slowest_ratio, .. } => {
+            format!(
+                "{} wait {} for the cold start of an agent",
+                slowest(*slowest_ratio, work),
+                time_with(*time_s, 2)
+            )
+        }
         GapCause::Allowance { quota, .. } => format!("{} starts unused", one_of(quota)),
     }
 }
@@ -97,7 +100,7 @@ pub(crate) fn name(cause: &GapCause) -> &'static str {
         GapCause::Component { .. } => "own_work",
         GapCause::Fallback { .. } => "fallback",
         GapCause::ShortPeak { .. } => "short_peak",
-        GapCause::Overrun { .. } => "overrun",
+        GapCause::ColdStart { .. } => "cold_start",
         GapCause::Allowance { .. } => "unused_quota",
     }
 }

@@ -5,19 +5,31 @@ use ceiling_core::metrics::{Server, SizeUnit};
 
 use super::quantities::{counted, noun, number, one_of, per, percent, rate, size, time};
 use crate::outlook::throughput;
-use crate::phrases::period;
+use crate::phrases::{in_peak, period};
 use crate::terms::Terms;
 
 /// The clauses of a sum. A line break precedes an equation.
 pub(super) fn clauses(sum: &Sum, terms: &Terms) -> Vec<String> {
     let factor = |rate_hz: f64| rate(rate_hz, terms.rate_unit);
-    let at_peak = |is_peak: bool| if is_peak { " in the peak phase" } else { "" };
+    let of_log = sum.demand().filter(|demand| demand.period.is_none()).and_then(|demand| demand.peak);
+    let of_log = of_log.map(in_peak).unwrap_or_default();
+    let at_peak = |is_peak: bool| {
+        if is_peak && sum.demand().is_none_or(|one| one.peak.is_none()) {
+            " in the peak phase"
+        } else {
+            &of_log
+        }
+    };
     match sum {
         Sum::Capacity { demand, level, clients, peak_factor, .. } => {
             let rate_hz = level * demand.capacity_hz();
             let of_peak = peak_factor.map(|peak| {
+                let reason =
+                    demand.peak.map_or("the phases multiply the file's rate, so that".to_owned(), |own| {
+                        format!("that is the rate{}, so its mean", in_peak(own))
+                    });
                 format!(
-                    "the phases multiply the file's rate, so that can be {} ÷ {} = {}",
+                    "{reason} can be {} ÷ {} = {}",
                     factor(rate_hz),
                     number(peak),
                     throughput(rate_hz / peak, terms)

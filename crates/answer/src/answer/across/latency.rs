@@ -2,7 +2,7 @@
 
 use ceiling_core::metrics::{MetricKey, ResourceKind, ResourceLoad};
 use ceiling_experiment::analysis::closed_loop_latency_s;
-use ceiling_experiment::run::{RunResult, pooled_estimate, queue_loads};
+use ceiling_experiment::run::{RunResult, judged_estimate, queue_loads};
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::Loaded;
 
@@ -31,7 +31,7 @@ pub(super) struct SupportedLoad<'a> {
 
 impl Compared<'_> {
     fn mean(&self, metric: MetricKey) -> f64 {
-        pooled_estimate(self.runs, metric).map_or(0.0, |estimate| estimate.mean)
+        judged_estimate(self.runs, metric).map_or(0.0, |estimate| estimate.mean)
     }
 
     /// The latency component in which these runs exceed the `faster` ones most. Returns `None` if the latencies are close.
@@ -80,7 +80,7 @@ impl Compared<'_> {
             }
             MetricKey::ProviderMean => size_of(|one| one.server().is_some()),
             MetricKey::StationServiceMean => {
-                let demands = self.runs.first()?.summary.figures.cpu().demands.iter();
+                let demands = self.runs.first()?.judged().figures.cpu().demands.iter();
                 demands
                     .max_by(|one, other| one.cpu_s.total_cmp(&other.cpu_s))
                     .map(|demand| demand.key.trim_start_matches("topology.").to_owned())
@@ -109,7 +109,7 @@ impl Compared<'_> {
 pub(super) fn slower_notes(loaded: &Loaded, all: &[SupportedLoad<'_>]) -> Vec<Note> {
     let measured_s = |one: &SupportedLoad<'_>| one.near.mean(MetricKey::TaskLatencyMean);
     let latency_s = |one: &SupportedLoad<'_>| {
-        let is_censored = one.near.runs.iter().any(|run| run.summary.counts.censored > 0);
+        let is_censored = one.near.runs.iter().any(|run| run.judged().counts.censored > 0);
         let by_law_s = closed_loop_latency_s(&loaded.scenario, one.agent_count, one.throughput_hz);
         by_law_s.filter(|_| is_censored).unwrap_or_else(|| measured_s(one))
     };

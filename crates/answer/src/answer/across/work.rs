@@ -2,7 +2,7 @@
 
 use ceiling_core::metrics::{MetricKey, Payer};
 use ceiling_experiment::analysis::Estimate;
-use ceiling_experiment::run::{RunResult, pooled_estimate};
+use ceiling_experiment::run::{RunResult, judged_estimate};
 use ceiling_scenario::Loaded;
 use ceiling_search::judge::Support;
 
@@ -72,8 +72,8 @@ fn side<'a>(observed: &Observed<'a>, agent_count: Option<u32>) -> Option<(Side<'
 pub fn busy_cores(loaded: &Loaded, (topology, runs): Side<'_>) -> Option<Estimate> {
     let of_run = |run: &RunResult| {
         Some(
-            run.summary.figures.value(MetricKey::ClusterCpu)?
-                * run.summary.figures.value(MetricKey::Throughput)?,
+            run.judged().figures.value(MetricKey::ClusterCpu)?
+                * run.judged().figures.value(MetricKey::Throughput)?,
         )
     };
     let cores = runs.iter().map(of_run).collect::<Option<Vec<f64>>>()?;
@@ -91,9 +91,9 @@ fn work_varies(observed: &Observed<'_>) -> bool {
 /// The topologies with the most and the least coordination work per task, if they differ much.
 pub(super) fn unequal(loaded: &Loaded, agent_count: Option<u32>, sides: &[Side<'_>]) -> Option<UnequalWork> {
     let work = |(topology, runs): &Side<'_>| {
-        let of_runs = runs.iter().map(|run| run.summary.figures.cpu().cpu_s(&[Payer::Database]));
+        let of_runs = runs.iter().map(|run| run.judged().figures.cpu().cpu_s(&[Payer::Database]));
         let database_s = of_runs.sum::<f64>() / runs.len() as f64;
-        Some((*topology, pooled_estimate(runs, MetricKey::CoordinationCpu)?.mean + database_s))
+        Some((*topology, judged_estimate(runs, MetricKey::CoordinationCpu)?.mean + database_s))
     };
     let by_work = |one: &(usize, f64), other: &(usize, f64)| one.1.total_cmp(&other.1);
     let (heavy, heavy_s) = sides.iter().filter_map(work).max_by(by_work)?;

@@ -1,7 +1,7 @@
 //! The notes on work that waits at a busy agent by default, while others are idle.
 
 use ceiling_core::metrics::MetricKey;
-use ceiling_experiment::run::{RunResult, pooled_estimate};
+use ceiling_experiment::run::{RunResult, judged_estimate};
 use ceiling_model::swarm::Assignment;
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::Loaded;
@@ -20,8 +20,8 @@ pub(in crate::answer) fn notes(observed: &Observed<'_>) -> Vec<Note> {
 /// The note on the runs of some `teams` of several agents.
 pub(in crate::answer) fn of_teams(loaded: &Loaded, topology: usize, teams: &[&[RunResult]]) -> Option<Note> {
     let wait_ratio = |runs: &&[RunResult]| {
-        let latency_s = pooled_estimate(runs, MetricKey::TaskLatencyMean)?.mean;
-        Some(pooled_estimate(runs, MetricKey::WaitForAgentMean)?.mean / latency_s)
+        let latency_s = judged_estimate(runs, MetricKey::TaskLatencyMean)?.mean;
+        Some(judged_estimate(runs, MetricKey::WaitForAgentMean)?.mean / latency_s)
     };
     let ratio = teams.iter().filter_map(wait_ratio).fold(0.0, f64::max);
     let coordination = &loaded.file.topology[topology].coordination;

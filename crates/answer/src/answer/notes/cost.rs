@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use ceiling_core::metrics::{MetricKey, RunStatus};
-use ceiling_experiment::run::{RunResult, pooled_estimate};
+use ceiling_experiment::run::{RunResult, judged_estimate};
 use ceiling_scenario::Loaded;
 use ceiling_search::judge::Judgement;
 use ceiling_search::judge::measured::Measured;
@@ -71,7 +71,7 @@ pub(in crate::answer) fn shared(all: &[Observed<'_>]) -> Vec<Note> {
 fn missing(loaded: &Loaded, simulated: &[Simulated<'_>]) -> Option<MissingCost> {
     let scenario = &loaded.scenario;
     let runs = || simulated.iter().flat_map(|one| one.runs);
-    if runs().all(|run| run.summary.counts.completed == 0) {
+    if runs().all(|run| run.judged().counts.completed == 0) {
         return None;
     }
     let has = |metric| simulated.iter().any(|one| one.mean(metric) > 0.0);
@@ -101,8 +101,8 @@ pub fn unpriced_models<'a>(
     loaded: &Loaded,
     runs: impl Iterator<Item = &'a RunResult>,
 ) -> Option<MissingCost> {
-    let measured = runs.filter(|run| run.summary.status != RunStatus::Unstable);
-    let uses = measured.flat_map(|run| run.summary.figures.models());
+    let measured = runs.filter(|run| run.judged().status != RunStatus::Unstable);
+    let uses = measured.flat_map(|run| run.judged().figures.models());
     let unpriced =
         uses.filter(|one| one.cost.is_none() && one.tokens.values().iter().any(|count| *count > 0.0));
     let names: BTreeSet<String> = unpriced.map(|one| one.name.clone()).collect();
@@ -112,7 +112,7 @@ pub fn unpriced_models<'a>(
 
 /// The fraction of requests that are lost, abandoned or rejected, unless it is negligible.
 pub fn failed_ratio(runs: &[RunResult]) -> Option<f64> {
-    let mean = |metric| pooled_estimate(runs, metric).map_or(0.0, |ratio| ratio.mean);
+    let mean = |metric| judged_estimate(runs, metric).map_or(0.0, |ratio| ratio.mean);
     let ratio = mean(MetricKey::Lost) + mean(MetricKey::GivenUp);
     (ratio >= FAILED_RATIO_MIN).then_some(ratio)
 }

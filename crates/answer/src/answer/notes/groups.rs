@@ -3,18 +3,14 @@
 use ceiling_core::metrics::{MetricKey, Period, ResourceLoad};
 use ceiling_experiment::analysis::utilization::SATURATED_RATIO;
 use ceiling_experiment::run::queues::{IDLE_RATIO, runs_of_group};
-use ceiling_experiment::run::{QueueLoad, pooled_estimate, queue_loads};
+use ceiling_experiment::run::{QueueLoad, RunResult, judged_estimate, queue_loads};
 use ceiling_scenario::Scenario;
 use ceiling_search::judge::measured::{Measured, mean};
 
-use crate::answer::why::discrepancy::FACTOR_MIN;
-use crate::answer::{Note, Observed, Remark, Simulated};
+use crate::answer::{Note, Observed, Simulated};
 
 /// An answer lists this many, the worst ones.
 const ROW_COUNT_MAX: usize = 6;
-/// The verdict names a kind or a phase that loses more than this fraction of its requests.
-const FAILED_RATIO_MAX: f64 = 0.01;
-
 /// The results of a part of the work.
 #[derive(Clone, Debug)]
 #[non_exhaustive]
@@ -44,6 +40,9 @@ pub enum WorkPart {
 
 pub(super) fn notes(observed: &Observed<'_>) -> Vec<Note> {
     let Some(at) = simulated(observed) else { return Vec::new() };
+    // The table has the work of the events too.
+    let written: Vec<RunResult> = at.runs.iter().map(RunResult::as_written).collect();
+    let at = Simulated { runs: if observed.scenario().has_events() { &written } else { at.runs }, ..at };
     let mut rows = rows(observed.scenario(), &at);
     let omitted_count = rows.len().saturating_sub(ROW_COUNT_MAX);
     if omitted_count > 0 {
@@ -62,26 +61,11 @@ pub(super) fn notes(observed: &Observed<'_>) -> Vec<Note> {
     Vec::from_iter((rows.len() > 1).then_some(Note::Groups { load: at.load, rows, omitted_count }))
 }
 
-/// The kind or phase that loses the most, if the whole run hides that. Faults have a remark of their own.
-pub(in crate::answer) fn loss(observed: &Observed<'_>) -> Option<Remark> {
-    let at = simulated(observed)?;
-    let hidden_ratio = FAILED_RATIO_MAX.max(FACTOR_MIN * Measured(at.runs).failed_ratio(None));
-    let rows = rows(observed.scenario(), &at)
-        .into_iter()
-        .filter(|row| matches!(row.part, WorkPart::Kind(_) | WorkPart::Phase(_)));
-    let worst = rows.max_by(|one, other| one.failed_ratio.total_cmp(&other.failed_ratio))?;
-    (worst.failed_ratio > hidden_ratio).then_some(Remark::GroupLoss {
-        part: worst.part,
-        ratio: worst.failed_ratio,
-        load: at.load,
-    })
-}
-
 /// The steady load of a search has no periods.
 fn simulated<'a>(observed: &Observed<'a>) -> Option<Simulated<'a>> {
     let count = observed.scenario().group_names().len();
     let has_all =
-        |at: &Simulated<'_>| count > 0 && at.runs.iter().all(|run| run.summary.groups.len() == count);
+        |at: &Simulated<'_>| count > 0 && at.runs.iter().all(|run| run.judged().groups.len() == count);
     observed
         .at_stated_load()
         .filter(has_all)
@@ -97,7 +81,7 @@ fn rows(scenario: &Scenario, at: &Simulated<'_>) -> Vec<GroupRow> {
     let parts = named.chain((!scenario.faults.is_empty()).then_some(WorkPart::Fault));
     let row = |(index, part): (usize, WorkPart)| {
         let own = runs_of_group(at.runs, index, MetricKey::TaskLatencyP95);
-        let p95_s = pooled_estimate(&own, MetricKey::TaskLatencyP95).map(|time| time.mean);
+        let p95_s = judged_estimate(&own, MetricKey::TaskLatencyP95).map(|time| time.mean);
         GroupRow { failed_ratio: runs.failed_ratio(Some(index)), p95_s, bottleneck: None, part }
     };
     let all = parts.enumerate().map(row).chain(otherwise(runs));
@@ -108,7 +92,7 @@ fn rows(scenario: &Scenario, at: &Simulated<'_>) -> Vec<GroupRow> {
 fn otherwise(runs: Measured<'_>) -> Option<GroupRow> {
     let periods = runs
         .figures(None)
-        .flat_map(|run| &run.queues().latencies)
+        .flat_map(|run| &run.queues().periods)
         .filter(|(period, _)| *period == Period::default());
     let p95_s = Some(mean(periods.filter_map(|(_, figures)| figures.value(MetricKey::TaskLatencyP95))))
         .filter(|time_s| *time_s > 0.0)?;
@@ -116,7 +100,7 @@ fn otherwise(runs: Measured<'_>) -> Option<GroupRow> {
     faults().next()?;
     let all_count = runs.mean_of(|report| report.arrived_count);
     // What a fault interrupts counts in the row of the fault.
-    let fault_ratio = runs.failed_ratio(runs.0[0].summary.groups.len().checked_sub(1));
+    let fault_ratio = runs.failed_ratio(runs.0[0].judged().groups.len().checked_sub(1));
     let fault_count =
         mean(faults().map(|one| (one.arrived_count - one.arrived_failed_count) / (1.0 - fault_ratio)));
     let fault_count = if fault_ratio < 1.0 {

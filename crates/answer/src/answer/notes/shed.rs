@@ -11,7 +11,7 @@ use crate::answer::{Note, Observed, Simulated, VerdictLine};
 /// `known` has the notes on the caveats of the answer.
 pub(in crate::answer) fn notes(observed: &Observed<'_>, line: &VerdictLine, known: &[Note]) -> Vec<Note> {
     let is_rejection =
-        |one: &Violation| matches!(one, Violation::Failed(failed) if failed.rejected_ratio > 0.0);
+        |one: &Violation| matches!(one, Violation::Failed(failed, _) if failed.rejected_ratio > 0.0);
     let is_of_admission = |note: &Note| {
         matches!(note, Note::Caveat { caveat: Caveat::Shed(Shed { cause: ShedCause::Admission, .. }), .. })
     };
@@ -29,7 +29,7 @@ pub(in crate::answer) fn notes(observed: &Observed<'_>, line: &VerdictLine, know
 /// The attempts that can never be admitted.
 fn oversized(loaded: &Loaded, simulated: &Simulated<'_>) -> Option<Shed> {
     let ratio = Some(simulated.mean(MetricKey::OversizedCalls)).filter(|count| *count > 0.0)?;
-    let uses = simulated.runs.iter().flat_map(|run| run.summary.figures.models());
+    let uses = simulated.runs.iter().flat_map(|run| run.judged().figures.models());
     let rejecting: Vec<&str> =
         uses.filter(|model| model.unanswered_attempts > Some(0.0)).map(|model| model.name.as_str()).collect();
     let rejects =

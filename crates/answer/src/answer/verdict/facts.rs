@@ -1,11 +1,12 @@
 //! The facts of the verdicts that have more than a few.
 
 use ceiling_core::kernel::SimDuration;
-use ceiling_core::metrics::{Period, ResourceId, ResourceKind};
+use ceiling_core::metrics::{Period, ResourceId, ResourceKind, ResourceLoad};
 use ceiling_experiment::analysis::Estimate;
 use ceiling_experiment::run::QueueLoad;
+use ceiling_model::swarm::Headcount;
 use ceiling_scenario::Scenario;
-use ceiling_search::judge::{Basis, Doubt, Judgement, Standing, Support};
+use ceiling_search::judge::{Basis, Bottleneck, Doubt, Judgement, Standing, Support};
 use ceiling_search::search::is_overloaded_by_any_more;
 use ceiling_search::search::{FoundCeiling, SizeJudgement};
 
@@ -50,15 +51,20 @@ impl JudgedLoad {
         let is_replay = scenario.recording.is_some();
         let is_load = is_replay || scenario.agents.are_as_needed() || scenario.grows_with_agents();
         let fails = judgement.violations.first().is_some_and(|first| !first.is_overload());
-        // More agents would relieve neither a coordinator that is overloaded, nor a database, a log's partitions, or
-        // what a backlog overuses.
+        // More agents would relieve neither a coordinator that is overloaded, nor a database, nor what a backlog overuses.
         let is_elsewhere = judgement.most_utilized.as_ref().is_some_and(|QueueLoad { resource, .. }| {
             (resource.kind == ResourceKind::Coordinator && resource.utilization >= 1.0)
                 || is_overloaded_by_any_more(scenario, size.cell.cell, resource)
                 || scenario.is_one_job() && is_overused(judgement)
                 || resource.is_database()
-                || matches!(resource.id, ResourceId::Consumers(_))
         });
+        let is_sized = |resource: &ResourceLoad| {
+            let role = scenario.role_index(&resource.id).map(|index| &scenario.roles[index]);
+            resource.is_of_agents()
+                && !matches!(resource.id, ResourceId::Consumers(_))
+                && role.is_none_or(|role| matches!(role.headcount, Headcount::Share(_)))
+        };
+        let lacks_agents = judgement.bottleneck.iter().flat_map(Bottleneck::resources).any(is_sized);
         let outcome = match (judgement.support(), judgement.doubt) {
             (Support::Supported, _) if is_load => LoadOutcome::Supported,
             (Support::Supported, _) => LoadOutcome::Enough,
@@ -68,7 +74,7 @@ impl JudgedLoad {
             (Support::Unknown, _) => LoadOutcome::Undecided,
             (Support::Unsupported, _) if fails && !is_replay => LoadOutcome::Fails,
             (Support::Unsupported, _) if is_load => LoadOutcome::Unsupported,
-            (Support::Unsupported, _) if is_elsewhere => LoadOutcome::LimitedElsewhere,
+            (Support::Unsupported, _) if is_elsewhere || !lacks_agents => LoadOutcome::LimitedElsewhere,
             (Support::Unsupported, _) => LoadOutcome::NotEnough,
         };
         JudgedLoad {

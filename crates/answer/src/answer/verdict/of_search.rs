@@ -253,7 +253,7 @@ fn too_light(observed: &Observed<'_>, search: &Search<'_>) -> Option<Remark> {
 fn constant_utilization(found: &FoundCeiling) -> Option<Remark> {
     let largest =
         found.evaluations.iter().rfind(|one| Some(one.value) <= found.holds_at && !found.is_need)?;
-    let loads = largest.runs.first()?.summary.figures.loads().iter().filter(|load| !load.is_limit());
+    let loads = largest.runs.first()?.judged().figures.loads().iter().filter(|load| !load.is_limit());
     let peak = loads.max_by(|one, other| one.utilization.total_cmp(&other.utilization))?;
     (peak.utilization >= UTILIZATION_MIN).then(|| Remark::ConstantUtilization { resource: peak.clone() })
 }

@@ -10,7 +10,7 @@ use super::Verdict;
 use super::cause::Cause;
 use super::facts::{Amount, Counting, JudgedLoad};
 use crate::answer::notes::caveats::placed;
-use crate::answer::{Load, Observed, Place, WorkPart};
+use crate::answer::{Load, Observed, Place};
 
 /// A quota is named if it rejects calls for this fraction of the time.
 const SHED_RATIO_MIN: f64 = 0.01;
@@ -80,9 +80,6 @@ pub enum Remark {
     /// A requirement on wrong answers is violated or undecided. No number of agents would mend that.
     #[non_exhaustive]
     Objection { limit: Limit, support: Support },
-    /// A kind or a phase loses this fraction of its requests at a load.
-    #[non_exhaustive]
-    GroupLoss { part: WorkPart, ratio: f64, load: Load },
 }
 
 impl Remark {
@@ -120,15 +117,9 @@ pub enum SearchScope {
     SteadyWork,
 }
 
-/// The quota that rejects calls for the longest time, if that time matters. After a fault, it would depend on the run's length.
+/// The quota that rejects calls for the longest time, if that time matters.
 pub(super) fn of_exhausted_quota(runs: &[RunResult], load: Option<Load>) -> Option<Remark> {
-    let is_of_fault = |run: &RunResult| {
-        run.summary.figures.faults().is_some_and(|one| one.failed_count > one.usual_failed_count)
-    };
-    if runs.iter().all(is_of_fault) {
-        return None;
-    }
-    let all = || runs.iter().flat_map(|run| run.summary.figures.exhausted_quotas());
+    let all = || runs.iter().flat_map(|run| run.judged().figures.exhausted_quotas());
     let longest = all().max_by(|one, other| one.time_ratio.total_cmp(&other.time_ratio))?;
     let time_ratio =
         all().filter(|one| one.id == longest.id).map(|one| one.time_ratio).sum::<f64>() / runs.len() as f64;

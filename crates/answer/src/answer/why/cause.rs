@@ -1,10 +1,11 @@
 //! Names the measured cause of a gap: lost work, or else extra work, or else capacity that stays unused.
 
 use ceiling_core::metrics::{
-    Burst, Figures, MetricKey, Overhead, Period, ResourceId, ResourceLoad, ResourceUse, Server, StatedLoad,
+    Burst, Figures, LogPeak, MetricKey, Overhead, Period, ResourceId, ResourceLoad, ResourceUse, Server,
 };
 use ceiling_experiment::analysis::utilization::CONGESTED_RATIO;
 use ceiling_experiment::run::queue_loads;
+use ceiling_model::swarm::FaultTarget;
 use ceiling_search::judge::measured::{Measured, mean};
 
 use super::demand::Demand;
@@ -72,15 +73,15 @@ pub enum GapCause {
     /// Their longest delay is a latency component without a queue, such as the wait for a poll, or their own work.
     #[non_exhaustive]
     Component { component: MetricKey, time_s: f64, slowest_ratio: f64 },
+    /// Their longest delay is the time until the autoscaler has started an agent.
+    #[non_exhaustive]
+    ColdStart { time_s: f64, slowest_ratio: f64 },
     /// The runs do better, because a fallback answers this fraction of the calls.
     #[non_exhaustive]
     Fallback { ratio: f64 },
     /// The runs do better, because the work of the peak phase spreads beyond its seconds.
     #[non_exhaustive]
     ShortPeak { length_s: f64 },
-    /// The runs do better, because their work goes on for these seconds after the last row of the log.
-    #[non_exhaustive]
-    Overrun { time_s: f64 },
     /// The runs do better, because a quota starts unused.
     #[non_exhaustive]
     Allowance { quota: ResourceId },
@@ -214,7 +215,7 @@ fn wait_before_timeout(focus: &Focus<'_>, cause: &Overhead) -> Option<(ResourceI
             || (has_subagents && matches!(id, ResourceId::Agents(Some(_))));
         let usual_s = delay.time_s / delay.count;
         let is_frequent = delay.time_s >= focus.measured.failed_ratio(None) * least_s;
-        (is_in_body && usual_s >= least_s && is_frequent).then_some((id, usual_s))
+        (is_in_body && usual_s >= least_s && is_frequent && !focus.is_stalled(&id)).then_some((id, usual_s))
     })
 }
 
@@ -270,13 +271,17 @@ fn of_peak(focus: &Focus<'_>, demand: &Demand, used: &ResourceUse) -> Option<(f6
     let queue = queue_loads(focus.at.runs).into_iter().find(|queue| queue.resource.id == used.id)?;
     let is_in_phase = queue.period.as_ref().is_some_and(|period| period.phase.is_some());
     let peak_factor = scenario.workload.phases.peak_ratio().filter(|_| is_in_phase).unwrap_or(1.0);
+    let peak_factor = if demand.peak.is_some() { demand.peak_ratio } else { peak_factor };
     let factor = queue.resource.utilization / (peak_factor * used.offered_ratio * used.imbalance);
     let period = queue.period.filter(|period| !period.faults.is_empty());
     let shortage = shortage(focus.measured, used).filter(|_| period.is_none());
-    // Agents that fail one by one have no common period.
-    let lacks_agents =
-        demand.resource.is_of_agents() && scenario.faults.iter().any(|one| one.target.is_agents());
-    let has_fault = (period.is_some() || lacks_agents) && demand.period.is_none();
+    // Agents that fail one by one have no common period, and a gate has no utilization while it is closed.
+    let is_own = |target: &FaultTarget| match demand.resource.id {
+        ResourceId::Gate(_) => matches!(target, FaultTarget::Gate(_)),
+        _ => demand.resource.is_of_agents() && target.is_agents(),
+    };
+    let lacks_units = scenario.faults.iter().any(|one| !one.is_event && is_own(&one.target));
+    let has_fault = (period.is_some() || lacks_units) && demand.period.is_none();
     Some((factor, shortage.or(has_fault.then_some(GapCause::Fault { period }))?))
 }
 
@@ -320,24 +325,14 @@ fn of_better_runs(focus: &Focus<'_>, sum: &Sum) -> Option<GapCause> {
     let ratio = runs.mean(MetricKey::Fallbacks);
     let memory_s = demand.size.period_s.unwrap_or(0.0).max(runs.latency_s());
     let peak = focus.scenario().workload.phases.peak().filter(|_| focus.at.is_as_written);
-    let peak_s =
-        peak.map(|(phase, _)| phase.duration.as_s()).filter(|time_s| *time_s < SHORT_PEAK_FACTOR * memory_s);
+    let peak_s = peak.map(|(phase, _)| phase.duration.as_s()).or(demand.peak.map(LogPeak::length_s));
+    let peak_s = peak_s.filter(|time_s| *time_s < SHORT_PEAK_FACTOR * memory_s);
     match () {
         () if ratio >= PART_RATIO_MIN && used.served_ratio < used.offered_ratio => {
             Some(GapCause::Fallback { ratio })
         }
         () if runs.worst_failed_ratio() >= PART_RATIO_MIN => lost(focus, None),
         () if used.served_ratio > 1.0 + PART_RATIO_MIN => Some(GapCause::Allowance { quota: used.id }),
-        () => overrun(focus).or(peak_s.map(|length_s| GapCause::ShortPeak { length_s })),
+        () => peak_s.map(|length_s| GapCause::ShortPeak { length_s }),
     }
-}
-
-fn overrun(focus: &Focus<'_>) -> Option<GapCause> {
-    let runs = focus.measured;
-    let StatedLoad::Rate { peak_hz } = runs.load()? else { return None };
-    let count = runs.mean_of(|report| report.arrived_count);
-    let log_s = count / peak_hz;
-    let time_s = count / runs.mean_of(|report| report.ended_hz) - log_s;
-    (focus.scenario().length().measures_whole_log() && time_s > PART_RATIO_MIN * log_s)
-        .then_some(GapCause::Overrun { time_s })
 }

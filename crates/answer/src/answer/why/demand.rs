@@ -2,7 +2,8 @@
 
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::metrics::{
-    Figures, MetricKey, Overhead, Period, ResourceId, ResourceKind, ResourceLoad, Server, Size, StatedLoad,
+    Figures, LogPeak, MetricKey, Overhead, Period, ResourceId, ResourceKind, ResourceLoad, Server, Size,
+    StatedLoad,
 };
 use ceiling_experiment::run::{QueueLoad, queue_loads};
 use ceiling_numbers::rounded;
@@ -14,6 +15,9 @@ use super::focus::{Focus, Standing};
 
 /// If less of the use of a resource is the requests' own work, rounding would decide their demand.
 const OWN_RATIO_MIN: f64 = 1e-3;
+
+/// The requests of a peak have the usual demand if they are within this factor of it.
+const USUAL_FACTOR_MAX: f64 = 1.1;
 
 /// A resource with its size, and with the part of it that one request needs.
 #[derive(Clone, Debug)]
@@ -27,10 +31,12 @@ pub struct Demand {
     pub amount: f64,
     /// The calls of a request, if the resource is a limit of one model.
     pub call_count: Option<f64>,
-    /// The fault during which requests have this demand, because they go to another model.
+    /// The period in which requests have this demand: a fault that sends them to another model, or an unusual peak.
     pub period: Option<Period>,
     /// The rate that counts, as a fraction of that in the peak phase. A quota averages the phases over its period.
     pub peak_ratio: f64,
+    /// The peak of a log in which the resource is fullest. `peak_ratio` is then its rate as a multiple of the mean.
+    pub peak: Option<LogPeak>,
 }
 
 impl Demand {
@@ -49,6 +55,7 @@ impl Demand {
             amount,
             call_count: None,
             period: None,
+            peak: None,
             peak_ratio: loads.map_or(1.0, |(lasting, peak)| rounded(lasting / peak, 6)),
         })
     }
@@ -74,7 +81,7 @@ impl Demand {
             let whole = Demand::measured(focus.scenario(), runs, &queue.resource, size)?;
             match queue.period.as_ref().filter(|_| is_stand_in(focus, queue)) {
                 Some(period) => whole.during(focus.scenario(), runs, period),
-                None => Some(whole),
+                None => Some(whole.at_peak(focus, queue)),
             }
         };
         let holding = (focus.standing != Standing::Fails).then(|| focus.observed.sample(&focus.at));
@@ -101,6 +108,23 @@ impl Demand {
         self.size.per_s() / self.amount
     }
 
+    /// The demand in the peak of a log, if `queue` is fullest there. Those requests may differ from the others.
+    fn at_peak(self, focus: &Focus<'_>, queue: &QueueLoad) -> Demand {
+        let period = queue.period.as_ref().filter(|period| period.faults.is_empty());
+        let peak =
+            period.and_then(|period| period.peak).filter(|peak| self.size.period_s < Some(peak.length_s()));
+        let (Some(peak), Some(StatedLoad::Rate { peak_hz })) = (peak, focus.measured.load()) else {
+            return self;
+        };
+        let used = focus.measured.resource(&queue.resource.id);
+        let own_ratio = used.map_or(1.0, |used| used.own_ratio() / used.imbalance);
+        let amount = own_ratio * queue.resource.utilization * self.size.per_s() / peak.rate_hz();
+        let whole = Demand { peak: Some(peak), peak_ratio: peak.rate_hz() / peak_hz, ..self };
+        let is_usual =
+            !amount.is_normal() || (amount / whole.amount).max(whole.amount / amount) < USUAL_FACTOR_MAX;
+        if is_usual { whole } else { Demand { amount, call_count: None, period: period.cloned(), ..whole } }
+    }
+
     fn during(self, scenario: &Scenario, runs: Measured<'_>, period: &Period) -> Option<Demand> {
         let queues = runs.figures(None).flat_map(|run| &run.queues().queues);
         let periods =
@@ -110,7 +134,7 @@ impl Demand {
                 .filter(|one| one.period == *period)
                 .filter_map(|one| Some(f64::from(*one.ratios.first()?))),
         );
-        let arrived_hz = runs.figures(runs.0.first()?.summary.groups.len().checked_sub(1));
+        let arrived_hz = runs.figures(runs.0.first()?.judged().groups.len().checked_sub(1));
         let mut phases = scenario.workload.phases.spans_ns().map(|(phase, _)| phase);
         let loads = phases.find(|phase| Some(&phase.name) == period.phase.as_ref()).zip(scenario.peak_load());
         let peak_ratio = loads.map_or(1.0, |(phase, peak)| phase.load / peak);

@@ -2,7 +2,7 @@
 
 use ceiling_core::metrics::{MetricKey, StatedLoad};
 use ceiling_experiment::analysis::utilization::CONGESTED_RATIO;
-use ceiling_experiment::run::pooled_estimate;
+use ceiling_experiment::run::judged_estimate;
 use ceiling_search::search::is_floor;
 
 use super::demand::Demand;
@@ -76,8 +76,8 @@ impl Discrepancy {
             Sum::Backlog { .. } if focus.is_of_losses() => Discrepancy::of_failures(focus, 0.0),
             Sum::Backlog { demand, job_count, spare_ratio, .. } => {
                 let end = if *spare_ratio < 1.0 { MetricKey::CaughtUp } else { MetricKey::BacklogDoneMax };
-                let is_done = focus.at.runs.iter().all(|run| run.summary.counts.censored == 0);
-                let time = pooled_estimate(focus.at.runs, end).filter(|_| is_done)?;
+                let is_done = focus.at.runs.iter().all(|run| run.judged().counts.censored == 0);
+                let time = judged_estimate(focus.at.runs, end).filter(|_| is_done)?;
                 let sum_s = job_count / (spare_ratio * demand.capacity_hz());
                 // A run that ends before it has caught up shows only a lower bound.
                 let is_bound = *spare_ratio < 1.0 && time.mean < sum_s;
@@ -104,10 +104,11 @@ impl Discrepancy {
     /// By the sum, only what exceeds the capacity fails.
     fn of_failures(focus: &Focus<'_>, utilization: f64) -> Option<Discrepancy> {
         let kind_count = focus.scenario().workload.kinds.0.len();
-        let periods = (kind_count..focus.scenario().group_names().len()).map(Some);
+        // The excess over a capacity is a fraction of all kinds together.
+        let first = if utilization > 1.0 { kind_count } else { 0 };
+        let parts = (first..focus.scenario().group_names().len()).map(Some);
         let judged = focus.limit.as_ref().and_then(|limit| Some(limit.of.as_ref()?.index));
-        let ratio =
-            periods.chain([judged]).map(|group| focus.measured.failed_ratio(group)).fold(0.0, f64::max);
+        let ratio = parts.chain([judged]).map(|group| focus.measured.failed_ratio(group)).fold(0.0, f64::max);
         let factor = ratio / (1.0 - 1.0 / utilization).max(0.0);
         // Clients that wait, and calls that a fallback answers, lose less.
         Discrepancy::new(factor, Shown::Failures(ratio)).filter(|_| factor > 1.0)
@@ -122,7 +123,7 @@ impl Discrepancy {
     }
 
     fn of_throughput(focus: &Focus<'_>, sum_hz: f64) -> Option<Discrepancy> {
-        let hz = pooled_estimate(focus.at.runs, MetricKey::Throughput)?;
+        let hz = judged_estimate(focus.at.runs, MetricKey::Throughput)?;
         let is_below = sum_hz - hz.mean > hz.half_width.unwrap_or(0.0);
         Discrepancy::new(sum_hz / hz.mean, Shown::Throughput(hz.mean)).filter(|_| is_below)
     }

@@ -1,6 +1,7 @@
 //! Finds the kind of work that fills a queue in which another kind waits, and the keys that protect that other kind.
 
 use ceiling_core::metrics::{Delay, MetricKey, Overhead, ResourceId};
+use ceiling_scenario::may_use;
 use ceiling_search::judge::measured::{WAITS, mean};
 
 use super::cause::GapCause;
@@ -72,7 +73,9 @@ fn flood(focus: &Focus<'_>, cause: Option<&GapCause>, load: Option<Load>) -> Opt
         _ => return None,
     };
     let ratio = flood.waiting_work_s() / all_s;
-    (ratio >= FLOOD_RATIO_MIN).then(|| GapCause::Flood {
+    let is_used =
+        |kind: &Kind<'_>| matches!(&cause, Overhead::Queue(id) if may_use(focus.scenario(), kind.index, id));
+    (ratio >= FLOOD_RATIO_MIN && is_used(flood) && is_used(victim)).then(|| GapCause::Flood {
         kind: flood.name.to_owned(),
         ratio,
         victim: victim.name.to_owned(),

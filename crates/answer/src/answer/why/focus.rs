@@ -1,10 +1,11 @@
 //! Chooses the runs that the arithmetic of an answer is about.
 
-use ceiling_core::metrics::MetricKey;
-use ceiling_experiment::run::{QueueLoad, RunResult, queue_loads};
+use ceiling_core::metrics::{MetricKey, Period, ResourceId};
+use ceiling_experiment::run::{QueueLoad, RunResult, queue_loads, worst_part};
+use ceiling_model::swarm::FaultTarget;
 use ceiling_scenario::{Limit, Scenario};
 use ceiling_search::judge::measured::Measured;
-use ceiling_search::judge::{Doubt, Judgement, Support, Violation};
+use ceiling_search::judge::{Bottleneck, Doubt, Judgement, Support, Violation, is_in_event};
 use ceiling_search::search::{Criterion, is_floor};
 
 use super::sum::Sum;
@@ -30,6 +31,8 @@ pub(crate) struct Focus<'a> {
     pub(crate) violations: &'a [Violation],
     /// The bottleneck or, if no resource explains a failure, the most utilized one. Its sum then shows that the load fits.
     pub(crate) bottleneck: Option<QueueLoad>,
+    /// The period of an event that violates the requirement by itself, at any size of the resources.
+    pub(crate) event: Option<Period>,
 }
 
 /// Where a load lies.
@@ -118,12 +121,34 @@ impl<'a> Focus<'a> {
         let exceeded = judgement.exceeded().filter(|check| !check.limit.holds(check.value.mean));
         let fails = exceeded.is_some() || judgement.support() == Support::Unsupported;
         let focus = Focus::new(observed, at, if fails { Standing::Fails } else { Standing::Holds })?;
-        (!has_no_arithmetic(judgement)).then(|| Focus {
+        let focus = (!has_no_arithmetic(judgement)).then(|| Focus {
             limit: exceeded.map(|check| check.limit.clone()),
             violations: &judgement.violations,
             bottleneck: judgement.bottleneck.clone().map(|one| one.queue).or(judgement.most_utilized.clone()),
             ..focus
-        })
+        })?;
+        Some(focus.in_event(judgement.bottleneck.as_ref()))
+    }
+
+    /// Turns to the event in which the requirement fails, if it does so in one. Only the runs with the event show its `bottleneck`.
+    fn in_event(self, bottleneck: Option<&Bottleneck>) -> Focus<'a> {
+        let scenario = self.scenario();
+        let of_limit = self.limit.as_ref().and_then(|limit| {
+            let worst = worst_part(self.at.runs, limit, &scenario.ceiling.limits);
+            Some(worst.and_then(|worst| worst.part.period))
+                .filter(|own| is_in_event(scenario, limit, own.as_ref()))
+        });
+        let period = match self.violations.first() {
+            Some(first) => first.is_of_event().then(|| first.part().period),
+            None => of_limit,
+        };
+        let Some(period) = period else { return self };
+        if let Some(Bottleneck { queue, .. }) = bottleneck {
+            let at = self.observed.as_written(self.at.clone());
+            return Focus { measured: Measured(at.runs), at, bottleneck: Some(queue.clone()), ..self };
+        }
+        let mut periods = self.measured.figures(None).flat_map(|run| &run.queues().periods).map(|one| &one.0);
+        Focus { event: period.or_else(|| periods.find(|one| one.is_of_event()).cloned()), ..self }
     }
 
     fn of_edge(observed: &'a Observed<'a>) -> Option<Focus<'a>> {
@@ -153,7 +178,10 @@ impl<'a> Focus<'a> {
             _ => &[],
         };
         let limit = limit_of_search(observed);
-        Some(Focus { limit, violations, bottleneck: named.or(focus.bottleneck), ..focus })
+        Some(
+            Focus { limit, violations, bottleneck: named.or(focus.bottleneck), ..focus }
+                .in_event(bottleneck.as_ref()),
+        )
     }
 
     /// The last runs of a search without an estimate, unless a stated load says more.
@@ -193,6 +221,7 @@ impl<'a> Focus<'a> {
             limit: None,
             violations: &[],
             bottleneck,
+            event: None,
         })
     }
 
@@ -202,11 +231,24 @@ impl<'a> Focus<'a> {
         let at = self
             .observed
             .simulated(found.evaluations.iter().find(|one| Some(one.value) == found.breaks_at)?)?;
+        let has_events = self.at.runs.iter().all(|run| run.summary.without_events.is_none());
+        let at = if has_events && self.scenario().has_events() { self.observed.as_written(at) } else { at };
         Some(Focus { measured: Some(Measured(at.runs)).filter(|runs| runs.has_ended())?, at, ..self.clone() })
     }
 
     pub(crate) fn scenario(&self) -> &'a Scenario {
         self.observed.scenario()
+    }
+
+    /// Whether work waits for the resource with this `id` because it is down, and not because it is full.
+    pub(super) fn is_stalled(&self, id: &ResourceId) -> bool {
+        let is_own = |target: &FaultTarget| match id {
+            ResourceId::Pool { name, .. } => target.resource() == Some(name),
+            _ => id.server().is_some_and(|server| target.covers_server(&server.to_string())),
+        };
+        let mut outages = self.scenario().faults.iter().filter(|one| one.effect.is_outage() && !one.is_event);
+        outages.any(|fault| is_own(&fault.target))
+            && self.measured.resource(id).is_none_or(|used| used.offered_ratio < SPARE_RATIO_MAX)
     }
 
     /// The metric of the requirement that is violated.
@@ -220,7 +262,7 @@ impl<'a> Focus<'a> {
     /// Whether failed requests violate a requirement.
     pub(crate) fn is_of_losses(&self) -> bool {
         matches!(self.metric(), Some(MetricKey::GivenUp | MetricKey::Lost | MetricKey::Rejected))
-            || self.violations.iter().any(|one| matches!(one, Violation::Failed(_)))
+            || self.violations.iter().any(|one| matches!(one, Violation::Failed(..)))
     }
 
     pub(crate) fn is_of_utilization(&self) -> bool {
@@ -323,5 +365,5 @@ fn heaviest_typical<'a>(observed: &'a Observed<'a>) -> Option<Measured<'a>> {
     let highest_hz = typical.iter().map(hz).reduce(f64::max)?;
     // The heaviest is often a single short run, which has held because its work was light by chance.
     let heavy = typical.into_iter().filter(|runs| hz(runs) >= HEAVY_RATIO_MIN * highest_hz);
-    heavy.max_by_key(|runs| runs.0.iter().map(|run| run.summary.counts.completed).sum::<u64>())
+    heavy.max_by_key(|runs| runs.0.iter().map(|run| run.judged().counts.completed).sum::<u64>())
 }

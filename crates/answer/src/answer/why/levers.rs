@@ -1,5 +1,6 @@
 //! The table that gives each cause its key, and the values that may remove it.
 
+use ceiling_core::kernel::SimDuration;
 use ceiling_core::metrics::{Figures, MetricKey, Overhead, ResourceId, Server};
 use ceiling_core::random::Sampler;
 use ceiling_experiment::analysis::round_up;
@@ -12,6 +13,9 @@ use ceiling_search::judge::measured::mean;
 use super::cause::GapCause;
 use super::flood;
 use super::focus::Focus;
+
+/// The keys of the longest time between two polls.
+const POLL_KEYS: [&str; 4] = ["poll.max_delay", "poll.interval", "poll_interval", "pause"];
 
 /// The key behind a cause.
 pub(crate) struct Lever {
@@ -51,16 +55,14 @@ impl Lever {
             }
             GapCause::Shortage { quota, .. } | GapCause::Allowance { quota } => keys.of_size(quota),
             GapCause::Component { component: MetricKey::PollGapMean, .. } => {
-                let poll =
-                    keys.of_strategy(&["poll.max_delay", "poll.interval", "poll_interval", "pause"])?;
-                Some(keys.scaled(&poll, &[0.25, 0.05]))
+                Some(keys.scaled(&keys.of_strategy(&POLL_KEYS)?, &[0.25, 0.05]))
             }
             GapCause::Component { component: MetricKey::RetryMean, .. } => {
                 Some(keys.of_topology("transport.retry", &[]))
             }
             GapCause::Component { .. } => None,
             GapCause::Fallback { .. } => Some(Lever::named("model.fallback")),
-            GapCause::Overrun { .. } => None,
+            GapCause::ColdStart { .. } => Lever::of_idle_agents(focus),
             GapCause::ShortPeak { .. } => Some(Lever::named("workload.phase")),
         }
     }
@@ -94,6 +96,14 @@ impl Lever {
             () if topology.binds_early() => keys.scaled(&keys.of_strategy(&["shards", "fan_out"])?, &[]),
             () => return None,
         })
+    }
+
+    /// Whether a wait of `time_s` for a free agent is too long for its next poll, so that the agent was not running.
+    pub(super) fn is_cold_start(focus: &Focus<'_>, time_s: f64) -> bool {
+        let keys = Keys(focus);
+        let poll = keys.of_strategy(&POLL_KEYS).and_then(|one| one.text.parse::<SimDuration>().ok());
+        keys.file().topology[focus.observed.topology].coordination.effects().scales_agents
+            && poll.is_none_or(|interval| time_s > interval.as_s())
     }
 
     fn named(key: &str) -> Lever {

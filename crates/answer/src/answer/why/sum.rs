@@ -146,7 +146,8 @@ impl Sum {
         };
         let demand = Demand::all(focus).into_iter().find(is_sized)?;
         let level = allowed_utilization(scenario, &demand.resource);
-        Some(Sum::Agents { demand, level, rate_hz: peak_hz, is_peak: scenario.peak_load().is_some() })
+        let rate_hz = demand.peak_ratio * peak_hz;
+        Some(Sum::Agents { demand, level, rate_hz, is_peak: scenario.peak_load().is_some() })
     }
 
     fn of_ceiling(focus: &Focus<'_>, demand: Demand) -> Option<Sum> {
@@ -164,7 +165,8 @@ impl Sum {
             _ => return None,
         };
         let level = allowed_utilization(scenario, &demand.resource);
-        let peak_factor = scenario.peak_load().map(|load| demand.peak_ratio * load);
+        let peak_factor =
+            scenario.peak_load().or(demand.peak.and(Some(1.0))).map(|load| demand.peak_ratio * load);
         Some(Sum::Capacity { demand, level, clients, peak_factor })
     }
 

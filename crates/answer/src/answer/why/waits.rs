@@ -1,8 +1,10 @@
 //! Finds the longest delay of the requests that violate a requirement, and what is behind it.
 
 use ceiling_core::metrics::{Burst, Delay, MetricKey, Overhead, Period, ResourceId, Tail};
-use ceiling_experiment::run::{queue_loads, worst_period};
+use ceiling_experiment::run::queues::runs_of_group;
+use ceiling_experiment::run::{PartRuns, queue_loads, worst_period};
 use ceiling_model::workload::ArrivalPlan;
+use ceiling_scenario::may_use;
 use ceiling_search::judge::measured::{Measured, component_s, judged_components, mean};
 
 use super::cause::{GapCause, own_factors, uneven_route};
@@ -46,15 +48,18 @@ impl Slowest {
     fn of(focus: &Focus<'_>, shown: Shown) -> Option<Slowest> {
         let metric = focus.metric().filter(|_| !matches!(shown, Shown::Throughput(_)));
         let group = focus.limit.as_ref().and_then(|limit| Some(limit.of.as_ref()?.index));
-        let worst = metric.filter(|_| group.is_none()).and_then(|metric| worst_period(focus.at.runs, metric));
-        let worst = worst.filter(|worst| worst.period.faults.is_empty() || !fails_without_faults(focus));
-        let runs = worst.as_ref().map_or(focus.measured, |worst| Measured(&worst.runs));
+        let own = group.zip(metric).map(|(index, metric)| runs_of_group(focus.at.runs, index, metric));
+        let worst = metric.and_then(|metric| worst_period(own.as_deref().unwrap_or(focus.at.runs), metric));
+        let is_calm = |worst: &PartRuns| worst.part.period.iter().all(|period| period.faults.is_empty());
+        let worst = worst.filter(|worst| is_calm(worst) || !fails_without_faults(focus));
+        let (runs, group) =
+            worst.as_ref().map_or((focus.measured, group), |worst| (Measured(&worst.runs), None));
         let value = metric.map(|metric| mean(runs.figures(group).filter_map(|run| run.value(metric))));
         let ratio = if matches!(shown, Shown::Time(_)) { 0.0 } else { runs.slowest_ratio(metric, group) };
         Some(Slowest {
             tail: runs.tail(ratio, group)?,
             value_s: value.filter(|_| metric.is_some_and(MetricKey::is_of_latency)),
-            period: worst.as_ref().map(|worst| worst.period.clone()),
+            period: worst.as_ref().and_then(|worst| worst.part.period.clone()),
             delays: focus.measured.delays(),
         })
     }
@@ -73,6 +78,9 @@ impl Slowest {
                 Some((time_s, Some(GapCause::Fault { period: None })))
             }
             MetricKey::RetryMean if self.delay_of(&Overhead::Conflicts).is_some() => None,
+            MetricKey::PollGapMean if Lever::is_cold_start(focus, time_s) => {
+                Some((time_s, Some(GapCause::ColdStart { time_s, slowest_ratio })))
+            }
             MetricKey::PollGapMean | MetricKey::RetryMean => {
                 Some((time_s, Some(GapCause::Component { component, time_s, slowest_ratio })))
             }
@@ -104,6 +112,9 @@ impl Slowest {
     fn behind(&self, focus: &Focus<'_>, wait: &Delay, time_s: f64) -> GapCause {
         let slowest_ratio = self.tail.ratio;
         let Overhead::Queue(id) = &wait.cause else { return GapCause::Fault { period: None } };
+        if focus.is_stalled(id) {
+            return GapCause::Fault { period: None };
+        }
         if let Some(idle) = self.idle_wait(focus, id).filter(|idle| idle.time_s >= wait.time_s / 2.0) {
             return GapCause::Delay { cause: idle.cause.clone(), time_s, slowest_ratio, burst: None };
         }
@@ -203,7 +214,7 @@ impl Slowest {
 fn fails_without_faults(focus: &Focus<'_>) -> bool {
     let runs = focus.measured;
     let Some((limit, metric)) = focus.limit.as_ref().zip(focus.metric()) else { return false };
-    let periods = runs.figures(None).flat_map(|run| &run.queues().latencies);
+    let periods = runs.figures(None).flat_map(|run| &run.queues().periods);
     let calm = periods.filter(|(period, _)| period.faults.is_empty());
     let value = mean(calm.filter_map(|(_, figures)| figures.value(metric)));
     let faults = runs.figures(None).filter_map(|run| run.faults());
@@ -234,7 +245,10 @@ pub(super) fn burst(focus: &Focus<'_>, id: &ResourceId) -> Option<Burst> {
     let runs = focus.measured;
     let workload = &focus.scenario().workload;
     let first = runs.figures(None).find_map(|run| run.demands()).filter(|_| workload.backlog.is_none())?;
-    let utilization = runs.resource(id)?.offered_ratio;
+    // A burst in a log may consist of one kind.
+    let kind_count = if focus.scenario().replays_log() { workload.kinds.0.len() } else { 0 };
+    let is_used_by_all = (0..kind_count).all(|kind| may_use(focus.scenario(), kind, id));
+    let utilization = runs.resource(id).filter(|_| is_used_by_all)?.offered_ratio;
     let is_periodic = matches!(workload.arrivals, ArrivalPlan::Bursts { count: 2.., .. });
     // A rare burst is missing from most short runs, so each run counts by its requests.
     let of_length = |(index, one): (usize, &Burst)| Burst {

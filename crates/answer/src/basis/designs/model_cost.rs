@@ -46,7 +46,7 @@ impl CostDifference {
         let [own, others] = [design, other].map(|one| &one.model_costs[..count]);
         let difference = Estimate::of_differences(others, own)?;
         let cost = (own.iter().chain(others).sum::<f64>()) / (2 * count) as f64;
-        let completed = |one: &Design| Some(one.at_target.as_ref()?.runs[0].summary.counts.completed);
+        let completed = |one: &Design| Some(one.at_target.as_ref()?.runs[0].judged().counts.completed);
         let task_count = count as f64 * completed(design)?.min(completed(other)?).max(1) as f64;
         let least_ratio = if count < PAIR_COUNT_MIN { 2.0 / task_count.sqrt() } else { 0.0 };
         Some(CostDifference {
@@ -77,7 +77,7 @@ impl CostDifference {
 
 /// The model cost per request in each run. It is empty unless all have one.
 pub(super) fn of_runs(runs: &[RunResult]) -> Vec<f64> {
-    let costs = runs.iter().map(|run| run.summary.figures.value(MetricKey::CostPerRequest));
+    let costs = runs.iter().map(|run| run.judged().figures.value(MetricKey::CostPerRequest));
     costs.collect::<Option<_>>().unwrap_or_default()
 }
 

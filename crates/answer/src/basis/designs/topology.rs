@@ -160,7 +160,7 @@ impl<'a> TopologySizing<'a> {
 
     /// Takes the demands that a run has `seen`.
     fn learn(&mut self, seen: Vec<Dimension>, done: &JudgedRuns) -> Next {
-        if seen.is_empty() && done.runs[0].summary.figures.deadlock().is_some() {
+        if seen.is_empty() && done.runs[0].judged().figures.deadlock().is_some() {
             return self.lift_deadlock(done);
         }
         let next = if tight(&seen, done).is_empty() { Next::Stop } else { Next::RunLarger };
@@ -173,13 +173,13 @@ impl<'a> TopologySizing<'a> {
         if are_agents_free(&done.scenario) {
             self.demands.add_agents(done.cell.agent_count);
         }
-        let has_grown = self.demands.grow_pools(done.runs[0].summary.counts.in_progress as f64);
+        let has_grown = self.demands.grow_pools(done.runs[0].judged().counts.in_progress as f64);
         if has_grown { Next::RunLarger } else { Next::Stop }
     }
 
     /// The values to try for each dimension, after the `ample` run.
     fn sizes(&self, ample: &JudgedRuns) -> Vec<Size> {
-        let completed_count = ample.runs[0].summary.counts.completed as f64;
+        let completed_count = ample.runs[0].judged().counts.completed as f64;
         let error_ratio = ERROR_COUNT / completed_count.sqrt();
         let values = self.demands.ample_values();
         let mut sizes = Vec::new();

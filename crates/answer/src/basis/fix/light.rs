@@ -37,5 +37,5 @@ pub(super) fn runs(variant: &Variant<'_>, effort: &Effort) -> Result<Vec<RunResu
 /// The events of a request in the first of `runs`, or 0 without any.
 pub(super) fn events_per_request(runs: &[RunResult]) -> f64 {
     runs.first()
-        .map_or(0.0, |run| run.summary.counts.events as f64 / run.summary.counts.released.max(1) as f64)
+        .map_or(0.0, |run| run.summary.counts.events as f64 / run.judged().counts.released.max(1) as f64)
 }

@@ -2,7 +2,7 @@
 
 use ceiling_core::metrics::MetricKey;
 use ceiling_experiment::run::queues::runs_of_group;
-use ceiling_experiment::run::{ExperimentError, RunResult, pooled_estimate};
+use ceiling_experiment::run::{ExperimentError, RunResult, judged_estimate};
 use ceiling_search::judge::{Fix, Flags, LatencyChange, Protection};
 
 use super::Workbench;
@@ -46,6 +46,6 @@ pub(super) fn against_flood(
 fn latency_change(flooded: &Focus<'_>, changed: &[RunResult], name: &str) -> Option<LatencyChange> {
     let index = flooded.scenario().workload.kinds.0.iter().position(|kind| kind.name == name)?;
     let metric = MetricKey::TaskLatencyP95;
-    let p95_s = |runs| Some(pooled_estimate(&runs_of_group(runs, index, metric), metric)?.mean);
+    let p95_s = |runs| Some(judged_estimate(&runs_of_group(runs, index, metric), metric)?.mean);
     Some(LatencyChange { kind: name.to_owned(), before_s: p95_s(flooded.at.runs)?, after_s: p95_s(changed)? })
 }

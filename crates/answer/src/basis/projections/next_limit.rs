@@ -53,7 +53,7 @@ impl Beyond<'_> {
                 break;
             };
             // What a collapsed system completes says nothing about the load at which it collapses.
-            let is_overloaded = done.runs.iter().any(|run| run.summary.status != RunStatus::Complete);
+            let is_overloaded = done.runs.iter().any(|run| run.judged().status != RunStatus::Complete);
             if is_overloaded && outlook.throughput_hz < collapsed_hz {
                 break;
             }

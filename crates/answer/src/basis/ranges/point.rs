@@ -1,7 +1,7 @@
 //! Evaluates an answer at one corner of its inputs' ranges.
 
 use ceiling_core::metrics::{MetricKey, ResourceId, ResourceLoad};
-use ceiling_experiment::run::{ExperimentError, RunResult, pooled_estimate};
+use ceiling_experiment::run::{ExperimentError, RunResult, judged_estimate};
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_search::judge::basis::Position;
 use ceiling_search::judge::{
@@ -175,7 +175,7 @@ impl Subject<'_> {
 }
 
 fn mean(runs: &[RunResult], metric: MetricKey) -> Option<f64> {
-    Some(pooled_estimate(runs, metric)?.mean)
+    Some(judged_estimate(runs, metric)?.mean)
 }
 
 /// The tasks per second that the load brings. A shorter task leaves a demand per task unchanged, but raises this rate.

@@ -1,7 +1,7 @@
 //! Examines a system that does not recover: up to which load it does, why it does not beyond, and what helps.
 
 use ceiling_core::metrics::MetricKey;
-use ceiling_experiment::run::{ExperimentError, fullest_resource, pooled_estimate};
+use ceiling_experiment::run::{ExperimentError, fullest_resource, judged_estimate};
 use ceiling_model::LoopKind;
 use ceiling_numbers::rounded;
 use ceiling_scenario::{Settings, has_wait_cycle};
@@ -84,7 +84,7 @@ impl Test<'_> {
             return Ok(Some(CollapseCause::Deadlock));
         }
         // A plain backlog lasts that long near saturation, or if it piles up at one of several queues.
-        let peak = pooled_estimate(self.request.runs, MetricKey::BusiestResource);
+        let peak = judged_estimate(self.request.runs, MetricKey::BusiestResource);
         let is_near_saturation =
             peak.is_some_and(|peak| peak.mean * load / self.load > NEAR_SATURATION_RATIO);
         let has_no_other = loops.is_empty() && !has_wait_cycle(&self.request.original.original().scenario);
@@ -130,7 +130,7 @@ impl Test<'_> {
         let latency_s_max = CURED_LATENCY_FACTOR_MAX * self.usual(load).latency_s;
         Ok(judgement.violations.is_empty()
             && checks.all(|check| check.standing != Standing::Broken)
-            && pooled_estimate(&done.runs, MetricKey::TaskLatencyMean)
+            && judged_estimate(&done.runs, MetricKey::TaskLatencyMean)
                 .is_some_and(|one| one.mean <= latency_s_max))
     }
 

@@ -8,10 +8,8 @@ use ceiling_model::LoopKind;
 use ceiling_model::swarm::{Bodies, FaultTarget, Models};
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_numbers::rounded;
-use ceiling_scenario::{FeedbackLoop, RecoveryQuestion, Scenario, Topology};
+use ceiling_scenario::{BackToNormal, FeedbackLoop, RecoveryQuestion, Scenario, Topology};
 use ceiling_search::judge::{CollapseCause, Obstacle, RecoveryOutcome, SilenceAssumption, Stall};
-
-use super::stalled_run::PERIOD_MIN;
 
 /// A stall outlasts the longest timer by this factor, so that every loop reaches its full effect.
 const TIMER_FACTOR: f64 = 3.0;
@@ -27,7 +25,7 @@ pub(super) fn chosen(scenario: &Scenario, loops: &[FeedbackLoop], runs: &[RunRes
     let of_work = if models(scenario).is_some() { FaultTarget::Provider } else { FaultTarget::Agents(1.0) };
     Stall {
         target: target.or_else(of_bottleneck).unwrap_or(of_work),
-        duration: stall.unwrap_or(by_timers.clamp(PERIOD_MIN, RecoveryQuestion::STALL_MAX)),
+        duration: stall.unwrap_or(by_timers.clamp(BackToNormal::PERIOD_MIN, RecoveryQuestion::STALL_MAX)),
     }
 }
 
@@ -90,7 +88,7 @@ pub(super) fn obstacle(
     let has_end = matches!(scenario.workload.arrivals, ArrivalPlan::Trace(_))
         || scenario.is_one_job()
         || quotas.any(|quota| quota.renewal == Renewal::Never);
-    let mut resources = runs.iter().flat_map(|run| run.summary.figures.loads());
+    let mut resources = runs.iter().flat_map(|run| run.judged().figures.loads());
     let has_target = match &stall.target {
         target if target.is_database() => resources.any(ResourceLoad::is_database),
         target @ FaultTarget::Coordinator(name) if target.is_coordinator() => {

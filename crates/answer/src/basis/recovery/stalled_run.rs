@@ -1,7 +1,6 @@
 //! Runs a scenario with one stall, and decides whether that run recovers.
 //!
-//! The *period* is the duration of the stall, but at least five minutes. The tasks that arrive from 10 to 12 periods after
-//! the stall decide. A plain backlog at 80 % utilization drains in 4. To save time, a run ends as soon as it is back to
+//! The rule is that of [`BackToNormal`]. To save time, a run ends as soon as it is back to
 //! normal, or its backlog keeps growing.
 
 use std::ops::{ControlFlow, Range};
@@ -13,27 +12,14 @@ use ceiling_experiment::run::Cell;
 use ceiling_experiment::run::memory::in_flight_of_pair;
 use ceiling_model::swarm::{FaultConfig, FaultEffect, FaultSchedule};
 use ceiling_model::workload::ArrivalPlan;
-use ceiling_scenario::{Chosen, Horizon, Scenario, Usual};
+use ceiling_scenario::{BackToNormal, Chosen, Horizon, Scenario, Usual};
 use ceiling_search::judge::Stall;
 use ceiling_search::search::what_if::{TASK_COUNT_MIN, Traffic, Window};
 use ceiling_sim::{RunError, RunRequest, Watched, watch};
 
-/// The shortest period, and the shortest default stall.
-pub(crate) const PERIOD_MIN: SimDuration = SimDuration::from_ms(300_000);
-
-/// The periods after the stall whose tasks decide.
-const JUDGED_PERIODS: Range<f64> = 10.0..12.0;
-
-/// Those tasks must have this fraction of the usual successes, and at most this multiple of the undisturbed latency.
-const SUCCESS_RATIO_MIN: f64 = 0.9;
-const LATENCY_FACTOR_MAX: f64 = 2.0;
-
 /// A run without a stall can collapse by chance. So it counts as undisturbed only up to the first multiple of the usual
 /// latency, or up to the second if conversations grow or the load changes.
 const DRIFT_FACTORS_MAX: [f64; 2] = [1.5, 4.0];
-
-/// An early end needs a latency within this multiple.
-const CALM_LATENCY_FACTOR_MAX: f64 = 1.3;
 
 /// A *span* is long enough to show the state of a run: it has enough tasks, and this many cycles, mean latencies and seconds.
 const SPAN_CYCLE_COUNT: f64 = 2.0;
@@ -123,7 +109,7 @@ impl StalledRun {
             max_s: f64::INFINITY,
             cycle_count: SPAN_CYCLE_COUNT,
         });
-        let period_s = stall.duration.max(PERIOD_MIN).as_s();
+        let period_s = stall.duration.max(BackToNormal::PERIOD_MIN).as_s();
         let is_open = !matches!(scenario.workload.arrivals, ArrivalPlan::Closed { .. });
         let pause_count = if is_open { scenario.workload.session_turns_mean() - 1.0 } else { 0.0 };
         let settling_s = 3.0 * pause_count * (cycle_s + latency_s);
@@ -133,8 +119,8 @@ impl StalledRun {
             scenario.horizon.warm_up.filter(|_| is_chosen).map_or(undisturbed.warm_up_s, SimDuration::as_s);
         let starts_s = warm_up_s.max(3.0 * latency_s).max(settling_s) + span_s;
         let stall_s = starts_s..starts_s + stall.duration.as_s();
-        let opens_s = stall_s.end + JUDGED_PERIODS.start * period_s;
-        let closes_s = (stall_s.end + JUDGED_PERIODS.end * period_s).max(opens_s + span_s);
+        let opens_s = stall_s.end + BackToNormal::JUDGED_PERIODS.start * period_s;
+        let closes_s = (stall_s.end + BackToNormal::JUDGED_PERIODS.end * period_s).max(opens_s + span_s);
         // The stall, and not the empty start, must be what a cache fails to recover from.
         let has_ramp = is_chosen && scenario.length().may_collapse_cold();
         let ramp = SimDuration::from_s(if has_ramp { warm_up_s / 2.0 } else { 0.0 });
@@ -145,6 +131,7 @@ impl StalledRun {
             target: stall.target.clone(),
             effect: FaultEffect::Crash { keeps_work: true },
             schedule: FaultSchedule::Once { at: SimDuration::from_s(starts_s), duration },
+            is_event: true,
         };
         let tick_s =
             (span_s.min(period_s) / SPAN_TICK_COUNT).max(closes_s / TICK_COUNT_MAX).min(span_s / 2.0);
@@ -193,15 +180,16 @@ impl StalledRun {
             let before_s = self.latency_s(&self.before(&ticks)).min(self.undisturbed.usual.latency_s);
             has_recovered = Some(
                 window.success_ratio >= self.success_ratio_min()
-                    && window.latency_s <= LATENCY_FACTOR_MAX * self.undisturbed_s_max(),
+                    && window.latency_s <= BackToNormal::LATENCY_FACTOR_MAX * self.undisturbed_s_max(),
             );
             // The latency may have grown without the stall too, for example with the length of sessions.
-            if has_recovered == Some(true) && window.latency_s > LATENCY_FACTOR_MAX * before_s {
+            if has_recovered == Some(true) && window.latency_s > BackToNormal::LATENCY_FACTOR_MAX * before_s {
                 let twin =
                     self.watch(None, replicate, allowance.total, &mut |_| ControlFlow::Continue(()))?;
                 event_count += twin.event_count;
-                has_recovered =
-                    twin.window.map(|twin| window.latency_s <= LATENCY_FACTOR_MAX * twin.latency_s);
+                has_recovered = twin
+                    .window
+                    .map(|twin| window.latency_s <= BackToNormal::LATENCY_FACTOR_MAX * twin.latency_s);
             }
         } else if has_recovered.is_none() && self.is_diverging(&ticks, 1) {
             has_recovered = Some(false);
@@ -242,11 +230,12 @@ impl StalledRun {
         }
         let (latest, before) = (self.latest(ticks)?, self.before(ticks));
         let is_quick = self.latency_s(&latest)
-            <= CALM_LATENCY_FACTOR_MAX * self.latency_s(&before).min(self.undisturbed_s_max());
+            <= BackToNormal::EARLY_LATENCY_FACTOR_MAX * self.latency_s(&before).min(self.undisturbed_s_max());
         let succeeds =
             |flow: &Flow| flow.succeeded >= self.success_ratio_min() * flow.ended.max(flow.arrived);
         let calm_after_s = self.now_s(ticks) - self.span_s - self.stall_s.end;
-        let is_in_time = (self.settling_s..=JUDGED_PERIODS.start * self.period_s).contains(&calm_after_s);
+        let is_in_time =
+            (self.settling_s..=BackToNormal::JUDGED_PERIODS.start * self.period_s).contains(&calm_after_s);
         (is_quick && succeeds(&before) && succeeds(&latest) && is_in_time).then_some(true)
     }
 
@@ -297,8 +286,8 @@ impl StalledRun {
     fn successes(&self, ticks: &[RunCounts]) -> Vec<(f64, f64)> {
         let bin_s = self.period_s / PERIOD_POINT_COUNT;
         let before_s = (self.stall_s.start - self.undisturbed.warm_up_s).min(self.period_s);
-        let after =
-            (0..(PERIOD_POINT_COUNT * (1.0 + JUDGED_PERIODS.end)) as u32).map(|bin| f64::from(bin) * bin_s);
+        let after = (0..(PERIOD_POINT_COUNT * (1.0 + BackToNormal::JUDGED_PERIODS.end)) as u32)
+            .map(|bin| f64::from(bin) * bin_s);
         let after = after.take_while(|from_s| self.stall_s.start + from_s + bin_s <= self.now_s(ticks));
         let rate_hz = |from_s: f64, length_s| {
             self.flow(ticks, self.stall_s.start + from_s, length_s).succeeded / length_s
@@ -324,6 +313,6 @@ impl StalledRun {
     }
 
     fn success_ratio_min(&self) -> f64 {
-        SUCCESS_RATIO_MIN * self.undisturbed.success_ratio
+        BackToNormal::SUCCESS_RATIO_MIN * self.undisturbed.success_ratio
     }
 }

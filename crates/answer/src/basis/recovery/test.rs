@@ -145,7 +145,7 @@ impl<'a> Test<'a> {
         let Some(run) = self.stalled_run(self.load, &[], &self.stall) else {
             return Ok(RecoveryOutcome::Impossible(Obstacle::NoLastingLoad));
         };
-        let counts = self.request.runs[0].summary.counts;
+        let counts = self.request.runs[0].judged().counts;
         let event_count_min = run.task_count_min() * counts.events as f64 / counts.released.max(1) as f64;
         if event_count_min > self.effort.healthy_count as f64 {
             return Ok(RecoveryOutcome::TooLong);
@@ -237,15 +237,15 @@ fn load_of(scenario: &Scenario, Cell { agent_count, .. }: Cell) -> (LoadUnit, f6
 /// Describes one of the better `runs`, because some may have collapsed by chance. Returns `None` if none completes work.
 fn undisturbed(runs: &[RunResult]) -> Option<Undisturbed> {
     let of_run = |run: &RunResult| {
-        let value = |metric| run.summary.figures.value(metric).filter(|value| *value > 0.0);
-        let RunCounts { completed, lost, .. } = run.summary.counts;
+        let value = |metric| run.judged().figures.value(metric).filter(|value| *value > 0.0);
+        let RunCounts { completed, lost, .. } = run.judged().counts;
         Some(Undisturbed {
             usual: Usual {
                 throughput_hz: value(MetricKey::Throughput)?,
                 latency_s: value(MetricKey::TaskLatencyMean)?,
             },
             success_ratio: completed as f64 / (completed + lost) as f64,
-            warm_up_s: run.summary.warm_up_s,
+            warm_up_s: run.judged().warm_up_s,
         })
     };
     let mut all: Vec<Undisturbed> = runs.iter().filter_map(of_run).collect();

@@ -63,7 +63,7 @@ impl LoneRun {
             gap_factor,
         };
         let first = calm.run(FIRST_REQUEST_COUNT, scenario.unqueued().latency_s())?;
-        let counts = first.0[0].summary.counts;
+        let counts = first.0[0].judged().counts;
         let affordable_count =
             Budget::INITIAL.of(Part::ReadBack) * counts.released as f64 / counts.events as f64;
         let latency_s =

@@ -103,6 +103,24 @@ impl Dispatcher {
         None
     }
 
+    /// The next agent of `group` that is not absent, if workers come as needed.
+    #[inline(never)]
+    pub(super) fn search_present<P: Ports>(
+        &mut self,
+        group: usize,
+        fabric: &mut Fabric<P>,
+    ) -> Option<AgentId> {
+        let Group { first, agent_count, next_searched, .. } = self.groups[group];
+        for offset in (next_searched..next_searched + agent_count).map(|offset| offset % agent_count) {
+            let agent = self.order[(first + offset) as usize];
+            if !fabric.set_aside_if(fabric.is_absent(agent), agent) {
+                self.groups[group].next_searched = offset + 1;
+                return Some(agent);
+            }
+        }
+        None
+    }
+
     /// Returns whether `agent` was idle.
     fn reserve_with_load(&mut self, agent: AgentId) -> bool {
         let was_idle = !std::mem::replace(&mut self.is_reserved[agent.index()], true);

@@ -46,12 +46,15 @@ impl Failover for SharedList {
     }
 
     fn restart<P: Ports>(&mut self, task: TaskId, _former: AgentId, fabric: &mut Fabric<P>) {
+        if fabric.has_workers_as_needed() {
+            return self.offer(task, fabric);
+        }
         self.jobs.add_first(task, fabric.role(task), fabric.rank(task));
         self.announce(fabric.role(task), fabric);
     }
 
     fn on_discarded<P: Ports>(&mut self, agent: AgentId, was_reported: bool, fabric: &mut Fabric<P>) {
-        if !was_reported {
+        if !was_reported && !fabric.has_workers_as_needed() {
             self.free(agent, fabric);
         }
     }

@@ -71,7 +71,7 @@ impl Failover for WorkQueue {
     }
 
     fn on_discarded<P: Ports>(&mut self, agent: AgentId, was_reported: bool, fabric: &mut Fabric<P>) {
-        if !was_reported {
+        if !was_reported && !fabric.has_workers_as_needed() {
             self.end_job(agent, fabric);
         }
     }

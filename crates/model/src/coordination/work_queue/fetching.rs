@@ -157,7 +157,7 @@ impl WorkQueue {
     /// Handles a delivered batch, whose jobs the agent runs sequentially.
     pub(super) fn on_delivered<P: Ports>(&mut self, delivery: &Message, fabric: &mut Fabric<P>) {
         let agent = receiver(delivery);
-        if fabric.is_gate(agent) {
+        if fabric.accepts_all_steps(agent) {
             return fabric.decide(delivery.task);
         }
         let worker = self.workers.get_mut(agent);

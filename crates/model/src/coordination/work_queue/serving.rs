@@ -5,7 +5,7 @@
 
 use ceiling_core::kernel::{Pool, SimDuration};
 
-use super::{DELIVER, DONE, EMPTY, FINAL, PUT, WorkQueue};
+use super::{DELIVER, DONE, EMPTY, FETCH, FINAL, PUT, WorkQueue};
 use crate::coordination::claims::Finish;
 use crate::swarm::lanes::Rank;
 use crate::swarm::waiting_list::WaitingList;
@@ -57,10 +57,10 @@ impl WorkQueue {
                 demand += fabric.sample(&self.put, task, PUT);
             }
             let begins = !has_steps || fabric.would_begin(task);
-            let agent = if begins { self.workers.take_waiting(fabric.role(task), fabric) } else { None };
+            let agent = if begins { self.taker(task, fabric) } else { None };
             if let Some(agent) = agent {
                 fabric.assign(task, agent);
-                demand += self.sending(self.job_length(task, fabric), fabric);
+                demand += self.delivery_demand(task, agent, fabric);
             }
             visit.offers.push((task, agent));
         }
@@ -116,7 +116,8 @@ impl WorkQueue {
         for (task, agent) in visit.offers.drain(..) {
             if has_steps && !fabric.gather(task) {
                 // Another visit has started the step in the meantime.
-                agent.into_iter().for_each(|agent| self.wait_for_work(agent, fabric));
+                let waiting = agent.filter(|_| !fabric.has_workers_as_needed());
+                waiting.into_iter().for_each(|agent| self.wait_for_work(agent, fabric));
                 continue;
             }
             if has_steps {
@@ -164,7 +165,10 @@ impl WorkQueue {
         fabric: &mut Fabric<P>,
     ) {
         let role = fabric.role(task);
-        let Some(agent) = self.workers.take_waiting(role, fabric) else {
+        let Some(agent) = self.taker(task, fabric) else {
+            if fabric.has_workers_as_needed() {
+                return fabric.restart_when_any_returns(task, fabric.home(task));
+            }
             let bytes = self.job_length(task, fabric);
             fabric.retain(bytes);
             let queue = &mut self.queues[usize::from(role)];
@@ -173,22 +177,44 @@ impl WorkQueue {
             return self.report_queue(role.into(), fabric);
         };
         fabric.assign(task, agent);
-        let demand = self.sending(self.job_length(task, fabric), fabric);
+        let demand = self.delivery_demand(task, agent, fabric);
         if demand.is_zero() {
             return self.hand_over(agent, task, fabric);
         }
         fabric.serve(self.own_job(task, DELIVER), demand);
     }
 
+    /// The member that takes `task` at once, if any.
+    fn taker<P: Ports>(&mut self, task: TaskId, fabric: &mut Fabric<P>) -> Option<AgentId> {
+        match fabric.has_workers_as_needed() {
+            true => fabric.worker_of(task),
+            false => self.workers.take_waiting(fabric.role(task), fabric),
+        }
+    }
+
+    /// The CPU time to send `task` to `agent`. A worker that has started for it must first fetch it.
+    fn delivery_demand<P: Ports>(&self, task: TaskId, agent: AgentId, fabric: &mut Fabric<P>) -> SimDuration {
+        let sending = self.sending(self.job_length(task, fabric), fabric);
+        if !fabric.has_workers_as_needed() || fabric.is_gate(agent) {
+            return sending;
+        }
+        let handling = self.handle(fabric.costs(), Message::length(self.parameters.fetch_bytes));
+        handling + fabric.sample(&self.take, task, FETCH) + sending
+    }
+
     /// Sends one job to an agent whose request the queue was holding.
     pub(super) fn hand_over<P: Ports>(&mut self, agent: AgentId, task: TaskId, fabric: &mut Fabric<P>) {
-        if fabric.is_gate(agent) {
-            // A human gate accepts any number of jobs.
+        if !fabric.is_gate(agent) {
+            fabric.note_fetched(SimDuration::ZERO);
+            self.begin_lease(task, fabric);
+        }
+        if fabric.accepts_all_steps(agent) {
+            if !fabric.is_gate(agent) {
+                fabric.entrust(task);
+            }
             let bytes = self.job_length(task, fabric);
             return fabric.reply(Message::new(self.party(), agent.inbox(), task, bytes, DELIVER));
         }
-        fabric.note_fetched(SimDuration::ZERO);
-        self.begin_lease(task, fabric);
         self.workers.get_mut(agent).batch.push(task);
         self.deliver(agent, fabric);
     }

@@ -95,6 +95,7 @@ impl<P: Ports> Fabric<P> {
             failover,
             teams: config.teams,
             assignment: config.assignment,
+            has_workers_as_needed: config.has_workers_as_needed,
             features: config.features,
         }
     }
@@ -153,7 +154,7 @@ fn databases(results: &ResultConfig, hosts: Option<&Hosts>) -> Vec<StationShape>
 }
 
 fn body_runner(bodies: Bodies, config: &Config, stations: &Stations) -> BodyRunner {
-    let binding = SubagentBinding::of(&bodies, config.assignment, config.takes_free_agents);
+    let binding = SubagentBinding::of(&bodies, config);
     let has_work_per_call = config.results.per_call.is_any();
     BodyRunner::new(
         bodies,

@@ -77,6 +77,29 @@ impl<P: Ports> Fabric<P> {
         self.engine.workflows.parentage(self.task(task).workflow)?.agent
     }
 
+    /// Whether each agent is a user who starts a worker for each step, so that it accepts any number of steps.
+    #[inline]
+    pub(crate) fn has_workers_as_needed(&self) -> bool {
+        !P::IS_PLAIN && self.has_workers_as_needed
+    }
+
+    /// Whether `member` accepts any number of steps: it is a gate, or starts workers as needed.
+    #[inline]
+    pub(crate) fn accepts_all_steps(&self, member: AgentId) -> bool {
+        self.is_gate(member) || self.has_workers_as_needed()
+    }
+
+    /// The member that runs `task` if workers come as needed: its gate, or else its user's agent, or else one that is
+    /// not dropped.
+    pub(crate) fn worker_of(&self, task: TaskId) -> Option<AgentId> {
+        let first = AgentId(self.teams[usize::from(self.role(task))].first);
+        if self.is_gate(first) {
+            return Some(first);
+        }
+        let own = self.agent_of_subagent(task).unwrap_or_else(|| self.home(task));
+        if self.is_dropped(own) { self.other_agent(task, own, 0) } else { Some(own) }
+    }
+
     /// Makes `agent` the [agent of the subagent](Fabric::agent_of_subagent) `task`. Returns `false` if it may wait for it.
     pub(crate) fn move_subagent(&mut self, task: TaskId, agent: AgentId) -> bool {
         self.executor.bodies.present().move_subagent(&mut self.engine, task, agent)

@@ -65,6 +65,7 @@ pub(in crate::swarm) struct BodyRunner {
     first_tool: StationId,
     table: Frames,
     groups: Pool<Group>,
+    binding: SubagentBinding,
     /// Exists with [`SubagentBinding::Assigned`].
     placement: Option<Placement>,
     /// Exists with [`SubagentBinding::Free`].
@@ -180,6 +181,7 @@ impl BodyRunner {
             first_tool,
             table: Frames::new(program.nesting_max),
             groups: Pool::default(),
+            binding,
             placement: (binding == SubagentBinding::Assigned).then(|| Placement::new(teams, agent_count)),
             free_agents: (binding == SubagentBinding::Free).then(|| FreeAgents::new(teams, agent_count)),
             watches: config.can_cancel().then(Box::default),

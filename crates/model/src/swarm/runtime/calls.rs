@@ -174,10 +174,15 @@ impl CallClient {
         &mut self,
         engine: &mut Engine<P>,
         quota: u16,
+        asked_at: SimTime,
     ) -> Option<SimDuration> {
         let wait = self.providers.quotas().take_request(engine.now(), engine.settings.window, quota)?;
         if let Some(meter) = engine.meter.get_mut().filter(|_| wait.is_zero()) {
-            meter.add_amount(Metered::Quota(quota.into()), engine.calendar.now(), 1.0);
+            meter.add_amount(
+                Metered::Quota(quota.into()),
+                meter.counted_at(asked_at, engine.calendar.now()),
+                1.0,
+            );
         }
         Some(wait)
     }
@@ -280,7 +285,9 @@ impl CallClient {
                 engine.note_delay(engine.message(job).task, Setback::ModelQueue(attempt.model), wait);
                 if request.time.is_none() && self.hosted.is_none() {
                     let first = (now - attempt.served_at).scaled(self.providers.first_token_ratio(attempt));
-                    self.first_tokens.record((attempt.served_at + first - *began_at).as_ns());
+                    let time = attempt.served_at + first - *began_at;
+                    self.first_tokens.record(time.as_ns());
+                    engine.recorder.on_first_token(*began_at, time);
                 }
             }
         }

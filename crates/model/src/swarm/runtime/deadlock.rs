@@ -110,7 +110,9 @@ pub(in crate::swarm) fn find<P: Ports>(
         graph.holds(waiter, Supply::Role(role, (pools.of_agent)(agent)));
         graph.blocks(waiter, task.workflow.is_some().then_some(Waiter::Workflow(task.workflow)));
     }
-    graph.add_queued_subagents(engine, pools);
+    if bodies.is_some_and(BodyRunner::shares_agents) {
+        graph.add_queued_subagents(engine, pools);
+    }
     let mut sizes: BTreeMap<Supply, u32> = BTreeMap::new();
     for (role, team) in (0..).zip(pools.teams) {
         for agent in

@@ -140,6 +140,11 @@ impl Meter {
         self.add_service(index, span, SimDuration::ZERO, 1.0);
     }
 
+    /// When an amount counts that a caller gets `now`. If the load varies, it belongs to the period in which it was asked for.
+    pub(in crate::swarm) fn counted_at(&self, asked_at: SimTime, now: SimTime) -> SimTime {
+        if self.axis.has_periods() { asked_at } else { now }
+    }
+
     /// Adds an amount that is used at once.
     pub(in crate::swarm) fn add_amount(&mut self, of: Metered, now: SimTime, amount: f64) {
         let index = self.index((of, Class::default()));

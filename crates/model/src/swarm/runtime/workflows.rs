@@ -171,6 +171,7 @@ fn reject<P: Ports>(engine: &mut Engine<P>, executor: &mut Executor<P>, task: Ta
     log_incident(engine, task, Incident::Rejected);
     engine.abort(task, Fate::GivenUp);
     let rejected = *engine.tasks.get(task);
+    engine.recorder.on_rejected(&rejected);
     // A hub instructs an agent before the client's next single task arrives. That instruction may still be on its way.
     if let Some(next) = end(engine, executor, task).filter(|_| !rejected.workflow.is_some()) {
         assert_eq!(next, task, "a client's next task takes the slot of the rejected one");

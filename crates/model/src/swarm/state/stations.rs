@@ -68,6 +68,9 @@ impl Stations {
         let agent_station_count = 2 * agent_count as usize;
         let mut members = Vec::with_capacity(agent_station_count + 2 * config.gates.len());
         members.resize(agent_station_count, Station::new(1));
+        if config.has_workers_as_needed {
+            members.iter_mut().skip(1).step_by(2).for_each(|model_slot| *model_slot = Station::new(u32::MAX));
+        }
         members.extend(config.gates.iter().flat_map(|gate| [Station::new(1), Station::new(gate.staff)]));
         let tool = StationShape {
             name: "tool",

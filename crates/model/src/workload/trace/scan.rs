@@ -2,13 +2,15 @@
 
 use super::sorted::SortedRows;
 use super::stream::Stream;
-use super::{ColumnUse, Rows, TraceDefect, TraceError, TraceFormat, TraceReader, TraceSummary};
+use super::{ColumnUse, Density, Rows, TraceDefect, TraceError, TraceFormat, TraceReader, TraceSummary};
 
 /// What is known about a trace after all its rows have been read.
 #[derive(Debug)]
 pub struct ScannedTrace {
     /// The statistics of the rows.
     pub summary: TraceSummary,
+    /// Its load over time.
+    pub density: Density,
     /// The number of failed calls. They are skipped and create no tasks.
     pub failed_count: u64,
     /// The columns of a `csv` trace.
@@ -26,20 +28,33 @@ impl ScannedTrace {
     /// If the file cannot be read or is invalid, or if its rows are out of order because a clock was wrong.
     pub fn read(open: &dyn Fn() -> Result<TraceReader, TraceError>) -> Result<ScannedTrace, TraceError> {
         let mut reader = open()?;
-        let (summary, sorted) = match TraceSummary::scan(reader.by_ref()) {
+        let ((summary, density), sorted) = match summarized(&mut reader) {
             Err(TraceError { defect: TraceDefect::OutOfOrder { .. }, name, .. }) => {
                 reader = open()?;
                 let origin = reader.format.origin();
                 let rows = SortedRows::read(stream_of(&mut reader), origin)
                     .map_err(|(line, defect)| TraceError { name, line, defect })?;
-                (TraceSummary::scan(rows.clone().map(Ok))?, Some(rows))
+                let mut in_order = TraceReader {
+                    name: reader.name.clone(),
+                    format: reader.format,
+                    rows: Rows::Sorted(rows.clone()),
+                };
+                (summarized(&mut in_order)?, Some(rows))
             }
-            summary => (summary?, None),
+            scanned => (scanned?, None),
         };
         let syntax = &stream_of(&mut reader).syntax;
         let failed_count = syntax.failed_count();
         let columns = syntax.columns();
-        Ok(ScannedTrace { summary, failed_count, columns, name: reader.name, format: reader.format, sorted })
+        Ok(ScannedTrace {
+            summary,
+            density,
+            failed_count,
+            columns,
+            name: reader.name,
+            format: reader.format,
+            sorted,
+        })
     }
 
     /// A reader of the rows in order of arrival, unless the file has that order. Simultaneous rows keep their order.
@@ -47,6 +62,12 @@ impl ScannedTrace {
         let rows = Rows::Sorted(self.sorted.clone()?);
         Some(TraceReader { name: self.name.clone(), format: self.format, rows })
     }
+}
+
+fn summarized(reader: &mut TraceReader) -> Result<(TraceSummary, Density), TraceError> {
+    let mut density = Density::default();
+    let rows = std::iter::from_fn(|| Some(reader.next()?.inspect(|row| density.add(row, reader.kind()))));
+    Ok((TraceSummary::scan(rows)?, density))
 }
 
 fn stream_of(reader: &mut TraceReader) -> &mut Stream {

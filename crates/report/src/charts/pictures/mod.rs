@@ -228,7 +228,10 @@ fn size(study: &RunStudy<'_>, agent_count: u32) -> String {
 
 /// The end of the title of a chart that has the agent count on its x axis.
 fn by_count(study: &RunStudy<'_>) -> String {
-    format!(" by number of {}", study.size_noun())
+    match study.loaded.scenario.agents.are_as_needed() {
+        true => format!(", {}", size(study, 1)),
+        false => format!(" by number of {}", study.size_noun()),
+    }
 }
 
 /// Relabels the agent count of a chart if it is the number of users, or stands for the load.
@@ -242,12 +245,6 @@ fn relabeled(study: &RunStudy<'_>, mut chart: Chart) -> Chart {
         Body::Map(_) => None,
     };
     label.into_iter().filter(|label| *label == "agents").for_each(|label| *label = noun.to_owned());
-    if scenario.agents.are_as_needed() {
-        let Heading { title, subtitle, .. } = &mut chart.heading;
-        for text in [title, subtitle] {
-            *text = text.replace(&by_count(study), &format!(", {}", size(study, 1)));
-        }
-    }
     chart
 }
 

@@ -129,7 +129,7 @@ fn phrase(change: &Change) -> String {
     // A percentage of a percentage would confuse.
     let ratio = Some(change.ratio()).filter(|ratio| ratio.is_finite() && change.metric.unit() != "1");
     let ratio = ratio.map(|ratio| format!(" ({})", Notation::Percent.signed(ratio))).unwrap_or_default();
-    format!("{} {base} → {new}{ratio}", change.metric.spoken())
+    format!("{} {base} → {new}{ratio}", change.subject())
 }
 
 /// Names a load at which the topology of `own` is compared.

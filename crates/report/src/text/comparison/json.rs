@@ -63,22 +63,23 @@ fn study(study: &StudyComparison) -> Value {
 
 fn missing(paired: &PairedStudy, is_in_baseline: bool) -> Vec<Value> {
     let cells = paired.missing.iter().filter(|cell| cell.is_in_baseline == is_in_baseline);
-    cells.map(|cell| Value::Object(key(&cell.key, &paired.axes))).collect()
+    cells.map(|cell| Value::Object(key(&cell.key, paired))).collect()
 }
 
-fn key(key: &CellKey, axes: &[String]) -> Map<String, Value> {
+fn key(key: &CellKey, paired: &PairedStudy) -> Map<String, Value> {
+    let axes = &paired.axes;
     let mut fields = Map::new();
     if !axes.is_empty() {
         let values = axes.iter().zip(&key.axes).map(|(axis, value)| (axis.clone(), json!(value)));
         fields.insert("axes".to_owned(), Value::Object(values.collect()));
     }
     fields.insert("topology".to_owned(), json!(key.topology));
-    fields.insert("agents".to_owned(), json!(key.agent_count));
+    fields.insert("agents".to_owned(), json!(paired.agent_count_of(key)));
     fields
 }
 
 fn cell(cell: &CellComparison, paired: &PairedStudy) -> Value {
-    let mut fields = key(&cell.key, &paired.axes);
+    let mut fields = key(&cell.key, paired);
     let of_cell = json!({
         "verdict": name(cell.verdict()),
         "base_status": cell.statuses[0].name(),
@@ -123,6 +124,7 @@ fn metric(change: &Change) -> Value {
     });
     json!({
         "metric": change.metric.name(),
+    "kind": change.kind,
         "unit": change.metric.unit(),
         "better": better,
         "verdict": standing(change.standing),

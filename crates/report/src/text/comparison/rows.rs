@@ -86,7 +86,7 @@ impl Row<'_> {
     /// The label of the metric, or `status`.
     pub(super) fn metric_label(&self) -> String {
         match self.changed {
-            Changed::Metric(change) => change.metric.spoken(),
+            Changed::Metric(change) => change.subject(),
             Changed::ValueCount(one_sided) => one_sided.metric.spoken(),
             Changed::Status => "status".to_owned(),
         }

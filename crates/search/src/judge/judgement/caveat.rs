@@ -1,13 +1,13 @@
 //! What a reader must know about a verdict, although it does not change the verdict.
 
 use ceiling_core::metrics::{MetricKey, ResourceId};
-use ceiling_experiment::run::QueueLoad;
+use ceiling_experiment::run::{QueueLoad, thin_parts};
 use ceiling_model::workload::ArrivalPlan;
-use ceiling_scenario::{Ignored, Limit};
+use ceiling_scenario::Ignored;
 
 use crate::judge::{
     BeyondMeasured, DeadlockedRuns, Effect, FaultAssumption, FaultImpact, LeaseEffect, LimitCheck,
-    LongQuotas, Rank, Sample, Shed, ShedCause, Standing, StoredCaveat, StoredHeading,
+    LongQuotas, Rank, Sample, Shed, ShedCause, StoredCaveat, StoredHeading,
 };
 
 /// Fewer rejections per request do not decide the tail of the latency.
@@ -25,8 +25,8 @@ pub enum Caveat {
     Faults(FaultImpact),
     /// How the runs treat a fault.
     FaultAssumption(FaultAssumption),
-    /// The metric of this limit is measured over all periods together.
-    Pooled(Limit),
+    /// These kinds or phases have too few requests to be judged by themselves.
+    Unjudged(Vec<String>),
     /// A deadlock is possible, but did not occur in this many simulated seconds.
     NoDeadlockSeen(f64),
     /// This quota is never restored.
@@ -79,7 +79,7 @@ macro_rules! names {
 names! {
     Overloaded => "overloaded",
     FaultAssumption => "fault_assumption",
-    Pooled => "pooled",
+    Unjudged => "unjudged",
     NoDeadlockSeen => "no_deadlock_seen",
     NeverRestored => "never_restored",
     Lease => "lease",
@@ -168,24 +168,12 @@ pub(super) fn all(sample: Sample<'_>, checks: &[LimitCheck], bottleneck: Option<
         bottleneck.filter(is_overloaded).filter(|_| !limits_utilization).cloned().map(Caveat::Overloaded),
         is_unseen.then(|| Caveat::NoDeadlockSeen(sample.window_s().1 * sample.runs.len() as f64)),
         (is_unseen && can_fill_with_parents).then_some(Caveat::QueuedSubagents),
+        Some(thin_parts(scenario, sample.runs)).filter(|names| !names.is_empty()).map(Caveat::Unjudged),
         LeaseEffect::of(sample).map(Caveat::Lease),
         sample.mean(MetricKey::BranchingFactor).filter(|_| is_sustained).map(Caveat::SustainedPosts),
     ];
-    let periods = &sample.runs[0].summary.figures.queues().latencies;
-    let is_pooled = |check: &&LimitCheck| {
-        let is_missing =
-            |metric: MetricKey| periods.iter().all(|(_, figures)| figures.value(metric).is_none());
-        let is_of_calls = |metric: &MetricKey| metric.is_percentile() || metric.name().ends_with("_s_mean");
-        periods.len() > 1
-            && check.standing == Standing::Holds
-            && match &check.limit.of {
-                Some(group) => !group.is_period && check.limit.limited.is_of_latency(),
-                None => check.limit.figure().filter(is_of_calls).is_some_and(is_missing),
-            }
-    };
-    let pooled = checks.iter().filter(is_pooled).map(|check| Caveat::Pooled(check.limit.clone()));
     let of_runs = of_runs.into_iter().flatten().chain(Shed::of_runs(sample).map(Caveat::Shed));
-    of_runs.chain(pooled).chain(of_scenario(sample, checks, bottleneck)).collect()
+    of_runs.chain(of_scenario(sample, checks, bottleneck)).collect()
 }
 
 /// The caveats that also hold for runs without metrics.
@@ -214,7 +202,7 @@ pub(super) fn of_scenario(
 /// Whether the runs complete their calls without using `quota`. One that is spent during the warm-up has no load either.
 fn is_unused(sample: Sample<'_>, quota: &ResourceId) -> bool {
     sample.runs.iter().all(|run| {
-        let figures = &run.summary.figures;
+        let figures = &run.judged().figures;
         let has = |metric| figures.value(metric) > Some(0.0);
         has(MetricKey::Throughput)
             && ![MetricKey::OversizedCalls, MetricKey::ProviderRefusals, MetricKey::Fallbacks]

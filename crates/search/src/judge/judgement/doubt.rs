@@ -1,6 +1,6 @@
 //! The reasons why runs cannot show that a load is supported, although they violate no limit.
 
-use ceiling_core::metrics::{Exhausted, MetricKey, ResourceKind, RunStatus};
+use ceiling_core::metrics::{Comeback, Exhausted, MetricKey, ResourceKind, RunStatus};
 use ceiling_experiment::analysis::Estimate;
 use ceiling_experiment::analysis::utilization::SATURATED_RATIO;
 use ceiling_experiment::run::{QueueLoad, RunResult, Settling, Trend};
@@ -33,6 +33,8 @@ pub enum Doubt {
     },
     /// The runs have not settled within their budget.
     Unsettled(Trend),
+    /// The system is not back to normal after an event, and runs that could show whether it gets there exceed their budget.
+    Comeback,
     /// A latency limit holds, but unfinished work makes the latency a lower bound.
     Censored,
     /// A limit on efficiency needs a run of the smallest swarm.
@@ -122,7 +124,7 @@ pub(super) fn first(
     forecast: Option<&ForecastChecks>,
 ) -> Option<Doubt> {
     let is_unchecked = |limit: &&&Limit| checks.iter().all(|one| one.limit != ***limit);
-    let is_unsteady = |run: &RunResult| run.summary.status == RunStatus::NoSteadyState;
+    let is_unsteady = |run: &RunResult| run.judged().status == RunStatus::NoSteadyState;
     let is_log = matches!(sample.scenario.workload.arrivals, ArrivalPlan::Trace(_));
     let is_stability_asked = sample.scenario.ceiling.is_stability_asked;
     Some(match () {
@@ -135,8 +137,9 @@ pub(super) fn first(
         () if let Some(limit) = limits.iter().filter(is_unchecked).find(|limit| limit.figure().is_some()) => {
             Doubt::unmeasured(limit)
         }
+        () if sample.comeback_count(Comeback::Unknown) > 0 => Doubt::Comeback,
         () if let Some(trend) = settling.trend() => Doubt::Unsettled(trend),
-        () if let Some(cause) = length::shortfall(sample, checks, queues) => sample.too_short(cause),
+        () if let Some(cause) = length::shortfall(sample, checks) => sample.too_short(cause),
         () if checks.iter().any(|check| sample.is_lower_bound(&check.limit)) => Doubt::Censored,
         () if is_stability_asked && sample.runs.iter().any(is_unsteady) => Doubt::NoSteadyState,
         () if is_stability_asked && sample.has_stuck_parents() => Doubt::NoSteadyState,
@@ -218,7 +221,7 @@ fn of_scenario(sample: Sample<'_>, queues: &[QueueLoad], forecast: Option<&Forec
 impl Sample<'_> {
     /// Returns the reason why the runs have no metrics to check, or `None` if they have some.
     pub(super) fn missing_measurement(&self) -> Option<Doubt> {
-        let summaries = || self.runs.iter().map(|run| &run.summary);
+        let summaries = || self.runs.iter().map(|run| run.judged());
         if summaries().any(|run| run.status == RunStatus::Unstable) {
             let budget = summaries().find_map(|run| run.figures.exhausted());
             return Some(budget.map_or(Doubt::Unmeasured, Doubt::OverBudget));
@@ -264,7 +267,7 @@ impl Sample<'_> {
             && self
                 .runs
                 .iter()
-                .any(|run| run.summary.figures.value(MetricKey::CaughtUp) >= Some(self.window_s().1));
+                .any(|run| run.judged().figures.value(MetricKey::CaughtUp) >= Some(self.window_s().1));
         let is_cut_off = self.censored_ratio() > CENSORED_RATIO_MAX
             && limit.limited.is_of_latency()
             && limit.figure() != Some(MetricKey::CaughtUp);
@@ -279,7 +282,7 @@ impl Sample<'_> {
 
     /// The fraction of the workflows that did not finish.
     fn censored_ratio(&self) -> f64 {
-        let counts = || self.runs.iter().map(|run| run.summary.counts);
+        let counts = || self.runs.iter().map(|run| run.judged().counts);
         let censored: u64 = counts().map(|counts| counts.censored).sum();
         censored as f64 / counts().map(|counts| counts.released).sum::<u64>().max(1) as f64
     }

@@ -1,7 +1,7 @@
 //! What an answer says about faults: what they have done, and what the runs assume about them.
 
 use ceiling_core::metrics::{FaultReport, MetricKey};
-use ceiling_experiment::run::RunResult;
+use ceiling_experiment::run::{RunResult, pooled_estimate};
 use ceiling_model::swarm::{Bodies, Coordination, FaultConfig, FaultEffect, FaultSchedule, FaultTarget};
 
 use crate::judge::{Caveat, Effect, LimitCheck, Sample};
@@ -153,7 +153,8 @@ pub(super) fn caveats(sample: Sample<'_>, checks: &[LimitCheck]) -> Vec<Caveat> 
     let never_returns = !sample.scenario.topologies[sample.topology].replaces_shards()
         && faults.iter().any(|fault| is_lasting_outage(fault) && fault.target.is_coordinator());
     assumed.retain(|one| !never_returns || *one != FaultAssumption::FreeReconnects);
-    let false_deaths_hz = sample.mean(MetricKey::FalseDeaths).filter(|_| !never_returns).unwrap_or(0.0);
+    let false_deaths_hz =
+        with_events(sample, MetricKey::FalseDeaths).filter(|_| !never_returns).unwrap_or(0.0);
     let of_run = |run: &RunResult| {
         let (figures, (opens_s, closes_s)) = (&run.summary.figures, sample.window_s());
         figures.value(MetricKey::FalseDeaths).unwrap_or(0.0)
@@ -173,6 +174,11 @@ pub(super) fn caveats(sample: Sample<'_>, checks: &[LimitCheck]) -> Vec<Caveat> 
     });
     let impact = impact.filter(|impact| impact.names().next().is_some()).map(Caveat::Faults);
     impact.into_iter().chain(assumed.into_iter().map(Caveat::FaultAssumption)).collect()
+}
+
+/// The mean of a metric in the runs with their events.
+fn with_events(sample: Sample<'_>, metric: MetricKey) -> Option<f64> {
+    Some(pooled_estimate(sample.runs, metric)?.mean)
 }
 
 /// An outage needs a caveat only if a requirement limits a utilization.
@@ -196,19 +202,14 @@ fn recurs(fault: &FaultConfig) -> bool {
     matches!(fault.schedule, FaultSchedule::Repeated { .. })
 }
 
-/// Whether each fault occurs once, and ends within the runs.
-pub(super) fn all_pass(sample: Sample<'_>) -> bool {
-    sample.scenario.faults.iter().all(|fault| sample.scenario.steady().passes(fault))
-}
-
 /// The mean of a `value` over the runs, if all were compared with runs without faults.
-pub(super) fn mean_of(sample: Sample<'_>, value: impl Fn(&FaultReport) -> f64) -> Option<f64> {
-    let values = sample.runs.iter().map(|run| run.summary.figures.faults().map(&value));
+fn mean_of(sample: Sample<'_>, value: impl Fn(&FaultReport) -> f64) -> Option<f64> {
+    let values = sample.runs.iter().map(|run| run.judged().figures.faults().map(&value));
     Some(values.sum::<Option<f64>>()? / sample.runs.len() as f64)
 }
 
 fn after_faults(sample: Sample<'_>, faults: &[&FaultConfig]) -> Option<AfterFaults> {
-    let has_time = sample.runs.iter().all(|run| run.summary.figures.value(MetricKey::NormalAfter).is_some());
+    let has_time = sample.runs.iter().all(|run| run.judged().figures.value(MetricKey::NormalAfter).is_some());
     let is_recurring = sample.scenario.faults.iter().any(recurs);
     let is_endless =
         |fault: &&FaultConfig| matches!(fault.schedule, FaultSchedule::Once { duration: None, .. });
@@ -246,15 +247,6 @@ fn loss(sample: Sample<'_>, after: AfterFaults) -> Option<FaultLoss> {
     })
 }
 
-/// Whether faults that do not recur cause most of the failures.
-pub(super) fn explain_failures(sample: Sample<'_>) -> bool {
-    let failed_count = |run: &RunResult| run.summary.counts.lost as f64;
-    let all_count = sample.runs.iter().map(failed_count).sum::<f64>() / sample.runs.len() as f64;
-    !sample.scenario.is_one_job()
-        && all_pass(sample)
-        && mean_of(sample, |one| one.failed_count).is_some_and(|count| 2.0 * count > all_count)
-}
-
 impl Tally {
     /// Counts the tasks of one `run`.
     fn of(self, count: f64, run: &FaultReport) -> f64 {
@@ -289,7 +281,7 @@ fn assumptions(sample: Sample<'_>, fault: &FaultConfig) -> Vec<FaultAssumption> 
     };
     let loses_memory = is_of_coordinator && is_crash && !topology.failover.saves_work;
     let omits_losses = topology.coordination.description().omits_losses_in_crashes;
-    let has_losses = sample.mean(MetricKey::Lost) > Some(0.0);
+    let has_losses = with_events(sample, MetricKey::Lost) > Some(0.0);
     let has_posts = sample.scenario.bodies.as_ref().is_some_and(Bodies::have_posts);
     let all = [
         (fault.effect.is_outage() && fault.target.is_agents() && has_posts, FaultAssumption::PostsWait),

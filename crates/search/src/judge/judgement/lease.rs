@@ -42,9 +42,10 @@ impl LeaseEffect {
         let lease = sample.scenario.topologies[sample.topology].coordination.lease_behind_duplicates()?;
         let p99_s = sample.mean(MetricKey::TaskLatencyP99)?;
         // A run without duplicates has no value.
-        let ratios = sample.runs.iter().filter_map(|run| run.summary.figures.value(MetricKey::DuplicateJobs));
+        let ratios =
+            sample.runs.iter().filter_map(|run| run.judged().figures.value(MetricKey::DuplicateJobs));
         let duplicate_ratio = ratios.sum::<f64>() / sample.runs.len() as f64;
-        let is_complete = sample.runs.iter().all(|run| run.summary.counts.censored == 0);
+        let is_complete = sample.runs.iter().all(|run| run.judged().counts.censored == 0);
         let finding = match duplicate_ratio {
             DUPLICATE_RATIO_MIN.. if sample.scenario.faults.is_empty() => LeaseFinding::TooShort,
             DUPLICATE_RATIO_MIN.. => LeaseFinding::RepeatsInFaults,

@@ -1,8 +1,8 @@
 //! Decides whether runs are too short to judge.
 
 use ceiling_core::metrics::MetricKey;
-use ceiling_experiment::analysis::utilization::SATURATED_RATIO;
-use ceiling_experiment::run::{QueueLoad, RunResult};
+
+use ceiling_experiment::run::RunResult;
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::{JUDGED_BIAS_MAX, Latencies, Limit, SessionStart, Shortfall};
 
@@ -22,22 +22,18 @@ impl Sample<'_> {
 }
 
 /// Why runs that cover their scenario are still too short.
-pub(super) fn shortfall(
-    sample: Sample<'_>,
-    checks: &[LimitCheck],
-    queues: &[QueueLoad],
-) -> Option<Shortfall> {
+pub(super) fn shortfall(sample: Sample<'_>, checks: &[LimitCheck]) -> Option<Shortfall> {
     let (scenario, (opens_s, closes_s)) = (sample.scenario, sample.window_s());
     let is_finite =
         scenario.workload.backlog.is_some() || matches!(scenario.workload.arrivals, ArrivalPlan::Trace(_));
-    let of_sessions = SessionStart::bias_of_run(scenario, &sample.runs[0].summary, closes_s);
+    let of_sessions = SessionStart::bias_of_run(scenario, sample.runs[0].judged(), closes_s);
     // Runs of a chosen length have shown that their start is over.
     let is_stated = !sample.must_settle();
     Some(match () {
         () if is_finite => return None,
         () if is_stated && of_sessions >= JUDGED_BIAS_MAX => Shortfall::Sessions,
         () if is_stated && start_up_bias(sample, opens_s, closes_s) >= JUDGED_BIAS_MAX => Shortfall::StartUp,
-        () if is_still_catching_up(sample, queues) => Shortfall::CatchUp,
+
         () if checks.iter().any(|check| lacks_tail(sample, &check.limit)) => Shortfall::FewTasks,
         () => return None,
     })
@@ -50,22 +46,18 @@ pub(super) fn error_of_start(sample: Sample<'_>) -> f64 {
     if bias < JUDGED_BIAS_MAX { 0.0 } else { bias / (1.0 - bias).max(f64::EPSILON) }
 }
 
-/// Whether the runs end with the queue of an outage, although no resource is overloaded without it.
-pub(super) fn is_still_catching_up(sample: Sample<'_>, queues: &[QueueLoad]) -> bool {
-    sample.runs.iter().any(|run| run.summary.is_growing)
-        && sample.scenario.length().cuts_catch_up(sample.window_s().1)
-        && queues.iter().all(|queue| queue.lasting_ratio() < SATURATED_RATIO)
-}
-
 /// The fraction of the load that is missing because the runs start empty.
 fn start_up_bias(sample: Sample<'_>, opens_s: f64, closes_s: f64) -> f64 {
     let scenario = sample.scenario;
     let of_run = |run: &RunResult| {
-        let (latencies, _) = run.summary.figures.distribution(MetricKey::TaskLatencyP50)?;
+        let (latencies, _) = run.judged().figures.distribution(MetricKey::TaskLatencyP50)?;
         Some(Latencies(latencies.classes().collect()).missing_s(opens_s, closes_s) / (closes_s - opens_s))
     };
     // With outages, the latencies reflect those rather than the start.
-    let runs = sample.runs.iter().filter(|_| scenario.faults.iter().all(|fault| !fault.effect.is_outage()));
+    let runs = sample
+        .runs
+        .iter()
+        .filter(|_| scenario.faults.iter().all(|fault| fault.is_event || !fault.effect.is_outage()));
     let of_runs = runs.filter_map(of_run).sum::<f64>() / sample.runs.len() as f64;
     scenario.length().start_up_bias(opens_s, closes_s).max(of_runs)
 }
@@ -77,8 +69,8 @@ pub(super) fn lacks_tail(sample: Sample<'_>, limit: &Limit) -> bool {
         return false;
     };
     let of_run = |run: &RunResult| {
-        let of_group = limit.of.as_ref().and_then(|group| run.summary.groups.get(group.index));
-        let (latencies, ratio) = of_group.unwrap_or(&run.summary.figures).distribution(metric)?;
+        let of_group = limit.of.as_ref().and_then(|group| run.judged().groups.get(group.index));
+        let (latencies, ratio) = of_group.unwrap_or(&run.judged().figures).distribution(metric)?;
         Some((1.0 - ratio) * latencies.classes().map(|(_, count)| count).sum::<f64>())
     };
     // A short fault has few tasks in runs of any length.

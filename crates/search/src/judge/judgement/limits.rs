@@ -2,12 +2,12 @@
 
 use ceiling_core::metrics::{MetricKey, Period};
 use ceiling_experiment::analysis::{Estimate, SamplingError};
-use ceiling_experiment::run::queues::runs_of_group;
+
 use ceiling_experiment::run::results::judged_estimate;
 use ceiling_experiment::run::{
-    QueueLoad, RunResult, fullest_resource, queue_loads, utilizations, worst_period,
+    Part, QueueLoad, RunResult, fullest_resource, queue_loads, utilizations, worst_part, worst_period,
 };
-use ceiling_scenario::{Lack, Limit, Limited};
+use ceiling_scenario::{Group, Lack, Limit, Limited, Scenario};
 
 use super::length;
 use crate::judge::{Bottleneck, Extrapolation, Sample};
@@ -38,6 +38,8 @@ pub struct LimitCheck {
     pub queue: Option<QueueLoad>,
     /// The period that has this value, unless it is that of the whole window.
     pub period: Option<Period>,
+    /// The kind of work that has it, unless the limit names that itself.
+    pub kind: Option<String>,
     /// The resource that brings the metric to this value, if any does.
     pub bottleneck: Option<Bottleneck>,
 }
@@ -50,6 +52,13 @@ impl LimitCheck {
     }
 }
 
+/// Whether `limit` is judged by the work of an event, if its value is that of this `period`.
+pub fn is_in_event(scenario: &Scenario, limit: &Limit, period: Option<&Period>) -> bool {
+    let is_of_faults = limit.of.as_ref().is_some_and(Group::is_of_faults)
+        || matches!(limit.figure(), Some(MetricKey::Recovery | MetricKey::NormalAfter));
+    period.is_some_and(Period::is_of_event) || is_of_faults && scenario.has_events()
+}
+
 /// Returns `true` for a limit on the cost per request or per day, which has no value without prices.
 pub fn is_of_cost(limit: &Limit) -> bool {
     matches!(limit.figure(), Some(MetricKey::CostPerRequest | MetricKey::CostPerDay))
@@ -60,8 +69,8 @@ pub(super) fn check(sample: Sample<'_>, limit: &Limit) -> Option<LimitCheck> {
     if Lack::of(sample.scenario, limit).is_some() {
         return None;
     }
-    let (value, queue, period) =
-        measured(sample, limit).or_else(|| Some((implied(sample, limit)?, None, None)))?;
+    let (value, queue, Part { kind, period }) =
+        measured(sample, limit).or_else(|| Some((implied(sample, limit)?, None, Part::default())))?;
     let half_width = value.half_width.unwrap_or(0.0).max(length::error_of_start(sample) * value.mean);
     let standing = match (
         limit.holds(sample.lower_end(limit, value.mean, half_width)),
@@ -78,44 +87,37 @@ pub(super) fn check(sample: Sample<'_>, limit: &Limit) -> Option<LimitCheck> {
         standing,
         queue,
         period,
+        kind: kind.map(|(_, name)| name),
         bottleneck: None,
     })
 }
 
-/// The value that a limit constrains, with its queue and its period.
-fn measured(sample: Sample<'_>, limit: &Limit) -> Option<(Estimate, Option<QueueLoad>, Option<Period>)> {
-    Some(match limit.limited {
-        Limited::Metric(metric) if let Some(group) = &limit.of => {
-            let estimate = judged_estimate(&runs_of_group(sample.runs, group.index, metric), metric)?;
-            (sample.widened(metric, estimate), None, None)
-        }
-        Limited::Metric(metric) if !limit.relation.is_upper() => {
-            (sample.widened(metric, sample.estimate(metric)?), None, None)
-        }
-        Limited::Metric(MetricKey::BusiestResource) if sample.spares_agents(limit) => {
-            let others = queue_loads(sample.runs).into_iter().filter(|queue| !queue.resource.is_of_agents());
-            let queue = QueueLoad::fullest(&others.collect::<Vec<_>>()).cloned();
-            (queue.as_ref().map_or_else(|| Estimate::of(&[0.0]), QueueLoad::estimate)?, queue, None)
-        }
-        Limited::Metric(metric) if limit.limited.is_utilization() => {
-            let (values, queue) = utilizations(sample.runs, metric)?;
-            let period = queue.as_ref().and_then(|queue| queue.period.clone());
-            (sample.widened(metric, Estimate::of(&values)?), queue, period)
-        }
-        Limited::Metric(metric) => {
-            let (value, period) = sample.worst_estimate(metric)?;
-            (value, None, period)
-        }
-        Limited::Efficiency => {
-            let ideal_hz = sample.solo_throughput_hz? * f64::from(sample.agent_count);
-            let Estimate { mean, half_width, count } = sample.estimate(MetricKey::Throughput)?;
-            (
-                Estimate { mean: mean / ideal_hz, half_width: half_width.map(|half| half / ideal_hz), count },
-                None,
-                None,
-            )
-        }
-    })
+/// The value that a limit constrains, with its queue and its part of the load.
+fn measured(sample: Sample<'_>, limit: &Limit) -> Option<(Estimate, Option<QueueLoad>, Part)> {
+    let Limited::Metric(metric) = limit.limited else {
+        let ideal_hz = sample.solo_throughput_hz? * f64::from(sample.agent_count);
+        let Estimate { mean, half_width, count } = sample.estimate(MetricKey::Throughput)?;
+        let half_width = half_width.map(|half| half / ideal_hz);
+        return Some((Estimate { mean: mean / ideal_hz, half_width, count }, None, Part::default()));
+    };
+    if !limit.is_of_utilization() || !limit.relation.is_upper() {
+        let worst = worst_part(sample.runs, limit, &sample.scenario.ceiling.limits);
+        let estimate = judged_estimate(worst.as_ref().map_or(sample.runs, |worst| &worst.runs), metric)?;
+        return Some((
+            sample.widened(metric, estimate),
+            None,
+            worst.map(|worst| worst.part).unwrap_or_default(),
+        ));
+    }
+    if metric == MetricKey::BusiestResource && sample.spares_agents(limit) {
+        let others = queue_loads(sample.runs).into_iter().filter(|queue| !queue.resource.is_of_agents());
+        let queue = QueueLoad::fullest(&others.collect::<Vec<_>>()).cloned();
+        let estimate = queue.as_ref().map_or_else(|| Estimate::of(&[0.0]), QueueLoad::estimate)?;
+        return Some((estimate, queue, Part::default()));
+    }
+    let (values, queue) = utilizations(sample.runs, metric)?;
+    let period = queue.as_ref().and_then(|queue| queue.period.clone());
+    Some((sample.widened(metric, Estimate::of(&values)?), queue, Part { kind: None, period }))
 }
 
 /// The value of a metric that the runs lack because it cannot occur.
@@ -123,7 +125,7 @@ fn implied(sample: Sample<'_>, limit: &Limit) -> Option<Estimate> {
     let metric = limit.figure()?;
     // What the whole run has, a group lacks only because it has no work.
     let of_run = |run: &RunResult| {
-        let figures = &run.summary.figures;
+        let figures = &run.judged().figures;
         metric
             .value_or_implied(|own| figures.value(own))
             .filter(|_| limit.of.is_none() || figures.value(metric).is_none())
@@ -136,7 +138,7 @@ impl Sample<'_> {
     pub fn worst_estimate(&self, metric: MetricKey) -> Option<(Estimate, Option<Period>)> {
         let worst = worst_period(self.runs, metric);
         let estimate = judged_estimate(worst.as_ref().map_or(self.runs, |worst| &worst.runs), metric)?;
-        Some((self.widened(metric, estimate), worst.map(|worst| worst.period)))
+        Some((self.widened(metric, estimate), worst.and_then(|worst| worst.part.period)))
     }
 
     /// Whether `limit` is judged during a backlog, which keeps any number of agents busy.

@@ -67,7 +67,7 @@ impl Stretch {
         let factor =
             |loaded_s: f64, idle_s: f64| if idle_s > 0.0 { (loaded_s / idle_s).max(1.0) } else { 1.0 };
         // The waits of a growing queue only measure the length of the runs.
-        let is_growing = sample.runs.iter().any(|run| run.summary.is_growing);
+        let is_growing = sample.runs.iter().any(|run| run.judged().is_growing);
         let mut stretch =
             Stretch { by_waits: if is_growing { 1.0 } else { factor(started_s, served_s) }, ..Stretch::NONE };
         if calls_s(true) > 0.0 {

@@ -1,8 +1,7 @@
 //! Work that a system sheds instead of doing it, and the cause.
 
-use ceiling_core::metrics::{FaultReport, MetricKey, Server};
+use ceiling_core::metrics::{MetricKey, Server};
 
-use super::faults;
 use crate::judge::{Effect, Sample};
 
 /// Shed work is reported from this fraction upward.
@@ -62,19 +61,9 @@ impl Shed {
     /// What the runs shed in amounts that matter.
     pub(super) fn of_runs(sample: Sample<'_>) -> impl Iterator<Item = Shed> {
         let subagents = sample.mean(MetricKey::RefusedSubagents).zip(sample.mean(MetricKey::Subagents));
-        // What a fault adds for a while would depend on the length of the runs.
-        let usual = |ratio: fn(&FaultReport) -> f64| {
-            faults::mean_of(sample, ratio).filter(|_| faults::all_pass(sample))
-        };
         let all = [
-            (
-                ShedCause::Admission,
-                usual(|one| one.usual_rejected_ratio).or(sample.mean(MetricKey::Rejected)),
-            ),
-            (
-                ShedCause::Fallback,
-                usual(|one| one.usual_fallback_ratio).or(sample.mean(MetricKey::Fallbacks)),
-            ),
+            (ShedCause::Admission, sample.mean(MetricKey::Rejected)),
+            (ShedCause::Fallback, sample.mean(MetricKey::Fallbacks)),
             (ShedCause::RunningLimit, subagents.map(|(skipped, started)| skipped / (skipped + started))),
             (ShedCause::FullInbox, sample.mean(MetricKey::DroppedMessages)),
             (ShedCause::TurnLimit, sample.mean(MetricKey::CutCascades)),

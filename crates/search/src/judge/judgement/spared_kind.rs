@@ -32,7 +32,7 @@ impl Judgement {
     }
 
     fn remove_others(&mut self, sample: Sample<'_>, limit: &Limit) {
-        self.violations.retain(|one| !one.is_overload() && !matches!(one, Violation::Failed(_)));
+        self.violations.retain(|one| !one.is_overload() && !matches!(one, Violation::Failed(..)));
         let is_of_others = |doubt: &mut Doubt| match doubt {
             Doubt::TooShort { cause: Shortfall::StartUp, .. } => length::error_of_start(sample) == 0.0,
             _ => matches!(doubt, Doubt::Censored | Doubt::NoSteadyState | Doubt::NearSaturation),
@@ -75,6 +75,6 @@ fn failed_ratio(sample: Sample<'_>, limit: &Limit) -> Option<f64> {
 
 fn mean_of_group(sample: Sample<'_>, limit: &Limit, value: impl Fn(&Figures) -> Option<f64>) -> Option<f64> {
     let index = limit.of.as_ref()?.index;
-    let values = sample.runs.iter().map(|run| value(run.summary.groups.get(index)?));
+    let values = sample.runs.iter().map(|run| value(run.judged().groups.get(index)?));
     Some(values.sum::<Option<f64>>()? / sample.runs.len() as f64)
 }

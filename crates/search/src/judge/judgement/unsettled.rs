@@ -33,7 +33,7 @@ pub(super) fn stands(violation: &Violation, trend: Trend, sample: Sample<'_>) ->
         trend == Trend::Filling && may_tolerate_shedding(sample.runs, &sample.scenario.ceiling.limits);
     match violation {
         _ if violation.is_overload() => !trend.may_fall() && !may_shed,
-        Violation::Failed(_) | Violation::Late { .. } | Violation::Unfinished { .. } => !trend.may_fall(),
+        Violation::Failed(..) | Violation::Late { .. } | Violation::Unfinished { .. } => !trend.may_fall(),
         _ => true,
     }
 }

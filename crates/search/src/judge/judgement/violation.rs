@@ -10,15 +10,16 @@
 //! - A component that stays down stops over 1 % of the work, or half if only calls or messages fail.
 //! - No open-loop task may wait for an agent that never returns.
 //! - Work hangs if 1 % of it, or 10 % of the clients, wait 20 times the median latency.
+//! - A system is not back to normal after an event if over a tenth of its runs are not.
 //! - There is no steady state if queues grow in most runs, or stay above 102 % load.
 //! - A period is overloaded at 102 % load, if there is a requirement on utilization.
 
 use ceiling_core::kernel::SimDuration;
-use ceiling_core::metrics::{MetricKey, ResourceId, ResourceKind, RunStatus};
+use ceiling_core::metrics::{Comeback, MetricKey, Period, ResourceId, ResourceKind, RunStatus};
 use ceiling_core::random::Sampler;
 use ceiling_experiment::analysis::Estimate;
 use ceiling_experiment::analysis::utilization::OVERLOADED_RATIO;
-use ceiling_experiment::run::{FailedWork, QueueLoad, RunResult};
+use ceiling_experiment::run::{FailedWork, Part, QueueLoad, RunResult, judged_estimate, worst_part};
 use ceiling_model::coordination::CoordinationDescription;
 use ceiling_model::swarm::{Assignment, FaultConfig, FaultEffect, FaultSchedule, FaultTarget, Models, Route};
 use ceiling_model::workload::ArrivalPlan;
@@ -46,6 +47,9 @@ const HUNG_TIMES_MIN: f64 = 20.0;
 /// overrepresented among those in progress.
 const HUNG_CLIENT_TOLERANCE: f64 = 0.1;
 
+/// The fraction of the runs that may not get back to normal after an event.
+const MISSED_RATIO_MAX: f64 = 0.1;
+
 /// A violated requirement.
 #[derive(Clone, Debug)]
 #[expect(missing_docs, reason = "the comment of each variant describes its fields")]
@@ -67,10 +71,13 @@ pub enum Violation {
     Unfinished { ratio: f64, is_of_clients: bool },
     /// Tasks wait for agents that never return.
     Stranded,
-    /// Work is lost or abandoned.
-    Failed(FailedWork),
-    /// A fraction `ratio` of the work exceeds the time `allowed` by the scenario key `key`.
-    Late { metric: MetricKey, ratio: f64, key: &'static str, allowed: SimDuration },
+    /// The system does not get back to normal after its events in `count` of `run_count` runs.
+    NoComeback { count: usize, run_count: usize },
+    /// Work of this part of the load is lost or abandoned.
+    Failed(FailedWork, Part),
+    /// A fraction `ratio` of the work exceeds the time `allowed` by the scenario key `key`, in a `period` or
+    /// in all.
+    Late { metric: MetricKey, ratio: f64, key: &'static str, allowed: SimDuration, period: Option<Period> },
     /// This fraction of the writes overwrites an update that the writer had not read.
     LostUpdates(f64),
     /// A KV cache collapses beyond this smaller agent count, which has the highest throughput.
@@ -104,11 +111,26 @@ impl Violation {
     /// requirement.
     pub fn metric(&self) -> Option<MetricKey> {
         match self {
-            Violation::Failed(failed) => Some(failed.metric()),
+            Violation::Failed(failed, _) => Some(failed.metric()),
             Violation::Late { metric, .. } => Some(*metric),
             Violation::LostUpdates(_) => Some(MetricKey::LostUpdates),
             _ => None,
         }
+    }
+
+    /// The part of the load that it is about.
+    pub fn part(&self) -> Part {
+        match self {
+            Violation::Failed(_, part) => part.clone(),
+            Violation::Late { period, .. } => Part { kind: None, period: period.clone() },
+            _ => Part::default(),
+        }
+    }
+
+    /// Whether an event causes it.
+    pub fn is_of_event(&self) -> bool {
+        matches!(self, Violation::NoComeback { .. })
+            || self.part().period.as_ref().is_some_and(Period::is_of_event)
     }
 
     /// Returns `true` if the cause is more load than the bottleneck can process.
@@ -128,8 +150,10 @@ pub(crate) fn tolerances(scenario: &Scenario, limits: &[Limit]) -> Vec<Limit> {
         ("late", is_free(MetricKey::LateRatio) && workload.graph.deadline.is_some()),
         ("late starts", is_free(MetricKey::LateStarts) && workload.start_within.is_some()),
     ];
-    let limit =
-        |name| Limit::from_text(&format!("{name} <= {} %", 100.0 * TOLERANCE)).expect("a tolerance is valid");
+    let limit = |name| Limit {
+        is_default: true,
+        ..Limit::from_text(&format!("{name} <= {} %", 100.0 * TOLERANCE)).expect("a tolerance is valid")
+    };
     all.into_iter().filter(|(_, applies)| *applies).map(|(name, _)| limit(name)).collect()
 }
 
@@ -143,19 +167,24 @@ pub(super) fn violations(sample: Sample<'_>, queues: &[QueueLoad]) -> Vec<Violat
     let is_limited = |metric| limits.iter().any(|limit| limit.covers(metric));
     let unlimited = |metric| sample.mean(metric).filter(|_| !is_limited(metric));
     let late = |metric, key, allowed: Option<SimDuration>| {
-        let ratio = unlimited(metric).filter(|ratio| *ratio > TOLERANCE)?;
-        Some(Violation::Late { metric, ratio, key, allowed: allowed? })
+        let (allowed, whole) = (allowed?, unlimited(metric)?);
+        let tolerance = tolerances(scenario, limits).into_iter().find(|one| one.covers(metric));
+        let worst =
+            tolerance.filter(|_| whole <= TOLERANCE).and_then(|one| worst_part(sample.runs, &one, limits));
+        let ratio =
+            worst.as_ref().and_then(|one| judged_estimate(&one.runs, metric)).map_or(whole, |one| one.mean);
+        let period = worst.and_then(|worst| worst.part.period);
+        (ratio > TOLERANCE).then_some(Violation::Late { metric, ratio, key, allowed, period })
     };
     let is_backlog_timed = is_limited(MetricKey::BacklogDoneMax) || is_limited(MetricKey::CaughtUp);
     let backlog_deadline = scenario.workload.backlog.and_then(|backlog| backlog.deadline);
-    let failed = FailedWork::of(sample.runs)
-        .map(|failed| FailedWork { is_of_faults: super::faults::explain_failures(sample), ..failed });
-    let growing_count = sample.runs.iter().filter(|run| run.summary.is_growing).count();
+    let failed = FailedWork::of(sample.runs);
+    let growing_count = sample.runs.iter().filter(|run| run.judged().is_growing).count();
     let is_growing = scenario.ceiling.is_stability_asked && 2 * growing_count > sample.runs.len();
     // The runs do not show which of several outages stops the work, so blame a shared component first as the likelier
     // cause.
     let (agent_faults, shared): (Vec<&FaultConfig>, Vec<&FaultConfig>) =
-        scenario.faults.iter().partition(|fault| fault.target.is_agents());
+        scenario.faults.iter().filter(|fault| !fault.is_event).partition(|fault| fault.target.is_agents());
     let outage = shared.into_iter().chain(agent_faults).find_map(|fault| outage(sample, fault));
     let all = [
         DeadlockedRuns::of(sample.runs).map(Violation::Deadlock).or_else(|| stuck(sample)),
@@ -163,9 +192,10 @@ pub(super) fn violations(sample: Sample<'_>, queues: &[QueueLoad]) -> Vec<Violat
         outage
             .or_else(|| stranded(sample))
             .or_else(|| (!is_growing).then(|| unfinished(sample, failed.is_some())).flatten()),
-        failed.and_then(|failed| failed.not_covered_by(limits)).map(Violation::Failed),
+        FailedWork::beyond(sample.runs, limits).map(|(failed, part)| Violation::Failed(failed, part)),
         is_growing.then_some(Violation::NoSteadyState),
         (!is_growing).then(|| overload(sample, queues)).flatten(),
+        no_comeback(sample),
         late(MetricKey::LateRatio, "deadline", scenario.workload.graph.deadline),
         late(MetricKey::BacklogLate, "deadline", backlog_deadline.filter(|_| !is_backlog_timed)),
         late(MetricKey::LateStarts, "start_within", scenario.workload.start_within),
@@ -174,11 +204,16 @@ pub(super) fn violations(sample: Sample<'_>, queues: &[QueueLoad]) -> Vec<Violat
     all.into_iter().flatten().collect()
 }
 
+fn no_comeback(sample: Sample<'_>) -> Option<Violation> {
+    let (count, run_count) = (sample.comeback_count(Comeback::Missed), sample.runs.len());
+    (count as f64 > MISSED_RATIO_MAX * run_count as f64).then_some(Violation::NoComeback { count, run_count })
+}
+
 fn runaway(sample: Sample<'_>) -> Option<Violation> {
     let Sample { scenario, agent_count, runs, .. } = sample;
     let is_left = |run: &RunResult| {
-        run.summary.status == RunStatus::Unstable
-            || (scenario.is_one_job() && run.summary.counts.censored > 0)
+        run.judged().status == RunStatus::Unstable
+            || (scenario.is_one_job() && run.judged().counts.censored > 0)
     };
     let never_ends = scenario.cascades().has_endless_posts(agent_count)
         && runs.iter().any(is_left)
@@ -191,21 +226,21 @@ fn runaway(sample: Sample<'_>) -> Option<Violation> {
 }
 
 fn stuck(sample: Sample<'_>) -> Option<Violation> {
-    let stuck = sample.runs.iter().filter(|run| is_stuck(&run.summary));
-    let left: Vec<u64> = stuck.map(|run| run.summary.counts.in_progress).collect();
+    let stuck = sample.runs.iter().filter(|run| is_stuck(run.judged()));
+    let left: Vec<u64> = stuck.map(|run| run.judged().counts.in_progress).collect();
     let left_count = left.iter().sum::<u64>().checked_div(left.len() as u64)?;
     Some(Violation::Stuck { left_count })
 }
 
 /// A closed-loop client of a dead agent is gone with it, and the halted work shows that.
 fn stranded(sample: Sample<'_>) -> Option<Violation> {
-    let has_any = sample.runs.iter().any(|run| run.summary.figures.queues().stranded_count > 0);
+    let has_any = sample.runs.iter().any(|run| run.judged().figures.queues().stranded_count > 0);
     let is_open = !matches!(sample.scenario.workload.arrivals, ArrivalPlan::Closed { .. });
     (is_open && has_any).then_some(Violation::Stranded)
 }
 
 fn nothing_completes(sample: Sample<'_>) -> Option<Violation> {
-    let is_drained = |run: &RunResult| run.summary.counts.censored == 0 && run.summary.counts.completed > 0;
+    let is_drained = |run: &RunResult| run.judged().counts.censored == 0 && run.judged().counts.completed > 0;
     let doubt = sample.missing_measurement().filter(|_| !sample.runs.iter().all(is_drained));
     doubt.filter(|doubt| matches!(doubt, Doubt::TooShort { cause: Shortfall::NoCompletions, .. }))?;
     let workload = &sample.scenario.workload;
@@ -215,9 +250,9 @@ fn nothing_completes(sample: Sample<'_>) -> Option<Violation> {
     let timeout = timeout.filter(|_| sample.scenario.named_models().is_none());
     let timeout_s = timeout.map(Sampler::mean).filter(|timeout_s| *timeout_s <= workload.step_s_max());
     let (opens_s, closes_s) = sample.window_s();
-    let has_none = sample.runs.iter().all(|run| run.summary.counts.completed == 0);
+    let has_none = sample.runs.iter().all(|run| run.judged().counts.completed == 0);
     let waited_s = if has_none { closes_s } else { closes_s - opens_s };
-    let is_waiting = sample.runs.iter().any(|run| run.summary.counts.in_progress > 0);
+    let is_waiting = sample.runs.iter().any(|run| run.judged().counts.in_progress > 0);
     // If the timeout is shorter than a call, a short run is enough evidence.
     let times_min = if timeout_s.is_some() { 2.0 } else { WORKFLOW_TIMES_MIN };
     (is_waiting && waited_s >= times_min * workflow_s).then_some(Violation::NothingCompletes { timeout_s })
@@ -238,7 +273,7 @@ fn unfinished(sample: Sample<'_>, has_failures: bool) -> Option<Violation> {
     let calls_can_fail = scenario.models.expect_failures();
     let has_priorities = scenario.workload.kinds.0.iter().any(|kind| kind.priority != 0);
     // Without faults, call failures or priorities, slow work is just the tail of its distribution.
-    if scenario.faults.is_empty() && !calls_can_fail && !has_priorities {
+    if scenario.faults.iter().all(|fault| fault.is_event) && !calls_can_fail && !has_priorities {
         return None;
     }
     let hung_s = HUNG_TIMES_MIN
@@ -251,7 +286,7 @@ fn unfinished(sample: Sample<'_>, has_failures: bool) -> Option<Violation> {
     let is_counted =
         is_of_clients && !has_failures && closes_s - opens_s >= hung_s + HUNG_TIMES_MIN * think_s(sample);
     let ratios = sample.runs.iter().map(|run| {
-        let (counts, value) = (run.summary.counts, |metric| run.summary.figures.value(metric));
+        let (counts, value) = (run.judged().counts, |metric| run.judged().figures.value(metric));
         let all_count = if is_of_clients { client_count } else { counts.released as f64 };
         let censored = if is_drained { counts.censored as f64 / all_count } else { 0.0 };
         let cycle_s =
@@ -328,7 +363,7 @@ fn is_bound_blindly(sample: Sample<'_>) -> bool {
     matches!(topology.assignment, Assignment::Fixed | Assignment::RoundRobin)
         && topology.failover.takeover.is_none()
         && !matches!(sample.scenario.workload.arrivals, ArrivalPlan::Closed { .. })
-        && sample.runs.iter().all(|run| run.summary.counts.censored > 1)
+        && sample.runs.iter().all(|run| run.judged().counts.censored > 1)
 }
 
 /// Detects a queue that is overloaded for good, or in one period. The latter only counts if utilization has a limit.
@@ -357,20 +392,20 @@ pub(crate) fn unbounded_queues<'q>(
     runs: &'q [RunResult],
     queues: &'q [QueueLoad],
 ) -> impl Iterator<Item = &'q QueueLoad> {
-    let has = |metric| runs.iter().any(|run| run.summary.figures.value(metric) > Some(0.0));
+    let has = |metric| runs.iter().any(|run| run.judged().figures.value(metric) > Some(0.0));
     let sheds = has(MetricKey::GivenUp) || has(MetricKey::Fallbacks);
     let is_poll =
         |kind| CoordinationDescription::ALL.iter().any(|strategy| strategy.poll_kinds.contains(&kind));
     let polls = runs
         .iter()
-        .flat_map(|run| &run.summary.traffic)
+        .flat_map(|run| &run.judged().traffic)
         .any(|one| is_poll(one.kind) && one.messages_per_task > Some(0.0));
     let (is_open, is_throttled) = (has(MetricKey::OfferedLoad), has(MetricKey::ProviderRefusals));
     // The overflow of another model can overdraw a quota that has rejected nothing yet, as after a fault. Only the
     // quotas of named models record their rejections.
     let can_overflow = is_open && has(MetricKey::CallsInService);
     let has_rejected = move |id: &ResourceId| {
-        runs.iter().map(|run| &run.summary.figures).any(|run| {
+        runs.iter().map(|run| &run.judged().figures).any(|run| {
             let mut uses = run.demands().into_iter().flat_map(|report| &report.resources);
             run.exhausted_quotas().iter().any(|quota| quota.id == *id)
                 || uses.any(|used| used.id == *id && used.offered_ratio > used.served_ratio)

@@ -4,7 +4,9 @@
 //! more at the reported value, and judged as `ceiling run` would judge it. That is skipped if only the length of the runs would differ.
 
 use ceiling_experiment::analysis::Estimate;
-use ceiling_experiment::run::{Aim, Cell, Execution, ExperimentError, RunResult, Trend, queue_loads};
+use ceiling_experiment::run::{
+    Aim, Cell, Execution, ExperimentError, RunResult, Trend, is_of_failures, queue_loads,
+};
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::{CeilingQuestion, Scenario};
 
@@ -14,7 +16,6 @@ use super::evaluation::Evaluation;
 use super::found::{Check, Criterion, FoundCeiling};
 use super::goal::Goal;
 use super::length::Volume;
-use super::observed::is_of_failures;
 use super::steadiness::follows_demands;
 use crate::judge::{
     Bottleneck, DeadlockedRuns, Doubt, Judgement, LimitCheck, LongQuotas, OwnRuns, Sample, Standing, Support,
@@ -260,7 +261,7 @@ impl FoundCeiling {
     pub(super) fn has_passed_few_tasks(&self) -> bool {
         let holding = self.evaluations.iter().rfind(|one| Some(one.value) == self.holds_at);
         let task_count =
-            |one: &Evaluation| one.runs.iter().map(|run| run.summary.counts.released).sum::<u64>();
+            |one: &Evaluation| one.runs.iter().map(|run| run.judged().counts.released).sum::<u64>();
         self.ending == Ending::BudgetSpent
             && self.estimate.is_none()
             && holding.is_some_and(|one| task_count(one) < TASK_COUNT_MIN)
@@ -306,7 +307,7 @@ impl FoundCeiling {
             || scenario.workload.history.is_some()
             || !LongQuotas::of(scenario).is_empty();
         let may_hang = scenario.models.expect_failures() || scenario.can_cancel();
-        let has_no_losses = |one: &Evaluation| one.runs.iter().all(|run| run.summary.counts.lost == 0);
+        let has_no_losses = |one: &Evaluation| one.runs.iter().all(|run| run.judged().counts.lost == 0);
         self.is_over_agents()
             && follows_demands(scenario)
             && !fills_slowly

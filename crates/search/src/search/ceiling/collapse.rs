@@ -2,7 +2,7 @@
 
 use ceiling_core::metrics::{MetricKey, ResourceLoad};
 use ceiling_experiment::analysis::Estimate;
-use ceiling_experiment::run::{RunResult, pooled_estimate, queue_loads};
+use ceiling_experiment::run::{RunResult, judged_estimate, queue_loads};
 
 /// A collapse lowers the throughput by this fraction. It also lowers the cache hits, or raises the preemptions per call, by
 /// `CAUSE_MIN`.
@@ -53,16 +53,16 @@ pub struct Level {
 impl Level {
     /// Returns `None` if the runs have no metrics, or no KV cache with a size.
     pub fn of(value: f64, runs: &[RunResult], is_open: bool) -> Option<Level> {
-        let mean = |metric| pooled_estimate(runs, metric).map_or(0.0, |estimate| estimate.mean);
+        let mean = |metric| judged_estimate(runs, metric).map_or(0.0, |estimate| estimate.mean);
         let is_busy = |run: &&RunResult| {
             fullest_cache(std::slice::from_ref(run))
                 .is_some_and(|cache| cache.utilization >= THRASHING_USE_RATIO_MIN)
         };
         let hits =
-            runs.iter().filter(is_busy).filter_map(|run| run.summary.figures.value(MetricKey::CacheHits));
+            runs.iter().filter(is_busy).filter_map(|run| run.judged().figures.value(MetricKey::CacheHits));
         Some(Level {
             value,
-            throughput_hz: pooled_estimate(runs, MetricKey::Throughput)?,
+            throughput_hz: judged_estimate(runs, MetricKey::Throughput)?,
             hit_ratio: mean(MetricKey::CacheHits),
             worst_hit_ratio: hits.reduce(f64::min),
             preemption_count: mean(MetricKey::Preemptions),

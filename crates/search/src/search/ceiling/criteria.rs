@@ -4,7 +4,7 @@ use ceiling_core::metrics::{MetricKey, ResourceKind, ResourceLoad, RunStatus};
 use ceiling_experiment::analysis::utilization::{CONGESTED_RATIO, SATURATED_RATIO};
 use ceiling_experiment::analysis::{Estimate, Excess};
 use ceiling_experiment::run::queues::IDLE_RATIO;
-use ceiling_experiment::run::{Cell, FailedWork, RunResult, fullest_resource, queue_loads};
+use ceiling_experiment::run::{Cell, FailedWork, RunResult, fullest_resource, is_of_failures, queue_loads};
 use ceiling_scenario::{Limit, Limited};
 
 use super::evaluation::Evaluation;
@@ -15,8 +15,8 @@ use super::length::{CHEAP_EVENT_COUNT_MAX, RunSize, is_saturated};
 use super::need::is_overloaded_by_any_more;
 use super::objective::{Broken, FAR_LOAD, Measurement, Objective};
 use super::observed::{
-    applies_to_coordinators, has_idle_agents, has_non_agent_bottleneck, is_of_failures, limited_values, mean,
-    overloads, scores, utilization_threshold, values_of,
+    applies_to_coordinators, has_idle_agents, has_non_agent_bottleneck, limited_values, mean, overloads,
+    scores, utilization_threshold, values_of,
 };
 use super::probe::LOAD_RATIO_MIN;
 use super::replicates::{
@@ -144,7 +144,7 @@ impl Objective for Criteria<'_> {
         let runs = self.evaluations.done.iter().filter(|one| one.value == value).flat_map(|one| &one.runs);
         (self.limits.iter().filter_map(Limit::figure).any(is_latency) || self.has_failures())
             && self.is_sparse(value)
-            && runs.map(|run| run.summary.counts.completed).sum::<u64>() < POOLED_WORKFLOW_COUNT_MIN
+            && runs.map(|run| run.judged().counts.completed).sum::<u64>() < POOLED_WORKFLOW_COUNT_MIN
     }
 
     fn run_count(&self, value: f64) -> u32 {
@@ -156,13 +156,13 @@ impl Objective for Criteria<'_> {
         else {
             return Some(1);
         };
-        let task_count: u64 = one.runs.iter().map(|run| run.summary.counts.released).sum();
+        let task_count: u64 = one.runs.iter().map(|run| run.judged().counts.released).sum();
         let count = (POOLED_WORKFLOW_COUNT_MIN * one.runs.len() as u64).checked_div(task_count)?;
         (count < u64::from(SPARSE_REPLICATES_MAX)).then_some(count as u32 + 1)
     }
 
     fn has_failures(&self) -> bool {
-        self.evaluations.done.iter().any(|one| FailedWork::of(&one.runs).is_some())
+        self.evaluations.done.iter().any(|one| FailedWork::beyond(&one.runs, &[]).is_some())
     }
 
     fn is_abrupt(&self, limit: usize) -> bool {
@@ -259,7 +259,7 @@ impl<'a> Criteria<'a> {
         is_worth_it: fn(&Evaluation) -> bool,
     ) -> Result<Measurement, Halt> {
         let runs = self.evaluations.runs(value, replicate_count)?.to_vec();
-        let is_controlled = self.is_linear() && !runs.iter().any(|run| is_saturated(&run.summary));
+        let is_controlled = self.is_linear() && !runs.iter().any(|run| is_saturated(run.judged()));
         let surpluses =
             is_controlled.then(|| self.evaluations.surpluses(value, replicate_count, is_worth_it)).flatten();
         let measurement = self.measurement(value, &runs, &surpluses.unwrap_or_default())?;
@@ -299,7 +299,7 @@ impl<'a> Criteria<'a> {
         surpluses: &[f64],
     ) -> Result<Measurement, Halt> {
         self.last = value;
-        let is_over_budget = runs.iter().any(|run| run.summary.status == RunStatus::Unstable)
+        let is_over_budget = runs.iter().any(|run| run.judged().status == RunStatus::Unstable)
             || self.evaluations.done.iter().any(|one| one.value == value && one.is_cut_short());
         let has_efficiency = self.limits.iter().any(|limit| limit.limited == Limited::Efficiency);
         let (smallest, smallest_runs) = match has_efficiency && !is_over_budget {
@@ -313,8 +313,8 @@ impl<'a> Criteria<'a> {
         let excesses = self.excesses(value, runs);
         let is_rejected = self.ruling(value, runs)?.is_rejected || self.may_be_saturated(value);
         let scores = self.limits.iter().map(|limit| {
-            let mut values =
-                limited_values(limit, runs, &smallest_runs, growth).filter(|_| !is_over_budget)?;
+            let mut values = limited_values(limit, self.limits, runs, &smallest_runs, growth)
+                .filter(|_| !is_over_budget)?;
             values.iter_mut().zip(surpluses).for_each(|(observed, surplus)| *observed /= surplus);
             if let Some(excesses) = excesses.as_ref().filter(|_| applies_to_coordinators(limit)) {
                 let utilization = mean(&values);
@@ -330,17 +330,17 @@ impl<'a> Criteria<'a> {
         let overload = is_stability_asked
             .then(|| overloads(runs, quotas, &self.goal.stated.limits).filter(|_| !is_over_budget));
         // `NoSteadyState` does not count: it may only mean that there were too few tasks to find the warm-up.
-        let is_growing = is_stability_asked && runs.iter().any(|run| run.summary.is_growing);
-        let spent_count = runs.iter().filter(|run| quotas.are_spent(&run.summary)).count();
+        let is_growing = is_stability_asked && runs.iter().any(|run| run.judged().is_growing);
+        let spent_count = runs.iter().filter(|run| quotas.are_spent(run.judged())).count();
         Ok(Measurement {
             load: self.load(runs).filter(|_| !is_over_budget),
-            is_saturated: runs.iter().all(|run| is_saturated(&run.summary)),
+            is_saturated: runs.iter().all(|run| is_saturated(run.judged())),
             scores: scores.chain(overload).collect(),
             is_rejected: is_rejected || 2 * spent_count > runs.len(),
             is_unsteady: is_over_budget || is_growing || spent_count > 0,
             is_over_budget,
             // Use the count, because the status of a run with a growing backlog hides censoring.
-            is_censored: runs.iter().any(|run| run.summary.counts.censored > 0),
+            is_censored: runs.iter().any(|run| run.judged().counts.censored > 0),
             has_idle_agents: has_idle_agents(runs),
             has_non_agent_bottleneck: !runs.is_empty() && runs.iter().all(has_non_agent_bottleneck),
         })
@@ -365,7 +365,7 @@ impl<'a> Criteria<'a> {
         let levels = self.limits.iter().filter_map(utilization_threshold);
         let level = levels.reduce(f64::min).unwrap_or(CONGESTED_RATIO);
         // A resource that has one user now may have more at the next value.
-        if !runs[0].summary.figures.queues().unshared.is_empty() {
+        if !runs[0].judged().figures.queues().unshared.is_empty() {
             return None;
         }
         let busiest = mean(&values_of(runs, MetricKey::BusiestResource)?);

@@ -86,9 +86,9 @@ impl Objective for Difference<'_> {
         let mut samples: Vec<Option<Vec<f64>>> = Vec::new();
         for evaluations in &mut self.evaluations {
             let runs = evaluations.runs(value, replicate_count)?;
-            is_over_budget |= runs.iter().any(|run| run.summary.status == RunStatus::Unstable);
-            is_deadlocked |= runs.iter().any(|run| run.summary.figures.deadlock().is_some());
-            is_censored |= runs.iter().any(|run| run.summary.counts.censored > 0);
+            is_over_budget |= runs.iter().any(|run| run.judged().status == RunStatus::Unstable);
+            is_deadlocked |= runs.iter().any(|run| run.judged().figures.deadlock().is_some());
+            is_censored |= runs.iter().any(|run| run.judged().counts.censored > 0);
             let levels = |values: Vec<f64>| values.into_iter().map(|value| level(metric, value)).collect();
             samples.push(values_above_zero(runs, metric).map(levels));
         }

@@ -4,7 +4,7 @@ use std::borrow::Cow;
 
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::metrics::{Exhausted, MetricKey, RunSummary};
-use ceiling_experiment::run::{RunResult, Trend, pooled_estimate};
+use ceiling_experiment::run::{RunResult, Trend, judged_estimate};
 use ceiling_scenario::Scenario;
 
 use super::arrivals::WindowArrivals;
@@ -109,12 +109,12 @@ impl Evaluation {
     pub(super) fn exhausted(&self) -> Option<Exhausted> {
         self.runs
             .iter()
-            .find_map(|run| run.summary.figures.exhausted())
+            .find_map(|run| run.judged().figures.exhausted())
             .filter(|_| self.deadlocked().is_none())
     }
 
     pub(super) fn mean(&self, metric: MetricKey) -> Option<f64> {
-        Some(pooled_estimate(&self.runs, metric)?.mean)
+        Some(judged_estimate(&self.runs, metric)?.mean)
     }
 
     /// The completed tasks per second, if there are any.
@@ -124,12 +124,12 @@ impl Evaluation {
 
     /// The tasks that all runs together have completed.
     pub(super) fn completed_count(&self) -> u64 {
-        self.runs.iter().map(|run| run.summary.counts.completed).sum()
+        self.runs.iter().map(|run| run.judged().counts.completed).sum()
     }
 
     /// Whether closed-loop clients send the work.
     pub(super) fn is_closed(&self) -> bool {
-        self.runs.iter().all(|run| run.summary.figures.value(MetricKey::OfferedLoad).is_none())
+        self.runs.iter().all(|run| run.judged().figures.value(MetricKey::OfferedLoad).is_none())
     }
 
     pub(super) fn first(&self) -> &RunSummary {
@@ -138,7 +138,7 @@ impl Evaluation {
 
     /// Returns the volume of a full-length run, extrapolated from this evaluation's runs.
     pub(super) fn volume(&self) -> Volume {
-        let counts = || self.runs.iter().map(|run| run.summary.counts);
+        let counts = || self.runs.iter().map(|run| run.judged().counts);
         let all = Volume {
             event_count: counts().map(|counts| counts.events as f64).sum(),
             workflow_count: counts().map(|counts| counts.completed as f64).sum(),

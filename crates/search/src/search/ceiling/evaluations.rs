@@ -302,7 +302,7 @@ impl<'a> Evaluations<'a> {
     /// Lengthens the runs of the evaluation at `index` until they have settled, or fail anyway.
     fn settle(&mut self, scenario: &Scenario, index: usize) -> Result<(), Halt> {
         let Evaluation { value, agent_count, length, ref runs, .. } = self.done[index];
-        if runs[0].summary.figures.readings().is_none() {
+        if runs[0].judged().figures.readings().is_none() {
             return Ok(());
         }
         let mut scenario = length.applied(Cow::Borrowed(scenario)).into_owned();

@@ -406,8 +406,8 @@ fn is_unmeasured(limit: &Limit, evaluations: &[Evaluation]) -> bool {
     };
     let mut runs = evaluations.iter().flat_map(|one| &one.runs);
     runs.all(|run| {
-        let of_group = limit.of.as_ref().and_then(|group| run.summary.groups.get(group.index));
-        of_group.unwrap_or(&run.summary.figures).value(metric).is_none()
+        let of_group = limit.of.as_ref().and_then(|group| run.judged().groups.get(group.index));
+        of_group.unwrap_or(&run.judged().figures).value(metric).is_none()
     })
 }
 

@@ -30,7 +30,7 @@ pub(super) fn most_without_losses(
         }
         let agent_count = lower.midpoint(too_many);
         let runs = runs_of_cell(scenario, Cell { topology, agent_count }, 0..1, execution)?;
-        let counts = runs[0].summary.counts;
+        let counts = runs[0].judged().counts;
         found.event_count += counts.events;
         // Half the usual tolerance leaves room for the noise of one run.
         match 200 * counts.lost <= counts.released {

@@ -302,7 +302,7 @@ impl FoundCeiling {
         let measured = self
             .evaluations
             .iter()
-            .filter(|one| one.runs.iter().all(|run| run.summary.status != RunStatus::Unstable));
+            .filter(|one| one.runs.iter().all(|run| run.judged().status != RunStatus::Unstable));
         FailedWork::of(&measured.min_by(|one, other| distance(one).total_cmp(&distance(other)))?.runs)
     }
 
@@ -323,7 +323,7 @@ impl FoundCeiling {
     /// first half.
     pub fn values_without_start(&self) -> Vec<f64> {
         let is_without =
-            |run: &RunResult| run.summary.status == RunStatus::NoSteadyState && !run.summary.is_growing;
+            |run: &RunResult| run.judged().status == RunStatus::NoSteadyState && !run.judged().is_growing;
         let without = self.evaluations.iter().filter(|one| one.runs.iter().any(is_without));
         let mut values: Vec<f64> = without.map(|one| one.value).collect();
         values.dedup();
@@ -338,7 +338,7 @@ impl FoundCeiling {
 
     fn throughput_estimates(&self) -> Vec<(f64, Estimate)> {
         let estimate_at = |one: &Evaluation| {
-            let figures = one.runs.iter().map(|run| run.summary.figures.value(MetricKey::Throughput));
+            let figures = one.runs.iter().map(|run| run.judged().figures.value(MetricKey::Throughput));
             let figures: Vec<f64> = figures.collect::<Option<_>>()?;
             Some((one.value, Estimate::of(&figures)?))
         };

@@ -188,7 +188,7 @@ fn nearest(known: &FoundCeiling) -> Option<&Evaluation> {
 
 /// Returns `true` if two runs have the same events, the same status and the same value for every limited metric.
 fn is_same(run: &RunResult, before: &RunResult, question: &CeilingQuestion) -> bool {
-    let (run, before) = (&run.summary, &before.summary);
+    let (run, before) = (run.judged(), before.judged());
     let is_same_value = |limited: Limited| {
         let metric = match limited {
             Limited::Metric(metric) => metric,

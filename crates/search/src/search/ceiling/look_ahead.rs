@@ -147,7 +147,7 @@ impl<'a> Evaluations<'a> {
         let mut is_within_budget = true;
         for (one, done) in all.iter().zip(done) {
             let Ok((start, runs)) = done else { return false };
-            is_within_budget &= runs.iter().all(|run| run.summary.status != RunStatus::Unstable);
+            is_within_budget &= runs.iter().all(|run| run.judged().status != RunStatus::Unstable);
             early.add(one.setting, start, runs);
         }
         is_within_budget

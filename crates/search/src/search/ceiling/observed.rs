@@ -2,9 +2,9 @@
 
 use ceiling_core::metrics::{MetricKey, ResourceKind, ResourceLoad};
 use ceiling_experiment::analysis::utilization::SATURATED_RATIO;
-use ceiling_experiment::run::queues::{in_all, runs_of_group};
+use ceiling_experiment::run::queues::in_all;
 use ceiling_experiment::run::results::values_above_zero;
-use ceiling_experiment::run::{RunResult, queue_loads, utilizations, worst_period};
+use ceiling_experiment::run::{RunResult, is_of_failures, queue_loads, utilizations, worst_part};
 use ceiling_scenario::{Limit, Limited};
 
 use crate::judge::LongQuotas;
@@ -15,13 +15,6 @@ pub(super) const VALUE_MIN: f64 = 1e-10;
 
 /// A system that may shed more than this fraction of its work stays stable at any offered load.
 const SHED_RATIO_MIN: f64 = 0.01;
-
-/// Whether `limit` bounds the work that fails or is late, of which a light load may have none.
-pub(super) fn is_of_failures(limit: &Limit) -> bool {
-    use MetricKey::{GivenUp, LateRatio, LateStarts, Lost, Rejected};
-    limit.relation.is_upper()
-        && matches!(limit.figure(), Some(GivenUp | Rejected | Lost | LateRatio | LateStarts))
-}
 
 /// Returns `true` if a limit can apply to the utilization of coordinators.
 pub(super) fn applies_to_coordinators(limit: &Limit) -> bool {
@@ -40,7 +33,7 @@ pub(super) fn values_of(runs: &[RunResult], metric: MetricKey) -> Option<Vec<f64
     if Limited::Metric(metric).is_utilization() {
         return Some(utilizations(runs, metric)?.0);
     }
-    let values = runs.iter().map(|run| run.summary.figures.value(metric));
+    let values = runs.iter().map(|run| run.judged().figures.value(metric));
     values.collect::<Option<Vec<f64>>>().filter(|values| !values.is_empty())
 }
 
@@ -48,7 +41,7 @@ pub(super) fn values_of(runs: &[RunResult], metric: MetricKey) -> Option<Vec<f64
 /// they can use a long quota faster than it is restored, and also a quota that has filled up during a fault.
 pub(super) fn overloads(runs: &[RunResult], quotas: &LongQuotas, limits: &[Limit]) -> Option<Vec<f64>> {
     let (offered, queues) = (values_of(runs, MetricKey::OfferedLoad), queue_loads(runs));
-    let is_metered = runs.iter().any(|run| !run.summary.figures.queues().queues.is_empty());
+    let is_metered = runs.iter().any(|run| !run.judged().figures.queues().queues.is_empty());
     let unbounded = unbounded_queues(runs, &queues)
         .filter(|_| is_metered && offered.is_some())
         .map(|queue| queue.lasting.clone());
@@ -83,10 +76,10 @@ const EXHAUSTED_RATIO: f64 = 0.995;
 /// Returns `true` if the run deadlocks on a resource, or if a gate, the provider, a lock, a pool, a database or admission control
 /// is saturated while the agents have spare capacity.
 pub(super) fn has_non_agent_bottleneck(run: &RunResult) -> bool {
-    if let Some(deadlock) = run.summary.figures.deadlock() {
+    if let Some(deadlock) = run.judged().figures.deadlock() {
         return deadlock.resource.is_some();
     }
-    let loads = run.summary.figures.loads();
+    let loads = run.judged().figures.loads();
     let is_external = |load: &ResourceLoad| {
         use ResourceKind::{Agents, Gate, Held, ProviderCalls, ProviderRequests, ProviderTokens};
         let is_of_work =
@@ -99,7 +92,7 @@ pub(super) fn has_non_agent_bottleneck(run: &RunResult) -> bool {
     let is_quota = |load: &ResourceLoad| {
         matches!(load.kind, ResourceKind::ProviderTokens | ResourceKind::ProviderRequests)
     };
-    let has_backlog = run.summary.figures.value(MetricKey::BacklogDoneMax).is_some();
+    let has_backlog = run.judged().figures.value(MetricKey::BacklogDoneMax).is_some();
     if has_backlog && loads.iter().any(|load| is_quota(load) && load.utilization >= EXHAUSTED_RATIO) {
         return true;
     }
@@ -113,23 +106,24 @@ pub(super) fn has_idle_agents(runs: &[RunResult]) -> bool {
     times_s.is_some_and(|(wait_s, latency_s)| wait_s <= IDLE_WAIT_RATIO * latency_s)
 }
 
-/// Returns the value of the limited metric in each run, or `None` if any run lacks it.
+/// Returns the value of `limit`, which is among these `limits`, in each run, or `None` if any run lacks it.
 pub(super) fn limited_values(
     limit: &Limit,
+    limits: &[Limit],
     runs: &[RunResult],
     smallest_runs: &[RunResult],
     growth: f64,
 ) -> Option<Vec<f64>> {
     match limit.limited {
-        Limited::Metric(metric) if let Some(group) = &limit.of => {
-            let own = runs_of_group(runs, group.index, metric);
-            Some(in_all(&own, &values_above_zero(&own, metric)?, runs))
-        }
         Limited::Metric(metric) => {
             let of = |runs: &[RunResult]| {
-                if metric.is_percentile() { values_above_zero(runs, metric) } else { values_of(runs, metric) }
+                if metric.is_percentile() || limit.of.is_some() {
+                    values_above_zero(runs, metric)
+                } else {
+                    values_of(runs, metric)
+                }
             };
-            match worst_period(runs, metric).filter(|_| limit.relation.is_upper()) {
+            match worst_part(runs, limit, limits) {
                 Some(worst) => Some(in_all(&worst.runs, &of(&worst.runs)?, runs)),
                 None if limit.limited.unit() == "s" => {
                     of(runs).or_else(|| without_idle_runs(runs, metric, of))
@@ -152,7 +146,7 @@ fn without_idle_runs(
     of: impl Fn(&[RunResult]) -> Option<Vec<f64>>,
 ) -> Option<Vec<f64>> {
     let is_idle = |run: &RunResult| {
-        let (counts, latency) = (run.summary.counts, run.summary.figures.value(MetricKey::TaskLatencyMean));
+        let (counts, latency) = (run.judged().counts, run.judged().figures.value(MetricKey::TaskLatencyMean));
         latency.is_none() && counts.lost == 0 && counts.censored == 0
     };
     let busy: Vec<RunResult> = runs.iter().filter(|run| !is_idle(run)).cloned().collect();

@@ -112,7 +112,7 @@ impl Evaluations<'_> {
 
 /// Returns the loads of the resources that can limit the agent count.
 fn limiting_loads(run: &RunResult) -> Vec<ResourceLoad> {
-    run.summary.figures.loads().iter().filter(|load| load.is_limit()).cloned().collect()
+    run.judged().figures.loads().iter().filter(|load| load.is_limit()).cloned().collect()
 }
 
 #[cfg(test)]

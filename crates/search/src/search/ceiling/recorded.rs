@@ -3,7 +3,7 @@
 
 use ceiling_core::metrics::MetricKey;
 use ceiling_experiment::analysis::SamplingError;
-use ceiling_experiment::run::{fullest_resource, pooled_estimate};
+use ceiling_experiment::run::{fullest_resource, judged_estimate};
 use ceiling_scenario::Scenario;
 
 use super::ending::Ending;
@@ -80,7 +80,7 @@ impl FoundCeiling {
     fn error_of_limited_metric(&self, error: impl Fn(MetricKey, f64) -> f64, ceiling: f64) -> Option<f64> {
         let Some(Criterion::Limit(limit)) = &self.broke_first else { return None };
         let metric = limit.figure().filter(|_| !limit.limited.is_utilization())?;
-        let point = |one: &Evaluation| Some((one.value, pooled_estimate(&one.runs, metric)?.mean));
+        let point = |one: &Evaluation| Some((one.value, judged_estimate(&one.runs, metric)?.mean));
         let points = || self.evaluations.iter().filter_map(point);
         let below = points().rfind(|(value, _)| *value <= (1.0 - SLOPE_SPAN_MIN) * ceiling);
         let (value, level) =

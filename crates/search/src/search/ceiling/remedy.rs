@@ -165,7 +165,7 @@ impl RemedySearch<'_> {
         };
         self.event_count += original.spent_event_count() - spent_count;
 
-        let is_cut_off = done.runs.iter().any(|run| run.summary.status == RunStatus::Unstable);
+        let is_cut_off = done.runs.iter().any(|run| run.judged().status == RunStatus::Unstable);
         let is_late = |violation: &Violation| matches!(violation, Violation::Late { .. });
         Ok(match DeadlockedRuns::of(&done.runs) {
             Some(deadlocked) => RemedyOutcome::Deadlocked(deadlocked),

@@ -2,7 +2,7 @@
 
 use std::borrow::Cow;
 
-use ceiling_experiment::run::RunResult;
+use ceiling_experiment::run::{Part, RunResult};
 use ceiling_scenario::Scenario;
 
 use super::evaluations::Evaluations;
@@ -52,10 +52,10 @@ impl Ruling {
             solo_throughput_hz: None,
         });
 
-        let task_count: u64 = runs.iter().map(|run| run.summary.counts.released).sum();
+        let task_count: u64 = runs.iter().map(|run| run.judged().counts.released).sum();
         // A few agents may lose work to a fault that more would absorb.
         let has_failed = |violation: &Violation| {
-            matches!(violation, Violation::Failed(failed) if scenario.faults.is_empty()
+            matches!(violation, Violation::Failed(failed, part) if scenario.faults.is_empty() && *part == Part::default()
                 && failed.ratio() >= FAILED_RATIO_MIN.max(FAILED_COUNT_MIN / task_count as f64))
         };
         let is_missed = |check: &LimitCheck| {

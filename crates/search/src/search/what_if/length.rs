@@ -2,7 +2,7 @@
 
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::metrics::MetricKey;
-use ceiling_experiment::run::{RunResult, pooled_estimate};
+use ceiling_experiment::run::{RunResult, judged_estimate};
 use ceiling_model::workload::ArrivalPlan;
 pub use ceiling_scenario::TASK_COUNT_MIN;
 pub use ceiling_scenario::WINDOW_CYCLE_COUNT;
@@ -103,7 +103,7 @@ impl Variant<'_> {
     /// the variant is invalid, or no work completes in those runs.
     pub fn shortened(&self, runs: &[RunResult], event_count: f64, replicate: u32) -> Option<Shortened> {
         let scenario = self.scenario()?;
-        let counts = runs.first()?.summary.counts;
+        let counts = runs.first()?.judged().counts;
         let task_event_count = counts.events as f64 / counts.released.max(1) as f64;
         let wanted_count = (event_count / task_event_count).max(TASK_COUNT_MIN);
         let throughput_hz = positive_mean(runs, MetricKey::Throughput)?;
@@ -184,5 +184,5 @@ fn fewer_agents(scenario: &Scenario, runs: &[RunResult], agent_count: u32, ratio
 }
 
 fn positive_mean(runs: &[RunResult], metric: MetricKey) -> Option<f64> {
-    Some(pooled_estimate(runs, metric)?.mean).filter(|mean| *mean > 0.0)
+    Some(judged_estimate(runs, metric)?.mean).filter(|mean| *mean > 0.0)
 }

@@ -3,7 +3,7 @@
 use ceiling_core::metrics::{MetricKey, ResourceLoad};
 use ceiling_experiment::run::{
     Aim, Cell, Execution, ExperimentError, Round, RoundBudget, Rounds, RunResult, Settling, Trend,
-    pooled_estimate, queue_loads,
+    judged_estimate, queue_loads,
 };
 use ceiling_scenario::{Horizon, Scenario};
 
@@ -191,7 +191,7 @@ impl JudgedRuns {
 
     /// The mean of a metric, if the runs have it.
     pub fn mean(&self, metric: MetricKey) -> Option<f64> {
-        Some(pooled_estimate(&self.runs, metric)?.mean)
+        Some(judged_estimate(&self.runs, metric)?.mean)
     }
 
     /// The utilization of each limit, in its worst period.
@@ -215,13 +215,13 @@ impl JudgedRuns {
 
     /// Whether any work has failed. Only all replicates show whether rare failures exceed their tolerance.
     fn has_failures(&self) -> bool {
-        self.runs.iter().any(|run| run.summary.counts.lost > 0)
+        self.runs.iter().any(|run| run.judged().counts.lost > 0)
             || Measured(&self.runs).worst_failed_ratio() > 0.0
     }
 
     fn is_clear(&self) -> bool {
         let judgement = &self.judgement;
-        let task_count: u64 = self.runs.iter().map(|run| run.summary.counts.completed).sum();
+        let task_count: u64 = self.runs.iter().map(|run| run.judged().counts.completed).sum();
         let noise = CLEAR_ERROR_COUNT / (task_count as f64).sqrt();
         let margin = |check: &LimitCheck| match check.value.half_width {
             Some(half_width) => (CLEAR_WIDTH_COUNT * half_width).max(noise * check.value.mean),

@@ -16,7 +16,7 @@ use super::frames::Group;
 use crate::swarm::behavior::actions::Bodies;
 use crate::swarm::runtime::engine::Engine;
 use crate::swarm::state::workflow::WorkflowId;
-use crate::swarm::{AgentId, Assignment, Part, Ports, TaskId, Team};
+use crate::swarm::{AgentId, Assignment, Config, Part, Ports, TaskId, Team};
 
 /// The most waits that the placement of one subagent follows. After them, it avoids every agent that waits at all.
 const FOLLOWED_COUNT_MAX: u32 = 256;
@@ -30,17 +30,17 @@ pub(in crate::swarm) enum SubagentBinding {
     Assigned,
     /// Each gets a [free agent](super::free_agents).
     Free,
+    /// Each gets a new worker at the agent of its parent.
+    Own,
 }
 
 impl SubagentBinding {
-    pub(in crate::swarm) fn of(
-        bodies: &Bodies,
-        assignment: Assignment,
-        takes_free_agents: bool,
-    ) -> SubagentBinding {
-        if !bodies.has_subagents() || assignment == Assignment::AnyIdle {
+    pub(in crate::swarm) fn of(bodies: &Bodies, config: &Config) -> SubagentBinding {
+        if config.has_workers_as_needed {
+            SubagentBinding::Own
+        } else if !bodies.has_subagents() || config.assignment == Assignment::AnyIdle {
             SubagentBinding::Late
-        } else if takes_free_agents {
+        } else if config.takes_free_agents {
             SubagentBinding::Free
         } else {
             SubagentBinding::Assigned
@@ -112,10 +112,19 @@ fn awaited_by(waits: &BTreeMap<(AgentId, AgentId), u32>, agent: AgentId) -> impl
 }
 
 impl BodyRunner {
+    /// Whether a subagent may have to wait for an agent.
+    pub(in crate::swarm) fn shares_agents(&self) -> bool {
+        self.binding != SubagentBinding::Own
+    }
+
     /// Passes the next subagent of `group` to the coordination plane, or lets it wait if no agent of `role` can take it.
     pub(super) fn place<P: Ports>(&mut self, engine: &mut Engine<P>, task: TaskId, role: u16, group: Group) {
         if let Some(agents) = &mut self.free_agents {
             return agents.place(engine, task, role);
+        }
+        if self.binding == SubagentBinding::Own {
+            let parent = self.table.activation(group.frame).agent;
+            return self.bind(engine, task, parent);
         }
         let parent = self.running_parent(engine, task);
         let Some(placement) = &mut self.placement else { return engine.pending.releases.push_back(task) };

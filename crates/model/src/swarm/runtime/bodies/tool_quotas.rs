@@ -24,9 +24,9 @@ impl BodyRunner {
         quota: u16,
         tool: u16,
     ) -> bool {
-        let account = self.table.get(index).account;
+        let (account, now) = (self.table.get(index).account, run.engine.now());
         let queue = self.quota_queues.entry(quota).or_default();
-        let wait = match queue.is_empty().then(|| run.calls.present().take_request(run.engine, quota)) {
+        let wait = match queue.is_empty().then(|| run.calls.present().take_request(run.engine, quota, now)) {
             Some(Some(wait)) if wait.is_zero() => return false,
             Some(None) => {
                 run.calls.present().divert_request(run.engine, quota);
@@ -44,7 +44,7 @@ impl BodyRunner {
         wait.into_iter().for_each(|wait| run.engine.retry_after(job, wait));
         let frame = self.table.get(index);
         frame.state = State::AwaitingQuota(job);
-        frame.asked_at = run.engine.now();
+        frame.asked_at = now;
         true
     }
 
@@ -54,7 +54,10 @@ impl BodyRunner {
         while let Some(job) = self.quota_queues.entry(quota).or_default().pop_front() {
             if let Some(index) = frame_of_tag(run.engine.message(job).tag) {
                 let is_wanted = self.table.fate(run.engine, index) == Fate::Open;
-                let wait = is_wanted.then(|| run.calls.present().take_request(run.engine, quota)).flatten();
+                let asked_at = self.table.get(index).asked_at;
+                let wait = is_wanted
+                    .then(|| run.calls.present().take_request(run.engine, quota, asked_at))
+                    .flatten();
                 if let Some(wait) = wait.filter(|wait| !wait.is_zero()) {
                     self.quota_queues.entry(quota).or_default().push_front(job);
                     return run.engine.retry_after(job, wait);

@@ -111,7 +111,8 @@ impl CallClient {
                 break blocked_until;
             }
         };
-        let attempt = &mut self.calls[index].attempt;
+        let Call { attempt, was_admitted, began_at, .. } = &mut self.calls[index];
+        let asked_at = if *was_admitted { now } else { *began_at };
         let station = self.providers.station(attempt.model);
         engine.stations.jobs.get_mut(job).message.to = station;
         if blocked_until > now {
@@ -128,7 +129,7 @@ impl CallClient {
                 .calendar
                 .schedule(now + timeout, Event::CallTimedOut { call: tag.0, try_number: attempt.id });
         }
-        if let Err(rejection) = self.providers.admit(engine, attempt) {
+        if let Err(rejection) = self.providers.admit(engine, attempt, asked_at) {
             return self.fail(engine, job, Failure::Rejected(rejection));
         }
         self.calls[index].was_admitted = true;

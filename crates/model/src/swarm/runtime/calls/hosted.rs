@@ -29,7 +29,7 @@
 //! real engines drift apart. An agent's `speed`, the time of a reuse and a request log's block hashes do not affect a
 //! server. A crash empties its caches.
 
-use ceiling_core::kernel::SimTime;
+use ceiling_core::kernel::{SimDuration, SimTime};
 use ceiling_core::metrics::Percentiles;
 use ceiling_core::random::{Stream, mixed};
 use ceiling_core::stations::JobId;
@@ -39,7 +39,7 @@ use super::server::Response;
 use super::{Call, CallClient, Caller};
 use crate::swarm::runtime::engine::Engine;
 use crate::swarm::runtime::meter::layout::Metered;
-use crate::swarm::{Event, Message, Part, Ports, StationId};
+use crate::swarm::{Event, Message, Part, Ports, Recorder, StationId};
 
 /// The calls that left the replicas of any model in the window.
 #[derive(Clone, Debug)]
@@ -135,13 +135,14 @@ impl CallClient {
         let Some(totals) = self.hosted.as_mut().filter(|_| engine.is_measuring()) else { return };
         let first_token_at = served.first_token_at.unwrap_or(served.ends_at);
         totals.first_tokens.record((first_token_at - attempt.began_at).as_ns());
+        engine.recorder.on_first_token(attempt.began_at, first_token_at - attempt.began_at);
         totals.wait_ns += u128::from(served.wait.as_ns()) * u128::from(is_finished);
         if is_finished && attempt.response == Response::Answer && request.caller != Caller::Gone {
             let (tokens, decode) = (attempt.size.tokens.output, served.ends_at - first_token_at);
             totals.output_token_count += u64::from(tokens);
-            if tokens > 1 {
-                totals.output_tokens.record(decode.as_ns() / u64::from(tokens - 1));
-            }
+            let per_token_ns = decode.as_ns().checked_div(tokens.saturating_sub(1).into());
+            per_token_ns.into_iter().for_each(|time_ns| totals.output_tokens.record(time_ns));
+            engine.recorder.on_decoded(attempt.began_at, served.wait, per_token_ns.map(SimDuration::from_ns));
         }
     }
 }

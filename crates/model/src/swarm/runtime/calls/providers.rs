@@ -134,7 +134,7 @@ impl Providers {
         }
     }
 
-    /// Charges an attempt to its model's quotas.
+    /// Charges an attempt to its model's quotas. Its call has tried to get in since `asked_at`.
     ///
     /// # Errors
     /// If the server or a quota does not take it.
@@ -143,6 +143,7 @@ impl Providers {
         &mut self,
         engine: &mut Engine<P>,
         attempt: &Attempt,
+        asked_at: SimTime,
     ) -> Result<(), Rejection> {
         let (now, station) = (engine.now(), self.station(attempt.model));
         let model = &self.config.list[usize::from(attempt.model)];
@@ -158,7 +159,7 @@ impl Providers {
             if wait.is_zero() {
                 self.quotas.take(now, engine.settings.window, demand);
                 if let Some(meter) = engine.meter.get_mut() {
-                    self.quotas.measure(meter, now, demand, |_| true);
+                    self.quotas.measure(meter, meter.counted_at(asked_at, now), demand, |_| true);
                 }
                 self.ledgers[usize::from(attempt.model)].admit(model, tokens);
                 engine
@@ -301,7 +302,8 @@ impl Providers {
             let is_shared = |quota| is_shared(&|other| other.quotas.contains(&quota));
             self.quotas.divert(demand, is_shared);
             if let Some(meter) = engine.meter.get_mut() {
-                self.quotas.measure(meter, now, demand, |quota| !is_shared(quota));
+                self.quotas
+                    .measure(meter, meter.counted_at(call.began_at, now), demand, |quota| !is_shared(quota));
             }
         }
     }

@@ -141,6 +141,17 @@ impl TimeAxis {
         self.parts[self.parts.partition_point(|(end, _)| *end <= at).min(self.parts.len() - 1)].1
     }
 
+    /// The states that begin within `span`, in their order.
+    pub fn states_begun_in(&self, span: Range<SimTime>) -> impl Iterator<Item = usize> {
+        let later = self.parts[self.parts.partition_point(|(end, _)| *end <= span.start)..].windows(2);
+        later.take_while(move |pair| pair[0].0 <= span.end).map(|pair| pair[1].1)
+    }
+
+    /// Whether phases or the peaks of a log divide the cycle.
+    pub(super) fn has_periods(&self) -> bool {
+        self.edges_ns.len() > 2
+    }
+
     /// The length of the cycle. Without phases, it ends with the window.
     pub fn cycle(&self) -> SimDuration {
         SimDuration::from_ns(self.edges_ns[self.edges_ns.len() - 1])
@@ -216,6 +227,11 @@ impl TimeAxis {
 }
 
 impl Cumulative<'_> {
+    /// The length of the cycle, in nanoseconds.
+    pub fn cycle_ns(&self) -> f64 {
+        self.edges_ns[self.edges_ns.len() - 1] as f64
+    }
+
     /// The amount in the whole cycle.
     pub fn total(&self) -> f64 {
         self.sums[self.sums.len() - 1]
@@ -227,7 +243,7 @@ impl Cumulative<'_> {
     }
 
     fn before(&self, offset_ns: f64) -> f64 {
-        let cycle_ns = self.edges_ns[self.edges_ns.len() - 1] as f64;
+        let cycle_ns = self.cycle_ns();
         let cycle_count = (offset_ns / cycle_ns).floor();
         let offset_ns = offset_ns - cycle_count * cycle_ns;
         let next = self

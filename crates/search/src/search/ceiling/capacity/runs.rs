@@ -100,7 +100,7 @@ impl<'a> BottleneckRuns<'a> {
     /// Whether work hardly waits. With few agents, a role may have a single agent that is overloaded.
     pub(super) fn is_light(self, evaluation: &Evaluation) -> bool {
         evaluation.value <= LIGHT_RATIO * self.ceiling
-            && !evaluation.runs.iter().any(|run| run.summary.is_growing)
+            && !evaluation.runs.iter().any(|run| run.judged().is_growing)
     }
 
     /// Whether `evaluation` represents the ceiling.
@@ -117,7 +117,7 @@ impl<'a> BottleneckRuns<'a> {
     fn has_collapsed(self, evaluation: &Evaluation) -> bool {
         let mut lighter =
             self.found.evaluations.iter().filter(|one| one.value < evaluation.value && self.is_close(one));
-        evaluation.runs.iter().any(|run| run.summary.status != RunStatus::Complete)
+        evaluation.runs.iter().any(|run| run.judged().status != RunStatus::Complete)
             && lighter.any(|one| one.throughput_hz() > evaluation.throughput_hz())
     }
 

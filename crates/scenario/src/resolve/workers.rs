@@ -1,0 +1,31 @@
+//! Decides in which topologies a worker starts for each step and subagent, so that none waits for an agent.
+
+use ceiling_model::swarm::{Assignment, Bodies};
+
+use crate::Scenario;
+use crate::file::ScenarioFile;
+use crate::file::workload::{ArrivalsFile, ClosedFile};
+
+/// Sets that for each topology. The partitions of a log and an autoscaler always state a pool.
+pub(super) fn resolve(file: &ScenarioFile, scenario: &mut Scenario) {
+    let has_no_pool = matches!(
+        file.workload.arrivals,
+        ArrivalsFile::Closed(ClosedFile { clients_per_agent: None, agents_per_client: None, .. })
+    );
+    // Without forks, each user's own agent is all that it needs. Posts go to agents, and a replay has its own rule.
+    let has_forks = scenario.has_branches() || scenario.bodies.as_ref().is_some_and(Bodies::has_subagents);
+    let has_users = has_no_pool
+        && has_forks
+        && file.role.is_empty()
+        && scenario.recording.is_none()
+        && scenario.inbox().is_none();
+    for (topology, written) in scenario.topologies.iter_mut().zip(&file.topology) {
+        // Under late binding, a run gets enough agents instead, each with a core of its own.
+        let is_needed = has_users || scenario.agents.are_as_needed() && topology.binds_early();
+        topology.has_workers_as_needed =
+            is_needed && !topology.has_consumer_groups() && !written.coordination.effects().scales_agents;
+        if topology.has_workers_as_needed && topology.assignment != Assignment::Fixed {
+            topology.assignment = Assignment::AnyIdle;
+        }
+    }
+}

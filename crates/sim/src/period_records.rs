@@ -1,0 +1,173 @@
+//! Records latencies, waits and failures by the period in which the work arrived, for all work and for each kind.
+
+use std::collections::BTreeMap;
+
+use ceiling_core::kernel::SimTime;
+use ceiling_core::metrics::{FaultTiming, Figures, LogPeak, MetricKey, Period};
+use ceiling_core::stations::Window;
+use ceiling_model::swarm::{FaultConfig, FaultEffect, FaultSchedule, Task, TimeAxis};
+use ceiling_model::workload::Phases;
+use ceiling_scenario::{LogPeaks, Scenario};
+
+use super::latency_record::LatencyRecord;
+use super::period_waits::PeriodWaits;
+
+/// The state of the faults, and the index of a phase or of a peak.
+type Key = (usize, Option<usize>);
+
+/// The records of the periods of a run.
+pub(super) struct PeriodRecords {
+    calendar: Calendar,
+    /// The record with which each period starts.
+    empty: LatencyRecord,
+    kind_count: usize,
+    records: BTreeMap<Key, PeriodRecord>,
+}
+
+/// Assigns instants to periods.
+struct Calendar {
+    axis: TimeAxis,
+    phases: Phases,
+    log: Option<LogPeaks>,
+}
+
+struct PeriodRecord {
+    whole: LatencyRecord,
+    kinds: BTreeMap<u8, LatencyRecord>,
+    waits: PeriodWaits,
+}
+
+/// What the metrics of a period need to know about their run.
+#[derive(Clone, Copy)]
+pub(super) struct OfRun<'a> {
+    pub(super) scenario: &'a Scenario,
+    pub(super) window: Window,
+    pub(super) whole: &'a Figures,
+    pub(super) busiest_coordinator: Option<usize>,
+}
+
+impl Calendar {
+    /// The periods of an instant in a `state` of the faults. It has several only where peaks overlap.
+    fn keys(&self, state: usize, at: SimTime) -> impl Iterator<Item = Key> {
+        let mut peaks = self.log.iter().flat_map(move |log| log.at(at));
+        let first = self.phases.at(at).or_else(|| peaks.next());
+        std::iter::once(first).chain(peaks.map(Some)).map(move |part| (state, part))
+    }
+
+    fn period(&self, scenario: &Scenario, (state, part): Key) -> Period {
+        let phase = part.and_then(|index| Some(self.phases.spans_ns().nth(index)?.0.name.clone()));
+        let peak = part.and_then(|index| self.log.as_ref()?.peaks.get(index).copied());
+        period(scenario, phase, peak, &self.axis.states()[state], self.axis.is_pooled(state))
+    }
+}
+
+impl PeriodRecords {
+    /// Returns `None` if the run has only one period.
+    pub(super) fn new(axis: TimeAxis, scenario: &Scenario, log: Option<LogPeaks>) -> Option<Self> {
+        let workload = &scenario.workload;
+        let log = log.filter(|log| !log.peaks.is_empty());
+        let has_several = axis.states().len() > 1 || !workload.phases.is_empty() || log.is_some();
+        (has_several || scenario.has_events()).then(|| PeriodRecords {
+            calendar: Calendar { axis, phases: workload.phases.clone(), log },
+            empty: LatencyRecord::new(workload.start_within),
+            kind_count: workload.kinds.0.len(),
+            records: BTreeMap::new(),
+        })
+    }
+
+    /// Applies `note` to each record of `task`, which has arrived in the window.
+    pub(super) fn note(&mut self, task: &Task, note: impl Fn(&mut LatencyRecord)) {
+        self.note_in(self.calendar.axis.state_at(task.released_at), task, note);
+    }
+
+    /// Like [`PeriodRecords::note`], for a task that fails `now`. It counts for a fault that has interrupted it.
+    pub(super) fn note_failed(&mut self, now: SimTime, task: &Task, note: impl Fn(&mut LatencyRecord)) {
+        let axis = &self.calendar.axis;
+        let own = axis.state_at(task.released_at);
+        let has_new_fault =
+            |state: &usize| axis.states()[*state].iter().any(|fault| !axis.states()[own].contains(fault));
+        let interrupting = axis.states_begun_in(task.released_at..now).find(has_new_fault);
+        self.note_in(interrupting.unwrap_or(own), task, note);
+    }
+
+    fn note_in(&mut self, state: usize, task: &Task, note: impl Fn(&mut LatencyRecord)) {
+        for key in self.calendar.keys(state, task.released_at) {
+            let record = self.records.entry(key).or_insert_with(|| PeriodRecord::new(&self.empty));
+            note(&mut record.whole);
+            if usize::from(task.work.kind) < self.kind_count {
+                note(record.kinds.entry(task.work.kind).or_insert_with(|| self.empty.clone()));
+            }
+        }
+    }
+
+    /// Applies `note` to the waits of each period in which a wait has begun.
+    pub(super) fn note_wait(&mut self, began_at: SimTime, note: impl Fn(&mut PeriodWaits)) {
+        for key in self.calendar.keys(self.calendar.axis.state_at(began_at), began_at) {
+            note(&mut self.records.entry(key).or_insert_with(|| PeriodRecord::new(&self.empty)).waits);
+        }
+    }
+
+    /// The metrics of each period in which work has arrived. Those of each kind are added to its metrics in `kinds`.
+    pub(super) fn metrics(self, run: OfRun<'_>, kinds: &mut [Figures]) -> Vec<(Period, Figures)> {
+        let of_record = |mut record: LatencyRecord| {
+            let mut metrics = Figures::default();
+            record.set_metrics(run.window, run.scenario.workload.graph.deadline.is_some(), &mut metrics);
+            record.set_failures(run.whole, &mut metrics);
+            metrics.set(MetricKey::Throughput, None);
+            metrics
+        };
+        let mut all = Vec::new();
+        for (key, record) in self.records {
+            let period = self.calendar.period(run.scenario, key);
+            for (kind, own) in record.kinds {
+                kinds[usize::from(kind)].queues_mut().periods.push((period.clone(), of_record(own)));
+            }
+            let mut metrics = of_record(record.whole);
+            record.waits.set_metrics(run, &mut metrics);
+            all.extend((metrics.request_count() > 0).then_some((period, metrics)));
+        }
+        all
+    }
+}
+
+impl PeriodRecord {
+    fn new(empty: &LatencyRecord) -> PeriodRecord {
+        PeriodRecord { whole: empty.clone(), kinds: BTreeMap::new(), waits: PeriodWaits::default() }
+    }
+}
+
+/// Describes the period with this phase or peak, and the faults with these indices. If it `is_pooled`, they are active in turn.
+pub(super) fn period(
+    scenario: &Scenario,
+    phase: Option<String>,
+    peak: Option<LogPeak>,
+    faults: &[u16],
+    is_pooled: bool,
+) -> Period {
+    let config = |index: &u16| &scenario.faults[usize::from(*index)];
+    let timing = faults.iter().map(|index| timing(scenario, config(index))).max().unwrap_or_default();
+    let described = |index: &u16| {
+        let state = match config(index).effect {
+            FaultEffect::Crash { keeps_work: true } => "stalled",
+            FaultEffect::Crash { .. } => "down",
+            FaultEffect::Cut => "cut off",
+            FaultEffect::Slow(_) => "slow",
+            _ => "faulty",
+        };
+        (*index, format!("{} {state}", config(index).target.subject()))
+    };
+    let faults = match is_pooled {
+        true => vec![(faults[0], format!("one of {} faults is active", faults.len()))],
+        false => faults.iter().map(described).collect(),
+    };
+    Period { phase, peak, faults, timing }
+}
+
+fn timing(scenario: &Scenario, fault: &FaultConfig) -> FaultTiming {
+    let recurs = matches!(fault.schedule, FaultSchedule::Repeated { .. }) || scenario.steady().passes(fault);
+    match () {
+        () if fault.is_event => FaultTiming::Event,
+        () if recurs => FaultTiming::Recurring,
+        () => FaultTiming::Lasting,
+    }
+}
