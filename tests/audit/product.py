@@ -105,6 +105,12 @@ class Product:
         (cell,) = self._json(scenario, "explain", "--no-sensitivity")["time"]
         return dict(cell["answer"])
 
+    def bare_answer(self, scenario: Scenario) -> Json:
+        """The answer of `run` for a sweep of one combination, which seeks no ceiling and no fix."""
+        sweep = "sweep.axis=[{ key = 'ceiling.stable', values = [true] }]"
+        (output,) = json.loads(self._call(scenario, "run", "--set", sweep, *JSON_OPTIONS).stdout)
+        return dict(output["answers"][0])
+
     def manifest(self, scenario: Scenario) -> Json:
         """The manifest of `run`."""
         self.run(scenario)

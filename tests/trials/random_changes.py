@@ -3,12 +3,14 @@
 random_changes.py --seeds 1-300
 
 The scenarios have the features of the audit. By its seed, a change is harmful, an improvement, or without effect.
+Some changes affect only a small tenant.
 Many further runs confirm that. Each pair is then compared after `run`, `find` and `plan`.
 """
 
 from __future__ import annotations
 
 import argparse
+import csv
 import json
 import random
 import shutil
@@ -26,7 +28,7 @@ from audit import draw, features_among, wider_features
 from command import binary, ceiling
 from laws_of_choices import grown
 from product import Product
-from scenario import scaled
+from scenario import scaled, time
 from seeds import seed_list
 
 if TYPE_CHECKING:
@@ -44,6 +46,8 @@ DISAGREEMENT_RATIO_MAX = 0.02
 TRUE_REPLICATE_COUNT = 40
 GROWTH_RATIO = 0.25
 """In this fraction of the improvements, the system grows with its load."""
+TENANT_RATIO = 0.6
+"""This fraction of the scenarios that can have tenants gets a large one and a small, fast one."""
 SCENARIO_COUNT_MAX = 30
 CHANGE_COUNT_MAX = 3
 """After this many changes of another kind, a seed draws another scenario."""
@@ -59,6 +63,7 @@ LOSSES = (
     "dropped_messages_ratio",
     "wrong_answers_ratio",
 )
+SMALL_SOLVE = "workload.kind.small.solve.exponential.mean"
 SHARING = {"workload.queries.preset": "support_desk", "knowledge.time_to_live": "5 min"}
 STRATEGIES: tuple[Changes, ...] = (
     {"outcome_routing": {"route": "topic", "mode": "pull"}},
@@ -66,6 +71,7 @@ STRATEGIES: tuple[Changes, ...] = (
 )
 
 Metrics = dict[str, float]
+"""That of one tenant has a name such as `task_latency_s_mean[small]`."""
 
 
 @dataclass(frozen=True)
@@ -88,6 +94,8 @@ def changes_of(draft: Draft, kind: str, rng: random.Random) -> list[Changes]:
     if draft.has("workload.queries"):
         threshold = {"harmful": 0.75, "improvement": 0.86, "neutral": 0.8505}[kind]
         changes += [{"knowledge.threshold": threshold}, {"knowledge.time_to_live": scaled("5 min", factor)}]
+    if (small_solve := scenario.get(SMALL_SOLVE)) and rng.random() < 0.5:
+        return [{SMALL_SOLVE: scaled(small_solve, factor)}]
     if kind == "harmful":
         changes.append({"provider.failures": "10 %", "provider.retry.max_attempts": 1})
         changes.append({"fault": [{"of": "agents", "mtbf": "5 min", "mttr": "30 s"}]})
@@ -108,6 +116,12 @@ def random_draft(rng: random.Random) -> Draft:
     draft.set({"agents": draft.scenario.get("agents")[:1], "ceiling.events_max": 1_000_000})
     if rng.random() < 0.2 and not draft.has("knowledge"):
         draft.set({**SHARING, "topology.learning": rng.choice(STRATEGIES)})
+    can_have_tenants = (
+        draft.has(features.SOLVE) and features.is_single_call(draft) and draft.arrivals != "closed"
+    )
+    if can_have_tenants and not draft.has("workload.kind") and rng.random() < TENANT_RATIO:
+        small = {"name": "small", "share": 1, "solve": {"exponential": {"mean": time(draft.call_s / 10)}}}
+        draft.set({"workload.kind": [{"name": "large", "share": 9}, small]})
     return draft
 
 
@@ -129,6 +143,10 @@ def truth(directory: Path, scenario: Scenario) -> tuple[Metrics, str]:
         return {}, "invalid"
     (output,) = json.loads(done.stdout)
     metrics = {key: value["mean"] for key, value in output["cells"][0]["metrics"].items() if value}
+    if scenario.get(SMALL_SOLVE):
+        rows = csv.DictReader((directory / "long" / "groups.csv").read_text().splitlines())
+        own = [row for row in rows if row["of"] == "small" and row["metric"] in AMOUNTS and row["mean"]]
+        metrics |= {f"{row['metric']}[small]": float(row["mean"]) for row in own}
     return metrics, output["answers"][0]["verdict"]
 
 
@@ -139,7 +157,7 @@ def harms(base: Metrics, new: Metrics) -> list[float]:
     return [
         1 - gain,
         (now / max(gain, 1) - old) / max(old, FRACTION_MIN),
-        *(new[key] / base[key] - 1 for key in AMOUNTS if base.get(key) and key in new),
+        *(new[key] / base[key] - 1 for key in new if key.partition("[")[0] in AMOUNTS and base.get(key)),
         *((new.get(key, 0) - base.get(key, 0)) / max(base.get(key, 0), FRACTION_MIN) for key in LOSSES),
     ]
 
