@@ -55,7 +55,8 @@ export interface Bar extends Resource {
 
 /** What a topology does with one agent count, as `crates/report/src/text/tiles/at_load.rs` describes it. */
 export interface AtLoad {
-  agent_count: number;
+  /** It is null if the agents come as needed. */
+  agent_count: number | null;
   load: string;
   is_supported: boolean | null;
   bars: Bar[];
@@ -199,4 +200,9 @@ export async function packedText(text: string): Promise<string> {
 export async function unpackedText(packed: string): Promise<string> {
   const base64 = packed.replaceAll("-", "+").replaceAll("_", "/");
   return new TextDecoder().decode(await gunzipped(bytesOf(base64)));
+}
+
+/** The agent count of a load. Agents that come as needed have one load, so any count identifies it. */
+export function countOf(atLoad: AtLoad): number {
+  return atLoad.agent_count ?? 1;
 }

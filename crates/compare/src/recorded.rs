@@ -4,8 +4,20 @@ use ceiling_core::metrics::{MetricKey, RunStatus};
 use csv::StringRecord;
 
 /// The metrics that are compared for each kind of work too.
-pub const KIND_METRICS: [MetricKey; 4] =
-    [MetricKey::TaskLatencyMean, MetricKey::TaskLatencyP99, MetricKey::GivenUp, MetricKey::Lost];
+pub const KIND_METRICS: [MetricKey; 9] = {
+    use MetricKey::*;
+    [
+        TaskLatencyMean,
+        TaskLatencyP50,
+        TaskLatencyP90,
+        TaskLatencyP95,
+        TaskLatencyP99,
+        TaskLatencyMax,
+        GivenUp,
+        Lost,
+        Rejected,
+    ]
+};
 
 /// The name of the column that has a metric of one `kind` of work.
 pub fn column_of_kind(metric: MetricKey, kind: &str) -> String {

@@ -88,7 +88,7 @@ pub struct SavedCeilings {
     pub selected: Option<String>,
     /// Today's agents of a plan.
     pub agent_count: Option<u32>,
-    /// Whether the scenario omits `agents`, so that the count of its runs is a placeholder.
+    /// Whether the scenario omits `agents`, so that its runs have no agent count.
     pub has_agents_as_needed: bool,
     /// The factor by which a fixed load and its agents have both grown since the baseline, if they have.
     pub growth_factor: Option<f64>,

@@ -207,8 +207,11 @@ fn metrics_are_finite(trial: &Trial<'_>) -> Result<(), String> {
         [kind.messages_per_task, kind.bytes_per_task, kind.cpu_s_per_task].map(|value| (kind.kind, value))
     });
     let timeline = summary.timeline.iter().flat_map(|bin| {
-        let levels = [bin.in_progress_count, bin.agents_busy_ratio, bin.throughput_hz].map(Some);
-        levels.into_iter().chain([bin.hub_cpu_ratio, bin.hub_queue_count]).map(|value| ("timeline", value))
+        let levels = [bin.in_progress_count, bin.throughput_hz].map(Some);
+        levels
+            .into_iter()
+            .chain([bin.hub_cpu_ratio, bin.hub_queue_count, bin.agents_busy_ratio])
+            .map(|value| ("timeline", value))
     });
     let spread =
         summary.spread.iter().flat_map(|spread| &spread.reached_ratios).map(|ratio| ("spread", *ratio));

@@ -54,7 +54,7 @@ fn passes(fault: &FaultConfig, run_s: f64) -> bool {
 }
 
 /// The start and the length of a fault that occurs once and ends.
-fn times_s(fault: &FaultConfig) -> Option<(f64, f64)> {
+pub(crate) fn times_s(fault: &FaultConfig) -> Option<(f64, f64)> {
     let FaultSchedule::Once { at, duration: Some(duration) } = &fault.schedule else { return None };
     Some((at.as_s(), duration.mean()))
 }

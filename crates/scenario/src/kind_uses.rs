@@ -34,7 +34,8 @@ pub fn may_use(scenario: &Scenario, kind: usize, id: &ResourceId) -> bool {
 /// All actions of a `kind`, with those of its subagents and turns. Returns `None` if a step of it has no body.
 fn actions_of(bodies: &Bodies, kind: usize) -> Option<Vec<&Action>> {
     let mut unseen: Vec<u16> = bodies.of_steps.get(kind)?.iter().copied().collect::<Option<_>>()?;
-    let (mut seen, mut actions) = (BTreeSet::new(), Vec::new());
+    let mut seen = BTreeSet::new();
+    let mut actions = Vec::new();
     while let Some(body) = unseen.pop() {
         for action in bodies.list[usize::from(body)].action.flattened() {
             let started = match action {

@@ -9,7 +9,7 @@ use ceiling_model::workload::{ArrivalPlan, Phase, Phases};
 
 use crate::Scenario;
 
-/// A peak lasts for at least this time of the log or of its replay, and for this many latencies.
+/// A peak lasts for at least this time of the log or of its replay, and for this many latencies of the fastest kind.
 const LENGTH_S_MIN: f64 = 300.0;
 const LATENCY_COUNT_MIN: f64 = 10.0;
 
@@ -32,7 +32,7 @@ impl LogPeaks {
             return None;
         }
         let speedup = trace.speedup(agent_count);
-        let latencies_s = LATENCY_COUNT_MIN * scenario.unqueued().latency_s() * speedup;
+        let latencies_s = LATENCY_COUNT_MIN * scenario.unqueued().shortest_latency_s() * speedup;
         let length_min = SimDuration::from_s((LENGTH_S_MIN * speedup.min(1.0)).max(latencies_s));
         let replayed_ns = |recorded: SimDuration| (trace.lead + recorded).scaled(1.0 / speedup).as_ns();
         let replayed = |peak: Peak| LogPeak {

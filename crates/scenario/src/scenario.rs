@@ -186,9 +186,21 @@ impl Scenario {
         matches!(self.workload.arrivals, ArrivalPlan::Trace(_)) && !self.is_one_job()
     }
 
+    /// Whether the load ends: it is one job, or a log that does not repeat.
+    pub fn has_finite_load(&self) -> bool {
+        self.is_one_job()
+            || matches!(&self.workload.arrivals, ArrivalPlan::Trace(trace) if !trace.is_repeated)
+    }
+
     /// Whether any fault is an event.
     pub fn has_events(&self) -> bool {
         self.faults.iter().any(|fault| fault.is_event)
+    }
+
+    /// The length of the longest event, unless none lasts.
+    pub fn longest_event_s(&self) -> Option<f64> {
+        let events = self.faults.iter().filter(|fault| fault.is_event);
+        events.filter_map(|fault| Some(crate::events::times_s(fault)?.1)).reduce(f64::max)
     }
 
     /// Whether fair turns or a limit can keep one kind of work from the overload of another.

@@ -128,7 +128,18 @@ impl Unqueued<'_> {
         if workload.graph.is_a_task_alone() {
             return workload.workflow_s_max();
         }
-        let longest_path_s = |configs: &Vec<TaskConfig>| {
+        self.latencies_of_kinds_s().fold(0.0, f64::max)
+    }
+
+    /// Like [`Unqueued::latency_s`], for the fastest kind.
+    pub fn shortest_latency_s(self) -> f64 {
+        let has_kinds = self.scenario.workload.kinds.0.len() > 1;
+        self.latencies_of_kinds_s().filter(|_| has_kinds).fold(self.latency_s(), f64::min)
+    }
+
+    fn latencies_of_kinds_s(self) -> impl Iterator<Item = f64> {
+        let workload = &self.scenario.workload;
+        let longest_path_s = move |configs: &Vec<TaskConfig>| {
             let mut ends_s: Vec<f64> = Vec::new();
             for (step, config) in workload.graph.steps.iter().zip(configs) {
                 let start_s =
@@ -141,7 +152,7 @@ impl Unqueued<'_> {
         let kinds = &workload.kinds.0;
         let has_default = kinds.is_empty() || kinds.iter().any(|kind| kind.steps.is_empty());
         let all = kinds.iter().map(|kind| &kind.steps).chain(has_default.then_some(&workload.steps));
-        all.map(longest_path_s).fold(0.0, f64::max)
+        all.map(longest_path_s)
     }
 }
 

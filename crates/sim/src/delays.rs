@@ -61,17 +61,23 @@ impl FaultTimes {
 }
 
 /// Sets the delayed fraction and the time until normal, and counts the failed and the delayed tasks. Without `times`, that
-/// time is unknown.
+/// time is unknown. A run that `is_done` with a finite load is normal after its last task at the latest.
 pub(super) fn measure(
     with_faults: &Completions,
     without_faults: &Completions,
     window: Window,
     times: Option<FaultTimes>,
+    is_done: bool,
     metrics: &mut Figures,
 ) -> FaultReport {
     let pairs = Pairs::of(&with_faults.tasks, &without_faults.tasks, window);
     metrics.set(MetricKey::Delayed, pairs.delayed_ratio(window));
     let normal_after = times.and_then(|times| time_until_normal(pairs.clone(), times, window.closes_at()));
+    let delayed = pairs.tasks.iter().filter(|task| is_done && task.change == Change::Delayed);
+    let last_at = delayed.map(|task| task.end.ended_at).max().zip(with_faults.faults_ended_at());
+    let normal_after = normal_after.or(last_at
+        .zip(times)
+        .map(|((last_at, ended_at), times)| last_at.max(ended_at).since(times.began_at)));
     metrics.set(MetricKey::NormalAfter, normal_after.map(SimDuration::as_s));
 
     // Once the system is normal, the runs differ only by noise, which would grow with their length.

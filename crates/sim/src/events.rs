@@ -3,7 +3,7 @@
 use ceiling_core::kernel::{SimDuration, SimTime};
 use ceiling_core::metrics::{Comeback, FaultReport, Figures, MetricKey, RunSummary};
 use ceiling_model::swarm::FaultSchedule;
-use ceiling_model::workload::ArrivalPlan;
+
 use ceiling_scenario::{BackToNormal, Scenario, TASK_COUNT_MIN, WINDOW_CYCLE_COUNT};
 
 use super::availability::Completions;
@@ -113,7 +113,7 @@ pub(super) fn follow(
         }
         if !aftermath.has_other_faults {
             let own = &mut written.summary.figures;
-            compare(&longer, &written.completions, &usual, own);
+            compare(&longer, &written.completions, &usual, false, own);
             figures.set_faults(own.faults().copied().unwrap_or_default());
             for metric in [MetricKey::NormalAfter, MetricKey::Recovery] {
                 figures.set(metric, own.value(metric));
@@ -128,8 +128,7 @@ pub(super) fn follow(
 
 /// Whether a longer run has more of the same load. Once a log has ended, so has all that an event has done to it.
 fn can_lengthen(scenario: &Scenario) -> bool {
-    !matches!(&scenario.workload.arrivals, ArrivalPlan::Trace(trace) if !trace.is_repeated)
-        && !scenario.service_limits().has_final_quota()
+    !scenario.has_finite_load() && !scenario.service_limits().has_final_quota()
 }
 
 /// The time after the events of a run.

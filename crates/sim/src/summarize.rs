@@ -131,7 +131,8 @@ pub(super) fn measured(
     let readings = remains.recorder.settling.take().map(|record| record.into_readings());
     let decisions = remains.recorder.learning.as_mut().and_then(|learning| learning.decisions.take());
     let timeline = remains.recorder.timeline.take();
-    let timeline = timeline.map(|timeline| timeline.bins(ended_at, cores_count, request.agent_count));
+    let agent_count = Some(request.agent_count).filter(|_| !request.has_spare_agents());
+    let timeline = timeline.map(|timeline| timeline.bins(ended_at, cores_count, agent_count));
     let mut measurements = Measurements {
         request,
         ended_at,

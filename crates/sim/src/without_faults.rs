@@ -55,7 +55,8 @@ pub(super) fn add_effects(
             Compared::of(request, &scenario, planes)?
         }
     };
-    compare(request, &completions, &calm, &mut summary.figures);
+    let is_done = request.scenario.has_finite_load() && summary.counts.censored == 0;
+    compare(request, &completions, &calm, is_done, &mut summary.figures);
     add_usual_demands(&mut summary.figures, &calm.summary.figures);
     let Some(scenario) = &of_load else { return add_near_deadlock(request, planes, summary) };
     let mut load = match is_load_calm {
@@ -86,18 +87,20 @@ pub(super) fn without_drain(request: &RunRequest<'_>, closes_at: SimTime) -> Hor
     }
 }
 
-/// Sets the metrics that compare a run, which has these `completions`, with the `calm` one.
+/// Sets the metrics that compare a run, which has these `completions`, with the `calm` one. The run may be done with
+/// all the work that will ever come.
 pub(super) fn compare(
     request: &RunRequest<'_>,
     completions: &Completions,
     calm: &Compared,
+    is_done: bool,
     figures: &mut Figures,
 ) {
     let (baseline, usual) = (&calm.completions, &calm.summary.figures);
     let Scenario { workload, faults, .. } = request.scenario;
     let times = FaultTimes::of(faults, request.topology.failover.takeover);
     let ended_at = completions.faults_ended_at();
-    let report = delays::measure(completions, baseline, request.window(), times, figures);
+    let report = delays::measure(completions, baseline, request.window(), times, is_done, figures);
     let is_closed = workload.arrivals.source(request.agent_count) != Source::Open;
     let client_count = if is_closed { workload.arrivals.client_count(request.agent_count) } else { 0 };
     let [arrived_count, arrived_failed_count] = completions.arrivals_in_faults.map(|count| count as f64);

@@ -20,7 +20,7 @@ pub fn sentence(caveat: &Caveat, place: &Place, terms: &Terms) -> String {
         Caveat::Faults(impact) => placed(place, &faults::impact(*impact, terms), terms),
         Caveat::FaultAssumption(assumption) => faults::assumption(*assumption).to_owned(),
         Caveat::Unjudged(names) => format!(
-            "The runs have too few requests of {} to judge them by themselves. Increase `duration`.",
+            "The runs have too few requests to judge {}. Set a longer `duration`.",
             listed(&names.iter().map(String::as_str).collect::<Vec<_>>(), "and")
         ),
         Caveat::NoDeadlockSeen(seconds) => format!(

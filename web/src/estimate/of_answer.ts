@@ -1,6 +1,6 @@
 /** Estimates a design of any scenario from its last answer, if only sizes and CPU times have changed since. */
 
-import type { AtLoad, Bar, TileRow } from "../data";
+import { type AtLoad, type Bar, countOf, type TileRow } from "../data";
 import { agentCountAt, barsAt, ceilingOf, type Demands, type Estimate, type Limit, queueLength, SATURATED_RATIO } from "./demands";
 import { changedKeys, quantity, type Values } from "./values";
 
@@ -55,8 +55,8 @@ export function estimateOfAnswer(answered: Answered, values: Values, index: numb
   if (!(Math.min(agentCount - queuedCount, ceiling?.agentCount ?? 0) >= AGENT_COUNT_MIN)) return ofBars;
   const shares = [...resolved.keys()].some((key) => key.startsWith(`topology[${index}].learning.`) && !key.includes(".learning.none"));
   const distance = Math.abs(Math.log((ceiling?.hz ?? NaN) / ceilingHz));
-  if (shares && !(distance <= Math.log(SHARING_FACTOR_MAX))) return { bars: barsAt(demands, atLoad.agent_count) };
-  return { bars: barsAt(demands, atLoad.agent_count), ceiling, why: "The demands of the last simulation, with the new sizes and CPU times." };
+  if (shares && !(distance <= Math.log(SHARING_FACTOR_MAX))) return { bars: barsAt(demands, countOf(atLoad)) };
+  return { bars: barsAt(demands, countOf(atLoad)), ceiling, why: "The demands of the last simulation, with the new sizes and CPU times." };
 }
 
 /** It is not a number if the values have other units. */

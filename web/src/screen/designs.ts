@@ -1,7 +1,7 @@
 /** What is known about each design after a change: its confirmed answer, an estimate, or an old answer. */
 
 import { colorOf, namedColor } from "../chart";
-import type { AtLoad, Line, TileRow } from "../data";
+import { type AtLoad, countOf, type Line, type TileRow } from "../data";
 import type { Estimate } from "../estimate/demands";
 import { estimateOfAnswer } from "../estimate/of_answer";
 import { estimateOfForm } from "../estimate/of_form";
@@ -48,15 +48,15 @@ export class Confirmed {
 
   /** The agent counts for which the results have a verdict, in ascending order. */
   get agentCounts(): number[] {
-    return loadsOf(this.rows[0]).map((one) => one.agent_count);
+    return loadsOf(this.rows[0]).map(countOf);
   }
 
   /** The count that shows most: the first that some design does not support if the load grows with it, and else the reported one. */
   get tellingCount(): number | undefined {
     const [first] = this.rows;
     const isNeed = first?.tiles[0]?.label === "needs";
-    const failing = this.rows.flatMap(loadsOf).filter((one) => one.is_supported === false).map((one) => one.agent_count);
-    if (isNeed) return loadsOf(first).find((one) => one.load === first.load)?.agent_count;
+    const failing = this.rows.flatMap(loadsOf).filter((one) => one.is_supported === false).map(countOf);
+    if (isNeed) return loadsOf(first).filter((one) => one.load === first.load).map(countOf)[0];
     return failing.length > 0 ? Math.min(...failing) : this.agentCounts.at(-1);
   }
 }
@@ -81,7 +81,7 @@ export function designsOf(state: State, values: Values | undefined, written: Val
   const names = stated.length > 0 ? stated : (confirmed?.names ?? []);
   return names.map((name, index) => {
     const row = confirmed?.rows.find((one) => one.topology === name);
-    const atLoad = loadsOf(row).find((one) => one.agent_count === agentCount) ?? loadsOf(row).at(-1);
+    const atLoad = loadsOf(row).find((one) => countOf(one) === agentCount) ?? loadsOf(row).at(-1);
     const isOld = !isAnswered && !(values && confirmed?.values && changedKeys(confirmed.values, values, index).length === 0);
     const answered = isOld && row && atLoad && confirmed?.values && confirmed.resolved && { row, atLoad, values: confirmed.values, resolved: confirmed.resolved, written };
     const estimate = values && (estimateOfForm(values, index, agentCount) ?? (answered ? estimateOfAnswer(answered, values, index) : undefined));

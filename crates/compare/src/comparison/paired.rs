@@ -29,6 +29,8 @@ pub struct PairedStudy {
     pub verdict_of_missing: ComparisonVerdict,
     /// The metrics that one side's release did not have. Of the default ones, only those that the other side has.
     pub unknown: Vec<UnknownMetric>,
+    /// The kinds of work that only the new results have measured by themselves.
+    pub new_kinds: Vec<String>,
     /// Whether a side omits `agents`, so that the count 1 in the key of a cell is no count.
     pub has_agents_as_needed: bool,
 }
@@ -144,6 +146,7 @@ pub(super) fn pair(
         missing: Vec::new(),
         verdict_of_missing: gate.verdict_of_missing(),
         unknown: unknown.filter(is_missed).collect(),
+        new_kinds: new.kinds().into_iter().filter(|kind| !columns.kinds.contains(kind)).collect(),
         has_agents_as_needed: false,
     };
     for cell in &base.cells {
@@ -236,6 +239,7 @@ impl PairedStudy {
             missing: Vec::new(),
             verdict_of_missing: gate.verdict_of_missing(),
             unknown: Vec::new(),
+            new_kinds: Vec::new(),
             has_agents_as_needed: false,
         }
     }

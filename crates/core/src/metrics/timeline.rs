@@ -17,7 +17,7 @@ pub struct TimelineBin {
     /// Tasks that have arrived and are neither completed nor lost.
     pub in_progress_count: f64,
     /// The fraction of agents that are executing a step.
-    pub agents_busy_ratio: f64,
+    pub agents_busy_ratio: Option<f64>,
     /// Workflows completed per second.
     pub throughput_hz: f64,
 }
@@ -83,8 +83,9 @@ impl Timeline {
         }
     }
 
-    /// The bins, once the run has ended at `now`. `cores_count` is the number of cores of all coordinators.
-    pub fn bins(mut self, now: SimTime, cores_count: u32, agent_count: u32) -> Vec<TimelineBin> {
+    /// The bins, once the run has ended at `now`. `cores_count` is the number of cores of all coordinators. Agents that come
+    /// as needed have no count.
+    pub fn bins(mut self, now: SimTime, cores_count: u32, agent_count: Option<u32>) -> Vec<TimelineBin> {
         let busy_cores = self.busy_cores.means(now);
         let waiting_jobs = self.waiting_jobs.means(now);
         let in_progress = self.in_progress.means(now);
@@ -96,7 +97,7 @@ impl Timeline {
                 hub_cpu_ratio: (cores_count > 0).then(|| busy_cores[index] / f64::from(cores_count)),
                 hub_queue_count: (cores_count > 0).then(|| waiting_jobs[index]),
                 in_progress_count: in_progress[index],
-                agents_busy_ratio: busy_agents[index] / f64::from(agent_count),
+                agents_busy_ratio: agent_count.map(|count| busy_agents[index] / f64::from(count)),
                 throughput_hz: self.completed[index] as f64 / width_s,
             })
             .collect()

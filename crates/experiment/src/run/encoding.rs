@@ -110,7 +110,7 @@ mod tests {
             hub_cpu_ratio: Some(0.7),
             hub_queue_count: None,
             in_progress_count: 4.0,
-            agents_busy_ratio: 0.1,
+            agents_busy_ratio: Some(0.1),
             throughput_hz: 3.3,
         };
         let spread = OutcomeSpread {

@@ -4,7 +4,7 @@ use ceiling_core::metrics::{Figures, MetricKey};
 use ceiling_scenario::Limit;
 
 use super::RunResult;
-use super::parts::{Coverage, Part};
+use super::parts::{Coverage, Part, is_of_failures};
 
 /// The fractions of workflows that failed to complete.
 #[derive(Clone, Copy, Debug)]
@@ -28,29 +28,47 @@ impl FailedWork {
         let mean = |metric| {
             runs.iter().filter_map(|run| run.judged().figures.value(metric)).sum::<f64>() / runs.len() as f64
         };
-        let (lost_ratio, rejected_ratio) = (mean(MetricKey::Lost), mean(MetricKey::Rejected));
-        let given_up_ratio = (mean(MetricKey::GivenUp) - rejected_ratio).max(0.0);
+        FailedWork::of_values(mean).unless_negligible()
+    }
+
+    fn of_values(value: impl Fn(MetricKey) -> f64) -> FailedWork {
+        let rejected_ratio = value(MetricKey::Rejected);
+        let given_up_ratio = (value(MetricKey::GivenUp) - rejected_ratio).max(0.0);
         let is_oversized =
-            given_up_ratio >= Self::RATIO_MIN && mean(MetricKey::OversizedCalls) > given_up_ratio / 2.0;
-        FailedWork { lost_ratio, given_up_ratio, rejected_ratio, is_oversized }.unless_negligible()
+            given_up_ratio >= Self::RATIO_MIN && value(MetricKey::OversizedCalls) > given_up_ratio / 2.0;
+        FailedWork { lost_ratio: value(MetricKey::Lost), given_up_ratio, rejected_ratio, is_oversized }
     }
 
     /// The failed work that none of `limits` covers, with the part of the load that has it. That is the whole, unless only a
     /// smaller part fails too often.
     pub fn beyond(runs: &[RunResult], limits: &[Limit]) -> Option<(FailedWork, Part)> {
         use MetricKey::{GivenUp, Lost, Rejected};
-        let coverage = Coverage::of(limits, &[GivenUp, Lost, Rejected]);
-        let unlimited = |runs| FailedWork::of(runs)?.not_covered_by(limits);
+        // A part's own requirement on one sort of failure does not excuse the other sorts.
+        let has_own = limits.iter().any(|limit| limit.of.is_some() && is_of_failures(limit));
+        let each: [&[MetricKey]; 3] = [&[Lost], &[GivenUp], &[Rejected]];
+        FailedWork::of_sorts(runs, limits, &[GivenUp, Lost, Rejected]).or_else(|| {
+            each.into_iter().filter(|_| has_own).find_map(|sorts| FailedWork::of_sorts(runs, limits, sorts))
+        })
+    }
+
+    /// Like [`FailedWork::beyond`], for these `sorts` of failures. Here, abandoned work does not include rejected work.
+    fn of_sorts(runs: &[RunResult], limits: &[Limit], sorts: &[MetricKey]) -> Option<(FailedWork, Part)> {
+        use MetricKey::{GivenUp, Lost, Rejected};
+        // A requirement on abandoned work covers rejected requests too.
+        let covering = |sort| [sort, if sort == Rejected { GivenUp } else { sort }];
+        let counts = |sort| {
+            sorts.contains(&sort)
+                && !limits.iter().any(|limit| covering(sort).iter().any(|one| limit.covers(*one)))
+        };
+        let metrics: Vec<MetricKey> = sorts.iter().copied().flat_map(covering).collect();
+        let coverage = Coverage::of(runs, limits, &metrics);
+        let unlimited = |runs| FailedWork::of(runs)?.only(counts).unless_negligible();
         if let Some(failed) = unlimited(runs).filter(|_| !coverage.excludes_whole()) {
             return Some((failed, Part::default()));
         }
-        let is_free = |metric| !limits.iter().any(|limit| limit.covers(metric));
         let ratio = |own: &Figures| {
-            let value = |metric, counts: bool| own.value(metric).filter(|_| counts).unwrap_or(0.0);
-            let given_up_ratio = value(GivenUp, is_free(GivenUp)) - value(Rejected, !is_free(Rejected));
-            own.value(GivenUp)
-                .or(own.value(Lost))
-                .and(Some(given_up_ratio.max(0.0) + value(Lost, is_free(Lost))))
+            let failed = FailedWork::of_values(|metric| own.value(metric).unwrap_or(0.0));
+            own.value(GivenUp).or(own.value(Lost)).and(Some(failed.only(counts).ratio()))
         };
         let worst = coverage.most_failing(runs, Self::RATIO_MIN, ratio)?;
         Some((unlimited(&worst.runs)?, worst.part))
@@ -58,22 +76,19 @@ impl FailedWork {
 
     /// The runs of the part that abandons the most work, unless that is the whole.
     pub(super) fn worst_runs(runs: &[RunResult], limits: &[Limit]) -> Option<Vec<RunResult>> {
-        let coverage = Coverage::of(limits, &[MetricKey::GivenUp]);
+        let coverage = Coverage::of(runs, limits, &[MetricKey::GivenUp]);
         Some(coverage.most_failing(runs, Self::RATIO_MIN, |own| own.value(MetricKey::GivenUp))?.runs)
     }
 
-    /// Returns the failed work that none of `limits` covers, or `None` if it is negligible.
-    fn not_covered_by(self, limits: &[Limit]) -> Option<FailedWork> {
-        let unlimited = |metric, ratio| {
-            if limits.iter().any(|limit| limit.covers(metric)) { 0.0 } else { ratio }
-        };
-        let (lost_ratio, given_up_ratio) =
-            (unlimited(MetricKey::Lost, self.lost_ratio), unlimited(MetricKey::GivenUp, self.given_up_ratio));
-        // The metric of abandoned work includes rejected requests.
-        let rejected_ratio =
-            unlimited(MetricKey::GivenUp, unlimited(MetricKey::Rejected, self.rejected_ratio));
-        let is_oversized = self.is_oversized && given_up_ratio > 0.0;
-        FailedWork { lost_ratio, given_up_ratio, rejected_ratio, is_oversized }.unless_negligible()
+    /// Keeps the sorts of failures that `counts` selects.
+    fn only(self, counts: impl Fn(MetricKey) -> bool) -> FailedWork {
+        let kept = |sort, ratio| if counts(sort) { ratio } else { 0.0 };
+        FailedWork {
+            lost_ratio: kept(MetricKey::Lost, self.lost_ratio),
+            given_up_ratio: kept(MetricKey::GivenUp, self.given_up_ratio),
+            rejected_ratio: kept(MetricKey::Rejected, self.rejected_ratio),
+            is_oversized: self.is_oversized && counts(MetricKey::GivenUp),
+        }
     }
 
     /// The fraction that failed in any way.

@@ -45,7 +45,7 @@ pub use failed_work::FailedWork;
 pub use machine::{address_space_bytes_max, peak_memory_bytes, physical_memory_bytes};
 pub use memory_cache::MemoryCache;
 pub use original::Text;
-pub use parts::{Part, PartRuns, is_of_failures, thin_parts, worst_part, worst_period};
+pub use parts::{Part, PartRuns, is_of_failures, request_worth, thin_parts, worst_part, worst_period};
 pub use plan::{Cell, Piece, Plan, PlanError, whole_names};
 pub use pool::search_each;
 pub use portion::{Portion, execute_portion, missing_portions};

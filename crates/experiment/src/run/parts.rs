@@ -22,6 +22,9 @@ const ERROR_COUNT: f64 = 2.0;
 /// The requests that show whether 1 % of a part fail: if none does, and if some do.
 const REQUEST_COUNTS_MIN: [u64; 2] = [100, 300];
 
+/// An event needs only this fraction of the requests that the whole needs, since it changes most of them.
+const EVENT_REQUEST_RATIO: f64 = 0.02;
+
 /// A part of the load. The default is all that a requirement names.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Part {
@@ -71,7 +74,7 @@ pub fn worst_part(runs: &[RunResult], limit: &Limit, limits: &[Limit]) -> Option
     let coverage = Coverage {
         has_kinds: !is_late,
         is_default: limit.is_default && !is_late,
-        ..Coverage::of(if limit.of.is_none() { limits } else { &[] }, &[metric])
+        ..Coverage::of(runs, if limit.of.is_none() { limits } else { &[] }, &[metric])
     };
     let worst = match () {
         () if !limit.relation.is_upper() => None,
@@ -83,10 +86,23 @@ pub fn worst_part(runs: &[RunResult], limit: &Limit, limits: &[Limit]) -> Option
 
 /// The period in which a latency is highest, if it is higher there than over the whole window.
 pub fn worst_period(runs: &[RunResult], metric: MetricKey) -> Option<PartRuns> {
-    Coverage { is_default: false, ..Coverage::of(&[], &[]) }.slowest(runs, metric)
+    Coverage { is_default: false, ..Coverage::of(runs, &[], &[]) }.slowest(runs, metric)
 }
 
-/// The names of the kinds, and of the peak phase, that have too few requests in all `runs` for a requirement that covers them.
+/// What the requests of a `run` are worth for its requirements, as a fraction of their number. It is below 1 if a requirement
+/// covers an event that hardly any request meets.
+pub fn request_worth(scenario: &Scenario, run: &RunResult) -> f64 {
+    let covers_events =
+        |limit: &Limit| !limit.is_default && (limit.limited.is_of_latency() || is_of_failures(limit));
+    let event_s = scenario.longest_event_s().filter(|_| scenario.ceiling.limits.iter().any(covers_events));
+    let rate_hz = run.judged().figures.value(MetricKey::Throughput);
+    let count = run.judged().counts.completed as f64;
+    let worth =
+        event_s.zip(rate_hz).map(|(event_s, rate_hz)| event_s * rate_hz / count / EVENT_REQUEST_RATIO);
+    worth.filter(|ratio| ratio.is_finite()).map_or(1.0, |ratio| ratio.clamp(EVENT_REQUEST_RATIO, 1.0))
+}
+
+/// The names of the kinds, of the peak phase and of the events that have too few requests in all `runs` for a requirement that covers them.
 pub fn thin_parts(scenario: &Scenario, runs: &[RunResult]) -> Vec<String> {
     let workload = &scenario.workload;
     let failed = |own: &Figures| [MetricKey::GivenUp, MetricKey::Lost].map(|metric| own.value(metric));
@@ -109,16 +125,25 @@ pub fn thin_parts(scenario: &Scenario, runs: &[RunResult]) -> Vec<String> {
     // A log and a backlog have no more requests than these.
     let is_drawn = !scenario.is_one_job() && !scenario.replays_log();
     let all = kinds.map(|(index, kind)| (index, &kind.name)).chain(peak).filter(|_| is_drawn);
-    all.filter(is_thin).map(|(_, name)| name.clone()).collect()
+    let worth = |run: &RunResult| request_worth(scenario, run) * run.judged().counts.completed as f64;
+    let misses_events = is_drawn
+        && runs.iter().any(|run| request_worth(scenario, run) < 1.0)
+        && runs.iter().map(worth).sum::<f64>() < REQUEST_COUNTS_MIN[1] as f64;
+    let events = scenario.group_names().last().map(ToString::to_string).filter(|_| misses_events);
+    all.filter(is_thin).map(|(_, name)| name.clone()).chain(events).collect()
 }
 
 impl<'a> Coverage<'a> {
     /// That of the unstated limit on these `metrics`.
-    pub(super) fn of(limits: &'a [Limit], metrics: &[MetricKey]) -> Coverage<'a> {
+    pub(super) fn of(runs: &[RunResult], limits: &'a [Limit], metrics: &[MetricKey]) -> Coverage<'a> {
         let is_own = |limit: &&Limit| {
             limit.relation.is_upper() && limit.figure().is_some_and(|metric| metrics.contains(&metric))
         };
-        let exempt = limits.iter().filter(is_own).filter_map(|limit| limit.of.as_ref()).collect();
+        let mut periods = runs.iter().flat_map(|run| &run.judged().figures.queues().periods);
+        let has_load_faults = periods.any(|(period, _)| !period.faults.is_empty() && !period.is_of_event());
+        // The load has no time in an event, so a requirement on that time exempts nothing of it.
+        let groups = limits.iter().filter(is_own).filter_map(|limit| limit.of.as_ref());
+        let exempt = groups.filter(|group| has_load_faults || !group.is_of_faults()).collect();
         Coverage { exempt, has_kinds: true, is_default: true }
     }
 

@@ -295,7 +295,7 @@ pub(crate) const TIMELINE: [TimelineColumn; 5] = [
     ("hub_cpu_ratio", |bin| bin.hub_cpu_ratio),
     ("hub_queue_count", |bin| bin.hub_queue_count),
     ("in_progress_count", |bin| Some(bin.in_progress_count)),
-    ("agents_busy_ratio", |bin| Some(bin.agents_busy_ratio)),
+    ("agents_busy_ratio", |bin| bin.agents_busy_ratio),
     ("throughput_hz", |bin| Some(bin.throughput_hz)),
 ];
 

@@ -42,8 +42,8 @@ pub(crate) struct SavedPlan<'a> {
 struct Inputs {
     #[serde(flatten)]
     scenario: SavedScenario,
-    /// Today's number.
-    agents: u32,
+    /// Today's number, unless they come as needed.
+    agents: Option<u32>,
     /// The events of the search and of the runs, from which a comparison takes its budget.
     events: u64,
 }
@@ -53,7 +53,7 @@ impl<'a> SavedPlan<'a> {
         let plan = worded.plan;
         let inputs = plan.runs().filter(|_| !plan.is_contradicted()).map(|runs| Inputs {
             scenario: SavedScenario::of(&plan.study),
-            agents: plan.axis.agent_count,
+            agents: plan.scenario().agents.shown(plan.axis.agent_count),
             events: runs.event_count,
         });
         SavedPlan { record: PlanRecord::of(worded), work: work(plan), inputs }

@@ -196,7 +196,7 @@ fn summary(topology: usize, run: Run) -> RunSummary {
         hub_cpu_ratio: (topology < 2).then_some(utilization),
         hub_queue_count: (topology < 2).then_some(3.0),
         in_progress_count: run.about(run.n()),
-        agents_busy_ratio: run.about(0.9),
+        agents_busy_ratio: Some(run.about(0.9)),
         throughput_hz: run.about(run.n() / latency_s),
     };
     let is_largest = run.agent_count == SIZES[2];

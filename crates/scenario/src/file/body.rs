@@ -76,8 +76,8 @@ pub struct ActionFile {
     /// Does these actions in order.
     #[serde(rename = "do")]
     pub sequence: Option<Vec<ActionFile>>,
-    /// Starts subagents that run the body with this name. Each takes an agent by the topology's `assignment`, but never one
-    /// that waits for it. The parent keeps its own agent.
+    /// Starts subagents that run the body with this name. In a pool of workers, each takes an agent by the topology's
+    /// `assignment`, but never one that waits for it. The parent keeps its own agent.
     pub spawn: Option<String>,
     /// If true, waits for the subagents and parallel actions that the agent has started in the `background`.
     pub join: Option<bool>,

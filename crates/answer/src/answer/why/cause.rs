@@ -150,7 +150,9 @@ fn of_worse_runs(focus: &Focus<'_>, sum: &Sum, discrepancy: Discrepancy) -> Opti
         && 1.0 / (1.0 - focus.measured.failed_ratio(None)) >= discrepancy.factor.sqrt();
     if focus.is_of_losses() || lacks_throughput {
         let lost = lost(focus, sum.demand())?;
-        return Some(behind_rejections(focus, &lost).unwrap_or(lost));
+        return Some(
+            behind_rejections(focus, &lost).or_else(|| behind_timeouts(focus, &lost)).unwrap_or(lost),
+        );
     }
     let is_of_utilization = match discrepancy.shown {
         Shown::Ceiling | Shown::Agents => focus.is_of_utilization(),
@@ -161,7 +163,9 @@ fn of_worse_runs(focus: &Focus<'_>, sum: &Sum, discrepancy: Discrepancy) -> Opti
         // No wait adds to a utilization.
         of_resource if is_of_utilization => Some(of_resource?.1),
         Some((_, cause)) if is_tight(focus, discrepancy) => Some(cause),
-        _ => waits::longest(focus, discrepancy).or_else(|| of_held_agents(focus, sum)),
+        _ => waits::longest(focus, discrepancy)
+            .or_else(|| of_held_agents(focus, sum))
+            .or_else(|| of_delayed_backlog(focus, discrepancy)),
     }
 }
 
@@ -171,6 +175,35 @@ fn behind_rejections(focus: &Focus<'_>, lost: &GapCause) -> Option<GapCause> {
     let used = focus.measured.resource(id)?;
     let fits = used.own_ratio() * used.offered_ratio < 1.0 / FACTOR_MIN;
     waits::inflation(focus, id).filter(|_| fits && used.offered_ratio >= 1.0 / FACTOR_MIN)
+}
+
+/// The fault in whose period calls time out, if hardly any work fails without it.
+fn behind_timeouts(focus: &Focus<'_>, lost: &GapCause) -> Option<GapCause> {
+    let failing = || {
+        let periods = focus.measured.figures(None).flat_map(|run| &run.queues().periods);
+        periods
+            .filter(|(period, _)| !period.is_of_event())
+            .filter_map(|(period, own)| Some((period, own.value(MetricKey::GivenUp)?)))
+    };
+    let usual_ratio =
+        failing().filter(|(period, _)| period.faults.is_empty()).map(|one| one.1).reduce(f64::max)?;
+    let (period, _) = failing().max_by(|one, other| one.1.total_cmp(&other.1))?;
+    let is_stall =
+        |(index, _): &(u16, String)| focus.scenario().faults[usize::from(*index)].effect.is_outage();
+    let is_timeout = matches!(lost.overhead()?, Overhead::FailedAttempts(_) | Overhead::Timeout { .. });
+    (is_timeout
+        && period.faults.iter().any(is_stall)
+        && usual_ratio < PART_RATIO_MIN * focus.measured.failed_ratio(None))
+    .then(|| GapCause::Fault { period: Some(period.clone()) })
+}
+
+/// The faults, if their delay explains half of the time that a backlog takes beyond its sum.
+fn of_delayed_backlog(focus: &Focus<'_>, discrepancy: Discrepancy) -> Option<GapCause> {
+    let Shown::Time(time_s) = discrepancy.shown else { return None };
+    let delay_s = mean(focus.measured.figures(None).filter_map(|run| Some(run.faults()?.delay_s)));
+    let mut periods = focus.measured.figures(None).flat_map(|run| &run.queues().periods).map(|one| &one.0);
+    (2.0 * delay_s >= time_s - time_s / discrepancy.factor)
+        .then(|| GapCause::Fault { period: periods.find(|period| !period.faults.is_empty()).cloned() })
 }
 
 /// The resource of a backlog's sum is idle while all agents are held up elsewhere.

@@ -3,7 +3,7 @@
 use ceiling_core::metrics::{MetricKey, Period, ResourceId};
 use ceiling_experiment::run::{QueueLoad, RunResult, queue_loads, worst_part};
 use ceiling_model::swarm::FaultTarget;
-use ceiling_scenario::{Limit, Scenario};
+use ceiling_scenario::{Limit, Scenario, may_use};
 use ceiling_search::judge::measured::Measured;
 use ceiling_search::judge::{Bottleneck, Doubt, Judgement, Support, Violation, is_in_event};
 use ceiling_search::search::{Criterion, is_floor};
@@ -148,7 +148,12 @@ impl<'a> Focus<'a> {
             return Focus { measured: Measured(at.runs), at, bottleneck: Some(queue.clone()), ..self };
         }
         let mut periods = self.measured.figures(None).flat_map(|run| &run.queues().periods).map(|one| &one.0);
-        Focus { event: period.or_else(|| periods.find(|one| one.is_of_event()).cloned()), ..self }
+        let event = period.or_else(|| periods.find(|one| one.is_of_event()).cloned());
+        let group = self.limit.as_ref().and_then(|limit| limit.of.as_ref());
+        let Some(kind) = group.filter(|group| !group.is_period) else { return Focus { event, ..self } };
+        let mut queues = queue_loads(self.at.runs);
+        queues.retain(|queue| may_use(scenario, kind.index, &queue.resource.id));
+        Focus { event, bottleneck: QueueLoad::fullest(&queues).cloned(), ..self }
     }
 
     fn of_edge(observed: &'a Observed<'a>) -> Option<Focus<'a>> {
@@ -231,8 +236,9 @@ impl<'a> Focus<'a> {
         let at = self
             .observed
             .simulated(found.evaluations.iter().find(|one| Some(one.value) == found.breaks_at)?)?;
-        let has_events = self.at.runs.iter().all(|run| run.summary.without_events.is_none());
-        let at = if has_events && self.scenario().has_events() { self.observed.as_written(at) } else { at };
+        let is_as_written = self.at.runs.iter().all(|run| run.summary.without_events.is_none());
+        let at =
+            if is_as_written && self.scenario().has_events() { self.observed.as_written(at) } else { at };
         Some(Focus { measured: Some(Measured(at.runs)).filter(|runs| runs.has_ended())?, at, ..self.clone() })
     }
 

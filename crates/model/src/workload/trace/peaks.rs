@@ -178,7 +178,8 @@ impl Series {
 
     /// The logarithm of the likelihood ratio for a higher rate in `window` than in the rest of `cells`.
     fn evidence(&self, cells: &Range<usize>, window: &Range<usize>) -> f64 {
-        let (all, own) = (self.sums(cells), self.sums(window));
+        let all = self.sums(cells);
+        let own = self.sums(window);
         let expected = all.sum * window.len() as f64 / cells.len() as f64;
         if own.sum <= expected {
             return 0.0;

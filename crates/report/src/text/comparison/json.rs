@@ -124,7 +124,7 @@ fn metric(change: &Change) -> Value {
     });
     json!({
         "metric": change.metric.name(),
-    "kind": change.kind,
+        "kind": change.kind,
         "unit": change.metric.unit(),
         "better": better,
         "verdict": standing(change.standing),

@@ -160,6 +160,12 @@ fn study_notes(name: &str, paired: &PairedStudy) -> Vec<String> {
             notes.push(format!("not compared: {name}: {}", unknown_clause(&unknown)));
         }
     }
+    if !paired.new_kinds.is_empty() {
+        let kinds = paired.new_kinds.join("`, `");
+        notes.push(format!(
+            "not compared: {name}: the baseline has not measured each kind of work (`{kinds}`)"
+        ));
+    }
     let only_new = || paired.missing.iter().filter(|missing| !missing.is_in_baseline);
     notes.extend(only_new().take(MISSING_SHOWN_MAX).map(|missing| {
         let cell = cell_label(&missing.key, paired);

@@ -27,7 +27,8 @@ const CPU_FRACTION_MIN: f64 = 0.01;
 
 #[derive(Serialize)]
 pub(super) struct AtLoad {
-    agent_count: u32,
+    /// It is unset if the agents come as needed.
+    agent_count: Option<u32>,
     /// Such as `500 users`.
     load: String,
     /// It is unset if that is undecided.
@@ -79,7 +80,7 @@ impl AtLoad {
         let mut queues = queue_loads(&size.cell.runs);
         queues.retain(|queue| queue.resource.is_limit() && queue.resource.utilization > 0.0);
         AtLoad {
-            agent_count: size.agent_count(),
+            agent_count: study.loaded.scenario.agents.shown(size.agent_count()),
             load,
             is_supported: is_supported(support),
             bars: queues.iter().map(|queue| Bar::of(study, sample, queue, terms)).collect(),

@@ -167,7 +167,8 @@ pub(super) fn violations(sample: Sample<'_>, queues: &[QueueLoad]) -> Vec<Violat
     let is_limited = |metric| limits.iter().any(|limit| limit.covers(metric));
     let unlimited = |metric| sample.mean(metric).filter(|_| !is_limited(metric));
     let late = |metric, key, allowed: Option<SimDuration>| {
-        let (allowed, whole) = (allowed?, unlimited(metric)?);
+        let allowed = allowed?;
+        let whole = unlimited(metric)?;
         let tolerance = tolerances(scenario, limits).into_iter().find(|one| one.covers(metric));
         let worst =
             tolerance.filter(|_| whole <= TOLERANCE).and_then(|one| worst_part(sample.runs, &one, limits));
@@ -205,7 +206,8 @@ pub(super) fn violations(sample: Sample<'_>, queues: &[QueueLoad]) -> Vec<Violat
 }
 
 fn no_comeback(sample: Sample<'_>) -> Option<Violation> {
-    let (count, run_count) = (sample.comeback_count(Comeback::Missed), sample.runs.len());
+    let count = sample.comeback_count(Comeback::Missed);
+    let run_count = sample.runs.len();
     (count as f64 > MISSED_RATIO_MAX * run_count as f64).then_some(Violation::NoComeback { count, run_count })
 }
 

@@ -4,7 +4,9 @@ use ceiling_core::metrics::{MetricKey, ResourceKind, ResourceLoad, RunStatus};
 use ceiling_experiment::analysis::utilization::{CONGESTED_RATIO, SATURATED_RATIO};
 use ceiling_experiment::analysis::{Estimate, Excess};
 use ceiling_experiment::run::queues::IDLE_RATIO;
-use ceiling_experiment::run::{Cell, FailedWork, RunResult, fullest_resource, is_of_failures, queue_loads};
+use ceiling_experiment::run::{
+    Cell, FailedWork, RunResult, fullest_resource, is_of_failures, queue_loads, request_worth,
+};
 use ceiling_scenario::{Limit, Limited};
 
 use super::evaluation::Evaluation;
@@ -130,7 +132,8 @@ impl Objective for Criteria<'_> {
     fn is_sparse(&self, value: f64) -> bool {
         self.evaluations.done.iter().find(|one| one.value == value).is_some_and(|one| {
             let volume = one.volume().scaled(one.length.duration_ratio);
-            volume.workflow_count < SPARSE_WORKFLOW_COUNT && volume.event_count <= CHEAP_EVENT_COUNT_MAX
+            self.worth(one) * volume.workflow_count < SPARSE_WORKFLOW_COUNT
+                && volume.event_count <= CHEAP_EVENT_COUNT_MAX
         })
     }
 
@@ -141,10 +144,13 @@ impl Objective for Criteria<'_> {
 
     fn lacks_tasks(&self, value: f64) -> bool {
         let is_latency = |metric: MetricKey| metric.is_percentile() || metric == MetricKey::TaskLatencyMean;
-        let runs = self.evaluations.done.iter().filter(|one| one.value == value).flat_map(|one| &one.runs);
+        let all = self.evaluations.done.iter().filter(|one| one.value == value);
+        let worth = |one: &Evaluation| {
+            self.worth(one) * one.runs.iter().map(|run| run.judged().counts.completed as f64).sum::<f64>()
+        };
         (self.limits.iter().filter_map(Limit::figure).any(is_latency) || self.has_failures())
             && self.is_sparse(value)
-            && runs.map(|run| run.judged().counts.completed).sum::<u64>() < POOLED_WORKFLOW_COUNT_MIN
+            && all.map(worth).sum::<f64>() < POOLED_WORKFLOW_COUNT_MIN as f64
     }
 
     fn run_count(&self, value: f64) -> u32 {
@@ -157,6 +163,7 @@ impl Objective for Criteria<'_> {
             return Some(1);
         };
         let task_count: u64 = one.runs.iter().map(|run| run.judged().counts.released).sum();
+        let task_count = (self.worth(one) * task_count as f64) as u64;
         let count = (POOLED_WORKFLOW_COUNT_MIN * one.runs.len() as u64).checked_div(task_count)?;
         (count < u64::from(SPARSE_REPLICATES_MAX)).then_some(count as u32 + 1)
     }
@@ -217,6 +224,12 @@ impl Objective for Criteria<'_> {
 }
 
 impl<'a> Criteria<'a> {
+    /// What a task of `one` is [worth](request_worth).
+    fn worth(&self, one: &Evaluation) -> f64 {
+        let at = self.evaluations.variable.at(one.value).zip(one.runs.first());
+        at.map_or(1.0, |((scenario, _), run)| request_worth(&scenario, run))
+    }
+
     pub(super) fn new(mut evaluations: Evaluations<'a>, goal: &'a Goal<'a>, range: Range) -> Self {
         evaluations.chooses_lengths = goal.is_proposal();
         evaluations.precision = goal.scored.precision;

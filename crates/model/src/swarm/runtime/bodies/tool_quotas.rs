@@ -24,7 +24,8 @@ impl BodyRunner {
         quota: u16,
         tool: u16,
     ) -> bool {
-        let (account, now) = (self.table.get(index).account, run.engine.now());
+        let account = self.table.get(index).account;
+        let now = run.engine.now();
         let queue = self.quota_queues.entry(quota).or_default();
         let wait = match queue.is_empty().then(|| run.calls.present().take_request(run.engine, quota, now)) {
             Some(Some(wait)) if wait.is_zero() => return false,

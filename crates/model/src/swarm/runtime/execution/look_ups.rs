@@ -70,6 +70,7 @@ impl<P: Ports> Executor<P> {
         model_slot: StationId,
     ) {
         if let Some(look_ups) = self.look_ups.get_mut().filter(|look_ups| look_ups.get(task) == LookUp::None)
+            && !engine.stations.is_unlimited(model_slot)
         {
             look_ups.set(task, LookUp::OnArrival);
             engine.stations.block(model_slot);

@@ -156,7 +156,11 @@ impl Stops {
             }
             resume(run, station, entry, stop.keeps_work);
         }
-        self.free_cores(station, stop.idle_core_count);
+        let needed_count = match run.engine.stations.is_unlimited(station) {
+            true => run.engine.stations.unblock_idle(station, stop.idle_core_count),
+            false => stop.idle_core_count,
+        };
+        self.free_cores(station, needed_count);
     }
 
     pub(super) fn free_cores(&mut self, station: StationId, count: u32) {
@@ -212,7 +216,7 @@ fn in_service<P: Ports>(engine: &Engine<P>, station: StationId) -> Vec<JobId> {
     let is_served =
         |job: &Job| job.stage.is_at_station() && job.station() == station && job.visit.is_in_service();
     let last = engine.outages.get().and_then(|outages| outages.last_started(station));
-    match last.filter(|_| !engine.is_at_gate(station)) {
+    match last.filter(|_| !engine.is_at_gate(station) && !engine.stations.is_unlimited(station)) {
         Some(job) => Vec::from_iter((job != JobId::NONE && is_served(jobs.get(job))).then_some(job)),
         None => jobs.iter().filter(|(_, job)| is_served(job)).map(|(id, _)| id).collect(),
     }

@@ -97,6 +97,12 @@ impl Stations {
         self.members.get(station.index()).map_or_else(|| self.cores(station), Station::cores)
     }
 
+    /// Whether a station is the model slot of an agent whose workers come as needed.
+    #[inline]
+    pub(in crate::swarm) fn is_unlimited(&self, station: StationId) -> bool {
+        self.members.get(station.index()).is_some_and(|member| member.cores() == u32::MAX)
+    }
+
     /// The station of the resource at `index`.
     #[inline]
     pub(in crate::swarm) fn resource(&self, index: usize) -> StationId {
