@@ -151,6 +151,7 @@ impl Loaded {
     /// Keys have the spellings in which they are stored.
     pub fn as_toml(&self) -> String {
         let mut file = self.file.clone();
+        crate::resolve::workers::state_single_agents(&mut file, &self.scenario);
         // A hub's `result` is not optional, so an impossible time marks the lines to drop.
         let marker = SimDuration::MAX;
         for topology in &mut file.topology {

@@ -48,7 +48,7 @@ mod step_configs;
 mod topologies;
 mod trust;
 mod unrolling;
-mod workers;
+pub(crate) mod workers;
 mod workflow;
 mod workload;
 

@@ -60,6 +60,7 @@ mod one_judge;
 mod other_version;
 mod output_directory;
 mod overwriting;
+mod parts;
 mod percentiles;
 mod pipes;
 mod plain_table;

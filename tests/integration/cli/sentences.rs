@@ -157,9 +157,9 @@ fn a_search_looks_above_a_team_that_is_too_small_for_a_crash() {
 }
 
 #[test]
-fn a_stall_that_overloads_each_agent_leaves_no_supported_count() {
-    let answer = found("stall_sets_ceiling");
-    assert!(answer["holds_at"].is_null() && answer["verdict"] == "no", "{answer}");
+fn a_stall_that_fills_each_agent_sets_no_ceiling() {
+    // 20 slots × 80 % ÷ 6 s ÷ 3 /min
+    assert_within(&found("stall_sets_ceiling")["ceiling"], 50.5..=56.0);
 }
 
 #[test]
@@ -281,15 +281,15 @@ fn agents_with_their_own_arrivals_have_no_capacity() {
 }
 
 #[test]
-fn agents_that_only_a_stall_fills_have_no_capacity() {
+fn agents_that_only_a_stall_fills_are_no_bottleneck() {
     let answer = found("filled_by_a_stall");
-    assert!(answer["ceiling"].is_number() && answer["capacity"].is_null(), "{answer}");
+    assert!(answer["bottleneck_at_ceiling"]["queue"].as_str().unwrap().starts_with("leaf"), "{answer}");
 }
 
 #[test]
 fn the_capacity_of_a_slowing_provider_has_the_pace_at_the_ceiling() {
-    // 63 calls of 14.6 s are in progress, and 9 clients pause.
-    assert_within(&found("slowing_provider")["capacity"], 68.0..=76.0);
+    // 63 calls of 14.6 s are 4.3 calls/s, and a client at the ceiling sends one every 15.4 s.
+    assert_within(&found("slowing_provider")["capacity"], 64.0..=69.0);
 }
 
 #[test]
@@ -431,7 +431,7 @@ fn no_agent_reconnects_to_a_hub_that_never_returns() {
 
 #[test]
 fn an_unfinished_search_does_not_rest_on_one_lucky_run() {
-    assert_says(&brief("lucky_run", "find"), "needs between 25 and 40 agents");
+    assert_says(&brief("lucky_run", "find"), "needs between 15 and 24 agents");
 }
 
 #[test]

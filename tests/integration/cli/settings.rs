@@ -98,7 +98,8 @@ fn a_rush_counts_at_either_end_of_a_log() {
         arrivals_s.sort_unstable();
         let run = answer(&with_log(LOGGED, arrivals_s.into_iter()), "run", &NO_SEARCH);
         assert_eq!(run["verdict"], "no");
-        assert_near(&run["checks"].as_array().unwrap().last().unwrap()["value"], 220.0, 0.05);
+        // The 95th job of the rush ends after 24 rounds of the four agents.
+        assert_near(&run["checks"].as_array().unwrap().last().unwrap()["value"], 240.0, 0.05);
     }
 }
 

@@ -205,7 +205,8 @@ body = [{ name = 'agent', do = [{ call = 'llm', time = '1 s' }] }]";
 fn half_done_requests_waste_the_quota_of_a_fallback() {
     let rest = "duration = '40 min'
 model = [{ name = 'llm', fallback = 'spare' }, { name = 'spare', tokens_per_minute = 170_000, retry.max_attempts = 1 }]
-fault = [{ of = 'model llm', at = '10 min', duration = '20 min' }]";
+fault = [{ of = 'model llm', at = '10 min', duration = '20 min' }]
+ceiling.requirements = ['abandoned <= 1 % during the fault']";
     let answer = Answer::of(&[RATE, &TWO_CALLS.replace("count = 2", "count = 4"), rest]);
     answer.assert_demand("model spare (tokens)", 4_800.0);
     answer.assert_cause("rejections", "goes to requests that fail later");
@@ -252,14 +253,14 @@ workload.kind = [{ name = 'chat', share = 9, solve = '3 s' }, { name = 'report',
 
 /// The jobs take 2 s in the first half of the log, and 20 s in the second.
 #[test]
-fn an_overloaded_log_has_the_demand_of_all_its_rows() {
+fn an_overloaded_log_has_the_demand_of_its_busiest_window() {
     let scenario = "agents = [15]\nduration = '1 h'\nreplicates = 2
 workload.arrivals.trace = { file = 'log.csv', format = 'csv', speed = 2, repeat = true }";
     let sandbox = Sandbox::with(scenario);
     let rows: Vec<String> =
         (0..1_200).map(|at| format!("{at},{}\n", if at < 600 { 2 } else { 20 })).collect();
     sandbox.write("log.csv", format!("arrival_s,work_s\n{}", rows.concat()));
-    Answer::in_sandbox(sandbox).assert_demand("agents", 11.0);
+    Answer::in_sandbox(sandbox).assert_demand("agents", 20.0);
 }
 
 /// Four calls hold at most 400 tokens of a cache of 20,000.

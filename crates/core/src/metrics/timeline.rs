@@ -116,7 +116,7 @@ mod tests {
         timeline.change_coordinator(second(1), -1, 0);
         timeline.count_released(second(1));
         timeline.count_completed(SimTime::from_ns(1_500_000_000));
-        let bins = timeline.bins(second(2), 2, 1);
+        let bins = timeline.bins(second(2), 2, Some(1));
         assert_eq!((bins[0].hub_cpu_ratio, bins[1].hub_cpu_ratio), (Some(0.5), Some(0.0)));
         assert_eq!((bins[0].in_progress_count, bins[1].in_progress_count), (0.0, 0.5));
         assert_eq!((bins[0].throughput_hz, bins[1].throughput_hz), (0.0, 1.0));

@@ -1,5 +1,7 @@
 //! Decides in which topologies a worker starts for each step and subagent, so that none waits for an agent.
 
+use std::num::NonZeroU32;
+
 use ceiling_model::swarm::{Assignment, Bodies};
 
 use crate::Scenario;
@@ -12,10 +14,9 @@ pub(super) fn resolve(file: &ScenarioFile, scenario: &mut Scenario) {
         file.workload.arrivals,
         ArrivalsFile::Closed(ClosedFile { clients_per_agent: None, agents_per_client: None, .. })
     );
-    // Without forks, each user's own agent is all that it needs. Posts go to agents, and a replay has its own rule.
-    let has_forks = scenario.has_branches() || scenario.bodies.as_ref().is_some_and(Bodies::has_subagents);
+    // Posts go to agents, and a replay has its own rule.
     let has_users = has_no_pool
-        && has_forks
+        && has_forks(scenario)
         && file.role.is_empty()
         && scenario.recording.is_none()
         && scenario.inbox().is_none();
@@ -28,4 +29,22 @@ pub(super) fn resolve(file: &ScenarioFile, scenario: &mut Scenario) {
             topology.assignment = Assignment::AnyIdle;
         }
     }
+}
+
+/// Writes into `file` that each user has one agent, if its `scenario` never needs a second one.
+pub(crate) fn state_single_agents(file: &mut ScenarioFile, scenario: &Scenario) {
+    let mut swept = file.sweep.iter().flat_map(|sweep| &sweep.axis).flat_map(|axis| axis.key.standard());
+    let may_fork = has_forks(scenario)
+        || swept.any(|key| key.starts_with("body") || key.starts_with("workload.workflow"));
+    if let ArrivalsFile::Closed(ClosedFile { clients_per_agent, agents_per_client: None, .. }) =
+        &mut file.workload.arrivals
+        && !may_fork
+    {
+        clients_per_agent.get_or_insert(NonZeroU32::MIN);
+    }
+}
+
+/// Whether one request can occupy several agents at once.
+fn has_forks(scenario: &Scenario) -> bool {
+    scenario.has_branches() || scenario.bodies.as_ref().is_some_and(Bodies::has_subagents)
 }
