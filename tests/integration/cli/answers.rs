@@ -180,12 +180,12 @@ const OPEN: &str = "agents = [40]\nreplicates = 4\nduration = '3000 s'\nwarm_up 
 #[test]
 fn a_slowdown_divides_the_capacity_in_its_period() {
     let faults = [
-        ("of = 'hub', at = '1000 s'", 3.0),
-        ("of = 'hub', mtbf = '500 s', mttr = '60 s'", 3.0),
-        ("of = 'agents', at = '1000 s'", 2.5),
+        ("of = 'hub', at = '1000 s', speed = 0.33", 0.91),
+        ("of = 'hub', mtbf = '500 s', mttr = '60 s', speed = 0.1", 3.0),
+        ("of = 'agents', at = '1000 s', speed = 0.28", 0.89),
     ];
     for (fault, load) in faults {
-        let answer = answer_with(OPEN, &[&format!("fault=[{{ {fault}, speed = 0.1 }}]")]);
+        let answer = answer_with(OPEN, &[&format!("fault=[{{ {fault} }}]")]);
         assert_eq!(answer["verdict"], "no", "{answer}");
         assert_near(&answer["bottleneck"]["utilization"], load, 0.1);
     }

@@ -333,14 +333,30 @@ impl<'a> Observed<'a> {
 
     /// The `simulated` runs with their events.
     pub(super) fn as_written(&'a self, simulated: Simulated<'a>) -> Simulated<'a> {
+        Simulated { runs: self.runs_as_written(simulated.runs), ..simulated }
+    }
+
+    /// Like [`Observed::as_written`], for any of its `runs`.
+    pub(super) fn runs_as_written(&'a self, runs: &'a [RunResult]) -> &'a [RunResult] {
         let searches = || self.search.iter().chain(&self.over_rate);
         let searched = || searches().flat_map(|search| &search.found.evaluations).map(|one| &one.runs[..]);
-        let all = || self.stated.iter().map(|one| one.runs).chain(searched());
+        let all = || {
+            self.stated
+                .iter()
+                .map(|one| one.runs)
+                .chain(searched())
+                .chain([&self.answer.basis.light_runs[..]])
+        };
         let copies = self
             .with_events
             .get_or_init(|| all().map(|runs| runs.iter().map(RunResult::as_written).collect()).collect());
-        let own = all().zip(copies).find(|(runs, _)| std::ptr::eq(*runs, simulated.runs));
-        Simulated { runs: own.map_or(simulated.runs, |(_, copy)| copy), ..simulated }
+        all().zip(copies).find(|(own, _)| std::ptr::eq(*own, runs)).map_or(runs, |(_, copy)| copy)
+    }
+
+    /// Sets the runs of a light load.
+    pub(crate) fn set_light_runs(&mut self, runs: Vec<RunResult>) {
+        self.answer.basis.light_runs = runs;
+        self.with_events.take();
     }
 
     /// The `simulated` runs, as the judge takes them.

@@ -40,7 +40,8 @@ impl Workbench<'_> {
     /// Fails if a run fails.
     pub fn examine(&self, mut observed: Observed<'_>) -> Result<Basis, ExperimentError> {
         if let Some(focus) = Focus::of(&observed).filter(|focus| !shows_demands(&observed, focus.source)) {
-            observed.answer.basis.light_runs = light::runs(&(self.at)(&focus.at.load), &self.effort(&focus))?;
+            let runs = light::runs(&(self.at)(&focus.at.load), &self.effort(&focus))?;
+            observed.set_light_runs(runs);
         }
         let focus = Focus::of(&observed);
         let why = focus.as_ref().and_then(Why::at);

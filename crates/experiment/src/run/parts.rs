@@ -95,11 +95,10 @@ pub fn request_worth(scenario: &Scenario, run: &RunResult) -> f64 {
     let covers_events =
         |limit: &Limit| !limit.is_default && (limit.limited.is_of_latency() || is_of_failures(limit));
     let event_s = scenario.longest_event_s().filter(|_| scenario.ceiling.limits.iter().any(covers_events));
-    let rate_hz = run.judged().figures.value(MetricKey::Throughput);
+    let rate_hz = run.judged().figures.value(MetricKey::Throughput).unwrap_or(0.0);
     let count = run.judged().counts.completed as f64;
-    let worth =
-        event_s.zip(rate_hz).map(|(event_s, rate_hz)| event_s * rate_hz / count / EVENT_REQUEST_RATIO);
-    worth.filter(|ratio| ratio.is_finite()).map_or(1.0, |ratio| ratio.clamp(EVENT_REQUEST_RATIO, 1.0))
+    let worth = |event_s: f64| event_s * rate_hz / count.max(1.0) / EVENT_REQUEST_RATIO;
+    event_s.map_or(1.0, |event_s| worth(event_s).clamp(EVENT_REQUEST_RATIO, 1.0))
 }
 
 /// The names of the kinds, of the peak phase and of the events that have too few requests in all `runs` for a requirement that covers them.

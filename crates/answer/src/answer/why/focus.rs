@@ -145,7 +145,19 @@ impl<'a> Focus<'a> {
         let Some(period) = period else { return self };
         if let Some(Bottleneck { queue, .. }) = bottleneck {
             let at = self.observed.as_written(self.at.clone());
-            return Focus { measured: Measured(at.runs), at, bottleneck: Some(queue.clone()), ..self };
+            let measured = Measured(at.runs);
+            // A fallback serves only in the event, so only runs with the event show its demand.
+            let is_in_source =
+                self.source.resource(&queue.resource.id).is_some_and(|used| used.offered_ratio > 0.0);
+            let light = Measured(self.observed.runs_as_written(&self.observed.answer.basis.light_runs));
+            let source = if is_in_source {
+                self.source
+            } else if light.has_ended() {
+                light
+            } else {
+                measured
+            };
+            return Focus { measured, at, source, bottleneck: Some(queue.clone()), ..self };
         }
         let mut periods = self.measured.figures(None).flat_map(|run| &run.queues().periods).map(|one| &one.0);
         let event = period.or_else(|| periods.find(|one| one.is_of_event()).cloned());

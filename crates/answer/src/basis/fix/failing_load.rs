@@ -97,7 +97,7 @@ impl<'a> FailingLoad<'a> {
         let cells = [CellResult::new(cell, runs)];
         let grid = Grid::new(&loaded, &cells);
         let Some(mut observed) = Observed::of_counts(grid, cell.topology) else { return Vec::new() };
-        observed.answer.basis.light_runs.clone_from(&self.light_runs);
+        observed.set_light_runs(self.light_runs.clone());
         let Some(focus) = Focus::of(&observed) else { return Vec::new() };
         let lever = Why::at(&focus).and_then(|why| Lever::of(&focus, &why.cause?));
         let settings = lever.into_iter().flat_map(|lever| lever.cures);
