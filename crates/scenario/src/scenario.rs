@@ -200,7 +200,10 @@ impl Scenario {
     /// The length of the longest event, unless none lasts.
     pub fn longest_event_s(&self) -> Option<f64> {
         let events = self.faults.iter().filter(|fault| fault.is_event);
-        events.filter_map(|fault| Some(crate::events::times_s(fault)?.1)).reduce(f64::max)
+        events
+            .filter_map(|fault| Some(crate::events::times_s(fault)?.1))
+            .reduce(f64::max)
+            .filter(|length_s| *length_s > 0.0)
     }
 
     /// Whether fair turns or a limit can keep one kind of work from the overload of another.

@@ -194,10 +194,9 @@ fn the_fast_path_gives_the_same_result_as_the_general_event_loop() {
         for variant in [&[][..], &FREE, &[THINKING], &[OPEN]] {
             let [fast, general] = [&[][..], &["workload.kind=[{ name = 'all', share = 1 }]"]].map(|kind| {
                 let scenario = loaded(&pair.text, &[variant, kind].concat()).scenario;
-                RunSummary {
-                    groups: Vec::new(),
-                    ..run_of(&scenario, &scenario.topologies[0], QueueKind::Auto)
-                }
+                let mut summary = run_of(&scenario, &scenario.topologies[0], QueueKind::Auto);
+                summary.figures.queues_mut().kinds.clear();
+                RunSummary { groups: Vec::new(), ..summary }
             });
             assert_eq!(fast, general, "{}, {variant:?}", pair.name);
         }

@@ -92,13 +92,18 @@ pub fn worst_period(runs: &[RunResult], metric: MetricKey) -> Option<PartRuns> {
 /// What the requests of a `run` are worth for its requirements, as a fraction of their number. It is below 1 if a requirement
 /// covers an event that hardly any request meets.
 pub fn request_worth(scenario: &Scenario, run: &RunResult) -> f64 {
-    let covers_events =
-        |limit: &Limit| !limit.is_default && (limit.limited.is_of_latency() || is_of_failures(limit));
-    let event_s = scenario.longest_event_s().filter(|_| scenario.ceiling.limits.iter().any(covers_events));
+    // An event that is much shorter than a goal on latency cannot violate it at a light load.
+    let may_fail = |limit: &Limit, event_s: f64| {
+        !limit.is_default
+            && (is_of_failures(limit) || limit.limited.is_of_latency() && 2.0 * event_s > limit.level)
+    };
+    let event_s = scenario
+        .longest_event_s()
+        .filter(|event_s| scenario.ceiling.limits.iter().any(|limit| may_fail(limit, *event_s)));
     let rate_hz = run.judged().figures.value(MetricKey::Throughput).unwrap_or(0.0);
     let count = run.judged().counts.completed as f64;
     let worth = |event_s: f64| event_s * rate_hz / count.max(1.0) / EVENT_REQUEST_RATIO;
-    event_s.map_or(1.0, |event_s| worth(event_s).clamp(EVENT_REQUEST_RATIO, 1.0))
+    event_s.map_or(1.0, |event_s| worth(event_s).min(1.0))
 }
 
 /// The names of the kinds, of the peak phase and of the events that have too few requests in all `runs` for a requirement that covers them.
