@@ -115,7 +115,8 @@ def log(product: Product, rng: random.Random) -> Trial:
         path.write_text("\n".join(rows))
         trace = {"trace": {"file": str(path), "format": "csv"}}
         own = product.bare_answer(steady.changed({"workload.arrivals": trace}))
-    other = product.bare_answer(steady.changed({"workload.phase": phases}))
+    lengths = {"warm_up": f"{sum(minutes)} min", "duration": f"{3 * sum(minutes)} min", "replicates": 3}
+    other = product.bare_answer(steady.changed({"workload.phase": phases, **lengths}))
     return Trial((own["verdict"], other["verdict"]), f"log: {own['reason']}; phases: {other['reason']}")
 
 

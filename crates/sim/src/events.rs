@@ -2,6 +2,7 @@
 
 use ceiling_core::kernel::{SimDuration, SimTime};
 use ceiling_core::metrics::{Comeback, FaultReport, Figures, MetricKey, RunSummary};
+use ceiling_core::random::Sampler;
 use ceiling_model::swarm::FaultSchedule;
 
 use ceiling_scenario::{BackToNormal, Scenario, TASK_COUNT_MIN, WINDOW_CYCLE_COUNT};
@@ -148,7 +149,7 @@ impl Aftermath {
         let scenario = request.scenario;
         let times_s = scenario.faults.iter().filter_map(|fault| match &fault.schedule {
             FaultSchedule::Once { at, duration } if fault.is_event => {
-                Some((at.as_s(), duration.as_ref().map_or(0.0, |duration| duration.mean())))
+                Some((at.as_s(), duration.as_ref().map_or(0.0, Sampler::mean)))
             }
             _ => None,
         });

@@ -165,10 +165,7 @@ impl Measurements<'_, '_> {
             let is_lasting = faults.iter().all(|index| is_endless(scenario, *index));
             if is_lasting && lasting_fault_count < Some(faults.len()) {
                 lasting_fault_count = Some(faults.len());
-                used.lasting_ratio = match self.log {
-                    Some(_) => measured.between(0.0, measured.time.cycle_ns()).0,
-                    None => cycle_mean(&measured, &spans),
-                };
+                used.lasting_ratio = self.lasting_ratio(&measured, &spans);
             }
             let service_ns = if queue.busy_ns > 0.0 { work_ns / queue.service_count as f64 } else { 0.0 };
             let lasts_ns = if is_lasting { f64::INFINITY } else { measured.time.total() };
@@ -196,6 +193,14 @@ impl Measurements<'_, '_> {
             }
         }
         Some(used)
+    }
+
+    /// The mean load of a queue. The spans of a log overlap.
+    fn lasting_ratio(&self, measured: &QueueInState<'_>, spans: &[Span<'_>]) -> f64 {
+        match self.log {
+            Some(_) => measured.between(0.0, measured.time.cycle_ns()).0,
+            None => cycle_mean(measured, spans),
+        }
     }
 
     /// The load in each window of a span, and the time that the first covers. A window is no shorter than the time in

@@ -84,7 +84,7 @@ pub(super) fn summary(request: &RunRequest<'_>, planes: &dyn Planes) -> Result<R
         return Ok(summary);
     }
     match completions {
-        Some(completions) => without_faults::add_effects(request, planes, completions, &mut summary)?,
+        Some(completions) => without_faults::add_effects(request, planes, &completions, &mut summary)?,
         None => add_near_deadlock(request, planes, &mut summary)?,
     }
     Ok(summary)

@@ -40,7 +40,7 @@ impl Compared {
 pub(super) fn add_effects(
     request: &RunRequest<'_>,
     planes: &dyn Planes,
-    completions: Completions,
+    completions: &Completions,
     summary: &mut RunSummary,
 ) -> Result<(), RunError> {
     let of_load = events::without_events(request);
@@ -56,7 +56,7 @@ pub(super) fn add_effects(
         }
     };
     let is_done = request.scenario.has_finite_load() && summary.counts.censored == 0;
-    compare(request, &completions, &calm, is_done, &mut summary.figures);
+    compare(request, completions, &calm, is_done, &mut summary.figures);
     add_usual_demands(&mut summary.figures, &calm.summary.figures);
     let Some(scenario) = &of_load else { return add_near_deadlock(request, planes, summary) };
     let mut load = match is_load_calm {
@@ -71,7 +71,7 @@ pub(super) fn add_effects(
     if load.has_metrics() {
         add_near_deadlock(&RunRequest { scenario, ..*request }, planes, &mut load.summary)?;
         events::add_effects(summary, &mut load.summary);
-        events::follow(request, planes, &completions, &mut load)?;
+        events::follow(request, planes, completions, &mut load)?;
     }
     summary.without_events = Some(Box::new(load.summary));
     Ok(())

@@ -3,7 +3,7 @@
 use ceiling_testing::{sized, two_forms};
 use serde_json::Value;
 
-use super::{Sandbox, repo_path};
+use super::{NO_SEARCH, Sandbox, repo_path};
 
 /// A small system that supports 80 agents, and does not recover with 70.
 const SMALL: &str = r#"
@@ -163,13 +163,16 @@ fn a_recovery_time_that_is_only_the_end_of_the_run_is_no_time() {
     let sandbox = Sandbox::with(data("timeouts.toml") + stall);
     let [light, heavy] = ["100", "700"].map(|count| {
         let arguments = ["run", "scenario.toml", "--verbose", "--replicates", "1", "--agents", count];
-        sandbox.ceiling(&[&arguments[..], &["--set", "duration=10 min"]].concat()).data().to_owned()
+        sandbox
+            .ceiling(&[&arguments[..], &["--set", "duration=10 min"], &NO_SEARCH].concat())
+            .data()
+            .to_owned()
     });
     assert!(light.contains("unavailable for") && !light.contains("did not recover"), "{light}");
     assert!(heavy.contains("did not recover"), "{heavy}");
     if sized(false, true) {
         let bounded = ["--require", "recovery_s_mean < 1 h", "--require", "abandoned <= 100 %"];
         let arguments = ["run", "scenario.toml", "--replicates", "2", "--agents", "450"];
-        assert_eq!(sandbox.ceiling(&[&arguments[..], &bounded].concat()).code, Some(99));
+        assert_eq!(sandbox.ceiling(&[&arguments[..], &bounded, &NO_SEARCH].concat()).code, Some(99));
     }
 }

@@ -77,7 +77,7 @@ impl<'a> Measured<'a> {
 
     /// The metrics of the kind or period with this index, or of all requests, in each run.
     pub fn figures(self, group: Option<usize>) -> impl Iterator<Item = &'a Figures> {
-        let summaries = self.0.iter().map(|run| run.judged());
+        let summaries = self.0.iter().map(RunResult::judged);
         summaries.filter_map(move |run| group.map_or(Some(&run.figures), |index| run.groups.get(index)))
     }
 

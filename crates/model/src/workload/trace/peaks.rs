@@ -211,7 +211,7 @@ mod tests {
             from_s += length_s;
             while at_s < from_s {
                 for _ in 0..batch {
-                    let work = Some(SimDuration::from_s(draws.next().unwrap().powi(2)));
+                    let work = Some(SimDuration::from_s(libm::pow(draws.next().unwrap(), 2.0)));
                     let arrival = SimTime::ZERO + SimDuration::from_s(at_s);
                     let row =
                         TraceRow { arrival, tokens: None, work, problem: None, signature: None, line: 0 };

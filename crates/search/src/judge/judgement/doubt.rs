@@ -221,7 +221,7 @@ fn of_scenario(sample: Sample<'_>, queues: &[QueueLoad], forecast: Option<&Forec
 impl Sample<'_> {
     /// Returns the reason why the runs have no metrics to check, or `None` if they have some.
     pub(super) fn missing_measurement(&self) -> Option<Doubt> {
-        let summaries = || self.runs.iter().map(|run| run.judged());
+        let summaries = || self.runs.iter().map(RunResult::judged);
         if summaries().any(|run| run.status == RunStatus::Unstable) {
             let budget = summaries().find_map(|run| run.figures.exhausted());
             return Some(budget.map_or(Doubt::Unmeasured, Doubt::OverBudget));
