@@ -104,6 +104,9 @@ def log(product: Product, rng: random.Random) -> Trial:
     minutes = [rng.randint(20, 60), rng.randint(15, 40), rng.randint(20, 60)]
     loads = [quiet_load, 1, quiet_load]
     steady = scenario_of(rng, [service], [peak_hz]).changed({"workload.kind": None})
+    if steady.get("model"):
+        # Endless retries in an overload would take most of the time.
+        steady = steady.changed({"model.retry.max_attempts": 5})
     phases = [{"duration": f"{count} min", "load": load} for count, load in zip(minutes, loads, strict=True)]
     rows, from_s = ["arrival_s"], 0.0
     for count, load in zip(minutes, loads, strict=True):
