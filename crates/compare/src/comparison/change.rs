@@ -136,7 +136,7 @@ impl Change {
         if is_likely && is_significant {
             self.standing = Standing::Regressed;
         } else if harm.is_beyond() {
-            if is_likely && harm.size.mean >= gate.undecided_delta_min(self.metric) {
+            if is_likely && harm.size.mean >= gate.undecided_delta_min(self, all) {
                 self.standing = Standing::Unproven;
             }
             // Holm's procedure has no stricter level than this.

@@ -12,7 +12,7 @@ const UTILIZATION_DELTA_MIN: f64 = 0.005;
 /// An undecided change of a loss or a utilization matters from this multiple of its default.
 const UNDECIDED_FACTOR: f64 = 10.0;
 
-/// An undecided change of a latency matters from this size.
+/// An undecided change of a latency matters from this size. For a kind that is faster than the whole, it is less in proportion.
 const UNDECIDED_LATENCY_S: f64 = 0.1;
 
 /// A resource that stays below this utilization has ample headroom, so its change is only reported.
@@ -92,11 +92,15 @@ impl Gate {
     }
 
     /// The smallest change that fails although it is undecided. It is the user's own minimum, if there is one.
-    pub(super) fn undecided_delta_min(&self, metric: MetricKey) -> f64 {
+    pub(super) fn undecided_delta_min(&self, change: &Change, all: &[Change]) -> f64 {
+        let metric = change.metric;
+        let whole = all.iter().find(|one| one.metric == metric && one.kind.is_none());
         match self.delta_min(metric) {
             delta if !self.has_default_metrics() => delta,
             delta if usual_delta(metric) == Some(delta) => UNDECIDED_FACTOR * delta,
-            0.0 if metric.is_of_latency() => UNDECIDED_LATENCY_S,
+            0.0 if metric.is_of_latency() => {
+                UNDECIDED_LATENCY_S * whole.map_or(1.0, |whole| (change.base / whole.base).min(1.0))
+            }
             delta => delta,
         }
     }

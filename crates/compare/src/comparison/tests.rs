@@ -104,6 +104,20 @@ fn an_undecided_change_fails_if_a_harm_is_likely_and_matters() {
 }
 
 #[test]
+fn an_undecided_change_of_a_fast_kind_matters_in_proportion_to_its_latency() {
+    let gate = Gate { metrics: Gate::usual_metrics(), ..gate() };
+    let standing = |whole_s: f64| {
+        let metric = MetricKey::TaskLatencyMean;
+        let whole = Change::of(metric, &[whole_s; 3], &[whole_s; 3]).expect("three pairs");
+        let change = Change::of(metric, &[0.01; 3], &[0.015, 0.019, 0.023]).expect("three pairs");
+        let mut own = Change { kind: Some("small".to_owned()), ..change };
+        own.judge(&[whole, own.clone()], false, 2, &gate);
+        own.standing
+    };
+    assert_eq!([standing(1.0), standing(0.01)], [Standing::Unproven, Standing::Within]);
+}
+
+#[test]
 fn only_more_solves_from_scratch_explain_more_wrong_answers() {
     let change = |metric, base: f64, new: f64| Change::of(metric, &[base], &[new]).expect("one pair");
     let explained = |reuse_ratio| {
