@@ -106,35 +106,47 @@ pub fn request_worth(scenario: &Scenario, run: &RunResult) -> f64 {
     event_s.map_or(1.0, |event_s| worth(event_s).min(1.0))
 }
 
-/// The names of the kinds, of the peak phase and of the events that have too few requests in all `runs` for a requirement that covers them.
+/// The names of the parts that have too few requests in all `runs` for a requirement that covers them. Of the phases, only the
+/// peak counts, since the others fare no worse.
 pub fn thin_parts(scenario: &Scenario, runs: &[RunResult]) -> Vec<String> {
+    // A log and a backlog have no more requests than these.
+    if scenario.is_one_job() || scenario.replays_log() {
+        return Vec::new();
+    }
     let workload = &scenario.workload;
-    let failed = |own: &Figures| [MetricKey::GivenUp, MetricKey::Lost].map(|metric| own.value(metric));
-    let has_load_faults = scenario.faults.iter().any(|fault| !fault.is_event);
-    let can_fail =
-        |run: &RunResult| has_load_faults || run.judged().figures.value(MetricKey::GivenUp).is_some();
-    let can_fail = runs.iter().any(can_fail);
+    let can_fail = scenario.faults.iter().any(|fault| !fault.is_event)
+        || runs.iter().any(|run| run.judged().figures.value(MetricKey::GivenUp).is_some());
     let is_timed =
         scenario.ceiling.limits.iter().any(|limit| limit.of.is_none() && limit.limited.is_of_latency());
-    let kinds = workload.kinds.0.iter().enumerate().filter(|(_, kind)| can_fail && kind.share > 0.0);
+    let of_group = |index: usize| runs.iter().filter_map(move |run| run.judged().groups.get(index));
     let peak = workload.phases.peak().filter(|_| can_fail || is_timed).and_then(|(peak, _)| {
         let index = workload.phases.spans_ns().position(|(phase, _)| phase == peak)?;
-        Some((workload.kinds.0.len() + index, &peak.name))
+        Some((&peak.name, is_thin(of_group(workload.kinds.0.len() + index))))
     });
-    let is_thin = |(index, _): &(usize, &String)| {
-        let own = || runs.iter().filter_map(|run| run.judged().groups.get(*index));
-        let has_failures = own().flat_map(failed).any(|ratio| ratio > Some(0.0));
-        own().map(Figures::request_count).sum::<u64>() < REQUEST_COUNTS_MIN[usize::from(has_failures)]
-    };
-    // A log and a backlog have no more requests than these.
-    let is_drawn = !scenario.is_one_job() && !scenario.replays_log();
-    let all = kinds.map(|(index, kind)| (index, &kind.name)).chain(peak).filter(|_| is_drawn);
+    let mut names = Vec::new();
+    for (index, kind) in workload.kinds.0.iter().enumerate().filter(|(_, kind)| can_fail && kind.share > 0.0)
+    {
+        if is_thin(of_group(index)) {
+            names.push(kind.name.clone());
+        } else if let Some((phase, false)) = peak {
+            let periods = of_group(index).flat_map(|own| &own.queues().periods);
+            let in_peak = periods.filter(|(one, _)| one.phase.as_ref() == Some(phase) && !one.is_of_event());
+            names.extend(is_thin(in_peak.map(|(_, own)| own)).then(|| format!("{} in {phase}", kind.name)));
+        }
+    }
+    names.extend(peak.filter(|(_, is_thin)| *is_thin).map(|(phase, _)| phase.clone()));
     let worth = |run: &RunResult| request_worth(scenario, run) * run.judged().counts.completed as f64;
-    let misses_events = is_drawn
-        && runs.iter().any(|run| request_worth(scenario, run) < 1.0)
+    let misses_events = runs.iter().any(|run| request_worth(scenario, run) < 1.0)
         && runs.iter().map(worth).sum::<f64>() < REQUEST_COUNTS_MIN[1] as f64;
-    let events = scenario.group_names().last().map(ToString::to_string).filter(|_| misses_events);
-    all.filter(is_thin).map(|(_, name)| name.clone()).chain(events).collect()
+    names.extend(scenario.group_names().pop().filter(|_| misses_events));
+    names
+}
+
+/// Whether a part with these `figures` has too few requests to show whether 1 % of them fail.
+fn is_thin<'a>(figures: impl Iterator<Item = &'a Figures> + Clone) -> bool {
+    let failed = |own: &Figures| [MetricKey::GivenUp, MetricKey::Lost].map(|metric| own.value(metric));
+    let has_failures = figures.clone().flat_map(failed).any(|ratio| ratio > Some(0.0));
+    figures.map(Figures::request_count).sum::<u64>() < REQUEST_COUNTS_MIN[usize::from(has_failures)]
 }
 
 impl<'a> Coverage<'a> {
