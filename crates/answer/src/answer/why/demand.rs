@@ -6,6 +6,7 @@ use ceiling_core::metrics::{
     StatedLoad,
 };
 use ceiling_experiment::run::{QueueLoad, queue_loads};
+use ceiling_model::workload::WorkKind;
 use ceiling_numbers::rounded;
 use ceiling_scenario::Scenario;
 use ceiling_search::judge::Gate;
@@ -18,6 +19,10 @@ const OWN_RATIO_MIN: f64 = 1e-3;
 
 /// The requests of a peak have the usual demand if they are within this factor of it.
 const USUAL_FACTOR_MAX: f64 = 1.1;
+
+/// A kind is missing among the requests that end if it falls short by this factor, and by this many standard deviations.
+const MIX_FACTOR_MAX: f64 = 1.03;
+const MIX_DEVIATION_COUNT: f64 = 3.0;
 
 /// A resource with its size, and with the part of it that one request needs.
 #[derive(Clone, Debug)]
@@ -68,6 +73,9 @@ impl Demand {
         size: Size,
     ) -> Option<Demand> {
         let used = runs.resource(&resource.id).filter(|used| used.own_ratio() > OWN_RATIO_MIN)?;
+        if !ends_stated_mix(scenario, runs) {
+            return None;
+        }
         let amount = used.own_ratio() * used.per_request(runs.mean_of(|report| report.ended_hz));
         let demand = Demand::new(scenario, resource, size, used.usual_demand.unwrap_or(amount))?;
         let call_count = call_count(runs, &resource.id).filter(|_| used.usual_demand.is_none());
@@ -146,6 +154,21 @@ impl Demand {
         let period = Some(period.clone());
         amount.is_normal().then_some(Demand { amount, call_count: None, period, peak_ratio, ..self })
     }
+}
+
+/// Whether the requests that end in the `runs` have the kinds of those that arrive. If the queue of one kind grows, they
+/// have less of it, and so another demand.
+fn ends_stated_mix(scenario: &Scenario, runs: Measured<'_>) -> bool {
+    let kinds = &scenario.workload.kinds.0;
+    let count: f64 = runs.figures(None).map(|run| run.request_count() as f64).sum();
+    let weight: f64 = kinds.iter().map(|kind| kind.share).sum();
+    let is_behind = |(index, kind): (usize, &WorkKind)| {
+        let hz = mean(runs.figures(Some(index)).filter_map(|own| own.value(MetricKey::Throughput)));
+        let expected = count * kind.share / weight;
+        let ended = count * hz / runs.mean(MetricKey::Throughput);
+        MIX_FACTOR_MAX * ended < expected - MIX_DEVIATION_COUNT * expected.sqrt()
+    };
+    !runs.0.iter().any(|run| run.judged().is_growing) || !kinds.iter().enumerate().any(is_behind)
 }
 
 /// Whether `queue` belongs to a model that takes the calls of another during a fault.
