@@ -37,6 +37,9 @@ const OF_EVENTS: [MetricKey; 11] = {
     ]
 };
 
+/// The metrics that a lengthened run measures, if the window ends before the disturbance does.
+pub(super) const OF_AFTERMATH: [MetricKey; 2] = [MetricKey::NormalAfter, MetricKey::Recovery];
+
 /// The scenario of `request` without its events, and with the same window. Returns `None` if it has no event.
 pub(super) fn without_events(request: &RunRequest<'_>) -> Option<Scenario> {
     let scenario = Some(request.scenario).filter(|scenario| scenario.has_events())?;
@@ -116,7 +119,7 @@ pub(super) fn follow(
             let own = &mut written.summary.figures;
             compare(&longer, &written.completions, &usual, false, own);
             figures.set_faults(own.faults().copied().unwrap_or_default());
-            for metric in [MetricKey::NormalAfter, MetricKey::Recovery] {
+            for metric in OF_AFTERMATH {
                 figures.set(metric, own.value(metric));
             }
         }

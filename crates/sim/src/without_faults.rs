@@ -72,6 +72,9 @@ pub(super) fn add_effects(
         add_near_deadlock(&RunRequest { scenario, ..*request }, planes, &mut load.summary)?;
         events::add_effects(summary, &mut load.summary);
         events::follow(request, planes, completions, &mut load)?;
+        for metric in events::OF_AFTERMATH {
+            summary.figures.set(metric, load.summary.figures.value(metric));
+        }
     }
     summary.without_events = Some(Box::new(load.summary));
     Ok(())

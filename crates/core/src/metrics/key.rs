@@ -223,7 +223,7 @@ metrics! {
     StaleAnswers Loss "stale_answers_ratio" "1" "With `knowledge.changes`: the fraction of answers that are wrong only because they reuse an outcome from before a change. They are part of wrong_by_reuse_ratio, whose rest are false matches and copied errors.";
     FalseDeaths Burden "false_deaths_hz" "1/s" "With `takeover`: the agents per second that are dropped although they have no fault.";
     Delayed Burden "delayed_ratio" "1" "Fraction of the tasks that faults delay by more than a tenth of the mean latency, compared with the same task in the same run without faults. Tasks that get faster by as much are subtracted, and lost tasks do not count.";
-    NormalAfter Burden "normal_after_s" "s" "Time from the start of the first fault until the last tasks that faults delay or lose have ended. Empty if a fault recurs, or if that takes until the end of the run.";
+    NormalAfter Burden "normal_after_s" "s" "Time from the start of the first fault until the last tasks that faults delay or lose have ended. Empty if a fault recurs, or if even a lengthened run does not show that end.";
     WastedTime Lower "wasted_time_ratio" "1" "For a backlog without arrivals: the fraction of all agents' time that goes into steps and subagents that a `timeout` or a `quorum` cancels.";
 }
 
