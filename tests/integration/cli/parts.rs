@@ -99,6 +99,62 @@ fn subagents_of_users_never_wait_for_a_worker() {
 }
 
 #[test]
+fn the_steps_of_users_never_wait_for_the_agent_of_another_user() {
+    let sandbox = Sandbox::with(
+        "agents = [20]
+workload.arrivals.closed.think = '2 s'
+workload.workflow.step = [{ name = 'draft', solve = '5 s' }, { name = 'review', after = ['draft'], solve = '5 s' }]
+topology = [
+  { name = 'peer', coordination.peer = {} },
+  { name = 'shards', coordination.sharded_hub.shards = 4 },
+  { name = 'turns', coordination.hub = {}, assignment = 'round_robin' },
+]",
+    );
+    let waits_s = |settings: &[&str]| {
+        let run = output(&sandbox, "run", &[settings, &["ceiling.events_max=1", "duration=10 min"]].concat());
+        [0, 1, 2].map(|cell| run["cells"][cell]["metrics"]["wait_for_agent_s_mean"]["mean"].as_f64().unwrap())
+    };
+    assert_eq!(waits_s(&[]), [0.0; 3]);
+    assert!(waits_s(&["workload.arrivals.closed.clients_per_agent=1"])[0] > 1.0);
+}
+
+#[test]
+fn a_kind_with_too_few_requests_in_the_peak_phase_is_named() {
+    // A run has 140 reports and 1,100 requests in the rush, but only 20 that are both.
+    let phases =
+        "workload.phase=[{ name = 'rush', duration = '3 min', load = 3 }, { duration = '57 min', load = 1 }]";
+    let sandbox = Sandbox::with(TENANTS.replace("90 s", "1 s"));
+    let run = output(&sandbox, "run", &[phases, "duration=62 min", "warm_up=2 min", "replicates=2"]);
+    assert!(run.to_string().contains("too few requests to judge `report in rush`"), "{}", run["lines"]);
+}
+
+#[test]
+fn an_overloaded_kind_does_not_dilute_its_own_demand() {
+    // 2 calls/s ask for 200 % of the quota. Of the requests that end, only half are such calls.
+    let sandbox = Sandbox::with(
+        "workload.arrivals.poisson.rate = '3 /s'
+workload.kind = [{ name = 'bulk', share = 2 }, { name = 'chat', share = 1 }]
+quota = [{ name = 'search', counts = 'requests', limit = 60, per = '1 min' }]
+body = [
+  { name = 'bulk', do = [{ tool = 'search', time = '1 s', quota = 'search' }] },
+  { name = 'chat', do = [{ tool = 'lookup', time = '2 s' }] },
+]
+sweep.axis = [{ key = 'budget.events', values = [2000000] }]",
+    );
+    let text = sandbox.ceiling(&["run", "scenario.toml", "--quiet"]).stdout;
+    assert!(text.contains("overloaded") && !text.contains("a request uses 0.5"), "{text}");
+}
+
+#[test]
+fn the_time_until_normal_is_in_the_results_if_it_ends_after_the_window() {
+    // The stall ends with the window. Its 120 calls then get the 1.5 calls/s that the load leaves.
+    let sandbox = Sandbox::with(STALL);
+    let run = output(&sandbox, "run", &["duration=12 min", "warm_up=2 min", "ceiling.events_max=1"]);
+    let after_s = run["cells"][0]["metrics"]["normal_after_s"]["mean"].as_f64();
+    assert!(after_s.is_some_and(|time_s| (180.0..=240.0).contains(&time_s)), "{after_s:?}");
+}
+
+#[test]
 fn the_stall_of_a_backlog_is_named_and_ends() {
     let scenario = STALL
         .replace("workload.arrivals.poisson.rate = '1 /s'", "agents = [5]\nworkload.backlog.jobs = 1000");

@@ -131,7 +131,7 @@ pub struct ClosedFile {
     /// The distribution of the think time between a response and the next task of a client (a user). Default: 0 s (assumed).
     pub think: Distribution<SimDuration>,
     /// The number of clients (concurrent users) per agent, which makes the agents a pool of workers. Without this and
-    /// `agents_per_client`, `agents` is the number of users, whose subagents and branches get workers as needed.
+    /// `agents_per_client`, `agents` is the number of users, whose steps, subagents and branches get workers as needed.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub clients_per_agent: Option<NonZeroU32>,
     /// The number of agents per client in such a pool, such as 4 for a lead agent with three workers. Set either this or

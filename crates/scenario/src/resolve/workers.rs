@@ -15,14 +15,15 @@ pub(super) fn resolve(file: &ScenarioFile, scenario: &mut Scenario) {
         ArrivalsFile::Closed(ClosedFile { clients_per_agent: None, agents_per_client: None, .. })
     );
     // Posts go to agents, and a replay has its own rule.
-    let has_users = has_no_pool
-        && has_forks(scenario)
-        && file.role.is_empty()
-        && scenario.recording.is_none()
-        && scenario.inbox().is_none();
+    let has_users =
+        has_no_pool && file.role.is_empty() && scenario.recording.is_none() && scenario.inbox().is_none();
+    let has_forks = has_forks(scenario);
     for (topology, written) in scenario.topologies.iter_mut().zip(&file.topology) {
+        // Otherwise a user's task stays with that user's agent.
+        let is_assigned = file.workload.workflow.is_some() || written.assignment.is_some();
+        let users_may_wait = has_users && (has_forks || is_assigned && topology.binds_early());
         // Under late binding, a run gets enough agents instead, each with a core of its own.
-        let is_needed = has_users || scenario.agents.are_as_needed() && topology.binds_early();
+        let is_needed = users_may_wait || scenario.agents.are_as_needed() && topology.binds_early();
         topology.has_workers_as_needed =
             is_needed && !topology.has_consumer_groups() && !written.coordination.effects().scales_agents;
         if topology.has_workers_as_needed && topology.assignment != Assignment::Fixed {
@@ -31,14 +32,18 @@ pub(super) fn resolve(file: &ScenarioFile, scenario: &mut Scenario) {
     }
 }
 
-/// Writes into `file` that each user has one agent, if its `scenario` never needs a second one.
+/// Writes into `file` that each user has one agent, if no request of its `scenario` could then wait for one.
 pub(crate) fn state_single_agents(file: &mut ScenarioFile, scenario: &Scenario) {
     let mut swept = file.sweep.iter().flat_map(|sweep| &sweep.axis).flat_map(|axis| axis.key.standard());
-    let may_fork = has_forks(scenario)
-        || swept.any(|key| key.starts_with("body") || key.starts_with("workload.workflow"));
+    let may_need_workers = has_forks(scenario)
+        || scenario.topologies.iter().any(|topology| topology.has_workers_as_needed)
+        || swept.any(|key| {
+            ["body", "workload.workflow"].iter().any(|start| key.starts_with(start))
+                || ["assignment", "coordination"].iter().any(|end| key.ends_with(end))
+        });
     if let ArrivalsFile::Closed(ClosedFile { clients_per_agent, agents_per_client: None, .. }) =
         &mut file.workload.arrivals
-        && !may_fork
+        && !may_need_workers
     {
         clients_per_agent.get_or_insert(NonZeroU32::MIN);
     }
