@@ -1,8 +1,9 @@
 //! Records latencies, waits and failures by the period in which the work arrived, for all work and for each kind.
 
 use std::collections::BTreeMap;
+use std::ops::Range;
 
-use ceiling_core::kernel::SimTime;
+use ceiling_core::kernel::{SimDuration, SimTime};
 use ceiling_core::metrics::{FaultTiming, Figures, LogPeak, MetricKey, Period};
 use ceiling_core::stations::Window;
 use ceiling_model::swarm::{FaultConfig, FaultEffect, FaultSchedule, Task, TimeAxis};
@@ -21,6 +22,8 @@ pub(super) struct PeriodRecords {
     /// The record with which each period starts.
     empty: LatencyRecord,
     kind_count: usize,
+    /// The start and the length of each event, in the order of the starts.
+    events: Vec<(SimTime, SimDuration)>,
     records: BTreeMap<Key, PeriodRecord>,
 }
 
@@ -71,13 +74,27 @@ impl PeriodRecords {
             calendar: Calendar { axis, phases: workload.phases.clone(), log },
             empty: LatencyRecord::new(workload.start_within),
             kind_count: workload.kinds.0.len(),
+            events: events(scenario),
             records: BTreeMap::new(),
         })
     }
 
     /// Applies `note` to each record of `task`, which has arrived in the window.
     pub(super) fn note(&mut self, task: &Task, note: impl Fn(&mut LatencyRecord)) {
-        self.note_in(self.calendar.axis.state_at(task.released_at), task, note);
+        self.note_at(task.released_at, task, note);
+    }
+
+    /// The start of an event that has interrupted a task with this `lifetime`. Users who all wait for such tasks send none in it.
+    ///
+    /// A task that is older than the event is long does not count, because old tasks are the slow ones even without it.
+    pub(super) fn interrupting_event(&self, lifetime: Range<SimTime>) -> Option<SimTime> {
+        let (at, length) = *self.events.get(self.events.partition_point(|(at, _)| *at <= lifetime.start))?;
+        (at < lifetime.end && at - lifetime.start <= length).then_some(at)
+    }
+
+    /// Like [`PeriodRecords::note`], for the faults that are active `at` another instant.
+    pub(super) fn note_at(&mut self, at: SimTime, task: &Task, note: impl Fn(&mut LatencyRecord)) {
+        self.note_in(self.calendar.axis.state_at(at), task, note);
     }
 
     /// Like [`PeriodRecords::note`], for a task that fails `now`. It counts for a fault that has interrupted it.
@@ -134,6 +151,18 @@ impl PeriodRecord {
     fn new(empty: &LatencyRecord) -> PeriodRecord {
         PeriodRecord { whole: empty.clone(), kinds: BTreeMap::new(), waits: PeriodWaits::default() }
     }
+}
+
+fn events(scenario: &Scenario) -> Vec<(SimTime, SimDuration)> {
+    let span = |fault: &FaultConfig| match &fault.schedule {
+        FaultSchedule::Once { at, duration: Some(duration) } if fault.is_event => {
+            Some((SimTime::ZERO + *at, SimDuration::from_s(duration.mean())))
+        }
+        _ => None,
+    };
+    let mut all: Vec<(SimTime, SimDuration)> = scenario.faults.iter().filter_map(span).collect();
+    all.sort_by_key(|(at, length)| (*at, std::cmp::Reverse(*length)));
+    all
 }
 
 /// Describes the period with this phase or peak, and the faults with these indices. If it `is_pooled`, they are active in turn.

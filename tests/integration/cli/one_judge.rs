@@ -32,8 +32,8 @@ const SYSTEMS: [(&[&str], bool); 6] = [
         true,
     ),
     (&[OPEN], true),
-    // The slow hub serves 2 results per second, of up to 4.
-    (&["fault = [{ of = \"hub\", at = \"300 s\", duration = \"200 s\", speed = 0.2 }]\n"], false),
+    // The slow hub serves 2 results per second, of up to 4. That happens once, so it is no part of the load.
+    (&["fault = [{ of = \"hub\", at = \"300 s\", duration = \"200 s\", speed = 0.2 }]\n"], true),
     (&["workload.arrivals.poisson.rate = \"12 /s\"\n"], false),
 ];
 

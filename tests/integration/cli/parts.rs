@@ -70,6 +70,23 @@ fn an_event_fails_only_a_stated_requirement_and_then_at_any_load() {
 }
 
 #[test]
+fn an_event_counts_the_requests_that_it_interrupts() {
+    // Without a pause, all users wait for the model, so no request arrives in the stall.
+    let users = STALL
+        .replace("workload.arrivals.poisson.rate = '1 /s'", "agents = [4]\nworkload.arrivals.closed = {}");
+    let sandbox = Sandbox::with(users);
+    for (requirement, verdict) in [
+        ("p95 latency <= 30 s", "no"),
+        ("max latency <= 30 s", "no"),
+        ("mean latency <= 30 s during the fault", "no"),
+        ("p95 latency <= 130 s", "yes"),
+    ] {
+        let answer = answer(&sandbox, &[&format!("ceiling.requirements=['{requirement}']")]);
+        assert_eq!(answer["verdict"], verdict, "{requirement}: {answer}");
+    }
+}
+
+#[test]
 fn a_rush_has_the_load_that_arrives_in_it_whatever_a_slow_kind_does() {
     let scenario = "workload.kind = [{ name = 'chat' }, { name = 'batch' }]
 model = [{ name = 'llm', requests_per_minute = 20 }]
@@ -139,7 +156,7 @@ body = [
   { name = 'bulk', do = [{ tool = 'search', time = '1 s', quota = 'search' }] },
   { name = 'chat', do = [{ tool = 'lookup', time = '2 s' }] },
 ]
-sweep.axis = [{ key = 'budget.events', values = [2000000] }]",
+sweep.axis = [{ key = 'budget.events', values = [2000000, 3000000] }]",
     );
     let text = sandbox.ceiling(&["run", "scenario.toml", "--quiet"]).stdout;
     assert!(text.contains("overloaded") && !text.contains("a request uses 0.5"), "{text}");

@@ -59,14 +59,25 @@ impl StandardRecorder {
             self.groups_of(task, task.released_at)
                 .for_each(|group| group.record_latency(latency, task, deadline));
         }
-        if let Some(periods) = &mut self.periods {
-            periods.note(task, |record| record.record_latency(latency, task, deadline));
+        if self.periods.is_some() {
+            self.note_in_periods(now, task, |record| record.record_latency(latency, task, deadline));
         }
         if let Some(rounds) = &mut self.rounds {
             rounds.record(task.work.round as usize, task.work.solve.as_s());
         }
         if self.settling.is_some() {
             self.note_settling(task, latency);
+        }
+    }
+
+    /// Applies `note` to the periods of a task that ends `now`. It counts for an event that has interrupted it.
+    #[inline(never)]
+    fn note_in_periods(&mut self, now: SimTime, task: &Task, note: impl Fn(&mut LatencyRecord)) {
+        let Some(periods) = &mut self.periods else { return };
+        let event_at = periods.interrupting_event(task.released_at..now);
+        periods.note_at(event_at.unwrap_or(task.released_at), task, &note);
+        if event_at.is_some() && !self.is_in_fault(task.released_at) {
+            self.groups.last_mut().into_iter().for_each(note);
         }
     }
 

@@ -90,26 +90,14 @@ fn rows(scenario: &Scenario, at: &Simulated<'_>) -> Vec<GroupRow> {
 
 /// The work that arrives outside one-time faults, in a scenario without phases.
 fn otherwise(runs: Measured<'_>) -> Option<GroupRow> {
-    let periods = runs
-        .figures(None)
-        .flat_map(|run| &run.queues().periods)
-        .filter(|(period, _)| *period == Period::default());
-    let p95_s = Some(mean(periods.filter_map(|(_, figures)| figures.value(MetricKey::TaskLatencyP95))))
-        .filter(|time_s| *time_s > 0.0)?;
-    let faults = || runs.figures(None).filter_map(|run| run.faults());
-    faults().next()?;
-    let all_count = runs.mean_of(|report| report.arrived_count);
-    // What a fault interrupts counts in the row of the fault.
-    let fault_ratio = runs.failed_ratio(runs.0[0].judged().groups.len().checked_sub(1));
-    let fault_count =
-        mean(faults().map(|one| (one.arrived_count - one.arrived_failed_count) / (1.0 - fault_ratio)));
-    let fault_count = if fault_ratio < 1.0 {
-        fault_count
-    } else {
-        mean(faults().map(|one| one.arrived_count.max(one.failed_count)))
+    let calm = || {
+        let periods = runs.figures(None).flat_map(|run| &run.queues().periods);
+        periods.filter(|(period, _)| *period == Period::default()).map(|(_, figures)| figures)
     };
-    let failed_count = (runs.failed_ratio(None) * all_count - fault_ratio * fault_count).round();
-    let failed_ratio = (failed_count / (all_count - fault_count).max(1.0)).clamp(0.0, 1.0);
+    let mean_of = |metric| mean(calm().filter_map(|figures| figures.value(metric)));
+    let p95_s = Some(mean_of(MetricKey::TaskLatencyP95)).filter(|time_s| *time_s > 0.0)?;
+    runs.figures(None).find_map(|run| run.faults())?;
+    let failed_ratio = mean_of(MetricKey::GivenUp) + mean_of(MetricKey::Lost);
     Some(GroupRow { part: WorkPart::Otherwise, failed_ratio, p95_s: Some(p95_s), bottleneck: None })
 }
 

@@ -6,7 +6,6 @@ use ceiling_core::metrics::{
     StatedLoad,
 };
 use ceiling_experiment::run::{QueueLoad, queue_loads};
-use ceiling_model::workload::WorkKind;
 use ceiling_numbers::rounded;
 use ceiling_scenario::Scenario;
 use ceiling_search::judge::Gate;
@@ -73,7 +72,7 @@ impl Demand {
         size: Size,
     ) -> Option<Demand> {
         let used = runs.resource(&resource.id).filter(|used| used.own_ratio() > OWN_RATIO_MIN)?;
-        if !ends_stated_mix(scenario, runs) {
+        if !ends_arriving_mix(scenario, runs) {
             return None;
         }
         let amount = used.own_ratio() * used.per_request(runs.mean_of(|report| report.ended_hz));
@@ -158,17 +157,15 @@ impl Demand {
 
 /// Whether the requests that end in the `runs` have the kinds of those that arrive. If the queue of one kind grows, they
 /// have less of it, and so another demand.
-fn ends_stated_mix(scenario: &Scenario, runs: Measured<'_>) -> bool {
-    let kinds = &scenario.workload.kinds.0;
-    let count: f64 = runs.figures(None).map(|run| run.request_count() as f64).sum();
-    let weight: f64 = kinds.iter().map(|kind| kind.share).sum();
-    let is_behind = |(index, kind): (usize, &WorkKind)| {
+fn ends_arriving_mix(scenario: &Scenario, runs: Measured<'_>) -> bool {
+    let arrived = |group| runs.figures(group).map(|own| own.request_count() as f64).sum::<f64>();
+    let is_behind = |index: usize| {
         let hz = mean(runs.figures(Some(index)).filter_map(|own| own.value(MetricKey::Throughput)));
-        let expected = count * kind.share / weight;
-        let ended = count * hz / runs.mean(MetricKey::Throughput);
+        let ended = arrived(None) * hz / runs.mean(MetricKey::Throughput);
+        let expected = arrived(Some(index));
         MIX_FACTOR_MAX * ended < expected - MIX_DEVIATION_COUNT * expected.sqrt()
     };
-    !runs.0.iter().any(|run| run.judged().is_growing) || !kinds.iter().enumerate().any(is_behind)
+    !runs.0.iter().any(|run| run.judged().is_growing) || !(0..scenario.workload.kinds.0.len()).any(is_behind)
 }
 
 /// Whether `queue` belongs to a model that takes the calls of another during a fault.
