@@ -82,7 +82,7 @@ mod tests {
     fn find(settings: &[&str]) -> FoundCeiling {
         let peers = "topology.near.coordination={ peer = {} }";
         let steps = "workload.workflow.step=[{ name = 'a' }, { name = 'b', after = ['a'] }]";
-        let think = "workload.arrivals.closed.think={ exponential = { mean = '24 s' } }";
+        let think = "workload.arrivals.closed={ clients_per_agent = 1, think.exponential.mean = '24 s' }";
         let usual = [peers, steps, think, "agent.send=50 us", "agents=[80]", "ceiling.agents_max=80000"];
         let scenario = hubs(&[&usual, settings].concat());
         find::find(&scenario, 0, &scenario.ceiling, &SINGLE_THREADED, Purpose::Law, &[]).expect("it runs")
