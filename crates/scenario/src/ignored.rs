@@ -10,10 +10,8 @@ use crate::file::ScenarioFile;
 pub enum Ignored {
     /// A log delivers work of any kind in order. Holds the key that it ignores: `priority` or `fair`.
     OrderByLog(&'static str),
-    /// A lock or a pool serves work of any kind in order. Holds that key.
-    OrderByResource(&'static str),
-    /// The quotas and the queue of a model treat calls of any kind alike. Holds that key.
-    OrderByModel(&'static str),
+    /// A model or a resource turns work of any kind away alike. Holds that key.
+    OrderByRejections(&'static str),
     /// A subagent takes a free agent under any assignment, because a busy one may wait for a resource of its parent.
     AssignmentByHeldResource,
     /// A `cpu` that replaces a preset's is spent for each step, whatever calls its body makes. Holds the calls in a result of
@@ -60,8 +58,7 @@ impl Ignored {
         let pairs = [
             (Ignored::AssignmentByHeldResource, has_rule && scenario.holds_resources_across_spawns()),
             (Ignored::OrderByLog(order_key), has_order && effects.ignores_priority),
-            (Ignored::OrderByResource(order_key), has_order && !file.resource.is_empty()),
-            (Ignored::OrderByModel(order_key), has_order && has_model_limits(scenario)),
+            (Ignored::OrderByRejections(order_key), has_order && may_reject(scenario)),
             (
                 Ignored::CallsByOwnCpu(replaced.map_or(0, |preset| preset.calls)),
                 has_calls && replaced.is_some(),
@@ -82,6 +79,16 @@ impl Ignored {
         ];
         pairs.into_iter().filter_map(|(pair, is_present)| is_present.then_some(pair)).collect()
     }
+}
+
+/// Whether a resource has no queue, or a model has a quota or a queue that can be full.
+fn may_reject(scenario: &Scenario) -> bool {
+    let mut resources = scenario.workload.held.resources.iter();
+    resources.any(|resource| resource.kills || resource.asks_again.is_some())
+        || scenario.called_models().is_some_and(|models| {
+            models.list.iter().any(|model| !model.quotas.is_empty())
+                || models.servers.iter().any(|server| server.queue_capacity.is_some())
+        })
 }
 
 /// Whether calls can wait for a model, or be rate-limited.

@@ -1,6 +1,7 @@
 //! A call to a server, and its result.
 
 use ceiling_core::kernel::{SimDuration, SimTime};
+use ceiling_core::stations::Rank;
 
 /// A part of a prompt that other calls may have too.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -35,6 +36,8 @@ pub struct Request {
     pub prompt: Prompt,
     /// The length of the answer. A server produces at least one token.
     pub output_tokens: u32,
+    /// Its order in the queue of a replica.
+    pub rank: Rank,
 }
 
 /// A call that has left its replica.

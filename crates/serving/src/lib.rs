@@ -1,7 +1,7 @@
 //! A self-hosted model server: replicas that prefill and decode, their KV caches, and a router.
 //!
 //! ```text
-//! call ──▶ router ──▶ FIFO queue ──▶ prefill, one call at a time ──▶ decode, all calls together ──▶ delivery
+//! call ──▶ router ──▶   queue    ──▶ prefill, one call at a time ──▶ decode, all calls together ──▶ delivery
 //!                         ▲                                               │
 //!                         └──────── preempted if the KV cache is full ────┘
 //! ```

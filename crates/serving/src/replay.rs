@@ -5,7 +5,7 @@ use std::collections::BinaryHeap;
 
 use ceiling_core::kernel::{SimDuration, SimTime};
 use ceiling_core::random::mixed;
-use ceiling_core::stations::Window;
+use ceiling_core::stations::{Rank, Window};
 
 use crate::call::{Prompt, Request};
 use crate::config::FleetConfig;
@@ -65,6 +65,7 @@ pub fn replay(config: &FleetConfig, arrivals: &[Arrival], concurrencies: &[u32],
                 id: replayed.len() as u32,
                 prompt: arrival.prompt,
                 output_tokens: arrival.output_tokens,
+                rank: Rank::default(),
             };
             fleet.submit(now, request, mixed(seed, request.id.into()));
             replayed.push(Replayed { sent_s: now.as_s(), ..Replayed::default() });

@@ -1,13 +1,14 @@
-//! One replica: it admits calls in order, prefills one at a time, and otherwise decodes all running calls.
+//! One replica: it admits calls by rank, prefills one at a time, and otherwise decodes all running calls.
 //!
 //! Prefill has priority and stalls decoding, so one call's cache miss delays all others. Waiting calls pin no memory, so
 //! their prefixes can be evicted while they wait.
 
+use std::cmp::Reverse;
 use std::collections::VecDeque;
 
 use ceiling_core::kernel::{Pool, SimDuration, SimTime};
 use ceiling_core::random::mixed;
-use ceiling_core::stations::Window;
+use ceiling_core::stations::{Lanes, Window};
 
 use crate::batch::{Batch, SCALE};
 use crate::call::{Prompt, Request, Served};
@@ -62,7 +63,8 @@ enum Leaving {
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Replica {
     calls: Pool<Call>,
-    waiting: List,
+    waiting: Lanes<List>,
+    waiting_count: u32,
     batch: Batch,
     cache: KvCache,
     /// The tokens of the running calls that are neither in a prefix nor counted by the batch.
@@ -114,8 +116,9 @@ impl Replica {
         };
         let call = Call { request, produced_tokens: 0, own_key: None, queued_at: Some(now), served };
         let slot = self.calls.insert(call);
-        self.waiting.push_last(slot);
-        if self.waiting.len() == 1 && !self.is_prefilling() {
+        self.waiting.get(request.rank).push_last(slot);
+        self.waiting_count += 1;
+        if self.first_waiting() == Some(slot) && !self.is_prefilling() {
             match self.admissible(shared) {
                 Some(_) => self.proceed(shared, now),
                 None => self.is_short_of_memory = self.has_free_slot(shared),
@@ -145,13 +148,12 @@ impl Replica {
         if let Activity::Prefill(Some(slot)) = self.activity {
             let call = &mut self.calls[slot as usize];
             let is_first = call.produced_tokens == 0;
-            call.produced_tokens += u32::from(is_first);
-            self.private_tokens += u64::from(is_first);
-            self.batch.join(
-                slot,
-                call.tokens(),
-                call.request.output_tokens.saturating_sub(call.produced_tokens),
-            );
+            // The prefill gives the first token, but an only token takes a slot for a step.
+            let first_count = u32::from(is_first && call.request.output_tokens > 1);
+            call.produced_tokens += first_count;
+            self.private_tokens += u64::from(first_count);
+            let step_count = call.request.output_tokens.max(1).saturating_sub(call.produced_tokens);
+            self.batch.join(slot, call.tokens(), step_count);
             if is_first {
                 call.served.first_token_at = Some(delivery(&self.batch, shared, now));
             }
@@ -196,7 +198,7 @@ impl Replica {
         self.cache.check(prefixes.filter(|prefix| prefix.tokens > 0).count() as u64);
         let private_tokens: u64 = running().map(|call| u64::from(call.private_tokens())).sum();
         assert_eq!(private_tokens, self.private_tokens, "the private KV tokens are conserved");
-        assert_eq!(running().count() + self.waiting.len() as usize, self.load(), "the calls are conserved");
+        assert_eq!(running().count() + self.waiting_count as usize, self.load(), "the calls are conserved");
         // A lone call is never preempted, even if a longer call has extended its context.
         assert!(
             self.pinned() <= capacity(shared) || self.batch.len() <= 1,
@@ -221,7 +223,7 @@ impl Replica {
                     count => steps.min(capacity(shared).saturating_sub(self.pinned()) / count),
                 };
                 if steps > 0 {
-                    self.is_short_of_memory = self.waiting.len() > 0 && self.has_free_slot(shared);
+                    self.is_short_of_memory = self.waiting_count > 0 && self.has_free_slot(shared);
                     let decode_s = self.batch.duration_s(&shared.config.timing, steps);
                     self.activity_ends_at = now + SimDuration::from_s(decode_s / shared.speed);
                     break Activity::Decode(steps);
@@ -237,7 +239,7 @@ impl Replica {
     /// The first waiting call, if it has a slot, and the memory for itself and for one step of all calls.
     fn admissible(&self, shared: &Shared) -> Option<(u32, Lookup)> {
         let running_count = self.batch.len();
-        let slot = self.waiting.first().filter(|_| self.has_free_slot(shared))?;
+        let slot = self.has_free_slot(shared).then(|| self.first_waiting())??;
         let call = &self.calls[slot as usize];
         let lookup = self.cache.look_up(&call.request.prompt, call.own_key, call.tokens());
         let needed = (u64::from(lookup.needed_tokens) + u64::from(running_count) + 1) * SCALE;
@@ -248,6 +250,7 @@ impl Replica {
     fn admit(&mut self, shared: &Shared, now: SimTime, slot: u32, lookup: Lookup) -> f64 {
         self.dequeue(now, slot);
         let call = &mut self.calls[slot as usize];
+        self.waiting.end_turn(call.request.rank);
         let prompt = &mut call.request.prompt;
         let hit_tokens = lookup.hit_tokens.max(prompt.precomputed_tokens.min(prompt.tokens));
         let unchanged_tokens = prompt.context.tokens.saturating_sub(prompt.changed_tokens);
@@ -268,28 +271,34 @@ impl Replica {
     fn dequeue(&mut self, now: SimTime, slot: u32) {
         let call = &mut self.calls[slot as usize];
         call.served.wait += now - call.queued_at.take().expect("the call waits");
-        self.waiting.remove(slot);
-        self.is_short_of_memory &= self.waiting.len() > 0;
+        self.waiting.get(call.request.rank).remove(slot);
+        self.waiting_count -= 1;
+        self.is_short_of_memory &= self.waiting_count > 0;
     }
 
     fn finish(&mut self, shared: &mut Shared, now: SimTime, slot: u32) {
-        let served = self.calls[slot as usize].served;
-        let ends_at = delivery(&self.batch, shared, now).max(served.first_token_at.unwrap_or(now));
+        let Call { request, served, .. } = self.calls[slot as usize];
+        let last_token_at = if request.output_tokens > 1 { delivery(&self.batch, shared, now) } else { now };
+        let ends_at = last_token_at.max(served.first_token_at.unwrap_or(now));
         self.stop(shared, slot, Leaving::Finished);
         self.calls.release(slot);
         shared.notices.push_back(Notice::Finished(Served { ends_at, ..served }));
     }
 
-    /// Puts the newest call back at the head of the queue. It keeps its output, and later prefills what was evicted.
+    /// Puts the newest call of the lowest priority back into the queue. It keeps its output, and later prefills what was evicted.
     fn preempt(&mut self, shared: &Shared, now: SimTime) {
-        let slot = self.batch.newest().expect("running calls have filled the cache");
+        let urgency = |slot: &u32| Reverse(self.calls[*slot as usize].request.rank.priority);
+        let has_one_rank = self.waiting.iter().count() == 1;
+        let slot = if has_one_rank { self.batch.newest() } else { self.batch.slots().max_by_key(urgency) };
+        let slot = slot.expect("running calls have filled the cache");
         self.preemption_count += 1;
         self.usage.preemption_count += u64::from(shared.window.contains(now));
         let own_key = mixed(u64::MAX, self.preemption_count);
         self.stop(shared, slot, Leaving::Preempted(own_key));
         let call = &mut self.calls[slot as usize];
         (call.own_key, call.queued_at) = (Some(own_key), Some(now));
-        self.waiting.push_first(slot);
+        self.waiting.give_turn(call.request.rank).push_first(slot);
+        self.waiting_count += 1;
     }
 
     /// Unpins the memory of a running call. The end of its chain is evicted first.
@@ -337,7 +346,7 @@ impl Replica {
             let pinned_tokens = before.0.midpoint(self.pinned()).min(capacity(shared)) as f64 / SCALE as f64;
             self.usage.prefill_s += if self.is_prefilling() { measured_s } else { 0.0 };
             self.usage.decode_s += decode_s * measured_s / (now - since).as_s();
-            self.usage.running_call_s += measured_s * (self.load() - self.waiting.len() as usize) as f64;
+            self.usage.running_call_s += measured_s * (self.load() - self.waiting_count as usize) as f64;
             self.usage.pinned_token_s += measured_s * pinned_tokens;
             let capacity_tokens = shared.config.kv_tokens.filter(|_| self.is_short_of_memory);
             self.usage.claimed_token_s += measured_s * capacity_tokens.map_or(pinned_tokens, f64::from);
@@ -352,6 +361,10 @@ impl Replica {
     /// The scaled tokens of the running calls.
     fn pinned(&self) -> u64 {
         (self.cache.pinned_tokens() + self.private_tokens) * SCALE + self.batch.produced()
+    }
+
+    fn first_waiting(&self) -> Option<u32> {
+        self.waiting.iter().find_map(List::first)
     }
 
     fn has_free_slot(&self, shared: &Shared) -> bool {

@@ -77,10 +77,11 @@ fn ignored(pair: Ignored) -> String {
         Ignored::OrderByLog(key) => {
             return format!("An `event_spine` ignores `{key}`: it delivers work in the order of its log.");
         }
-        Ignored::OrderByResource(key) => {
-            return format!("A `[[resource]]` ignores `{key}`: it serves work in the order of arrival.");
+        Ignored::OrderByRejections(key) => {
+            return format!(
+                "A model or a resource ignores `{key}` when it rejects work instead of queueing it."
+            );
         }
-        Ignored::OrderByModel(key) => return format!("Quotas and the queue of a model ignore `{key}`."),
         Ignored::AssignmentByHeldResource => {
             "Subagents ignore `assignment` and take free agents, because a busy one could wait for a resource that their parent holds."
         }

@@ -130,9 +130,6 @@ pub(crate) fn assumption(assumption: FaultAssumption) -> &'static str {
         FaultAssumption::StateInMemory => {
             "This assumes state in memory. A `database` would save the lost work."
         }
-        FaultAssumption::NoLosses => {
-            "This assumes that a crashed hub keeps its work. A real one loses it without a `database`."
-        }
         FaultAssumption::MissesAtStore => "Lookups miss while the store is down.",
         FaultAssumption::MissesAtHolder => {
             "Lookups at a crashed agent miss after a timeout, until its repair (no `takeover`)."

@@ -97,30 +97,3 @@ fn every_kind_of_note_that_states_a_number_has_a_law_in_the_audit() {
         }
     }
 }
-
-#[test]
-fn a_crash_in_a_hierarchy_says_that_it_loses_no_work() {
-    let sandbox = Sandbox::with(
-        r#"
-agents = [20]
-replicates = 2
-duration = "300 s"
-warm_up = "50 s"
-ceiling.events_max = 1
-workload.task.solve = "5 s"
-workload.arrivals.poisson.rate = "1 /s"
-workload.workflow.step = [{ name = "draft" }, { name = "check", after = ["draft"] }]
-fault = [{ of = "coordinator", at = "100 s", duration = "10 s" }]
-topology = [
-    { name = "hub", coordination.hub = {} },
-    { name = "tree", coordination.hierarchy = {} },
-    { name = "saved tree", coordination.hierarchy = {}, database = { cores = 4, durability = "sync" }, result = { cpu = "1 ms", database_cpu = "1 ms" } },
-]
-"#,
-    );
-    for (topology, is_assumed) in [("hub", false), ("tree", true), ("saved tree", false)] {
-        let output = sandbox.ceiling(&["run", "scenario.toml", "--topology", topology, "--out", topology]);
-        assert!(output.stdout.contains("This assumes"), "{}{}", output.stdout, output.stderr);
-        assert_eq!(output.stdout.contains("a crashed hub keeps its work"), is_assumed, "{}", output.stdout);
-    }
-}

@@ -226,10 +226,10 @@ fn an_answer_names_the_features_that_ignore_each_other() {
         output(WORKERS, &[&["run"][..], &NO_SEARCH].concat(), &[&["agents=[10]"], settings].concat())
     };
     assert_says(
-        &text(&[kinds, "provider.concurrency=50"]),
-        "Quotas and the queue of a model ignore `priority`.",
+        &text(&[kinds, "provider.requests_per_minute=5000"]),
+        "A model or a resource ignores `priority` when it rejects work",
     );
-    assert!(!text(&[kinds]).contains("ignore"));
+    assert!(!text(&[kinds, "provider.concurrency=50"]).contains("ignore"));
     let body = "body=[{ name = 'agent', do = [{ call = 'provider', time = '1 s' }] }]";
     assert_says(
         &text(&[body, "workload.task={}", "workload.result.preset=langgraph"]),

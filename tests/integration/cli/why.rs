@@ -328,3 +328,13 @@ quota = [{ name = 'search', counts = 'requests', limit = 100, per = '1 min', bur
 body = [{ name = 'a', do = [{ tool = 'search', time = '2 s', quota = 'search' }] }]";
     Answer::of(&[RATE, rest]).assert_cause("queue", "for quota search");
 }
+
+#[test]
+fn fair_turns_also_fix_a_flood_at_a_pool() {
+    let rest = "ceiling.requirements = ['chat p95 latency <= 30 s']
+workload.phase = [{ duration = '5 min', load = 4 }, { duration = '25 min', load = 1 }]
+workload.task = { solve = { exponential = { mean = '5 s' } }, holds = ['db'] }
+workload.kind = [{ name = 'bulk', share = 9 }, { name = 'chat' }]
+resource = [{ name = 'db', units = 10 }]";
+    Answer::of(&[RATE, rest]).assert_fix_works("--set workload.fair=true");
+}

@@ -9,6 +9,7 @@
 
 pub(crate) mod allowance;
 mod integrals;
+mod lanes;
 mod processor_sharing;
 mod station;
 mod together;
@@ -18,6 +19,7 @@ mod window;
 
 pub use allowance::{Allowance, Renewal};
 pub use integrals::{StationAccount, StationError};
+pub use lanes::{Lanes, Rank};
 pub use processor_sharing::ProcessorSharing;
 pub use station::{Admission, Station};
 pub use together::{Pace, Together};

@@ -1,7 +1,7 @@
 //! A first-come, first-served station: `cores` servers with one queue.
 //!
 //! The departure of one job starts the next, so the start of service needs no event of its own, and a job's demand may
-//! depend on the station's state at that moment.
+//! depend on the station's state at that moment. For another order, the caller holds the waiting jobs, which are *unlisted*.
 
 use super::integrals::Integrals;
 use super::{JobId, StationAccount, StationError, VisitTable, Window};
@@ -101,36 +101,34 @@ impl Station {
         Admission::Waits
     }
 
-    /// Adds a job like [`Station::arrive`], but queues it after the waiting job `behind`, or at the front if that is
-    /// `None`.
+    /// Adds a job like [`Station::arrive`], but queues it at the front.
+    pub fn arrive_first(&mut self, now: SimTime, job: JobId, jobs: &mut impl VisitTable, window: Window) {
+        assert!(self.arrive_unlisted(now, window) == Admission::Waits, "only a busy station has a queue");
+        jobs.visit_mut(job).next = std::mem::replace(&mut self.head, job);
+        if self.tail == JobId::NONE {
+            self.tail = job;
+        }
+    }
+
+    /// Adds a job like [`Station::arrive`], but only counts it if it waits. The caller keeps the order of such jobs.
     #[inline]
-    pub fn arrive_behind(
-        &mut self,
-        now: SimTime,
-        job: JobId,
-        behind: Option<JobId>,
-        jobs: &mut impl VisitTable,
-        window: Window,
-    ) -> Admission {
+    pub fn arrive_unlisted(&mut self, now: SimTime, window: Window) -> Admission {
         self.change_level(now, self.level + 1, window);
         if self.busy_cores < self.cores {
             return Admission::Begins;
         }
-        self.link_behind(job, behind, jobs);
+        self.begin_unlisted_wait();
         Admission::Waits
     }
 
-    /// Queues a job that is already at the station after the waiting job `behind`, or at the front if that is `None`.
-    pub fn link_behind(&mut self, job: JobId, behind: Option<JobId>, jobs: &mut impl VisitTable) {
-        let next = match behind {
-            Some(behind) => std::mem::replace(&mut jobs.visit_mut(behind).next, job),
-            None => std::mem::replace(&mut self.head, job),
-        };
-        jobs.visit_mut(job).next = next;
-        if next == JobId::NONE {
-            self.tail = job;
-        }
+    /// Counts a job that is already at the station as waiting.
+    pub fn begin_unlisted_wait(&mut self) {
         self.waiting_count += 1;
+    }
+
+    /// Ends the wait of an unlisted job that gets the core which [`Station::take_turn`] has freed.
+    pub fn end_unlisted_wait(&mut self) {
+        self.waiting_count -= 1;
     }
 
     /// Begins the service of an admitted job on a free core. Returns when it departs.
@@ -166,7 +164,7 @@ impl Station {
         self.change_level(now, self.level - 1, window);
     }
 
-    /// Frees the core of a job that has departed. Returns the next waiting job: call [`Station::begin`] with it now.
+    /// Frees the core of a job that has departed. Returns the next listed job: call [`Station::begin`] with it now.
     #[inline(always)]
     pub fn take_turn(&mut self, jobs: &mut impl VisitTable) -> Option<JobId> {
         self.busy_cores -= 1;

@@ -49,8 +49,6 @@ pub struct CoordinationDescription {
     pub has_shards: bool,
     /// Whether, with `takeover`, other coordinators take the agents of one that is silent.
     pub replaces_coordinators: bool,
-    /// Whether coordinators hold work in memory, but a run loses none of it in their crash. The answer then says so.
-    pub omits_losses_in_crashes: bool,
     /// Whether messages can pile up although tasks do not.
     pub can_pile_up_messages: bool,
     /// The message kinds which show that agents poll. Polls adapt to a saturated station, and so do not overload it.

@@ -13,10 +13,10 @@ mod takeover;
 use std::collections::VecDeque;
 
 use ceiling_core::random::Stream;
+use ceiling_core::stations::Rank;
 
 use self::loads::LoadTree;
 pub(super) use self::partners::{Partners, partner};
-use crate::swarm::lanes::Rank;
 use crate::swarm::waiting_list::WaitingList;
 use crate::swarm::{AgentId, Assignment, Fabric, Ports, TaskId, Team};
 

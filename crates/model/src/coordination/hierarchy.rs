@@ -38,8 +38,7 @@
 //!
 //! *Modeled costs*: the costs of `hub` at each leaf; sending, network transit and handling of requests, grants,
 //! transfers and summaries on every hop.
-//! *Not modeled*: the CPU time to manage the task queues (their memory is counted), the work that a crashed hub loses, and
-//! the takeover of a hub by another.
+//! *Not modeled*: the CPU time to manage the task queues (their memory is counted), and the takeover of a hub by another.
 //!
 //! No hub sees every result, so this plane does not support `hub_memory`.
 
@@ -122,6 +121,8 @@ pub struct Hierarchy {
     piggybacked: Vec<((TaskId, Kind), u32)>,
     /// Requests that wait at the root for tasks, in FIFO order.
     unanswered: VecDeque<u32>,
+    /// With open arrivals, by task: the hub that holds it until it has an agent.
+    holders: Vec<usize>,
     /// For each hub, the number of summaries sent.
     summary_counts: Vec<u32>,
 }
@@ -208,6 +209,7 @@ result = { exponential = { mean = "40 ms" } }
             requests: Pool::default(),
             piggybacked: Vec::new(),
             unanswered: VecDeque::new(),
+            holders: Vec::new(),
             summary_counts: Vec::new(),
         }
     }

@@ -70,7 +70,6 @@ impl DescribedCoordination for IndependentParameters {
         has_agent_queues: true,
         has_shards: false,
         replaces_coordinators: false,
-        omits_losses_in_crashes: false,
         can_pile_up_messages: false,
         poll_kinds: &[],
         reports_fetches: false,

@@ -51,7 +51,6 @@ pub(crate) mod features;
 pub(crate) mod first_expiries;
 mod ids;
 mod knowledge_config;
-pub(crate) mod lanes;
 pub(crate) mod matcher;
 mod message;
 mod networks;

@@ -2,8 +2,9 @@
 
 use std::collections::VecDeque;
 
+use ceiling_core::stations::{Lanes, Rank};
+
 use crate::swarm::TaskId;
-use crate::swarm::lanes::{Lanes, Rank};
 
 /// One queue for each rank seen so far.
 #[derive(Clone, Debug, Default)]

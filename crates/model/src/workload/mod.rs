@@ -25,4 +25,4 @@ pub use queries::QueriesConfig;
 pub use task_distributions::{Solve, TaskConfig};
 
 pub use crate::swarm::token_time::TokenConfig;
-pub use recorded::{Lanes, NameUse, OPTIONAL_COLUMNS, RECORDED_COLUMNS, RecordedRequests, RowKind};
+pub use recorded::{DividedResource, NameUse, OPTIONAL_COLUMNS, RECORDED_COLUMNS, RecordedRequests, RowKind};

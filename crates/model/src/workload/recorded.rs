@@ -13,7 +13,7 @@ mod read;
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::metrics::ByToken;
 
-pub use self::compile::{Lanes, NameUse};
+pub use self::compile::{DividedResource, NameUse};
 
 /// The columns of the table.
 pub const RECORDED_COLUMNS: [&str; 17] = [

@@ -120,7 +120,7 @@ pub struct ActionFile {
     /// For `parallel` and `spawn`: the action ends when this many branches or subagents have succeeded, and cancels the
     /// others. It fails when too few are left. A branch that its `probability` skips does not count. A hedge is a quorum of 1, with a branch that waits first. Default: all.
     pub quorum: Option<NonZeroU32>,
-    /// For `tool`: the name of a `[[quota]]` of requests. Each call takes one, and waits for it in the order of arrival.
+    /// For `tool`: the name of a `[[quota]]` of requests. Each call takes one, and waits for it in a queue.
     /// Default: none.
     pub quota: Option<String>,
     /// For `spawn`: no subagent starts deeper than this, where a step's own agent has the depth 0. Required for

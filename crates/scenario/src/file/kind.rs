@@ -19,9 +19,8 @@ pub struct WorkKindFile {
     /// has a `kind` column. Default: 1.
     #[serde(default = "default_share")]
     pub share: Positive,
-    /// The priority, from 0 to 255. An agent takes the queued task with the highest priority, and so does `[admission]`. An
-    /// `event_spine`, a `[[resource]]` and a model ignore it, as do the idle agents that take the first jobs of a burst or backlog.
-    /// Default: 0.
+    /// The priority, from 0 to 255. The highest is served first by agents, gates, `[admission]`, a `[[resource]]`, a model and
+    /// a tool's quota. Messages, the log of an `event_spine` and rejections ignore it. Default: 0.
     #[serde(default)]
     pub priority: u8,
     /// If true, a task of this kind interrupts a task of lower priority, which resumes later. This applies only to

@@ -154,7 +154,8 @@ pub struct AccountingFile {
     /// input and the output so far. Default: true, but false for a self-hosted model.
     pub finishes_abandoned_calls: Option<bool>,
     /// Whether a waiting call stays in the queue after its caller has left, so that the server serves and bills it. Many
-    /// servers do that, and recover from a stall only at a lower load. Default: false (assumed).
+    /// servers do that, and recover from a stall only at a lower load. Default: false (assumed), but the test of
+    /// recovery tries both for a `server`.
     pub serves_abandoned_calls: Option<bool>,
 }
 

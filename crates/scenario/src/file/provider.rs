@@ -22,7 +22,7 @@ pub struct ProviderFile {
     /// this fraction of the time of a single call. Requires `concurrency`. Default: 0.
     #[serde(skip_serializing_if = "Share::is_zero")]
     pub slowdown: Share,
-    /// The maximum number of calls that wait in the FIFO queue. Further calls are rejected. Requires `concurrency`.
+    /// The maximum number of calls that wait in the queue. Further calls are rejected. Requires `concurrency`.
     /// Default: unlimited.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub queue_capacity: Option<u32>,

@@ -32,7 +32,7 @@ pub struct ResourceFile {
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub kills: bool,
     /// The distribution of the delay before an agent that found no free unit tries again. Default: the agent waits in a
-    /// FIFO queue.
+    /// queue.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub asks_again: Option<Distribution<SimDuration>>,
     /// The maximum wait for a unit, as a pool's timeout. Work that has waited this long is abandoned. Default: unlimited.

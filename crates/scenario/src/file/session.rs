@@ -35,7 +35,7 @@ pub struct AdmissionFile {
     /// The maximum number of admitted sessions that have not ended. Only the first request of a session waits, so the
     /// admitted sessions keep their cached contexts. Set either this or `max_in_progress`.
     pub max_sessions: Option<NonZeroU32>,
-    /// The maximum number of requests that wait in the FIFO queue. Further requests are rejected. Default: unlimited.
+    /// The maximum number of requests that wait in the queue. Further requests are rejected. Default: unlimited.
     pub queue_capacity: Option<u32>,
     /// A request that has waited this long is rejected. Default: unlimited.
     pub max_wait: Option<SimDuration>,

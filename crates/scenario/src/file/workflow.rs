@@ -68,7 +68,7 @@ impl Default for WorkflowFile {
     }
 }
 
-/// A human gate: `staff` people serve a FIFO queue of steps. Sending and handling messages costs them no time.
+/// A human gate: `staff` people serve a queue of steps. Sending and handling messages costs them no time.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "Gate")]

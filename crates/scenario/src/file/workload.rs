@@ -40,7 +40,7 @@ pub struct WorkloadFile {
     /// Kinds of work, which are reported separately. Default: one kind.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub kind: Vec<WorkKindFile>,
-    /// If true, kinds of equal priority take turns, one task each, at every queue that knows `priority`. Default: false (they
+    /// If true, kinds of equal priority take turns, one task each, at every queue that `priority` orders. Default: false (they
     /// are served in the order of arrival).
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub fair: bool,

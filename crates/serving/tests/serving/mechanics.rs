@@ -1,7 +1,7 @@
 //! Small cases with exact results: the cache, admission, preemption and the routers.
 
 use ceiling_core::kernel::{SimDuration, SimTime};
-use ceiling_core::stations::Window;
+use ceiling_core::stations::{Rank, Window};
 use ceiling_serving::{
     Arrival, Fleet, FleetConfig, Notice, Prefix, Prompt, Replayed, Request, Router, Timing, replay,
 };
@@ -45,6 +45,14 @@ fn a_prefill_stalls_the_calls_that_decode() {
         times(&simple(1_000), &[call(0.0, 0, 1, 100, 11), call(4.5, 0, 2, 500, 1)]),
         [(3.0, 18.0), (7.0, 7.0)]
     );
+}
+
+#[test]
+fn a_call_with_one_token_takes_a_slot_for_a_step() {
+    let config = FleetConfig { running_max: Some(1), ..simple(1_000) };
+    // Each call prefills for 1 s, and then has the only slot for 1 s.
+    let arrivals = [1, 2, 3].map(|key| call(0.0, 0, key, 100, 1));
+    assert_eq!(times(&config, &arrivals), [(3.0, 3.0), (5.0, 5.0), (7.0, 7.0)]);
 }
 
 #[test]
@@ -162,7 +170,7 @@ proptest! {
                 _ => {
                     let mut prompt = call(0.0, 100 * has_shared, 2 * key + u64::from(has_shared), context, 0).prompt;
                     (prompt.tokens, prompt.changed_tokens) = (prompt.tokens + u32::from(action), changed_tokens);
-                    open.push((id, fleet.submit(now, Request { id, prompt, output_tokens }, id.into())));
+                    open.push((id, fleet.submit(now, Request { id, prompt, output_tokens, rank: Rank::default() }, id.into())));
                 }
             }
             fleet.close(now);

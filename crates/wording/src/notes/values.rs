@@ -159,7 +159,7 @@ fn of_cost(cost: &Cost) -> Vec<Entry> {
 /// The last part of the key that does less than its user may expect.
 fn ignored_key(pair: Ignored) -> Option<&'static str> {
     match pair {
-        Ignored::OrderByLog(key) | Ignored::OrderByResource(key) | Ignored::OrderByModel(key) => Some(key),
+        Ignored::OrderByLog(key) | Ignored::OrderByRejections(key) => Some(key),
         Ignored::AssignmentByHeldResource => Some("assignment"),
         Ignored::CallsByOwnCpu(_) => Some("cpu"),
         _ => None,

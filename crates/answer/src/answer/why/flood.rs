@@ -1,7 +1,7 @@
 //! Finds the kind of work that fills a queue in which another kind waits, and the keys that protect that other kind.
 
 use ceiling_core::metrics::{Delay, MetricKey, Overhead, ResourceId};
-use ceiling_scenario::may_use;
+use ceiling_scenario::{Scenario, may_use};
 use ceiling_search::judge::measured::{WAITS, mean};
 
 use super::cause::GapCause;
@@ -97,7 +97,7 @@ pub(crate) fn focus_of<'a>(focus: &Focus<'a>, cause: &GapCause) -> Option<Focus<
 pub(super) fn lever(focus: &Focus<'_>, name: &str, queue: &ResourceId) -> Option<Lever> {
     let (kinds, file) = (Kind::all(focus), &focus.observed.loaded.file);
     let flood = kinds.iter().find(|kind| kind.name == name)?;
-    let takes_turns = matches!(queue, ResourceId::Agents(_) | ResourceId::Admission)
+    let takes_turns = serves_in_turns(focus.scenario(), queue)
         && kinds.iter().any(|kind| kind.index != flood.index && kind.priority == flood.priority);
     let fair = (takes_turns && !file.workload.fair).then(|| ("workload.fair".to_owned(), "true".to_owned()));
     let cap_key = file.keys().flag_key(&format!("workload.kind[{}].max_in_progress", flood.index));
@@ -107,6 +107,21 @@ pub(super) fn lever(focus: &Focus<'_>, name: &str, queue: &ResourceId) -> Option
         key,
         cures: fair.into_iter().chain(cap).map(|(key, value)| format!("{key}={value}")).collect(),
     })
+}
+
+/// Whether work waits for a resource in a queue that `fair` orders.
+fn serves_in_turns(scenario: &Scenario, id: &ResourceId) -> bool {
+    use ResourceId::{Admission, Agents, Gate, Pool, Server, SharedQuota};
+    let models = &scenario.models;
+    match id {
+        Agents(_) | Admission | Gate(_) | Pool { .. } | Server(..) => true,
+        // A model's quota rejects calls.
+        SharedQuota(_) => {
+            let mut of_models = models.list.iter().flat_map(|model| &model.quotas);
+            !of_models.any(|index| models.quotas[usize::from(*index)].id == *id)
+        }
+        _ => false,
+    }
 }
 
 /// The requests of the `flood` in progress that leave the other kinds capacity in `queue`.

@@ -6,7 +6,7 @@ use ceiling_testing::{tolerance, two_forms};
 
 use super::assert_agrees;
 use super::theory::ClosedHub;
-use crate::sweep::{Sweep, load_file};
+use crate::sweep::{Sweep, load_file, loaded};
 
 const TREES: &str = "oracles/hierarchy.toml";
 
@@ -49,4 +49,38 @@ fn the_root_handles_one_request_per_quota() {
     assert!((capacity("root") - (6.078 + ROOT_DEMAND_S) / ROOT_DEMAND_S).abs() < 1.0, "{}", capacity("root"));
     assert!(sweep.mean("root", 336, HubCpu) > 0.98);
     assert!((sweep.mean("root", 336, Throughput) / (1.0 / ROOT_DEMAND_S) - 1.0).abs() < tolerance(0.01));
+}
+
+/// The mean number of tasks that a crash of the `target` loses, among 8 runs.
+fn lost_count(work: &str, tree: &str, target: &str) -> f64 {
+    let text = format!(
+        "replicates = 8\n{work}\nfault = [{{ of = '{target}', at = '5 min', duration = '10 s' }}]
+        topology = [{{ name = 'tree', coordination.hierarchy = {{ {tree} }} }}]"
+    );
+    Sweep::unreduced(loaded(&text, &[])).summaries().map(|run| run.counts.lost as f64).sum::<f64>() / 8.0
+}
+
+#[test]
+fn a_crashed_leaf_loses_its_workflows_in_progress() {
+    // By Little's law, 4 /s × 40 s = 160 are in progress. A mean of 8 Poisson counts of 40 has a standard error of 6 %.
+    let work = "agents = [400]\nduration = '10 min'\nwarm_up = '2 min'\nworkload.arrivals.poisson.rate = '4 /s'
+        workload.workflow.step = [{ name = 'draft', solve = '20 s' }, { name = 'review', after = ['draft'], solve = '20 s' }]";
+    for (tree, target, expected) in
+        [("levels = 1", "root", 160.0), ("levels = 2, fan_out = 4", "leaf 2", 40.0)]
+    {
+        let found = lost_count(work, tree, target);
+        assert!((found / expected - 1.0).abs() < 0.2, "{target}: {found}");
+    }
+}
+
+#[test]
+fn the_root_and_each_leaf_lose_the_single_tasks_that_wait_there() {
+    // No job ends before the crash, so 4 of the 100 have an agent, and the others wait at the root or at one of two leaves.
+    let work = "agents = [4]\nworkload.backlog.jobs = 100\nworkload.task.solve = '10 min'";
+    let [root, first, second] = ["root", "leaf 0", "leaf 1"]
+        .map(|target| lost_count(work, "levels = 2, fan_out = 2, quota = 8, low_water = 2", target));
+    assert!(
+        root > 70.0 && first > 0.0 && (root + first + second - 96.0).abs() < 1e-9,
+        "{root}, {first}, {second}"
+    );
 }

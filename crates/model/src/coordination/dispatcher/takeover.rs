@@ -1,7 +1,8 @@
 //! How a dispatcher works around dropped agents, and moves the agents of a replaced hub.
 
+use ceiling_core::stations::Rank;
+
 use super::{Dispatcher, Group};
-use crate::swarm::lanes::Rank;
 use crate::swarm::{AgentId, Fabric, Ports, TaskId};
 
 impl Dispatcher {

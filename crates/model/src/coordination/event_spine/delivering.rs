@@ -1,9 +1,10 @@
 //! Delivers events from the log to agents and clients.
 
+use ceiling_core::stations::Rank;
+
 use super::delivery_order::Delivery;
 use super::log::Binding;
 use super::{DELIVER, EventSpine, FINAL};
-use crate::swarm::lanes::Rank;
 use crate::swarm::{AgentId, Fabric, Message, Party, Ports, StationId, TaskId};
 
 impl EventSpine {

@@ -1,7 +1,8 @@
 //! Delivers the events of a dropped member to another.
 
+use ceiling_core::stations::Rank;
+
 use super::EventSpine;
-use crate::swarm::lanes::Rank;
 use crate::swarm::{AgentId, Fabric, Ports, TaskId, Team};
 
 impl EventSpine {

@@ -18,7 +18,6 @@ impl DescribedCoordination for HierarchyParameters {
         has_agent_queues: false,
         has_shards: false,
         replaces_coordinators: false,
-        omits_losses_in_crashes: true,
         can_pile_up_messages: false,
         poll_kinds: &[],
         reports_fetches: false,

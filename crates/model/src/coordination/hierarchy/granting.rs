@@ -306,6 +306,7 @@ impl Hierarchy {
                 self.hubs.instruct(task, fabric);
             } else {
                 fabric.retain(self.hubs.length(SUBMIT));
+                self.holders[task.index()] = leaf;
                 self.hubs.queues[leaf].waiting.push(task, fabric.rank(task));
             }
         }

@@ -94,9 +94,11 @@ impl Coordination for Hierarchy {
         Self::WATCHES_AGENTS
     }
 
-    /// The work that a crashed hub loses is not modeled, which the description states.
-    fn memory_of<P: Ports>(&self, _task: TaskId, _fabric: &Fabric<P>) -> Option<StationId> {
-        None
+    /// The root holds a single task of open arrivals until a leaf has handled its grant. The leaves hold all other work.
+    fn memory_of<P: Ports>(&self, task: TaskId, fabric: &Fabric<P>) -> Option<StationId> {
+        let leaf = self.hubs.memory_of(task, fabric)?;
+        let holder = self.holders.get(task.index()).map_or(0, |hub| *hub);
+        Some(if self.is_pooled { self.hubs.station(holder) } else { leaf })
     }
 
     fn coordinators(&self, agent_count: u32) -> Vec<StationShape> {
@@ -129,6 +131,10 @@ impl Coordination for Hierarchy {
     }
 
     fn on_released<P: Ports>(&mut self, task: TaskId, fabric: &mut Fabric<P>) {
+        if self.is_pooled {
+            self.holders.resize(self.holders.len().max(task.index() + 1), 0);
+            self.holders[task.index()] = 0;
+        }
         self.hubs.on_released(task, fabric);
         if !self.hubs.is_open && !self.hubs.has_steps {
             let leaf = self.hubs.layout.hub_of(fabric.home(task));

@@ -17,7 +17,6 @@ impl DescribedCoordination for PointToPointParameters {
         has_agent_queues: true,
         has_shards: false,
         replaces_coordinators: false,
-        omits_losses_in_crashes: false,
         can_pile_up_messages: true,
         poll_kinds: &["poll"],
         reports_fetches: false,

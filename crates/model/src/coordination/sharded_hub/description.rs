@@ -16,7 +16,6 @@ impl DescribedCoordination for ShardedHubParameters {
         has_agent_queues: false,
         has_shards: true,
         replaces_coordinators: true,
-        omits_losses_in_crashes: false,
         can_pile_up_messages: false,
         poll_kinds: &[],
         reports_fetches: false,

@@ -3,9 +3,9 @@
 use std::collections::VecDeque;
 
 use ceiling_core::kernel::SimTime;
+use ceiling_core::stations::{Lanes, Rank};
 
 use crate::swarm::TaskId;
-use crate::swarm::lanes::{Lanes, Rank};
 
 /// The open jobs of all roles.
 #[derive(Clone, Debug, Default)]

@@ -17,7 +17,6 @@ impl DescribedCoordination for WorkQueueParameters {
         has_agent_queues: false,
         has_shards: false,
         replaces_coordinators: false,
-        omits_losses_in_crashes: false,
         can_pile_up_messages: false,
         poll_kinds: &["empty"],
         reports_fetches: true,

@@ -4,10 +4,10 @@
 //! and its demand includes their CPU time.
 
 use ceiling_core::kernel::{Pool, SimDuration};
+use ceiling_core::stations::Rank;
 
 use super::{DELIVER, DONE, EMPTY, FETCH, FINAL, PUT, WorkQueue};
 use crate::coordination::claims::Finish;
-use crate::swarm::lanes::Rank;
 use crate::swarm::waiting_list::WaitingList;
 use crate::swarm::{AgentId, Fabric, Message, Party, Ports, StationId, Tag, TaskId};
 

@@ -16,7 +16,7 @@ use crate::swarm::runtime::engine::outages::Outages;
 use crate::swarm::runtime::engine::partial_cores::PartialCores;
 use crate::swarm::runtime::engine::roster::Roster;
 use crate::swarm::runtime::engine::{Agents, Engine, Optional, Pending};
-use crate::swarm::runtime::execution::{Executor, LookUps, Priorities};
+use crate::swarm::runtime::execution::{Executor, LookUps, Preemption};
 use crate::swarm::runtime::faults::Faults;
 use crate::swarm::runtime::inboxes::Inboxes;
 use crate::swarm::runtime::knowledge::Knowledge;
@@ -66,6 +66,7 @@ impl<P: Ports> Fabric<P> {
             counters: Counters::new(settings.window),
             simple_inbox_count: if has_simple_inboxes { agent_count } else { 0 },
             is_fair,
+            has_priorities: config.kinds.windows(2).any(|pair| pair[0].priority != pair[1].priority),
             locks: None,
             hosts: Optional::new(hosts.map(Box::new)),
             partial_cores: Optional::new(partial_cores(&config.results, &stations)),
@@ -112,7 +113,7 @@ fn executor<P: Ports>(config: &mut Config, stations: &Stations) -> Executor<P> {
     let models = Some(take(&mut config.models)).filter(|models| !models.is_empty());
     let calls = |models| CallClient::new(models, stations.model_server(0), body_count, settings.window);
     Executor {
-        priorities: Optional::new(Priorities::new(&config.kinds, config.is_fair, agent_count)),
+        preemption: Optional::new(Preemption::new(&config.kinds, agent_count)),
         records: Optional::new(Records::new(take(&mut config.records), &config.held)),
         resources: Optional::new(Resources::new(take(&mut config.held))),
         knowledge: Optional::new(config.knowledge.take().map(knowledge)),

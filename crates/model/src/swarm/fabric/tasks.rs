@@ -1,9 +1,9 @@
 //! The fabric's methods for agents and tasks.
 
 use ceiling_core::kernel::SimTime;
+use ceiling_core::stations::Rank;
 
 use super::Fabric;
-use crate::swarm::lanes::Rank;
 use crate::swarm::runtime::engine::Optional;
 use crate::swarm::runtime::workflows::sessions::Sessions;
 use crate::swarm::runtime::workflows::{self, steps};

@@ -34,7 +34,7 @@ use std::collections::{BTreeMap, VecDeque};
 
 use ceiling_core::kernel::{Pool, SimDuration, prefetch_whole};
 use ceiling_core::random::Sampler;
-use ceiling_core::stations::JobId;
+use ceiling_core::stations::{JobId, Lanes, Rank};
 
 use self::frames::{Activation, Frames, Group, Scope, State};
 use self::free_agents::FreeAgents;
@@ -73,7 +73,7 @@ pub(in crate::swarm) struct BodyRunner {
     /// Exists if a timeout or a quorum can cancel work.
     watches: Option<Box<Watches>>,
     /// By quota: the tool calls that wait for it.
-    quota_queues: BTreeMap<u16, VecDeque<JobId>>,
+    quota_queues: BTreeMap<u16, Lanes<VecDeque<(JobId, Rank)>>>,
     /// Whether a frame stops after each model call, because that causes work.
     reports_calls: bool,
     /// The frames that wait for the repair of an agent that keeps its work.

@@ -15,7 +15,7 @@ use std::collections::{BTreeSet, VecDeque};
 use ceiling_core::kernel::{Calendar, SimDuration, SimTime};
 use ceiling_core::metrics::TimeWeightedLevel;
 use ceiling_core::random::below;
-use ceiling_core::stations::JobId;
+use ceiling_core::stations::{JobId, Rank};
 
 use self::frame_setbacks::FrameSetbacks;
 use self::hosts::Hosts;
@@ -30,7 +30,6 @@ pub(in crate::swarm) use super::optional::Optional;
 use super::workflows::admission::Admission;
 use super::workflows::changes::Changes;
 use super::workflows::sessions::Sessions;
-use crate::swarm::lanes::Rank;
 use crate::swarm::setback::Setback;
 use crate::swarm::state::conversations::Conversations;
 use crate::swarm::state::job::Stage;
@@ -60,6 +59,8 @@ pub(in crate::swarm) struct Engine<P: Ports> {
     pub(in crate::swarm) simple_inbox_count: u32,
     /// Whether kinds of equal priority take turns.
     pub(in crate::swarm) is_fair: bool,
+    /// Whether the kinds differ in their priorities.
+    pub(in crate::swarm) has_priorities: bool,
     /// Exists once a plane has asked for serial work.
     pub(in crate::swarm) locks: Option<Box<SerialLocks>>,
     /// Exists if the run measures its queues by period.
@@ -170,6 +171,12 @@ impl<P: Ports> Engine<P> {
     pub(in crate::swarm) fn rank(&self, task: TaskId) -> Rank {
         let work = &self.tasks.get(task).work;
         Rank { priority: work.priority, lane: if !P::IS_PLAIN && self.is_fair { work.kind } else { 0 } }
+    }
+
+    /// Whether tasks can differ in their ranks.
+    #[inline(always)]
+    pub(in crate::swarm) fn has_ranks(&self) -> bool {
+        !P::IS_PLAIN && (self.is_fair || self.has_priorities)
     }
 
     /// Whether a member is a human gate and not an agent.

@@ -8,7 +8,7 @@
 
 mod look_ups;
 mod posting;
-mod priorities;
+mod preemption;
 mod repeats;
 mod work;
 pub(in crate::swarm) mod work_time;
@@ -18,8 +18,7 @@ use ceiling_core::stations::{JobId, VisitTable};
 
 use self::look_ups::LookUp;
 pub(in crate::swarm) use self::look_ups::LookUps;
-pub(in crate::swarm) use self::priorities::Priorities;
-use self::priorities::Queued;
+pub(in crate::swarm) use self::preemption::Preemption;
 pub(in crate::swarm) use self::work::FrameStop;
 use super::bodies::{BodyRunner, frame_of_tag};
 use super::calls::CallClient;
@@ -34,7 +33,7 @@ use crate::swarm::{AgentId, CallTiming, Message, Part, Ports, Recorder, StationI
 
 /// The subsystems that take part in an execution. Each keeps its own fields private.
 pub(in crate::swarm) struct Executor<P> {
-    pub(in crate::swarm) priorities: Optional<P, Priorities>,
+    pub(in crate::swarm) preemption: Optional<P, Preemption>,
     pub(in crate::swarm) resources: Optional<P, Resources>,
     pub(in crate::swarm) records: Optional<P, Records>,
     pub(in crate::swarm) knowledge: Optional<P, Knowledge>,
@@ -102,11 +101,10 @@ impl<P: Ports> Executor<P> {
                 None => _ = engine.stations.free_core(agent.mind()),
             }
         }
-        match self.priorities.get_mut().map(|priorities| priorities.queue(engine, agent.mind(), job)) {
-            None if !engine.arrive(agent.mind(), job, SimDuration::ZERO) => (),
-            None | Some(Queued::Begins) => self.begin(engine, job),
-            Some(Queued::Preempts) => self.start_next(engine, agent.mind()),
-            Some(Queued::Waits) => (),
+        if engine.arrive_in_order(agent.mind(), job) {
+            self.begin(engine, job);
+        } else if self.preemption.get_mut().is_some_and(|preemption| preemption.interrupts(engine, job)) {
+            self.start_next(engine, agent.mind());
         }
     }
 
@@ -131,7 +129,7 @@ impl<P: Ports> Executor<P> {
             meter.note_started(AgentId(model_slot.0 / 2), wait);
         }
         let demand =
-            match self.priorities.get_mut().and_then(|priorities| priorities.begin(engine, execution)) {
+            match self.preemption.get_mut().and_then(|preemption| preemption.begin(engine, execution)) {
                 Some(remaining) => remaining,
                 None if is_human => self.human_demand(engine, task),
                 None => self.agent_demand(engine, task, model_slot),

@@ -185,7 +185,7 @@ impl Resources {
             return false;
         }
         engine.stations.jobs.get_mut(unit).stage = Stage::Holding;
-        let is_free = engine.arrive(station, unit, SimDuration::ZERO);
+        let is_free = engine.arrive_in_order(station, unit);
         if let Some(left) = wait_left.filter(|_| !is_free) {
             let timer = Message::call(TaskId::NONE, station, Tag::NONE);
             let timer = engine.stations.jobs.insert(timer, Stage::Timer);
@@ -210,7 +210,7 @@ impl Resources {
         engine: &mut Engine<P>,
         station: StationId,
     ) -> Option<JobId> {
-        let unit = engine.stations.first_waiting(station)?;
+        let unit = engine.stations.oldest_waiting(station)?;
         if engine.now() - engine.stations.jobs.get(unit).visit.arrived_at
             < self.config(engine, station).wait_max?
         {

@@ -17,18 +17,21 @@ use crate::swarm::runtime::accounting::trace::Incident;
 use crate::swarm::runtime::accounting::trace_log::log_incident;
 use crate::swarm::runtime::meter::layout::Metered;
 use crate::swarm::state::job::Stage;
+use crate::swarm::waiting_list::WaitingList;
 use crate::swarm::{
-    CompletedTask, Event, Fate, Message, Part, Ports, Recorder, Source, StationId, Tag, Task, TaskAddress,
-    TaskId, Work, Workload, WorkloadError,
+    Arrival, CompletedTask, Event, Fate, Message, Part, Ports, Recorder, Source, StationId, Tag, Task,
+    TaskAddress, TaskId, Work, Workload, WorkloadError,
 };
 
 /// Reads new work from the workload.
 #[derive(Debug, Default)]
 pub(in crate::swarm) struct Arrivals {
-    /// The work of the next arrival of an open workload.
-    next: Option<Work>,
+    /// The next arrival of an open workload.
+    next: Option<Arrival>,
     /// The index of that arrival.
     next_number: u32,
+    /// The tasks that arrive in this instant, and are released in the order of their ranks.
+    simultaneous: WaitingList,
     error: Option<WorkloadError>,
 }
 
@@ -36,6 +39,7 @@ impl Arrivals {
     /// Schedules the first task of each client, or the first arrival.
     pub(in crate::swarm) fn start<P: Ports>(&mut self, engine: &mut Engine<P>) {
         let Source::Closed { client_count } = engine.workload.source() else {
+            self.read_next(engine);
             return self.schedule_next(engine);
         };
         for client in 0..client_count {
@@ -45,7 +49,7 @@ impl Arrivals {
     }
 
     pub(in crate::swarm) fn has_next(&self) -> bool {
-        self.next.is_some()
+        self.next.is_some() || !self.simultaneous.is_empty()
     }
 
     /// The error that has ended the reading of the workload, if any.
@@ -53,27 +57,52 @@ impl Arrivals {
         self.error.as_ref()
     }
 
-    /// Creates the task of the arrival that is due, and schedules the next arrival.
+    /// Returns the task of an arrival that is due, and schedules the next arrival.
     pub(in crate::swarm) fn take<P: Ports>(&mut self, engine: &mut Engine<P>) -> Option<TaskId> {
-        let work = self.next.take()?;
+        let task = if engine.has_ranks() { self.take_by_rank(engine) } else { self.create(engine) };
+        self.schedule_next(engine);
+        task
+    }
+
+    /// The first jobs of a backlog or a burst find idle agents and free units, so no later queue could order them.
+    #[inline(never)]
+    fn take_by_rank<P: Ports>(&mut self, engine: &mut Engine<P>) -> Option<TaskId> {
+        while self.next.as_ref().is_some_and(|next| next.at <= engine.now())
+            && engine.tasks.count() <= engine.settings.budget.in_flight
+        {
+            let task = self.create(engine)?;
+            self.simultaneous.push(task, engine.rank(task));
+        }
+        self.simultaneous.pop()
+    }
+
+    #[inline]
+    fn create<P: Ports>(&mut self, engine: &mut Engine<P>) -> Option<TaskId> {
+        let work = self.next.take()?.work;
         let task = engine.tasks.insert(Task::new(work, engine.now(), Task::NO_CLIENT, self.next_number));
         let later_count = join_session(engine, task, None);
         if later_count > 0 {
             engine.workload.skip_arrivals(later_count);
         }
         self.next_number = self.next_number.wrapping_add(1 + later_count);
-        self.schedule_next(engine);
+        self.read_next(engine);
         Some(task)
     }
 
-    fn schedule_next<P: Ports>(&mut self, engine: &mut Engine<P>) {
+    #[inline]
+    fn read_next<P: Ports>(&mut self, engine: &mut Engine<P>) {
         match engine.workload.next_arrival() {
-            Ok(None) => (),
-            Ok(Some(arrival)) => {
-                self.next = Some(arrival.work);
-                engine.calendar.schedule(arrival.at, Event::OpenReleased);
-            }
+            Ok(next) => self.next = next,
             Err(error) => self.error = Some(error),
+        }
+    }
+
+    #[inline]
+    fn schedule_next<P: Ports>(&self, engine: &mut Engine<P>) {
+        let is_due = engine.has_ranks() && !self.simultaneous.is_empty();
+        let at = if is_due { Some(engine.now()) } else { self.next.as_ref().map(|next| next.at) };
+        if let Some(at) = at {
+            engine.calendar.schedule(at, Event::OpenReleased);
         }
     }
 }

@@ -1,61 +1,24 @@
-//! The station operations that faults and priorities need: interrupting, resuming and reordering jobs.
+//! The station operations that faults and preemption need: blocking cores, and interrupting and resuming jobs.
 
 use ceiling_core::kernel::{SimDuration, SimTime};
-use ceiling_core::stations::{Admission, JobId, VisitTable};
+use ceiling_core::stations::{JobId, VisitTable};
 
 use super::stations::{Server, ServerMut, Stations};
 use crate::swarm::StationId;
 
 impl Stations {
-    /// The jobs in a station's queue, in order. A processor-sharing station has no queue.
+    /// The jobs in a station's queue. A processor-sharing station has no queue.
     pub(in crate::swarm) fn waiting(&mut self, station: StationId) -> Vec<JobId> {
-        let first = self.next_waiting(station, None);
-        self.waiting_from(first).collect()
+        let (ServerMut::Fifo(server), _) = self.server(station) else { return Vec::new() };
+        let listed = std::iter::successors(server.first_waiting(), |job| self.jobs.visit(*job).behind());
+        listed.filter(|job| !self.jobs.visit(*job).has_left()).chain(self.ranked_jobs(station)).collect()
     }
 
-    /// The job at the head of a station's queue.
-    pub(in crate::swarm) fn first_waiting(&mut self, station: StationId) -> Option<JobId> {
+    /// The job that has waited longest at a station.
+    pub(in crate::swarm) fn oldest_waiting(&mut self, station: StationId) -> Option<JobId> {
         self.remove_withdrawn(station);
         let (ServerMut::Fifo(server), _) = self.server(station) else { return None };
-        server.first_waiting()
-    }
-
-    /// The job in a station's queue that follows the job `after`, or the first if that is `None`. It may have left.
-    pub(in crate::swarm) fn next_waiting(
-        &mut self,
-        station: StationId,
-        after: Option<JobId>,
-    ) -> Option<JobId> {
-        let (ServerMut::Fifo(server), jobs) = self.server(station) else { return None };
-        after.map_or_else(|| server.first_waiting(), |job| jobs.visit(job).behind())
-    }
-
-    /// The jobs of a queue from `start` on, without those that have left.
-    pub(in crate::swarm) fn waiting_from(&self, start: Option<JobId>) -> impl Iterator<Item = JobId> {
-        let waiting = std::iter::successors(start, |job| self.jobs.visit(*job).behind());
-        waiting.filter(|job| !self.jobs.visit(*job).has_left())
-    }
-
-    /// Adds an arriving job to the queue after the job `after`, or at the front if that is `None`.
-    pub(in crate::swarm) fn arrive_after(
-        &mut self,
-        now: SimTime,
-        station: StationId,
-        job: JobId,
-        after: Option<JobId>,
-    ) -> Admission {
-        let window = self.window;
-        match self.server(station) {
-            (ServerMut::Fifo(server), jobs) => server.arrive_behind(now, job, after, jobs, window),
-            (ServerMut::Shared(_), _) => Admission::Begins,
-        }
-    }
-
-    /// Returns an interrupted job to the queue after the job `after`, or at the front if that is `None`.
-    pub(in crate::swarm) fn requeue_after(&mut self, station: StationId, job: JobId, after: Option<JobId>) {
-        if let (ServerMut::Fifo(server), jobs) = self.server(station) {
-            server.link_behind(job, after, jobs);
-        }
+        server.first_waiting().or_else(|| self.oldest_ranked(station))
     }
 
     /// Takes the idle cores of a station out of service and returns their number. Call [`Stations::free_core`] once for

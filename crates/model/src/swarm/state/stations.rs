@@ -2,9 +2,12 @@
 
 mod layout;
 mod names;
+mod ranked;
+
+use std::collections::VecDeque;
 
 use ceiling_core::kernel::{SimDuration, SimTime, prefetch_read};
-use ceiling_core::stations::{Admission, JobId, ProcessorSharing, Station, Window};
+use ceiling_core::stations::{Admission, JobId, Lanes, ProcessorSharing, Station, Window};
 
 use super::job::{Jobs, Stage};
 use crate::swarm::behavior::models::ServerConfig;
@@ -46,6 +49,8 @@ pub(in crate::swarm) struct Stations {
     resource_count: usize,
     /// The names of the model servers, tools and resources.
     names: Vec<String>,
+    /// By station: its queue, if that serves by rank. The station then only counts the waiting jobs.
+    ranked: Vec<Lanes<VecDeque<JobId>>>,
     pub(in crate::swarm) jobs: Jobs,
     pub(in crate::swarm) window: Window,
 }
@@ -99,6 +104,7 @@ impl Stations {
             server_count: servers.len(),
             resource_count: config.held.resources.len(),
             names,
+            ranked: Vec::new(),
             jobs: Jobs::with_capacity(agent_station_count),
             window: config.settings.window,
         }
@@ -246,9 +252,12 @@ impl Stations {
             self.remove_withdrawn(station);
         }
         match self.server(station) {
-            (ServerMut::Fifo(server), jobs) => server
-                .take_turn(jobs)
-                .inspect(|_| server.first_waiting().into_iter().for_each(|next| jobs.prefetch(next))),
+            (ServerMut::Fifo(server), jobs) => match server.take_turn(jobs) {
+                None if server.waiting_count() > 0 => self.take_ranked(station),
+                turn => {
+                    turn.inspect(|_| server.first_waiting().into_iter().for_each(|next| jobs.prefetch(next)))
+                }
+            },
             (ServerMut::Shared(_), _) => None,
         }
     }
@@ -256,7 +265,8 @@ impl Stations {
     /// The job at the head of the queue of an agent's station, if it is an execution.
     #[inline]
     pub(in crate::swarm) fn next_execution(&self, station: StationId) -> Option<JobId> {
-        self.first_waiting_at_member(station).filter(|job| self.jobs.get(*job).stage == Stage::Executing)
+        let first = self.first_waiting_at_member(station).or_else(|| self.ranked_jobs(station).next());
+        first.filter(|job| self.jobs.get(*job).stage == Stage::Executing)
     }
 
     /// Frees the slots of withdrawn jobs at the head of a station's queue.
@@ -267,6 +277,7 @@ impl Stations {
         {
             jobs.free_tombstone(job);
         }
+        self.remove_withdrawn_from_lanes(station);
     }
 
     /// Records the departure from a processor-sharing station, unless the event's `epoch` is outdated.

@@ -18,7 +18,7 @@ pub struct NameUse {
     /// The station of the other spans with this name.
     pub tool: u16,
     /// The resource that the spans hold.
-    pub holds: Option<Lanes>,
+    pub holds: Option<DividedResource>,
     /// The resource that stands for the workers, if the spans occupy one.
     pub worker: Option<u16>,
     /// Whether the spans count as model calls if they have no children.
@@ -31,7 +31,7 @@ pub struct NameUse {
 
 /// A resource whose units may be divided between replicas. Each part is a resource of its own.
 #[derive(Clone, Copy, Debug)]
-pub struct Lanes {
+pub struct DividedResource {
     /// The index of the first part.
     pub first: u16,
     /// The index of the second part, which the others follow.
@@ -40,7 +40,7 @@ pub struct Lanes {
     pub count: u16,
 }
 
-impl Lanes {
+impl DividedResource {
     fn of_replica(self, replica: u16) -> u16 {
         (replica % self.count).checked_sub(1).map_or(self.first, |index| self.second + index)
     }

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use ceiling_core::metrics::ResourceId;
 use ceiling_model::swarm::ResourceConfig;
-use ceiling_model::workload::{Lanes, NameUse, RecordedRequests};
+use ceiling_model::workload::{DividedResource, NameUse, RecordedRequests};
 
 use super::Context;
 use crate::document::suggest::remedy;
@@ -16,7 +16,7 @@ const REPLICA_COUNT_MAX: usize = 1_024;
 
 /// The resources of each name in the table of a recording.
 pub(super) struct Limits<'f> {
-    holds: BTreeMap<&'f str, Lanes>,
+    holds: BTreeMap<&'f str, DividedResource>,
     opens: BTreeMap<&'f str, u16>,
     cpu: BTreeMap<&'f str, u16>,
     /// The names of the spans that occupy a worker, and the resource that stands for the workers.
@@ -37,7 +37,9 @@ impl<'f> Limits<'f> {
         let holds = resources(context, "holds", &file.holds, ("span", &spans));
         pools.extend(configs.iter().map(|config| ResourceId::pool(&config.name)));
         let divided = divide(context, file, configs, pools);
-        let lanes = |first: u16| divided.get(&first).copied().unwrap_or(Lanes { first, second: 0, count: 1 });
+        let lanes = |first: u16| {
+            divided.get(&first).copied().unwrap_or(DividedResource { first, second: 0, count: 1 })
+        };
         let workers = (&file.workers[..], configs.len() as u16);
         if !file.workers.is_empty() {
             check_workers(context, file, &spans);
@@ -94,7 +96,7 @@ fn divide(
     file: &RecordingFile,
     configs: &mut Vec<ResourceConfig>,
     pools: &mut Vec<ResourceId>,
-) -> BTreeMap<u16, Lanes> {
+) -> BTreeMap<u16, DividedResource> {
     const AT: &str = "recording.replicas";
     let mut divided = BTreeMap::new();
     if file.replicas.values().map(|count| usize::from(count.get())).sum::<usize>() > REPLICA_COUNT_MAX {
@@ -117,7 +119,7 @@ fn divide(
             units: whole.units.div_ceil(count.into()),
             ..whole.clone()
         };
-        divided.insert(first, Lanes { first, second: configs.len() as u16, count });
+        divided.insert(first, DividedResource { first, second: configs.len() as u16, count });
         configs[usize::from(first)] = part(1);
         configs.extend((2..=count).map(part));
         pools[usize::from(first)] = id(1);

@@ -104,8 +104,6 @@ pub enum FaultAssumption {
     FreeReconnects,
     /// A coordinator has its state only in memory.
     StateInMemory,
-    /// A crashed coordinator loses no work, although nothing saves it.
-    NoLosses,
     /// Lookups miss at a crashed store.
     MissesAtStore,
     /// Lookups miss at a crashed holder of a bucket, which keeps it without `takeover`.
@@ -280,7 +278,6 @@ fn assumptions(sample: Sample<'_>, fault: &FaultConfig) -> Vec<FaultAssumption> 
         () => FaultAssumption::WaitsForAgent,
     };
     let loses_memory = is_of_coordinator && is_crash && !topology.failover.saves_work;
-    let omits_losses = topology.coordination.description().omits_losses_in_crashes;
     let has_losses = with_events(sample, MetricKey::Lost) > Some(0.0);
     let has_posts = sample.scenario.bodies.as_ref().is_some_and(Bodies::have_posts);
     let all = [
@@ -295,8 +292,7 @@ fn assumptions(sample: Sample<'_>, fault: &FaultConfig) -> Vec<FaultAssumption> 
         ),
         (is_of_agents && is_crash && topology.has_holders(), FaultAssumption::MissesAtHolder),
         (is_crash && fault.target == FaultTarget::Store, FaultAssumption::MissesAtStore),
-        (loses_memory && has_losses && !omits_losses, FaultAssumption::StateInMemory),
-        (loses_memory && omits_losses, FaultAssumption::NoLosses),
+        (loses_memory && has_losses, FaultAssumption::StateInMemory),
         (is_of_coordinator && !has_takeover && topology.can_replace_shards(), FaultAssumption::WaitsForShard),
         (is_of_coordinator && !has_takeover && !topology.can_replace_shards(), FaultAssumption::NoDrops),
         (

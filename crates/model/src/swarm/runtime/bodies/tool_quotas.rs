@@ -1,9 +1,11 @@
-//! Tool calls wait for their quota in the order of their arrival, as behind a client's rate limiter.
+//! Tool calls wait for their quota by the ranks of their tasks, as behind a client's rate limiter.
 //!
-//! Each waiting call is a job that has the index of its quota as its attempt. Only the first of a queue has an event. A
+//! Each waiting call is a job that has the index of its quota as its attempt. Only one job of a queue has an event. A
 //! call that leaves stays in the queue without a frame.
 
-use ceiling_core::stations::JobId;
+use std::collections::VecDeque;
+
+use ceiling_core::stations::{JobId, Rank};
 
 use super::canceling::Reason;
 use super::frames::{Frame, State};
@@ -27,8 +29,13 @@ impl BodyRunner {
         let account = self.table.get(index).account;
         let now = run.engine.now();
         let queue = self.quota_queues.entry(quota).or_default();
-        let wait = match queue.is_empty().then(|| run.calls.present().take_request(run.engine, quota, now)) {
-            Some(Some(wait)) if wait.is_zero() => return false,
+        let rank = run.engine.rank(account);
+        let is_first = queue.iter().all(VecDeque::is_empty);
+        let wait = match is_first.then(|| run.calls.present().take_request(run.engine, quota, now)) {
+            Some(Some(wait)) if wait.is_zero() => {
+                queue.end_turn(rank);
+                return false;
+            }
             Some(None) => {
                 run.calls.present().divert_request(run.engine, quota);
                 run.engine.abandon(account, Setback::SpentQuota(quota));
@@ -41,7 +48,7 @@ impl BodyRunner {
             Message::call(account, StationId(self.first_tool.0 + u32::from(tool)), frame_tag(index));
         let job = run.engine.stations.jobs.insert(message, Stage::AwaitingQuota);
         run.engine.stations.jobs.get_mut(job).attempt = quota;
-        queue.push_back(job);
+        queue.get(rank).push_back((job, rank));
         wait.into_iter().for_each(|wait| run.engine.retry_after(job, wait));
         let frame = self.table.get(index);
         frame.state = State::AwaitingQuota(job);
@@ -49,10 +56,17 @@ impl BodyRunner {
         true
     }
 
-    /// Lets the calls in the queue that starts with `first` go on, as far as their quota has requests.
-    pub(in crate::swarm) fn on_quota_refilled<P: Ports>(&mut self, run: &mut Services<'_, P>, first: JobId) {
-        let quota = run.engine.stations.jobs.get(first).attempt;
-        while let Some(job) = self.quota_queues.entry(quota).or_default().pop_front() {
+    /// Lets the calls in the queue that has the job `due` go on, as far as their quota has requests.
+    pub(in crate::swarm) fn on_quota_refilled<P: Ports>(&mut self, run: &mut Services<'_, P>, due: JobId) {
+        let quota = run.engine.stations.jobs.get(due).attempt;
+        // A lane of low priority may never get its turn.
+        for lane in self.quota_queues.entry(quota).or_default().iter_mut() {
+            while let Some((job, _)) = lane.pop_front_if(|(job, _)| run.engine.message(*job).tag == Tag::NONE)
+            {
+                run.engine.stations.jobs.remove(job);
+            }
+        }
+        while let Some((job, rank)) = self.next_for_quota(quota) {
             if let Some(index) = frame_of_tag(run.engine.message(job).tag) {
                 let is_wanted = self.table.fate(run.engine, index) == Fate::Open;
                 let asked_at = self.table.get(index).asked_at;
@@ -60,8 +74,11 @@ impl BodyRunner {
                     .then(|| run.calls.present().take_request(run.engine, quota, asked_at))
                     .flatten();
                 if let Some(wait) = wait.filter(|wait| !wait.is_zero()) {
-                    self.quota_queues.entry(quota).or_default().push_front(job);
+                    self.quota_queues.entry(quota).or_default().get(rank).push_front((job, rank));
                     return run.engine.retry_after(job, wait);
+                }
+                if wait.is_some() {
+                    self.quota_queues.entry(quota).or_default().end_turn(rank);
                 }
                 self.end_wait_for_quota(run.engine, index, job);
                 self.progress_count += 1;
@@ -86,6 +103,11 @@ impl BodyRunner {
         if reason == Reason::Failure {
             run.calls.present().divert_request(run.engine, quota);
         }
+    }
+
+    /// Takes the first call out of a queue. Its lane keeps the turn until a call has got a request.
+    fn next_for_quota(&mut self, quota: u16) -> Option<(JobId, Rank)> {
+        self.quota_queues.get_mut(&quota)?.iter_mut().find_map(VecDeque::pop_front)
     }
 
     fn end_wait_for_quota<P: Ports>(&mut self, engine: &mut Engine<P>, index: u32, job: JobId) {

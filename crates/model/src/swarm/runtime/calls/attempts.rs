@@ -134,7 +134,7 @@ impl CallClient {
         }
         self.calls[index].was_admitted = true;
         engine.stations.jobs.get_mut(job).stage = Stage::Calling;
-        if engine.arrive(station, job, SimDuration::ZERO) {
+        if engine.arrive_in_order(station, job) {
             self.begin(engine, job);
         }
     }

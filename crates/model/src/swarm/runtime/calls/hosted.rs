@@ -13,8 +13,8 @@
 //!   concurrent calls with one context, only the last to finish leaves its answer.
 //! - Memory holds the prompts and outputs of running calls, with shared tokens counted once. Other tokens stay cached
 //!   until they are trimmed from the least recently used entry. A waiting call holds nothing.
-//! - Admission is FIFO, when a slot is free and the tokens fit. If growing answers fill the memory, the newest call is
-//!   preempted, and later prefills what was trimmed.
+//! - Admission is by rank, when a slot is free and the tokens fit. If growing answers fill the memory, the newest call of the
+//!   lowest priority is preempted, and later prefills what was trimmed.
 //! - `prefix_affinity` prefers replicas with half of the context. Next are those with half of the prompt, unless they
 //!   have over twice another's load.
 //!
@@ -32,7 +32,7 @@
 use ceiling_core::kernel::{SimDuration, SimTime};
 use ceiling_core::metrics::Percentiles;
 use ceiling_core::random::{Stream, mixed};
-use ceiling_core::stations::JobId;
+use ceiling_core::stations::{JobId, Rank};
 use ceiling_serving::{Fleet, Notice, Request, Served};
 
 use super::server::Response;
@@ -68,7 +68,9 @@ impl CallClient {
         let Message { task, tag, to: station, .. } = engine.message(job);
         let Call { request, attempt, .. } = &mut self.calls[tag.0 as usize];
         let prompt = request.prompt.in_kv_cache(&engine.conversations);
-        let request = Request { id: job.index() as u32, prompt, output_tokens: attempt.size.tokens.output };
+        let rank = if task.is_task() { engine.rank(task) } else { Rank::default() };
+        let request =
+            Request { id: job.index() as u32, prompt, output_tokens: attempt.size.tokens.output, rank };
         let key = if task.is_task() { engine.tasks.get(task).work.key } else { attempt.own_key() };
         let draw = mixed(Stream::REPLICA.draw(key), attempt.number.into());
         let fleet = self.providers.server(station).fleet().expect("the model is self-hosted");

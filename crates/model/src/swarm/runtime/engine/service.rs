@@ -23,6 +23,17 @@ impl<P: Ports> Engine<P> {
         admission == Admission::Begins
     }
 
+    /// Like [`Engine::arrive`], for a step, a model call or a request for a unit. It waits according to the rank of its task.
+    #[inline(always)]
+    pub(in crate::swarm) fn arrive_in_order(&mut self, station: StationId, job: JobId) -> bool {
+        if !self.has_ranks() {
+            return self.arrive(station, job, SimDuration::ZERO);
+        }
+        let rank = self.rank(self.message(job).task);
+        *self.stations.jobs.visit_mut(job) = Visit::arriving(self.now(), SimDuration::ZERO);
+        self.stations.arrive_ranked(self.now(), station, job, rank) == Admission::Begins
+    }
+
     /// Queues a job whose demand is known, and serves it at once if a core is free.
     #[inline]
     pub(in crate::swarm) fn enqueue(&mut self, station: StationId, job: JobId, demand: SimDuration) {

@@ -140,10 +140,8 @@ impl<P: Ports> Executor<P> {
     /// Queues `job` ahead of the tasks that have arrived during its lookup, unless they have a higher priority.
     pub(super) fn queue_first(&mut self, engine: &mut Engine<P>, model_slot: StationId, job: JobId) {
         *engine.stations.jobs.visit_mut(job) = Visit::arriving(engine.now(), SimDuration::ZERO);
-        match self.priorities.get_mut() {
-            Some(priorities) => priorities.queue_first(engine, model_slot, job),
-            None => _ = engine.stations.arrive_after(engine.now(), model_slot, job, None),
-        }
+        let rank = engine.has_ranks().then(|| engine.rank(engine.message(job).task));
+        engine.stations.arrive_first(engine.now(), model_slot, job, rank);
         self.start_next(engine, model_slot);
     }
 }

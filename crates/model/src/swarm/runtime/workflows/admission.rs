@@ -8,13 +8,12 @@ mod limit;
 use std::cmp::Reverse;
 
 use ceiling_core::kernel::SimTime;
-use ceiling_core::stations::Window;
+use ceiling_core::stations::{Rank, Window};
 
 use self::limit::Limit;
 pub use self::limit::LimitTotals;
 use crate::swarm::TaskId;
 use crate::swarm::behavior::AdmissionConfig;
-use crate::swarm::lanes::Rank;
 use crate::swarm::waiting_list::WaitingList;
 
 /// The state of admission control.

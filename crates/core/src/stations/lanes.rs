@@ -2,16 +2,17 @@
 
 /// Which lane of a queue a task joins.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) struct Rank {
-    pub(crate) priority: u8,
+pub struct Rank {
+    /// A higher one is served first.
+    pub priority: u8,
     /// The lanes of one priority take turns. Without fair turns, all tasks have the lane 0.
-    pub(crate) lane: u8,
+    pub lane: u8,
 }
 
 /// A `T` for each rank seen so far, in descending order of priority. Within a priority, the lane whose last turn is the
 /// oldest comes first.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Lanes<T>(Vec<Lane<T>>);
+pub struct Lanes<T>(Vec<Lane<T>>);
 
 #[derive(Clone, Debug)]
 struct Lane<T> {
@@ -23,9 +24,14 @@ struct Lane<T> {
 impl<T: Default> Lanes<T> {
     /// The lane of `rank`.
     #[inline]
-    pub(crate) fn get(&mut self, rank: Rank) -> &mut T {
-        let index = self.0.iter().position(|lane| lane.rank == rank).unwrap_or_else(|| self.add(rank));
+    pub fn get(&mut self, rank: Rank) -> &mut T {
+        let index = self.index(rank);
         &mut self.0[index].content
+    }
+
+    #[inline]
+    fn index(&mut self, rank: Rank) -> usize {
+        self.0.iter().position(|lane| lane.rank == rank).unwrap_or_else(|| self.add(rank))
     }
 
     #[cold]
@@ -37,18 +43,29 @@ impl<T: Default> Lanes<T> {
         index
     }
 
+    /// The lane of `rank`, which gets the next turn among those of its priority.
+    pub fn give_turn(&mut self, rank: Rank) -> &mut T {
+        let index = self.index(rank);
+        let first = self.0.partition_point(|lane| lane.rank.priority > rank.priority);
+        self.0[first..=index].rotate_right(1);
+        self.0[first].has_had_turn = false;
+        &mut self.0[first].content
+    }
+
+    /// The lanes, in the order of their turns.
     #[inline]
-    pub(crate) fn iter(&self) -> impl Iterator<Item = &T> {
+    pub fn iter(&self) -> impl Iterator<Item = &T> {
         self.0.iter().map(|lane| &lane.content)
     }
 
-    pub(crate) fn iter_mut(&mut self) -> impl Iterator<Item = &mut T> {
+    /// The lanes, in the order of their turns.
+    pub fn iter_mut(&mut self) -> impl Iterator<Item = &mut T> {
         self.0.iter_mut().map(|lane| &mut lane.content)
     }
 
     /// Gives the turn to the first lane from which `take` gets something.
     #[inline]
-    pub(crate) fn take_turn<R>(&mut self, mut take: impl FnMut(&mut T) -> Option<R>) -> Option<R> {
+    pub fn take_turn<R>(&mut self, mut take: impl FnMut(&mut T) -> Option<R>) -> Option<R> {
         let mut lanes = self.0.iter_mut().enumerate();
         let (index, taken) = lanes.find_map(|(index, lane)| Some((index, take(&mut lane.content)?)))?;
         self.move_back(index);
@@ -56,10 +73,9 @@ impl<T: Default> Lanes<T> {
     }
 
     /// Ends the turn of the lane of `rank`.
-    pub(crate) fn end_turn(&mut self, rank: Rank) {
-        if let Some(index) = self.0.iter().position(|lane| lane.rank == rank) {
-            self.move_back(index);
-        }
+    pub fn end_turn(&mut self, rank: Rank) {
+        let index = self.index(rank);
+        self.move_back(index);
     }
 
     #[inline]
