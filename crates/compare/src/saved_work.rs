@@ -42,6 +42,10 @@ pub struct RecoveryRecord {
     pub stalled: String,
     /// The duration of the stall.
     pub stall_s: f64,
+    /// If that load recovers: the time from the end of the stall until the system is back to normal.
+    pub normal_after_s: Option<f64>,
+    /// The fraction of the requests that fail in that time.
+    pub failed_ratio: Option<f64>,
     /// The recovery ceiling.
     pub ceiling: Option<f64>,
     /// The largest load that was seen to recover.

@@ -3,13 +3,16 @@
 use ceiling_compare::RecoveryRecord;
 use ceiling_model::LoopKind;
 use ceiling_model::swarm::FaultTarget;
-use ceiling_numbers::{RateUnit, counted, rounded};
+use ceiling_numbers::{RateUnit, counted, percent, rounded};
 use ceiling_search::judge::{
     Collapse, CollapseCause, Cure, LoadUnit, Obstacle, Recovery, RecoveryOutcome, SilenceAssumption, Stall,
 };
 
-use crate::phrases::{agents, integer};
+use crate::phrases::{agents, duration, integer};
 use crate::terms::Terms;
+
+/// Fewer failures after a stall are not stated.
+const FAILED_RATIO_MIN: f64 = 0.01;
 
 /// Words a test of recovery for JSON.
 pub fn record(recovery: &Recovery) -> RecoveryRecord {
@@ -26,6 +29,8 @@ pub fn record(recovery: &Recovery) -> RecoveryRecord {
         unit: unit.to_owned(),
         stalled: target(&recovery.stall.target, &Terms::default()),
         stall_s: recovery.stall.duration.as_s(),
+        normal_after_s: recovery.after_stall.map(|after| after.normal_after_s),
+        failed_ratio: recovery.after_stall.map(|after| after.failed_ratio),
         ceiling: collapse.and_then(|collapse| collapse.ceiling(recovery.unit)),
         recovers_at: recovery.recovers_at(),
         fails_at: collapse.map(|collapse| collapse.fails_at),
@@ -61,7 +66,16 @@ pub(crate) fn result(recovery: &Recovery, terms: &Terms) -> String {
         Some(SilenceAssumption::CostlyAttempts) => ". This assumes that abandoned attempts cost `connect`.",
         None => ".",
     };
-    format!("{}{cause}{assumption}", finding(recovery, terms))
+    let time = recovery.after_stall.map(|after| match rounded(after.normal_after_s, 2) {
+        ..1.0 => ", as soon as the stall ends".to_owned(),
+        time_s => format!(", about {} after the stall ends", duration(time_s)),
+    });
+    let failures = recovery
+        .after_stall
+        .filter(|after| after.failed_ratio >= FAILED_RATIO_MIN)
+        .map(|after| format!(" Until then, {} of the {}s fail.", percent(after.failed_ratio), terms.work()));
+    let [time, failures] = [time, failures].map(Option::unwrap_or_default);
+    format!("{}{time}{cause}{assumption}{failures}", finding(recovery, terms))
 }
 
 /// The sentences that follow the result if the system collapses.
@@ -91,6 +105,12 @@ pub fn finding(recovery: &Recovery, terms: &Terms) -> String {
     };
     match &recovery.outcome {
         RecoveryOutcome::Recovers => format!("Recovers from {stall} at {}{workers}", at(recovery.load)),
+        RecoveryOutcome::DependsOnServer { recovers_if_dropped } => format!(
+            "Recovery from {stall} at {}{workers} is unknown: it succeeds only if the server {} the calls whose caller has left. \
+             State `model.accounting.serves_abandoned_calls`",
+            at(recovery.load),
+            if *recovers_if_dropped { "drops" } else { "serves" }
+        ),
         RecoveryOutcome::TooLong => format!(
             "A test of {stall} would take too long. Set `recovery.stall` to insist on a test. If it is set, shorten it, or raise `ceiling.events_max`"
         ),

@@ -176,3 +176,47 @@ fn a_recovery_time_that_is_only_the_end_of_the_run_is_no_time() {
         assert_eq!(sandbox.ceiling(&[&arguments[..], &bounded, &NO_SEARCH].concat()).code, Some(99));
     }
 }
+
+/// The `recovery` of a plan for the scenario's own load.
+fn planned(text: &str, more: &[&str]) -> Value {
+    let arguments = ["plan", "scenario.toml", "--no-sizing", "--require", "recovers", "--format", "json"];
+    let output = Sandbox::with(text).ceiling(&[&arguments, more].concat());
+    serde_json::from_str::<Value>(&output.stdout).expect("the output is JSON")["answers"][0]["recovery"]
+        .take()
+}
+
+#[test]
+fn the_time_until_normal_is_that_in_which_the_spare_capacity_clears_the_backlog() {
+    // The 300 s of the stall leave 1,800 calls, and 10 − 6 = 4 of them go each second.
+    let recovery = planned(
+        "workload.arrivals.poisson.rate = '6 /s'\nworkload.task.solve = '1 s'\nprovider.concurrency = 10",
+        &[],
+    );
+    assert!((recovery["normal_after_s"].as_f64().unwrap() - 450.0).abs() < 45.0, "{recovery}");
+    assert_eq!(recovery["failed_ratio"], 0.0);
+}
+
+#[test]
+fn recovery_is_unknown_if_it_depends_on_what_a_server_does_with_abandoned_calls() {
+    let text = "workload.arrivals.poisson.rate = '0.6 /s'
+body = [{ name = 'ask', prompt = 10, do = [{ call = 'llama', output = 100 }] }]
+[[model]]
+name = 'llama'
+client = 'openai_sdk'
+timeout = '12 s'
+server = { max_running = 1, kv_tokens = 4096, step = '10 ms', prefill_per_1k_tokens = '1 ms' }";
+    let unstated = planned(text, &[]);
+    assert!(
+        unstated["verdict"] == "unknown" && unstated["text"].to_string().contains("serves_abandoned_calls"),
+        "{unstated}"
+    );
+    let dropped = planned(text, &["--set", "model.llama.accounting.serves_abandoned_calls=false"]);
+    assert!(
+        dropped["verdict"] == "yes" && dropped["text"].to_string().contains("requests fail"),
+        "{dropped}"
+    );
+    assert_eq!(
+        planned(text, &["--set", "model.llama.accounting.serves_abandoned_calls=true"])["verdict"],
+        "no"
+    );
+}

@@ -44,7 +44,7 @@ pub use outlook::{Grounds, NextLimit, Outlook, Unlimited, allowed_utilization, c
 pub use plateau::Plateau;
 pub use rank::{Effect, Rank};
 pub use recovery::{
-    Collapse, CollapseCause, Course, Cure, LoadUnit, Obstacle, Recovery, RecoveryOutcome, SilenceAssumption,
-    Stall,
+    AfterStall, Collapse, CollapseCause, Course, Cure, LoadUnit, Obstacle, Recovery, RecoveryOutcome,
+    SilenceAssumption, Stall,
 };
 pub use stored_caveat::{INPUT, REQUESTS_FAILED, SAMPLING, StoredCaveat, StoredHeading};

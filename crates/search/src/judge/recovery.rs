@@ -38,10 +38,21 @@ pub struct Recovery {
     pub load: f64,
     /// What the runs at that load show.
     pub outcome: RecoveryOutcome,
+    /// The time until the system is back to normal, if it recovers.
+    pub after_stall: Option<AfterStall>,
     /// What the result assumes about the silence that the stall causes.
     pub assumption: Option<SilenceAssumption>,
     /// Whether the user has asked, or the scenario has a known way to collapse. Otherwise an answer omits a success.
     pub is_suspected: bool,
+}
+
+/// The time from the end of a stall until the system is back to normal.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub struct AfterStall {
+    /// Its length.
+    pub normal_after_s: f64,
+    /// The fraction that fails of the requests that end in it.
+    pub failed_ratio: f64,
 }
 
 /// What a test of recovery assumes about the agents of a coordinator.
@@ -62,6 +73,12 @@ pub enum RecoveryOutcome {
     Recovers,
     /// It does not.
     Collapses(Box<Collapse>),
+    /// It does only if a self-hosted model drops the calls whose caller has left, or only if it serves them. The scenario does
+    /// not say which.
+    DependsOnServer {
+        /// Whether it is the server that drops them which recovers.
+        recovers_if_dropped: bool,
+    },
     /// The test would take more events than it may.
     TooLong,
     /// The scenario cannot be tested.
@@ -137,7 +154,9 @@ impl Recovery {
         match self.outcome {
             RecoveryOutcome::Recovers => Support::Supported,
             RecoveryOutcome::Collapses(_) => Support::Unsupported,
-            RecoveryOutcome::TooLong | RecoveryOutcome::Impossible(_) => Support::Unknown,
+            RecoveryOutcome::DependsOnServer { .. }
+            | RecoveryOutcome::TooLong
+            | RecoveryOutcome::Impossible(_) => Support::Unknown,
         }
     }
 
@@ -149,6 +168,18 @@ impl Recovery {
     /// The largest load that was seen to recover.
     pub fn recovers_at(&self) -> Option<f64> {
         if self.support() == Support::Supported { Some(self.load) } else { self.collapse()?.recovers_at }
+    }
+}
+
+impl AfterStall {
+    /// The mean of several runs. Returns `None` if there are none.
+    pub fn mean(all: &[AfterStall]) -> Option<AfterStall> {
+        let time_s: f64 = all.iter().map(|one| one.normal_after_s).sum();
+        let failed_s: f64 = all.iter().map(|one| one.failed_ratio * one.normal_after_s).sum();
+        (!all.is_empty()).then(|| AfterStall {
+            normal_after_s: time_s / all.len() as f64,
+            failed_ratio: if time_s > 0.0 { failed_s / time_s } else { 0.0 },
+        })
     }
 }
 

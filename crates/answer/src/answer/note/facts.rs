@@ -177,6 +177,7 @@ pub(super) fn effect_of_recovery(recovery: &Recovery) -> Effect {
         RecoveryOutcome::Collapses(collapse) => {
             collapse.recovers_at.map_or(Effect::Verdict, |load| Effect::Ratio(1.0 - load / recovery.load))
         }
+        RecoveryOutcome::DependsOnServer { .. } => Effect::Verdict,
         RecoveryOutcome::TooLong | RecoveryOutcome::Impossible(_) => Effect::Unknown,
     }
 }

@@ -2,7 +2,6 @@
 
 use ceiling_core::metrics::MetricKey;
 use ceiling_experiment::run::{ExperimentError, fullest_resource, judged_estimate};
-use ceiling_model::LoopKind;
 use ceiling_numbers::rounded;
 use ceiling_scenario::{Settings, has_wait_cycle};
 use ceiling_search::judge::{Collapse, CollapseCause, Course, Cure, LoadUnit, Stall, Standing};
@@ -42,7 +41,7 @@ impl Test<'_> {
         }
         if let Some(lower) = collapse.recovers_at.map(|load| self.nearest(LOWER_RATIO * load)) {
             let stall = self.stall.clone();
-            let serving = self.serving_abandoned_calls();
+            let serving = self.serving_abandoned_calls(|_| true);
             let longer = Stall { duration: stall.duration.scaled(LONGER_FACTOR), ..stall.clone() };
             collapse.falls_with_longer_stall = self.seems_to_recover(lower, &[], &longer)? == Some(false);
             collapse.assumes_dropped_calls =
@@ -132,16 +131,6 @@ impl Test<'_> {
             && checks.all(|check| check.standing != Standing::Broken)
             && judged_estimate(&done.runs, MetricKey::TaskLatencyMean)
                 .is_some_and(|one| one.mean <= latency_s_max))
-    }
-
-    /// The settings that reverse the default of `serves_abandoned_calls`, if calls can time out.
-    fn serving_abandoned_calls(&self) -> Settings {
-        let has_timeouts =
-            self.loops.iter().any(|one| matches!(one.kind, LoopKind::Retries | LoopKind::Timeouts));
-        let models = self.request.original.original().file.model.iter().enumerate().filter(|(_, model)| {
-            has_timeouts && model.accounting.is_none_or(|rules| rules.serves_abandoned_calls.is_none())
-        });
-        models.map(|(index, _)| format!("model[{index}].accounting.serves_abandoned_calls=true")).collect()
     }
 
     fn courses(&mut self, collapse: &Collapse) -> Result<Vec<Course>, ExperimentError> {

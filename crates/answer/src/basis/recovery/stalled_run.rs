@@ -13,7 +13,7 @@ use ceiling_experiment::run::memory::in_flight_of_pair;
 use ceiling_model::swarm::{FaultConfig, FaultEffect, FaultSchedule};
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::{BackToNormal, Chosen, Horizon, Scenario, Usual};
-use ceiling_search::judge::Stall;
+use ceiling_search::judge::{AfterStall, Stall};
 use ceiling_search::search::what_if::{TASK_COUNT_MIN, Traffic, Window};
 use ceiling_sim::{RunError, RunRequest, Watched, watch};
 
@@ -29,6 +29,9 @@ const SPAN_S_MIN: f64 = 60.0;
 /// The ticks of a span or a period, whichever is shorter, unless the run would have too many.
 const SPAN_TICK_COUNT: f64 = 50.0;
 const TICK_COUNT_MAX: f64 = 50_000.0;
+
+/// The search for the first normal span after a stall takes this many steps in a span.
+const SPAN_STEP_COUNT: f64 = 25.0;
 
 /// A task that is unfinished after this many mean latencies has not succeeded.
 const DRAIN_LATENCY_COUNT: f64 = 20.0;
@@ -75,6 +78,8 @@ pub(crate) struct StalledRun {
 pub(crate) struct Ending {
     /// `None` if its events did not suffice.
     pub(crate) has_recovered: Option<bool>,
+    /// Exists if it has recovered.
+    pub(crate) after_stall: Option<AfterStall>,
     pub(crate) event_count: u64,
     /// See [`Course::successes`](ceiling_search::judge::Course::successes).
     pub(crate) successes: Vec<(f64, f64)>,
@@ -195,7 +200,8 @@ impl StalledRun {
             has_recovered = Some(false);
         }
         let successes = if is_charted { self.successes(&ticks) } else { Vec::new() };
-        Ok(Ending { has_recovered, event_count, successes })
+        let after_stall = (has_recovered == Some(true)).then(|| self.after_stall(&ticks)).flatten();
+        Ok(Ending { has_recovered, after_stall, event_count, successes })
     }
 
     fn watch(
@@ -237,6 +243,30 @@ impl StalledRun {
         let is_in_time =
             (self.settling_s..=BackToNormal::JUDGED_PERIODS.start * self.period_s).contains(&calm_after_s);
         (is_quick && succeeds(&before) && succeeds(&latest) && is_in_time).then_some(true)
+    }
+
+    /// The system is back to normal when a normal span has begun, and no more tasks are in progress than before the stall.
+    fn after_stall(&self, ticks: &[RunCounts]) -> Option<AfterStall> {
+        let before = self.before(ticks);
+        let is_normal = |from_s: &f64| {
+            let span = self.flow(ticks, *from_s, self.span_s);
+            self.latency_s(&span) <= BackToNormal::LATENCY_FACTOR_MAX * self.latency_s(&before)
+                && span.succeeded >= self.success_ratio_min() * span.ended
+        };
+        let last_s = self.now_s(ticks) - self.span_s;
+        let starts_s = (0..).map(|step| self.stall_s.end + f64::from(step) * self.span_s / SPAN_STEP_COUNT);
+        let from_s = starts_s.take_while(|from_s| *from_s < last_s).chain([last_s]).find(is_normal)?;
+        let index = |at_s: f64| ((at_s / self.tick_s).ceil() as usize).min(ticks.len() - 1);
+        let is_cleared = |tick: &usize| ticks[*tick].in_progress as f64 <= before.level.ceil();
+        // The level may have risen for good, as with sessions that grow.
+        let normal = (index(from_s)..=index(from_s + self.span_s)).find(is_cleared).unwrap_or(index(from_s));
+        let first = &ticks[((self.stall_s.end / self.tick_s) as usize).min(normal)];
+        let failed_count = ticks[normal].lost - first.lost;
+        let ended_count = failed_count + ticks[normal].completed - first.completed;
+        Some(AfterStall {
+            normal_after_s: (normal as f64 * self.tick_s - self.stall_s.end).max(0.0),
+            failed_ratio: failed_count as f64 / ended_count.max(1) as f64,
+        })
     }
 
     /// Whether the stall is over, and yet fewer tasks succeed than arrive, or than did before.

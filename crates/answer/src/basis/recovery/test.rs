@@ -3,8 +3,9 @@
 use ceiling_core::metrics::{MetricKey, RunCounts};
 use ceiling_experiment::run::queues::IDLE_RATIO;
 use ceiling_experiment::run::{Cell, ExperimentError, RunResult, fullest_resource};
-use ceiling_scenario::{FeedbackLoop, Scenario, Usual, has_wait_cycle};
-use ceiling_search::judge::{Collapse, LoadUnit, Obstacle, Recovery, RecoveryOutcome, Stall};
+use ceiling_model::LoopKind;
+use ceiling_scenario::{FeedbackLoop, ModelFile, Scenario, Settings, Usual, has_wait_cycle};
+use ceiling_search::judge::{AfterStall, Collapse, LoadUnit, Obstacle, Recovery, RecoveryOutcome, Stall};
 use ceiling_search::search::what_if::{Budget, Edit, Part, Variant};
 
 use super::stall;
@@ -86,6 +87,7 @@ pub fn recovery(request: &RecoveryRequest<'_>) -> Result<Option<Recovery>, Exper
             unit,
             load,
             outcome,
+            after_stall: None,
             assumption: None,
             is_suspected,
         }));
@@ -96,18 +98,20 @@ pub fn recovery(request: &RecoveryRequest<'_>) -> Result<Option<Recovery>, Exper
         [stall::of_models(&scenario, &loops, &stall), stall::of_coordinator(&scenario, &loops, &stall)];
     let (effort, left_count) = budget.divided(loaded.scenario.ceiling.event_count_max, is_suspected);
     let execution = request.original.execution();
-    let trials = Trials { topology: &loaded.scenario.topologies[cell.topology].name, execution, left_count };
+    let topology = &scenario.topologies[cell.topology];
+    let name = &loaded.scenario.topologies[cell.topology].name;
+    let trials = Trials { topology: name, execution, left_count, after_stalls: Vec::new() };
     let mut test =
         Test { original, requested, request, loops, stall, unit, load, undisturbed, trials, effort };
-    let mut outcome = test.outcome()?;
+    let (mut outcome, mut after_stall) = test.outcome()?;
     for other in others.into_iter().flatten() {
         if matches!(outcome, RecoveryOutcome::Recovers) {
             test.stall = other;
-            outcome = test.outcome()?;
+            (outcome, after_stall) = test.outcome()?;
         }
     }
-    let assumption = stall::assumption(&scenario.topologies[cell.topology], &test.stall, &outcome);
-    Ok(Some(Recovery { stall: test.stall, unit, load, outcome, assumption, is_suspected }))
+    let assumption = stall::assumption(topology, &test.stall, &outcome);
+    Ok(Some(Recovery { stall: test.stall, unit, load, outcome, after_stall, assumption, is_suspected }))
 }
 
 impl RecoveryBudget {
@@ -141,23 +145,46 @@ impl RecoveryBudget {
 }
 
 impl<'a> Test<'a> {
-    fn outcome(&mut self) -> Result<RecoveryOutcome, ExperimentError> {
+    fn outcome(&mut self) -> Result<(RecoveryOutcome, Option<AfterStall>), ExperimentError> {
         let Some(run) = self.stalled_run(self.load, &[], &self.stall) else {
-            return Ok(RecoveryOutcome::Impossible(Obstacle::NoLastingLoad));
+            return Ok((RecoveryOutcome::Impossible(Obstacle::NoLastingLoad), None));
         };
         let counts = self.request.runs[0].judged().counts;
         let event_count_min = run.task_count_min() * counts.events as f64 / counts.released.max(1) as f64;
         if event_count_min > self.effort.healthy_count as f64 {
-            return Ok(RecoveryOutcome::TooLong);
+            return Ok((RecoveryOutcome::TooLong, None));
         }
-        Ok(match self.trials.recovers(&run, self.effort)? {
-            Some(true) => RecoveryOutcome::Recovers,
-            Some(false) if matches!(self.request.budget, RecoveryBudget::OfDesign(_)) => {
+        let Some(recovers) = self.trials.recovers(&run, self.effort)? else {
+            return Ok((RecoveryOutcome::TooLong, None));
+        };
+        let after_stall = AfterStall::mean(&self.trials.after_stalls);
+        let serving = self.serving_abandoned_calls(|model| model.server.is_some());
+        let if_served = if serving.is_empty() { Some(recovers) } else { self.recovers(self.load, &serving)? };
+        let outcome = match (recovers, if_served) {
+            (true, Some(true)) => return Ok((RecoveryOutcome::Recovers, after_stall)),
+            (true, None) => RecoveryOutcome::TooLong,
+            (true, Some(false)) | (false, Some(true)) => {
+                RecoveryOutcome::DependsOnServer { recovers_if_dropped: recovers }
+            }
+            (false, _) if matches!(self.request.budget, RecoveryBudget::OfDesign(_)) => {
                 RecoveryOutcome::Collapses(Box::new(Collapse { fails_at: self.load, ..Collapse::default() }))
             }
-            Some(false) => RecoveryOutcome::Collapses(Box::new(self.collapse()?)),
-            None => RecoveryOutcome::TooLong,
-        })
+            (false, _) => RecoveryOutcome::Collapses(Box::new(self.collapse()?)),
+        };
+        Ok((outcome, None))
+    }
+
+    /// The settings that reverse the default of `serves_abandoned_calls` in each model that `is_wanted`, if callers can leave.
+    pub(super) fn serving_abandoned_calls(&self, is_wanted: fn(&ModelFile) -> bool) -> Settings {
+        use LoopKind::{AbandonedTasks, Hedges, Retries, Timeouts};
+        let can_leave =
+            self.loops.iter().any(|one| matches!(one.kind, Retries | Timeouts | Hedges | AbandonedTasks));
+        let models = self.request.original.original().file.model.iter().enumerate().filter(|(_, model)| {
+            can_leave
+                && is_wanted(model)
+                && model.accounting.is_none_or(|rules| rules.serves_abandoned_calls.is_none())
+        });
+        models.map(|(index, _)| format!("model[{index}].accounting.serves_abandoned_calls=true")).collect()
     }
 
     /// Whether `load` recovers with `settings`. Returns `None` if they are invalid, or the events are spent.

@@ -4,6 +4,7 @@ use std::ops::Range;
 
 use ceiling_experiment::run::pool::in_pool;
 use ceiling_experiment::run::{Execution, ExperimentError};
+use ceiling_search::judge::AfterStall;
 use rayon::prelude::*;
 
 use super::stalled_run::{Allowance, Ending, StalledRun};
@@ -19,6 +20,8 @@ pub(crate) struct Trials<'a> {
     pub(crate) execution: &'a Execution<'a>,
     /// The events that are left.
     pub(crate) left_count: u64,
+    /// Of the runs that have recovered at the load that was tested last.
+    pub(crate) after_stalls: Vec<AfterStall>,
 }
 
 /// How thoroughly one load is tested.
@@ -40,6 +43,7 @@ impl Trials<'_> {
         effort: TrialEffort,
     ) -> Result<Option<bool>, ExperimentError> {
         let left_before = self.left_count;
+        self.after_stalls.clear();
         let mut verdicts = Vec::new();
         let mut next = 0;
         let mut batch_count = 1;
@@ -48,6 +52,7 @@ impl Trials<'_> {
             next = replicates.end;
             let endings = self.run(run, replicates, effort.healthy_count, false)?;
             verdicts.extend(endings.iter().filter_map(|ending| ending.has_recovered));
+            self.after_stalls.extend(endings.iter().filter_map(|ending| ending.after_stall));
             let failure_count = verdicts.iter().filter(|has_recovered| !**has_recovered).count();
             if failure_count >= FAILURE_COUNT_MIN || verdicts.len() == RUN_COUNT as usize {
                 return Ok(Some(failure_count < FAILURE_COUNT_MIN));
