@@ -17,7 +17,7 @@ pub struct Model {
     pub replicate_count: u32,
     /// The agent counts to simulate, in ascending order.
     pub agent_counts: Vec<u32>,
-    /// The default limits of the named systems, each with the name of its topology. They change no run.
+    /// The limits of the named systems, each with the name of its topology. A change of this list changes no run.
     pub default_limits: Vec<(String, DefaultLimit)>,
     scenario: ceiling_scenario::Scenario,
 }
@@ -65,5 +65,5 @@ impl Model {
 }
 
 fn named_limits(topology: &Topology) -> impl Iterator<Item = (String, DefaultLimit)> {
-    topology.default_limits.iter().map(|limit| (topology.name.clone(), *limit))
+    topology.default_limits.iter().map(|limit| (topology.name.clone(), limit.clone()))
 }

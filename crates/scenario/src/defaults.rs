@@ -8,6 +8,7 @@ use ceiling_core::quantities::Number;
 use ceiling_core::random::Distribution;
 
 use super::cpu::RESULT_KEY;
+use super::default_limits::of_clients;
 use super::document::Findings;
 use super::file::ScenarioFile;
 use super::file::body::BodyFile;
@@ -35,6 +36,7 @@ pub(super) fn adjust(file: &mut ScenarioFile, findings: &Findings) {
     }
     adjust_sharing(file, findings);
     adjust_results(file, findings);
+    make_service_a_process(file, findings);
     if !findings.is_written("knowledge.top_k") {
         file.knowledge.top_k = file.knowledge.top_k.max(file.knowledge.quorum);
     }
@@ -91,6 +93,17 @@ fn adjust_results(file: &mut ScenarioFile, findings: &Findings) {
         if result.preset.is_some() && is_default("cores") {
             hub.cores = std::num::NonZeroU32::MIN;
         }
+    }
+}
+
+/// Without a topology, a framework or a client with a limit on its connections runs in one process, which uses one core.
+fn make_service_a_process(file: &mut ScenarioFile, findings: &Findings) {
+    let is_service = file.topology.len() == 1 && findings.is_implied("topology[0].coordination.independent");
+    let has_preset = || file.stated_cpu().result_of(0).is_some_and(|result| result.preset.is_some());
+    // A local model cannot be combined with hosts.
+    if is_service && file.agent.mind_cpu_ratio.get() == 0.0 && (has_preset() || !of_clients(file).is_empty())
+    {
+        file.hosts.get_or_insert_with(|| crate::document::decode_constant("cores = 1"));
     }
 }
 

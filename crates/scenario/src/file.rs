@@ -13,6 +13,7 @@ pub(super) mod inbox;
 pub(super) mod input_range;
 pub(super) mod kind;
 pub(super) mod knowledge;
+pub(super) mod limits;
 pub(super) mod measured_table;
 pub(super) mod model;
 pub(super) mod origin;
@@ -122,7 +123,11 @@ pub struct ScenarioFile {
     /// CPU costs that apply to every agent.
     #[serde(default)]
     pub agent: AgentFile,
-    /// Hosts whose cores the agents share. Default: each agent has a core of its own.
+    /// Higher or lower limits for the systems that the scenario names. Default: their own defaults.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub limits: Option<limits::LimitsFile>,
+    /// Hosts whose cores the agents share. Default: each agent has a core of its own. A scenario without a topology that names a
+    /// framework or a client with a limit on connections is one process: a host with one core.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub hosts: Option<HostsFile>,
     /// CPU times that were measured at stated loads. Default: no CPU time depends on the load.
@@ -215,6 +220,11 @@ impl ScenarioFile {
     /// Whether any step runs a body, which may be a recording.
     pub(crate) fn has_bodies(&self) -> bool {
         !self.body.is_empty() || self.recording.is_some()
+    }
+
+    /// Whether a task may make other model calls than those with which a preset was measured.
+    pub(crate) fn has_varying_calls(&self) -> bool {
+        self.has_bodies() || self.workload.draws_problems()
     }
 
     /// The file as a TOML table, with its keys in alphabetical order.
@@ -427,7 +437,7 @@ pub struct TopologyFile {
     /// How a step is assigned to one of the agents in its role. The default depends on the coordination strategy. With
     /// `[admission]` and without sessions, it is `any_idle` if the strategy supports that. That rule applies up to 100
     /// admitted requests per agent. `ceiling list planes` shows the values of each strategy, with its default first.
-    /// It also assigns subagents, but those of `independent` take free agents unless this key is set.
+    /// It also assigns subagents. Work that `preempts` needs an agent of its own, so `independent` then has `fixed`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub assignment: Option<Assignment>,
     /// How a step with `look_back` gets the context of earlier steps: it requests the context (`look_back`), or
@@ -455,13 +465,6 @@ pub struct TopologyFile {
     /// The network: latency, bandwidth, message loss and retries.
     #[serde(default)]
     pub transport: TransportFile,
-}
-
-impl TopologyFile {
-    /// Whether it has no coordination, and names no assignment.
-    pub(crate) fn is_plain_baseline(&self) -> bool {
-        self.coordination.description().is_baseline && self.assignment.is_none()
-    }
 }
 
 /// The network: latency, bandwidth, message loss and retries.

@@ -25,8 +25,6 @@ pub enum Ignored {
     TurnsByLearning,
     /// A step without a body has no context that a prompt cache could hold.
     PlainStepsByCache,
-    /// The calls of a hub that is a language model pass no limit of the scenario's models.
-    ModelLimitsBySupervisor,
     /// A strategy without messages hands work to an agent on the other side of a network partition.
     PartitionByHandOffs,
     /// Steps that state their own work take only the arrivals of a log.
@@ -51,10 +49,8 @@ impl Ignored {
             .filter(|result| file.stated_cpu().does_stated_work(index) && result.measured_hub().is_none());
         let replaced = own_cpu.and_then(crate::file::cpu::ResultFile::named_preset);
         let has_hand_offs = file.workload.workflow.as_ref().is_some_and(|workflow| workflow.step.len() > 1);
-        let has_supervisor = file.stated_cpu().hub_of(index).is_some_and(|hub| hub.supervisor.is_some());
         let has_rule = scenario.topologies[index].assignment != Assignment::AnyIdle
-            && !scenario.topologies[index].has_workers_as_needed
-            && !topology.is_plain_baseline();
+            && !scenario.topologies[index].has_workers_as_needed;
         let pairs = [
             (Ignored::AssignmentByHeldResource, has_rule && scenario.holds_resources_across_spawns()),
             (Ignored::OrderByLog(order_key), has_order && effects.ignores_priority),
@@ -71,7 +67,6 @@ impl Ignored {
                 file.model.iter().any(|one| one.cache.is_some()) && has_plain_steps(file, bodies),
             ),
             (Ignored::LoggedWorkBySteps, crate::resolve::logged_work::is_work_of_log_ignored(file)),
-            (Ignored::ModelLimitsBySupervisor, has_supervisor && has_model_limits(scenario)),
             (
                 Ignored::PartitionByHandOffs,
                 has_hand_offs && !effects.has_messages && file.fault.iter().any(|fault| fault.cut_off),
@@ -89,15 +84,6 @@ fn may_reject(scenario: &Scenario) -> bool {
             models.list.iter().any(|model| !model.quotas.is_empty())
                 || models.servers.iter().any(|server| server.queue_capacity.is_some())
         })
-}
-
-/// Whether calls can wait for a model, or be rate-limited.
-fn has_model_limits(scenario: &Scenario) -> bool {
-    scenario.called_models().is_some_and(|models| {
-        let mut servers = models.servers.iter();
-        !models.quotas.is_empty()
-            || servers.any(|server| server.concurrency.is_some() || server.hosting.is_some())
-    })
 }
 
 /// Whether any agent executes a step without a body.

@@ -9,6 +9,7 @@ use ceiling_core::metrics::{ResourceId, Server, ServerLimit};
 use ceiling_core::quantities::{Bandwidth, Bytes, Rate, Share};
 use toml::Value;
 
+use super::default_limits::DefaultLimit;
 use super::file::ScenarioFile;
 use super::migrate;
 
@@ -126,10 +127,10 @@ impl Keys<'_> {
                 && !is_copy
         });
         // Another time than a preset's is spent for each result, so it is no variation of the time for each model call.
-        if self.0.has_bodies() && self.0.stated_cpu().measured_hub(topology).is_some() {
+        if self.0.has_varying_calls() && self.0.stated_cpu().measured_hub(topology).is_some() {
             collector.found.retain(|found| !found.path.ends_with(".result.cpu"));
         }
-        if self.0.has_bodies()
+        if self.0.has_varying_calls()
             && self
                 .0
                 .stated_cpu()
@@ -163,11 +164,23 @@ impl Keys<'_> {
             ResourceId::Consumers(_) => parameters.find(|one| one.path.ends_with(".partitions")),
             ResourceId::Admission => parameters
                 .find(|one| ["admission.max_in_progress", "admission.max_sessions"].contains(&&*one.path)),
+            ResourceId::Pool { name, .. } if let Some(size) = self.size_of_process_pool(topology, name) => {
+                Some(size)
+            }
             _ => {
                 let path = self.size_path(topology, id)?;
                 parameters.find(|one| one.path == path)
             }
         }
+    }
+
+    /// The key of `[limits]` that sizes the pool with this name, with its value even if that is a default.
+    fn size_of_process_pool(self, topology: usize, name: &str) -> Option<Parameter> {
+        let limits = DefaultLimit::all(self.0, topology);
+        let limit = limits.iter().find(|limit| limit.pool.as_deref() == Some(name))?;
+        let mut collector = Collector { found: Vec::new() };
+        collector.visit(limit.of.key(), limit.of.key(), limit.of.key(), &Value::Integer(limit.max as i64));
+        collector.found.pop()
     }
 
     /// The path of the key that sizes a resource, if only one key can.

@@ -26,8 +26,8 @@ pub fn may_use(scenario: &Scenario, kind: usize, id: &ResourceId) -> bool {
         .flat_map(|needs| needs.throughout.iter().chain(needs.for_parts.iter().map(|(index, _)| index)));
     let is_of_steps =
         of_steps.chain(&held.of_workflows).any(|index| scenario.pool_id((*index).into()) == *id);
-    let is_of_bodies =
-        id.server().is_some() || matches!(id, ResourceId::SharedQuota(_) | ResourceId::Pool { .. });
+    let is_stated_pool = (0..held.resources.len()).any(|index| scenario.pool_id(index) == *id);
+    let is_of_bodies = id.server().is_some() || matches!(id, ResourceId::SharedQuota(_)) || is_stated_pool;
     !is_of_bodies || is_of_steps || actions.iter().any(is_own)
 }
 

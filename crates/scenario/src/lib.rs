@@ -45,6 +45,7 @@ mod measurable;
 pub mod migrate;
 mod origin;
 mod presets;
+mod processes;
 mod recording;
 mod requirement;
 mod resolve;
@@ -80,6 +81,7 @@ pub use file::kind::WorkKindFile;
 pub use file::knowledge::{
     CoalesceFile, EmitFile, HitFile, KnowledgeFile, PaceFile, ProblemsFile, VerifyFile,
 };
+pub use file::limits::LimitsFile;
 pub use file::measured_table::{MeasuredTableFile, TableColumn};
 pub use file::model::{AccountingFile, CacheFile, ModelFile, QuotaFile, TokenPricesFile};
 pub use file::origin::{EvidenceCheck, OriginFile, ReachedFile};
@@ -126,6 +128,7 @@ pub use load::Loaded;
 pub use log_peaks::LogPeaks;
 pub use measurable::Lack;
 pub use presets::{Preset, Presets};
+pub use processes::Processes;
 pub use recording::{Recording, ReplayedLoad};
 pub use requirement::is_of_recovery;
 pub use scenario::Scenario;

@@ -84,7 +84,10 @@ pub(crate) fn has_subject(scenario: &Scenario, limit: &Limit) -> bool {
         }
         Some(QueueWaitMean | QueueWaitMax) => strategies.any(|one| one.description().reports_fetches),
         Some(GateBusy | GateWaitMean | HumanMean) => !workload.gates.is_empty(),
-        Some(ResourceWait) => !workload.held.resources.is_empty(),
+        Some(ResourceWait) => {
+            !workload.held.resources.is_empty()
+                || scenario.topologies.iter().any(|one| scenario.processes(one).have_pools())
+        }
         Some(AdmissionWaitMean) => scenario.admission.as_ref().is_some_and(|one| one.counts_sessions),
         Some(ProviderBusy) => has_slots,
         Some(ProviderRequests) => counted.any(|counts| counts == Counted::Requests),

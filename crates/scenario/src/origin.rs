@@ -3,7 +3,7 @@
 use ceiling_core::metrics::ResourceLoad;
 
 use crate::file::ScenarioFile;
-use crate::file::origin::OriginFile;
+use crate::file::origin::{EvidenceCheck, OriginFile};
 use crate::file::recording::CaveatFile;
 
 /// The load at which a system was recorded, and the warnings and assumptions of its import.
@@ -31,6 +31,11 @@ impl Origin {
             caveats: caveats.cloned().collect(),
             written: origin.cloned().unwrap_or_default(),
         }
+    }
+
+    /// Whether the input may overstate the work of each request, so that no ceiling and no size follows from it.
+    pub fn may_overstate_work(&self) -> bool {
+        self.caveats.iter().any(|one| one.underestimates && one.fails == Some(EvidenceCheck::Complete))
     }
 }
 

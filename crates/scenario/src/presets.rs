@@ -1,7 +1,9 @@
 //! The presets for providers and client libraries, and how they fill in a model or route.
 
+use std::num::NonZeroU64;
 use std::sync::LazyLock;
 
+use ceiling_core::kernel::SimDuration;
 use ceiling_model::swarm::Accounting;
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
@@ -27,6 +29,25 @@ pub struct Preset {
     pub note: String,
     /// The values, by key.
     pub values: Table,
+    /// The connections that a client opens in one process, if they have a limit.
+    pub(crate) connections: Option<f64>,
+    /// Those to one host, if they have a lower one.
+    pub(crate) connections_per_host: Option<f64>,
+    /// The silence after which a client leaves a stream.
+    pub(crate) stream_timeout: Option<SimDuration>,
+    /// Whether a Retry-After time takes precedence over the client's default cooldown.
+    #[serde(default)]
+    cooldown_heeds_retry_after: bool,
+    /// The tokens of a provider's quota that come with one request, if it sets both quotas together.
+    tokens_per_request: Option<u64>,
+}
+
+impl Preset {
+    /// Whether a Retry-After time takes precedence over `cooldown`. It does not over one that the user has chosen.
+    pub(crate) fn yields_to_retry_after(&self, cooldown: Option<SimDuration>) -> bool {
+        let own = || self.values.get("breaker")?.get("cooldown")?.as_str()?.parse().ok();
+        self.cooldown_heeds_retry_after && own() == cooldown
+    }
 }
 
 /// All presets.
@@ -63,6 +84,9 @@ pub(super) fn apply(file: &mut ScenarioFile, findings: &mut Findings) {
             // A preset describes the cache, but does not turn it on.
             let skipped = model.cache.is_none().then_some("cache");
             fill(model, preset, skipped);
+            let implied = model.tokens_per_minute.zip(preset.tokens_per_request);
+            let implied = implied.and_then(|(tokens, each)| NonZeroU64::new(tokens.get().div_ceil(each)));
+            model.requests_per_minute = model.requests_per_minute.or(implied);
         }
         if let Some(preset) =
             named(&Presets::all().client, model.client.as_deref(), &path, "client", findings)

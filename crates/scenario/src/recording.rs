@@ -70,6 +70,7 @@ impl ReplayedLoad<'_> {
             && topology.coordination.description().is_baseline
             && topology.learning.description().is_baseline
             && scenario.admission.is_none()
+            && !scenario.processes(topology).have_pools()
             && scenario.workload.held.resources.len() == usize::from(recording.worker_pool.is_some())
             && !recording.replay.has(is_limit)
     }

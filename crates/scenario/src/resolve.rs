@@ -68,7 +68,6 @@ use super::file::ScenarioFile;
 use super::file::ceiling::{AGENT_COUNT_MAX, merge_limits, question};
 use super::file::warm_up::WarmUp;
 use super::files::ScenarioFiles;
-use crate::default_limits::DefaultLimit;
 use crate::ignored::Ignored;
 use crate::{Agents, Chosen, Horizon, Scenario, Topology};
 
@@ -169,10 +168,9 @@ fn completed(
     queries::check_limits(file, &mut scenario, findings);
     // The agents of a replay are no limit.
     let all_take_free_agents = scenario.recording.is_some() || scenario.holds_resources_across_spawns();
-    for (index, written) in file.topology.iter().enumerate() {
-        scenario.topologies[index].takes_free_agents = all_take_free_agents || written.is_plain_baseline();
+    for index in 0..file.topology.len() {
+        scenario.topologies[index].takes_free_agents = all_take_free_agents;
         scenario.topologies[index].ignored = Ignored::all(file, &scenario, index);
-        scenario.topologies[index].default_limits = DefaultLimit::all(file, &scenario, index);
     }
     findings.is_empty().then_some(scenario)
 }

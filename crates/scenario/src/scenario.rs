@@ -15,7 +15,8 @@ use crate::origin::Origin;
 use crate::recording::Recording;
 use crate::{
     Agents, Billing, Cascades, CeilingQuestion, Group, Horizon, Limit, Loaded, MeasuredTimes, NoFiles,
-    ReplayedLoad, RunLength, ServiceLimits, SteadyLoad, Topology, TopologyCpu, Unqueued, WaitCycles,
+    Processes, ReplayedLoad, RunLength, ServiceLimits, SteadyLoad, Topology, TopologyCpu, Unqueued,
+    WaitCycles,
 };
 
 /// A validated scenario, ready to simulate.
@@ -129,6 +130,11 @@ impl Scenario {
         WaitCycles { scenario: self, topology, agent_count }
     }
 
+    /// The processes that run `topology`.
+    pub fn processes<'a>(&'a self, topology: &'a Topology) -> Processes<'a> {
+        Processes { scenario: self, topology }
+    }
+
     /// Its measured CPU times.
     pub fn measured(&self) -> MeasuredTimes<'_> {
         MeasuredTimes { scenario: self }
@@ -160,6 +166,7 @@ impl Scenario {
             .with(Feature::Drops, self.topologies.iter().any(|topology| topology.failover.has_heartbeats))
             .with(Feature::MeasuredCosts, self.cpu_times().any(|cpu| cpu.measured.is_some()))
             .with(Feature::Database, self.cpu_times().any(|cpu| cpu.results.database.is_some()))
+            .with(Feature::StepLimit, self.topologies.iter().any(|topology| topology.limits.step.is_some()))
             .with(Feature::GrowingResults, self.has_growing_results())
     }
 
@@ -253,6 +260,7 @@ impl Scenario {
     /// Returns `true` if the load is constant and all work runs exactly once, as closed-form queueing results assume.
     pub fn is_undisturbed(&self) -> bool {
         self.features().are_undisturbed()
+            && !self.topologies.iter().any(|one| self.processes(one).have_pools())
     }
 
     /// The models, if there are any.

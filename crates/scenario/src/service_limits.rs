@@ -12,7 +12,7 @@ use ceiling_model::workload::ArrivalPlan;
 use crate::Scenario;
 
 /// A limit is distant if it is this multiple of what the agents or the clients can use.
-const DISTANCE_FACTOR: f64 = 10.0;
+pub(crate) const DISTANCE_FACTOR: f64 = 10.0;
 
 /// The admission control of a scenario, and the limits of its models.
 #[derive(Clone, Copy, Debug)]

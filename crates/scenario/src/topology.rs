@@ -4,7 +4,7 @@ use ceiling_model::coordination::CoordinationPlane;
 use ceiling_model::learning::LearningPlane;
 use ceiling_model::swarm::{
     Assignment, ContextFlow, Coordination, DatabaseConfig, FailoverConfig, Learning, LearningDuties,
-    Transport,
+    SystemLimits, Transport,
 };
 
 use crate::{CostCurve, DefaultLimit, Ignored, TopologyCpu};
@@ -36,8 +36,12 @@ pub struct Topology {
     pub has_workers_as_needed: bool,
     /// The features that ignore each other.
     pub ignored: Vec<Ignored>,
-    /// The default limits of the systems that it names.
+    /// The limits of the systems that it names.
     pub default_limits: Vec<DefaultLimit>,
+    /// Those limits as a run applies them. See [`crate::Processes::with_pools`].
+    pub limits: SystemLimits,
+    /// The cores of each hub, if it has hubs whose cores are processes.
+    pub processes_per_hub: Option<u32>,
 }
 
 impl Topology {

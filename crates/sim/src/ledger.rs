@@ -84,7 +84,7 @@ impl Measurements<'_, '_> {
         each.as_s() * self.result_count()
     }
 
-    /// The CPU seconds of work that takes `each` for a result. With a `call_count`, that many calls of bodies are one result.
+    /// The CPU seconds of work that takes `each` for a result. With a `call_count`, that many model calls are one result.
     fn of_work(&self, each: SimDuration, call_count: Option<u32>) -> f64 {
         match self.remains.results.zip(call_count) {
             Some((totals, count)) => {

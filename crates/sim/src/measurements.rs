@@ -118,7 +118,7 @@ impl Measurements<'_, '_> {
             Kind::SUBAGENT_RESULT => bodies.is_some_and(Bodies::has_subagents),
             Kind::CALL => {
                 let cpu = self.request.topology.cpu.as_ref();
-                cpu.is_some_and(|cpu| cpu.results.per_call.process_call_count.is_some())
+                bodies.is_some() && cpu.is_some_and(|cpu| cpu.results.per_call.process_call_count.is_some())
             }
             Kind::CONNECT => {
                 let topology = self.request.topology;
@@ -204,7 +204,9 @@ impl Measurements<'_, '_> {
         metrics.set(Rejected, admission.map(|admission| admission.rejected_count() as f64 / released));
         let kills = scenario.workload.held.resources.iter().any(|config| config.kills);
         metrics.set(AdmissionWaitMean, admission.and_then(|admission| admission.session_wait_s));
-        let can_abandon = scenario.can_abandon();
+        let has_failed =
+            scenario.recording.as_ref().is_some_and(|recording| recording.replay.failed_count > 0);
+        let can_abandon = scenario.can_abandon() || has_failed || self.request.topology.limits.can_fail();
         if kills || can_abandon || admission.is_some() || models.is_some_and(Models::can_abandon) {
             metrics.set(GivenUp, recorder.losses.given_up_count as f64 / released);
         }

@@ -80,8 +80,8 @@ impl<'a> RunRequest<'a> {
         }
     }
 
-    /// Calls `simulate` with the request that is really run: it gets the agents that it needs, and measured CPU times have
-    /// their values at this load.
+    /// Calls `simulate` with the request that is really run: it gets the agents that it needs and the pools of its processes, and
+    /// measured CPU times have their values at this load.
     pub(super) fn as_run<T>(&self, simulate: impl FnOnce(&RunRequest<'_>) -> T) -> T {
         let enough =
             self.scenario.agents.are_as_needed().then(|| with_enough_agents(self, run_with_its_agents));
@@ -97,6 +97,9 @@ impl<'a> RunRequest<'a> {
         let at_load = scenario.measured().at_load(self.topology, self.agent_count);
         let (scenario, topology) =
             at_load.as_ref().map_or((scenario, self.topology), |(changed, own)| (changed, own));
+        let pooled = scenario.processes(topology).with_pools(agent_count);
+        let (scenario, topology) =
+            pooled.as_ref().map_or((scenario, topology), |(changed, own)| (changed, own));
         simulate(&RunRequest { scenario, topology, agent_count, ..*self })
     }
 
@@ -232,6 +235,7 @@ impl<'a> RunRequest<'a> {
             hosts: scenario.hosts,
             results: topology.cpu.as_ref().map(TopologyCpu::result_config).unwrap_or_default(),
             held: plan.held.clone(),
+            limits: topology.limits.clone(),
             records: plan.records.clone(),
             faults: scenario.faults.clone(),
             failover,

@@ -37,7 +37,6 @@ pub fn sentence(caveat: &Caveat, place: &Place, terms: &Terms) -> String {
             "Each turn would cause {} more, so only batches or full inboxes limit the turns. Set `inbox.max_turns` to end them.",
             Notation::Plain.level(*factor)
         ),
-        Caveat::CrossedDefault(rule) => format!("By default, {rule}. This answer assumes that you raise that limit."),
         Caveat::Unsampled => "This assumes that no trace was dropped by sampling. If any was, use `ceiling record` or `--sampled`.".to_owned(),
         Caveat::OwnLimits(name) => format!("The model `{name}` has its own server or quota, in place of that of `[provider]`."),
         Caveat::BeyondMeasured(beyond) => beyond_measured(beyond, terms),
@@ -103,9 +102,6 @@ fn ignored(pair: Ignored) -> String {
         }
         Ignored::PlainStepsByCache => {
             "The prompt cache ignores the steps without a body, which pay for their whole prompt."
-        }
-        Ignored::ModelLimitsBySupervisor => {
-            "The calls of a hub's `supervisor` ignore the limits of the models, and add no load to them."
         }
         Ignored::LoggedWorkBySteps => {
             "The tokens of the trace are not used, because every step states its own work. It gives only the arrivals."

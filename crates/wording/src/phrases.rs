@@ -286,6 +286,7 @@ pub fn doubt(doubt: Doubt) -> String {
         Doubt::NoSteadyState => "the runs show no steady state; increase `duration`, or set `warm_up`".to_owned(),
         Doubt::NearSaturation => "the runs cannot rule out that a queue is saturated, and may grow without bound".to_owned(),
         Doubt::Batches => "the work arrives in batches, and the mean utilization does not show how long they take; require a latency".to_owned(),
+        Doubt::MayOverstateWork => "the input of the import may overstate the work".to_owned(),
         Doubt::NoLimitKnown => "no limit seen; capacity unknown".to_owned(),
         Doubt::SignsOfLimit => "the known limits hold, but the recording shows signs of another".to_owned(),
         Doubt::MoreCallsThanRecorded => "the known limits hold, but a model without a known limit gets more calls at once than were recorded".to_owned(),

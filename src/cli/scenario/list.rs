@@ -286,7 +286,7 @@ fn provenance(note: &str, source: &str, date: &str) -> String {
 }
 
 /// A preset's values, as dotted keys that can be copied into a scenario, and where they come from.
-fn preset_text(Preset { name, source, date, note, values }: &Preset) -> String {
+fn preset_text(Preset { name, source, date, note, values, .. }: &Preset) -> String {
     let mut text = format!("\n  {name}:\n");
     for (key, value) in values {
         match value.as_table() {

@@ -43,6 +43,7 @@ mod gates;
 mod harmless_changes;
 mod help_and_schema;
 mod idle_agents;
+mod import_doubts;
 mod import_queries;
 mod judged_search;
 #[cfg(target_os = "linux")]

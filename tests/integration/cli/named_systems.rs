@@ -39,58 +39,49 @@ fn metric(summary: &str, name: &str) -> f64 {
     row.split(',').nth(5).unwrap().parse().unwrap()
 }
 
+/// The verdict of `run`, and the text of its short answer.
+fn answer(scenario: &str, settings: &[&str]) -> (String, String) {
+    let report: Value = serde_json::from_str(&output(scenario, settings, "json")).unwrap();
+    (report["answers"][0]["verdict"].as_str().unwrap().to_owned(), output(scenario, settings, "table"))
+}
+
 #[test]
-fn the_short_answer_names_a_default_limit_only_if_the_scenario_crosses_it() {
+fn a_default_limit_fails_the_load_and_the_fix_raises_it() {
     let [crewai, temporal, sdk] =
         ["crewai", "temporal", "openai_agents"].map(|name| format!("workload.result.preset={name}"));
-    let turns = |count: u32| {
-        format!(
-            "body=[{{ name = 'agent', do = [{{ count = {count}, loop = [{{ call = 'provider', time = '5 s' }}] }}] }}]"
-        )
-    };
-    let cases: [(&str, &[&str], &str, &str); 8] = [
-        (
-            HUB,
-            &[&crewai, "topology=[{ name = 'app', coordination.independent = {} }]"],
-            "agents=[4]",
-            "`kickoff_async`",
-        ),
-        (HUB, &[&crewai], "agents=[4]", "`kickoff_async`"),
-        (HUB, &[&temporal, "agents=[150]"], "topology.coordination.hub.cores=2", "100 activities"),
-        (
-            HUB,
-            &[&temporal, "agents=[2]", "workload.result.history=2500"],
-            "workload.result.history=400",
-            "2 MiB",
-        ),
-        (HUB, &[&sdk, "agents=[5]", "workload.task={}", &turns(12)], &turns(9), "`max_turns`"),
-        (KAFKA, &[], "workload.task.solve=4 min", "`max.poll.interval.ms`"),
-        (
-            KAFKA,
-            &["workload.task.solve={ exponential = { mean = '2 min' } }"],
-            "workload.task.solve=2 min",
-            "polled",
-        ),
+    let turns =
+        "body=[{ name = 'agent', do = [{ count = 12, loop = [{ call = 'provider', time = '5 s' }] }] }]";
+    let cases: [(&str, &[&str], &str, &str); 6] = [
+        (HUB, &[&crewai], "CrewAI threads", "limits.steps"),
+        (HUB, &[&temporal, "agents=[150]"], "Temporal activities", "limits.steps"),
+        (HUB, &[&temporal, "agents=[2]", "workload.result.history=2500"], "payload", "limits.messages"),
+        (HUB, &[&sdk, "agents=[5]", "workload.task={}", turns], "`max_turns`", "limits.calls"),
+        (KAFKA, &[], "`max.poll.interval.ms`", "limits.step_time"),
         (
             KAFKA,
             &["topology.assignment=any_idle", "workload.task.solve=1 min"],
-            "workload.task.solve=20 s",
-            "30 s (",
+            "record.lock",
+            "limits.step_time",
         ),
     ];
-    for (scenario, settings, remedy, limit) in cases {
-        let text = output(scenario, settings, "table");
-        assert!(text.contains("By default, ") && text.contains(limit), "{settings:?}: {text}");
-        let text = output(scenario, &[settings, &[remedy]].concat(), "table");
-        assert!(!text.contains("By default, "), "{remedy}: {text}");
+    for (scenario, settings, limit, key) in cases {
+        let (verdict, text) = answer(scenario, settings);
+        assert!(verdict == "no" && text.contains(limit), "{settings:?}: {text}");
+        let fix = text.split(' ').find(|word| word.starts_with(&format!("{key}=")));
+        let fix = fix.unwrap_or_else(|| panic!("{settings:?}: {text}"));
+        assert_eq!(answer(scenario, &[settings, &[fix]].concat()).0, "yes", "{fix}");
     }
 }
 
 #[test]
-fn a_default_limit_changes_no_verdict() {
-    let report: Value = serde_json::from_str(&output(KAFKA, &[], "json")).unwrap();
-    assert_eq!(report["answers"][0]["verdict"], "yes");
-    assert!(report["answers"][0]["notes"].to_string().contains("crossed_default"), "{report}");
+fn a_service_without_a_topology_is_one_process() {
+    let service = "workload.arrivals.poisson.rate = '20 /s'\nworkload.result.preset = 'langgraph_agent'
+        body = [{ name = 'agent', do = [{ count = 4, loop = [{ call = 'provider', time = '2 s' }] }] }]";
+    let (verdict, text) = answer(service, &[]);
+    assert!(verdict == "no" && text.contains("host CPU"), "{text}");
+    assert_eq!(answer(service, &["hosts.cores=2"]).0, "yes");
+    let written = "topology=[{ name = 'app', coordination.independent = {} }]";
+    assert_eq!(answer(service, &[written]).0, "yes");
 }
 
 #[test]
@@ -146,7 +137,7 @@ fn the_faults_of_real_systems_have_the_measured_mean_latency() {
             ],
         ),
         ("langgraph", &["kill", "kill_no_checkpointer", "freeze"]),
-        ("crewai", &["kill", "freeze", "rolling_restart", "thread_pool"]),
+        ("crewai", &["kill", "freeze", "rolling_restart", "thread_pool", "akickoff"]),
     ];
     for (system, fault) in
         faults.iter().flat_map(|(system, all)| all.iter().map(move |fault| (system, fault)))

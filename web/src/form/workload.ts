@@ -128,7 +128,7 @@ const similarity: ChoiceField = {
   },
 };
 
-/** A request without a body always costs one whole result. */
+/** Only a request with a body has a number of calls to state. */
 const skipping: SwitchField = {
   label: "Assume that a reused answer skips the framework's CPU time",
   isOn(scenario) {

@@ -103,6 +103,15 @@ pub enum Overhead {
         /// Its length.
         time_ns: u64,
     },
+    /// Work fails at a limit of a named system.
+    SystemLimit {
+        /// What the system does, as a clause.
+        rule: String,
+        /// The scenario key that raises the limit.
+        key: String,
+    },
+    /// Replayed requests fail as they have in the recording.
+    RecordedFailures,
     /// A tool finds this quota used up, which is never restored.
     SpentQuota(ResourceId),
     /// Steps are repeated after a write conflict.
@@ -176,6 +185,8 @@ impl Overhead {
             Overhead::FailedAttempts(_)
             | Overhead::CanceledCalls(_)
             | Overhead::Timeout { .. }
+            | Overhead::SystemLimit { .. }
+            | Overhead::RecordedFailures
             | Overhead::Conflicts
             | Overhead::Duplicates => MetricKey::DecideMean,
             Overhead::IdleAgents(_)

@@ -133,14 +133,9 @@ impl CacheKeys {
                 copy.replicate_count = 0;
                 copy.states_replicates = false;
                 copy.ceiling = CeilingQuestion { recovery: copy.ceiling.recovery.take(), ..NO_QUESTION };
-                // A measurement can select a topology by its name. The two lists only cause notes.
+                // A measurement can select a topology by its name. The ignored features only cause notes.
                 let name = if cpu_times.is_empty() { String::new() } else { topology.name.clone() };
-                copy.topologies = vec![Topology {
-                    name,
-                    ignored: Vec::new(),
-                    default_limits: Vec::new(),
-                    ..topology.clone()
-                }];
+                copy.topologies = vec![Topology { name, ignored: Vec::new(), ..topology.clone() }];
             });
             let mut hasher = Hasher::new();
             add(&mut hasher, SOURCES_BLAKE3.as_bytes());

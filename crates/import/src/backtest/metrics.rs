@@ -25,7 +25,7 @@ pub(crate) struct HoldoutMetrics {
     pub(crate) median_s: Option<f64>,
     pub(crate) p95_s: Option<f64>,
     pub(crate) waits: Sample,
-    /// The fraction of the requests that were abandoned, if any was.
+    /// The fraction of the requests that were abandoned or fail in a run, if there are any.
     pub(crate) abandoned_ratio: Option<f64>,
     pub(crate) rejections_per_request: Option<f64>,
     pub(crate) workers_ratio: Option<f64>,
@@ -55,7 +55,10 @@ impl HoldoutMetrics {
         let last_ns = workflows.last()?.start_ns;
         let drains = system.is_open() && last_ns > i64::midpoint(from_ns, holdout.until_ns);
         let until_ns = if drains { last_ns } else { holdout.until_ns };
-        let answered = || workflows.iter().filter(|workflow| !workflow.is_abandoned);
+        // A run has no latency of a request that fails.
+        let is_lost =
+            |one: &Workflow| system.replay.has_failures && workload.requests.has_failed(one.request);
+        let answered = || workflows.iter().filter(|one| !one.is_abandoned && !is_lost(one));
         let ended: Vec<&Workflow> =
             answered().filter(|workflow| workflow.end_ns > from_ns && workflow.end_ns <= until_ns).collect();
         let length_s = (until_ns - from_ns) as f64 / 1e9;
@@ -73,7 +76,10 @@ impl HoldoutMetrics {
         let waits = timed.iter().filter(|_| has_workers && workload.has_queue_times && !workload.are_runs);
         // Work in progress at the end of the window is omitted, and work in progress at its start is counted in full. On
         // average these cancel out.
-        let nodes = ended.iter().flat_map(|one| workload.requests.spans_of(one.request));
+        let worked = workflows
+            .iter()
+            .filter(|one| !one.is_abandoned && one.end_ns > from_ns && one.end_ns <= until_ns);
+        let nodes = worked.flat_map(|one| workload.requests.spans_of(one.request));
         let busy_s: f64 = nodes.filter(|node| node.is_queued).map(Node::recorded_s).sum();
         let busy_count = holdout.weight * busy_s / length_s;
         let abandoned_ratio = 1.0 - answered().count() as f64 / workflows.len() as f64;

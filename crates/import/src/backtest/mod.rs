@@ -76,7 +76,8 @@ impl<'a> BacktestRun<'a> {
         (system, scenario)
     }
 
-    /// Tests the scenario on the last `fraction` of the recording with the highest load. It replays only the other requests.
+    /// Tests the scenario on the last `fraction` of the recording with the highest load. It replays the tokens of those
+    /// requests, but not their durations.
     pub(crate) fn against_end(&self, fraction: f64) -> Result<Option<Backtest>, ImportError> {
         let BacktestRun { workload, system, .. } = self;
         if !workload.tests.is_empty() {
@@ -100,6 +101,13 @@ impl<'a> BacktestRun<'a> {
         if deck.cards.is_empty() {
             return Ok(None);
         }
+        let own = self.deck.as_one_window().without(|request| !is_held_out[request as usize]);
+        let deck = match system.limits.servers.is_empty() {
+            _ if own.cards.is_empty() => deck,
+            true => own.with_requests_of(&deck, &workload.requests).unwrap_or(deck),
+            // A server times each call by its tokens.
+            false => own,
+        };
         let load = HoldoutLoad::choose(system, &[training], &holdout);
         self.tested(HoldoutMetrics::measure(system, workload, &holdout, load), &deck)
     }

@@ -140,8 +140,6 @@ pub(crate) const REPRODUCED_FAILURE_FACTOR_MAX: f64 = 3.0;
 pub(crate) const REPRODUCED_FAILURE_RATIO_MIN: f64 = 0.05;
 /// Among all windows, chance exceeds this many standard deviations less than once in a hundred recordings.
 pub(crate) const PEAK_DEVIATIONS_MAX: f64 = 4.5;
-/// From this fraction upward, failures change the load even if they do not depend on it.
-pub(crate) const FAILURE_RATIO_MAX: f64 = 0.2;
 /// A test in which this fraction of the requests failed has not reached its load.
 pub(crate) const TEST_FAILURE_RATIO_MAX: f64 = 0.05;
 /// At any step of a probe, the throughput that the limits allow may be this many times the measured one, which queueing lowers.

@@ -115,12 +115,8 @@ fn failures(limits: &[Limit], structure: &Structure) -> Option<ImportCaveat> {
             ImportCaveat::warning(what, "pass your limits to `ceiling import --set`").overestimating(),
         );
     }
-    if 100 * failed_count < FAILED_PCT_MIN * request_count {
+    if rejected_count == 0 || 100 * failed_count < FAILED_PCT_MIN * request_count {
         return None;
-    }
-    if rejected_count == 0 {
-        let what = format!("{failed}. The replay repeats their work, but forecasts no failures");
-        return Some(ImportCaveat::warning(what, "find out whether the failures depend on the load"));
     }
     let what = format!("{failed}, and {rejected_count} calls were rate-limited");
     Some(ImportCaveat::warning(what, "keep the load below that of the recording"))
@@ -191,8 +187,9 @@ fn hidden_waits(workload: &Workload) -> Option<ImportCaveat> {
     let what =
         "the durations of a backlog may include waits for a semaphore or a pool, which then count as work";
     let remedy = "record when each call was queued, and when it started";
+    let caveat = ImportCaveat::warning(what, remedy).failing(EvidenceCheck::Complete);
     (!workload.has_queue_times && workload.real().iter().all(Recording::is_backlog))
-        .then(|| ImportCaveat::warning(what, remedy))
+        .then_some(ImportCaveat { underestimates: true, ..caveat })
 }
 
 fn shortness(recordings: &[Recording], structure: &Structure) -> Option<ImportCaveat> {
@@ -238,7 +235,7 @@ fn heavy_tail(requests: &Requests, deck: &Deck, limits: &[Limit]) -> Option<Impo
          capacity may be too high, and its interval too narrow",
         100.0 * ratio
     );
-    Some(ImportCaveat::warning(what, "record ten times as many requests"))
+    Some(ImportCaveat::warning(what, "record ten times as many requests").overestimating())
 }
 
 /// Fails a check if a quota on tokens applies to calls that state none, as streams often do.

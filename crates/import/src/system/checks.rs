@@ -1,27 +1,19 @@
 //! The checks of a forecast that the recordings alone decide.
 
-use ceiling_experiment::analysis::Estimate;
 use ceiling_scenario::EvidenceCheck;
-use ceiling_search::judge::REQUESTS_FAILED;
 
 use super::reached::failure_ratio;
 use super::{Deck, Structure};
-use crate::common::{ImportCaveat, Occupancy, Sample, duration, most_within};
+use crate::common::{ImportCaveat, duration, most_within};
 use crate::limits::{Limits, Subject, thresholds};
 use crate::read::record::Record;
 use crate::requests::load::{Arrivals, Load};
-use crate::requests::{Recording, Requests, WorkKind, Workload};
+use crate::requests::{Recording, WorkKind, Workload};
 
 /// A shorter peak is a burst, not a load to size for.
 pub(super) const PEAK_S_MIN: f64 = 300.0;
 /// A peak of fewer mean latencies is a burst too.
 const PEAK_LATENCIES_MIN: f64 = 10.0;
-/// Failures depend on the load if they start at a concurrency that is higher by this many half-widths.
-const LEVEL_HALF_WIDTHS_MIN: f64 = 2.0;
-/// That concurrency must also be higher by this fraction.
-const LEVEL_RATIO_MIN: f64 = 0.2;
-/// Failures that depend on the load fail the check from this fraction of the requests upward.
-const LOAD_FAILURE_RATIO_MIN: f64 = 0.01;
 /// The most burstiness (variance ÷ mean) of the starts of sessions that excuses a peak.
 const DISPERSION_MAX: f64 = 30.0;
 /// Chance may also add this many bursts to a window.
@@ -77,35 +69,7 @@ pub(super) fn failed(
     });
     let at_the_peak = missed_peak(peak, load, structure).or_else(|| heavier_recording(workload, load, deck));
     let at_the_peak = at_the_peak.map(|one| one.failing(EvidenceCheck::AtThePeak));
-    [failures(requests, peak), complete, at_the_peak, of_probe].into_iter().flatten().collect()
-}
-
-/// Fails if many requests have failed, or those at a high concurrency. A replay forecasts only the failures by a limit.
-fn failures(requests: &Requests, peak: &Recording) -> Option<ImportCaveat> {
-    let occupancy = Occupancy::new(peak.workflows.iter().map(|one| (one.start_ns, one.end_ns)));
-    let levels = |has_failed: bool| -> Sample {
-        let own =
-            peak.settled().filter(|one| !one.is_abandoned && requests.has_failed(one.request) == has_failed);
-        own.map(|one| occupancy.at(one.start_ns - 1).into()).collect()
-    };
-    let succeeded = levels(false);
-    let failed = levels(true);
-    let ratio = failed.count() as f64 / (failed.count() + succeeded.count()) as f64;
-    let is_higher = |(low, high): (Estimate, Estimate)| {
-        let low_width = low.half_width.unwrap_or(f64::MAX);
-        let high_width = high.half_width.unwrap_or(f64::MAX);
-        let least =
-            (LEVEL_HALF_WIDTHS_MIN * libm::hypot(low_width, high_width)).max(LEVEL_RATIO_MIN * low.mean);
-        high.count >= thresholds::REJECTION_COUNT_MIN && high.mean - low.mean > least
-    };
-    let depends_on_load = succeeded.mean().zip(failed.mean()).is_some_and(is_higher);
-    let pct = 100.0 * ratio;
-    let when = if depends_on_load { ", mostly under load" } else { "" };
-    let what = format!("{pct:.0} % of the{REQUESTS_FAILED}{when}, and the replay forecasts no such failures");
-    let caveat =
-        ImportCaveat::warning(what, "find their cause, and record again").failing(EvidenceCheck::Reproduces);
-    (depends_on_load && ratio >= LOAD_FAILURE_RATIO_MIN || ratio >= thresholds::FAILURE_RATIO_MAX)
-        .then_some(caveat)
+    [super::failures::doubt(requests, peak), complete, at_the_peak, of_probe].into_iter().flatten().collect()
 }
 
 /// Fails if more requests arrived in some window than the scenario's peak explains.

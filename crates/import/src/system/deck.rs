@@ -32,6 +32,9 @@ const LATER_FACTOR_MIN: usize = 2;
 /// Even the longest think time is taken to be recorded with this probability.
 const SEEN_RATIO_MIN: f64 = 0.5;
 
+/// The requests of nearly the same size that stand for one.
+const SIMILAR_COUNT: usize = 4;
+
 /// A request of the deck.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Card {
@@ -55,6 +58,8 @@ pub(crate) struct Deck {
     pub(crate) fall: Option<ImportCaveat>,
     /// Whether requests of an overloaded recording had to be used.
     pub(crate) is_of_overload: bool,
+    /// Whether the requests that have failed do so in a run. See [`super::failures::doubt`].
+    pub(crate) replays_failures: bool,
 }
 
 impl Deck {
@@ -82,7 +87,9 @@ impl Deck {
             |index: usize| cards(requests, &recordings[index], index as u16, strains[index], load);
         let mut cards: Vec<Card> = (0..recordings.len()).filter(is_chosen).flat_map(of_recording).collect();
         replace_abandoned(requests, &mut cards);
-        let mut deck = Deck { cards, strains, fall, is_of_overload };
+        let replays_failures = !is_of_overload
+            && super::failures::doubt(requests, &workload.recordings[load.peak_index]).is_none();
+        let mut deck = Deck { cards, strains, fall, is_of_overload, replays_failures };
         if let Some(first) = warm_up(requests, recordings, &lengths_ns).filter(|_| load.is_closed()) {
             let rest = deck.without(|request| first.contains(&request));
             if !rest.cards.is_empty() {
@@ -136,6 +143,34 @@ impl Deck {
             inside.values().map(Vec::len).max().map_or(0, |most| most.div_ceil(PERIOD_WINDOW_DIVISOR));
         let own = self.cards.iter().filter(|card| inside.get(&card.window).map_or(0, Vec::len) >= least);
         self.with_cards(own.copied().collect()).as_one_window()
+    }
+
+    /// Whether the request of `card` fails in a run. The limits of the scenario decide about one that was rejected.
+    pub(crate) fn fails(&self, card: &Card, requests: &Requests) -> bool {
+        self.replays_failures && requests.has_failed(card.request) && !requests.is_abandoned(card.request)
+    }
+
+    /// The deck with other requests: for each card, a few of `source` with nearly the same tokens. Returns `None` if the tokens
+    /// of `source` do not differ.
+    pub(crate) fn with_requests_of(&self, source: &Deck, requests: &Requests) -> Option<Deck> {
+        let size = |request: u32| {
+            let tokens = requests.spans_of(request).iter().map(|node| node.tokens);
+            tokens.fold((0_u64, 0_u64), |(output, input), one| {
+                (output + u64::from(one.output), input + u64::from(one.input))
+            })
+        };
+        // The order among requests of one size is random.
+        let key = |request: u32| (size(request), mixed(2, request.into()));
+        let others = sorted(source.cards.iter().map(|card| (key(card.request), card.request)));
+        let last = others.len().checked_sub(1).filter(|last| others[0].0.0 != others[*last].0.0)?;
+        let similar = |offset: usize, card: &Card| {
+            let position = others.partition_point(|(other, _)| *other < key(card.request));
+            let index = (position + offset).saturating_sub(SIMILAR_COUNT / 2).min(last);
+            Card { request: others[index].1, ..*card }
+        };
+        let cards =
+            (0..SIMILAR_COUNT).flat_map(|offset| self.cards.iter().map(move |card| similar(offset, card)));
+        Some(self.with_cards(cards.collect()))
     }
 
     pub(crate) fn sessions(&self) -> impl Iterator<Item = &[Card]> {

@@ -4,6 +4,7 @@ mod caveats;
 mod checks;
 mod deck;
 mod description;
+mod failures;
 mod hedging;
 mod measured_table;
 mod probes;
@@ -75,6 +76,8 @@ pub(crate) struct Replay {
     pub(crate) models: BTreeMap<Label, ModelUse>,
     /// The spans that workers take from a queue.
     pub(crate) queued: Vec<Label>,
+    /// Whether the requests that have failed do so in a run.
+    pub(crate) has_failures: bool,
     /// Whether the table has the think times of closed-loop users.
     pub(crate) has_think_times: bool,
     pub(crate) repetition: Option<RepetitionFile>,
@@ -158,6 +161,7 @@ impl System {
             names: requests.labels.texts().to_vec(),
             models: requests.models.clone(),
             queued: distinct(deck.nodes(requests).filter(|node| node.is_queued).map(|node| node.label)),
+            has_failures: deck.replays_failures,
             has_think_times: load.is_closed() && load.has_sessions,
             repetition: workload.repetition,
         };

@@ -20,7 +20,10 @@ type Fields = [String; 14];
 pub(crate) fn csv(requests: &Requests, deck: &Deck, limits: &[Limit]) -> String {
     let replicas = replicas(requests, deck, limits);
     let has_optional = !replicas.is_empty() || deck.cards.iter().any(|card| card.window > 0);
-    let optional_count = if has_optional { OPTIONAL_COLUMNS.len() } else { 0 };
+    let has_failures = deck.cards.iter().any(|card| deck.fails(card, requests));
+    // The column of the failures is the last.
+    let optional_count =
+        if has_optional || has_failures { OPTIONAL_COLUMNS.len() - usize::from(!has_failures) } else { 0 };
     let mut writer = csv::Writer::from_writer(Vec::new());
     writer.write_record(RECORDED_COLUMNS.iter().chain(&OPTIONAL_COLUMNS[..optional_count])).expect(IN_MEMORY);
     let mut record = csv::ByteRecord::new();
@@ -31,12 +34,17 @@ pub(crate) fn csv(requests: &Requests, deck: &Deck, limits: &[Limit]) -> String 
         let mut think = card.think_ns.map(seconds).unwrap_or_default();
         let mut session = session.to_string();
         let mut window = (card.window + 1).to_string();
+        let mut failed = if deck.fails(card, requests) { "1" } else { "" }.to_owned();
         for (fields, node) in rows(requests, card) {
             let think = std::mem::take(&mut think);
             let session = std::mem::take(&mut session);
             let window = std::mem::take(&mut window);
             let replica = node.and_then(|node| replica(&replicas, requests.node(node)));
-            let optional = [window, replica.map(|number| number.to_string()).unwrap_or_default()];
+            let optional = [
+                window,
+                replica.map(|number| number.to_string()).unwrap_or_default(),
+                std::mem::take(&mut failed),
+            ];
             let all = [number.to_string(), session, think].into_iter().chain(fields);
             record.clear();
             record.extend(all.chain(optional.into_iter().take(optional_count)));

@@ -80,6 +80,12 @@ impl JobDemand {
         let squares: f64 = jobs.clone().map(|job| job.variance + job.mean_s * job.mean_s).sum();
         if total_s > 0.0 { jobs.count() as f64 * squares / (2.0 * total_s * total_s) } else { 1.0 }
     }
+
+    /// The fraction of that wait which remains if nothing waits for the first of `jobs`.
+    pub(super) fn ratio_without_first(jobs: &[JobDemand]) -> f64 {
+        let count = |jobs: &[JobDemand]| jobs.iter().filter(|job| job.mean_s > 0.0).count() as f64;
+        if count(jobs) > 0.0 { count(&jobs[1..]) / count(jobs) } else { 1.0 }
+    }
 }
 
 #[cfg(test)]

@@ -97,8 +97,7 @@ const FINAL: Kind = Kind(3);
 
 impl PlaneParameters for EventSpineParameters {
     type Plane = EventSpine;
-    const SUMMARY: &'static str =
-        "agents publish finished steps to an ordered log, which delivers them to the next agent";
+    const SUMMARY: &'static str = "agents publish finished steps to an ordered log, which delivers them to the next agent, whatever their priority";
     const EXAMPLE: &'static str = "[topology.coordination.event_spine]\npartitions = 1\n";
     const ASSIGNMENTS: &'static [Assignment] = &[Assignment::AnyIdle, Assignment::Fixed];
     const CONTEXT_FLOWS: &'static [ContextFlow] = &[ContextFlow::Carried, ContextFlow::LookBack];

@@ -6,6 +6,9 @@
 //!
 //! A *visit* is the job in which a hub handles one message. With `dispatch = "with_result"`, a visit also includes the
 //! instructions that are ready to send: they are chosen when it starts, and sent when it ends.
+//!
+//! A result waits for a visit only if the hub has something to do: it processes results, or a step follows. Otherwise the task
+//! *ends at its agent*, and the hub spends the CPU time of the messages in a job for which nothing waits.
 
 mod demands;
 mod duties;
@@ -54,6 +57,8 @@ pub struct Hubs<L> {
     /// The station of the first hub. The other hubs have consecutive IDs.
     first_station: StationId,
     free_kinds: [bool; 6],
+    /// Whether a result costs only the CPU time of its messages, and that is not zero.
+    ignores_results: bool,
     pub(super) layout: L,
     pub(super) queues: Vec<HubQueue>,
     heartbeat_counts: Vec<u32>,
@@ -111,6 +116,26 @@ impl<L: Layout> Hubs<L> {
         }
         for queue in &mut self.queues {
             queue.agents_cpu = self.parameters.per_agent.scaled(f64::from(queue.agent_count));
+        }
+    }
+
+    /// Whether `message` is a result that its hub has nothing to do with.
+    #[inline]
+    pub(super) fn ends_at_agent<P: Ports>(&self, message: &Message, fabric: &Fabric<P>) -> bool {
+        self.ignores_results
+            && message.kind == RESULT
+            && (!self.has_steps || fabric.is_end(message.task) && !fabric.is_subagent(message.task))
+    }
+
+    /// Queues the CPU time for the messages of a task that ends at its agent.
+    #[inline(never)]
+    fn pay_for_messages<P: Ports>(&self, result: &Message, fabric: &mut Fabric<P>) {
+        let mut demand = self.handle_bytes(fabric.costs(), result.bytes);
+        if self.has_steps && self.visits.notifies_client(result.tag) {
+            demand += self.send_bytes(fabric.costs(), self.length(FINAL));
+        }
+        if !demand.is_zero() {
+            fabric.serve(self.job(self.hub_of(result), TaskId::NONE, RESULT), demand);
         }
     }
 
@@ -206,6 +231,8 @@ impl<L: Layout> Coordination for Hubs<L> {
             fabric.keep_sessions();
         }
         self.free_kinds = self.free_kinds(fabric.costs(), fabric.is_archive_free());
+        self.ignores_results =
+            self.has_no_work_for_results() && fabric.is_archive_free() && !self.free_kinds[RESULT.index()];
         if self.has_steps {
             fabric.keep_activities();
             self.dispatcher =
@@ -248,7 +275,7 @@ impl<L: Layout> Coordination for Hubs<L> {
     #[inline]
     fn is_free<P: Ports>(&self, message: &Message, fabric: &Fabric<P>) -> bool {
         if self.hub_at(message.to).is_some() {
-            return self.free_kinds[message.kind.index()];
+            return self.free_kinds[message.kind.index()] || self.ends_at_agent(message, fabric);
         }
         fabric.inbox_handling(message.bytes).is_zero()
     }
@@ -259,13 +286,17 @@ impl<L: Layout> Coordination for Hubs<L> {
         if fabric.can_drop() && message.kind == RESULT && !fabric.accept_result(message.task) {
             return handle + self.result_demand(hub, message.task, fabric);
         }
+        if self.ends_at_agent(message, fabric) {
+            message.tag = if self.has_steps { self.begin_visit(message, false, fabric).0 } else { Tag::NONE };
+            return SimDuration::ZERO;
+        }
         if fabric.has_steps() && message.kind != HEARTBEAT {
             let own = match message.kind {
                 SUBMIT => fabric.sample(&self.submit, message.task, SUBMIT),
                 TRANSFER => fabric.sample_hop(&self.transfer, message.task, TRANSFER, hub),
                 _ => self.result_demand(hub, message.task, fabric),
             };
-            let (tag, send_demand) = self.begin_visit(message, fabric);
+            let (tag, send_demand) = self.begin_visit(message, self.is_combined(), fabric);
             message.tag = tag;
             return handle + own + send_demand;
         }
@@ -298,6 +329,13 @@ impl<L: Layout> Coordination for Hubs<L> {
                 self.on_available(sender(&message), fabric);
             }
             HEARTBEAT => fabric.note_heartbeat(sender(&message)),
+            RESULT if self.ends_at_agent(&message, fabric) => {
+                self.pay_for_messages(&message, fabric);
+                match self.has_steps {
+                    true => self.end_visit(message, fabric),
+                    false => self.on_result_handled(message, fabric),
+                }
+            }
             SUBMIT | RESULT | TRANSFER if fabric.has_steps() => self.end_visit(message, fabric),
             SUBMIT => self.on_submit_handled(message, fabric),
             RESULT => self.on_result_handled(message, fabric),
@@ -312,6 +350,7 @@ impl<L: Layout> Coordination for Hubs<L> {
     fn on_served<P: Ports>(&mut self, job: Message, fabric: &mut Fabric<P>) {
         match job.kind {
             FINAL => self.notify_client(self.hub_of(&job), job.task, fabric),
+            RESULT => (),
             _ => self.instruct(job.task, fabric),
         }
     }

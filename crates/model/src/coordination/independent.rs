@@ -4,8 +4,8 @@
 //! client ─▶ agent ─▶ client
 //! ```
 //!
-//! A closed-loop client's tasks run on its home agent. An open-loop task goes to a random agent, and waits if that
-//! agent is busy, unless `assignment` says otherwise. The steps of a workflow follow each other without messages or
+//! A closed-loop client's tasks run on its home agent. An open-loop task goes to any idle agent,
+//! unless `assignment` says otherwise. The steps of a workflow follow each other without messages or
 //! delay, so latency consists only of the work itself and the wait for an agent. An agent is free as soon as its step
 //! ends, while its inbox spends `step_cpu`.
 //!
@@ -51,7 +51,7 @@ impl PlaneParameters for IndependentParameters {
     const SUMMARY: &'static str = "each agent runs its own tasks and sends no messages (the baseline)";
     const EXAMPLE: &'static str = "[topology.coordination.independent]\n";
     const ASSIGNMENTS: &'static [Assignment] =
-        &[Assignment::Fixed, Assignment::RoundRobin, Assignment::LeastLoaded, Assignment::AnyIdle];
+        &[Assignment::AnyIdle, Assignment::Fixed, Assignment::RoundRobin, Assignment::LeastLoaded];
     const CONTEXT_FLOWS: &'static [ContextFlow] = &[];
 
     fn prepare(&self, _samplers: &mut Samplers<'_>) -> Independent {

@@ -5,6 +5,7 @@ mod branching;
 pub(crate) mod count;
 pub(crate) mod estimate;
 pub(crate) mod failover;
+pub(crate) mod limits;
 pub(crate) mod models;
 pub(crate) mod posts;
 pub(crate) mod quotas;

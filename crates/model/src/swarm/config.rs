@@ -5,7 +5,7 @@ use ceiling_core::random::QueryMix;
 use super::{
     AdmissionConfig, Assignment, Bodies, ContextFlow, Costs, FailoverConfig, FaultConfig, Features,
     FirstExpiries, Gate, HeldResources, HostsConfig, KnowledgeConfig, Models, RecordConfig, ResultConfig,
-    RunSettings, SessionConfig, StationShape, Team, Transport, WorkflowGraph,
+    RunSettings, SessionConfig, StationShape, SystemLimits, Team, Transport, WorkflowGraph,
 };
 
 /// The configuration from which a [`Fabric`](super::Fabric) is built.
@@ -62,6 +62,8 @@ pub struct Config {
     pub results: ResultConfig,
     /// The locks and pools that work holds in addition to its agent.
     pub held: HeldResources,
+    /// The limits of the named systems.
+    pub limits: SystemLimits,
     /// The shared records that steps read and write.
     pub records: Vec<RecordConfig>,
     /// The injected faults.

@@ -48,6 +48,8 @@ pub enum Feature {
     GrowingResults,
     /// Late heartbeats that drop agents.
     Drops,
+    /// A limit beyond which the result of a step does not count.
+    StepLimit,
 }
 
 impl Feature {
@@ -58,7 +60,7 @@ impl Feature {
             Backlog | History | MeasuredCosts => true,
             Steps | ContextChanges | Gates | Kinds | Resources | Records | RecordConflicts | Knowledge
             | Provider | CallFailures | Faults | Phases | Log | Behavior | Hosts | Database
-            | GrowingResults | Drops => false,
+            | GrowingResults | Drops | StepLimit => false,
         }
     }
 
@@ -68,7 +70,7 @@ impl Feature {
     fn needs_load_in_drain(self) -> bool {
         use Feature::*;
         match self {
-            Knowledge | Log | History | Hosts | MeasuredCosts | Database => false,
+            Knowledge | Log | History | Hosts | MeasuredCosts | Database | StepLimit => false,
             Steps | ContextChanges | Gates | Kinds | Resources | Records | RecordConflicts | Provider
             | CallFailures | Faults | Backlog | Phases | Behavior | GrowingResults | Drops => true,
         }
@@ -79,7 +81,7 @@ impl Feature {
     fn is_undisturbed(self) -> bool {
         use Feature::*;
         match self {
-            Steps | ContextChanges | Gates | Records | Knowledge | Provider | Log => true,
+            Steps | ContextChanges | Gates | Records | Knowledge | Provider | Log | StepLimit => true,
             Kinds | Resources | RecordConflicts | CallFailures | Faults | Backlog | Phases | History
             | Behavior | Hosts | MeasuredCosts | Database | GrowingResults | Drops => false,
         }

@@ -89,6 +89,7 @@ pub use behavior::actions::{
 pub use behavior::count::DrawnCount;
 pub use behavior::estimate::Estimate;
 pub use behavior::failover::FailoverConfig;
+pub use behavior::limits::{CallLimit, ProcessPool, StepLimit, SystemLimits};
 pub use behavior::models::{CacheConfig, CallTiming, Hosting, ModelConfig, Models, PROVIDER, ServerConfig};
 pub use behavior::posts::{Delivery, InboxConfig, Post, Receivers, WhenFull};
 pub use behavior::quotas::{Accounting, Counted, MONEY_UNITS, MaxTokensRule, Quota};
@@ -154,6 +155,7 @@ pub use similarity::{Definition, SimilarityConfig};
 pub use state::activity::ActivityLog;
 pub use state::peak_utilization::{BusyStation, StationOwner, StationSums};
 pub use station_config::{Discipline, StationShape};
+pub(crate) use task::Tokens;
 pub use task::{Part, Task, Work};
 pub use topics::Topics;
 pub use transport::{Retry, Transport};

@@ -38,6 +38,8 @@ pub struct HeldResources {
     pub resources: Vec<ResourceConfig>,
     /// The needs of each step. A single task uses the first entry.
     pub needs: Vec<Needs>,
+    /// By kind of work: the needs that replace these, with the process pools of steps without a body. Empty without any.
+    pub needs_of_kinds: Vec<Vec<Needs>>,
     /// The resources of which a workflow holds one unit from start to end.
     pub of_workflows: Vec<u16>,
 }

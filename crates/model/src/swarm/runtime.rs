@@ -14,7 +14,8 @@
 //! | `calls` | model calls: routes, retries, servers, quotas, prompt caches and billing |
 //! | `resources` | locks, pools and shared records |
 //! | `bodies` | the calls, tools, loops and subagents inside a step |
-//! | `execution` | the execution of a step by an agent; it owns `knowledge`, `calls`, `resources` and `bodies` |
+//! | `supervision` | the model calls of supervisors |
+//! | `execution` | the execution of a step by an agent; it owns `knowledge`, `calls`, `resources`, `bodies` and `supervision` |
 //! | `workflows` | arrivals, admission, sessions, steps, context and completion |
 //! | `posts` | the posts that are on their way |
 //! | `results` | the work for each result and each model call, and the database |
@@ -37,5 +38,6 @@ mod optional;
 pub(super) mod posts;
 pub(super) mod resources;
 pub(crate) mod results;
+pub(super) mod supervision;
 pub(super) mod takeover;
 pub(crate) mod workflows;

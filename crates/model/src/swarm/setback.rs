@@ -25,4 +25,12 @@ pub enum Setback {
     SpentQuota(u16),
     /// An action exceeds the timeout with this index.
     Timeout(u16),
+    /// Its agent makes more model calls than its framework allows.
+    CallLimit,
+    /// It takes longer than its broker allows.
+    TimeLimit,
+    /// Its history is larger than its framework allows.
+    HistoryLimit,
+    /// It replays a request that has failed.
+    Recorded,
 }

@@ -80,9 +80,9 @@ pub struct Work {
 
 /// The tokens that a model call reads and writes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct Tokens {
-    pub(super) input: u32,
-    pub(super) output: u32,
+pub(crate) struct Tokens {
+    pub(crate) input: u32,
+    pub(crate) output: u32,
 }
 
 impl Work {

@@ -36,8 +36,8 @@ pub const RECORDED_COLUMNS: [&str; 17] = [
     "output_tokens",
 ];
 
-/// The columns that follow if the requests differ between windows of time, or a limit applies per replica.
-pub const OPTIONAL_COLUMNS: [&str; 2] = ["window", "replica"];
+/// The columns that follow if the requests differ between windows of time, a limit applies per replica, or requests have failed.
+pub const OPTIONAL_COLUMNS: [&str; 3] = ["window", "replica", "failed"];
 
 /// The contents of the table.
 #[derive(Debug, Default)]
@@ -86,6 +86,7 @@ struct Row {
 struct RequestRows {
     first_row: usize,
     continues_session: bool,
+    has_failed: bool,
     /// The window of its session, counted from 0.
     window: u16,
     think: Option<SimDuration>,

@@ -49,6 +49,12 @@ impl Findings {
         self.walk(path).1
     }
 
+    /// Whether the value at `path` is one of the document's defaults, which stand nowhere in its text.
+    pub(crate) fn is_implied(&self, path: &str) -> bool {
+        let (nodes, is_complete) = self.walk(path);
+        is_complete && self.tree.node(nodes[nodes.len() - 1]).span == (0..0)
+    }
+
     /// Returns `true` if the value at `path` is an empty table.
     pub fn is_empty_table(&self, path: &str) -> bool {
         let (nodes, is_complete) = self.walk(path);

@@ -16,16 +16,17 @@ use serde::{Deserialize, Serialize};
 pub struct ResultFile {
     /// A measured orchestrator, which provides the keys that are unset: `autogen`, `crewai`, `openai_agents`, `langgraph`,
     /// `langgraph_postgres`, `langgraph_agent`, `langgraph_agent_postgres`, `langgraph_agent_postgres_exit` or `temporal`. Its
-    /// times are divided by the model calls that they were measured with, and spent for each call of a body, also in a
-    /// subagent or a turn. A step without a body is one whole result. A hub is then one process with one core, unless it sets
-    /// `cores`. Default: none.
+    /// times are divided by the model calls that they were measured with, and spent for each call that a task makes, also in a
+    /// subagent or a turn. A step without a body makes the measured calls if it solves its problem, one if it adapts an outcome,
+    /// and none if it returns one. A hub is then one process with one core, unless it sets `cores`. The orchestrator's default
+    /// `[limits]` apply. Default: none.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub preset: Option<String>,
     /// The mean number of messages in a conversation, with which the CPU time of a `preset` grows. Default: 50 (assumed).
     #[serde(skip_serializing_if = "Option::is_none")]
     pub history: Option<NonZeroU32>,
     /// Makes each result cost what the `preset` spends on this many model calls, whatever calls its step makes. Set it to the
-    /// mean calls of a step if a reused answer costs as much as a solved one. Default: a body pays for the calls that it makes, so a reused answer skips their cost.
+    /// mean calls of a step if a reused answer costs as much as a solved one. Default: a task pays for the calls that it makes, so a reused answer skips their cost.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub calls: Option<NonZeroU32>,
     /// The CPU time per result of a step, whatever calls it makes. A hub's own `result` replaces it, and an agent always

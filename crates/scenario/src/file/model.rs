@@ -25,8 +25,8 @@ pub struct ModelFile {
     /// The provider whose rules fill in `accounting` and `cache`. `ceiling list presets` shows them. It fills in only
     /// unset keys, so set a large value to remove one of its limits. Default: none.
     pub preset: Option<String>,
-    /// The client library whose defaults fill in `retry` and `timeout`. `ceiling list presets` shows them. Default:
-    /// none.
+    /// The client library whose defaults fill in `retry` and `timeout`. `ceiling list presets` shows them. Its
+    /// limit on connections applies too. Default: none.
     pub client: Option<String>,
     /// The replicas (GPU servers) of a self-hosted model, which determine its latency and its cache. Default: a
     /// provider serves the model.

@@ -93,6 +93,7 @@ fn sole_model(
         cache: None,
         breaker: None,
         timeout: timeout.clone(),
+        silence_max: None,
         rejection_time: SimDuration::ZERO,
         bills_failures: true,
         finishes_abandoned: false,

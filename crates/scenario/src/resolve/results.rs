@@ -52,10 +52,12 @@ pub(super) fn of_topology(
     ResultConfig { database, growth, per_call: per_call(file, index) }
 }
 
-/// The times of a preset, which a body pays for each of its model calls, unless the result states them. A run fills in the time itself.
+/// The times of a preset, which a task pays for each of its model calls, unless the result states them. A run fills in the time itself.
 fn per_call(file: &ScenarioFile, index: usize) -> CallWork {
-    let result =
-        file.stated_cpu().result_of(index).filter(|result| file.has_bodies() && result.calls.is_none());
+    let result = file
+        .stated_cpu()
+        .result_of(index)
+        .filter(|result| file.has_varying_calls() && result.calls.is_none());
     CallWork {
         process_call_count: result.and(file.stated_cpu().measured_hub(index)).map(|(preset, _)| preset.calls),
         database_call_count: result

@@ -8,6 +8,7 @@ use ceiling_model::swarm::{Assignment, ContextFlow, KnowledgeConfig, Retry, Tran
 
 use super::samplers::with_samplers;
 use crate::Topology;
+use crate::default_limits::{self, DefaultLimit};
 use crate::document::{Findings, Mistake};
 use crate::file::workload::ArrivalsFile;
 use crate::file::{ScenarioFile, TopologyFile, TransportFile};
@@ -63,6 +64,7 @@ pub(super) fn topology(
         with_samplers(plane, findings, files, |samplers| topology.coordination.prepare(samplers));
     let plane = format!("{path}.learning.{}", topology.learning.name());
     let learning = with_samplers(plane, findings, files, |samplers| topology.learning.prepare(samplers));
+    let default_limits = DefaultLimit::all(file, index);
     Topology {
         name: topology.name.clone(),
         failover: super::failover::of_topology(file, index, coordination.coordinator_count(1) > 0, findings),
@@ -76,7 +78,9 @@ pub(super) fn topology(
         takes_free_agents: false,
         has_workers_as_needed: false,
         ignored: Vec::new(),
-        default_limits: Vec::new(),
+        limits: default_limits::of_run(file, index, &default_limits),
+        default_limits,
+        processes_per_hub: default_limits::cores_of_hub(file, index),
     }
 }
 
@@ -88,7 +92,8 @@ fn assignment(file: &ScenarioFile, index: usize, findings: &mut Findings) -> Ass
     let has_consumer_groups = topology.coordination.effects().has_consumer_groups;
     let Some(written) = topology.assignment.or(has_consumer_groups.then_some(Assignment::Fixed)) else {
         // Recorded requests did not wait for a particular agent, and admission control counts on any free one.
-        let needs_own_agent = file.session.is_some() || file.workload.kind.iter().any(|kind| kind.preempts);
+        let can_preempt = file.workload.kind.iter().any(|kind| kind.preempts);
+        let needs_own_agent = file.session.is_some() || can_preempt;
         let agent_count = file.agents.iter().map(|count| u64::from(count.get())).max().unwrap_or(1);
         let slots = file.admission.and_then(|admission| admission.max_in_progress);
         let has_slots =
@@ -98,6 +103,8 @@ fn assignment(file: &ScenarioFile, index: usize, findings: &mut Findings) -> Ass
         let binds_late = file.recording.is_some() || is_as_needed || (has_slots && !needs_own_agent);
         return if binds_late && supported.contains(&Assignment::AnyIdle) {
             Assignment::AnyIdle
+        } else if can_preempt && topology.coordination.description().is_baseline {
+            Assignment::Fixed
         } else {
             supported[0]
         };

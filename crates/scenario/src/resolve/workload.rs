@@ -47,7 +47,12 @@ pub(crate) fn workload(
         workflows?;
     let mut kinds = kinds(scenario, findings, files);
     kinds.0.iter_mut().zip(steps_of_kinds).for_each(|(kind, steps)| kind.steps = steps);
-    let held = HeldResources { resources: resources(scenario, findings, files), needs, of_workflows };
+    let held = HeldResources {
+        resources: resources(scenario, findings, files),
+        needs,
+        needs_of_kinds: Vec::new(),
+        of_workflows,
+    };
     let records = records(scenario, findings);
     let arrivals = arrivals?;
     let plan = WorkloadPlan {

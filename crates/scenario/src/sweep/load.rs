@@ -266,8 +266,7 @@ pub(crate) fn check(
 }
 
 /// The topology of a file that has none.
-const DEFAULT_TOPOLOGY: &str =
-    r#"topology = [{ name = "app", coordination.independent = {}, assignment = "any_idle" }]"#;
+const DEFAULT_TOPOLOGY: &str = r#"topology = [{ name = "app", coordination.independent = {} }]"#;
 
 /// Parses the text of a scenario and applies its overrides.
 pub(super) fn document(sources: Sources) -> Document {

@@ -10,7 +10,6 @@
 
 mod beyond_measured;
 mod caveat;
-mod crossed_defaults;
 mod doubt;
 mod faults;
 mod forecast;

@@ -10,7 +10,6 @@ pub(crate) mod estimate;
 mod extrapolation;
 mod fix;
 mod gate;
-mod hubs;
 pub(crate) mod judgement;
 mod long_quotas;
 pub mod measured;
@@ -31,7 +30,6 @@ pub use estimate::EstimatedCeiling;
 pub use extrapolation::Extrapolation;
 pub use fix::{Fix, FixOutcome, Flags, LatencyChange, Protection, Raise};
 pub use gate::Gate;
-pub use hubs::working_hub_count;
 pub use judgement::assess;
 pub use judgement::{
     AfterFaults, BeyondMeasured, Caveat, CheckedLoad, Doubt, FaultAssumption, FaultImpact, FaultLoss,

@@ -152,6 +152,14 @@ impl FoundCeiling {
             None if by_search == Support::Supported => return self.answer_within_ceiling(basis, load),
             None => by_search,
         };
+        // The interval of an import's ceiling includes the error of its recording, which the runs at one load may not show.
+        let is_in_margin =
+            |one: &&Judgement| one.forecast.is_some() && self.verdict_at(load) == SizeVerdict::WithinError;
+        if let Some(own) = judgement.as_ref().filter(is_in_margin).filter(|_| verdict == Support::Unsupported)
+        {
+            let doubted = Judgement { doubt: Some(Doubt::MayBeHigher), ..own.clone() };
+            return self.answer_with(basis, Support::Unknown, Some(load), Some(doubted));
+        }
         let range = basis.range.as_ref().filter(|range| range.ceilings().is_some());
         let is_within = !self.is_need && range.is_some_and(|range| range.may_support_by_measurement(load));
         if verdict == Support::Unsupported && is_within {

@@ -2,6 +2,7 @@
 
 use ceiling_core::metrics::{Delay, Figures, MetricKey, Overhead, ResourceId, ServerLimit};
 use ceiling_model::swarm::{FaultConfig, Setback, Timeout};
+use ceiling_scenario::LimitedByDefault;
 
 use crate::measurements::Measurements;
 use crate::resources::station_load;
@@ -78,7 +79,16 @@ impl Measurements<'_, '_> {
                     scenario.bodies.as_ref()?.timeouts[usize::from(index)].clone();
                 Overhead::Timeout { action, key, time_ns: time.as_ns() }
             }
+            Source::Setback(Setback::CallLimit) => self.system_limit(LimitedByDefault::Calls)?,
+            Source::Setback(Setback::TimeLimit) => self.system_limit(LimitedByDefault::StepTime)?,
+            Source::Setback(Setback::HistoryLimit) => self.system_limit(LimitedByDefault::Messages)?,
+            Source::Setback(Setback::Recorded) => Overhead::RecordedFailures,
         })
+    }
+
+    fn system_limit(&self, of: LimitedByDefault) -> Option<Overhead> {
+        let limit = self.request.topology.default_limits.iter().find(|limit| limit.of == of)?;
+        Some(Overhead::SystemLimit { rule: limit.failure?.to_owned(), key: of.key().to_owned() })
     }
 
     /// The quota that was exhausted for the longest time, or else a full queue, or else what has opened the breaker.

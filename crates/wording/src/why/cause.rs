@@ -79,6 +79,8 @@ pub(crate) fn name(cause: &GapCause) -> &'static str {
         Some(Overhead::OversizedCalls(_)) => "oversized_calls",
         Some(Overhead::CanceledCalls(_)) => "canceled_calls",
         Some(Overhead::Timeout { .. }) => "timeout",
+        Some(Overhead::SystemLimit { .. }) => "system_limit",
+        Some(Overhead::RecordedFailures) => "recorded_failures",
         Some(Overhead::SpentQuota(_)) => "rejections",
         Some(Overhead::Conflicts) => "conflicts",
         Some(Overhead::Duplicates) => "duplicates",
@@ -151,6 +153,8 @@ fn loss(cause: &Overhead, work: &str) -> String {
         Overhead::Timeout { action, time_ns, .. } => {
             format!("{action} exceeds its timeout of {}", time_with(*time_ns as f64 / 1e9, 3))
         }
+        Overhead::SystemLimit { rule, .. } => rule.clone(),
+        Overhead::RecordedFailures => format!("{work}s fail as they did in the recording"),
         Overhead::SpentQuota(id) => format!("{} is used up", one_of(id)),
         Overhead::Conflicts => "writes conflict until their attempts are used up".to_owned(),
         Overhead::Fault => "a fault ends the work".to_owned(),
@@ -174,6 +178,8 @@ fn activity(cause: &Overhead) -> String {
         Overhead::OversizedCalls(model) => format!("calls that are too large for `{model}`"),
         Overhead::CanceledCalls(model) => format!("calls to `{model}` that a timeout or a quorum cancels"),
         Overhead::Timeout { action, .. } => format!("{action}, which times out"),
+        Overhead::SystemLimit { key, .. } => format!("work that fails at `{key}`"),
+        Overhead::RecordedFailures => "work that failed in the recording".to_owned(),
         Overhead::Conflicts => "steps that are repeated after a write conflict".to_owned(),
         Overhead::Duplicates => "duplicates of jobs that another agent does too".to_owned(),
         Overhead::Fault => "work that a fault holds up or undoes".to_owned(),

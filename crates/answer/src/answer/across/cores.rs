@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use ceiling_core::metrics::ResourceKind;
 use ceiling_experiment::run::{QueueLoad, queue_loads};
 use ceiling_scenario::Loaded;
-use ceiling_search::judge::{Support, working_hub_count};
+use ceiling_search::judge::Support;
 use ceiling_search::search::FoundCeiling;
 
 use crate::answer::{Note, Observed};
@@ -86,7 +86,8 @@ fn cores_for_results(loaded: &Loaded, topology: usize, agent_count: u32) -> Opti
     if hub.supervisor.is_some() {
         return None;
     }
-    let hub_count = working_hub_count(&loaded.scenario, topology, agent_count)?;
+    let hub_count =
+        loaded.scenario.processes(&loaded.scenario.topologies[topology]).working_hub_count(agent_count)?;
     Some(match hosts.filter(|hosts| hosts.runs_servers) {
         Some(hosts) => hub.cores.get().min(hosts.cores).saturating_mul(hub_count).min(of_all_hosts),
         None => hub.cores.get().saturating_mul(hub_count),

@@ -1,8 +1,8 @@
 //! The notes on self-hosted models: the peak of the throughput, and what the servers leave unknown.
 
-use ceiling_core::metrics::MetricKey;
+use ceiling_core::metrics::{MetricKey, ModelUse};
 use ceiling_experiment::run::RunResult;
-use ceiling_model::swarm::Router;
+use ceiling_model::swarm::{ReplayOp, Router};
 use ceiling_scenario::Scenario;
 use ceiling_search::judge::Extrapolation;
 use ceiling_search::search::Level;
@@ -12,6 +12,10 @@ use crate::answer::{Axis, Gap, Note, Observed, Simulated};
 
 /// The interval of a forecast is stated from this multiple of the measured load upward.
 const DISTANCE_MIN: f64 = 1.2;
+/// The calls that run together have at most this multiple of the mean tokens.
+const LARGE_CALL_FACTOR: f64 = 2.0;
+/// With more calls per request, a context waits in the cache between them.
+const REPEATED_CALL_COUNT_MIN: f64 = 1.1;
 
 pub(super) fn notes(observed: &Observed<'_>) -> Vec<Note> {
     let scenario = observed.scenario();
@@ -76,8 +80,29 @@ fn of_counts(observed: &Observed<'_>) -> Option<Note> {
             let axis = Axis::of_count(scenario);
             Note::Peak { top, beyond, axis, is_located: false, is_exceeded: false, session_count: None }
         }
-        None => Note::UnseenCollapse,
+        None if can_fill_cache(observed) => Note::UnseenCollapse,
+        None => return None,
     })
+}
+
+/// Whether a KV cache can fill: with contexts that wait for their next call, or with as many large calls as a replica runs.
+fn can_fill_cache(observed: &Observed<'_>) -> bool {
+    let scenario = observed.scenario();
+    let runs = observed.stated.iter().flat_map(|one| one.runs);
+    let uses: Vec<&ModelUse> = runs.flat_map(|run| run.summary.figures.models()).collect();
+    let mean_tokens = |one: &&ModelUse| Some(one.tokens.values().iter().sum::<f64>() / one.calls?);
+    let large_tokens = match &scenario.recording {
+        Some(recording) => {
+            let calls = recording.replay.ops.iter().filter_map(ReplayOp::tokens);
+            calls.map(|tokens| tokens.values().map(f64::from).iter().sum()).fold(0.0, f64::max)
+        }
+        None => LARGE_CALL_FACTOR * uses.iter().filter_map(mean_tokens).fold(0.0, f64::max),
+    };
+    let keeps_contexts = uses.iter().any(|one| one.calls > Some(REPEATED_CALL_COUNT_MIN))
+        || scenario.workload.sessions.as_ref().is_some_and(|sessions| sessions.turns.mean() > 1.0);
+    let fits = |fleet: (u32, u32)| f64::from(fleet.0) * large_tokens <= f64::from(fleet.1);
+    keeps_contexts
+        || !scenario.hosted().all(|(_, one)| one.fleet.running_max.zip(one.fleet.kv_tokens).is_some_and(fits))
 }
 
 fn levels(observed: &Observed<'_>) -> Vec<Level> {

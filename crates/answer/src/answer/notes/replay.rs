@@ -14,7 +14,7 @@ use crate::answer::{Axis, Gap, Load, Note, Observed, Place, Simulated, WayToLimi
 pub(super) fn notes(observed: &Observed<'_>) -> Vec<Note> {
     let scenario = observed.scenario();
     let has_no_limit = scenario.replay().has_no_limit(&scenario.topologies[observed.topology])
-        || observed.found().is_some_and(FoundCeiling::is_unknown);
+        || observed.found().is_some_and(FoundCeiling::is_unknown) && !scenario.origin.may_overstate_work();
     let focus = observed.focus().filter(|_| !has_no_limit);
     let notes = match &focus {
         Some(focus) => at_load(observed, focus),

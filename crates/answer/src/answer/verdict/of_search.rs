@@ -27,6 +27,9 @@ pub(super) fn line(observed: &Observed<'_>, search: &Search<'_>, limits_all_reso
     if let Some(doubt) = found.doubt_of_requirement() {
         return VerdictLine::new(Verdict::Undecided { doubt: Some(doubt) });
     }
+    if found.is_unknown() && scenario.origin.may_overstate_work() {
+        return VerdictLine::new(Verdict::Undecided { doubt: Some(Doubt::MayOverstateWork) });
+    }
     if found.is_unknown() {
         return VerdictLine::new(Verdict::NoLimitSeen { peak_call_count: peak_call_count(scenario) });
     }

@@ -82,8 +82,9 @@ fn by_ceiling(observed: &Observed<'_>, target: &Target<'_>, found: &FoundCeiling
     let answer = &observed.answer;
     let load = target.load.value;
     let ceiling = target.ceiling?;
+    let has_other_doubt = |one: &Judgement| one.doubt.is_some_and(|doubt| doubt != Doubt::MayBeHigher);
     let is_doubted =
-        answer.judgement.as_ref().is_some_and(|one| one.doubt.is_some() && one.exceeded().is_none());
+        answer.judgement.as_ref().is_some_and(|one| has_other_doubt(one) && one.exceeded().is_none());
     let mut violations = answer.judgement.iter().flat_map(|one| &one.violations);
     let is_of_load = violations.all(|one| one.is_overload() || one.metric().is_some());
     let is_saturated = target.capacity.is_some_and(|capacity| capacity.upper < ceiling.value);

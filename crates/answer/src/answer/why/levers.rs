@@ -7,7 +7,7 @@ use ceiling_experiment::analysis::round_up;
 use ceiling_model::swarm::Assignment;
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_numbers::rounded;
-use ceiling_scenario::{Parameter, ScenarioFile, number_and_unit};
+use ceiling_scenario::{LimitedByDefault, Parameter, ScenarioFile, number_and_unit};
 use ceiling_search::judge::measured::mean;
 
 use super::cause::GapCause;
@@ -118,7 +118,8 @@ impl Keys<'_> {
     fn of_overhead(&self, cause: &Overhead) -> Option<Lever> {
         match cause {
             Overhead::FailedAttempts(model) => self.of_failed_attempts(model),
-            Overhead::OversizedCalls(_) | Overhead::CanceledCalls(_) => None,
+            Overhead::OversizedCalls(_) | Overhead::CanceledCalls(_) | Overhead::RecordedFailures => None,
+            Overhead::SystemLimit { key, .. } => self.of_system_limit(key),
             Overhead::Timeout { key, time_ns, .. } => {
                 let longer = |factor: f64| format!("{}s", rounded(factor * *time_ns as f64 / 1e9, 2));
                 Some(self.with_values(key, &[&longer(2.0), &longer(5.0)]))
@@ -142,6 +143,14 @@ impl Keys<'_> {
             Overhead::Queue(id) | Overhead::SpentQuota(id) => self.of_size(id),
             Overhead::IdleAgents(_) => Lever::of_idle_agents(self.0),
         }
+    }
+
+    fn of_system_limit(&self, key: &str) -> Option<Lever> {
+        let limits = &self.0.scenario().topologies[self.0.observed.topology].default_limits;
+        let limit = limits.iter().find(|limit| limit.of.key() == key)?;
+        let unit = if limit.of == LimitedByDefault::StepTime { "s" } else { "" };
+        let higher = [3.0, 20.0].map(|factor| format!("{}{unit}", round_up(factor * limit.max, true)));
+        Some(self.with_values(key, &[&higher[0], &higher[1]]))
     }
 
     /// A `grace` only helps agents that are dropped for their silence.

@@ -20,7 +20,7 @@ pub(crate) struct Trials<'a> {
     pub(crate) execution: &'a Execution<'a>,
     /// The events that are left.
     pub(crate) left_count: u64,
-    /// Of the runs that have recovered at the load that was tested last.
+    /// The time until normal in each run that has recovered at the last tested load.
     pub(crate) after_stalls: Vec<AfterStall>,
 }
 

@@ -145,6 +145,7 @@ impl Coordination for Hierarchy {
     fn is_free<P: Ports>(&self, message: &Message, fabric: &Fabric<P>) -> bool {
         match message.kind {
             REQUEST | GRANT | SUMMARY => self.is_handling_free(message, fabric),
+            _ if self.hubs.ends_at_agent(message, fabric) => true,
             _ => {
                 let has_no_piggyback = message.kind == HEARTBEAT || self.hubs.hub_at(message.to).is_none();
                 self.hubs.is_free(message, fabric) && (has_no_piggyback || self.is_sending_free)
@@ -171,6 +172,9 @@ impl Coordination for Hierarchy {
                 let own = self.hubs.demand(message, fabric);
                 if self.will_be_idle(message) {
                     self.hubs.layout.leaf_states[hub].idle_soon_count += 1;
+                }
+                if self.hubs.ends_at_agent(message, fabric) {
+                    return own;
                 }
                 own + self.piggyback_request(hub, message, fabric)
             }

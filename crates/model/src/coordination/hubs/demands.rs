@@ -74,7 +74,9 @@ impl<L: Layout> Hubs<L> {
         if source == Source::Open {
             jobs.push(JobDemand::of(self.handle(costs, SUBMIT)).and_drawn(&self.submit));
         }
-        JobDemand::wait_factor(&jobs)
+        // A task that ends at its agent does not wait for the job of its result.
+        let is_unawaited = self.has_no_work_for_results() && (source == Source::Open || !self.is_combined());
+        JobDemand::wait_factor(&jobs) * if is_unawaited { JobDemand::ratio_without_first(&jobs) } else { 1.0 }
     }
 
     /// CPU time to handle a message of `kind`.
@@ -116,6 +118,14 @@ impl<L: Layout> Hubs<L> {
         self.instruction.is_zero() && self.send(costs).is_zero() && !scans_queue
     }
 
+    /// Whether a result needs no processing, ignoring archives.
+    pub(super) fn has_no_work_for_results(&self) -> bool {
+        self.supervisor.is_none()
+            && self.result.is_zero()
+            && self.serial.is_none()
+            && self.parameters.per_agent.is_zero()
+    }
+
     /// For each message kind, whether the hub never needs CPU time to handle it.
     pub(super) fn free_kinds(&self, costs: &Costs, is_archive_free: bool) -> [bool; 6] {
         let handles = |kind| self.handle(costs, kind).is_zero();
@@ -123,10 +133,7 @@ impl<L: Layout> Hubs<L> {
         let sends = |kind| self.send_bytes(costs, self.length(kind)).is_zero();
         let transfers = !self.has_steps || self.queues.len() == 1 || sends(TRANSFER);
         let is_sending_free = (!self.is_combined() || instructs) && transfers;
-        let takes_results = self.supervisor.is_none()
-            && self.result.is_zero()
-            && self.serial.is_none()
-            && self.parameters.per_agent.is_zero()
+        let takes_results = self.has_no_work_for_results()
             && is_archive_free
             && is_sending_free
             && (!self.has_steps || sends(FINAL));

@@ -26,6 +26,7 @@ pub struct HubParameters {
     pub submit: Distribution<SimDuration>,
     /// CPU time to process a result, in addition to `handle`. Default: 40 ms, within the published overheads of agent
     /// frameworks (19 to 50 ms per request). An in-process runtime measured 0.38 ms, so consider sweeping this key.
+    /// With 0 s, a task without a next step ends at its agent.
     pub result: Distribution<SimDuration>,
     /// CPU time per result in a critical section, such as a lock or a single writer, that runs after `result` on one
     /// core at a time. A job keeps its core while it waits to enter. Default: no critical section.
@@ -41,7 +42,8 @@ pub struct HubParameters {
     #[serde(skip_serializing_if = "is_zero_duration")]
     pub per_waiting: SimDuration,
     /// Makes the hub a language model that is called for every result. The call's duration depends on its tokens and
-    /// replaces `result` and `per_agent`, and `cores` is the number of concurrent calls. Default: no supervisor.
+    /// replaces `result` and `per_agent`, and `cores` is the number of concurrent calls. It also goes to the model that a
+    /// step without a body calls, whose limits, failures and prices apply. Default: no supervisor.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub supervisor: Option<SupervisorParameters>,
     /// Interval at which each agent sends a heartbeat. The topology's `takeover` is their timeout. Default: no heartbeats.

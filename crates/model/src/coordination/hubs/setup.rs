@@ -33,6 +33,7 @@ impl<L: Layout> Hubs<L> {
             agent_count: 0,
             first_station: StationId(0),
             free_kinds: [false; 6],
+            ignores_results: false,
             queues: vec![HubQueue::default(); layout.hub_count()],
             layout,
             heartbeat_counts: Vec::new(),

@@ -69,6 +69,8 @@ impl<L: Layout> Hubs<L> {
             fabric.assign(task, agent);
             if result.tag.get().is_some() {
                 self.instruct(task, fabric);
+            } else if self.is_combined() && self.ignores_results {
+                self.instruct_if_permitted(task, fabric);
             } else if self.is_combined() {
                 self.hold(self.hub_of(&result), task, fabric);
             }

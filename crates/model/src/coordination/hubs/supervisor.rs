@@ -5,8 +5,8 @@
 //! ```
 //!
 //! A call takes base + per_output × output tokens + per_input × input tokens, a formula fitted to measured calls of
-//! coding agents. Its tokens are added to those of the tasks. The hub's cores are its concurrent calls, which do not go
-//! through the scenario's model provider.
+//! coding agents. The hub's cores are its concurrent calls. If the scenario has models, a call also goes to the default
+//! one, and the visit lasts until it is answered there.
 //!
 //! The history belongs to the session or, without sessions, to the workflow. Single tasks share one history per hub.
 
@@ -14,7 +14,7 @@ use ceiling_core::kernel::SimDuration;
 use ceiling_core::random::{Sampler, Samplers};
 
 use super::{Hubs, Layout, RESULT, SupervisorParameters};
-use crate::swarm::{Fabric, Ports, TaskId};
+use crate::swarm::{Fabric, Ports, TaskId, Tokens};
 
 /// The runtime state of a hub's supervisor.
 #[derive(Clone, Debug)]
@@ -48,7 +48,7 @@ impl Supervisor {
         deviation_s / self.call_s_mean(agent_count).max(f64::MIN_POSITIVE)
     }
 
-    /// Simulates the call for the result of `task`: counts its tokens, and returns its duration.
+    /// Makes the call for the result of `task`. Returns its duration if nothing waits.
     fn call<P: Ports>(
         &self,
         agent_count: u32,
@@ -58,9 +58,10 @@ impl Supervisor {
     ) -> SimDuration {
         let input_tokens = self.input_tokens(agent_count).saturating_add(history_tokens);
         let output_tokens = (fabric.draw(&self.output_tokens, task, RESULT) + 0.5) as u32;
-        fabric.spend_tokens(input_tokens, output_tokens);
         let SupervisorParameters { base, per_output, per_input, .. } = &self.parameters;
-        *base + per_output.scaled(output_tokens.into()) + per_input.scaled(input_tokens.into())
+        let time = *base + per_output.scaled(output_tokens.into()) + per_input.scaled(input_tokens.into());
+        fabric.call_model(task, RESULT, Tokens { input: input_tokens, output: output_tokens }, time);
+        time
     }
 
     /// The length of the history after one more call, given its current length `tokens`.
@@ -116,10 +117,7 @@ impl<L: Layout> Hubs<L> {
             }
             None => {
                 let growth = fabric.result_growth(task, |growth| growth.hub);
-                let own = match fabric.work_per_call(task) {
-                    Some(_) => SimDuration::ZERO,
-                    None => fabric.sample(&self.result, task, RESULT),
-                };
+                let own = fabric.for_calls(task, fabric.sample(&self.result, task, RESULT));
                 own + growth + queue.agents_cpu
             }
         }

@@ -71,14 +71,20 @@ impl Visits {
     fn take(&mut self) -> u32 {
         self.table.reuse_or(Visit::default)
     }
+
+    /// Whether the visit with this tag sends the final response.
+    pub(super) fn notifies_client(&self, tag: Tag) -> bool {
+        self.table[tag.0 as usize].notifies_client
+    }
 }
 
 impl<L: Layout> Hubs<L> {
     /// Starts a visit for a submission, a result or a transfer. Returns the visit's tag, and the CPU time for the
-    /// messages that it will send.
+    /// messages that it will send. If it `instructs_sender`, they include the next step for the sender of a result.
     pub(super) fn begin_visit<P: Ports>(
         &mut self,
         message: &Message,
+        instructs_sender: bool,
         fabric: &mut Fabric<P>,
     ) -> (Tag, SimDuration) {
         let number = self.visits.take();
@@ -88,7 +94,7 @@ impl<L: Layout> Hubs<L> {
         let hub = self.hub_of(message);
         visit.idle_agent = (message.kind == RESULT)
             .then(|| fabric.task(message.task).agent().expect("a result comes from an agent"));
-        if self.is_combined() {
+        if instructs_sender {
             visit.next_step = visit.idle_agent.and_then(|agent| self.take_waiting(agent, fabric));
             visit.idle_agent = visit.idle_agent.filter(|_| visit.next_step.is_none());
             visit.held = visit.next_step.take_if(|_| !self.layout.take_permit(hub));

@@ -234,6 +234,27 @@ impl Action {
         if let Action::Parallel(fork, _) | Action::Spawn(fork, _) = self { Some(fork) } else { None }
     }
 
+    /// Lets at most `count_max` parallel branches of one agent run at once, if they have an action that `is_limited`.
+    pub fn limit_branches(&mut self, count_max: u32, is_limited: &dyn Fn(&Action) -> bool) {
+        let has_limited = self.flattened().any(is_limited);
+        match self {
+            Action::Parallel(fork, inner) if has_limited => {
+                fork.parallel_max = fork.parallel_max.min(count_max);
+                inner.iter_mut().for_each(|one| one.limit_branches(count_max, is_limited));
+            }
+            Action::Sequence(inner) => {
+                inner.iter_mut().for_each(|one| one.limit_branches(count_max, is_limited));
+            }
+            Action::Choice(all) => {
+                all.iter_mut().for_each(|(_, one)| one.limit_branches(count_max, is_limited));
+            }
+            Action::Loop(_, inner) | Action::Holding(_, inner) | Action::Timed(_, inner) => {
+                inner.limit_branches(count_max, is_limited);
+            }
+            _ => (),
+        }
+    }
+
     /// Whether the action has a `probability`. Only that gives a choice an empty option, which is its last.
     pub(crate) fn is_optional(&self) -> bool {
         let Action::Choice(options) = self else { return false };

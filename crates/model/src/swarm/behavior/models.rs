@@ -33,7 +33,7 @@ pub struct Models {
     pub default_timeout: Option<Sampler>,
     /// The retry policy of each model that shares the default server and has none of its own.
     pub default_retry: Option<RetryPolicy>,
-    /// The prices of a million tokens that no named model bills, such as those of a supervisor.
+    /// The prices of a million tokens that no named model bills.
     pub default_prices: Option<ByToken<f64>>,
 }
 
@@ -72,6 +72,8 @@ pub struct ModelConfig {
     pub breaker: Option<BreakerConfig>,
     /// The timeout of each attempt. With `None` a caller waits forever.
     pub timeout: Option<Sampler>,
+    /// The silence after which a caller leaves a stream that hangs, if that is before its timeout.
+    pub silence_max: Option<SimDuration>,
     /// The time until a caller learns of a rejection.
     pub rejection_time: SimDuration,
     /// Whether the input of an attempt that fails or hangs is billed.

@@ -23,6 +23,8 @@ pub struct Replay {
     pub schedule: (Phases, Vec<u16>),
     /// The length of the prompt that sessions share, such as a system prompt.
     pub shared_tokens: u32,
+    /// The number of requests that fail.
+    pub failed_count: usize,
 }
 
 /// One recorded request.
@@ -93,6 +95,8 @@ pub enum ReplayOp {
     },
     /// Continues at a position.
     Jump(u32),
+    /// Fails the request, as it has failed in the recording.
+    Fail,
     /// Ends a request, a branch or a subagent.
     End,
 }

@@ -15,11 +15,11 @@ pub struct ResultConfig {
     pub database: Option<DatabaseConfig>,
     /// The CPU time that each earlier result of the conversation adds.
     pub growth: ResultGrowth,
-    /// The work that follows each model call of a body, in place of that for its result.
+    /// The work for each model call, in place of that for a result.
     pub per_call: CallWork,
 }
 
-/// The work of a framework that was measured with a known number of model calls. A body pays for the calls that it makes.
+/// The work of a framework that was measured with a known number of model calls. A task pays for the calls that it makes.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct CallWork {
     /// The model calls in one measured result, if the time of the hub or the agent was measured so.

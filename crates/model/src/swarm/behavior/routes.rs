@@ -96,6 +96,8 @@ pub struct BreakerConfig {
     pub opens_on_rate_limit: bool,
     /// How long the breaker stays open.
     pub cooldown: SimDuration,
+    /// Whether the Retry-After time of a rejection takes precedence over `cooldown`.
+    pub heeds_retry_after: bool,
     /// Whether a single call tests the model after the cooldown. Otherwise all calls resume.
     pub probes: bool,
 }

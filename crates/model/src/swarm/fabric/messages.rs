@@ -37,16 +37,24 @@ impl<P: Ports> Fabric<P> {
     /// The CPU time that an agent spends at its inbox after the step of `task`.
     #[inline]
     pub(crate) fn step_cpu(&self, task: TaskId) -> SimDuration {
-        let paid = self.work_per_call(task).filter(|work| !work.is_at_hub).map(|work| work.process_cpu);
-        self.costs().step_cpu.saturating_sub(paid.unwrap_or_default())
+        let Some(results) = self.results.get() else { return self.costs().step_cpu };
+        let CallWork { process_cpu, is_at_hub, .. } = results.per_call();
+        let whole = if is_at_hub { SimDuration::ZERO } else { process_cpu };
+        self.costs().step_cpu.saturating_sub(whole)
+            + self.for_calls(task, whole)
             + self.result_growth(task, |growth| growth.agent)
     }
 
-    /// The work that a hub or an agent has done for each model call of `task`, if it replaces that for the result.
+    /// What is due with the result of `task`, of the `time` that a hub or an agent needs for a whole result. A body has already
+    /// paid for each of its model calls.
     #[inline]
-    pub(crate) fn work_per_call(&self, task: TaskId) -> Option<CallWork> {
-        let work = self.results.get()?.per_call();
-        (work.process_call_count.is_some() && self.executor.has_body(&self.engine, task)).then_some(work)
+    pub(crate) fn for_calls(&self, task: TaskId, time: SimDuration) -> SimDuration {
+        let Some(results) = self.results.get() else { return time };
+        match results.per_call().process_call_count {
+            None => time,
+            Some(_) if self.executor.has_body(&self.engine, task) => SimDuration::ZERO,
+            Some(call_count) => results.for_calls(task, time, call_count),
+        }
     }
 
     /// The CPU time that the earlier results of its conversation add to the result of `task`, at the place that `of` selects.

@@ -3,8 +3,11 @@
 use ceiling_core::kernel::{SimDuration, SimTime};
 
 use super::Fabric;
+use crate::swarm::runtime::engine::Optional;
+use crate::swarm::runtime::supervision::Supervision;
+use crate::swarm::task::Tokens;
 use crate::swarm::work_event::WorkEvent;
-use crate::swarm::{AgentId, Part, Ports, Recorder, StationId, TaskId};
+use crate::swarm::{AgentId, CallTiming, Kind, Part, Ports, Recorder, StationId, TaskId};
 
 /// The plane's own costs, waits and events.
 impl<P: Ports> Fabric<P> {
@@ -23,6 +26,21 @@ impl<P: Ports> Fabric<P> {
     /// Counts the tokens of the plane's own model calls.
     pub fn spend_tokens(&mut self, input_tokens: u32, output_tokens: u32) {
         self.engine.recorder.on_tokens_spent(self.now(), input_tokens, output_tokens);
+    }
+
+    /// Calls a model in the visit that starts for a message of `kind`. The visit then lasts at least until the call has ended,
+    /// which takes `time` if nothing waits. Without a model, this only counts the tokens.
+    pub(crate) fn call_model(&mut self, task: TaskId, kind: Kind, tokens: Tokens, time: SimDuration) {
+        let Fabric { engine, executor, .. } = self;
+        // A named model bills its calls itself.
+        if executor.call_timing == CallTiming::ByStep || !executor.calls.is_some() {
+            engine.recorder.on_tokens_spent(engine.now(), tokens.input, tokens.output);
+        }
+        let Some(client) = executor.calls.get_mut() else { return };
+        if !executor.supervision.is_some() {
+            executor.supervision = Optional::new(Some(Box::new(Supervision::new(kind))));
+        }
+        executor.supervision.present().call(engine, client, task, tokens, time);
     }
 
     /// Charges `task` with the wait and the service of the job that has just ended.

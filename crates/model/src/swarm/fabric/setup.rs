@@ -118,6 +118,8 @@ fn executor<P: Ports>(config: &mut Config, stations: &Stations) -> Executor<P> {
         resources: Optional::new(Resources::new(take(&mut config.held))),
         knowledge: Optional::new(config.knowledge.take().map(knowledge)),
         look_ups: Optional::new(coalesces.map(|_| LookUps::default())),
+        supervision: Optional::new(None),
+        step_limit: Optional::new(config.limits.step),
         call_timing,
         calls: Optional::new(models.map(calls)),
         bodies: Optional::new(bodies),
@@ -156,15 +158,7 @@ fn databases(results: &ResultConfig, hosts: Option<&Hosts>) -> Vec<StationShape>
 
 fn body_runner(bodies: Bodies, config: &Config, stations: &Stations) -> BodyRunner {
     let binding = SubagentBinding::of(&bodies, config);
-    let has_work_per_call = config.results.per_call.is_any();
-    BodyRunner::new(
-        bodies,
-        stations.first_tool(),
-        binding,
-        &config.teams,
-        config.agent_count,
-        has_work_per_call,
-    )
+    BodyRunner::new(bodies, stations.first_tool(), binding, config)
 }
 
 fn partial_cores(results: &ResultConfig, stations: &Stations) -> Option<Box<PartialCores>> {

@@ -77,6 +77,11 @@ impl<P: Ports> Fabric<P> {
         self.engine.workflows.parentage(self.task(task).workflow)?.agent
     }
 
+    /// Whether `task` is the step of a subagent.
+    pub(crate) fn is_subagent(&self, task: TaskId) -> bool {
+        self.engine.is_subagent(task)
+    }
+
     /// Whether each agent is a user who starts a worker for each step, so that it accepts any number of steps.
     #[inline]
     pub(crate) fn has_workers_as_needed(&self) -> bool {

@@ -20,6 +20,7 @@ mod forks;
 mod frames;
 mod free_agents;
 mod interpreter;
+mod limited;
 mod placement;
 mod posting;
 mod program;
@@ -51,7 +52,9 @@ use super::resources::Resources;
 use super::workflows::steps;
 use crate::swarm::behavior::actions::{Action, Bodies};
 use crate::swarm::setback::Setback;
-use crate::swarm::{AgentId, Fate, Part, Ports, Recorder, StationId, Tag, TaskId, Team};
+use crate::swarm::{
+    AgentId, Config, Fate, Part, Ports, Recorder, StationId, SystemLimits, Tag, TaskId, Team,
+};
 
 /// The bodies of a run.
 pub(in crate::swarm) struct BodyRunner {
@@ -76,6 +79,8 @@ pub(in crate::swarm) struct BodyRunner {
     quota_queues: BTreeMap<u16, Lanes<VecDeque<(JobId, Rank)>>>,
     /// Whether a frame stops after each model call, because that causes work.
     reports_calls: bool,
+    /// Exists if a named system limits the calls.
+    limits: Option<Box<SystemLimits>>,
     /// The frames that wait for the repair of an agent that keeps its work.
     paused: BTreeMap<AgentId, Vec<u32>>,
     totals: BodyTotals,
@@ -161,10 +166,10 @@ impl BodyRunner {
         config: Bodies,
         first_tool: StationId,
         binding: SubagentBinding,
-        teams: &[Team],
-        agent_count: u32,
-        reports_calls: bool,
+        run: &Config,
     ) -> BodyRunner {
+        let Config { agent_count, teams, limits, .. } = run;
+        let agent_count = *agent_count;
         let program = Program::compile(&config);
         let route = |action: &Action| match action {
             Action::Call(call) => Some(call.route),
@@ -179,20 +184,21 @@ impl BodyRunner {
             first_routes: config.list.iter().map(|body| body.action.flattened().find_map(route)).collect(),
             first_inputs: config.list.iter().map(|body| body.action.flattened().find_map(input)?).collect(),
             first_tool,
-            table: Frames::new(program.nesting_max),
+            table: Frames::new(program.nesting_max + limits.pools.len()),
             groups: Pool::default(),
             binding,
             placement: (binding == SubagentBinding::Assigned).then(|| Placement::new(teams, agent_count)),
             free_agents: (binding == SubagentBinding::Free).then(|| FreeAgents::new(teams, agent_count)),
             watches: config.can_cancel().then(Box::default),
             quota_queues: BTreeMap::new(),
-            reports_calls,
+            reports_calls: run.results.per_call.is_any(),
+            limits: (!limits.pools.is_empty() || limits.calls.is_some()).then(|| Box::new(limits.clone())),
             paused: BTreeMap::new(),
             totals: BodyTotals::default(),
             progress_count: 0,
             background_backlog: 0,
             agent_count: agent_count as usize,
-            teams: teams.to_vec(),
+            teams: teams.clone(),
             submitted_count: 0,
             program,
             config,
@@ -254,7 +260,7 @@ impl BodyRunner {
     }
 
     /// Continues a frame whose call has ended.
-    #[inline]
+    #[inline(always)]
     pub(in crate::swarm) fn on_call_ended<P: Ports>(
         &mut self,
         engine: &mut Engine<P>,
@@ -323,7 +329,7 @@ impl BodyRunner {
         self.wake(engine, index);
     }
 
-    #[inline]
+    #[inline(always)]
     fn wake<P: Ports>(&mut self, engine: &mut Engine<P>, index: u32) {
         if std::mem::replace(&mut self.table.get(index).state, State::Ready) == State::Reusing
             && let Some((_, task)) = self.table.activation(index).execution

@@ -70,6 +70,8 @@ pub(in crate::swarm) enum Caller {
     Execution(JobId),
     /// The frame of a body, by its index.
     Frame(u32),
+    /// The visit of a supervisor, by the index of its call.
+    Supervisor(u32),
     /// The caller has left, and the server finishes the call.
     Gone,
 }
@@ -198,7 +200,7 @@ impl CallClient {
     }
 
     /// Makes a call whose waits are charged to `task`. Returns its tag, with which it can be canceled.
-    #[inline]
+    #[inline(always)]
     pub(in crate::swarm) fn call<P: Ports>(
         &mut self,
         engine: &mut Engine<P>,
@@ -408,7 +410,7 @@ impl CallClient {
     }
 
     /// Removes a call.
-    #[inline]
+    #[inline(always)]
     fn finish<P: Ports>(&mut self, engine: &mut Engine<P>, job: JobId) -> Ended {
         let index = engine.stations.jobs.remove(job).tag.0;
         self.calls.release(index);

@@ -10,6 +10,7 @@ mod look_ups;
 mod posting;
 mod preemption;
 mod repeats;
+pub(in crate::swarm) mod step_limit;
 mod work;
 pub(in crate::swarm) mod work_time;
 
@@ -26,10 +27,11 @@ use super::engine::{Engine, Optional};
 use super::knowledge::Knowledge;
 use super::resources::Resources;
 use super::resources::records::Records;
+use super::supervision::Supervision;
 use crate::swarm::setback::Setback;
 use crate::swarm::state::job::Stage;
 use crate::swarm::work_event::WorkEvent;
-use crate::swarm::{AgentId, CallTiming, Message, Part, Ports, Recorder, StationId, Tag, TaskId};
+use crate::swarm::{AgentId, CallTiming, Message, Part, Ports, Recorder, StationId, StepLimit, Tag, TaskId};
 
 /// The subsystems that take part in an execution. Each keeps its own fields private.
 pub(in crate::swarm) struct Executor<P> {
@@ -41,6 +43,9 @@ pub(in crate::swarm) struct Executor<P> {
     pub(in crate::swarm) look_ups: Optional<P, LookUps>,
     pub(in crate::swarm) calls: Optional<P, CallClient>,
     pub(in crate::swarm) bodies: Optional<P, BodyRunner>,
+    /// Exists once a supervisor has called a model.
+    pub(in crate::swarm) supervision: Optional<P, Box<Supervision>>,
+    pub(in crate::swarm) step_limit: Optional<P, StepLimit>,
     pub(in crate::swarm) call_timing: CallTiming,
 }
 

@@ -329,7 +329,9 @@ impl Resources {
     }
 
     fn needs<P: Ports>(&self, engine: &Engine<P>, task: TaskId) -> &Needs {
-        &self.configuration.needs[engine.tasks.get(task).step().map_or(0, usize::from)]
+        let HeldResources { needs, needs_of_kinds, .. } = &self.configuration;
+        let task = engine.tasks.get(task);
+        &needs_of_kinds.get(usize::from(task.work.kind)).unwrap_or(needs)[task.step().map_or(0, usize::from)]
     }
 
     fn config<P: Ports>(&self, engine: &Engine<P>, station: StationId) -> &ResourceConfig {

@@ -5,8 +5,9 @@
 //! call done ─▶ the database saves the call ─▶ the hub or the agent processes it ─▶ the body goes on
 //! ```
 //!
-//! A measured framework works for each model call of a body, and then not for the body's result. Any other work is that of a
-//! result.
+//! A measured framework works for each model call that a task makes. In a body it does so after each call, and not for the
+//! result. A step without a body pays for all its calls with its result: the measured ones if it solves its problem, and one
+//! if it adapts an outcome. Any other work is that of a result.
 //!
 //! An asynchronous database saves in the background, but a request ends only when its last write is saved. The agent's
 //! model slot is free while a result waits, as it is while a hub processes it. This work causes no messages, but it waits
@@ -43,7 +44,22 @@ pub(in crate::swarm) struct Results {
     ready: VecDeque<Ready>,
     /// The time since which each task waits for the database, by the task's index.
     waiting_since: Vec<Option<SimTime>>,
+    /// The model calls of each task's latest step, by the task's index. Empty unless outcomes are reused.
+    step_calls: Vec<StepCalls>,
     totals: ResultTotals,
+}
+
+/// The model calls of a step without a body.
+#[derive(Clone, Copy, Debug)]
+struct StepCalls {
+    /// Whether it has made one call to adapt an outcome.
+    has_adapted: bool,
+    /// Whether it has made all the calls of a measured result.
+    has_solved: bool,
+}
+
+impl StepCalls {
+    const SOLVED: StepCalls = StepCalls { has_adapted: false, has_solved: true };
 }
 
 /// The results in the window of a run.
@@ -51,9 +67,9 @@ pub(in crate::swarm) struct Results {
 pub struct ResultTotals {
     /// The sum over all results of the earlier results of their conversations.
     pub earlier_count: u64,
-    /// The results of steps without a body.
+    /// The steps without a body that have solved their problem.
     pub bodiless_count: u64,
-    /// The model calls of bodies, if they cause work.
+    /// The model calls of bodies, and those that adapt an outcome, if they cause work.
     pub call_count: u64,
 }
 
@@ -67,6 +83,7 @@ impl Results {
             unsaved: Unsaved::default(),
             ready: VecDeque::new(),
             waiting_since: Vec::new(),
+            step_calls: Vec::new(),
             totals: ResultTotals::default(),
         })
     }
@@ -77,6 +94,33 @@ impl Results {
 
     pub(in crate::swarm) fn per_call(&self) -> CallWork {
         self.config.per_call
+    }
+
+    /// Records the model calls of a step that ends. `reuse` says whether an outcome has worked, and the tokens to adapt it.
+    #[inline(never)]
+    pub(in crate::swarm) fn note_calls(&mut self, task: TaskId, reuse: Option<(bool, Option<u32>)>) {
+        let calls = |(works, tokens): (bool, Option<u32>)| StepCalls {
+            has_adapted: tokens.is_some(),
+            has_solved: !works,
+        };
+        self.step_calls.resize(self.step_calls.len().max(task.index() + 1), StepCalls::SOLVED);
+        self.step_calls[task.index()] = reuse.map_or(StepCalls::SOLVED, calls);
+    }
+
+    fn calls_of(&self, task: TaskId) -> StepCalls {
+        self.step_calls.get(task.index()).copied().unwrap_or(StepCalls::SOLVED)
+    }
+
+    /// What a step without a body pays of a `time` that was measured with `call_count` model calls.
+    pub(in crate::swarm) fn for_calls(
+        &self,
+        task: TaskId,
+        time: SimDuration,
+        call_count: u32,
+    ) -> SimDuration {
+        let StepCalls { has_adapted, has_solved } = self.calls_of(task);
+        let adapting = if has_adapted { time.scaled(1.0 / f64::from(call_count)) } else { SimDuration::ZERO };
+        if has_solved { adapting + time } else { adapting }
     }
 
     /// The CPU time that the earlier results of its conversation add to the result of `task`, at the place that `of` selects.
@@ -110,12 +154,14 @@ impl Results {
         }
         if engine.is_measuring() {
             self.totals.earlier_count += u64::from(self.earlier_count(engine, task));
-            self.totals.bodiless_count += u64::from(!has_body);
+            self.totals.bodiless_count += u64::from(!has_body && self.calls_of(task).has_solved);
+            self.totals.call_count += u64::from(!has_body && self.calls_of(task).has_adapted);
         }
         let Some(mut write) = self.write_of(engine, agent, task, task) else { return false };
-        let is_saved_by_calls = has_body && self.config.per_call.database_call_count.is_some();
-        if is_saved_by_calls {
-            write.demand = SimDuration::ZERO;
+        let is_saved_by_calls = self.config.per_call.database_call_count.is_some();
+        if let Some(call_count) = self.config.per_call.database_call_count {
+            write.demand =
+                if has_body { SimDuration::ZERO } else { self.for_calls(task, write.demand, call_count) };
         }
         write.demand += self.growth(engine, task, |growth| growth.database);
         let is_last = is_last_step(engine, task);

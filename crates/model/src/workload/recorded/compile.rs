@@ -78,6 +78,7 @@ enum Pending<'g> {
         span: usize,
     },
     End,
+    Fail,
     /// Sets the `end` of the instruction at this position.
     Close(usize),
 }
@@ -103,7 +104,8 @@ impl RecordedRequests {
             let end = self.requests.get(index as usize + 1).map_or(self.rows.len(), |next| next.first_row);
             let (graph, agent_count_max) = Graph::of(&self.rows[request.first_row..end]);
             let first_op = compiler.ops.len() as u32;
-            compiler.add_request(&graph);
+            compiler.add_request(&graph, request.has_failed);
+            replay.failed_count += usize::from(request.has_failed);
             let agents = (0..graph.rows.len()).filter(|span| *span == 0 || graph.is_subagent(*span));
             replay.requests.push(ReplayedRequest {
                 ops: first_op..compiler.ops.len() as u32,
@@ -180,8 +182,8 @@ fn plus(one: SimDuration, other: SimDuration) -> SimDuration {
 }
 
 impl Compiler<'_> {
-    fn add_request(&mut self, graph: &Graph<'_>) {
-        let mut stack = vec![Pending::End, Pending::Span(0)];
+    fn add_request(&mut self, graph: &Graph<'_>, has_failed: bool) {
+        let mut stack = vec![if has_failed { Pending::Fail } else { Pending::End }, Pending::Span(0)];
         while let Some(pending) = stack.pop() {
             match pending {
                 Pending::Together([]) | Pending::Stages { starters: [], .. } => (),
@@ -209,6 +211,7 @@ impl Compiler<'_> {
                     self.add_chain(graph, span, &mut stack);
                 }
                 Pending::End => _ = self.emit(ReplayOp::End),
+                Pending::Fail => _ = self.emit(ReplayOp::Fail),
                 Pending::Close(fork) => {
                     let next = self.ops.len() as u32;
                     if let ReplayOp::Parallel { end, .. }

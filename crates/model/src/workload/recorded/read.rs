@@ -40,6 +40,7 @@ enum Column {
     Output,
     Window,
     Replica,
+    Failed,
 }
 
 /// The current row of the table.
@@ -113,7 +114,8 @@ impl Reader {
                 return Err("the requests must be sorted by `window`, which counts from 1".to_owned());
             }
             let (first_row, think) = (self.read.rows.len(), fields.time(Column::Think)?);
-            self.read.requests.push(RequestRows { first_row, continues_session, window, think });
+            let has_failed = fields.count(Column::Failed)? > Some(0);
+            self.read.requests.push(RequestRows { first_row, continues_session, has_failed, window, think });
             self.labels = (fields.text(Column::Request).to_owned(), session.to_owned());
             self.depths.clear();
         }

@@ -53,8 +53,9 @@ impl TraceLabels {
         if let Some(step) = steps.get_mut(1).filter(|_| scenario.recording.is_some()) {
             step.is_subagent = true;
         }
-        let resources =
-            scenario.workload.held.resources.iter().map(|resource| resource.name.clone()).collect();
+        let limits = scenario.topologies.iter().flat_map(|topology| &topology.default_limits);
+        let stated = scenario.workload.held.resources.iter().map(|resource| resource.name.clone());
+        let resources = stated.chain(limits.filter_map(|limit| limit.pool.clone())).collect();
         TraceLabels { has_calls: true, steps, resources }
     }
 

@@ -13,7 +13,7 @@ use super::{Context, hosting, quotas, routes};
 use crate::file::ScenarioFile;
 use crate::file::body::BodyFile;
 use crate::file::model::{ModelFile, TokenPricesFile};
-use crate::presets::Presets;
+use crate::presets::{Preset, Presets};
 use crate::resolve::provider::unlimited;
 use crate::resolve::workload::token_config;
 
@@ -186,10 +186,7 @@ fn check_server_keys(context: &mut Context<'_>, path: &str, file: &ModelFile) {
 
 /// Builds a model, without its server and quotas.
 fn model(context: &mut Context<'_>, path: &str, file: &ModelFile) -> ModelConfig {
-    if file.name == PROVIDER {
-        let message = "the name `provider` is reserved for the `[provider]` table";
-        context.reject(format!("{path}.name"), message, "use another name");
-    }
+    check_name(context, path, file);
     if file.cache.is_some() && context.file.recording.is_some() {
         let message = "`cache` has no effect: the recorded requests have their own cached tokens";
         context.reject(
@@ -224,6 +221,7 @@ fn model(context: &mut Context<'_>, path: &str, file: &ModelFile) -> ModelConfig
     let route = context.file.route.iter().filter(|route| route.models.contains(&file.name));
     let timeout = file.timeout.as_ref().or(route.clone().find_map(|route| route.timeout.as_ref()));
     let breaker = file.breaker.or(route.clone().find_map(|route| route.breaker));
+    let client = client_of(context.file, file);
     let timeout = context.optional(path, "timeout", timeout);
     if timeout.as_ref().is_some_and(Sampler::is_zero) {
         context.reject(
@@ -246,8 +244,9 @@ fn model(context: &mut Context<'_>, path: &str, file: &ModelFile) -> ModelConfig
             lifetime: cache.lifetime.unwrap_or(CACHE_LIFETIME),
             tokens_min: cache.min_tokens.unwrap_or(0),
         }),
-        breaker: breaker.map(|breaker| routes::breaker(context, path, breaker)),
+        breaker: breaker.map(|breaker| routes::breaker(context, path, breaker, client)),
         timeout,
+        silence_max: client.and_then(|client| client.stream_timeout),
         rejection_time: file.rejection_time.unwrap_or(REJECTION_TIME),
         bills_failures: rules.bills_failures.unwrap_or(false),
         finishes_abandoned: rules
@@ -255,6 +254,20 @@ fn model(context: &mut Context<'_>, path: &str, file: &ModelFile) -> ModelConfig
             .unwrap_or(file.server.is_none() || serves_abandoned),
         serves_abandoned,
     }
+}
+
+fn check_name(context: &mut Context<'_>, path: &str, file: &ModelFile) {
+    if file.name == PROVIDER {
+        let message = "the name `provider` is reserved for the `[provider]` table";
+        context.reject(format!("{path}.name"), message, "use another name");
+    }
+}
+
+/// The client library of a model, or else that of its first route that has one.
+fn client_of(scenario: &ScenarioFile, model: &ModelFile) -> Option<&'static Preset> {
+    let mut routes = scenario.route.iter().filter(|route| route.models.contains(&model.name));
+    let name = model.client.as_ref().or_else(|| routes.find_map(|route| route.client.as_ref()))?;
+    Presets::all().client.iter().find(|preset| preset.name == *name)
 }
 
 /// Reports cache prices without a cache, and a cache whose prices are unknown.

@@ -9,6 +9,7 @@ use ceiling_model::swarm::{
 };
 
 use super::Context;
+use crate::Preset;
 use crate::file::body::BodyFile;
 use crate::file::provider::CallRetryFile;
 use crate::file::route::{BreakerFile, RetryPolicyFile, RouteFile};
@@ -194,8 +195,13 @@ fn retry_policy(context: &mut Context<'_>, path: &str, file: RetryPolicyFile) ->
     }
 }
 
-/// Validates the breaker of the model at `path`.
-pub(super) fn breaker(context: &mut Context<'_>, path: &str, file: BreakerFile) -> BreakerConfig {
+/// Validates the breaker of the model at `path`, which is called through `client`.
+pub(super) fn breaker(
+    context: &mut Context<'_>,
+    path: &str,
+    file: BreakerFile,
+    client: Option<&Preset>,
+) -> BreakerConfig {
     for (key, duration) in [("cooldown", file.cooldown), ("window", file.window)] {
         if duration.is_some_and(SimDuration::is_zero) {
             let message = format!("the breaker's `{key}` must be above zero");
@@ -211,6 +217,7 @@ pub(super) fn breaker(context: &mut Context<'_>, path: &str, file: BreakerFile) 
         window: file.window.unwrap_or(SimDuration::from_ms(60_000)),
         opens_on_rate_limit,
         cooldown: file.cooldown.unwrap_or(SimDuration::from_ms(30_000)),
+        heeds_retry_after: client.is_some_and(|client| client.yields_to_retry_after(file.cooldown)),
         probes: file.probes.unwrap_or(false),
     }
 }

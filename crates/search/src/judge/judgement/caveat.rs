@@ -47,8 +47,6 @@ pub enum Caveat {
     UnorderedRetries,
     /// One feature of the scenario ignores another.
     Ignored(Ignored),
-    /// A named system would need a higher limit than its default, which this clause states.
-    CrossedDefault(&'static str),
     /// The import has assumed that no trace was dropped by sampling.
     Unsampled,
     /// A warning or an assumption of the import that wrote the scenario.
@@ -89,7 +87,6 @@ names! {
     QueuedSubagents => "queued_subagents",
     UnorderedRetries => "unordered_retries",
     Ignored => "ignored_feature",
-    CrossedDefault => "crossed_default",
     Unsampled => "unsampled",
     Imported => "imported",
 }
@@ -110,7 +107,7 @@ impl Caveat {
 
     /// Whether a search for the ceiling knows it better than the runs at one load do.
     pub fn is_of_search(&self) -> bool {
-        matches!(self, Caveat::BeyondMeasured(_) | Caveat::Ignored(_) | Caveat::CrossedDefault(_))
+        matches!(self, Caveat::BeyondMeasured(_) | Caveat::Ignored(_))
     }
 
     /// Whether its number changes with the load, so that it belongs to the load that the verdict names.
@@ -130,7 +127,6 @@ impl Caveat {
             Caveat::Imported(text) if StoredCaveat::read(text).heading == StoredHeading::Warning => {
                 Rank::Alarm
             }
-            Caveat::CrossedDefault(_) => Rank::Alarm,
             _ if self.is_of_failures() => Rank::Alarm,
             _ => Rank::Warning,
         }
@@ -189,7 +185,6 @@ pub(super) fn of_scenario(
     let never_restored = never_restored.filter(|quota| !is_unused(sample, quota)).map(Caveat::NeverRestored);
     (super::faults::caveats(sample, checks).into_iter())
         .chain(never_restored)
-        .chain(super::crossed_defaults::rules(sample).map(Caveat::CrossedDefault))
         .chain(
             scenario.service_limits().models_with_own_limits().map(|name| Caveat::OwnLimits(name.to_owned())),
         )

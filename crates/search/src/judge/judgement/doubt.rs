@@ -55,6 +55,8 @@ pub enum Doubt {
     NearSaturation,
     /// The work arrives in batches, whose delay no utilization shows.
     Batches,
+    /// The input of an import may overstate the work of each request, so nothing was searched.
+    MayOverstateWork,
     /// The scenario comes from a recording in which nothing has a limit.
     NoLimitKnown,
     /// The import has seen signs of a limit that it could not describe, and that may apply at this load.

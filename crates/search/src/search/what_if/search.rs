@@ -81,6 +81,9 @@ impl Variant<'_> {
         let Some(written) = self.scenario().filter(|own| !self.has_nothing_to_find(own, searched)) else {
             return Ok(FoundCeiling::unknown());
         };
+        if written.origin.may_overstate_work() {
+            return Ok(FoundCeiling::unknown());
+        }
         if let Some((limit, _)) = Lack::first_among(&written, &written.ceiling.limits) {
             return Ok(FoundCeiling { unmeasured: vec![limit.clone()], ..FoundCeiling::unknown() });
         }

@@ -277,7 +277,8 @@ impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
     #[inline(always)]
     fn continues(&mut self, job: JobId) -> bool {
         let Fabric { engine, executor, .. } = &mut self.fabric;
-        (engine.locks.is_some() && locks::continue_under_lock(engine, job))
+        executor.supervision.get_mut().is_some_and(|supervision| supervision.blocks(engine, job))
+            || (engine.locks.is_some() && locks::continue_under_lock(engine, job))
             || executor.continue_after_work(engine, job)
     }
 

@@ -5,6 +5,7 @@ use ceiling_core::stations::JobId;
 use super::Run;
 use super::starts::Held;
 use crate::swarm::duties::Pooling;
+use crate::swarm::runtime::execution::step_limit;
 use crate::swarm::runtime::results::Ready;
 use crate::swarm::runtime::workflows;
 use crate::swarm::work_event::WorkEvent;
@@ -20,11 +21,17 @@ impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
                 .duties
                 .note_finished(entry.message.task, engine.calendar.now().since(entry.visit.began_at));
         }
+        if let Some(limit) = executor.step_limit.get() {
+            step_limit::enforce(*limit, engine, job);
+        }
         let Message { task, tag, .. } = engine.stations.jobs.remove(job);
         // The coordination plane may end the task, so its agent and problem are read first.
         let state = engine.tasks.get(task);
         let (agent, problem) = (state.agent().expect("an executed task has an agent"), state.work.problem);
         let is_lost = !P::IS_PLAIN && engine.is_aborted(task);
+        if let Some((knowledge, results)) = executor.knowledge.get().zip(results.get_mut()) {
+            results.note_calls(task, knowledge.reuse(state));
+        }
         let emitted = executor.knowledge.get_mut().map(|knowledge| knowledge.conclude(engine, agent, task));
         let followers = executor.knowledge.get_mut().and_then(|knowledge| knowledge.take_followers(task));
         self.finished_step_count += 1;

@@ -9,6 +9,9 @@ impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
     pub(super) fn toggle_fault(&mut self, fault: FaultId) {
         self.note_silencing(fault);
         let Fabric { engine, messaging, executor, faults, failover, .. } = &mut self.fabric;
+        if let Some(supervision) = executor.supervision.get_mut() {
+            supervision.wake_all(engine);
+        }
         match faults.present().toggle(&mut Affected { engine, messaging, executor }, fault) {
             Some(Crash::OfCoordinator(station)) if !failover.saves_work => {
                 for task in faults::submitted_tasks(engine) {

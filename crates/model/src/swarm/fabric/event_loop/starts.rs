@@ -15,8 +15,15 @@ pub(super) enum Held {
 
 impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
     /// Lets agents collect the context and the outcomes for their new tasks.
-    #[inline]
+    #[inline(always)]
     pub(super) fn start_tasks(&mut self) {
+        let pending = &self.fabric.engine.pending;
+        if pending.starts.len() + pending.with_context.len() > 0 {
+            self.start_pending_tasks();
+        }
+    }
+
+    fn start_pending_tasks(&mut self) {
         while let Some(task) = self.fabric.engine.pending.starts.pop_front() {
             if !self.fabric.context.look_back(&mut self.fabric.engine, &mut self.fabric.messaging, task) {
                 self.consult(task);

@@ -29,6 +29,12 @@ pub(super) struct Frame {
     pub(super) is_canceled: bool,
     /// Whether the work for its last model call has yet to start.
     pub(super) has_unreported_call: bool,
+    /// The units of process pools that it has requested for its next call, or holds after it.
+    pub(super) pool_unit_count: u8,
+    /// Whether that call has started.
+    pub(super) has_used_units: bool,
+    /// Its model calls so far, if they have a limit.
+    pub(super) call_count: u32,
     /// The number of its groups that have not ended.
     pub(super) group_count: u32,
     /// The loops and the timeouts that the frame is in and the units that it holds, innermost last.
@@ -218,6 +224,9 @@ impl Frames {
             action: Running::Work(JobId::NONE),
             is_canceled: false,
             has_unreported_call: false,
+            pool_unit_count: 0,
+            has_used_units: false,
+            call_count: 0,
             group_count: 0,
             scopes,
             draw_count: 0,

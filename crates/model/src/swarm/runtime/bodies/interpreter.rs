@@ -37,6 +37,9 @@ impl BodyRunner {
         if self.table.fate(run.engine, index) != Fate::Open {
             return self.unwind(run, index);
         }
+        if self.limits.is_some() {
+            return self.run_within_limits(run, index);
+        }
         if std::mem::take(&mut self.table.get(index).has_unreported_call) {
             return Yield::Called;
         }
@@ -48,8 +51,8 @@ impl BodyRunner {
     }
 
     /// Executes one instruction. Returns `None` if the next can follow at once.
-    #[inline]
-    fn execute<P: Ports>(&mut self, run: &mut Services<'_, P>, index: u32) -> Option<Yield> {
+    #[inline(always)]
+    pub(super) fn execute<P: Ports>(&mut self, run: &mut Services<'_, P>, index: u32) -> Option<Yield> {
         let frame = self.table.get(index);
         let position = frame.next_op;
         frame.next_op += 1;
@@ -119,6 +122,12 @@ impl BodyRunner {
     pub(super) fn acquire<P: Ports>(&mut self, run: &mut Services<'_, P>, index: u32, resource: u16) {
         let frame = self.table.get(index);
         run.engine.tasks.get_mut(frame.account).work.key = frame.next_key();
+        self.request_unit(run, index, resource);
+    }
+
+    /// Like [`BodyRunner::acquire`], without a key for random draws.
+    pub(super) fn request_unit<P: Ports>(&mut self, run: &mut Services<'_, P>, index: u32, resource: u16) {
+        let frame = self.table.get(index);
         let message =
             Message::call(frame.account, run.engine.stations.resource(resource.into()), frame_tag(index));
         let unit = run.engine.stations.jobs.insert(message, Stage::Holding);
@@ -170,7 +179,7 @@ pub(super) fn released<P: Ports>(engine: &mut Engine<P>, frame: &Frame, unit: Jo
 }
 
 /// Executes an instruction that only selects the next one.
-#[inline]
+#[inline(always)]
 fn branch(frame: &mut Frame, op: &Op) {
     match op {
         Op::Loop { count, end } => match count.draw(frame.next_key()) {
@@ -193,12 +202,12 @@ fn branch(frame: &mut Frame, op: &Op) {
 }
 
 /// Draws a number of tokens, or returns 0 without a distribution.
-#[inline]
+#[inline(always)]
 pub(super) fn tokens(sampler: Option<&Sampler>, key: u64, counter: u64) -> u32 {
     sampler.map_or(0, |sampler| (sampler.draw(mixed(key, counter)) + 0.5) as u32)
 }
 
-#[inline]
+#[inline(always)]
 fn start_call<P: Ports>(
     run: &mut Services<'_, P>,
     frame: &mut Frame,
@@ -219,7 +228,7 @@ fn start_call<P: Ports>(
 }
 
 /// A call without output, whose prompt is the frame's context unless it has `own_tokens`.
-#[inline]
+#[inline(always)]
 pub(super) fn request<P: Ports>(
     engine: &Engine<P>,
     frame: &Frame,
@@ -252,7 +261,7 @@ pub(super) fn request<P: Ports>(
 }
 
 /// Makes a call. The client takes the key of the attempts' draws from the frame's account.
-#[inline]
+#[inline(always)]
 pub(super) fn send<P: Ports>(run: &mut Services<'_, P>, frame: &mut Frame, key: u64, request: CallRequest) {
     run.engine.tasks.get_mut(frame.account).work.key = key;
     frame.action = Running::Call(run.calls.present().call(run.engine, frame.account, request));
@@ -271,7 +280,7 @@ pub(super) fn compact<P: Ports>(engine: &mut Engine<P>, frame: &Frame, body: &Bo
 }
 
 /// Starts a tool call. Returns its duration.
-#[inline]
+#[inline(always)]
 fn start_tool<P: Ports>(
     engine: &mut Engine<P>,
     frame: &mut Frame,
@@ -286,7 +295,7 @@ fn start_tool<P: Ports>(
 
 /// Lets a frame spend `time` at a tool, scaled by the speed of its agent. Returns the scaled time. If that time
 /// `is_cpu`, the frame first waits for a core of its agent's host.
-#[inline]
+#[inline(always)]
 pub(super) fn use_tool<P: Ports>(
     engine: &mut Engine<P>,
     frame: &mut Frame,
@@ -308,7 +317,7 @@ pub(super) fn use_tool<P: Ports>(
 }
 
 /// Lets a frame spend `time` at a tool's station, which has no limit.
-#[inline]
+#[inline(always)]
 pub(super) fn work<P: Ports>(
     engine: &mut Engine<P>,
     frame: &mut Frame,

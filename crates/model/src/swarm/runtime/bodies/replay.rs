@@ -9,6 +9,7 @@ use super::{BodyRunner, Services, Yield};
 use crate::swarm::behavior::replay::{Activity, Replay, ReplayOp};
 use crate::swarm::runtime::calls::{CallRequest, RecordedCache};
 use crate::swarm::runtime::engine::Engine;
+use crate::swarm::setback::Setback;
 use crate::swarm::{Ports, StationId};
 
 impl BodyRunner {
@@ -71,6 +72,10 @@ impl BodyRunner {
             ReplayOp::Jump(target) => {
                 frame.next_op = self.program.position_of_recorded(target);
                 return None;
+            }
+            ReplayOp::Fail => {
+                run.engine.abandon(frame.account, Setback::Recorded);
+                self.wake(run.engine, index);
             }
             ReplayOp::End => return Some(self.end(run, index)),
         }

@@ -123,7 +123,10 @@ impl CallClient {
         attempt.id = self.last_attempt_id;
         attempt.response = self.providers.server(station).response(key, number);
         let draw = |timeout: &Sampler| timeout.duration(mixed(Stream::TIMEOUT.draw(key), number.into()));
-        if let Some(timeout) = self.providers.model(attempt.model).timeout.as_ref().map(draw) {
+        let model = self.providers.model(attempt.model);
+        if let Some(timeout) = model.timeout.as_ref().map(draw) {
+            let silence_max = model.silence_max.filter(|_| attempt.response == Response::Hang);
+            let timeout = silence_max.map_or(timeout, |silence| silence.min(timeout));
             attempt.times_out_at = now + timeout;
             engine
                 .calendar
@@ -200,6 +203,7 @@ impl CallClient {
             let draw = mixed(Stream::TIME_AFTER_FAILURE.draw(task.work.key), attempt.number.into());
             *time = match request.caller {
                 Caller::Frame(frame) => redraw(frame, draw).unwrap_or(*time),
+                Caller::Supervisor(_) => *time,
                 _ => engine.workload.solve_anew(&task.work, task.step(), draw),
             };
         }
@@ -246,7 +250,7 @@ impl CallClient {
 
     fn record_failure<P: Ports>(&mut self, engine: &mut Engine<P>, job: JobId, failure: Failure) {
         let (now, Message { task, tag, .. }) = (engine.now(), engine.message(job));
-        let Attempt { model, began_at, served_at, .. } = self.calls[tag.0 as usize].attempt;
+        let Attempt { model, began_at, served_at, number, .. } = self.calls[tag.0 as usize].attempt;
         let station = self.providers.station(model);
         let incident = match failure {
             Failure::Blocked(_) => Incident::BreakerOpen(station),
@@ -258,8 +262,13 @@ impl CallClient {
             Failure::Blocked(_) => (),
             Failure::Rejected(rejection) => {
                 engine.recorder.on_call_refused(now);
-                let is_down = matches!(rejection, Rejection::Down);
-                let outcome = if is_down { Outcome::Failed } else { Outcome::RateLimited };
+                let advice =
+                    self.providers.server(station).retry_after(engine.tasks.get(task).work.key, number);
+                let outcome = match rejection {
+                    Rejection::Down => Outcome::Failed,
+                    Rejection::RateLimited(wait) => Outcome::RateLimited(Some(advice.max(wait))),
+                    Rejection::Oversized => Outcome::RateLimited(None),
+                };
                 self.balancer.on_outcome(now, model, began_at, outcome);
             }
             Failure::Failed => {

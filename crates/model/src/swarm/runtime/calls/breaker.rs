@@ -3,7 +3,7 @@
 //! The state is evaluated when a caller looks at it, so the breaker needs no timer. A probe that never reports is
 //! replaced after another cooldown.
 
-use ceiling_core::kernel::SimTime;
+use ceiling_core::kernel::{SimDuration, SimTime};
 
 use crate::swarm::behavior::routes::BreakerConfig;
 
@@ -34,7 +34,8 @@ struct Counts {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Outcome {
     Answered,
-    RateLimited,
+    /// With its Retry-After time, if it has one.
+    RateLimited(Option<SimDuration>),
     Failed,
 }
 
@@ -74,7 +75,12 @@ impl Breaker {
         if self.is_open && outcome == Outcome::Answered {
             (self.is_open, self.blocked_until) = (false, now);
         } else if self.is_open || self.trips(now, outcome) {
-            (self.is_open, self.blocked_until) = (true, now + self.config.cooldown);
+            let cooldown = match outcome {
+                Outcome::RateLimited(Some(advice)) if self.config.heeds_retry_after => advice,
+                _ => self.config.cooldown,
+            };
+            self.is_open = true;
+            self.blocked_until = now + cooldown;
             (self.observes_from, self.counts) = (SimTime::MAX, Counts::default());
         }
     }
@@ -94,7 +100,7 @@ impl Breaker {
         counts.failures = counts.failures.saturating_add(1);
         counts.consecutive_failures = counts.consecutive_failures.saturating_add(1);
         let exceeds = |ratio: f64| f64::from(counts.failures) > ratio * f64::from(counts.attempts);
-        (config.opens_on_rate_limit && outcome == Outcome::RateLimited)
+        (config.opens_on_rate_limit && matches!(outcome, Outcome::RateLimited(_)))
             || config.consecutive_count.is_some_and(|count| counts.consecutive_failures >= count)
             || (counts.attempts >= config.attempt_count_min && config.failure_ratio.is_some_and(exceeds))
     }
@@ -102,8 +108,6 @@ impl Breaker {
 
 #[cfg(test)]
 mod tests {
-    use ceiling_core::kernel::SimDuration;
-
     use super::*;
 
     const CONFIG: BreakerConfig = BreakerConfig {
@@ -113,6 +117,7 @@ mod tests {
         window: SimDuration::from_ms(60_000),
         opens_on_rate_limit: false,
         cooldown: SimDuration::from_ms(30_000),
+        heeds_retry_after: false,
         probes: true,
     };
 
@@ -147,9 +152,18 @@ mod tests {
     #[test]
     fn an_answer_to_an_attempt_from_before_the_opening_does_not_close_the_breaker() {
         let mut breaker = Breaker::new(BreakerConfig { opens_on_rate_limit: true, ..CONFIG });
-        assert_eq!(attempt(&mut breaker, 5, Outcome::RateLimited), 35);
+        assert_eq!(attempt(&mut breaker, 5, Outcome::RateLimited(None)), 35);
         breaker.on_outcome(at_s(6), at_s(1), Outcome::Answered);
         assert_eq!(breaker.blocked_until(), at_s(35));
+    }
+
+    #[test]
+    fn a_retry_after_replaces_the_cooldown_only_if_the_breaker_heeds_it() {
+        let blocked = [false, true].map(|heeds_retry_after| {
+            let config = BreakerConfig { opens_on_rate_limit: true, heeds_retry_after, ..CONFIG };
+            attempt(&mut Breaker::new(config), 5, Outcome::RateLimited(Some(SimDuration::from_ms(2_000))))
+        });
+        assert_eq!(blocked, [35, 7]);
     }
 
     #[test]

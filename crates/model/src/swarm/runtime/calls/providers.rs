@@ -102,7 +102,7 @@ impl Providers {
     }
 
     /// Sets the tokens of an attempt, which depend on its model's cache and limit on the output.
-    #[inline]
+    #[inline(always)]
     pub(super) fn measure<P: Ports>(&self, engine: &Engine<P>, request: &CallRequest, attempt: &mut Attempt) {
         let model = self.model(attempt.model);
         let lookup =
@@ -182,7 +182,7 @@ impl Providers {
     }
 
     /// The time for which an attempt with the random key `key` occupies its server.
-    #[inline]
+    #[inline(always)]
     pub(super) fn service_time(&self, request: &CallRequest, attempt: &Attempt, key: u64) -> SimDuration {
         request.time.unwrap_or_else(|| {
             let (model, tokens) = (self.model(attempt.model), attempt.size.tokens);
@@ -223,7 +223,7 @@ impl Providers {
     }
 
     /// Bills an admitted attempt that has left its server, and settles its reservations.
-    #[inline]
+    #[inline(always)]
     pub(super) fn end<P: Ports>(&mut self, engine: &Engine<P>, attempt: &Attempt, progress: Progress) {
         let (now, tokens) = (engine.now(), attempt.size.tokens);
         let model = &self.config.list[usize::from(attempt.model)];

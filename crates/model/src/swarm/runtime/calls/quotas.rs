@@ -8,7 +8,6 @@
 //!   restored, it is the fraction used.
 //! - Only tool calls queue for a quota, and model calls retry. At saturation, small calls overtake large ones, and
 //!   callers without jitter retry in lockstep. Work can starve, and the metrics per task describe only the rest.
-//! - A `supervisor`'s calls are billed, but count against no quota.
 
 use std::ops::Range;
 

@@ -133,7 +133,7 @@ impl<P: Ports> Executor<P> {
     }
 
     /// Passes on the end of a call. Returns its execution, if the call was that execution's whole work.
-    #[inline]
+    #[inline(always)]
     pub(in crate::swarm) fn on_call_ended(&mut self, engine: &mut Engine<P>, call: Ended) -> Option<JobId> {
         match call.caller {
             Caller::Execution(execution) => {
@@ -141,6 +141,7 @@ impl<P: Ports> Executor<P> {
                 return Some(execution);
             }
             Caller::Frame(frame) => self.bodies.present().on_call_ended(engine, frame, call.output_tokens),
+            Caller::Supervisor(index) => self.supervision.present().on_call_ended(engine, index),
             Caller::Gone => (),
         }
         None

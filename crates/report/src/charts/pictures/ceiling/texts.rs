@@ -90,10 +90,8 @@ pub(super) fn subtitle(study: &RunStudy<'_>, lines: &[OverviewLine]) -> String {
         let calls = counted(preset.calls, "model call");
         format!("The result of {calls} takes {cpu} of CPU, as measured in {}.", preset.label)
     });
-    // In a body, that time follows each model call, so a reuse saves some of it.
-    let is_per_result =
-        file.body.is_empty() || file.stated_cpu().result_of(0).is_some_and(|result| result.calls.is_some());
-    let shares = is_per_result && study.topologies().into_iter().any(|topology| study.shares(topology));
+    let is_per_result = || file.stated_cpu().result_of(0).is_some_and(|result| result.calls.is_some());
+    let shares = is_per_result() && study.topologies().into_iter().any(|topology| study.shares(topology));
     let has_hub = |topology: &usize| file.stated_cpu().hub_of(*topology).is_some();
     let is_mixed = study.topologies().iter().any(has_hub) && !study.topologies().iter().all(has_hub);
     let reuse = result.as_ref().and(match (shares, is_mixed) {
