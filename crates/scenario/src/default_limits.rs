@@ -144,9 +144,9 @@ pub(crate) fn of_run(file: &ScenarioFile, index: usize, limits: &[DefaultLimit])
     }
 }
 
-/// The cores of each hub of the topology at `index`. Those of a supervisor are its calls, and no processes.
+/// The cores of each hub of the topology at `index`.
 pub(crate) fn cores_of_hub(file: &ScenarioFile, index: usize) -> Option<u32> {
-    file.stated_cpu().hub_of(index).filter(|hub| hub.supervisor.is_none()).map(|hub| hub.cores.get())
+    file.stated_cpu().hub_of(index).map(|hub| hub.cores.get())
 }
 
 fn result_of(file: &ScenarioFile, index: usize) -> Option<&ResultFile> {

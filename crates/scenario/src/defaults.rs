@@ -98,7 +98,9 @@ fn adjust_results(file: &mut ScenarioFile, findings: &Findings) {
 
 /// Without a topology, a framework or a client with a limit on its connections runs in one process, which uses one core.
 fn make_service_a_process(file: &mut ScenarioFile, findings: &Findings) {
-    let is_service = file.topology.len() == 1 && findings.is_implied("topology[0].coordination.independent");
+    let [topology] = &file.topology[..] else { return };
+    let is_service =
+        findings.is_implied(&format!("topology[0].coordination.{}", topology.coordination.name()));
     let has_preset = || file.stated_cpu().result_of(0).is_some_and(|result| result.preset.is_some());
     // A local model cannot be combined with hosts.
     if is_service && file.agent.mind_cpu_ratio.get() == 0.0 && (has_preset() || !of_clients(file).is_empty())

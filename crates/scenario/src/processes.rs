@@ -113,12 +113,11 @@ fn add_pool(scenario: &mut Scenario, limit: &DefaultLimit, name: &str, units: u3
         return pool;
     }
     held.needs_of_kinds.resize(workload.kinds.0.len().max(1), held.needs.clone());
-    let own_count = |step: usize| held.needs[step].throughout.len();
     for (kind, needs) in (0..).zip(&mut held.needs_of_kinds) {
         for (step, Needs { throughout, .. }) in (0..).zip(needs) {
-            // A step takes the units of its process first, and then its own resources.
+            // Like a body, a step takes its own resources first. Opposite orders could deadlock.
             if bodies.as_ref().is_none_or(|bodies| bodies.of_step(kind, Some(step)).is_none()) {
-                throughout.insert(throughout.len() - own_count(step.into()), pool.resource);
+                throughout.push(pool.resource);
             }
         }
     }

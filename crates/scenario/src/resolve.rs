@@ -165,6 +165,11 @@ fn completed(
         workers::resolve(file, &mut scenario);
     }
     check_cores(&scenario, findings);
+    if file.limits.and_then(|limits| limits.step_time).is_some_and(|time| time.is_zero()) {
+        findings.report(
+            Mistake::new("no step can end within 0 s").at("limits.step_time").help("state a longer time"),
+        );
+    }
     queries::check_limits(file, &mut scenario, findings);
     // The agents of a replay are no limit.
     let all_take_free_agents = scenario.recording.is_some() || scenario.holds_resources_across_spawns();

@@ -200,7 +200,10 @@ pub(crate) fn question(what: impl Into<String>, measure: impl Into<String>) -> O
 
 fn imported(StoredCaveat { heading, what, remedy }: &StoredCaveat) -> OpenQuestion {
     let start = if *heading == StoredHeading::Assumed { "Assumed: " } else { "" };
-    question(format!("{start}{what}"), remedy.as_deref().unwrap_or("check whether this affects the target"))
+    question(
+        format!("{start}{what}"),
+        remedy.as_deref().unwrap_or("check the import's warnings about its input"),
+    )
 }
 
 fn extrapolation(Extrapolation { load_ratio, factor }: Extrapolation) -> String {

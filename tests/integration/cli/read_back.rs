@@ -8,7 +8,7 @@ use super::Sandbox;
 /// The calls have 1,000 and 2,100 input tokens, and take 5 s with the tool.
 const AGENT: &str = "agents = [50]
 workload.arrivals.poisson.rate = '30 /min'
-topology = [{ name = 'app', coordination.independent = {} }]
+topology = [{ name = 'app', coordination.independent = {}, assignment = 'fixed' }]
 model = [{ name = 'llm', input_tokens_per_minute = 310_000, prices_per_million = { input = 10, output = 10 } }]
 [[body]]
 name = 'agent'

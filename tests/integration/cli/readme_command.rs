@@ -38,7 +38,7 @@ fn a_comparison_is_short_and_draws_the_ceilings() {
     assert!(short.lines().all(|line| line.chars().count() <= 100), "{short}");
     assert!(
         short.starts_with(
-            "central hub: supports about 220 agents (87 to 290), or 23 tasks/s. Bottleneck: hub CPU"
+            "central hub: supports about 220 agents (88 to 300), or 23 tasks/s. Bottleneck: hub CPU"
         ),
         "{short}"
     );

@@ -37,7 +37,11 @@ fn calls_that_start_together_are_a_backlog() {
         assert!(report.contains("they are a backlog"), "{report}");
         let deadline = "workload.backlog.deadline=10 min";
         let done = sandbox.ceiling(&["run", "batch.toml", "--quiet", "--agents", "1", "--set", deadline]);
-        assert!(done.data().contains("does not support 1 agent"), "{done:?}");
+        // The durations may include waits, so one agent might be enough.
+        assert!(
+            done.data().contains("undecided for 1 agent") && done.data().contains("1.63 agents"),
+            "{done:?}"
+        );
         assert!(run(&text, "plan", &[]).1.contains("a backlog without an arrival rate"));
     }
 }

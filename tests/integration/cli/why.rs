@@ -136,7 +136,7 @@ fn a_fix_quotes_a_name_with_a_dot() {
 
 #[test]
 fn random_assignment_is_named_and_mended() {
-    let topology = "agents = [100]\ntopology = [{ name = 'app', coordination.independent = {} }]\n";
+    let topology = "agents = [100]\ntopology = [{ name = 'app', coordination.independent = {}, assignment = 'fixed' }]\n";
     let rest = "model = [{ name = 'llm' }]\nceiling.requirements = ['p99 latency < 15 s']";
     let answer = Answer::of(&[RATE, topology, ONE_CALL, rest]);
     answer.assert_cause("idle_agents", "`topology.assignment`");

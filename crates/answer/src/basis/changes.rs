@@ -116,7 +116,9 @@ impl<'a> ChangeRequest<'a> {
             changes.push(self.confirmed(&failing, action, fix.flags.clone(), self.variant)?);
         }
         if fix.is_none_or(|fix| fix.raises.is_empty()) {
-            changes.extend(self.higher_limits(&failing)?);
+            // The fix may itself be a higher limit.
+            let is_relevant = |change: &Change| fix.is_none() || change.action != Action::AmpleLimits;
+            changes.extend(self.higher_limits(&failing)?.filter(is_relevant));
         }
         Ok(changes)
     }

@@ -206,8 +206,9 @@ mod tests {
 
     /// The scenario keys that affect runs, and are hashed as written. Every new key must be added here or to
     /// `UNHASHED_KEYS`.
-    const HASHED_KEYS: [&str; 23] = [
+    const HASHED_KEYS: [&str; 24] = [
         "hosts",
+        "limits",
         "inbox",
         "measured",
         "recording",

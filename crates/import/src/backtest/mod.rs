@@ -11,6 +11,8 @@ mod reproduction;
 mod result;
 mod suspicion;
 
+use std::collections::BTreeSet;
+
 use self::load::HoldoutLoad;
 use self::metrics::HoldoutMetrics;
 pub use self::result::{Backtest, Comparison};
@@ -102,14 +104,24 @@ impl<'a> BacktestRun<'a> {
             return Ok(None);
         }
         let own = self.deck.as_one_window().without(|request| !is_held_out[request as usize]);
-        let deck = match system.limits.servers.is_empty() {
+        let deck = match self.is_timed_by_server(&own) {
             _ if own.cards.is_empty() => deck,
-            true => own.with_requests_of(&deck, &workload.requests).unwrap_or(deck),
-            // A server times each call by its tokens.
-            false => own,
+            true => own,
+            false => own.with_requests_of(&deck, &workload.requests).unwrap_or(deck),
         };
         let load = HoldoutLoad::choose(system, &[training], &holdout);
         self.tested(HoldoutMetrics::measure(system, workload, &holdout, load), &deck)
+    }
+
+    /// Whether each request of `deck` is one call to a server, whose model takes the duration from the tokens alone.
+    fn is_timed_by_server(&self, deck: &Deck) -> bool {
+        let requests = &self.workload.requests;
+        let calls = deck.cards.iter().map(|card| match requests.spans_of(card.request) {
+            [call] => Some(call.label),
+            _ => None,
+        });
+        let labels: Option<BTreeSet<_>> = calls.collect();
+        labels.is_some_and(|labels| labels.len() <= self.system.limits.servers.len())
     }
 
     /// Tests the scenario on another input.

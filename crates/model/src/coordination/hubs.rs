@@ -230,9 +230,10 @@ impl<L: Layout> Coordination for Hubs<L> {
         if self.supervisor.as_ref().is_some_and(|supervisor| !supervisor.has_no_history()) {
             fabric.keep_sessions();
         }
-        self.free_kinds = self.free_kinds(fabric.costs(), fabric.is_archive_free());
-        self.ignores_results =
-            self.has_no_work_for_results() && fabric.is_archive_free() && !self.free_kinds[RESULT.index()];
+        self.free_kinds = self.free_kinds(fabric.costs(), fabric.adds_nothing_at_hub());
+        self.ignores_results = self.has_no_work_for_results()
+            && fabric.adds_nothing_at_hub()
+            && !self.free_kinds[RESULT.index()];
         if self.has_steps {
             fabric.keep_activities();
             self.dispatcher =

@@ -17,7 +17,7 @@ pub struct LimitsFile {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub steps: Option<NonZeroU32>,
     /// The model calls that one process has open through a `client` or the OpenAI Agents SDK. Default: 1,000, and with
-    /// `litellm` at most 500 for each provider.
+    /// `litellm` at most 500 times the number of providers.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub connections: Option<NonZeroU32>,
     /// The model calls that an agent makes in sequence for one task. Under the OpenAI Agents SDK, a further call fails the

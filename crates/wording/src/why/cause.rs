@@ -154,7 +154,9 @@ fn loss(cause: &Overhead, work: &str) -> String {
             format!("{action} exceeds its timeout of {}", time_with(*time_ns as f64 / 1e9, 3))
         }
         Overhead::SystemLimit { rule, .. } => rule.clone(),
-        Overhead::RecordedFailures => format!("{work}s fail as they did in the recording"),
+        Overhead::RecordedFailures => {
+            format!("{work}s fail as they did in the recording (a requirement on `abandoned` can allow that)")
+        }
         Overhead::SpentQuota(id) => format!("{} is used up", one_of(id)),
         Overhead::Conflicts => "writes conflict until their attempts are used up".to_owned(),
         Overhead::Fault => "a fault ends the work".to_owned(),

@@ -139,10 +139,9 @@ fn standstill(focus: &Focus<'_>) -> Option<GapCause> {
     let delays = focus.measured.delays();
     let causes = || delays.iter().map(|delay| &delay.cause);
     let repeated = causes().find(|cause| cause.component() == MetricKey::DecideMean);
-    let waiting = || causes().find(|cause| cause.component() != MetricKey::WaitForAgentMean);
-    let of_delay = |cause: &Overhead| GapCause::Standstill { cause: cause.clone() };
-    let of_losses = || lost(focus, None).filter(|_| focus.is_of_losses());
-    repeated.map(of_delay).or_else(of_losses).or_else(|| waiting().map(of_delay))
+    let cause =
+        repeated.or_else(|| causes().find(|cause| cause.component() != MetricKey::WaitForAgentMean))?;
+    Some(GapCause::Standstill { cause: cause.clone() })
 }
 
 fn of_worse_runs(focus: &Focus<'_>, sum: &Sum, discrepancy: Discrepancy) -> Option<GapCause> {

@@ -64,15 +64,12 @@ pub struct Calls {
 }
 
 impl Sum {
+    const EMPTY: Sum =
+        Sum::Utilization { demand: None, level: 1.0, rate_hz: 0.0, is_peak: false, clients: None };
+
     pub(super) fn of(focus: &Focus<'_>) -> Option<Sum> {
         if !focus.source.has_ended() {
-            return Some(Sum::Utilization {
-                demand: None,
-                level: 1.0,
-                rate_hz: 0.0,
-                is_peak: false,
-                clients: None,
-            });
+            return Some(Sum::EMPTY);
         }
         let bottleneck = focus.bottleneck.as_ref().filter(|queue| queue.resource.utilization >= IDLE_RATIO);
         if let Some(server) = bottleneck.and_then(|queue| queue.resource.hosting_server()) {
@@ -91,7 +88,9 @@ impl Sum {
             true => Sum::of_ceiling(focus, demand.clone()?),
             false => None,
         };
-        Sum::of_backlog(focus).or_else(of_edge).or_else(|| Sum::of_load(focus, demand))
+        let sum = Sum::of_backlog(focus).or_else(of_edge).or_else(|| Sum::of_load(focus, demand));
+        // Failures have a cause even if no resource is in use.
+        sum.or(focus.is_of_losses().then_some(Sum::EMPTY))
     }
 
     /// Whether there is nothing to multiply: no limit is in use, or no request has ended.

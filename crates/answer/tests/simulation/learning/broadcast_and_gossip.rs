@@ -17,7 +17,7 @@ const SWARM: u32 = 250;
 const ONCE: &str = "0,1,7\n100000,1,8";
 
 fn run_independent(rows: &str, agent_count: u32, learning: &str, settings: &[&str]) -> RunSummary {
-    let planes = format!("coordination.independent = {{}}\nlearning.{learning}");
+    let planes = format!("assignment = \"fixed\"\ncoordination.independent = {{}}\nlearning.{learning}");
     Tiny { agent_count, rows, planes: &planes, settings }.run()
 }
 

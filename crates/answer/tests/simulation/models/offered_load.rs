@@ -44,7 +44,7 @@ fn calls_that_time_out_in_the_queue_are_offered_load() {
 fn a_quota_that_has_no_room_for_a_call_is_saturated() {
     let text = "agents = [3]\nreplicates = 1\nduration = '1 h'\nwarm_up = '10 min'\n\
          topology = [{ name = 'app', coordination.independent = {} }]\n\
-         model = [{ name = 'first', preset = 'azure_openai', max_tokens = 5000, tokens_per_minute = 10000 }]\n\
+         model = [{ name = 'first', preset = 'azure_openai', max_tokens = 5000, tokens_per_minute = 10000, requests_per_minute = 600 }]\n\
          body = [{ name = 'agent', do = [{ call = 'first', time = '1 s', input = 1000, output = 10 }] }]";
     let summary = run(text, &[]);
     assert_utilization(&summary, "model first (tokens)", 1.0);

@@ -52,7 +52,11 @@ fn azure_adds_max_tokens_and_resets_each_minute() {
 #[test]
 fn a_reservation_of_max_tokens_is_returned_when_the_call_ends() {
     let failed = |preset: &str, agents: &str, ratio: f64| {
-        let quota = ["model.first.tokens_per_minute=10000", "model.first.max_tokens=4000"];
+        let quota = [
+            "model.first.tokens_per_minute=10000",
+            "model.first.requests_per_minute=600",
+            "model.first.max_tokens=4000",
+        ];
         let jobs = ["workload.backlog.jobs=3", "model.first.retry.max_attempts=1", preset, agents];
         assert_metrics(&with_one_model(ONE_CALL, &[&quota[..], &jobs].concat()), &[(GivenUp, ratio)]);
     };

@@ -35,8 +35,8 @@ fn a_one_step_workflow_waits_as_long_as_a_single_task() {
     let round_robin_s = round_robin_response_s(10, RATE_HZ);
     let step = "workload.workflow.step = [{ name = \"only\" }]\n";
     for (workflow, topology, latency_s) in [
-        ("", "coordination.independent = {}", random_s),
-        (step, "coordination.independent = {}", random_s),
+        ("", "assignment = \"fixed\"\ncoordination.independent = {}", random_s),
+        (step, "assignment = \"fixed\"\ncoordination.independent = {}", random_s),
         (step, "coordination.peer = {}", random_s),
         (step, "assignment = \"round_robin\"\ncoordination.independent = {}", round_robin_s),
     ] {

@@ -69,7 +69,7 @@ fn a_framework_ends_a_loop_at_its_limit() {
 
 #[test]
 fn kafka_fails_the_steps_that_outlast_its_poll_interval() {
-    let text = "agents = [2000]\nworkload.arrivals.poisson.rate = '5 /s'\nworkload.task.solve.uniform = { min = '0 s', max = '400 s' }
+    let text = "agents = [2000]\nworkload.arrivals.poisson.rate = '5 /s'\nworkload.task.solve.uniform = { lower = '0 s', upper = '400 s' }
         topology = [{ name = 'log', coordination.event_spine = { profile = 'kafka', partitions = 2000 } }]";
     assert!((value(text, GivenUp) - 0.25).abs() < 0.03);
 }

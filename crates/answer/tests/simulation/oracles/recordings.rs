@@ -50,7 +50,7 @@ fn stratum_mean(index: u32) -> f64 {
 }
 
 fn load_groups(groups: &[Group], overrides: &[&str]) -> Result<Loaded, String> {
-    let mut rows = vec![[&RECORDED_COLUMNS[..], &OPTIONAL_COLUMNS].concat().join(",")];
+    let mut rows = vec![[&RECORDED_COLUMNS[..], &OPTIONAL_COLUMNS[..2]].concat().join(",")];
     let requests = groups.iter().flat_map(|group| (0..REQUEST_COUNT).map(move |index| (group, index)));
     for (request, (Group { prepare_s, task_s, window, replica }, index)) in (1..).zip(requests) {
         let task_s = task_s * stratum_mean(index);

@@ -48,13 +48,13 @@ fn human_steps_use_no_cpu_and_do_not_count_as_processing_time() {
     assert_close(mean(MetricKey::TaskLatencyMean), 7.026);
     assert_close(mean(MetricKey::CoordinationLatencyMean), 0.026);
     assert!((mean(MetricKey::Messages) - 4.0).abs() < 0.1, "{}", mean(MetricKey::Messages));
-    // The hub handles the submit and three results (4 × 1 ms), and sends three instructions and the answer (4 × 2 ms).
-    // The agent handles two instructions and sends two results.
+    // The hub handles the submit and two results (3 × 1 ms), and sends three instructions (3 × 2 ms). The last step ends at
+    // its agent. The agent handles two instructions and sends two results.
     let hub = "transport.latency = \"0 s\"\ncoordination.hub = { result = \"0 s\" }";
     let sweep = simulate(head, hub, &rare);
     let mean = |metric| sweep.mean("one", 1, metric);
     assert_close(mean(MetricKey::HumanMean), 4.0);
-    assert_close(mean(MetricKey::TaskLatencyMean), 7.0 + 0.012 + 2.0 * (0.001 + 0.002 + 0.010));
+    assert_close(mean(MetricKey::TaskLatencyMean), 7.0 + 0.009 + 2.0 * (0.001 + 0.002 + 0.010));
 }
 
 #[test]

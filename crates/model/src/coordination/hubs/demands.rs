@@ -126,15 +126,16 @@ impl<L: Layout> Hubs<L> {
             && self.parameters.per_agent.is_zero()
     }
 
-    /// For each message kind, whether the hub never needs CPU time to handle it.
-    pub(super) fn free_kinds(&self, costs: &Costs, is_archive_free: bool) -> [bool; 6] {
+    /// For each message kind, whether the hub never needs CPU time to handle it. `adds_nothing` is
+    /// [`Fabric::adds_nothing_at_hub`].
+    pub(super) fn free_kinds(&self, costs: &Costs, adds_nothing: bool) -> [bool; 6] {
         let handles = |kind| self.handle(costs, kind).is_zero();
-        let instructs = self.is_instruction_free(costs) && is_archive_free;
+        let instructs = self.is_instruction_free(costs) && adds_nothing;
         let sends = |kind| self.send_bytes(costs, self.length(kind)).is_zero();
         let transfers = !self.has_steps || self.queues.len() == 1 || sends(TRANSFER);
         let is_sending_free = (!self.is_combined() || instructs) && transfers;
         let takes_results = self.has_no_work_for_results()
-            && is_archive_free
+            && adds_nothing
             && is_sending_free
             && (!self.has_steps || sends(FINAL));
         [

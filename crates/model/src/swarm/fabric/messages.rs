@@ -45,7 +45,7 @@ impl<P: Ports> Fabric<P> {
             + self.result_growth(task, |growth| growth.agent)
     }
 
-    /// What is due with the result of `task`, of the `time` that a hub or an agent needs for a whole result. A body has already
+    /// The part of the CPU `time` of a hub or an agent that `task` pays with its result. A body has already
     /// paid for each of its model calls.
     #[inline]
     pub(crate) fn for_calls(&self, task: TaskId, time: SimDuration) -> SimDuration {
@@ -61,6 +61,11 @@ impl<P: Ports> Fabric<P> {
     #[inline]
     pub(crate) fn result_growth(&self, task: TaskId, of: fn(ResultGrowth) -> SimDuration) -> SimDuration {
         self.results.get().map_or(SimDuration::ZERO, |results| results.growth(&self.engine, task, of))
+    }
+
+    /// Whether neither an archive nor earlier results ever add to a hub's CPU time.
+    pub(crate) fn adds_nothing_at_hub(&self) -> bool {
+        self.is_archive_free() && self.results.get().is_none_or(|results| !results.grows_at_hub())
     }
 
     /// The CPU time to handle a message of `bytes` at an agent's inbox.

@@ -32,13 +32,12 @@ impl<P: Ports> Fabric<P> {
     /// which takes `time` if nothing waits. Without a model, this only counts the tokens.
     pub(crate) fn call_model(&mut self, task: TaskId, kind: Kind, tokens: Tokens, time: SimDuration) {
         let Fabric { engine, executor, .. } = self;
-        // A named model bills its calls itself.
-        if executor.call_timing == CallTiming::ByStep || !executor.calls.is_some() {
-            engine.recorder.on_tokens_spent(engine.now(), tokens.input, tokens.output);
-        }
-        let Some(client) = executor.calls.get_mut() else { return };
+        let Some(client) = executor.calls.get_mut() else {
+            return engine.recorder.on_tokens_spent(engine.now(), tokens.input, tokens.output);
+        };
         if !executor.supervision.is_some() {
-            executor.supervision = Optional::new(Some(Box::new(Supervision::new(kind))));
+            let supervision = Supervision::new(kind, executor.call_timing == CallTiming::ByStep);
+            executor.supervision = Optional::new(Some(Box::new(supervision)));
         }
         executor.supervision.present().call(engine, client, task, tokens, time);
     }

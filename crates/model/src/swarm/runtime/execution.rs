@@ -21,6 +21,7 @@ use self::look_ups::LookUp;
 pub(in crate::swarm) use self::look_ups::LookUps;
 pub(in crate::swarm) use self::preemption::Preemption;
 pub(in crate::swarm) use self::work::FrameStop;
+use super::accounting::trace_log::log_wait_for_unit;
 use super::bodies::{BodyRunner, frame_of_tag};
 use super::calls::CallClient;
 use super::engine::{Engine, Optional};
@@ -281,6 +282,9 @@ impl<P: Ports> Executor<P> {
 
     /// Gives a unit of a resource to the next waiting holder.
     pub(in crate::swarm) fn grant_unit(&mut self, engine: &mut Engine<P>, unit: JobId) {
+        if engine.latency.trace().is_some() {
+            log_wait_for_unit(engine, unit);
+        }
         if frame_of_tag(engine.message(unit).tag).is_some() {
             return self.bodies.present().on_unit_granted(engine, unit);
         }

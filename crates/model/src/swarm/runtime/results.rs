@@ -134,6 +134,10 @@ impl Results {
         of(self.config.growth).scaled(self.earlier_count(engine, task).into())
     }
 
+    pub(in crate::swarm) fn grows_at_hub(&self) -> bool {
+        !self.config.growth.hub.is_zero()
+    }
+
     fn earlier_count<P: Ports>(&self, engine: &Engine<P>, task: TaskId) -> u32 {
         let sessions = engine.sessions.get().filter(|_| !self.config.growth.is_zero());
         let step_count = engine.workflows.graph().steps.len().max(1) as u32;

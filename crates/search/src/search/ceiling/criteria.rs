@@ -176,6 +176,11 @@ impl Objective for Criteria<'_> {
         self.limits.get(limit).is_none_or(is_of_failures)
     }
 
+    fn replays_failures(&self, value: f64) -> bool {
+        let Some((scenario, _)) = self.evaluations.variable.at(value) else { return false };
+        scenario.recording.as_ref().is_some_and(|recording| recording.replay.failed_count > 0)
+    }
+
     fn has_deadlocked(&self) -> bool {
         self.evaluations.done.iter().any(|one| one.deadlocked().is_some())
     }

@@ -170,6 +170,11 @@ pub(super) trait Objective {
         false
     }
 
+    /// Whether the scenario at a value replays requests that fail at any load.
+    fn replays_failures(&self, _value: f64) -> bool {
+        false
+    }
+
     /// Whether a run of the search has ended in a deadlock.
     fn has_deadlocked(&self) -> bool {
         false

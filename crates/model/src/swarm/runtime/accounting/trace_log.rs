@@ -262,6 +262,20 @@ pub(in crate::swarm) fn log_event<P: Ports>(engine: &mut Engine<P>, event: &Even
     }
 }
 
+/// Logs the wait for a `unit` at its resource, although an event at another station has freed it.
+#[cold]
+pub(in crate::swarm) fn log_wait_for_unit<P: Ports>(engine: &mut Engine<P>, unit: JobId) {
+    let station = engine.message(unit).to;
+    let Some(log) = engine.latency.trace() else { return };
+    let of_event = log.current_subject;
+    log.current_subject =
+        Some(EventSubject { station, occupation: None, task: of_event.and_then(|one| one.task) });
+    engine.end_wait(unit, Part::StationWait);
+    if let Some(log) = engine.latency.trace() {
+        log.current_subject = of_event;
+    }
+}
+
 /// Logs a job that a station has served, or a message that has passed it at no cost.
 #[cold]
 pub(in crate::swarm) fn log_service<P: Ports>(engine: &mut Engine<P>, station: StationId, id: JobId) {

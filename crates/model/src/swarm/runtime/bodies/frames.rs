@@ -35,6 +35,8 @@ pub(super) struct Frame {
     pub(super) has_used_units: bool,
     /// Its model calls so far, if they have a limit.
     pub(super) call_count: u32,
+    /// The highest such count of its branches.
+    pub(super) branch_call_count: u32,
     /// The number of its groups that have not ended.
     pub(super) group_count: u32,
     /// The loops and the timeouts that the frame is in and the units that it holds, innermost last.
@@ -227,6 +229,7 @@ impl Frames {
             pool_unit_count: 0,
             has_used_units: false,
             call_count: 0,
+            branch_call_count: 0,
             group_count: 0,
             scopes,
             draw_count: 0,

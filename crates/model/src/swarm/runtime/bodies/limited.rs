@@ -1,9 +1,9 @@
 //! Runs a frame within the limits of a named system: each call first takes a unit of the pools that serve it, and an agent
 //! makes a limited number of model calls.
 
-use super::frames::{Scope, State};
+use super::frames::{Group, Scope, State};
 use super::interpreter::release;
-use super::program::Op;
+use super::program::{Members, Op};
 use super::{BodyRunner, Services, Yield};
 use crate::swarm::behavior::replay::{Activity, ReplayOp};
 use crate::swarm::setback::Setback;
@@ -14,6 +14,7 @@ impl BodyRunner {
     #[inline(never)]
     pub(super) fn run_within_limits<P: Ports>(&mut self, run: &mut Services<'_, P>, index: u32) -> Yield {
         loop {
+            self.share_call_count(index);
             let frame = self.table.get(index);
             if frame.has_used_units && frame.pool_unit_count > 0 {
                 frame.pool_unit_count -= 1;
@@ -33,6 +34,20 @@ impl BodyRunner {
             if let Some(outcome) = outcome {
                 return outcome;
             }
+        }
+    }
+
+    /// A branch goes on counting the calls of its parent, which later goes on from the highest count of its branches.
+    fn share_call_count(&mut self, index: u32) {
+        let frame = self.table.get(index);
+        frame.call_count = frame.call_count.max(frame.branch_call_count);
+        let Some(group) = frame.start.group.filter(|_| !frame.is_canceled) else { return };
+        let Group { frame: parent, op, .. } = self.groups[group as usize];
+        if !matches!(self.program.fork_at(op).1, Members::Subagents(_)) {
+            let count = frame.call_count.max(self.table.get(parent).call_count);
+            self.table.get(index).call_count = count;
+            let highest = &mut self.table.get(parent).branch_call_count;
+            *highest = count.max(*highest);
         }
     }
 

@@ -248,13 +248,17 @@ fn interrupt<P: Ports>(
         executor.discard_work(engine, message.task, done_ratio);
     }
     let remaining = engine.interrupt(station, old_slot);
+    let mut whole = visit.demand;
     if !keeps_work {
         engine.recorder.on_redone(now, now - visit.began_at);
+        if let Some(supervision) = executor.supervision.get_mut() {
+            whole = supervision.cancel(engine, executor.calls.present(), old_slot).unwrap_or(whole);
+        }
     }
     // No event refers to a blocked execution, so it keeps its slot.
     let job = if was_blocked { old_slot } else { engine.stations.jobs.relocate(old_slot) };
     let parallel_part = engine.locks.as_mut().and_then(|locks| locks.move_job(old_slot, job, keeps_work));
-    let demand = if keeps_work { remaining } else { visit.demand };
+    let demand = if keeps_work { remaining } else { whole };
     let demand = engine.outages.present().speed(station).map_or(demand, |speed| demand.scaled(speed));
     if is_discarded
         && let Some(followers) = executor.knowledge.get_mut().and_then(|all| all.take_followers(message.task))
@@ -314,6 +318,9 @@ fn resume<P: Ports>(
     let is_repeated = !keeps_work && !engine.stage(job).is_execution();
     let begins_at = if is_repeated { engine.start_on_host(station, demand) } else { engine.now() };
     let ends_at = engine.stations.resume(begins_at, station, job, demand);
+    if let Some(supervision) = executor.supervision.get_mut().filter(|_| is_repeated) {
+        supervision.repeat(engine, executor.calls.present(), job);
+    }
     match (blocks, call) {
         (true, Some(rest)) => executor.resume_call(engine, job, rest),
         (true, None) => executor.begin_blocked(engine, job),
