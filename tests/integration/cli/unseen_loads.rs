@@ -39,7 +39,7 @@ fn calls_that_start_together_are_a_backlog() {
         let done = sandbox.ceiling(&["run", "batch.toml", "--quiet", "--agents", "1", "--set", deadline]);
         // The durations may include waits, so one agent might be enough.
         assert!(
-            done.data().contains("undecided for 1 agent") && done.data().contains("1.63 agents"),
+            done.data().contains("undecided for 1 agent") && done.data().contains("--agents 2"),
             "{done:?}"
         );
         assert!(run(&text, "plan", &[]).1.contains("a backlog without an arrival rate"));

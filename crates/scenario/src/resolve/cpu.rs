@@ -78,7 +78,7 @@ pub(super) fn resolve(
             check_result(file, result, &path, findings);
             path
         });
-        check_supervisor(file, scenario, index, findings);
+        check_supervisor(file, index, findings);
         let (tables, path) = (CpuTables::of(file, index), own_path.unwrap_or("workload.result".to_owned()));
         let has_scans =
             topology.learning.effects().has_scans && file.knowledge.scan.is_some_and(|scan| !scan.is_zero());
@@ -102,10 +102,10 @@ pub(super) fn resolve(
 }
 
 /// A hub that shares its cores among all jobs cannot keep one for a visit that waits for a model.
-fn check_supervisor(file: &ScenarioFile, scenario: &Scenario, index: usize, findings: &mut Findings) {
+fn check_supervisor(file: &ScenarioFile, index: usize, findings: &mut Findings) {
     let hub = file.stated_cpu().hub_of(index);
     let is_shared = hub.is_some_and(|hub| hub.supervisor.is_some() && hub.discipline != Discipline::Fifo);
-    if is_shared && !scenario.models.is_empty() {
+    if is_shared && (file.provider.is_some() || !file.model.is_empty()) {
         let mistake = Mistake::new("a supervisor that calls a model cannot use `processor_sharing`");
         let help = "remove `discipline`; the hub's `cores` are the calls that it makes at once";
         findings.report(mistake.at(format!("topology[{index}].coordination")).help(help));

@@ -95,3 +95,40 @@ fn a_provider_enforces_the_requests_of_its_preset() {
         body = [{ name = 'agent', do = [{ call = 'llm', input = 10, output = 10, time = '1 s' }] }]";
     assert_near(small_calls, Throughput, 10.0);
 }
+
+#[test]
+fn the_calls_of_a_branch_count_toward_the_limit_of_its_agent() {
+    let text = |count: u32| {
+        format!(
+            "agents = [2]\nworkload.result.preset = 'openai_agents'
+            body = [{{ name = 'agent', do = [{{ count = {count}, loop = [
+                {{ count = 3, parallel = [{{ call = 'provider', time = '1 s' }}] }}] }}] }}]"
+        )
+    };
+    assert_near(&text(10), GivenUp, 0.0);
+    assert_near(&text(11), GivenUp, 1.0);
+}
+
+#[test]
+fn the_agents_of_a_supervisor_share_the_connections_of_its_process() {
+    let text = "agents = [8]\nlimits.connections = 1\nmodel = [{ name = 'llm', client = 'openai_sdk' }]
+        body = [{ name = 'agent', do = [{ call = 'llm', time = '30 s' }] }]
+        topology = [{ name = 'app', coordination.hub = { cores = 1, supervisor = {} } }]";
+    assert_near(text, Throughput, 1.0 / 30.0);
+}
+
+#[test]
+fn a_supervisor_calls_again_after_a_crash() {
+    let text = |stall: &str| {
+        format!(
+            "agents = [1]\nworkload.arrivals.bursts = {{ count = 1, every = '10 min' }}\nmodel = [{{ name = 'llm' }}]
+            body = [{{ name = 'agent', do = [{{ call = 'llm', time = '3 s' }}] }}]
+            topology = [{{ name = 'app', coordination.hub.supervisor = {{ base = '10 s', per_output = '0 s', per_input = '0 s' }} }}]
+            fault = [{{ of = 'coordinator', at = '660 s', duration = '20 s' }},
+                {{ of = 'provider', at = '605 s', duration = '{stall}', keeps_work = true }}]"
+        )
+    };
+    // The call takes 10 s after the later of the two repairs.
+    assert_near(&text("60 s"), TaskLatencyMax, 90.0);
+    assert_near(&text("120 s"), TaskLatencyMax, 135.0);
+}

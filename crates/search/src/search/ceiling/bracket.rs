@@ -5,7 +5,7 @@ use super::evaluations::Halt;
 use super::length::RunSize;
 use super::objective::{Broken, FAR_LOAD, Measurement, Objective};
 use super::observed::mean;
-use super::replicates::{BLOCK_REPLICATES, BRIEF_REPLICATES};
+use super::replicates::BRIEF_REPLICATES;
 use super::variable::Range;
 
 /// Bisection stops when the bracket's width is at most this fraction of its lower end.
@@ -30,12 +30,6 @@ const SURE_ERRORS: f64 = 10.2;
 
 /// The largest factor of a step if the crossing is expected nearby.
 const FACTOR_MAX: f64 = 4.0;
-
-/// Failures do not come from the load if a quarter of it leaves this fraction of their excess over the limit.
-const LASTING_RATIO: f64 = 0.8;
-
-/// That excess must amount to this many tasks.
-const FAILURE_COUNT_MIN: f64 = 20.0;
 
 /// The result of the first phase of a search.
 #[derive(Clone, Debug, PartialEq)]
@@ -113,7 +107,6 @@ pub(super) fn step_by_load(
     let (mut holds, mut breaks) = (None, None);
     let (mut value, mut far_load) = (range.nearest(start), None);
     let mut spare: Option<(f64, Measurement)> = None;
-    let mut failing: Option<(f64, Measurement)> = None;
     loop {
         // A saturated pool ends the search for a need, and a single run may saturate one by chance.
         let measured = probe_or_measure(objective, range, value, far_load).and_then(|first| {
@@ -141,9 +134,11 @@ pub(super) fn step_by_load(
         if measurement.load == Some(0.0) && !is_broken && !is_need && objective.is_linear() {
             return Ok(Bracket::Unused { up_to: range.max });
         }
-        let is_lasting =
-            !is_need && is_broken && keeps_failing(objective, value, &measurement, &mut failing)?;
-        if is_lasting || (is_need && is_broken && measurement.has_non_agent_bottleneck) {
+        let is_lasting = match is_need {
+            true => measurement.has_non_agent_bottleneck,
+            false => measurement.is_idle() && objective.fails_at_any_load(value),
+        };
+        if is_broken && is_lasting {
             return Ok(Bracket::Breaks { from: value, is_budget_spent: false });
         }
         if is_need
@@ -180,31 +175,6 @@ pub(super) fn step_by_load(
             measurement.load.filter(|load| !is_need && !is_broken && load * affordable / value <= FAR_LOAD);
         value = affordable;
     }
-}
-
-/// Whether as much of a replay fails at `value` as at a much `heavier` load, although no resource is busy at either. A lighter load
-/// then cannot help. The first idle `measurement` becomes the heavier one.
-fn keeps_failing(
-    objective: &mut dyn Objective,
-    value: f64,
-    measurement: &Measurement,
-    heavier: &mut Option<(f64, Measurement)>,
-) -> Result<bool, Halt> {
-    if !measurement.is_idle() || !objective.replays_failures(value) {
-        return Ok(false);
-    }
-    let (from, before) = heavier.get_or_insert_with(|| (value, measurement.clone()));
-    if value > *from / FACTOR_MAX {
-        return Ok(false);
-    }
-    let after = objective.evaluate(value, BLOCK_REPLICATES.max(objective.run_count(value)))?;
-    let task_count = objective.tasks_per_run(value) * f64::from(BLOCK_REPLICATES);
-    Ok(objective.broken(&after).limits.into_iter().filter(|limit| objective.is_abrupt(*limit)).any(|limit| {
-        let excess = |one: &Measurement| one.scores.get(limit)?.as_deref().map(mean);
-        excess(&after).zip(excess(before)).is_some_and(|(after, before)| {
-            after >= LASTING_RATIO * before && after * task_count >= FAILURE_COUNT_MIN
-        })
-    }))
 }
 
 /// The value that follows one with this `load`.

@@ -7,7 +7,8 @@ use ceiling_experiment::run::queues::IDLE_RATIO;
 use ceiling_experiment::run::{
     Cell, FailedWork, RunResult, fullest_resource, is_of_failures, queue_loads, request_worth,
 };
-use ceiling_scenario::{Limit, Limited};
+use ceiling_model::swarm::ReplayOp;
+use ceiling_scenario::{Limit, Limited, Recording};
 
 use super::evaluation::Evaluation;
 use super::evaluations::{Evaluations, Halt};
@@ -28,6 +29,7 @@ use super::replicates::{
 use super::ruling::Ruling;
 use super::steadiness::has_common_shocks;
 use super::variable::Range;
+use crate::judge::TOLERANCE;
 
 /// A value this far from its threshold needs no more replicates. For thresholds above 1, the distance is relative.
 const CONCLUSIVE_DISTANCE: f64 = 0.2;
@@ -37,6 +39,9 @@ const SATURATED_MARGIN: f64 = 0.9;
 
 /// A utilization this far below its threshold is below it by more than noise.
 const CLEAR_DISTANCE: f64 = 0.05;
+
+/// This multiple of the allowed failures is beyond them by more than noise.
+const CLEAR_EXCESS: f64 = 1.2;
 
 /// The criteria of a ceiling. Each limit has a score, and a last one is the distance from saturation.
 pub(super) struct Criteria<'a> {
@@ -176,9 +181,18 @@ impl Objective for Criteria<'_> {
         self.limits.get(limit).is_none_or(is_of_failures)
     }
 
-    fn replays_failures(&self, value: f64) -> bool {
+    fn fails_at_any_load(&self, value: f64) -> bool {
         let Some((scenario, _)) = self.evaluations.variable.at(value) else { return false };
-        scenario.recording.as_ref().is_some_and(|recording| recording.replay.failed_count > 0)
+        let Some(Recording { replay, .. }) = &scenario.recording else { return false };
+        let levels =
+            self.goal.stated.limits.iter().filter(|limit| is_of_failures(limit)).map(|limit| limit.level);
+        let allowed = levels.fold(TOLERANCE, f64::max);
+        replay.failed_count > 0
+            && (0..replay.schedule.1.len().max(1)).all(|phase| {
+                let requests = replay.requests_of_phase(Some(phase));
+                let failures = |request| replay.total(request, |op| f64::from(matches!(op, ReplayOp::Fail)));
+                requests.iter().map(failures).sum::<f64>() > CLEAR_EXCESS * allowed * requests.len() as f64
+            })
     }
 
     fn has_deadlocked(&self) -> bool {

@@ -170,8 +170,8 @@ pub(super) trait Objective {
         false
     }
 
-    /// Whether the scenario at a value replays requests that fail at any load.
-    fn replays_failures(&self, _value: f64) -> bool {
+    /// Whether the scenario at a value replays clearly more failures than it allows, so that no lighter load can hold.
+    fn fails_at_any_load(&self, _value: f64) -> bool {
         false
     }
 
