@@ -159,16 +159,17 @@ fn runs_with_open_arrivals_rarely_collapse_below_the_peak_and_mostly_far_above_i
     let open =
         SESSIONS.replace("closed.think = { exponential = { mean = \"2 s\" } }", "poisson.rate = '1 /h'");
     for limit in first_or_all(["peak utilization <= 80 %", "p95 TTFT < 60 s"]) {
-        let options = ["--agents", "500", "--over", "workload.arrivals.rate", "--limit", limit];
-        let (answer, row) = find(&open, &[&options, brief()].concat());
+        let agents = ["--agents", "500", "--set", "topology.assignment=fixed"];
+        let options = ["--over", "workload.arrivals.rate", "--limit", limit];
+        let (answer, row) = find(&open, &[&agents, &options, brief()].concat());
         assert!(
             answer.contains("runs collapse") && number(&row, "ceiling") <= number(&row, "peak"),
             "{answer}"
         );
         let collapsed_count = |factor: f64| {
             let rate = format!("workload.arrivals.poisson.rate={} /h", factor * number(&row, "peak"));
-            let options = ["--agents", "500", "--seed", "7", "--set", "replicates=20", "--set", &rate];
-            let (_, runs) = results(&sandbox(&open), "run", "runs.csv", &options);
+            let options = ["--seed", "7", "--set", "replicates=20", "--set", &rate];
+            let (_, runs) = results(&sandbox(&open), "run", "runs.csv", &[&agents[..], &options].concat());
             runs.iter().filter(|run| number(run, "cache_hit_ratio") < 0.9).count()
         };
         if sized(false, true) {

@@ -4,6 +4,21 @@ import example from "../../example.toml";
 import { MEASURED } from "./measured";
 import { quantity, type Values, valuesOf } from "./values";
 
+/** The default limits of a framework's process. */
+interface ProcessLimits {
+  /** The pool from which each model call takes a unit, and the key that sizes it. */
+  pool: string;
+  key: string;
+  unitCount(cores: number): number;
+  callCountMax?: number;
+}
+
+const PROCESS_LIMITS: Record<string, ProcessLimits> = {
+  temporal: { pool: "Temporal activities", key: "limits.steps", unitCount: () => 100 },
+  crewai: { pool: "CrewAI threads", key: "limits.steps", unitCount: (cores) => Math.min(32, cores + 4), callCountMax: 25 },
+  openai_agents: { pool: "openai_sdk connections", key: "limits.connections", unitCount: () => 1000, callCountMax: 10 },
+};
+
 export interface Inputs {
   callCount: number;
   callS: number;
@@ -14,6 +29,7 @@ export interface Inputs {
   cpuS: number[];
   /** Whether a reused answer skips that time. */
   skipsCpu: boolean;
+  process: ProcessLimits | undefined;
   hasLatencyGoal: boolean;
   /** The size that a key sets, if the scenario has it. */
   size(key: string): number | undefined;
@@ -56,6 +72,7 @@ export function inputsOf(values: Values, index: number): Inputs | undefined {
     tokenCount: amount(`${CALL}.input`) + amount(`${CALL}.output`),
     cpuS: entry(MEASURED.callS, values.get("workload.result.preset")) ?? [],
     skipsCpu: !values.has("workload.result.calls"),
+    process: entry(PROCESS_LIMITS, values.get("workload.result.preset")),
     hasLatencyGoal: values.has("ceiling.requirements[1]"),
     size: (key) => (values.has(key) ? amount(key) : undefined),
     coordination: values.has(`${prefix}coordination.independent`) ? "independent" : "hub",
@@ -66,6 +83,7 @@ export function inputsOf(values: Values, index: number): Inputs | undefined {
     design.every((one) => DESIGN_VALUES.test(one)),
     (values.get("ceiling.requirements[0]") ?? UTILIZATION_REQUIREMENT) === UTILIZATION_REQUIREMENT,
     inputs.cpuS.length > 0 && inputs.callCount * inputs.callS > 0 && inputs.pauseS + inputs.tokenCount >= 0,
+    inputs.callCount <= (inputs.process?.callCountMax ?? Infinity),
     inputs.skipsCpu || amount("workload.result.calls") === inputs.callCount,
     values.has(inputs.coordination === "hub" ? `${prefix}coordination.hub.cores` : "hosts.cores"),
     sharing.length === 0 || (inputs.curves && sharing.length === (sharing[0] === "outcome_routing" ? 2 : 1)),

@@ -10,11 +10,15 @@ import type { Values } from "./values";
 /** A limit, with the terms of its sum. */
 interface Term extends Limit {
   size: number;
-  /** What a quota counts in a minute. It is unset for cores. */
+  /** What a quota counts in a minute. It is unset for cores and pools. */
   unit: string | undefined;
+  isPool?: boolean;
   /** The seconds, calls or tokens of a request. */
   demandAt(hz: number): number;
 }
+
+/** (1 + cv²) ÷ 2 for the duration of the example's model calls. */
+const CALL_VARIABILITY = 0.625;
 
 /** The cores of a shared store by default. */
 const STORE_CORES = 8;
@@ -32,12 +36,12 @@ export function estimateOfForm(values: Values, index: number, agentCount: number
   const solveS = inputs.callCount * inputs.callS;
   const sharing = (hz: number): Sharing => (inputs.curves ? sharingAt(inputs.curves, solveS, hz) : { reuseRatio: 0, hostS: 0, storeS: 0 });
   const limits = terms(inputs, `topology[${index}]`, sharing);
-  const cpuS = (hz: number) => limits.reduce((sum, limit) => sum + (limit.unit ? 0 : limit.demandAt(hz)), 0);
+  const cpuS = (hz: number) => limits.reduce((sum, limit) => sum + (limit.unit || limit.isPool ? 0 : limit.demandAt(hz)), 0);
   const demands: Demands = { limits, cycleS: (hz) => inputs.pauseS + (1 - sharing(hz).reuseRatio) * solveS + cpuS(hz) };
   const ceiling = ceilingOf(demands);
   const bottleneck = limits.find((limit) => limit === ceiling?.bottleneck);
   if (ceiling && inputs.curves && ceiling.hz > reachHz(inputs.curves, solveS)) return undefined;
-  const savedRatio = ceiling && (inputs.skipsCpu || bottleneck?.unit) ? sharing(ceiling.hz).reuseRatio : 0;
+  const savedRatio = ceiling && (inputs.skipsCpu || bottleneck?.unit || bottleneck?.isPool) ? sharing(ceiling.hz).reuseRatio : 0;
   if (savedRatio > REUSE_RATIO_MAX) return undefined;
   return {
     bars: barsAt(demands, agentCount),
@@ -81,17 +85,30 @@ function terms(inputs: Inputs, design: string, sharing: (hz: number) => Sharing)
     ...(inputs.size(`${design}.learning.shared_store`) === undefined ? [] : cpu("shared_store", `${design}.learning.shared_store.cores`, 0.5, (hz) => sharing(hz).storeS, STORE_CORES)),
     ...cpu("database", `${design}.database.cores`, 0.5, (hz) => databaseS * paidCalls(hz)),
     ...cpu("host", "hosts.cores", 0.5, (hz) => hostS + sharing(hz).hostS + (coordination === "hub" ? 0 : processS * paidCalls(hz))),
+    ...pool(inputs, design, calls),
     ...quota("tokens", "tokens", inputs.tokenCount),
     ...quota("requests", "calls", 1),
   ];
 }
 
+/** The pool of the framework's processes. Each core of the hub, or else of the hosts, is one. */
+function pool({ process, coordination, callS, size: sizeOf }: Inputs, design: string, calls: (hz: number) => number): Term[] {
+  const cores = sizeOf(coordination === "hub" ? `${design}.coordination.hub.cores` : "hosts.cores");
+  if (!process || cores === undefined) return [];
+  const size = cores * process.unitCount(cores);
+  const demandAt = (hz: number) => callS * calls(hz);
+  const heldAt = (ratio: number) => queueLength(ratio, size, CALL_VARIABILITY);
+  const { pool: name, key } = process;
+  return [{ name, station: name, key, level: UTILIZATION_LEVEL, size, unit: undefined, isPool: true, demandAt, heldAt, ratioAt: (hz) => (hz * demandAt(hz)) / size }];
+}
+
 /** The sum, as the command writes it. */
-function why({ agentCount, hz }: Ceiling, { name, size, unit, level, demandAt }: Term, reuseRatio: number): string {
+function why({ agentCount, hz }: Ceiling, { name, size, unit, isPool, level, demandAt }: Term, reuseRatio: number): string {
   const seconds = (value: number) => formatValue(value, null, { name: "", unit: "s" });
   const demand = unit ? `${count(demandAt(hz))} ${unit}` : seconds(demandAt(hz));
-  const supply = unit ? `${count(size)} /min` : `${count(size)} ${size === 1 ? "core" : "cores"}`;
+  const supply = unit ? `${count(size)} /min` : `${count(size)} ${isPool ? "unit" : "core"}${size === 1 ? "" : "s"}`;
+  const use = isPool ? `holds ${name} for ${demand}` : `takes ${demand} of ${name}`;
   const request = reuseRatio > 0 ? `After ${percent(reuseRatio)} reuse, a request` : "A request";
-  const rate = `${request} ${unit ? `uses ${demand} of the provider` : `takes ${demand} of ${name}`}: ${supply} × ${percent(level)} ÷ ${demand} = ${count(hz)} requests/s.`;
+  const rate = `${request} ${unit ? `uses ${demand} of the provider` : use}: ${supply} × ${percent(level)} ÷ ${demand} = ${count(hz)} requests/s.`;
   return `${rate} Each user sends one every ${seconds(agentCount / hz)}: ${count(hz)} /s × ${seconds(agentCount / hz)} = ${count(agentCount)} users.`;
 }

@@ -198,10 +198,13 @@ pub(super) const EXTRAS: &[Extra] = &[
     extra("shared_store", "-insert -query -growth", &[r#"profile = "$(redis|postgres|pgvector)""#]),
     extra("gossip", "", &[r#"header_bytes = "$(16..9000) B""#]),
     // Where CPU time is spent.
-    extra("workload", "", &[concat!(
-        r#"result = { $(cpu = $(time 5), database_cpu = "$(0..9) ms"|"#,
-        r#"preset = "$(autogen|crewai|openai_agents|langgraph|langgraph_postgres|langgraph_agent|langgraph_agent_postgres|temporal)", history = $(1..90)$(||, calls = $(1..9))) }"#,
-    )]),
+    extra("", "workload", &[
+        concat!(
+            r#"workload.result = { $(cpu = $(time 5), database_cpu = "$(0..9) ms"|"#,
+            r#"preset = "$(autogen|crewai|openai_agents|langgraph|langgraph_postgres|langgraph_agent|langgraph_agent_postgres|temporal)", history = $(1..90)$(||, calls = $(1..9))) }"#,
+        ),
+        r#"limits = { $(steps = $(1..8)|connections = $(1..8)|calls = $(2..9)|messages = $(60..3000)|step_time = "$(1..9) s") }"#,
+    ]),
     extra("topology", "1/3", &[
         r#"color = "$(orange|blue|green|pink|yellow|sky|navy|wine|olive|violet)""#,
         r#"result = { $(cpu = $(time 5), database_cpu = "$(0..9) ms"|preset = "autogen", history = $(1..900)) }"#,

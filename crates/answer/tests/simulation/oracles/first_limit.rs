@@ -17,7 +17,7 @@ fn the_throughput_is_the_smallest_capacity_divided_by_its_demand() {
         let axis = format!("sweep.axis[0].values=['{hit}']");
         let sweep = Sweep::of_file(
             "first_limit.toml",
-            &[&axis, "expect=[]", "replicates=1", "knowledge.works_right=1"],
+            &[&axis, "expect=[]", "replicates=1", "duration=10 min", "knowledge.works_right=1"],
         );
         for (name, hub_cores, database_cores) in
             [("small hub", 1.0, 8.0), ("small database", 8.0, 0.25), ("only the quota", 8.0, 8.0)]
