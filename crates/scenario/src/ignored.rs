@@ -29,6 +29,8 @@ pub enum Ignored {
     PartitionByHandOffs,
     /// Steps that state their own work take only the arrivals of a log.
     LoggedWorkBySteps,
+    /// A framework ends a loop after this many model calls, whatever its count.
+    CountByCallLimit(u32),
 }
 
 impl Ignored {
@@ -51,7 +53,14 @@ impl Ignored {
         let has_hand_offs = file.workload.workflow.as_ref().is_some_and(|workflow| workflow.step.len() > 1);
         let has_rule = scenario.topologies[index].assignment != Assignment::AnyIdle
             && !scenario.topologies[index].has_workers_as_needed;
+        let call_limit = scenario.topologies[index].limits.calls.filter(|limit| !limit.fails);
+        let call_count_max = call_limit.map_or(u32::MAX, |limit| limit.count_max);
+        let is_cut_short = |action: &Action| call_count(action) > f64::from(call_count_max);
         let pairs = [
+            (
+                Ignored::CountByCallLimit(call_count_max),
+                call_limit.is_some() && bodies.is_some_and(|all| all.actions().any(is_cut_short)),
+            ),
             (Ignored::AssignmentByHeldResource, has_rule && scenario.holds_resources_across_spawns()),
             (Ignored::OrderByLog(order_key), has_order && effects.ignores_priority),
             (Ignored::OrderByRejections(order_key), has_order && may_reject(scenario)),
@@ -73,6 +82,19 @@ impl Ignored {
             ),
         ];
         pairs.into_iter().filter_map(|(pair, is_present)| is_present.then_some(pair)).collect()
+    }
+}
+
+/// The model calls in sequence of `action`, if each loop has a count that only one in ten exceeds.
+fn call_count(action: &Action) -> f64 {
+    match action {
+        Action::Call(_) => 1.0,
+        Action::Sequence(all) => all.iter().map(call_count).sum(),
+        Action::Loop(count, inner) => f64::from(count.quantile(0.9)) * call_count(inner),
+        Action::Choice(all) => all.iter().map(|(_, one)| call_count(one)).fold(0.0, f64::max),
+        Action::Parallel(_, all) => all.iter().map(call_count).fold(0.0, f64::max),
+        Action::Holding(_, inner) | Action::Timed(_, inner) => call_count(inner),
+        _ => 0.0,
     }
 }
 

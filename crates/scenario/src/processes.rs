@@ -114,10 +114,11 @@ fn add_pool(scenario: &mut Scenario, limit: &DefaultLimit, name: &str, units: u3
     }
     held.needs_of_kinds.resize(workload.kinds.0.len().max(1), held.needs.clone());
     for (kind, needs) in (0..).zip(&mut held.needs_of_kinds) {
-        for (step, Needs { throughout, .. }) in (0..).zip(needs) {
-            // Like a body, a step takes its own resources first. Opposite orders could deadlock.
+        for (step, Needs { throughout, early_release_count, .. }) in (0..).zip(needs) {
+            // Like a body, a step holds no unit of its process while it waits for a resource. Opposite orders could deadlock.
             if bodies.as_ref().is_none_or(|bodies| bodies.of_step(kind, Some(step)).is_none()) {
                 throughout.push(pool.resource);
+                *early_release_count += usize::from(bodies.is_some());
             }
         }
     }

@@ -52,7 +52,7 @@ pub(crate) mod workers;
 mod workflow;
 mod workload;
 
-use ceiling_core::kernel::SimTime;
+use ceiling_core::kernel::{SimDuration, SimTime};
 use ceiling_model::swarm::{AgentClass, Budget};
 use ceiling_model::workload::{ArrivalPlan, WorkloadPlan};
 
@@ -165,7 +165,7 @@ fn completed(
         workers::resolve(file, &mut scenario);
     }
     check_cores(&scenario, findings);
-    if file.limits.and_then(|limits| limits.step_time).is_some_and(|time| time.is_zero()) {
+    if file.limits.and_then(|limits| limits.step_time).is_some_and(SimDuration::is_zero) {
         findings.report(
             Mistake::new("no step can end within 0 s").at("limits.step_time").help("state a longer time"),
         );

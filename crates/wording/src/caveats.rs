@@ -91,6 +91,12 @@ fn ignored(pair: Ignored) -> String {
                 counted(count, "model call")
             );
         }
+        Ignored::CountByCallLimit(count) => {
+            return format!(
+                "The framework ends an agent's loops after {}, whatever their `count`. To allow more, set `limits.calls`.",
+                counted(count, "model call")
+            );
+        }
         Ignored::TurnsByOwnCpu => {
             "`result.cpu` ignores the turns that posts cause. Add a `cpu` action to their body, or use a preset."
         }

@@ -74,6 +74,24 @@ fn a_default_limit_fails_the_load_and_the_fix_raises_it() {
 }
 
 #[test]
+fn a_loop_that_its_framework_cuts_short_names_the_limit() {
+    let service = "workload.arrivals.poisson.rate = '1 /min'\nworkload.result.preset = 'crewai'
+        body = [{ name = 'agent', do = [{ count = 40, loop = [{ call = 'provider', time = '1 s' }] }] }]";
+    assert!(answer(service, &[]).1.contains("loops after 25 model calls"));
+    assert!(!answer(service, &["limits.calls=40"]).1.contains("loops after"));
+}
+
+#[test]
+fn an_overloaded_pool_does_not_stay_normal_in_a_stall() {
+    let service =
+        "duration = '30 min'\nworkload.arrivals.poisson.rate = '1 /s'\nworkload.result.preset = 'crewai'
+        body = [{ name = 'agent', do = [{ call = 'provider', time = '10 s' }] }]
+        fault = [{ of = 'provider', at = '15 min', duration = '30 s', keeps_work = true }]";
+    let (verdict, text) = answer(service, &[]);
+    assert!(verdict == "no" && !text.contains("stays normal"), "{text}");
+}
+
+#[test]
 fn a_service_without_a_topology_is_one_process() {
     let service = "workload.arrivals.poisson.rate = '20 /s'\nworkload.result.preset = 'langgraph_agent'
         body = [{ name = 'agent', do = [{ count = 4, loop = [{ call = 'provider', time = '2 s' }] }] }]";

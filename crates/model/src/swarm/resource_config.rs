@@ -27,6 +27,8 @@ pub struct Needs {
     pub throughout: Vec<u16>,
     /// The resources of which the step uses one unit after its work, each with the duration of that use.
     pub for_parts: Vec<(u16, Sampler)>,
+    /// How many of the last resources in `throughout` it releases before those.
+    pub early_release_count: usize,
     /// The kind of shared record that the step updates, if any.
     pub updates: Option<u16>,
 }

@@ -197,7 +197,7 @@ pub(crate) fn needs(
     // Use the order of definition, so that renaming a resource does not change results.
     for_parts.sort_by_key(|(resource, _)| *resource);
     let updates = written.updates.and_then(|name| record(file, name, &format!("{path}.updates"), findings));
-    Needs { throughout, for_parts, updates }
+    Needs { throughout, for_parts, early_release_count: 0, updates }
 }
 
 /// Resolves the resource names of a `holds` list to indices.

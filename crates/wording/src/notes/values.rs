@@ -162,6 +162,7 @@ fn ignored_key(pair: Ignored) -> Option<&'static str> {
         Ignored::OrderByLog(key) | Ignored::OrderByRejections(key) => Some(key),
         Ignored::AssignmentByHeldResource => Some("assignment"),
         Ignored::CallsByOwnCpu(_) => Some("cpu"),
+        Ignored::CountByCallLimit(_) => Some("count"),
         _ => None,
     }
 }

@@ -132,3 +132,15 @@ fn a_supervisor_calls_again_after_a_crash() {
     assert_near(&text("60 s"), TaskLatencyMax, 90.0);
     assert_near(&text("120 s"), TaskLatencyMax, 135.0);
 }
+
+#[test]
+fn steps_with_and_without_a_body_share_a_pool_and_a_lock_without_a_deadlock() {
+    for (need, lock_s) in [("holds_for = { lock = '0.5 s' }", 1.5), ("holds = ['lock']", 2.0)] {
+        let text = format!(
+            "agents = [30]\nhosts.cores = 1\nresource = [{{ name = 'lock', units = 1 }}]\nworkload.result.preset = 'crewai'
+            body = [{{ name = 'agent', do = [{{ holds = 'lock', do = [{{ call = 'provider', time = '1 s' }}] }}] }}]
+            workload.workflow.step = [{{ name = 'a', solve = '1 s', {need} }}, {{ name = 'b', after = ['a'], body = 'agent' }}]"
+        );
+        assert_near(&text, Throughput, 1.0 / lock_s);
+    }
+}

@@ -199,9 +199,11 @@ impl<P: Ports> Executor<P> {
         }
         if let Link::Holder(holder) = Link::of(tag) {
             engine.charge(task, Part::Decide);
-            let resources = self.resources.present();
-            if resources.has_next_phase(engine, holder, task) {
-                let ready = resources.begin_next_phase(engine, holder, task);
+            if self.resources.present().has_next_phase(engine, holder, task) {
+                while let Some(unit) = self.resources.present().take_early_unit(engine, holder, task) {
+                    self.release_unit(engine, unit);
+                }
+                let ready = self.resources.present().begin_next_phase(engine, holder, task);
                 self.work_if_ready(engine, ready);
                 return true;
             }

@@ -271,6 +271,19 @@ impl Resources {
         Some(units.remove(0))
     }
 
+    /// Takes a unit that an execution releases as soon as it has done its work.
+    pub(in crate::swarm) fn take_early_unit<P: Ports>(
+        &mut self,
+        engine: &Engine<P>,
+        tag: Tag,
+        task: TaskId,
+    ) -> Option<JobId> {
+        let needs = self.needs(engine, task);
+        let kept_count = needs.throughout.len() - needs.early_release_count;
+        let units = &mut self.holder(tag).units;
+        if units.len() > kept_count { units.pop() } else { None }
+    }
+
     pub(in crate::swarm) fn awaited(&self, tag: Tag) -> Awaited {
         let holder = &self.holders[tag.0 as usize];
         Awaited { call: holder.call, unit: holder.current }

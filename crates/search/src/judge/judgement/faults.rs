@@ -1,6 +1,6 @@
 //! What an answer says about faults: what they have done, and what the runs assume about them.
 
-use ceiling_core::metrics::{FaultReport, MetricKey};
+use ceiling_core::metrics::{FaultReport, MetricKey, RunStatus};
 use ceiling_experiment::run::{RunResult, pooled_estimate};
 use ceiling_model::swarm::{Bodies, Coordination, FaultConfig, FaultEffect, FaultSchedule, FaultTarget};
 
@@ -217,6 +217,11 @@ fn after_faults(sample: Sample<'_>, faults: &[&FaultConfig]) -> Option<AfterFaul
         () if has_time => Tally::InAll,
         () => Tally::AtLeast,
     };
+    // A delay counts from a tenth of the mean latency, which a growing backlog makes far too long.
+    let is_growing = sample.runs.iter().any(|run| run.judged().status == RunStatus::NoSteadyState);
+    if is_growing && sample.mean(MetricKey::NormalAfter) == Some(0.0) {
+        return None;
+    }
     let total_delay_s = mean_of(sample, |one| one.delayed_count * one.delay_s)?;
     Some(AfterFaults {
         delayed_ratio: sample
