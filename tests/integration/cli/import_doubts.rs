@@ -68,7 +68,7 @@ fn a_backlog_whose_durations_may_include_waits_gets_no_size() {
 #[test]
 fn a_search_does_not_look_for_a_load_without_the_recorded_failures() {
     let sandbox = Sandbox::with("");
-    sandbox.write("traces.jsonl", &traces(400, 10));
+    sandbox.write("traces.jsonl", traces(400, 10));
     sandbox.ceiling(&["import", "traces.jsonl", "--out", "app.toml", "--set", "provider.concurrency=20"]);
     let answer = sandbox.ceiling(&["find", "app.toml", "--out", "out"]).stdout;
     let evaluations = std::fs::read_to_string(sandbox.path("out/evaluations.csv")).unwrap();
