@@ -141,6 +141,8 @@ fn steps_with_and_without_a_body_share_a_pool_and_a_lock_without_a_deadlock() {
             body = [{{ name = 'agent', do = [{{ holds = 'lock', do = [{{ call = 'provider', time = '1 s' }}] }}] }}]
             workload.workflow.step = [{{ name = 'a', solve = '1 s', {need} }}, {{ name = 'b', after = ['a'], body = 'agent' }}]"
         );
-        assert_near(&text, Throughput, 1.0 / lock_s);
+        // The framework's CPU time adds a little to each hold.
+        let ratio = value(&text, Throughput) * lock_s;
+        assert!((0.9..=1.0).contains(&ratio), "{need}: {ratio}");
     }
 }
