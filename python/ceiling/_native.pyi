@@ -97,6 +97,7 @@ class Plan:
         study: Study,
         limits: Sequence[str],
         scale: float | None,
+        kind_factors: Sequence[tuple[str, float]],
         users: int | None,
         rate: float | None,
         topology: str | None,

@@ -157,6 +157,7 @@ def plan(
     jobs: int | None = None,
     progress: Progress | None = None,
     core_price: float | None = None,
+    scale_kinds: Mapping[str, float] | None = None,
 ) -> Plan:
     """Say whether a system holds at a target load, as `ceiling plan` does.
 
@@ -167,9 +168,12 @@ def plan(
     `workers`, `pools`, `sampled` and `no_other_limits` describe a recorded system, as in `import_traces`.
     `queries` is a scenario fitted to the system's queries, from which the savings on similar requests follow.
     `core_price` is the price of a core for a month, by which several topologies are compared.
+    `scale_kinds` gives kinds of work with their own arrivals another factor than `scale`, as in `{"batch": 1}`.
     """
     if sum(target is not None for target in (scale, users, rate)) > 1:
         raise ValueError("a plan has one target; pass only one of `scale`, `users` and `rate`")
+    if not all(0 < factor < float("inf") for factor in (scale_kinds or {}).values()):
+        raise ValueError("each factor of `scale_kinds` must be above zero")
     if users is not None and users < 1:
         raise ValueError("`users` must be 1 or more")
     if core_price is not None and not 0 < core_price < float("inf"):
@@ -194,6 +198,7 @@ def plan(
         native,
         _names(limits),
         scale,
+        list((scale_kinds or {}).items()),
         users,
         rate,
         topology,

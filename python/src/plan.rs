@@ -35,6 +35,7 @@ impl Plan {
         study: &Study,
         limits: Vec<String>,
         scale: Option<f64>,
+        kind_factors: Vec<(String, f64)>,
         users: Option<u64>,
         rate: Option<f64>,
         topology: Option<String>,
@@ -51,6 +52,7 @@ impl Plan {
         let queries = queries.map(|study| QueryFit::of(study.0.base()).ok_or_else(no_fit)).transpose()?;
         let request = PlanRequest {
             target: target.unwrap_or_default(),
+            kind_factors,
             topology,
             report,
             queries,

@@ -146,7 +146,7 @@ impl Variable {
 
     /// The variable of a search over `key`.
     pub fn of_key(key: &str) -> Variable {
-        let varied = VariedKey { key: key.to_owned(), value: 1.0, unit: String::new(), is_whole: false };
+        let varied = VariedKey::new(key, 1.0, "", false);
         match key {
             "agents" => Variable::Count,
             _ if varied.is_total_rate() => Variable::RateKey,

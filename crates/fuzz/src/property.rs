@@ -6,7 +6,7 @@ use ceiling_core::metrics::{ByToken, MetricKey, ResourceKind, ResourceLoad, RunS
 use ceiling_experiment::analysis::Judgement;
 use ceiling_experiment::run::{CellResult, Execution, Plan, execute};
 use ceiling_model::swarm::Source;
-use ceiling_model::workload::ArrivalPlan;
+use ceiling_model::workload::{ArrivalPlan, Bursts};
 use ceiling_report::report::{RunStudy, runs_csv};
 use ceiling_scenario::LoadedSweep;
 use ceiling_scenario::document::Sources;
@@ -105,8 +105,11 @@ fn work_is_completed(trial: &Trial<'_>) -> Result<(), String> {
         backlog.job_count = backlog.job_count.min(trial.request.agent_count);
     }
     if scenario.workload.arrivals.source(trial.request.agent_count) == Source::Open {
+        let [at, jitter] = [SimDuration::ZERO; 2];
         scenario.workload.arrivals =
-            ArrivalPlan::Bursts { count: trial.request.agent_count, every: drain, jitter: SimDuration::ZERO };
+            ArrivalPlan::Bursts(Bursts { count: trial.request.agent_count, at, every: Some(drain), jitter });
+        scenario.workload.streams.clear();
+        scenario.workload.kinds.0.iter_mut().for_each(|kind| kind.has_stream = false);
         scenario.workload.sessions = None;
     }
     let drained = run(&RunRequest { scenario: &scenario, opens_at: SimTime::ZERO, ..trial.request })

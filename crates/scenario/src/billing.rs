@@ -12,10 +12,15 @@ pub struct Billing<'a> {
 }
 
 impl Billing<'_> {
-    /// Whether the scenario states any price.
+    /// Whether the scenario states any price of tokens.
     pub fn has_prices(self) -> bool {
         self.scenario.models.default_prices.is_some()
             || self.scenario.models.list.iter().any(|model| model.prices.is_some())
+    }
+
+    /// Whether it states a price of tokens or of machines, so that its results have a bill.
+    pub fn has_bill(self) -> bool {
+        self.has_prices() || self.scenario.pools().have_prices()
     }
 
     /// Whether every model call has token counts, so that a model that bills no tokens is free. In a recording, a call without

@@ -156,7 +156,7 @@ impl CpuTables {
     /// The tables of the topology at `index`.
     pub(crate) fn of(file: &ScenarioFile, index: usize) -> CpuTables {
         CpuTables {
-            agent: file.agent,
+            agent: file.agent.clone(),
             result: file.stated_cpu().result_of(index).cloned().unwrap_or_default(),
             coordination: file.topology[index].coordination.clone(),
             learning: file.topology[index].learning.clone(),

@@ -10,13 +10,14 @@ use ceiling_core::random::Distribution;
 use super::cpu::RESULT_KEY;
 use super::default_limits::of_clients;
 use super::document::Findings;
-use super::file::ScenarioFile;
 use super::file::body::BodyFile;
 use super::file::cpu::ResultFile;
 use super::file::knowledge::HitFile;
 use super::file::knowledge::share;
 use super::file::record::OnConflict;
-use super::file::workflow::{StepFile, WorkflowFile};
+use super::file::workflow::StepFile;
+use super::file::workload::ArrivalsFile;
+use super::file::{ScenarioFile, positive};
 
 /// Moves each conflicting default in `file` to the nearest valid value.
 pub(super) fn adjust(file: &mut ScenarioFile, findings: &Findings) {
@@ -46,7 +47,16 @@ pub(super) fn adjust(file: &mut ScenarioFile, findings: &Findings) {
         model.time_per_output_token.get_or_insert(tokens.per_output);
         model.time_per_input_token.get_or_insert(tokens.per_input);
     }
-    if file.workload.workflow.is_none() && needs_steps(file) {
+    for kind in file.workload.kind.iter_mut().filter(|kind| kind.arrivals.is_none()) {
+        kind.share.get_or_insert(positive(1.0));
+    }
+    let lacks_steps = match &file.workload.workflow {
+        Some(workflow) => {
+            workflow.step.is_empty() && file.has_bodies() && !findings.is_written("workload.workflow.step")
+        }
+        None => needs_steps(file),
+    };
+    if lacks_steps {
         make_task_a_step(file);
     }
 }
@@ -139,8 +149,13 @@ fn adjust_sharing(file: &mut ScenarioFile, findings: &Findings) {
     }
 }
 
-/// Whether requests must be workflows. Subagents and turns are steps.
+/// Whether requests must be workflows. Subagents and turns are steps. The single task of a client stays with that client's agent,
+/// so it could not share agents with a stream, or wait for one that starts.
 fn needs_steps(file: &ScenarioFile) -> bool {
+    let has_clients = matches!(file.workload.arrivals, ArrivalsFile::Closed(_));
+    if has_clients && (file.workload.has_streams() || file.agent.scaling.is_some()) {
+        return true;
+    }
     let mut actions = file.body.iter().flat_map(BodyFile::all_actions);
     actions.any(|action| action.coordinated_spawn().is_some() || action.post.is_some())
         || file.recording.is_some()
@@ -156,5 +171,5 @@ fn make_task_a_step(file: &mut ScenarioFile) {
         updates: task.updates.take(),
         ..crate::document::decode_constant("name = 'request'")
     };
-    file.workload.workflow = Some(WorkflowFile { step: vec![step], ..WorkflowFile::default() });
+    file.workload.workflow.get_or_insert_default().step = vec![step];
 }

@@ -17,6 +17,7 @@ pub(super) mod limits;
 pub(super) mod measured_table;
 pub(super) mod model;
 pub(super) mod origin;
+pub(super) mod phase;
 pub(super) mod provider;
 pub(super) mod queries;
 pub(super) mod range;
@@ -38,8 +39,9 @@ pub(super) mod workload;
 use std::num::NonZeroU32;
 
 use ceiling_core::kernel::SimDuration;
-use ceiling_core::quantities::{Bandwidth, Positive, Share};
+use ceiling_core::quantities::{Bandwidth, Number, Positive, Share};
 use ceiling_core::random::Distribution;
+use ceiling_core::stations::Scaling;
 use ceiling_model::coordination::CoordinationChoice;
 use ceiling_model::learning::LearningChoice;
 use ceiling_model::swarm::{Assignment, ContextFlow, Costs};
@@ -249,12 +251,13 @@ impl ScenarioFile {
 
     /// Returns the warm-up, or `None` if it must be detected.
     ///
-    /// `auto` means zero if the scenario has a backlog, a log, phases or a one-time fault. A backlog and a log are
+    /// `auto` means zero if the scenario has a backlog, a log, phases, streams or a one-time fault. A backlog and a log are
     /// measured from the start, and detection would treat the first phase, or the time before the fault, as warm-up.
     pub(crate) fn known_warm_up(&self) -> Option<SimDuration> {
         let changes = self.workload.backlog.is_some()
             || matches!(self.workload.arrivals, ArrivalsFile::Trace(_))
             || !self.workload.phase.is_empty()
+            || self.workload.has_streams()
             || self.fault.iter().any(|fault| fault.at.is_some());
         match self.warm_up {
             WarmUp::Auto => changes.then_some(SimDuration::ZERO),
@@ -368,7 +371,7 @@ impl Default for BudgetFile {
 }
 
 /// CPU costs that apply to every agent.
-#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 #[schemars(rename = "Agent")]
 pub struct AgentFile {
@@ -384,10 +387,18 @@ pub struct AgentFile {
     /// The CPU seconds that the cluster spends per second of a model call: 0 for a hosted model, 1 for a local one.
     /// Default: 0.
     pub mind_cpu_ratio: Share,
+    /// The price of one machine for an hour, from its launch until it stops. A machine has one agent, or `scaling.slots`. If
+    /// agents come as needed, only the busy ones cost. Default: the bill omits the agents.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub price_per_hour: Option<Number>,
+    /// Autoscaling: starts and stops the agents of each role with its work. The number of agents is then the maximum. It needs
+    /// the assignment `any_idle`. Default: all agents always run.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub scaling: Option<Scaling>,
 }
 
 impl AgentFile {
-    pub(crate) fn costs(self) -> Costs {
+    pub(crate) fn costs(&self) -> Costs {
         Costs { send: self.send, handle: self.handle, cpu_per_kib: self.cpu_per_kib, step_cpu: self.step_cpu }
     }
 }
@@ -400,6 +411,8 @@ impl Default for AgentFile {
             cpu_per_kib: SimDuration::ZERO,
             step_cpu: SimDuration::ZERO,
             mind_cpu_ratio: Share::ZERO,
+            price_per_hour: None,
+            scaling: None,
         }
     }
 }

@@ -18,6 +18,11 @@ pub struct Group {
 }
 
 impl Group {
+    /// The kind of work with this `index` in a `scenario`.
+    pub fn of_kind(scenario: &crate::Scenario, index: usize) -> Group {
+        Group { index, name: scenario.workload.kinds.0[index].name.clone(), is_period: false }
+    }
+
     /// Whether it is the phase of `period`, or the time of the faults that are active in it.
     pub fn contains(&self, period: &Period) -> bool {
         self.is_of_faults() && !period.faults.is_empty()

@@ -19,7 +19,7 @@ pub enum Ignored {
     CallsByOwnCpu(u32),
     /// A turn is no result, so it costs none of the stated work for each result.
     TurnsByOwnCpu,
-    /// An autoscaler counts no posts, and an agent that it has stopped takes turns.
+    /// An agent that is stopped takes its turns without a cold start.
     PostsByScaling,
     /// A turn has no problem, so it reuses and publishes no outcome.
     TurnsByLearning,
@@ -69,7 +69,7 @@ impl Ignored {
                 has_calls && replaced.is_some(),
             ),
             (Ignored::TurnsByOwnCpu, has_posts && own_cpu.is_some()),
-            (Ignored::PostsByScaling, has_posts && effects.scales_agents),
+            (Ignored::PostsByScaling, has_posts && scenario.scales_agents(&scenario.topologies[index])),
             (Ignored::TurnsByLearning, has_posts && !topology.learning.description().is_baseline),
             (
                 Ignored::PlainStepsByCache,

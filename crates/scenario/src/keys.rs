@@ -145,7 +145,7 @@ impl Keys<'_> {
         collector.found
     }
 
-    /// The key that sizes a resource of `topology`. Returns `None` if the agent count does, or no key.
+    /// The key that sizes a resource of `topology`, with the highest value of a timetable. Returns `None` if the agent count does, or no key.
     pub fn size_of(self, topology: usize, id: &ResourceId) -> Option<Parameter> {
         let mut parameters = self.parameters(topology).into_iter();
         let is_cores_of = |table: &str, one: &Parameter| {
@@ -169,7 +169,15 @@ impl Keys<'_> {
             }
             _ => {
                 let path = self.size_path(topology, id)?;
-                parameters.find(|one| one.path == path)
+                match self.timetable(&path) {
+                    Some(counts) => Some(Parameter {
+                        label: self.flag_key(&path),
+                        path,
+                        text: counts.highest().to_string(),
+                        variations: Vec::new(),
+                    }),
+                    None => parameters.find(|one| one.path == path),
+                }
             }
         }
     }

@@ -3,12 +3,15 @@
 use std::collections::BTreeSet;
 
 use ceiling_core::metrics::ResourceId;
-use ceiling_model::swarm::{Action, Bodies, Models};
+use ceiling_model::swarm::{Action, Bodies, Models, ServerConfig};
 
 use crate::Scenario;
 
 /// Whether requests of the `kind` with this index may use the resource with this `id`. All kinds share what no body names.
 pub fn may_use(scenario: &Scenario, kind: usize, id: &ResourceId) -> bool {
+    if let ResourceId::AdmissionOf(name) = id {
+        return scenario.workload.kinds.0.get(kind).is_none_or(|own| own.name == *name);
+    }
     let Some(actions) = scenario.bodies.as_ref().and_then(|bodies| actions_of(bodies, kind)) else {
         return true;
     };
@@ -29,6 +32,22 @@ pub fn may_use(scenario: &Scenario, kind: usize, id: &ResourceId) -> bool {
     let is_stated_pool = (0..held.resources.len()).any(|index| scenario.pool_id(index) == *id);
     let is_of_bodies = id.server().is_some() || matches!(id, ResourceId::SharedQuota(_)) || is_stated_pool;
     !is_of_bodies || is_of_steps || actions.iter().any(is_own)
+}
+
+/// Whether the `batch`, which is the index of a kind, can delay work of another kind at the resource with this `id`.
+pub fn may_delay_others(scenario: &Scenario, batch: usize, id: &ResourceId) -> bool {
+    let kinds = &scenario.workload.kinds.0;
+    let rejects = |server: &ServerConfig| Some(&server.id) == id.server() && server.queue_capacity.is_some();
+    let follows_priority = match id {
+        ResourceId::Agents(_) | ResourceId::Gate(_) | ResourceId::Pool { .. } => true,
+        ResourceId::Server(..) => !scenario.models.servers.iter().any(rejects),
+        _ => false,
+    };
+    let is_delayed = |other: &usize| {
+        *other != batch && !(follows_priority && kinds[*other].priority > kinds[batch].priority)
+    };
+    may_use(scenario, batch, id)
+        && (0..kinds.len()).filter(is_delayed).any(|other| may_use(scenario, other, id))
 }
 
 /// All actions of a `kind`, with those of its subagents and turns. Returns `None` if a step of it has no body.

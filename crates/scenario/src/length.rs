@@ -1,9 +1,9 @@
 //! The lengths of runs. They apply if a scenario has no `duration`, or one that is too short to judge.
 //!
-//! - The warm-up fills the system, and outlasts think times, sessions, repairs, a quota's allowance, outcomes and an
-//!   autoscaler's delays. It is at least a quarter of the window.
+//! - The warm-up fills the system, and outlasts think times, sessions, repairs, a quota's allowance, outcomes and the
+//!   delays of pools. It is at least a quarter of the window.
 //! - The first window has several cycles of a client and a thousand tasks. It covers an even number of cycles of the
-//!   phases, and each one-time fault with the time to catch up.
+//!   streams and timetables, and each one-time fault with the time to catch up.
 //!
 //! Runs that have not settled at that length start again with a [longer](RunLength::longer) one.
 
@@ -331,9 +331,8 @@ impl<'a> RunLength<'a> {
         let sessions_s = SessionStart::of(scenario, latency_s).map_or(0.0, SessionStart::warm_up_s);
         // The outcomes that exist after one lifetime come from a time without reuse.
         let least_s = self.warm_up_s_min(latency_s, u32::MAX).max(sessions_s).max(2.0 * self.lifetime_s());
-        // An autoscaler overshoots for the backlog of the start, and then stops those agents again.
-        let scaling = scenario.topologies.iter().map(|one| one.coordination.scaling_time()).max();
-        let least_s = least_s.max(2.0 * scaling.unwrap_or_default().as_s());
+        let delays = scenario.workload.bursts().filter(|one| one.every.is_some_and(|every| one.at >= every));
+        let least_s = least_s.max(delays.map(|one| one.at).fold(scenario.pools().memory(), Ord::max).as_s());
         let latencies = scenario.unqueued().latencies();
         let is_filled = |at_s: f64| {
             let missing_s = latencies.iter().map(|one| one.missing_s(at_s, f64::MAX)).fold(0.0, f64::max);
@@ -404,12 +403,14 @@ impl<'a> RunLength<'a> {
         self.load_cycle_s().or_else(|| self.scenario.faults.iter().filter_map(of_fault).reduce(f64::max))
     }
 
-    fn load_cycle_s(self) -> Option<f64> {
+    /// The period with which the arrivals and the timetables repeat.
+    pub fn load_cycle_s(self) -> Option<f64> {
         let workload = &self.scenario.workload;
-        match workload.arrivals {
-            ArrivalPlan::Bursts { every, .. } => Some(every.as_s()),
-            _ => workload.phases.spans_ns().last().map(|(_, last)| last.end as f64 / 1e9),
-        }
+        let of_arrivals = match workload.arrivals {
+            ArrivalPlan::Bursts(bursts) => bursts.every,
+            _ => workload.phases.period(),
+        };
+        workload.cycle.or(of_arrivals).map(SimDuration::as_s)
     }
 
     /// The most cores of a station, whose busy time must fit into 64 bits of nanoseconds.
@@ -450,8 +451,8 @@ impl<'a> RunLength<'a> {
         let unbiased_s = latencies.map(|one| one.missing_s(warm_up_s, f64::MAX) / CHOSEN_BIAS_MAX);
         let unbiased_s = unbiased_s.map(|time_s| time_s.min(LONGER_FACTOR_MAX * latency_s.max(warm_up_s)));
         let sessions_s = SessionStart::of(scenario, latency_s).map(SessionStart::window_s);
-        let burst =
-            if let ArrivalPlan::Bursts { every, .. } = workload.arrivals { Some(every) } else { None };
+        // The batch of a kind may take hours, so the settling of the runs decides how many a window needs.
+        let burst = if let ArrivalPlan::Bursts(bursts) = workload.arrivals { bursts.every } else { None };
         let faults_s = scenario.faults.iter().filter_map(|fault| match &fault.schedule {
             // Agents fail independently, so that a large team sees many faults within a short time.
             FaultSchedule::Repeated { between, duration } if fault.target.is_agents() => {
@@ -505,9 +506,16 @@ impl<'a> RunLength<'a> {
         match () {
             () if self.scenario.lasts_until_done() => None,
             () if self.misses_log(closes_s) => Some(Shortfall::Log),
-            () if self.misses_peak(opens_s, closes_s) => Some(Shortfall::Phase),
+            () if self.misses_peak(opens_s, closes_s) || self.misses_cycle(opens_s, closes_s) => {
+                Some(Shortfall::Phase)
+            }
             () => self.misses_fault(opens_s, closes_s).then_some(Shortfall::Fault),
         }
+    }
+
+    /// Whether the window is shorter than the cycle of the streams and timetables.
+    fn misses_cycle(self, opens_s: f64, closes_s: f64) -> bool {
+        self.scenario.workload.cycle.is_some_and(|cycle| closes_s - opens_s < (1.0 - 1e-9) * cycle.as_s())
     }
 
     /// Whether the window cuts a log off.
@@ -558,7 +566,11 @@ impl<'a> RunLength<'a> {
     /// open arrivals, and dilutes no fault or quota.
     pub fn as_first(self) -> Option<Horizon> {
         let Scenario { horizon, workload, faults, .. } = self.scenario;
-        let is_repeating = matches!(workload.arrivals, ArrivalPlan::Open { .. } | ArrivalPlan::Bursts { .. })
+        let is_repeating = matches!(
+            workload.arrivals,
+            ArrivalPlan::Open { .. } | ArrivalPlan::Bursts(_) | ArrivalPlan::Streams { .. }
+        ) && workload.logs().all(|log| log.is_repeated)
+            && workload.bursts().all(|bursts| bursts.every.is_some())
             && workload.backlog.is_none()
             && faults.iter().all(|fault| matches!(fault.schedule, FaultSchedule::Repeated { .. }))
             && !self.scenario.service_limits().has_final_quota();

@@ -127,7 +127,7 @@ impl Loaded {
         all
     }
 
-    /// Returns the path of the replayed trace, as written in the scenario.
+    /// Returns the path of the replayed trace, as written in the scenario. The log of a single kind is an input file like a table.
     pub(super) fn trace(&self) -> Option<&str> {
         match &self.file.workload.arrivals {
             ArrivalsFile::Trace(trace) => trace.file.as_deref(),

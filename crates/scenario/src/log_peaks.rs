@@ -5,7 +5,7 @@ use std::ops::Range;
 use ceiling_core::kernel::{SimDuration, SimTime};
 use ceiling_core::metrics::LogPeak;
 use ceiling_model::workload::trace::Peak;
-use ceiling_model::workload::{ArrivalPlan, Phase, Phases};
+use ceiling_model::workload::{ArrivalPlan, Phase, Phases, TracePlan};
 
 use crate::Scenario;
 
@@ -28,9 +28,11 @@ impl LogPeaks {
     /// Returns `None` unless `scenario` replays a log whose rows arrive over time.
     pub fn of(scenario: &Scenario, agent_count: u32) -> Option<LogPeaks> {
         let ArrivalPlan::Trace(trace) = &scenario.workload.arrivals else { return None };
-        if scenario.is_one_job() {
-            return None;
-        }
+        (!scenario.is_one_job()).then(|| LogPeaks::of_log(scenario, trace, agent_count))
+    }
+
+    /// The peaks of one log of `scenario`.
+    pub(crate) fn of_log(scenario: &Scenario, trace: &TracePlan, agent_count: u32) -> LogPeaks {
         let speedup = trace.speedup(agent_count);
         let latencies_s = LATENCY_COUNT_MIN * scenario.unqueued().shortest_latency_s() * speedup;
         let length_min = SimDuration::from_s((LENGTH_S_MIN * speedup.min(1.0)).max(latencies_s));
@@ -41,11 +43,32 @@ impl LogPeaks {
             row_count: peak.row_count,
         };
         let peaks = Peak::all(&trace.scanned.density, trace.period, length_min, trace.quantum);
-        Some(LogPeaks {
+        LogPeaks {
             peaks: peaks.into_iter().map(replayed).collect(),
             whole_ns: replayed_ns(SimDuration::ZERO)..replayed_ns(trace.period),
             period_ns: trace.is_repeated.then(|| trace.period.scaled(1.0 / speedup).as_ns().max(1)),
-        })
+        }
+    }
+
+    /// The length of the log as phases, whose loads are the rates of the peaks as multiples of `mean_hz`. Their mean is 1.
+    pub(crate) fn phases(&self, mean_hz: f64) -> Phases {
+        let length_ns = self.period_ns.unwrap_or(self.whole_ns.end);
+        let cut = LogPeaks { period_ns: Some(length_ns.max(1)), ..self.clone() }.cycle(SimTime::ZERO);
+        let peak_load = |at_ns: u64| {
+            self.at(SimTime::from_ns(at_ns))
+                .map(|index| self.peaks[index].rate_hz() / mean_hz)
+                .reduce(f64::max)
+        };
+        let load = |(phase, span): (&Phase, Range<u64>)| Phase {
+            load: peak_load(span.start).map_or(1.0, |load| load.max(1.0)),
+            ..phase.clone()
+        };
+        let raised = Phases::of(cut.spans_ns().map(load));
+        Phases::of(
+            raised
+                .spans_ns()
+                .map(|(phase, _)| Phase { load: phase.load / raised.cycle_load(), ..phase.clone() }),
+        )
     }
 
     /// The indices of the peaks that contain an instant.

@@ -101,13 +101,7 @@ fn add_pool(scenario: &mut Scenario, limit: &DefaultLimit, name: &str, units: u3
     let pool = pool_of(scenario, limit, scenario.workload.held.resources.len() as u16);
     let Scenario { workload, bodies, recording, models, .. } = scenario;
     let held = &mut workload.held;
-    held.resources.push(ResourceConfig {
-        name: name.to_owned(),
-        units,
-        asks_again: None,
-        kills: false,
-        wait_max: None,
-    });
+    held.resources.push(ResourceConfig::fixed(name.to_owned(), units));
     recording.iter_mut().for_each(|recording| recording.pools.push(ResourceId::pool(name)));
     if !pool.serves(Some(models.default_route)) {
         return pool;

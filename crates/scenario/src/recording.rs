@@ -134,7 +134,7 @@ impl ReplayedLoad<'_> {
             let rate_hz = scenario.workload.arrivals.rate_hz(agent_count).unwrap_or(0.0)
                 * scenario.peak_load().unwrap_or(1.0);
             let at_once = match scenario.workload.arrivals {
-                ArrivalPlan::Bursts { count, .. } => count,
+                ArrivalPlan::Bursts(bursts) => bursts.count,
                 _ => scenario.workload.backlog.map_or(0, |backlog| backlog.job_count),
             };
             // A request that waits for a worker keeps its agent.

@@ -12,11 +12,12 @@
 //! - Steps exclude `specialisation`, because they do not run on the client's agent, and `correlation.round`, which
 //!   correlates single tasks.
 //! - Queries exclude problems, similarity functions and networks, because each defines what matches.
-//! - `[session]` excludes a backlog, bursts and a trace, which fix the time of every request.
+//! - `[session]` needs a stream with a rate or clients. Bursts and a trace fix the time of every request.
+//! - Agents that start and stop need one queue for each role, so `any_idle` and at most one hub.
 //! - `coalesce` excludes `preempts`, subagents and workflows that hold a resource, with which tasks could wait for each
 //!   other forever.
 //! - `knowledge.changes` excludes `emit = "always"`, which hides the age of an outcome.
-//! - `[recording]` excludes bodies, `[session]`, several roles and several steps.
+//! - `[recording]` excludes bodies, `[session]`, several roles, several steps and the streams of kinds.
 
 mod arrivals;
 mod behavior;
@@ -24,6 +25,7 @@ mod check_description;
 mod check_scope;
 pub(super) mod checks;
 mod cpu;
+mod cycle;
 mod failover;
 mod fan_out;
 mod faults;
@@ -33,6 +35,7 @@ mod kinds;
 mod knowledge;
 pub(crate) mod logged_work;
 mod omitted_agents;
+mod pools;
 mod provider;
 mod queries;
 mod reads;
@@ -45,6 +48,7 @@ mod rework;
 mod roles;
 mod samplers;
 mod step_configs;
+mod streams;
 mod topologies;
 mod trust;
 mod unrolling;
@@ -156,10 +160,11 @@ fn completed(
     scenario.recording = parts.recording;
     merge_limits(file, &mut scenario);
     records::check_retries(file, findings);
-    arrivals::check_burst_jitter(file, findings);
+    pools::check_agents(file, &scenario, findings);
     kinds::check_fair(file, findings);
     if findings.is_empty() {
         omitted_agents::resolve(file, &mut scenario, findings);
+        cycle::resolve(&mut scenario, findings);
         crate::events::mark_events(&mut scenario);
         complete_horizon(file, &mut scenario, findings);
         workers::resolve(file, &mut scenario);

@@ -4,7 +4,8 @@ use ceiling_core::kernel::{SimDuration, SimTime};
 use ceiling_core::metrics::{ResourceId, Server};
 use ceiling_model::swarm::{
     AdmissionConfig, AgentClass, Assignment, Bodies, Budget, CallTiming, Costs, Emission, Facts, FaultConfig,
-    Feature, Features, Hosting, HostsConfig, InboxConfig, KnowledgeConfig, Models, Role, WhenFull,
+    Feature, Features, Hosting, HostsConfig, InboxConfig, KnowledgeConfig, Models, RepeatConfig, Role,
+    WhenFull,
 };
 use ceiling_model::workload::{ArrivalPlan, WorkloadPlan};
 
@@ -14,7 +15,7 @@ use crate::group::THE_FAULT;
 use crate::origin::Origin;
 use crate::recording::Recording;
 use crate::{
-    Agents, Billing, Cascades, CeilingQuestion, Group, Horizon, Limit, Loaded, MeasuredTimes, NoFiles,
+    Agents, Billing, Cascades, CeilingQuestion, Group, Horizon, Limit, Loaded, MeasuredTimes, NoFiles, Pools,
     Processes, ReplayedLoad, RunLength, ServiceLimits, SteadyLoad, Topology, TopologyCpu, Unqueued,
     WaitCycles,
 };
@@ -120,6 +121,11 @@ impl Scenario {
         ServiceLimits { scenario: self }
     }
 
+    /// Its pools.
+    pub fn pools(&self) -> Pools<'_> {
+        Pools { scenario: self }
+    }
+
     /// Its prices and token counts.
     pub fn billing(&self) -> Billing<'_> {
         Billing { scenario: self }
@@ -168,6 +174,36 @@ impl Scenario {
             .with(Feature::Database, self.cpu_times().any(|cpu| cpu.results.database.is_some()))
             .with(Feature::StepLimit, self.topologies.iter().any(|topology| topology.limits.step.is_some()))
             .with(Feature::GrowingResults, self.has_growing_results())
+            .with(Feature::VaryingPools, self.pools().vary())
+            .with(Feature::MachinePrices, self.pools().have_prices())
+            .with(Feature::Attempts, workload.repeats != RepeatConfig::default())
+    }
+
+    /// Whether `topology` has so many agents that their utilization means nothing.
+    pub fn has_spare_agents(&self, topology: &Topology) -> bool {
+        self.agents.are_as_needed()
+            || topology.has_workers_as_needed
+            || self.recording.as_ref().is_some_and(|recording| recording.has_spare_agents)
+    }
+
+    /// Whether it has streams, or pools that vary or have a price. Its answers then have a bill for whole cycles of the load.
+    pub fn is_product(&self) -> bool {
+        self.has_streams() || self.pools().of_all_topologies().next().is_some()
+    }
+
+    /// Whether the state of a plane or of an autoscaler depends on earlier work in `topology`.
+    pub fn has_history(&self, topology: &Topology) -> bool {
+        topology.coordination.has_history() || self.pools().vary()
+    }
+
+    /// Whether agents of `topology` start and stop, by an autoscaler or a timetable.
+    pub fn scales_agents(&self, topology: &Topology) -> bool {
+        topology.scaling.is_some() || self.roles.iter().any(|role| role.pool.rule.is_some())
+    }
+
+    /// Whether kinds of work have their own arrivals.
+    pub fn has_streams(&self) -> bool {
+        !self.workload.streams.is_empty()
     }
 
     /// Whether the scenario has named models, bodies, sessions or admission control.
@@ -228,13 +264,14 @@ impl Scenario {
             .any(|retry| retry.attempt_count_max.is_some())
     }
 
-    /// Whether work can be abandoned after its last conflict, at a full inbox, after a long wait for a lock or a pool, or
+    /// Whether work can be abandoned after its last attempt, at a full inbox, after a long wait for a lock or a pool, or
     /// at the timeout of an action.
     pub fn can_abandon(&self) -> bool {
         self.abandons_writes()
             || self.cancels_senders()
             || self.workload.held.resources.iter().any(|resource| resource.wait_max.is_some())
             || self.has_timeouts()
+            || self.workload.repeats.attempt_count_max.is_some()
     }
 
     /// Whether any action has a timeout.
@@ -336,7 +373,7 @@ impl Scenario {
             _ if !self.is_one_job() && self.cascades().has_growing_posts() => true,
             ArrivalPlan::Closed { .. } => true,
             ArrivalPlan::Open { rate, .. } => rate.hz(2) > rate.hz(1),
-            ArrivalPlan::Bursts { .. } => false,
+            ArrivalPlan::Bursts(_) | ArrivalPlan::Streams { .. } => false,
             ArrivalPlan::Trace(trace) => !self.is_one_job() && trace.speedup(2) > trace.speedup(1),
         }
     }

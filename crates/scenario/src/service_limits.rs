@@ -54,6 +54,7 @@ impl<'a> ServiceLimits<'a> {
         scenario.named_models().is_none()
             && !scenario.models.have_failures()
             && server.slowdown == 0.0
+            && server.pool.rule.is_none()
             && server
                 .concurrency
                 .is_none_or(|count| f64::from(count) >= DISTANCE_FACTOR * f64::from(agent_count))

@@ -49,7 +49,9 @@ impl<'a> SteadyLoad<'a> {
         if !question.is_of_utilizations() || scenario.lasts_until_done() {
             return searched;
         }
-        if let Some(load) = scenario.peak_load().filter(|_| self.has_steady_peak(question))
+        if let Some(load) = scenario
+            .peak_load()
+            .filter(|_| !scenario.has_streams() && !scenario.pools().vary() && self.has_steady_peak(question))
             && let ArrivalPlan::Open { rate, .. } = &mut searched.to_mut().workload.arrivals
         {
             let (OpenRate::Total(hz) | OpenRate::PerAgent(hz)) = rate;
@@ -89,7 +91,7 @@ impl<'a> SteadyLoad<'a> {
         Scenario { ceiling: scenario.ceiling.clone(), ..steady }
     }
 
-    /// Whether every queue reaches a steady state in the peak phase, no fault depends on the time of that phase, and
+    /// Whether every queue reaches a steady state in the peak phase, no fault or timetable depends on the time of that phase, and
     /// no other phase replays other requests.
     fn has_steady_peak(self, question: &CeilingQuestion) -> bool {
         let scenario = self.scenario;
@@ -101,6 +103,7 @@ impl<'a> SteadyLoad<'a> {
         };
         let least_s = (PEAK_WORKFLOW_COUNT_MIN * self.workflow_s_max()).max(quota_s);
         scenario.workload.phases.peak().is_some_and(|(phase, _)| phase.duration.as_s() >= least_s)
+            && scenario.workload.cycle.is_none()
             && !scenario.faults.iter().any(|fault| is_timed(fault) && !fault.is_event)
             && scenario.recording.as_ref().is_none_or(|recording| recording.replay.schedule.1.is_empty())
     }

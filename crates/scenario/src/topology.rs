@@ -1,5 +1,6 @@
 //! A validated topology.
 
+use ceiling_core::stations::Scaling;
 use ceiling_model::coordination::CoordinationPlane;
 use ceiling_model::learning::LearningPlane;
 use ceiling_model::swarm::{
@@ -16,6 +17,8 @@ pub struct Topology {
     pub name: String,
     /// The coordination strategy.
     pub coordination: CoordinationPlane,
+    /// The autoscaler that the strategy states for its agents, in place of that of the scenario.
+    pub scaling: Option<Scaling>,
     /// How a step is assigned to one of the agents in its role.
     pub assignment: Assignment,
     /// How a step gets the context of earlier steps. `None` means that it gets the context at no cost.

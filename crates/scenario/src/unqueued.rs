@@ -7,7 +7,7 @@
 use std::collections::BTreeSet;
 
 use ceiling_model::swarm::{Estimate, FaultConfig, FaultSchedule};
-use ceiling_model::workload::{ArrivalPlan, TaskConfig};
+use ceiling_model::workload::{ArrivalPlan, ArrivalStream, TaskConfig};
 
 use crate::{Scenario, Topology};
 
@@ -51,10 +51,39 @@ impl Unqueued<'_> {
         let workload = &self.scenario.workload;
         let peak_hz = workload.arrivals.rate_hz(1).unwrap_or(0.0) * self.scenario.peak_load().unwrap_or(1.0);
         let at_once = match workload.arrivals {
-            ArrivalPlan::Bursts { count, .. } => count,
+            ArrivalPlan::Bursts(bursts) => bursts.count,
+            ArrivalPlan::Streams { .. } => return self.workflow_count_of_streams(),
             _ => workload.backlog.map_or(0, |backlog| backlog.job_count),
         };
         peak_hz * self.latency_s() + f64::from(at_once)
+    }
+
+    /// Admission control keeps the rest of a batch waiting without an agent.
+    fn workflow_count_of_streams(self) -> f64 {
+        let Scenario { workload, admission, .. } = self.scenario;
+        let of_stream = |stream: &ArrivalStream| {
+            let own = stream.kind.map(usize::from);
+            let count = match &stream.arrivals {
+                ArrivalPlan::Bursts(bursts) => bursts.count.into(),
+                _ => stream.peak_hz(1) * own.map_or(self.latency_s(), |kind| self.latency_of_kind_s(kind)),
+            };
+            let count_max =
+                admission.as_ref().zip(own).and_then(|(limits, kind)| *limits.kind_maxima.get(kind)?);
+            count.min(count_max.map_or(f64::INFINITY, f64::from))
+        };
+        let backlog_count =
+            workload.backlog.map_or(0, |backlog| backlog.job_count - workload.one_time_count());
+        workload.streams.iter().map(of_stream).sum::<f64>() + f64::from(backlog_count)
+    }
+
+    /// Like [`Unqueued::latency_s`], for the kind with this index.
+    pub fn latency_of_kind_s(self, kind: usize) -> f64 {
+        let workload = &self.scenario.workload;
+        match workload.kinds.0.get(kind) {
+            Some(own) if workload.graph.is_a_task_alone() => own.task.solve_s_mean(),
+            Some(own) if !own.steps.is_empty() => self.latencies_of_kinds_s().nth(kind).unwrap_or(0.0),
+            _ => self.latencies_of_kinds_s().last().unwrap_or(0.0),
+        }
     }
 
     /// The workflows per second with `agent_count` agents, if nothing waits.
@@ -95,7 +124,7 @@ impl Unqueued<'_> {
     }
 
     /// The largest squared coefficient of variation that rare long kinds or calls give the latency.
-    pub(crate) fn variance_ratio(self) -> f64 {
+    pub fn variance_ratio(self) -> f64 {
         let workload = &self.scenario.workload;
         let of_kinds = (
             workload.mean_of_tasks(|task| task.solve_s_mean() * task.solve_s_mean()),

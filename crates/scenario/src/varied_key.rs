@@ -16,9 +16,101 @@ pub struct VariedKey {
     pub unit: String,
     /// Whether the value is written as an integer without a unit.
     pub is_whole: bool,
+    /// The streams that it multiplies, if it is their common factor and no key.
+    pub streams: Vec<ScaledStream>,
+}
+
+/// A stream of arrivals whose load is a power of a common factor.
+#[derive(Clone, Debug, PartialEq)]
+pub struct ScaledStream {
+    /// The kinds of work that arrive by it.
+    pub kinds: Vec<String>,
+    /// The key to which its load is proportional: a rate, a count, a speed, or the clients.
+    pub key: VariedKey,
+    /// That power. With 0, the stream stays as it is.
+    pub exponent: f64,
+}
+
+impl ScaledStream {
+    /// The multiple of its stated load at a `common` factor. One that falls as that grows never exceeds its stated load.
+    pub fn factor(&self, common: f64) -> f64 {
+        let factor = ceiling_numbers::rounded(libm::pow(common, self.exponent), 6);
+        if self.exponent < 0.0 { factor.min(1.0) } else { factor }
+    }
+
+    /// The value of its key at that factor.
+    pub fn value(&self, common: f64) -> f64 {
+        let value = self.key.value * self.factor(common);
+        if self.key.is_whole { value.round().max(1.0) } else { ceiling_numbers::rounded(value, 6) }
+    }
 }
 
 impl VariedKey {
+    /// The name of the common factor of the streams, in place of a key.
+    pub const LOAD: &'static str = "load";
+
+    /// A key with this value.
+    pub fn new(key: &str, value: f64, unit: &str, is_whole: bool) -> VariedKey {
+        VariedKey { key: key.to_owned(), value, unit: unit.to_owned(), is_whole, streams: Vec::new() }
+    }
+
+    /// The common factor of all streams, which is 1 in the file. Returns `None` unless a kind of work has its own.
+    pub fn of_streams(file: &ScenarioFile) -> Option<VariedKey> {
+        let kinds = &file.workload.kind;
+        let shared =
+            kinds.iter().filter(|kind| kind.arrivals.is_none()).map(|kind| kind.name.clone()).collect();
+        let own = kinds.iter().enumerate().filter(|(_, kind)| kind.arrivals.is_some());
+        let own =
+            own.map(|(index, kind)| (vec![kind.name.clone()], format!("workload.kind[{index}].arrivals")));
+        let stream = |(kinds, path): (Vec<String>, String)| {
+            let key = Some(&path)
+                .filter(|_| !kinds.is_empty())
+                .and_then(|path| VariedKey::of_arrivals(file, path))?;
+            Some(ScaledStream { kinds, key, exponent: 1.0 })
+        };
+        let streams =
+            [(shared, "workload.arrivals".to_owned())].into_iter().chain(own).filter_map(stream).collect();
+        file.workload
+            .has_streams()
+            .then(|| VariedKey { streams, ..VariedKey::new(VariedKey::LOAD, 1.0, "", false) })
+    }
+
+    /// The key to which the load of the arrivals at `path` is proportional.
+    fn of_arrivals(file: &ScenarioFile, path: &str) -> Option<VariedKey> {
+        let root = Value::Table(crate::write::table(file)?);
+        let process = value_at_path(&root, path)?.as_table()?.keys().next()?;
+        let key = match process.as_str() {
+            "closed" => return Some(VariedKey::new("agents", file.agents.first()?.get().into(), "", true)),
+            "bursts" => "count",
+            "trace" => "speed",
+            _ => "rate",
+        };
+        let found = VariedKey::in_file(file, &format!("{path}.{process}.{key}"))?;
+        Some(VariedKey { key: file.keys().flag_key(&found.key), ..found })
+    }
+
+    /// The clients at a `value` of the common factor, if it multiplies them.
+    pub fn agent_count(&self, value: f64) -> Option<u32> {
+        Some(self.streams.iter().find(|stream| VariedKey::is_size(&stream.key.key))?.value(value) as u32)
+    }
+
+    /// The overrides that give it a `value`. A log that is sped up repeats, so that it still fills its time.
+    pub fn settings(&self, value: f64) -> Vec<String> {
+        let of_stream = |stream: &ScaledStream| {
+            let log = stream.key.key.strip_suffix(".speed").filter(|_| stream.factor(value) > 1.0);
+            [stream.key.assignment(stream.value(value))]
+                .into_iter()
+                .chain(log.map(|table| format!("{table}.repeat=true")))
+        };
+        let changed = self.streams.iter().filter(|stream| stream.factor(value) != 1.0);
+        self.streams
+            .is_empty()
+            .then(|| self.assignment(value))
+            .into_iter()
+            .chain(changed.flat_map(of_stream))
+            .collect()
+    }
+
     /// Returns `true` if `key` is the agent count, such as `agents` or `agents[0]`.
     pub fn is_size(key: &str) -> bool {
         key == "agents" || (key.starts_with("agents[") && key.ends_with(']'))
@@ -64,9 +156,7 @@ impl VariedKey {
 
     fn in_root(root: &Value, key: &str) -> Option<VariedKey> {
         let key = if key == "workload.arrivals.rate" { rate(root)? } else { key.to_owned() };
-        let segments: Vec<&str> =
-            key.split(['.', '[']).map(|segment| segment.trim_matches(SEGMENT_DELIMITERS)).collect();
-        let (value, unit, is_whole) = match value_at(root, &segments, 0)? {
+        let (value, unit, is_whole) = match value_at_path(root, &key)? {
             Value::Integer(number) => (*number as f64, String::new(), true),
             Value::Float(number) => (*number, String::new(), false),
             Value::String(text) => {
@@ -75,7 +165,7 @@ impl VariedKey {
             }
             _ => return None,
         };
-        (value > 0.0).then_some(VariedKey { key, value, unit, is_whole })
+        (value > 0.0).then(|| VariedKey::new(&key, value, &unit, is_whole))
     }
 
     /// Returns the `--set` argument that sets the key to `value`.
@@ -105,6 +195,13 @@ fn rate(root: &Value) -> Option<String> {
     let (process, parameters) = arrivals.iter().next()?;
     let rate = ["rate", "rate_per_agent"].into_iter().find(|rate| parameters.get(rate).is_some())?;
     Some(format!("workload.arrivals.{process}.{rate}"))
+}
+
+/// The value of `key`, in the form that `--set` accepts.
+pub(crate) fn value_at_path<'v>(root: &'v Value, key: &str) -> Option<&'v Value> {
+    let segments: Vec<&str> =
+        key.split(['.', '[']).map(|segment| segment.trim_matches(SEGMENT_DELIMITERS)).collect();
+    value_at(root, &segments, 0)
 }
 
 /// Follows the `segments` from the one at `depth` on.
@@ -173,8 +270,7 @@ coordination.hub = { cores = 3, result = { exponential = { mean = "20 ms" } } }
 
     #[test]
     fn an_assignment_keeps_the_unit() {
-        let (key, unit) = ("a.b".to_owned(), "/s".to_owned());
-        let varied = VariedKey { key, value: 1.0, unit, is_whole: false };
+        let varied = VariedKey::new("a.b", 1.0, "/s", false);
         assert_eq!(varied.assignment(0.25), "a.b=\"0.25 /s\"");
     }
 }

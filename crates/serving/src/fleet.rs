@@ -4,7 +4,7 @@ use std::collections::VecDeque;
 
 use ceiling_core::kernel::SimTime;
 use ceiling_core::random::{below, mixed};
-use ceiling_core::stations::Window;
+use ceiling_core::stations::{MachineChange, Window};
 
 use crate::call::{Prompt, Request, Served};
 use crate::config::{FleetConfig, Router};
@@ -16,6 +16,8 @@ use crate::usage::Usage;
 pub struct Fleet {
     shared: Shared,
     replicas: Vec<Replica>,
+    /// The indices of the replicas that take calls.
+    open: Vec<u32>,
     /// The end of the latest pause. Until then, every change takes effect at that instant.
     resumes_at: SimTime,
 }
@@ -25,6 +27,13 @@ pub struct Fleet {
 pub struct Ticket {
     replica: u32,
     slot: u32,
+}
+
+impl Ticket {
+    /// The index of the call's replica.
+    pub fn replica(self) -> u32 {
+        self.replica
+    }
 }
 
 /// Something that the caller of a [`Fleet`] must act on.
@@ -43,7 +52,25 @@ impl Fleet {
         Fleet {
             shared: Shared { config, window, speed: 1.0, notices: VecDeque::with_capacity(16) },
             replicas,
+            open: (0..config.replica_count).collect(),
             resumes_at: SimTime::ZERO,
+        }
+    }
+
+    /// Lets no replica take calls until it has [started](Fleet::follow).
+    #[must_use]
+    pub fn closed(self) -> Fleet {
+        Fleet { open: Vec::new(), ..self }
+    }
+
+    /// Lets the router follow a change of the replicas that take calls. One that has started has an empty cache.
+    pub fn follow(&mut self, change: MachineChange) {
+        if let MachineChange::Started(index) = change {
+            self.replicas[index as usize].clear_cache();
+        }
+        match change {
+            MachineChange::Started(index) | MachineChange::Reopened(index) => self.open.push(index),
+            MachineChange::Closed(index) => self.open.retain(|own| *own != index),
         }
     }
 
@@ -140,8 +167,8 @@ impl Fleet {
 
     fn route(&self, prompt: &Prompt, draw: u64) -> u32 {
         match self.config().router {
-            _ if self.replicas.len() == 1 => 0,
-            Router::Random => below(draw, self.replicas.len() as u64) as u32,
+            _ if self.open.len() == 1 => self.open[0],
+            Router::Random => self.open[below(draw, self.open.len() as u64) as usize],
             Router::LeastLoaded => self.least_loaded(draw).index,
             Router::PrefixAffinity => self.holder(prompt, draw).index,
         }
@@ -172,16 +199,16 @@ impl Fleet {
     }
 
     fn least_loaded(&self, draw: u64) -> Rank {
-        self.ranks(draw).min().expect("a fleet has a replica")
+        self.ranks(draw).min().expect("a call is submitted only while a replica takes calls")
     }
 
     fn ranks(&self, draw: u64) -> impl Iterator<Item = Rank> {
-        let rank = move |(index, replica): (u32, &Replica)| Rank {
-            load: replica.load(),
+        let rank = move |index: u32| Rank {
+            load: self.replicas[index as usize].load(),
             tie: mixed(draw, index.into()),
             index,
         };
-        (0..).zip(&self.replicas).map(rank)
+        self.open.iter().copied().map(rank)
     }
 }
 

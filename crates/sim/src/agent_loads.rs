@@ -63,11 +63,12 @@ impl Measurements<'_, '_> {
     }
 
     /// An agent is reserved, but does not work, while its instruction and its result are on their way. A step waits only
-    /// for reserved agents, so the time during which steps wait is a lower bound of the utilization. Under a fault, steps
-    /// also wait for agents that are down.
+    /// for reserved agents, so the time during which steps wait is a lower bound of the utilization. Steps also wait for
+    /// agents that are down or stopped.
     fn with_hand_offs(&self, index: usize, agent_count: u32, working_ratio: f64) -> f64 {
-        let awaited_count =
-            self.remains.awaited_counts.get(index).filter(|_| self.request.scenario.faults.is_empty());
+        let scenario = self.request.scenario;
+        let are_all_up = scenario.faults.is_empty() && !scenario.scales_agents(self.request.topology);
+        let awaited_count = self.remains.awaited_counts.get(index).filter(|_| are_all_up);
         let awaited_ratio = awaited_count.map_or(0.0, |count| count / f64::from(agent_count.max(1)));
         if awaited_ratio > working_ratio + HAND_OFF_RATIO_MIN { awaited_ratio } else { working_ratio }
     }

@@ -13,7 +13,13 @@ use super::recorder::StandardRecorder;
 /// The methods of [`Run`] that this crate calls.
 pub(super) trait AnyRun {
     fn start_trace(&mut self, order: TraceOrder);
-    fn start_meter(&mut self, phases: &Phases, binds_early: bool, judged_min: SimDuration) -> TimeAxis;
+    fn start_meter(
+        &mut self,
+        phases: &Phases,
+        batch_kinds: u64,
+        binds_early: bool,
+        judged_min: SimDuration,
+    ) -> TimeAxis;
     fn extend_until(&mut self, instant: SimTime);
     fn allow_drain_without_load(&mut self, needs_load: fn(&StandardRecorder, WorkAtClose) -> bool);
     fn finish(&mut self) -> Result<End, WorkloadError>;
@@ -35,8 +41,14 @@ impl<C: Coordination, L: Learning, P: Ports<Recorder = StandardRecorder>> AnyRun
         Run::start_trace(self, order);
     }
 
-    fn start_meter(&mut self, phases: &Phases, binds_early: bool, judged_min: SimDuration) -> TimeAxis {
-        Run::start_meter(self, phases, binds_early, judged_min)
+    fn start_meter(
+        &mut self,
+        phases: &Phases,
+        batch_kinds: u64,
+        binds_early: bool,
+        judged_min: SimDuration,
+    ) -> TimeAxis {
+        Run::start_meter(self, phases, batch_kinds, binds_early, judged_min)
     }
 
     fn extend_until(&mut self, instant: SimTime) {

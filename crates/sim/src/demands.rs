@@ -1,6 +1,7 @@
 //! Computes what the requests of a run have demanded of each resource.
 
 mod extra_work;
+mod kinds;
 mod overheads;
 
 use ceiling_core::metrics::{
@@ -35,7 +36,18 @@ impl Measurements<'_, '_> {
         let ended_count = self.per_request(1.0).map(|share| 1.0 / share);
         let arrived_count = recorder.released_in_window as f64;
         let request_count = ended_count.unwrap_or(arrived_count.max(1.0));
-        let with_extra = |used: ResourceUse| ResourceUse { extra: self.extra_work(&used), ..used };
+        let with_extra = |used: ResourceUse| {
+            let present_ratio = self.present_ratio(&used.id);
+            ResourceUse {
+                extra: self.extra_work(&used),
+                demands_by_kind: self.demands_by_kind(&used.id),
+                unit_times: self.unit_times(&used.id),
+                size: Size { count: used.size.count * present_ratio, ..used.size },
+                offered_ratio: used.offered_ratio / present_ratio,
+                served_ratio: used.served_ratio / present_ratio,
+                ..used
+            }
+        };
         let resources = metrics.loads().iter().filter_map(|load| self.resource_use(load));
         DemandReport {
             load: stated_load(self.request.scenario, self.request.agent_count),
@@ -43,6 +55,7 @@ impl Measurements<'_, '_> {
             arrived_count,
             agent_s: self.remains.stations.model_slots_busy_ns as f64 / 1e9 / request_count,
             resources: resources.filter(|used| used.offered_ratio.is_normal()).map(with_extra).collect(),
+            kind_rates: self.kind_rates(),
             delays: self.delays(metrics, request_count),
             losses: self.causes_of_losses(metrics),
             bursts: recorder.bursts.iter().flat_map(|all| all.bursts(arrived_count / length_s)).collect(),
@@ -142,6 +155,8 @@ impl Measurements<'_, '_> {
             imbalance: 1.0,
             extra: Vec::new(),
             usual_demand: None,
+            demands_by_kind: Vec::new(),
+            unit_times: None,
         })
     }
 
@@ -160,5 +175,7 @@ fn occupied(id: &ResourceId, count: f64, unit: SizeUnit, utilization: f64) -> Re
         imbalance: 1.0,
         extra: Vec::new(),
         usual_demand: None,
+        demands_by_kind: Vec::new(),
+        unit_times: None,
     }
 }

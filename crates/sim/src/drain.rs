@@ -40,7 +40,7 @@ pub(super) struct Followed {
 impl RunRequest<'_> {
     /// Whether a run may drain without load, if its workflows hardly wait.
     pub(super) fn may_drain_without_load(&self) -> bool {
-        !self.is_load_needed_by_scenario() && !self.topology.coordination.has_history()
+        !self.is_load_needed_by_scenario() && !self.scenario.has_history(self.topology)
     }
 
     fn is_load_needed_by_scenario(&self) -> bool {

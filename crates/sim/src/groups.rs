@@ -41,7 +41,10 @@ impl Measurements<'_, '_> {
                     _ => time_s(self.window.closes_at()) - time_s(self.window.opens_at()),
                 };
                 metrics.set(MetricKey::Throughput, group.completed_in_window as f64 / length_s);
-            } else if self.request.scenario.separates_kinds() {
+                return metrics;
+            }
+            metrics.set(MetricKey::CostPerDay, whole.bill().and_then(|bill| bill.cost_per_day_of(index)));
+            if self.request.scenario.separates_kinds() {
                 metrics.set(MetricKey::BacklogGrowth, group.growth_ratio());
             }
             metrics
@@ -65,7 +68,9 @@ pub(super) fn set_peak_utilizations(scenario: &Scenario, whole: &Figures, groups
         let is_own = |period: &Period| {
             if phase.is_some() { period.phase.as_ref() == phase } else { !period.faults.is_empty() }
         };
-        let periods = shared().flat_map(|queue| &queue.periods).filter(|one| is_own(&one.period));
+        let periods = shared()
+            .flat_map(|queue| &queue.periods)
+            .filter(|one| is_own(&one.period) && !one.is_left_to_batches);
         group.set(
             MetricKey::BusiestResource,
             periods.flat_map(|one| one.ratios.clone()).map(f64::from).reduce(f64::max),

@@ -51,8 +51,13 @@ impl Measurements<'_, '_> {
         for (server, totals) in calls.config.servers.iter().zip(&calls.servers) {
             let Some(hosting) = server.hosting else { continue };
             let amounts = totals.replicas.iter().map(Usage::amounts_s);
+            // Replicas that come and go share the load of all that the pool may have.
+            let count = f64::from(hosting.fleet.replica_count);
+            let add = |all: f64, one: f64| {
+                if server.pool.rule.is_some() { all + one / count } else { all.max(one) }
+            };
             let highest = amounts
-                .fold([0.0_f64; 3], |all, one| std::array::from_fn(|index| all[index].max(one[index])));
+                .fold([0.0_f64; 3], |all, one| std::array::from_fn(|index| add(all[index], one[index])));
             let capacities = [Some(1), hosting.fleet.running_max, hosting.fleet.kv_tokens];
             for ((limit, capacity), amount_s) in
                 ServerLimit::OF_REPLICAS.into_iter().zip(capacities).zip(highest)

@@ -1,12 +1,12 @@
 //! Computes the metrics of a finished run from its raw measurements.
 
-use ceiling_core::kernel::SimTime;
 use ceiling_core::metrics::{Figures, KindTraffic, MetricKey, QueueReport, ResourceLoad};
 use ceiling_core::stations::Window;
 use ceiling_model::swarm::{Bodies, BusyStation, FaultConfig, FaultEffect, Growth, Kind, Models, RunTotals};
 
-use ceiling_scenario::LogPeaks;
+use ceiling_scenario::{LogPeaks, Pool};
 
+use super::queue_loads::set_loads_outside_batches;
 use super::recorder::StandardRecorder;
 use super::request::RunRequest;
 use super::unshared::unshared_resources;
@@ -15,8 +15,8 @@ use super::unshared::unshared_resources;
 pub(super) struct Measurements<'r, 'a> {
     pub(super) request: &'r RunRequest<'a>,
     pub(super) window: Window,
-    /// When the run ended.
-    pub(super) ended_at: SimTime,
+    /// The pools that the run has followed.
+    pub(super) pools: Vec<Pool>,
     /// The message kind names of the coordination plane and of the learning plane.
     pub(super) kinds: (&'static [&'static str], &'static [&'static str]),
     /// The number of agent pairs that the learning plane allows to exchange outcomes. `None` if tasks have no problems.
@@ -42,11 +42,12 @@ impl Measurements<'_, '_> {
             queues: self.queue_uses(metrics.loads()),
             periods: Vec::new(),
             kinds: self.request.scenario.workload.kinds.0.iter().map(|kind| kind.name.clone()).collect(),
+            has_streams: self.request.scenario.has_streams(),
             unshared: unshared_resources(self.request),
             own_fractions: self.own_fractions(&metrics),
             stranded_count: self.remains.stranded_count,
         });
-        self.tokens_and_cost(&mut metrics);
+        self.tokens_and_bill(&mut metrics);
         self.messages(&mut metrics);
         self.knowledge(&mut metrics);
         self.losses(&mut metrics);
@@ -59,6 +60,7 @@ impl Measurements<'_, '_> {
         self.posts(&mut metrics);
         self.duplicates(&mut metrics);
         metrics.set_demands(Some(self.demands(&metrics)));
+        set_loads_outside_batches(&mut metrics);
         let growth = self.growth();
         metrics.set(MetricKey::BacklogGrowth, growth.increase / growth.started);
         let rounds = self.remains.recorder.rounds.as_ref();
@@ -253,11 +255,6 @@ impl Measurements<'_, '_> {
         metrics.set(EmptyFetches, fetches.empty_count as f64 / self.window.length().as_s());
         metrics.set(QueueWaitMean, fetches.wait_ns as f64 / fetches.job_count as f64 / 1e9);
         metrics.set(QueueWaitMax, (fetches.job_count > 0).then(|| fetches.wait_max.as_s()));
-
-        if let Some(mut level) = self.remains.recorder.agents_up.clone() {
-            level.set(self.ended_at, level.level(), self.window);
-            metrics.set(AgentsUp, level.mean(self.window));
-        }
     }
 
     fn messages(&self, metrics: &mut Figures) {

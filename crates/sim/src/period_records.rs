@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 
 use ceiling_core::kernel::{SimDuration, SimTime};
-use ceiling_core::metrics::{FaultTiming, Figures, LogPeak, MetricKey, Period};
+use ceiling_core::metrics::{FaultTiming, Figures, MetricKey, Period};
 use ceiling_core::stations::Window;
 use ceiling_model::swarm::{FaultConfig, FaultEffect, FaultSchedule, Task, TimeAxis};
 use ceiling_model::workload::Phases;
@@ -12,8 +12,9 @@ use ceiling_scenario::{LogPeaks, Scenario};
 
 use super::latency_record::LatencyRecord;
 use super::period_waits::PeriodWaits;
+use super::spans::hours_ns;
 
-/// The state of the faults, and the index of a phase or of a peak.
+/// The state of the faults and batches, and the index of a part or of a peak.
 type Key = (usize, Option<usize>);
 
 /// The records of the periods of a run.
@@ -58,9 +59,14 @@ impl Calendar {
     }
 
     fn period(&self, scenario: &Scenario, (state, part): Key) -> Period {
-        let phase = part.and_then(|index| Some(self.phases.spans_ns().nth(index)?.0.name.clone()));
+        let span = part.and_then(|index| Some(self.phases.spans_ns().nth(index)?.1));
+        let phase =
+            span.as_ref().and_then(|span| scenario.workload.phases.phase_at(SimTime::from_ns(span.start)));
+        let hours_ns = span.and_then(|span| hours_ns(scenario, span.start, span.end - span.start));
         let peak = part.and_then(|index| self.log.as_ref()?.peaks.get(index).copied());
-        period(scenario, phase, peak, &self.axis.states()[state], self.axis.is_pooled(state))
+        let time =
+            Period { phase: phase.map(|phase| phase.name.clone()), hours_ns, peak, ..Period::default() };
+        period(scenario, time, &self.axis.states()[state], &self.axis, state)
     }
 }
 
@@ -69,14 +75,22 @@ impl PeriodRecords {
     pub(super) fn new(axis: TimeAxis, scenario: &Scenario, log: Option<LogPeaks>) -> Option<Self> {
         let workload = &scenario.workload;
         let log = log.filter(|log| !log.peaks.is_empty());
-        let has_several = axis.states().len() > 1 || !workload.phases.is_empty() || log.is_some();
+        let has_several = axis.states().len() > 1
+            || !workload.judged_parts().is_empty()
+            || workload.batch_kinds() != 0
+            || log.is_some();
         (has_several || scenario.has_events()).then(|| PeriodRecords {
-            calendar: Calendar { axis, phases: workload.phases.clone(), log },
+            calendar: Calendar { axis, phases: workload.judged_parts().clone(), log },
             empty: LatencyRecord::new(workload.start_within),
             kind_count: workload.kinds.0.len(),
             events: events(scenario),
             records: BTreeMap::new(),
         })
+    }
+
+    /// Records that the batches of these `kinds` of work run from `now` on.
+    pub(super) fn set_batches(&mut self, now: SimTime, kinds: u64) {
+        self.calendar.axis.set_batches(now, kinds);
     }
 
     /// Applies `note` to each record of `task`, which has arrived in the window.
@@ -165,13 +179,13 @@ fn events(scenario: &Scenario) -> Vec<(SimTime, SimDuration)> {
     all
 }
 
-/// Describes the period with this phase or peak, and the faults with these indices. If it `is_pooled`, they are active in turn.
+/// Adds the faults with these indices, and the batches of a `state` of the `axis`, to the period of a `time`.
 pub(super) fn period(
     scenario: &Scenario,
-    phase: Option<String>,
-    peak: Option<LogPeak>,
+    time: Period,
     faults: &[u16],
-    is_pooled: bool,
+    axis: &TimeAxis,
+    state: usize,
 ) -> Period {
     let config = |index: &u16| &scenario.faults[usize::from(*index)];
     let timing = faults.iter().map(|index| timing(scenario, config(index))).max().unwrap_or_default();
@@ -185,11 +199,14 @@ pub(super) fn period(
         };
         (*index, format!("{} {state}", config(index).target.subject()))
     };
-    let faults = match is_pooled {
+    let faults = match axis.is_pooled(state) {
         true => vec![(faults[0], format!("one of {} faults is active", faults.len()))],
         false => faults.iter().map(described).collect(),
     };
-    Period { phase, peak, faults, timing }
+    let kinds = scenario.workload.kinds.0.iter().enumerate();
+    let batches =
+        kinds.filter(|(index, _)| axis.batches(state) >> index & 1 == 1).map(|(_, kind)| kind.name.clone());
+    Period { batches: batches.collect(), faults, timing, ..time }
 }
 
 fn timing(scenario: &Scenario, fault: &FaultConfig) -> FaultTiming {

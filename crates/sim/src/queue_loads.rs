@@ -1,15 +1,20 @@
 //! Computes the load on each queue in each period from the work that the meter of a run has summed.
 
-use ceiling_core::metrics::{LogPeak, PeriodUse, QueueUse, ResourceId, ResourceLoad, ServerLimit};
+use std::ops::Range;
+use std::slice::from_ref;
+
+use ceiling_core::metrics::{Figures, PeriodUse, QueueUse, ResourceId, ResourceLoad, ServerLimit};
+use ceiling_core::stations::OpeningHours;
 use ceiling_model::swarm::{
-    Cumulative, DATABASE, FaultSchedule, FaultTarget, Meter, Metered, MeteredQueue, Quota,
+    Cumulative, DATABASE, FaultSchedule, FaultTarget, Meter, Metered, MeteredQueue, Profile, Quota, TimeAxis,
 };
 use ceiling_model::workload::ArrivalPlan;
-use ceiling_scenario::{LogPeaks, Persistence, Scenario};
+use ceiling_scenario::{Persistence, Scenario, may_delay_others, may_use};
 
 use super::measurements::Measurements;
 use super::period_records::period;
 use super::slowdown::Slowdown;
+use super::spans::Span;
 
 /// A peak is assumed to reach every queue within this multiple of a workflow's duration.
 const DELAY_FACTOR: f64 = 2.0;
@@ -22,30 +27,53 @@ const UP_UNIT_COUNT_MIN: f64 = 0.02;
 /// With more queues than this, the fault of one agent moves too little work to the queue of another to show in its noise.
 const QUEUE_COUNT_MAX: usize = 64;
 
-/// A phase, a peak of a log, a whole log, or the whole cycle of any other scenario.
-struct Span<'a> {
-    name: Option<&'a str>,
-    peak: Option<LogPeak>,
-    load: f64,
-    /// The window of the recorded requests, or of a log. Only the loads of spans with the same window can be compared.
-    window: Option<u16>,
-    from_ns: f64,
-    length_ns: f64,
+/// What a queue can do.
+struct Supply {
+    /// The work per nanosecond at 100 % utilization, on average over a timetable.
+    capacity: f64,
+    /// Whether that is the number of its units.
+    is_counted: bool,
+    unit_count: f64,
 }
 
-/// One queue in one state of the faults.
+/// One queue in one state of the faults and batches.
 struct QueueInState<'a> {
+    state: usize,
+    faults: &'a [u16],
     work: Cumulative<'a>,
     time: Cumulative<'a>,
-    /// The work per nanosecond at 100 % utilization.
+    /// The work per nanosecond at 100 % utilization and normal speed.
     capacity: f64,
+    speed: f64,
+    /// Its timetable, with the count for which the capacity stands.
+    hours: Option<&'a (OpeningHours<'a>, f64)>,
+}
+
+impl Supply {
+    /// The capacity that is up during `time_ns`, unless the queue is down.
+    fn up_units(&self, downtime_ns: f64, time_ns: f64) -> Option<f64> {
+        match self.is_counted {
+            true => Some(self.capacity - downtime_ns / time_ns).filter(|count| *count >= UP_UNIT_COUNT_MIN),
+            false => Some(self.capacity).filter(|capacity| capacity.is_normal() && time_ns > 0.0),
+        }
+    }
+
+    fn speed(&self, slowness_ns: f64, time_ns: f64) -> f64 {
+        1.0 - slowness_ns / time_ns / self.unit_count.max(1.0)
+    }
 }
 
 impl QueueInState<'_> {
-    /// The load and the measured time between two offsets in the cycle.
+    /// The load and the measured time between two offsets in the cycle. A pool that is closed then has no such time.
     fn between(&self, from_ns: f64, length_ns: f64) -> (f64, f64) {
-        let time_ns = self.time.between(from_ns, from_ns + length_ns);
-        ((self.work.between(from_ns, from_ns + length_ns) / time_ns / self.capacity).max(0.0), time_ns)
+        let (until_ns, capacity) = (from_ns + length_ns, self.capacity * self.speed);
+        let time_ns = self.time.between(from_ns, until_ns);
+        let Some((hours, count)) = self.hours else {
+            return ((self.work.between(from_ns, until_ns) / time_ns / capacity).max(0.0), time_ns);
+        };
+        let load =
+            hours.load(from_ns..until_ns, |span| rate(from_ref(&self.work), from_ref(&self.time), span));
+        load.map_or((0.0, 0.0), |load| (load * count / capacity, time_ns))
     }
 }
 
@@ -120,86 +148,132 @@ impl Measurements<'_, '_> {
     }
 
     fn queue_use(&self, meter: &Meter, queue: &MeteredQueue, resource: &ResourceLoad) -> Option<QueueUse> {
-        let (scenario, axis, time) = (self.request.scenario, &meter.axis, meter.axis.time());
-        let total = |profile| {
-            (0..axis.states().len()).map(|state| axis.cumulative(profile, state).total()).sum::<f64>()
-        };
-        let (window_ns, work_ns) = (self.window.length().as_ns() as f64, total(&queue.work));
-        let has_partitions =
-            matches!(queue.of, Metered::Agents { .. }) && self.remains.partition_count.is_some();
-        let is_counted = has_countable_units(queue) && !has_partitions;
-        // A consumer has no work while others have its partitions.
-        let is_replaced = has_partitions && self.request.topology.failover.takeover.is_some();
-        let loaded_ns = window_ns - if is_replaced { total(&queue.downtime) / queue.unit_count } else { 0.0 };
-        // Otherwise the resource defines its own utilization, and the meter only shows how that varies over time.
-        let capacity = if is_counted { queue.unit_count } else { work_ns / loaded_ns / resource.utilization };
-        let up_units = |downtime_ns: f64, time_ns: f64| match is_counted {
-            true => Some(capacity - downtime_ns / time_ns).filter(|count| *count >= UP_UNIT_COUNT_MIN),
-            false => Some(capacity).filter(|capacity| capacity.is_normal()),
-        };
-        let speed = |slowness_ns: f64, time_ns: f64| 1.0 - slowness_ns / time_ns / queue.unit_count.max(1.0);
-        let mean_speed = speed(total(&queue.slowness), window_ns);
-        let mean_ratio = (work_ns / mean_speed).max(if is_counted { queue.busy_ns } else { 0.0 })
+        let (scenario, axis, id) = (self.request.scenario, &meter.axis, &resource.id);
+        let supply = self.supply(axis, queue, resource);
+        let window_ns = self.window.length().as_ns() as f64;
+        let work_ns = total(axis, &queue.work) / supply.speed(total(axis, &queue.slowness), window_ns);
+        let mean_ratio = work_ns.max(if supply.is_counted { queue.busy_ns } else { 0.0 })
             / window_ns
-            / up_units(total(&queue.downtime), window_ns)?;
+            / supply.up_units(total(axis, &queue.downtime), window_ns)?;
         let instance =
-            if is_counted && resource.instance.is_some() { queue.instance } else { resource.instance };
+            if supply.is_counted && resource.instance.is_some() { queue.instance } else { resource.instance };
         let mut used = QueueUse {
             resource: ResourceLoad { instance, utilization: mean_ratio, wait_s: None, ..resource.clone() },
             members: members(scenario, queue),
             lasting_ratio: 0.0,
             periods: Vec::new(),
         };
-        let (spans, mut lasting_fault_count) =
-            (self.log.as_ref().map_or_else(|| spans(scenario, axis.cycle().as_ns()), spans_of_log), None);
-        let is_closed = matches!(scenario.workload.arrivals, ArrivalPlan::Closed { .. });
-        for (state, faults) in judged_states(scenario, meter, queue) {
-            let time = axis.cumulative(&time, state);
-            let Some(capacity) = up_units(axis.cumulative(&queue.downtime, state).total(), time.total())
-            else {
-                continue;
+        let of_cycle = || Span::of_cycle(scenario, axis.cycle().as_ns(), id, self.timetable(id));
+        let (spans, time) = (self.log.as_ref().map_or_else(of_cycle, Span::of_log), axis.time());
+        let hours = self.timetable(id).map(|counts| {
+            let in_states = |profile| {
+                Vec::from_iter((0..axis.states().len()).map(|state| axis.cumulative(profile, state)))
             };
-            let speed = speed(axis.cumulative(&queue.slowness, state).total(), time.total());
-            let work = axis.cumulative(&queue.work, state);
-            let mut measured = QueueInState { work, time, capacity: capacity * speed };
-            let is_lasting = faults.iter().all(|index| is_endless(scenario, *index));
-            if is_lasting && lasting_fault_count < Some(faults.len()) {
+            let (works, times) = (in_states(&queue.work), in_states(&time));
+            let mean_count = f64::from(counts.highest()) * self.present_ratio(id);
+            (OpeningHours::new(counts, |span| rate(&works, &times, span)), mean_count)
+        });
+        let mut lasting_fault_count = None;
+        // The work and the time outside the periods that are left to batches.
+        let mut judged = (0.0, 0.0);
+        for (state, faults) in judged_states(scenario, meter, queue) {
+            let [work, time, downtime, slowness] = [&queue.work, &time, &queue.downtime, &queue.slowness]
+                .map(|profile| axis.cumulative(profile, state));
+            let Some(capacity) = supply.up_units(downtime.total(), time.total()) else { continue };
+            let speed = supply.speed(slowness.total(), time.total());
+            let measured = QueueInState { state, faults, work, time, capacity, speed, hours: hours.as_ref() };
+            if faults.iter().all(|index| is_endless(scenario, *index))
+                && lasting_fault_count < Some(faults.len())
+            {
                 lasting_fault_count = Some(faults.len());
                 used.lasting_ratio = self.lasting_ratio(&measured, &spans);
             }
-            let service_ns = if queue.busy_ns > 0.0 { work_ns / queue.service_count as f64 } else { 0.0 };
-            let lasts_ns = if is_lasting { f64::INFINITY } else { measured.time.total() };
-            let mut slowdown = Slowdown { faults: faults.clone(), speed, lasts_ns };
-            if used.members.is_some() || matches!(queue.of, Metered::Gate(_)) {
-                slowdown.add_recurring(scenario, queue);
+            if !is_left_to_batches(scenario, axis.batches(state), id) {
+                judged =
+                    (judged.0 + measured.work.total() / capacity / speed, judged.1 + measured.time.total());
             }
-            measured.capacity = capacity * slowdown.speed_over(service_ns);
-            let is_exposed = is_lasting || faults.iter().any(|index| queue.faults.contains(index));
-            // Closed-loop clients submit less while a queue is slow, which its mean work does not show.
-            let ratio_max = if is_closed && slowdown.faults != *faults { 1.0 } else { f32::MAX };
-            for (span, is_highest) in peaks(&spans, &measured) {
-                let (ratios, time_ns) = self.windows(queue.of, span, &measured, mean_ratio);
-                let service_count = match service_ns > 0.0 {
-                    true => capacity * time_ns / service_ns.min(span.length_ns).min(time_ns),
-                    false => queue.service_count as f64 * time_ns / window_ns / mean_ratio,
-                };
-                let phase = span.name.map(str::to_owned);
-                used.periods.push(PeriodUse {
-                    period: period(scenario, phase, span.peak, &slowdown.faults, axis.is_pooled(state)),
-                    ratios: ratios.into_iter().map(|ratio| ratio.min(ratio_max)).collect(),
-                    service_count: service_count as f32,
-                    is_expected_peak: is_exposed && is_highest,
-                });
-            }
+            self.add_periods(&mut used, (axis, queue), measured, &spans);
+        }
+        if scenario.workload.batch_kinds() != 0 {
+            used.lasting_ratio = mean_ratio;
+        }
+        if used.periods.iter().any(|one| one.is_left_to_batches) {
+            used.resource.utilization = judged.0 / judged.1.max(1.0);
         }
         Some(used)
     }
 
-    /// The mean load of a queue. The spans of a log overlap.
-    fn lasting_ratio(&self, measured: &QueueInState<'_>, spans: &[Span<'_>]) -> f64 {
-        match self.log {
-            Some(_) => measured.between(0.0, measured.time.cycle_ns()).0,
-            None => cycle_mean(measured, spans),
+    fn supply(&self, axis: &TimeAxis, queue: &MeteredQueue, resource: &ResourceLoad) -> Supply {
+        let has_partitions =
+            matches!(queue.of, Metered::Agents { .. }) && self.remains.partition_count.is_some();
+        let is_counted = has_countable_units(queue) && !has_partitions;
+        // A consumer has no work while others have its partitions.
+        let is_replaced = has_partitions && self.request.topology.failover.takeover.is_some();
+        let idle_ns = if is_replaced { total(axis, &queue.downtime) / queue.unit_count } else { 0.0 };
+        // Otherwise the resource defines its own utilization, and the meter only shows how that varies over time.
+        let capacity = match is_counted {
+            true => queue.unit_count * self.present_ratio(&resource.id),
+            false => {
+                total(axis, &queue.work)
+                    / (self.window.length().as_ns() as f64 - idle_ns)
+                    / resource.utilization
+            }
+        };
+        Supply { capacity, is_counted, unit_count: queue.unit_count }
+    }
+
+    /// Adds the periods of one state in which the queue can have its peak.
+    fn add_periods(
+        &self,
+        used: &mut QueueUse,
+        (axis, queue): (&TimeAxis, &MeteredQueue),
+        mut measured: QueueInState<'_>,
+        spans: &[Span],
+    ) {
+        let (scenario, faults, id) = (self.request.scenario, measured.faults, &used.resource.id);
+        let (window_ns, mean_ratio) = (self.window.length().as_ns() as f64, used.resource.utilization);
+        let is_lasting = faults.iter().all(|index| is_endless(scenario, *index));
+        let service_ns =
+            if queue.busy_ns > 0.0 { total(axis, &queue.work) / queue.service_count as f64 } else { 0.0 };
+        let lasts_ns = if is_lasting { f64::INFINITY } else { measured.time.total() };
+        let mut slowdown = Slowdown { faults: faults.to_vec(), speed: measured.speed, lasts_ns };
+        if used.members.is_some() || matches!(queue.of, Metered::Gate(_)) {
+            slowdown.add_recurring(scenario, queue);
+        }
+        measured.speed = slowdown.speed_over(service_ns);
+        let batches = axis.batches(measured.state);
+        let has_batch = kinds_in(batches).any(|kind| may_use(scenario, kind, id));
+        let is_exposed = (is_lasting || faults.iter().any(|index| queue.faults.contains(index)))
+            && (batches == 0 || has_batch);
+        // Closed-loop clients submit less while a queue is slow, which its mean work does not show.
+        let is_closed = matches!(scenario.workload.arrivals, ArrivalPlan::Closed { .. });
+        let ratio_max = if is_closed && slowdown.faults != faults { 1.0 } else { f32::MAX };
+        let is_left_to_batches = is_left_to_batches(scenario, batches, id);
+        // A batch's work counts from its arrival, so only all of its time shows its load.
+        let whole = [Span::whole(measured.time.cycle_ns())];
+        let spans = if is_left_to_batches { &whole } else { spans };
+        let is_measured = |span: &&Span| measured.between(span.from_ns, span.length_ns).1 >= 1.0;
+        for (span, is_highest) in Span::peaks(&Vec::from_iter(spans.iter().filter(is_measured))) {
+            let (ratios, time_ns) = self.windows(queue.of, span, &measured, mean_ratio);
+            let service_count = match service_ns > 0.0 {
+                true => measured.capacity * time_ns / service_ns.min(span.length_ns).min(time_ns),
+                false => queue.service_count as f64 * time_ns / window_ns / mean_ratio,
+            };
+            used.periods.push(PeriodUse {
+                period: period(scenario, span.period.clone(), &slowdown.faults, axis, measured.state),
+                ratios: ratios.into_iter().map(|ratio| ratio.min(ratio_max)).collect(),
+                service_count: service_count as f32,
+                is_expected_peak: is_exposed && is_highest,
+                is_left_to_batches,
+            });
+        }
+    }
+
+    /// The mean load of a queue. The spans of a log overlap, and a timetable has none while it is closed.
+    fn lasting_ratio(&self, measured: &QueueInState<'_>, spans: &[Span]) -> f64 {
+        match self.log.is_some() || measured.hours.is_some() {
+            true => measured.between(0.0, measured.time.cycle_ns()).0,
+            false => cycle_mean(measured, spans),
         }
     }
 
@@ -208,7 +282,7 @@ impl Measurements<'_, '_> {
     fn windows(
         &self,
         of: Metered,
-        span: &Span<'_>,
+        span: &Span,
         measured: &QueueInState<'_>,
         mean_ratio: f64,
     ) -> (Vec<f32>, f64) {
@@ -220,7 +294,7 @@ impl Measurements<'_, '_> {
         let from_ns = span.from_ns + span.length_ns - length_ns;
         let from_ns = if self.log.is_some() { from_ns.max(0.0) } else { from_ns };
         let range_ns = (DELAY_FACTOR * 1e9 * scenario.steady().workflow_s_max() + length_ns - span.length_ns)
-            .min(cycle_ns - length_ns);
+            .min(if measured.hours.is_some() { 0.0 } else { cycle_ns - length_ns });
         let step_ns = (WINDOW_STEP_RATIO * length_ns).max(range_ns / WINDOW_COUNT_MAX);
         let (first_ratio, first_ns) = measured.between(from_ns, length_ns);
         // A fault that is shorter than the quota's own time shares that time with the rest of the run.
@@ -232,6 +306,39 @@ impl Measurements<'_, '_> {
         };
         ((0..=(range_ns / step_ns) as u32).map(ratio).collect(), first_ns)
     }
+}
+
+/// Leaves the periods in which only batches may saturate a resource out of its utilization.
+pub(super) fn set_loads_outside_batches(metrics: &mut Figures) {
+    let is_shared = |used: &&QueueUse| used.periods.iter().any(|one| one.is_left_to_batches);
+    let mut loads = metrics.loads().to_vec();
+    for load in &mut loads {
+        let own = metrics.queues().queues.iter().filter(is_shared).filter(|used| used.resource.id == load.id);
+        load.utilization =
+            own.map(|used| used.resource.utilization).reduce(f64::max).unwrap_or(load.utilization);
+    }
+    metrics.set_loads(loads);
+}
+
+/// Whether some of the `batches` use the resource with this `id`, and none can delay another kind of work there.
+fn is_left_to_batches(scenario: &Scenario, batches: u64, id: &ResourceId) -> bool {
+    kinds_in(batches).any(|kind| may_use(scenario, kind, id))
+        && !kinds_in(batches).any(|kind| may_delay_others(scenario, kind, id))
+}
+
+fn kinds_in(bits: u64) -> impl Iterator<Item = usize> {
+    (0..(u64::BITS - bits.leading_zeros()) as usize).filter(move |kind| bits >> kind & 1 == 1)
+}
+
+/// The amount of a `profile` in all states.
+fn total(axis: &TimeAxis, profile: &Profile) -> f64 {
+    (0..axis.states().len()).map(|state| axis.cumulative(profile, state).total()).sum()
+}
+
+/// The work per nanosecond in a `span` of the cycle, over the states with these `works` and `times`, if any has measured it.
+fn rate(works: &[Cumulative<'_>], times: &[Cumulative<'_>], span: Range<f64>) -> Option<f64> {
+    let sum = |all: &[Cumulative<'_>]| all.iter().map(|one| one.between(span.start, span.end)).sum::<f64>();
+    (sum(times) >= 1.0).then(|| sum(works).max(0.0) / sum(times))
 }
 
 /// Whether the capacity of a queue is its number of units. Other queues stand for the fullest of many stations, or
@@ -284,61 +391,9 @@ fn is_endless(scenario: &Scenario, fault: u16) -> bool {
         || scenario.steady().persistence(fault) == Persistence::Lasting
 }
 
-fn spans(scenario: &Scenario, cycle_ns: u64) -> Vec<Span<'_>> {
-    let phases = scenario.workload.phases.spans_ns().enumerate().filter(|(_, (_, span))| !span.is_empty());
-    let windows = scenario.recording.as_ref().map_or(&[][..], |recording| &recording.replay.schedule.1);
-    let mut spans: Vec<Span<'_>> = phases
-        .map(|(index, (phase, span))| Span {
-            window: windows.get(index).copied(),
-            name: Some(&phase.name),
-            peak: None,
-            load: phase.load,
-            from_ns: span.start as f64,
-            length_ns: (span.end - span.start) as f64,
-        })
-        .collect();
-    spans.extend(spans.is_empty().then_some(Span {
-        name: None,
-        peak: None,
-        window: None,
-        load: 1.0,
-        from_ns: 0.0,
-        length_ns: cycle_ns as f64,
-    }));
-    spans
-}
-
-/// The whole log, and each of its peaks.
-fn spans_of_log(log: &LogPeaks) -> Vec<Span<'_>> {
-    let whole = (None, log.whole_ns.start, log.whole_ns.end - log.whole_ns.start);
-    let peaks = log.peaks.iter().map(|peak| (Some(*peak), peak.from_ns, peak.length_ns));
-    let span = |(window, (peak, from_ns, length_ns)): (u16, (Option<LogPeak>, u64, u64))| Span {
-        name: None,
-        peak,
-        load: 1.0,
-        window: Some(window),
-        from_ns: from_ns as f64,
-        length_ns: length_ns as f64,
-    };
-    (0..).zip(std::iter::once(whole).chain(peaks)).map(span).collect()
-}
-
-/// The measured spans whose neighbors have no higher load, each with whether none is both higher and as long.
-fn peaks<'s, 'a>(spans: &'s [Span<'a>], measured: &QueueInState<'_>) -> Vec<(&'s Span<'a>, bool)> {
-    let is_measured = |span: &&Span<'_>| measured.between(span.from_ns, span.length_ns).1 >= 1.0;
-    let all: Vec<&Span<'_>> = spans.iter().filter(is_measured).collect();
-    let exceeds = |one: &Span<'_>, other: &Span<'_>| one.window == other.window && one.load > other.load;
-    let is_peak = |(index, span): &(usize, &&Span<'_>)| {
-        [1, all.len() - 1].iter().all(|step| !exceeds(all[(index + step) % all.len()], span))
-    };
-    let is_highest =
-        |span: &Span<'_>| all.iter().all(|other| !exceeds(other, span) || other.length_ns < span.length_ns);
-    all.iter().enumerate().filter(is_peak).map(|(_, span)| (*span, is_highest(span))).collect()
-}
-
 /// The load over a whole cycle; 0 if a phase was not measured.
-fn cycle_mean(measured: &QueueInState<'_>, spans: &[Span<'_>]) -> f64 {
-    let work = |span: &Span<'_>| {
+fn cycle_mean(measured: &QueueInState<'_>, spans: &[Span]) -> f64 {
+    let work = |span: &Span| {
         let (ratio, time_ns) = measured.between(span.from_ns, span.length_ns);
         (time_ns >= 1.0).then_some(ratio * span.length_ns)
     };

@@ -3,7 +3,7 @@
 mod events;
 
 use ceiling_core::kernel::SimDuration;
-use ceiling_core::metrics::{ByToken, Intraclass, LatencyBatches, Percentiles, TimeWeightedLevel, Timeline};
+use ceiling_core::metrics::{ByToken, Intraclass, LatencyBatches, Percentiles, Timeline};
 use ceiling_core::stations::Window;
 
 use ceiling_model::swarm::StepSet;
@@ -12,6 +12,7 @@ use ceiling_model::workload::Phases;
 use super::agent_time::AgentTime;
 use super::availability::Completions;
 use super::backlog_record::BacklogRecord;
+use super::bill_record::BillRecord;
 use super::burst_record::BurstRecord;
 use super::counters::{Calls, Fetches, GateVisits, Losses, Visits};
 use super::fault_period::FaultPeriod;
@@ -69,8 +70,8 @@ pub(super) struct StandardRecorder {
     /// The completion times, for measuring availability. Set if the scenario has faults.
     pub(super) completions: Option<Completions>,
     pub(super) fetches: Fetches,
-    /// The number of running agents over time, if it varies.
-    pub(super) agents_up: Option<TimeWeightedLevel>,
+    /// Set if the scenario has prices, streams or pools that vary.
+    pub(super) bill: Option<Box<BillRecord>>,
     /// Set if the run starts with a backlog.
     pub(super) backlog: Option<BacklogRecord>,
     /// Set if that backlog is the only work.
@@ -119,7 +120,7 @@ impl StandardRecorder {
             contexts: ContextAges::default(),
             completions: None,
             fetches: Fetches::default(),
-            agents_up: None,
+            bill: None,
             backlog: None,
             agent_time: None,
             rounds: has_rounds.then(Intraclass::default),

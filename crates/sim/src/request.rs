@@ -105,9 +105,7 @@ impl<'a> RunRequest<'a> {
 
     /// Whether the run has so many agents that their utilization means nothing.
     pub(super) fn has_spare_agents(&self) -> bool {
-        self.scenario.agents.are_as_needed()
-            || self.topology.has_workers_as_needed
-            || self.scenario.recording.as_ref().is_some_and(|recording| recording.has_spare_agents)
+        self.scenario.has_spare_agents(self.topology)
     }
 
     pub(super) fn seed(&self) -> u64 {
@@ -241,6 +239,8 @@ impl<'a> RunRequest<'a> {
             failover,
             kinds: plan.kinds.0.iter().map(precedence).collect(),
             is_fair: plan.is_fair,
+            pools: scenario.pools().of_run(topology, agent_count, self.opens_at),
+            repeats: plan.repeats,
         };
         Ok(Fabric::new(config, workload, recorder))
     }

@@ -4,6 +4,8 @@
 //! or that timed out in its queue, and that were then abandoned or went to a fallback, except during an outage.
 //! Admission control counts rejected requests too, but a lone `[provider]` counts only admitted calls.
 //!
+//! A pool with a timetable has the capacity that is present. Any other has its maximum.
+//!
 //! Large calls and reservations of `max_tokens` can exhaust a quota early, so its utilization is at least the fraction
 //! of time for which it rejects calls. Calls can still fail far below 80 %.
 //!
@@ -15,7 +17,7 @@
 use ceiling_core::metrics::{
     Figures, MetricKey, ResourceId, ResourceKind, ResourceLoad, Server, ServerLimit,
 };
-use ceiling_core::stations::Renewal;
+use ceiling_core::stations::{Renewal, Timetable};
 use ceiling_model::swarm::{
     BusyStation, CallTotals, Counted, FaultTarget, LimitTotals, ModelConfig, Source, StationOwner,
 };
@@ -44,7 +46,21 @@ impl Measurements<'_, '_> {
             .chain(self.replica_loads())
             .chain(self.quotas())
             .chain(self.admission())
+            .map(|load| ResourceLoad { utilization: load.utilization / self.present_ratio(&load.id), ..load })
             .collect()
+    }
+
+    /// The timetable that the size of the resource with this `id` follows.
+    pub(super) fn timetable(&self, id: &ResourceId) -> Option<&Timetable> {
+        self.pools.iter().find(|pool| pool.provides(id))?.config.timetable()
+    }
+
+    /// The mean size of that resource in the window, as a fraction of its largest.
+    pub(super) fn present_ratio(&self, id: &ResourceId) -> f64 {
+        let of_timetable = |counts: &Timetable| {
+            counts.mean(self.window.opens_at(), self.window.closes_at()) / f64::from(counts.highest())
+        };
+        self.timetable(id).map(of_timetable).filter(|ratio| *ratio > 0.0).unwrap_or(1.0)
     }
 
     /// The load of the database, given its `fullest` instance. Divided databases get equal shares, so

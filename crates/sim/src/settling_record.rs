@@ -42,7 +42,7 @@ impl SettlingRecord {
             span,
             middle: span.opens_at() + span.length().scaled(0.5),
             readings,
-            has_store: scenario.knowledge.is_some() || request.topology.coordination.has_history(),
+            has_store: scenario.knowledge.is_some() || scenario.has_history(request.topology),
             marks: Vec::new(),
         }))
     }
@@ -69,7 +69,7 @@ impl SettlingRecord {
     fn mark(run: &mut dyn AnyRun) {
         let gauges = run.gauges();
         let recorder = run.recorder();
-        let up_s = recorder.agents_up.as_ref().map_or(0.0, |up| up.integral_s(gauges.at, recorder.window));
+        let up_s = recorder.bill.as_ref().map_or(0.0, |bill| bill.scaled_slot_s(gauges.at));
         if let Some(record) = &mut recorder.settling {
             record.marks.push((gauges, up_s));
         }

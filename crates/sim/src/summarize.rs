@@ -8,6 +8,7 @@ use ceiling_scenario::{LogPeaks, Scenario, TASK_COUNT_MIN};
 
 use super::availability::Completions;
 use super::backlog_record::BacklogRecord;
+use super::bill_record::BillRecord;
 use super::burst_record::BurstRecord;
 use super::drain::needs_load;
 use super::enough_agents::with_enough_agents;
@@ -109,9 +110,14 @@ pub(super) fn measured(
     let log = LogPeaks::of(request.scenario, request.agent_count);
     if log.is_some() || needs_meter(request.scenario, shapes.len()) {
         let of_log = log.as_ref().map(|log| log.cycle(settings.window.closes_at()));
-        let phases = of_log.as_ref().unwrap_or(&request.scenario.workload.phases);
+        let phases = of_log.as_ref().unwrap_or(request.scenario.workload.judged_parts());
         let binds_early = request.topology.assignment != Assignment::AnyIdle;
-        let axis = run.start_meter(phases, binds_early, judged_period_min(request));
+        let axis = run.start_meter(
+            phases,
+            request.scenario.workload.batch_kinds(),
+            binds_early,
+            judged_period_min(request),
+        );
         run.recorder().periods = PeriodRecords::new(axis, request.scenario, log.clone()).map(Box::new);
     }
     let has_problems = request.scenario.knowledge.is_some();
@@ -135,7 +141,7 @@ pub(super) fn measured(
     let timeline = timeline.map(|timeline| timeline.bins(ended_at, cores_count, agent_count));
     let mut measurements = Measurements {
         request,
-        ended_at,
+        pools: request.scenario.pools().followed(request.topology, request.agent_count),
         window: settings.window,
         kinds: planes.kinds(),
         paths_potential,
@@ -186,7 +192,8 @@ fn summary_until_done(request: &RunRequest<'_>, planes: &dyn Planes) -> Result<R
 
 /// Whether the queues of a run can differ over time or among the agents of a role.
 fn needs_meter(scenario: &Scenario, coordinator_count: usize) -> bool {
-    !scenario.workload.phases.is_empty()
+    !scenario.workload.judged_parts().is_empty()
+        || scenario.workload.batch_kinds() != 0
         || !scenario.faults.is_empty()
         || (scenario.roles.len() > 1 && coordinator_count > 1)
 }
@@ -232,7 +239,9 @@ fn standard_recorder(request: &RunRequest<'_>, coordinator_count: usize) -> Stan
     let teams = Role::divide(&request.scenario.roles, request.agent_count);
     recorder.setbacks = SetbackRecord::new(window, &teams, has_records || has_duplicates);
     let is_open = workload.arrivals.source(request.agent_count) == Source::Open;
-    recorder.bursts = is_open.then(|| BurstRecord::new(request.scenario.unqueued().latency_s()));
+    recorder.bill = BillRecord::of(request);
+    recorder.bursts = (is_open && !request.scenario.has_streams())
+        .then(|| BurstRecord::new(request.scenario.unqueued().latency_s()));
     recorder.settling = SettlingRecord::of(request);
     recorder.fault_period = (!request.scenario.faults.is_empty()).then(FaultPeriod::default);
     recorder

@@ -82,6 +82,10 @@ pub(crate) fn assumption(assumption: &Assumption) -> String {
         Assumption::RangedPresets { ends_s, is_per_call, part, follows_keys, .. } => {
             ranged_presets(ends_s, *is_per_call, *part, *follows_keys)
         }
+        Assumption::RepeatDuration { is_of_conflicts, .. } => format!(
+            "A repeated task {}. Set `workload.task.repeat_duration`.",
+            if *is_of_conflicts { "draws a new duration" } else { "takes as long as its first attempt" }
+        ),
         Assumption::SweptPreset { .. } => {
             "The sweep uses a preset's central CPU time. `ceiling find` gives each ceiling its range."
                 .to_owned()

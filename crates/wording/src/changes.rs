@@ -45,6 +45,12 @@ pub fn what(change: &Change) -> String {
     match &change.action {
         Action::Cure => format!("add `{}`", flags(&change.flags.settings, change.flags.agent_count)),
         Action::Raise(raises) => format!("raise {}", raised(raises)),
+        Action::Buy(sizes) => {
+            let (higher, lower): (Vec<Raise>, Vec<Raise>) =
+                sizes.iter().cloned().partition(|one| one.to > one.from);
+            let parts = [("raise", higher), ("lower", lower)].into_iter().filter(|(_, own)| !own.is_empty());
+            parts.map(|(verb, own)| format!("{verb} {}", raised(&own))).collect::<Vec<_>>().join("; ")
+        }
         Action::AmpleLimits => "higher limits do not reach the target".to_owned(),
         Action::InProcess => "run each subagent in its parent's process (`in_process = true`)".to_owned(),
         Action::CacheLifetime { minutes } => {

@@ -276,6 +276,11 @@ impl Entry {
         }
     }
 
+    /// Keeps the note in the short form even if it does not fit.
+    pub(crate) fn required(self) -> Entry {
+        Entry { is_required: true, ..self }
+    }
+
     /// A note that only one command has, and words.
     pub fn new(record: NoteRecord, rank: Rank, effect: Effect) -> Entry {
         Entry {

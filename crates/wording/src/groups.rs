@@ -1,10 +1,12 @@
 //! Words the results of each kind of work and each period.
 
 use ceiling_answer::answer::{GroupRow, Load, WorkPart};
+use ceiling_core::metrics::Period;
 use ceiling_numbers::rough_percent;
 
 use crate::document::{Document, Table};
 use crate::loads;
+use crate::phrases::period;
 use crate::terms::Terms;
 use crate::why::quantities::time;
 
@@ -54,7 +56,9 @@ fn failures(row: &GroupRow) -> String {
 fn name(part: &WorkPart) -> String {
     match part {
         WorkPart::Kind(name) => format!("of kind `{name}`"),
-        WorkPart::Phase(name) => format!("in phase `{name}`"),
+        WorkPart::Phase(name) => {
+            period(Some(&Period { phase: Some(name.clone()), ..Period::default() })).trim_start().to_owned()
+        }
         WorkPart::Fault => "during the fault".to_owned(),
         WorkPart::Otherwise => "otherwise".to_owned(),
     }

@@ -7,6 +7,7 @@
 
 pub mod answer;
 pub mod basis;
+pub mod bill;
 pub mod caveats;
 pub mod ceiling_value;
 pub mod changes;
@@ -19,6 +20,7 @@ pub mod form;
 pub mod gaps;
 mod groups;
 mod hosting;
+mod kinds;
 pub mod loads;
 pub mod metrics;
 pub mod notation;

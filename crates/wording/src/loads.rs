@@ -2,7 +2,8 @@
 
 use ceiling_answer::answer::{Axis, Interval, Load, Place};
 use ceiling_experiment::analysis::Estimate;
-use ceiling_numbers::counted;
+use ceiling_numbers::{counted, rounded};
+use ceiling_scenario::ScaledStream;
 
 use crate::basis::Ranged;
 use crate::gaps::times;
@@ -10,6 +11,8 @@ use crate::notation::exact;
 use crate::phrases::integer;
 use crate::replay::amount;
 use crate::terms::Terms;
+
+const FILES_LOAD: &str = "the file's load";
 
 /// Formats a value: `6 users`, `1.20 requests/s`, `hosts.cores = 4`. A count is rounded down.
 pub fn value(axis: &Axis, value: f64) -> String {
@@ -20,6 +23,8 @@ pub fn value(axis: &Axis, value: f64) -> String {
         Axis::Agents | Axis::Users => counted(whole(value), noun(axis)),
         Axis::Rate => amount(value * rate_unit(value).0) + &unit(axis, value),
         Axis::Requests { .. } => exact(value) + &unit(axis, value),
+        Axis::Factor(_) if value == 1.0 => FILES_LOAD.to_owned(),
+        Axis::Factor(_) => factor(value) + &unit(axis, value),
         Axis::Key { key, .. } => format!("{key} = {}{}", exact(value), unit(axis, value)),
     }
 }
@@ -33,7 +38,7 @@ pub fn load(load: &Load, terms: &Terms) -> String {
 pub(crate) fn team(load: &Load, terms: &Terms) -> String {
     match (load.agent_count, &load.axis) {
         (None, _) => String::new(),
-        (Some(count), Axis::Key { .. }) => format!(" with {}", terms.count(count)),
+        (Some(count), Axis::Key { .. } | Axis::Factor(_)) => format!(" with {}", terms.count(count)),
         (Some(count), _) => format!(" with {}", counted(count, "worker")),
     }
 }
@@ -64,6 +69,7 @@ pub fn unit(axis: &Axis, value: f64) -> String {
         Axis::Agents | Axis::Users => format!(" {}s", noun(axis)),
         Axis::Rate => format!(" requests/{}", rate_unit(value).1),
         Axis::Requests { unit } => format!(" requests{unit}"),
+        Axis::Factor(streams) => scaled(streams, value),
         Axis::Key { unit, .. } if unit.is_empty() => String::new(),
         Axis::Key { unit, .. } => format!(" {unit}"),
     }
@@ -82,6 +88,7 @@ pub(crate) fn place(Place { load: own, combination }: &Place, terms: &Terms) -> 
 pub fn ends(axis: &Axis, load: Interval) -> Option<String> {
     let [lower, upper] = [load.lower, load.upper].map(|end| match axis {
         Axis::Rate => amount(rate_unit(load.value).0 * end),
+        Axis::Factor(_) => factor(end),
         _ => integer(whole(end)),
     });
     (lower != upper).then(|| format!("{lower} to {upper}"))
@@ -101,9 +108,32 @@ pub(crate) fn with_range(axis: &Axis, load: Interval, ends: [f64; 2]) -> Option<
 /// Formats a target with its ratio to today's load: `60 users (10 × today)`.
 pub fn target(axis: &Axis, load: f64, today: f64) -> String {
     match load == today {
+        _ if matches!(axis, Axis::Factor(_)) => value(axis, load),
         true => format!("today's {}", value(axis, load)),
         false => format!("{} ({} today)", value(axis, load), times(load / today)),
     }
+}
+
+fn factor(value: f64) -> String {
+    integer(rounded(value, 3))
+}
+
+/// What a common factor with this `value` multiplies: ` × the file's load`, or ` × chat and search, with 2 × batch`.
+fn scaled(streams: &[ScaledStream], value: f64) -> String {
+    let (leading, others): (Vec<_>, Vec<_>) = streams.iter().partition(|stream| stream.exponent == 1.0);
+    if others.is_empty() {
+        return format!(" × {FILES_LOAD}");
+    }
+    let names: Vec<&str> = leading.iter().flat_map(|stream| &stream.kinds).map(String::as_str).collect();
+    let further = others.iter().filter(|stream| stream.exponent != 0.0);
+    let further =
+        further.map(|stream| format!("{} × {}", factor(stream.factor(value)), stream.kinds.join(" and ")));
+    let further = further.reduce(|all, next| format!("{all} and {next}")).map(|all| format!(", with {all}"));
+    let named = match names.split_last() {
+        Some((last, rest)) if !rest.is_empty() => format!("{} and {last}", rest.join(", ")),
+        _ => names.concat(),
+    };
+    format!(" × {named}{}", further.unwrap_or_default())
 }
 
 /// Rounds a count down, unless only a floating-point error keeps it below a whole number.

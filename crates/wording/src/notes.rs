@@ -19,7 +19,7 @@ use crate::phrases::{self, integer, sentence_case};
 use crate::reasons::reason;
 use crate::terms::Terms;
 use crate::verdict::Line;
-use crate::{basis, caveats, gaps, groups, hosting, loads, outlook, recovery, replay, why};
+use crate::{basis, bill, caveats, gaps, groups, hosting, kinds, loads, outlook, recovery, replay, why};
 
 /// A [`Note`] in JSON.
 #[derive(Clone, Debug, Serialize)]
@@ -74,8 +74,14 @@ pub fn words(note: &Note, terms: &Terms) -> String {
             why::outcome(fix, load, terms)
         ),
         Note::Groups { load, rows, .. } => groups::sentences(load, rows, terms),
+        Note::Kinds { load, rows, .. } => kinds::sentences(load, rows, terms),
 
         // What qualifies a verdict.
+        Note::ScaledPools { pools, load, .. } => placed(
+            &Place { load: load.clone(), combination: None },
+            &(bill::scaled_pools(pools) + "."),
+            terms,
+        ),
         Note::Caveat { caveat, place, .. } => caveats::sentence(caveat, place, terms),
         Note::Gap { gap, .. } => gaps::warning(gap, terms),
         Note::InStep { key, .. } => {

@@ -1,10 +1,12 @@
 //! The phrases from which the answers of `run`, `find` and `explain` are assembled.
 
+use ceiling_core::kernel::SimDuration;
 use ceiling_core::metrics::{
     Deadlock, Exhausted, LogPeak, MetricKey, Period, ResourceId, ResourceKind, ResourceLoad,
 };
 use ceiling_experiment::analysis::utilization::SATURATED_RATIO;
 use ceiling_experiment::run::{FailedWork, Part, QueueLoad};
+use ceiling_model::workload::Phase;
 use ceiling_numbers::{counted, percent, with_separators};
 use ceiling_scenario::{Group, HEADROOM_RATIO, Lack, Limit, Shortfall};
 use ceiling_search::judge::{DeadlockedRuns, Doubt, LimitCheck, Violation};
@@ -63,11 +65,17 @@ fn of_kind(kind: ResourceKind, name: String) -> String {
 
 /// Names a period after a space, such as `` in phase `rush` while agent 3 is slow``. Empty for the whole window.
 pub fn period(period: Option<&Period>) -> String {
-    let Some(Period { phase, peak, faults, .. }) = period else { return String::new() };
-    let faults: Vec<&str> = faults.iter().map(|(_, clause)| clause.as_str()).collect();
-    let phase =
-        phase.as_ref().map(|name| format!(" in phase `{name}`")).or(peak.map(in_peak)).unwrap_or_default();
-    if faults.is_empty() { phase } else { format!("{phase} while {}", faults.join(" and ")) }
+    let Some(Period { phase, hours_ns, batches, peak, faults, .. }) = period else { return String::new() };
+    let batches = batches.iter().map(|name| format!("`{name}` runs"));
+    let clauses: Vec<String> = batches.chain(faults.iter().map(|(_, clause)| clause.clone())).collect();
+    let hours = hours_ns
+        .map(|ends| ends.map(SimDuration::from_ns))
+        .map(|[from, until]| Phase::name_by_hours(from..until));
+    let named = |name: &String| {
+        if Phase::is_named_by_hours(name) { format!(" from {name}") } else { format!(" in phase `{name}`") }
+    };
+    let time = hours.as_ref().or(phase.as_ref()).map(named).or(peak.map(in_peak)).unwrap_or_default();
+    if clauses.is_empty() { time } else { format!("{time} while {}", clauses.join(" and ")) }
 }
 
 /// Names the peak of a log after a space.

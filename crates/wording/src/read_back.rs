@@ -1,11 +1,13 @@
 //! Words what `ceiling check` has understood, as rows and as JSON. A short run gives only two digits.
 
+mod product;
+
 use ceiling_answer::answer::{Calls, Demand};
 use ceiling_answer::session::{LoneRequest, Omitted, ReadBack};
 use ceiling_core::metrics::{ResourceId, SizeUnit, StatedLoad};
 use ceiling_core::quantities::listed;
 use ceiling_model::swarm::Assignment;
-use ceiling_model::workload::ArrivalPlan;
+use ceiling_model::workload::{ArrivalPlan, Bursts};
 use ceiling_numbers::{RateUnit, counted, rough_percent, rounded};
 use ceiling_scenario::Scenario;
 use serde::Serialize;
@@ -16,7 +18,7 @@ use crate::terms::Terms;
 use crate::why::DemandRecord;
 use crate::why::quantities::{number, precise, rough, size, time, time_with};
 
-const LABELS: [&str; 4] = ["Load", "Request", "Uses", "Omitted"];
+const LABELS: [&str; 6] = ["Load", "Request", "Pools", "Prices", "Uses", "Omitted"];
 
 /// The row `Uses` has this many limits, the tightest ones.
 const LIMIT_COUNT_MAX: usize = 6;
@@ -31,8 +33,18 @@ pub struct ReadBackRecord {
     topology: String,
     load: LoadRecord,
     request: Option<RequestRecord>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    kinds: Vec<KindRecord>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pools: Vec<String>,
     uses: Vec<UseRecord>,
     omitted: Vec<&'static str>,
+}
+
+#[derive(Debug, Serialize)]
+struct KindRecord {
+    name: String,
+    request: Option<RequestRecord>,
 }
 
 #[derive(Debug, Serialize)]
@@ -75,10 +87,17 @@ struct UseRecord {
 /// The rows for `all` topologies of a scenario. A row that they share stands once.
 pub fn rows(scenario: &Scenario, all: &[ReadBack]) -> Document {
     let terms = &Terms::of(scenario);
-    let texts: Vec<[String; 4]> = all
-        .iter()
-        .map(|one| [load(scenario, one, terms), request(one, terms), uses(one, terms), omitted(one)])
-        .collect();
+    let of_topology = |one: &ReadBack| {
+        [
+            load(scenario, one, terms),
+            requests(scenario, one, terms),
+            pools(scenario, one),
+            product::prices(scenario),
+            uses(one, terms),
+            omitted(one),
+        ]
+    };
+    let texts: Vec<[String; 6]> = all.iter().map(of_topology).collect();
     let mut result = Document::default();
     for (index, label) in LABELS.into_iter().enumerate() {
         let is_shared = texts.iter().all(|own| own[index] == texts[0][index]);
@@ -104,18 +123,19 @@ fn load(scenario: &Scenario, read: &ReadBack, terms: &Terms) -> String {
     };
     let agents = read.agent_count.map(|count| format!(", for {}{listed}", counted(count, "agent")));
     let agents = agents.unwrap_or_default();
+    if scenario.has_streams() {
+        let served = (!agents.is_empty() && !scenario.grows_with_agents())
+            .then(|| format!("\nThat is all{}.", &agents[1..]));
+        return product::streams(scenario, read.agent_count.unwrap_or(1)) + &served.unwrap_or_default();
+    }
     let mut sentences = vec![match read.load {
         StatedLoad::Rate { peak_hz } => {
             let shape = match &workload.arrivals {
-                ArrivalPlan::Bursts { count, every, .. } => {
+                ArrivalPlan::Bursts(Bursts { count, every: Some(every), .. }) => {
                     format!(", in bursts of {} every {}", integer(*count), time(every.as_s()))
                 }
                 ArrivalPlan::Trace(_) => " on average in the log".to_owned(),
-                _ => workload
-                    .phases
-                    .peak()
-                    .map(|(phase, _)| format!(" in the peak phase `{}`", phase.name))
-                    .unwrap_or_default(),
+                _ => workload.phases.peak().map(|(phase, _)| product::in_peak(phase)).unwrap_or_default(),
             };
             format!("{}{shape}{agents}", rate(peak_hz, 3, work))
         }
@@ -173,8 +193,21 @@ fn ignored_columns(arrivals: &ArrivalPlan) -> Option<String> {
     (!ignored.is_empty()).then(|| format!("The replay uses {used} of the log, and ignores {ignored}"))
 }
 
-fn request(read: &ReadBack, terms: &Terms) -> String {
-    let Some(request) = &read.request else {
+fn pools(scenario: &Scenario, read: &ReadBack) -> String {
+    product::pools(scenario, &read.topology, read.agent_count.unwrap_or(scenario.agents.of_first_cell()))
+}
+
+fn requests(scenario: &Scenario, read: &ReadBack, terms: &Terms) -> String {
+    let kinds = scenario.workload.kinds.0.iter().zip(&read.kinds);
+    let of_kinds = kinds
+        .map(|(kind, own)| format!("`{}`: {}", kind.name, request(own.as_ref(), terms).replace('\n', " ")));
+    of_kinds
+        .reduce(|all, next| format!("{all}\n{next}"))
+        .unwrap_or_else(|| request(read.request.as_ref(), terms))
+}
+
+fn request(request: Option<&LoneRequest>, terms: &Terms) -> String {
+    let Some(request) = request else {
         return format!("No {} has ended in a short run. `ceiling run` shows why.", terms.work());
     };
     let some = |count: f64, noun| (count > 0.0).then(|| counted(rounded(count, 2), noun));
@@ -212,15 +245,15 @@ fn calls(Calls { model, count, input_tokens, output_tokens, .. }: &Calls) -> Str
 }
 
 fn uses(read: &ReadBack, terms: &Terms) -> String {
-    let Some(request) = &read.request else { return String::new() };
+    let (demands, rate_hz) = demands(read);
     let of_limit = |demand: &Demand| {
-        let used = match (request.rate_hz, read.load) {
-            (_, StatedLoad::Jobs { count }) => format!(
+        let used = match (&read.request, read.load) {
+            (Some(request), StatedLoad::Jobs { count }) => format!(
                 "all jobs take at least {} with {}",
                 time_with((count / demand.capacity_hz()).max(request.latency_s), 2),
                 size(demand.size)
             ),
-            (rate_hz, _) => {
+            _ => {
                 let ratio = utilization(demand, rate_hz?);
                 let percent =
                     if ratio < 1.0 { rough(100.0 * ratio) } else { integer((100.0 * ratio).round()) };
@@ -239,16 +272,16 @@ fn uses(read: &ReadBack, terms: &Terms) -> String {
     };
     let matters = |demand: &&Demand| {
         demand.size.unit != SizeUnit::Cores
-            || request.rate_hz.is_none_or(|hz| hz / demand.capacity_hz() >= CPU_RATIO_MIN)
+            || rate_hz.is_none_or(|hz| hz / demand.capacity_hz() >= CPU_RATIO_MIN)
     };
-    request
-        .demands
-        .iter()
-        .filter(matters)
-        .take(LIMIT_COUNT_MAX)
-        .filter_map(of_limit)
-        .collect::<Vec<_>>()
-        .join("\n")
+    demands.iter().filter(matters).take(LIMIT_COUNT_MAX).filter_map(of_limit).collect::<Vec<_>>().join("\n")
+}
+
+/// The demands on the limits, and the rate that multiplies them. Those of streams are for one second.
+fn demands(read: &ReadBack) -> (&[Demand], Option<f64>) {
+    read.request
+        .as_ref()
+        .map_or((&read.peak_demands, Some(1.0)), |request| (&request.demands, request.rate_hz))
 }
 
 fn omitted(read: &ReadBack) -> String {
@@ -269,6 +302,8 @@ fn names(part: Omitted) -> (&'static str, &'static str) {
         Omitted::Heartbeats => ("heartbeats", "CPU time, because heartbeats or polls add to it"),
         Omitted::CpuOfLargeSwarm => ("cpu", "CPU time, because only a run simulates so many agents"),
         Omitted::SelfHosted => ("self_hosted", "the limits of self-hosted models"),
+        Omitted::Machines => ("machines", "the waits for machines, and their cost"),
+        Omitted::Batches => ("batches", "what a batch uses"),
         Omitted::SpentQuota => ("spent_quota", "quotas that are never restored"),
     }
 }
@@ -293,7 +328,7 @@ impl ReadBackRecord {
         let rate_hz = stated_hz.or(read.request.as_ref().and_then(|request| request.rate_hz));
         let of_demand = |demand: &Demand| UseRecord {
             demand: DemandRecord::of(demand),
-            utilization: rate_hz.map(|hz| precise(utilization(demand, hz))),
+            utilization: demands(read).1.map(|hz| precise(utilization(demand, hz))),
         };
         ReadBackRecord {
             topology: read.topology.clone(),
@@ -306,7 +341,19 @@ impl ReadBackRecord {
                 waits_for_busy_agents: read.early_binding.is_some(),
             },
             request: read.request.as_ref().map(RequestRecord::of),
-            uses: read.request.iter().flat_map(|request| &request.demands).map(of_demand).collect(),
+            kinds: scenario
+                .workload
+                .kinds
+                .0
+                .iter()
+                .zip(&read.kinds)
+                .map(|(kind, own)| KindRecord {
+                    name: kind.name.clone(),
+                    request: own.as_ref().map(RequestRecord::of),
+                })
+                .collect(),
+            pools: pools(scenario, read).lines().map(str::to_owned).collect(),
+            uses: demands(read).0.iter().map(of_demand).collect(),
             omitted: read.omitted.iter().map(|part| names(*part).0).collect(),
         }
     }

@@ -117,6 +117,9 @@ pub fn finding(recovery: &Recovery, terms: &Terms) -> String {
         RecoveryOutcome::Impossible(obstacle) => {
             let reason = match obstacle {
                 Obstacle::NoLastingLoad => "that needs work that keeps arriving and completing",
+                Obstacle::Scheduled => {
+                    "the streams or timetables change over time, so state a `[[fault]]` at the time that matters"
+                }
                 Obstacle::NoTarget => "this topology has no such part",
                 Obstacle::Preemption => "faults cannot be combined with `preempts`",
             };

@@ -8,11 +8,11 @@ use crate::document::{Document, LabeledText, WIDTH};
 use crate::flags::flags;
 use crate::notes::{cost, words};
 use crate::terms::Terms;
-use crate::{groups, outlook, why};
+use crate::{groups, kinds, outlook, why};
 
-const LABELS: [&str; 7] = ["Why", "Fix", "Next", "Cost", "Stall", "Assumed", ""];
+const LABELS: [&str; 9] = ["Why", "Fix", "Buy", "Next", "Cost", "Stall", "Assumed", "", ""];
 
-/// The label of a row. That of the kinds and periods is empty.
+/// The label of a row. That of a table is empty.
 pub(crate) fn label(row: Row) -> &'static str {
     LABELS[row as usize]
 }
@@ -33,6 +33,7 @@ impl RowContent {
             Note::Groups { load, rows, omitted_count, .. } => {
                 return RowContent::Table(groups::table(load, rows, *omitted_count, terms));
             }
+            Note::Kinds { rows, .. } => return RowContent::Table(kinds::table(rows, terms)),
             Note::Why { why, .. } => {
                 let lines: Vec<String> = why::lines(why, terms).into_iter().map(joined_if_it_fits).collect();
                 LabeledText::new(lines.join("\n"))

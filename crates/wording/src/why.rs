@@ -46,6 +46,7 @@ impl DemandRecord {
 /// The sentences of `Why`. A line break marks where a long one is best divided.
 pub(crate) fn lines(why: &Why, terms: &Terms) -> Vec<String> {
     let mut clauses = sum::clauses(&why.sum, terms);
+    clauses.extend(why.sum.demand().and_then(sum::unit_times));
     clauses.extend(why.in_progress.map(|(rate_hz, latency_s)| {
         let count = counted(rate_hz * latency_s, terms.work());
         format!(
@@ -56,7 +57,8 @@ pub(crate) fn lines(why: &Why, terms: &Terms) -> Vec<String> {
         )
     }));
     let is_of_one_kind =
-        why.sum.demand().is_some_and(|one| matches!(one.resource.id, ResourceId::AdmissionOf(_)));
+        why.sum.demand().is_some_and(|one| matches!(one.resource.id, ResourceId::AdmissionOf(_)))
+            && !matches!(why.sum, Sum::Utilization { terms: Some(_), .. });
     let conditions = [
         loads::place(&Place { load: why.load.clone(), combination: why.combination.clone() }, terms),
         why.row_count.map(|count| format!("over the {} measured rows of the log", integer(count.round()))),

@@ -199,9 +199,8 @@ impl Run<'_> {
     /// Tasks that arrive at the same instant: the backlog and one burst.
     fn waiting_tasks(&self) -> f64 {
         let workload = &self.scenario.workload;
-        let burst = if let ArrivalPlan::Bursts { count, .. } = workload.arrivals { count } else { 0 };
         let backlog = workload.backlog.map_or(0, |backlog| backlog.job_count);
-        f64::from(burst.saturating_add(backlog)).min(self.in_flight_max())
+        ((workload.burst_job_count() + u64::from(backlog)) as f64).min(self.in_flight_max())
     }
 
     /// The total number of steps that the agents execute during the run.

@@ -13,7 +13,7 @@ function marks(plan: Plan): Mark[] {
     ["ceiling", plan.ceiling?.value, "--warn"],
     ["capacity", plan.capacity?.value, "--bad"],
   ];
-  const isCount = plan.unit !== "requests/s";
+  const isCount = plan.unit === "users" || plan.unit === "agents";
   const shown = (load: number) => (isCount && load >= 1 ? Math.floor(load + 1e-9) : load);
   const text = (load: number) => (isCount && load < 1 ? "less than 1" : count(shown(load)));
   return all.flatMap(([name, at, variable]) => (at ? [{ name: `${name}: ${text(at)}`, at: shown(at), color: styleOf(variable) }] : []));

@@ -21,6 +21,21 @@ export interface AtLoad {
   cost_per_day: number | null;
 }
 
+/** Values in equal bins of a cycle. */
+export interface Series {
+  name: string;
+  values: number[];
+}
+
+/** One cycle of the load, with each kind of work and each pool. */
+export interface Day {
+  cycle_s: number;
+  is_after_change: boolean;
+  rates_hz: Series[];
+  machines: Series[];
+  waits_s: Series[];
+}
+
 export interface Limit {
   name: string;
   key: string | null;
@@ -41,7 +56,7 @@ export interface Plan {
   verdict: Verdict;
   answer: string;
   scenario: string;
-  unit: "users" | "agents" | "requests/s";
+  unit: "users" | "agents" | "requests/s" | "times";
   today: number;
   target: number;
   ceiling: Interval | null;
@@ -110,6 +125,13 @@ export interface PlanView {
   latency_limits: [text: string, seconds: number][];
   diagram: Component[];
   waterfalls: Waterfall[];
+  /** Whether the system has streams, or pools that vary or have a price. Only then does it have the next four. */
+  is_product?: boolean;
+  kinds?: Section | null;
+  bill?: Section | null;
+  /** The monthly bill before and after. */
+  monthly?: [name: string, amount: string][];
+  day?: Day | null;
   checks: Section;
   headroom: Section;
   comparison: Section;

@@ -7,6 +7,7 @@ import { threshold } from "../verdicts";
 import { curves, designCurves, measuredCurve } from "./curves";
 import type { Check, PlanView, Section, Verdict } from "./data";
 import { diagram } from "./diagram";
+import { bill, dayChart, summary } from "./product";
 import { Sliders } from "./sliders";
 import { waterfalls } from "./waterfalls";
 
@@ -21,9 +22,13 @@ function worded({ title, table: rows, text_column_count, sentences }: Section, .
   return section(title, ...before, ...(isText ? [...paragraphs, cells] : [cells, ...paragraphs]));
 }
 
-export function verdict({ plan, heading, reason, lines = [] }: PlanView): HTMLElement {
-  const rows = lines.flatMap((line) => labeledRow(line, lines) ?? []);
-  return h("div", { class: `banner ${plan.verdict}` }, h("p", { class: "answer" }, h("strong", {}, heading)), h("p", {}, ...sentence(reason)), ...rows);
+function rows({ lines = [] }: PlanView): HTMLElement[] {
+  return lines.flatMap((line) => labeledRow(line, lines) ?? []);
+}
+
+export function verdict(view: PlanView, details: HTMLElement[] = rows(view)): HTMLElement {
+  const { plan, heading, reason } = view;
+  return h("div", { class: `banner ${plan.verdict}` }, h("p", { class: "answer" }, h("strong", {}, heading)), h("p", {}, ...sentence(reason)), ...details);
 }
 
 function loads({ loads: all }: PlanView): HTMLElement {
@@ -58,12 +63,27 @@ function headroom({ plan, utilization_max, headroom: words }: PlanView): HTMLEle
   return worded(words, groups.length > 0 && utilizationBars(groups, utilization_max));
 }
 
+/** A plan with streams or pools starts with what a buyer decides. It has no sliders, because its runs last for whole days. */
+function product(view: PlanView): Child[] {
+  const first = [verdict(view, []), ...summary(view), view.day ? dayChart(view.day) : undefined, bill(view)];
+  const others = view.changes.sentences.slice(1);
+  const reasons = [section("Reasons", ...rows(view)), others.length > 0 && worded({ ...view.changes, title: "Other changes", sentences: others })];
+  // The curves and the table of one stream would blend several.
+  const ofOneStream = view.kinds ? [] : [...curves(view), worded(view.comparison), waterfalls(view.waterfalls)];
+  const evidence = [...designs(view), loads(view), requirements(view), checks(view), headroom(view), ...ofOneStream, diagram(view.diagram)];
+  return [...first, ...reasons, ...evidence, view.backtest ? worded(view.backtest) : undefined, worded(view.assumptions)];
+}
+
 export function showPlan(root: HTMLElement, stored: PlanView, version: string): void {
   // The charts have the colors of the theme in which they were drawn.
   matchMedia("(prefers-color-scheme: dark)").addEventListener("change", () => location.reload());
   if (stored.plan.table) {
     const parts = [measuredCurve(stored.plan, stored.plan.table), worded(stored.changes), worded(stored.comparison), requirements(stored)];
     root.append(h("h1", {}, document.title), verdict(stored), ...parts, stored.assumptions.table.length > 0 ? worded(stored.assumptions) : "");
+    return;
+  }
+  if (stored.is_product) {
+    root.append(h("h1", {}, document.title), h("div", {}, ...product(stored)));
     return;
   }
   const [top, above, below] = [h("div"), h("div"), h("div")];

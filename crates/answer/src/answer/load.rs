@@ -1,12 +1,12 @@
 //! A load as a number with its axis.
 
 use ceiling_experiment::analysis::Estimate;
-use ceiling_scenario::Scenario;
+use ceiling_scenario::{ScaledStream, Scenario};
 use ceiling_search::search::what_if::Searched;
 use serde::Serialize;
 
 /// What the value of a load stands for.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq)]
 pub enum Axis {
     /// The agent count.
     Agents,
@@ -19,6 +19,8 @@ pub enum Axis {
         /// Such as `/min`.
         unit: String,
     },
+    /// The common factor of these streams, which is 1 in the file.
+    Factor(Vec<ScaledStream>),
     /// A scenario key.
     Key {
         /// Its path.
@@ -69,8 +71,10 @@ impl Axis {
     pub fn of_search(scenario: &Scenario, searched: &Searched) -> Axis {
         match searched {
             Searched::Agents => Axis::of_count(scenario),
+            Searched::Load(key) if !key.streams.is_empty() => Axis::Factor(key.streams.clone()),
             Searched::Load(key)
                 if key.is_total_rate()
+                    && !scenario.has_streams()
                     && (scenario.recording.is_some() || scenario.agents.are_as_needed()) =>
             {
                 Axis::Requests { unit: key.unit.clone() }
@@ -101,6 +105,9 @@ impl Axis {
 impl Load {
     /// The load of a scenario at an agent count. It is the rate of open arrivals that are recorded, or have no agents.
     pub fn of_count(scenario: &Scenario, agent_count: u32) -> Load {
+        if scenario.has_streams() && scenario.agents.are_as_needed() {
+            return Axis::Factor(Vec::new()).at(1.0);
+        }
         let is_rate = scenario.agents.are_as_needed()
             || scenario.recording.is_some() && !scenario.replay().counts_users();
         match scenario.workload.arrivals.rate_hz(agent_count).filter(|hz| is_rate && *hz > 0.0) {
@@ -114,6 +121,7 @@ impl Load {
         let is_named = match self.axis {
             Axis::Agents | Axis::Users => false,
             Axis::Key { .. } => !scenario.agents.are_as_needed(),
+            Axis::Factor(_) => !scenario.agents.are_as_needed() && !scenario.grows_with_agents(),
             Axis::Rate | Axis::Requests { .. } => {
                 scenario.recording.is_some() && !scenario.assumes_agents(agent_count)
             }

@@ -28,6 +28,9 @@ mod target;
 mod verdict;
 pub(crate) mod why;
 
+pub use self::notes::groups::{GroupRow, WorkPart};
+pub use self::notes::kinds::{KindLoad, KindRow, mean_bill};
+pub use self::why::terms::{Term, Terms};
 pub use across::{Side, UnequalCores, busy_cores, notes_on_designs};
 pub use answers::Answers;
 pub use best_of_sweep::{MARGIN_RATIO, Ranking};
@@ -48,7 +51,6 @@ pub use note::facts::{
 pub use note::gap::{Gap, LoadTest, Narrowing, OpenQuotas, Unreached};
 pub use note::row::Row;
 pub use notes::cost::{failed_ratio, unpriced_models};
-pub use notes::groups::{GroupRow, WorkPart};
 pub use notes::hosting::{gap_of_extrapolation, gaps_of_parameters};
 pub use notes::replay::unpriced_cache;
 pub use notes::threshold::gap_of_threshold;

@@ -9,7 +9,7 @@ pub(crate) mod gap;
 pub(crate) mod row;
 mod table;
 
-use ceiling_core::metrics::{MetricKey, ResourceLoad};
+use ceiling_core::metrics::{MetricKey, PoolUse, ResourceLoad};
 use ceiling_experiment::analysis::Estimate;
 use ceiling_scenario::Settings;
 use ceiling_search::judge::{
@@ -21,7 +21,7 @@ use self::assumption::Assumption;
 use self::cost::Cost;
 use self::facts::{DeadlockRemedy, Lead, Rival, Saved, Slower, Speedup, UnequalWork, WayToLimit};
 use self::gap::Gap;
-use super::{Answer, Axis, Demand, GroupRow, Load, Place, VerdictLine, Why};
+use super::{Answer, Axis, Demand, GroupRow, KindRow, Load, Place, VerdictLine, Why};
 
 crate::note_table! {
     closed
@@ -35,11 +35,15 @@ crate::note_table! {
         Fix { fix: Fix, load: Load } => "fix", Rank::Result, Effect::None;
         /// A change that has protected a kind of work from a flood.
         Protection { protection: Protection } => "protection", Rank::Result, Effect::None;
+        /// The verdict and the cost of each kind of work at a load, if the kinds have streams.
+        Kinds { load: Load, rows: Vec<KindRow> } => "kinds", Rank::Result, Effect::None;
         /// The results of each kind and period at a load, without `omitted_count` better ones.
         Groups { load: Load, rows: Vec<GroupRow>, omitted_count: usize } => "groups", Rank::Result, Effect::None;
 
         // What qualifies a verdict.
 
+        /// The machines and the waits of the pools that scale, at a load unless it is the stated one.
+        ScaledPools { pools: Vec<PoolUse>, load: Option<Load> } => "scaled_pools", Rank::Result, Effect::None;
         /// A caveat of the runs, or of the import. Its number is that of its `place`, if it has one.
         Caveat { caveat: Caveat, place: Place } => [kind_of_caveat(caveat, place)], caveat.rank(), caveat.effect();
         /// Something that is unknown, and what would settle it.
@@ -226,7 +230,11 @@ impl Note {
     pub fn qualifies_verdict(&self) -> bool {
         matches!(
             self,
-            Note::Caveat { .. } | Note::Deadlock { .. } | Note::Peak { .. } | Note::Gap { gap: Gap::Peak }
+            Note::Caveat { .. }
+                | Note::ScaledPools { .. }
+                | Note::Deadlock { .. }
+                | Note::Peak { .. }
+                | Note::Gap { gap: Gap::Peak }
         )
     }
 
@@ -241,10 +249,15 @@ impl Note {
     }
 
     /// Whether no form omits it: its effect [may be decisive](Effect::may_be_decisive), or it answers a question about
-    /// faults.
+    /// faults, streams or pools.
     pub fn is_required(&self) -> bool {
         let is_of_faults =
             matches!(self, Note::Caveat { caveat: Caveat::Faults(impact), .. } if impact.after.is_some());
-        self.effect().may_be_decisive(self.rank()) || is_of_faults
+        self.effect().may_be_decisive(self.rank())
+            || is_of_faults
+            || matches!(
+                self,
+                Note::Kinds { .. } | Note::ScaledPools { .. } | Note::Cost { cost: Cost::Bill { .. } }
+            )
     }
 }

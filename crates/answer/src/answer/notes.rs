@@ -9,6 +9,7 @@ pub(super) mod cpu;
 pub(super) mod deadlock;
 pub(super) mod groups;
 pub(super) mod hosting;
+pub(super) mod kinds;
 pub(super) mod one_job;
 pub(super) mod outlook;
 mod recovery;
@@ -35,7 +36,8 @@ pub(super) fn own(observed: &Observed<'_>, line: &VerdictLine) -> Vec<Note> {
         recovery::notes(observed),
         possible_deadlock,
         requirements::notes(observed, line),
-        outlook::notes(observed),
+        // A next limit is stated as one rate.
+        if observed.scenario().has_streams() { Vec::new() } else { outlook::notes(observed) },
         one_job::notes(observed, line),
         hosting::notes(observed),
         replay::notes(observed),
@@ -43,6 +45,7 @@ pub(super) fn own(observed: &Observed<'_>, line: &VerdictLine) -> Vec<Note> {
         cost::notes(observed),
         assumptions::notes(observed),
         assignment::notes(observed),
+        kinds::notes(observed),
         groups::notes(observed),
     ]
     .concat()

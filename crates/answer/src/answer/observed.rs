@@ -399,6 +399,7 @@ impl<'a> Search<'a> {
         }
         let stated = Load::of_count(&loaded.scenario, loaded.scenario.agents.of_last_cell());
         let (axis, load_per_value) = match key.is_total_rate() {
+            _ if !key.streams.is_empty() => (Axis::Factor(key.streams), 1.0),
             // The verdict names the stated rate first, so the lower one takes its unit.
             true if stated.axis == Axis::Rate => {
                 let unit = RateUnit::for_throughputs([stated.value].into_iter());

@@ -14,6 +14,7 @@ pub(crate) mod flood;
 pub(crate) mod focus;
 pub(crate) mod levers;
 pub(super) mod sum;
+pub(super) mod terms;
 mod waits;
 
 use ceiling_core::metrics::{MetricKey, StatedLoad};
@@ -99,6 +100,10 @@ fn in_progress(focus: &Focus<'_>, sum: &Sum) -> Option<(f64, f64)> {
     let StatedLoad::Rate { peak_hz } = runs.load()? else { return None };
     let is_stated = sum.is_empty() || focus.standing == Standing::Holds && runs.is_healthy();
     let latency_s = runs.mean(MetricKey::TaskLatencyMean);
-    (focus.scenario().agents.are_as_needed() && is_stated && runs.has_ended() && latency_s > 0.0)
+    (focus.scenario().agents.are_as_needed()
+        && !focus.scenario().has_streams()
+        && is_stated
+        && runs.has_ended()
+        && latency_s > 0.0)
         .then_some((peak_hz, latency_s))
 }

@@ -12,15 +12,19 @@ use ceiling_search::search::what_if::{JudgedRuns, Variant};
 pub use self::alternatives::SharedCache;
 use super::designs::Designs;
 use super::dimension::Dimension;
-use super::fix::{FailingLoad, Limits, Raised};
-use crate::answer::Finding;
+use super::fix::purchase::cheapest;
+use super::fix::{FailingLoad, Limits, Raised, Resized};
 use crate::answer::why::focus::needs_change;
+use crate::answer::{Finding, mean_bill};
 
 /// The next limit is named if it lies below this multiple of the target.
 const NEXT_FACTOR_MAX: f64 = 100.0;
 
 /// A change costs throughput from this fraction upward.
 const LOST_RATIO_MIN: f64 = 0.1;
+
+/// A target that holds gets a purchase only if that saves this fraction of the bill.
+const SAVING_RATIO_MIN: f64 = 0.05;
 
 /// What is known about a target.
 pub struct ChangeRequest<'a> {
@@ -57,6 +61,8 @@ pub enum Action {
     Cure,
     /// It raises these limits.
     Raise(Vec<Raise>),
+    /// It is the cheapest purchase, which raises or lowers these sizes.
+    Buy(Vec<Raise>),
     /// It makes all limits ample.
     AmpleLimits,
     /// It runs each subagent in its parent's process.
@@ -123,6 +129,32 @@ impl<'a> ChangeRequest<'a> {
         Ok(changes)
     }
 
+    /// The cheapest sizes with which the target holds, if any pool has a price. If it holds as it is, they must save money.
+    ///
+    /// # Errors
+    /// Fails if a run fails.
+    pub fn purchase(&self) -> Result<Option<Change>, ExperimentError> {
+        let has_prices = self.variant.original().scenario.pools().have_prices();
+        let Some(load) = has_prices.then(|| self.simulated()).transpose()?.flatten() else { return Ok(None) };
+        let holds = load.holds(&load.variant)?;
+        let raised: Vec<Resized> = match (!holds).then(|| Limits::least(&load)).transpose()? {
+            None => Vec::new(),
+            Some(Raised::Enough(changes)) => changes,
+            Some(_) => return Ok(None),
+        };
+        let Some((flags, sizes)) = cheapest(&load, &raised)?.filter(|(_, sizes)| !sizes.is_empty()) else {
+            return Ok(None);
+        };
+        let change = self.confirmed(&load, Action::Buy(sizes), load.with_length(flags), self.variant)?;
+        let [before, after] =
+            [Some(&load.unchanged), change.at_target.as_ref()].map(|done| mean_bill(&done?.runs));
+        let saves = before.zip(after).is_some_and(|(before, after)| {
+            before.cost_of_machines() - after.cost_of_machines()
+                >= SAVING_RATIO_MIN * before.cost_per_day().unwrap_or(0.0)
+        });
+        Ok((!holds || saves).then_some(change))
+    }
+
     /// The changes that raise no limit. The `designs` rule out topologies that are far too small.
     ///
     /// # Errors
@@ -150,12 +182,15 @@ impl<'a> ChangeRequest<'a> {
 
     fn higher_limits(&self, failing: &FailingLoad<'_>) -> Result<Option<Change>, ExperimentError> {
         Ok(match Limits::least(failing)? {
-            Raised::Enough(flags, raises) => Some(self.confirmed(
-                failing,
-                Action::Raise(raises),
-                failing.with_length(flags),
-                self.variant,
-            )?),
+            Raised::Enough(changes) => {
+                let (flags, raises) = failing.flags_of(&changes);
+                Some(self.confirmed(
+                    failing,
+                    Action::Raise(raises),
+                    failing.with_length(flags),
+                    self.variant,
+                )?)
+            }
             Raised::Unmet(judgement) => Some(Change {
                 consequences: vec![Consequence::StillFails(judgement)],
                 ..Change::new(Action::AmpleLimits, Flags::default(), Support::Unsupported)
@@ -209,9 +244,9 @@ impl Change {
         if let Action::Topology { name, .. } = &self.action { Some(name) } else { None }
     }
 
-    /// The limits that it raises, if that is all that it does.
+    /// The sizes that it changes, if that is all that it does.
     pub fn raises(&self) -> Option<&[Raise]> {
-        if let Action::Raise(raises) = &self.action { Some(raises) } else { None }
+        if let Action::Raise(raises) | Action::Buy(raises) = &self.action { Some(raises) } else { None }
     }
 
     /// Its flags as overrides.

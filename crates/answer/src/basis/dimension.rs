@@ -107,6 +107,24 @@ impl Dimension {
         Some(Dimension { key, kind, written: Some(value), demand: value * resource.utilization, level })
     }
 
+    /// The `scaling.least` of a resource that has an autoscaler, with its most machines. It has no demand.
+    pub(super) fn least_of(
+        loaded: &Loaded,
+        done: &JudgedRuns,
+        resource: &ResourceLoad,
+    ) -> Option<(Dimension, f64)> {
+        let (scenario, cell, keys) = (&done.scenario, done.cell, loaded.file.keys());
+        let pools = scenario.pools().followed(&scenario.topologies[cell.topology], cell.agent_count);
+        let pool =
+            pools.iter().find(|pool| pool.provides(&resource.id) && pool.config.scaling().is_some())?;
+        let key = keys.least_of(cell.topology, pool.of, &Dimension::of(loaded, cell, resource)?.key)?;
+        let written = Some(keys.count(&key).map_or(0.0, f64::from));
+        Some((
+            Dimension { key, kind: Kind::Quota, written, demand: 0.0, level: 1.0 },
+            pool.machine_count?.into(),
+        ))
+    }
+
     /// The utilization with the written size, if there is one.
     fn utilization(&self) -> Option<f64> {
         self.written.map(|size| self.demand / size)
@@ -145,8 +163,10 @@ impl Dimension {
 
 /// `variant` with one more size.
 pub(super) fn with_size<'a>(variant: &Variant<'a>, key: &str, value: f64) -> Variant<'a> {
-    let sized = variant.with([format!("{key}={value}")]);
-    if key == AGENTS { sized.with_agents(value as u32) } else { sized }
+    let (keys, topology) = (variant.original().file.keys(), variant.cell().topology);
+    let sized = variant.with([keys.sized(topology, key, value)]);
+    let step = keys.size_step(topology, key);
+    if key == AGENTS { sized.with_agents(((value / step).ceil() * step) as u32) } else { sized }
 }
 
 /// Those of the dimensions `seen` in the runs that need a larger size to show all demands.

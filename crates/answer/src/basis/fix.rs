@@ -12,6 +12,8 @@ mod gap;
 mod light;
 mod limits;
 mod protection;
+pub(super) mod purchase;
+mod resized;
 
 use ceiling_experiment::run::ExperimentError;
 use ceiling_search::judge::{Basis, Fix, Flags};
@@ -20,6 +22,7 @@ use ceiling_search::search::what_if::{Budget, Effort, JudgedRuns, Part, Variant}
 pub(super) use self::failing_load::FailingLoad;
 use self::gap::Goal;
 pub(super) use self::limits::{Limits, Raised};
+pub(super) use self::resized::Resized;
 use crate::answer::why::focus::{Focus, Standing, failing_load, shows_demands};
 use crate::answer::{Load, Observed, Why};
 

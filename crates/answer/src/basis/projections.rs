@@ -36,7 +36,7 @@ pub(super) fn settled_outlook(
     let beyond = Beyond::of(original, searched, found).filter(Beyond::has_pace);
     outlook.simulated_limits = beyond.map(|beyond| beyond.next_limits()).transpose()?.flatten();
     if let Searched::Load(key) | Searched::Need(key, _) = searched {
-        let varied = original.with([key.assignment(key.value + 1.0)]);
+        let varied = original.with(key.settings(key.value + 1.0));
         outlook.exclude(|resource| is_sized_by(key, [original, &varied], &resource.id));
     }
     Ok(Some(outlook))
@@ -64,6 +64,7 @@ impl<'a> Beyond<'a> {
         let loaded = original.original();
         let scenario = &loaded.scenario;
         let is_of_load = match searched {
+            _ if scenario.has_streams() => false,
             Searched::Agents => scenario.grows_with_agents(),
             Searched::Load(key) => key.is_total_rate(),
             Searched::Need(..) => false,
@@ -122,8 +123,11 @@ impl<'a> Beyond<'a> {
         }
         let agent_count =
             if *self.searched == Searched::Agents { value as u32 } else { self.near.agent_count };
-        let variant =
-            self.original.with(settings).with(self.searched.setting(value)).with_agents(agent_count);
+        let variant = self
+            .original
+            .with(settings)
+            .with(self.searched.settings(value).unwrap_or_default())
+            .with_agents(agent_count);
         let event_count_max = Effort::paired(0, run_event_count).event_count_max;
         let done = variant.run(&Effort { event_count_max, ..self.near.effort(replicate_count) })?;
         *left_count -= done.as_ref().map_or(0.0, |done| done.event_count() as f64);

@@ -34,8 +34,14 @@ pub(crate) fn recovery_at_ceiling(
         return Ok(None);
     };
     let counts = original.original().scenario.agents.of_cells();
-    let setting = searched.setting(check.value);
-    let agent_count = match setting {
+    let settings = searched.settings(check.value);
+    let agent_count = match settings {
+        Some(_)
+            if original.original().scenario.has_streams()
+                && original.original().scenario.grows_with_agents() =>
+        {
+            nearest.agent_count
+        }
         Some(_) => counts[0],
         // The fewest agents would limit the calls in progress, and so hide a collapse of the scenario's own agents.
         None if found.is_need => counts.iter().copied().fold(check.value as u32, u32::max),
@@ -44,7 +50,7 @@ pub(crate) fn recovery_at_ceiling(
     let budget = RecoveryBudget::OfSearch(Budget::after(found.event_count));
     recovery(&RecoveryRequest {
         original: original.with_agents(agent_count),
-        setting,
+        settings,
         runs: &nearest.runs,
         budget,
     })
@@ -64,7 +70,7 @@ pub(super) fn recovery_of_cells(
     });
     let (agent_count, runs) = ceiling.unwrap_or((largest.agent_count(), &largest.cell.runs));
     let budget = RecoveryBudget::OfRun(budget);
-    recovery(&RecoveryRequest { original: original.with_agents(agent_count), setting: None, runs, budget })
+    recovery(&RecoveryRequest { original: original.with_agents(agent_count), settings: None, runs, budget })
 }
 
 /// Rules on the requirements on recovery whose topologies are in `plan`.
@@ -100,7 +106,7 @@ fn ruling(check: &ScenarioCheck, original: &Variant<'_>) -> Result<Ruling, Exper
             .runs;
     let load =
         judge(Sample { scenario, topology: cell.topology, agent_count, runs, solo_throughput_hz: None });
-    let request = RecoveryRequest { original, setting: None, runs, budget: RecoveryBudget::Required };
+    let request = RecoveryRequest { original, settings: None, runs, budget: RecoveryBudget::Required };
     let recovery = if load.support() == Support::Unsupported { None } else { recovery(&request)? };
     Ok(Ruling::of_recovery(check, agent_count, load, recovery))
 }

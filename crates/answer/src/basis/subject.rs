@@ -168,7 +168,7 @@ impl<'a> Subject<'a> {
 
     /// `variant` at `load`.
     pub(super) fn at(&self, load: Load<'_>, variant: &Variant<'a>) -> Variant<'a> {
-        variant.with(self.searched.setting(load.value)).with_agents(load.agent_count)
+        variant.with(self.searched.settings(load.value).unwrap_or_default()).with_agents(load.agent_count)
     }
 
     pub(super) fn sample(&self, load: Load<'a>) -> Sample<'a> {

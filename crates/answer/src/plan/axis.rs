@@ -9,7 +9,7 @@ use ceiling_search::search::what_if::{Searched, Variant};
 use ceiling_search::search::{Ending, FoundCeiling};
 use serde::Serialize;
 
-use super::{ImportSummary, Target};
+use super::{PlanRequest, Target};
 use crate::answer::{Axis, Interval};
 use crate::session::RequestError;
 
@@ -30,6 +30,9 @@ pub enum Unit {
     /// Requests per second.
     #[serde(rename = "requests/s")]
     Rate,
+    /// Multiples of the file's load, whose kinds of work have streams.
+    #[serde(rename = "times")]
+    Factor,
 }
 
 /// How a scenario's load is varied. With phases, a rate is that of the peak.
@@ -48,18 +51,9 @@ pub struct LoadAxis {
 }
 
 impl Unit {
-    /// The axis of its loads.
-    pub fn axis(self) -> Axis {
-        match self {
-            Unit::Users | Unit::AgentsOfUsers => Axis::Users,
-            Unit::Agents => Axis::Agents,
-            Unit::Rate => Axis::Rate,
-        }
-    }
-
     /// The nearest load that can be simulated.
     pub(super) fn nearest(self, load: f64) -> f64 {
-        if self == Unit::Rate { rounded(load, 6) } else { load.round().max(1.0) }
+        if matches!(self, Unit::Rate | Unit::Factor) { rounded(load, 6) } else { load.round().max(1.0) }
     }
 
     /// A load in the message of an error.
@@ -68,14 +62,32 @@ impl Unit {
             Unit::Users | Unit::AgentsOfUsers => counted(load, "user"),
             Unit::Agents => counted(load, "agent"),
             Unit::Rate => with_separators(&significant(load, 3)) + " requests/s",
+            Unit::Factor => with_separators(&significant(load, 3)) + " × the file's load",
         }
     }
 }
 
 impl LoadAxis {
-    /// The axis of a scenario. The `report` of its import knows today's agents.
-    pub(super) fn of(loaded: &Loaded, report: Option<&ImportSummary>) -> Result<LoadAxis, RequestError> {
-        let scenario = &loaded.scenario;
+    /// The axis of a scenario for a `request`. The report of its import knows today's agents.
+    pub(super) fn of(loaded: &Loaded, request: &PlanRequest) -> Result<LoadAxis, RequestError> {
+        let (scenario, report) = (&loaded.scenario, request.report.as_ref());
+        if let Some(key) = VariedKey::of_streams(&loaded.file).filter(|_| !scenario.lasts_until_done()) {
+            let key = Some(with_factors(key, request)?.0);
+            return Ok(LoadAxis {
+                unit: Unit::Factor,
+                today: 1.0,
+                agent_count: scenario.agents.of_first_cell(),
+                key,
+                fixed_hz: None,
+            });
+        }
+        if let Some((kind, _)) = request.kind_factors.first() {
+            let message = format!("`--scale {kind}=…` needs kinds of work with their own arrivals");
+            return Err(RequestError::usage(
+                message,
+                "set `arrivals` in `[[workload.kind]]`, or give only a factor",
+            ));
+        }
         let recorded = loaded.file.recording.as_ref().and_then(|recording| recording.load);
         let recorded = recorded.filter(|_| scenario.replay().counts_users()).map(|users| users.get() as u32);
         let recorded = recorded.or(report.and_then(|report| report.agents));
@@ -122,10 +134,31 @@ impl LoadAxis {
         LoadAxis { unit: Unit::Users, today, agent_count: today as u32, key: None, fixed_hz: None }
     }
 
-    /// The load that `target` stands for.
-    pub(super) fn load(&self, target: Target) -> Result<f64, RequestError> {
+    /// The axis on which answers state its loads.
+    pub fn of_answer(&self) -> Axis {
+        match self.unit {
+            Unit::Users | Unit::AgentsOfUsers => Axis::Users,
+            Unit::Agents => Axis::Agents,
+            Unit::Rate => Axis::Rate,
+            Unit::Factor => Axis::Factor(self.key.iter().flat_map(|key| key.streams.clone()).collect()),
+        }
+    }
+
+    /// The load that the target of a `request` stands for.
+    pub(super) fn load(&self, request: &PlanRequest) -> Result<f64, RequestError> {
         let today = self.unit.in_error(self.today);
-        let load = match (target, self.unit) {
+        let load = match (request.target, self.unit) {
+            (Target::Today | Target::Scale(_), Unit::Factor) => self
+                .key
+                .clone()
+                .map_or(Ok(1.0), |key| with_factors(key, request).map(|(_, factor)| factor))?,
+            (_, Unit::Factor) => {
+                let message = "`--rate` and `--users` need a single stream, but the kinds of work have their own arrivals";
+                return Err(RequestError::usage(
+                    message,
+                    "use `--scale 5` for all of them, or `--scale KIND=5` for one",
+                ));
+            }
             (Target::Today, _) => self.today,
             (Target::Scale(factor), Unit::Rate) => factor * self.today,
             // A count is rounded up, so that a small growth is never taken for none.
@@ -151,14 +184,14 @@ impl LoadAxis {
         }
     }
 
-    /// Whether the load is a rate, which the agents only serve.
+    /// Whether the load is a rate or a factor of rates, which the agents only serve.
     pub fn is_rate(&self) -> bool {
         self.key.is_some()
     }
 
     /// The factor by which the peak phase raises the rate of `scenario`.
     pub fn peak_factor(&self, scenario: &Scenario) -> Option<f64> {
-        scenario.peak_load().filter(|factor| *factor != 1.0 && self.is_rate())
+        scenario.peak_load().filter(|factor| *factor != 1.0 && self.unit == Unit::Rate)
     }
 
     /// The variable of the search.
@@ -194,20 +227,47 @@ impl LoadAxis {
 
     /// The agents at `load`.
     pub(super) fn agent_count_at(&self, load: f64) -> u32 {
-        if self.is_rate() { self.agent_count } else { load as u32 }
+        self.key.as_ref().map_or(load as u32, |key| key.agent_count(load).unwrap_or(self.agent_count))
     }
 
-    /// The override that sets a rate.
-    pub(super) fn assignment(&self, load: f64) -> Option<String> {
+    /// The overrides that set a rate.
+    pub(super) fn settings(&self, load: f64) -> Option<Vec<String>> {
         let key = self.key.as_ref()?;
         let value = key.value * load / self.today;
-        Some(key.assignment(if key.is_whole { value.round().max(1.0) } else { rounded(value, 6) }))
+        Some(key.settings(if key.is_whole { value.round().max(1.0) } else { rounded(value, 6) }))
     }
 
     /// `variant`, which must have today's load, at `load`.
     pub(super) fn variant_at<'a>(&self, variant: &Variant<'a>, load: f64) -> Variant<'a> {
         variant
-            .with(self.assignment(load).filter(|_| load != self.today))
+            .with(self.settings(load).filter(|_| load != self.today).unwrap_or_default())
             .with_agents(self.agent_count_at(load))
     }
+}
+
+/// Gives each stream of the common factor `key` the power of it with which it reaches the factor that a `request` has for it.
+/// Also returns the value that the target then has: the largest factor, unless no stream grows.
+fn with_factors(mut key: VariedKey, request: &PlanRequest) -> Result<(VariedKey, f64), RequestError> {
+    let mut factors =
+        vec![if let Target::Scale(factor) = request.target { factor } else { 1.0 }; key.streams.len()];
+    for (name, factor) in &request.kind_factors {
+        let Some(index) = key.streams.iter().position(|stream| stream.kinds.contains(name)) else {
+            let names: Vec<String> = key.streams.iter().flat_map(|stream| stream.kinds.clone()).collect();
+            let help = format!("the kinds of work are `{}`", names.join("`, `"));
+            return Err(RequestError::usage(format!("`--scale` names the unknown kind `{name}`"), help));
+        };
+        if key.streams[index].kinds.len() > 1 {
+            let message = format!(
+                "`{name}` cannot be scaled alone, because it shares `workload.arrivals` with other kinds"
+            );
+            return Err(RequestError::usage(message, "give it its own `arrivals`"));
+        }
+        factors[index] = *factor;
+    }
+    let [least, most] = [f64::min, f64::max].map(|choose| factors.iter().copied().fold(1.0, choose));
+    let leading = if most > 1.0 { most } else { least };
+    for (stream, factor) in key.streams.iter_mut().zip(factors) {
+        stream.exponent = if leading == 1.0 { 1.0 } else { libm::log(factor) / libm::log(leading) };
+    }
+    Ok((key, leading))
 }

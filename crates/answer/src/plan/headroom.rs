@@ -133,10 +133,10 @@ impl Demand {
     /// The demand on one of the resources of `reference`.
     fn of(resource: &ResourceLoad, reference: &Point, loads: &Loads<'_>) -> Demand {
         let hz_per_load = loads.hz_per_load;
-        // If more agents bring more posts, but no more requests, the curve is over their number.
-        let usage = |point: &Point| match loads.axis.fixed_hz {
-            Some(_) => Usage { load: point.load * hz_per_load, ..point.usage() },
-            None => point.usage(),
+        // If more agents bring more posts, but no more requests, the curve is over their number. That of streams is over their factor.
+        let usage = |point: &Point| match loads.axis.fixed_hz.is_some() || loads.scenario.has_streams() {
+            true => Usage { load: point.load * hz_per_load, ..point.usage() },
+            false => point.usage(),
         };
         let [own, light] = [reference, loads.light()].map(usage);
         let curve =

@@ -70,6 +70,9 @@ impl<'a> Loads<'a> {
         })?;
         let agent_count = light.done.cell.agent_count;
         let hz_per_load = match scenario.workload.arrivals.rate_hz(agent_count) {
+            _ if scenario.has_streams() => {
+                scenario.unqueued().rate_hz(axis.agent_count) * peak_to_mean(scenario)
+            }
             _ if axis.is_rate() => 1.0,
             Some(hz) => hz * scenario.peak_load().unwrap_or(1.0) / light.load,
             None if light.throughput_hz == 0.0 => 1.0 / scenario.steady().workflow_s_max(),
@@ -77,7 +80,10 @@ impl<'a> Loads<'a> {
         };
         let request_count =
             hz_per_load * light.load * light.done.scenario.length().closes_at(agent_count).as_s();
-        let events_per_request = light.done.runs[0].summary.counts.events as f64 / request_count;
+        let counts = light.done.runs[0].summary.counts;
+        // A stream that is not scaled keeps its load.
+        let events_per_request = counts.events as f64
+            / if scenario.has_streams() { counts.released.max(1) as f64 } else { request_count };
         let (points, capacity) = (vec![light], f64::INFINITY);
         Ok(Loads { original, scenario, axis, is_quick, points, hz_per_load, events_per_request, capacity })
     }
@@ -231,7 +237,7 @@ impl<'a> Loads<'a> {
     }
 
     pub(super) fn is_closed(&self) -> bool {
-        matches!(self.scenario.workload.arrivals, ArrivalPlan::Closed { .. })
+        matches!(self.scenario.workload.arrivals, ArrivalPlan::Closed { .. }) && !self.scenario.has_streams()
     }
 
     /// The requests per second that `load` offers if nothing waits.

@@ -13,6 +13,7 @@ mod loads;
 mod observations;
 mod performance;
 mod point;
+mod product;
 mod query_fit;
 mod request;
 mod requirements;
@@ -34,6 +35,7 @@ pub use self::framework_defaults::Framework;
 pub use self::limits::{LimitRow, Size, Source};
 pub use self::performance::Performance;
 pub use self::point::Point;
+pub use self::product::{Product, ProductState};
 pub use self::query_fit::QueryFit;
 pub use self::request::{PlanRequest, Target};
 pub use self::requirements::{Proviso, Reading, Requirement, RequirementRow};
@@ -206,7 +208,7 @@ impl CapacityPlan {
     /// The overrides that put the scenario at the target.
     pub fn settings_at_target(&self) -> Vec<String> {
         let agents = format!("agents=[{}]", self.axis.agent_count_at(self.target));
-        [agents].into_iter().chain(self.axis.assignment(self.target)).collect()
+        [agents].into_iter().chain(self.axis.settings(self.target).unwrap_or_default()).collect()
     }
 
     /// Adds the verdict on a requirement that defines no ceiling. `observed` is a clause with its value.

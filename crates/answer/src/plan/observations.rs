@@ -47,7 +47,7 @@ impl<'a> Observations<'a> {
         request: &'a PlanRequest,
         on_stage: &dyn Fn(&str),
     ) -> Result<Self, RequestError> {
-        let target = axis.load(request.target)?;
+        let target = axis.load(request)?;
         on_stage("searching for the ceiling");
         let (found, basis) = search(variant, &axis, request).map_err(StudyError::Search)?;
 
@@ -81,7 +81,8 @@ impl<'a> Observations<'a> {
     /// Whether `load` is far beyond the capacity, and its runs would be large or retry their calls very often.
     fn is_far_beyond_capacity(&self, load: f64) -> bool {
         // Short runs have a steady load, so they do not show what a fault does.
-        let may_retry = self.is_limited_by_quota() && self.scenario().faults.is_empty();
+        let may_retry =
+            self.is_limited_by_quota() && self.scenario().faults.is_empty() && !self.scenario().has_streams();
         self.lasting_ratio(load) > Some(HOPELESS_RATIO) && (may_retry || self.is_large(load))
     }
 

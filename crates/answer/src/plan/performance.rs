@@ -8,7 +8,7 @@ use serde::Serialize;
 
 use super::observations::Observations;
 use super::point::{Point, peak_to_mean, peak_to_window};
-use crate::answer::Interval;
+use crate::answer::{Interval, mean_bill};
 
 const DAY_S: f64 = 86_400.0;
 
@@ -74,7 +74,9 @@ impl Table<'_> {
     pub(super) fn measured(&self, point: &Point, offered_hz: f64) -> Performance {
         let failure_ratio = point.failure_ratio();
         let rates_hz = match self.scenario.workload.arrivals {
-            ArrivalPlan::Closed { .. } => [point.offered_hz(), point.throughput_hz],
+            ArrivalPlan::Closed { .. } | ArrivalPlan::Streams { .. } => {
+                [point.offered_hz(), point.throughput_hz]
+            }
             _ => [offered_hz, offered_hz * (1.0 - failure_ratio)],
         };
         let latency = |metric| Some(Interval::of(point.done.sample().worst_estimate(metric)?.0));
@@ -90,6 +92,18 @@ impl Table<'_> {
     fn work(&self, source: &Point, load: f64, [request_hz, throughput_hz]: [f64; 2]) -> Performance {
         // With posts to all agents, a request takes other amounts at another load.
         let is_known = source.load == load || !self.scenario.cascades().has_growing_posts();
+        if self.scenario.has_streams() || self.scenario.pools().vary() && source.load != load {
+            // The kinds have no common peak, and the machines at one load do not show those at another.
+            let [cost_per_request, cost_per_day] = [MetricKey::CostPerRequest, MetricKey::CostPerDay]
+                .map(|metric| source.mean(metric).filter(|_| source.load == load));
+            return Performance {
+                load,
+                throughput_hz,
+                cost_per_request,
+                cost_per_day,
+                ..Performance::default()
+            };
+        }
         let amount = |metric| self.mean_per_request(source, metric).filter(|_| is_known);
         let per_minute = |metrics: &[MetricKey]| {
             let each: f64 = metrics.iter().filter_map(|metric| amount(*metric)).sum();
@@ -97,7 +111,11 @@ impl Table<'_> {
         };
         let calls_at_once = source.mean(MetricKey::CallsInService).filter(|calls| is_known && *calls > 0.0);
         let growth = throughput_hz * peak_to_window(&source.done) / source.throughput_hz;
-        let cost_per_request = amount(MetricKey::CostPerRequest);
+        let bill = mean_bill(&source.done.runs).unwrap_or_default();
+        let of_machines = bill.cost_of_machines();
+        let token_ratio =
+            1.0 - bill.cost_per_day().filter(|all| *all > 0.0).map_or(0.0, |all| of_machines / all);
+        let token_cost = amount(MetricKey::CostPerRequest).map(|cost| token_ratio * cost);
         let admitted_ratio = 1.0 - source.mean(MetricKey::Rejected).unwrap_or(0.0);
         let daily_count = DAY_S * admitted_ratio * request_hz / peak_to_mean(self.scenario);
         Performance {
@@ -106,8 +124,9 @@ impl Table<'_> {
             calls_at_once: calls_at_once.map(|calls| calls * growth),
             calls_per_minute: per_minute(&[MetricKey::ModelCalls]),
             tokens_per_minute: per_minute(&[MetricKey::InputTokens, MetricKey::OutputTokens]),
-            cost_per_request,
-            cost_per_day: cost_per_request.map(|cost| cost * daily_count),
+            cost_per_request: token_cost
+                .map(|cost| if of_machines > 0.0 { cost + of_machines / daily_count } else { cost }),
+            cost_per_day: token_cost.map(|cost| cost * daily_count + of_machines),
             ..Performance::default()
         }
     }

@@ -9,6 +9,9 @@ use super::{ImportSummary, QueryFit};
 pub struct PlanRequest {
     /// The load to plan for.
     pub target: Target,
+    /// The kinds of work whose streams have a factor of their own, in place of that of the target.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub kind_factors: Vec<(String, f64)>,
     /// The name of the topology in use. The default is the scenario's first.
     pub topology: Option<String>,
     /// What the import that wrote the scenario has reported.

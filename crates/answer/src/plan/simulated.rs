@@ -74,7 +74,7 @@ pub(super) fn plan(
     }
     let topology =
         topologies_named(&study.base().scenario, request.topology.as_slice()).map_err(StudyError::Plan)?[0];
-    let axis = LoadAxis::of(study.base(), request.report.as_ref())?;
+    let axis = LoadAxis::of(study.base(), request)?;
     let variant = Variant::new(study, study.base(), topology, execution).with_agents(axis.agent_count);
     let seen = Observations::of(study, &variant, axis, request, on_stage)?;
     Ok(of_observations(&seen, on_stage).map_err(StudyError::Search)?)
@@ -157,7 +157,7 @@ fn finding(
 
 fn observed<'a>(seen: &'a Observations<'_>, answer: &Answer, evidence: &Evidence) -> Observed<'a> {
     let axis = &seen.loads.axis;
-    let load = axis.unit.axis().at(seen.target);
+    let load = axis.of_answer().at(seen.target);
     let simulated = seen.at_target().map(|point| Simulated {
         load: load.clone(),
         agent_count: point.done.cell.agent_count,
@@ -195,8 +195,8 @@ fn recovery_at_target(seen: &Observations<'_>, answer: &Answer) -> Result<Option
         false => RecoveryBudget::OfSearch(Budget::after(seen.found.event_count)),
     };
     let original = seen.written.with_agents(loads.axis.agent_count_at(*target));
-    let setting = loads.axis.assignment(*target);
-    let tested = recovery(&RecoveryRequest { original, setting, runs: &point.done.runs, budget })?;
+    let settings = loads.axis.settings(*target);
+    let tested = recovery(&RecoveryRequest { original, settings, runs: &point.done.runs, budget })?;
     // If the real system may have further limits, only a collapse is a finding.
     Ok(tested.filter(|one| is_supported || one.collapse().is_some()))
 }
@@ -223,10 +223,17 @@ fn changes_and_designs(
         on_stage("confirming changes");
         changes = request.fixes()?;
     }
+    if seen.scenario().pools().have_prices() {
+        on_stage("seeking the cheapest purchase");
+    }
+    if let Some(purchase) = request.purchase()? {
+        changes.retain(|change| change.raises().is_none());
+        changes.insert(0, purchase);
+    }
     if seen.scenario().topologies.len() > 1 {
         on_stage("sizing each design");
     }
-    let load = seen.loads.axis.unit.axis().at(seen.target);
+    let load = seen.loads.axis.of_answer().at(seen.target);
     let raises = changes.iter().find_map(Change::raises).unwrap_or_default();
     let designs = Designs::of(seen.study, request.variant, &load, raises, seen.request.core_price)?;
     if request.is_needed() {

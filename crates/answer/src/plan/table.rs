@@ -41,7 +41,7 @@ pub(super) fn plan(study: &Study, request: &PlanRequest) -> Result<Option<Capaci
     let stated = stated_users(study);
     let largest = table.by_column().values().map(|own| own.last_size()).fold(0.0, f64::max);
     let axis = LoadAxis::of_users(stated.or(table.fails_from).unwrap_or(largest));
-    let target = axis.load(request.target)?;
+    let target = axis.load(request)?;
 
     let rows_at = requirement_rows(study, table);
     let requirements = rows_at(target);

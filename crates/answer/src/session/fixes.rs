@@ -14,9 +14,10 @@ pub(super) fn examine(
     searched: &Searched,
     event_count: u64,
 ) -> Result<Basis, ExperimentError> {
-    let at = |load: &Load| match (&load.axis, searched.setting(load.value)) {
+    let at = |load: &Load| match (&load.axis, searched.settings(load.value)) {
         (Axis::Rate, _) => original.with_agents(load.agent_count.unwrap_or(original.cell().agent_count)),
-        (Axis::Requests { .. } | Axis::Key { .. }, Some(setting)) => original.with([setting]),
+        (Axis::Factor(_), _) => original.with_rate_times(load.value).unwrap_or_else(|| original.clone()),
+        (Axis::Requests { .. } | Axis::Key { .. }, Some(settings)) => original.with(settings),
         _ => original.with_agents(load.value as u32),
     };
     Workbench { at: &at, budget: Budget::after(event_count), raises_limits: true }.examine(observed)

@@ -1,7 +1,9 @@
 //! What `ceiling check` says back about a scenario: its load, what one request does, and how much of each limit it uses.
 
 mod lone_run;
+mod streams;
 
+use ceiling_core::kernel::SimTime;
 use ceiling_core::metrics::{
     Figures, MetricKey, Overhead, ResourceId, ResourceKind, ResourceLoad, Size, SizeUnit, StatedLoad,
 };
@@ -9,6 +11,7 @@ use ceiling_experiment::run::{Study, execution};
 use ceiling_model::LoopKind;
 use ceiling_model::swarm::{Assignment, Role};
 use ceiling_model::workload::ArrivalPlan;
+use ceiling_numbers::rounded;
 use ceiling_scenario::{FeedbackLoop, Loaded, Scenario};
 use ceiling_search::judge::measured::Measured;
 use ceiling_search::search::what_if::Variant;
@@ -32,8 +35,12 @@ pub struct ReadBack {
     pub load: StatedLoad,
     /// The rule that binds work to an agent that may be busy, if agents share the work.
     pub early_binding: Option<Assignment>,
-    /// What a request does alone. It is unset if none has ended in a short run.
+    /// What a request does alone. It is unset if none has ended in a short run, or the kinds have streams.
     pub request: Option<LoneRequest>,
+    /// The same for each kind of work, if they have streams.
+    pub kinds: Vec<Option<LoneRequest>>,
+    /// What those kinds together demand of each limit in one second of its heaviest part.
+    pub peak_demands: Vec<Demand>,
     /// What the numbers do not include.
     pub omitted: Vec<Omitted>,
 }
@@ -87,6 +94,10 @@ pub enum Omitted {
     SelfHosted,
     /// A quota that is never restored.
     SpentQuota,
+    /// The waits for machines that start or are closed, and the cost of machines.
+    Machines,
+    /// What the batches use.
+    Batches,
 }
 
 impl ReadBack {
@@ -109,10 +120,15 @@ impl ReadBack {
             !omitted.iter().any(|one| matches!(one, Omitted::Heartbeats | Omitted::CpuOfLargeSwarm));
         let single = Variant::new(study, loaded, topology, &execution())
             .with(duplicates(loaded, topology).flat_map(|one| one.removal));
-        let run = single
-            .scenario()
-            .filter(|_| !scenario.cascades().is_runaway(agent_count))
-            .and_then(|single| LoneRun::of(&single, topology, agent_count, has_cpu));
+        let single = single.scenario().filter(|_| !scenario.cascades().is_runaway(agent_count));
+        let request = |kind: Option<usize>| {
+            let only =
+                |all: &Scenario| kind.map_or_else(|| all.clone(), |kind| streams::with_only(all, kind));
+            let run = LoneRun::of(&only(single.as_ref()?), topology, agent_count, has_cpu)?;
+            Some(LoneRequest::of(&only(scenario), agent_count, &run, has_cpu))
+        };
+        let kind_count = if scenario.has_streams() { scenario.workload.kinds.0.len() } else { 0 };
+        let kinds: Vec<Option<LoneRequest>> = (0..kind_count).map(|kind| request(Some(kind))).collect();
         let has_own_agents =
             scenario.workload.graph.is_a_task_alone() && matches!(load, StatedLoad::Clients { .. });
         let is_shared = !has_own_agents && (agent_count > 1 || scenario.agents.are_searched());
@@ -121,7 +137,9 @@ impl ReadBack {
             agent_count: scenario.agents.are_stated().then_some(agent_count),
             load,
             early_binding: Some(own.assignment).filter(|rule| is_shared && *rule != Assignment::AnyIdle),
-            request: run.map(|run| LoneRequest::of(scenario, agent_count, &run, has_cpu)),
+            request: kinds.is_empty().then(|| request(None)).flatten(),
+            peak_demands: streams::peak_demands(scenario, &kinds),
+            kinds,
             omitted,
         }
     }
@@ -186,7 +204,13 @@ fn demand(scenario: &Scenario, agent_count: u32, runs: Measured<'_>, load: &Reso
         }
         (None, _) => used.size,
     };
-    Demand::new(scenario, load, size, used.per_request(runs.mean_of(|report| report.ended_hz)))
+    let demand = Demand::new(scenario, load, size, used.per_request(runs.mean_of(|report| report.ended_hz)))?;
+    // A pool with a timetable has its mean size for the mean load.
+    Some(scenario.pools().timetable_of(&load.id).map_or(demand.clone(), |counts| Demand {
+        size: Size { count: rounded(counts.mean(SimTime::ZERO, SimTime::ZERO + counts.period()), 3), ..size },
+        peak_ratio: scenario.workload.phases.cycle_load() / scenario.peak_load().unwrap_or(1.0),
+        ..demand
+    }))
 }
 
 /// A run does not report the agents that only one client uses.
@@ -214,6 +238,8 @@ fn omitted(loaded: &Loaded, topology: usize, agent_count: u32) -> Vec<Omitted> {
         (Omitted::CpuOfLargeSwarm, agent_count > AGENT_COUNT_MAX),
         (Omitted::SelfHosted, scenario.hosted().next().is_some()),
         (Omitted::SpentQuota, quotas.any(|quota| quota.size().is_none())),
+        (Omitted::Machines, scenario.pools().vary() || scenario.pools().have_prices()),
+        (Omitted::Batches, scenario.workload.batch_kinds() != 0),
     ];
     all.into_iter().filter_map(|(part, applies)| applies.then_some(part)).collect()
 }

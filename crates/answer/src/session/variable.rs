@@ -51,7 +51,9 @@ pub fn search_variable(
     let (file, agent_counts) = (&study.base().file, study.base().scenario.agents.stated());
     // Loading a value reports a mistyped key or an invalid value with its location.
     let load = |key: &VariedKey, value| {
-        study.with_sources(study.sources().clone().with_override(&key.assignment(value)))
+        study.with_sources(
+            study.sources().clone().with_overrides(key.settings(value).iter().map(String::as_str)),
+        )
     };
     let searched = match (over, knob) {
         (None, None) => match Searched::load_of(study.base()) {
@@ -108,9 +110,19 @@ pub fn metric_named(text: &str) -> Result<MetricKey, RequestError> {
     })
 }
 
-/// Looks up the numeric key that `--over` names.
+/// Looks up the numeric key that `--over` names. The name of a kind stands for the rate of its stream.
 fn load_key(file: &ScenarioFile, key: &str) -> Result<VariedKey, RequestError> {
-    VariedKey::in_file(file, key).ok_or_else(|| {
+    let common = VariedKey::of_streams(file);
+    let name = key
+        .strip_prefix("workload.kind.")
+        .and_then(|rest| rest.strip_suffix(".arrivals.rate"))
+        .unwrap_or(key);
+    let of_kind = common
+        .iter()
+        .flat_map(|all| &all.streams)
+        .find(|stream| stream.kinds == [name] && !VariedKey::is_size(&stream.key.key));
+    let of_stream = of_kind.map(|stream| stream.key.clone()).or(common.filter(|all| all.key == key));
+    of_stream.or_else(|| VariedKey::in_file(file, key)).ok_or_else(|| {
         let is_closed = matches!(file.workload.arrivals, ArrivalsFile::Closed(_));
         let help = match is_closed && key.starts_with("workload.arrivals") {
             true => {
@@ -119,6 +131,9 @@ fn load_key(file: &ScenarioFile, key: &str) -> Result<VariedKey, RequestError> {
                      [workload.arrivals.poisson]"
             }
             false if VariedKey::is_size(key) => "omit `--over` to search for the agent count",
+            false if file.workload.has_streams() => {
+                "name a kind of work that has its own arrivals, or a key as you would for `--set`"
+            }
             false => "name a key as you would for `--set`; `ceiling show` prints all keys",
         };
         RequestError::usage(format!("`{key}` is not a positive number in this scenario"), help)
@@ -144,5 +159,5 @@ pub fn knob_range(file: &ScenarioFile, knob: &str) -> Result<(VariedKey, (f64, f
     }
     let is_written_whole = unit.is_empty() && !from.contains('.') && !to.contains(['.']);
     let is_whole = is_written_whole && VariedKey::in_file(file, key).is_none_or(|number| number.is_whole);
-    Ok((VariedKey { key: key.to_owned(), value: min, unit: unit.to_owned(), is_whole }, (min, max)))
+    Ok((VariedKey::new(key, min, unit, is_whole), (min, max)))
 }

@@ -1,5 +1,7 @@
 //! What the requests of a run have demanded of each resource, and what has delayed or ended them.
 
+use std::ops::Range;
+
 use serde::{Deserialize, Serialize};
 
 use super::MetricKey;
@@ -25,6 +27,29 @@ pub struct DemandReport {
     pub losses: Vec<(Overhead, f64)>,
     /// The densest stretches of open arrivals, from the shortest to the longest.
     pub bursts: Vec<Burst>,
+    /// The load of each kind of work, if the kinds have streams. With only timetables, that of all work.
+    #[serde(default)]
+    pub kind_rates: Vec<KindRate>,
+}
+
+/// The arrivals of one kind of work over its cycle.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct KindRate {
+    /// The end of each of its phases in nanoseconds, with its requests per second. There is at least one.
+    pub steps: Vec<(f64, f64)>,
+    /// The jobs of one burst, or 0 if it has no batches.
+    pub batch_count: f64,
+}
+
+/// The time for which the units of a resource exist without work.
+#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
+pub struct UnitTimes {
+    /// The time that one start takes.
+    pub start_s: f64,
+    /// The fraction of the use in which units start.
+    pub starting_ratio: f64,
+    /// The fraction in which sessions keep them.
+    pub kept_ratio: f64,
 }
 
 /// How much work a scenario offers.
@@ -83,6 +108,12 @@ pub struct ResourceUse {
     pub extra: Vec<(Overhead, f64)>,
     /// The demand of a request in the same run without faults, if there is one. An outage would dilute it.
     pub usual_demand: Option<f64>,
+    /// The demand of a request of each kind of work, if the kinds have streams and the run has measured that.
+    #[serde(default)]
+    pub demands_by_kind: Vec<f64>,
+    /// The time without work, if its units start on demand or are kept.
+    #[serde(default)]
+    pub unit_times: Option<UnitTimes>,
 }
 
 /// What delays a request, makes it fail, or adds to its work.
@@ -157,6 +188,30 @@ pub struct Tail {
     pub ratio: f64,
     /// In the order of [`MetricKey::PARTS`].
     pub parts_s: [f64; MetricKey::PARTS.len()],
+}
+
+impl KindRate {
+    /// The requests per second in its heaviest phase.
+    pub fn peak_hz(&self) -> f64 {
+        self.steps.iter().map(|(_, rate_hz)| *rate_hz).fold(0.0, f64::max)
+    }
+
+    /// The mean requests per second between two times in nanoseconds, or over its cycle.
+    pub fn mean_hz(&self, span_ns: Option<Range<f64>>) -> f64 {
+        let cycle_ns = self.steps.last().map_or(1.0, |(end_ns, _)| *end_ns);
+        let within = |until_ns: f64| {
+            let starts_ns = std::iter::once(0.0).chain(self.steps.iter().map(|(end_ns, _)| *end_ns));
+            self.steps
+                .iter()
+                .zip(starts_ns)
+                .map(|((end_ns, hz), from_ns)| hz * (until_ns.min(*end_ns) - from_ns).max(0.0))
+                .sum::<f64>()
+        };
+        let before =
+            |at_ns: f64| at_ns.div_euclid(cycle_ns) * within(cycle_ns) + within(at_ns.rem_euclid(cycle_ns));
+        let span_ns = span_ns.unwrap_or(0.0..cycle_ns);
+        (before(span_ns.end) - before(span_ns.start)) / (span_ns.end - span_ns.start)
+    }
 }
 
 impl Size {

@@ -93,7 +93,7 @@ metrics! {
     StateBytesMax Lower "state_bytes_max" "B" "Peak size of all state.";
     InputTokens Lower "input_tokens_per_task" "1" "Input tokens of agents and supervisors per completed task.";
     OutputTokens Lower "output_tokens_per_task" "1" "Output tokens of agents and supervisors per completed task.";
-    Cost Lower "cost_per_task" "currency" "Cost of input and output tokens per completed task, in the currency of the scenario's prices.";
+    Cost Lower "cost_per_task" "currency" "Cost of tokens and machines per completed task, in the currency of the scenario's prices.";
     Messages Lower "messages_per_task" "1" "Messages sent per completed task, including resends.";
     Bytes Lower "bytes_per_task" "B" "Bytes sent per completed task.";
     Links Neither "links_count" "1" "Distinct pairs of stations that exchange a message between the start of the run and the end of the window. External clients do not count.";
@@ -171,8 +171,8 @@ metrics! {
     DoneAgain Burden "done_again_ratio" "1" "Duplicate completions of a job by a second agent, per completed workflow.";
     TaskLatencyP95 Lower "task_latency_s_p95" "s" "95th percentile of task latency.";
     CoordinationLatencyP95 Lower "coordination_latency_s_p95" "s" "95th percentile of coordination latency.";
-    CostPerRequest Lower "cost_per_request" "currency" "Cost of all billed tokens ÷ the requests that end in the window, including those that fail but not those that admission control rejects.";
-    CostPerDay Lower "cost_per_day" "currency" "Cost of all billed tokens in the window, scaled to 24 hours.";
+    CostPerRequest Lower "cost_per_request" "currency" "Cost of all billed tokens and machines ÷ the requests that end in the window, including those that fail but not those that admission control rejects.";
+    CostPerDay Lower "cost_per_day" "currency" "Cost of all billed tokens and machines in 24 hours. With streams or pools, it is measured over whole cycles of the load.";
     CacheExpiryCost Lower "cache_expiry_cost_per_request" "currency" "The part of cost_per_request that is paid for input tokens whose entry in the prompt cache had expired.";
     ModelCalls Lower "model_calls_per_task" "1" "Answered model calls per completed task, including those of subagents.";
     ToolCalls Neither "tool_calls_per_task" "1" "Tool calls per completed task, including those of subagents.";
@@ -206,7 +206,7 @@ metrics! {
     PathsInWindow Higher "synthesis_paths_in_window_count" "1" "Pairs of agents in which one reused an outcome of the other, in a span at the start of the window that is the same for all cells of a scenario. Tables and charts show this count.";
     Speedup Higher "speedup" "1" "For a backlog without arrivals: the time that one agent needs (or the fewest that fill all roles) ÷ the time with this many agents. The values of the runs are scaled so that their mean is the ratio of the mean times. Empty if work fails.";
     RelativeCost Lower "relative_cost" "1" "For a backlog without arrivals: its cost ÷ that with one agent, like speedup. Without prices it compares tokens, and without tokens work_time_s.";
-    TotalCost Lower "total_cost" "currency" "For a backlog without arrivals: the cost of all billed tokens.";
+    TotalCost Lower "total_cost" "currency" "For a backlog without arrivals: the cost of all billed tokens and machines.";
     WorkTime Lower "work_time_s" "s" "For a backlog without arrivals: the time for which agents work on it, summed over the agents.";
     UsefulTime Higher "useful_time_ratio" "1" "For a backlog without arrivals: the fraction of all agents' time, until it is done, that goes into work that is needed and kept.";
     DuplicatedTime Lower "duplicated_time_ratio" "1" "The fraction of that time that goes into jobs or problems that an agent has finished before.";

@@ -8,6 +8,7 @@
 //! - **Per-agent sets are bounded.** Coverage and propagation observe the first 256 agents. Links and synthesis paths
 //!   are exact up to 4 million pairs, and HyperLogLog estimates beyond.
 
+mod bill;
 mod decision_record;
 pub(crate) mod demand_report;
 mod error_trails;
@@ -36,9 +37,10 @@ mod timeline;
 mod values;
 mod warm_up;
 
+pub use bill::{Bill, BillItem, DAYS_PER_MONTH, PoolUse};
 pub use decision_record::{DecisionRecord, Manner};
 pub use demand_report::{
-    Burst, Delay, DemandReport, Overhead, ResourceUse, Size, SizeUnit, StatedLoad, Tail,
+    Burst, Delay, DemandReport, KindRate, Overhead, ResourceUse, Size, SizeUnit, StatedLoad, Tail, UnitTimes,
 };
 pub use error_trails::{ErrorSpread, ErrorTrails};
 pub use fault_report::{Comeback, FaultReport};

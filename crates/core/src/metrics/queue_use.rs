@@ -5,11 +5,17 @@ use serde::{Deserialize, Serialize};
 use super::resource_id::ResourceId;
 use super::{Figures, ResourceLoad};
 
-/// The times of a run that have the same phase, or peak of a log, and the same listed faults.
+/// The times of a run that have the same phase, part of a cycle or peak of a log, and the same batches and listed faults.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Period {
     /// The name of the phase, if the scenario has phases.
     pub phase: Option<String>,
+    /// The start and the end of a part of the cycle that streams and timetables have in common, unless that part is a phase.
+    #[serde(default)]
+    pub hours_ns: Option<[u64; 2]>,
+    /// The names of the kinds of work whose batches run.
+    #[serde(default)]
+    pub batches: Vec<String>,
     /// The peak of a log.
     pub peak: Option<LogPeak>,
     /// The faults that are active: the index of each in the scenario, and a clause such as `agent 3 is slow`.
@@ -69,6 +75,9 @@ pub struct QueueReport {
     pub periods: Vec<(Period, Figures)>,
     /// The names of the kinds of work, which are the first groups of the run.
     pub kinds: Vec<String>,
+    /// Whether any of them has a stream of its own, so that each is judged by itself.
+    #[serde(default)]
+    pub has_streams: bool,
     /// The resources that only one agent or client uses, so that no work waits for them.
     pub unshared: Vec<ResourceId>,
     /// Agents and admission control, each with the fraction of its utilization in which work does not queue
@@ -103,6 +112,9 @@ pub struct PeriodUse {
     pub service_count: f32,
     /// Whether the scenario itself makes this period a peak of the queue, by its load or by a fault of that queue.
     pub is_expected_peak: bool,
+    /// Whether batches use the queue in this period, and can delay no other kind of work there. They may then saturate it.
+    #[serde(default)]
+    pub is_left_to_batches: bool,
 }
 
 /// The budget that a run has exceeded.

@@ -2,6 +2,7 @@
 
 use serde::{Deserialize, Deserializer, Serialize, de};
 
+use super::bill::Bill;
 use super::demand_report::{DemandReport, Tail};
 use super::fault_report::FaultReport;
 use super::key::PERCENTILES;
@@ -31,6 +32,8 @@ pub struct Figures {
     tails: Vec<Tail>,
     #[serde(default)]
     readings: Option<Box<Readings>>,
+    #[serde(default)]
+    bill: Option<Box<Bill>>,
     request_count: u64,
     /// The distribution of each kind of duration.
     observations: [Option<Observations>; PERCENTILES.len()],
@@ -52,6 +55,7 @@ impl Default for Figures {
             demands: None,
             tails: Vec::new(),
             readings: None,
+            bill: None,
             request_count: 0,
             observations: Default::default(),
         }
@@ -99,6 +103,16 @@ impl Figures {
     /// Sets the calls, tokens and cost of each model.
     pub fn set_models(&mut self, models: Vec<ModelUse>) {
         self.models = models;
+    }
+
+    /// The costs by kind of work, and the use of the pools. `None` without prices, streams and pools that vary.
+    pub fn bill(&self) -> Option<&Bill> {
+        self.bill.as_deref()
+    }
+
+    /// Sets the costs by kind of work, and the use of the pools.
+    pub fn set_bill(&mut self, bill: Bill) {
+        self.bill = Some(Box::new(bill));
     }
 
     /// The quotas of named models that have rejected calls.

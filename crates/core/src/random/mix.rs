@@ -22,6 +22,11 @@ pub fn mixed(key: u64, counter: u64) -> u64 {
     finalize(key ^ spread)
 }
 
+/// The key of whatever has this name. Its draws do not depend on its position among others.
+pub fn key_of_name(name: &str) -> u64 {
+    name.bytes().fold(1, |key, byte| mixed(key, byte.into()))
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

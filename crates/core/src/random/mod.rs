@@ -34,7 +34,7 @@ pub use distribution::{
     ColumnReader, Distribution, DistributionError, Measure, NoTables, PreparedTables, Sampler,
 };
 pub use flips::flips;
-pub use mix::mixed;
+pub use mix::{key_of_name, mixed};
 pub use queries::{AnswerMix, QueryGenerator, QueryMix};
 pub use rand_chacha::ChaCha8Rng;
 pub use samplers::Samplers;

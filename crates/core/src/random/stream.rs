@@ -119,6 +119,8 @@ streams! {
     TIME_AFTER_CONFLICT = 1 << 24, 1 << 24, 1;
     /// The duration of a job for another agent that claims it, by claim.
     TIME_OF_CLAIM = 1 << 25, 1 << 25, 1;
+    /// The key of a task that starts again with a new duration, by attempt.
+    TIME_OF_REPEAT = 1 << 26, 1 << 25, 1;
     /// The changes of a workflow's context, by interval since its arrival.
     CONTEXT_CHANGE = 1 << 40, 1 << 32, 1;
 }

@@ -8,20 +8,28 @@
 //!   stays taken until the plane has responded, so no job overtakes the queue. Jobs without CPU cost skip the queue.
 
 pub(crate) mod allowance;
+mod capacity;
 mod integrals;
 mod lanes;
+mod opening_hours;
 mod processor_sharing;
+mod scaling;
 mod station;
+mod timetable;
 mod together;
 mod token_bucket;
 mod visit;
 mod window;
 
 pub use allowance::{Allowance, Renewal};
+pub use capacity::{Capacity, CapacityRule, MachineChange};
 pub use integrals::{StationAccount, StationError};
 pub use lanes::{Lanes, Rank};
+pub use opening_hours::OpeningHours;
 pub use processor_sharing::ProcessorSharing;
+pub use scaling::{Queued, Scaling};
 pub use station::{Admission, Station};
+pub use timetable::{DAY, PoolSize, Timetable, WEEK};
 pub use together::{Pace, Together};
 pub use token_bucket::TokenBucket;
 pub use visit::{JobId, Visit, VisitTable};

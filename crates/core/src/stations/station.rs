@@ -54,6 +54,15 @@ impl Station {
         self.cores
     }
 
+    /// Changes the number of servers, which may be zero. While more are busy, call [`Station::unblock`] instead of
+    /// [`Station::take_turn`]. Returns how many new ones it has blocked for waiting jobs: call `take_turn` once for each.
+    pub fn set_cores(&mut self, cores: u32) -> u32 {
+        let added_count = cores.saturating_sub(self.cores.max(self.busy_cores)).min(self.waiting_count);
+        self.cores = cores;
+        self.busy_cores += added_count;
+        added_count
+    }
+
     /// The number of jobs present, waiting or in service.
     #[inline]
     pub fn level(&self) -> u32 {
@@ -205,8 +214,8 @@ impl Station {
     /// unblock each.
     #[inline]
     pub fn block(&mut self) -> u32 {
-        let blocked_count = self.cores - self.busy_cores;
-        self.busy_cores = self.cores;
+        let blocked_count = self.cores.saturating_sub(self.busy_cores);
+        self.busy_cores += blocked_count;
         blocked_count
     }
 

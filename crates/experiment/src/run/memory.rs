@@ -5,7 +5,6 @@
 
 use std::sync::{LazyLock, PoisonError, RwLock};
 
-use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::Scenario;
 use ceiling_sim::{RunError, RunRequest};
 
@@ -73,8 +72,7 @@ fn in_flight_max(scenario: &Scenario, agent_count: u32, bytes: u64) -> usize {
     let of_body = if scenario.bodies.is_some() { BODY_BYTES } else { 0 };
     let fitting =
         bytes.saturating_sub(u64::from(agent_count) * AGENT_BYTES) / (TASK_BYTES + of_workflow + of_body);
-    let burst = if let ArrivalPlan::Bursts { count, .. } = workload.arrivals { count } else { 0 };
-    let at_once = u64::from(burst) + workload.backlog.map_or(0, |backlog| backlog.job_count.into());
+    let at_once = workload.burst_job_count() + workload.backlog.map_or(0, |backlog| backlog.job_count.into());
     let expected = workload.arrivals.client_count(agent_count).max(agent_count.into()) + at_once;
     usize::try_from(fitting.max(expected + expected / 8 + 1_000)).unwrap_or(usize::MAX)
 }

@@ -1,6 +1,6 @@
 //! Finds the part of the load in which a requirement fares worst: a period, a kind of work, or a kind in a period.
 //!
-//! A latency covers each period of its subject. Failures cover every part. A part with a requirement of its own on the same
+//! A latency covers each period of its subject, and each kind if the kinds have streams. Failures cover every part. A part with a requirement of its own on the same
 //! metric is left to that. Agents that fail independently have no common period.
 //!
 //! The part is chosen from all runs together, because the worst part of each single run would be worse by chance.
@@ -185,16 +185,18 @@ impl<'a> Coverage<'a> {
             // A few tasks of a phase may be slow by chance. Those of a fault are slow for a reason.
             let is_by_chance = (measured().map(|own| own.request_count()).sum::<u64>() as f64)
                 < OBSERVATION_COUNT_MIN
-                && one.part.period.as_ref()?.faults.is_empty();
+                && one.part.period.as_ref().is_some_and(|period| period.faults.is_empty());
             Some(estimate.mean - if is_by_chance { estimate.half_width? } else { 0.0 })
         };
         let wholes: Vec<_> = runs.iter().map(|run| Some(&run.judged().figures)).collect();
-        let periods = periods(&wholes, None).filter(|one| self.covers(&one.part));
-        let scored = periods.filter_map(|one| Some((score(&one)?, one)));
+        let has_streams = wholes.iter().flatten().any(|own| own.queues().has_streams);
+        let all = if has_streams { kinds_and_periods(runs) } else { periods(&wholes, None).collect() };
+        let scored =
+            all.into_iter().filter(|one| self.covers(&one.part)).filter_map(|one| Some((score(&one)?, one)));
         let worst = scored.max_by(|one, other| one.0.total_cmp(&other.0))?.1;
         let worst = worst.into_runs(runs, |own| own.value(metric));
         let whole = judged_estimate(runs, metric)?.mean;
-        (judged_estimate(&worst.runs, metric)?.mean > whole).then_some(worst)
+        (has_streams || judged_estimate(&worst.runs, metric)?.mean > whole).then_some(worst)
     }
 
     /// The part with the highest `ratio` of failures, if chance does not explain that it fails more than the whole. The requirement
@@ -206,15 +208,10 @@ impl<'a> Coverage<'a> {
         ratio: impl Fn(&Figures) -> Option<f64> + Copy,
     ) -> Option<PartRuns> {
         let wholes: Vec<_> = runs.iter().map(|run| Some(&run.judged().figures)).collect();
-        let names = wholes.iter().flatten().next()?.queues().kinds.iter().filter(|_| self.has_kinds);
-        let kinds = names.cloned().enumerate().map(|(index, name)| Candidate {
-            part: Part { kind: Some((index, name)), period: None },
-            figures: runs.iter().map(|run| run.judged().groups.get(index)).collect(),
-        });
-        let mut all: Vec<Candidate<'_>> = kinds.collect();
-        let of_kinds: Vec<_> =
-            all.iter().flat_map(|kind| periods(&kind.figures, kind.part.kind.clone())).collect();
-        all.extend(periods(&wholes, None).chain(of_kinds));
+        let has_kinds = self.has_kinds || wholes.iter().flatten().next()?.queues().has_streams;
+        let mut all = if has_kinds { kinds_and_periods(runs) } else { Vec::new() };
+        let kind_count = all.partition_point(|one| one.part.period.is_none());
+        all.splice(kind_count..kind_count, periods(&wholes, None));
         all.retain(|one| self.covers(&one.part));
         let (failed_count, count) = counts(&wholes, ratio);
         let usual = if self.excludes_whole() { level / 2.0 } else { failed_count / count };
@@ -242,6 +239,20 @@ impl Candidate<'_> {
         };
         PartRuns { part: self.part, runs: runs.iter().zip(self.figures).filter_map(of_run).collect() }
     }
+}
+
+/// Each kind of work in the `runs`, and then each in each of its periods.
+fn kinds_and_periods(runs: &[RunResult]) -> Vec<Candidate<'_>> {
+    let names = runs.iter().take(1).flat_map(|run| &run.judged().figures.queues().kinds);
+    let kinds = names.cloned().enumerate().map(|(index, name)| Candidate {
+        part: Part { kind: Some((index, name)), period: None },
+        figures: runs.iter().map(|run| run.judged().groups.get(index)).collect(),
+    });
+    let mut all: Vec<Candidate<'_>> = kinds.collect();
+    let of_kinds: Vec<_> =
+        all.iter().flat_map(|kind| periods(&kind.figures, kind.part.kind.clone())).collect();
+    all.extend(of_kinds);
+    all
 }
 
 /// The periods of a `kind`, or of all work, that has these `figures` in the runs.

@@ -87,15 +87,18 @@ impl QueueLoad {
     }
 
     /// Takes the load of a metered queue, or of one of its periods, where that is higher.
-    fn raise_to(&mut self, uses: &[Option<&QueueUse>]) {
+    fn raise_to(&mut self, uses: &[Option<&QueueUse>], counts_batches: bool) {
         let Some(first) = uses.iter().flatten().next() else { return };
         let lasting = filled(uses.iter().map(|used| Some((*used)?.lasting_ratio)));
         if mean(&lasting) > self.lasting_ratio() {
             self.lasting = lasting;
         }
         let whole = (None, filled(uses.iter().map(|used| Some((*used)?.resource.utilization))), 0.0);
-        let periods =
-            by_key(uses.iter().map(|used| used.iter().flat_map(|used| &used.periods)), |one| &one.period);
+        let is_judged = |one: &&PeriodUse| counts_batches || !one.is_left_to_batches;
+        let periods = by_key(
+            uses.iter().map(|used| used.iter().flat_map(|used| &used.periods).filter(is_judged)),
+            |one| &one.period,
+        );
         let of_period = |own: Vec<Option<&PeriodUse>>| {
             let (values, lead) = worst_window(&own);
             let period = own.iter().flatten().map(|one| &one.period).next();
@@ -114,6 +117,15 @@ impl QueueLoad {
 
 /// Returns the load of each resource for which work can wait.
 pub fn queue_loads(runs: &[RunResult]) -> Vec<QueueLoad> {
+    loads(runs, false)
+}
+
+/// Like [`queue_loads`], with the periods in which a batch may saturate a resource because it delays no other kind of work.
+pub fn queue_loads_with_batches(runs: &[RunResult]) -> Vec<QueueLoad> {
+    loads(runs, true)
+}
+
+fn loads(runs: &[RunResult], counts_batches: bool) -> Vec<QueueLoad> {
     let all = || runs.iter().map(|run| &run.judged().figures);
     let of_resource = |first: &ResourceLoad| {
         let same: Vec<&ResourceLoad> =
@@ -130,7 +142,7 @@ pub fn queue_loads(runs: &[RunResult]) -> Vec<QueueLoad> {
         let own_fraction = (!fractions.is_empty()).then(|| mean(&fractions));
         let mut load = QueueLoad { resource, members: None, period: None, values, lasting, own_fraction };
         for uses in members {
-            load.raise_to(&uses);
+            load.raise_to(&uses, counts_batches);
         }
         load
     };

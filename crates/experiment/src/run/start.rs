@@ -64,7 +64,11 @@ fn latest_start(scenario: &Scenario, closes_at: SimTime) -> Option<SimTime> {
     let last_peak = phases.peak().zip(phases.spans_ns().last()).map(|((_, peak), (_, last))| {
         SimTime::from_ns(peak.start + closes_at.as_ns().saturating_sub(peak.end) / last.end * last.end)
     });
-    faults.chain(last_peak).filter(|at| *at < closes_at).min()
+    let last_cycle = scenario
+        .workload
+        .cycle
+        .map(|cycle| SimTime::from_ns(closes_at.as_ns().saturating_sub(cycle.as_ns())));
+    faults.chain(last_peak).chain(last_cycle).filter(|at| *at < closes_at).min()
 }
 
 /// Executes one pilot run of a cell, and returns its latencies.

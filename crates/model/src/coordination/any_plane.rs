@@ -100,10 +100,6 @@ impl Pooling for CoordinationPlane {
     fn pool_of_task<P: Ports>(&self, task: TaskId, fabric: &Fabric<P>) -> usize {
         with_plane!(self, |plane| plane.pool_of_task(task, fabric))
     }
-
-    fn running_agents_max<P: Ports>(&self, role: u16, fabric: &Fabric<P>) -> Option<u32> {
-        with_plane!(self, |plane| plane.running_agents_max(role, fabric))
-    }
 }
 
 impl Relaying for CoordinationPlane {

@@ -46,6 +46,7 @@ impl Claims {
             self.job_count
         });
         let copy = fabric.split(task);
+        fabric.count_copy(task);
         self.job_of.insert(copy, number);
         let job = self.jobs.get_mut(&number).expect("a job exists while it has copies");
         job.copies.push(copy);
@@ -68,6 +69,12 @@ impl Claims {
         if job.is_some_and(|job| std::mem::replace(&mut job.is_executed, true)) {
             fabric.note_duplicate(task);
         }
+    }
+
+    /// Removes `task` if it has ended without a result, while another copy goes on. Returns whether it has.
+    #[inline]
+    pub(super) fn remove_if_spent<P: Ports>(&mut self, task: TaskId, fabric: &mut Fabric<P>) -> bool {
+        fabric.take_spent(task) && !self.withdraw(task, fabric)
     }
 
     /// Marks one copy of a job as finished.

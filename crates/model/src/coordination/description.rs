@@ -4,6 +4,7 @@
 //! does not compile until every strategy has answered it.
 
 use ceiling_core::kernel::SimDuration;
+use ceiling_core::stations::Scaling;
 
 use super::{HubParameters, PlaneParameters};
 use crate::feedback::StrategyLoop;
@@ -90,7 +91,7 @@ pub struct CoordinationMemory {
 }
 
 /// The properties of a coordination strategy that depend on its parameters.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Debug)]
 pub struct CoordinationEffects {
     /// Whether an agent can go from one task to the next without any simulated time.
     pub is_instant: bool,
@@ -106,8 +107,8 @@ pub struct CoordinationEffects {
     pub ignores_priority: bool,
     /// Whether agents reach each other by messages.
     pub has_messages: bool,
-    /// Whether agents start and stop with the number of jobs.
-    pub scales_agents: bool,
+    /// The autoscaler that it states for its agents.
+    pub scaling: Option<Scaling>,
     /// Whether a step waits for a random agent, although `forwards` could pass it on.
     pub chooses_at_random: bool,
     /// How a backlog causes more work, apart from the settings of a hub.

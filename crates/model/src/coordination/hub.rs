@@ -111,7 +111,7 @@ impl DescribedCoordination for HubParameters {
             has_consumer_groups: false,
             ignores_priority: false,
             has_messages: true,
-            scales_agents: false,
+            scaling: None,
             chooses_at_random: false,
             feedback: None,
         }

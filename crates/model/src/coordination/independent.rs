@@ -93,7 +93,7 @@ impl DescribedCoordination for IndependentParameters {
             has_consumer_groups: false,
             ignores_priority: false,
             has_messages: false,
-            scales_agents: false,
+            scaling: None,
             chooses_at_random: false,
             feedback: None,
         }

@@ -138,7 +138,7 @@ impl DescribedCoordination for PeerParameters {
             has_consumer_groups: false,
             ignores_priority: false,
             has_messages: true,
-            scales_agents: false,
+            scaling: None,
             chooses_at_random: self.forwards == 0,
             feedback: None,
         }

@@ -61,14 +61,9 @@ pub trait PlaneParameters {
         Self::bottleneck(plane, costs, source, agent_count, seed).into_iter().collect()
     }
 
-    /// Whether the plane's demands or active agents depend on past work, and not only on the work in progress.
+    /// Whether the plane's demands depend on past work, and not only on the work in progress.
     fn has_history(_: &Self::Plane) -> bool {
         false
-    }
-
-    /// The time in which the plane starts an agent and stops it again.
-    fn scaling_time(_: &Self::Plane) -> SimDuration {
-        SimDuration::ZERO
     }
 
     /// The number of random draws needed to assign agents to stations, or 0 if the assignment is not random.
@@ -246,18 +241,10 @@ macro_rules! coordination_planes {
                 match self { $(CoordinationPlane::$plane(plane) => $parameters::can_bind_to_partitions(plane),)* }
             }
 
-            /// Whether the plane's demands or active agents depend on past work, as with a supervisor's history or
-            /// autoscaling.
+            /// Whether the plane's demands depend on past work, as with a supervisor's history.
             pub fn has_history(&self) -> bool {
                 match self { $(
                     CoordinationPlane::$plane(plane) => <$parameters as PlaneParameters>::has_history(plane),
-                )* }
-            }
-
-            /// The time in which an autoscaler starts an agent and stops it again, or zero without one.
-            pub fn scaling_time(&self) -> SimDuration {
-                match self { $(
-                    CoordinationPlane::$plane(plane) => <$parameters as PlaneParameters>::scaling_time(plane),
                 )* }
             }
 

@@ -252,10 +252,14 @@ impl Coordination for SharedList {
     }
 
     fn on_decided<P: Ports>(&mut self, agent: AgentId, task: TaskId, fabric: &mut Fabric<P>) {
+        let is_spent = self.claims.remove_if_spent(task, fabric);
         self.claims.note_executed(task, fabric);
         fabric.let_go(task);
         let step_cpu = fabric.step_cpu(task);
-        if let Finish::First(others) = self.claims.finish(task) {
+        if is_spent {
+            self.jobs.remove(task);
+            fabric.retire(task);
+        } else if let Finish::First(others) = self.claims.finish(task) {
             self.jobs.remove(task);
             fabric.take_over(task);
             for other in others {

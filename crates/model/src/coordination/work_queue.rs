@@ -20,13 +20,11 @@
 //! If workers come as needed, one fetches each job at once, at the agent of its user.
 //!
 //! With a `claim_gap`, a fetch can also return jobs whose claims are not yet written, so they run more than once. With
-//! a `lease`, a job is requeued when its lease expires, even if its agent is still working on it. The first agent to
+//! a `lease`, a job is requeued when its lease expires, even if its agent is still working on it, unless its last attempt has started. The first agent to
 //! finish a job completes it.
 //!
 //! With `takeover`, the jobs of a dropped agent go to the front of the queue, unless an expired lease has requeued them.
 //! An agent that has crashed gets no further job, but the held request of one that has stalled is still answered.
-//!
-//! With `scaling`, agents start and stop according to the backlog, and the scenario's number of agents is the maximum.
 //!
 //! A single task is complete when the queue has handled its `done` message, and a multi-step workflow when its client
 //! is notified.
@@ -40,7 +38,6 @@ mod duties;
 mod fetching;
 mod job_queue;
 mod parameters;
-mod scaling;
 mod serving;
 mod workers;
 
@@ -49,13 +46,13 @@ use ceiling_core::random::{Sampler, Samplers};
 
 use self::job_queue::Waiting;
 pub use self::parameters::{Fetch, LongPollParameters, PollParameters, WorkQueueParameters};
-use self::scaling::{SCALE_TIMER, STARTUP_TIMER, Scaling};
 use self::serving::Visits;
 use self::workers::Workers;
 use super::bottleneck::JobDemand;
 use super::claims::Claims;
 use super::{Bottleneck, PlaneParameters, receiver, sender};
 use crate::coordination::registry::ParameterError;
+use crate::swarm::duties::Failover;
 use crate::swarm::{
     AgentId, Assignment, ContextFlow, Coordination, Costs, Discipline, Fabric, Kind, Message, Owner, Part,
     Party, Ports, Source, StationId, StationShape, Tag, TaskId, Timer,
@@ -74,8 +71,6 @@ pub struct WorkQueue {
     workers: Workers,
     visits: Visits,
     claims: Claims,
-    /// The autoscaler, if `scaling` is set.
-    scaling: Option<Scaling>,
     /// Reusable buffer for the successors of a finished step.
     followers: Vec<TaskId>,
 }
@@ -115,22 +110,12 @@ impl PlaneParameters for WorkQueueParameters {
             workers: Workers::default(),
             visits: Visits::default(),
             claims: Claims::default(),
-            scaling: None,
             followers: Vec::new(),
         }
     }
 
-    fn has_history(plane: &Self::Plane) -> bool {
-        plane.parameters.scaling.is_some()
-    }
-
-    fn scaling_time(plane: &Self::Plane) -> SimDuration {
-        plane.parameters.scaling.map_or(SimDuration::ZERO, |scaling| scaling.start + scaling.stop_after)
-    }
-
     /// A task costs three jobs at the queue: put, fetch and done. There is no closed form with polling, because the
-    /// rate of empty polls depends on the number of idle agents. There is also none with batches, duplicate execution
-    /// or autoscaling.
+    /// rate of empty polls depends on the number of idle agents. There is also none with batches or duplicate execution.
     fn bottleneck(
         queue: &WorkQueue,
         costs: &Costs,
@@ -142,7 +127,7 @@ impl PlaneParameters for WorkQueueParameters {
             fetch, batch, claim_gap, lease, job_bytes, fetch_bytes, done_bytes, ..
         } = &queue.parameters;
         let is_simple = batch.get() == 1 && claim_gap.is_zero() && lease.is_none();
-        if matches!(fetch, Fetch::Poll(_)) || !is_simple || queue.parameters.scaling.is_some() {
+        if matches!(fetch, Fetch::Poll(_)) || !is_simple {
             return None;
         }
         let [job_bytes, fetch_bytes, done_bytes] =
@@ -219,9 +204,8 @@ impl Coordination for WorkQueue {
         self.queues = vec![Waiting::default(); fabric.teams().len()];
         self.workers = Workers::of(fabric, self.parameters.fetch);
         fabric.keep_activities();
-        self.scaling = self.parameters.scaling.map(|parameters| Scaling::begin(parameters, fabric));
         for agent in (0..fabric.agent_count()).map(AgentId) {
-            if !self.is_up(agent) {
+            if fabric.set_aside_if(fabric.is_off(agent), agent) {
                 continue;
             }
             match self.parameters.fetch {
@@ -295,6 +279,11 @@ impl Coordination for WorkQueue {
     }
 
     fn on_decided<P: Ports>(&mut self, agent: AgentId, task: TaskId, fabric: &mut Fabric<P>) {
+        if self.claims.remove_if_spent(task, fabric) {
+            self.queues[usize::from(fabric.role(task))].read.retain(|(read, _)| *read != task);
+            fabric.retire(task);
+            return self.on_discarded(agent, false, fabric);
+        }
         self.claims.note_executed(task, fabric);
         let bytes = Message::length(self.parameters.done_bytes).saturating_add(fabric.context_of(task));
         let done = Message::new(Party::Station(agent.inbox()), self.station, task, bytes, DONE);
@@ -306,13 +295,7 @@ impl Coordination for WorkQueue {
 
     fn on_timer_fired<P: Ports>(&mut self, timer: Timer, fabric: &mut Fabric<P>) {
         match timer.purpose {
-            POLL_TIMER => {
-                let agent = AgentId(timer.entity);
-                self.workers.get_mut(agent).has_poll_timer = false;
-                self.request_work(agent, fabric);
-            }
-            SCALE_TIMER => self.scale(timer.entity as u16, fabric),
-            STARTUP_TIMER => self.start_agent(AgentId(timer.entity), fabric),
+            POLL_TIMER => self.request_work(AgentId(timer.entity), fabric),
             LONG_POLL_TIMER => {
                 let agent = AgentId(timer.entity);
                 if !self.workers.expire_long_poll(agent, fabric.now()) {
@@ -326,8 +309,11 @@ impl Coordination for WorkQueue {
                 fabric.serve(job, demand);
             }
             _ => {
-                if let Some(task) = self.claims.expire_lease(timer.entity) {
+                if let Some(task) =
+                    self.claims.expire_lease(timer.entity).filter(|task| fabric.next_attempt(*task))
+                {
                     let copy = self.claims.copy(task, fabric);
+                    fabric.prepare_attempt(copy);
                     fabric.charge_stops(copy, &[(Part::Retry, fabric.now())]);
                     self.offer(copy, fabric);
                 }

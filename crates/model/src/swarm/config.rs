@@ -4,8 +4,9 @@ use ceiling_core::random::QueryMix;
 
 use super::{
     AdmissionConfig, Assignment, Bodies, ContextFlow, Costs, FailoverConfig, FaultConfig, Features,
-    FirstExpiries, Gate, HeldResources, HostsConfig, KnowledgeConfig, Models, RecordConfig, ResultConfig,
-    RunSettings, SessionConfig, StationShape, SystemLimits, Team, Transport, WorkflowGraph,
+    FirstExpiries, Gate, HeldResources, HostsConfig, KnowledgeConfig, Models, RecordConfig, RepeatConfig,
+    ResultConfig, RunPool, RunSettings, SessionConfig, StationShape, SystemLimits, Team, Transport,
+    WorkflowGraph,
 };
 
 /// The configuration from which a [`Fabric`](super::Fabric) is built.
@@ -66,6 +67,10 @@ pub struct Config {
     pub limits: SystemLimits,
     /// The shared records that steps read and write.
     pub records: Vec<RecordConfig>,
+    /// The pools whose size changes, or that are billed.
+    pub pools: Vec<RunPool>,
+    /// The rules for a task that starts again.
+    pub repeats: RepeatConfig,
     /// The injected faults.
     pub faults: Vec<FaultConfig>,
     /// How failures are handled.

@@ -55,6 +55,23 @@ pub enum Event {
         /// The affected agent or station.
         entity: u32,
     },
+    /// A pool applies the rule that sets its machines.
+    PoolChecked {
+        /// The index of the pool.
+        pool: u16,
+    },
+    /// Machines that a pool has launched are ready, unless it has stopped them since.
+    MachinesStarted {
+        /// The index of the pool.
+        pool: u16,
+    },
+    /// A session loses a unit that it has kept, unless it has used that unit since.
+    UnitExpired {
+        /// The station of the resource.
+        station: StationId,
+        /// The unit.
+        unit: JobId,
+    },
     /// The measurement window starts.
     WindowOpened,
     /// The measurement window ends.

@@ -50,6 +50,12 @@ pub enum Feature {
     Drops,
     /// A limit beyond which the result of a step does not count.
     StepLimit,
+    /// Pools whose size changes, or whose units start on demand or are kept.
+    VaryingPools,
+    /// Prices of machines.
+    MachinePrices,
+    /// Rules for the tasks that start again.
+    Attempts,
 }
 
 impl Feature {
@@ -60,7 +66,7 @@ impl Feature {
             Backlog | History | MeasuredCosts => true,
             Steps | ContextChanges | Gates | Kinds | Resources | Records | RecordConflicts | Knowledge
             | Provider | CallFailures | Faults | Phases | Log | Behavior | Hosts | Database
-            | GrowingResults | Drops | StepLimit => false,
+            | GrowingResults | Drops | StepLimit | VaryingPools | MachinePrices | Attempts => false,
         }
     }
 
@@ -70,9 +76,10 @@ impl Feature {
     fn needs_load_in_drain(self) -> bool {
         use Feature::*;
         match self {
-            Knowledge | Log | History | Hosts | MeasuredCosts | Database | StepLimit => false,
+            Knowledge | Log | History | Hosts | MeasuredCosts | Database | StepLimit | MachinePrices => false,
             Steps | ContextChanges | Gates | Kinds | Resources | Records | RecordConflicts | Provider
-            | CallFailures | Faults | Backlog | Phases | Behavior | GrowingResults | Drops => true,
+            | CallFailures | Faults | Backlog | Phases | Behavior | GrowingResults | Drops | VaryingPools
+            | Attempts => true,
         }
     }
 
@@ -81,9 +88,11 @@ impl Feature {
     fn is_undisturbed(self) -> bool {
         use Feature::*;
         match self {
-            Steps | ContextChanges | Gates | Records | Knowledge | Provider | Log | StepLimit => true,
+            Steps | ContextChanges | Gates | Records | Knowledge | Provider | Log | StepLimit
+            | MachinePrices => true,
             Kinds | Resources | RecordConflicts | CallFailures | Faults | Backlog | Phases | History
-            | Behavior | Hosts | MeasuredCosts | Database | GrowingResults | Drops => false,
+            | Behavior | Hosts | MeasuredCosts | Database | GrowingResults | Drops | VaryingPools
+            | Attempts => false,
         }
     }
 }

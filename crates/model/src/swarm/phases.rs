@@ -19,6 +19,8 @@ pub struct Phase {
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Phases {
     list: Vec<Phase>,
+    /// The end of each phase within the cycle.
+    ends: Vec<SimDuration>,
     /// The total duration of all phases.
     period: SimDuration,
     /// The load-weighted duration of one period, in seconds. At the base rate, this much time has as many arrivals as
@@ -26,13 +28,42 @@ pub struct Phases {
     weighted_s: f64,
 }
 
+impl Phase {
+    /// The name of a phase by its times since the start of a cycle, such as `12 h to 16 h`, or `9:30 h to 17 h`.
+    pub fn name_by_hours(span: Range<SimDuration>) -> String {
+        format!("{} to {}", Phase::name_of_hour(span.start), Phase::name_of_hour(span.end))
+    }
+
+    /// One of those times.
+    pub fn name_of_hour(time: SimDuration) -> String {
+        let seconds = (time.as_s() + 0.5) as u64;
+        match (seconds / 3_600, seconds / 60 % 60, seconds % 60) {
+            (hours, 0, 0) => format!("{hours} h"),
+            (hours, minutes, 0) => format!("{hours}:{minutes:02} h"),
+            (hours, minutes, seconds) => format!("{hours}:{minutes:02}:{seconds:02} h"),
+        }
+    }
+
+    /// Whether `name` has the form of [`Phase::name_by_hours`].
+    pub fn is_named_by_hours(name: &str) -> bool {
+        name.starts_with(|first: char| first.is_ascii_digit())
+            && name.contains(" h to ")
+            && name.ends_with(" h")
+    }
+}
+
 impl Phases {
     /// Creates a sequence of phases. At least one must have a positive duration and a positive load.
     pub fn of(phases: impl IntoIterator<Item = Phase>) -> Phases {
         let list: Vec<Phase> = phases.into_iter().collect();
-        let period = list.iter().fold(SimDuration::ZERO, |sum, phase| sum + phase.duration);
+        let mut period = SimDuration::ZERO;
+        let end = |phase: &Phase| {
+            period += phase.duration;
+            period
+        };
+        let ends = list.iter().map(end).collect();
         let weighted_s = list.iter().map(|phase| phase.duration.as_s() * phase.load).sum();
-        Phases { list, period, weighted_s }
+        Phases { list, ends, period, weighted_s }
     }
 
     pub(crate) fn names(&self) -> impl Iterator<Item = String> {
@@ -57,12 +88,23 @@ impl Phases {
 
     /// The index of the phase at `instant`, or `None` if there are no phases.
     pub fn at(&self, instant: SimTime) -> Option<usize> {
-        let mut offset = SimDuration::from_ns(instant.as_ns().checked_rem(self.period.as_ns())?);
-        self.list.iter().position(|phase| {
-            let is_inside = offset < phase.duration;
-            offset = offset.saturating_sub(phase.duration);
-            is_inside
-        })
+        let offset = SimDuration::from_ns(instant.as_ns().checked_rem(self.period.as_ns())?);
+        Some(self.ends.partition_point(|end| *end <= offset))
+    }
+
+    /// The phase at `instant`, if there are any.
+    pub fn phase_at(&self, instant: SimTime) -> Option<&Phase> {
+        Some(&self.list[self.at(instant)?])
+    }
+
+    /// The time after which they repeat, if there are any.
+    pub fn period(&self) -> Option<SimDuration> {
+        (!self.is_empty()).then_some(self.period)
+    }
+
+    /// The mean load of a cycle.
+    pub fn cycle_load(&self) -> f64 {
+        self.period().map_or(1.0, |period| self.weighted_s / period.as_s())
     }
 
     /// The ratio of the highest load to the mean load, or `None` if there are no phases.

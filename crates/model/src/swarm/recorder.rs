@@ -1,6 +1,7 @@
 //! The trait through which metrics observe a run.
 
 use ceiling_core::kernel::{SimDuration, SimTime};
+use ceiling_core::metrics::ByToken;
 
 use super::runtime::knowledge::Answered;
 use super::setback::Setback;
@@ -68,8 +69,26 @@ pub trait Recorder {
     /// Called when a work queue hands out a job, with the time that the job waited.
     fn on_fetched(&mut self, _now: SimTime, _wait: SimDuration) {}
 
-    /// Called with the number of agents that are running or starting.
-    fn on_agents_up(&mut self, _now: SimTime, _count: u32) {}
+    /// Called with the machines that are paid in the pool with this index, whenever their number may have changed.
+    fn on_machines_changed(&mut self, _now: SimTime, _pool: usize, _count: u32) {}
+
+    /// Called when work of a `kind` takes a slot of the pool with this index.
+    fn on_slot_taken(&mut self, _now: SimTime, _pool: usize, _kind: u8) {}
+
+    /// Called with the `wait` for such a slot, which has lasted `until` this time.
+    fn on_slot_awaited(&mut self, _until: SimTime, _pool: usize, _wait: SimDuration) {}
+
+    /// Called with the time for which a session will keep a unit of that pool, and with the negative rest if it takes the unit earlier.
+    fn on_unit_kept(&mut self, _now: SimTime, _pool: usize, _time_s: f64) {}
+
+    /// Called when that work frees the slot.
+    fn on_slot_freed(&mut self, _now: SimTime, _pool: usize, _kind: u8) {}
+
+    /// Called with the tokens that the model with this index bills for an attempt by work of a `kind`.
+    fn on_tokens_billed(&mut self, _now: SimTime, _model: usize, _kind: u8, _tokens: ByToken<u32>) {}
+
+    /// Called when a batch begins or ends. `kinds` has a bit for each kind of work whose batch is running.
+    fn on_batches_changed(&mut self, _now: SimTime, _kinds: u64) {}
 
     /// Called when an agent starts a single task or the first step of a workflow.
     fn on_begun(&mut self, _now: SimTime, _task: &Task) {}
@@ -114,8 +133,9 @@ pub trait Recorder {
     /// Called with the change in a coordinator's numbers of busy cores and waiting jobs.
     fn on_load_changed(&mut self, _now: SimTime, _busy_cores: i64, _waiting_jobs: i64) {}
 
-    /// Called with the tokens of a model call that a plane makes itself.
-    fn on_tokens_spent(&mut self, _now: SimTime, _input_tokens: u32, _output_tokens: u32) {}
+    /// Called with the tokens of a model call that a plane makes itself, for a `kind` of work or for all.
+    fn on_tokens_spent(&mut self, _now: SimTime, _kind: Option<u8>, _input_tokens: u32, _output_tokens: u32) {
+    }
 
     /// Called when a model admits an attempt, with its input and output tokens.
     fn on_call_admitted(&mut self, _now: SimTime, _tokens: u32) {}
@@ -156,7 +176,7 @@ pub trait Recorder {
     fn on_work(&mut self, _now: SimTime, _id: TaskId, _task: &Task, _event: WorkEvent) {}
 
     /// Called with the tokens of an attempt that no step or task ends with, such as one that is repeated.
-    fn on_tokens_wasted(&mut self, _at: SimTime, _input_tokens: u32, _output_tokens: u32) {}
+    fn on_tokens_wasted(&mut self, _at: SimTime, _kind: u8, _input_tokens: u32, _output_tokens: u32) {}
 
     /// Called with the service time of an attempt of a model call that has got no answer.
     fn on_service_wasted(&mut self, _now: SimTime, _spent: SimDuration) {}

@@ -3,7 +3,7 @@
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::random::Sampler;
 
-use super::{Discipline, StationShape};
+use super::{Discipline, PoolConfig, StationShape};
 
 /// The configuration of a lock or pool.
 #[derive(Clone, Debug)]
@@ -18,6 +18,12 @@ pub struct ResourceConfig {
     pub kills: bool,
     /// The wait after which work is abandoned. With `None` it waits without limit.
     pub wait_max: Option<SimDuration>,
+    /// How long a released unit stays with its session.
+    pub keep_time: Option<SimDuration>,
+    /// The time to make a unit, if units exist only on demand.
+    pub start_time: Option<SimDuration>,
+    /// The machines.
+    pub pool: PoolConfig,
 }
 
 /// The resources that a step or a single task needs, by index.
@@ -64,6 +70,21 @@ impl Needs {
 }
 
 impl ResourceConfig {
+    /// A fixed number of units with a queue, and no price.
+    pub fn fixed(name: String, units: u32) -> ResourceConfig {
+        let pool = PoolConfig::default();
+        ResourceConfig {
+            name,
+            units,
+            asks_again: None,
+            kills: false,
+            wait_max: None,
+            keep_time: None,
+            start_time: None,
+            pool,
+        }
+    }
+
     /// The resource's station, which has one core for each unit.
     pub(super) fn shape(&self) -> StationShape {
         let (cores, discipline) = (self.units, Discipline::Fifo);

@@ -3,6 +3,8 @@
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
+use super::PoolConfig;
+
 /// A role and the number of agents that it gets.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Role {
@@ -10,6 +12,8 @@ pub struct Role {
     pub name: String,
     /// The number of agents that the role gets.
     pub headcount: Headcount,
+    /// The machines of its agents, unless a topology has an autoscaler of its own.
+    pub pool: PoolConfig,
 }
 
 /// The number of agents that a role gets.
@@ -39,12 +43,14 @@ pub enum Assignment {
 ///
 /// Gates are numbered after the agents and receive work as agents do. Unlike an agent, a gate spends no CPU time on
 /// messages and accepts any amount of work.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq)]
 pub struct Gate {
     /// The name of the gate.
     pub name: String,
     /// The number of people who work at the gate at the same time.
     pub staff: u32,
+    /// The people over time.
+    pub pool: PoolConfig,
 }
 
 /// The agents of a role, which have consecutive numbers.
@@ -71,7 +77,7 @@ impl Assignment {
 impl Role {
     /// The single role of a scenario in which all agents do the same work.
     pub fn of_all() -> Self {
-        Role { name: String::from("agent"), headcount: Headcount::Share(1.0) }
+        Role { name: String::from("agent"), headcount: Headcount::Share(1.0), pool: PoolConfig::default() }
     }
 
     /// Divides `agent_count` agents among the roles by the largest remainder method, so that each weighted role is

@@ -7,7 +7,7 @@
 //! | subsystem | state |
 //! | --- | --- |
 //! | `accounting` | latency components, counters and the trace log |
-//! | `engine` | the event queue, stations, tasks and workflows, which all subsystems share |
+//! | `engine` | the event queue, stations, pools, tasks and workflows, which all subsystems share |
 //! | `inboxes` | the posts that wait for each agent, and the cascades of turns; the engine owns it |
 //! | `messaging` | the network, message counts and polls |
 //! | `knowledge` | the agents' memories and the coordinator's archive |
@@ -27,7 +27,7 @@ pub(crate) mod accounting;
 pub(crate) mod bodies;
 pub(crate) mod calls;
 pub(super) mod deadlock;
-pub(super) mod engine;
+pub(crate) mod engine;
 pub(super) mod execution;
 pub(super) mod faults;
 pub(crate) mod inboxes;

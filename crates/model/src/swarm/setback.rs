@@ -31,6 +31,8 @@ pub enum Setback {
     TimeLimit,
     /// Its history is larger than its framework allows.
     HistoryLimit,
+    /// Its last attempt has ended without a result.
+    AttemptLimit,
     /// It replays a request that has failed.
     Recorded,
 }

@@ -1,18 +1,19 @@
 //! Generates the tasks of one run on demand.
 //!
-//! A client's k-th task, and the w-th open-loop arrival, depend only on the seed and these numbers. Every topology
+//! A client's k-th task, and the w-th arrival of a stream, depend only on the seed, these numbers and the name of the stream's kind. Every topology
 //! therefore gets the same work (common random numbers).
 
 mod problems;
+mod stream;
 
 use ceiling_core::kernel::{SimDuration, SimTime};
-use ceiling_core::random::{Address, Block, Purpose, below, mixed, uniform};
+use ceiling_core::random::{Address, Block, Purpose, below, mixed};
 use ceiling_outcome::Signature;
 
+use self::stream::{Due, Row, StreamState};
 use super::queries::Queries;
 use super::task_distributions::draw;
-use super::trace::{Spread, TraceRow};
-use super::{ArrivalPlan, History, Pace, Reading, Round, TaskConfig, TracePlan, WorkloadPlan};
+use super::{ArrivalPlan, History, Pace, Reading, Round, TaskConfig, WorkloadPlan};
 use crate::swarm::topics::Topics;
 use crate::swarm::{AgentId, Arrival, ClosedTask, Problem, Source, Task, Work, Workload, WorkloadError};
 
@@ -36,19 +37,13 @@ pub struct Generator<'a> {
     plan: &'a WorkloadPlan,
     seed: u64,
     agent_count: u32,
-    /// The number of open-loop arrivals so far.
-    arrival_count: u64,
-    /// Time of the last arrival.
-    arrived_at: SimTime,
-    trace: Option<Spread>,
-    /// The time offset that is added to recorded arrivals in the current repetition of the trace.
-    repetition_offset: SimDuration,
+    streams: Vec<StreamState<'a>>,
+    /// If the kinds have streams: the next arrival of each, except of the one that has had the latest.
+    due: Vec<Option<(Due, Option<Row>)>>,
+    /// If so, by arrival: the index of its stream, and its own index there.
+    origins: Vec<(u8, u32)>,
     /// Number of observed agents interested in each family. Empty if all agents have the same interests.
     interested_counts: Vec<u32>,
-    /// The mean number of requests that an open arrival starts.
-    session_turns_mean: f64,
-    /// The delay of the last arrival in a burst, as a fraction of the longest.
-    jitter_ratio: f64,
     queries: Option<Queries>,
     topics: Topics,
     /// Whether each client starts at a random turn of a history that repeats.
@@ -69,21 +64,17 @@ impl<'a> Generator<'a> {
     pub fn new(plan: &'a WorkloadPlan, config: GeneratorConfig) -> Result<Self, WorkloadError> {
         let GeneratorConfig { seed, agent_count, has_signatures, staggers_histories, ramp } = config;
         let mix = plan.queries.map(|queries| queries.mix);
-        let trace = match &plan.arrivals {
-            ArrivalPlan::Trace(trace) => Some(open_trace(trace, seed, 0)?),
-            _ => None,
-        };
+        let mut streams = StreamState::all(plan, config)?;
+        let due =
+            streams.iter_mut().take(plan.streams.len()).map(StreamState::next).collect::<Result<_, _>>()?;
         let generator = Generator {
             plan,
             seed,
             agent_count,
-            arrival_count: 0,
-            arrived_at: SimTime::ZERO,
-            trace,
-            repetition_offset: SimDuration::ZERO,
+            streams,
+            due,
+            origins: Vec::new(),
             interested_counts: Vec::new(),
-            session_turns_mean: plan.session_turns_mean(),
-            jitter_ratio: 0.0,
             queries: mix.map(|mix| Queries::new(mix, seed, has_signatures)),
             topics: Topics::default(),
             staggers_histories,
@@ -118,42 +109,17 @@ impl<'a> Generator<'a> {
         number.saturating_add(first)
     }
 
-    /// The delay of the arrival at `position` among the `count` of a burst. It is the least of the remaining delays.
-    fn next_jitter(&mut self, jitter: SimDuration, position: u64, count: u64, draw: u64) -> SimDuration {
-        let last = &mut self.jitter_ratio;
-        let rest = if position == 0 { 1.0 } else { 1.0 - *last };
-        *last = 1.0 - rest * libm::pow(uniform(draw), 1.0 / (count - position) as f64);
-        jitter.scaled(*last).min(jitter)
-    }
-
-    /// The time to the next arrival, which would be `gap_s` at the full rate.
-    fn ramped_s(&self, gap_s: f64) -> f64 {
-        let (at_s, ramp_s) = (self.arrived_at.as_s(), self.ramp.as_s());
-        if at_s >= ramp_s {
-            return gap_s;
-        }
-        // The rest of the ramp has as many arrivals as this time at the full rate.
-        let rest_s = (ramp_s * ramp_s - at_s * at_s) / (2.0 * ramp_s);
-        let next_s = if gap_s < rest_s {
-            (at_s * at_s + 2.0 * ramp_s * gap_s).sqrt()
-        } else {
-            ramp_s + gap_s - rest_s
-        };
-        (next_s - at_s).max(0.0)
-    }
-
     /// The time at which `client` starts.
     #[cold]
     fn start_of(&self, client: u32) -> SimDuration {
         self.ramp.scaled(f64::from(client) / self.plan.arrivals.client_count(self.agent_count) as f64)
     }
 
-    /// The random draws of the next arrival, and its index.
-    fn next_arrival_block(&mut self) -> (Block, u64) {
-        let index = self.arrival_count;
-        self.arrival_count += 1;
-        let address = Address { seed: self.seed, purpose: Purpose::Arrival, entity: 0, index };
-        (address.block(), index)
+    /// The stream of the open arrival with this `number` among all, and its index there.
+    #[inline]
+    fn origin(&self, number: u32) -> (&StreamState<'a>, u64) {
+        let (stream, index) = self.origins.get(number as usize).copied().unwrap_or((0, number));
+        (&self.streams[usize::from(stream)], index.into())
     }
 
     /// The round that an arrival belongs to. A round has one task per agent.
@@ -161,41 +127,57 @@ impl<'a> Generator<'a> {
         (arrival / u64::from(self.agent_count)) as u32
     }
 
-    fn next_in_trace(&mut self, plan: &TracePlan) -> Result<Option<Arrival>, WorkloadError> {
-        if self.plan.backlog.is_some_and(|backlog| self.arrival_count >= backlog.job_count.into()) {
-            return Ok(None);
+    /// The earliest of the next arrivals of the streams.
+    #[inline(never)]
+    fn next_of_streams(&mut self) -> Result<Option<Arrival>, WorkloadError> {
+        // The stream goes on only now, because a session may have taken its next indices.
+        if let Some(last) = self
+            .origins
+            .last()
+            .map(|(stream, _)| usize::from(*stream))
+            .filter(|last| self.due[*last].is_none())
+        {
+            self.due[last] = self.streams[last].next()?;
         }
-        let mut row = self.trace.as_mut().and_then(Iterator::next);
-        if row.is_none() && plan.is_repeated {
-            let mut trace = open_trace(plan, self.seed, self.arrival_count)?;
-            row = trace.next();
-            self.trace = Some(trace);
-            self.repetition_offset += plan.period;
-        }
-        let Some(row) = row.transpose().map_err(|error| WorkloadError(error.to_string()))? else {
-            return Ok(None);
+        let times =
+            self.due.iter().enumerate().filter_map(|(stream, next)| Some((next.as_ref()?.0.at, stream)));
+        let Some((_, stream)) = times.min() else { return Ok(None) };
+        let (due, row) = self.due[stream].take().expect("the stream has a next arrival");
+        let (kind, number) = (self.streams[stream].kind, self.origins.len() as u64);
+        self.origins.push((stream as u8, due.index as u32));
+        let work = match row {
+            Some(row) => self.traced_work(&due, row, kind, number),
+            None => self.arrival_work(&due.block, kind, due.index, number),
         };
-        let recorded = self.repetition_offset + (row.arrival - SimTime::ZERO);
-        let at = SimTime::ZERO + recorded.scaled(1.0 / plan.speedup(self.agent_count));
-        let kind = self.trace.as_ref().and_then(Spread::kind);
-        Ok(Some(Arrival { at, work: self.traced_work(&row, kind) }))
+        Ok(Some(Arrival { at: due.at, work }))
     }
 
-    /// Builds the work for a trace row. Its duration is the recorded one if present, otherwise computed from its
-    /// tokens, otherwise drawn.
-    fn traced_work(&mut self, row: &TraceRow, named: Option<u8>) -> Work {
-        let (block, number) = self.next_arrival_block();
-        let kind = named.unwrap_or_else(|| self.plan.kinds.of(&block));
+    #[inline(never)]
+    fn next_of_log(&mut self) -> Result<Option<Arrival>, WorkloadError> {
+        let Some((due, Some(row))) = self.streams[0].next()? else { return Ok(None) };
+        Ok(Some(Arrival { at: due.at, work: self.traced_work(&due, row, None, due.index) }))
+    }
+
+    /// Builds the work for a trace row, which is the arrival with this `number` among all. Its duration is the recorded one if
+    /// present, otherwise computed from its tokens, otherwise drawn.
+    fn traced_work(
+        &mut self,
+        Due { index, block, .. }: &Due,
+        (row, named): Row,
+        kind: Option<u8>,
+        number: u64,
+    ) -> Work {
+        let kind = kind.or(named).unwrap_or_else(|| self.plan.kinds.of(block));
         let by_tokens = row.tokens.map(|(input, output)| self.plan.task.token_times.duration(input, output));
         let logged = row.work.or(by_tokens).map(|solve| (solve, row.tokens.unwrap_or((0, 0))));
         if self.plan.logged_steps.is_some() {
+            self.logged_rows.resize(number as usize, None);
             self.logged_rows.push(logged);
         }
         let Some((solve, (input_tokens, output_tokens))) = logged else {
-            let problem = self.arrival_problem(&block, number);
-            return Work { problem, ..self.work_of(kind, &block, self.round(number), 0) };
+            return self.arrival_work(block, Some(kind), *index, number);
         };
-        let (key, round) = (block.draw(draw::KEY), self.round(number));
+        let (key, round) = (block.draw(draw::KEY), self.round(*index));
         let problem = match row.problem {
             // If the trace has no signature, the problem is not similar to any other.
             Some(id) => {
@@ -203,14 +185,20 @@ impl<'a> Generator<'a> {
                 let signature = row.signature.unwrap_or(Signature::from_bits(mixed(id, 0)));
                 Problem { id, signature }
             }
-            None => self.arrival_problem(&block, number),
+            None => self.arrival_problem(block, number),
         };
         let work = Work { solve, key, input_tokens, output_tokens, round, problem, ..Work::default() };
         self.plan.kinds.with_kind(work, kind)
     }
 
-    fn arrival_work(&self, block: &Block, number: u64) -> Work {
-        Work { problem: self.arrival_problem(block, number), ..self.work(block, self.round(number), 0) }
+    /// The work of the arrival with this `index` in its stream, and this `number` among all.
+    #[inline(always)]
+    fn arrival_work(&self, block: &Block, kind: Option<u8>, index: u64, number: u64) -> Work {
+        let kind = kind.unwrap_or_else(|| self.plan.kinds.of(block));
+        Work {
+            problem: self.arrival_problem(block, number),
+            ..self.work_of(kind, block, self.round(index), 0)
+        }
     }
 
     /// Number of clients of each agent.
@@ -259,11 +247,18 @@ impl<'a> Generator<'a> {
 
     /// Builds the work of a step from the draws at `extension` of its workflow's address.
     fn drawn_step(&self, client: u32, number: u32, kind: u8, step: u16, extension: u32) -> Work {
-        let (purpose, entity) = match client {
-            Task::NO_CLIENT => (Purpose::Arrival, 0),
-            client => (Purpose::Task, u64::from(client)),
+        let address = match client {
+            Task::NO_CLIENT => {
+                let (stream, index) = self.origin(number);
+                stream.address(index)
+            }
+            client => Address {
+                seed: self.seed,
+                purpose: Purpose::Task,
+                entity: client.into(),
+                index: number.into(),
+            },
         };
-        let address = Address { seed: self.seed, purpose, entity, index: number.into() };
         let block = address.extended(extension);
         let distributions = self.plan.step_distributions(kind, step);
         if self.plan.graph.steps[usize::from(step)].is_human {
@@ -272,21 +267,18 @@ impl<'a> Generator<'a> {
         }
         // With workflows, all clients have the same interests, so the choice of client does not matter.
         let (problem, round) = match client {
-            Task::NO_CLIENT => (self.arrival_problem(&block, number.into()), self.round(number.into())),
+            Task::NO_CLIENT => (self.arrival_problem(&block, number.into()), self.round(address.index)),
             client => (self.client_problem(&block, client, number), number),
         };
-        let shared = Round::of_workflow(self.seed, client, number);
+        let shared = Round::of_workflow(
+            self.seed ^ if client == Task::NO_CLIENT { address.entity } else { 0 },
+            client,
+            address.index as u32,
+        );
         let read_tokens = self.read_tokens(address, kind, shared, step);
         let work = Work { problem, ..distributions.correlated_work(shared, &block, round, read_tokens) };
         self.plan.kinds.with_kind(work, kind)
     }
-}
-
-/// Opens a trace from its start, and spreads its arrivals randomly over each quantum, differently in each repetition.
-fn open_trace(plan: &TracePlan, seed: u64, repetition: u64) -> Result<Spread, WorkloadError> {
-    let reader = (plan.open)().map_err(|error| WorkloadError(error.to_string()))?;
-    let key = Address { seed, purpose: Purpose::Quantum, entity: 0, index: repetition }.block().draw(0);
-    Ok(Spread::new(reader, plan.quantum, key))
 }
 
 impl Workload for Generator<'_> {
@@ -337,54 +329,41 @@ impl Workload for Generator<'_> {
         match step {
             Some(step) if self.is_logged(step) => work.solve,
             Some(step) => self.plan.step_distributions(work.kind, step).solve_anew(work, draw),
-            None if matches!(self.plan.arrivals, ArrivalPlan::Trace(_)) => work.solve,
+            None if matches!(self.plan.arrivals_of(work.kind.into()), ArrivalPlan::Trace(_)) => work.solve,
             None => self.distributions(work.kind).solve_anew(work, draw),
         }
     }
 
     fn next_arrival(&mut self) -> Result<Option<Arrival>, WorkloadError> {
-        let plan = self.plan;
-        if let ArrivalPlan::Trace(trace) = &plan.arrivals {
-            return self.next_in_trace(trace);
+        match &mut self.streams[0] {
+            _ if !self.due.is_empty() => self.next_of_streams(),
+            only if only.log().is_some() => self.next_of_log(),
+            only => Ok(only.next_drawn().map(|Due { at, index, block }| Arrival {
+                at,
+                work: self.arrival_work(&block, None, index, index),
+            })),
         }
-        let waiting_count = plan.backlog.map_or(0, |backlog| u64::from(backlog.job_count));
-        let is_waiting = self.arrival_count < waiting_count;
-        if !is_waiting && plan.arrivals.rate_hz(self.agent_count).is_none_or(|hz| hz <= 0.0) {
-            return Ok(None);
-        }
-        let (block, number) = self.next_arrival_block();
-        match &plan.arrivals {
-            _ if is_waiting => (),
-            ArrivalPlan::Open { gap, rate } => {
-                let gap_s =
-                    gap.draw(block.draw(draw::GAP)) / rate.hz(self.agent_count) * self.session_turns_mean;
-                self.arrived_at = plan.phases.next(self.arrived_at, self.ramped_s(gap_s));
-            }
-            ArrivalPlan::Bursts { count, every, jitter } => {
-                let (index, count) = (number - waiting_count, u64::from(*count));
-                self.arrived_at = SimTime::ZERO + SimDuration::from_ns(index / count * every.as_ns());
-                if !jitter.is_zero() {
-                    let delay = self.next_jitter(*jitter, index % count, count, block.draw(draw::GAP));
-                    self.arrived_at += delay;
-                }
-            }
-            ArrivalPlan::Closed { .. } | ArrivalPlan::Trace(_) => {
-                unreachable!("closed-loop and trace arrivals were handled above")
-            }
-        }
-        Ok(Some(Arrival { at: self.arrived_at, work: self.arrival_work(&block, number) }))
     }
 
     fn skipped_work(&self, number: u32) -> Work {
-        let index = number.into();
-        self.arrival_work(
-            &Address { seed: self.seed, purpose: Purpose::Arrival, entity: 0, index }.block(),
-            index,
-        )
+        let (stream, index) = self.origin(number);
+        self.arrival_work(&stream.address(index).block(), stream.kind, index, number.into())
+    }
+
+    fn has_later_turns(&self, kind: u8) -> bool {
+        self.due.is_empty()
+            || matches!(
+                self.plan.arrivals_of(kind.into()),
+                ArrivalPlan::Open { .. } | ArrivalPlan::Closed { .. }
+            )
     }
 
     fn skip_arrivals(&mut self, count: u32) {
-        self.arrival_count += u64::from(count);
+        let last = self.origins.last().copied();
+        self.streams[last.map_or(0, |(stream, _)| stream.into())].count += u64::from(count);
+        if let Some((stream, index)) = last {
+            self.origins.extend((1..=count).map(|offset| (stream, index.wrapping_add(offset))));
+        }
     }
 
     fn is_timed_by_tokens(&self, work: &Work) -> bool {

@@ -9,6 +9,7 @@ mod plan;
 mod prompt_context;
 mod queries;
 pub(crate) mod recorded;
+mod streams;
 mod task_distributions;
 pub mod trace;
 
@@ -22,6 +23,7 @@ pub use kinds::{WorkKind, WorkKinds};
 pub use plan::{ArrivalPlan, Backlog, OpenRate, TracePlan, WorkloadPlan};
 pub use prompt_context::{History, Reading};
 pub use queries::QueriesConfig;
+pub use streams::{ArrivalStream, Bursts};
 pub use task_distributions::{Solve, TaskConfig};
 
 pub use crate::swarm::token_time::TokenConfig;

@@ -6,20 +6,33 @@ use ceiling_core::kernel::SimDuration;
 use ceiling_core::random::Sampler;
 
 use super::trace::{ScannedTrace, TraceError, TraceReader};
-use super::{Catalog, Epoch, History, Phases, QueriesConfig, Reading, TaskConfig, WorkKinds};
-use crate::swarm::{Gate, HeldResources, RecordConfig, SessionConfig, Source, StepSet, WorkflowGraph};
+use super::{
+    ArrivalStream, Bursts, Catalog, Epoch, History, Phases, QueriesConfig, Reading, TaskConfig, WorkKinds,
+};
+use crate::swarm::{
+    Gate, HeldResources, RecordConfig, RepeatConfig, SessionConfig, Source, StepSet, WorkflowGraph,
+};
 
 /// A scenario's validated workload.
 #[derive(Clone, Debug)]
 pub struct WorkloadPlan {
-    /// How tasks arrive.
+    /// How tasks arrive. If there are `streams`, this is their sum, or the closed-loop clients in addition to them.
     pub arrivals: ArrivalPlan,
+    /// The streams of open arrivals, if any kind of work has its own.
+    pub streams: Vec<ArrivalStream>,
     /// How requests form sessions. With `None`, each request is its own session.
     pub sessions: Option<SessionConfig>,
     /// Work that is already queued at the start of a run.
     pub backlog: Option<Backlog>,
     /// How the arrival rate changes over time.
     pub phases: Phases,
+    /// The parts into which the phases of all streams and the timetables cut their common cycle. Empty unless they differ from
+    /// `phases`.
+    pub parts: Phases,
+    /// The time after which all streams and timetables repeat, if there are any and they do.
+    pub cycle: Option<SimDuration>,
+    /// The rules for a task that starts again.
+    pub repeats: RepeatConfig,
     /// The kinds of work.
     pub kinds: WorkKinds,
     /// Whether kinds of equal priority take turns.
@@ -80,17 +93,15 @@ pub enum ArrivalPlan {
         /// Rate of arrivals.
         rate: OpenRate,
     },
-    /// Periodic bursts of simultaneous arrivals.
-    Bursts {
-        /// Number of arrivals per burst.
-        count: u32,
-        /// The time between bursts. The first burst is at time zero.
-        every: SimDuration,
-        /// The longest random delay of an arrival.
-        jitter: SimDuration,
-    },
+    /// Bursts of simultaneous arrivals.
+    Bursts(Bursts),
     /// Replay of a trace.
     Trace(TracePlan),
+    /// The streams of the kinds of work together.
+    Streams {
+        /// Their arrivals per second at a load of 1 in the workload's phases, which then give the right mean.
+        rate_hz: f64,
+    },
 }
 
 /// An arrival rate, in arrivals per second.
@@ -154,6 +165,85 @@ impl WorkloadPlan {
     pub fn groups(&self) -> Vec<String> {
         let kinds = self.kinds.0.iter().map(|kind| kind.name.clone());
         kinds.chain(self.phases.names()).collect()
+    }
+
+    /// The kind, the arrivals and the phases of each stream. Without `streams`, the workload is the only one.
+    pub fn each_stream(&self) -> impl Iterator<Item = (Option<u8>, &ArrivalPlan, &Phases)> {
+        let only = self.streams.is_empty().then_some((None, &self.arrivals, &self.phases));
+        only.into_iter()
+            .chain(self.streams.iter().map(|stream| (stream.kind, &stream.arrivals, &stream.phases)))
+    }
+
+    /// The stream by which the kind of work with this index arrives, if there are `streams` and it has no clients.
+    pub fn stream_of(&self, kind: usize) -> Option<&ArrivalStream> {
+        let own = self.kinds.0.get(kind)?.has_stream.then_some(kind as u8);
+        self.streams.iter().find(|stream| stream.kind == own)
+    }
+
+    /// How the kind of work with this index arrives.
+    pub fn arrivals_of(&self, kind: usize) -> &ArrivalPlan {
+        self.stream_of(kind).map_or(&self.arrivals, |stream| &stream.arrivals)
+    }
+
+    /// The bursts of each stream that has them.
+    pub fn bursts(&self) -> impl Iterator<Item = Bursts> {
+        self.each_stream().filter_map(|(_, one, _)| {
+            if let ArrivalPlan::Bursts(bursts) = one { Some(*bursts) } else { None }
+        })
+    }
+
+    /// The log of each stream that has one.
+    pub fn logs(&self) -> impl Iterator<Item = &TracePlan> {
+        self.each_stream()
+            .filter_map(|(_, one, _)| if let ArrivalPlan::Trace(log) = one { Some(log) } else { None })
+    }
+
+    /// The jobs in single bursts, if no work keeps arriving. They then count as a backlog.
+    pub fn one_time_count(&self) -> u32 {
+        let bursts = self.bursts().filter(|_| self.arrivals.rate_hz(1) == Some(0.0));
+        bursts.map(|bursts| bursts.count).fold(0, u32::saturating_add)
+    }
+
+    /// The kinds of work whose stream has bursts, with a bit for each. Such a batch is a part of the load while it runs.
+    pub fn batch_kinds(&self) -> u64 {
+        let is_batch = |kind: &usize| {
+            self.stream_of(*kind).is_some_and(|one| matches!(one.arrivals, ArrivalPlan::Bursts(_)))
+        };
+        (0..self.kinds.0.len()).filter(is_batch).map(|kind| 1 << kind).sum()
+    }
+
+    /// Multiplies the rate of each stream, and the jobs of its bursts, by `factor`. Returns `None` if it has a log or clients.
+    pub fn scale_streams(&mut self, factor: f64) -> Option<()> {
+        for arrivals in self.streams.iter_mut().map(|stream| &mut stream.arrivals).chain([&mut self.arrivals])
+        {
+            match arrivals {
+                ArrivalPlan::Open { rate: OpenRate::Total(hz), .. }
+                | ArrivalPlan::Streams { rate_hz: hz } => *hz *= factor,
+                ArrivalPlan::Bursts(bursts) => {
+                    bursts.count = (factor * f64::from(bursts.count)).round().max(1.0) as u32
+                }
+                _ => return None,
+            }
+        }
+        Some(())
+    }
+
+    /// Whether streams or timetables make one time differ from another, apart from the phases of a single stream.
+    pub fn is_scheduled(&self) -> bool {
+        let varies = |stream: &ArrivalStream| {
+            !stream.phases.is_empty() || !matches!(stream.arrivals, ArrivalPlan::Open { .. })
+        };
+        self.cycle.is_some() || !self.parts.is_empty() || self.streams.iter().any(varies)
+    }
+
+    /// The most jobs that bursts bring at once.
+    pub fn burst_job_count(&self) -> u64 {
+        self.bursts().map(|bursts| u64::from(bursts.count)).sum()
+    }
+
+    /// The periods that are judged by themselves, apart from faults and batches.
+    pub fn judged_parts(&self) -> &Phases {
+        if self.parts.is_empty() { &self.phases } else { &self.parts }
     }
 
     /// Whether tasks have problems.
@@ -274,7 +364,10 @@ impl ArrivalPlan {
         match self {
             ArrivalPlan::Closed { .. } => None,
             ArrivalPlan::Open { rate, .. } => Some(rate.hz(agent_count)),
-            ArrivalPlan::Bursts { count, every, .. } => Some(f64::from(*count) / every.as_s()),
+            ArrivalPlan::Bursts(Bursts { count, every, .. }) => {
+                Some(every.map_or(0.0, |every| f64::from(*count) / every.as_s()))
+            }
+            ArrivalPlan::Streams { rate_hz } => Some(*rate_hz),
             ArrivalPlan::Trace(trace) => Some(trace.rate_hz * trace.speedup(agent_count)),
         }
     }

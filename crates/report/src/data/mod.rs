@@ -6,6 +6,7 @@ pub(crate) mod decisions;
 pub(crate) mod explanation;
 pub(crate) mod groups;
 pub(crate) mod models;
+pub(crate) mod pools;
 pub(crate) mod records;
 pub(crate) mod sensitivity;
 pub(crate) mod spreadsheet_text;

@@ -21,13 +21,14 @@ const HEAD_BYTES: u64 = 4 << 20;
 
 /// The first columns of the tables of `find`, `explain` and `coverage`. No manifest lists these once another command has
 /// written to their directory.
-const FIRST_COLUMNS: [(&str, &str); 8] = [
+const FIRST_COLUMNS: [(&str, &str); 9] = [
     ("ceilings.csv", "topology,searched,unit,ceiling,"),
     ("crossings.csv", "topology,replicate,ceiling"),
     ("evaluations.csv", "topology,value,agents,replicates,"),
     ("crossovers.csv", "metric,topology,other,agents,"),
     ("explain.csv", "topology,agents,status,metric,unit,"),
     ("models.csv", "topology,agents,status,model,"),
+    ("pools.csv", "topology,agents,status,pool,"),
     ("sensitivity.csv", "topology,parameter,value,varied_value,"),
     ("coverage.csv", "topology,seed,ceiling,half_width,"),
 ];

@@ -21,6 +21,7 @@ use crate::data::decisions::decisions;
 use crate::data::explanation::explanation;
 use crate::data::groups::groups;
 use crate::data::models::{MODELS, models};
+use crate::data::pools::{POOLS, pools};
 use crate::data::records::{propagation, runs, summary, synthesis_paths, timeline, timing};
 use crate::data::sensitivity::sensitivity;
 use crate::data::verdicts::verdicts;
@@ -136,6 +137,7 @@ pub fn run_tables(study: &SweepStudy<'_>, memory_bytes: Option<u64>) -> Vec<Name
         ("summary.csv", &|study| Some(summary(study))),
         ("groups.csv", &groups),
         (MODELS, &models),
+        (POOLS, &pools),
         ("timeline.csv", &|study| Some(timeline(study))),
         ("propagation.csv", &|study| of_problems(study, propagation)),
         ("synthesis_paths.csv", &|study| of_problems(study, synthesis_paths)),

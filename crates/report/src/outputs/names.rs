@@ -5,6 +5,7 @@ use ceiling_scenario::{Loaded, LoadedSweep};
 #[cfg(feature = "charts")]
 use crate::charts::{pictures, sweep_pictures};
 use crate::data::models::MODELS;
+use crate::data::pools::POOLS;
 #[cfg(feature = "charts")]
 use crate::directory::result_directory::NARROW_CHART;
 
@@ -17,6 +18,7 @@ pub fn run_names(loaded: &LoadedSweep, logs_decisions: bool) -> Vec<String> {
         ("summary.csv", true),
         ("groups.csv", !scenario.group_names().is_empty()),
         (MODELS, may_have_models(loaded.base())),
+        (POOLS, scenario.is_product()),
         ("timeline.csv", true),
         ("propagation.csv", has_problems),
         ("synthesis_paths.csv", has_problems),

@@ -1,5 +1,6 @@
 //! The page of a plan: the data from which it is drawn, and the request with which its sliders repeat the plan.
 
+mod day;
 mod diagram;
 mod waterfall;
 
@@ -14,7 +15,8 @@ use crate::outputs::SavedPlan;
 #[cfg(feature = "files")]
 pub fn plan_html(plan: &CapacityPlan) -> String {
     let mut data = view(plan);
-    data["question"] = plan.runs().and_then(|_| question(plan)).into();
+    data["question"] =
+        plan.runs().filter(|_| !plan.scenario().is_product()).and_then(|_| question(plan)).into();
     super::Page::of_plan(format!("Capacity plan: {}", plan.scenario().name), data).to_html()
 }
 
@@ -29,6 +31,11 @@ pub(super) fn view(plan: &CapacityPlan) -> Value {
         "heading": worded.heading(),
         "reason": worded.reason(),
         "lines": worded.head().lines(),
+        "is_product": plan.scenario().is_product(),
+        "monthly": worded.monthly_bills(),
+        "kinds": worded.kinds(),
+        "bill": worded.bill(),
+        "day": day::view(&worded),
         "loads": worded.loads(),
         "utilization_max": plan.utilization_max(),
         "latency_limits": Vec::from_iter(on_latency.map(|limit| (&limit.text, limit.level))),

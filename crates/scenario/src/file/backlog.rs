@@ -1,9 +1,8 @@
-//! The `[workload.backlog]` and `[[workload.phase]]` tables.
+//! The `[workload.backlog]` table.
 
 use std::num::NonZeroU32;
 
 use ceiling_core::kernel::SimDuration;
-use ceiling_core::quantities::Number;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -19,19 +18,4 @@ pub struct BacklogFile {
     /// only the backlog's jobs, require `"backlog late <= 1 %"`. Default: no deadline.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub deadline: Option<SimDuration>,
-}
-
-/// A period with its own arrival rate. Its latencies cover the work that arrives in it, and its throughput the work
-/// that completes in it.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
-#[serde(deny_unknown_fields)]
-#[schemars(rename = "Phase")]
-pub struct PhaseFile {
-    /// The name shown in results. Default: `phase 1`, `phase 2`, and so on.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub name: Option<String>,
-    /// The duration of the phase.
-    pub duration: SimDuration,
-    /// The factor that multiplies the arrival rate during the phase.
-    pub load: Number,
 }

@@ -8,6 +8,7 @@ use serde::{Deserialize, Serialize};
 
 use super::ScenarioFile;
 use super::recovery::RecoveryQuestion;
+use super::workload::{ArrivalsFile, BurstsFile};
 use crate::Scenario;
 use crate::document::{Findings, Mistake};
 use crate::limit::Limit;
@@ -111,6 +112,24 @@ pub(crate) fn question(scenario: &ScenarioFile, findings: &mut Findings) -> Ceil
 pub(crate) fn merge_limits(file: &ScenarioFile, scenario: &mut Scenario) {
     let stated = Limit::merged(scenario, &scenario.ceiling.limits, &file.required_limits(None));
     scenario.ceiling.limits = Limit::merged(scenario, default_limit(file).as_slice(), &stated);
+    let is_needed =
+        |own: &Limit| !stated.iter().any(|one| one.is_of_same_sort(own) && one.level <= own.level);
+    scenario.ceiling.limits.extend(batch_limits(file).filter(is_needed));
+}
+
+/// The batch of a kind must end before its next burst.
+fn batch_limits(scenario: &ScenarioFile) -> impl Iterator<Item = Limit> {
+    let workload = &scenario.workload;
+    let kinds = workload.kind.iter().zip(scenario.groups()).filter(|_| workload.has_streams());
+    kinds.filter_map(|(kind, group)| {
+        let ArrivalsFile::Bursts(BurstsFile { every: Some(every), .. }) =
+            kind.arrivals.as_ref().unwrap_or(&workload.arrivals)
+        else {
+            return None;
+        };
+        let of_all = Limit::from_text(&format!("max latency <= {every}")).ok()?;
+        Some(Limit { text: format!("{} {of_all}", kind.name), of: Some(group), is_default: true, ..of_all })
+    })
 }
 
 /// The limit of a scenario that states none. An invalid deadline gives none.

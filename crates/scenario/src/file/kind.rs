@@ -8,6 +8,9 @@ use ceiling_core::random::Distribution;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
+use super::phase::{PhaseEntry, PhaseFile, phases};
+use super::workload::ArrivalsFile;
+
 /// A kind of work, such as a tenant. Results are reported separately for each kind.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
@@ -16,9 +19,17 @@ pub struct WorkKindFile {
     /// The name shown in results.
     pub name: String,
     /// The weight of this kind. Arrivals are divided among the kinds in proportion to their weights, unless a log
-    /// has a `kind` column. Default: 1.
-    #[serde(default = "default_share")]
-    pub share: Positive,
+    /// has a `kind` column. Cannot be combined with `arrivals`. Default: 1.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub share: Option<Positive>,
+    /// The kind's own stream of arrivals: `poisson`, `gamma`, `bursts` or `trace`. Default: its `share` of
+    /// `workload.arrivals`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub arrivals: Option<ArrivalsFile>,
+    /// The phases or the daily curve of its own `poisson` or `gamma` arrivals. Default: `workload.phase`.
+    #[serde(default, skip_serializing_if = "Vec::is_empty", deserialize_with = "phases")]
+    #[schemars(with = "Vec<PhaseEntry>")]
+    pub phase: Vec<PhaseFile>,
     /// The priority, from 0 to 255. The highest is served first by agents, gates, `[admission]`, a `[[resource]]`, a model and
     /// a tool's quota. Messages, the log of an `event_spine` and rejections ignore it. Default: 0.
     #[serde(default)]
@@ -44,8 +55,4 @@ pub struct WorkKindFile {
     /// The distribution of output tokens per model call. Default: `workload.tokens.output`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub output: Option<Distribution<Number>>,
-}
-
-fn default_share() -> Positive {
-    super::positive(1.0)
 }

@@ -5,6 +5,7 @@ use std::num::{NonZeroU32, NonZeroU64};
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::quantities::{Number, Positive, Share};
 use ceiling_core::random::Distribution;
+use ceiling_core::stations::{PoolSize, Scaling};
 use ceiling_model::swarm::{Counted, MaxTokensRule};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -47,8 +48,14 @@ pub struct ModelFile {
     /// Default: no cache.
     pub cache: Option<CacheFile>,
     /// The maximum number of calls served at the same time. With a `server`, it covers all replicas, including the
-    /// calls that wait there. Default: unlimited.
-    pub concurrency: Option<NonZeroU32>,
+    /// calls that wait there. Otherwise it can be a timetable. Default: unlimited.
+    pub concurrency: Option<PoolSize>,
+    /// The price of one machine (a GPU server) for an hour, from its launch until it stops. A machine is a replica, or one slot of
+    /// `concurrency`, or `scaling.slots` of them. Without either size, only busy slots cost. Default: the bill has only tokens.
+    pub price_per_hour: Option<Number>,
+    /// Autoscaling: starts and stops machines with the calls. `server.replicas`, or else `concurrency`, is then the maximum.
+    /// Default: all machines always run.
+    pub scaling: Option<Scaling>,
     /// The maximum number of calls that wait for `concurrency`. Further calls are rejected. Default: unlimited.
     pub queue_capacity: Option<u32>,
     /// The fraction of a single call's duration by which each additional concurrent call lengthens all calls. Requires

@@ -5,6 +5,7 @@ use std::num::{NonZeroU16, NonZeroU32};
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::quantities::{Positive, Share};
 use ceiling_core::random::Distribution;
+use ceiling_core::stations::PoolSize;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -15,9 +16,9 @@ use super::positive;
 #[serde(deny_unknown_fields, default)]
 #[schemars(rename = "Provider")]
 pub struct ProviderFile {
-    /// The maximum number of calls served at the same time. Default: unlimited.
+    /// The maximum number of calls served at the same time, or a timetable of it. Default: unlimited.
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub concurrency: Option<NonZeroU32>,
+    pub concurrency: Option<PoolSize>,
     /// The slowdown from batching on a self-hosted model server. Each additional concurrent call lengthens all calls by
     /// this fraction of the time of a single call. Requires `concurrency`. Default: 0.
     #[serde(skip_serializing_if = "Share::is_zero")]

@@ -4,18 +4,19 @@ use std::num::NonZeroU32;
 
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::quantities::Positive;
+use ceiling_core::stations::Timetable;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 /// The replicas of a self-hosted model. Each prefills one call at a time, and otherwise decodes all its running calls
 /// together. `ceiling import` fits the durations to a load test.
-#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "Server")]
 pub struct ServerFile {
-    /// The number of replicas, at most 1,024. Each is one GPU, or one group of GPUs. Default: 1.
+    /// The number of replicas, at most 1,024, or a timetable of it. Each is one GPU, or one group of GPUs. Default: 1.
     #[serde(default = "one")]
-    pub replicas: u32,
+    pub replicas: Timetable,
     /// The capacity of each replica's KV cache in tokens, which running calls and cached prefixes share. vLLM logs it
     /// as "GPU KV cache size". Default: unlimited, so that the server cannot collapse.
     pub kv_tokens: Option<NonZeroU32>,
@@ -60,6 +61,6 @@ pub enum RouterFile {
     PrefixAffinity,
 }
 
-fn one() -> u32 {
-    1
+fn one() -> Timetable {
+    Timetable::constant(1)
 }

@@ -6,6 +6,7 @@ use std::num::NonZeroU32;
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::quantities::{Bytes, Number, Positive, Rate, Share};
 use ceiling_core::random::Distribution;
+use ceiling_core::stations::PoolSize;
 use ceiling_model::swarm::LookBack;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -17,9 +18,9 @@ use serde::{Deserialize, Serialize};
 pub struct RoleFile {
     /// The name that steps refer to.
     pub name: String,
-    /// A fixed number of agents, independent of the total. Set either this or `share`.
+    /// A fixed number of agents, independent of the total, or a timetable of it. Set either this or `share`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub count: Option<NonZeroU32>,
+    pub count: Option<PoolSize>,
     /// The weight of this role. Agents that no `count` takes are divided among the roles in proportion to their
     /// weights. Set either this or `count`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -50,7 +51,8 @@ pub struct WorkflowFile {
     /// Human gates, at which people handle steps such as an approval (human in the loop). Default: none.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub gate: Vec<GateFile>,
-    /// The steps, in any order. Random draws depend on a step's position, so reordering the steps can change the draws.
+    /// The steps, in any order. Random draws depend on a step's position, so reordering the steps can change the draws. Default:
+    /// one step, if the scenario has a body.
     pub step: Vec<StepFile>,
 }
 
@@ -75,8 +77,8 @@ impl Default for WorkflowFile {
 pub struct GateFile {
     /// The name that steps refer to.
     pub name: String,
-    /// The number of people, independent of the number of agents.
-    pub staff: NonZeroU32,
+    /// The number of people, independent of the number of agents, or a timetable such as `{ "9 h" = 4, "17 h" = 0 }`.
+    pub staff: PoolSize,
     /// The distribution of the time that one person needs for a step.
     pub service: Distribution<SimDuration>,
 }

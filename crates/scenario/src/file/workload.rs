@@ -6,14 +6,16 @@ use std::num::NonZeroU32;
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::quantities::{Number, Positive, Rate, Share};
 use ceiling_core::random::Distribution;
+use ceiling_model::swarm::RepeatDuration;
 use ceiling_model::workload::trace::TraceFormat;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use super::backlog::{BacklogFile, PhaseFile};
+use super::backlog::BacklogFile;
 use super::cpu::ResultFile;
 use super::kind::WorkKindFile;
 use super::knowledge::ProblemsFile;
+use super::phase::{PhaseEntry, PhaseFile, phases};
 use super::positive;
 use super::queries::QueriesFile;
 use super::workflow::WorkflowFile;
@@ -27,15 +29,16 @@ pub(crate) const SOLVE_MEAN: SimDuration = SimDuration::from_ms(9_750);
 #[schemars(rename = "Workload")]
 pub struct WorkloadFile {
     /// The arrival process. Write a table named after the process. Default: `closed`, or no arrivals if there is a
-    /// backlog.
+    /// backlog or every kind has its own.
     pub arrivals: ArrivalsFile,
     /// Jobs that are already queued when a run starts. If no other work arrives, the run ends when they are done.
     /// Default: none.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub backlog: Option<BacklogFile>,
     /// Phases that vary the arrival rate over time, as in a spike, a ramp or a daily peak. They run in order and then
-    /// repeat. Default: a constant rate.
-    #[serde(skip_serializing_if = "Vec::is_empty")]
+    /// repeat. A list of loads, such as `[0.2, 1, 0.5]`, is a daily curve that divides the day evenly. Default: a constant rate.
+    #[serde(skip_serializing_if = "Vec::is_empty", deserialize_with = "phases")]
+    #[schemars(with = "Vec<PhaseEntry>")]
     pub phase: Vec<PhaseFile>,
     /// Kinds of work, which are reported separately. Default: one kind.
     #[serde(skip_serializing_if = "Vec::is_empty")]
@@ -83,14 +86,34 @@ impl WorkloadFile {
     pub(crate) fn is_backlog_only(&self) -> bool {
         let has_arrivals = |process: &PoissonFile| process.rate.is_none_or(|rate| rate.as_hz() > 0.0);
         self.backlog.is_some()
+            && !self.has_streams()
             && matches!(&self.arrivals, ArrivalsFile::Poisson(process) if !has_arrivals(process))
     }
 
-    /// Turns off arrivals if the workload has a backlog and the default arrival process.
+    /// Whether any kind has its own arrivals.
+    pub fn has_streams(&self) -> bool {
+        self.kind.iter().any(|kind| kind.arrivals.is_some())
+    }
+
+    /// Whether any work arrives by `arrivals`.
+    pub(crate) fn shares_arrivals(&self) -> bool {
+        self.kind.is_empty() || self.kind.iter().any(|kind| kind.arrivals.is_none())
+    }
+
+    /// The shared arrivals unless no work uses them, and then those of the kinds, each with the index of its kind.
+    pub fn each_stream(&self) -> impl Iterator<Item = (Option<usize>, &ArrivalsFile)> {
+        let own = self
+            .kind
+            .iter()
+            .enumerate()
+            .filter_map(|(index, kind)| Some((Some(index), kind.arrivals.as_ref()?)));
+        self.shares_arrivals().then_some((None, &self.arrivals)).into_iter().chain(own)
+    }
+
+    /// Turns off the default arrival process if the workload has a backlog, or no kind is left for it.
     pub(crate) fn disable_default_arrivals(&mut self) {
-        if self.backlog.is_some() && self.arrivals == ArrivalsFile::default() {
-            self.arrivals =
-                ArrivalsFile::Poisson(PoissonFile { rate: Rate::from_hz(0.0), rate_per_agent: None });
+        if (self.backlog.is_some() || !self.shares_arrivals()) && self.arrivals == ArrivalsFile::default() {
+            self.arrivals = ArrivalsFile::none();
         }
     }
 
@@ -111,10 +134,22 @@ pub enum ArrivalsFile {
     Poisson(PoissonFile),
     /// An open process with gamma-distributed interarrival times. With `cv` above 1, it is burstier than Poisson.
     Gamma(GammaFile),
-    /// Periodic bursts of simultaneous arrivals, as from a cron job.
+    /// Bursts of simultaneous arrivals, as from a cron job or a nightly batch.
     Bursts(BurstsFile),
     /// A replay of a recorded trace.
     Trace(TraceFile),
+}
+
+impl ArrivalsFile {
+    /// A process without any arrival.
+    pub(crate) fn none() -> ArrivalsFile {
+        ArrivalsFile::Poisson(PoissonFile { rate: Rate::from_hz(0.0), rate_per_agent: None })
+    }
+
+    /// Whether it has a rate that phases can vary.
+    pub(crate) fn has_rate(&self) -> bool {
+        matches!(self, ArrivalsFile::Poisson(_) | ArrivalsFile::Gamma(_))
+    }
 }
 
 impl Default for ArrivalsFile {
@@ -182,15 +217,19 @@ impl Default for GammaFile {
     }
 }
 
-/// Periodic bursts of simultaneous arrivals, as from a cron job.
+/// Bursts of simultaneous arrivals, as from a cron job or a nightly batch.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "Bursts")]
 pub struct BurstsFile {
     /// The number of arrivals per burst, independent of the number of agents.
     pub count: NonZeroU32,
-    /// The interval between bursts. The first burst arrives at the start of the run.
-    pub every: SimDuration,
+    /// The interval between bursts. Default: there is only one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub every: Option<SimDuration>,
+    /// The time of the first burst. A run begins at midnight. Default: 0 s.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub at: Option<SimDuration>,
     /// Each arrival is delayed by a uniform random time up to this duration, at most `every`. Default: 0 s.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub jitter: Option<SimDuration>,
@@ -247,6 +286,14 @@ pub struct TaskFile {
     /// Default: none.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub updates: Option<String>,
+    /// The most starts of a task or a step, after expired leases, crashes and write conflicts together (`maxReceiveCount` in
+    /// SQS). It is abandoned when no copy of it is left. Default: unlimited.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub max_attempts: Option<NonZeroU32>,
+    /// The duration of a task or a step that starts again: `same` or `new`. Default: `new` after a write conflict, and otherwise
+    /// `same`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub repeat_duration: Option<RepeatDuration>,
 }
 
 /// The token counts of a task, and the time that tokens take. A model call takes `base` + `per_input` × input tokens +

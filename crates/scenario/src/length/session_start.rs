@@ -46,7 +46,7 @@ impl SessionStart {
         let has_context = bodies.any(|body| body.continues_session) || has_young_results;
         let (think, is_closed) = match &scenario.workload.arrivals {
             ArrivalPlan::Closed { think, .. } => (think, true),
-            ArrivalPlan::Open { .. } => (&sessions.think, false),
+            ArrivalPlan::Open { .. } | ArrivalPlan::Streams { .. } => (&sessions.think, false),
             ArrivalPlan::Bursts { .. } | ArrivalPlan::Trace(_) => return None,
         };
         let turns = sessions.turns.mean();

@@ -7,13 +7,15 @@ use ceiling_core::kernel::{SimDuration, SimTime};
 use ceiling_core::quantities::{Number, Positive, Rate};
 use ceiling_core::random::{Distribution, Sampler};
 use ceiling_model::workload::trace::{Expected, ScannedTrace, TraceError, TraceReader, TraceSummary};
-use ceiling_model::workload::{ArrivalPlan, Backlog, OpenRate, Phase, Phases, TokenConfig, TracePlan};
+use ceiling_model::workload::{
+    ArrivalPlan, Backlog, Bursts, OpenRate, Phase, Phases, TokenConfig, TracePlan, WorkloadPlan,
+};
 
 use super::logged_work::states_work;
 use super::samplers::with_samplers;
 use super::workload::token_config;
 use crate::document::{Findings, Mistake};
-use crate::file::backlog::PhaseFile;
+use crate::file::phase::PhaseFile;
 use crate::file::workflow::StepFile;
 use crate::file::workload::{ArrivalsFile, BurstsFile, ClosedFile, GammaFile, PoissonFile, TraceFile};
 use crate::file::{ScenarioFile, TopologyFile};
@@ -21,19 +23,65 @@ use crate::files::{ScenarioFiles, TraceOpener};
 
 const ARRIVALS: &str = "workload.arrivals";
 
-/// Builds the arrival plan. Returns `None` if an error prevents that.
-pub(crate) fn arrivals(
-    scenario: &ScenarioFile,
-    findings: &mut Findings,
-    files: &mut dyn ScenarioFiles,
-) -> Option<ArrivalPlan> {
-    let is_backlog_only = scenario.workload.is_backlog_only();
-    match &scenario.workload.arrivals {
-        ArrivalsFile::Closed(closed) => Some(closed_arrivals(closed, findings, files)),
-        ArrivalsFile::Poisson(poisson) => poisson_arrivals(poisson, is_backlog_only, findings, files),
-        ArrivalsFile::Gamma(gamma) => gamma_arrivals(gamma, findings, files),
-        ArrivalsFile::Bursts(bursts) => Some(burst_arrivals(*bursts, findings)),
-        ArrivalsFile::Trace(trace) => trace_arrivals(scenario, trace, findings, files),
+/// The arrivals of the workload, or of one kind of work.
+#[derive(Clone, Copy)]
+pub(super) struct WrittenArrivals<'a> {
+    pub(super) scenario: &'a ScenarioFile,
+    /// The index of that kind.
+    pub(super) kind: Option<usize>,
+}
+
+impl WrittenArrivals<'_> {
+    /// Builds the arrival plan. Returns `None` if an error prevents that.
+    pub(super) fn resolve(
+        self,
+        findings: &mut Findings,
+        files: &mut dyn ScenarioFiles,
+    ) -> Option<ArrivalPlan> {
+        let (workload, path) = (&self.scenario.workload, self.path());
+        let allows_zero = self.kind.is_none() && (workload.backlog.is_some() || !workload.shares_arrivals());
+        match self.kind.and_then(|kind| workload.kind[kind].arrivals.as_ref()).unwrap_or(&workload.arrivals) {
+            ArrivalsFile::Closed(closed) => Some(closed_arrivals(closed, findings, files)),
+            ArrivalsFile::Poisson(PoissonFile { rate, rate_per_agent }) => {
+                let rate =
+                    open_rate(format!("{path}.poisson"), *rate, *rate_per_agent, allows_zero, findings)?;
+                let gap = unit_gap(&Distribution::Exponential { mean: Number::new(1.0)? }, findings, files);
+                Some(ArrivalPlan::Open { gap, rate })
+            }
+            ArrivalsFile::Gamma(GammaFile { rate, rate_per_agent, cv }) => {
+                let rate = open_rate(format!("{path}.gamma"), *rate, *rate_per_agent, false, findings)?;
+                let gap = unit_gap(
+                    &Distribution::Gamma { mean: Number::new(1.0)?, cv: Number::new(cv.get())? },
+                    findings,
+                    files,
+                );
+                Some(ArrivalPlan::Open { gap, rate })
+            }
+            ArrivalsFile::Bursts(bursts) => {
+                Some(burst_arrivals(*bursts, &format!("{path}.bursts"), findings))
+            }
+            ArrivalsFile::Trace(trace) => trace_arrivals(self, trace, findings, files),
+        }
+    }
+
+    /// The path of their table.
+    pub(super) fn path(self) -> String {
+        self.kind.map_or(ARRIVALS.to_owned(), |kind| format!("workload.kind[{kind}].arrivals"))
+    }
+
+    /// What the scenario needs from the rows of their trace.
+    fn expected(self) -> Expected {
+        let (scenario, workload) = (self.scenario, &self.scenario.workload);
+        let needs_work = workload.workflow.is_none() && workload.kind.is_empty() && scenario.body.is_empty();
+        let shared = workload.kind.iter().filter(|_| self.kind.is_none());
+        Expected {
+            kinds: shared.map(|kind| kind.name.clone()).collect(),
+            needs_work,
+            states_work: !needs_work && states_work(scenario, self.kind),
+            counts_tokens: scenario.provider.is_some()
+                || !scenario.model.is_empty()
+                || workload.prices.is_some(),
+        }
     }
 }
 
@@ -62,44 +110,58 @@ pub(crate) fn backlog(scenario: &ScenarioFile, findings: &mut Findings) -> Optio
     Some(Backlog { job_count: file.jobs.get(), deadline: file.deadline })
 }
 
-/// The backlog that a log is if all its jobs arrive at once.
-pub(crate) fn backlog_of_log(arrivals: &ArrivalPlan) -> Option<Backlog> {
-    let ArrivalPlan::Trace(trace) = arrivals else { return None };
-    let row_count = trace.period.is_zero().then_some(trace.scanned.summary.row_count)?;
-    Some(Backlog { job_count: u32::try_from(row_count).unwrap_or(u32::MAX), deadline: None })
+/// The backlog that the arrivals are if they end: a log whose jobs all arrive at once, or single bursts after any stated backlog.
+pub(crate) fn implied_backlog(plan: &WorkloadPlan) -> Option<Backlog> {
+    let stated = plan.backlog.unwrap_or(Backlog { job_count: 0, deadline: None });
+    let count = match &plan.arrivals {
+        ArrivalPlan::Trace(trace) if trace.period.is_zero() => trace.scanned.summary.row_count,
+        _ => plan.one_time_count().into(),
+    };
+    let job_count = u32::try_from(count + u64::from(stated.job_count)).unwrap_or(u32::MAX);
+    (job_count > 0).then_some(Backlog { job_count, ..stated })
 }
 
-/// Validates the phases, which vary the arrival rate.
-pub(crate) fn phases(scenario: &ScenarioFile, findings: &mut Findings) -> Phases {
+/// Validates the phases of the workload.
+pub(crate) fn shared_phases(scenario: &ScenarioFile, findings: &mut Findings) -> Phases {
     const AT: &str = "workload.phase";
     let file = &scenario.workload;
-    let has_rate = matches!(file.arrivals, ArrivalsFile::Poisson(_) | ArrivalsFile::Gamma(_));
+    let follows = |(kind, arrivals): (Option<usize>, &ArrivalsFile)| {
+        arrivals.has_rate() && kind.is_none_or(|kind| file.kind[kind].phase.is_empty())
+    };
     // The phases of closed-loop users only choose among the recorded requests.
     let has_windows = scenario.recording.as_ref().is_some_and(|recording| !recording.windows.is_empty())
         && matches!(file.arrivals, ArrivalsFile::Closed(_))
         && file.phase.iter().all(|phase| phase.load.get() == 1.0);
-    if !file.phase.is_empty() && !has_rate && !has_windows {
-        let error = Mistake::new("phases require `poisson` or `gamma` arrivals").at(AT);
-        findings.report(
-            error
+    if !file.phase.is_empty() && !file.each_stream().any(follows) && !has_windows {
+        findings.report(match file.has_streams() {
+            true => Mistake::new("`workload.phase` has no effect: no stream with a rate follows it")
+                .at(AT)
+                .help("remove it"),
+            false => Mistake::new("phases require `poisson` or `gamma` arrivals")
+                .at(AT)
                 .also(ARRIVALS, "the arrival process")
                 .help("use [workload.arrivals.poisson], or remove the phases"),
-        );
+        });
     }
-    if let Some(index) = file.phase.iter().position(|phase| phase.duration.is_zero()) {
-        let error =
-            Mistake::new("the duration of a phase must be above zero").at(format!("{AT}[{index}].duration"));
+    phases(&file.phase, AT, findings)
+}
+
+/// Validates the phases at `path`, which vary an arrival rate.
+pub(super) fn phases(written: &[PhaseFile], path: &str, findings: &mut Findings) -> Phases {
+    if let Some(index) = written.iter().position(|phase| phase.duration.is_zero()) {
+        let error = Mistake::new("the duration of a phase must be above zero")
+            .at(format!("{path}[{index}].duration"));
         findings.report(error.help("use a duration such as \"8 h\""));
     }
-    if !file.phase.is_empty() && file.phase.iter().all(|phase| phase.load.get() <= 0.0) {
-        let error = Mistake::new("every phase has zero load, so no work would arrive").at(AT);
+    if !written.is_empty() && written.iter().all(|phase| phase.load.get() <= 0.0) {
+        let error = Mistake::new("every phase has zero load, so no work would arrive").at(path);
         findings.report(error.help("set `load` above zero in at least one phase"));
     }
     let phase = |(index, phase): (usize, &PhaseFile)| {
         let name = phase.name.clone().unwrap_or_else(|| format!("phase {}", index + 1));
         Phase { name, duration: phase.duration, load: phase.load.get() }
     };
-    Phases::of(file.phase.iter().enumerate().map(phase))
+    Phases::of(written.iter().enumerate().map(phase))
 }
 
 /// Rejects a closed loop in which nothing takes time. Independent agents send no messages, so no latency advances it.
@@ -136,28 +198,24 @@ pub(super) fn check_time_advances(file: &ScenarioFile, findings: &mut Findings) 
     }
 }
 
-/// Validates the jitter of bursts.
-pub(super) fn check_burst_jitter(file: &ScenarioFile, findings: &mut Findings) {
-    let ArrivalsFile::Bursts(BurstsFile { every, jitter: Some(jitter), .. }) = file.workload.arrivals else {
-        return;
-    };
-    if jitter > every {
-        let error = Mistake::new("`jitter` is longer than `every`").at(format!("{ARRIVALS}.bursts.jitter"));
+fn burst_arrivals(
+    BurstsFile { count, every, at, jitter }: BurstsFile,
+    path: &str,
+    findings: &mut Findings,
+) -> ArrivalPlan {
+    if every.is_some_and(SimDuration::is_zero) {
+        let error = Mistake::new("`every` must be above zero, or simulated time would never advance");
+        findings.report(error.at(format!("{path}.every")).help("use a duration such as \"15 min\""));
+    } else if let Some(every) = every.filter(|every| jitter > Some(*every)) {
+        let error = Mistake::new("`jitter` is longer than `every`").at(format!("{path}.jitter"));
         findings.report(error.help(format!("use at most {every}, which spreads the arrivals evenly")));
     }
-}
-
-fn burst_arrivals(file: BurstsFile, findings: &mut Findings) -> ArrivalPlan {
-    if file.every.is_zero() {
-        let error = Mistake::new("`every` must be above zero, or simulated time would never advance");
-        let error = error.at(format!("{ARRIVALS}.bursts.every"));
-        findings.report(error.help("use a duration such as \"15 min\""));
-    }
-    ArrivalPlan::Bursts {
-        count: file.count.get(),
-        every: file.every,
-        jitter: file.jitter.unwrap_or_default(),
-    }
+    ArrivalPlan::Bursts(Bursts {
+        count: count.get(),
+        at: at.unwrap_or_default(),
+        every,
+        jitter: jitter.unwrap_or_default(),
+    })
 }
 
 fn closed_arrivals(file: &ClosedFile, findings: &mut Findings, files: &mut dyn ScenarioFiles) -> ArrivalPlan {
@@ -173,42 +231,18 @@ fn closed_arrivals(file: &ClosedFile, findings: &mut Findings, files: &mut dyn S
     ArrivalPlan::Closed { think, clients_per_agent, agents_per_client }
 }
 
-fn poisson_arrivals(
-    file: &PoissonFile,
-    allows_zero: bool,
-    findings: &mut Findings,
-    files: &mut dyn ScenarioFiles,
-) -> Option<ArrivalPlan> {
-    let rate = open_rate("poisson", file.rate, file.rate_per_agent, allows_zero, findings)?;
-    let one = Number::new(1.0)?;
-    let gap = unit_gap(&Distribution::Exponential { mean: one }, findings, files);
-    Some(ArrivalPlan::Open { gap, rate })
-}
-
-fn gamma_arrivals(
-    file: &GammaFile,
-    findings: &mut Findings,
-    files: &mut dyn ScenarioFiles,
-) -> Option<ArrivalPlan> {
-    let rate = open_rate("gamma", file.rate, file.rate_per_agent, false, findings)?;
-    let one = Number::new(1.0)?;
-    let gap = unit_gap(&Distribution::Gamma { mean: one, cv: Number::new(file.cv.get())? }, findings, files);
-    Some(ArrivalPlan::Open { gap, rate })
-}
-
 /// Builds a sampler of interarrival times with mean 1. The simulation divides them by the rate.
 fn unit_gap(gap: &Distribution<Number>, findings: &mut Findings, files: &mut dyn ScenarioFiles) -> Sampler {
     with_samplers(ARRIVALS, findings, files, |samplers| samplers.make("gap", gap))
 }
 
 fn open_rate(
-    process: &str,
+    path: String,
     rate: Option<Rate>,
     rate_per_agent: Option<Rate>,
     allows_zero: bool,
     findings: &mut Findings,
 ) -> Option<OpenRate> {
-    let path = format!("{ARRIVALS}.{process}");
     let found = match (rate, rate_per_agent) {
         (Some(rate), None) => Some(("rate", OpenRate::Total(rate.as_hz()), rate)),
         (None, Some(rate)) => Some(("rate_per_agent", OpenRate::PerAgent(rate.as_hz()), rate)),
@@ -232,15 +266,19 @@ fn open_rate(
 }
 
 fn trace_arrivals(
-    scenario: &ScenarioFile,
+    written: WrittenArrivals<'_>,
     file: &TraceFile,
     findings: &mut Findings,
     files: &mut dyn ScenarioFiles,
 ) -> Option<ArrivalPlan> {
-    let path = format!("{ARRIVALS}.trace");
+    let (scenario, path) = (written.scenario, format!("{}.trace", written.path()));
     let Some(name) = &file.file else {
         let error = Mistake::new("the scenario replays a trace, but no trace file is set").at(path);
-        findings.report(error.help("pass one with `--trace FILE`"));
+        findings.report(error.help(if written.kind.is_some() {
+            "set `file`"
+        } else {
+            "pass one with `--trace FILE`"
+        }));
         return None;
     };
     let at = format!("{path}.file");
@@ -248,7 +286,7 @@ fn trace_arrivals(
         findings.report(Mistake::new("cannot read the trace: file access is not available").at(at));
         return None;
     };
-    let expected = expected(scenario);
+    let expected = written.expected();
     let open = expecting(open, expected.clone());
     let scanned = files.scan(name, file.format, &expected, &open);
     let scanned = scanned.map_err(|error| findings.report(trace_error(&error, &at))).ok()?;
@@ -294,18 +332,6 @@ fn first_arrival_limit(scenario: &ScenarioFile, plan: &TracePlan, span: SimDurat
     match scenario.duration {
         Some(duration) => SimTime::ZERO + duration.scaled(plan.speedup(smallest)),
         None => SimTime::ZERO + (SimTime::ZERO + plan.period - (SimTime::ZERO + span)),
-    }
-}
-
-/// What the scenario needs from the rows of its trace.
-fn expected(scenario: &ScenarioFile) -> Expected {
-    let workload = &scenario.workload;
-    let needs_work = workload.workflow.is_none() && workload.kind.is_empty() && scenario.body.is_empty();
-    Expected {
-        kinds: workload.kind.iter().map(|kind| kind.name.clone()).collect(),
-        needs_work,
-        states_work: !needs_work && states_work(scenario),
-        counts_tokens: scenario.provider.is_some() || !scenario.model.is_empty() || workload.prices.is_some(),
     }
 }
 

@@ -3,6 +3,7 @@
 use ceiling_model::swarm::Gate;
 use ceiling_model::workload::{Solve, TaskConfig, TokenConfig};
 
+use super::pools::WrittenPool;
 use super::samplers::with_samplers;
 use super::workflow::STEP;
 use crate::document::suggest::remedy;
@@ -31,12 +32,17 @@ pub(super) fn gates(file: &ScenarioFile, workflow: &WorkflowFile, findings: &mut
         };
         if !fits_counter(gate.staff.get()) {
             let error =
-                Mistake::new(format!("a staff of {} would overflow the busy time counter", gate.staff));
+                Mistake::new(format!("a staff of {} would overflow the busy time counter", gate.staff.get()));
             let help = "reduce `staff` or `duration`: their product can be at most 584 years";
             findings.report(error.at(format!("{GATE}[{index}].staff")).help(help));
         }
     }
-    workflow.gate.iter().map(|gate| Gate { name: gate.name.clone(), staff: gate.staff.get() }).collect()
+    let resolved = |(index, gate): (usize, &GateFile)| {
+        let pool = WrittenPool::sized(&format!("{GATE}[{index}]"), "staff", Some(gate.staff.timetable()))
+            .resolve(findings);
+        Gate { name: gate.name.clone(), staff: gate.staff.get(), pool }
+    };
+    workflow.gate.iter().enumerate().map(resolved).collect()
 }
 
 /// Returns the index of the role or gate that runs the step at `index`. Gates are numbered after all roles. Returns

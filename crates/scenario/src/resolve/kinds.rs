@@ -1,5 +1,6 @@
 //! Validates the kinds of work and the steps at which their workflows start.
 
+use ceiling_core::quantities::Positive;
 use ceiling_model::swarm::{StepSet, WorkflowGraph};
 use ceiling_model::workload::{WorkKind, WorkKinds};
 
@@ -40,7 +41,8 @@ pub(crate) fn kinds(
         let round = scenario.workload.correlation.round;
         WorkKind {
             name: kind.name.clone(),
-            share: kind.share.get(),
+            share: kind.share.map_or(1.0, Positive::get),
+            has_stream: kind.arrivals.is_some(),
             priority: kind.priority,
             preempts: kind.preempts,
             task: work_config(&scenario.workload, overrides, round, &path, findings, files),

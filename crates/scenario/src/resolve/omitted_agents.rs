@@ -18,8 +18,15 @@ pub(super) fn resolve(file: &ScenarioFile, scenario: &mut Scenario, findings: &m
     let is_question = scenario.is_one_job() || matches!(workload.arrivals, ArrivalPlan::Closed { .. });
     let has_load = match workload.backlog.filter(|_| scenario.is_one_job()) {
         Some(backlog) => backlog.deadline.is_some() || !scenario.ceiling.is_of_utilizations(),
-        None => findings.is_written("workload.arrivals"),
+        None => findings.is_written("workload.arrivals") || !file.workload.shares_arrivals(),
     };
+    let idle = file.workload.kind.iter().position(|kind| kind.arrivals.is_none());
+    if let Some(index) = idle.filter(|_| !has_load && file.workload.has_streams()) {
+        let error = Mistake::new(format!("the kind `{}` has no arrivals", file.workload.kind[index].name));
+        let help =
+            "give it its own, such as `arrivals.poisson.rate = \"5 /min\"`, or set `[workload.arrivals]`";
+        return findings.report(error.at(format!("workload.kind[{index}].name")).help(help));
+    }
     if !has_load {
         let message =
             "`agents` is missing, and the scenario has no users, rate, log or deadline in its place";
@@ -51,7 +58,10 @@ fn counting(file: &ScenarioFile, scenario: &Scenario) -> Option<&'static str> {
         (hubs().any(|hub| hub.heartbeat_interval.is_some()), "`heartbeat_interval`"),
         (hubs().any(|hub| !hub.per_agent.is_zero()), "`per_agent`"),
         (hubs().any(|hub| hub.supervisor.is_some()), "a `supervisor`"),
-        (topologies().any(|one| one.coordination.effects().scales_agents), "`scaling`"),
+        (
+            file.agent.scaling.is_some() || scenario.topologies.iter().any(|one| one.scaling.is_some()),
+            "`scaling`",
+        ),
         (scenario.faults.iter().any(|fault| fault.target.is_agents()), "a fault of agents"),
         (file.measured.iter().any(|one| !one.agents.is_empty()), "`measured.agents`"),
         (file.resource.iter().any(|one| one.memory_per_agent.is_some()), "`memory_per_agent`"),

@@ -5,13 +5,15 @@ use std::num::{NonZeroU16, NonZeroU32};
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::metrics::{OwnQuota, ResourceId, Server};
 use ceiling_core::random::{Distribution, Sampler};
+use ceiling_core::stations::PoolSize;
 use ceiling_core::stations::Renewal;
 use ceiling_model::swarm::{
-    Accounting, Balancing, CallTiming, Counted, Deployment, ModelConfig, Models, PROVIDER, Quota, Retry,
-    RetryPolicy, Route, ServerConfig,
+    Accounting, Balancing, CallTiming, Counted, Deployment, ModelConfig, Models, PROVIDER, PoolConfig, Quota,
+    Retry, RetryPolicy, Route, ServerConfig,
 };
 use ceiling_model::workload::{TokenConfig, WorkloadPlan};
 
+use super::pools::WrittenPool;
 use super::samplers::with_samplers;
 use crate::document::{Findings, Mistake};
 use crate::file::ScenarioFile;
@@ -43,7 +45,13 @@ pub(super) fn provider(
         with_samplers("provider", findings, files, |samplers| samplers.make("timeout", timeout))
     });
     let server = ServerConfig {
-        concurrency: file.concurrency.map(NonZeroU32::get),
+        concurrency: file.concurrency.as_ref().map(PoolSize::get),
+        pool: WrittenPool::sized(
+            "provider",
+            "concurrency",
+            file.concurrency.as_ref().map(PoolSize::timetable),
+        )
+        .resolve(findings),
         slowdown: file.slowdown.get(),
         queue_capacity: file.queue_capacity,
         failure_ratio: file.failures.get(),
@@ -71,6 +79,7 @@ fn unlimited_server(retry_after: Sampler) -> ServerConfig {
         failure_ratio: 0.0,
         hang_ratio: 0.0,
         hosting: None,
+        pool: PoolConfig::default(),
     }
 }
 

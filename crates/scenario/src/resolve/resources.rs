@@ -4,8 +4,9 @@ use std::collections::BTreeMap;
 
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::random::{Distribution, Sampler};
-use ceiling_model::swarm::{Needs, ResourceConfig};
+use ceiling_model::swarm::{Needs, PoolConfig, ResourceConfig};
 
+use super::pools::WrittenPool;
 use super::records::record;
 use super::samplers::with_samplers;
 use crate::document::suggest::remedy;
@@ -74,10 +75,57 @@ pub(super) fn resources(
             asks_again,
             kills: resource.kills,
             wait_max: resource.max_wait,
+            keep_time: resource.keep_for.filter(|time| !time.is_zero()),
+            start_time: resource.start,
+            pool: pool(file, resource, &path, units, findings),
         });
     }
     check_deadlock(file, findings);
     resolved
+}
+
+/// Validates the machines of a resource with this many `units`, and how its units start and are kept.
+fn pool(
+    file: &ScenarioFile,
+    resource: &ResourceFile,
+    path: &str,
+    units: u32,
+    findings: &mut Findings,
+) -> PoolConfig {
+    let mut reject = |key: &str, message: String, help: &str| {
+        findings.report(Mistake::new(message).at(format!("{path}.{key}")).help(help));
+    };
+    let has_parts =
+        all_needs(file).iter().any(|(_, _, for_parts)| for_parts.contains(&resource.name.as_str()));
+    for (key, time) in [("start", resource.start), ("keep_for", resource.keep_for)] {
+        if time.is_some() && has_parts {
+            reject(
+                key,
+                format!("`{key}` applies to `holds`, but `holds_for` names this resource"),
+                "use `holds`, in a step or an action of its own",
+            );
+        }
+    }
+    for (key, is_set) in [("scaling", resource.scaling.is_some()), ("memory", resource.memory.is_some())] {
+        if resource.start.is_some() && is_set {
+            reject(
+                "start",
+                format!("`start` makes single units on demand, so it cannot be combined with `{key}`"),
+                "remove it; machines start in `scaling.start`",
+            );
+        }
+    }
+    if resource.memory.is_some() && resource.scaling.as_ref().is_some_and(|scaling| scaling.slots.is_some()) {
+        reject("scaling.slots", "`memory` already sets the slots of each host".to_owned(), "remove `slots`");
+    }
+    let written = WrittenPool {
+        slot_count: resource.memory.map(|_| (units / resource.units.get()).max(1)),
+        scaling: resource.scaling.as_ref(),
+        price_per_hour: resource.price_per_hour,
+        has_queue: !resource.kills && resource.asks_again.is_none(),
+        ..WrittenPool::sized(path, "units", Some(resource.units.timetable()))
+    };
+    written.resolve(findings)
 }
 
 /// Returns the number of units. For hosts with `memory`, that is the number of agents that fit on all hosts together.

@@ -1,7 +1,8 @@
 //! Validates the roles, which divide the agents among the steps of a workflow.
 
 use ceiling_core::quantities::Positive;
-use ceiling_model::swarm::{Headcount, Role};
+use ceiling_core::stations::{CapacityRule, PoolSize};
+use ceiling_model::swarm::{Headcount, PoolConfig, Role};
 
 use crate::document::{Findings, Mistake};
 use crate::file::ScenarioFile;
@@ -27,14 +28,23 @@ pub(crate) fn roles(file: &ScenarioFile, findings: &mut Findings) -> Vec<Role> {
             findings.report(Mistake::new(message).at(path).help(help));
         }
     }
-    let headcount = |role: &RoleFile| match (role.count, role.share) {
+    let headcount = |role: &RoleFile| match (&role.count, role.share) {
         (Some(count), _) => Headcount::Fixed(count.get()),
         (None, share) => Headcount::Share(share.map_or(1.0, Positive::get)),
     };
-    let roles = file.role.iter().map(|role| Role { name: role.name.clone(), headcount: headcount(role) });
-    let roles: Vec<Role> = roles.collect();
+    let pool = super::pools::of_agents(file, findings);
+    let resolved = |role: &RoleFile| {
+        let timetable = role.count.as_ref().map(PoolSize::timetable).filter(|counts| counts.varies());
+        let rule = timetable.cloned().map(CapacityRule::Timetable).or(pool.rule.clone());
+        Role {
+            name: role.name.clone(),
+            headcount: headcount(role),
+            pool: PoolConfig { rule, ..pool.clone() },
+        }
+    };
+    let roles: Vec<Role> = file.role.iter().map(resolved).collect();
     check_sizes(file, &roles, findings);
-    if roles.is_empty() { vec![Role::of_all()] } else { roles }
+    if roles.is_empty() { vec![Role { pool, ..Role::of_all() }] } else { roles }
 }
 
 /// Checks that every role gets at least one agent at every agent count.

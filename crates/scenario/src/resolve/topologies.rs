@@ -69,6 +69,7 @@ pub(super) fn topology(
         name: topology.name.clone(),
         failover: super::failover::of_topology(file, index, coordination.coordinator_count(1) > 0, findings),
         coordination,
+        scaling: topology.coordination.effects().scaling,
         assignment: assignment(file, index, findings),
         context_flow: context_flow(file, index, findings),
         learning,

@@ -17,15 +17,17 @@ pub(super) fn resolve(file: &ScenarioFile, scenario: &mut Scenario) {
     // Posts go to agents, and a replay has its own rule.
     let has_users =
         has_no_pool && file.role.is_empty() && scenario.recording.is_none() && scenario.inbox().is_none();
-    let has_forks = has_forks(scenario);
+    let has_forks = has_forks(scenario) || file.workload.has_streams();
     for (topology, written) in scenario.topologies.iter_mut().zip(&file.topology) {
         // Otherwise a user's task stays with that user's agent.
         let is_assigned = file.workload.workflow.is_some() || written.assignment.is_some();
         let users_may_wait = has_users && (has_forks || is_assigned && topology.binds_early());
         // Under late binding, a run gets enough agents instead, each with a core of its own.
         let is_needed = users_may_wait || scenario.agents.are_as_needed() && topology.binds_early();
-        topology.has_workers_as_needed =
-            is_needed && !topology.has_consumer_groups() && !written.coordination.effects().scales_agents;
+        topology.has_workers_as_needed = is_needed
+            && !topology.has_consumer_groups()
+            && topology.scaling.is_none()
+            && file.agent.scaling.is_none();
         if topology.has_workers_as_needed && topology.assignment != Assignment::Fixed {
             topology.assignment = Assignment::AnyIdle;
         }

@@ -1,17 +1,20 @@
 //! Validates the workload and builds the plan from which tasks are generated.
 
+use std::num::NonZeroU32;
+
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::quantities::{Number, Share};
 use ceiling_core::random::{Distribution, Sampler};
-use ceiling_model::swarm::HeldResources;
-use ceiling_model::workload::{Epoch, History, Round, Solve, TaskConfig, TokenConfig, WorkloadPlan};
+use ceiling_model::swarm::{HeldResources, RepeatConfig};
+use ceiling_model::workload::{Epoch, History, Phases, Round, Solve, TaskConfig, TokenConfig, WorkloadPlan};
 
-use super::arrivals::{arrivals, backlog, backlog_of_log, phases};
+use super::arrivals::{WrittenArrivals, backlog, implied_backlog, shared_phases};
 use super::kinds::kinds;
 use super::knowledge::catalog;
 use super::records::records;
 use super::resources::resources;
 use super::samplers::with_samplers;
+use super::streams::add_streams;
 use super::workflow::{Workflows, workflows};
 use crate::document::{Findings, Mistake};
 use crate::file::ScenarioFile;
@@ -26,8 +29,8 @@ pub(crate) fn workload(
     files: &mut dyn ScenarioFiles,
 ) -> Option<(WorkloadPlan, Vec<usize>)> {
     let file = &scenario.workload;
-    let arrivals = arrivals(scenario, findings, files);
-    let (backlog, phases) = (backlog(scenario, findings), phases(scenario, findings));
+    let arrivals = WrittenArrivals { scenario, kind: None }.resolve(findings, files);
+    let (backlog, phases) = (backlog(scenario, findings), shared_phases(scenario, findings));
     let task = task_config(file, findings, files);
     let workflows = workflows(scenario, findings, files);
     let catalog = file.problems.as_ref().map(|problems| catalog(problems, findings));
@@ -54,10 +57,16 @@ pub(crate) fn workload(
         of_workflows,
     };
     let records = records(scenario, findings);
-    let arrivals = arrivals?;
-    let plan = WorkloadPlan {
-        backlog: backlog.or_else(|| backlog_of_log(&arrivals)),
-        arrivals,
+    let mut plan = WorkloadPlan {
+        backlog,
+        arrivals: arrivals?,
+        streams: Vec::new(),
+        parts: Phases::default(),
+        cycle: None,
+        repeats: RepeatConfig {
+            attempt_count_max: file.task.max_attempts.map(NonZeroU32::get),
+            duration: file.task.repeat_duration,
+        },
         sessions: None,
         phases,
         kinds,
@@ -76,6 +85,8 @@ pub(crate) fn workload(
         queries: None,
         epoch,
     };
+    add_streams(scenario, &mut plan, findings, files)?;
+    plan.backlog = implied_backlog(&plan);
     Some((plan, file_indices))
 }
 
@@ -135,7 +146,7 @@ fn history(file: &WorkloadFile, findings: &mut Findings) -> Option<History> {
     }
     Some(History {
         tokens_per_turn: written.per_turn.get(),
-        turn_count: written.turns.map(std::num::NonZeroU32::get),
+        turn_count: written.turns.map(NonZeroU32::get),
         tokens_max: written.max_tokens.map(ceiling_core::quantities::Positive::get),
         compacted_tokens,
         uncached_ratio: 1.0 - written.cached.get(),

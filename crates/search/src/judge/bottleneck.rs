@@ -9,7 +9,7 @@ use ceiling_core::metrics::{
 };
 use ceiling_experiment::analysis::Estimate;
 use ceiling_experiment::analysis::utilization::{CONGESTED_RATIO, SATURATED_RATIO};
-use ceiling_experiment::run::queues::{IDLE_RATIO, runs_of_group};
+use ceiling_experiment::run::queues::{IDLE_RATIO, queue_loads_with_batches, runs_of_group};
 use ceiling_experiment::run::{QueueLoad, RunResult, covers, queue_loads, worst_period};
 
 use super::demand::has_slowdown;
@@ -119,6 +119,20 @@ impl<'a> Suspects<'a> {
         let of_violations = Violation::root_causes(violations).find_map(|one| match one {
             Violation::NoComeback { .. } => self.as_written(|all| Some(all.with_culprits(all.congested()?))),
             _ if one.is_of_event() => self.in_event(|all| Some(all.with_culprits(all.of_violation(one)?))),
+            _ if one.is_overload()
+                && self.sample.scenario.workload.batch_kinds() != 0
+                && self.congested().is_none() =>
+            {
+                self.with_batches(|all| {
+                    Some(
+                        all.with_culprits(
+                            all.queues
+                                .iter()
+                                .max_by(|one, other| one.lasting_ratio().total_cmp(&other.lasting_ratio()))?,
+                        ),
+                    )
+                })
+            }
             _ => Some(self.with_culprits(self.of_violation(one)?)),
         });
         of_violations.or_else(|| failed.find_map(|check| check.bottleneck.clone()))
@@ -128,8 +142,27 @@ impl<'a> Suspects<'a> {
     pub(super) fn of_check(&self, check: &LimitCheck) -> Option<Bottleneck> {
         match is_in_event(self.sample.scenario, &check.limit, check.period.as_ref()) {
             true => self.in_event(|all| all.of_value(check)),
+            false if self.is_of_batch(check) => self.with_batches(|all| all.of_value(check)),
             false => self.of_value(check),
         }
+    }
+
+    fn is_of_batch(&self, check: &LimitCheck) -> bool {
+        let workload = &self.sample.scenario.workload;
+        let name = check.kind.as_ref().or(check
+            .limit
+            .of
+            .as_ref()
+            .filter(|group| !group.is_period)
+            .map(|group| &group.name));
+        let kind = workload.kinds.0.iter().position(|kind| Some(&kind.name) == name);
+        kind.is_some_and(|kind| workload.batch_kinds() >> kind & 1 == 1)
+    }
+
+    /// What `find` finds if the resources that only batches saturate count too.
+    fn with_batches(&self, find: impl Fn(&Suspects<'_>) -> Option<Bottleneck>) -> Option<Bottleneck> {
+        let queues = &queue_loads_with_batches(self.sample.runs);
+        find(&Suspects { sample: self.sample, queues, most_utilized: QueueLoad::fullest(queues) })
     }
 
     /// What `find` finds in the runs with their events.

@@ -114,6 +114,7 @@ fn is_beyond_allowed(sample: Sample<'_>, id: &ResourceId, factor: f64) -> bool {
 /// Whether the work succeeds at a steady rate, and no resource is congested.
 fn is_calm(sample: Sample<'_>) -> bool {
     sample.scenario.workload.phases.is_empty()
+        && !sample.scenario.workload.is_scheduled()
         && !sample.scenario.replays_log()
         && Measured(sample.runs).is_healthy()
         && queue_loads(sample.runs).iter().all(|queue| queue.resource.utilization < CONGESTED_RATIO)

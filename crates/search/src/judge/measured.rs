@@ -1,7 +1,8 @@
 //! The demands, delays and losses of the runs at one load, as means over their replicates.
 
 use ceiling_core::metrics::{
-    Delay, DemandReport, Figures, MetricKey, Overhead, ResourceId, ResourceUse, StatedLoad, Tail,
+    Delay, DemandReport, Figures, KindRate, MetricKey, Overhead, ResourceId, ResourceUse, StatedLoad, Tail,
+    UnitTimes,
 };
 use ceiling_experiment::analysis::utilization::CONGESTED_RATIO;
 use ceiling_experiment::run::RunResult;
@@ -144,7 +145,26 @@ impl<'a> Measured<'a> {
             extra: self.by_cause(all().flat_map(|used| used.extra.clone())),
             usual_demand: Some(mean(all().filter_map(|used| used.usual_demand)))
                 .filter(|amount| *amount > 0.0),
+            demands_by_kind: (0..all().next()?.demands_by_kind.len())
+                .map(|kind| {
+                    mean(
+                        all()
+                            .filter_map(|used| used.demands_by_kind.get(kind).copied())
+                            .filter(|amount| *amount > 0.0),
+                    )
+                })
+                .collect(),
+            unit_times: all().next()?.unit_times.map(|first| UnitTimes {
+                starting_ratio: mean(all().filter_map(|used| Some(used.unit_times?.starting_ratio))),
+                kept_ratio: mean(all().filter_map(|used| Some(used.unit_times?.kept_ratio))),
+                ..first
+            }),
         })
+    }
+
+    /// The load of each kind of work, if the kinds have streams. With only timetables, that of all work.
+    pub fn kind_rates(self) -> &'a [KindRate] {
+        self.reports().next().map_or(&[], |report| &report.kind_rates)
     }
 
     /// The fraction of the requests that each cause makes fail, the largest first.

@@ -33,9 +33,9 @@ pub use gate::Gate;
 pub use judgement::assess;
 pub use judgement::{
     AfterFaults, BeyondMeasured, Caveat, CheckedLoad, Doubt, FaultAssumption, FaultImpact, FaultLoss,
-    ForecastChecks, Judgement, LeaseEffect, LeaseFinding, LimitCheck, Need, NeedSubject, Outage, Reach,
-    Sample, Shed, ShedCause, Standing, Stretch, Support, TOLERANCE, Tally, Violation, contesting,
-    is_in_event, is_of_cost, judge,
+    ForecastChecks, Judgement, KindReason, KindVerdict, LeaseEffect, LeaseFinding, LimitCheck, Need,
+    NeedSubject, Outage, Reach, Sample, Shed, ShedCause, Standing, Stretch, Support, TOLERANCE, Tally,
+    Violation, contesting, is_in_event, is_of_cost, judge,
 };
 pub use long_quotas::LongQuotas;
 pub use outlook::{Grounds, NextLimit, Outlook, Unlimited, allowed_utilization, cpu_fractions};

@@ -90,6 +90,8 @@ pub enum RecoveryOutcome {
 pub enum Obstacle {
     /// The work or a quota ends, or hardly any work completes.
     NoLastingLoad,
+    /// Streams or timetables change over time, so no one stall stands for all.
+    Scheduled,
     /// The topology lacks the part that should stall.
     NoTarget,
     /// The runtime cannot combine preemption with faults.

@@ -82,6 +82,10 @@ impl Measurements<'_, '_> {
             Source::Setback(Setback::CallLimit) => self.system_limit(LimitedByDefault::Calls)?,
             Source::Setback(Setback::TimeLimit) => self.system_limit(LimitedByDefault::StepTime)?,
             Source::Setback(Setback::HistoryLimit) => self.system_limit(LimitedByDefault::Messages)?,
+            Source::Setback(Setback::AttemptLimit) => Overhead::SystemLimit {
+                rule: "a task is abandoned after its last attempt".to_owned(),
+                key: "workload.task.max_attempts".to_owned(),
+            },
             Source::Setback(Setback::Recorded) => Overhead::RecordedFailures,
         })
     }

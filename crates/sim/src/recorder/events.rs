@@ -1,13 +1,14 @@
 //! What the recorder does at each event of a run.
 
 use ceiling_core::kernel::{SimDuration, SimTime};
-use ceiling_core::metrics::Half;
+use ceiling_core::metrics::{ByToken, Half};
 use ceiling_model::swarm::{
     AgentId, Answered, ContextAge, Decision, Fate, Packet, Recorder, Setback, Task, TaskId, Work, WorkEvent,
 };
 
 use super::StandardRecorder;
 use crate::agent_time::Waste;
+use crate::bill_record::add_tokens;
 use crate::counters::GateVisits;
 use crate::delays::Ending;
 use crate::latency_record::LatencyRecord;
@@ -101,6 +102,16 @@ impl StandardRecorder {
         }
     }
 
+    /// Counts the tokens that a task of the window states.
+    #[inline]
+    fn count_tokens(&mut self, at: SimTime, kind: u8, input: u32, output: u32) {
+        self.input_tokens += u64::from(input);
+        self.output_tokens += u64::from(output);
+        if let Some(record) = self.bill.as_mut().and_then(|bill| bill.kind_at(at, kind)) {
+            add_tokens(&mut record.task_tokens, input, output);
+        }
+    }
+
     fn is_rework(&self, task: &Task) -> bool {
         task.step().is_some_and(|step| self.repetitions.contains(step))
     }
@@ -146,8 +157,7 @@ impl Recorder for StandardRecorder {
 
     fn on_step_ended(&mut self, now: SimTime, task: &Task, is_done: bool) {
         if self.window.contains(now) {
-            self.input_tokens += u64::from(task.work.input_tokens);
-            self.output_tokens += u64::from(task.work.output_tokens);
+            self.count_tokens(now, task.work.kind, task.work.input_tokens, task.work.output_tokens);
             self.ended_step_count += 1;
             self.step_count += u64::from(is_done);
             self.repeated_count += u64::from(is_done && self.is_rework(task));
@@ -170,6 +180,7 @@ impl Recorder for StandardRecorder {
         }
         let is_in_window = u64::from(self.window.contains(now));
         self.whole.completed_in_window += is_in_window;
+        self.bill.iter_mut().for_each(|bill| bill.note_ended(now, task.work.kind));
         if !self.groups.is_empty() {
             self.groups_of(task, now).for_each(|group| group.completed_in_window += is_in_window);
         }
@@ -263,6 +274,7 @@ impl Recorder for StandardRecorder {
     fn on_lost(&mut self, now: SimTime, task: &Task, fate: Fate) {
         self.completions.iter_mut().for_each(|all| all.note_failed(now, task));
         self.losses.ended_count += u64::from(self.window.contains(now));
+        self.bill.iter_mut().for_each(|bill| bill.note_ended(now, task.work.kind));
         self.backlog.iter_mut().for_each(|backlog| backlog.note_ended(now, task, fate));
         self.agent_time.iter_mut().for_each(|time| time.note_failed_job(task));
         self.timeline.iter_mut().for_each(|timeline| timeline.count_lost(now));
@@ -283,9 +295,36 @@ impl Recorder for StandardRecorder {
         }
     }
 
-    fn on_agents_up(&mut self, now: SimTime, count: u32) {
-        let level = self.agents_up.get_or_insert_default();
-        level.set(now, count.into(), self.window);
+    fn on_machines_changed(&mut self, now: SimTime, pool: usize, count: u32) {
+        self.bill.iter_mut().for_each(|bill| bill.note_machines(now, pool, count));
+    }
+
+    fn on_slot_taken(&mut self, now: SimTime, pool: usize, kind: u8) {
+        self.bill.iter_mut().for_each(|bill| bill.note_slot(now, pool, kind, 1));
+    }
+
+    fn on_slot_awaited(&mut self, until: SimTime, pool: usize, wait: SimDuration) {
+        self.bill.iter_mut().for_each(|bill| bill.note_wait(until, pool, wait));
+    }
+
+    fn on_unit_kept(&mut self, now: SimTime, pool: usize, time_s: f64) {
+        self.bill.iter_mut().for_each(|bill| bill.note_kept(now, pool, time_s));
+    }
+
+    fn on_slot_freed(&mut self, now: SimTime, pool: usize, kind: u8) {
+        self.bill.iter_mut().for_each(|bill| bill.note_slot(now, pool, kind, -1));
+    }
+
+    fn on_tokens_billed(&mut self, now: SimTime, model: usize, kind: u8, tokens: ByToken<u32>) {
+        if let Some((count, sum)) =
+            self.bill.as_mut().and_then(|bill| bill.kind_at(now, kind)?.calls.get_mut(model))
+        {
+            (*count, *sum) = (*count + 1, sum.zip(tokens, |sum, count| sum + u64::from(count)));
+        }
+    }
+
+    fn on_batches_changed(&mut self, now: SimTime, kinds: u64) {
+        self.periods.iter_mut().for_each(|periods| periods.set_batches(now, kinds));
     }
 
     #[inline]
@@ -317,7 +356,7 @@ impl Recorder for StandardRecorder {
         if self.window.contains(now) {
             self.calls.failed_count += 1;
             self.calls.wasted_ns += u128::from(spent.as_ns());
-            self.input_tokens += u64::from(work.input_tokens);
+            self.count_tokens(now, work.kind, work.input_tokens, 0);
         }
     }
 
@@ -347,10 +386,9 @@ impl Recorder for StandardRecorder {
         }
     }
 
-    fn on_tokens_wasted(&mut self, at: SimTime, input_tokens: u32, output_tokens: u32) {
+    fn on_tokens_wasted(&mut self, at: SimTime, kind: u8, input_tokens: u32, output_tokens: u32) {
         if self.window.contains(at) {
-            self.input_tokens += u64::from(input_tokens);
-            self.output_tokens += u64::from(output_tokens);
+            self.count_tokens(at, kind, input_tokens, output_tokens);
         }
     }
 
@@ -395,11 +433,15 @@ impl Recorder for StandardRecorder {
         }
     }
 
-    fn on_tokens_spent(&mut self, now: SimTime, input_tokens: u32, output_tokens: u32) {
+    fn on_tokens_spent(&mut self, now: SimTime, kind: Option<u8>, input_tokens: u32, output_tokens: u32) {
         let tokens = self.supervisor_tokens.get_or_insert_default();
         if self.window.contains(now) {
-            tokens.input += u64::from(input_tokens);
-            tokens.output += u64::from(output_tokens);
+            add_tokens(tokens, input_tokens, output_tokens);
+        }
+        if let Some(bill) = self.bill.as_mut().filter(|bill| bill.window.contains(now)) {
+            let sum = kind
+                .map_or(&mut bill.common_tokens, |kind| &mut bill.kinds[usize::from(kind)].supervisor_tokens);
+            add_tokens(sum, input_tokens, output_tokens);
         }
     }
 

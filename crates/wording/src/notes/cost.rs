@@ -1,14 +1,17 @@
 //! Words the cost of an answer, and what it omits.
 
 use ceiling_answer::answer::{Axis, Cost, Load, MissingCost};
+use ceiling_core::metrics::DAYS_PER_MONTH;
 use ceiling_experiment::analysis::Estimate;
 
 use super::one_job;
+use crate::bill::{items, monthly};
 use crate::gaps::{OpenQuestion, question};
 use crate::loads;
 use crate::notation::{Notation, money};
 use crate::phrases::{duration, sentence_case};
 use crate::terms::Terms;
+use crate::why::quantities::number;
 
 /// A note lists at most this many steps.
 const NAME_COUNT_MAX: usize = 3;
@@ -27,6 +30,16 @@ fn sentences(cost: &Cost, lead: &str, terms: &Terms) -> String {
     match cost {
         Cost::AtLoad { load, each, daily, expired, failed_ratio, .. } => {
             at_load(&format!("{lead} {}", named(load, terms)), *each, *daily, *expired, *failed_ratio)
+        }
+        Cost::Bill { load, bill, daily, each, day_count, failed_ratio, lacks_tokens, .. } => {
+            let each = each.map(|cost| format!(", {} per request", money(cost))).unwrap_or_default();
+            let total = match day_count {
+                Some(count) => format!("{} in all", number(count * daily.mean)),
+                None => format!("{} a month ({} per day{each})", monthly(daily.mean), money(*daily)),
+            };
+            let items = items(bill, day_count.unwrap_or(DAYS_PER_MONTH));
+            let tokens = if *lacks_tokens { " Tokens have no price, and are left out." } else { "" };
+            format!("{lead} {}: {total}, for {items}.{tokens}{}", named(load, terms), failures(*failed_ratio))
         }
         Cost::OfJob { agent_count, total, failing_count, .. } => {
             one_job::cost(*agent_count, *total, *failing_count, terms)
@@ -49,7 +62,7 @@ fn sentences(cost: &Cost, lead: &str, terms: &Terms) -> String {
 /// The load after a "with", which must not be repeated.
 fn named(load: &Load, terms: &Terms) -> String {
     match (&load.axis, load.agent_count) {
-        (Axis::Key { .. }, Some(count)) => {
+        (Axis::Key { .. } | Axis::Factor(_), Some(count)) => {
             format!("{} and {}", terms.count(count), loads::value(&load.axis, load.value))
         }
         _ => loads::load(load, terms),
@@ -63,14 +76,18 @@ fn at_load(
     expired: Option<Estimate>,
     failed_ratio: Option<f64>,
 ) -> String {
-    let daily = daily.map(|cost| format!(", {} per day", money(cost)));
+    let daily = daily.map(|cost| format!(", {} per day, {} a month", money(cost), monthly(cost.mean)));
     let expired = expired.map(|cost| {
         format!(" Input whose cache entry had expired accounts for {} per request.", money(cost))
     });
-    let failed = failed_ratio
-        .map(|ratio| format!(" At this load, {} of the requests fail.", Notation::Percent.number(ratio, 2)));
-    let [daily, expired, failed] = [daily, expired, failed].map(Option::unwrap_or_default);
-    format!("{load}: {} per request{daily}.{expired}{failed}", money(each))
+    let [daily, expired] = [daily, expired].map(Option::unwrap_or_default);
+    format!("{load}: {} per request{daily}.{expired}{}", money(each), failures(failed_ratio))
+}
+
+fn failures(ratio: Option<f64>) -> String {
+    ratio
+        .map(|ratio| format!(" At this load, {} of the requests fail.", Notation::Percent.number(ratio, 2)))
+        .unwrap_or_default()
 }
 
 /// Why a cost is unknown or incomplete, and what to set, as two clauses.

@@ -5,6 +5,7 @@
 use std::collections::BTreeMap;
 
 use ceiling_answer::answer::{Cost, Gap, Lead, LoadTest, Narrowing, Note, Place, Why};
+use ceiling_core::metrics::DAYS_PER_MONTH;
 use ceiling_core::metrics::MetricKey;
 use ceiling_numbers::rounded;
 use ceiling_scenario::Ignored;
@@ -146,6 +147,11 @@ fn of_cost(cost: &Cost) -> Vec<Entry> {
                 number("cost_per_day", daily.map(|cost| cost.mean)),
             ]
         }
+        Cost::Bill { load: own, daily, day_count, .. } => vec![
+            load(own.value),
+            number("cost_per_month", day_count.is_none().then_some(DAYS_PER_MONTH * daily.mean)),
+            number("total_cost", day_count.map(|count| count * daily.mean)),
+        ],
         Cost::OfJob { agent_count, total, .. } => {
             vec![load(*agent_count), number("total_cost", total.map(|cost| cost.mean))]
         }

@@ -20,7 +20,7 @@ pub fn brief(worded: &WordedPlan<'_>) -> Document {
     let table = match worded.plan.table() {
         Some(_) => worded.comparison().to_table(),
         None if worded.plan.is_contradicted() => Document::default(),
-        None => table(worded),
+        None => worded.kinds().map_or_else(|| table(worded), |kinds| kinds.to_table()),
     };
     let form = form(worded);
     let fits = |brief: &Brief| brief.text.line_count() + table.line_count() + 3 <= LINE_COUNT_MAX;
@@ -53,6 +53,7 @@ fn form(worded: &WordedPlan<'_>) -> Form {
     }));
 
     form.add(changes(worded));
+    form.add(worded.note_on_bill().map(entry));
     form.add(worded.assumed_today().map(entry));
     let peak_factor = worded.plan.axis.peak_factor(worded.plan.scenario());
     form.add(peak_factor.map(|factor| entry(PlanNote::RatesOfPeak { factor })));
@@ -66,7 +67,7 @@ fn form(worded: &WordedPlan<'_>) -> Form {
 fn changes(worded: &WordedPlan<'_>) -> Vec<Entry> {
     let WordedPlan { plan, terms, notes, .. } = worded;
     let all = worded.notes_on_changes();
-    if plan.verdict == Support::Supported && all.len() == 1 {
+    if plan.verdict == Support::Supported && all.len() == 1 && plan.changes().is_empty() {
         return Vec::new();
     }
     // The fix has its row already, which does not say what follows from it.
@@ -74,7 +75,9 @@ fn changes(worded: &WordedPlan<'_>) -> Vec<Entry> {
     let new: Vec<&PlanNote> =
         all.iter().filter(|note| !note.repeats_fix(notes) || has_remark(note)).collect();
     let has_fix = all.iter().any(|note| note.repeats_fix(notes));
-    let fix_index = new.iter().position(|note| note.fix(terms).is_some()).filter(|_| !has_fix);
+    let fix_index = new.iter().position(|note| note.fix(terms).is_some());
+    let fix_index = fix_index
+        .filter(|index| !has_fix || matches!(new[*index], PlanNote::Change { is_purchase: true, .. }));
     let entry = |(index, note): (usize, &&PlanNote)| {
         let rank = if index == 0 || plan.table().is_some() { Rank::Result } else { Rank::Hint };
         let fix = note.fix(terms).filter(|_| fix_index == Some(index));

@@ -3,6 +3,7 @@
 mod brief;
 mod checks;
 mod note;
+mod product;
 mod record;
 mod requirements;
 mod section;
@@ -11,7 +12,8 @@ mod sharing;
 mod table;
 
 use ceiling_answer::answer::{Cost, Gap, Note, TargetReason, Verdict};
-use ceiling_answer::plan::{CapacityPlan, Performance, Requirement, RequirementRow, restates};
+use ceiling_answer::basis::changes::Action;
+use ceiling_answer::plan::{CapacityPlan, Performance, Product, Requirement, RequirementRow, restates};
 use ceiling_numbers::RateUnit;
 use ceiling_search::judge::{Caveat, Doubt, Support};
 
@@ -47,6 +49,8 @@ pub struct WordedPlan<'a> {
     notes: Vec<Note>,
     /// The performance after the first change that reaches the target.
     changed: Option<Performance>,
+    /// The kinds of work and the bill, if the system has streams or such pools.
+    pub product: Option<Product>,
 }
 
 impl<'a> WordedPlan<'a> {
@@ -68,6 +72,7 @@ impl<'a> WordedPlan<'a> {
         let is_further = |note: &&Note| !plan.is_contradicted() && !is_stated_elsewhere(note, plan, holds);
         WordedPlan {
             plan,
+            product: Product::of(plan),
             thresholds: requirements::thresholds(plan, ground(reason), &terms),
             terms,
             line,
@@ -99,6 +104,7 @@ impl<'a> WordedPlan<'a> {
         let mut form = Form::default();
         form.add_verdict(None, Line::new(self.line.headline.clone(), vec![self.reason()]));
         form.add(self.notes_in_rows().map(|note| Entry::of(note, &self.terms)));
+        form.add(self.note_on_bill().map(|note| note.entry(&self.terms)));
         form
     }
 
@@ -110,7 +116,7 @@ impl<'a> WordedPlan<'a> {
 
     /// Formats a load: `6 users`, `1.20 requests/s`. A count is rounded down.
     pub fn load(&self, load: f64) -> String {
-        loads::value(&self.plan.axis.unit.axis(), load)
+        loads::value(&self.plan.axis.of_answer(), load)
     }
 
     fn is_decided_by_recovery(&self) -> bool {
@@ -150,7 +156,7 @@ fn deciding_row(plan: &CapacityPlan) -> Option<&RequirementRow> {
 
 /// The verdict that a table or a further requirement gives.
 fn line_of_requirement(plan: &CapacityPlan, terms: &Terms) -> Line {
-    let axis = plan.axis.unit.axis();
+    let axis = plan.axis.of_answer();
     let row = deciding_row(plan);
     let observed =
         row.map_or("no requirement is set".to_owned(), |row| requirements::observed(plan, row, terms));
@@ -184,7 +190,12 @@ fn is_in_verdict(note: &Note) -> bool {
 fn is_stated_elsewhere(note: &Note, plan: &CapacityPlan, holds: bool) -> bool {
     let has_section = match note {
         Note::NextLimit { .. } | Note::Cost { cost: Cost::AtLoad { .. }, .. } => !holds,
+        Note::Fix { fix, .. } => {
+            !fix.raises.is_empty() && plan.changes().iter().any(|one| matches!(one.action, Action::Buy(_)))
+        }
         Note::ModelDemand { .. }
+        | Note::Kinds { .. }
+        | Note::Cost { cost: Cost::Bill { .. }, .. }
         | Note::WayToLimit { .. }
         | Note::SavingNeedsRun { .. }
         | Note::Caveat { caveat: Caveat::Imported(_), .. }

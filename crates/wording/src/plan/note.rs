@@ -2,6 +2,7 @@
 
 use ceiling_answer::answer::{Gap, Note, Row};
 use ceiling_answer::plan::Framework;
+use ceiling_core::metrics::DAYS_PER_MONTH;
 use ceiling_experiment::analysis::ScalingTable;
 use ceiling_numbers::{rough_percent, rounded};
 use ceiling_search::judge::{Effect, Flags, ForecastChecks, INPUT, NeedSubject, Rank, Support};
@@ -26,7 +27,11 @@ ceiling_answer::note_table! {
         /// A requirement fails at the target.
         FailedRequirement { limit: String, observed: String } => "failed_requirement", Rank::Result, Effect::Verdict;
         /// A change, and whether it reaches the target. A forecast from a recording may meet another limit.
-        Change { what: String, flags: Flags, reaches: Support, is_forecast: bool, remark: Option<String> } => "change", Rank::Result, Effect::None;
+        Change { what: String, flags: Flags, reaches: Support, is_forecast: bool, is_purchase: bool, remark: Option<String> } => "change", Rank::Result, Effect::None;
+        /// The bill, with the cost of a day before and after.
+        Bill { text: String, before: Option<f64>, after: Option<f64> } => "bill_of_plan", Rank::Result, Effect::None;
+        /// The request has a price of cores, but only one design.
+        UnusedCorePrice => "unused_core_price", Rank::Warning, Effect::None;
         /// The changes that do not reach the target.
         InsufficientChanges { changes: Vec<String> } => "insufficient_changes", Rank::Result, Effect::None;
         /// Why a plan lists no change.
@@ -84,14 +89,20 @@ impl PlanNote {
             | PlanNote::Unknown { gap: Gap::AssumedValues { .. } | Gap::AssumedCount { .. } } => {
                 entry.in_row(Row::Assumed, LabeledText::new(self.words(terms)))
             }
+            PlanNote::Bill { text, .. } => entry.in_row(Row::Cost, LabeledText::new(text.clone())).required(),
             PlanNote::NeededQuotas { .. } => entry.in_row(Row::Why, LabeledText::new(self.words(terms))),
             _ => entry,
         }
     }
 
-    /// The note as the row `Fix`, if it is a change of settings that a run has confirmed.
+    /// The note as the row `Fix` or `Buy`, if it is a change of settings that a run has confirmed.
     pub(super) fn fix(&self, terms: &Terms) -> Option<Entry> {
-        let PlanNote::Change { flags: own, reaches: Support::Supported, .. } = self else { return None };
+        let PlanNote::Change { flags: own, reaches: Support::Supported, is_purchase, .. } = self else {
+            return None;
+        };
+        if *is_purchase {
+            return Some(self.entry(terms).in_row(Row::Buy, LabeledText::new(self.words(terms))).required());
+        }
         let text = LabeledText::with_flags(flags(&own.settings, own.agent_count), self.words(terms));
         (*own != Flags::default()).then(|| self.entry(terms).in_row(Row::Fix, text))
     }
@@ -115,6 +126,10 @@ impl PlanNote {
             }
             PlanNote::Change { what, reaches, is_forecast, remark, .. } => {
                 change(what, *reaches, *is_forecast, remark.as_deref())
+            }
+            PlanNote::Bill { text, .. } => text.clone(),
+            PlanNote::UnusedCorePrice => {
+                "The price of a core has no effect, because the scenario has only one topology.".to_owned()
             }
             PlanNote::InsufficientChanges { changes } => format!("Not enough alone: {}.", changes.join("; ")),
             PlanNote::NoChange { cause } => no_change(*cause).to_owned(),
@@ -146,6 +161,10 @@ impl PlanNote {
                 number("needed_calls_per_minute", calls_per_minute / level),
                 number("needed_tokens_per_minute", tokens_per_minute.map(|tokens| tokens / level)),
             ],
+            PlanNote::Bill { before, after, .. } => {
+                let [before, after] = [before, after].map(|cost| cost.map(|cost| DAYS_PER_MONTH * cost));
+                vec![number("cost_per_month_before", before), number("cost_per_month_after", after)]
+            }
             PlanNote::NeedsOfTarget { checks } => of_needs(checks),
             PlanNote::TableCeiling { table } => {
                 let (least, most) = table.ceiling();

@@ -138,7 +138,15 @@ fn answer(worded: &WordedPlan<'_>) -> AnswerRecord {
     let gaps = plan.unknowns.iter().filter(|gap| !common.iter().any(|note| restates(gap, note)));
     let gaps = gaps.map(|gap| PlanNote::Unknown { gap: gap.clone() });
     let next_step = plan.unknowns.first().map(|gap| PlanNote::NextStep { gap: gap.clone() });
-    let notes = worded.notes_on_changes().into_iter().chain(gaps).chain(next_step);
+    let of_price = (plan.request.core_price.is_some() && plan.scenario().topologies.len() == 1)
+        .then_some(PlanNote::UnusedCorePrice);
+    let notes = worded
+        .notes_on_changes()
+        .into_iter()
+        .chain(worded.note_on_bill())
+        .chain(of_price)
+        .chain(gaps)
+        .chain(next_step);
     record.add_notes(notes.map(|note| note.record(&worded.terms)));
     record
 }

@@ -1,7 +1,7 @@
 //! Words a plan as titled tables and sentences.
 
 use ceiling_answer::answer::{Gap, Interval, Note};
-use ceiling_answer::basis::changes::Change;
+use ceiling_answer::basis::changes::{Action, Change};
 use ceiling_answer::plan::{Compared, Evidence, LimitRow, Performance, Point, Source};
 use ceiling_numbers::{rough_percent, rounded};
 use ceiling_search::judge::{Flags, Reach, StoredHeading, Support};
@@ -41,13 +41,22 @@ impl WordedPlan<'_> {
 
     fn estimate(&self, name: &str, load: Option<Interval>, cause: Option<String>) -> [String; 3] {
         let Some(load) = load else { return [name.to_owned(), "unknown".to_owned(), String::new()] };
-        let remarks = [loads::ends(&self.plan.axis.unit.axis(), load), cause];
+        let remarks = [loads::ends(&self.plan.axis.of_answer(), load), cause];
         [name.to_owned(), self.load(load.value), remarks.into_iter().flatten().collect::<Vec<_>>().join("; ")]
     }
 
     /// The evidence that follows the loads and the requirements.
-    pub fn sections(&self) -> [Section; 5] {
-        [self.checks(), self.headroom(), self.comparison(), self.sharing(), self.what_is_unknown()]
+    pub fn sections(&self) -> [Section; 7] {
+        let [kinds, bill] = [self.kinds(), self.bill()].map(Option::unwrap_or_default);
+        [
+            kinds,
+            bill,
+            self.checks(),
+            self.headroom(),
+            self.comparison(),
+            self.sharing(),
+            self.what_is_unknown(),
+        ]
     }
 
     /// The five checks of a forecast.
@@ -112,6 +121,10 @@ impl WordedPlan<'_> {
     /// The performance today, at the target, and after the first change.
     pub fn comparison(&self) -> Section {
         let plan = self.plan;
+        // Its rows would blend the kinds of work.
+        if plan.scenario().has_streams() {
+            return Section::default();
+        }
         if let Some(measured) = plan.table() {
             return table::comparison(plan, &measured.rows);
         }
@@ -240,6 +253,7 @@ impl WordedPlan<'_> {
             flags: if change.topology().is_none() { change.flags.clone() } else { Flags::default() },
             reaches: change.reaches_target,
             is_forecast: evidence.checks.is_some(),
+            is_purchase: matches!(change.action, Action::Buy(_)),
             remark: changes::remark(change, &self.terms),
         }));
         if !others.is_empty() {

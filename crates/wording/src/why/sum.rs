@@ -1,7 +1,8 @@
 //! Words the arithmetic of an answer.
 
-use ceiling_answer::answer::{Calls, Clients, Demand, Sum};
-use ceiling_core::metrics::{Server, SizeUnit};
+use ceiling_answer::answer::{Calls, Clients, Demand, Sum, Term, Terms as SumTerms};
+use ceiling_core::metrics::{Server, SizeUnit, UnitTimes};
+use ceiling_numbers::RateUnit;
 
 use super::quantities::{counted, noun, number, one_of, per, percent, rate, size, time};
 use crate::outlook::throughput;
@@ -51,6 +52,7 @@ pub(super) fn clauses(sum: &Sum, terms: &Terms) -> Vec<String> {
             counted(rate_hz * demand.amount / level, "agent"),
             at_peak(*is_peak)
         )],
+        Sum::Utilization { demand: Some(demand), terms: Some(own), .. } => of_terms(demand, own, terms),
         Sum::Utilization { demand, rate_hz, is_peak, clients, .. } => {
             let of_demand = demand.as_ref().map(|demand| {
                 format!(
@@ -73,6 +75,41 @@ pub(super) fn clauses(sum: &Sum, terms: &Terms) -> Vec<String> {
             number(*output_tokens)
         )],
     }
+}
+
+/// One sum for each kind of work, and their total.
+fn of_terms(demand: &Demand, own: &SumTerms, terms: &Terms) -> Vec<String> {
+    let closed = if own.has_closed_hours { ", with those from the closed hours" } else { "" };
+    let clause = |(index, term): (usize, &Term)| {
+        let mut demand = demand.clone();
+        demand.amount = term.amount;
+        let terms =
+            Terms { rate_unit: RateUnit::for_throughputs([term.rate_hz].into_iter()), ..terms.clone() };
+        let work =
+            term.kind.as_ref().map_or(format!("a {}", terms.work()), |kind| format!("a request of `{kind}`"));
+        let part =
+            if index + 1 == own.list.len() { period(own.period.as_ref()) + closed } else { String::new() };
+        format!("{work} {}:\n{}{part}", takes(&demand), utilization(&demand, term.rate_hz, &terms))
+    };
+    let total: f64 = own.list.iter().map(|term| term.rate_hz * term.amount / demand.size.per_s()).sum();
+    let total = (own.list.len() > 1).then(|| format!("together, that is {}", percent(total)));
+    own.list.iter().enumerate().map(clause).chain(total).collect()
+}
+
+/// Divides the time for which a request holds a unit, if that starts on demand or is kept.
+pub(super) fn unit_times(demand: &Demand) -> Option<String> {
+    let UnitTimes { start_s, starting_ratio, kept_ratio } = demand.unit_times?;
+    let [starting_s, kept_s] = [starting_ratio, kept_ratio].map(|ratio| ratio * demand.amount);
+    let starts = match starting_s / start_s {
+        _ if starting_s == 0.0 => String::new(),
+        count if count < 1.005 => format!(" + {} cold × {}", percent(count), time(start_s)),
+        count => format!(" + {} × {}", counted(count, "start"), time(start_s)),
+    };
+    let kept = if kept_s > 0.0 { format!(" + {} kept", time(kept_s)) } else { String::new() };
+    Some(format!(
+        "that time is {} of work{starts}{kept}",
+        time((demand.amount - starting_s - kept_s).max(0.0))
+    ))
 }
 
 fn backlog(

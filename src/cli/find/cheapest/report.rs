@@ -78,7 +78,7 @@ mod tests {
     use super::*;
 
     fn need(key: &str, current: f64, value: Option<f64>, price: f64) -> Need {
-        let key = VariedKey { key: key.to_owned(), value: current, unit: String::new(), is_whole: true };
+        let key = VariedKey::new(key, current, "", true);
         Need { knob: PricedKnob { key, current, ends: (1.0, 100.0), price }, value }
     }
 

@@ -105,9 +105,10 @@ pub(in crate::cli) struct PlanOptions {
 #[derive(Args, Debug)]
 #[group(multiple = false)]
 struct TargetOptions {
-    /// Plan for FACTOR times today's load. [default: today's load]
-    #[arg(long, value_name = "FACTOR", value_parser = factor, allow_negative_numbers = true)]
-    scale: Option<f64>,
+    /// Plan for FACTOR times today's load. Can be repeated: KIND=FACTOR gives a kind of work with its own arrivals another
+    /// factor. [default: today's load]
+    #[arg(long, value_name = "FACTOR", value_parser = scale, allow_negative_numbers = true)]
+    scale: Vec<(Option<String>, f64)>,
     /// Plan for N users, or N agents if the scenario counts agents.
     #[arg(long, value_name = "N", value_parser = one_or_more, allow_negative_numbers = true)]
     users: Option<u64>,
@@ -131,6 +132,13 @@ pub(in crate::cli) fn factor(text: &str) -> Result<f64, String> {
         .ok_or_else(|| "expected a factor above zero, such as 10 or 1.5".to_owned())
 }
 
+/// A factor, after the name of a kind of work if it has one.
+fn scale(text: &str) -> Result<(Option<String>, f64), String> {
+    let (kind, own) =
+        text.rsplit_once('=').map_or((None, text), |(kind, own)| (Some(kind.trim().to_owned()), own));
+    Ok((kind, factor(own)?))
+}
+
 fn price(text: &str) -> Result<f64, String> {
     let price = text.trim().parse::<f64>().ok().filter(|price| price.is_finite() && *price > 0.0);
     price.ok_or_else(|| "expected a number above zero, without a currency, such as 30".to_owned())
@@ -148,9 +156,13 @@ pub(in crate::cli) fn rate_hz(text: &str) -> Result<f64, String> {
 
 impl TargetOptions {
     fn target(&self) -> Target {
-        let given =
-            self.scale.map(Target::Scale).or(self.users.map(Target::Users)).or(self.rate.map(Target::Rate));
-        given.unwrap_or_default()
+        let common =
+            self.scale.iter().rfind(|(kind, _)| kind.is_none()).map(|(_, factor)| Target::Scale(*factor));
+        common.or(self.users.map(Target::Users)).or(self.rate.map(Target::Rate)).unwrap_or_default()
+    }
+
+    fn kind_factors(&self) -> Vec<(String, f64)> {
+        self.scale.iter().filter_map(|(kind, factor)| Some((kind.clone()?, *factor))).collect()
     }
 }
 
@@ -247,6 +259,7 @@ fn planned(
     interrupt.set_work(progress, system.destination.directory());
     let request = PlanRequest {
         target: options.target.target(),
+        kind_factors: options.target.kind_factors(),
         topology: options.topology.clone(),
         report: system.report.clone(),
         queries,

@@ -14,6 +14,8 @@ crate::note_table! {
         /// The ranges of the presets' CPU times that move the answer.
         RangedPresets { ends_s: Vec<[f64; 2]>, is_per_call: bool, part: PresetPart, follows_keys: bool, spread: f64 }
             => "ranged_presets", Rank::Basis, Effect::Ratio(*spread);
+        /// This fraction of the tasks is repeated, and the scenario does not say whether a repeat keeps its duration.
+        RepeatDuration { ratio: f64, is_of_conflicts: bool } => "repeat_duration", Rank::Basis, Effect::Unknown;
         /// A sweep omits the range of a preset.
         SweptPreset => "swept_preset", Rank::Basis, Effect::Unknown;
         /// The parameters of the queries are no preset and no fit.

@@ -1,5 +1,6 @@
 //! What an answer says about the cost.
 
+use ceiling_core::metrics::Bill;
 use ceiling_experiment::analysis::Estimate;
 use ceiling_search::judge::{Effect, Rank};
 
@@ -13,6 +14,9 @@ crate::note_table! {
         /// matters less if it `follows_total`, the cost of one job.
         AtLoad { load: Load, each: Estimate, daily: Option<Estimate>, expired: Option<Estimate>, failed_ratio: Option<f64>, follows_total: bool }
             => "cost", if *follows_total { Rank::Detail } else { Rank::Result }, failed_ratio.map_or(Effect::None, Effect::Ratio);
+        /// The bill at a load, with the cost of a day and of a request. One job has only a total, which is `day_count` days of it.
+        Bill { load: Load, bill: Box<Bill>, daily: Estimate, each: Option<Estimate>, day_count: Option<f64>, failed_ratio: Option<f64>, lacks_tokens: bool }
+            => "bill", Rank::Result, failed_ratio.map_or(Effect::None, Effect::Ratio);
         /// The cost of one job if it is known, and the agent count whose failure leaves it without a speed-up.
         OfJob { agent_count: u32, total: Option<Estimate>, failing_count: Option<u32> } => "cost_of_job", Rank::Result, Effect::None;
         /// The cost of the first seconds of a job that does not end.

@@ -13,6 +13,8 @@ pub enum Row {
     Why,
     /// A simulated change.
     Fix,
+    /// The cheapest purchase.
+    Buy,
     /// The next limit.
     Next,
     /// The cost.
@@ -21,6 +23,8 @@ pub enum Row {
     Stall,
     /// The inputs that the user has not measured.
     Assumed,
+    /// The table of the kinds that have streams.
+    Kinds,
     /// The table of the kinds and periods.
     Groups,
 }
@@ -36,6 +40,7 @@ impl Note {
             Note::Recovery { .. } | Note::AfterCollapse { .. } | Note::CureOptions { .. } => Row::Stall,
             Note::Assumed { .. } | Note::Caveat { caveat: Caveat::UnorderedRetries, .. } => Row::Assumed,
             Note::Groups { .. } => Row::Groups,
+            Note::Kinds { .. } => Row::Kinds,
             _ => return None,
         })
     }

@@ -1,5 +1,6 @@
 //! The notes on what an answer rests on: the assumed inputs, and what their ranges do.
 
+use ceiling_core::metrics::MetricKey;
 use ceiling_search::judge::{AnswerRange, DecidingDefault, Headline, RangedInput, Support};
 
 use crate::answer::note::facts::spread;
@@ -8,6 +9,9 @@ use crate::answer::{Assumption, Note, Observed};
 
 /// A range of the latency or the cost is stated from this factor upward.
 const WIDE_FACTOR_MIN: f64 = 1.1;
+
+/// The duration of a repeated task matters if more than this fraction of the tasks is repeated.
+const REPEATED_RATIO_MIN: f64 = 0.01;
 
 /// What the ranges of the inputs, and constant durations, do to the answer on one topology.
 pub(super) fn notes(observed: &Observed<'_>) -> Vec<Note> {
@@ -37,10 +41,25 @@ pub(in crate::answer) fn shared(all: &[Observed<'_>]) -> Vec<Note> {
 
     let mut assumptions = Vec::from_iter((!defaults.is_empty()).then_some(Assumption::Defaults { defaults }));
     assumptions.extend(inputs(&ranges));
+    assumptions.extend(all.iter().find_map(repeat_duration));
     assumptions.extend(all.iter().any(is_swept).then_some(Assumption::SweptPreset));
     assumptions.extend(queries.filter(|one| one.sample_count.is_none()).map(|_| Assumption::Queries));
     assumptions.sort_by(|one, other| other.effect().size().total_cmp(&one.effect().size()));
     assumptions.into_iter().map(|assumption| Note::Assumed { assumption }).collect()
+}
+
+/// The default of `repeat_duration`, if many tasks are repeated and their durations vary.
+fn repeat_duration(observed: &Observed<'_>) -> Option<Assumption> {
+    let scenario = observed.scenario();
+    let at = observed.focus().filter(|_| {
+        scenario.workload.repeats.duration.is_none() && scenario.unqueued().variance_ratio() > 0.0
+    })?;
+    let after_crashes = at.mean(MetricKey::Redone) / at.mean(MetricKey::DecideMean).max(f64::MIN_POSITIVE);
+    let [of_conflicts, others] =
+        [at.mean(MetricKey::ConflictingWrites), at.mean(MetricKey::DoneAgain) + after_crashes];
+    let ratio = of_conflicts.max(others);
+    (ratio > REPEATED_RATIO_MIN)
+        .then_some(Assumption::RepeatDuration { ratio, is_of_conflicts: of_conflicts > others })
 }
 
 /// The verdict differs within a range that the answer does not otherwise show.

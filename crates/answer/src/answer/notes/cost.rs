@@ -4,11 +4,12 @@ use std::collections::BTreeSet;
 
 use ceiling_core::metrics::{MetricKey, RunStatus};
 use ceiling_experiment::run::{RunResult, judged_estimate};
+use ceiling_model::swarm::ModelConfig;
 use ceiling_scenario::Loaded;
 use ceiling_search::judge::Judgement;
 use ceiling_search::judge::measured::Measured;
 
-use crate::answer::{Cost, MissingCost, Note, Observed, Simulated};
+use crate::answer::{Cost, MissingCost, Note, Observed, Simulated, mean_bill};
 
 /// Failed requests below this fraction hardly change a cost.
 const FAILED_RATIO_MIN: f64 = 0.01;
@@ -21,11 +22,41 @@ pub(super) fn notes(observed: &Observed<'_>) -> Vec<Note> {
         true => observed.focus(),
         false => at_ceiling(observed).or_else(|| if holds { observed.focus() } else { typical(observed) }),
     };
+    if observed.scenario().is_product()
+        && !(observed.scenario().is_one_job() && !observed.scenario().pools().have_prices())
+    {
+        let stated = observed.at_stated_load().filter(|_| !observed.asks_for_ceiling());
+        return Vec::from_iter(
+            stated.or(priced).and_then(|one| bill(observed, &one)).map(|cost| Note::Cost { cost }),
+        );
+    }
     let priced = priced.filter(|_| observed.scenario().named_models().is_some());
     // Near a very low ceiling, some runs have no request.
     let cost =
         priced.and_then(|one| at_load(observed, &one).or_else(|| at_load(observed, &typical(observed)?)));
     Vec::from_iter(cost.map(|cost| Note::Cost { cost }))
+}
+
+/// The load of a peak phase does not last all day, so it has no bill.
+fn bill(observed: &Observed<'_>, simulated: &Simulated<'_>) -> Option<Cost> {
+    let scenario = observed.scenario();
+    let daily = simulated
+        .estimate(MetricKey::CostPerDay)
+        .filter(|cost| cost.mean > 0.0 && simulated.is_as_written)?;
+    let has_tokens = simulated.mean(MetricKey::InputTokens) + simulated.mean(MetricKey::OutputTokens) > 0.0;
+    let is_unpriced = |model: &ModelConfig| {
+        scenario.models.servers[usize::from(model.server)].pool.price_per_hour.is_none()
+    };
+    let has_unpriced_model = scenario.named_models().is_none_or(|models| models.list.iter().any(is_unpriced));
+    Some(Cost::Bill {
+        load: simulated.load.clone(),
+        bill: Box::new(mean_bill(simulated.runs)?),
+        daily,
+        each: simulated.estimate(MetricKey::CostPerRequest).filter(|_| !scenario.has_streams()),
+        day_count: simulated.estimate(MetricKey::TotalCost).map(|total| total.mean / daily.mean),
+        failed_ratio: failed_ratio(simulated.runs),
+        lacks_tokens: has_tokens && has_unpriced_model && !scenario.billing().has_prices(),
+    })
 }
 
 fn at_ceiling<'a>(observed: &Observed<'a>) -> Option<Simulated<'a>> {
@@ -77,7 +108,8 @@ fn missing(loaded: &Loaded, simulated: &[Simulated<'_>]) -> Option<MissingCost> 
     let has = |metric| simulated.iter().any(|one| one.mean(metric) > 0.0);
     let [has_input, has_output] = [MetricKey::InputTokens, MetricKey::OutputTokens].map(has);
     if !scenario.billing().has_prices() {
-        let is_asked = scenario.is_one_job() && scenario.recording.is_none();
+        let is_asked =
+            scenario.is_one_job() && scenario.recording.is_none() && !scenario.pools().have_prices();
         return (is_asked && (has_input || has_output)).then_some(MissingCost::Prices);
     }
     let of_models = unpriced_models(loaded, runs());
@@ -105,7 +137,14 @@ pub fn unpriced_models<'a>(
     let uses = measured.flat_map(|run| run.judged().figures.models());
     let unpriced =
         uses.filter(|one| one.cost.is_none() && one.tokens.values().iter().any(|count| *count > 0.0));
-    let names: BTreeSet<String> = unpriced.map(|one| one.name.clone()).collect();
+    let is_paid_by_the_hour = |name: &String| {
+        let models = &loaded.scenario.models;
+        models.list.iter().any(|model| {
+            model.name == *name && models.servers[usize::from(model.server)].pool.price_per_hour.is_some()
+        })
+    };
+    let names: BTreeSet<String> =
+        unpriced.map(|one| one.name.clone()).filter(|name| !is_paid_by_the_hour(name)).collect();
     let are_declared = names.iter().all(|name| loaded.file.model.iter().any(|model| model.name == *name));
     (!names.is_empty()).then(|| MissingCost::PricesOfModels { names: Vec::from_iter(names), are_declared })
 }

@@ -39,7 +39,11 @@ pub enum WorkPart {
 }
 
 pub(super) fn notes(observed: &Observed<'_>) -> Vec<Note> {
-    let Some(at) = simulated(observed) else { return Vec::new() };
+    let Some(at) = simulated(observed)
+        .filter(|_| !observed.scenario().has_streams() || !observed.scenario().faults.is_empty())
+    else {
+        return Vec::new();
+    };
     // The table has the work of the events too.
     let written: Vec<RunResult> = at.runs.iter().map(RunResult::as_written).collect();
     let at = Simulated { runs: if observed.scenario().has_events() { &written } else { at.runs }, ..at };
@@ -84,7 +88,9 @@ fn rows(scenario: &Scenario, at: &Simulated<'_>) -> Vec<GroupRow> {
         let p95_s = judged_estimate(&own, MetricKey::TaskLatencyP95).map(|time| time.mean);
         GroupRow { failed_ratio: runs.failed_ratio(Some(index)), p95_s, bottleneck: None, part }
     };
-    let all = parts.enumerate().map(row).chain(otherwise(runs));
+    // With streams, the kinds have a table of their own, and a phase would blend them.
+    let is_listed = |(_, part): &(usize, WorkPart)| !scenario.has_streams() || *part == WorkPart::Fault;
+    let all = parts.enumerate().filter(is_listed).map(row).chain(otherwise(runs));
     all.filter(|row| row.p95_s.is_some() || row.failed_ratio > 0.0).collect()
 }
 

@@ -3,7 +3,7 @@
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::metrics::{
     Figures, LogPeak, MetricKey, Overhead, Period, ResourceId, ResourceKind, ResourceLoad, Server, Size,
-    StatedLoad,
+    StatedLoad, UnitTimes,
 };
 use ceiling_experiment::run::{QueueLoad, queue_loads};
 use ceiling_numbers::rounded;
@@ -41,6 +41,8 @@ pub struct Demand {
     pub peak_ratio: f64,
     /// The peak of a log in which the resource is fullest. `peak_ratio` is then its rate as a multiple of the mean.
     pub peak: Option<LogPeak>,
+    /// The parts of the amount in which a unit starts or is kept.
+    pub unit_times: Option<UnitTimes>,
 }
 
 impl Demand {
@@ -60,6 +62,7 @@ impl Demand {
             call_count: None,
             period: None,
             peak: None,
+            unit_times: None,
             peak_ratio: loads.map_or(1.0, |(lasting, peak)| rounded(lasting / peak, 6)),
         })
     }
@@ -78,7 +81,7 @@ impl Demand {
         let amount = used.own_ratio() * used.per_request(runs.mean_of(|report| report.ended_hz));
         let demand = Demand::new(scenario, resource, size, used.usual_demand.unwrap_or(amount))?;
         let call_count = call_count(runs, &resource.id).filter(|_| used.usual_demand.is_none());
-        Some(Demand { call_count, ..demand })
+        Some(Demand { call_count, unit_times: used.unit_times, ..demand })
     }
 
     /// The demand on a `queue` of the runs in focus.

@@ -65,6 +65,10 @@ impl Discrepancy {
             Sum::Utilization { demand, level, rate_hz, clients, .. } => {
                 let capacity_hz = demand.as_ref().map_or(f64::INFINITY, Demand::capacity_hz);
                 let utilization = rate_hz / capacity_hz;
+                // A request fails with any of its calls, so the excess over a shared limit says little about each kind.
+                if focus.is_of_losses() && focus.scenario().has_streams() && utilization > 1.0 {
+                    return None;
+                }
                 if focus.is_of_losses() {
                     return Discrepancy::of_failures(focus, utilization);
                 }
@@ -130,7 +134,12 @@ impl Discrepancy {
 
     /// A saturated resource cannot show how much more it is offered.
     fn of_utilization(focus: &Focus<'_>, sum_ratio: f64) -> Option<Discrepancy> {
-        let measured = focus.bottleneck.as_ref()?.estimate()?;
+        // The work of a batch counts from its arrival, and its sum spreads that over its time.
+        let queue = focus
+            .bottleneck
+            .as_ref()
+            .filter(|queue| queue.period.iter().all(|period| period.batches.is_empty()))?;
+        let measured = queue.estimate()?;
         let matters = sum_ratio > 0.0 && (measured.mean >= UTILIZATION_MIN || focus.is_of_utilization());
         let is_capped = measured.mean >= CONGESTED_RATIO && sum_ratio > measured.mean;
         let is_beyond = (measured.mean - sum_ratio).abs() > measured.half_width.unwrap_or(0.0);

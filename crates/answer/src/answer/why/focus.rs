@@ -307,7 +307,9 @@ impl<'a> Focus<'a> {
         let is_open =
             matches!(sum, Sum::Utilization { clients: None, .. }) && self.scenario().grows_with_agents();
         let is_of_key = matches!(self.at.load.axis, Axis::Key { .. }) && !matches!(sum, Sum::Capacity { .. });
-        let is_lighter = self.observed.hopeless().is_some() && !self.observed.is_stated(&self.at);
+        let has_terms = matches!(sum, Sum::Utilization { terms: Some(_), .. });
+        let is_lighter =
+            (has_terms || self.observed.hopeless().is_some()) && !self.observed.is_stated(&self.at);
         (is_open && self.at.load.axis.is_count() || is_of_key || is_lighter)
             .then(|| Load { agent_count: None, ..self.at.load.clone() })
     }

@@ -5,7 +5,7 @@ use ceiling_core::metrics::{Figures, MetricKey, Overhead, ResourceId, Server};
 use ceiling_core::random::Sampler;
 use ceiling_experiment::analysis::round_up;
 use ceiling_model::swarm::Assignment;
-use ceiling_model::workload::ArrivalPlan;
+use ceiling_model::workload::{ArrivalPlan, Bursts};
 use ceiling_numbers::rounded;
 use ceiling_scenario::{LimitedByDefault, Parameter, ScenarioFile, number_and_unit};
 use ceiling_search::judge::measured::mean;
@@ -72,8 +72,10 @@ impl Lever {
         let keys = Keys(focus);
         let size = keys.file().keys().size_of(focus.observed.topology, id)?;
         let written: f64 = size.text.parse().ok()?;
-        let [larger, largest] = [1.5, 2.25].map(|factor| round_up(factor * written, true).to_string());
-        Some(keys.with_values(&size.path, &[&larger, &largest]))
+        let sized = |factor: f64| {
+            keys.file().keys().sized(focus.observed.topology, &size.path, round_up(factor * written, true))
+        };
+        Some(Lever { key: keys.flag_key(&size.path), cures: [1.5, 2.25].map(sized).into() })
     }
 
     /// The key that lets work wait while an agent is idle, if there is one.
@@ -86,7 +88,8 @@ impl Lever {
         let has_batches = keys.of_strategy(&["batch"]).is_some_and(|batch| batch.text != "1");
         let has_idle_assignment = strategy.assignments().contains(&Assignment::AnyIdle);
         Some(match () {
-            () if strategy.effects().scales_agents => own("scaling", &[]),
+            () if topology.scaling.is_some() => own("scaling", &[]),
+            () if keys.file().agent.scaling.is_some() => Lever::named("agent.scaling"),
             () if has_batches => own("batch", &["1"]),
             () if strategy.effects().chooses_at_random || keys.of_strategy(&["forwards"]).is_some() => {
                 own("forwards", &["10", "100"])
@@ -102,7 +105,7 @@ impl Lever {
     pub(super) fn is_cold_start(focus: &Focus<'_>, time_s: f64) -> bool {
         let keys = Keys(focus);
         let poll = keys.of_strategy(&POLL_KEYS).and_then(|one| one.text.parse::<SimDuration>().ok());
-        keys.file().topology[focus.observed.topology].coordination.effects().scales_agents
+        focus.scenario().scales_agents(&focus.scenario().topologies[focus.observed.topology])
             && poll.is_none_or(|interval| time_s > interval.as_s())
     }
 
@@ -244,7 +247,7 @@ impl Keys<'_> {
     fn of_arrivals(&self) -> Lever {
         let workload = &self.0.scenario().workload;
         match workload.arrivals {
-            ArrivalPlan::Bursts { every, .. } => {
+            ArrivalPlan::Bursts(Bursts { every: Some(every), .. }) => {
                 let cures = vec![format!("workload.arrivals.bursts.jitter={}s", every.as_s())];
                 Lever { cures, ..Lever::named("workload.arrivals.bursts") }
             }

@@ -2,6 +2,7 @@
 
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::metrics::{Figures, MetricKey, ModelUse, Server, StatedLoad};
+use ceiling_experiment::run::QueueLoad;
 use ceiling_experiment::run::queues::IDLE_RATIO;
 use ceiling_model::swarm::Headcount;
 use ceiling_search::judge::allowed_utilization;
@@ -9,6 +10,7 @@ use ceiling_search::judge::measured::{Measured, mean};
 
 use super::demand::Demand;
 use super::focus::{Focus, Standing};
+use super::terms::Terms;
 
 /// The sum that answers the question of a verdict. `level` is the utilization that the requirements allow.
 #[derive(Clone, Debug)]
@@ -21,9 +23,17 @@ pub enum Sum {
     /// The rate × the demand is the agents that are needed.
     #[non_exhaustive]
     Agents { demand: Demand, level: f64, rate_hz: f64, is_peak: bool },
-    /// The rate × the demand ÷ the size is the utilization, if any resource has a limit.
+    /// The rate × the demand ÷ the size is the utilization, if any resource has a limit. With streams or a timetable, its `terms`
+    /// add up to that.
     #[non_exhaustive]
-    Utilization { demand: Option<Demand>, level: f64, rate_hz: f64, is_peak: bool, clients: Option<Clients> },
+    Utilization {
+        demand: Option<Demand>,
+        level: f64,
+        rate_hz: f64,
+        is_peak: bool,
+        clients: Option<Clients>,
+        terms: Option<Terms>,
+    },
     /// The jobs × the demand ÷ the size is the time for a backlog. Further arrivals leave `spare_ratio` of the size. With
     /// the demand on agents, a `deadline` in seconds gives the agents that are needed.
     #[non_exhaustive]
@@ -64,8 +74,14 @@ pub struct Calls {
 }
 
 impl Sum {
-    const EMPTY: Sum =
-        Sum::Utilization { demand: None, level: 1.0, rate_hz: 0.0, is_peak: false, clients: None };
+    const EMPTY: Sum = Sum::Utilization {
+        demand: None,
+        level: 1.0,
+        rate_hz: 0.0,
+        is_peak: false,
+        clients: None,
+        terms: None,
+    };
 
     pub(super) fn of(focus: &Focus<'_>) -> Option<Sum> {
         if !focus.source.has_ended() {
@@ -74,7 +90,17 @@ impl Sum {
         let bottleneck = focus.bottleneck.as_ref().filter(|queue| queue.resource.utilization >= IDLE_RATIO);
         if let Some(server) = bottleneck.and_then(|queue| queue.resource.hosting_server()) {
             let is_own = |calls: &Calls| *server == Server::Model(calls.model.clone());
-            return Calls::all(focus.source).into_iter().find(is_own).map(|calls| Sum::Calls { calls });
+            // The calls of a mean request would blend the kinds.
+            let calls =
+                Calls::all(focus.source).into_iter().find(is_own).filter(|_| !focus.scenario().has_streams());
+            return calls.map(|calls| Sum::Calls { calls });
+        }
+        let is_open = matches!(focus.measured.load(), Some(StatedLoad::Rate { .. }));
+        let needs_terms = |queue: &&QueueLoad| Terms::are_needed(focus.scenario(), &queue.resource.id);
+        if focus.scenario().has_streams() || is_open && bottleneck.as_ref().is_some_and(needs_terms) {
+            return bottleneck
+                .and_then(|queue| Sum::of_terms(focus, queue))
+                .or(focus.is_of_losses().then_some(Sum::EMPTY));
         }
         let demand = match bottleneck {
             Some(queue) => Some(Demand::of(focus, queue)?),
@@ -107,6 +133,19 @@ impl Sum {
             Sum::Utilization { demand, .. } => demand.as_ref(),
             Sum::Calls { .. } => None,
         }
+    }
+
+    fn of_terms(focus: &Focus<'_>, queue: &QueueLoad) -> Option<Sum> {
+        let (terms, demand) = Terms::of(focus, queue)?;
+        let level = allowed_utilization(focus.scenario(), &demand.resource);
+        Some(Sum::Utilization {
+            demand: Some(demand),
+            level,
+            rate_hz: terms.rate_hz(),
+            is_peak: false,
+            clients: None,
+            terms: Some(terms),
+        })
     }
 
     fn of_backlog(focus: &Focus<'_>) -> Option<Sum> {
@@ -189,6 +228,7 @@ impl Sum {
             rate_hz,
             is_peak: scenario.peak_load().is_some() && peak_ratio == 1.0,
             clients,
+            terms: None,
         })
     }
 }

@@ -3,7 +3,7 @@
 use ceiling_core::metrics::{Burst, Delay, MetricKey, Overhead, Period, ResourceId, Tail};
 use ceiling_experiment::run::queues::runs_of_group;
 use ceiling_experiment::run::{PartRuns, queue_loads, worst_period};
-use ceiling_model::workload::ArrivalPlan;
+use ceiling_model::workload::{ArrivalPlan, Bursts};
 use ceiling_scenario::may_use;
 use ceiling_search::judge::measured::{Measured, component_s, judged_components, mean};
 
@@ -249,7 +249,7 @@ pub(super) fn burst(focus: &Focus<'_>, id: &ResourceId) -> Option<Burst> {
     let kind_count = if focus.scenario().replays_log() { workload.kinds.0.len() } else { 0 };
     let is_used_by_all = (0..kind_count).all(|kind| may_use(focus.scenario(), kind, id));
     let utilization = runs.resource(id).filter(|_| is_used_by_all)?.offered_ratio;
-    let is_periodic = matches!(workload.arrivals, ArrivalPlan::Bursts { count: 2.., .. });
+    let is_periodic = matches!(workload.arrivals, ArrivalPlan::Bursts(Bursts { count: 2.., .. }));
     // A rare burst is missing from most short runs, so each run counts by its requests.
     let of_length = |(index, one): (usize, &Burst)| Burst {
         count: runs.mean_of(|report| report.arrived_count * report.bursts[index].count)

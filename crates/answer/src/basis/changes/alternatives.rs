@@ -148,10 +148,15 @@ fn leases(loaded: &Loaded, topology: usize) -> Vec<Step> {
 
 /// Routes by prefix affinity at the self-hosted models that have several replicas and another router.
 fn affinity(loaded: &Loaded) -> Option<Step> {
-    let servers =
-        loaded.file.model.iter().enumerate().filter_map(|(index, model)| Some((index, model.server?)));
-    let blind = servers
-        .filter(|(_, server)| server.replicas > 1 && server.router != Some(RouterFile::PrefixAffinity));
+    let servers = loaded
+        .file
+        .model
+        .iter()
+        .enumerate()
+        .filter_map(|(index, model)| Some((index, model.server.as_ref()?)));
+    let blind = servers.filter(|(_, server)| {
+        server.replicas.highest() > 1 && server.router != Some(RouterFile::PrefixAffinity)
+    });
     Step::new(
         Action::PrefixAffinity,
         blind.map(|(index, _)| format!("model[{index}].server.router=prefix_affinity")),

@@ -158,7 +158,7 @@ impl Design {
         let sized =
             Variant::new(&study, study.base(), done.cell.topology, original.execution()).in_cell(done.cell);
         let recovery =
-            recovery(&RecoveryRequest { original: sized, setting: None, runs: &done.runs, budget })?;
+            recovery(&RecoveryRequest { original: sized, settings: None, runs: &done.runs, budget })?;
         self.recovers = recovery.map_or(Support::Unknown, |one| one.support());
         if is_required && self.recovers != Support::Supported {
             self.obstacle = Some(Unsized::NoRecovery);

@@ -12,6 +12,7 @@ use ceiling_search::search::what_if::{
 
 use super::light;
 use super::limits::{Limits, Raised};
+use super::resized::{Resized, flags_of};
 use crate::answer::why::focus::Focus;
 use crate::answer::why::levers::Lever;
 use crate::answer::{Demand, Grid, Observed, Why};
@@ -77,7 +78,10 @@ impl<'a> FailingLoad<'a> {
             }
         }
         match raises_limits.then(|| Limits::least(self)).transpose()? {
-            Some(Raised::Enough(flags, raises)) => self.confirmed(flags, raises, load),
+            Some(Raised::Enough(changes)) => {
+                let (flags, raises) = self.flags_of(&changes);
+                self.confirmed(flags, raises, load)
+            }
             _ => Ok(None),
         }
     }
@@ -102,6 +106,11 @@ impl<'a> FailingLoad<'a> {
         let lever = Why::at(&focus).and_then(|why| Lever::of(&focus, &why.cause?));
         let settings = lever.into_iter().flat_map(|lever| lever.cures);
         settings.map(|setting| Flags::of(vec![setting])).chain(fewer_agents(&focus)).collect()
+    }
+
+    /// The flags that make these `changes`, and what they change in the user's terms.
+    pub(in crate::basis) fn flags_of(&self, changes: &[Resized]) -> (Flags, Vec<Raise>) {
+        self.variant.loaded().map(|loaded| flags_of(loaded, self.variant.cell(), changes)).unwrap_or_default()
     }
 
     /// `flags`, with those that make the runs long enough to judge.

@@ -14,6 +14,7 @@ use ceiling_search::judge::{DeadlockedRuns, Flags, Judgement, Raise, Violation};
 use ceiling_search::search::what_if::{JudgedRuns, Size, Variant, cheapest_sizes};
 
 use super::failing_load::{FailingLoad, done_s};
+use super::resized::{Resized, flags_of};
 use crate::basis::dimension::{
     AGENTS, Dimension, GUESSED_UTILIZATION_MAX, HELP_MIN, Kind, WIDENING_COUNT_MAX, WIDENING_FACTOR,
     has_idle_traffic, tight,
@@ -30,8 +31,8 @@ const RELEVANT_RATIO_MIN: f64 = 0.05;
 
 /// How the search for higher limits ends.
 pub(in crate::basis) enum Raised {
-    /// The load holds with these flags, which raise these limits.
-    Enough(Flags, Vec<Raise>),
+    /// The load holds with these higher limits.
+    Enough(Vec<Resized>),
     /// It fails even with ample limits.
     Unmet(Box<Judgement>),
     /// No limit can be raised, or the runs with higher ones show nothing.
@@ -53,6 +54,8 @@ struct Limit {
     written: f64,
     /// Its value in the last run.
     ample: f64,
+    /// The slots of a machine, of which it must be a multiple.
+    step: f64,
 }
 
 impl<'a> Limits<'a> {
@@ -101,7 +104,7 @@ impl<'a> Limits<'a> {
         for dimension in largest_first(seen.filter(|one| one.demand.is_finite()).collect()) {
             limits.raise(&dimension, dimension.ample());
         }
-        limits.change(&limits.guesses())
+        flags_of(loaded, limits.cell, &limits.changes(&limits.guesses()))
     }
 
     /// Takes the demands in a run with the ample values, and raises the limits that are tight in it. Returns whether there are any.
@@ -121,12 +124,27 @@ impl<'a> Limits<'a> {
 
     /// Multiplies the limits for which work waits in the runs. Returns whether a key sets any of them.
     fn widen(&mut self, done: &JudgedRuns) -> bool {
-        let seen =
-            largest_first(obstacles(done).iter().filter_map(|one| self.dimension(one, done)).collect());
+        let mut obstacles = obstacles(done);
+        // An autoscaler whose maximum is ample keeps work waiting only while its machines start.
+        let count = obstacles.len();
+        obstacles.retain(|one| {
+            let least = Dimension::least_of(self.loaded, done, one);
+            least.inspect(|(dimension, most)| self.raise_least(dimension, *most)).is_none()
+        });
+        let seen = largest_first(obstacles.iter().filter_map(|one| self.dimension(one, done)).collect());
         for dimension in &seen {
             self.raise(dimension, WIDENING_FACTOR * dimension.written.unwrap_or(0.0));
         }
-        !seen.is_empty()
+        !seen.is_empty() || obstacles.len() < count
+    }
+
+    /// Keeps the `most` machines of an autoscaler running.
+    fn raise_least(&mut self, dimension: &Dimension, most: f64) {
+        self.raise(dimension, 1.0);
+        self.all
+            .iter_mut()
+            .filter(|limit| limit.dimension.key == dimension.key)
+            .for_each(|limit| limit.ample = most);
     }
 
     /// The dimension of a resource in runs with the ample values. Its written value is the one in those runs.
@@ -150,7 +168,8 @@ impl<'a> Limits<'a> {
     fn raise(&mut self, dimension: &Dimension, value: f64) {
         if self.all.iter().all(|limit| limit.dimension.key != dimension.key) {
             let written = dimension.written.unwrap_or(0.0);
-            self.all.push(Limit { dimension: dimension.clone(), written, ample: written });
+            let step = self.loaded.file.keys().size_step(self.cell.topology, &dimension.key);
+            self.all.push(Limit { dimension: dimension.clone(), written, ample: written, step });
         }
         for limit in self.all.iter_mut().filter(|limit| limit.dimension.key == dimension.key) {
             limit.ample = limit.ample.max(limit.rounded_up(value));
@@ -175,8 +194,8 @@ impl<'a> Limits<'a> {
                 values = safer;
             }
         }
-        let (flags, raises) = self.change(&values);
-        Ok(if raises.is_empty() { Raised::Nothing } else { Raised::Enough(flags, raises) })
+        let changes = self.changes(&values);
+        Ok(if changes.is_empty() { Raised::Nothing } else { Raised::Enough(changes) })
     }
 
     fn with_headroom(&self, values: &[f64]) -> Vec<f64> {
@@ -196,34 +215,15 @@ impl<'a> Limits<'a> {
     }
 
     fn variant<'v>(&self, failing: &FailingLoad<'v>, values: &[f64]) -> Variant<'v> {
-        failing.variant.with_flags(&self.change(values).0)
+        failing.variant.with_flags(&flags_of(self.loaded, self.cell, &self.changes(values)).0)
     }
 
-    /// The flags that give the limits these `values`, and what they raise.
-    fn change(&self, values: &[f64]) -> (Flags, Vec<Raise>) {
-        let mut raises = Vec::new();
-        let mut added_count = 0.0;
-        for (limit, value) in self.all.iter().zip(values).filter(|(limit, value)| **value > limit.written) {
-            let path = &limit.dimension.key;
-            // The other roles would lose the agents that one gains.
-            if path == AGENTS || path.starts_with("role[") && !self.loaded.scenario.grows_with_agents() {
-                added_count += value - limit.written;
-            }
-            if path != AGENTS {
-                raises.push(Raise {
-                    key: self.loaded.file.keys().flag_key(path),
-                    from: limit.written,
-                    to: *value,
-                });
-            }
-        }
-        raises.sort_by(|one, other| one.key.cmp(&other.key));
-        let settings = raises.iter().map(|raise| format!("{}={}", raise.key, raise.to)).collect();
-        let from = f64::from(self.cell.agent_count);
-        let agents =
-            (added_count > 0.0).then(|| Raise { key: AGENTS.to_owned(), from, to: from + added_count });
-        let agent_count = agents.as_ref().map(|raise| raise.to as u32);
-        (Flags { settings, agent_count }, raises.into_iter().chain(agents).collect())
+    /// The limits that these `values` raise.
+    fn changes(&self, values: &[f64]) -> Vec<Resized> {
+        let raised = self.all.iter().zip(values).filter(|(limit, value)| **value > limit.written);
+        raised
+            .map(|(limit, to)| Resized { path: limit.dimension.key.clone(), from: limit.written, to: *to })
+            .collect()
     }
 }
 
@@ -246,12 +246,14 @@ impl Limit {
         let mut values = vec![self.written];
         let mut value = self.written;
         while value < self.ample {
-            value = self.rounded_up(value * (1.0 + 1e-6));
+            value = if value > 0.0 { self.rounded_up(value * (1.0 + 1e-6)).min(self.ample) } else { 1.0 };
             values.extend((value >= lowest).then_some(value));
         }
         let guess = values.partition_point(|value| *value < self.guess()) as f64;
         let least = if lasting > level * self.written { guess.min(1.0) } else { 0.0 };
-        let size = Size { least, guess, ample: (values.len() - 1) as f64, price: 1.0 };
+        // The `least` of an autoscaler is lowered before its maximum, which it must not exceed.
+        let price = if self.dimension.key.ends_with(".least") { 2.0 } else { 1.0 };
+        let size = Size { least, guess, ample: (values.len() - 1) as f64, price };
         (values, size)
     }
 
@@ -265,13 +267,14 @@ impl Limit {
             && workload.backlog.is_none()
             && scenario.faults.is_empty()
             && !is_divided
+            && !scenario.pools().vary()
             && (scenario.roles.is_empty() || self.dimension.key != AGENTS)
             && !has_idle_traffic(scenario, cell.topology)
     }
 
     fn rounded_up(&self, value: f64) -> f64 {
         let is_whole = self.written.fract() == 0.0 && !self.dimension.key.ends_with("budget_per_day");
-        round_size(value, is_whole)
+        self.step * round_size(value / self.step, is_whole)
     }
 }
 

@@ -3,7 +3,6 @@
 use ceiling_core::metrics::{ResourceKind, RunStatus};
 use ceiling_experiment::analysis::utilization::{CONGESTED_RATIO, SATURATED_RATIO};
 use ceiling_experiment::run::{ExperimentError, RunResult, fullest_resource, queue_loads};
-use ceiling_scenario::VariedKey;
 use ceiling_search::judge::outlook::{is_measured, is_near};
 use ceiling_search::judge::{Grounds, NextLimit, Outlook, Trend};
 use ceiling_search::search::what_if::{Part, Searched};
@@ -99,11 +98,8 @@ impl Beyond<'_> {
 
     /// The override that gives the bottleneck `factor` times its size. Returns `None` if no key sizes it.
     fn lift(&self, factor: f64) -> Option<String> {
-        let file = &self.loaded.file;
-        let size = VariedKey::in_file(
-            file,
-            &file.keys().size_of(self.original.cell().topology, &self.bottleneck.id)?.path,
-        )?;
-        Some(size.assignment((factor * size.value).ceil()))
+        let (keys, topology) = (self.loaded.file.keys(), self.original.cell().topology);
+        let size = keys.size_of(topology, &self.bottleneck.id)?;
+        Some(keys.sized(topology, &size.path, (factor * size.text.parse::<f64>().ok()?).ceil()))
     }
 }

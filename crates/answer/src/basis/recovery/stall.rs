@@ -100,6 +100,7 @@ pub(super) fn obstacle(
     let preempts = scenario.workload.kinds.0.iter().any(|kind| kind.preempts);
     let all = [
         (has_end, Obstacle::NoLastingLoad),
+        (scenario.workload.is_scheduled(), Obstacle::Scheduled),
         (!has_target, Obstacle::NoTarget),
         (preempts, Obstacle::Preemption),
     ];

@@ -105,7 +105,7 @@ impl StalledRun {
         let Usual { throughput_hz, latency_s } = undisturbed.usual;
         let cycle_s = match &scenario.workload.arrivals {
             ArrivalPlan::Closed { think, .. } => think.mean(),
-            ArrivalPlan::Bursts { every, .. } => every.as_s(),
+            ArrivalPlan::Bursts(bursts) => bursts.every.unwrap_or_default().as_s(),
             _ => scenario.workload.sessions.as_ref().map_or(0.0, |sessions| sessions.think.mean()),
         };
         let span_s = Traffic { throughput_hz, cycle_s }.window_s(Window {

@@ -17,8 +17,8 @@ use super::trials::{TrialEffort, Trials};
 pub struct RecoveryRequest<'a> {
     /// The unchanged scenario, with the topology and the agent count to test.
     pub original: Variant<'a>,
-    /// The override that sets the load, unless the agent count does.
-    pub setting: Option<String>,
+    /// The overrides that set the load, unless the agent count does.
+    pub settings: Option<Vec<String>>,
     /// Runs without a stall at about that load.
     pub runs: &'a [RunResult],
     /// What the test may cost. A scenario with a `[recovery]` table always requires it.
@@ -73,7 +73,7 @@ pub fn recovery(request: &RecoveryRequest<'_>) -> Result<Option<Recovery>, Exper
         return Ok(None);
     }
     let original = request.original.edited(Edit::BeforeStall);
-    let requested = original.with(&request.setting);
+    let requested = original.with(request.settings.iter().flatten());
     let Some(scenario) = requested.scenario() else { return Ok(None) };
 
     // Choose the stall, unless none can test the scenario.

@@ -4,7 +4,7 @@ use ceiling_core::kernel::SimDuration;
 use ceiling_core::metrics::MetricKey;
 use ceiling_core::stations::Renewal;
 use ceiling_experiment::run::{Cell, RunResult, execution};
-use ceiling_model::workload::{ArrivalPlan, OpenRate, Phases};
+use ceiling_model::workload::{ArrivalPlan, Bursts, OpenRate, Phases};
 use ceiling_scenario::{Horizon, Scenario};
 use ceiling_search::judge::measured::Measured;
 use ceiling_search::search::what_if::{Budget, Effort, Part, Variant};
@@ -58,7 +58,7 @@ impl LoneRun {
         let has_cache = scenario.models.list.iter().any(|model| model.cache.is_some());
         let gap_factor = if has_cpu && !has_cache { GAP_FACTOR } else { SHORT_GAP_FACTOR };
         let calm = Calm {
-            scenario: scenario.changed(remove_disturbances),
+            scenario: scenario.pools().fixed().changed(remove_disturbances),
             cell: Cell { topology, agent_count },
             gap_factor,
         };
@@ -108,11 +108,13 @@ impl Calm {
             ArrivalPlan::Trace(log) if rate_hz.is_normal() => log.speed /= rate_hz * gap_s,
             ArrivalPlan::Trace(_) => (),
             _ => {
-                *arrivals = ArrivalPlan::Bursts {
+                let [at, jitter] = [SimDuration::ZERO; 2];
+                *arrivals = ArrivalPlan::Bursts(Bursts {
                     count: 1,
-                    every: SimDuration::from_s(gap_s),
-                    jitter: SimDuration::ZERO,
-                }
+                    at,
+                    every: Some(SimDuration::from_s(gap_s)),
+                    jitter,
+                });
             }
         }
         gap_s

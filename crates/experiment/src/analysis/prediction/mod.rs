@@ -82,15 +82,15 @@ pub(super) fn approximation(
     if !queues_only_at_stations(scenario, topology, agent_count) || !scenario.models.is_empty() {
         return None;
     }
-    // Agents with correlated step durations reach a hub in bursts.
-    if scenario.workload.task.round.is_some() {
+    // Agents with correlated step durations reach a hub in bursts. Nor do the formulas know streams or machines.
+    if scenario.workload.task.round.is_some() || scenario.has_streams() || scenario.pools().vary() {
         return None;
     }
     match scenario.workload.arrivals {
         ArrivalPlan::Closed { .. } => closed::approximation(scenario, topology, agent_count, mix),
         ArrivalPlan::Open { .. } => open::approximation(scenario, topology, agent_count),
         // These arrival rates vary over time.
-        ArrivalPlan::Bursts { .. } | ArrivalPlan::Trace(_) => None,
+        ArrivalPlan::Bursts(_) | ArrivalPlan::Trace(_) | ArrivalPlan::Streams { .. } => None,
     }
 }
 

@@ -39,7 +39,7 @@ impl DescribedCoordination for EventSpineParameters {
             has_consumer_groups: self.is_kafka(),
             ignores_priority: true,
             has_messages: true,
-            scales_agents: false,
+            scaling: None,
             chooses_at_random: false,
             feedback: None,
         }

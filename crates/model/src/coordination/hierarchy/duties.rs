@@ -26,10 +26,6 @@ impl Pooling for Hierarchy {
     fn pool_of_task<P: Ports>(&self, task: TaskId, fabric: &Fabric<P>) -> usize {
         self.hubs.pool_of_task(task, fabric)
     }
-
-    fn running_agents_max<P: Ports>(&self, role: u16, fabric: &Fabric<P>) -> Option<u32> {
-        self.hubs.running_agents_max(role, fabric)
-    }
 }
 
 impl Relaying for Hierarchy {

@@ -29,10 +29,6 @@ impl<L: Layout> Pooling for Hubs<L> {
     fn pool_of_task<P: Ports>(&self, task: TaskId, fabric: &Fabric<P>) -> usize {
         self.owner(task, fabric)
     }
-
-    fn running_agents_max<P: Ports>(&self, _role: u16, _fabric: &Fabric<P>) -> Option<u32> {
-        None
-    }
 }
 
 impl<L: Layout> Relaying for Hubs<L> {

@@ -35,10 +35,10 @@ impl HubQueue {
         }
     }
 
-    /// Removes the longest idle agent that is not absent.
+    /// Removes the longest idle agent that is neither absent nor off.
     #[inline]
     pub(in crate::coordination) fn take_idle<P: Ports>(&mut self, fabric: &mut Fabric<P>) -> Option<AgentId> {
         std::iter::from_fn(|| self.idle.pop_front())
-            .find(|agent| !fabric.set_aside_if(fabric.is_absent(*agent), *agent))
+            .find(|agent| !fabric.set_aside_if(fabric.is_absent(*agent) || fabric.is_off(*agent), *agent))
     }
 }

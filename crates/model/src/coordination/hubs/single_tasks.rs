@@ -26,7 +26,8 @@ impl<L: Layout> Hubs<L> {
         let hub = self.hub_of_member(agent);
         let queue = &mut self.queues[hub];
         let is_combined = self.parameters.dispatch == Dispatch::WithResult;
-        let task = if is_combined && !fabric.is_absent(agent) { queue.waiting.pop() } else { None }?;
+        let can_work = !fabric.is_absent(agent) && !fabric.is_off(agent);
+        let task = if is_combined && can_work { queue.waiting.pop() } else { None }?;
         queue.report_waiting(fabric);
         fabric.discard(self.length(SUBMIT));
         fabric.assign_waiting(task, agent);

@@ -41,7 +41,7 @@ impl DescribedCoordination for PointToPointParameters {
             has_consumer_groups: false,
             ignores_priority: false,
             has_messages: true,
-            scales_agents: false,
+            scaling: None,
             chooses_at_random: false,
             feedback: (self.watch != Watch::RoleStanding).then_some(StrategyLoop {
                 kind: LoopKind::Polling,

@@ -43,7 +43,7 @@ impl DescribedCoordination for SharedListParameters {
             has_consumer_groups: false,
             ignores_priority: false,
             has_messages: false,
-            scales_agents: false,
+            scaling: None,
             chooses_at_random: false,
             feedback: shares_jobs.then_some(StrategyLoop {
                 kind: LoopKind::Claims,

@@ -24,10 +24,6 @@ impl Pooling for SharedList {
     fn pool_of_task<P: Ports>(&self, _task: TaskId, _fabric: &Fabric<P>) -> usize {
         0
     }
-
-    fn running_agents_max<P: Ports>(&self, _role: u16, _fabric: &Fabric<P>) -> Option<u32> {
-        None
-    }
 }
 
 impl DeclinesRelaying for SharedList {

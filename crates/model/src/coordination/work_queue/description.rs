@@ -55,7 +55,7 @@ impl DescribedCoordination for WorkQueueParameters {
             has_consumer_groups: false,
             ignores_priority: false,
             has_messages: true,
-            scales_agents: self.scaling.is_some(),
+            scaling: self.scaling.clone(),
             chooses_at_random: false,
             feedback: match self.lease {
                 Some(time) => Some(StrategyLoop { kind: LoopKind::Leases, key: "lease", time }),

@@ -27,13 +27,6 @@ impl Pooling for WorkQueue {
     fn pool_of_task<P: Ports>(&self, _task: TaskId, _fabric: &Fabric<P>) -> usize {
         0
     }
-
-    fn running_agents_max<P: Ports>(&self, role: u16, fabric: &Fabric<P>) -> Option<u32> {
-        let scaling = self.scaling.as_ref()?;
-        // The age of a job that waits keeps growing, so scaling by age starts all agents in the end.
-        Some(self.desired_agents(role, fabric.now()).max(scaling.running_of(role)))
-            .filter(|_| !scaling.is_by_age())
-    }
 }
 
 impl Relaying for WorkQueue {

@@ -15,12 +15,9 @@ impl WorkQueue {
         }
     }
 
-    /// Sends a fetch request, unless the agent is not running or is unavailable, or the autoscaler stops it.
+    /// Sends a fetch request, unless the agent is unavailable.
     pub(super) fn request_work<P: Ports>(&mut self, agent: AgentId, fabric: &mut Fabric<P>) {
-        if self.is_up(agent)
-            && !fabric.set_aside_if_unavailable(agent)
-            && !self.stop_if_surplus(agent, fabric)
-        {
+        if !fabric.set_aside_if_unavailable(agent) {
             self.fetch(agent, fabric);
         }
     }
@@ -32,7 +29,6 @@ impl WorkQueue {
         agent: AgentId,
         fabric: &mut Fabric<P>,
     ) {
-        self.workers.get_mut(agent).has_poll_timer = true;
         fabric.set_timer(wait, timer(POLL_TIMER, agent));
     }
 
@@ -97,9 +93,9 @@ impl WorkQueue {
     }
 
     /// Tells the fabric whether jobs wait for the agents of `role`. A job may also wait while agents are idle, if they
-    /// sleep between polls or an autoscaler has stopped them.
+    /// sleep between polls.
     pub(super) fn report_queue<P: Ports>(&mut self, role: usize, fabric: &mut Fabric<P>) {
-        let may_be_idle = matches!(self.parameters.fetch, Fetch::Poll(_)) || self.scaling.is_some();
+        let may_be_idle = matches!(self.parameters.fetch, Fetch::Poll(_));
         let queue = &mut self.queues[role];
         let is_awaited = !may_be_idle && !queue.waiting.is_empty();
         if std::mem::replace(&mut queue.is_reported, is_awaited) != is_awaited {

@@ -2,7 +2,7 @@
 
 use std::collections::VecDeque;
 
-use ceiling_core::kernel::{SimDuration, SimTime};
+use ceiling_core::kernel::SimTime;
 
 use crate::swarm::TaskId;
 use crate::swarm::waiting_list::WaitingList;
@@ -30,11 +30,5 @@ impl Waiting {
         }
         self.bytes[task.index()] = bytes;
         self.since[task.index()] = now;
-    }
-
-    /// How long the oldest job has waited.
-    pub(super) fn age(&self, now: SimTime) -> SimDuration {
-        let oldest = self.waiting.firsts().map(|task| now - self.since[task.index()]);
-        oldest.max().unwrap_or(SimDuration::ZERO)
     }
 }

@@ -5,10 +5,10 @@ use std::num::NonZeroU32;
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::quantities::{Bytes, Positive, Share};
 use ceiling_core::random::Distribution;
+use ceiling_core::stations::Scaling;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use super::scaling::ScalingParameters;
 use crate::coordination::registry::ParameterError;
 
 /// Configuration of a work queue from which agents fetch jobs.
@@ -35,10 +35,9 @@ pub struct WorkQueueParameters {
     /// agent (redelivery). There is no dead letter queue. Default: claims never expire.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub lease: Option<SimDuration>,
-    /// Autoscaling: starts and stops agents according to the backlog. The scenario's number of agents is then the
-    /// maximum. Default: all agents always run.
+    /// The autoscaler of the agents in this topology. Default: `agent.scaling`.
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub scaling: Option<ScalingParameters>,
+    pub scaling: Option<Scaling>,
     /// CPU time for the queue to handle any message. Default: the same as for agent inboxes.
     pub handle: Option<SimDuration>,
     /// CPU time for the queue to send any message. Default: the same as for agent inboxes.
@@ -76,7 +75,7 @@ pub struct PollParameters {
     pub factor: Positive,
     /// Maximum delay between polls. Must be at least `interval`. Default: 1 min, or `interval` if that is longer.
     pub max_delay: SimDuration,
-    /// Shortens each delay by a random fraction of up to this value, which must be less than 1. Default: 0.
+    /// Shortens each delay by a random fraction of up to this value. Default: 0.
     pub jitter: Share,
 }
 
@@ -134,9 +133,6 @@ impl WorkQueueParameters {
     pub(super) fn validation_error(&self) -> Option<ParameterError> {
         let zero_delay = "the time between polls is zero, so simulated time might never advance";
         let above_zero = "use a duration greater than zero, such as \"1 s\"";
-        if let Some(error) = self.scaling.and_then(|scaling| scaling.validation_error()) {
-            return Some(error);
-        }
         match self.fetch {
             Fetch::Poll(poll) if poll.interval.is_zero() => {
                 Some(("fetch.poll.interval", zero_delay, above_zero))
@@ -150,10 +146,6 @@ impl WorkQueueParameters {
                 "a backoff factor below 1 would shrink the delay toward zero",
                 "use a factor of at least 1",
             )),
-            Fetch::Poll(poll) if poll.jitter.get() >= 1.0 => {
-                let message = "a jitter of 1 can reduce the delay to zero";
-                Some(("fetch.poll.jitter", message, "use a fraction less than 1"))
-            }
             Fetch::LongPoll(poll) if poll.wait.is_zero() => Some((
                 "fetch.long_poll.wait",
                 zero_delay,

@@ -22,8 +22,6 @@ pub(super) struct Worker {
     /// The deadline of the request that the queue is holding, if any. `wait_number` identifies that request.
     waits_until: Option<SimTime>,
     wait_number: u32,
-    /// Whether a poll timer is pending.
-    pub(super) has_poll_timer: bool,
 }
 
 /// All agents, and the held fetch requests of each role.
@@ -47,7 +45,6 @@ impl Workers {
             wait,
             waits_until: None,
             wait_number: 0,
-            has_poll_timer: false,
         };
         let teams = fabric.teams();
         let gate = |team: &Team| Some(AgentId(team.first)).filter(|first| fabric.is_gate(*first));
@@ -70,7 +67,7 @@ impl Workers {
         &mut self.all[agent.index()]
     }
 
-    /// Removes and returns the agent of a role that has waited longest for work. One that has turns or no
+    /// Removes and returns the agent of a role that has waited longest for work. One that is unavailable or has no
     /// connection withdraws its request.
     pub(super) fn take_waiting<P: Ports>(&mut self, role: u16, fabric: &mut Fabric<P>) -> Option<AgentId> {
         let role = usize::from(role);
@@ -114,18 +111,6 @@ impl Workers {
 }
 
 impl Worker {
-    /// Whether the agent is waiting for work, with no jobs received or in transit.
-    pub(super) fn is_idle(&self) -> bool {
-        self.unfinished_count == 0
-            && self.batch.is_empty()
-            && (self.waits_until.is_some() || self.has_poll_timer)
-    }
-
-    /// Cancels the agent's held request.
-    pub(super) fn stop(&mut self) {
-        self.waits_until = None;
-    }
-
     /// Returns the delay after an empty reply, and increases the backoff. `random` draws a duration of at most its
     /// argument.
     pub(super) fn next_wait(
@@ -135,7 +120,8 @@ impl Worker {
     ) -> SimDuration {
         let wait = self.wait;
         self.wait = wait.scaled(poll.factor.get()).min(poll.max_delay);
-        wait.saturating_sub(random(wait.scaled(poll.jitter.get())))
+        // Time must advance, also with full jitter.
+        wait.saturating_sub(random(wait.scaled(poll.jitter.get()))).max(SimDuration::from_ns(1))
     }
 
     /// Resets the backoff after a successful fetch.

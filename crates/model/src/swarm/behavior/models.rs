@@ -9,7 +9,7 @@ use ceiling_serving::FleetConfig;
 use super::quotas::{Accounting, Counted, Quota};
 use super::routes::{BreakerConfig, RetryPolicy, Route};
 use crate::swarm::token_time::TokenConfig;
-use crate::swarm::{Discipline, StationShape};
+use crate::swarm::{Discipline, PoolConfig, StationShape};
 
 /// The name of the default model, and of its server and route.
 pub const PROVIDER: &str = "provider";
@@ -103,6 +103,8 @@ pub struct ServerConfig {
     pub hang_ratio: f64,
     /// The replicas of a self-hosted model. They determine the duration of each call.
     pub hosting: Option<Hosting>,
+    /// The machines, which are the replicas if it has any.
+    pub pool: PoolConfig,
 }
 
 /// The replicas of a self-hosted model, and how well their parameters are known.

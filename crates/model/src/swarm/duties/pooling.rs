@@ -13,9 +13,6 @@ pub trait Pooling {
 
     /// The [pool](Pooling::pool_of_agent) in which the step of `task` waits for an agent.
     fn pool_of_task<P: Ports>(&self, task: TaskId, fabric: &Fabric<P>) -> usize;
-
-    /// The most agents of a role that will run unless more work arrives, if the plane does not run all of them.
-    fn running_agents_max<P: Ports>(&self, role: u16, fabric: &Fabric<P>) -> Option<u32>;
 }
 
 /// A plane that chooses agents whether or not they are idle, and never sets one aside.
@@ -35,9 +32,5 @@ impl<Plane: DeclinesPooling> Pooling for Plane {
 
     fn pool_of_task<P: Ports>(&self, _task: TaskId, _fabric: &Fabric<P>) -> usize {
         0
-    }
-
-    fn running_agents_max<P: Ports>(&self, _role: u16, _fabric: &Fabric<P>) -> Option<u32> {
-        None
     }
 }

@@ -10,6 +10,7 @@ mod fault;
 pub(crate) mod gauges;
 mod handlers;
 mod inbox;
+mod machines;
 mod prefetch;
 mod relays;
 mod stall;
@@ -93,6 +94,7 @@ impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
             has_arrivals: true,
             held: Vec::new(),
         };
+        run.start_pools();
         run.connect_all();
         run
     }
@@ -189,15 +191,22 @@ impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
     }
 
     /// Measures the work that is offered to each queue from now on. Returns the periods for latencies, which
-    /// include those of recurring faults. Periods of faults that are shorter than `judged_min` are pooled.
-    pub fn start_meter(&mut self, phases: &Phases, binds_early: bool, judged_min: SimDuration) -> TimeAxis {
+    /// include those of recurring faults. Periods of faults that are shorter than `judged_min` are pooled. `batch_kinds` has
+    /// a bit for each kind of work whose batch is a period while it runs.
+    pub fn start_meter(
+        &mut self,
+        phases: &Phases,
+        batch_kinds: u64,
+        binds_early: bool,
+        judged_min: SimDuration,
+    ) -> TimeAxis {
         let Fabric { engine, faults, teams, .. } = &mut self.fabric;
         let division = Division {
             teams,
             pool_of: &|agent| self.coordination.duties().pool_of_agent(agent),
             binds_early,
         };
-        let meter = Meter::new(engine, faults.get(), division, phases, judged_min);
+        let meter = Meter::new(engine, faults.get(), division, phases, judged_min).with_batches(batch_kinds);
         let spans = faults.get().map_or_else(Vec::new, |faults| faults.spans(engine, true));
         let axis = TimeAxis::new(engine.settings.window, phases, &spans, judged_min);
         engine.simple_inbox_count = 0;
@@ -230,7 +239,7 @@ impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
             teams: &fabric.teams,
             of_agent: &|agent| plane.pool_of_agent(agent),
             of_task: &|task| plane.pool_of_task(task, fabric),
-            running_max: &|role| plane.running_agents_max(role, fabric),
+            running_max: &|role| fabric.engine.pools.get()?.reachable_agent_count(role, fabric.now()),
         };
         let deadlock = deadlock::find(&fabric.engine, &fabric.executor, pools);
         totals::close(self.fabric, deadlock)

@@ -25,7 +25,7 @@ impl<P: Ports> Fabric<P> {
 
     /// Counts the tokens of the plane's own model calls.
     pub fn spend_tokens(&mut self, input_tokens: u32, output_tokens: u32) {
-        self.engine.recorder.on_tokens_spent(self.now(), input_tokens, output_tokens);
+        self.engine.recorder.on_tokens_spent(self.now(), None, input_tokens, output_tokens);
     }
 
     /// Calls a model in the visit that starts for a message of `kind`. The visit then lasts at least until the call has ended,
@@ -33,7 +33,12 @@ impl<P: Ports> Fabric<P> {
     pub(crate) fn call_model(&mut self, task: TaskId, kind: Kind, tokens: Tokens, time: SimDuration) {
         let Fabric { engine, executor, .. } = self;
         let Some(client) = executor.calls.get_mut() else {
-            return engine.recorder.on_tokens_spent(engine.now(), tokens.input, tokens.output);
+            return engine.recorder.on_tokens_spent(
+                engine.now(),
+                Some(engine.tasks.get(task).work.kind),
+                tokens.input,
+                tokens.output,
+            );
         };
         if !executor.supervision.is_some() {
             let supervision = Supervision::new(kind, executor.call_timing == CallTiming::ByStep);
@@ -93,13 +98,8 @@ impl<P: Ports> Fabric<P> {
         self.note_done_again();
         self.engine.note_work(task, WorkEvent::Duplicate);
         if !self.has_steps() {
-            self.engine.waste_tokens(self.task(task).work.own_tokens());
+            self.engine.waste_tokens(task, self.task(task).work.own_tokens());
         }
-    }
-
-    /// Reports the number of agents that are running or starting.
-    pub(crate) fn note_agents_up(&mut self, count: u32) {
-        self.engine.recorder.on_agents_up(self.now(), count);
     }
 
     /// Reports that a sequencer has numbered an event.

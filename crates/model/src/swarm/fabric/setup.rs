@@ -11,9 +11,11 @@ use crate::swarm::behavior::results::ResultConfig;
 use crate::swarm::runtime::accounting::{Counters, LatencyAccounts};
 use crate::swarm::runtime::bodies::{BodyRunner, SubagentBinding};
 use crate::swarm::runtime::calls::CallClient;
+use crate::swarm::runtime::engine::attempts::Attempts;
 use crate::swarm::runtime::engine::hosts::Hosts;
 use crate::swarm::runtime::engine::outages::Outages;
 use crate::swarm::runtime::engine::partial_cores::PartialCores;
+use crate::swarm::runtime::engine::pools::Pools;
 use crate::swarm::runtime::engine::roster::Roster;
 use crate::swarm::runtime::engine::{Agents, Engine, Optional, Pending};
 use crate::swarm::runtime::execution::{Executor, LookUps, Preemption};
@@ -70,6 +72,8 @@ impl<P: Ports> Fabric<P> {
             locks: None,
             hosts: Optional::new(hosts.map(Box::new)),
             partial_cores: Optional::new(partial_cores(&config.results, &stations)),
+            pools: Optional::new(Pools::new(&config.pools, &config.teams, &stations).map(Box::new)),
+            attempts: Optional::new(Attempts::new(config.repeats).map(Box::new)),
             meter: Optional::new(None),
             outages: Optional::new(Outages::new(&config.faults, stations.member_count(), can_drop)),
             roster: Optional::new(can_drop.then(|| Box::new(Roster::new(&config.teams, agent_count)))),
@@ -130,7 +134,8 @@ fn executor<P: Ports>(config: &mut Config, stations: &Stations) -> Executor<P> {
 fn sessions(config: &Config) -> Option<Sessions> {
     let mut bodies = config.bodies.iter().flat_map(|bodies| &bodies.list);
     let has_conversations = !config.results.growth.is_zero() || bodies.any(|body| body.continues_session);
-    (config.sessions.is_some() || has_conversations)
+    let keeps_units = config.held.resources.iter().any(|resource| resource.keep_time.is_some());
+    (config.sessions.is_some() || has_conversations || keeps_units)
         .then(|| Sessions::new(config.sessions.clone(), config.staggers_sessions))
 }
 

@@ -124,6 +124,28 @@ impl<P: Ports> Fabric<P> {
         steps::split(&mut self.engine, task)
     }
 
+    /// Counts another attempt at the job of `task`. Returns `false` if the last one has started.
+    pub(crate) fn next_attempt(&mut self, task: TaskId) -> bool {
+        self.engine.next_attempt(task)
+    }
+
+    /// Lets `copy` wait for an agent, as the attempt that [`Fabric::next_attempt`] has just allowed.
+    pub(crate) fn prepare_attempt(&mut self, copy: TaskId) {
+        self.engine.redraw_attempt(copy);
+        self.engine.note_queued(copy);
+    }
+
+    /// Records that the job of `task` has one more copy.
+    pub(crate) fn count_copy(&mut self, task: TaskId) {
+        self.engine.count_copy(task, 1);
+    }
+
+    /// Whether `task` is a copy that has ended without a result, because it was not allowed to start again.
+    #[inline]
+    pub(crate) fn take_spent(&mut self, task: TaskId) -> bool {
+        self.engine.attempts.get_mut().is_some_and(|attempts| attempts.take_spent(task))
+    }
+
     /// Draws a new duration for `task`, which a second agent executes too. Each `number` gives another duration.
     pub(crate) fn redraw(&mut self, task: TaskId, number: u64) {
         steps::redraw(&mut self.engine, task, number);

@@ -130,10 +130,16 @@ impl<P: Ports> Fabric<P> {
         self.engine.latency.charge_wait_for(&mut self.engine.tasks, task, agent, self.engine.calendar.now());
     }
 
-    /// Whether `agent` has turns or is [absent](Fabric::is_absent). With late binding, such an agent takes no work.
+    /// Whether the machine of `agent` is off, starting or draining.
+    #[inline]
+    pub(crate) fn is_off(&self, agent: AgentId) -> bool {
+        self.engine.is_off(agent)
+    }
+
+    /// Whether `agent` has turns, is [absent](Fabric::is_absent) or is [off](Fabric::is_off). With late binding, such an agent takes no work.
     #[inline]
     pub(crate) fn is_unavailable(&self, agent: AgentId) -> bool {
-        self.engine.has_turns(agent) || self.is_absent(agent)
+        self.engine.has_turns(agent) || self.is_absent(agent) || self.is_off(agent)
     }
 
     /// Returns whether `agent` is unavailable. If so, the plane's `on_available` is called when that ends.
@@ -167,7 +173,7 @@ impl<P: Ports> Fabric<P> {
         if engine.has_steps() && !engine.sessions.is_some() {
             let mut sessions = Sessions::new(None, false);
             for (id, task) in engine.tasks.entries() {
-                sessions.begin(&mut engine.conversations, id, task);
+                sessions.begin(&mut engine.conversations, id, task, false);
             }
             engine.sessions = Optional::new(Some(sessions));
         }

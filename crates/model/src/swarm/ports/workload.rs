@@ -70,6 +70,11 @@ pub trait Workload {
         Work::default()
     }
 
+    /// Whether a request of this `kind` may start a session with further requests. One of a burst or a log never does.
+    fn has_later_turns(&self, _kind: u8) -> bool {
+        true
+    }
+
     /// Sets the next `count` indices of open arrivals aside, for the later requests of a session.
     fn skip_arrivals(&mut self, _count: u32) {}
 
@@ -84,7 +89,7 @@ pub trait Workload {
         work.solve
     }
 
-    /// The next task of an open workload, or `None` after the last.
+    /// The next open arrival, or `None` after the last.
     ///
     /// # Errors
     /// If the workload cannot be read.

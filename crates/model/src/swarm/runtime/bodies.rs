@@ -315,7 +315,9 @@ impl BodyRunner {
         engine.note_delay(frame.account, Setback::Pool(resource), now - frame.asked_at);
         engine.recorder.on_holding(frame.account, resource, true);
         engine.end_wait(unit, Part::StationWait);
-        engine.occupy(unit, SimDuration::ZERO);
+        if !engine.stations.jobs.get(unit).visit.is_in_service() {
+            engine.occupy(unit, SimDuration::ZERO);
+        }
         // The frame's other waits must not be charged through the unit.
         engine.stations.jobs.get_mut(unit).message.task = TaskId::NONE;
         frame.scopes.push(Scope::Unit(unit));

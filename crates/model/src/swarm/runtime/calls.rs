@@ -207,7 +207,8 @@ impl CallClient {
         task: TaskId,
         request: CallRequest,
     ) -> Tag {
-        let (job, route, attempt) = (JobId::NONE, request.route, Attempt::NONE);
+        let (job, route) = (JobId::NONE, request.route);
+        let attempt = Attempt { kind: engine.tasks.get(task).work.kind, ..Attempt::NONE };
         let call = Call {
             request,
             began_at: engine.now(),

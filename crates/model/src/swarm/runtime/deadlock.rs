@@ -6,7 +6,7 @@
 //!
 //! A wait with a timeout is no deadlock, and a quorum needs only some of its members. Both cancel the others.
 //!
-//! The check misses two deadlocks. One is due to a work queue's `scaling` or `batch`, so `find` can report a size that
+//! The check misses two deadlocks. One is due to `scaling` or a work queue's `batch`, so `find` can report a size that
 //! hangs, and says so. In the other, a workflow holds a resource and waits for an agent, while subagents hold all
 //! agents and wait for that resource. A backlog is then reported as stuck.
 

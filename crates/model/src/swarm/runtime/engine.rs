@@ -1,5 +1,6 @@
 //! The tables that all subsystems share: the event queue, stations, tasks and workflows.
 
+pub(crate) mod attempts;
 pub(in crate::swarm) mod duties;
 pub(in crate::swarm) mod frame_setbacks;
 pub(in crate::swarm) mod hosts;
@@ -7,6 +8,7 @@ mod inbox;
 pub(in crate::swarm) mod locks;
 pub(in crate::swarm) mod outages;
 pub(in crate::swarm) mod partial_cores;
+pub(in crate::swarm) mod pools;
 pub(in crate::swarm) mod roster;
 mod service;
 
@@ -17,11 +19,13 @@ use ceiling_core::metrics::TimeWeightedLevel;
 use ceiling_core::random::below;
 use ceiling_core::stations::{JobId, Rank};
 
+use self::attempts::Attempts;
 use self::frame_setbacks::FrameSetbacks;
 use self::hosts::Hosts;
 use self::locks::SerialLocks;
 use self::outages::Outages;
 use self::partial_cores::PartialCores;
+use self::pools::Pools;
 use self::roster::Roster;
 use super::accounting::{Counters, LatencyAccounts};
 use super::inboxes::Inboxes;
@@ -67,6 +71,10 @@ pub(in crate::swarm) struct Engine<P: Ports> {
     pub(in crate::swarm) meter: Optional<P, Box<Meter>>,
     pub(in crate::swarm) hosts: Optional<P, Box<Hosts>>,
     pub(in crate::swarm) partial_cores: Optional<P, Box<PartialCores>>,
+    /// Exists if the size of a pool changes, or a pool is billed.
+    pub(in crate::swarm) pools: Optional<P, Box<Pools>>,
+    /// Exists if the scenario has rules for repeated tasks.
+    pub(in crate::swarm) attempts: Optional<P, Box<Attempts>>,
     pub(in crate::swarm) outages: Optional<P, Outages>,
     /// Exists if agents can be dropped or lose their connections.
     pub(in crate::swarm) roster: Optional<P, Box<Roster>>,
@@ -270,9 +278,14 @@ impl<P: Ports> Engine<P> {
         self.abort(task, Fate::GivenUp);
     }
 
-    /// Bills the tokens of an attempt that no step or task ends with.
-    pub(in crate::swarm) fn waste_tokens(&mut self, tokens: Tokens) {
-        self.recorder.on_tokens_wasted(self.calendar.now(), tokens.input, tokens.output);
+    /// Bills the tokens of an attempt at `task` that no step or task ends with.
+    pub(in crate::swarm) fn waste_tokens(&mut self, task: TaskId, tokens: Tokens) {
+        self.recorder.on_tokens_wasted(
+            self.calendar.now(),
+            self.tasks.get(task).work.kind,
+            tokens.input,
+            tokens.output,
+        );
     }
 
     /// The random key of the workflow of `task`. All its steps have the same key.

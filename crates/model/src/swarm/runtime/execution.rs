@@ -26,8 +26,8 @@ use super::bodies::{BodyRunner, frame_of_tag};
 use super::calls::CallClient;
 use super::engine::{Engine, Optional};
 use super::knowledge::Knowledge;
-use super::resources::Resources;
 use super::resources::records::Records;
+use super::resources::{Released, Resources};
 use super::supervision::Supervision;
 use crate::swarm::setback::Setback;
 use crate::swarm::state::job::Stage;
@@ -221,6 +221,9 @@ impl<P: Ports> Executor<P> {
         let now = engine.now();
         engine.note_busy(model_slot, 1);
         engine.note_work(task, WorkEvent::Begun);
+        if let Some(roster) = engine.roster.get_mut().filter(|_| engine.attempts.is_some()) {
+            roster.duties.note_begun(task);
+        }
         if engine.is_aborted(task) {
             engine.tasks.get_mut(task).skip_work();
             return SimDuration::ZERO;
@@ -284,8 +287,11 @@ impl<P: Ports> Executor<P> {
 
     /// Gives a unit of a resource to the next waiting holder.
     pub(in crate::swarm) fn grant_unit(&mut self, engine: &mut Engine<P>, unit: JobId) {
-        if engine.latency.trace().is_some() {
+        if engine.latency.trace().is_some() && !engine.stations.jobs.get(unit).visit.is_in_service() {
             log_wait_for_unit(engine, unit);
+        }
+        if self.resources.present().begins_start(engine, unit) {
+            return;
         }
         if frame_of_tag(engine.message(unit).tag).is_some() {
             return self.bodies.present().on_unit_granted(engine, unit);
@@ -294,13 +300,29 @@ impl<P: Ports> Executor<P> {
         self.work_if_ready(engine, ready);
     }
 
+    /// Grants a unit whose start has ended, or frees it if its holder has left meanwhile.
+    pub(in crate::swarm) fn on_unit_started(&mut self, engine: &mut Engine<P>, unit: JobId) {
+        if engine.message(unit).task.is_task() {
+            self.grant_unit(engine, unit)
+        } else {
+            self.free_unit(engine, unit)
+        }
+    }
+
+    /// Frees a unit that its session has not used for as long as it may keep it.
+    pub(in crate::swarm) fn expire_unit(&mut self, engine: &mut Engine<P>, station: StationId, unit: JobId) {
+        if self.resources.present().expire(engine.now(), station, unit) {
+            self.free_unit(engine, unit);
+        }
+    }
+
     /// Asks again for a unit that was not free. If the work is abandoned instead, returns its execution, which ends.
     pub(in crate::swarm) fn retry_unit(&mut self, engine: &mut Engine<P>, unit: JobId) -> Option<JobId> {
         let task = engine.message(unit).task;
         engine.charge(task, Part::StationWait);
         let resources = self.resources.present();
         if !resources.abandons_work(engine, unit) {
-            if resources.try_unit(engine, unit) {
+            if let Some(unit) = resources.try_unit(engine, unit) {
                 self.grant_unit(engine, unit);
             }
         } else if frame_of_tag(engine.message(unit).tag).is_some() {
@@ -338,6 +360,14 @@ impl<P: Ports> Executor<P> {
     }
 
     fn release_unit(&mut self, engine: &mut Engine<P>, unit: JobId) {
+        match self.resources.present().keep(engine, unit) {
+            Released::Free => self.free_unit(engine, unit),
+            Released::Kept => (),
+            Released::PassedOn => self.grant_unit(engine, unit),
+        }
+    }
+
+    fn free_unit(&mut self, engine: &mut Engine<P>, unit: JobId) {
         let station = engine.message(unit).to;
         engine.depart(station, unit);
         engine.stations.jobs.remove(unit);

@@ -42,6 +42,8 @@ pub struct Meter {
     outages: BTreeMap<StationId, (u32, SimTime)>,
     /// The stations whose speed a fault has changed: the time of each change, with the new speed.
     speeds: BTreeMap<StationId, Vec<(SimTime, f64)>>,
+    /// By kind of work: its requests in progress, if it arrives in batches.
+    batch_counts: Vec<Option<u32>>,
 }
 
 /// The measurements of one queue.
@@ -93,6 +95,7 @@ impl Meter {
             waits: vec![Default::default(); engine.agents.count() as usize],
             outages: BTreeMap::new(),
             speeds: BTreeMap::new(),
+            batch_counts: Vec::new(),
         };
         layout::visit_stations(engine, division, &faults_of, |station, key, unit_count| {
             let index = meter.index(key);
@@ -111,6 +114,23 @@ impl Meter {
             }
         });
         meter
+    }
+
+    /// Lets the batch of each kind that has a bit in `kinds` be a period while it runs.
+    pub(in crate::swarm) fn with_batches(self, kinds: u64) -> Meter {
+        let batch_counts =
+            (0..u64::BITS - kinds.leading_zeros()).map(|kind| (kinds >> kind & 1 == 1).then_some(0));
+        Meter { batch_counts: batch_counts.collect(), ..self }
+    }
+
+    /// Counts a request of `kind` that arrives (+1) or ends (−1). Returns the kinds whose batches run, if that changes them.
+    #[inline]
+    pub(in crate::swarm) fn count_request(&mut self, now: SimTime, kind: u8, change: i32) -> Option<u64> {
+        let count = self.batch_counts.get_mut(usize::from(kind))?.as_mut()?;
+        let before = std::mem::replace(count, count.saturating_add_signed(change));
+        let kinds = (before == 0 || *count == 0).then(|| self.axis.batches_now() ^ 1 << kind)?;
+        self.axis.set_batches(now, kinds);
+        Some(kinds)
     }
 
     fn index(&mut self, key: (Metered, Class)) -> usize {

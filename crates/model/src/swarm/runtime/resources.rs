@@ -6,17 +6,20 @@
 //!
 //! A resource is a station with one core for each unit. Work that finds no free unit queues, polls or is abandoned, and
 //! its agent is blocked meanwhile. With a maximum wait, work is abandoned after that time.
+//! A unit that is made on demand starts before its holder gets it, and a released one may stay with its session.
 //! A workflow may also hold units from before its first step until it ends.
 //!
 //! The wait for a unit is charged to [`Part::StationWait`], and the use of a unit to [`Part::Decide`]. The messages
 //! that acquire and release a unit are not modeled.
 
+mod kept;
 pub(in crate::swarm) mod records;
 
 use ceiling_core::kernel::{Pool, SimDuration, SimTime};
 use ceiling_core::random::{Stream, mixed};
 use ceiling_core::stations::JobId;
 
+use self::kept::KeptUnits;
 use super::deadlock::{WaitGraph, Waiter};
 use super::engine::Engine;
 use crate::swarm::setback::Setback;
@@ -32,6 +35,7 @@ use crate::swarm::{
 pub(in crate::swarm) struct Resources {
     configuration: HeldResources,
     holders: Pool<Holder>,
+    kept: KeptUnits,
 }
 
 /// An execution or a whole workflow that needs resources.
@@ -58,6 +62,17 @@ pub(in crate::swarm) struct Awaited {
     pub(in crate::swarm) unit: Option<JobId>,
 }
 
+/// What becomes of a unit that its holder releases.
+#[derive(Clone, Copy, Debug)]
+pub(in crate::swarm) enum Released {
+    /// The caller must free it.
+    Free,
+    /// It stays with its session.
+    Kept,
+    /// A request of its session has waited, to which the caller must grant it.
+    PassedOn,
+}
+
 impl Awaited {
     pub(in crate::swarm) fn is_any(self) -> bool {
         self.call.is_some() || self.unit.is_some()
@@ -67,7 +82,11 @@ impl Awaited {
 impl Resources {
     /// Returns `None` if there are no resources.
     pub(in crate::swarm) fn new(configuration: HeldResources) -> Option<Self> {
-        (!configuration.resources.is_empty()).then(|| Resources { configuration, holders: Pool::default() })
+        (!configuration.resources.is_empty()).then(|| Resources {
+            configuration,
+            holders: Pool::default(),
+            kept: KeptUnits::default(),
+        })
     }
 
     /// Whether the step of `task` needs any resource.
@@ -162,11 +181,58 @@ impl Resources {
 
     /// Takes a unit, queues for it, or schedules the next request.
     fn request<P: Ports>(&mut self, engine: &mut Engine<P>, unit: JobId) -> Option<JobId> {
-        if self.try_unit(engine, unit) { self.grant(engine, unit) } else { None }
+        let unit = self.try_unit(engine, unit).filter(|unit| !self.begins_start(engine, *unit))?;
+        self.grant(engine, unit)
     }
 
-    /// Like [`Resources::request`], but only returns whether a unit is free. The caller must then grant it.
-    pub(in crate::swarm) fn try_unit<P: Ports>(&self, engine: &mut Engine<P>, unit: JobId) -> bool {
+    /// Like [`Resources::request`], but only returns the unit if one is free, or if its session has kept one. The caller must then
+    /// grant it.
+    pub(in crate::swarm) fn try_unit<P: Ports>(
+        &mut self,
+        engine: &mut Engine<P>,
+        unit: JobId,
+    ) -> Option<JobId> {
+        if self.config(engine, engine.message(unit).to).keep_time.is_none() {
+            return self.finds_free_unit(engine, unit).then_some(unit);
+        }
+        let found =
+            self.kept.take(engine, unit).or_else(|| self.finds_free_unit(engine, unit).then_some(unit));
+        if found.is_none() && engine.stage(unit) == Stage::Holding {
+            self.kept.note_queued(engine, unit);
+        }
+        found
+    }
+
+    /// Starts a unit that is made on demand, unless it exists. Returns whether it does so. The caller grants it after its start.
+    #[inline]
+    pub(in crate::swarm) fn begins_start<P: Ports>(&self, engine: &mut Engine<P>, unit: JobId) -> bool {
+        let time = self.config(engine, engine.message(unit).to).start_time;
+        let time = time.filter(|_| !engine.stations.jobs.get(unit).visit.is_in_service());
+        time.inspect(|time| engine.serve(unit, *time)).is_some()
+    }
+
+    /// Whether the units at `station` are made on demand.
+    pub(in crate::swarm) fn is_on_demand<P: Ports>(&self, engine: &Engine<P>, station: StationId) -> bool {
+        self.config(engine, station).start_time.is_some()
+    }
+
+    /// Leaves a released unit with its session, if its resource does that.
+    #[inline]
+    pub(in crate::swarm) fn keep<P: Ports>(&mut self, engine: &mut Engine<P>, unit: JobId) -> Released {
+        let keep_time = self.config(engine, engine.message(unit).to).keep_time;
+        match keep_time {
+            None => Released::Free,
+            Some(time) if self.kept.keep(engine, unit, time) => Released::PassedOn,
+            Some(_) => Released::Kept,
+        }
+    }
+
+    /// Whether `unit` has been kept for its whole time. It then leaves its session.
+    pub(in crate::swarm) fn expire(&mut self, now: SimTime, station: StationId, unit: JobId) -> bool {
+        self.kept.expire(now, station, unit)
+    }
+
+    fn finds_free_unit<P: Ports>(&self, engine: &mut Engine<P>, unit: JobId) -> bool {
         let Message { to: station, task, .. } = engine.message(unit);
         let config = self.config(engine, station);
         let is_exhausted = !engine.stations.has_free_core(station);
@@ -226,12 +292,13 @@ impl Resources {
         engine.end_wait(unit, Part::StationWait);
         let Message { tag, task, to: station, .. } = engine.message(unit);
         let use_time = self.use_time(engine, tag, task);
-        let (ends_at, end) = engine.occupy(unit, use_time.unwrap_or_default())?;
+        let is_new = !engine.stations.jobs.get(unit).visit.is_in_service();
+        let end = if is_new { engine.occupy(unit, use_time.unwrap_or_default()) } else { None };
         let (now, holder) = (engine.now(), self.holder(tag));
         let resource = resource_index(engine, station);
         engine.recorder.on_unit_taken(now, resource, now - holder.asked_at);
         engine.note_delay(task, Setback::Pool(resource), now - holder.asked_at);
-        if use_time.is_some() {
+        if let Some((ends_at, end)) = end.filter(|_| use_time.is_some()) {
             engine.calendar.schedule(ends_at, end);
             return None;
         }

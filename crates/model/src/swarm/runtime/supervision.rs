@@ -71,7 +71,12 @@ impl Supervision {
         time: SimDuration,
     ) {
         if self.counts_tokens {
-            engine.recorder.on_tokens_spent(engine.now(), tokens.input, tokens.output);
+            engine.recorder.on_tokens_spent(
+                engine.now(),
+                Some(engine.tasks.get(task).work.kind),
+                tokens.input,
+                tokens.output,
+            );
         }
         let account = steps::open_account(engine, task);
         let state = engine.tasks.get_mut(account);

@@ -36,12 +36,11 @@ pub(in crate::swarm) struct Arrivals {
 }
 
 impl Arrivals {
-    /// Schedules the first task of each client, or the first arrival.
+    /// Schedules the first open arrival, and the first task of each client.
     pub(in crate::swarm) fn start<P: Ports>(&mut self, engine: &mut Engine<P>) {
-        let Source::Closed { client_count } = engine.workload.source() else {
-            self.read_next(engine);
-            return self.schedule_next(engine);
-        };
+        self.read_next(engine);
+        self.schedule_next(engine);
+        let Source::Closed { client_count } = engine.workload.source() else { return };
         for client in 0..client_count {
             let (task, released_at) = create_for_client(engine, client, 0, None);
             engine.calendar.schedule(released_at, Event::Released { task });
@@ -120,6 +119,10 @@ pub(in crate::swarm) fn release<P: Ports>(
     state.is_released = true;
     engine.counters.count_arrival(now);
     engine.recorder.on_released(now);
+    if let Some(kinds) = engine.meter.get_mut().and_then(|meter| meter.count_request(now, state.work.kind, 1))
+    {
+        engine.recorder.on_batches_changed(now, kinds);
+    }
     if has_steps {
         state.workflow = engine.workflows.begin(state.work.key, state.work.kind, None);
         if let Some(inboxes) = engine.inboxes.get_mut() {
@@ -305,7 +308,12 @@ fn end<P: Ports>(engine: &mut Engine<P>, executor: &mut Executor<P>, task: TaskI
         records.end_waiting(engine, task);
     }
     let session = engine.sessions.get_mut().and_then(|all| all.end_request(&mut engine.conversations, task));
+    engine.note_unqueued(task);
     let task = engine.tasks.end(task);
+    if let Some(kinds) = engine.meter.get_mut().and_then(|meter| meter.count_request(now, task.work.kind, -1))
+    {
+        engine.recorder.on_batches_changed(now, kinds);
+    }
     let (mut retained_bytes, mut held) = (0, Tag::NONE);
     if !P::IS_PLAIN && task.workflow.is_some() {
         engine.workflows.complete(task.workflow);
@@ -372,7 +380,8 @@ fn join_session<P: Ports>(engine: &mut Engine<P>, task: TaskId, session: Option<
         sessions.set(task, session);
         return 0;
     }
-    sessions.begin(&mut engine.conversations, task, engine.tasks.get(task))
+    let first = engine.tasks.get(task);
+    sessions.begin(&mut engine.conversations, task, first, engine.workload.has_later_turns(first.work.kind))
 }
 
 /// Measures the admitted requests up to now. Call this before their number changes.

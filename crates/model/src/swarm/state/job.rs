@@ -109,12 +109,23 @@ pub(in crate::swarm) struct Jobs {
     table: Pool<Job>,
     /// The number of slots that hold a tombstone.
     tombstone_count: u32,
+    /// By slot: where a job is in service in a pool. Empty unless the run follows a pool.
+    placements: Vec<Placement>,
+}
+
+/// A job's place in a pool.
+#[derive(Clone, Copy, Debug, Default)]
+pub(in crate::swarm) struct Placement {
+    /// The index of its machine, if the pool's machines vary.
+    pub(in crate::swarm) machine: Option<u32>,
+    /// The kind of work that it is billed to.
+    pub(in crate::swarm) kind: u8,
 }
 
 impl Jobs {
     /// Creates an empty table with capacity for `job_count` jobs.
     pub(in crate::swarm) fn with_capacity(job_count: usize) -> Self {
-        Jobs { table: Pool::with_room(job_count), tombstone_count: 0 }
+        Jobs { table: Pool::with_room(job_count), tombstone_count: 0, placements: Vec::new() }
     }
 
     /// The number of occupied slots.
@@ -149,7 +160,21 @@ impl Jobs {
     pub(in crate::swarm) fn relocate(&mut self, job: JobId) -> JobId {
         let entry = self.table[job.index()];
         self.bury(job);
-        self.insert_job(entry)
+        let moved = self.insert_job(entry);
+        if let Some(placement) = self.placements.get(job.index()) {
+            self.place(moved, *placement);
+        }
+        moved
+    }
+
+    /// Records the place of a job that a pool serves.
+    pub(in crate::swarm) fn place(&mut self, job: JobId, placement: Placement) {
+        self.placements.resize(self.placements.len().max(job.index() + 1), Placement::default());
+        self.placements[job.index()] = placement;
+    }
+
+    pub(in crate::swarm) fn placement(&self, job: JobId) -> Placement {
+        self.placements[job.index()]
     }
 
     /// Removes a job and leaves a tombstone, because an event or a queue still refers to its slot.

@@ -3,6 +3,7 @@
 mod layout;
 mod names;
 mod ranked;
+mod resizing;
 
 use std::collections::VecDeque;
 
@@ -40,6 +41,8 @@ pub(in crate::swarm) struct Stations {
     /// 2a + 1.
     members: Vec<Station>,
     pub(super) agent_count: u32,
+    /// By gate: its largest staff.
+    staff_counts: Vec<u32>,
     /// The coordinators, followed by the stores, the databases, the model servers, the tools and the resources.
     pub(super) services: Vec<Service>,
     pub(super) coordinator_count: usize,
@@ -97,6 +100,7 @@ impl Stations {
         Stations {
             members,
             agent_count,
+            staff_counts: config.gates.iter().map(|gate| gate.staff).collect(),
             services: all.map(service).collect(),
             coordinator_count: config.coordinators.len(),
             store_count: config.stores.len(),
@@ -158,8 +162,8 @@ impl Stations {
                 busy_ns[position(job.station().index())] += u128::from(served_ns);
             }
         }
-        let other_cores =
-            of_gates.iter().map(Station::cores).chain(self.services.iter().map(|one| one.shape.cores));
+        let gate_cores = self.staff_counts.iter().flat_map(|count| [1, *count]);
+        let other_cores = gate_cores.chain(self.services.iter().map(|one| one.shape.cores));
         let all = busy_ns.into_iter().zip([self.agent_count; 2].into_iter().chain(other_cores));
         let limited = all.filter(|(_, cores)| *cores < u32::MAX);
         limited.map(|(busy_ns, cores)| busy_ns as f64 / 1e9 / f64::from(cores)).collect()
@@ -169,17 +173,20 @@ impl Stations {
     #[inline(always)]
     pub(in crate::swarm) fn is_full(&self, station: StationId) -> bool {
         let Some(index) = self.service_index(station) else { return false };
-        let StationShape { cores, places, .. } = self.services[index].shape;
+        let places = self.services[index].shape.places;
         places.is_some_and(|places| {
-            let Load { busy_cores, waiting_count } = self.load(station);
-            busy_cores == i64::from(cores) && waiting_count >= i64::from(places)
+            !self.has_free_core(station) && self.load(station).waiting_count >= i64::from(places)
         })
     }
 
     /// Whether a job that arrives now would be served at once.
     #[inline]
     pub(in crate::swarm) fn has_free_core(&self, station: StationId) -> bool {
-        self.load(station).busy_cores < i64::from(self.cores(station))
+        let cores = match self.service_index(station).map(|index| &self.services[index].server) {
+            Some(Server::Fifo(server)) => server.cores(),
+            _ => self.cores(station),
+        };
+        self.load(station).busy_cores < i64::from(cores)
     }
 
     /// Adds a job to a station.

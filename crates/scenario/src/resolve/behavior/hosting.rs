@@ -21,7 +21,7 @@ pub(super) fn has_servers(file: &ScenarioFile) -> bool {
 
 /// Builds the replicas of the model at `path`, if it is self-hosted.
 pub(super) fn hosting(context: &mut Context<'_>, path: &str, model: &ModelFile) -> Option<Hosting> {
-    let file = model.server?;
+    let file = model.server.as_ref()?;
     let of_provider = [
         ("time_to_first_token", model.time_to_first_token.is_some()),
         ("time_per_output_token", model.time_per_output_token.is_some()),
@@ -36,13 +36,13 @@ pub(super) fn hosting(context: &mut Context<'_>, path: &str, model: &ModelFile) 
         context.reject(format!("{path}.{key}"), message, format!("remove `{key}`"));
     }
     let replicas_path = format!("{path}.server.replicas");
-    if file.replicas == 0 {
+    if file.replicas.highest() == 0 {
         context.reject(
             replicas_path,
             "a server without replicas cannot answer any call",
             "set `replicas` to 1 or more",
         );
-    } else if file.replicas > REPLICA_COUNT_MAX {
+    } else if file.replicas.highest() > REPLICA_COUNT_MAX {
         let help = "simulate a part of the fleet, with the same part of the load";
         context.reject(
             replicas_path,
@@ -50,13 +50,13 @@ pub(super) fn hosting(context: &mut Context<'_>, path: &str, model: &ModelFile) 
             help,
         );
     }
-    let timing = timing(&file);
+    let timing = timing(file);
     if timing.decode_step_s(1.0, 0.0) == 0.0 {
         let help = "use the time per output token of a single call, such as \"20 ms\"";
         context.reject(format!("{path}.server.step"), "a decode step must take time", help);
     }
     let fleet = FleetConfig {
-        replica_count: file.replicas.clamp(1, REPLICA_COUNT_MAX),
+        replica_count: file.replicas.highest().clamp(1, REPLICA_COUNT_MAX),
         kv_tokens: file.kv_tokens.map(NonZeroU32::get),
         running_max: file.max_running.map(NonZeroU32::get),
         router: match file.router {

@@ -6,7 +6,10 @@ use ceiling_core::kernel::SimDuration;
 use ceiling_core::metrics::{ByToken, Server};
 use ceiling_core::quantities::{Number, Share};
 use ceiling_core::random::{Distribution, Sampler};
-use ceiling_model::swarm::{CacheConfig, Counted, MONEY_UNITS, ModelConfig, Models, PROVIDER, ServerConfig};
+use ceiling_core::stations::{PoolSize, Timetable};
+use ceiling_model::swarm::{
+    CacheConfig, Counted, MONEY_UNITS, ModelConfig, Models, PROVIDER, PoolConfig, ServerConfig,
+};
 use ceiling_model::workload::TokenConfig;
 
 use super::{Context, hosting, quotas, routes};
@@ -14,6 +17,7 @@ use crate::file::ScenarioFile;
 use crate::file::body::BodyFile;
 use crate::file::model::{ModelFile, TokenPricesFile};
 use crate::presets::{Preset, Presets};
+use crate::resolve::pools::WrittenPool;
 use crate::resolve::provider::unlimited;
 use crate::resolve::workload::token_config;
 
@@ -141,8 +145,10 @@ impl ModelFile {
     }
 
     /// The keys that describe a server, each with whether the model sets it.
-    fn server_keys(&self) -> [(&'static str, bool); 5] {
+    fn server_keys(&self) -> [(&'static str, bool); 7] {
         [
+            ("price_per_hour", self.price_per_hour.is_some()),
+            ("scaling", self.scaling.is_some()),
             ("queue_capacity", self.queue_capacity.is_some()),
             ("slowdown", self.slowdown.is_some()),
             ("retry_after", self.retry_after.is_some()),
@@ -270,7 +276,7 @@ fn client_of(scenario: &ScenarioFile, model: &ModelFile) -> Option<&'static Pres
     Presets::all().client.iter().find(|preset| preset.name == *name)
 }
 
-/// Reports cache prices without a cache, and a cache whose prices are unknown.
+/// Reports a cache whose prices are unknown.
 fn check_cache_prices(
     context: &mut Context<'_>,
     path: &str,
@@ -281,19 +287,7 @@ fn check_cache_prices(
         return;
     };
     let cache_path = format!("{path}.cache");
-    let Some(cache) = file.cache else {
-        let given = [("cache_read", prices.cache_read), ("cache_write", prices.cache_write)];
-        // A `cache` that is written but invalid has its own error.
-        let unused = given.into_iter().find(|(_, price)| price.is_some());
-        if let Some((key, _)) = unused.filter(|_| !context.findings.is_written(&cache_path)) {
-            context.reject(
-                format!("{path}.prices_per_million.{key}"),
-                format!("`{key}` has no effect: `{}` has no cache", file.name),
-                "turn the cache on with `cache = {}`, or remove the cache prices",
-            );
-        }
-        return;
-    };
+    let Some(cache) = file.cache else { return };
     if cache.read_price_factor.is_none() && prices.cache_read.is_none() {
         let help = "set `prices_per_million.cache_read`, or `cache.read_price_factor`";
         context.reject(&cache_path, "the price of cached tokens is missing", help);
@@ -344,7 +338,7 @@ fn server(context: &mut Context<'_>, path: &str, file: &ModelFile, has_timeout: 
     let (slowdown, failure_ratio, hang_ratio) =
         (ratio(file.slowdown), ratio(file.failures), ratio(file.hangs));
     let retry_after = context.sampler(path, "retry_after", file.retry_after.as_ref().unwrap_or(&RETRY_AFTER));
-    let concurrency = file.concurrency.map(|count| count.get().min(u32::MAX - 1));
+    let concurrency = file.concurrency.as_ref().map(|count| count.get().min(u32::MAX - 1));
     let duration_ns = context.file.duration.map_or(0, SimDuration::as_ns);
     let mut check = |is_wrong: bool, key: &str, message: &str, help: &str| {
         if is_wrong {
@@ -393,5 +387,25 @@ fn server(context: &mut Context<'_>, path: &str, file: &ModelFile, has_timeout: 
         failure_ratio,
         hang_ratio,
         hosting: hosting::hosting(context, path, file),
+        pool: pool(context, path, file),
     }
+}
+
+/// The machines of a model: its replicas, or else its slots.
+fn pool(context: &mut Context<'_>, path: &str, file: &ModelFile) -> PoolConfig {
+    let slots = file.concurrency.as_ref().map(PoolSize::timetable);
+    if file.server.is_some() && slots.is_some_and(Timetable::varies) {
+        let message = "with a `server`, `concurrency` cannot be a timetable";
+        context.reject(format!("{path}.concurrency"), message, "move the timetable to `server.replicas`");
+    }
+    let sized = match &file.server {
+        Some(server) => WrittenPool {
+            slot_count: Some(server.max_running.map_or(1, NonZeroU32::get)),
+            ..WrittenPool::sized(path, "server.replicas", Some(&server.replicas))
+        },
+        None => WrittenPool::sized(path, "concurrency", slots),
+    };
+    let has_queue = file.queue_capacity != Some(0);
+    WrittenPool { scaling: file.scaling.as_ref(), price_per_hour: file.price_per_hour, has_queue, ..sized }
+        .resolve(context.findings)
 }

@@ -43,13 +43,7 @@ impl<'f> Limits<'f> {
         let workers = (&file.workers[..], configs.len() as u16);
         if !file.workers.is_empty() {
             check_workers(context, file, &spans);
-            configs.push(ResourceConfig {
-                name: "agents".to_owned(),
-                units: 1,
-                asks_again: None,
-                kills: false,
-                wait_max: None,
-            });
+            configs.push(ResourceConfig::fixed("agents".to_owned(), 1));
             pools.push(ResourceId::Workers);
         }
         Limits {
@@ -113,6 +107,13 @@ fn divide(
             context.reject(AT, format!("`{name}` cannot have replicas"), "name it only in `recording.holds`");
         }
         let (whole, count) = (configs[usize::from(first)].clone(), count.get());
+        if whole.pool.rule.is_some() {
+            context.reject(
+                AT,
+                format!("`{name}` cannot have replicas, because its size changes"),
+                "give it a fixed size",
+            );
+        }
         let id = |number: u16| ResourceId::Pool { name: name.clone(), replica: Some(number) };
         let part = |number: u16| ResourceConfig {
             name: id(number).to_string(),

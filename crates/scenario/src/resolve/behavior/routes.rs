@@ -174,7 +174,6 @@ fn retry_policy(context: &mut Context<'_>, path: &str, file: RetryPolicyFile) ->
         }
     };
     check(factor < 1.0, "factor", "at least 1, or retry delays would shrink", "use 1 or more");
-    check(below >= 1.0, "negative_jitter", "below 100 %", "use a fraction such as 0.25");
     let is_unbounded = file.max_attempts.is_none();
     check(
         is_unbounded && wait.is_zero(),

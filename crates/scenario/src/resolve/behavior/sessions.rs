@@ -19,8 +19,13 @@ pub(super) fn sessions(context: &mut Context<'_>) -> Option<SessionConfig> {
     let mut results = (0..scenario.topology.len()).filter_map(|index| scenario.stated_cpu().result_of(index));
     let has_effect = scenario.body.iter().any(|body| body.continues_session)
         || hubs.any(|hub| hub.supervisor.is_some())
+        || scenario.resource.iter().any(|resource| resource.keep_for.is_some())
         || results.any(|result| result.cpu_growth.or(result.database_cpu_growth).is_some());
+    let has_own_rate =
+        scenario.workload.kind.iter().flat_map(|kind| &kind.arrivals).any(ArrivalsFile::has_rate);
+    let is_open = scenario.workload.shares_arrivals() && scenario.workload.backlog.is_none();
     match scenario.workload.arrivals {
+        _ if has_own_rate && scenario.workload.backlog.is_none() => (),
         ArrivalsFile::Closed(_) if file.think.is_some() => context.reject(
             "session.think",
             "closed-loop clients have their own think time",
@@ -32,7 +37,7 @@ pub(super) fn sessions(context: &mut Context<'_>) -> Option<SessionConfig> {
             "set `continues_session = true` in a `[[body]]`, or remove the table",
         ),
         ArrivalsFile::Closed(_) => (),
-        ArrivalsFile::Poisson(_) | ArrivalsFile::Gamma(_) if scenario.workload.backlog.is_none() => (),
+        ArrivalsFile::Poisson(_) | ArrivalsFile::Gamma(_) if is_open => (),
         _ => context.reject(
             "session",
             "sessions cannot be combined with a backlog, bursts or a trace",

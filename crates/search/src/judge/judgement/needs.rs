@@ -2,7 +2,7 @@
 
 use ceiling_core::metrics::MetricKey;
 use ceiling_model::swarm::{ModelConfig, ReplayOp, ReplayedRequest};
-use ceiling_model::workload::ArrivalPlan;
+use ceiling_model::workload::{ArrivalPlan, Bursts};
 use ceiling_scenario::Scenario;
 
 use crate::judge::Sample;
@@ -150,7 +150,7 @@ pub(super) fn needs(scenario: &Scenario, peak_hz: f64, agent_count: u32) -> Vec<
     windows.extend(windows.is_empty().then_some((&replay.requests[..], 1.0)));
     // A burst starts at once, up to the number of workers.
     let peak_hz = match scenario.workload.arrivals {
-        ArrivalPlan::Bursts { count, .. } => {
+        ArrivalPlan::Bursts(Bursts { count, .. }) => {
             // Workers that were all seen busy cannot run more than was seen.
             let workers = Some(agent_count).filter(|count| !scenario.assumes_agents(*count));
             let count = workers

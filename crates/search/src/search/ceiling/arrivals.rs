@@ -26,7 +26,7 @@ pub(super) fn are_memoryless(arrivals: &ArrivalPlan, latency_s: f64) -> bool {
     match arrivals {
         ArrivalPlan::Closed { think, .. } => starts_out_of_step(think, latency_s),
         ArrivalPlan::Open { gap, .. } => is_exponential(gap),
-        ArrivalPlan::Bursts { .. } | ArrivalPlan::Trace(_) => false,
+        ArrivalPlan::Bursts(_) | ArrivalPlan::Trace(_) | ArrivalPlan::Streams { .. } => false,
     }
 }
 

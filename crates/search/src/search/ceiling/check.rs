@@ -7,7 +7,6 @@ use ceiling_experiment::analysis::Estimate;
 use ceiling_experiment::run::{
     Aim, Cell, Execution, ExperimentError, RunResult, Trend, is_of_failures, queue_loads,
 };
-use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::{CeilingQuestion, Scenario};
 
 use super::criteria::saturation_limit;
@@ -406,5 +405,5 @@ pub(super) fn differs_from_search(scenario: &Scenario) -> bool {
         || workload.graph.deadline.is_some()
         || workload.start_within.is_some()
         || !workload.records.is_empty()
-        || matches!(workload.arrivals, ArrivalPlan::Trace(_))
+        || workload.logs().next().is_some()
 }

@@ -314,7 +314,7 @@ impl LengthChoice<'_> {
         let LengthChoice { scenario, topology, .. } = *self;
         let learns_independently =
             topology.learning.description().is_baseline && scenario.horizon.warm_up.is_some();
-        let has_history = scenario.workload.history.is_some() || topology.coordination.has_history();
+        let has_history = scenario.workload.history.is_some() || scenario.has_history(topology);
         // The utilization of a quota that is never restored grows with the length of the run.
         let has_history = has_history || !LongQuotas::of(scenario).never_restored.is_empty();
         // Near the threshold, cascades last far longer than those of earlier runs.

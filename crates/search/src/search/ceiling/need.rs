@@ -3,7 +3,6 @@
 use ceiling_core::metrics::{ResourceKind, ResourceLoad};
 use ceiling_experiment::analysis::utilization::CONGESTED_RATIO;
 use ceiling_experiment::run::Cell;
-use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::Scenario;
 
 use super::bracket::holds_at;
@@ -26,9 +25,7 @@ const ANSWER_SEARCH_FACTOR: f64 = 1_000.0;
 /// or work through a backlog or a burst in rounds.
 pub(super) fn has_jumps(scenario: &Scenario) -> bool {
     let workload = &scenario.workload;
-    scenario.roles.len() > 1
-        || workload.backlog.is_some()
-        || matches!(workload.arrivals, ArrivalPlan::Bursts { .. })
+    scenario.roles.len() > 1 || workload.backlog.is_some() || workload.bursts().next().is_some()
 }
 
 /// The most agents at which to look for a requirement that fails again, if `enough` suffice.

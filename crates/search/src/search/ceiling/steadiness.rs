@@ -33,7 +33,8 @@ pub fn follows_demands(scenario: &Scenario) -> bool {
 /// Returns `true` if the arrival rate and the processing speed are constant over time.
 pub(super) fn has_constant_work(scenario: &Scenario) -> bool {
     let WorkloadPlan { arrivals, backlog, phases, .. } = &scenario.workload;
-    let is_uneven = matches!(arrivals, ArrivalPlan::Trace(_) | ArrivalPlan::Bursts { .. });
+    let is_uneven = matches!(arrivals, ArrivalPlan::Trace(_) | ArrivalPlan::Bursts(_))
+        || scenario.workload.is_scheduled();
     backlog.is_none() && phases.is_empty() && !is_uneven && !has_common_shocks(scenario)
 }
 

@@ -34,6 +34,8 @@ pub struct VariedScenario<'a> {
     pub is_whole: bool,
     /// The number of agents.
     pub agent_count: u32,
+    /// Whether the value sets that number too, so that the scenario has it.
+    pub varies_agents: bool,
     /// Index of the topology.
     pub topology: usize,
 }
@@ -56,7 +58,7 @@ impl VariedScenario<'_> {
             let read = |value| Some(goal.simulated(&(self.read)(value)?).into_owned());
             search(&VariedScenario { read: &read, ..self }, self.topology, goal, range, execution, &begin)
         };
-        let at = &|value| Some(((self.read)(value)?, self.agent_count));
+        let at = &|value| self.at(value).map(|(scenario, agent_count)| (scenario.into_owned(), agent_count));
         let stages = Stages {
             written: Written { at, topology: self.topology, question, execution },
             scenario: &scenario,
@@ -75,7 +77,9 @@ impl VariedScenario<'_> {
 
 impl Variable for VariedScenario<'_> {
     fn at(&self, value: f64) -> Option<(Cow<'_, Scenario>, u32)> {
-        Some((Cow::Owned((self.read)(value)?), self.agent_count))
+        let scenario = (self.read)(value)?;
+        let agent_count = if self.varies_agents { scenario.agents.of_first_cell() } else { self.agent_count };
+        Some((Cow::Owned(scenario), agent_count))
     }
 
     fn of_smallest(&self, value: f64) -> Option<(f64, u32)> {

@@ -148,21 +148,25 @@ impl Variant<'_> {
 fn is_stationary(scenario: &Scenario) -> bool {
     let workload = &scenario.workload;
     let has_history = scenario.knowledge.is_some()
+        || scenario.pools().vary()
         || workload.sessions.is_some()
             && (scenario.recording.is_none() || scenario.hosted().next().is_some());
     matches!(workload.arrivals, ArrivalPlan::Closed { .. } | ArrivalPlan::Open { .. })
         && scenario.faults.is_empty()
         && workload.phases.is_empty()
+        && !workload.is_scheduled()
         && workload.backlog.is_none()
         && !has_history
         && LongQuotas::of(scenario).is_empty()
 }
 
-/// The length of a whole run with about `task_count` tasks. Phases, faults and a backlog need all of `full_s`.
+/// The length of a whole run with about `task_count` tasks. Phases, streams, faults and a backlog need all of `full_s`.
 fn short_length_s(scenario: &Scenario, traffic: Traffic, task_count: f64, full_s: f64) -> f64 {
     let workload = &scenario.workload;
     let is_timed = !scenario.faults.is_empty() || !workload.phases.is_empty() || workload.backlog.is_some();
-    if is_timed && full_s * traffic.throughput_hz <= KEEPING_FACTOR_MAX * task_count {
+    if workload.is_scheduled()
+        || is_timed && full_s * traffic.throughput_hz <= KEEPING_FACTOR_MAX * task_count
+    {
         return full_s;
     }
     let cycle_count = WARM_UP_CYCLE_COUNT + WINDOW_CYCLE_COUNT;

@@ -97,9 +97,18 @@ impl Variant<'_> {
         let is_in_range =
             |own: &Scenario| !own.agents.are_as_needed() || own.unqueued().workflow_count() <= count_max;
         let read = &|value: f64| {
-            self.with(searched.setting(value)).edited(Edit::LongEnough).scenario().filter(is_in_range)
+            self.with(searched.settings(value).unwrap_or_default())
+                .edited(Edit::LongEnough)
+                .scenario()
+                .filter(is_in_range)
         };
-        let varied = |key: &VariedKey| VariedScenario { read, is_whole: key.is_whole, agent_count, topology };
+        let varied = |key: &VariedKey| VariedScenario {
+            read,
+            is_whole: key.is_whole,
+            agent_count,
+            varies_agents: key.agent_count(1.0).is_some(),
+            topology,
+        };
 
         let mut found = match searched {
             Searched::Agents => {

@@ -15,31 +15,40 @@ pub enum Searched {
 }
 
 impl Searched {
-    /// What a search varies by default: the load if the agents come as needed, the arrival rate of a replay with open arrivals
+    /// What a search varies by default: the load if the agents come as needed or the kinds have streams,
+    /// the arrival rate of a replay with open arrivals
     /// that are no jobs, and otherwise the agent count.
     pub fn load_of(loaded: &Loaded) -> Searched {
         let scenario = &loaded.scenario;
+        if scenario.has_streams()
+            && !scenario.grows_with_agents()
+            && !scenario.is_one_job()
+            && scenario.agents.stated().len() <= 1
+        {
+            return Searched::key_of_rate(loaded).map_or(Searched::Agents, Searched::Load);
+        }
         let is_replay = scenario.recording.as_ref().is_some_and(|recording| !recording.has_jobs);
         let key =
             (is_replay || scenario.agents.are_as_needed()).then(|| Searched::key_of_rate(loaded)).flatten();
         key.filter(|key| key.is_total_rate() || !is_replay).map_or(Searched::Agents, Searched::Load)
     }
 
-    /// The key to which the rate of open arrivals is proportional.
+    /// The key to which the rate of open arrivals is proportional, or the common factor of the streams.
     pub fn key_of_rate(loaded: &Loaded) -> Option<VariedKey> {
         let key = match loaded.scenario.workload.arrivals {
-            ArrivalPlan::Bursts { .. } => "workload.arrivals.bursts.count",
+            _ if loaded.scenario.has_streams() => return VariedKey::of_streams(&loaded.file),
+            ArrivalPlan::Bursts(_) => "workload.arrivals.bursts.count",
             ArrivalPlan::Trace(_) => "workload.arrivals.trace.speed",
             _ => "workload.arrivals.rate",
         };
         VariedKey::in_file(&loaded.file, key)
     }
 
-    /// The override that gives the variable a `value`. Returns `None` if it is the agent count.
-    pub fn setting(&self, value: f64) -> Option<String> {
+    /// The overrides that give the variable a `value`. Returns `None` if it is the agent count.
+    pub fn settings(&self, value: f64) -> Option<Vec<String>> {
         match self {
             Searched::Load(key) | Searched::Need(key, _) if !VariedKey::is_size(&key.key) => {
-                Some(key.assignment(value))
+                Some(key.settings(value))
             }
             _ => None,
         }

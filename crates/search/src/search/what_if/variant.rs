@@ -6,7 +6,7 @@ use std::sync::{Arc, OnceLock};
 use ceiling_experiment::run::original::{Original, Text};
 use ceiling_experiment::run::{Cell, Execution, Study};
 use ceiling_model::swarm::CallWork;
-use ceiling_model::workload::{ArrivalPlan, OpenRate};
+use ceiling_model::workload::{ArrivalPlan, Bursts, OpenRate};
 use ceiling_scenario::{Loaded, LoadedSweep, Scenario};
 
 use super::known_runs::KnownRuns;
@@ -61,7 +61,7 @@ pub enum Edit {
     LongEnough,
     /// The lasting load, without the faults that pass.
     BeforeStall,
-    /// Another total rate of open arrivals or bursts. Other arrivals have none, so their variant is invalid.
+    /// Another total rate of open arrivals, bursts or streams. Other arrivals have none, so their variant is invalid.
     Rate {
         /// The scenario's own rate.
         from_hz: f64,
@@ -161,13 +161,14 @@ impl<'a> Variant<'a> {
     pub fn with_rate_times(&self, factor: f64) -> Option<Self> {
         let key = Searched::key_of_rate(self.loaded()?)?;
         let value = ceiling_numbers::rounded(factor * key.value, 6);
-        Some(self.with([key.assignment(if key.is_whole { value.ceil() } else { value })]))
+        let varied = self.with(key.settings(if key.is_whole { value.ceil() } else { value }));
+        Some(varied.with_agents(key.agent_count(value).unwrap_or(self.cell.agent_count)))
     }
 
     /// Multiplies the load: the agent count if the load grows with that, and otherwise the rate.
     pub fn with_load_times(&self, factor: f64) -> Option<Self> {
         let scenario = &self.loaded()?.scenario;
-        if !scenario.grows_with_agents() {
+        if !scenario.grows_with_agents() || scenario.has_streams() {
             return self.with_rate_times(factor);
         }
         let count = (factor * f64::from(self.cell.agent_count)).round() as u32;
@@ -258,7 +259,10 @@ impl Edit {
             Edit::BeforeStall => scenario = scenario.steady().before_stall(),
             Edit::Rate { from_hz, to_hz } => match &mut scenario.workload.arrivals {
                 ArrivalPlan::Open { rate: OpenRate::Total(hz), .. } => *hz *= to_hz / from_hz,
-                ArrivalPlan::Bursts { every, .. } => *every = every.scaled(from_hz / to_hz),
+                ArrivalPlan::Bursts(Bursts { every: Some(every), .. }) => {
+                    *every = every.scaled(from_hz / to_hz)
+                }
+                ArrivalPlan::Streams { .. } => scenario.workload.scale_streams(to_hz / from_hz)?,
                 _ => return None,
             },
             Edit::Units(counts) => {

@@ -28,6 +28,9 @@ pub(super) fn encode_event<P: Ports>(engine: &Engine<P>, event: &Event) -> u64 {
         Event::FaultTurned { config_index, entity } => {
             (11, u64::from(config_index) << 32 | u64::from(entity))
         }
+        Event::PoolChecked { pool } => (12, pool.into()),
+        Event::MachinesStarted { pool } => (13, pool.into()),
+        Event::UnitExpired { station, .. } => (14, station.0.into()),
         Event::WindowOpened => (8, 0),
         Event::WindowClosed => (9, 0),
     };

@@ -39,9 +39,7 @@ impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
                     && executor.resources.is_some()
                     && engine.stations.resource_index(station).is_some() =>
             {
-                engine.depart(station, job);
-                let execution = executor.resources.present().end_current(engine, job);
-                self.unblock(execution, Some(station));
+                self.end_time_of_unit(station, job);
             }
             Event::Served { station, job } => {
                 if !self.continues(job) {
@@ -69,9 +67,21 @@ impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
                 }
             }
             Event::Resent { job } => self.retry(job),
-            Event::CallTimedOut { .. } | Event::FaultTurned { .. } if P::IS_PLAIN => {
-                unreachable!("the plain loop has no model calls or faults")
+            Event::CallTimedOut { .. }
+            | Event::FaultTurned { .. }
+            | Event::PoolChecked { .. }
+            | Event::MachinesStarted { .. }
+            | Event::UnitExpired { .. }
+                if P::IS_PLAIN =>
+            {
+                unreachable!("the plain loop has no model calls, faults or pools")
             }
+            Event::PoolChecked { pool } => {
+                engine.check_pool(pool);
+                self.use_machines(pool);
+            }
+            Event::MachinesStarted { pool } => self.use_machines(pool),
+            Event::UnitExpired { station, unit } => executor.expire_unit(engine, station, unit),
             Event::CallTimedOut { call, try_number } => {
                 let redraw = |frame, draw| executor.bodies.get()?.redraw_call_time(frame, draw);
                 executor.calls.present().on_timeout(engine, Tag(call), try_number, redraw);
@@ -162,6 +172,9 @@ impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
         if engine.tasks.get(task).is_released
             || (self.has_arrivals && workflows::release(engine, executor, task))
         {
+            if engine.pools.is_some() && !engine.has_steps() {
+                engine.note_queued(task);
+            }
             self.coordination.on_released(task, &mut self.fabric);
         }
     }
@@ -245,6 +258,17 @@ impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
             Some(execution) => self.unblock(execution, Some(server)),
             None => self.free_core(server),
         }
+    }
+
+    /// Ends the start of a unit, or its use for a limited time.
+    fn end_time_of_unit(&mut self, station: StationId, unit: JobId) {
+        let Fabric { engine, executor, .. } = &mut self.fabric;
+        if executor.resources.present().is_on_demand(engine, station) {
+            return executor.on_unit_started(engine, unit);
+        }
+        engine.depart(station, unit);
+        let execution = executor.resources.present().end_current(engine, unit);
+        self.unblock(execution, Some(station));
     }
 
     /// Continues or ends an execution that was blocked at the station `used`. That station serves its queue first, so

@@ -29,6 +29,7 @@ impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
             Some(Crash::OfCoordinator(_)) | None => (),
         }
         self.use_freed_cores();
+        self.use_all_machines();
         let Fabric { engine, executor, posts, results, .. } = &mut self.fabric;
         let agent = AgentId(fault.entity);
         if let Some(knowledge) = executor.knowledge.get_mut() {

@@ -102,6 +102,8 @@ impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
             if self.coordination.duties_mut().on_voided(duty.task, &mut self.fabric) {
                 let copy = restarts::copy(&mut self.fabric.engine, &duty);
                 self.fabric.restart_later(copy, agent);
+            } else {
+                self.fabric.engine.count_copy(duty.task, -1);
             }
             restarts::make_void(&mut self.fabric.engine, &mut self.fabric.executor, &duty);
         }

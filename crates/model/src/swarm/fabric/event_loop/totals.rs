@@ -109,6 +109,7 @@ pub(super) fn close<P: Ports>(
     // All remaining tasks are waiting in a plane's queue.
     engine.tasks.iter_mut().for_each(|task| task.charge(until, Part::WaitForAgent));
     in_progress(&engine.tasks, &engine.workflows).for_each(|task| engine.recorder.on_censored(until, task));
+    engine.close_pools();
     let meter = engine.close_meter();
     let mut stations =
         engine.stations.close(now, AgentGrouping { teams: &teams, speeds: engine.agents.speeds() })?;
@@ -165,7 +166,12 @@ fn bill_duplicates<P: Ports>(engine: &mut Engine<P>, executor: &Executor<P>) {
         if is_running && executor.done_ratio(engine, id).is_some() {
             let task = job.message.task;
             let Tokens { input, output } = executor.tokens(engine, task);
-            engine.recorder.on_tokens_wasted(job.visit.began_at, input, output);
+            engine.recorder.on_tokens_wasted(
+                job.visit.began_at,
+                engine.tasks.get(task).work.kind,
+                input,
+                output,
+            );
             engine.charge(task, Part::Decide);
             engine.note_work(task, WorkEvent::Finished);
             engine.note_work(task, WorkEvent::Duplicate);

@@ -17,7 +17,7 @@ use crate::swarm::runtime::accounting::trace_log::log_event;
 use crate::swarm::runtime::engine::Engine;
 use crate::swarm::setback::Setback;
 use crate::swarm::state::job::{Job, Stage};
-use crate::swarm::{Event, Fate, Part, Ports, Recorder};
+use crate::swarm::{Event, Fate, Part, Ports, Recorder, TaskId};
 
 /// What is canceled.
 #[derive(Clone, Copy, Debug)]
@@ -183,6 +183,11 @@ impl BodyRunner {
         let resource = engine.stations.resource_index(station).expect("a unit belongs to a resource");
         engine.note_delay(account, Setback::Pool(resource), engine.now() - asked_at);
         engine.charge(account, Part::StationWait);
+        if engine.stations.jobs.get(unit).visit.is_in_service() {
+            // A unit that is starting is freed when its start ends.
+            engine.stations.jobs.get_mut(unit).message.task = TaskId::NONE;
+            return;
+        }
         if engine.stage(unit) == Stage::Holding {
             engine.withdraw(station, unit);
         }

@@ -132,7 +132,10 @@ impl BodyRunner {
             Message::call(frame.account, run.engine.stations.resource(resource.into()), frame_tag(index));
         let unit = run.engine.stations.jobs.insert(message, Stage::Holding);
         (frame.state, frame.asked_at) = (State::Acquiring(unit), run.engine.now());
-        if run.resources.present().try_unit(run.engine, unit) {
+        let resources = run.resources.present();
+        if let Some(unit) =
+            resources.try_unit(run.engine, unit).filter(|unit| !resources.begins_start(run.engine, *unit))
+        {
             self.on_unit_granted(run.engine, unit);
         }
     }

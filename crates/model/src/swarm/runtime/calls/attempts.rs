@@ -31,6 +31,8 @@ pub(super) struct Attempt {
     /// The number of earlier attempts on all routes.
     pub(super) number: u16,
     pub(super) model: u16,
+    /// The kind of work that it is billed to.
+    pub(super) kind: u8,
     pub(super) began_at: SimTime,
     pub(super) served_at: SimTime,
     pub(super) times_out_at: SimTime,
@@ -71,6 +73,7 @@ impl Attempt {
         id: 0,
         number: 0,
         model: 0,
+        kind: 0,
         began_at: SimTime::ZERO,
         served_at: SimTime::MAX,
         times_out_at: SimTime::MAX,
@@ -161,7 +164,7 @@ impl CallClient {
             let load = engine.stations.load(providers.station(model));
             (load.busy_cores + load.waiting_count) as f64
         });
-        *attempt = Attempt { number, model, began_at: now, ..Attempt::NONE };
+        *attempt = Attempt { number, model, kind: attempt.kind, began_at: now, ..Attempt::NONE };
         providers.measure(engine, request, attempt);
         attempt.admitted_tokens = attempt.size.tokens;
     }

@@ -74,7 +74,8 @@ impl CallClient {
         let key = if task.is_task() { engine.tasks.get(task).work.key } else { attempt.own_key() };
         let draw = mixed(Stream::REPLICA.draw(key), attempt.number.into());
         let fleet = self.providers.server(station).fleet().expect("the model is self-hosted");
-        attempt.ticket = Some(fleet.submit(engine.now(), request, draw));
+        let ticket = *attempt.ticket.insert(fleet.submit(engine.now(), request, draw));
+        engine.place_on_machine(station, job, ticket.replica());
         self.heed_notices(engine, station);
     }
 
@@ -130,6 +131,7 @@ impl CallClient {
         let Message { task, tag, .. } = engine.message(JobId::from_index(served.id));
         let Call { request, attempt, .. } = &mut self.calls[tag.0 as usize];
         (attempt.ticket, attempt.hit_tokens) = (None, served.hit_tokens);
+        engine.note_replica_wait(JobId::from_index(served.id), served.wait);
         if task.is_task() {
             let until = engine.tasks.get(task).accounted_until() + served.wait;
             engine.charge_until(task, until.min(engine.now()), Part::Provider);

@@ -224,7 +224,7 @@ impl Providers {
 
     /// Bills an admitted attempt that has left its server, and settles its reservations.
     #[inline(always)]
-    pub(super) fn end<P: Ports>(&mut self, engine: &Engine<P>, attempt: &Attempt, progress: Progress) {
+    pub(super) fn end<P: Ports>(&mut self, engine: &mut Engine<P>, attempt: &Attempt, progress: Progress) {
         let (now, tokens) = (engine.now(), attempt.size.tokens);
         let model = &self.config.list[usize::from(attempt.model)];
         let (billed, is_measured) = (billed(model, tokens, progress), engine.settings.window.contains(now));
@@ -237,9 +237,15 @@ impl Providers {
         ledger.bill(model, tokens, billed, is_measured);
         if is_measured {
             ledger.window.expired_tokens += u64::from(attempt.expired_tokens.min(billed.cache_write));
-            let hit_tokens = u64::from(attempt.hit_tokens.min(billed.input));
-            ledger.window.tokens.input -= hit_tokens;
-            ledger.window.tokens.cache_read += hit_tokens;
+            let hit_tokens = attempt.hit_tokens.min(billed.input);
+            ledger.window.tokens.input -= u64::from(hit_tokens);
+            ledger.window.tokens.cache_read += u64::from(hit_tokens);
+            let billed = ByToken {
+                input: billed.input - hit_tokens,
+                cache_read: billed.cache_read + hit_tokens,
+                ..billed
+            };
+            engine.recorder.on_tokens_billed(now, attempt.model.into(), attempt.kind, billed);
         }
     }
 

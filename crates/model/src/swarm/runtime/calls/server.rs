@@ -31,9 +31,10 @@ pub(super) enum Response {
 
 impl Server {
     pub(super) fn new(config: ServerConfig, window: Window) -> Self {
+        let fleet = config.hosting.map(|hosting| Fleet::new(hosting.fleet, window));
         Server {
             batch: Batch::new(config.slowdown),
-            fleet: config.hosting.map(|hosting| Fleet::new(hosting.fleet, window)),
+            fleet: if config.pool.rule.is_some() { fleet.map(Fleet::closed) } else { fleet },
             outage_failure_ratio: 0.0,
             outage_hang_ratio: 0.0,
             config,

@@ -35,6 +35,8 @@ pub(in crate::swarm) struct Duty {
     pub(in crate::swarm) task: TaskId,
     /// The work before the agent's execution changed it.
     pub(in crate::swarm) work: Work,
+    /// Whether that execution has begun. Only a run with rules for repeated tasks records this.
+    pub(in crate::swarm) has_begun: bool,
     /// The duration of that execution, once it has finished.
     pub(in crate::swarm) spent: Option<SimDuration>,
 }
@@ -47,9 +49,16 @@ impl Duties {
         if is_new {
             self.last_serial += 1;
             self.states[task.index()] = State::Open(agent, self.last_serial);
-            self.open.insert((agent, self.last_serial), Duty { task, work, spent: None });
+            self.open.insert((agent, self.last_serial), Duty { task, work, has_begun: false, spent: None });
         }
         is_new
+    }
+
+    /// Records that the execution of `task` has begun.
+    pub(in crate::swarm) fn note_begun(&mut self, task: TaskId) {
+        if let Some(State::Open(agent, serial)) = self.states.get(task.index()) {
+            self.open.entry((*agent, *serial)).and_modify(|duty| duty.has_begun = true);
+        }
     }
 
     /// Records that the execution of `task` has finished after `spent`.

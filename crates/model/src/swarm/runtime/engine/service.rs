@@ -84,6 +84,9 @@ impl<P: Ports> Engine<P> {
                 begins_at = self.start_with_partial_core(job, begins_at, demand);
             }
         }
+        if self.pools.is_some() {
+            self.take_slot(station, job);
+        }
         self.with_load_reported(
             station,
             #[inline(always)]
@@ -126,6 +129,9 @@ impl<P: Ports> Engine<P> {
     #[inline(always)]
     pub(in crate::swarm) fn depart(&mut self, station: StationId, job: JobId) {
         self.stations.depart(self.now(), station, job);
+        if self.pools.is_some() {
+            self.free_slot(station, job);
+        }
         self.meter_service(station, job);
         self.record_service(station, job);
     }
@@ -150,7 +156,9 @@ impl<P: Ports> Engine<P> {
     /// Frees a core after a departure. Returns the next job, whose service the caller must start.
     #[inline(always)]
     pub(in crate::swarm) fn free_core(&mut self, station: StationId) -> Option<JobId> {
-        if self.outages.get_mut().is_some_and(|outages| outages.withhold_core(station)) {
+        if (self.pools.is_some() && self.stations.remove_surplus_core(station))
+            || self.outages.get_mut().is_some_and(|outages| outages.withhold_core(station))
+        {
             return None;
         }
         self.with_load_reported(
@@ -186,6 +194,9 @@ impl<P: Ports> Engine<P> {
         self.charge(entry.message.task, part);
         if was_in_service {
             self.meter_service(station, job);
+        }
+        if was_in_service && self.pools.is_some() {
+            self.free_slot(station, job);
         }
         match was_in_service {
             true => self.stations.depart(self.now(), station, job),

@@ -1,5 +1,6 @@
 //! Work that is thrown away after a write conflict or a crash: its bill, the backoff, and the next attempt.
 
+use ceiling_core::kernel::SimDuration;
 use ceiling_core::random::{Stream, mixed, uniform};
 use ceiling_core::stations::JobId;
 
@@ -25,6 +26,11 @@ impl<P: Ports> Executor<P> {
             engine.tasks.get_mut(task).skip_work();
             return false;
         };
+        if !engine.next_attempt(task) {
+            self.records.present().end_backoff(task);
+            engine.give_up_attempt(task);
+            return false;
+        }
         engine.note_work(task, WorkEvent::Conflicted(delay));
         if delay.is_zero() {
             self.repeat(engine, execution);
@@ -48,14 +54,34 @@ impl<P: Ports> Executor<P> {
         is_open
     }
 
-    /// Repeats an execution after a write conflict, with a new duration.
+    /// Prepares the next attempt of an execution whose agent has crashed, and whose last one had this `demand`. Returns the new
+    /// demand, or `None` if the execution may not start again.
+    pub(in crate::swarm) fn restart(
+        &mut self,
+        engine: &mut Engine<P>,
+        execution: JobId,
+        demand: SimDuration,
+    ) -> Option<SimDuration> {
+        let task = engine.message(execution).task;
+        if !engine.next_attempt(task) {
+            engine.give_up_attempt(task);
+            return None;
+        }
+        let has_new_time = engine.redraw_attempt(task) && !self.blocks_agent(engine, execution);
+        Some(if has_new_time { self.plan_work(engine, task).begin(engine, task) } else { demand })
+    }
+
+    /// Repeats an execution after a write conflict. By default it has a new duration.
     fn repeat(&mut self, engine: &mut Engine<P>, execution: JobId) {
         let Message { task, tag, to: model_slot, .. } = engine.message(execution);
         let entry = engine.stations.jobs.get_mut(execution);
         entry.attempt = entry.attempt.saturating_add(1);
         let state = engine.tasks.get_mut(task);
-        let draw = Stream::TIME_AFTER_CONFLICT.draw_at(state.work.key, u64::from(entry.attempt));
-        state.work.solve = engine.workload.solve_anew(&state.work, state.step(), draw);
+        if engine.attempts.get().and_then(|all| all.duration()).is_none() {
+            let draw = Stream::TIME_AFTER_CONFLICT.draw_at(state.work.key, u64::from(entry.attempt));
+            state.work.solve = engine.workload.solve_anew(&state.work, state.step(), draw);
+        }
+        engine.redraw_attempt(task);
         if self.blocks_agent(engine, execution) {
             if let Link::Holder(holder) = Link::of(tag) {
                 self.resources.present().repeat_after_work(engine, holder, task);
@@ -103,7 +129,7 @@ impl<P: Ports> Executor<P> {
         engine.note_work(task, WorkEvent::Discarded);
         if let Some(ratio) = done_ratio.filter(|ratio| *ratio > 0.0) {
             let Tokens { input, output } = self.tokens(engine, task);
-            engine.waste_tokens(Tokens { input, output: (f64::from(output) * ratio).round() as u32 });
+            engine.waste_tokens(task, Tokens { input, output: (f64::from(output) * ratio).round() as u32 });
         }
     }
 }

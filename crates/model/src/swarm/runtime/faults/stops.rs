@@ -308,8 +308,11 @@ fn resume<P: Ports>(
         let agent = engine.tasks.get(task).agent().expect("a task is assigned before it is executed");
         return executor.bodies.present().resume(engine, agent);
     }
-    let blocks = is_execution && executor.blocks_agent(engine, job);
-    let is_abandoned = is_execution && engine.is_aborted(task);
+    let is_limited = engine.attempts.is_some() && is_execution && !keeps_work && !engine.is_at_gate(station);
+    let next = (is_limited && !engine.is_aborted(task)).then(|| executor.restart(engine, job, demand));
+    let demand = next.flatten().unwrap_or(demand);
+    let blocks = is_execution && next != Some(None) && executor.blocks_agent(engine, job);
+    let is_abandoned = is_execution && (engine.is_aborted(task) || next == Some(None));
     if is_abandoned && !keeps_work {
         engine.tasks.get_mut(task).skip_work();
     }

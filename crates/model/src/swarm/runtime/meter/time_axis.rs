@@ -2,7 +2,7 @@
 //!
 //! Faults divide the window into *states*. Within a state, time is folded over the cycle of the phases, so that
 //! all repetitions of a phase are measured together. States that are too short to judge are pooled, as those of a
-//! rolling restart are.
+//! rolling restart are. A running batch divides each state further. Its times become known only as the run goes on.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
@@ -26,6 +26,11 @@ pub struct TimeAxis {
     states: Vec<Vec<u16>>,
     /// By state: whether it stands for several, in each of which only some of its faults are active.
     are_pooled: Vec<bool>,
+    /// Each set of batches that have run together, with a bit for each kind of work. The first set is empty. The states of the
+    /// faults are repeated for each set.
+    batch_sets: Vec<u64>,
+    /// When that set has changed, with the first of its states.
+    batch_changes: Vec<(SimTime, usize)>,
     /// The ends of the bins within a cycle, from zero to its length.
     edges_ns: Vec<u64>,
 }
@@ -84,8 +89,16 @@ impl TimeAxis {
         let are_pooled = vec![false; states.len()];
         let lasting =
             faults.iter().filter(|(_, span)| span.end >= window.closes_at()).map(|(index, _)| *index);
-        TimeAxis { window, parts, states, are_pooled, edges_ns: edges_ns(phases, window) }
-            .pooled(&lasting.collect(), judged_min)
+        TimeAxis {
+            window,
+            parts,
+            states,
+            are_pooled,
+            batch_sets: vec![0],
+            batch_changes: Vec::new(),
+            edges_ns: edges_ns(phases, window),
+        }
+        .pooled(&lasting.collect(), judged_min)
     }
 
     /// Pools the short states that have the same `lasting` faults. A single short overlap joins the state before it.
@@ -126,6 +139,39 @@ impl TimeAxis {
         TimeAxis { parts, states: states.into_iter().map(Vec::from_iter).collect(), are_pooled, ..self }
     }
 
+    /// Records that the batches of these `kinds` of work run from `now` on.
+    pub fn set_batches(&mut self, now: SimTime, kinds: u64) {
+        let count = self.fault_state_count();
+        let index = self.batch_sets.iter().position(|set| *set == kinds).unwrap_or_else(|| {
+            self.batch_sets.push(kinds);
+            self.states.extend_from_within(..count);
+            self.are_pooled.extend_from_within(..count);
+            self.batch_sets.len() - 1
+        });
+        self.batch_changes.push((now, index * count));
+    }
+
+    /// The kinds of work whose batches run in a state, with a bit for each.
+    pub fn batches(&self, state: usize) -> u64 {
+        self.batch_sets[state / self.fault_state_count()]
+    }
+
+    pub(super) fn batches_now(&self) -> u64 {
+        self.batch_changes.last().map_or(0, |(_, state)| self.batches(*state))
+    }
+
+    fn fault_state_count(&self) -> usize {
+        self.states.len() / self.batch_sets.len()
+    }
+
+    /// The first state with the batches that run at an instant, and when those change.
+    #[inline]
+    fn batches_at(&self, at: SimTime) -> (usize, SimTime) {
+        let next = self.batch_changes.partition_point(|(since, _)| *since <= at);
+        let first = next.checked_sub(1).map_or(0, |index| self.batch_changes[index].1);
+        (first, self.batch_changes.get(next).map_or(SimTime::MAX, |(since, _)| *since))
+    }
+
     /// Whether only some of the faults of a state are active at a time.
     pub fn is_pooled(&self, state: usize) -> bool {
         self.are_pooled[state]
@@ -139,17 +185,19 @@ impl TimeAxis {
     /// The state at an instant of the window.
     pub fn state_at(&self, at: SimTime) -> usize {
         self.parts[self.parts.partition_point(|(end, _)| *end <= at).min(self.parts.len() - 1)].1
+            + self.batches_at(at).0
     }
 
-    /// The states that begin within `span`, in their order.
+    /// The states of the faults that begin within `span`, in their order.
     pub fn states_begun_in(&self, span: Range<SimTime>) -> impl Iterator<Item = usize> {
         let later = self.parts[self.parts.partition_point(|(end, _)| *end <= span.start)..].windows(2);
-        later.take_while(move |pair| pair[0].0 <= span.end).map(|pair| pair[1].1)
+        let first = self.batches_at(span.start).0;
+        later.take_while(move |pair| pair[0].0 <= span.end).map(move |pair| first + pair[1].1)
     }
 
-    /// Whether phases or the peaks of a log divide the cycle.
+    /// Whether phases, batches or the peaks of a log divide the cycle.
     pub(super) fn has_periods(&self) -> bool {
-        self.edges_ns.len() > 2
+        self.edges_ns.len() > 2 || self.batch_sets.len() > 1
     }
 
     /// The length of the cycle. Without phases, it ends with the window.
@@ -167,12 +215,12 @@ impl TimeAxis {
     /// Adds `rate` for each nanosecond of `span` that lies in the window.
     pub(super) fn add(&self, profile: &mut Profile, span: Range<SimTime>, rate: f64) {
         let mut from = span.start.max(self.window.opens_at());
-        for (end, state) in &self.parts[self.parts.partition_point(|(end, _)| *end <= from)..] {
-            let until = span.end.min(*end);
-            if until <= from {
-                return;
-            }
-            let (bins, [end, start]) = (self.bins(profile, *state), [until, from].map(|at| self.fold(at)));
+        while from < span.end.min(self.window.closes_at()) {
+            let (end, state) = self.parts[self.parts.partition_point(|(end, _)| *end <= from)];
+            let (first, changes_at) = self.batches_at(from);
+            let until = span.end.min(end).min(changes_at);
+            let (bins, [end, start]) =
+                (self.bins(profile, first + state), [until, from].map(|at| self.fold(at)));
             bins[self.edges_ns.len() - 1].rate_before += rate * (end.0 - start.0) as f64;
             for (offset_ns, rate) in [(end.1, rate), (start.1, -rate)] {
                 let (index, inside_ns) = self.locate(offset_ns);

@@ -6,6 +6,7 @@ use crate::swarm::runtime::engine::Engine;
 use crate::swarm::runtime::engine::duties::Duty;
 use crate::swarm::runtime::execution::Executor;
 use crate::swarm::runtime::workflows::steps;
+use crate::swarm::setback::Setback;
 use crate::swarm::work_event::WorkEvent;
 use crate::swarm::{AgentId, Fate, Part, Ports, Recorder, TaskId, View};
 
@@ -60,7 +61,8 @@ impl Restarts {
     }
 }
 
-/// Creates the task that does the work of `duty` again. It continues the latency account.
+/// Creates the task that does the work of `duty` again. It continues the latency account. After the last attempt,
+/// that task only carries the failure.
 pub(in crate::swarm) fn copy<P: Ports>(engine: &mut Engine<P>, duty: &Duty) -> TaskId {
     let copy = steps::split(engine, duty.task);
     let state = engine.tasks.get_mut(copy);
@@ -69,6 +71,13 @@ pub(in crate::swarm) fn copy<P: Ports>(engine: &mut Engine<P>, duty: &Duty) -> T
     state.clear_agent();
     state.is_released = true;
     engine.charge(copy, Part::Retry);
+    if duty.has_begun && !engine.is_aborted(copy) {
+        match engine.next_attempt(copy) {
+            true => _ = engine.redraw_attempt(copy),
+            false => engine.abandon(copy, Setback::AttemptLimit),
+        }
+    }
+    engine.note_queued(copy);
     copy
 }
 
@@ -81,7 +90,7 @@ pub(in crate::swarm) fn make_void<P: Ports>(engine: &mut Engine<P>, executor: &m
     }
     // A step of a workflow was billed when it finished, and the workflow has its place at a record.
     if !engine.has_steps() {
-        duty.spent.inspect(|_| engine.waste_tokens(engine.tasks.get(task).work.own_tokens()));
+        duty.spent.inspect(|_| engine.waste_tokens(task, engine.tasks.get(task).work.own_tokens()));
         executor.records.get_mut().into_iter().for_each(|records| records.end_waiting(engine, task));
     }
     let state = engine.tasks.get_mut(task);

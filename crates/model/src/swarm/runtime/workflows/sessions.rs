@@ -57,11 +57,12 @@ impl Sessions {
         conversations: &mut Conversations,
         task: TaskId,
         first: &Task,
+        has_later_turns: bool,
     ) -> u32 {
         let (key, arrived_at) = (first.work.key, first.released_at);
         let draw = Stream::SESSION_TURNS.draw(key);
         let mut skipped_count = 0;
-        let requests = match &self.config {
+        let requests = match self.config.as_ref().filter(|_| has_later_turns) {
             Some(SessionConfig { recorded: Some(replay), .. }) => replay.draw_session(draw, arrived_at),
             Some(config) if self.is_staggered && first.number() == 0 => {
                 let turn_count = config.turns.draw(draw);

@@ -60,8 +60,9 @@ pub(in crate::swarm) fn add_hand_off<P: Ports>(engine: &mut Engine<P>, task: Tas
     let state = engine.tasks.get(task);
     let hand_off = HandOff { before: state.before(), processing_ns: state.parts_ns()[Part::Decide as usize] };
     let begins = engine.workflows.add_hand_off(workflow, step, hand_off);
-    if !begins {
-        retire(engine, task);
+    match begins {
+        true => engine.note_queued(task),
+        false => retire(engine, task),
     }
     begins
 }
@@ -75,6 +76,7 @@ pub(in crate::swarm) fn finish_final_step<P: Ports>(engine: &mut Engine<P>, task
 /// Ends a task without ending its workflow.
 pub(in crate::swarm) fn retire<P: Ports>(engine: &mut Engine<P>, task: TaskId) {
     engine.close_duty(task);
+    engine.note_unqueued(task);
     let workflow = engine.tasks.end(task).workflow;
     if workflow.is_some() {
         let retained_bytes = engine.workflows.remove_task(workflow);

@@ -3,7 +3,7 @@
 use ceiling_core::stations::Station;
 
 use super::Stations;
-use crate::swarm::StationId;
+use crate::swarm::{AgentId, StationId};
 
 impl Stations {
     /// The number of stations of all types.
@@ -86,14 +86,22 @@ impl Stations {
         (0..self.server_count).map(|index| self.model_server(index))
     }
 
-    /// The number of cores of a station, where an agent's has one.
+    /// The largest number of cores of a station, where an agent's has one.
     #[inline]
     pub(in crate::swarm) fn cores(&self, station: StationId) -> u32 {
         self.service_index(station).map_or(1, |index| self.services[index].shape.cores)
     }
 
+    /// The station of the staff at the gate with this index.
+    pub(in crate::swarm) fn gate(&self, index: usize) -> StationId {
+        AgentId(self.agent_count + index as u32).mind()
+    }
+
     /// Like [`Stations::cores`], but a gate has one for each of its people.
     pub(in crate::swarm) fn staff(&self, station: StationId) -> u32 {
+        if self.is_at_gate(station) && !self.is_inbox(station) {
+            return self.staff_counts[self.gate_index(station)];
+        }
         self.members.get(station.index()).map_or_else(|| self.cores(station), Station::cores)
     }
 

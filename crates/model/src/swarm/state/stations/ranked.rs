@@ -82,10 +82,12 @@ impl Stations {
         &mut self.ranked[station.index()]
     }
 
-    fn queueing_station(&mut self, station: StationId) -> &mut Station {
+    pub(super) fn queueing_station(&mut self, station: StationId) -> &mut Station {
         match self.server(station).0 {
             ServerMut::Fifo(server) => server,
-            ServerMut::Shared(_) => unreachable!("only a station with a queue serves by rank"),
+            ServerMut::Shared(_) => {
+                unreachable!("only a station with a queue serves by rank, or belongs to a pool")
+            }
         }
     }
 }
