@@ -46,6 +46,7 @@ scenarios! {
     coding_swarm = "templates/coding_swarm"
     debate = "templates/debate"
     group_chat = "templates/group_chat"
+    launch = "templates/launch"
     log_pipeline = "templates/log_pipeline"
     merge_queue = "templates/merge_queue"
     model_supervisor = "templates/model_supervisor"
@@ -62,7 +63,8 @@ scenarios! {
 }
 
 /// Even two replicates of these scenarios take about a second or more.
-const LARGE: [&str; 8] = ["/04_", "/05_", "/06_", "/12_", "/14_", "/18_", "/merge_queue", "/self_hosted"];
+const LARGE: [&str; 9] =
+    ["/04_", "/05_", "/06_", "/12_", "/14_", "/18_", "/launch", "/merge_queue", "/self_hosted"];
 
 /// The quick form has two replicates. They may leave a check undecided, but must not refute it.
 fn assert_checks_hold(scenario: &str) {

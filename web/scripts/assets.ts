@@ -1,10 +1,11 @@
 /** Makes the two scripts that hold a simulator and its answers for the examples. A `file:` address can load no other format. */
 
 import { execFileSync } from "node:child_process";
-import { readdirSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { gzipSync } from "node:zlib";
 import { toBase85 } from "../src/base85";
 import type { PageData, Results } from "../src/data";
+import { pageTemplates } from "./templates";
 import { type Runs, started } from "../src/instance";
 
 export type Ask = (question: object) => Record<string, unknown>;
@@ -39,7 +40,7 @@ export async function exampleScript(code: Uint8Array<ArrayBuffer>): Promise<stri
   ask({ ask: "answer", depth: "verdicts", text });
   const runs = [...cached].map(([key, bytes]): [string, string] => [btoa(key), Buffer.from(bytes).toString("base64")]);
   const example = answered(ask, text);
-  const templates = readdirSync(TEMPLATES).sort().map((file): Results => {
+  const templates = pageTemplates(TEMPLATES).map((file): Results => {
     const own = readFileSync(`${TEMPLATES}/${file}`, "utf8");
     return { ...answered(ask, own), name: file.replace(".toml", ""), parameters: field(ask, { ask: "numbers", text: own }, "numbers") };
   });

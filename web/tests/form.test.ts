@@ -1,11 +1,12 @@
 /** Browser tests of `index.html`, as a clone has it: from a `file:` address, offline, and with the committed simulator. */
 
 import assert from "node:assert/strict";
-import { readdirSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { gunzipSync, gzipSync } from "node:zlib";
 import type { Page } from "playwright-core";
+import { pageTemplates } from "../scripts/templates";
 import { answered, assertIsOneScreen, blank, design, enter, numberIn, opened, queues, values, violations } from "./browser";
 import { ceiling, directory, formPage, page, ROOT } from "./program";
 
@@ -161,7 +162,7 @@ test("each template opens with its answer and its sliders, and without a key or 
   await shown.addInitScript(() => (WebAssembly.compile = () => new Promise(() => {})));
   await shown.goto(INDEX);
   const menu = shown.getByLabel("System", { exact: true });
-  const files = readdirSync(join(ROOT, "scenarios/templates")).sort();
+  const files = pageTemplates(join(ROOT, "scenarios/templates"));
   for (const [index, file] of files.entries()) {
     await menu.selectOption(String(index + 1));
     assert.equal(await fileOf(shown), readFileSync(join(ROOT, "scenarios/templates", file), "utf8"));

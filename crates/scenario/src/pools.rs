@@ -1,7 +1,7 @@
 //! Lists the pools of a scenario: its agents, gates and resources, and the slots or replicas of its models.
 
 use ceiling_core::kernel::{SimDuration, SimTime};
-use ceiling_core::metrics::{ResourceId, ServerLimit};
+use ceiling_core::metrics::{ResourceId, Server, ServerLimit};
 use ceiling_core::random::key_of_name;
 use ceiling_core::stations::{CapacityRule, Scaling, Timetable};
 use ceiling_model::swarm::{PoolConfig, PoolOf, Role, RunPool};
@@ -181,9 +181,14 @@ impl Pool {
         Pool { of, id, config, machine_count, start_time: None, keep_time: None }
     }
 
-    /// Its name in results: that of its resource, or of its model.
+    /// Its name in results: that of its role, gate, resource or model.
     pub fn name(&self) -> String {
-        self.id.server().map_or_else(|| self.id.to_string(), ToString::to_string)
+        match &self.id {
+            ResourceId::Agents(Some(name))
+            | ResourceId::Gate(name)
+            | ResourceId::Server(Server::Model(name), _) => name.clone(),
+            id => id.server().map_or_else(|| id.to_string(), ToString::to_string),
+        }
     }
 
     /// Whether its machines provide the resource with this `id`.

@@ -64,7 +64,10 @@ fn for_backlog(request: &RunRequest<'_>) -> u32 {
 
 fn lacks_agents(request: &RunRequest<'_>, run: &RunSummary) -> bool {
     let tolerance = if request.topology.binds_early() { EARLY_BINDING_WAIT_RATIO_MAX } else { 0.0 };
-    let waits = value(run, MetricKey::WaitForAgentMean) > tolerance * value(run, MetricKey::TaskLatencyMean);
+    // The jobs of a batch always wait for their admission, which counts as such a wait.
+    let is_telling = request.topology.binds_early() || request.scenario.workload.batch_kinds() == 0;
+    let waits = is_telling
+        && value(run, MetricKey::WaitForAgentMean) > tolerance * value(run, MetricKey::TaskLatencyMean);
     let is_deadlocked = run.figures.deadlock().is_some_and(|deadlock| deadlock.resource.is_none());
     !request.topology.has_workers_as_needed && (is_deadlocked || waits || queues_for_agents(request, run))
 }

@@ -39,7 +39,7 @@ pub(crate) fn sentences(at: &Load, rows: &[KindRow], terms: &Terms) -> String {
 /// Such as `150 /min`, or `20,000 /day`.
 pub(crate) fn load(load: KindLoad) -> String {
     match load {
-        KindLoad::Rate(rate_hz) => rate(rate_hz, RateUnit::for_throughputs([rate_hz].into_iter())),
+        KindLoad::Rate(rate_hz) => rate(rate_hz, RateUnit::fitting(rate_hz)),
         KindLoad::Batch(count, every_s) => {
             format!("{} {}", integer(count.round()), every_s.map_or("once".to_owned(), per))
         }

@@ -89,7 +89,13 @@ pub fn reason(judgement: &Judgement, terms: &Terms) -> String {
             format!("{} is within the margin of error of the requirement \"{limit}\"", measured(check, terms))
         }
         Ground::Values => {
-            let is_used = |check: &&LimitCheck| check.queue.is_some() || !check.limit.is_of_utilization();
+            // The table of the kinds with streams has their own values.
+            let is_in_table = |check: &LimitCheck| {
+                terms.has_streams && check.limit.of.as_ref().is_some_and(|group| !group.is_period)
+            };
+            let is_used = |check: &&LimitCheck| {
+                (check.queue.is_some() || !check.limit.is_of_utilization()) && !is_in_table(check)
+            };
             let values: Vec<String> =
                 judgement.checks.iter().filter(is_used).map(|check| measured(check, terms)).collect();
             match values.is_empty() {

@@ -23,6 +23,8 @@ pub struct Terms {
     pub has_provider: bool,
     /// Whether there is no agent count, because no request waits for an agent.
     pub has_agents_as_needed: bool,
+    /// Whether the kinds of work have their own streams, and so a table of their own.
+    pub has_streams: bool,
     /// The unit of throughputs.
     pub rate_unit: RateUnit,
 }
@@ -35,6 +37,7 @@ impl Default for Terms {
             has_requests: false,
             has_provider: false,
             has_agents_as_needed: false,
+            has_streams: false,
             rate_unit: RateUnit::PerSecond,
         }
     }
@@ -52,6 +55,7 @@ impl Terms {
                 || scenario.agents.are_as_needed(),
             has_provider: has_limits_of_provider(&scenario.models),
             has_agents_as_needed: scenario.agents.are_as_needed(),
+            has_streams: scenario.has_streams(),
             ..Terms::default()
         }
     }

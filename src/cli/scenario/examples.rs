@@ -25,11 +25,11 @@ macro_rules! examples {
 }
 
 /// Templates of common systems, with placeholder numbers. Each runs in a few seconds.
-const TEMPLATES: [Example; 17] = examples![
+const TEMPLATES: [Example; 18] = examples![
     "scenarios/templates":
     "react_agent" "supervisor" "subagents" "coding_agent" "self_hosted" "semantic_cache" "provider_stall"
     "orchestrator" "orchestrator_dies" "task_queue" "tenants" "debate" "group_chat" "coding_swarm"
-    "merge_queue" "model_supervisor" "log_pipeline"
+    "merge_queue" "model_supervisor" "log_pipeline" "launch"
 ];
 
 /// The main scenarios, in the order of scenarios/README.md.

@@ -72,6 +72,7 @@ mod precision;
 mod printed_tables;
 #[cfg(unix)]
 mod probe;
+mod product;
 mod read_back;
 mod readme_command;
 #[cfg(unix)]

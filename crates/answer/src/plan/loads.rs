@@ -23,6 +23,7 @@ const LOWERING_COUNT_MAX: usize = 6;
 pub(super) const NORMAL_RATIO_MAX: f64 = 0.82;
 /// The further loads, as fractions of the capacity. Only closed-loop clients have a steady state above 1.
 const CURVE_RATIOS: [f64; 9] = [0.1, 0.3, 0.55, 0.75, 0.87, 0.95, 1.1, 1.4, 2.0];
+const NORMAL_RATIO: f64 = 0.55;
 const CURVE_REPLICATE_COUNT: u32 = 3;
 /// The requests that a short run measures.
 const REQUEST_COUNT: f64 = 2_000.0;
@@ -93,7 +94,9 @@ impl<'a> Loads<'a> {
         self.capacity = capacity.unwrap_or(f64::INFINITY);
         let scale = capacity.unwrap_or(self.axis.today.max(target));
         let is_closed = self.is_closed();
-        for ratio in CURVE_RATIOS.into_iter().filter(|ratio| is_closed || *ratio < 1.0) {
+        // A curve would blend the kinds that have streams. They need only one load at which the system works normally.
+        let ratios: &[f64] = if self.scenario.has_streams() { &[NORMAL_RATIO] } else { &CURVE_RATIOS };
+        for ratio in ratios.iter().copied().filter(|ratio| is_closed || *ratio < 1.0) {
             let load = self.axis.unit.nearest(ratio * scale);
             let Some(short) = self.short(&self.original, load, 0.0) else { continue };
             let expected_count = short.event_count;

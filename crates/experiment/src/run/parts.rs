@@ -6,6 +6,7 @@
 //! The part is chosen from all runs together, because the worst part of each single run would be worse by chance.
 
 use ceiling_core::metrics::{FaultTiming, Figures, MetricKey, Period};
+use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::{Group, Limit, Scenario};
 
 use super::RunResult;
@@ -119,19 +120,38 @@ pub fn thin_parts(scenario: &Scenario, runs: &[RunResult]) -> Vec<String> {
     let is_timed =
         scenario.ceiling.limits.iter().any(|limit| limit.of.is_none() && limit.limited.is_of_latency());
     let of_group = |index: usize| runs.iter().filter_map(move |run| run.judged().groups.get(index));
-    let peak = workload.phases.peak().filter(|_| can_fail || is_timed).and_then(|(peak, _)| {
-        let index = workload.phases.spans_ns().position(|(phase, _)| phase == peak)?;
-        Some((&peak.name, is_thin(of_group(workload.kinds.0.len() + index))))
-    });
+    // Each stream has a peak of its own.
+    let peak = workload.phases.peak().filter(|_| (can_fail || is_timed) && !scenario.has_streams()).and_then(
+        |(peak, _)| {
+            let index = workload.phases.spans_ns().position(|(phase, _)| phase == peak)?;
+            Some((&peak.name, is_thin(of_group(workload.kinds.0.len() + index), 1.0)))
+        },
+    );
     let mut names = Vec::new();
-    for (index, kind) in workload.kinds.0.iter().enumerate().filter(|(_, kind)| can_fail && kind.share > 0.0)
+    for (index, kind) in workload
+        .kinds
+        .0
+        .iter()
+        .enumerate()
+        .filter(|(index, kind)| can_fail && kind.share > 0.0 && workload.batch_kinds() >> index & 1 == 0)
     {
-        if is_thin(of_group(index)) {
+        if is_thin(of_group(index), 1.0) {
             names.push(kind.name.clone());
+        } else if let Some(stream) =
+            workload.stream_of(index).filter(|stream| matches!(stream.arrivals, ArrivalPlan::Open { .. }))
+        {
+            let Some(((phase, span), cycle)) = stream.phases.peak().zip(stream.phases.period()) else {
+                continue;
+            };
+            let share = phase.load * (span.end - span.start) as f64
+                / (stream.phases.cycle_load() * cycle.as_ns() as f64);
+            names.extend(is_thin(of_group(index), share).then(|| format!("{} in {}", kind.name, phase.name)));
         } else if let Some((phase, false)) = peak {
             let periods = of_group(index).flat_map(|own| &own.queues().periods);
             let in_peak = periods.filter(|(one, _)| one.phase.as_ref() == Some(phase) && !one.is_of_event());
-            names.extend(is_thin(in_peak.map(|(_, own)| own)).then(|| format!("{} in {phase}", kind.name)));
+            names.extend(
+                is_thin(in_peak.map(|(_, own)| own), 1.0).then(|| format!("{} in {phase}", kind.name)),
+            );
         }
     }
     names.extend(peak.filter(|(_, is_thin)| *is_thin).map(|(phase, _)| phase.clone()));
@@ -142,11 +162,12 @@ pub fn thin_parts(scenario: &Scenario, runs: &[RunResult]) -> Vec<String> {
     names
 }
 
-/// Whether a part with these `figures` has too few requests to show whether 1 % of them fail.
-fn is_thin<'a>(figures: impl Iterator<Item = &'a Figures> + Clone) -> bool {
+/// Whether this `share` of a part with these `figures` has too few requests to show whether 1 % of them fail.
+fn is_thin<'a>(figures: impl Iterator<Item = &'a Figures> + Clone, share: f64) -> bool {
     let failed = |own: &Figures| [MetricKey::GivenUp, MetricKey::Lost].map(|metric| own.value(metric));
     let has_failures = figures.clone().flat_map(failed).any(|ratio| ratio > Some(0.0));
-    figures.map(Figures::request_count).sum::<u64>() < REQUEST_COUNTS_MIN[usize::from(has_failures)]
+    share * (figures.map(Figures::request_count).sum::<u64>() as f64)
+        < REQUEST_COUNTS_MIN[usize::from(has_failures)] as f64
 }
 
 impl<'a> Coverage<'a> {

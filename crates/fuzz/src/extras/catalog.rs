@@ -139,6 +139,43 @@ pub(super) const EXTRAS: &[Extra] = &[
         r#"retry = { $(|max_attempts = $(1..5), )wait = "$(0..900) ms", factor = $(1..3)"#,
         r#"$(|, max_delay = "$(1..9) s", jitter = "$(0..100) %") }"#,
     )]),
+    // Pools, streams and attempts. A timetable changes within the first minute, which is as long as most runs last.
+    extra("", "", &["agent.price_per_hour = $(0|0.5|3)"]),
+    extra("", "1/2 !assignment !sharded_hub !hierarchy !peer !point_to_point !event_spine !scaling", &[concat!(
+        r#"agent.scaling = { least = $(0|1|{ "0 s" = 1, "$(1..40) s" = 0 }), slots = 1, start = "$(0..9) s", every = "$(1..5) s", "#,
+        r#"stop_after = "$(0..20) s"$(|, jobs_per_agent = 0.7|, oldest = "2 s") }"#,
+    )]),
+    extra("role", ".count !scaling !assignment !sharded_hub !hierarchy !peer !point_to_point !event_spine", &[
+        r#"count = { "0 s" = $(1..2), "$(1..20) s" = $(0..1), "$(21..40) s" = 3 }"#,
+    ]),
+    extra("workflow.gate", "", &[r#"staff = { "0 s" = $(1..2), "$(1..20) s" = 0, "$(21..40) s" = 3 }"#]),
+    extra("resource", "", &["price_per_hour = $(0..5)"]),
+    extra("resource", "!.memory", &[r#"units = { "0 s" = $(1..4), "$(1..20) s" = $(0..2), "$(21..40) s" = 5 }"#]),
+    extra("resource", "!.memory !kills", &[
+        "units = $(2|4|8)", r#"scaling = { least = $(0..1), slots = $(1..2), start = "$(0..9) s", every = "$(1..5) s", stop_after = "$(0..20) s" }"#,
+    ]),
+    extra("resource", "!.scaling", &[r#"start = "$(0..3000) ms""#]),
+    extra("resource", "", &[r#"keep_for = "$(1..9000) ms""#]),
+    extra("model", "!.shares", &["price_per_hour = $(0..5)"]),
+    extra("model", ".concurrency !.server", &[r#"concurrency = { "0 s" = $(1..4), "$(1..20) s" = $(0..2), "$(21..40) s" = 5 }"#]),
+    extra("model", ".concurrency !.server !.queue_capacity", &[
+        "concurrency = $(2|4|8)", r#"scaling = { least = $(0..1), slots = $(1..2), start = "$(0..9) s", stop_after = "$(0..20) s" }"#,
+    ]),
+    extra("model.server", "", &[r#"replicas = { "0 s" = $(1..2), "$(1..20) s" = $(0..1), "$(21..40) s" = 3 }"#]),
+    extra("model", ".server", &[
+        "server.replicas = $(1..3)", r#"scaling = { least = $(0..1), start = "$(0..9) s", every = "$(1..5) s", stop_after = "$(0..20) s" }"#,
+    ]),
+    extra("", "workload.kind !rate_per_agent !recorded_for !recording", &[concat!(
+        r#"workload.kind += { name = "own", arrivals = { $(poisson = { rate = "$(1..5) /s" }|gamma = { rate = "$(1..5) /s", cv = 2 }|"#,
+        r#"bursts = { count = $(1..40), at = "$(0..9) s"$(|, every = "$(5..20) s") }|trace = { file = "trace.csv", repeat = true }) }$(|, max_in_progress = $(1..9)) }"#,
+    )]),
+    extra("", "workload.kind !rate_per_agent !recorded_for !recording", &[concat!(
+        r#"workload.kind += { name = "curved", arrivals.poisson.rate = "$(1..5) /s", "#,
+        r#"phase = $([0.5, 1, 0.2]|[{ duration = "10 s", load = 2 }, { name = "calm", duration = "10 s", load = 0.2 }]) }"#,
+    )]),
+    extra("bursts", "", &[r#"at = "$(0..1900) ms""#]),
+    extra("workload", "", &["task.max_attempts = $(1..3)"]),
+    extra("workload", "", &[r#"task.repeat_duration = "$(same|new)""#]),
     // Coordination strategies.
     extra("hub", "", &["submit = $(time 1)", r#"handle = "$(0..900) us""#, r#"send = "$(0..900) us""#]),
     extra("hub", "!.supervisor", &[

@@ -51,7 +51,10 @@ pub(crate) fn counted(value: f64, noun: &str) -> String {
 
 /// A size as the scenario states it: `2 cores`, `2,000,000 /min`.
 pub(crate) fn size(size: Size) -> String {
-    let count = precise(size.count);
+    // The mean size of a timetable is no round number.
+    let count = Some(precise(size.count))
+        .filter(|count| *count == rounded(*count, 6) || count.fract() == 0.0)
+        .unwrap_or(rounded(size.count, 3));
     match (size.period_s, size.unit) {
         (Some(period_s), _) => format!("{} {}", integer(count), per(period_s)),
         (None, SizeUnit::People) => ceiling_numbers::counted_as(count, "person", "people"),

@@ -83,8 +83,7 @@ fn of_terms(demand: &Demand, own: &SumTerms, terms: &Terms) -> Vec<String> {
     let clause = |(index, term): (usize, &Term)| {
         let mut demand = demand.clone();
         demand.amount = term.amount;
-        let terms =
-            Terms { rate_unit: RateUnit::for_throughputs([term.rate_hz].into_iter()), ..terms.clone() };
+        let terms = Terms { rate_unit: RateUnit::fitting(term.rate_hz), ..terms.clone() };
         let work =
             term.kind.as_ref().map_or(format!("a {}", terms.work()), |kind| format!("a request of `{kind}`"));
         let part =
@@ -92,7 +91,7 @@ fn of_terms(demand: &Demand, own: &SumTerms, terms: &Terms) -> Vec<String> {
         format!("{work} {}:\n{}{part}", takes(&demand), utilization(&demand, term.rate_hz, &terms))
     };
     let total: f64 = own.list.iter().map(|term| term.rate_hz * term.amount / demand.size.per_s()).sum();
-    let total = (own.list.len() > 1).then(|| format!("together, that is {}", percent(total)));
+    let total = (own.list.len() > 1).then(|| format!("the kinds together have {}", percent(total)));
     own.list.iter().enumerate().map(clause).chain(total).collect()
 }
 

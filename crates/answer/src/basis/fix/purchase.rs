@@ -2,7 +2,7 @@
 //!
 //! The listed prices guide the search, and the measured bill chooses among its trials that hold.
 
-use ceiling_core::metrics::BillItem;
+use ceiling_core::metrics::{BillItem, MetricKey};
 use ceiling_experiment::run::ExperimentError;
 use ceiling_scenario::{Loaded, Pool};
 use ceiling_search::judge::{Flags, Raise};
@@ -18,6 +18,9 @@ const MAXIMUM_PRICE_RATIO: f64 = 0.01;
 
 /// The cost of the pools that scale is known to within this fraction. Among such trials, that with the fewest changes is taken.
 const NOISE_RATIO: f64 = 0.02;
+
+/// The `least` of an autoscaler is not lowered if all its machines cost less than this fraction of the bill.
+const MINOR_RATIO: f64 = 0.01;
 
 /// One number that a purchase chooses, in machines.
 struct Choice {
@@ -115,18 +118,25 @@ impl Choice {
         let [guess, ample] = [dimension.needed(), dimension.ample()].map(|slots| (slots / step).ceil());
         let least_path = keys.least_of(cell.topology, pool.of, &dimension.key);
         let own_price = if least_path.is_some() { MAXIMUM_PRICE_RATIO * price } else { price };
+        // The least maximum of an autoscaler is known once it has been raised.
+        let is_settled = least_path.is_some() && size > written;
+        let [least, guess] = if is_settled { [size / step; 2] } else { [1.0, guess] };
         let of_size = Choice {
             path: dimension.key,
             written,
             step,
-            size: Size { least: 1.0, guess, ample, price: own_price },
+            size: Size { least, guess, ample, price: own_price },
             is_least: false,
         };
         let of_least = least_path.map(|path| {
             let written = keys.count(&path).map_or(0.0, f64::from);
+            let guess = held(&path, written).min(ample);
+            let is_minor = holding
+                .mean(MetricKey::CostPerDay)
+                .is_some_and(|cost| 24.0 * price * guess < MINOR_RATIO * cost);
             // A timetable that is scaled to zero would be lost.
-            let least = f64::from(keys.timetable(&path).is_some());
-            let size = Size { least, guess: held(&path, written).min(ample), ample, price };
+            let least = if is_minor { guess } else { f64::from(keys.timetable(&path).is_some()) };
+            let size = Size { least, guess, ample, price };
             Choice { path, written, step: 1.0, size, is_least: true }
         });
         Some([of_size].into_iter().chain(of_least).collect())

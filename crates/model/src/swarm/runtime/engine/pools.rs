@@ -91,7 +91,7 @@ impl Pools {
     }
 
     fn of_station(&self, station: StationId) -> Option<(u16, &Pool)> {
-        let index = self.of_stations[station.index()];
+        let index = *self.of_stations.get(station.index())?;
         Some((index, self.all.get(usize::from(index))?))
     }
 
