@@ -12,9 +12,14 @@ QUANTITIES = {
     "Duration": "duration",
     "DurationDistribution": "duration [distribution](#distributions)",
     "NumberDistribution": "number [distribution](#distributions)",
+    "PoolSize": "integer or [timetable](scenarios.md#timetables-and-daily-curves)",
     "Rate": "rate",
     "Share": "fraction",
+    "Timetable": "integer or [timetable](scenarios.md#timetables-and-daily-curves)",
 }
+
+# The paths that the schema has, but that are an error in a scenario.
+REJECTED_PATHS = {"workload.kind.arrivals.closed"}
 
 
 class KeysError(Exception):
@@ -42,7 +47,7 @@ class Table:
 
     def paths_of(self, key: str) -> list[str]:
         """Return the full paths of `key`, with the shortest first."""
-        return [joined(path, key) for path in self.paths]
+        return [joined(path, key) for path in self.paths if joined(path, key) not in REJECTED_PATHS]
 
 
 def find_tables(root: Schema) -> dict[str, Table]:
@@ -52,6 +57,8 @@ def find_tables(root: Schema) -> dict[str, Table]:
     for parent, path, skipped in queue:
         for index, (key, value) in enumerate(keys_of(parent.schema).items()):
             name = item_name(value)
+            if joined(path, key) in REJECTED_PATHS:
+                continue
             if name not in skipped and is_table(root["definitions"][name]):
                 new = Table(root["definitions"][name], "items" in unwrap(value), (*parent.position, index))
                 tables.setdefault(name, new).paths.append(joined(path, key))
@@ -70,8 +77,9 @@ def joined(path: str, key: str) -> str:
 
 
 def item_name(value: Schema) -> str:
-    """Return the name of the definition of `value`, or of its items if it is a list."""
-    return name_of(unwrap(value).get("items", value))
+    """Return the name of the definition of `value`, or of its items' first alternative if it is a list."""
+    items = unwrap(value).get("items")
+    return name_of(value) if items is None else name_of(next(iter(options_of(items)), items))
 
 
 def options_of(value: Schema) -> list[Schema]:
