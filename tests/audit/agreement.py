@@ -21,7 +21,7 @@ from typing import TYPE_CHECKING
 
 import features
 from audit import binary_or_exit, draw, features_among, seed_range, wider_features
-from keys_of_templates import TEMPLATES
+from keys_of_templates import audited_templates
 from product import ANSWER_CODES, INVALID_CODE, JSON_OPTIONS, Product
 from scenario import Scenario
 from stated import check_kinds, of_kind, value
@@ -92,6 +92,8 @@ NEEDS: dict[str, tuple[Need, str]] = {
     "insufficient_changes": (TARGET, "these changes miss the target"),
     "no_change": (TARGET, "it says why the target gets no change"),
     "failed_requirement": (TARGET, "the requirement fails at the target"),
+    "bill_of_plan": (TARGET, "it compares the bills before and after a change"),
+    "unused_core_price": (TARGET, "only a plan has a price of cores"),
     "needed_quotas": (TARGET, "the quotas are those for the target"),
     "needs_of_target": (TARGET, "the needs are those of the target"),
     "too_close": (TARGET, "the target lies within the interval of the ceiling"),
@@ -322,7 +324,7 @@ def at_one_load(scenario: Scenario) -> Scenario:
 
 
 def main() -> int:
-    templates = sorted(path.stem for path in TEMPLATES.glob("*.toml"))
+    templates = audited_templates()
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument(
         "--seeds", type=seed_range, default=[], metavar="A-B", help="add these scenarios of the audit"

@@ -18,6 +18,7 @@ from typing import TYPE_CHECKING
 import features
 import features_of_failures
 import features_of_limits
+import features_of_pools
 import features_of_templates
 import features_of_tenants
 from case import Case, Law, UntestedError, Violation
@@ -49,7 +50,13 @@ def features_among(values: Iterable[object]) -> list[Feature]:
 
 
 def wider_features() -> list[Feature]:
-    modules = (features_of_templates, features_of_failures, features_of_limits, features_of_tenants)
+    modules = (
+        features_of_templates,
+        features_of_failures,
+        features_of_limits,
+        features_of_tenants,
+        features_of_pools,
+    )
     return features_among(value for module in modules for value in vars(module).values())
 
 

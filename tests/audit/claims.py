@@ -6,7 +6,7 @@ import math
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
-from stated import ROUNDING, MissingError, mean, number, value
+from stated import DAYS_PER_MONTH, ROUNDING, MissingError, mean, number, value
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -206,6 +206,8 @@ OF_RUNS = [
     Claim("exceeds_quota", "oversized_calls_per_request"),
     Claim("cost", "cost_per_request", _at_verdict("cost_per_request")),
     Claim("cost", "cost_per_day", _at_verdict("cost_per_day")),
+    Claim("bill", "cost_per_month", lambda facts: DAYS_PER_MONTH * _at_verdict("cost_per_day")(facts)),
+    Claim("bill", "total_cost"),
     Claim("reuse", "reuse_ratio"),
     Claim("reuse", "wrong_by_reuse_ratio"),
     Claim("saving_details", "task_latency_s_mean"),

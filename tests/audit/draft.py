@@ -70,6 +70,7 @@ class Draft:
     agents_per_client: int = 1
     settle_s: float = 0  # The least warm-up.
     limit_count: int = 0
+    excluded: list[str] = field(default_factory=list)  # Keys with which its runs would be too costly.
     # What the laws use.
     sizes: dict[str, str] = field(
         default_factory=dict
@@ -170,7 +171,8 @@ def compose(rng: random.Random, features: Sequence[Feature], required: Sequence[
                 draft.features.append(one.name)
     has_required = not required or chosen[0].name in draft.features
     has_ceiling = draft.limit_count > 0 or draft.arrivals == "total"
-    return draft if len(draft.features) == wanted and has_required and has_ceiling else None
+    is_cheap = not any(map(draft.has, draft.excluded))
+    return draft if len(draft.features) == wanted and has_required and has_ceiling and is_cheap else None
 
 
 def _base(rng: random.Random) -> Draft:

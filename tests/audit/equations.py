@@ -11,6 +11,11 @@ NUMBER = r"\d(?:[\d,]*\d)?(?:\.\d+)?"
 QUANTITY = rf"({NUMBER})(?: (%)| per ({NUMBER}) ({TIME})| [a-z]*/({TIME})| ({TIME})| [a-z]+)?"
 TIMES = "\N{MULTIPLICATION SIGN}"
 EQUATION = re.compile(rf"{QUANTITY}(?: [{TIMES}÷] {QUANTITY})+(?: = {QUANTITY})+")
+DURATION = rf"{NUMBER} {TIME}"
+HOLDING_TIME = re.compile(rf"holds `[^`]*` for ({DURATION})")
+TERM = rf"(?:{NUMBER} (?:% cold|starts?) {TIMES} {DURATION}|{DURATION} kept)"
+ADDITION = re.compile(rf"That time is ({DURATION} of work(?: \+ {TERM})+)")
+"""It divides the last holding time before it."""
 
 
 def equations(text: str) -> list[str]:
@@ -20,8 +25,15 @@ def equations(text: str) -> list[str]:
 def false_equations(text: str) -> list[str]:
     """The equations whose sides differ. The whole text is one if it has an operator outside any equation."""
     text = " ".join(text.split())
-    unread = [text] if re.search(f"[{TIMES}÷]", EQUATION.sub("", text)) else []
-    return unread + [equation for equation in equations(text) if not _holds(equation)]
+    unread = [text] if re.search(f"[{TIMES}÷]", ADDITION.sub("", EQUATION.sub("", text))) else []
+    additions = [match[0] for match in ADDITION.finditer(text) if not _adds_up(match)]
+    return unread + additions + [equation for equation in equations(text) if not _holds(equation)]
+
+
+def _adds_up(addition: re.Match[str]) -> bool:
+    totals = HOLDING_TIME.findall(addition.string[: addition.start()])
+    sum_s = sum(map(_product, addition[1].split(" + ")))
+    return bool(totals) and abs(sum_s - _product(totals[-1])) <= TOLERANCE * sum_s
 
 
 def _holds(equation: str) -> bool:

@@ -17,9 +17,15 @@ if TYPE_CHECKING:
     from collections.abc import Iterator
 
 TEMPLATES = Path(__file__).parents[2] / "scenarios" / "templates"
+HEAVY_TEMPLATES = {"launch"}
+"""A run of these simulates whole days, so the audit has only their keys."""
 DRAFT_COUNT = 30_000
 SETTINGS = {"question", "title", "expect", "claim", "sweep"}
 """The top-level keys that describe no system."""
+
+
+def audited_templates() -> list[str]:
+    return sorted({path.stem for path in TEMPLATES.glob("*.toml")} - HEAVY_TEMPLATES)
 
 
 def keys(value: object) -> Iterator[str]:

@@ -21,6 +21,7 @@ from case import (
     is_about_utilization,
 )
 from scenario import Scenario, scaled
+from stated import DAYS_PER_MONTH, mean, stating, value
 
 if TYPE_CHECKING:
     from product import Json, Plain
@@ -89,6 +90,7 @@ def _advice(case: Case, plan: Json, target: int) -> Violations:
         }
         if (plain := case.plain(0.95 * target, case.scenario.changed(changes))).verdict == "no":
             yield Violation("useless change", f"`plan` reaches {target} with {changes}, but {plain}")
+        yield from _bill(case, plan, case.searched.changed({**changes, "agents": [target]}))
     for cure in cures:
         yield from _lost_work(case, plan, cure, target)
     if (
@@ -100,6 +102,14 @@ def _advice(case: Case, plan: Json, target: int) -> Violations:
             "missed change",
             f"`plan` says that no change reaches {target}, but with higher limits {plain}",
         )
+
+
+def _bill(case: Case, plan: Json, changed: Scenario) -> Violations:
+    """The bill after a change is that of a run with the change."""
+    for note in stating(plan["answers"][0]["notes"], "bill_of_plan", "cost_per_month_after"):
+        truth = DAYS_PER_MONTH * mean(case.product.run(changed), "cost_per_day")
+        if differ(value(note, "cost_per_month_after"), truth, PROJECTION_MARGIN):
+            yield Violation("bill", f'`plan` says "{note["text"]}", but a run costs {truth:.0f} a month')
 
 
 def _lost_work(case: Case, plan: Json, cure: Json, target: int) -> Violations:
@@ -244,7 +254,7 @@ def ranges(case: Case) -> Violations:
 
 
 def _between(lower: Any, upper: Any, fraction: float) -> Any:
-    low, high = (float(str(value).split(" ")[0]) for value in (lower, upper))
+    low, high = (float(str(end).split(" ")[0]) for end in (lower, upper))
     return scaled(lower, (high / low) ** fraction)
 
 

@@ -62,7 +62,8 @@ def choices(case: Case) -> Violations:
 
 def growth(case: Case) -> Violations:
     """A system that grows with its load, and gets a new name, is no regression."""
-    old = case.searched.changed({"agents": [2 * max(1, round(case.load / 2))]})
+    # More machines rightly cost more at the old load, which `compare` gates.
+    old = case.searched.without("price_per_hour").changed({"agents": [2 * max(1, round(case.load / 2))]})
     new = grown(case.draft, old)
     if new is None:
         raise UntestedError

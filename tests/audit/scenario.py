@@ -59,6 +59,14 @@ class Scenario:
     def times(self, key: str, factor: float) -> Scenario:
         return self.changed({key: scaled(self.get(key), factor)})
 
+    def without(self, name: str) -> Scenario:
+        """The scenario without the keys of this name, at any depth."""
+
+        def remove(table: Table) -> Table:
+            return {key: value for key, value in table.items() if key != name}
+
+        return Scenario(json.loads(json.dumps(self.tables), object_hook=remove))
+
     def renamed(self, names: Mapping[str, str]) -> Scenario:
         text = json.dumps(self.tables)
         for old, new in names.items():

@@ -15,6 +15,7 @@ KINDS = tomllib.loads(Path(__file__).with_name("notes.toml").read_text())
 KNOWN_KINDS = {kind for kinds in {**KINDS, **KINDS["laws"], "laws": ["verdict"]}.values() for kind in kinds}
 UNITS = {"%": 0.01, "µs": 1e-6, "ms": 1e-3, "s": 1, "min": 60, "h": 3600, "d": 86400}
 ROUNDING = 0.06
+DAYS_PER_MONTH = 730 / 24
 
 
 class MissingError(Exception):

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Exits with 1 if an equation in the answer for a bundled template does not multiply out.
 
-Its arguments are the names of templates. The default is all.
+Its arguments are the names of templates. The default is all but the heavy ones.
 """
 
 from __future__ import annotations
@@ -14,7 +14,7 @@ import tempfile
 from pathlib import Path
 
 from equations import equations, false_equations
-from keys_of_templates import TEMPLATES
+from keys_of_templates import TEMPLATES, audited_templates
 from stated import of_kind
 
 
@@ -28,7 +28,7 @@ def rows(template: Path) -> list[str]:
 
 
 def main() -> int:
-    templates = [TEMPLATES / f"{name}.toml" for name in sys.argv[1:]] or sorted(TEMPLATES.glob("*.toml"))
+    templates = [TEMPLATES / f"{name}.toml" for name in sys.argv[1:] or audited_templates()]
     texts = [text for template in templates for text in rows(template)]
     false = [equation for text in texts for equation in false_equations(text)]
     count = sum(len(equations(text)) for text in texts)
