@@ -75,6 +75,7 @@ class Draft:
     sizes: dict[str, str] = field(
         default_factory=dict
     )  # A pattern for a queue's name → the key that sizes it.
+    is_scheduled: bool = False  # Whether a timetable or a kind's stream changes over time.
     protective: set[str] = field(default_factory=set)  # Sizes of which more can rightly hurt.
     uncertain: list[str] = field(default_factory=list)  # Keys for which a user might state a range.
     defaults: dict[str, Any] = field(default_factory=dict)  # An unset key → twice its default.

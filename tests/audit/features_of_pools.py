@@ -97,6 +97,7 @@ def timetable(draft: Draft) -> None:
     """Tasks are long and rare, so that whole days are cheap. Polls and heartbeats would not be."""
     draft.call_s = 1200
     draft.settle_s = DAY_S
+    draft.is_scheduled = True
     draft.excluded += ["topology.takeover", "topology.coordination.work_queue", "workload.phase", "session"]
     draft.set({SOLVE: draft.varying(draft.call_s)})
     count = hold_workers(draft)
@@ -118,6 +119,7 @@ def can_add_stream(draft: Draft) -> bool:
 
 def add_stream(draft: Draft, kind: Table) -> None:
     """The other kinds, such as tenants, keep the scenario's arrivals."""
+    draft.is_planned = False  # `plan --users` needs a single stream.
     draft.set({KINDS: [*(draft.scenario.get(KINDS) or [{"name": "main", "share": 1}]), kind]})
 
 
@@ -127,11 +129,13 @@ def own_stream(draft: Draft) -> None:
     kind: Table = {"name": "side", "arrivals": arrivals}
     if not draft.has("workload.phase") and draft.rng.random() < 0.5:
         kind["phase"] = [{"duration": time(draft.window_s / 4), "load": load} for load in (0.3, 1)]
+        draft.is_scheduled = True
     add_stream(draft, kind)
 
 
 @feature(Stage.LIMIT, lambda draft: can_add_stream(draft) and not draft.has("workload.phase"))
 def scheduled_batch(draft: Draft) -> None:
+    draft.is_scheduled = True
     every_s = rounded(draft.window_s / 2)
     count = math.ceil(draft.hz * every_s / 20)
     bursts = {"count": count, "every": time(every_s), "at": time(every_s / 4)}

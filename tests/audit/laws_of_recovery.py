@@ -23,7 +23,7 @@ def recovery(case: Case) -> Violations:
     """Work that can wait is tested, and plain runs with that stall have the stated result."""
     scenario, tested = case.scenario, case.found.get("recovery")
     is_steady = not any(scenario.get(key) for key in ("fault", "workload.phase", "workload.backlog"))
-    if not is_steady or not case.found["ceiling"] or case.found["is_needed"]:
+    if not is_steady or case.draft.is_scheduled or not case.found["ceiling"] or case.found["is_needed"]:
         raise UntestedError
     if not tested:
         yield Violation("untested", f"the ceiling is {case.ceiling:.0f}, and no stall is tested")
