@@ -14,7 +14,7 @@ EQUATION = re.compile(rf"{QUANTITY}(?: [{TIMES}÷] {QUANTITY})+(?: = {QUANTITY})
 DURATION = rf"{NUMBER} {TIME}"
 HOLDING_TIME = re.compile(rf"holds `[^`]*` for ({DURATION})")
 TERM = rf"(?:{NUMBER} (?:% cold|starts?) {TIMES} {DURATION}|{DURATION} kept)"
-ADDITION = re.compile(rf"That time is ({DURATION} of work(?: \+ {TERM})+)")
+ADDITION = re.compile(rf"Those {DURATION} are ({DURATION} of work(?: \+ {TERM})+)")
 """It divides the last holding time before it."""
 
 

@@ -127,9 +127,16 @@ impl Variable {
     /// The unit of [`Variable::PeakRate`].
     pub const RATE_UNIT: &str = "requests/s";
 
+    /// The unit of the common factor of streams, which is a [`Variable::Setting`].
+    pub const FACTOR_UNIT: &str = "× the load";
+
     /// The variable of a run or a plan whose loads have this `unit`.
     pub fn of_unit(unit: &str) -> Variable {
-        if unit == Variable::RATE_UNIT { Variable::PeakRate } else { Variable::Count }
+        match unit {
+            Variable::RATE_UNIT => Variable::PeakRate,
+            Variable::FACTOR_UNIT => Variable::Setting,
+            _ => Variable::Count,
+        }
     }
 
     /// The scenario's own value, if the variable is a rate.

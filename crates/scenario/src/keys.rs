@@ -201,6 +201,9 @@ impl Keys<'_> {
                 format!("workload.kind[{index}].max_in_progress")
             }
             ResourceId::Host => "hosts.cores".to_owned(),
+            ResourceId::Agents(None) if matches!(&self.0.role[..], [role] if role.count.is_some()) => {
+                "role[0].count".to_owned()
+            }
             ResourceId::Agents(Some(name)) => {
                 format!("role[{}].count", self.0.role.iter().position(|role| role.name == *name)?)
             }
@@ -297,6 +300,8 @@ impl Collector {
     /// Adds the parameters in `value`. The `header` is the `path` without its indices.
     fn visit(&mut self, header: &str, path: &str, label: &str, value: &Value) {
         match value {
+            // The keys of a timetable are times, and its counts change only as a whole.
+            Value::Table(table) if table.keys().all(|key| key.parse::<SimDuration>().is_ok()) => (),
             Value::Table(table) => {
                 let mut entries: Vec<_> = table.iter().filter(|(key, _)| *key != "name").collect();
                 entries.sort_by_key(|&(key, _)| migrate::stored_key(header, key));

@@ -202,6 +202,15 @@ fn complete_horizon(file: &ScenarioFile, scenario: &mut Scenario, findings: &mut
         let is_endless =
             scenario.agents.of_cells().iter().any(|count| scenario.cascades().has_endless_posts(*count));
         scenario.horizon.duration = file.duration.filter(|_| is_endless);
+        if scenario.workload.one_time_count() > 0
+            && scenario.horizon.warm_up.replace(SimDuration::ZERO) > Some(SimDuration::ZERO)
+        {
+            findings.report(
+                Mistake::new("a warm-up would exclude the only burst from measurement")
+                    .at("warm_up")
+                    .help("remove `warm_up`"),
+            );
+        }
         if scenario.horizon.warm_up.is_some_and(|warm_up| !warm_up.is_zero()) {
             let error =
                 Mistake::new("a warm-up would exclude the jobs of the trace, which all arrive at once");

@@ -4,8 +4,8 @@ use ceiling_core::kernel::{SimDuration, SimTime};
 use ceiling_core::metrics::{ResourceId, Server};
 use ceiling_model::swarm::{
     AdmissionConfig, AgentClass, Assignment, Bodies, Budget, CallTiming, Costs, Emission, Facts, FaultConfig,
-    Feature, Features, Hosting, HostsConfig, InboxConfig, KnowledgeConfig, Models, RepeatConfig, Role,
-    WhenFull,
+    Feature, Features, Headcount, Hosting, HostsConfig, InboxConfig, KnowledgeConfig, Models, RepeatConfig,
+    Role, WhenFull,
 };
 use ceiling_model::workload::{ArrivalPlan, WorkloadPlan};
 
@@ -186,6 +186,38 @@ impl Scenario {
             || self.recording.as_ref().is_some_and(|recording| recording.has_spare_agents)
     }
 
+    /// The agents among `agent_count` that serve the load in `topology`. If all roles have a count, the others have no role. They
+    /// remain only where they neither take work nor cost anything.
+    pub fn serving_agent_count(&self, topology: &Topology, agent_count: u32) -> u32 {
+        let count =
+            |role: &Role| if let Headcount::Fixed(count) = role.headcount { Some(count) } else { None };
+        let of_roles = self.roles.iter().try_fold(0, |sum: u32, role| Some(sum.saturating_add(count(role)?)));
+        let would_matter =
+            || self.roles.len() == 1 || topology.coordination.is_asked_by_idle_agents() || self.is_product();
+        let is_fewer = |count: &u32| {
+            *count < agent_count
+                && !self.grows_with_agents()
+                && !self.has_spare_agents(topology)
+                && would_matter()
+        };
+        of_roles.filter(is_fewer).unwrap_or(agent_count)
+    }
+
+    /// The agents of one machine of an autoscaler in any topology, of which an agent count must be a multiple.
+    pub fn agent_step(&self) -> u32 {
+        let of_topologies = self
+            .topologies
+            .iter()
+            .filter_map(|one| one.scaling.as_ref()?.slots)
+            .map(std::num::NonZeroU32::get);
+        let is_whole_pool =
+            |role: &&Role| self.roles.len() == 1 && matches!(role.headcount, Headcount::Share(_));
+        self.roles
+            .iter()
+            .find(is_whole_pool)
+            .map_or(1, |role| of_topologies.fold(role.pool.slot_count, u32::max))
+    }
+
     /// Whether it has streams, or pools that vary or have a price. Its answers then have a bill for whole cycles of the load.
     pub fn is_product(&self) -> bool {
         self.has_streams() || self.pools().of_all_topologies().next().is_some()
@@ -354,6 +386,9 @@ impl Scenario {
 
     /// Returns the smallest agent count at which every role has an agent.
     pub fn agent_count_min(&self) -> u32 {
+        if self.agent_step() > 1 && !self.grows_with_agents() {
+            return self.agent_step();
+        }
         let mut above = 1;
         while !Role::are_filled(&self.roles, above) && above < AGENT_COUNT_MAX {
             above = above.saturating_mul(2).min(AGENT_COUNT_MAX);

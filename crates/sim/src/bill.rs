@@ -3,6 +3,7 @@
 //! Tokens belong to the kind that has called. A pool's cost, with its idle time, is divided by the slot time that each kind has
 //! held. What no kind has caused is divided by their requests.
 
+use ceiling_core::kernel::{SimDuration, SimTime};
 use ceiling_core::metrics::{Bill, BillItem, ByToken, Figures, MetricKey, ModelUse, PoolUse};
 use ceiling_core::stations::DAY;
 use ceiling_model::swarm::{CallTotals, MONEY_UNITS, ModelConfig, ModelTotals, PROVIDER, PoolOf};
@@ -87,7 +88,9 @@ impl Measurements<'_, '_> {
                 MetricKey::AgentsUp,
                 varies.then(|| sum(agent_counts).min(self.request.agent_count.into())),
             );
-            self.set_costs(if has_tokens { &billed } else { &[] }, record, &mut bill, metrics);
+            if !record.lacks_whole_cycle {
+                self.set_costs(if has_tokens { &billed } else { &[] }, record, &mut bill, metrics);
+            }
             metrics.set_bill(bill);
         }
         self.remains.recorder.bill = record;
@@ -160,6 +163,7 @@ impl Measurements<'_, '_> {
                 ));
             }
         }
+        let has_single_bursts = self.set_apart_single_bursts(record, bill);
         let Some(cost_per_day) = bill.cost_per_day() else { return };
         let used = || billed.iter().filter(|one| one.is_used());
         let cost = sum(used().filter_map(BilledTokens::microcost).flat_map(ByToken::values)) / 1e6
@@ -168,7 +172,7 @@ impl Measurements<'_, '_> {
         metrics.set(Cost, self.per_task(cost));
         metrics.set(TotalCost, self.request.scenario.is_one_job().then_some(cost));
         metrics.set(CostPerRequest, self.per_request(cost));
-        let is_whole_window = record.window.opens_at() == self.window.opens_at();
+        let is_whole_window = record.window.opens_at() == self.window.opens_at() && !has_single_bursts;
         metrics.set(
             CostPerDay,
             if is_whole_window { cost / self.window.length().as_s() * DAY.as_s() } else { cost_per_day },
@@ -181,6 +185,37 @@ impl Measurements<'_, '_> {
             };
             metrics.set(CacheExpiryCost, self.per_request(sum(used().filter_map(expired))));
         }
+    }
+
+    /// Moves the costs of the kinds with a single burst from the items of the `bill` to its totals. A pool that does not scale costs
+    /// the same without them. Returns whether there are any.
+    fn set_apart_single_bursts(&self, record: &BillRecord, bill: &mut Bill) -> bool {
+        let workload = &self.request.scenario.workload;
+        let starts: Vec<Option<SimDuration>> =
+            (0..record.kinds.len()).map(|kind| workload.only_burst_at(kind)).collect();
+        let mut totals = vec![0.0; starts.len()];
+        let lasting = |costs: &[f64]| {
+            Vec::from_iter(costs.iter().zip(&starts).map(|(cost, at)| if at.is_some() { 0.0 } else { *cost }))
+        };
+        for item in bill.items.iter_mut().filter(|_| starts.iter().any(Option::is_some)) {
+            let own = lasting(&item.costs_per_day);
+            if item.pool.is_some_and(|index| !bill.pools[index].is_scaled) {
+                let weights =
+                    if sum(own.iter().copied()) > 0.0 { own } else { lasting(&vec![1.0; own.len()]) };
+                item.costs_per_day = divided(item.cost_per_day(), &weights, record);
+            } else {
+                let daily = std::mem::replace(&mut item.costs_per_day, own);
+                totals
+                    .iter_mut()
+                    .zip(daily)
+                    .for_each(|(total, cost)| *total += cost * record.window.length().as_s() / DAY.as_s());
+            }
+        }
+        let is_measured =
+            |at: &SimDuration| !bill.items.is_empty() && record.window.contains(SimTime::ZERO + *at);
+        bill.one_time_costs =
+            starts.iter().zip(totals).map(|(at, total)| at.filter(is_measured).and(Some(total))).collect();
+        starts.iter().any(Option::is_some)
     }
 
     fn is_paid_by_the_hour(&self, billed: &BilledTokens<'_>) -> bool {
@@ -276,6 +311,7 @@ fn uses_of_pools(record: &mut BillRecord) -> Bill {
     };
     Bill {
         items: Vec::new(),
+        one_time_costs: Vec::new(),
         pools: record.pools.iter_mut().map(of_pool).collect(),
         cycle_s: record.cycle.map(|cycle| cycle.0.as_s()),
         rates_hz: record.kinds.iter().filter(|_| record.cycle.is_some()).map(rates_hz).collect(),

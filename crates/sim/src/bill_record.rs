@@ -17,6 +17,8 @@ pub(super) struct BillRecord {
     /// The last whole cycles of the run's window, or all of it.
     pub(super) window: Window,
     pub(super) cycle: Option<Cycle>,
+    /// Whether the window is shorter than a cycle, so that it does not show the cost.
+    pub(super) lacks_whole_cycle: bool,
     /// By kind of work. Work without kinds has one entry.
     pub(super) kinds: Vec<KindRecord>,
     /// The tokens that a plane spends for no kind in particular.
@@ -49,6 +51,8 @@ pub(super) struct PoolRecord {
     pub(super) machine_bins_ns: Vec<f64>,
     /// The time for which sessions keep its units.
     pub(super) kept_s: f64,
+    /// The slots that work has taken which no session has kept.
+    pub(super) start_count: u64,
     /// The wait of each slot that work has taken.
     pub(super) waits: Percentiles,
     /// By bin: the number of the waits that begin in it, and their sum.
@@ -69,6 +73,7 @@ impl BillRecord {
             return None;
         }
         let cycle = scenario.length().load_cycle_s().map(SimDuration::from_s);
+        let lacks_whole_cycle = is_of_product && !scenario.has_finite_load() && cycle > Some(window.length());
         let cycle =
             cycle.filter(|cycle| is_of_product && !scenario.is_one_job() && *cycle <= window.length());
         let rest_ns = cycle.and_then(|cycle| window.length().as_ns().checked_rem(cycle.as_ns())).unwrap_or(0);
@@ -82,6 +87,7 @@ impl BillRecord {
         Some(Box::new(BillRecord {
             window: Window::new(window.opens_at() + SimDuration::from_ns(rest_ns), window.closes_at()),
             cycle: cycle.map(Cycle),
+            lacks_whole_cycle,
             kinds: vec![kind; kind_count],
             common_tokens: ByToken::default(),
             pools: pools.into_iter().map(|pool| PoolRecord::new(pool, kind_count, bin_count)).collect(),
@@ -122,8 +128,14 @@ impl BillRecord {
         }
     }
 
-    /// Records a wait for a slot that has lasted until `now`.
+    /// Records a wait for a slot that has lasted until `now`. A unit on demand must still start.
     pub(super) fn note_wait(&mut self, now: SimTime, pool: usize, wait: SimDuration) {
+        let start = self.pools[pool].pool.start_time.unwrap_or_default();
+        self.pools[pool].start_count += u64::from(self.window.contains(now));
+        self.add_wait(now + start, pool, wait + start);
+    }
+
+    fn add_wait(&mut self, now: SimTime, pool: usize, wait: SimDuration) {
         let (record, began_at) =
             (&mut self.pools[pool], SimTime::from_ns(now.as_ns().saturating_sub(wait.as_ns())));
         if self.window.contains(began_at) {
@@ -152,6 +164,10 @@ impl BillRecord {
 
     pub(super) fn note_kept(&mut self, now: SimTime, pool: usize, time_s: f64) {
         self.pools[pool].kept_s += if self.window.contains(now) { time_s } else { 0.0 };
+        // A session that takes its unit back does not wait.
+        if time_s < 0.0 {
+            self.add_wait(now, pool, SimDuration::ZERO);
+        }
     }
 
     /// Counts the machines up to the end of the window.
@@ -183,6 +199,7 @@ impl PoolRecord {
             machine_ns: 0.0,
             machine_bins_ns: vec![0.0; bin_count],
             kept_s: 0.0,
+            start_count: 0,
             waits: Percentiles::default(),
             wait_bins: vec![(0, 0.0); bin_count],
             pool,

@@ -94,6 +94,7 @@ impl<'a> RunRequest<'a> {
         let spare = self.scenario.replay().with_spare_agents(self.topology, self.agent_count);
         let (scenario, agent_count) =
             spare.as_ref().map_or((self.scenario, self.agent_count), |(changed, count)| (changed, *count));
+        let agent_count = scenario.serving_agent_count(self.topology, agent_count);
         let at_load = scenario.measured().at_load(self.topology, self.agent_count);
         let (scenario, topology) =
             at_load.as_ref().map_or((scenario, self.topology), |(changed, own)| (changed, own));

@@ -44,12 +44,12 @@ impl ChangeRecord {
 pub fn what(change: &Change) -> String {
     match &change.action {
         Action::Cure => format!("add `{}`", flags(&change.flags.settings, change.flags.agent_count)),
-        Action::Raise(raises) => format!("raise {}", raised(raises)),
+        Action::Raise(raises) => format!("raise {}", raised(raises, change)),
         Action::Buy(sizes) => {
             let (higher, lower): (Vec<Raise>, Vec<Raise>) =
                 sizes.iter().cloned().partition(|one| one.to > one.from);
             let parts = [("raise", higher), ("lower", lower)].into_iter().filter(|(_, own)| !own.is_empty());
-            parts.map(|(verb, own)| format!("{verb} {}", raised(&own))).collect::<Vec<_>>().join("; ")
+            parts.map(|(verb, own)| format!("{verb} {}", raised(&own, change))).collect::<Vec<_>>().join("; ")
         }
         Action::AmpleLimits => "higher limits do not reach the target".to_owned(),
         Action::InProcess => "run each subagent in its parent's process (`in_process = true`)".to_owned(),
@@ -101,8 +101,13 @@ fn consequence(consequence: &Consequence, terms: &Terms) -> String {
     }
 }
 
-fn raised(raises: &[Raise]) -> String {
-    let one = |Raise { key, from, to }: &Raise| format!("`{key}` from {} to {}", size(*from), size(*to));
+fn raised(raises: &[Raise], change: &Change) -> String {
+    let one = |Raise { key, from, to }: &Raise| {
+        let is_timetable =
+            change.flags.settings.iter().any(|setting| setting.starts_with(&format!("{key}={{")));
+        let rest = if is_timetable { " at its highest (and its other counts in proportion)" } else { "" };
+        format!("`{key}` from {} to {}{rest}", size(*from), size(*to))
+    };
     let mut all: Vec<String> = raises.iter().map(one).collect();
     if let [_, .., last] = &mut all[..] {
         last.insert_str(0, "and ");

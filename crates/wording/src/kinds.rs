@@ -9,31 +9,32 @@ use crate::bill::monthly;
 use crate::document::{Document, Table};
 use crate::phrases::integer;
 use crate::terms::Terms;
-use crate::why::quantities::{per, rate, time};
+use crate::why::quantities::{number, per, rate, time};
 use crate::{answer, loads, metrics};
 
 pub(crate) fn table(rows: &[KindRow], terms: &Terms) -> Document {
-    let has_costs = rows.iter().any(|row| row.cost_per_day.is_some());
+    let has_costs = rows.iter().any(|row| cost(row).is_some());
     let header =
         ["kind", "peak load", "verdict", if has_costs { "a month" } else { "" }, ""].map(str::to_owned);
     let cells = |row: &KindRow| {
-        [
-            row.name.clone(),
-            load(row.load),
-            verdict(row, terms),
-            row.cost_per_day.map(monthly).unwrap_or_default(),
-            String::new(),
-        ]
+        [row.name.clone(), load(row.load), verdict(row, terms), cost(row).unwrap_or_default(), String::new()]
     };
     Table::new([header].into_iter().chain(rows.iter().map(cells)), &[true; 3]).into()
 }
 
 pub(crate) fn sentences(at: &Load, rows: &[KindRow], terms: &Terms) -> String {
     let clause = |row: &KindRow| {
-        let cost = row.cost_per_day.map(|cost| format!(", {} a month", monthly(cost))).unwrap_or_default();
+        let cost = cost(row)
+            .map(|cost| format!(", {cost}{}", if row.cost_per_day.is_some() { " a month" } else { "" }))
+            .unwrap_or_default();
         format!("`{}` at {} ({}{cost})", row.name, load(row.load), verdict(row, terms))
     };
     format!("With {}: {}.", loads::load(at, terms), rows.iter().map(clause).collect::<Vec<_>>().join("; "))
+}
+
+/// The cost of a month, or a total such as `2.06 once`.
+pub(crate) fn cost(row: &KindRow) -> Option<String> {
+    row.cost_per_day.map(monthly).or(row.one_time_cost.map(|cost| format!("{} once", number(cost))))
 }
 
 /// Such as `150 /min`, or `20,000 /day`.

@@ -46,7 +46,8 @@ pub(super) struct FindOptions {
     /// Search for the largest value of the scenario key KEY that meets the requirements, at a fixed agent count.
     ///
     /// For example, `--over workload.arrivals.rate --agents 50` finds the highest arrival rate that 50 agents support.
-    /// This key works with any arrival process that has a rate.
+    /// This key works with any arrival process that has a rate. If kinds of work have their own arrivals, the default is the
+    /// common factor of all, and the name of a kind searches its rate alone.
     #[arg(long, value_name = "KEY", conflicts_with = "knob")]
     over: Option<String>,
     /// Find the value of KEY in FROM..TO that is needed to meet the requirements, such as

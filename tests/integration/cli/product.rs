@@ -183,6 +183,32 @@ fn a_purchase_lowers_one_size_and_raises_another_to_whole_machines() {
     );
 }
 
+/// 200 jobs hold a unit for 36 s at 1 an hour. The other kind keeps one unit busy.
+#[test]
+fn a_single_burst_has_a_total_and_no_monthly_cost() {
+    let text = r#"
+        resource = [{ name = "box", units = 10, price_per_hour = 1, start = "1 s" }]
+        workload.task = { solve = "35 s", holds = ["box"] }
+    "#;
+    let burst = "arrivals.bursts = { count = 200, at = '20 min' }";
+    let (alone, _) = run(&format!("agents = [10]\n{text}workload.{burst}"), &[]);
+    assert_near(mean(&alone, "", "total_cost"), 2.0, 0.001);
+    let kinds = format!(
+        "workload.kind = [{{ name = 'a', arrivals.poisson.rate = '100 /h' }}, {{ name = 'b', max_in_progress = 5, {burst} }}]"
+    );
+    let (beside, json) = run(&format!("duration = '10 h'\n{text}{kinds}"), &[]);
+    assert_near(mean(&beside, "", "cost_per_day"), 24.0, 0.05);
+    assert!(json["answers"][0]["notes"].to_string().contains(", 2 once)"), "{json}");
+}
+
+/// The load keeps 10 agents busy, so 80 % needs 12.5, which is 4 machines.
+#[test]
+fn a_need_is_a_whole_number_of_machines() {
+    let text = "agents = [32]\nagent.scaling.slots = 4\nworkload = { arrivals.poisson.rate = '1 /s', task.solve = '10 s' }";
+    let output = Sandbox::with(text).ceiling(&["find", "scenario.toml", "--quiet"]);
+    assert!(output.stdout.contains("needs 16 agents"), "{output:?}");
+}
+
 #[test]
 fn invalid_timetables_sizes_and_prices_are_errors_with_their_line() {
     let invalid = [

@@ -12,6 +12,8 @@ pub const DAYS_PER_MONTH: f64 = 730.0 / 24.0;
 pub struct Bill {
     /// What has a price. Empty if the cost is unknown.
     pub items: Vec<BillItem>,
+    /// By kind of work: its total cost, if it has a single burst beside lasting work. It is then no part of the items.
+    pub one_time_costs: Vec<Option<f64>>,
     /// The pools that vary or have a price. With streams, all pools that have a size.
     pub pools: Vec<PoolUse>,
     /// The length of a cycle of the load, if it has one.
@@ -96,6 +98,9 @@ impl Bill {
             .map(|kind| mean_bins(all.iter().filter_map(|one| one.rates_hz.get(kind))));
         Some(Bill {
             items: items.collect(),
+            one_time_costs: (0..first.one_time_costs.len())
+                .map(|kind| mean(all.iter().map(|one| *one.one_time_costs.get(kind)?)))
+                .collect(),
             pools: pools.collect(),
             cycle_s: first.cycle_s,
             rates_hz: rates_hz.collect(),

@@ -40,19 +40,31 @@ impl FailedWork {
     }
 
     /// The failed work that none of `limits` covers, with the part of the load that has it. That is the whole, unless only a
-    /// smaller part fails too often.
+    /// smaller part fails too often, or it would blend streams.
     pub fn beyond(runs: &[RunResult], limits: &[Limit]) -> Option<(FailedWork, Part)> {
+        FailedWork::of_part(runs, limits, runs.iter().any(|run| run.judged().figures.queues().has_streams))
+    }
+
+    /// Like [`FailedWork::beyond`]. If it `prefers_part`, it has the whole only if no part fails more.
+    pub fn of_part(runs: &[RunResult], limits: &[Limit], prefers_part: bool) -> Option<(FailedWork, Part)> {
         use MetricKey::{GivenUp, Lost, Rejected};
         // A part's own requirement on one sort of failure does not excuse the other sorts.
         let has_own = limits.iter().any(|limit| limit.of.is_some() && is_of_failures(limit));
         let each: [&[MetricKey]; 3] = [&[Lost], &[GivenUp], &[Rejected]];
-        FailedWork::of_sorts(runs, limits, &[GivenUp, Lost, Rejected]).or_else(|| {
-            each.into_iter().filter(|_| has_own).find_map(|sorts| FailedWork::of_sorts(runs, limits, sorts))
+        FailedWork::of_sorts(runs, limits, &[GivenUp, Lost, Rejected], prefers_part).or_else(|| {
+            each.into_iter()
+                .filter(|_| has_own)
+                .find_map(|sorts| FailedWork::of_sorts(runs, limits, sorts, prefers_part))
         })
     }
 
-    /// Like [`FailedWork::beyond`], for these `sorts` of failures. Here, abandoned work does not include rejected work.
-    fn of_sorts(runs: &[RunResult], limits: &[Limit], sorts: &[MetricKey]) -> Option<(FailedWork, Part)> {
+    /// Like [`FailedWork::of_part`], for these `sorts` of failures. Here, abandoned work does not include rejected work.
+    fn of_sorts(
+        runs: &[RunResult],
+        limits: &[Limit],
+        sorts: &[MetricKey],
+        prefers_part: bool,
+    ) -> Option<(FailedWork, Part)> {
         use MetricKey::{GivenUp, Lost, Rejected};
         // A requirement on abandoned work covers rejected requests too.
         let covering = |sort| [sort, if sort == Rejected { GivenUp } else { sort }];
@@ -63,15 +75,21 @@ impl FailedWork {
         let metrics: Vec<MetricKey> = sorts.iter().copied().flat_map(covering).collect();
         let coverage = Coverage::of(runs, limits, &metrics);
         let unlimited = |runs| FailedWork::of(runs)?.only(counts).unless_negligible();
-        if let Some(failed) = unlimited(runs).filter(|_| !coverage.excludes_whole()) {
-            return Some((failed, Part::default()));
+        let of_whole =
+            unlimited(runs).filter(|_| !coverage.excludes_whole()).map(|failed| (failed, Part::default()));
+        if of_whole.is_some() && !prefers_part {
+            return of_whole;
         }
         let ratio = |own: &Figures| {
             let failed = FailedWork::of_values(|metric| own.value(metric).unwrap_or(0.0));
             own.value(GivenUp).or(own.value(Lost)).and(Some(failed.only(counts).ratio()))
         };
-        let worst = coverage.most_failing(runs, Self::RATIO_MIN, ratio)?;
-        Some((unlimited(&worst.runs)?, worst.part))
+        let worst = coverage.most_failing(runs, Self::RATIO_MIN, ratio);
+        worst
+            .and_then(|worst| {
+                Some((FailedWork::of(&worst.runs)?.only(counts).unless_negligible()?, worst.part))
+            })
+            .or(of_whole)
     }
 
     /// The runs of the part that abandons the most work, unless that is the whole.

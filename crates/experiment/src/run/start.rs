@@ -68,7 +68,9 @@ fn latest_start(scenario: &Scenario, closes_at: SimTime) -> Option<SimTime> {
         .workload
         .cycle
         .map(|cycle| SimTime::from_ns(closes_at.as_ns().saturating_sub(cycle.as_ns())));
-    faults.chain(last_peak).chain(last_cycle).filter(|at| *at < closes_at).min()
+    let bursts = (0..scenario.workload.kinds.0.len())
+        .filter_map(|kind| Some(SimTime::ZERO + scenario.workload.only_burst_at(kind)?));
+    faults.chain(last_peak).chain(last_cycle).chain(bursts).filter(|at| *at < closes_at).min()
 }
 
 /// Executes one pilot run of a cell, and returns its latencies.

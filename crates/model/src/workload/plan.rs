@@ -236,6 +236,12 @@ impl WorkloadPlan {
         self.cycle.is_some() || !self.parts.is_empty() || self.streams.iter().any(varies)
     }
 
+    /// The time of the only burst of the kind with this index, if other work keeps arriving.
+    pub fn only_burst_at(&self, kind: usize) -> Option<SimDuration> {
+        let ArrivalPlan::Bursts(bursts) = &self.stream_of(kind)?.arrivals else { return None };
+        (bursts.every.is_none() && self.one_time_count() == 0).then_some(bursts.at)
+    }
+
     /// The most jobs that bursts bring at once.
     pub fn burst_job_count(&self) -> u64 {
         self.bursts().map(|bursts| u64::from(bursts.count)).sum()

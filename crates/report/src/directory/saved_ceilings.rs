@@ -37,8 +37,12 @@ impl SweepStudy<'_> {
                 let rate_hz = Variable::PeakRate
                     .rate_in(study.loaded)
                     .filter(|_| study.loaded.scenario.agents.are_as_needed());
-                let load = |count: f64| rate_hz.unwrap_or(count);
-                let unit = if rate_hz.is_some() { Variable::RATE_UNIT } else { study.size_noun() };
+                let (own, unit) = match rate_hz {
+                    Some(_) if study.loaded.scenario.has_streams() => (Some(1.0), Variable::FACTOR_UNIT),
+                    Some(_) => (rate_hz, Variable::RATE_UNIT),
+                    None => (None, study.size_noun()),
+                };
+                let load = |count: f64| own.unwrap_or(count);
                 let bounds = answer.ceiling;
                 let with = |support: Support| {
                     let sizes = counts.all.iter().filter(|size| {

@@ -290,7 +290,7 @@ pub struct TaskFile {
     /// SQS). It is abandoned when no copy of it is left. Default: unlimited.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub max_attempts: Option<NonZeroU32>,
-    /// The duration of a task or a step that starts again: `same` or `new`. Default: `new` after a write conflict, and otherwise
+    /// The duration of a task or a step that starts again: `same` or `new`, which also redraws a body. Default: `new` after a write conflict, and otherwise
     /// `same`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub repeat_duration: Option<RepeatDuration>,

@@ -59,7 +59,7 @@ impl Measurements<'_, '_> {
         let start_s = record.pool.start_time.unwrap_or_default().as_s();
         Some(UnitTimes {
             start_s,
-            starting_ratio: record.waits.count() as f64 * start_s / all_s,
+            starting_ratio: record.start_count as f64 * start_s / all_s,
             kept_ratio: record.kept_s.max(0.0) / all_s,
         })
     }

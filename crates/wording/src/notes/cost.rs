@@ -62,6 +62,7 @@ fn sentences(cost: &Cost, lead: &str, terms: &Terms) -> String {
 /// The load after a "with", which must not be repeated.
 fn named(load: &Load, terms: &Terms) -> String {
     match (&load.axis, load.agent_count) {
+        (Axis::Key { key, .. }, Some(count)) if key == "agents" => terms.count(count),
         (Axis::Key { .. } | Axis::Factor(_), Some(count)) => {
             format!("{} and {}", terms.count(count), loads::value(&load.axis, load.value))
         }

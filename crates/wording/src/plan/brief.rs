@@ -47,6 +47,8 @@ fn form(worded: &WordedPlan<'_>) -> Form {
     form.add(worded.qualifiers.iter().map(|note| Entry::of(note, terms)));
     form.add(worded.notes_on_input().map(entry));
     let failed = worded.thresholds.iter().filter(|one| one.holds == Support::Unsupported && !one.is_cited);
+    // The table of the kinds with streams says what fails for each.
+    let failed = failed.filter(|_| worded.kinds().is_none());
     form.add(failed.map(|one| {
         entry(PlanNote::FailedRequirement { limit: one.limit.clone(), observed: one.observed.clone() })
             .folded_if(one.is_of_utilization)

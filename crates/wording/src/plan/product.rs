@@ -29,9 +29,8 @@ impl WordedPlan<'_> {
             let of_verdicts = verdicts.iter().map(|(_, state)| {
                 or_missing(state.kinds.get(index).map(|own| kinds::verdict(own, &self.terms)))
             });
-            let of_costs = costs.iter().map(|(_, state)| {
-                or_missing(state.kinds.get(index).and_then(|own| own.cost_per_day).map(monthly))
-            });
+            let of_costs =
+                costs.iter().map(|(_, state)| or_missing(state.kinds.get(index).and_then(kinds::cost)));
             [kind.name.clone(), kinds::load(kind.load)]
                 .into_iter()
                 .chain(of_verdicts)

@@ -106,7 +106,8 @@ pub(super) fn unit_times(demand: &Demand) -> Option<String> {
     };
     let kept = if kept_s > 0.0 { format!(" + {} kept", time(kept_s)) } else { String::new() };
     Some(format!(
-        "that time is {} of work{starts}{kept}",
+        "those {} are {} of work{starts}{kept}",
+        time(demand.amount),
         time((demand.amount - starting_s - kept_s).max(0.0))
     ))
 }

@@ -23,6 +23,8 @@ pub struct KindRow {
     pub time_s: Option<f64>,
     /// Its part of the bill.
     pub cost_per_day: Option<f64>,
+    /// Its total cost instead, if it has a single burst.
+    pub one_time_cost: Option<f64>,
 }
 
 /// How much of a kind of work arrives.
@@ -38,6 +40,9 @@ impl KindRow {
     /// The row of each kind in the runs of a `sample`, which has this `judgement`. Empty unless the kinds have streams.
     pub fn all(sample: Sample<'_>, judgement: &Judgement) -> Vec<KindRow> {
         let (workload, bill) = (&sample.scenario.workload, mean_bill(sample.runs));
+        let mean = |metric| judged_estimate(sample.runs, metric).map(|cost| cost.mean);
+        let day_count =
+            mean(MetricKey::TotalCost).zip(mean(MetricKey::CostPerDay)).map(|(total, daily)| total / daily);
         let rates = Measured(sample.runs).kind_rates().iter().filter(|_| sample.scenario.has_streams());
         let rows = workload.kinds.0.iter().zip(rates).enumerate().map(|(index, (kind, rate))| {
             let (load, metric) = match workload.arrivals_of(index) {
@@ -47,13 +52,21 @@ impl KindRow {
                 ),
                 _ => (KindLoad::Rate(rate.peak_hz()), MetricKey::TaskLatencyP95),
             };
+            let is_lasting = day_count.is_none() && workload.only_burst_at(index).is_none();
             KindRow {
                 name: kind.name.clone(),
                 load,
                 verdict: judgement.of_kind(sample, index),
                 time_s: judged_estimate(&runs_of_group(sample.runs, index, metric), metric)
                     .map(|time| time.mean),
-                cost_per_day: bill.as_ref().and_then(|bill| bill.cost_per_day_of(index)),
+                cost_per_day: bill
+                    .as_ref()
+                    .filter(|_| is_lasting)
+                    .and_then(|bill| bill.cost_per_day_of(index)),
+                one_time_cost: bill.as_ref().filter(|_| !is_lasting).and_then(|bill| match day_count {
+                    Some(count) => Some(count * bill.cost_per_day_of(index)?),
+                    None => *bill.one_time_costs.get(index)?,
+                }),
             }
         });
         rows.collect()
@@ -75,14 +88,12 @@ pub(super) fn notes(observed: &Observed<'_>) -> Vec<Note> {
         pools,
         load: Some(at.load.clone()).filter(|_| !observed.is_stated(&at)),
     });
-    let stated = observed.at_stated_load().filter(|_| observed.scenario().has_streams());
+    let stated = observed
+        .at_stated_load()
+        .filter(|_| observed.scenario().has_streams() && !observed.asks_for_ceiling());
     let of_kinds = stated.map(|at| {
         let sample = observed.sample(&at);
-        let own = observed
-            .answer
-            .judgement
-            .clone()
-            .filter(|_| !observed.asks_for_ceiling() && observed.stated.len() == 1);
+        let own = observed.answer.judgement.clone().filter(|_| observed.stated.len() == 1);
         (KindRow::all(sample, &own.unwrap_or_else(|| judge(sample))), at.load)
     });
     let of_kinds =

@@ -66,7 +66,10 @@ impl<'a> Focus<'a> {
         let failing = Focus::of_failure(observed);
         let is_of_grid_with_job = observed.counts().is_some() && scenario.is_one_job();
         let loses_work = failing.as_ref().is_some_and(Focus::is_of_losses) && !observed.leads_with_search();
-        let edge = Focus::of_edge(observed).filter(|_| !is_of_grid_with_job && !loses_work);
+        // The sums of streams give a utilization, which says the most at the load in question.
+        let is_of_streams =
+            scenario.has_streams() && !observed.leads_with_search() && observed.at_stated_load().is_some();
+        let edge = Focus::of_edge(observed).filter(|_| !is_of_grid_with_job && !loses_work && !is_of_streams);
         let focus = edge
             .or(failing)
             .or_else(|| Focus::of_end_of_search(observed))

@@ -6,7 +6,7 @@ use ceiling_core::kernel::SimTime;
 use ceiling_core::metrics::{KindRate, MetricKey, Period, ResourceId, ResourceUse, Size};
 use ceiling_core::stations::OpeningHours;
 use ceiling_experiment::run::QueueLoad;
-use ceiling_scenario::{Scenario, may_use};
+use ceiling_scenario::{Scenario, may_delay_others, may_use};
 use ceiling_search::judge::measured::mean;
 
 use super::demand::Demand;
@@ -79,7 +79,12 @@ impl Terms {
                 );
                 let rate_hz = match () {
                     () if is_running => rate.batch_count / batch_s,
-                    () if kind.is_some() && rate.batch_count > 0.0 && queue.period.is_some() => 0.0,
+                    () if kind.is_some()
+                        && rate.batch_count > 0.0
+                        && (queue.period.is_some() || !may_delay_others(scenario, index, id)) =>
+                    {
+                        0.0
+                    }
                     () => rate_hz(rate),
                 };
                 Term { kind, rate_hz, amount }

@@ -145,7 +145,6 @@ const fn edit<'a>(from: &'a str, to: &'a str, [message, place, help]: [&'a str; 
 #[rustfmt::skip]
 fn settings_that_would_silently_change_the_cost_are_refused() {
     assert_edits_refused(&[
-        edit("output = 10 }", "output = 10, cache_read = 0.1 }", ["`first` has no cache", "0.1", "`cache = {}`"]),
         edit("output = 10 }", "output = 10, cache_read = 0.1 }, preset = 'bedrock', cache = {}",
             ["price of cache writes", "{}", "cache_write"]),
         edit("prompt =", "continues_session = true, prompt =", ["has no effect", "true", "add `[session]`"]),

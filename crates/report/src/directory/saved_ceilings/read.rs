@@ -5,6 +5,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use ceiling_compare::{Command, SavedCeiling, SavedCeilings, SavedWork, Variable};
+use ceiling_scenario::VariedKey;
 use serde::Deserialize;
 use serde_json::Value;
 
@@ -92,10 +93,11 @@ fn ceiling_of_plan(plan: &Value) -> SavedCeiling {
     let (ceiling, text) = (&plan["ceiling"], |key: &str| plan[key].as_str().unwrap_or_default().to_owned());
     let target =
         |verdict: &str| Vec::from_iter(plan["target"].as_f64().filter(|_| plan["verdict"] == verdict));
+    let unit = if plan["unit"] == "times" { Variable::FACTOR_UNIT.to_owned() } else { text("unit") };
     let saved = SavedCeiling {
         topology: text("topology"),
-        unit: text("unit"),
-        variable: Variable::of_unit(&text("unit")),
+        variable: Variable::of_unit(&unit),
+        unit,
         ceiling: ceiling["value"].as_f64(),
         half_width: ceiling["upper"]
             .as_f64()
@@ -152,6 +154,7 @@ fn of_search(directory: &Path, manifest: &Value) -> Result<SavedCeilings, Result
             unit: match (field("searched"), field("unit")) {
                 ("agents", "") => "agents".to_owned(),
                 ("agents", unit) => unit.to_owned(),
+                (VariedKey::LOAD, _) => Variable::FACTOR_UNIT.to_owned(),
                 (key, unit) => format!("{unit} of {key}").trim_start().to_owned(),
             },
             variable: Variable::of_key(field("searched")),

@@ -7,6 +7,7 @@ use ceiling_experiment::run::{FailedWork, QueueLoad, covers, judged_estimate, qu
 use ceiling_scenario::{Group, Limit, may_use};
 
 use super::{Doubt, Judgement, LimitCheck, Sample, Standing, Support, TOLERANCE, Violation, limits};
+use crate::judge::measured::Measured;
 
 /// The verdict on one kind of work.
 #[derive(Clone, Debug)]
@@ -62,6 +63,9 @@ impl Judgement {
                 None if self.doubt.is_some() && self.support() != Support::Unsupported => {
                     (Support::Unknown, first(Standing::Holds))
                 }
+                None if Measured(sample.runs).figures(Some(index)).all(|own| own.request_count() == 0) => {
+                    (Support::Unknown, None)
+                }
                 None => (Support::Supported, first(Standing::Holds)),
             },
         };
@@ -78,7 +82,7 @@ impl Kind<'_> {
                 let limits =
                     self.sample.scenario.ceiling.limits.iter().filter(|limit| self.is_covered_by(limit));
                 let limits: Vec<Limit> = limits.map(|limit| self.without_kind(limit)).collect();
-                FailedWork::beyond(&own_runs(), &limits)
+                FailedWork::of_part(&own_runs(), &limits, true)
                     .map(|(failed, _)| KindReason::Failures(failed.ratio()))
             }
             Violation::Late { metric, period, .. } => {

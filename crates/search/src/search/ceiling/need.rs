@@ -21,11 +21,14 @@ const IDLE_SEARCH_FACTOR: f64 = 20.0;
 /// Otherwise the answer of `find` stops at this one, because choosing an agent can take time in proportion to their number.
 const ANSWER_SEARCH_FACTOR: f64 = 1_000.0;
 
-/// Whether results change in jumps, so that an interpolation is meaningless. They do when a few agents are divided among roles,
+/// Whether results change in jumps, so that an interpolation is meaningless. They do when a few agents are divided among roles or machines,
 /// or work through a backlog or a burst in rounds.
 pub(super) fn has_jumps(scenario: &Scenario) -> bool {
     let workload = &scenario.workload;
-    scenario.roles.len() > 1 || workload.backlog.is_some() || workload.bursts().next().is_some()
+    scenario.roles.len() > 1
+        || scenario.agent_step() > 1
+        || workload.backlog.is_some()
+        || workload.bursts().next().is_some()
 }
 
 /// The most agents at which to look for a requirement that fails again, if `enough` suffice.

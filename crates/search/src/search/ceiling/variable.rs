@@ -104,7 +104,9 @@ impl<'a> Size<'a> {
 
 impl Variable for Size<'_> {
     fn at(&self, value: f64) -> Option<(Cow<'_, Scenario>, u32)> {
-        let agent_count = value as u32;
+        // A need is a whole number of machines, so the agents that do not fill one add nothing.
+        let step = if self.is_need() { self.scenario.agent_step() } else { 1 };
+        let agent_count = (value as u32 / step).max(1) * step;
         self.scenario.can_hold(agent_count).then_some((Cow::Borrowed(self.scenario), agent_count))
     }
 
