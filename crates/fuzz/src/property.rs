@@ -129,8 +129,8 @@ fn counts_are_conserved(trial: &Trial<'_>) -> Result<(), String> {
         format!("{} workflows arrived: {breakdown}", counts.released)
     })?;
     let most = match trial.loaded.scenario.workload.arrivals.source(trial.request.agent_count) {
-        Source::Closed { client_count } => f64::from(client_count),
-        Source::Open => counts.released as f64,
+        Source::Closed { client_count } if !trial.loaded.scenario.has_streams() => f64::from(client_count),
+        _ => counts.released as f64,
     };
     let shown = trial.summary.timeline.iter().map(|bin| bin.in_progress_count).fold(0.0, f64::max);
     ensure(shown <= most + ROUNDING, || {
@@ -181,12 +181,25 @@ fn model_use_adds_up(trial: &Trial<'_>) -> Result<(), String> {
     if let Some(cost) = figures.value(MetricKey::CostPerRequest) {
         let parts = figures.models().iter().filter_map(|model| model.cost).flat_map(ByToken::values);
         let sum: f64 = parts.sum();
-        // The embeddings of lookups belong to no model.
+        // Machines, and the embeddings of lookups, belong to no model's tokens.
         let has_embeddings =
             trial.loaded.scenario.knowledge.as_ref().is_some_and(|one| one.embedding_cost > 0.0);
-        let difference = if has_embeddings { sum - cost } else { (sum - cost).abs() };
+        let has_machines = trial.loaded.scenario.pools().have_prices();
+        let difference = if has_embeddings || has_machines { sum - cost } else { (sum - cost).abs() };
         ensure(difference <= ROUNDING * (1.0 + cost), || {
             format!("a request costs {cost}, but the costs of the models sum to {sum}")
+        })?;
+    }
+    if let Some((bill, daily)) = figures.bill().zip(figures.value(MetricKey::CostPerDay)) {
+        let kinds = trial.summary.groups.iter().take(trial.loaded.scenario.workload.kinds.0.len());
+        let of_kinds =
+            kinds.filter_map(|own| own.value(MetricKey::CostPerDay)).reduce(|sum, cost| sum + cost);
+        let adds_up = |sum: f64| (sum - daily).abs() <= ROUNDING * (1.0 + daily);
+        ensure(bill.cost_per_day().is_some_and(adds_up) && of_kinds.is_none_or(adds_up), || {
+            format!(
+                "a day costs {daily}, but the items sum to {:?}, and the kinds to {of_kinds:?}",
+                bill.cost_per_day()
+            )
         })?;
     }
     let is_within = |part: MetricKey, whole: MetricKey| match (figures.value(part), figures.value(whole)) {

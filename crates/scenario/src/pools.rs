@@ -2,7 +2,6 @@
 
 use ceiling_core::kernel::{SimDuration, SimTime};
 use ceiling_core::metrics::{ResourceId, Server, ServerLimit};
-use ceiling_core::random::key_of_name;
 use ceiling_core::stations::{CapacityRule, Scaling, Timetable};
 use ceiling_model::swarm::{PoolConfig, PoolOf, Role, RunPool};
 
@@ -60,7 +59,7 @@ impl<'a> Pools<'a> {
         let of_run = |pool: Pool| RunPool {
             of: pool.of,
             machine_count: pool.machine_count.unwrap_or(u32::MAX),
-            key: key_of_name(&pool.id.to_string()),
+
             is_warm: pool.config.scaling().is_some_and(is_warm),
             config: pool.config,
         };

@@ -8,7 +8,6 @@ use ceiling_core::stations::OpeningHours;
 use ceiling_model::swarm::{
     Cumulative, DATABASE, FaultSchedule, FaultTarget, Meter, Metered, MeteredQueue, Profile, Quota, TimeAxis,
 };
-use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::{Persistence, Scenario, may_delay_others, may_use};
 
 use super::measurements::Measurements;
@@ -246,7 +245,7 @@ impl Measurements<'_, '_> {
         let is_exposed = (is_lasting || faults.iter().any(|index| queue.faults.contains(index)))
             && (batches == 0 || has_batch);
         // Closed-loop clients submit less while a queue is slow, which its mean work does not show.
-        let is_closed = matches!(scenario.workload.arrivals, ArrivalPlan::Closed { .. });
+        let is_closed = scenario.workload.is_closed();
         let ratio_max = if is_closed && slowdown.faults != faults { 1.0 } else { f32::MAX };
         let is_left_to_batches = is_left_to_batches(scenario, batches, id);
         // A batch's work counts from its arrival, so only all of its time shows its load.

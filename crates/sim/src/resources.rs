@@ -19,7 +19,7 @@ use ceiling_core::metrics::{
 };
 use ceiling_core::stations::{Renewal, Timetable};
 use ceiling_model::swarm::{
-    BusyStation, CallTotals, Counted, FaultTarget, LimitTotals, ModelConfig, Source, StationOwner,
+    BusyStation, CallTotals, Counted, FaultTarget, LimitTotals, ModelConfig, StationOwner,
 };
 
 use super::counters::GateVisits;
@@ -239,8 +239,7 @@ impl Measurements<'_, '_> {
         let recorder = &self.remains.recorder;
         metrics.set(MetricKey::GateWaitMean, GateVisits::longest_mean_s(&recorder.gates));
         metrics.set(MetricKey::ResourceWait, GateVisits::longest_mean_s(&recorder.units));
-        let is_open =
-            self.request.scenario.workload.arrivals.source(self.request.agent_count) == Source::Open;
+        let is_open = !self.request.scenario.workload.is_closed();
         let (released, ended) = (self.growth().started, recorder.ended_in_window());
         let busiest = metrics.value(MetricKey::BusiestResource).filter(|_| is_open);
         let busiest = busiest.map(|busy| self.with_overflow(metrics.loads(), busy));

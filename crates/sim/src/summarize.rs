@@ -3,7 +3,7 @@
 use ceiling_core::kernel::{SimDuration, SimTime};
 use ceiling_core::metrics::{ErrorTrails, Figures, Mastery, RunStatus, RunSummary, Timeline};
 use ceiling_model::coordination::DuplicateJobs;
-use ceiling_model::swarm::{Assignment, Coordination, End, Growth, Learning, Role, Source};
+use ceiling_model::swarm::{Assignment, Coordination, End, Growth, Learning, Role};
 use ceiling_scenario::{LogPeaks, Scenario, TASK_COUNT_MIN};
 
 use super::availability::Completions;
@@ -238,7 +238,7 @@ fn standard_recorder(request: &RunRequest<'_>, coordinator_count: usize) -> Stan
         request.topology.coordination.description().duplicate_jobs != DuplicateJobs::Impossible;
     let teams = Role::divide(&request.scenario.roles, request.agent_count);
     recorder.setbacks = SetbackRecord::new(window, &teams, has_records || has_duplicates);
-    let is_open = workload.arrivals.source(request.agent_count) == Source::Open;
+    let is_open = !workload.is_closed();
     recorder.bill = BillRecord::of(request);
     recorder.bursts = (is_open && !request.scenario.has_streams())
         .then(|| BurstRecord::new(request.scenario.unqueued().latency_s()));
@@ -265,7 +265,7 @@ fn metrics_and_status(end: End, measurements: &mut Measurements<'_, '_>) -> (Fig
     let figures = measurements.metrics();
     let is_behind = measurements.remains.recorder.backlog.as_ref().is_some_and(BacklogRecord::is_behind);
     let agent_count = measurements.request.agent_count;
-    let is_open = measurements.request.scenario.workload.arrivals.source(agent_count) == Source::Open;
+    let is_open = !measurements.request.scenario.workload.is_closed();
     // Polls and background work can pile up even in a closed system, where the number of clients is bounded.
     let status = if (is_open && is_growing(measurements.growth()))
         || is_growing(measurements.remains.poll_growth)

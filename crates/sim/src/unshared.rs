@@ -14,7 +14,8 @@ pub(super) fn unshared_resources(request: &RunRequest<'_>) -> Vec<ResourceId> {
         return Vec::new();
     }
     let is_chain = !scenario.has_branches();
-    let has_one_client = workload.arrivals.source(agent_count) == Source::Closed { client_count: 1 };
+    let has_one_client =
+        workload.is_closed() && workload.arrivals.source(agent_count) == Source::Closed { client_count: 1 };
     let teams = Role::divide(&scenario.roles, agent_count);
     let has_one_user = |is_user: &dyn Fn(usize) -> bool| {
         let mut roles = (0..steps.len().max(1))

@@ -2,7 +2,7 @@
 
 use ceiling_core::kernel::{SimDuration, SimTime};
 use ceiling_core::metrics::{FaultReport, Figures, MetricKey, RunStatus, RunSummary};
-use ceiling_model::swarm::{FaultSchedule, Source};
+use ceiling_model::swarm::FaultSchedule;
 use ceiling_scenario::{Chosen, Horizon, Scenario};
 
 use super::availability::Completions;
@@ -104,7 +104,7 @@ pub(super) fn compare(
     let times = FaultTimes::of(faults, request.topology.failover.takeover);
     let ended_at = completions.faults_ended_at();
     let report = delays::measure(completions, baseline, request.window(), times, is_done, figures);
-    let is_closed = workload.arrivals.source(request.agent_count) != Source::Open;
+    let is_closed = workload.is_closed();
     let client_count = if is_closed { workload.arrivals.client_count(request.agent_count) } else { 0 };
     let [arrived_count, arrived_failed_count] = completions.arrivals_in_faults.map(|count| count as f64);
     figures.set_faults(FaultReport {

@@ -5,7 +5,6 @@ use std::sync::OnceLock;
 use ceiling_core::metrics::MetricKey;
 use ceiling_experiment::analysis::Estimate;
 use ceiling_experiment::run::{CellResult, RunResult, judged_estimate};
-use ceiling_model::workload::ArrivalPlan;
 use ceiling_numbers::RateUnit;
 use ceiling_scenario::{Limit, Loaded, Scenario};
 use ceiling_search::judge::{Basis, Bottleneck, Sample, is_of_cost};
@@ -247,7 +246,7 @@ impl<'a> Observed<'a> {
 
     /// Whether each client waits for its answer.
     pub(super) fn is_closed(&self) -> bool {
-        matches!(self.scenario().workload.arrivals, ArrivalPlan::Closed { .. })
+        self.scenario().workload.is_closed()
     }
 
     /// The stated load that the answer is about, and its agents.

@@ -6,7 +6,6 @@ use ceiling_core::kernel::{SimDuration, SimTime};
 use ceiling_core::metrics::{Exhausted, MetricKey, ResourceKind};
 use ceiling_experiment::analysis::utilization::CONGESTED_RATIO;
 use ceiling_experiment::run::{Aim, ExperimentError, LONGEST_RUN_EVENT_COUNT, StudyError};
-use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::Scenario;
 use ceiling_search::judge::Doubt;
 use ceiling_search::search::what_if::{Budget, Edit, Effort, JudgedRuns, Part, Variant};
@@ -240,7 +239,7 @@ impl<'a> Loads<'a> {
     }
 
     pub(super) fn is_closed(&self) -> bool {
-        matches!(self.scenario.workload.arrivals, ArrivalPlan::Closed { .. }) && !self.scenario.has_streams()
+        self.scenario.workload.is_closed()
     }
 
     /// The requests per second that `load` offers if nothing waits.

@@ -7,7 +7,7 @@ use ceiling_scenario::Scenario;
 /// shortens the measured latency.
 pub fn closed_loop_latency_s(scenario: &Scenario, agent_count: f64, throughput_hz: f64) -> Option<f64> {
     let arrivals = &scenario.workload.arrivals;
-    let ArrivalPlan::Closed { think, .. } = arrivals else { return None };
+    let (ArrivalPlan::Closed { think, .. }, false) = (arrivals, scenario.has_streams()) else { return None };
     let whole_count = agent_count.round();
     let client_count = arrivals.client_count(whole_count as u32) as f64 * (agent_count / whole_count);
     Some(client_count / throughput_hz - think.mean())

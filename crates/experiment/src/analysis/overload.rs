@@ -39,7 +39,7 @@ pub fn is_overloaded<'r>(
     agent_count: u32,
     runs: impl IntoIterator<Item = &'r RunSummary>,
 ) -> bool {
-    if matches!(scenario.workload.arrivals, ArrivalPlan::Closed { .. }) {
+    if scenario.workload.is_closed() {
         return false;
     }
     is_known_overloaded(scenario, topology, agent_count)

@@ -4,7 +4,7 @@
 //! finished, so that neither their order nor the run cache affects the result.
 
 use ceiling_core::metrics::{RunStatus, RunSummary};
-use ceiling_model::swarm::{Bodies, Source};
+use ceiling_model::swarm::Bodies;
 use ceiling_scenario::Scenario;
 
 use super::start::Start;
@@ -30,7 +30,7 @@ pub fn set_statuses(scenario: &Scenario, cell: Cell, start: Start, runs: &mut [R
 fn set_each(scenario: &Scenario, cell: Cell, start: Start, runs: Vec<&mut RunSummary>) {
     let scenario = &*scenario.service_limits().without_distant(cell.agent_count);
     let topology = &scenario.topologies[cell.topology];
-    if scenario.workload.arrivals.source(cell.agent_count) != Source::Open {
+    if scenario.workload.is_closed() {
         return;
     }
     let summaries = runs.iter().map(|run| &**run);

@@ -79,7 +79,7 @@ impl Settling {
     /// Assesses the runs of one cell, whose statuses must be set.
     pub fn of(scenario: &Scenario, runs: &[RunResult]) -> Settling {
         let Some(all) = AllReadings::of(runs) else { return Settling::Settled };
-        let is_closed = matches!(scenario.workload.arrivals, ArrivalPlan::Closed { .. });
+        let is_closed = scenario.workload.is_closed();
         let drifts = all.drifts(&scenario.ceiling.limits);
         let is_unfinished = all.unfinished_ratio() > UNFINISHED_RATIO_MAX;
         let utilization = mean(runs, MetricKey::BusiestResource);

@@ -23,7 +23,8 @@ pub(crate) fn check(trial: &Trial<'_>) -> Result<(), String> {
     let mut file = file_of(trial);
     let has_names =
         file.workload.workflow.is_some() || !file.workload.kind.is_empty() || !file.resource.is_empty();
-    if !has_names && !trial.loaded.scenario.has_behavior() {
+    // A stream draws by the name of its kind.
+    if !has_names && !trial.loaded.scenario.has_behavior() || trial.loaded.scenario.has_streams() {
         return Ok(());
     }
     rename(&mut file, Maps::KeepOrder);

@@ -37,8 +37,6 @@ pub struct RunPool {
     pub config: PoolConfig,
     /// The most machines.
     pub machine_count: u32,
-    /// The key of its random draws.
-    pub key: u64,
     /// Whether its autoscaler begins with all machines, so that the start of the run leaves no backlog.
     pub is_warm: bool,
 }

@@ -228,6 +228,11 @@ impl WorkloadPlan {
         Some(())
     }
 
+    /// Whether all work comes from closed-loop clients, so that no queue can grow without bound.
+    pub fn is_closed(&self) -> bool {
+        matches!(self.arrivals, ArrivalPlan::Closed { .. }) && self.streams.is_empty()
+    }
+
     /// Whether streams or timetables make one time differ from another, apart from the phases of a single stream.
     pub fn is_scheduled(&self) -> bool {
         let varies = |stream: &ArrivalStream| {

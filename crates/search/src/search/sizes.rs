@@ -5,7 +5,6 @@ use ceiling_experiment::analysis::DemandCurve;
 use ceiling_experiment::analysis::demand_curve::Reading;
 use ceiling_experiment::analysis::utilization::{CONGESTED_RATIO, SATURATED_RATIO};
 use ceiling_experiment::run::{Cell, CellResult};
-use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::Scenario;
 
 use super::ceiling::collapse::fullest_cache;
@@ -321,7 +320,7 @@ fn supported_range(all: &[SizeJudgement<'_>]) -> Option<(usize, usize)> {
 
 /// The agent count with the highest throughput, if a collapse follows it and a requirement limits the utilization.
 fn peak_count(scenario: &Scenario, all: &[SizeJudgement<'_>]) -> Option<f64> {
-    let is_open = !matches!(scenario.workload.arrivals, ArrivalPlan::Closed { .. });
+    let is_open = !scenario.workload.is_closed();
     let is_known = scenario.grows_with_agents() && scenario.hosted().all(|(_, one)| !one.is_prefill_guessed);
     let cells = all.iter().map(|size| size.cell).filter(|_| is_known);
     let levels: Vec<Level> =

@@ -2,7 +2,6 @@
 
 use ceiling_core::metrics::{MetricKey, ResourceId};
 use ceiling_experiment::run::{QueueLoad, thin_parts};
-use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::Ignored;
 
 use crate::judge::{
@@ -153,7 +152,7 @@ pub(super) fn all(sample: Sample<'_>, checks: &[LimitCheck], bottleneck: Option<
     let is_unseen = !scenario.lasts_until_done()
         && DeadlockedRuns::of(sample.runs).is_none()
         && !cycles.supplies().is_empty();
-    let is_open = !matches!(scenario.workload.arrivals, ArrivalPlan::Closed { .. });
+    let is_open = !scenario.workload.is_closed();
     let can_fill_with_parents = is_open
         && scenario.service_limits().admitted_count_max().is_none()
         && scenario.queues_subagents_behind_parents(sample.topology());

@@ -237,7 +237,7 @@ fn stuck(sample: Sample<'_>) -> Option<Violation> {
 /// A closed-loop client of a dead agent is gone with it, and the halted work shows that.
 fn stranded(sample: Sample<'_>) -> Option<Violation> {
     let has_any = sample.runs.iter().any(|run| run.judged().figures.queues().stranded_count > 0);
-    let is_open = !matches!(sample.scenario.workload.arrivals, ArrivalPlan::Closed { .. });
+    let is_open = !sample.scenario.workload.is_closed();
     (is_open && has_any).then_some(Violation::Stranded)
 }
 
@@ -283,7 +283,7 @@ fn unfinished(sample: Sample<'_>, has_failures: bool) -> Option<Violation> {
     let (opens_s, closes_s) = sample.window_s();
     let is_drained = scenario.horizon.drain.map_or(closes_s - opens_s, SimDuration::as_s) >= hung_s;
     let client_count = scenario.workload.arrivals.client_count(sample.agent_count) as f64;
-    let is_of_clients = matches!(scenario.workload.arrivals, ArrivalPlan::Closed { .. });
+    let is_of_clients = scenario.workload.is_closed();
     // Little's law also detects clients that hung before the window opened, which the run does not track.
     let is_counted =
         is_of_clients && !has_failures && closes_s - opens_s >= hung_s + HUNG_TIMES_MIN * think_s(sample);
@@ -364,7 +364,7 @@ fn is_bound_blindly(sample: Sample<'_>) -> bool {
     let topology = &sample.scenario.topologies[sample.topology];
     matches!(topology.assignment, Assignment::Fixed | Assignment::RoundRobin)
         && topology.failover.takeover.is_none()
-        && !matches!(sample.scenario.workload.arrivals, ArrivalPlan::Closed { .. })
+        && !sample.scenario.workload.is_closed()
         && sample.runs.iter().all(|run| run.judged().counts.censored > 1)
 }
 

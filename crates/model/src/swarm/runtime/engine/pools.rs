@@ -37,7 +37,6 @@ pub(in crate::swarm) struct Pool {
     slot_count: u32,
     /// The most cores of its station, or its agents.
     size: u32,
-    key: u64,
     /// The steps that wait for its agents, the oldest first.
     waiting: BTreeSet<(SimTime, TaskId)>,
 }
@@ -51,7 +50,7 @@ impl Pools {
             of_roles: vec![NO_POOL; teams.len()],
             waits: Vec::new(),
         };
-        for (index, RunPool { of, config, machine_count, key, is_warm }) in (0..).zip(configs) {
+        for (index, RunPool { of, config, machine_count, is_warm }) in (0..).zip(configs) {
             let station = match *of {
                 PoolOf::Role(role) => AgentId(teams[role].first).mind(),
                 PoolOf::Gate(gate) => stations.gate(gate),
@@ -69,15 +68,7 @@ impl Pools {
             let slot_count = config.slot_count;
             let capacity =
                 config.rule.clone().map(|rule| Capacity::new(rule, slot_count, *machine_count, *is_warm));
-            pools.all.push(Pool {
-                of: *of,
-                station,
-                capacity,
-                slot_count,
-                size,
-                key: *key,
-                waiting: BTreeSet::new(),
-            });
+            pools.all.push(Pool { of: *of, station, capacity, slot_count, size, waiting: BTreeSet::new() });
         }
         Some(pools)
     }
@@ -245,7 +236,7 @@ impl<P: Ports> Engine<P> {
         pool.cores().inspect(|cores| self.stations.lower_cores(station, *cores));
     }
 
-    /// Schedules the first check of the pool at `index`.
+    /// Schedules the first check of the pool at `index`. All autoscalers share one random offset, so none depends on another.
     pub(in crate::swarm) fn start_pool(&mut self, index: u16) {
         let pool = self.pools.present().pool(index);
         let at = match pool.capacity.as_ref().map(Capacity::rule) {
@@ -255,7 +246,7 @@ impl<P: Ports> Engine<P> {
                 let address = Address {
                     seed: self.settings.seed,
                     purpose: Purpose::Heartbeat,
-                    entity: pool.key,
+                    entity: u64::MAX,
                     index: 0,
                 };
                 SimTime::ZERO + scaling.every.scaled(uniform(address.block().draw(0)))
