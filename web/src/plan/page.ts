@@ -45,7 +45,7 @@ function designs({ plan, designs: words }: PlanView): Child[] {
 }
 
 function requirements({ plan }: PlanView): HTMLElement {
-  const all = plan.thresholds.map(({ limit, holds, observed }) => threshold(STANDINGS[holds], limit, observed));
+  const all = plan.thresholds.map(({ limit, holds, observed }) => threshold(STANDINGS[holds], limit, sentence(observed)));
   return section("Requirements at the target", h("ul", { class: "verdicts" }, ...all));
 }
 

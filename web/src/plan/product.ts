@@ -20,7 +20,7 @@ function tableOf({ title, table: [header = [], ...rows] }: Section): HTMLElement
     const verdict = /^(yes|no|unknown)(?=:|$)/.exec(text)?.[0];
     return verdict ? h("span", { class: `kind ${verdict}` }, h("strong", {}, verdict), text.slice(verdict.length)) : text;
   };
-  return table(`${title}: table`, header.map((name) => name || "item"), rows.map((row) => row.map(cell)), false);
+  return h("div", { class: "product" }, table(`${title}: table`, header.map((name) => name || "item"), rows.map((row) => row.map(cell)), false));
 }
 
 /** The verdict for each kind of work, what to buy, and the monthly bill before and after. */
