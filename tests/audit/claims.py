@@ -155,12 +155,18 @@ def _has_worst_part(facts: Facts) -> bool:
     return is_as_slow and 0 <= facts["worst_failed_ratio"] <= 1
 
 
+def _waits_within_latency(facts: Facts) -> bool:
+    """A wait for a slot is a part of its task's latency."""
+    return 0 <= facts["worst_wait_s_p95"] <= 1.5 * facts("task_latency_s_max")
+
+
 CONDITIONS: dict[str, Callable[[Facts], bool]] = {
     "too_few": _is_unsupported,
     "fails_with_more": _is_unsupported,
     "deadlock": _fails_if_all_deadlock,
     "peak": _keeps_peak,
     "groups": _has_worst_part,
+    "scaled_pools": _waits_within_latency,
     "beyond_measured": _includes_measured_time,
 }
 """The kinds of notes whose number is no metric, each with what must then be true."""
@@ -208,6 +214,7 @@ OF_RUNS = [
     Claim("cost", "cost_per_day", _at_verdict("cost_per_day")),
     Claim("bill", "cost_per_month", lambda facts: DAYS_PER_MONTH * _at_verdict("cost_per_day")(facts)),
     Claim("bill", "total_cost"),
+    Claim("kinds", "cost_per_day", _at_verdict("cost_per_day")),
     Claim("reuse", "reuse_ratio"),
     Claim("reuse", "wrong_by_reuse_ratio"),
     Claim("saving_details", "task_latency_s_mean"),

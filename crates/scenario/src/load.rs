@@ -127,12 +127,20 @@ impl Loaded {
         all
     }
 
-    /// Returns the path of the replayed trace, as written in the scenario. The log of a single kind is an input file like a table.
+    /// Returns the path of the replayed trace, as written in the scenario.
     pub(super) fn trace(&self) -> Option<&str> {
         match &self.file.workload.arrivals {
             ArrivalsFile::Trace(trace) => trace.file.as_deref(),
             _ => None,
         }
+    }
+
+    /// The paths of the logs that single kinds replay, as written in the scenario.
+    pub(super) fn kind_logs(&self) -> impl Iterator<Item = String> {
+        self.file.workload.kind.iter().filter_map(|kind| match &kind.arrivals {
+            Some(ArrivalsFile::Trace(log)) => log.file.clone(),
+            _ => None,
+        })
     }
 
     /// Removes the directory from the trace's path, because results must not depend on it.

@@ -106,7 +106,7 @@ impl<'a> Pools<'a> {
                 .chain(own.models.servers.iter_mut().map(|server| &mut server.pool))
                 .for_each(|pool| *pool = PoolConfig::default());
             own.topologies.iter_mut().for_each(|topology| topology.scaling = None);
-            (workload.parts, workload.cycle) = Default::default();
+            (workload.parts, workload.cycle, workload.billed_cycle) = Default::default();
         })
     }
 

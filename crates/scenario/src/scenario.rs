@@ -212,10 +212,12 @@ impl Scenario {
             .map(std::num::NonZeroU32::get);
         let is_whole_pool =
             |role: &&Role| self.roles.len() == 1 && matches!(role.headcount, Headcount::Share(_));
-        self.roles
-            .iter()
-            .find(is_whole_pool)
-            .map_or(1, |role| of_topologies.fold(role.pool.slot_count, u32::max))
+        self.roles.iter().find(is_whole_pool).map_or(1, |role| {
+            let common = |step: u32, slots: u32| {
+                (1..=slots).map(|n| step.saturating_mul(n)).find(|n| n.is_multiple_of(slots))
+            };
+            of_topologies.try_fold(role.pool.slot_count, common).unwrap_or(1)
+        })
     }
 
     /// Whether it has streams, or pools that vary or have a price. Its answers then have a bill for whole cycles of the load.

@@ -72,7 +72,8 @@ impl BillRecord {
         if !is_of_product && !scenario.billing().has_prices() {
             return None;
         }
-        let cycle = scenario.length().load_cycle_s().map(SimDuration::from_s);
+        let cycle =
+            scenario.workload.billed_cycle.or(scenario.length().load_cycle_s().map(SimDuration::from_s));
         let lacks_whole_cycle = is_of_product && !scenario.has_finite_load() && cycle > Some(window.length());
         let cycle =
             cycle.filter(|cycle| is_of_product && !scenario.is_one_job() && *cycle <= window.length());

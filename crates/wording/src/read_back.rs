@@ -125,7 +125,7 @@ fn load(scenario: &Scenario, read: &ReadBack, terms: &Terms) -> String {
     let agents = agents.unwrap_or_default();
     if scenario.has_streams() {
         let served = (!agents.is_empty() && !scenario.grows_with_agents())
-            .then(|| format!("\nThat is all{}.", &agents[1..]));
+            .then(|| format!("\nThis is the whole load{}.", &agents[1..]));
         return product::streams(scenario, read.agent_count.unwrap_or(1)) + &served.unwrap_or_default();
     }
     let mut sentences = vec![match read.load {

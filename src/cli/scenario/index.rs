@@ -87,7 +87,7 @@ impl<'a> Keys<'a> {
 
 /// The definition that `property` refers to, also if it is optional or a list.
 fn definition_name(property: &Value) -> Option<&str> {
-    let pointers = ["/$ref", "/allOf/0/$ref", "/anyOf/0/$ref", "/items/$ref"];
+    let pointers = ["/$ref", "/allOf/0/$ref", "/anyOf/0/$ref", "/items/$ref", "/items/anyOf/0/$ref"];
     pointers.into_iter().find_map(|pointer| property.pointer(pointer)?.as_str()?.rsplit('/').next())
 }
 

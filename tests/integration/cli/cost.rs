@@ -56,7 +56,7 @@ fn assert_has(text: &str, expected: &str) {
 fn cost_is_printed_written_and_charted_by_model_and_kind_of_token() {
     let sandbox = Sandbox::with(PRICED);
     let text = run(&sandbox, &[]);
-    assert_has(&text, "Cost With 20 agents: 0.0630 per request, 544 per day.");
+    assert_has(&text, "Cost With 20 agents: 0.0630 per request, 544 per day, 16,600 a month.");
     assert_has(&text, "app 20 small 1.00 2.20k 0.00300 25.92 0.00200 0.00100");
     assert_has(&text, "app 20 all models 3.00 5.00k 0.0630 544 0.0220 0.0410");
     let files = sandbox.contents("out");
@@ -82,7 +82,7 @@ fn a_model_without_tokens_needs_no_price() {
             .replace("prices_per_million = { input = 1, output = 5 }", prices)
             .replace("input = 2000, output = 200", "input = 0, output = 0");
         let text = run(&Sandbox::with(scenario), &[]);
-        assert_has(&text, "Cost With 20 agents: 0.0600 per request, 518 per day.");
+        assert_has(&text, "Cost With 20 agents: 0.0600 per request, 518 per day, 15,800 a month.");
         assert!(!text.contains("token counts") && !text.contains("no prices"), "{text}");
     }
 }

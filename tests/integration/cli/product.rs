@@ -147,13 +147,13 @@ fn a_task_is_not_handed_out_after_its_last_attempt() {
 fn a_plan_scales_each_stream_and_gives_each_kind_its_verdict() {
     let of_chat = plan(SHOP, &["--no-sizing", "--scale", "2", "--scale", "code=1"]);
     assert_eq!((&of_chat["verdict"], &of_chat["unit"]), (&"yes".into(), &"times".into()), "{of_chat}");
-    let of_all = plan(SHOP, &["--no-sizing", "--scale", "1.9"]);
+    let of_all = plan(SHOP, &["--no-sizing", "--scale", "2.5"]);
     assert_eq!(of_all["verdict"], "no");
     assert_near(of_all["ceiling"]["value"].as_f64().unwrap(), 1.6, 0.07);
     let notes = of_all["answers"][0]["notes"].as_array().unwrap();
     let kinds = notes.iter().find(|note| note["kind"] == "kinds").unwrap()["text"].as_str().unwrap();
     assert!(
-        kinds.contains("`chat` at 57 /min (yes") && kinds.contains("`code` at 11.4 /min (no: sandbox"),
+        kinds.contains("`chat` at 75 /min (yes") && kinds.contains("`code` at 15 /min (no: sandbox"),
         "{kinds}"
     );
     for (option, error) in [("--rate=5", "need a single stream"), ("--scale=mail=2", "unknown kind `mail`")] {

@@ -112,7 +112,10 @@ fn of_limit(seen: &Observations<'_>, answer: &Answer, limit: &Limit) -> Requirem
         spared.as_ref().map_or_else(|| seen.found.support_of(answer, limit), |own| own.support_of(limit));
     // A kind with a stream has a verdict of its own.
     let kind = limit.of.as_ref().filter(|group| !group.is_period && seen.scenario().has_streams());
-    let of_kind = judgement.zip(sample).zip(kind).map(|((whole, sample), kind)| whole.of_kind(sample, kind.index).support);
+    let of_kind = judgement
+        .zip(sample)
+        .zip(kind)
+        .map(|((whole, sample), kind)| whole.of_kind(sample, kind.index).support);
     let support = of_kind.filter(|own| *own == Support::Supported).unwrap_or(support);
     let is_overloaded = spared.is_none() && seen.is_overloaded(seen.target);
     let judgement = spared.as_ref().or(judgement);

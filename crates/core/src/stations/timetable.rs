@@ -261,6 +261,12 @@ impl<'de> Visitor<'de> for TimetableVisitor {
                 "remove one of them",
             ));
         }
+        if entries.last().is_some_and(|(at, _)| *at == DAY) {
+            return Err(invalid(
+                "a last time of 24 h would make the timetable weekly".to_owned(),
+                "write \"0 h\" for midnight; if you mean a week, repeat the last count at \"2 d\"",
+            ));
+        }
         if entries.iter().all(|(_, count)| *count == 0 && !self.allows_zero) {
             let message = if entries.is_empty() {
                 "the timetable is empty"

@@ -134,6 +134,9 @@ impl Study {
                 traces.push(trace);
             }
         }
+        for file in loaded.kind_logs() {
+            files.push(FileHash { name: file.clone(), blake3: record_trace(&input_files.place(file))?.1 });
+        }
         let path = path.to_owned();
         Ok(Study { sources, path, input_files, loaded, traces, files, calls_failed: calls_failed.counts() })
     }

@@ -151,7 +151,7 @@ pub(super) const EXTRAS: &[Extra] = &[
     extra("workflow.gate", "", &[r#"staff = { "0 s" = $(1..2), "$(1..20) s" = 0, "$(21..40) s" = 3 }"#]),
     extra("resource", "", &["price_per_hour = $(0..5)"]),
     extra("resource", "!.memory", &[r#"units = { "0 s" = $(1..4), "$(1..20) s" = $(0..2), "$(21..40) s" = 5 }"#]),
-    extra("resource", "!.memory !kills", &[
+    extra("resource", "!.memory !kills !asks_again", &[
         "units = $(2|4|8)", r#"scaling = { least = $(0..1), slots = $(1..2), start = "$(0..9) s", every = "$(1..5) s", stop_after = "$(0..20) s" }"#,
     ]),
     extra("resource", "!.scaling", &[r#"start = "$(0..3000) ms""#]),

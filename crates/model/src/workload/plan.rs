@@ -31,6 +31,8 @@ pub struct WorkloadPlan {
     pub parts: Phases,
     /// The time after which all streams and timetables repeat, if there are any and they do.
     pub cycle: Option<SimDuration>,
+    /// The period of all that repeats, also beside a log or a single burst. A bill covers it whole.
+    pub billed_cycle: Option<SimDuration>,
     /// The rules for a task that starts again.
     pub repeats: RepeatConfig,
     /// The kinds of work.

@@ -30,9 +30,9 @@ pub(super) fn resolve(scenario: &mut Scenario, findings: &mut Findings) {
         return;
     }
     let stated = schedules(scenario, &timetables);
-    let intervals = workload.bursts().map(|bursts| Some(bursts.every?.as_ns()));
-    let periods: Option<Vec<u64>> = stated.iter().map(|one| Some(one.period_ns)).chain(intervals).collect();
-    let cycle_ns = periods.and_then(common_ns);
+    let intervals = workload.bursts().filter_map(|bursts| Some(bursts.every?.as_ns()));
+    let billed_ns = common_ns(stated.iter().map(|one| one.period_ns).chain(intervals));
+    let cycle_ns = billed_ns.filter(|_| workload.bursts().all(|bursts| bursts.every.is_some()));
     let of_logs = duration_of_logs(scenario, cycle_ns);
     let duration = scenario.horizon.duration.or(of_logs);
     if duration.is_none() && cycle_ns.is_none() {
@@ -43,6 +43,7 @@ pub(super) fn resolve(scenario: &mut Scenario, findings: &mut Findings) {
     }
     scenario.horizon.duration = duration;
     scenario.workload.cycle = cycle_ns.filter(|ns| *ns > 1 && of_logs.is_none()).map(SimDuration::from_ns);
+    scenario.workload.billed_cycle = billed_ns.filter(|ns| *ns > 1).map(SimDuration::from_ns);
     add_peaks_of_logs(scenario);
     let all = schedules(scenario, &timetables);
     if all.iter().all(|one| Some(one) == Schedule::of_phases(&scenario.workload.phases).as_ref()) {

@@ -82,6 +82,8 @@ impl<'a> WrittenPool<'a> {
         let (key, size) = self.size;
         let (at, of_size) = (format!("{}.scaling", self.path), format!("{}.{key}", self.path));
         let least = scaling.least.highest();
+        let watches_queue = scaling.oldest.is_some() || !scaling.counts_running;
+        let keeps_spare = scaling.jobs_per_agent.is_some_and(|count| count.get() < 1.0);
         let error = match size.zip(machine_count) {
             None => Mistake::new(format!("`scaling` needs `{key}` as its maximum"))
                 .at(at)
@@ -101,6 +103,18 @@ impl<'a> WrittenPool<'a> {
                     .at(format!("{at}.least"))
                     .also(of_size, "the maximum")
                     .help(format!("lower `least`, or raise `{key}`"))
+            }
+            Some(_) if self.slot_count.is_some() && watches_queue => Mistake::new(
+                "calls wait inside the replicas of a `server`, so their autoscaler must count all of them",
+            )
+            .at(at)
+            .help("remove `oldest` and `counts_running`, and aim with `jobs_per_agent`"),
+            Some((_, count)) if !self.has_queue && least < count && (watches_queue || !keeps_spare) => {
+                Mistake::new("no work queues at this pool, so its autoscaler would never add a machine")
+                    .at(at)
+                    .help(
+                        "keep slots free with `jobs_per_agent = 0.7`, without `oldest` and `counts_running`",
+                    )
             }
             Some(_) if least == 0 && !self.has_queue => {
                 Mistake::new("no work queues at this pool, so it would never start a machine")

@@ -63,6 +63,7 @@ pub(crate) fn workload(
         streams: Vec::new(),
         parts: Phases::default(),
         cycle: None,
+        billed_cycle: None,
         repeats: RepeatConfig {
             attempt_count_max: file.task.max_attempts.map(NonZeroU32::get),
             duration: file.task.repeat_duration,

@@ -3,6 +3,7 @@
 //! Validation retains only the document and the list of combinations to run. A combination is resolved again when it is
 //! first needed, and is then kept if memory allows.
 
+use std::collections::BTreeSet;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, LazyLock, Mutex, OnceLock, PoisonError};
 
@@ -45,6 +46,7 @@ pub(crate) struct Checked {
     swept: Option<Swept>,
     /// The traces of all combinations, without duplicates.
     traces: Vec<String>,
+    kind_logs: BTreeSet<String>,
 }
 
 /// The axes of a sweep and the combinations to run.
@@ -253,6 +255,11 @@ impl LoadedSweep {
     pub fn traces(&self) -> &[String] {
         &self.checked.traces
     }
+
+    /// Returns the logs that single kinds replay. Like tables, they keep their paths in the resolved scenario.
+    pub fn kind_logs(&self) -> &BTreeSet<String> {
+        &self.checked.kind_logs
+    }
 }
 
 /// Validates a scenario with every combination of its sweep, and retains the first combination.
@@ -288,7 +295,8 @@ fn check_document(
         let first = Loaded::from_draft(draft, Required::AsChecks, default_name, files)?;
         check_ends(document, &first.file.range, default_name, files)?;
         let traces = first.trace().map(str::to_owned).into_iter().collect();
-        return Ok(Checked { first: first.without_directories(), swept: None, traces });
+        let kind_logs = first.kind_logs().collect();
+        return Ok(Checked { first: first.without_directories(), swept: None, traces, kind_logs });
     };
     let sizes = draft.look(|file, _| file.agents.iter().map(|count| count.get()).collect::<Vec<u32>>());
     let selected = selected(&axes, &sizes.unwrap_or_default());
@@ -301,7 +309,7 @@ fn check_document(
     }
     let mut readings = Readings::of(document, &SWEEP_WIDE_KEYS);
     let mut first = None;
-    let mut traces: Vec<String> = Vec::new();
+    let (mut traces, mut kind_logs) = (Vec::<String>::new(), BTreeSet::new());
     for combination in &selected {
         let settings = axes.settings(&axes.indices(*combination as usize));
         let read = |document: Document| {
@@ -311,6 +319,7 @@ fn check_document(
         let trace =
             loaded.as_ref().and_then(Loaded::trace).filter(|trace| !traces.iter().any(|one| one == trace));
         traces.extend(trace.map(str::to_owned));
+        kind_logs.extend(loaded.iter().flat_map(Loaded::kind_logs));
         first = first.or(loaded);
         if readings.is_full() {
             break;
@@ -344,7 +353,7 @@ fn check_document(
             let mut first = Loaded { checks, ..first.without_directories() };
             (first.file.sweep, first.file.expect, first.file.claim) = (sweep, whole.expect, whole.claim);
             first.file.require = whole.require;
-            Ok(Checked { first, swept: Some(Swept { axes, selected }), traces })
+            Ok(Checked { first, swept: Some(Swept { axes, selected }), traces, kind_logs })
         }
         (None, None) => unreachable!("a failed load reports at least one error"),
     }

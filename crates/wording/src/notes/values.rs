@@ -57,6 +57,16 @@ pub(crate) fn values(note: &Note) -> Values {
             number("worst_p95_latency_s", rows.iter().filter_map(|row| row.p95_s).reduce(f64::max)),
         ],
         Note::Cost { cost, .. } => of_cost(cost),
+        Note::Kinds { load: own, rows, .. } => {
+            vec![
+                load(own.value),
+                number("cost_per_day", rows.iter().map(|row| row.cost_per_day).sum::<Option<f64>>()),
+            ]
+        }
+        Note::ScaledPools { pools, load: own, .. } => vec![
+            number("load", own.as_ref().map(|load| load.value)),
+            number("worst_wait_s_p95", pools.iter().filter_map(|pool| pool.wait_s_p95).reduce(f64::max)),
+        ],
         _ => of_failure(note)
             .or_else(|| of_result(note))
             .or_else(|| of_comparison(note))

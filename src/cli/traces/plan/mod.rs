@@ -175,6 +175,11 @@ impl PlanOptions {
             )
             .help("set the target with `--users`, `--rate` or `--scale`"));
         }
+        let kinds: std::collections::BTreeSet<_> = self.target.scale.iter().map(|(kind, _)| kind).collect();
+        if kinds.len() < self.target.scale.len() {
+            return Err(Failure::usage("`--scale` has two factors for the same work")
+                .help("give one common factor, and one `KIND=FACTOR` for each exception"));
+        }
         Ok(())
     }
 }

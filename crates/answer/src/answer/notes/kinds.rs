@@ -41,8 +41,9 @@ impl KindRow {
     pub fn all(sample: Sample<'_>, judgement: &Judgement) -> Vec<KindRow> {
         let (workload, bill) = (&sample.scenario.workload, mean_bill(sample.runs));
         let mean = |metric| judged_estimate(sample.runs, metric).map(|cost| cost.mean);
-        let day_count =
-            mean(MetricKey::TotalCost).zip(mean(MetricKey::CostPerDay)).map(|(total, daily)| total / daily);
+        let day_count = mean(MetricKey::TotalCost)
+            .zip(mean(MetricKey::CostPerDay))
+            .map(|(total, daily)| if daily > 0.0 { total / daily } else { 0.0 });
         let rates = Measured(sample.runs).kind_rates().iter().filter(|_| sample.scenario.has_streams());
         let rows = workload.kinds.0.iter().zip(rates).enumerate().map(|(index, (kind, rate))| {
             let (load, metric) = match workload.arrivals_of(index) {

@@ -225,7 +225,7 @@ impl<P: Ports> Engine<P> {
 
     /// Frees the slot of a job whose service ends. A machine that has drained stops.
     #[inline(never)]
-    pub(super) fn free_slot(&mut self, station: StationId, job: JobId) {
+    pub(in crate::swarm) fn free_slot(&mut self, station: StationId, job: JobId) {
         let Some((index, _)) = self.pools.present().of_station(station) else { return };
         let (now, Placement { machine, kind }) = (self.now(), self.stations.jobs.placement(job));
         self.recorder.on_slot_freed(now, index.into(), kind);

@@ -40,6 +40,9 @@ impl Preemption {
         engine.charge(message.task, Part::Decide);
         engine.note_busy(message.to, -1);
         let remaining = engine.interrupt(message.to, current);
+        if engine.pools.is_some() {
+            engine.free_slot(message.to, current);
+        }
         let moved = engine.stations.jobs.relocate(current);
         engine.stations.requeue(message.to, moved, engine.rank(message.task));
         self.remaining.insert(moved, remaining);
