@@ -205,7 +205,7 @@ impl Scenario {
 
     /// The agents of one machine of an autoscaler in any topology, of which an agent count must be a multiple.
     pub fn agent_step(&self) -> u32 {
-        let of_topologies = self
+        let mut of_topologies = self
             .topologies
             .iter()
             .filter_map(|one| one.scaling.as_ref()?.slots)

@@ -58,7 +58,7 @@ impl Span {
         }
         if spans.len() > 1 {
             spans.iter_mut().for_each(|span| {
-                span.period.hours_ns = hours_ns(scenario, span.from_ns as u64, span.length_ns as u64)
+                span.period.hours_ns = hours_ns(scenario, span.from_ns as u64, span.length_ns as u64);
             });
         }
         if spans.is_empty() { vec![Span::whole(cycle_ns as f64)] } else { spans }

@@ -201,6 +201,51 @@ fn a_single_burst_has_a_total_and_no_monthly_cost() {
     assert!(json["answers"][0]["notes"].to_string().contains(", 2 once)"), "{json}");
 }
 
+/// The unit is open for a quarter of each day. The window of 30 h has 12 open hours.
+#[test]
+fn a_bill_covers_whole_days_beside_a_single_burst() {
+    let text = r#"
+        duration = "31 h"
+        warm_up = "1 h"
+        replicates = 2
+        resource = [{ name = "box", units = { "1 h" = 1, "7 h" = 0 }, price_per_hour = 1 }]
+        workload.task = { solve = "1 s", holds = ["box"] }
+        workload.kind = [{ name = "a", arrivals.poisson.rate = "1 /h" }, { name = "b", arrivals.bursts = { count = 2, at = "26 h" } }]
+    "#;
+    assert_near(mean(&run(text, &[]).0, "", "cost_per_day"), 6.0, 0.01);
+}
+
+/// The work keeps 0.6 agents busy, whichever task interrupts another.
+#[test]
+fn a_preempted_task_frees_its_slot() {
+    let text = r#"
+        agents = [1]
+        duration = "10 h"
+        replicates = 2
+        agent.price_per_hour = 1
+        workload.task.solve = "1 s"
+        workload.kind = [
+          { name = "a", priority = 1, preempts = true, arrivals.poisson.rate = "0.3 /s" },
+          { name = "b", arrivals.poisson.rate = "0.3 /s" },
+        ]
+    "#;
+    let (sandbox, _) = run(text, &[]);
+    assert_near(mean(&sandbox, "a", "cost_per_day"), mean(&sandbox, "b", "cost_per_day"), 0.05);
+}
+
+#[test]
+fn a_changed_log_of_a_kind_is_simulated_again() {
+    let sandbox = Sandbox::with(
+        "replicates = 2\nworkload.kind = [{ name = 'a', arrivals.trace = { file = 'log.csv', format = 'csv' } }]",
+    );
+    for work_s in [2.0, 5.0] {
+        let rows: Vec<String> = (0..100).map(|number| format!("{},{work_s}\n", 10 * number)).collect();
+        sandbox.write("log.csv", format!("arrival_s,work_s\n{}", rows.concat()));
+        sandbox.ceiling(&[&["run", "scenario.toml", "--quiet", "--out=out"][..], &NO_SEARCH].concat());
+        assert_near(mean(&sandbox, "", "task_latency_s_mean"), work_s, 0.01);
+    }
+}
+
 /// The load keeps 10 agents busy, so 80 % needs 12.5, which is 4 machines.
 #[test]
 fn a_need_is_a_whole_number_of_machines() {
@@ -214,7 +259,9 @@ fn invalid_timetables_sizes_and_prices_are_errors_with_their_line() {
     let invalid = [
         r#"units = { "9 h" = 0 }"#,
         r#"units = { "soon" = 4 }"#,
+        r#"units = { "8 h" = 4, "24 h" = 0 }"#,
         "units = 5, scaling.slots = 2",
+        "units = 8, kills = true, scaling.least = 1",
         "units = 8, scaling.least = 9",
     ];
     let invalid = invalid.map(|new| SHOP.replace("units = 8", new)).into_iter();

@@ -135,8 +135,10 @@ fn mean(values: impl Iterator<Item = Option<f64>>) -> Option<f64> {
     (count > 0.0).then(|| sum / count)
 }
 
-fn mean_bins<'a>(runs: impl Iterator<Item = &'a Vec<f32>> + Clone) -> Vec<f32> {
+fn mean_bins<'a>(runs: impl Iterator<Item = &'a Vec<f32>>) -> Vec<f32> {
+    let runs: Vec<&Vec<f32>> = runs.collect();
+    let bin_count = runs.first().map_or(0, |bins| bins.len());
     let of_bin =
-        |bin: usize| mean(runs.clone().map(|bins| Some((*bins.get(bin)?).into()))).unwrap_or(0.0) as f32;
-    (0..runs.clone().next().map_or(0, Vec::len)).map(of_bin).collect()
+        |bin: usize| mean(runs.iter().map(|bins| Some((*bins.get(bin)?).into()))).unwrap_or(0.0) as f32;
+    (0..bin_count).map(of_bin).collect()
 }

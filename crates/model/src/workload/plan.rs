@@ -222,7 +222,7 @@ impl WorkloadPlan {
                 ArrivalPlan::Open { rate: OpenRate::Total(hz), .. }
                 | ArrivalPlan::Streams { rate_hz: hz } => *hz *= factor,
                 ArrivalPlan::Bursts(bursts) => {
-                    bursts.count = (factor * f64::from(bursts.count)).round().max(1.0) as u32
+                    bursts.count = (factor * f64::from(bursts.count)).round().max(1.0) as u32;
                 }
                 _ => return None,
             }

@@ -51,7 +51,7 @@ pub enum LimitedBy {
     /// A requirement other than one on utilization.
     Requirement(Limit),
     /// A resource, in its worst period.
-    Bottleneck(Bottleneck),
+    Bottleneck(Box<Bottleneck>),
 }
 
 impl JudgedCounts {
@@ -112,7 +112,7 @@ impl LimitedBy {
             Criterion::Limit(limit) if !limit.limited.is_utilization() => {
                 Some(LimitedBy::Requirement(limit.clone()))
             }
-            _ => found.named_bottleneck().map(LimitedBy::Bottleneck),
+            _ => found.named_bottleneck().map(Box::new).map(LimitedBy::Bottleneck),
         }
     }
 }

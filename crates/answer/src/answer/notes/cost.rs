@@ -23,7 +23,7 @@ pub(super) fn notes(observed: &Observed<'_>) -> Vec<Note> {
         false => at_ceiling(observed).or_else(|| if holds { observed.focus() } else { typical(observed) }),
     };
     if observed.scenario().is_product()
-        && !(observed.scenario().is_one_job() && !observed.scenario().pools().have_prices())
+        && (!observed.scenario().is_one_job() || observed.scenario().pools().have_prices())
     {
         let stated = observed.at_stated_load().filter(|_| !observed.asks_for_ceiling());
         return Vec::from_iter(

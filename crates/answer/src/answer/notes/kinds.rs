@@ -1,5 +1,6 @@
 //! The verdict and the cost of each kind of work, if the kinds have their own streams, and the pools that scale.
 
+use ceiling_core::kernel::SimDuration;
 use ceiling_core::metrics::{Bill, MetricKey, PoolUse};
 use ceiling_experiment::run::queues::runs_of_group;
 use ceiling_experiment::run::{RunResult, judged_estimate};
@@ -48,7 +49,7 @@ impl KindRow {
         let rows = workload.kinds.0.iter().zip(rates).enumerate().map(|(index, (kind, rate))| {
             let (load, metric) = match workload.arrivals_of(index) {
                 ArrivalPlan::Bursts(bursts) => (
-                    KindLoad::Batch(rate.batch_count, bursts.every.map(|every| every.as_s())),
+                    KindLoad::Batch(rate.batch_count, bursts.every.map(SimDuration::as_s)),
                     MetricKey::TaskLatencyMax,
                 ),
                 _ => (KindLoad::Rate(rate.peak_hz()), MetricKey::TaskLatencyP95),

@@ -303,9 +303,9 @@ impl<P: Ports> Executor<P> {
     /// Grants a unit whose start has ended, or frees it if its holder has left meanwhile.
     pub(in crate::swarm) fn on_unit_started(&mut self, engine: &mut Engine<P>, unit: JobId) {
         if engine.message(unit).task.is_task() {
-            self.grant_unit(engine, unit)
+            self.grant_unit(engine, unit);
         } else {
-            self.free_unit(engine, unit)
+            self.free_unit(engine, unit);
         }
     }
 

@@ -97,7 +97,7 @@ impl<'a> StreamState<'a> {
                 self.arrived_at = self.phases.next(self.arrived_at, self.ramped_s(gap_s));
             }
             ArrivalPlan::Bursts(bursts) => {
-                self.arrived_at = self.next_in_burst(bursts, block.draw(draw::GAP))?
+                self.arrived_at = self.next_in_burst(bursts, block.draw(draw::GAP))?;
             }
             ArrivalPlan::Closed { .. } | ArrivalPlan::Trace(_) | ArrivalPlan::Streams { .. } => return None,
         }

@@ -260,7 +260,7 @@ impl Edit {
             Edit::Rate { from_hz, to_hz } => match &mut scenario.workload.arrivals {
                 ArrivalPlan::Open { rate: OpenRate::Total(hz), .. } => *hz *= to_hz / from_hz,
                 ArrivalPlan::Bursts(Bursts { every: Some(every), .. }) => {
-                    *every = every.scaled(from_hz / to_hz)
+                    *every = every.scaled(from_hz / to_hz);
                 }
                 ArrivalPlan::Streams { .. } => scenario.workload.scale_streams(to_hz / from_hz)?,
                 _ => return None,

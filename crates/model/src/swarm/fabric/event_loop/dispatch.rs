@@ -67,21 +67,12 @@ impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
                 }
             }
             Event::Resent { job } => self.retry(job),
-            Event::CallTimedOut { .. }
-            | Event::FaultTurned { .. }
-            | Event::PoolChecked { .. }
-            | Event::MachinesStarted { .. }
-            | Event::UnitExpired { .. }
-                if P::IS_PLAIN =>
-            {
-                unreachable!("the plain loop has no model calls, faults or pools")
+            Event::CallTimedOut { .. } | Event::FaultTurned { .. } if P::IS_PLAIN => {
+                unreachable!("the plain loop has no model calls or faults")
             }
-            Event::PoolChecked { pool } => {
-                engine.check_pool(pool);
-                self.use_machines(pool);
+            Event::PoolChecked { .. } | Event::MachinesStarted { .. } | Event::UnitExpired { .. } => {
+                self.change_pool(event);
             }
-            Event::MachinesStarted { pool } => self.use_machines(pool),
-            Event::UnitExpired { station, unit } => executor.expire_unit(engine, station, unit),
             Event::CallTimedOut { call, try_number } => {
                 let redraw = |frame, draw| executor.bodies.get()?.redraw_call_time(frame, draw);
                 executor.calls.present().on_timeout(engine, Tag(call), try_number, redraw);
@@ -100,6 +91,20 @@ impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
                 self.toggle_fault(FaultId { config_index, entity });
             }
             Event::WindowOpened | Event::WindowClosed => self.mark_window(event),
+        }
+    }
+
+    fn change_pool(&mut self, event: Event) {
+        let Fabric { engine, executor, .. } = &mut self.fabric;
+        match event {
+            _ if P::IS_PLAIN => unreachable!("the plain loop has no pools"),
+            Event::PoolChecked { pool } => {
+                engine.check_pool(pool);
+                self.use_machines(pool);
+            }
+            Event::MachinesStarted { pool } => self.use_machines(pool),
+            Event::UnitExpired { station, unit } => executor.expire_unit(engine, station, unit),
+            _ => unreachable!("the event is not that of a pool"),
         }
     }
 
