@@ -153,7 +153,7 @@ fn a_plan_scales_each_stream_and_gives_each_kind_its_verdict() {
     let notes = of_all["answers"][0]["notes"].as_array().unwrap();
     let kinds = notes.iter().find(|note| note["kind"] == "kinds").unwrap()["text"].as_str().unwrap();
     assert!(
-        kinds.contains("`chat` at 75 /min (yes") && kinds.contains("`code` at 15 /min (no: sandbox"),
+        kinds.contains("`chat` at 1.25 /s (yes") && kinds.contains("`code` at 15 /min (no: sandbox"),
         "{kinds}"
     );
     for (option, error) in [("--rate=5", "need a single stream"), ("--scale=mail=2", "unknown kind `mail`")] {
