@@ -188,11 +188,11 @@ fn is_in_verdict(note: &Note) -> bool {
 /// Whether the verdict, the unknowns, a table or a section says what a note says. Unless the target `holds`, a change names
 /// the limit that follows it, and only the table has the cost at the target.
 fn is_stated_elsewhere(note: &Note, plan: &CapacityPlan, holds: bool) -> bool {
+    let buys = plan.changes().iter().any(|one| matches!(one.action, Action::Buy(_)));
     let has_section = match note {
         Note::NextLimit { .. } | Note::Cost { cost: Cost::AtLoad { .. }, .. } => !holds,
-        Note::Fix { fix, .. } => {
-            !fix.raises.is_empty() && plan.changes().iter().any(|one| matches!(one.action, Action::Buy(_)))
-        }
+        Note::Fix { fix, .. } => !fix.raises.is_empty() && buys,
+        Note::ScaledPools { .. } => buys,
         Note::ModelDemand { .. }
         | Note::Kinds { .. }
         | Note::Cost { cost: Cost::Bill { .. }, .. }
