@@ -252,13 +252,15 @@ fn ratios_are_in_range(trial: &Trial<'_>) -> Result<(), String> {
     }
 }
 
-/// Skips the limits that report the load offered to them, which includes the work that they turn away.
+/// Skips the limits that report the load offered to them, which includes the work that they turn away, or that outlasts
+/// the hours of a timetable.
 fn utilization_is_in_range(trial: &Trial<'_>) -> Result<(), String> {
     let refills = [ResourceKind::ProviderTokens, ResourceKind::ProviderRequests];
     let has_models = trial.loaded.scenario.named_models().is_some();
     let is_offered = |load: &ResourceLoad| {
         refills.contains(&load.kind)
             || load.is_admission()
+            || trial.loaded.scenario.pools().timetable_of(&load.id).is_some()
             || has_models && load.kind == ResourceKind::ProviderCalls
     };
     let loads = trial.summary.figures.loads().iter().filter(|load| !is_offered(load));

@@ -199,7 +199,9 @@ fn work_keeps_its_size_when_it_is_repeated() {
         let mut base = drawn.keeping(&REUSE).without(&["supervisor", "networks"]).with(
             "agents = [12]\nworkload.backlog.jobs = 1\nworkload.task.solve = { lognormal = { mean = '20 s', cv = 2 } }",
         );
-        let size_s = value(&base.run()?, MetricKey::DecideMean)?;
+        // The time of a job that a false death has repeated is more than its size.
+        let once = base.run().filter(|run| value(run, MetricKey::Redone) <= Some(0.0))?;
+        let size_s = value(&once, MetricKey::DecideMean)?;
         let replaced = base.without(&["coordination", "assignment"]);
         let repeated = match base.random.random_range(0..3) {
             0 => replaced.with(&format!("topology.coordination.work_queue.lease = '{} s'", size_s / 4.0)),

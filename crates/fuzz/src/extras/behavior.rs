@@ -202,6 +202,16 @@ pub(super) const BEHAVIOR: &[Extra] = &[
         "1/2 !provider !trace !solve !do.time -time_to_first_token -time_per_output_token -time_per_input_token ",
         "-latency_cv -slowdown -cache",
     ), &[SERVER]),
+    // The machines of a model.
+    extra("model", "1/5", &["price_per_hour = $(0..5)"]),
+    extra("model", "1/6 .concurrency !.server", &[r#"concurrency = { "0 s" = $(1..4), "$(1..20) s" = $(0..2), "$(21..40) s" = 5 }"#]),
+    extra("model", "1/4 .concurrency !.server !.queue_capacity", &[
+        "concurrency = $(2|4|8)", r#"scaling = { least = $(0..1), slots = $(1..2), start = "$(0..9) s", stop_after = "$(0..20) s" }"#,
+    ]),
+    extra("model.server", "1/6", &[r#"replicas = { "0 s" = $(1..2), "$(1..20) s" = $(0..1), "$(21..40) s" = 3 }"#]),
+    extra("model", "1/4 .server !.queue_capacity", &[
+        "server.replicas = $(1..3)", r#"scaling = { least = $(0..1), start = "$(0..9) s", every = "$(1..5) s", stop_after = "$(0..20) s" }"#,
+    ]),
     // Sessions and admission control.
     extra("", "2/3 closed continues_session", &["session = { $(turns = $(1..9)|mean_turns = $(1..9)) }"]),
     extra("", "1/3 !closed !bursts !trace !backlog", &[

@@ -156,15 +156,6 @@ pub(super) const EXTRAS: &[Extra] = &[
     ]),
     extra("resource", "!.scaling", &[r#"start = "$(0..3000) ms""#]),
     extra("resource", "", &[r#"keep_for = "$(1..9000) ms""#]),
-    extra("model", "!.shares", &["price_per_hour = $(0..5)"]),
-    extra("model", ".concurrency !.server", &[r#"concurrency = { "0 s" = $(1..4), "$(1..20) s" = $(0..2), "$(21..40) s" = 5 }"#]),
-    extra("model", ".concurrency !.server !.queue_capacity", &[
-        "concurrency = $(2|4|8)", r#"scaling = { least = $(0..1), slots = $(1..2), start = "$(0..9) s", stop_after = "$(0..20) s" }"#,
-    ]),
-    extra("model.server", "", &[r#"replicas = { "0 s" = $(1..2), "$(1..20) s" = $(0..1), "$(21..40) s" = 3 }"#]),
-    extra("model", ".server", &[
-        "server.replicas = $(1..3)", r#"scaling = { least = $(0..1), start = "$(0..9) s", every = "$(1..5) s", stop_after = "$(0..20) s" }"#,
-    ]),
     extra("", "workload.kind !rate_per_agent !recorded_for !recording", &[concat!(
         r#"workload.kind += { name = "own", arrivals = { $(poisson = { rate = "$(1..5) /s" }|gamma = { rate = "$(1..5) /s", cv = 2 }|"#,
         r#"bursts = { count = $(1..40), at = "$(0..9) s"$(|, every = "$(5..20) s") }|trace = { file = "trace.csv", repeat = true }) }$(|, max_in_progress = $(1..9)) }"#,
