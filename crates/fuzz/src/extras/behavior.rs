@@ -204,11 +204,11 @@ pub(super) const BEHAVIOR: &[Extra] = &[
     ), &[SERVER]),
     // The machines of a model.
     extra("model", "1/5", &["price_per_hour = $(0..5)"]),
-    extra("model", "1/6 .concurrency !.server", &[r#"concurrency = { "0 s" = $(1..4), "$(1..20) s" = $(0..2), "$(21..40) s" = 5 }"#]),
+    extra("model", "1/6 .concurrency !.server !phase", &[r#"concurrency = { "0 s" = $(1..4), "$(1..20) s" = $(0..2), "$(21..40) s" = 5 }"#]),
     extra("model", "1/4 .concurrency !.server !.queue_capacity", &[
         "concurrency = $(2|4|8)", r#"scaling = { least = $(0..1), slots = $(1..2), start = "$(0..9) s", stop_after = "$(0..20) s" }"#,
     ]),
-    extra("model.server", "1/6", &[r#"replicas = { "0 s" = $(1..2), "$(1..20) s" = $(0..1), "$(21..40) s" = 3 }"#]),
+    extra("model.server", "1/6 !phase", &[r#"replicas = { "0 s" = $(1..2), "$(1..20) s" = $(0..1), "$(21..40) s" = 3 }"#]),
     extra("model", "1/4 .server !.queue_capacity", &[
         "server.replicas = $(1..3)", r#"scaling = { least = $(0..1), start = "$(0..9) s", every = "$(1..5) s", stop_after = "$(0..20) s" }"#,
     ]),
