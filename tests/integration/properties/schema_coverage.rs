@@ -127,7 +127,7 @@ fn the_fuzzer_generates_every_key_of_the_schema() {
 fn models_and_bodies_are_valid_with_every_strategy_and_feature() {
     two_forms!();
     let texts = scenario_texts(2)
-        .take(sized(200, 800))
+        .take(sized(200, 1_600))
         .filter(|text| text.contains("[[model]]") && text.contains("[[body]]"));
     let is_valid = |text: &String| {
         Loaded::from_sources(Sources::from_text("drawn", text), "drawn", &mut DrawnFiles).is_ok()
