@@ -24,7 +24,7 @@ struct BilledTokens<'a> {
     prices: Option<ByToken<f64>>,
 }
 
-/// Who bills tokens.
+/// The provider, model or supervisor whose prices apply to a line of tokens in the bill.
 #[derive(Clone, Copy)]
 enum Payee {
     /// The only provider, for tasks and a supervisor.
